@@ -11,7 +11,7 @@ const consequencePattern =
 
 /** Errors of vma, tar, the decompressors and the backup client that only wrong or missing data can cause. */
 const wrongDataPattern =
-  /wrong vma (?:extent|header|blob)|not a vma file|vma extent error|Failed to parse chunk|wrong (?:CRC|digest|checksum|signature)|blob too small|Unable to open (?:fixed|dynamic) index .* - (?:index too small|got (?:unknown|unexpected|non-power)|invalid index|No such file|Input\/output error|Bad message|Structure needs cleaning)|cannot find chunk|\.chunks\/.*No such file|match checksum|crc error|checksum error|corruption detected|corrupted block|invalid compressed data|compressed data violation|Skipping to next header/i;
+  /wrong vma (?:extent|header|blob)|not a vma file|vma extent error|Failed to parse chunk|wrong (?:CRC|digest|checksum|signature)|blob too small|Unable to open (?:fixed|dynamic) index .* - (?:index too small|got (?:unknown|unexpected|non-power)|invalid index|No such file|Input\/output error|Bad message|Structure needs cleaning)|cannot find chunk|\.chunks\/.*(?:No such file|Input\/output error|Bad message|Structure needs cleaning|Invalid exchange)|match checksum|crc error|checksum error|corruption detected|corrupted block|invalid compressed data|compressed data violation|Skipping to next header/i;
 
 /** A lost connection or a killed process also ends the data early. */
 const earlyEndPattern =

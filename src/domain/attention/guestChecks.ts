@@ -13,10 +13,20 @@ import { attentionMessages as messages } from './attentionMessages.ts';
 
 /** The checks of guests. Each item counts the same guests as the search that it links to. */
 
+/** The fields of a guest's backup result that become items. */
+const backupRisks = [
+  ['sharedStorage', 'backupOnSameHardware', 'warning'],
+  ['hasStoppedCopy', 'stoppedCopies', 'warning'],
+  ['possiblySharedStorage', 'backupLocationUnknown', 'info'],
+  ['unsavedDisks', 'unsavedDisks', 'info'],
+] as const;
+
 /** Lists the guests whose recorded backup result has a problem that no alarm reports. */
 export function checkBackups(allGuests: readonly Guest[]): CheckResult {
   const guests = allGuests.filter(needsBackup);
-  const count = guests.filter((guest) => recordedHealth(guest) === 'unknown').length;
+  const count = guests.filter(
+    (guest) => recordedHealth(guest) === 'unknown' && guest.backup?.possiblySharedStorage === undefined,
+  ).length;
   const hasNewGuests = guests.some((guest) => recordedHealth(guest) === 'awaitingFirst');
   return {
     items: [
@@ -26,21 +36,16 @@ export function checkBackups(allGuests: readonly Guest[]): CheckResult {
         (guest, total) =>
           total === 1 ? messages.noBackup({ guest }) : messages.noBackups({ count: formatCount(total) }),
       ),
-      ...guestItem(
-        guests.filter(({ backup }) => backup?.sharedStorage !== undefined),
-        { kind: 'backupOnSameHardware', severity: 'warning', detail: messages.sameHardwareDetail() },
-        (guest, total) =>
-          total === 1
-            ? messages.sameHardware({ guest })
-            : messages.sameHardwareCount({ count: formatCount(total) }),
-      ),
-      ...guestItem(
-        guests.filter(({ backup }) => backup?.unsavedDisks !== undefined),
-        { kind: 'unsavedDisks', severity: 'info' },
-        (guest, total) =>
-          total === 1
-            ? messages.unsavedDisk({ guest })
-            : messages.unsavedDisks({ count: formatCount(total) }),
+      ...backupRisks.flatMap(([field, kind, severity]) =>
+        guestItem(
+          guests.filter(({ backup }) => backup?.[field] !== undefined),
+          { kind, severity, detail: messages[`${kind}Detail`]() },
+          (guest, total) =>
+            messages[kind]({
+              guests: total === 1 ? guest : messages.guestCount({ count: formatCount(total) }),
+              count: total,
+            }),
+        ),
       ),
     ],
     notChecked: count === 0 ? [] : [messages.backupsNotChecked({ count })],

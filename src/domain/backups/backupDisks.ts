@@ -27,13 +27,24 @@ export function isSavedDisk(
   });
 }
 
+/** A disk that was both moved and enlarged cannot be told from a new one. */
+function mayBeMovedDisk(disk: ProfileDisk, saved: readonly BackupDisk[]): boolean {
+  return saved.some(
+    ({ key, volume, sizeBytes }) =>
+      key === disk.key &&
+      disk.storage !== null &&
+      !volume?.startsWith(`${disk.storage}:`) &&
+      (disk.sizeBytes ?? 0) > (sizeBytes ?? 0),
+  );
+}
+
 /** Whether the newest usable backup in a place holds a disk, or `null` if its content is not known. */
 export function holdsDisk(
   { disks: saved }: BackupCopy,
   disk: ProfileDisk,
   all: readonly ProfileDisk[],
 ): boolean | null {
-  if (saved !== null) return isSavedDisk(disk, all, saved);
+  if (saved !== null) return isSavedDisk(disk, all, saved) || (mayBeMovedDisk(disk, saved) ? null : false);
   if (!disk.isBackedUp) return false;
   const isOnlyDisk = all.every((other) => other.key === disk.key || !other.isBackedUp);
   return isOnlyDisk || disk.key === 'rootfs' ? true : null;

@@ -59,7 +59,7 @@ export function backupHealthOf(guest: HealthInput): BackupHealth {
   const isJobHealthy =
     state === 'unknown' || ['running', 'notRun', 'ok'].includes(state) || isTemplateWithoutJob(guest);
   if (!isJobHealthy || backup?.state === 'newestCorrupt' || findRisks(guest).length > 0) return 'atRisk';
-  return state === 'unknown' || backup?.reason != null ? 'unknown' : 'ok';
+  return state === 'unknown' || (backup?.reason ?? backup?.possiblySharedStorage) != null ? 'unknown' : 'ok';
 }
 
 /** Returns what keeps a guest's result from being `ok`, as whole sentences. */
@@ -84,7 +84,10 @@ export function explainBackupHealth(guest: HealthInput): string[] {
     state === 'unknown'
       ? backupJobState({ state, reason }).explanation
       : jobs[state]();
-  return [...new Set([stored, job, ...findRisks(guest)].filter((problem) => problem !== null))];
+  const storage = backup?.possiblySharedStorage;
+  const doubt =
+    storage === undefined ? null : messages.possiblySharedHardware({ storage: plainText(storage, 80) });
+  return [...new Set([stored, job, doubt, ...findRisks(guest)].filter((problem) => problem !== null))];
 }
 
 /** Whether a guest is a template that no job backs up, which is normal. */
@@ -112,8 +115,12 @@ function copyProblems({ backup, state, copies = [] }: HealthInput): string[] {
       ? [messages.copyDamaged({ place: placeLabel(copy) })]
       : []),
     ...(copy.lastFailure === null || state === 'failed' ? [] : [explainFailure(copy)]),
-    ...(copy.behindSinceMs === null ? [] : [messages.copyBehind({ place: placeLabel(copy) })]),
+    ...(copy.behindSinceMs === null ? [] : [explainLag(copy)]),
   ]);
+}
+
+function explainLag(copy: BackupCopy): string {
+  return (copy.isJobOff ? messages.copyStopped : messages.copyBehind)({ place: placeLabel(copy) });
 }
 
 function explainFailure(copy: BackupCopy): string {
@@ -184,8 +191,7 @@ function currentCopyState(copy: BackupCopy): StateView {
   const problem = backupVerdictState({ storage: place, verdict: copy.verdict ?? undefined });
   if (problem !== null && copy.verdict !== 'unfinished') return problem;
   if (copy.lastFailure !== null) return stateView(messages.failed, 'warn', 'warning', explainFailure(copy));
-  if (copy.behindSinceMs !== null)
-    return stateView(messages.behind, 'warn', 'warning', messages.copyBehind({ place }));
+  if (copy.behindSinceMs !== null) return stateView(messages.behind, 'warn', 'warning', explainLag(copy));
   if (problem !== null) return problem;
   if (
     copy.verification !== 'ok' &&

@@ -15,6 +15,10 @@ export const backupHealthMessages = defineMessages('backupHealth', {
     'Its backups are on the same pool or server as {storage}, so one failure would destroy both. Back it up to other hardware.',
   unsavedDisks: 'No backup contains {disks} yet.',
   lastFailure: 'The last backup to {place} failed with "{error}".',
+  possiblySharedHardware:
+    'Its backups may be on the same pool or server as {storage}. Declare where they are in the setting "locations".',
+  copyStopped:
+    'The copy on {place} is out of date, because its job was disabled or removed. Restore the job, or delete the old copy.',
   copyDamaged: 'The newest copy on {place} failed verification, or may share damaged data.',
   copyBehind: 'The copy on {place} lacks backups that its sync job should have copied.',
 

@@ -47,13 +47,17 @@ export const dataLossMessages = defineMessages('dataLoss', {
   disksNotSaved: 'The data on {disks} is lost, because the source of the restore does not contain it.',
   otherSource: 'The copy on {place} may hold that data, but lacks another disk.',
   disksMayBeLost: 'It is not known whether the lost hardware holds {disks}.',
-  contentUnknown: 'The content of the backup could not be read, so it may lack {disks}.',
+  contentUnknown: 'It could not be confirmed that the backup contains {disks}.',
   copyMayBeLost: 'The backups on {place} may be on the lost hardware.',
   placeFailed: '{place} does not respond, so its backups may be lost too.',
   replicasUnknown: 'The replication jobs could not be read.',
   replicaUnconfirmed: 'The replica on {node} could not be confirmed. Check its job and its storage.',
   fromReplica: 'It can be started from its replica on {node}.',
   sourceBehind: 'The copy on {place} is behind. Its newest usable backup is from {time}.',
+  serverLost: 'The server of {place} is lost. Set up a new one with the existing data before you restore.',
+  dataLocation: 'The data was in {location}.',
+  olderBackups:
+    'Only the newest usable backup in each place is considered. An older one may contain a disk that it lacks.',
   fromBucket:
     '{place} is an S3 bucket. A new backup server can reuse it, given the credentials of the bucket.',
   fromUnplugged: '{place} is an unplugged drive, which is assumed to be kept in another place.',

@@ -61,7 +61,7 @@ export function predictDataLoss(target: LossTarget, input: LossInput): DataLoss 
     ),
     isComplete: clusters.every(({ hasAllGuests, map }) => hasAllGuests && map !== null),
     ...(own?.lastKnownAtMs !== undefined && { lastKnownAtMs: own.lastKnownAtMs }),
-    storages: own?.map == null ? [] : listSourceStorages(guests, own.map),
+    storages: own === undefined ? [] : results.flatMap(({ storages }) => storages),
     warnings: [...new Set(results.flatMap(({ warnings }) => warnings))],
     unknown: [
       ...new Set(results.flatMap(({ unknown }) => unknown)),
@@ -76,14 +76,14 @@ function predictCluster(
   target: LossTarget,
   cluster: LossCluster,
   { servers, otherKeys, nowMs }: LossInput,
-): Pick<DataLoss, 'guests' | 'warnings' | 'unknown'> {
+): Pick<DataLoss, 'guests' | 'storages' | 'warnings' | 'unknown'> {
   const { key, map, replicas, lastKnownAtMs } = cluster;
   if (map === null) {
     const notes = [messages.storagesUnknown({ cluster: key })];
     const guests = cluster.guests.map((guest) =>
       guestLossSchema.parse({ ...guest, outcome: 'unknown', source: null, notes }),
     );
-    return { guests, warnings: [], unknown: notes };
+    return { guests, storages: [], warnings: [], unknown: notes };
   }
   const hardware = new LostHardware(target, map);
   const scenario: Scenario = {
@@ -99,10 +99,17 @@ function predictCluster(
   if (lastKnownAtMs !== undefined)
     unknown.unshift(messages.lastSeen({ cluster: key, time: formatDayAndTime(lastKnownAtMs) }));
   if (hardware.isWholeCluster) unknown.push(messages.otherCluster());
-  return { guests, warnings: explainFurtherLosses(target, cluster.guests, scenario), unknown };
+  if (guests.some(({ outcome }) => outcome === 'partlyRestorable')) unknown.push(messages.olderBackups());
+  return {
+    guests,
+    storages: listSourceStorages(guests, hardware),
+    warnings: explainFurtherLosses(target, cluster.guests, scenario),
+    unknown,
+  };
 }
 
-function listSourceStorages(guests: DataLoss['guests'], map: StorageMap): DataLoss['storages'] {
+function listSourceStorages(guests: DataLoss['guests'], hardware: LostHardware): DataLoss['storages'] {
+  const { map } = hardware;
   const sources = new Map(
     guests.flatMap(({ source }) =>
       source === null ? [] : [[source.storage ?? placeLabel(source), source] as const],
@@ -110,20 +117,21 @@ function listSourceStorages(guests: DataLoss['guests'], map: StorageMap): DataLo
   );
   return [...sources].map(([name, source]) => {
     const server = map.site.servers.find((candidate) => candidate.name === source.server);
-    // A bucket is read through a new server, whose address is not known yet.
-    const connection = map.mediumOf(source) === 's3' ? undefined : server;
-    return storageSiteSchema.parse(
-      map.storage(source.storage) ?? {
-        ...source,
-        ...connection,
-        name,
-        type: 'pbs',
-        hardware: 'remote',
-        isShared: true,
-        holdsBackups: true,
-        holdsDisks: false,
-      },
-    );
+    const synced = {
+      ...source,
+      ...server,
+      name,
+      type: 'pbs',
+      hardware: 'remote',
+      isShared: true,
+      holdsBackups: true,
+      holdsDisks: false,
+    };
+    const storage = storageSiteSchema.parse(map.storage(source.storage) ?? synced);
+    // The address of the server that replaces a lost one is not known yet.
+    return hardware.isServerLost(source)
+      ? { ...storage, address: null, port: null, fingerprint: null }
+      : storage;
   });
 }
 

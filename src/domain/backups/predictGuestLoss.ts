@@ -1,11 +1,14 @@
 import { formatNameList } from '../../base/format.ts';
 import { formatDayAndTime } from '../../base/formatTime.ts';
+import { joinSentences } from '../../base/text.ts';
 import { parseVolumeId } from '../../base/volumeId.ts';
 import type { ProfileDisk } from '../../contract/model/guests/guestProfile.ts';
+import type { BackupCopy } from '../../contract/model/storage/backupCopy.ts';
 import type { GuestCoverage } from '../../contract/model/storage/backupCoverage.ts';
 import type { GuestLoss } from '../../contract/model/storage/dataLoss.ts';
 import type { Fate, LostHardware } from '../hardware/lostHardware.ts';
 import { part } from '../hardware/parts.ts';
+import { isInDirectory } from '../hardware/siteEvidence.ts';
 import { placeLabel } from './backupHealth.ts';
 import { dataLossMessages as messages } from './dataLossMessages.ts';
 import { describeDisks } from './lossStates.ts';
@@ -31,7 +34,7 @@ export function predictGuestLoss(guest: GuestCoverage, scenario: Scenario): Gues
   const { cluster, vmid, kind = 'unknown', name, node, profile, setup } = guest;
   const { outcome, source, lostDisks = [], notes } = decision;
   const isIntact = decision.lostDisks === undefined;
-  const timeMs = isIntact ? null : (source?.timeMs ?? null);
+  const timeMs = isIntact || source?.doubt != null ? null : (source?.timeMs ?? null);
   return {
     cluster,
     vmid,
@@ -67,7 +70,8 @@ function decide(guest: GuestCoverage, scenario: Scenario): Decision | null {
       notes: [messages.disksUnknown()],
     };
   }
-  const withFate = (fate: Fate) => disks.filter((disk) => hardware.fateOfDisk(disk, guest.node) === fate);
+  const volumes = [...disks, ...(guest.profile?.unusedDisks ?? [])];
+  const withFate = (fate: Fate) => volumes.filter((disk) => hardware.fateOfDisk(disk, guest.node) === fate);
   const lost = withFate('lost');
   const endangered = withFate('unknown');
   const affected = [...lost, ...endangered];
@@ -75,6 +79,8 @@ function decide(guest: GuestCoverage, scenario: Scenario): Decision | null {
     return decideForIntactGuest(guest, backups, hardware);
   const sources = [...backups, ...replicaSources(guest, affected, scenario)];
   const decision = decideForLostDisks(sources, lost, endangered);
+  const needsRestore =
+    hardware.isWholeCluster || affected.some((disk) => decision.source?.holds(disk) !== false);
   const isCertainlyHit = lost.length > 0 || hardware.isWholeCluster;
   return {
     ...decision,
@@ -82,7 +88,7 @@ function decide(guest: GuestCoverage, scenario: Scenario): Decision | null {
     notes: [
       ...(sources.length === 0 ? explainNoSource(guest, hardware) : decision.notes),
       ...(endangered.length > 0 ? [messages.disksMayBeLost({ disks: describeDisks(endangered) })] : []),
-      ...explainRest(guest, withFate('survives'), decision.source, hardware),
+      ...(needsRestore ? explainRest(guest, withFate('survives'), decision.source, hardware) : []),
     ],
   };
 }
@@ -113,7 +119,14 @@ function decideForLostDisks(
   const doubts = sources.flatMap(({ doubt }) => doubt ?? []);
   if (source === undefined) {
     const lostDisks = lost.filter((disk) => sources.every(({ holds }) => holds(disk) === false));
-    return { outcome: sources.length === 0 ? 'lost' : 'unknown', lostDisks, notes: doubts };
+    // In a real loss, a doubtful source is still the one to try.
+    const [candidate] = sources.toSorted((a, b) => (b.timeMs ?? 0) - (a.timeMs ?? 0));
+    return {
+      outcome: sources.length === 0 ? 'lost' : 'unknown',
+      source: candidate,
+      lostDisks,
+      notes: doubts,
+    };
   }
   const lostDisks = lost.filter((disk) => source.holds(disk) === false);
   const unverified = affected.filter((disk) => source.holds(disk) === null);
@@ -179,20 +192,39 @@ function explainOtherSource({ doubt, copy, replica }: RestoreSource): string {
   return doubt ?? messages.otherSource({ place: copy === null ? (replica?.node ?? '') : placeLabel(copy) });
 }
 
-function explainSource(source: RestoreSource | undefined, { map }: LostHardware): string[] {
-  if (source?.replica != null) return [messages.fromReplica({ node: source.replica.node })];
+function explainSource(source: RestoreSource | undefined, hardware: LostHardware): string[] {
+  if (source?.replica != null)
+    return source.doubt !== null ? [] : [messages.fromReplica({ node: source.replica.node })];
   if (source?.copy == null) return [];
   const place = placeLabel(source.copy);
-  const medium = map.mediumOf(source.copy);
+  const medium = hardware.map.mediumOf(source.copy);
   return [
     ...(source.needsKey ? [messages.needsKeyNote({ place })] : []),
     ...(source.copy.behindSinceMs === null || source.timeMs === null
       ? []
       : [messages.sourceBehind({ place, time: formatDayAndTime(source.timeMs) })]),
+    ...(medium !== 's3' && hardware.isServerLost(source.copy)
+      ? [explainLostServer(source.copy, hardware)]
+      : []),
     ...(medium === 's3' ? [messages.fromBucket({ place })] : []),
     ...(medium === 'unplugged' ? [messages.fromUnplugged({ place })] : []),
     ...(source.copy.staleReason === null ? [] : [messages.lastKnown({ place })]),
   ];
+}
+
+function explainLostServer(copy: BackupCopy, { map }: LostHardware): string {
+  const host = map.hostOf(copy);
+  const datastore = host?.server?.datastores.find(({ name }) => name === copy.datastore);
+  const mounts = host?.identity.guests.flatMap(({ profile }) => profile?.disks ?? []) ?? [];
+  const path = datastore?.path ?? '';
+  const mount = mounts.find(
+    ({ mountPath }) => mountPath !== null && mountPath !== '/' && isInDirectory(path, mountPath),
+  );
+  const location = mount?.volume ?? datastore?.path ?? null;
+  return joinSentences(
+    messages.serverLost({ place: placeLabel(copy) }),
+    location && messages.dataLocation({ location }),
+  );
 }
 
 /** Names what a restore neither brings back nor needs to. */
@@ -204,7 +236,7 @@ function explainRest(
 ): string[] {
   const notes: string[] = [];
   const storages = formatNameList([...new Set(surviving.map(({ storage, volume }) => storage ?? volume))], 3);
-  if (surviving.length > 0)
+  if (surviving.length > 0 && (hardware.isWholeCluster || source?.copy != null))
     notes.push((hardware.isWholeCluster ? messages.disksSurvive : messages.otherDisksRemain)({ storages }));
   if (profile === undefined || source === undefined) return notes;
   if (source.copy !== null && profile.rootOnly.length > 0)

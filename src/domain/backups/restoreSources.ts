@@ -85,7 +85,8 @@ function doubtAbout(copy: BackupCopy, { hardware, hasFailed }: Scenario): string
   if (hardware.fateOfCopy(copy) === 'unknown') return messages.copyMayBeLost({ place });
   if (copy.usableMs === null && copy.verdict === 'unknown')
     return messages.uncheckedStorages({ storages: place });
-  return hasFailed(copy) && hardware.map.mediumOf(copy) !== 's3' ? messages.placeFailed({ place }) : null;
+  const needsServer = hardware.map.mediumOf(copy) !== 's3' && !hardware.isServerLost(copy);
+  return hasFailed(copy) && needsServer ? messages.placeFailed({ place }) : null;
 }
 
 /** Returns the replicas that may hold one of a guest's lost disks. */

@@ -15,18 +15,19 @@ export class SharedHardware {
     this.map = map;
   }
 
-  /** Returns a storage of the guest whose loss would certainly take all of its recent backups, or `null`. */
+  /** Returns a storage of the guest whose loss would take all of its recent backups, or with `unknown` may do so. */
   findStorage(
     node: string | null,
     disks: readonly ProfileDisk[],
     copies: readonly BackupCopy[],
+    fate: 'lost' | 'unknown' = 'lost',
   ): string | null {
     const newestMs = Math.max(...copies.flatMap(({ usableMs }) => usableMs ?? []));
     const recent = copies.filter(({ usableMs }) => usableMs !== null && newestMs - usableMs <= maxLagMs);
     if (recent.length === 0 || node === null) return null;
     const storages = disks.flatMap(({ storage, isBackedUp }) => (isBackedUp ? (storage ?? []) : []));
     const takesBackups = (storage: string): boolean =>
-      recent.every((copy) => this.#lossOf(storage, node).fateOfCopy(copy) === 'lost');
+      recent.every((copy) => ['lost', fate].includes(this.#lossOf(storage, node).fateOfCopy(copy)));
     return storages.find(takesBackups) ?? null;
   }
 

@@ -24,7 +24,8 @@ const minDataDiskBytes = 100 * 1024 ** 3;
 const virtualCpu =
   /QEMU|KVM|^Intel (?:Xeon|Core|Atom|Celeron)|^Westmere|^AMD (?:EPYC\S* Processor|Opteron \S+ \S*class)/i;
 const backupServerName = /pbs|backup/i;
-const fileServerName = /nas(?![a-z])|omv|openmediavault|unraid|xpenology|samba|smb|nfs|file-?s(?:erver|rv)/i;
+const fileServerName =
+  /nas(?![a-z])|truenas|storage|rockstor|omv|openmediavault|unraid|xpenology|samba|smb|nfs|file-?s(?:erver|rv)/i;
 
 /** Compares a host with every node and guest. One sign only suggests a match; its address, or two signs, prove it. */
 export function identifyHost(host: StorageHost, site: Site): HostIdentity {
@@ -76,11 +77,16 @@ function matchGuest(host: StorageHost, spaces: readonly Space[], guest: SiteGues
   const isVirtual = virtualCpu.test(machine?.cpuModel ?? '') && guest.kind === 'qemu';
   const hasSize = hasSizeOf(host, guest);
   const hasSameStart = hasBootTime && (isVirtual || hasSize || hasAddress);
-  if ([hasAddress, hasName, hasSameStart].filter(Boolean).length > 1) return 'certain';
+  if ([hasAddress, hasName, hasSameStart || (hasSize && !hasOtherAddress)].filter(Boolean).length > 1)
+    return 'certain';
   if (hasOtherAddress) return 'none';
   if (hasAddress || hasSameStart || (hasName && hasBootTime)) return 'possible';
   if (!hasSize && hasMoreMemoryThan(host, guest)) return 'none';
-  const looksAlike = hasName || hasSize || hasRoleName(host, guest) || hasDiskFor(spaces, guest);
+  const canHoldData = hasRoomFor(spaces, guest);
+  // A guest that hides its address and has disks or a controller of its own is the usual virtual NAS.
+  const isLikeNas = machine == null && canHoldData && hasOwnDrives(guest, addresses.length === 0);
+  const looksAlike =
+    hasName || isLikeNas || (hasSize && canHoldData) || hasRoleName(host, guest) || hasDiskFor(spaces, guest);
   return looksAlike ? 'possible' : 'none';
 }
 
@@ -106,7 +112,29 @@ function hasMoreMemoryThan({ server }: StorageHost, { kind, setup }: SiteGuest):
 function hasRoleName({ server, storages }: StorageHost, { name }: SiteGuest): boolean {
   // A server that reports its own hardware has been compared by better evidence.
   if (server?.machine?.cpuCount != null && !virtualCpu.test(server.machine.cpuModel ?? '')) return false;
-  return storages.some(({ type }) => (type === 'pbs' ? backupServerName : fileServerName).test(name ?? ''));
+  return storages.some(
+    (storage) =>
+      (storage.type === 'pbs' ? backupServerName : fileServerName).test(name ?? '') ||
+      storage.name.toLowerCase().split(/[-_.]/)[0] === name?.toLowerCase(),
+  );
+}
+
+function hasRoomFor(spaces: readonly Space[], { profile }: SiteGuest): boolean {
+  if (profile === undefined || profile.hostDevices.length > 0) return true;
+  const totalBytes = profile.disks.reduce(
+    (sum, { sizeBytes }) => sum + (sizeBytes || Number.POSITIVE_INFINITY),
+    0,
+  );
+  return spaces.length === 0 || spaces.some((space) => space.totalBytes <= totalBytes);
+}
+
+/** @param countsControllers whether a PCI device counts, although it may be a graphics or network card. */
+function hasOwnDrives({ profile }: SiteGuest, countsControllers: boolean): boolean {
+  const hasController = profile?.hostDevices.some((key) => key.startsWith('hostpci')) === true;
+  return (
+    (countsControllers && hasController) ||
+    profile?.disks.some(({ volume }) => volume.startsWith('/dev/')) === true
+  );
 }
 
 function hasDiskFor(spaces: readonly Space[], { profile }: SiteGuest): boolean {

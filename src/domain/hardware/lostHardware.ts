@@ -51,6 +51,18 @@ export class LostHardware {
     return this.fateOf(this.map.placesOfCopy(copy));
   }
 
+  /** Whether the server of a copy loses its own system, so that any surviving data needs a new server. */
+  isServerLost(copy: BackupCopy): boolean {
+    const host = this.map.hostOf(copy);
+    if (host === undefined) return false;
+    const { nodes, guests, isCertain } = host.identity;
+    if (this.#destroyed.get(part.host(host.name)) === 'lost') return true;
+    const losesDisk = guests.some(({ profile, node }) =>
+      profile?.disks.some((disk) => disk.isBackedUp && this.fateOfDisk(disk, node) === 'lost'),
+    );
+    return isCertain && (this.isWholeCluster || losesDisk || this.fateOf(nodes.map(part.root)) === 'lost');
+  }
+
   /** Repeats until nothing gets worse, because uncertain places can form a cycle. */
   #propagate(): void {
     for (let hasChanged = true; hasChanged; ) {

@@ -40,6 +40,8 @@ const nodeSchema = z.object({
   zfsPools: z.array(poolSchema),
   volumeGroups: z.array(poolSchema),
   devices: z.array(deviceSchema),
+  /** The path of each directory mapping. */
+  directories: z.record(z.string(), z.string()),
 });
 export type NodeEvidence = z.infer<typeof nodeSchema>;
 
@@ -114,6 +116,7 @@ export function unreadNode(name: string): NodeEvidence {
     zfsPools: [],
     volumeGroups: [],
     devices: [],
+    directories: {},
   };
 }
 

@@ -87,8 +87,10 @@ export class StorageMap {
     return nodes.map((own) => part.storage(name, own));
   }
 
-  placesOfDisk({ storage, volume }: Pick<ProfileDisk, 'storage' | 'volume'>, node: string | null): Places {
-    if (storage !== null) return this.partsOfStorage(storage, node);
+  placesOfDisk(disk: Pick<ProfileDisk, 'storage' | 'volume'>, node: string | null): Places {
+    if (disk.storage !== null) return this.partsOfStorage(disk.storage, node);
+    const volume =
+      this.site.evidence.nodes.find(({ name }) => name === node)?.directories[disk.volume] ?? disk.volume;
     const declared = this.#declarations.find(({ path }) => path !== undefined && isInDirectory(volume, path));
     return (
       this.#declaredPlaces(declared, { id: declared?.path ?? volume, path: null, space: null }, node) ??
@@ -100,6 +102,13 @@ export class StorageMap {
     if (storage !== null) return this.partsOfStorage(storage, node);
     const id = part.datastore(server ?? '', datastore ?? '');
     return [this.storedOn.has(id) ? id : part.host(server ?? '')];
+  }
+
+  /** Returns the machine that serves a copy, unless it is in a directory. */
+  hostOf({ server, storage }: BackupCopy): LocatedHost | undefined {
+    return this.hosts.find(
+      (host) => host.server?.name === server || host.storages.some(({ name }) => name === storage),
+    );
   }
 
   /** Returns the kind of datastore that holds a copy, if its server is monitored. */
@@ -144,6 +153,7 @@ export class StorageMap {
     // A directory can be marked as shared although it is on the nodes' own disks.
     const found = (path === null ? [] : this.nodes).flatMap((node) => {
       const places = this.#poolsOf(node).placesOfDirectory(path, data.space, data.id);
+      if (this.nodes.length === 1) return places;
       const [only = ''] = places;
       return places.length === 1 && (this.storedOn.has(only) || !only.includes('/own:')) ? only : [];
     });
@@ -255,9 +265,11 @@ export class StorageMap {
     const filled = disks.filter(({ sizeBytes }) => fillsDevice(space, sizeBytes));
     if (filled.length > 0) return filled.flatMap(placesOf);
     // Disks behind a passed-through controller or USB port are in the node, but in none of its pools.
-    const passedThrough = profile.hostDevices.some((key) => !key.startsWith('virtiofs'))
-      ? [part.pool(node ?? '', 'own', `guest-${vmid}`)]
-      : [];
+    const passedThrough =
+      profile.hostDevices.length > 0 ? [part.pool(node ?? '', 'own', `guest-${vmid}`)] : [];
+    // A USB device is often no disk.
+    if (passedThrough.length > 0 && profile.hostDevices.every((key) => key.startsWith('usb')))
+      passedThrough.push(part.elsewhere);
     const large = disks.filter(({ sizeBytes }) => isLargeEnough(sizeBytes));
     const totalBytes = disks.reduce((sum, { sizeBytes }) => sum + (sizeBytes ?? 0), 0);
     // The guest can combine several disks, which excludes its much smaller system disk.

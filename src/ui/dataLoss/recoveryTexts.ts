@@ -102,7 +102,7 @@ export function attachCommand(storage: StorageSite): string | null {
       port,
       datastore,
       namespace,
-      fingerprint,
+      fingerprint: address === null ? 'FINGERPRINT' : fingerprint,
       'encryption-key': key && 'KEY_FILE',
       username: 'recovery@pbs!restore',
     },
@@ -110,9 +110,9 @@ export function attachCommand(storage: StorageSite): string | null {
     cifs: { share, subdir: subdirectory, username: 'USER' },
   };
   const own = optionsByType[type ?? ''];
-  if (own === undefined || address === null) return null;
+  if (own === undefined) return null;
   const options = Object.entries({
-    server: address,
+    server: address ?? 'NEW_SERVER',
     ...own,
     content: 'backup',
     'prune-backups': 'keep-all=1',

@@ -236,7 +236,13 @@ function nextStep(model: FleetModel, { id }: ClusterEntry, item: AttentionItem):
   if (kind === 'failureTolerance') return { label: messages.whatIf(), action: { kind: 'whatIf', id } };
   if (kind === 'rebootPending') return { label: messages.showUpdates(), action: { kind: 'updates', id } };
   if (
-    ['excludedDisks', 'unsavedDisks', 'backupOnSameHardware'].includes(kind) ||
+    [
+      'excludedDisks',
+      'unsavedDisks',
+      'backupOnSameHardware',
+      'stoppedCopies',
+      'backupLocationUnknown',
+    ].includes(kind) ||
     (kind === 'noBackup' && guestId !== null)
   )
     return open(messages.showBackups(), guestId ?? id, 'backups');

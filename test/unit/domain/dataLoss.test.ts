@@ -161,6 +161,7 @@ describe('the prediction of lost data', () => {
   for (const [change, config, lostKeys] of [
     ['was added', { ...saved, scsi2: 'ceph:c,size=8G' }, ['scsi2']],
     ['was replaced', { ...saved, scsi1: 'ceph:c,size=500G' }, ['scsi1']],
+    ['is detached', { ...saved, unused0: 'ceph:c' }, ['unused0']],
     ['was resized', { ...saved, scsi1: 'ceph:b,size=500G' }, []],
     ['was moved', { ...saved, scsi1: 'zfs:c,size=100G' }, []],
     ['changed its bus', { scsi0: saved.scsi0, virtio1: saved.scsi1 }, []],
@@ -181,6 +182,20 @@ describe('the prediction of lost data', () => {
       predict(wholeCluster, [buildCoverage(100, { profile: vm(saved) })]).guests[0]?.outcome,
       'unknown',
     );
+  });
+
+  it('names a backup that outlives its server, but not the address of that server', () => {
+    const server = buildCoverage(101, { copies: [], profile: vm({ scsi0: 'nas:a' }) });
+    const guest = buildCoverage(100, { copies: [buildCopy('pbs', { staleReason: 'timeout' })] });
+    const seen = { 101: { addresses: ['10.0.0.9'], bootedAtMs: null, stoppedSinceMs: null } };
+    const result = predict(wholeCluster, [guest, server], {
+      seen,
+      failedStorages: [{ name: 'pbs', node: null }],
+    });
+    assert.partialDeepStrictEqual(result, {
+      guests: [{ vmid: 100, outcome: 'restorable', notes: [messages.serverLost({ place: 'pbs' })] }],
+      storages: [{ name: 'pbs', address: null }],
+    });
   });
 
   it('does not rely on a storage that has failed too', () => {

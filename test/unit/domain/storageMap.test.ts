@@ -73,6 +73,16 @@ describe('a backup directory, when the pool of the guests is lost', () => {
       assert.equal(map.invalidDeclarations.length, on === 'storage:typo' ? 1 : 0);
     });
 
+  it('is only suspected of sharing the pool if it matches no disk', () => {
+    const shared = new SharedHardware(mapOf('/backups', space(100, 40)));
+    const { disks } = toGuestProfile('qemu', { scsi0: 'vms:a' });
+    const copies = [buildCopy('dumps', { node: 'pve1' })];
+    assert.deepEqual(
+      [shared.findStorage('pve1', disks, copies), shared.findStorage('pve1', disks, copies, 'unknown')],
+      [null, 'vms'],
+    );
+  });
+
   it('puts its guest at risk unless a recent copy is elsewhere', () => {
     const shared = new SharedHardware(mapOf('/var/lib/vz', space(520, 500)));
     const { disks } = toGuestProfile('qemu', { scsi0: 'vms:vm-100-disk-0,size=8G' });
@@ -127,6 +137,15 @@ describe('a backup server, when the node is lost', () => {
       { name: 'vault', server: {}, config: { scsi0: 'vms:a,size=32G' } },
       'unknown',
     ],
+    'a guest has its name and size': [{ name: 'vault', server: {}, seen: { bootedAtMs: 1e9 } }, 'lost'],
+    'a small guest only has its size': [
+      { server: {}, seen: { bootedAtMs: 1e9 }, config: { scsi0: 'vms:a,size=32G' } },
+      'survives',
+    ],
+    'a guest without a known address has physical disks': [
+      { config: { scsi1: '/dev/sdc,size=2000G' } },
+      'unknown',
+    ],
     'a guest only has its size and start time': [{ server: {} }, 'unknown'],
     'a guest only has its name': [{ name: 'pbs', address: 'pbs.hosted.example.net' }, 'unknown'],
     'the guest named like it has another address': [
@@ -157,4 +176,24 @@ describe('a backup server, when the node is lost', () => {
     });
     assert.deepEqual([fateOfDumps(map, { node: 'pve1' }), fateOfDumps(map)], ['lost', 'survives']);
   });
+});
+
+describe('a directory of the node that a guest uses', () => {
+  const map = buildStorageMap([vms], { nodes: [node({ directories: { photos: '/rpool/photos' } })] });
+  for (const [kind, config] of [
+    ['lxc', { mp0: '/rpool/photos,mp=/photos', mp1: '/dev/dri,mp=/dev/dri' }],
+    [
+      'lxc',
+      { lxc: ['/rpool/photos', '/dev/ttyUSB0'].map((path) => ['lxc.mount.entry', `${path} x none bind`]) },
+    ],
+    ['qemu', { virtiofs0: 'photos,cache=auto' }],
+  ] as const)
+    it(`is lost with its pool if it is attached through ${Object.keys(config)[0]}`, () => {
+      const loss = new LostHardware({ storage: 'vms' }, map);
+      const { disks } = toGuestProfile(kind, config);
+      assert.deepEqual(
+        disks.map((disk) => [disk.isBackedUp, loss.fateOfDisk(disk, 'pve1')]),
+        [[false, 'lost']],
+      );
+    });
 });

@@ -49,6 +49,8 @@ export interface SyncRoute {
 export interface CopyPlace {
   readonly place: Place;
   readonly from: Place;
+  /** Whether it only keeps the copies of a sync job that was removed. */
+  readonly isJobRemoved?: boolean;
 }
 
 /** A server counts as unreachable after this many failed polls in a row. */
@@ -61,6 +63,7 @@ export class BackupTopology {
   readonly servers: readonly Server[];
   readonly uses: readonly StorageUse[];
   readonly routes: readonly SyncRoute[];
+  readonly #formerRoutes: readonly SyncRoute[];
   readonly #usesByCluster: ReadonlyMap<string, readonly StorageUse[]>;
   readonly #isReportedDown: (use: StorageUse) => boolean;
   readonly #copies = new Map<Place, CopyPlace[]>();
@@ -77,6 +80,9 @@ export class BackupTopology {
       configs.flatMap((config) => (config.type === 'pbs' ? this.#toUse(cluster, config) : [])),
     );
     this.#usesByCluster = groupBy(this.uses, ({ cluster }) => cluster);
+    this.#formerRoutes = servers.flatMap((server) =>
+      server.state.formerSyncs.flatMap(({ job, remotes }) => this.#toRoute(server, job, remotes) ?? []),
+    );
     this.routes = servers.flatMap((server) =>
       server.state.jobs.flatMap((job) => this.#toRoute(server, job) ?? []),
     );
@@ -92,25 +98,26 @@ export class BackupTopology {
     if (cached !== undefined) return cached;
     const found: CopyPlace[] = [];
     const queue = [origin];
-    for (const from of queue)
-      for (const route of this.routes) {
-        const place = targetOf(route, from);
-        // Jobs that copy in a circle would nest namespaces without end.
-        if (
-          place?.server === undefined ||
-          queue.some((known) => isSameDatastore(known, place) && isWithin(place.ns, known.ns))
-        )
-          continue;
-        queue.push(place);
-        found.push({ place, from });
-      }
+    for (const routes of [this.routes, [...this.routes, ...this.#formerRoutes]])
+      for (const from of queue)
+        for (const route of routes) {
+          const place = targetOf(route, from);
+          // Jobs that copy in a circle would nest namespaces without end.
+          if (
+            place?.server === undefined ||
+            queue.some((known) => isSameDatastore(known, place) && isWithin(place.ns, known.ns))
+          )
+            continue;
+          queue.push(place);
+          found.push({ place, from, isJobRemoved: routes !== this.routes });
+        }
     this.#copies.set(origin, found);
     return found;
   }
 
   /** Whether a place receives backups from anywhere but `from`, so that equal VMIDs may be different guests. */
-  isMixed({ place, from }: CopyPlace): boolean {
-    return this.routes.some((route) => {
+  isMixed({ place, from, isJobRemoved }: CopyPlace): boolean {
+    return [...this.routes, ...(isJobRemoved ? this.#formerRoutes : [])].some((route) => {
       if (!isSameDatastore(route.target, place) || !isWithin(place.ns, route.target.ns)) return false;
       const source = {
         ...route.source,
@@ -220,11 +227,11 @@ export class BackupTopology {
     return entries.find((entry) => entry.server.state.failureCount < maxFailures) ?? entries[0] ?? place;
   }
 
-  #toRoute(owner: Server, job: Job): SyncRoute | null {
+  #toRoute(owner: Server, job: Job, remotes = owner.state.remotes): SyncRoute | null {
     const { sync: settings } = job;
     if (settings === null) return null;
     const local = { server: owner, address: addressOf(owner), store: job.store, ns: job.ns };
-    const remote = owner.state.remotes.find(({ name }) => name === settings.remote);
+    const remote = remotes.find(({ name }) => name === settings.remote);
     const address = { host: null, port: null, fingerprint: null, instanceId: null, ...remote };
     const isLocal =
       settings.remote === null ||

@@ -118,7 +118,7 @@ export class ClusterServerBackups implements ServerBackups {
       const originals = groupsOf(source.place, vmid).flatMap(([, { snapshots }]) => snapshots);
       const isOwner = this.#isOwner(source, vmid);
       if (source.neighbors.length > 0 && (!isOwner || originals.length === 0)) continue;
-      for (const { place, isMixed } of source.copies) {
+      for (const { place, isMixed, isJobRemoved = false } of source.copies) {
         if (found.some((other) => isSamePlace(other.place, place))) continue;
         const isOriginal = (time: number | null): boolean =>
           originals.some((original) => original.time === time);
@@ -130,7 +130,7 @@ export class ClusterServerBackups implements ServerBackups {
         );
         if (listed.listing.volumes.length === 0 && behindSinceMs === null) continue;
         const storage = sources.find((other) => isSamePlace(other.place, place))?.config.name ?? null;
-        found.push({ ...listed, place, storage, behindSinceMs });
+        found.push({ ...listed, place, storage, behindSinceMs, isJobOff: isJobRemoved });
       }
     }
     return found;

@@ -25,6 +25,7 @@ import {
 const identityIntervalMs = 30 * 60_000;
 /** Short, so that an outage is known before the clusters report their storages as unavailable. */
 const firstRequestTimeoutMs = 6_000;
+const maxFormerSyncs = 50;
 const maxVerifications = 1_000;
 /** How often all snapshots are listed while the verification tasks cannot be read. */
 const relistIntervalMs = 6 * 3_600_000;
@@ -159,6 +160,7 @@ export class ServerReader implements Disposable {
       failureCount: 0,
       notChecked,
       datastores,
+      formerSyncs: findFormerSyncs(previous, jobs),
       jobs: jobs.filter(({ type, store }) => type !== 'gc' || datastores.some(({ name }) => name === store)),
       remotes: [...(remotes ?? previous.remotes)],
       verifications: [
@@ -224,6 +226,19 @@ function isStillVisible(
       ),
     )
   );
+}
+
+function findFormerSyncs(
+  { formerSyncs, jobs, remotes }: ServerState,
+  current: readonly Job[],
+): ServerState['formerSyncs'] {
+  const endsOf = ({ store, ns, sync }: Job): string =>
+    [store, ns, sync?.remote, sync?.remoteStore, sync?.remoteNs, sync?.isPush].join();
+  const active = new Set(current.map(endsOf));
+  const last = jobs
+    .filter(({ sync }) => sync !== null)
+    .map((job) => ({ job, remotes: remotes.filter(({ name }) => name === job.sync?.remote) }));
+  return [...formerSyncs, ...last].filter(({ job }) => !active.has(endsOf(job))).slice(-maxFormerSyncs);
 }
 
 /** Missing privileges hide jobs, and an unavailable datastore hides its garbage collection. */

@@ -52,6 +52,10 @@ const backendSchema = z.object({
 /** Where a datastore keeps its data. The known types are `filesystem` and `s3`. */
 export type DatastoreBackend = z.infer<typeof backendSchema>;
 
+const remotesSchema = z.array(
+  z.object({ name: z.string(), host: z.string(), port: number, fingerprint: text }),
+);
+
 const machineSchema = z.object({
   cpuModel: text,
   cpuCount: number,
@@ -164,7 +168,9 @@ export const serverStateSchema = z.object({
     .default(null),
   datastores: z.array(datastoreSchema),
   jobs: z.array(jobSchema),
-  remotes: z.array(z.object({ name: z.string(), host: z.string(), port: number, fingerprint: text })),
+  remotes: remotesSchema,
+  /** The sync jobs that were removed or redirected, each with its remote. Their copies still exist. */
+  formerSyncs: z.array(z.object({ job: jobSchema, remotes: remotesSchema })).default([]),
   /** The recent verification tasks, newest first. */
   verifications: z.array(z.object({ upid: z.string(), start: z.number(), isRunning: z.boolean() })),
 });
@@ -189,6 +195,7 @@ export const unreadServer: ServerState = {
   watched: null,
   datastores: [],
   jobs: [],
+  formerSyncs: [],
   remotes: [],
   verifications: [],
 };

@@ -24,7 +24,7 @@ import { isSelected } from '../../../pve/backupSelection.ts';
 import { hasSucceeded } from './backupHistory.ts';
 import { type BackupIndex, latest } from './backupIndex.ts';
 import { backupMessages } from './backupMessages.ts';
-import { type JudgedPlace, withFailures, withoutAliases } from './backupPlaces.ts';
+import { type JudgedPlace, withFailures, withoutAliases, withStoppedJobs } from './backupPlaces.ts';
 import { type GuestJobState, JobEvaluator, type JobStateInputs } from './guestJobState.ts';
 import type { StorageInputs } from './guestStorages.ts';
 import { guestStorages } from './guestStorages.ts';
@@ -119,7 +119,7 @@ export class BackupCoverage {
       ({ copy }) => !synced.some((other) => other.copy.storage === copy.storage),
     );
     const places = withFailures(
-      [...withoutAliases(direct), ...synced],
+      withStoppedJobs([...withoutAliases(direct), ...synced], coverage.jobs),
       this.#failures.get(guest.vmid) ?? new Map(),
     );
     const copies = places.map(({ copy }) => copy);
@@ -147,13 +147,17 @@ export class BackupCoverage {
   #findRisks(
     { vmid, node }: BackupCandidate,
     copies: readonly BackupCopy[],
-  ): Pick<BackupAvailability, 'sharedStorage' | 'unsavedDisks'> {
+  ): Omit<BackupAvailability, 'state' | 'reason' | 'health'> {
     const { disksOf, sharedHardware } = this.#inputs;
     const disks = disksOf(vmid);
-    const sharedStorage = sharedHardware?.findStorage(node, disks, copies) ?? null;
+    const suspected = sharedHardware?.findStorage(node, disks, copies, 'unknown') ?? null;
+    const sharedStorage = suspected && (sharedHardware?.findStorage(node, disks, copies) ?? null);
+    const hasStoppedCopy = copies.some(({ isJobOff, behindSinceMs }) => isJobOff && behindSinceMs !== null);
     const unsavedDisks = findUnsavedDisks(disks, copies).map(({ key }) => key);
     return {
       ...(sharedStorage !== null && { sharedStorage }),
+      ...(sharedStorage === null && suspected !== null && { possiblySharedStorage: suspected }),
+      ...(hasStoppedCopy && { hasStoppedCopy }),
       ...(unsavedDisks.length > 0 && { unsavedDisks }),
     };
   }
@@ -199,7 +203,7 @@ export class BackupCoverage {
           ({ presence }) => presence === null || presence === 'hidden' || presence === 'missing',
         ) ||
         coverage.storages.some(({ verdict = 'usable' }) => verdict !== 'usable') ||
-        coverage.backup.sharedStorage !== undefined;
+        (coverage.backup.sharedStorage ?? coverage.backup.possiblySharedStorage) !== undefined;
       const others = coverage.storages.flatMap(({ storage, content }) =>
         isSearching && content !== 'notVisible' ? storage : [],
       );
@@ -208,7 +212,13 @@ export class BackupCoverage {
             (name) => !coverage.storages.some(({ storage }) => storage === name),
           )
         : [];
-      for (const storage of [...scheduled, ...others, ...empty])
+      const stopped = coverage.storages.flatMap(({ storage, content }) =>
+        content !== 'notVisible' &&
+        coverage.jobs.some((job) => job.storage === storage && job.state === 'disabled')
+          ? storage
+          : [],
+      );
+      for (const storage of [...scheduled, ...stopped, ...others, ...empty])
         storages.set(storage, coverage.outdated.includes(storage) || storages.get(storage) === true);
     }
     return storages;

@@ -1,4 +1,5 @@
 import { type BackupCopy, backupCopySchema } from '../../../contract/model/storage/backupCopy.ts';
+import type { GuestBackupJob } from '../../../contract/model/storage/backupCoverage.ts';
 import { isOwnBackup } from '../../../domain/states/backupStates.ts';
 import type { BackupListing } from './backupListing.ts';
 import { type BackupEvidence, type JudgedBackup, judgeBackups, verificationTimeOf } from './judgeBackups.ts';
@@ -14,11 +15,15 @@ export interface JudgedPlace {
   readonly backups: readonly JudgedBackup[];
 }
 
-type Location = Partial<Pick<BackupCopy, 'node' | 'server' | 'datastore' | 'namespace' | 'behindSinceMs'>> &
+type Location = Partial<
+  Pick<BackupCopy, 'node' | 'server' | 'datastore' | 'namespace' | 'behindSinceMs' | 'isJobOff'>
+> &
   Pick<BackupCopy, 'storage' | 'staleReason'>;
 
 const dayMs = 86_400_000;
 const dayCount = 30;
+/** How far a copy may lag behind the guest's newest backup while its job is off. */
+const maxLagMs = 14 * dayMs;
 
 /** Judges the backups in one place. */
 export function judgePlace(
@@ -57,6 +62,7 @@ export function judgePlace(
       verification: newest === undefined ? null : verificationOf(newest),
       verifiedAtMs: verifiedAt === null ? null : verifiedAt * 1000,
       key: key === null ? null : shortKey(key),
+      isJobOff: location.isJobOff ?? false,
       behindSinceMs: location.behindSinceMs ?? null,
       staleReason,
     },
@@ -88,6 +94,25 @@ export function withFailures(
     backups,
     copy: { ...copy, lastFailure: failures.get(copy.storage ?? '') ?? null },
   }));
+}
+
+/** Marks the copies that have fallen behind because their job is off. */
+export function withStoppedJobs(
+  places: readonly JudgedPlace[],
+  jobs: readonly GuestBackupJob[],
+): JudgedPlace[] {
+  const newestMs = Math.max(...places.flatMap(({ copy }) => copy.usableMs ?? []));
+  return places.map((place) => {
+    const { copy, backups } = place;
+    const own = jobs.filter(({ storage }) => storage !== null && storage === copy.storage);
+    const isJobOff = (copy.isJobOff || own.length > 0) && own.every(({ state }) => state === 'disabled');
+    if (!isJobOff) return place;
+    const isBehind = copy.newestMs !== null && newestMs - copy.newestMs > maxLagMs;
+    return {
+      backups,
+      copy: { ...copy, isJobOff, behindSinceMs: isBehind ? copy.newestMs : copy.behindSinceMs },
+    };
+  });
 }
 
 /** Two storages can lead to the same datastore, which holds only one copy. */

@@ -46,7 +46,7 @@ export class GuestProfiles {
 
 /** Extracts the profile from a guest's configuration. */
 export function toGuestProfile(kind: 'qemu' | 'lxc', config: RawRow): GuestProfile {
-  const { values, disks, nics, createdAtSeconds } = parseGuestConfig(config);
+  const { values, disks, nics, rawMounts, createdAtSeconds } = parseGuestConfig(config);
   const hardware = parseGuestHardware(kind, config);
   const startup = parsePropertyString(values.startup ?? '');
   const keysWhere = (matches: (key: string, value: string) => boolean): string[] =>
@@ -55,9 +55,19 @@ export function toGuestProfile(kind: 'qemu' | 'lxc', config: RawRow): GuestProfi
       .sort();
   return {
     // A restored VM can boot without its EFI disk, but BitLocker needs the TPM state.
-    disks: disks
-      .filter((disk) => holdsGuestData(disk) && disk.role !== 'efi' && !systemMount.test(disk.volume))
-      .map(toProfileDisk),
+    disks: [
+      ...disks
+        .filter((disk) => holdsGuestData(disk) && disk.role !== 'efi' && !systemMount.test(disk.volume))
+        .map(toProfileDisk),
+      ...rawMounts
+        .filter((path) => !systemMount.test(path) && !path.startsWith('/dev/'))
+        .map((path) => toHostDirectory(path, path)),
+      ...keysWhere((key) => /^virtiofs\d+$/.test(key)).map((key) => {
+        const { head, pairs } = parsePropertyString(values[key] ?? '');
+        return toHostDirectory(key, head ?? pairs.get('dirid') ?? '');
+      }),
+    ],
+    unusedDisks: disks.filter(({ role }) => role === 'unused').map(toProfileDisk),
     networks: nics.map(({ key, bridge, mac, options }) => ({
       key,
       bridge,
@@ -69,9 +79,7 @@ export function toGuestProfile(kind: 'qemu' | 'lxc', config: RawRow): GuestProfi
     startup: values.startup ?? null,
     startOrder: readNumber(startup.pairs.get('order') ?? startup.head),
     hasAgent: hardware?.hasAgent === true,
-    hostDevices: keysWhere(
-      (key, value) => /^(?:hostpci|usb|virtiofs)\d+$/.test(key) && !/\bspice\b/i.test(value),
-    ),
+    hostDevices: keysWhere((key, value) => /^(?:hostpci|usb)\d+$/.test(key) && !/\bspice\b/i.test(value)),
     rootOnly: [
       ...disks.flatMap(({ key, isHostPath }) => (isHostPath ? key : [])),
       ...keysWhere((key, value) => isUnmappedDevice(key, value) || /^(?:hookscript|args|dev\d+)$/.test(key)),
@@ -93,6 +101,18 @@ function toProfileDisk({
 }: GuestDisk): ProfileDisk {
   const mountPath = key === 'rootfs' ? '/' : (options.get('mp') ?? null);
   return { key, volume, storage, sizeBytes, mountPath, isBackedUp, isReplicated };
+}
+
+function toHostDirectory(key: string, volume: string): ProfileDisk {
+  return {
+    key,
+    volume,
+    storage: null,
+    sizeBytes: null,
+    mountPath: null,
+    isBackedUp: false,
+    isReplicated: false,
+  };
 }
 
 /** Returns what a cluster lists about each guest, by VMID. */

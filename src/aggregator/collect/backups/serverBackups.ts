@@ -12,7 +12,7 @@ export interface ServerListing
 }
 
 /** A guest's synced copies in one place. */
-export interface SyncedListing extends ServerListing, Pick<BackupCopy, 'behindSinceMs'> {
+export interface SyncedListing extends ServerListing, Pick<BackupCopy, 'behindSinceMs' | 'isJobOff'> {
   /** The cluster's own storage for that place, if it has one. */
   readonly storage: string | null;
 }

@@ -1,4 +1,5 @@
 import { forEachBounded } from '../../../base/forEachBounded.ts';
+import { parsePropertyString } from '../../../base/propertyString.ts';
 import type { FleetRecords } from '../../../contract/model/fleet.ts';
 import { withoutPrefix } from '../../../domain/hardware/identifyHost.ts';
 import {
@@ -33,6 +34,8 @@ export async function readSiteEvidence(
   nowMs: number,
 ): Promise<Pick<SiteEvidence, 'nodes' | 'guests'>> {
   const resources = await pveApi.resources.read(get);
+  // Directory mappings exist since version 8.4.
+  const mappings = await orNull(pveApi.mappings.readAll(get, { type: 'dir' }));
   const nodes: NodeEvidence[] = [];
   await forEachBounded(records.nodes, maxConcurrentNodes, async ({ name, ip, online }) => {
     const before = previous?.nodes.find((node) => node.name === name) ?? unreadNode(name);
@@ -42,6 +45,7 @@ export async function readSiteEvidence(
       ...node,
       addresses: [...new Set([...node.addresses, ...(ip === null ? [] : [ip])])],
       bootedAtMs: row?.uptime ? nowMs - row.uptime * 1000 : before.bootedAtMs,
+      directories: mappings === null ? before.directories : mappedDirectories(mappings, name),
       root: toSpace(row?.maxdisk, row?.disk) ?? before.root,
       storages: online === true ? activeStorages(resources, name) : {},
     });
@@ -61,6 +65,19 @@ export async function readSiteEvidence(
 
 function stoppedSince(before: SiteEvidence['guests'][string] | undefined, nowMs: number): number {
   return before === undefined ? 0 : (before.stoppedSinceMs ?? nowMs);
+}
+
+function mappedDirectories(
+  mappings: readonly { readonly id: string; readonly map: readonly string[] }[],
+  node: string,
+): NodeEvidence['directories'] {
+  const directories: NodeEvidence['directories'] = {};
+  for (const { id, map } of mappings) {
+    const entries = map.map((entry) => parsePropertyString(entry).pairs);
+    const path = entries.find((pairs) => pairs.get('node') === node)?.get('path');
+    if (path !== undefined) directories[id] = path;
+  }
+  return directories;
 }
 
 function activeStorages({ exactStorages }: LiveResources, name: string): NodeEvidence['storages'] {

@@ -6,7 +6,9 @@ import { lenientFlag, lenientNumber, lenientRows, lenientText } from '../../leni
 /** A disk, mount point or TPM state that holds data of a guest. */
 export const profileDiskSchema = z.object({
   key: z.string().describe('Such as `scsi0` or `mp1`.'),
-  volume: z.string().describe('A volume ID, or a path on the node.'),
+  volume: z
+    .string()
+    .describe('A volume ID, a path on the node, or the directory mapping of a virtiofs share.'),
   storage: lenientText.describe('`null` for a bind mount or a physical disk.'),
   sizeBytes: lenientNumber,
   mountPath: lenientText.describe('Where a container mounts it.'),
@@ -18,6 +20,7 @@ export type ProfileDisk = z.infer<typeof profileDiskSchema>;
 /** The part that comes from the guest's configuration. */
 export const guestProfileSchema = z.object({
   disks: z.array(profileDiskSchema),
+  unusedDisks: lenientRows(profileDiskSchema).describe('The detached volumes, which backups omit.'),
   networks: lenientRows(
     z.object({
       key: z.string(),
@@ -31,10 +34,7 @@ export const guestProfileSchema = z.object({
   startup: lenientText.describe('The start order and delays, such as `order=2,up=30`.'),
   startOrder: lenientNumber,
   hasAgent: z.boolean().catch(false).describe('Whether the guest agent is enabled.'),
-  hostDevices: z
-    .array(z.string())
-    .catch([])
-    .describe('The keys of its PCI and USB devices and virtiofs shares.'),
+  hostDevices: z.array(z.string()).catch([]).describe('The keys of its PCI and USB devices.'),
   rootOnly: z
     .array(z.string())
     .catch([])

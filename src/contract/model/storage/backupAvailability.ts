@@ -37,6 +37,16 @@ export const backupAvailabilitySchema = z.object({
     .optional()
     .catch(undefined)
     .describe('A storage of the guest that is on the same pool or server as all of its recent backups.'),
+  possiblySharedStorage: z
+    .string()
+    .optional()
+    .catch(undefined)
+    .describe('Set instead if the evidence only suggests that.'),
+  hasStoppedCopy: z
+    .boolean()
+    .optional()
+    .catch(undefined)
+    .describe('Whether a copy is behind because its job was disabled or removed.'),
   unsavedDisks: z
     .array(z.string())
     .optional()

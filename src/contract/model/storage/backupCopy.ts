@@ -57,6 +57,11 @@ export const backupCopySchema = z.object({
   key: lenientText.describe(
     'The start of the fingerprint of the key that the newest usable backup needs, or `1` if that is unknown.',
   ),
+  isJobOff: z
+    .boolean()
+    .catch(false)
+    .default(false)
+    .describe('Whether the job that wrote here was disabled or removed.'),
   behindSinceMs: lenientNumber.describe('The time of the oldest backup that a sync should have copied here.'),
   staleReason: lenientText.describe('Why this is the last known state, and not the current one.'),
 });

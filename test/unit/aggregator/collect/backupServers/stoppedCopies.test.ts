@@ -1,0 +1,35 @@
+import assert from 'node:assert/strict';
+import { withStoppedJobs } from '../../../../../src/aggregator/collect/backups/backupPlaces.ts';
+import { guestBackupJobSchema } from '../../../../../src/contract/model/storage/backupCoverage.ts';
+import { buildCopy, buildCoverage } from '../../../../support/backupFixtures.ts';
+import { builtAtMs } from '../../../../support/fleetBuilders.ts';
+import { hourMs, ServerFleet } from './serverFleet.ts';
+
+describe('a copy whose job is off', () => {
+  it('stays a source after its sync job is removed, also after a restart', async () => {
+    const fleet = new ServerFleet();
+    fleet.backUp();
+    fleet.offsite.run(fleet.addPull());
+    await fleet.poll();
+    fleet.offsite.jobs.length = 0;
+    await fleet.poll();
+    await fleet.restart();
+    await fleet.poll();
+    assert.partialDeepStrictEqual(fleet.copies(), [{ server: 'offsite', verdict: 'usable', isJobOff: true }]);
+  });
+
+  for (const [state, days, health] of [
+    ['disabled', 60, 'atRisk'],
+    ['disabled', 5, 'ok'],
+    ['ok', 25, 'ok'],
+  ] as const)
+    it(`leaves its guest ${health} at an age of ${days} days if its backup job is ${state}`, () => {
+      const timeMs = builtAtMs - days * 24 * hourMs;
+      const places = [buildCopy('pbs'), buildCopy('nas', { newestMs: timeMs, usableMs: timeMs })].map(
+        (copy) => ({ copy, backups: [] }),
+      );
+      const jobs = [guestBackupJobSchema.parse({ id: 'second', storage: 'nas', state })];
+      const copies = withStoppedJobs(places, jobs).map(({ copy }) => copy);
+      assert.equal(buildCoverage(100, { copies }).health, health);
+    });
+});
