@@ -1,6 +1,6 @@
 /** Finds the cause of a failed command in a task log. Proxmox reports only the command line and its exit code. */
 
-const commandPattern = /command '.*' failed: (exit code \d+)$/;
+const commandPattern = /command '.*' failed: ((?:exit code|got signal) \d+)$/;
 
 const errorPattern =
   /\b(?:error|failed|cannot|can't|unable|denied|no space|quota exceeded|unexpected|premature|truncated|corrupt\w*|read-only)\b/i;

@@ -19,7 +19,7 @@ export const backupHealthMessages = defineMessages('backupHealth', {
     'Its backups may be on the same pool or server as {storage}. Declare where they are in the setting "locations".',
   copyStopped:
     'The copy on {place} is out of date, because its job was disabled or removed. Restore the job, or delete the old copy.',
-  copyDamaged: 'The newest copy on {place} failed verification, or may share damaged data.',
+  copyDamaged: 'The newest copy on {place} failed verification or a restore, or may share damaged data.',
   copyBehind: 'The copy on {place} lacks backups that its sync job should have copied.',
 
   backedUpCount: '{count} of {total} backed up',

@@ -49,6 +49,9 @@ export const dataLossMessages = defineMessages('dataLoss', {
   disksMayBeLost: 'It is not known whether the lost hardware holds {disks}.',
   contentUnknown: 'It could not be confirmed that the backup contains {disks}.',
   copyMayBeLost: 'The backups on {place} may be on the lost hardware.',
+  mayBeDamaged: 'The remaining backups on {place} may be damaged. Verify them, or try a restore.',
+  unsavedDisksMayBeLost:
+    'The source of the restore lacks {disks}, and it is not known whether the lost hardware holds that data.',
   placeFailed: '{place} does not respond, so its backups may be lost too.',
   replicasUnknown: 'The replication jobs could not be read.',
   replicaUnconfirmed: 'The replica on {node} could not be confirmed. Check its job and its storage.',

@@ -81,13 +81,15 @@ function decide(guest: GuestCoverage, scenario: Scenario): Decision | null {
   const decision = decideForLostDisks(sources, lost, endangered);
   const needsRestore =
     hardware.isWholeCluster || affected.some((disk) => decision.source?.holds(disk) !== false);
+  const isUnsaved = endangered.every((disk) => decision.source?.holds(disk) === false);
+  const mayBeLost = isUnsaved ? messages.unsavedDisksMayBeLost : messages.disksMayBeLost;
   const isCertainlyHit = lost.length > 0 || hardware.isWholeCluster;
   return {
     ...decision,
     outcome: isCertainlyHit || decision.outcome === 'restorable' ? decision.outcome : 'unknown',
     notes: [
       ...(sources.length === 0 ? explainNoSource(guest, hardware) : decision.notes),
-      ...(endangered.length > 0 ? [messages.disksMayBeLost({ disks: describeDisks(endangered) })] : []),
+      ...(endangered.length > 0 ? [mayBeLost({ disks: describeDisks(endangered) })] : []),
       ...(needsRestore ? explainRest(guest, withFate('survives'), decision.source, hardware) : []),
     ],
   };

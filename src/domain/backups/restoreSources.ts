@@ -62,7 +62,10 @@ export function backupSources(
 ): RestoreSource[] {
   const { hardware, isKeyLost } = scenario;
   const listed = (guest.copies ?? [])
-    .filter(({ usableMs, verdict }) => usableMs !== null || verdict === 'needsKey' || verdict === 'unknown')
+    .filter(
+      ({ usableMs, backup, verdict }) =>
+        (usableMs ?? backup) !== null || verdict === 'needsKey' || verdict === 'unknown',
+    )
     .filter((copy) => hardware.fateOfCopy(copy) !== 'lost')
     .map((copy) => ({
       copy,
@@ -85,6 +88,7 @@ function doubtAbout(copy: BackupCopy, { hardware, hasFailed }: Scenario): string
   if (hardware.fateOfCopy(copy) === 'unknown') return messages.copyMayBeLost({ place });
   if (copy.usableMs === null && copy.verdict === 'unknown')
     return messages.uncheckedStorages({ storages: place });
+  if (copy.usableMs === null && copy.verdict !== 'needsKey') return messages.mayBeDamaged({ place });
   const needsServer = hardware.map.mediumOf(copy) !== 's3' && !hardware.isServerLost(copy);
   return hasFailed(copy) && needsServer ? messages.placeFailed({ place }) : null;
 }

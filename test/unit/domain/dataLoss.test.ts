@@ -79,6 +79,11 @@ const cases: Record<string, readonly [LossTarget, Partial<GuestCoverage>, outcom
     { copies: [buildCopy('pbs', { verdict: 'damaged', usableMs: null })] },
     'lost',
   ],
+  'a cluster, with a damaged backup and a doubtful one': [
+    wholeCluster,
+    { copies: [buildCopy('pbs', { verdict: 'damaged', usableMs: null, backup: 'older' })] },
+    'unknown',
+  ],
   'a cluster, with a storage that was not listed': [
     wholeCluster,
     { copies: [], storages: [unlisted] },

@@ -33,6 +33,7 @@ export const testRestoreMessages = defineMessages('testRestore', {
   starting: 'Starting the copy…',
   waitingForAgent: 'Waiting for the guest agent…',
   stopping: 'Stopping the copy…',
+  notRestored: 'The backup of {guest} was not restored.',
   restored: '{guest} was restored in {duration}.',
   restoredWithoutDuration: '{guest} was restored.',
   started: '{guest} was restored and started in {duration}.',

@@ -59,7 +59,7 @@ export function unresolvedFailures(index: BackupIndex): FailedBackup[] {
     }
     const guests = failed.filter(
       (guest) =>
-        reported.get(guest.vmid)?.some((other) => mayBeSameStorage(other, storage)) !== true &&
+        reported.get(guest.vmid)?.some((other) => storage === null || other === storage) !== true &&
         !isResolved(index, run, guest),
     );
     for (const guest of guests) reported.set(guest.vmid, [...(reported.get(guest.vmid) ?? []), storage]);

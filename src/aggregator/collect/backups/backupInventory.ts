@@ -95,9 +95,7 @@ function toSiteEvidence(hosts: z.infer<typeof savedSchema>['hosts']): SiteEviden
 
 function toSavedGuest(guest: GuestCoverage) {
   const { cluster, vmid, kind, name, node, isTemplate, state, copies, diskStorages, excludedDisks } = guest;
-  const storages = guest.storages
-    .filter(({ content }) => content !== 'listed')
-    .map(({ storage, content }) => ({ storage, content }));
+  const storages = guest.storages.map(({ storage, content }) => ({ storage, content }));
   return {
     cluster,
     vmid,
@@ -157,14 +155,15 @@ function withSavedDisks(copy: BackupCopy, saved: readonly BackupCopy[]): BackupC
 
 /** Lists the backups of a saved guest on the backup servers, which usually outlive its cluster. */
 export function listSavedGuest(
-  { vmid, kind, copies = [] }: GuestCoverage,
+  { vmid, kind, storages, copies = [] }: GuestCoverage,
   servers: ServerBackups | null,
   tests: BackupEvidence['tests'],
 ): JudgedPlace[] {
   // Older backups may be those of an earlier guest with the same VMID.
-  const sinceMs = Math.min(...copies.flatMap(({ oldestUsableMs }) => oldestUsableMs ?? []));
+  const sinceMs =
+    copies.length === 0 ? 0 : Math.min(...copies.flatMap(({ oldestUsableMs }) => oldestUsableMs ?? []));
   if (servers === null || !Number.isFinite(sinceMs) || kind === 'unknown') return [];
-  const evidence = { kind, tests, isPresumedOwn: true };
+  const evidence = { kind, tests, isPresumedOwn: copies.length > 0 };
   const own = ({ listing }: ServerListing) => ({
     ...listing,
     volumes: listing.volumes.filter(({ ctime }) => (ctime ?? 0) * 1000 >= sinceMs),
@@ -172,12 +171,16 @@ export function listSavedGuest(
   const synced = servers
     .copiesOf(vmid)
     .map((copy) => judgeSyncedPlace({ ...copy, listing: own(copy) }, evidence));
-  const direct = copies.flatMap(({ storage }) => {
+  // A first backup can have ended after the guest was saved.
+  const names = new Set([...copies, ...storages].map(({ storage }) => storage));
+  const direct = [...names].flatMap((storage) => {
     const found =
       storage === null || synced.some(({ copy }) => copy.storage === storage)
         ? null
         : servers.listingOf(storage, vmid);
-    return found === null ? [] : judgePlace({ ...found, storage }, own(found), evidence);
+    const isKnown = copies.some((copy) => copy.storage === storage);
+    if (found === null || (!isKnown && own(found).volumes.length === 0)) return [];
+    return judgePlace({ ...found, storage }, own(found), evidence);
   });
   return [...direct, ...synced];
 }

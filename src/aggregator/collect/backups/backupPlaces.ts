@@ -35,7 +35,8 @@ export function judgePlace(
   const backups = judgeBackups(listing, evidence);
   const usable = backups.filter(({ verdict }) => verdict === 'usable');
   const newest = backups.find(isOwnBackup);
-  const [source] = usable;
+  const source =
+    usable[0] ?? backups.find(({ verdict }) => ['doubtful', 'unknown', 'needsKey'].includes(verdict));
   const test = evidence.tests?.findLast(({ storage: tested, name }) =>
     listing.volumes.some(({ volid }) => volid === `${tested}:${name}`),
   );
@@ -51,7 +52,7 @@ export function judgePlace(
       namespace,
       verdict: (newest ?? backups[0])?.verdict ?? null,
       newestMs: timeOf(newest),
-      usableMs: timeOf(source),
+      usableMs: timeOf(usable[0]),
       backup: source === undefined ? null : backupNameOf(source.volume.volid),
       sizeBytes: source?.volume.size ?? null,
       disks: source?.disks?.slice() ?? null,

@@ -24,7 +24,7 @@ export const backupCopySchema = z.object({
   newestMs: lenientNumber.describe('The time of the newest finished backup.'),
   usableMs: lenientNumber.describe('The time of the newest usable backup.'),
   backup: lenientText.describe(
-    'Its volume ID without the storage, such as `backup/vm/100/2027-01-06T01:00:02Z`.',
+    'Its volume ID without the storage, such as `backup/vm/100/2027-01-06T01:00:02Z`. Without a usable backup, it is the newest one that may still be restorable.',
   ),
   sizeBytes: lenientNumber.describe('Its size. A backup server reports the size of the disks.'),
   disks: z

@@ -79,7 +79,12 @@ export async function finishRestoreTest(
       ? state && (await requestDeletion(state, original.label, context))
       : messages.notStopped({ copy: label, reason: stopFailure });
   if (stage === 'failed' || stage === 'unknown') {
-    const message = joinSentences(restoreResult.message, storeFailure, cleanup);
+    const message = joinSentences(
+      messages.notRestored({ guest: original.label }),
+      restoreResult.message,
+      storeFailure,
+      cleanup,
+    );
     // Proxmox accepted the call, so the step was not rejected.
     return restoreResult.status === 'failed'
       ? changeResult('partial', 'error', message, restoreResult.reason)
