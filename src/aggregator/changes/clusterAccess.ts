@@ -26,8 +26,8 @@ export interface ClusterApi {
   localMacAddresses?(): Promise<readonly string[]>;
   /** Returns `null` without a store. Rejects if the store fails. */
   readWorkInProgress?(): Promise<WorkInProgress | null>;
-  /** Returns the VMIDs that have backups on a storage, as far as that is known within a few seconds. */
-  readBackedUpVmids?(node: string, storage: string): Promise<ReadonlySet<number>>;
+  /** Returns the storage of each VMID that has backups, as far as that is known within a few seconds. */
+  readBackedUpVmids?(locations: BackupLocations): Promise<ReadonlyMap<number, string>>;
   /** Returns the last known VMIDs of the other clusters that are unreachable. Their guests may be restored here. */
   readLostVmids?(): Promise<readonly number[]>;
   /** `null` without a store. */
@@ -47,4 +47,16 @@ export interface IntentCluster {
   knownQuorumDevice?(): Quorum['device'] | undefined;
   /** Sends DELETE requests. Only `irreversible/` and `operations/sendDelete.ts` may use it. */
   readonly deleteClient: PveDeleteClient;
+}
+
+/** The nodes and storages of a cluster, as far as listing its backups needs them. */
+export interface BackupLocations {
+  readonly nodes: readonly { readonly name: string; readonly online: boolean | null }[];
+  readonly storages: readonly {
+    readonly node: string;
+    readonly storage: string;
+    readonly content: readonly string[];
+    readonly shared: boolean;
+    readonly available: boolean;
+  }[];
 }

@@ -126,7 +126,7 @@ export class ClusterSet {
       api: {
         ...endpoints.changeClient,
         localMacAddresses: async () => readLocalMacAddresses(),
-        readBackedUpVmids: (node, storage) => backedUpVmids.read(node, storage),
+        readBackedUpVmids: (locations) => backedUpVmids.read(locations),
         ...this.#storeAccess(key),
       },
       knownQuorumDevice: () => this.#collector?.records(key)?.clusters[0]?.quorum.device,

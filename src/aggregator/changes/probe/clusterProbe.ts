@@ -25,6 +25,7 @@ import {
   readStorageStatus,
 } from '../../collect/placement/nodeReads.ts';
 import type { ClusterApi } from '../clusterAccess.ts';
+import { readUnconfirmedVmids } from './backedUpVmids.ts';
 import { type ClusterFacts, type StorageFacts, toClusterFacts } from './clusterFacts.ts';
 import {
   type GuestState,
@@ -136,24 +137,10 @@ export class ClusterProbe {
 
   /** Returns the VMIDs that have backups, each with one of their storages. Rejects with `HttpFailure`. */
   backedUpVmids(): Promise<ReadonlyMap<number, string>> {
-    return this.#memoize('backed-up VMIDs', async () => {
-      const { nodes, storages } = await this.facts();
-      const online = new Set(nodes.flatMap((node) => (node.online === true ? node.name : [])));
-      const rows = storages
-        .filter(({ node, available, content }) => available && online.has(node) && content.includes('backup'))
-        .sort((a, b) => compareNatural(a.node, b.node));
-      const locations = new Map(
-        rows.map((row) => [row.shared ? row.storage : `${row.node}/${row.storage}`, row]),
-      );
-      const found = new Map<number, string>();
-      await Promise.all(
-        [...locations.values()].map(async ({ node, storage }) => {
-          for (const vmid of (await this.#api.readBackedUpVmids?.(node, storage)) ?? [])
-            found.set(vmid, storage);
-        }),
-      );
-      return found;
-    });
+    return this.#memoize(
+      'backed-up VMIDs',
+      async () => this.#api.readBackedUpVmids?.(await this.facts()) ?? new Map(),
+    );
   }
 
   /**
@@ -161,14 +148,15 @@ export class ClusterProbe {
    * If none is found, returns a used VMID, which those checks then reject. Rejects with `HttpFailure`.
    */
   async nextVmid(excluded: Pick<ReadonlySet<number | null>, 'has'> = new Set()): Promise<number> {
-    const [lowest, { guests }, backedUp] = await Promise.all([
+    const [lowest, { guests }, backedUp, unconfirmed] = await Promise.all([
       readNextVmid(this.#api),
       this.facts(),
       this.backedUpVmids(),
+      this.#memoize('unconfirmed VMIDs', async () => readUnconfirmedVmids(this.#api, await this.facts())),
     ]);
     let vmid = lowest;
     for (let checks = 0; checks < maxVmidChecks; checks += 1, vmid += 1) {
-      while (excluded.has(vmid) || guests.has(vmid) || backedUp.has(vmid)) vmid += 1;
+      while (excluded.has(vmid) || guests.has(vmid) || backedUp.has(vmid) || unconfirmed.has(vmid)) vmid += 1;
       if (await this.isVmidFree(vmid)) return vmid;
     }
     return vmid - 1;
