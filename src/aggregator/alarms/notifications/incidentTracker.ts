@@ -2,6 +2,7 @@ import { randomUUID } from 'node:crypto';
 import type { Clock } from '../../../base/clock.ts';
 import { isAtLeast } from '../../../contract/model/alarms/alarmSeverity.ts';
 import type { FleetAlarm } from '../../../contract/model/alarms/fleetAlarm.ts';
+import { hasLeftItsJob } from '../../../domain/alarms/rules/backupAndCertificateAlarms.ts';
 import {
   type Incident,
   type IncidentEvent,
@@ -169,7 +170,8 @@ export class IncidentTracker {
       const isConfirmed = this.#view.canConfirmEnd(alarm);
       if (!isConfirmed && before.get(key)?.state !== 'resolved') continue;
       if (!this.#hasEnded(key, markPending(key, 'resolved'), nowMs) || !isConfirmed) continue;
-      events.push(this.#resolve(incident, alarms));
+      const event = this.#resolve(incident, alarms);
+      events.push(hasLeftItsJob(alarm, alarms) ? { ...event, isUnmonitored: true, hasNoJob: true } : event);
     }
     for (const { incident } of events) this.#pending.delete(incident.key);
     return events

@@ -116,9 +116,16 @@ function digestLine(event: IncidentEvent): string {
   ].join(' ');
 }
 
-function detailLines({ change, atMs, isUnmonitored, isRateLimited, incident }: IncidentEvent): string[] {
+function detailLines({
+  change,
+  atMs,
+  isUnmonitored,
+  hasNoJob,
+  isRateLimited,
+  incident,
+}: IncidentEvent): string[] {
   const { alarm, startedAtMs } = incident;
-  if (isUnmonitored) return [messages.unmonitoredNote()];
+  if (isUnmonitored) return [hasNoJob ? messages.noJobNote() : messages.unmonitoredNote()];
   if (incident.isOnlyMentioned) return [messages.mentionEnded()];
   if (change === 'resolved')
     return [noticeEndText(alarm) ?? messages.ended({ duration: formatDuration(atMs - startedAtMs) })];

@@ -32,8 +32,10 @@ export const incidentEventSchema = z.object({
   replaces: fleetAlarmSchema.nullable(),
   /** For the end of an outage: the serious alarms that remain in its cluster. */
   remaining: z.array(z.object({ summary: z.string(), isAnnounced: z.boolean() })),
-  /** Set if the incident is closed because the channel no longer covers its cluster. The problem may persist. */
+  /** Set if the incident is closed because its subject is no longer checked. The problem may persist. */
   isUnmonitored: z.boolean().optional(),
+  /** Set if the reason is that a guest has left its backup job. Otherwise the channel no longer covers the cluster. */
+  hasNoJob: z.boolean().optional(),
   /** Set if further messages about the alarm will be delayed. */
   isRateLimited: z.boolean().optional(),
   /** The totals of the cluster, if the alarm is about one of several offline nodes. */

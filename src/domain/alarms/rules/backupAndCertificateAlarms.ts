@@ -2,6 +2,7 @@ import { formatAge } from '../../../base/format.ts';
 import { formatDayAndTime } from '../../../base/formatTime.ts';
 import type { Message } from '../../../base/messageCatalog.ts';
 import { plainText } from '../../../base/text.ts';
+import type { FleetAlarm } from '../../../contract/model/alarms/fleetAlarm.ts';
 import { needsBackup } from '../../../contract/model/guests/testCopy.ts';
 import type { FailedBackup } from '../../../contract/model/storage/failedBackup.ts';
 import { nameText } from '../../text/labels.ts';
@@ -85,6 +86,21 @@ export function mayBeSameBackupFailure(
 ): boolean {
   const storages = alarms.flatMap(({ id }) => / [^ /]+\/([^ /]+)\/\d*$/.exec(id)?.[1] ?? []);
   return alarms.every(({ kind }) => kind === 'backupFailed') && new Set(storages).size <= 1;
+}
+
+/** Whether a guest of an ended alarm about a backup job is now in no job, so that the end is no recovery. */
+export function hasLeftItsJob(
+  { id, kind, cluster, guests }: FleetAlarm,
+  active: readonly FleetAlarm[],
+): boolean {
+  // The ID of a failed task for one guest ends with its VMID.
+  const concernsJob =
+    kind === 'backupFailed'
+      ? !/\/\d+$/.test(id)
+      : ['backupMissed', 'backupMissing', 'backupTooOld'].includes(kind);
+  const uncovered =
+    active.find((other) => other.kind === 'noBackupJob' && other.cluster === cluster)?.guests ?? [];
+  return concernsJob && uncovered.some(({ vmid }) => guests.some((guest) => guest.vmid === vmid));
 }
 
 /** Returns the guests that were not backed up. A job that completed with warnings has backed up all of its guests. */

@@ -63,6 +63,21 @@ describe('the messages about an incident', () => {
     assert.match(resolved(), /pve1/);
   });
 
+  it('do not call a failed backup resolved when its guest leaves the job', async () => {
+    await start();
+    const common = { severity: 'warning', guests: guests(200) } as const;
+    await show(
+      120,
+      nodeAlarm('pve1', { ...common, kind: 'backupFailed', id: 'backupFailed cluster:prod pve1/pbs/' }),
+    );
+    await show(
+      120,
+      nodeAlarm('prod', { ...common, kind: 'noBackupJob', id: 'noBackupJob cluster:prod', severity: 'info' }),
+    );
+    const text = JSON.stringify(notificationText(channel.messages.at(-1) ?? assert.fail()));
+    assert.ok(text.includes(texts.noJobNote()) && !text.includes(texts.resolved()), text);
+  });
+
   describe('about a backup server', () => {
     const effect = nodeAlarm('pbs', {
       kind: 'storageUnavailable',
