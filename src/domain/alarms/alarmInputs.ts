@@ -43,7 +43,8 @@ export function hasRuleInputs(
     : cluster.freshness.lastSuccessMs;
   if ((readAtMs ?? 0) < sinceMs) return false;
   if (coversOfflineNodes !== true && source.isOffline(clusterId, nodeOf(source, recordId))) return false;
-  if (recordId !== null && !isReported(context, recordId)) return false;
+  const isBack = kind === 'storageUnavailable' && isActiveBackupServer(context, recordId);
+  if (recordId !== null && !isBack && !isReported(context, recordId)) return false;
   const concernsGuests = isAlarmKind(kind) && alarmKind(kind).scope === 'guests';
   if (concernsGuests && !vmids.every((vmid) => isGuestReported(context, vmid))) return false;
   const unlisted = unlistedVmids(cluster);
@@ -65,6 +66,17 @@ function nodeOf(source: AlarmSource, recordId: string | null): string | null {
   if (record === undefined) return null;
   if ('online' in record) return record.name;
   return 'node' in record ? record.node : null;
+}
+
+/** A backup server reports no size to a token that is limited to a namespace, so only its status shows that it is back. */
+function isActiveBackupServer({ source }: InputContext, recordId: string | null): boolean {
+  const record = source.record(recordId ?? '');
+  return (
+    record !== undefined &&
+    'usedRatio' in record &&
+    record.type === 'pbs' &&
+    record.unresponsiveNodes.length === 0
+  );
 }
 
 function isGuestReported(context: InputContext, vmid: number): boolean {

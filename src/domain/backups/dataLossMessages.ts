@@ -61,6 +61,7 @@ export const dataLossMessages = defineMessages('dataLoss', {
   dataLocation: 'The data was in {location}.',
   olderBackups:
     'Only the newest usable backup in each place is considered. An older one may contain a disk that it lacks.',
+  fallbackBackup: 'Its newest backup is {backup} on {place}.',
   fromBucket:
     '{place} is an S3 bucket. A new backup server can reuse it, given the credentials of the bucket.',
   fromUnplugged: '{place} is an unplugged drive, which is assumed to be kept in another place.',

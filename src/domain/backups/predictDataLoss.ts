@@ -35,6 +35,8 @@ export interface LossCluster {
   readonly hasAllGuests: boolean;
   /** Set if the cluster cannot be read. */
   readonly lastKnownAtMs?: number | undefined;
+  /** When it was first found unreachable. Its guests may have run until then, also while it was not watched. */
+  readonly failedSinceMs?: number | null | undefined;
 }
 
 export interface LossInput {
@@ -92,7 +94,7 @@ function predictCluster(
     // `1` stands for any key whose fingerprint is not known.
     isKeyLost: (id) => id !== null && (id === '1' || !otherKeys.has(id)) && hardware.isConfigurationLost,
     hasFailed: (copy) => hasFailed(copy, cluster, servers),
-    lostAtMs: lastKnownAtMs ?? nowMs,
+    lostAtMs: cluster.failedSinceMs ?? nowMs,
   };
   const guests = cluster.guests.flatMap((guest) => predictGuestLoss(guest, scenario) ?? []);
   const unknown = explainAssumptions(guests, hardware);

@@ -83,12 +83,16 @@ function decide(guest: GuestCoverage, scenario: Scenario): Decision | null {
     hardware.isWholeCluster || affected.some((disk) => decision.source?.holds(disk) !== false);
   const isUnsaved = endangered.every((disk) => decision.source?.holds(disk) === false);
   const mayBeLost = isUnsaved ? messages.unsavedDisksMayBeLost : messages.disksMayBeLost;
+  const fallback = decision.source?.replica == null ? null : bestSource(backups, affected)?.copy;
   const isCertainlyHit = lost.length > 0 || hardware.isWholeCluster;
   return {
     ...decision,
     outcome: isCertainlyHit || decision.outcome === 'restorable' ? decision.outcome : 'unknown',
     notes: [
       ...(sources.length === 0 ? explainNoSource(guest, hardware) : decision.notes),
+      ...(fallback?.backup == null
+        ? []
+        : [messages.fallbackBackup({ backup: fallback.backup, place: placeLabel(fallback) })]),
       ...(endangered.length > 0 ? [mayBeLost({ disks: describeDisks(endangered) })] : []),
       ...(needsRestore ? explainRest(guest, withFate('survives'), decision.source, hardware) : []),
     ],
@@ -181,9 +185,12 @@ function disksOf({ profile, diskStorages, excludedDisks }: GuestCoverage): reado
   ];
 }
 
-function explainNoSource({ copies = [] }: GuestCoverage, hardware: LostHardware): string[] {
+function explainNoSource(guest: GuestCoverage, hardware: LostHardware): string[] {
+  const { copies = [] } = guest;
+  const mayHaveBackup =
+    unlistedStorages(guest).length > 0 || copies.some(({ usableMs }) => usableMs !== null);
   return [
-    copies.some(({ usableMs }) => usableMs !== null) ? messages.allCopiesLost() : messages.noBackup(),
+    mayHaveBackup ? messages.allCopiesLost() : messages.noBackup(),
     ...copies
       .filter((copy) => copy.verdict !== null && hardware.fateOfCopy(copy) !== 'lost')
       .map((copy) => messages.unusableCopy({ place: placeLabel(copy) })),

@@ -1,10 +1,32 @@
 import type { ProfileDisk } from '../../contract/model/guests/guestProfile.ts';
 import type { BackupCopy } from '../../contract/model/storage/backupCopy.ts';
+import type { GuestBackupJob, GuestCoverage } from '../../contract/model/storage/backupCoverage.ts';
 import { LostHardware } from '../hardware/lostHardware.ts';
-import type { StorageMap } from '../hardware/storageMap.ts';
+import type { CopyLocation, StorageMap } from '../hardware/storageMap.ts';
 
 /** A copy that is this much older than the newest backup is no substitute for it. A monthly copy still counts. */
 const maxLagMs = 35 * 86_400_000;
+
+/** Returns where a guest's recent backups are. The target of a job counts even if the token may not list it. */
+export function recentBackupPlaces({
+  node,
+  copies,
+  jobs,
+  storages,
+}: Pick<GuestCoverage, 'node' | 'storages'> & {
+  readonly copies: readonly BackupCopy[];
+  readonly jobs: readonly GuestBackupJob[];
+}): CopyLocation[] {
+  const newestMs = Math.max(...copies.flatMap(({ usableMs }) => usableMs ?? []));
+  const unlisted = storages.filter(
+    ({ storage, content }) =>
+      content !== 'listed' && jobs.some((job) => job.storage === storage && job.state !== 'disabled'),
+  );
+  return [
+    ...copies.filter(({ usableMs }) => usableMs !== null && newestMs - usableMs <= maxLagMs),
+    ...unlisted.map(({ storage }) => ({ storage, node, server: null, datastore: null })),
+  ];
+}
 
 /** Finds the guests that one failed pool would destroy together with their backups. */
 export class SharedHardware {
@@ -15,19 +37,17 @@ export class SharedHardware {
     this.map = map;
   }
 
-  /** Returns a storage of the guest whose loss would take all of its recent backups, or with `unknown` may do so. */
+  /** Returns a storage of the guest whose loss would take all of these places, or with `unknown` may do so. */
   findStorage(
     node: string | null,
     disks: readonly ProfileDisk[],
-    copies: readonly BackupCopy[],
+    places: readonly CopyLocation[],
     fate: 'lost' | 'unknown' = 'lost',
   ): string | null {
-    const newestMs = Math.max(...copies.flatMap(({ usableMs }) => usableMs ?? []));
-    const recent = copies.filter(({ usableMs }) => usableMs !== null && newestMs - usableMs <= maxLagMs);
-    if (recent.length === 0 || node === null) return null;
+    if (places.length === 0 || node === null) return null;
     const storages = disks.flatMap(({ storage, isBackedUp }) => (isBackedUp ? (storage ?? []) : []));
     const takesBackups = (storage: string): boolean =>
-      recent.every((copy) => ['lost', fate].includes(this.#lossOf(storage, node).fateOfCopy(copy)));
+      places.every((copy) => ['lost', fate].includes(this.#lossOf(storage, node).fateOfCopy(copy)));
     return storages.find(takesBackups) ?? null;
   }
 

@@ -2,7 +2,7 @@ import type { ProfileDisk } from '../../contract/model/guests/guestProfile.ts';
 import type { BackupCopy } from '../../contract/model/storage/backupCopy.ts';
 import type { LossTarget } from '../../contract/model/storage/dataLoss.ts';
 import { nodeOfPart, type Places, part } from './parts.ts';
-import type { StorageMap } from './storageMap.ts';
+import type { CopyLocation, StorageMap } from './storageMap.ts';
 
 /** What happens to something, from worst to best. */
 export type Fate = 'lost' | 'unknown' | 'survives';
@@ -47,7 +47,7 @@ export class LostHardware {
     return this.fateOf(this.map.placesOfDisk(disk, node));
   }
 
-  fateOfCopy(copy: BackupCopy): Fate {
+  fateOfCopy(copy: CopyLocation): Fate {
     return this.fateOf(this.map.placesOfCopy(copy));
   }
 

@@ -126,11 +126,11 @@ export class NodePools {
   #findByPath(path: string, space: Space | null): Places | null {
     const share = this.#storageAround(path, isNetworkMount);
     if (share !== undefined) return [part.storage(share.name, null)];
+    // A pool is often mounted below /mnt, but so is a disk that only has the same name.
+    const parents = this.#mountedDevices(space).length > 0 ? [''] : ['', '/mnt', '/mnt/datastore'];
     const name =
       this.#storageAround(path, ({ type }) => type === 'zfspool')?.pool ??
-      this.#zfsPools.find((pool) =>
-        ['', '/mnt', '/mnt/datastore'].some((parent) => isInDirectory(path, `${parent}/${pool}`)),
-      );
+      this.#zfsPools.find((pool) => parents.some((parent) => isInDirectory(path, `${parent}/${pool}`)));
     return name !== undefined && this.#zfsPoolHasRoom(name, space) ? [this.#pool('zfs', name)] : null;
   }
 

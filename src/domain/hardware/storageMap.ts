@@ -23,6 +23,9 @@ export interface LocatedHost extends StorageHost {
   readonly isDeclared: boolean;
 }
 
+/** Identifies the place of a guest's backups. */
+export type CopyLocation = Pick<BackupCopy, 'storage' | 'node' | 'server' | 'datastore'>;
+
 /** A file system that a host serves. */
 interface ServedData {
   readonly id: string;
@@ -98,7 +101,7 @@ export class StorageMap {
     );
   }
 
-  placesOfCopy({ storage, node, server, datastore }: BackupCopy): Places {
+  placesOfCopy({ storage, node, server, datastore }: CopyLocation): Places {
     if (storage !== null) return this.partsOfStorage(storage, node);
     const id = part.datastore(server ?? '', datastore ?? '');
     return [this.storedOn.has(id) ? id : part.host(server ?? '')];
@@ -146,14 +149,17 @@ export class StorageMap {
       );
   }
 
-  #placesWithoutHost({ type, base, path }: StorageSite, data: ServedData): Places {
+  #placesWithoutHost({ name, type, base, path, nodes: limit }: StorageSite, data: ServedData): Places {
     if (type === 'rbd' || type === 'cephfs') return [part.distributed('ceph')];
     if (distributedTypes.includes(type ?? '')) return [part.distributed(type ?? '')];
     if (base !== null) return [part.storage(base, null)];
     // A directory can be marked as shared although it is on the nodes' own disks.
-    const found = (path === null ? [] : this.nodes).flatMap((node) => {
-      const places = this.#poolsOf(node).placesOfDirectory(path, data.space, data.id);
-      if (this.nodes.length === 1) return places;
+    const nodes = limit ?? this.nodes;
+    const spaceOn = (node: string): Space | null =>
+      this.site.evidence.nodes.find((other) => other.name === node)?.storages[name] ?? data.space;
+    const found = (path === null ? [] : nodes).flatMap((node) => {
+      const places = this.#poolsOf(node).placesOfDirectory(path, spaceOn(node), data.id);
+      if (nodes.length === 1) return places;
       const [only = ''] = places;
       return places.length === 1 && (this.storedOn.has(only) || !only.includes('/own:')) ? only : [];
     });

@@ -111,9 +111,11 @@ function primaryAlarmBanners(
     if (count > 0) return bannerMessages.withMoreCritical({ headline, count });
     return warnings === 0 ? headline : bannerMessages.withMoreWarnings({ headline, count: warnings });
   };
+  const common = commonBannerFields(alarms, scope);
   return [
     {
-      ...commonBannerFields(alarms, scope),
+      ...common,
+      buttons: [...common.buttons, ...alarm.actions.filter(({ action }) => action.kind === 'dataLoss')],
       id,
       tone: alarmTone(alarm),
       icon: needsAttention(alarm) ? icon : 'info',

@@ -9,7 +9,7 @@ import { coveredGuestLabel } from '../backups/guestBackupList.ts';
 import { buttons, lines, problemRowTone, section, text } from '../pages/blocks.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { recoveryMessages as messages } from './recoveryMessages.ts';
-import { attachCommand, describeRoom, guestsToRecover, recoveryColumns } from './recoveryTexts.ts';
+import { attachCommand, describeRoom, recoveryColumns } from './recoveryTexts.ts';
 
 /** Lays out the recovery list. */
 
@@ -19,7 +19,7 @@ const maxOtherClusters = 3;
 
 /** Lays out what must be done before the first restore on another cluster. */
 export function preparationBlock(prediction: DataLoss, model: FleetModel, clusterId: string): PageBlock {
-  const room = [describeRoom(guestsToRecover(prediction)), ...describeFreeMemory(model, clusterId)].join(' ');
+  const room = [describeRoom(prediction), ...describeFreeMemory(model, clusterId)].join(' ');
   const hasServer = prediction.storages.some(({ type }) => type === 'pbs');
   const commands = prediction.storages.flatMap((storage): Block[] => {
     const command = attachCommand(storage);

@@ -15,6 +15,7 @@ export const recoveryMessages = defineMessages('recovery', {
   diskWithoutSize: '{key}: {storage}',
   vlan: 'VLAN {vlan}',
   wasRunning: 'Was running',
+  ranUntil: 'Ran until {time}',
   wasStopped: 'Was stopped',
   startsOnBoot: 'Start at boot',
   startup: 'Startup: {startup}',
@@ -25,7 +26,7 @@ export const recoveryMessages = defineMessages('recovery', {
   preparation: 'Preparation',
   isolate:
     'Keep the lost nodes off, or disconnect their guest network. They will start their guests when they return.',
-  room: 'The guests need up to {disks} of storage, and those that were running need {memory} of memory.',
+  room: 'The guests need up to {disks} of storage, and those that were in use need {memory} of memory.',
   roomUnknown: 'The sizes of some guests are not known.',
   freeMemory: '{cluster} has {memory} of free memory.',
   attach: 'To restore from {storage} on another cluster, run this on one of its nodes:',

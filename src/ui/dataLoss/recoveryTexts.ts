@@ -1,4 +1,5 @@
 import { formatBytes } from '../../base/format.ts';
+import { formatDayAndTime } from '../../base/formatTime.ts';
 import type { StorageSite } from '../../contract/model/storage/backupCopy.ts';
 import type { DataLoss, GuestLoss } from '../../contract/model/storage/dataLoss.ts';
 import { sourceLabel } from '../../domain/backups/lossStates.ts';
@@ -6,6 +7,9 @@ import { commonMessages } from '../text/commonMessages.ts';
 import { recoveryMessages as messages } from './recoveryMessages.ts';
 
 /** Describes what the recovery of lost guests needs. The page and its exports share these texts. */
+
+/** A guest that stopped this shortly before the loss was probably shut down with its node. */
+const maxShutdownMs = 3_600_000;
 
 /** Returns the guests that lose data, in the order in which Proxmox starts them. */
 export function guestsToRecover({ guests }: DataLoss): GuestLoss[] {
@@ -21,11 +25,15 @@ export function diskBytesOf({ profile }: GuestLoss): number | null {
 }
 
 /** Says how much room the guests need that can be recovered. */
-export function describeRoom(guests: readonly GuestLoss[]): string {
-  const recoverable = guests.filter(({ outcome }) => outcome !== 'lost');
+export function describeRoom(prediction: DataLoss): string {
+  const shutdownSinceMs = (prediction.lastKnownAtMs ?? prediction.serverTimeMs) - maxShutdownMs;
+  const recoverable = guestsToRecover(prediction).filter(({ outcome }) => outcome !== 'lost');
   if (recoverable.some(({ profile, setup }) => profile === undefined || setup?.memoryBytes == null))
     return messages.roomUnknown();
-  const running = recoverable.filter(({ setup }) => setup?.wasRunning !== false);
+  const running = recoverable.filter(
+    ({ setup, profile }) =>
+      setup?.wasRunning !== false || profile?.startsOnBoot || (setup.stoppedAtMs ?? 0) > shutdownSinceMs,
+  );
   return messages.room({
     disks: formatBytes(recoverable.reduce((sum, guest) => sum + (diskBytesOf(guest) ?? 0), 0)),
     memory: formatBytes(running.reduce((sum, { setup }) => sum + (setup?.memoryBytes ?? 0), 0)),
@@ -64,12 +72,16 @@ export function networkLines({ profile }: GuestLoss): string[] {
 function settingLines({ profile, setup }: GuestLoss): string[] {
   if (setup === undefined) return [commonMessages.unknown()];
   const lines: string[] = [];
-  if (setup.wasRunning !== null) lines.push(setup.wasRunning ? messages.wasRunning() : messages.wasStopped());
+  if (setup.stoppedAtMs !== null)
+    lines.push(messages.ranUntil({ time: formatDayAndTime(setup.stoppedAtMs) }));
+  else if (setup.wasRunning !== null)
+    lines.push(setup.wasRunning ? messages.wasRunning() : messages.wasStopped());
   if (profile?.startsOnBoot === true) lines.push(messages.startsOnBoot());
   if (profile?.startup != null) lines.push(messages.startup({ startup: profile.startup }));
   if (setup.pool !== null) lines.push(messages.pool({ pool: setup.pool }));
   if (setup.isHaManaged !== false)
     lines.push(messages.ha({ state: setup.haState ?? commonMessages.unknown() }));
+  if (setup.haOptions !== null) lines.push(setup.haOptions);
   if (setup.haGroup !== null) lines.push(messages.haGroup({ group: setup.haGroup }));
   return [...lines, ...setup.haRules.map((rule) => messages.haRule({ rule }))];
 }

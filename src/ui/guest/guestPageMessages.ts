@@ -32,7 +32,8 @@ export const guestPageMessages = defineMessages('guestPage', {
   nodeOffline: 'This data cannot be loaded while {node} is offline or unreachable.',
   clusterStale: 'This data cannot be loaded while the cluster is unreachable.',
   cachedAt: 'Showing data from {time}.',
-  notListed: 'This VMID is not in the last known guest list.',
+  notListed:
+    'This VMID is not in the guest list. If its cluster is down, the Backups page has the last known guests.',
   sectionNotReported: 'No data was reported. {reason}',
 
   haTitle: 'High availability',

@@ -124,8 +124,11 @@ describe('the prediction of lost data', () => {
       assert.equal(predict(target, [buildCoverage(100, guest)]).guests[0]?.outcome, outcome);
     });
 
-  it('counts the lost time until the cluster was last seen', () => {
-    const { guests } = predict(wholeCluster, [buildCoverage(100)], { lastKnownAtMs: builtAtMs - 2 * hourMs });
+  it('counts the lost time until the cluster was found down, not until it was last seen', () => {
+    const { guests } = predict(wholeCluster, [buildCoverage(100)], {
+      lastKnownAtMs: builtAtMs - 72 * hourMs,
+      failedSinceMs: builtAtMs - 2 * hourMs,
+    });
     assert.equal(guests[0]?.lostMs, 7 * hourMs);
   });
 

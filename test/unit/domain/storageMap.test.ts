@@ -1,8 +1,9 @@
 import assert from 'node:assert/strict';
 import { toGuestProfile } from '../../../src/aggregator/collect/backups/guestProfiles.ts';
 import { guestSetupSchema } from '../../../src/contract/model/guests/guestProfile.ts';
+import { guestCoverageSchema } from '../../../src/contract/model/storage/backupCoverage.ts';
 import type { LossTarget } from '../../../src/contract/model/storage/dataLoss.ts';
-import { SharedHardware } from '../../../src/domain/backups/sharedHardware.ts';
+import { recentBackupPlaces, SharedHardware } from '../../../src/domain/backups/sharedHardware.ts';
 import { LostHardware } from '../../../src/domain/hardware/lostHardware.ts';
 import {
   type NodeEvidence,
@@ -50,6 +51,7 @@ describe('a backup directory, when the pool of the guests is lost', () => {
     ['lacks its mount', '/mnt/usb', space(504, 500), 'lost'],
     ['is another partition of the same disk', '/mnt/dumps', space(295, 100), 'lost'],
     ['is on a disk of its own', '/mnt/dumps', space(1968, 100), 'survives'],
+    ['is on a disk that is named like the pool', '/mnt/rpool', space(1968, 100), 'survives'],
     ['has more free space than the pool', '/mnt/raid', space(7000, 4000), 'survives'],
     ['fits into the pool and matches no disk', '/backups', space(100, 40), 'unknown'],
     ['has never reported a size', '/mnt/usb', null, 'unknown'],
@@ -73,6 +75,20 @@ describe('a backup directory, when the pool of the guests is lost', () => {
       assert.equal(map.invalidDeclarations.length, on === 'storage:typo' ? 1 : 0);
     });
 
+  it('is found in the pool also if the token may not list its backups', () => {
+    const guest = guestCoverageSchema.parse({
+      cluster: 'prod',
+      vmid: 100,
+      node: 'pve1',
+      state: 'ok',
+      jobs: [{ id: 'nightly', storage: 'dumps', state: 'ok' }],
+      storages: [{ storage: 'dumps', content: 'notVisible' }],
+    });
+    const shared = new SharedHardware(mapOf('/var/lib/vz', space(520, 500)));
+    const { disks } = toGuestProfile('qemu', { scsi0: 'vms:a' });
+    assert.equal(shared.findStorage('pve1', disks, recentBackupPlaces({ ...guest, copies: [] })), 'vms');
+  });
+
   it('is only suspected of sharing the pool if it matches no disk', () => {
     const shared = new SharedHardware(mapOf('/backups', space(100, 40)));
     const { disks } = toGuestProfile('qemu', { scsi0: 'vms:a' });
@@ -87,10 +103,19 @@ describe('a backup directory, when the pool of the guests is lost', () => {
     const shared = new SharedHardware(mapOf('/var/lib/vz', space(520, 500)));
     const { disks } = toGuestProfile('qemu', { scsi0: 'vms:vm-100-disk-0,size=8G' });
     const withCopy = (days: number) =>
-      shared.findStorage('pve1', disks, [
-        buildCopy('dumps', { node: 'pve1' }),
-        buildCopy(null, { usableMs: builtAtMs - days * 86_400_000 }),
-      ]);
+      shared.findStorage(
+        'pve1',
+        disks,
+        recentBackupPlaces({
+          node: 'pve1',
+          jobs: [],
+          storages: [],
+          copies: [
+            buildCopy('dumps', { node: 'pve1' }),
+            buildCopy(null, { usableMs: builtAtMs - days * 86_400_000 }),
+          ],
+        }),
+      );
     assert.deepEqual([withCopy(6), withCopy(90)], [null, 'vms']);
   });
 });

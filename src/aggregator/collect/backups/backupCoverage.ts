@@ -13,7 +13,8 @@ import {
 } from '../../../contract/model/storage/backupStatus.ts';
 import { findUnsavedDisks } from '../../../domain/backups/backupDisks.ts';
 import { backupHealthOf, countHealths, withSyncedCopies } from '../../../domain/backups/backupHealth.ts';
-import type { SharedHardware } from '../../../domain/backups/sharedHardware.ts';
+import { recentBackupPlaces, type SharedHardware } from '../../../domain/backups/sharedHardware.ts';
+import type { CopyLocation } from '../../../domain/hardware/storageMap.ts';
 import {
   evaluateBackups,
   findUnusableJobStorage,
@@ -136,7 +137,11 @@ export class BackupCoverage {
         onStorages,
         synced.map(({ copy }) => copy),
       ),
-      ...this.#findRisks(guest, copies),
+      ...this.#findRisks(
+        guest,
+        copies,
+        recentBackupPlaces({ node: guest.node, copies, jobs: coverage.jobs, storages: stored.storages }),
+      ),
     };
     const result = { ...coverage, ...stored, places, backup };
     const state = stateWithContent(result);
@@ -147,11 +152,12 @@ export class BackupCoverage {
   #findRisks(
     { vmid, node }: BackupCandidate,
     copies: readonly BackupCopy[],
+    recent: readonly CopyLocation[],
   ): Omit<BackupAvailability, 'state' | 'reason' | 'health'> {
     const { disksOf, sharedHardware } = this.#inputs;
     const disks = disksOf(vmid);
-    const suspected = sharedHardware?.findStorage(node, disks, copies, 'unknown') ?? null;
-    const sharedStorage = suspected && (sharedHardware?.findStorage(node, disks, copies) ?? null);
+    const suspected = sharedHardware?.findStorage(node, disks, recent, 'unknown') ?? null;
+    const sharedStorage = suspected && (sharedHardware?.findStorage(node, disks, recent) ?? null);
     const hasStoppedCopy = copies.some(({ isJobOff, behindSinceMs }) => isJobOff && behindSinceMs !== null);
     const unsavedDisks = findUnsavedDisks(disks, copies).map(({ key }) => key);
     return {

@@ -160,10 +160,13 @@ export function listSavedGuest(
   tests: BackupEvidence['tests'],
 ): JudgedPlace[] {
   // Older backups may be those of an earlier guest with the same VMID.
-  const sinceMs =
-    copies.length === 0 ? 0 : Math.min(...copies.flatMap(({ oldestUsableMs }) => oldestUsableMs ?? []));
+  const usableSinceMs = copies.flatMap(({ oldestUsableMs }) => oldestUsableMs ?? []);
+  const isUndecided =
+    usableSinceMs.length === 0 &&
+    copies.every(({ verdict }) => verdict === 'unknown' || verdict === 'unfinished');
+  const sinceMs = isUndecided ? 0 : Math.min(...usableSinceMs);
   if (servers === null || !Number.isFinite(sinceMs) || kind === 'unknown') return [];
-  const evidence = { kind, tests, isPresumedOwn: copies.length > 0 };
+  const evidence = { kind, tests, isPresumedOwn: !isUndecided };
   const own = ({ listing }: ServerListing) => ({
     ...listing,
     volumes: listing.volumes.filter(({ ctime }) => (ctime ?? 0) * 1000 >= sinceMs),

@@ -101,6 +101,7 @@ export class BackupTracker implements Disposable {
   #storagesToList: ReadonlyMap<string, boolean> = new Map();
   #availability: ReadonlyMap<number, BackupAvailability> = new Map();
   #sharedHardware: SharedHardware | null = null;
+  #mappedProfilesVersion = 0;
   #jobsJson = '';
   #hasClusterTasks = false;
   /** Whether the jobs and the nodes' histories are being read. */
@@ -131,7 +132,7 @@ export class BackupTracker implements Disposable {
     this.content = new BackupContent(get, clock, evidenceChanged);
     this.stored = new StoredEvidenceCache({ clock, listingsOf, changed: evidenceChanged });
     this.profiles = new GuestProfiles((vmid) => {
-      // An evaluation visits every guest, and a profile changes no result while the backups are hidden.
+      // An evaluation visits every guest, so with hidden backups it waits for the next storage map.
       if (this.#availability.get(vmid)?.state !== 'notVisible') common.changed();
     });
     this.inspector = new BackupInspector({
@@ -222,6 +223,8 @@ export class BackupTracker implements Disposable {
 
   /** Sets what is stored on what. The next round evaluates it. */
   useStorageMap(map: StorageMap): void {
+    this.#isOutdated ||= this.#mappedProfilesVersion !== this.profiles.version;
+    this.#mappedProfilesVersion = this.profiles.version;
     if (deepEqual([...map.storedOn], [...(this.#sharedHardware?.map.storedOn ?? [])])) return;
     this.#sharedHardware = new SharedHardware(map);
     this.#isOutdated = true;

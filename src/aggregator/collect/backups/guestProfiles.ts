@@ -1,8 +1,7 @@
 import { deepEqual } from '../../../base/deepEqual.ts';
 import { type GuestDisk, holdsGuestData } from '../../../base/guestDisk.ts';
 import { parsePropertyString } from '../../../base/propertyString.ts';
-import type { FleetRecords } from '../../../contract/model/fleet.ts';
-import type { GuestProfile, GuestSetup, ProfileDisk } from '../../../contract/model/guests/guestProfile.ts';
+import type { GuestProfile, ProfileDisk } from '../../../contract/model/guests/guestProfile.ts';
 import { parseGuestConfig } from '../../../pve/guestConfig.ts';
 import { parseGuestHardware } from '../../../pve/guestHardware.ts';
 import { isUnmappedDevice } from '../../../pve/savedConfig.ts';
@@ -113,28 +112,4 @@ function toHostDirectory(key: string, volume: string): ProfileDisk {
     isBackedUp: false,
     isReplicated: false,
   };
-}
-
-/** Returns what a cluster lists about each guest, by VMID. */
-export function listGuestSetups({ guests, resources, rules }: FleetRecords): Map<number, GuestSetup> {
-  const resourcesByVmid = new Map(resources.map((resource) => [resource.vmid, resource]));
-  const rulesBySid = new Map<string, string[]>();
-  for (const rule of rules)
-    for (const sid of rule.resources) rulesBySid.set(sid, [...(rulesBySid.get(sid) ?? []), rule.name]);
-  return new Map(
-    guests.map(({ vmid, maxCpu, maxMemoryBytes, pool, status, haManaged }) => {
-      const resource = resourcesByVmid.get(vmid);
-      const setup = {
-        cpuCount: maxCpu,
-        memoryBytes: maxMemoryBytes,
-        pool,
-        wasRunning: status === null || status === 'unknown' ? null : status !== 'stopped',
-        isHaManaged: haManaged === 'unknown' ? null : haManaged === 'managed',
-        haState: resource?.requestState ?? null,
-        haGroup: resource?.group ?? null,
-        haRules: rulesBySid.get(resource?.sid ?? '') ?? [],
-      };
-      return [vmid, setup];
-    }),
-  );
 }

@@ -40,7 +40,7 @@ export function toSiteGuest(
     name: name ?? saved?.name ?? null,
     isTemplate: template,
     profile: profile ?? saved?.profile,
-    setup: setup?.wasRunning === null ? (saved?.setup ?? setup) : setup,
+    setup,
   };
 }
 

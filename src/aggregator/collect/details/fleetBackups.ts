@@ -15,7 +15,7 @@ import type { BackupInventory } from '../backups/backupInventory.ts';
 import type { BackupListing } from '../backups/backupListing.ts';
 import { backupMessages } from '../backups/backupMessages.ts';
 import type { BackupTracker } from '../backups/backupTracker.ts';
-import { listGuestSetups } from '../backups/guestProfiles.ts';
+import { listGuestSetups, withSavedSetup } from '../backups/guestSetups.ts';
 import type { JudgedBackup } from '../backups/judgeBackups.ts';
 import { judgeListings } from '../backups/judgeBackups.ts';
 import type { FleetCollector } from '../collector.ts';
@@ -146,7 +146,10 @@ export class FleetBackupReader implements Disposable {
       const same = before?.kind === kind && before.name === (name ?? before.name) ? before : undefined;
       const listed = toSiteGuest(
         guest,
-        { profile: tracker.profiles.get(vmid), setup: setups.get(vmid) },
+        {
+          profile: tracker.profiles.get(vmid),
+          setup: withSavedSetup(setups.get(vmid), same?.setup, readAtMs ?? nowMs),
+        },
         same,
       );
       return { guest, listed, saved: same };

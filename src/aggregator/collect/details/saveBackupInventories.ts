@@ -5,7 +5,7 @@ import { type Disposable, DisposableStore } from '../../../base/lifecycle.ts';
 import type { Logger } from '../../../base/logger.ts';
 import { Poller } from '../../../base/poller.ts';
 import { waitWithTimeout } from '../../../base/waitWithTimeout.ts';
-import { listGuestSetups } from '../backups/guestProfiles.ts';
+import { listGuestSetups } from '../backups/guestSetups.ts';
 import type { MutableFleetCollector } from '../fleetCollector.ts';
 import { type BackupSources, FleetBackupReader } from './fleetBackups.ts';
 

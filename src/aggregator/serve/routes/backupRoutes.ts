@@ -6,6 +6,7 @@ import type { DataLoss, LossTarget } from '../../../contract/model/storage/dataL
 import { routes } from '../../../contract/routes.ts';
 import type { LossCluster } from '../../../domain/backups/predictDataLoss.ts';
 import { findFailedStorages, predictDataLoss } from '../../../domain/backups/predictDataLoss.ts';
+import { isRejection } from '../../../domain/states/freshnessStates.ts';
 import type { FleetCollector } from '../../collect/collector.ts';
 import type { FleetAddressIndex } from '../../collect/details/fleetAddressIndex.ts';
 import type { BackupSources, FleetBackupReader } from '../../collect/details/fleetBackups.ts';
@@ -66,10 +67,14 @@ export function registerBackupRoutes(registrar: RouteRegistrar, options: BackupR
       const records = collector.records(key);
       if (report === null || records === null) continue;
       const { lastKnownAtMs } = report.cluster;
+      const error = records.clusters[0]?.freshness.error;
+      // A cluster that rejects the token is still running.
+      const failedSinceMs = error == null || isRejection(error.code) ? null : error.sinceMs;
       clusters.push({
         ...report,
         key,
         lastKnownAtMs,
+        failedSinceMs,
         replicas: replicas[index] ?? null,
         failedStorages: findFailedStorages(records),
       });

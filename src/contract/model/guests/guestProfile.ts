@@ -50,9 +50,14 @@ export const guestSetupSchema = z.object({
   memoryBytes: lenientNumber,
   pool: lenientText,
   wasRunning: lenientFlag,
+  stoppedAtMs: lenientNumber.describe('When it was first seen stopped, if it was seen running before.'),
   isHaManaged: lenientFlag,
   haState: lenientText.describe('The requested HA state.'),
-  haGroup: lenientText,
-  haRules: z.array(z.string()).catch([]).describe('The HA rules that name it.'),
+  haOptions: lenientText.describe('Its restart limits and failback, as options of `ha-manager`.'),
+  haGroup: lenientText.describe('Its HA group, with the options of that group.'),
+  haRules: z
+    .array(z.string())
+    .catch([])
+    .describe('The HA rules that name it, as arguments of `ha-manager rules add`.'),
 });
 export type GuestSetup = z.infer<typeof guestSetupSchema>;

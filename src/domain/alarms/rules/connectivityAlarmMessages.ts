@@ -13,7 +13,7 @@ export const connectivityAlarmMessages = defineMessages('connectivityAlarm', {
   noData: 'No data',
   showRecoveryList: 'Show Recovery List',
   recoveryNextStep:
-    'If the hardware is lost, its recovery list ("proxbox what-if-lost") shows what can be restored.',
+    'If the hardware is lost, its recovery list ("proxbox what-if-lost --cluster {cluster}") shows what can be restored.',
   noDataExplanation: 'No new data is being received.',
   dataTimestamp: 'The data shown is from {time}.',
   quorumUnknown: 'Quorum unknown',

@@ -134,7 +134,7 @@ function unreachableAlarm(input: AlarmContext, error: FleetError | null, isServe
     ]
       .filter((part) => part !== '')
       .join(' '),
-    nextStep: joinSentences(nextStep, mayBeLost ? messages.recoveryNextStep() : null),
+    nextStep: joinSentences(nextStep, mayBeLost ? messages.recoveryNextStep({ cluster: record.key }) : null),
     actions: mayBeLost ? [...buttons, recovery] : buttons,
   });
 }

@@ -163,3 +163,13 @@ describe('an alarm that its rule no longer raises', () => {
   for (const [alarm, condition, situation] of known)
     it(`ends (${alarm.kind}) if ${condition}`, () => assert.equal(mayEnd(alarm, situation), true));
 });
+
+describe('a storage that is active again, but reports no size', () => {
+  it('ends its outage only if it is on a backup server', () => {
+    const ends = (type: string): boolean =>
+      mayEnd(alarmOf('storageUnavailable', 'storage:c0.prod/data@pve1'), {
+        storages: [buildStorage('data', { type, usedRatio: null, maxBytes: null })],
+      });
+    assert.deepEqual([ends('pbs'), ends('nfs')], [true, false]);
+  });
+});
