@@ -11,7 +11,8 @@ export const attentionMessages = defineMessages('attention', {
   backupOnSameHardware: '{guests} {count:is|are} on the same pool or server as {count:its|their} backups.',
   backupOnSameHardwareDetail: 'One failure would destroy both. Add a backup job to other hardware.',
   stoppedCopies: '{guests} {count:has|have} a backup copy that is no longer updated.',
-  stoppedCopiesDetail: 'Its job was disabled or removed. Restore the job, or delete the old copy.',
+  stoppedCopiesDetail:
+    'Its job was disabled or removed. Restore the job. Delete the copy only if other hardware has current backups.',
   backupLocationUnknown: '{guests} may be on the same pool or server as {count:its|their} backups.',
   backupLocationUnknownDetail: 'Declare where the backups are in the setting "locations".',
   unsavedDisks: '{guests} {count:has a disk|have disks} that no backup contains yet.',

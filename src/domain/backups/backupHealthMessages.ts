@@ -18,7 +18,7 @@ export const backupHealthMessages = defineMessages('backupHealth', {
   possiblySharedHardware:
     'Its backups may be on the same pool or server as {storage}. Declare where they are in the setting "locations".',
   copyStopped:
-    'The copy on {place} is out of date, because its job was disabled or removed. Restore the job, or delete the old copy.',
+    'The copy on {place} is out of date, because its job was disabled or removed. Restore the job. Delete the copy only if other hardware has current backups.',
   copyDamaged: 'The newest copy on {place} failed verification or a restore, or may share damaged data.',
   copyBehind: 'The copy on {place} lacks backups that its sync job should have copied.',
 

@@ -62,6 +62,9 @@ export const dataLossMessages = defineMessages('dataLoss', {
   olderBackups:
     'Only the newest usable backup in each place is considered. An older one may contain a disk that it lacks.',
   fallbackBackup: 'Its newest backup is {backup} on {place}.',
+  newerBackup: '{place} has a newer backup, from {time}.',
+  newerBackupLacks: 'It is not known to contain {disks}.',
+  onlyDetached: 'Only detached disks are missing. They may be leftovers of a disk move.',
   fromBucket:
     '{place} is an S3 bucket. A new backup server can reuse it, given the credentials of the bucket.',
   fromUnplugged: '{place} is an unplugged drive, which is assumed to be kept in another place.',

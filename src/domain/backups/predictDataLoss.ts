@@ -112,11 +112,10 @@ function predictCluster(
 
 function listSourceStorages(guests: DataLoss['guests'], hardware: LostHardware): DataLoss['storages'] {
   const { map } = hardware;
-  const sources = new Map(
-    guests.flatMap(({ source }) =>
-      source === null ? [] : [[source.storage ?? placeLabel(source), source] as const],
-    ),
-  );
+  const copies = guests
+    .flatMap(({ source, newerSource }) => [source, newerSource])
+    .filter((copy) => copy != null);
+  const sources = new Map(copies.map((copy) => [copy.storage ?? placeLabel(copy), copy]));
   return [...sources].map(([name, source]) => {
     const server = map.site.servers.find((candidate) => candidate.name === source.server);
     const synced = {

@@ -22,7 +22,7 @@ import {
 
 /** Predicts what remains of one guest. */
 
-interface Decision extends Pick<GuestLoss, 'outcome' | 'notes'> {
+interface Decision extends Pick<GuestLoss, 'outcome' | 'notes' | 'newerSource'> {
   readonly source?: RestoreSource | undefined;
   readonly lostDisks?: readonly ProfileDisk[];
 }
@@ -44,6 +44,7 @@ export function predictGuestLoss(guest: GuestCoverage, scenario: Scenario): Gues
     ...(guest.isTemplate === true && { isTemplate: true }),
     outcome,
     source: source?.copy ?? null,
+    ...(decision.newerSource && { newerSource: decision.newerSource }),
     replica: source?.replica ?? null,
     lostMs: timeMs === null ? null : Math.max(0, scenario.lostAtMs - timeMs),
     lostDisks: lostDisks.filter(({ key }) => key !== '').map(({ key, sizeBytes }) => ({ key, sizeBytes })),
@@ -84,15 +85,20 @@ function decide(guest: GuestCoverage, scenario: Scenario): Decision | null {
   const isUnsaved = endangered.every((disk) => decision.source?.holds(disk) === false);
   const mayBeLost = isUnsaved ? messages.unsavedDisksMayBeLost : messages.disksMayBeLost;
   const fallback = decision.source?.replica == null ? null : bestSource(backups, affected)?.copy;
+  const [newer] = backups
+    .filter(({ copy }) => (copy?.usableMs ?? 0) > (decision.source?.timeMs ?? Number.POSITIVE_INFINITY))
+    .sort((a, b) => (b.timeMs ?? 0) - (a.timeMs ?? 0));
   const isCertainlyHit = lost.length > 0 || hardware.isWholeCluster;
   return {
     ...decision,
+    newerSource: newer?.copy ?? undefined,
     outcome: isCertainlyHit || decision.outcome === 'restorable' ? decision.outcome : 'unknown',
     notes: [
       ...(sources.length === 0 ? explainNoSource(guest, hardware) : decision.notes),
       ...(fallback?.backup == null
         ? []
         : [messages.fallbackBackup({ backup: fallback.backup, place: placeLabel(fallback) })]),
+      ...explainNewerBackup(newer, affected),
       ...(endangered.length > 0 ? [mayBeLost({ disks: describeDisks(endangered) })] : []),
       ...(needsRestore ? explainRest(guest, withFate('survives'), decision.source, hardware) : []),
     ],
@@ -144,6 +150,7 @@ function decideForLostDisks(
       messages.disksNotSaved({ disks: describeDisks(lostDisks) }),
       ...others.map(explainOtherSource),
     );
+    if (lostDisks.every(({ key }) => key.startsWith('unused'))) notes.push(messages.onlyDetached());
     return { outcome: 'partlyRestorable', source, lostDisks, notes };
   }
   if (source.needsKey) return { outcome: 'needsKey', source, lostDisks, notes };
@@ -194,6 +201,21 @@ function explainNoSource(guest: GuestCoverage, hardware: LostHardware): string[]
     ...copies
       .filter((copy) => copy.verdict !== null && hardware.fateOfCopy(copy) !== 'lost')
       .map((copy) => messages.unusableCopy({ place: placeLabel(copy) })),
+  ];
+}
+
+/** The most complete source can be much older than the newest one, so the user must know of both. */
+function explainNewerBackup(newer: RestoreSource | undefined, disks: readonly ProfileDisk[]): string[] {
+  if (newer?.copy?.usableMs == null) return [];
+  const place = placeLabel(newer.copy);
+  const missing = disks.filter((disk) => newer.holds(disk) !== true);
+  return [
+    joinSentences(
+      messages.newerBackup({ place, time: formatDayAndTime(newer.copy.usableMs) }),
+      newer.doubt,
+      newer.needsKey ? messages.needsKeyNote({ place }) : null,
+      missing.length === 0 ? null : messages.newerBackupLacks({ disks: describeDisks(missing) }),
+    ),
   ];
 }
 

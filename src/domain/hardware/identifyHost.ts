@@ -83,10 +83,16 @@ function matchGuest(host: StorageHost, spaces: readonly Space[], guest: SiteGues
   if (hasAddress || hasSameStart || (hasName && hasBootTime)) return 'possible';
   if (!hasSize && hasMoreMemoryThan(host, guest)) return 'none';
   const canHoldData = hasRoomFor(spaces, guest);
-  // A guest that hides its address and has disks or a controller of its own is the usual virtual NAS.
-  const isLikeNas = machine == null && canHoldData && hasOwnDrives(guest, addresses.length === 0);
+  // A guest whose address cannot be compared and that has disks or a controller of its own is the usual virtual NAS.
+  const isLikeNas = machine == null && canHoldData && hasOwnDrives(guest);
+  // A backup server often mounts its datastore, but a file server has the disks itself.
+  const mayServe = canHoldData || host.storages.some(({ type }) => type === 'pbs');
   const looksAlike =
-    hasName || isLikeNas || (hasSize && canHoldData) || hasRoleName(host, guest) || hasDiskFor(spaces, guest);
+    hasName ||
+    isLikeNas ||
+    (hasSize && canHoldData) ||
+    (mayServe && hasRoleName(host, guest)) ||
+    hasDiskFor(spaces, guest);
   return looksAlike ? 'possible' : 'none';
 }
 
@@ -128,13 +134,9 @@ function hasRoomFor(spaces: readonly Space[], { profile }: SiteGuest): boolean {
   return spaces.length === 0 || spaces.some((space) => space.totalBytes <= totalBytes);
 }
 
-/** @param countsControllers whether a PCI device counts, although it may be a graphics or network card. */
-function hasOwnDrives({ profile }: SiteGuest, countsControllers: boolean): boolean {
+function hasOwnDrives({ profile }: SiteGuest): boolean {
   const hasController = profile?.hostDevices.some((key) => key.startsWith('hostpci')) === true;
-  return (
-    (countsControllers && hasController) ||
-    profile?.disks.some(({ volume }) => volume.startsWith('/dev/')) === true
-  );
+  return hasController || profile?.disks.some(({ volume }) => volume.startsWith('/dev/')) === true;
 }
 
 function hasDiskFor(spaces: readonly Space[], { profile }: SiteGuest): boolean {

@@ -114,7 +114,7 @@ export class NodePools {
       ...(this.#zfsPools.includes('rpool') ? [this.#pool('zfs', 'rpool')] : []),
       ...(this.#volumeGroups.includes('pve') ? [this.#pool('lvm', 'pve')] : []),
     ];
-    const found = [this.#zfsPoolsWithFreeSpace(root), installed, this.#mountedDevices(root)];
+    const found = [this.zfsPoolsWithFreeSpace(root), installed, this.#mountedDevices(root)];
     return (
       found.find((places) => places.length > 0) ?? [
         ...this.#volumeGroups.map((name) => this.#pool('lvm', name)),
@@ -138,7 +138,7 @@ export class NodePools {
     const { root, storages } = this.#node;
     const isZfsRoot = this.root.includes(this.#pool('zfs', 'rpool'));
     const found = [
-      ...this.#zfsPoolsWithFreeSpace(space),
+      ...this.zfsPoolsWithFreeSpace(space),
       ...(isZfsRoot && haveSameFreeSpace(space, root) ? this.root : []),
       ...this.#storages
         .filter((storage) => isNetworkMount(storage) && isSameFileSystem(space, storages[storage.name]))
@@ -147,7 +147,8 @@ export class NodePools {
     return found.length === 0 ? null : [...new Set([...found, ...this.#mountedDevices(space)])];
   }
 
-  #zfsPoolsWithFreeSpace(space: Space | null): string[] {
+  /** Returns the ZFS pools of which a file system may be a dataset. */
+  zfsPoolsWithFreeSpace(space: Space | null): string[] {
     const pools = this.#storages.flatMap(({ name, type, pool }) =>
       type === 'zfspool' && haveSameFreeSpace(space, this.#node.storages[name]) ? (pool ?? []) : [],
     );

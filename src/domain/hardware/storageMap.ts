@@ -153,6 +153,10 @@ export class StorageMap {
     if (type === 'rbd' || type === 'cephfs') return [part.distributed('ceph')];
     if (distributedTypes.includes(type ?? '')) return [part.distributed(type ?? '')];
     if (base !== null) return [part.storage(base, null)];
+    // With multipath, a volume group does not name the iSCSI storage below it.
+    const targets = this.site.storages.filter((other) => type === 'lvm' && other.type === 'iscsi');
+    if (targets.length > 0)
+      return [part.host(data.id), ...targets.map((target) => part.storage(target.name, null))];
     // A directory can be marked as shared although it is on the nodes' own disks.
     const nodes = limit ?? this.nodes;
     const spaceOn = (node: string): Space | null =>
@@ -236,6 +240,9 @@ export class StorageMap {
       ...nodes.flatMap((node) => this.#poolsOf(node).placesOfDirectory(data.path, data.space, data.id)),
       ...guests.flatMap(inGuest),
       ...(isCertain ? [] : [part.host(host.name)]),
+      ...(isCertain
+        ? []
+        : this.nodes.flatMap((node) => this.#poolsOf(node).zfsPoolsWithFreeSpace(data.space))),
       ...mounts,
     ];
   }

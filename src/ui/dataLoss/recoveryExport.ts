@@ -28,6 +28,7 @@ const csvColumns: CsvColumns<GuestLoss> = {
   datastore: ({ source }) => source?.datastore,
   namespace: ({ source }) => source?.namespace,
   backup: ({ source }) => source?.backup,
+  newer_backup: ({ newerSource }) => newerSource?.backup,
   lost_disks: ({ lostDisks }) => lostDisks.map(({ key }) => key).join(' '),
   cpus: ({ setup }) => setup?.cpuCount,
   memory_bytes: ({ setup }) => setup?.memoryBytes,

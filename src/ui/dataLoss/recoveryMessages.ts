@@ -7,6 +7,7 @@ export const recoveryMessages = defineMessages('recovery', {
   exportTitle: 'Export Recovery List',
   guests: 'Guests in start order',
   backup: 'Restore from',
+  newerBackup: 'Newer: {backup} on {place}',
   size: 'Size',
   networks: 'Networks',
   settings: 'Settings',

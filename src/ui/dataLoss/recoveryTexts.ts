@@ -2,6 +2,7 @@ import { formatBytes } from '../../base/format.ts';
 import { formatDayAndTime } from '../../base/formatTime.ts';
 import type { StorageSite } from '../../contract/model/storage/backupCopy.ts';
 import type { DataLoss, GuestLoss } from '../../contract/model/storage/dataLoss.ts';
+import { placeLabel } from '../../domain/backups/backupHealth.ts';
 import { sourceLabel } from '../../domain/backups/lossStates.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { recoveryMessages as messages } from './recoveryMessages.ts';
@@ -42,7 +43,12 @@ export function describeRoom(prediction: DataLoss): string {
 
 function backupLines(guest: GuestLoss): string[] {
   const noSource = guest.outcome === 'unknown' ? commonMessages.unknown() : commonMessages.none();
-  return [sourceLabel(guest) ?? noSource, ...(guest.source?.backup == null ? [] : [guest.source.backup])];
+  const { source, newerSource } = guest;
+  const lines = [sourceLabel(guest) ?? noSource];
+  if (source?.backup != null) lines.push(source.backup);
+  if (newerSource?.backup != null)
+    lines.push(messages.newerBackup({ backup: newerSource.backup, place: placeLabel(newerSource) }));
+  return lines;
 }
 
 /** Lists a guest's disks with their sizes and storages. */

@@ -132,6 +132,17 @@ describe('the prediction of lost data', () => {
     assert.equal(guests[0]?.lostMs, 7 * hourMs);
   });
 
+  it('names a newer backup that needs a key, with its storage', () => {
+    const copies = [
+      buildCopy('pbs', { key: 'aa' }),
+      buildCopy('nas', { usableMs: builtAtMs - 4_800 * hourMs }),
+    ];
+    assert.partialDeepStrictEqual(predict(wholeCluster, [buildCoverage(100, { copies })]), {
+      guests: [{ source: { storage: 'nas' }, newerSource: { storage: 'pbs' } }],
+      storages: [{ name: 'nas' }, { name: 'pbs' }],
+    });
+  });
+
   it('accepts a key that another cluster has', () => {
     const guest = buildCoverage(100, { copies: [buildCopy('pbs', { key: 'aa' })] });
     assert.equal(predict(wholeCluster, [guest], {}, ['aa']).guests[0]?.outcome, 'restorable');

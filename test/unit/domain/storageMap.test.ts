@@ -171,6 +171,11 @@ describe('a backup server, when the node is lost', () => {
       { config: { scsi1: '/dev/sdc,size=2000G' } },
       'unknown',
     ],
+    'its name cannot be compared with a guest that has a controller': [
+      { address: 'vault.lan', config: { hostpci0: '01:00' }, seen: { addresses: ['10.0.0.7'] } },
+      'unknown',
+    ],
+    'a guest only has a graphics card': [{ config: { hostpci0: '01:00,x-vga=1' } }, 'survives'],
     'a guest only has its size and start time': [{ server: {} }, 'unknown'],
     'a guest only has its name': [{ name: 'pbs', address: 'pbs.hosted.example.net' }, 'unknown'],
     'the guest named like it has another address': [
@@ -221,4 +226,25 @@ describe('a directory of the node that a guest uses', () => {
         [[false, 'lost']],
       );
     });
+});
+
+describe('a share for backups', () => {
+  const dumps = { name: 'dumps', type: 'nfs', hardware: 'remote', isShared: true, address: 'nas.lan' };
+
+  it('may be in a pool that has the same free space', () => {
+    const fateWith = (free: number) =>
+      fateOfDumps(
+        buildStorageMap([vms, dumps], { nodes: [node({ storages: { dumps: space(700, free) } })] }),
+      );
+    assert.deepEqual([fateWith(500), fateWith(480)], ['unknown', 'survives']);
+  });
+
+  it('may be lost with a shared volume group if its server is an iSCSI target', () => {
+    const map = buildStorageMap([
+      { name: 'vms', type: 'lvm', isShared: true },
+      dumps,
+      { ...dumps, name: 'luns', type: 'iscsi' },
+    ]);
+    assert.equal(fateOfDumps(map), 'unknown');
+  });
 });

@@ -119,8 +119,10 @@ export class BackupCoverage {
     const direct = stored.places.filter(
       ({ copy }) => !synced.some((other) => other.copy.storage === copy.storage),
     );
+    const sharesHardware = (copy: BackupCopy): boolean =>
+      this.#inputs.sharedHardware?.findStorage(guest.node, this.#inputs.disksOf(guest.vmid), [copy]) != null;
     const places = withFailures(
-      withStoppedJobs([...withoutAliases(direct), ...synced], coverage.jobs),
+      withStoppedJobs([...withoutAliases(direct), ...synced], coverage.jobs, sharesHardware),
       this.#failures.get(guest.vmid) ?? new Map(),
     );
     const copies = places.map(({ copy }) => copy);

@@ -97,10 +97,11 @@ export function withFailures(
   }));
 }
 
-/** Marks the copies that have fallen behind because their job is off. */
+/** Marks the copies that have fallen behind because their job is off. A copy that would be lost with its guest is not missed. */
 export function withStoppedJobs(
   places: readonly JudgedPlace[],
   jobs: readonly GuestBackupJob[],
+  sharesHardware: (copy: BackupCopy) => boolean,
 ): JudgedPlace[] {
   const newestMs = Math.max(...places.flatMap(({ copy }) => copy.usableMs ?? []));
   return places.map((place) => {
@@ -108,7 +109,7 @@ export function withStoppedJobs(
     const own = jobs.filter(({ storage }) => storage !== null && storage === copy.storage);
     const isJobOff = (copy.isJobOff || own.length > 0) && own.every(({ state }) => state === 'disabled');
     if (!isJobOff) return place;
-    const isBehind = copy.newestMs !== null && newestMs - copy.newestMs > maxLagMs;
+    const isBehind = copy.newestMs !== null && newestMs - copy.newestMs > maxLagMs && !sharesHardware(copy);
     return {
       backups,
       copy: { ...copy, isJobOff, behindSinceMs: isBehind ? copy.newestMs : copy.behindSinceMs },

@@ -78,7 +78,10 @@ export function toGuestProfile(kind: 'qemu' | 'lxc', config: RawRow): GuestProfi
     startup: values.startup ?? null,
     startOrder: readNumber(startup.pairs.get('order') ?? startup.head),
     hasAgent: hardware?.hasAgent === true,
-    hostDevices: keysWhere((key, value) => /^(?:hostpci|usb)\d+$/.test(key) && !/\bspice\b/i.test(value)),
+    hostDevices: keysWhere(
+      (key, value) =>
+        /^(?:hostpci|usb)\d+$/.test(key) && !/\bspice\b|\b(?:x-vga|legacy-igd)=(?:1|on)|\bmdev=/i.test(value),
+    ),
     rootOnly: [
       ...disks.flatMap(({ key, isHostPath }) => (isHostPath ? key : [])),
       ...keysWhere((key, value) => isUnmappedDevice(key, value) || /^(?:hookscript|args|dev\d+)$/.test(key)),

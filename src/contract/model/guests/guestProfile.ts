@@ -34,7 +34,10 @@ export const guestProfileSchema = z.object({
   startup: lenientText.describe('The start order and delays, such as `order=2,up=30`.'),
   startOrder: lenientNumber,
   hasAgent: z.boolean().catch(false).describe('Whether the guest agent is enabled.'),
-  hostDevices: z.array(z.string()).catch([]).describe('The keys of its PCI and USB devices.'),
+  hostDevices: z
+    .array(z.string())
+    .catch([])
+    .describe('The keys of its PCI and USB devices, without known graphics cards.'),
   rootOnly: z
     .array(z.string())
     .catch([])

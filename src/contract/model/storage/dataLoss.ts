@@ -38,6 +38,10 @@ export const guestLossSchema = z.object({
     .nullable()
     .catch(null)
     .describe('The remaining place with the newest usable backup that holds the most lost disks.'),
+  newerSource: backupCopySchema
+    .optional()
+    .catch(undefined)
+    .describe('A place with a newer backup that needs a key, lacks a disk or is in doubt.'),
   replica: z
     .object({ node: z.string(), syncedAtMs: z.number() })
     .nullable()

@@ -29,7 +29,8 @@ describe('a copy whose job is off', () => {
         (copy) => ({ copy, backups: [] }),
       );
       const jobs = [guestBackupJobSchema.parse({ id: 'second', storage: 'nas', state })];
-      const copies = withStoppedJobs(places, jobs).map(({ copy }) => copy);
+      const copies = withStoppedJobs(places, jobs, () => false).map(({ copy }) => copy);
       assert.equal(buildCoverage(100, { copies }).health, health);
+      assert.equal(withStoppedJobs(places, jobs, () => true)[1]?.copy.behindSinceMs, null);
     });
 });
