@@ -64,10 +64,10 @@ describe('npm start', function () {
       await stopAnimations(page.context());
       await page.goto(url);
       const overview = await webviewFrame(page, overviewMessages.title());
-      // One guest has no backup, so that the tutorial's filter has a result.
+      // One guest has no backup yet, so that the tutorial's filter has a result.
       await waitForText(
         overview.locator('#totals'),
-        messagePattern(overviewMessages.atRiskCount, { count: '1' }),
+        messagePattern(overviewMessages.awaitingBackup, { count: '1' }),
       );
       const tree = new Tree(page, 'Clusters');
       await tree.waitForRow('lab', ({ description }) => description.includes(quorumStateMessages.quorate()));
