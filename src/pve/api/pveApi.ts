@@ -172,8 +172,10 @@ export const pveApi = {
   containerInterfaces: defineReader('/nodes/{node}/lxc/{vmid}/interfaces', containerInterfaces),
   agentInterfaces: defineReader('/nodes/{node}/qemu/{vmid}/agent/network-get-interfaces', agentInterfaces),
   agentHostName: defineReader('/nodes/{node}/qemu/{vmid}/agent/get-host-name', agentHostName),
-  agentOsName: defineReader('/nodes/{node}/qemu/{vmid}/agent/get-osinfo', agentOsName),
-  agentOsInfo: defineReader('/nodes/{node}/qemu/{vmid}/agent/get-osinfo', readObject),
+  /** A guest without `os-release` answers without a name. */
+  agentOsInfo: defineReader('/nodes/{node}/qemu/{vmid}/agent/get-osinfo', (data) =>
+    isJsonObject(data) ? { name: agentOsName(data) } : null,
+  ),
   agentFilesystems: defineReader('/nodes/{node}/qemu/{vmid}/agent/get-fsinfo', readGuestFilesystems),
 
   clusterCephStatus: defineReader('/cluster/ceph/status', parseCephStatus),

@@ -32,6 +32,11 @@ describe('the Proxmox readers', () => {
     await assert.rejects(pveApi.backupJobs.read(replying({})), { code: 'unexpectedShape' });
   });
 
+  it('accept the answer of an agent that knows no name for its system', async () => {
+    const reply = replying({ result: { machine: 'x86_64' } });
+    assert.deepEqual(await pveApi.agentOsInfo.read(reply, { node: 'pve1', vmid: 100 }), { name: null });
+  });
+
   it('exist once per endpoint', () => {
     const templates = Object.values(pveApi).map(({ template }) => template);
     assert.deepEqual([...new Set(templates)], templates);

@@ -77,7 +77,7 @@ async function readRuntime(
     const { agent } = runtime;
     const [hostName, osName] = await Promise.all([
       readHostName(guest, hardware, runtime, get),
-      agent === 'responding' ? orNull(pveApi.agentOsName.read(get, guest)) : null,
+      agent === 'responding' ? orNull(pveApi.agentOsInfo.read(get, guest).then(({ name }) => name)) : null,
     ]);
     return {
       nics: allInterfaces(runtime),
