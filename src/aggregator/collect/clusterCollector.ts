@@ -377,6 +377,8 @@ export class ClusterCollector {
             this.metadata.recordTasks(toClusterTasks(result.rows), this.#clock.now());
         }),
       ]);
+      // Tasks that arrive during an evaluation would otherwise wait for the next round.
+      await this.metadata.backups.whenEvaluated();
       await this.reader.endpoints.backgroundReads.whenIdle(this.#clock);
     };
     await waitWithTimeout(load(), this.#clock, timeoutMs);

@@ -276,6 +276,12 @@ export class BackupTracker implements Disposable {
     return this.#update();
   }
 
+  /** Resolves when the summary reflects all recorded tasks. Never rejects. */
+  async whenEvaluated(): Promise<void> {
+    await this.#inFlight;
+    if (this.#lastEvaluation?.version !== this.#history.version) await this.#update();
+  }
+
   /** Marks the jobs, the nodes' task histories and the storage content for reloading. */
   invalidate(): void {
     this.#jobs.invalidate();
