@@ -175,8 +175,17 @@ export function backupHealthState(guest: GuestCoverage): StateView {
   return stateView(messages[health], tone, icon, explanation);
 }
 
+/** Whether a sync job writes to a place whose content has never been seen. */
+export function isUnlistedCopy({ verdict, newestMs, server }: BackupCopy): boolean {
+  return verdict === 'unknown' && newestMs === null && server !== null;
+}
+
 /** Returns the state of the newest backup in one place. */
 export function copyState(copy: BackupCopy): StateView {
+  if (isUnlistedCopy(copy))
+    return copy.behindSinceMs === null
+      ? stateView(messages.unknown, 'unknown', 'question', copy.staleReason ?? '')
+      : stateView(messages.behind, 'warn', 'warning', joinSentences(copy.staleReason, explainLag(copy)));
   const state = currentCopyState(copy);
   if (copy.staleReason === null) return state;
   return {

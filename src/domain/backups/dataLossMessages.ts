@@ -16,6 +16,7 @@ export const dataLossMessages = defineMessages('dataLoss', {
   replica: 'Replica on {node}',
   needsKeyHeadline: '{count} {count:guest|guests} can be restored only with a saved encryption key.',
   unknownHeadline: 'The result is unknown for {count} {count:guest|guests}.',
+  lostAnywayHeadline: 'In any case, no backup contains {disks}.',
   unprotectedHeadline: '{count} {count:guest keeps|guests keep} running, but without a backup.',
   restorableHeadline: '{count} {count:guest|guests} can be restored, with up to {age} of changes lost.',
   protectedHeadline:
@@ -45,7 +46,8 @@ export const dataLossMessages = defineMessages('dataLoss', {
   disksUnknown: 'The storages of its disks are not known.',
   needsKeyNote: 'The backup on {place} needs an encryption key that no remaining cluster has.',
   disksNotSaved: 'The data on {disks} is lost, because the source of the restore does not contain it.',
-  otherSource: 'The copy on {place} may hold that data, but lacks another disk.',
+  sourceLacks: 'The source of the restore does not contain {disks}.',
+  otherSource: 'The copy on {place} may hold that data.',
   disksMayBeLost: 'It is not known whether the lost hardware holds {disks}.',
   contentUnknown: 'It could not be confirmed that the backup contains {disks}.',
   copyMayBeLost: 'The backups on {place} may be on the lost hardware.',
@@ -78,7 +80,7 @@ export const dataLossMessages = defineMessages('dataLoss', {
 
   notTested: 'Only a test restore proves that a guest starts from its backup.',
   otherCopies:
-    'Copies on tape, and those that a backup server that is not monitored makes or receives, are not considered.',
+    'Copies on tape, and those that a backup server that is not monitored makes, are not considered.',
   location:
     'Proxbox cannot know whether the remaining storages and servers share a room or a power supply with the lost hardware.',
   hardwareUnknown:

@@ -33,17 +33,28 @@ export function lossVerdict({
   const sentences = present.map((outcome) => {
     const matching = guests.filter((guest) => guest.outcome === outcome);
     const age = formatAge(matching.reduce((max, { lostMs }) => Math.max(max, lostMs ?? 0), 0));
-    const disks = matching.map((guest) =>
-      messages.disksOfGuest({ disks: describeDisks(guest.lostDisks), guest: guestLabel(guest) }),
-    );
-    return messages[`${outcome}Headline`]({ count: matching.length, age, disks: formatNameList(disks, 3) });
+    return messages[`${outcome}Headline`]({ count: matching.length, age, disks: listLostDisks(matching) });
   });
-  const worst = present[0] ?? 'protected';
+  const undecided = guests.filter(({ outcome, lostDisks }) => outcome === 'unknown' && lostDisks.length > 0);
+  if (undecided.length > 0)
+    sentences.splice(
+      present.indexOf('unknown') + 1,
+      0,
+      messages.lostAnywayHeadline({ disks: listLostDisks(undecided) }),
+    );
+  const worst = undecided.length > 0 ? 'partlyRestorable' : (present[0] ?? 'protected');
   const [tone, icon] = looks[!isComplete && looks[worst][0] === 'ok' ? 'unknown' : worst];
   const count = guests.filter(({ isTemplate }) => isTemplate === true).length;
   if (count > 0) sentences.push(messages.includesTemplates({ count }));
   if (!isComplete) sentences.push(messages.incomplete());
   return { tone, icon, sentences: sentences.length === 0 ? [messages.notAffected()] : sentences };
+}
+
+function listLostDisks(guests: readonly GuestLoss[]): string {
+  const names = guests.map((guest) =>
+    messages.disksOfGuest({ disks: describeDisks(guest.lostDisks), guest: guestLabel(guest) }),
+  );
+  return formatNameList(names, 3);
 }
 
 /** Lists disks with their sizes, such as "scsi1 (800 GiB)". */

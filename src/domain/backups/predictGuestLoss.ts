@@ -92,7 +92,7 @@ function decide(guest: GuestCoverage, scenario: Scenario): Decision | null {
   return {
     ...decision,
     newerSource: newer?.copy ?? undefined,
-    outcome: isCertainlyHit || decision.outcome === 'restorable' ? decision.outcome : 'unknown',
+    outcome: isCertainlyHit ? decision.outcome : 'unknown',
     notes: [
       ...(sources.length === 0 ? explainNoSource(guest, hardware) : decision.notes),
       ...(fallback?.backup == null
@@ -129,14 +129,14 @@ function decideForLostDisks(
   const affected = [...lost, ...endangered];
   const source = bestSource(sources, affected);
   const doubts = sources.flatMap(({ doubt }) => doubt ?? []);
+  const inNoSource = lost.filter((disk) => sources.every(({ holds }) => holds(disk) === false));
   if (source === undefined) {
-    const lostDisks = lost.filter((disk) => sources.every(({ holds }) => holds(disk) === false));
     // In a real loss, a doubtful source is still the one to try.
     const [candidate] = sources.toSorted((a, b) => (b.timeMs ?? 0) - (a.timeMs ?? 0));
     return {
       outcome: sources.length === 0 ? 'lost' : 'unknown',
       source: candidate,
-      lostDisks,
+      lostDisks: inNoSource,
       notes: doubts,
     };
   }
@@ -146,6 +146,14 @@ function decideForLostDisks(
     unverified.length === 0 ? [] : [messages.contentUnknown({ disks: describeDisks(unverified) })];
   if (lostDisks.length > 0) {
     const others = sources.filter(({ holds }) => lostDisks.some((disk) => holds(disk) !== false));
+    const mayHaveBetterSource = others.some(({ holds }) => lostDisks.some((disk) => holds(disk) === null));
+    if (unverified.length > 0 || mayHaveBetterSource) {
+      notes.push(
+        messages.sourceLacks({ disks: describeDisks(lostDisks) }),
+        ...others.map(explainOtherSource),
+      );
+      return { outcome: 'unknown', source, lostDisks: inNoSource, notes };
+    }
     notes.unshift(
       messages.disksNotSaved({ disks: describeDisks(lostDisks) }),
       ...others.map(explainOtherSource),
@@ -158,21 +166,17 @@ function decideForLostDisks(
   return { outcome: isComplete ? 'restorable' : 'unknown', source, lostDisks, notes };
 }
 
-/** Of the reliable sources, selects the newest one that holds the most disks. One that needs no key comes first. */
+/** Of the reliable sources, selects the newest one that is known to hold the most disks. One that needs no key comes first. */
 function bestSource(
   sources: readonly RestoreSource[],
   disks: readonly ProfileDisk[],
 ): RestoreSource | undefined {
-  const count = ({ holds }: RestoreSource, answer: boolean): number =>
-    disks.filter((disk) => holds(disk) === answer).length;
+  const count = ({ holds }: RestoreSource): number => disks.filter((disk) => holds(disk) === true).length;
   return sources
     .filter(({ doubt }) => doubt === null)
     .sort(
       (a, b) =>
-        count(a, false) - count(b, false) ||
-        Number(a.needsKey) - Number(b.needsKey) ||
-        count(b, true) - count(a, true) ||
-        (b.timeMs ?? 0) - (a.timeMs ?? 0),
+        count(b) - count(a) || Number(a.needsKey) - Number(b.needsKey) || (b.timeMs ?? 0) - (a.timeMs ?? 0),
     )[0];
 }
 

@@ -3,6 +3,7 @@ import type { BackupCopy } from '../../contract/model/storage/backupCopy.ts';
 import type { GuestBackupJob, GuestCoverage } from '../../contract/model/storage/backupCoverage.ts';
 import { LostHardware } from '../hardware/lostHardware.ts';
 import type { CopyLocation, StorageMap } from '../hardware/storageMap.ts';
+import { isUnlistedCopy } from './backupHealth.ts';
 
 /** A copy that is this much older than the newest backup is no substitute for it. A monthly copy still counts. */
 const maxLagMs = 35 * 86_400_000;
@@ -24,6 +25,7 @@ export function recentBackupPlaces({
   );
   return [
     ...copies.filter(({ usableMs }) => usableMs !== null && newestMs - usableMs <= maxLagMs),
+    ...copies.filter((copy) => isUnlistedCopy(copy) && copy.behindSinceMs === null),
     ...unlisted.map(({ storage }) => ({ storage, node, server: null, datastore: null })),
   ];
 }

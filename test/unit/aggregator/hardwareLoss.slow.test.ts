@@ -18,6 +18,17 @@ describe('a site that loses its hardware', () => {
       assert.ok(failures === '', failures);
     });
 
+  for (const [seed, situation] of [
+    [203, 'a drive that was never listed'],
+    [268, 'an incomplete replica and an unread backup'],
+    [301, 'a copy whose original was pruned'],
+    [385, 'a push to a server that is not monitored'],
+    [410, 'a guest that is named like its hosted server'],
+  ] as const)
+    it(`gets no wrong answer with ${situation}`, async () => {
+      assert.equal(describeFailures(await loseHardware(seed)), '');
+    });
+
   it('gets a definite answer for at least 90% of the affected guests', function () {
     // The share says nothing about a few replayed sites.
     if (results.length < 30) this.skip();

@@ -203,6 +203,14 @@ describe('the prediction of lost data', () => {
     );
   });
 
+  it('fails for an excluded disk although the rest of the guest is unknown', () => {
+    const profile = vm({ ...saved, scsi2: 'ceph:c,backup=0' });
+    const result = predict(wholeCluster, [buildCoverage(100, { profile })]);
+    const { tone, sentences } = lossVerdict(result);
+    assert.deepEqual([result.guests[0]?.outcome, tone], ['unknown', 'fail']);
+    assert.match(sentences.join(), /scsi2/);
+  });
+
   it('names a backup that outlives its server, but not the address of that server', () => {
     const server = buildCoverage(101, { copies: [], profile: vm({ scsi0: 'nas:a' }) });
     const guest = buildCoverage(100, { copies: [buildCopy('pbs', { staleReason: 'timeout' })] });

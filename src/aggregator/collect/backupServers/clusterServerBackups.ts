@@ -128,15 +128,17 @@ export class ClusterServerBackups implements ServerBackups {
           (type) =>
             this.#options.behindSinceMs.get(copyKey({ target: place, group: `${type}/${vmid}` })) ?? [],
         );
-        if (listed.listing.volumes.length === 0 && behindSinceMs === null) continue;
         const storage = sources.find((other) => isSamePlace(other.place, place))?.config.name ?? null;
+        const mayHaveCopies =
+          listed.listedAtMs === 0 && originals.length > 0 && storage === null && !isJobRemoved;
+        if (listed.listing.volumes.length === 0 && behindSinceMs === null && !mayHaveCopies) continue;
         found.push({ ...listed, place, storage, behindSinceMs, isJobOff: isJobRemoved });
       }
     }
     return found;
   }
 
-  /** A place that was never listed has no known backups, but its sync can be behind. */
+  /** A place that was never listed has no known backups, but it may hold some, and its sync can be behind. */
   #unlisted({ config }: Source, place: Place): ServerListing {
     const { topology, now } = this.#options;
     return {

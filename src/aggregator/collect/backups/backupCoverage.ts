@@ -117,7 +117,7 @@ export class BackupCoverage {
     const ownRuns = index.ownBackups(guest.vmid);
     const synced = this.#inputs.syncedPlacesOf(guest.vmid);
     const direct = stored.places.filter(
-      ({ copy }) => !synced.some((other) => other.copy.storage === copy.storage),
+      ({ copy }) => !synced.some((other) => other.copy.storage === copy.storage && other.backups.length > 0),
     );
     const sharesHardware = (copy: BackupCopy): boolean =>
       this.#inputs.sharedHardware?.findStorage(guest.node, this.#inputs.disksOf(guest.vmid), [copy]) != null;

@@ -77,7 +77,9 @@ export function judgeSyncedPlace(synced: SyncedListing, evidence: BackupEvidence
   const tests = evidence.tests
     ?.filter(({ storage }) => storage === synced.storage)
     .map((test) => ({ ...test, storage: synced.listing.storage }));
-  return judgePlace(synced, synced.listing, { ...evidence, saved, tests });
+  const place = judgePlace(synced, synced.listing, { ...evidence, saved, tests });
+  const wasListed = synced.listedAtMs > 0;
+  return wasListed ? place : { ...place, copy: { ...place.copy, verdict: 'unknown' } };
 }
 
 /** Adds a guest's unresolved failures to their places. A storage that has no backup of it yet gets a record too. */
