@@ -60,6 +60,8 @@ export interface PreparedChange {
   readonly resolvedDiff?: ParsedDiff;
   /** The size of the guest after the change. Absent unless the change creates a guest, or sets its memory or cores. */
   readonly size?: GuestSize;
+  /** Where a clone is migrated afterward, because Proxmox cannot copy its template there directly. */
+  readonly relocation?: { readonly node: string; readonly storage: string | undefined };
   readonly isNoOp: boolean;
   /** The guest's name and node for display, which the diff may omit. */
   readonly name: string | null;
