@@ -383,10 +383,10 @@ export function createAggregator(options: AggregatorOptions): Aggregator {
   });
   if (writeServices !== null && runStreams !== null) {
     const { intent, store } = writeServices;
-    intent.readSnapshot = (key, vmids) =>
-      readPredictionSnapshot(snapshotSource, key, [], ({ vmid }) => vmids.has(vmid));
-    intent.readAddresses = async (key) =>
-      (await addressIndex.list(key, options.fleetTimeoutMs ?? 2_000)).guests;
+    intent.previewSources = (key) => ({
+      readSnapshot: (vmids) => readPredictionSnapshot(snapshotSource, key, [], ({ vmid }) => vmids.has(vmid)),
+      readAddresses: async () => (await addressIndex.list(key, snapshotSource.waitMs)).guests,
+    });
     registerGuidedChangeRoutes(registrar, intent);
     const actorOf: ActorOf = (request, cluster) => {
       const identity = identityOf(request);

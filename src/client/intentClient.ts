@@ -53,6 +53,7 @@ import type {
   Silence,
 } from '../contract/model/alarms/acknowledgement.ts';
 import { type ChannelTestResult, notificationRoutes } from '../contract/notificationRoutes.ts';
+import type { Preview } from '../contract/operate/consequences.ts';
 import type { DrainPlan } from '../contract/operate/drain.ts';
 import type { GuestOperation } from '../contract/operate/guest/guestOperations.ts';
 import {
@@ -163,6 +164,8 @@ export interface IntentClient {
   tokenCheck(cluster: string): Promise<TokenCheck>;
   /** Checks the preconditions of steps without running them. */
   checkSteps(cluster: string, steps: readonly OperationStep[]): Promise<readonly StepCheck[]>;
+  /** Predicts what steps do to failover, backups, replication, HA rules and addresses. */
+  previewSteps(cluster: string, steps: readonly OperationStep[]): Promise<Preview>;
   /** Returns the steps that would drain a node, without changing anything. */
   drainPlan(cluster: string, node: string): Promise<DrainPlan>;
   /** Returns the steps that bring guests back to a drained node. */
@@ -302,6 +305,11 @@ export function createIntentClient(client: () => Promise<HttpClient>): IntentCli
       call(guidedChangeRoutes.guestSettings, { params: { cluster, vmid }, timeoutMs: longTimeoutMs }),
     tokenCheck: (cluster) =>
       call(guidedChangeRoutes.tokenCheck, { params: { cluster }, timeoutMs: longTimeoutMs }),
+    previewSteps: (cluster, steps) =>
+      call(operationRoutes.preview, {
+        body: { cluster, steps: steps.map(toWireStep) },
+        timeoutMs: longTimeoutMs,
+      }),
     checkSteps: async (cluster, steps) =>
       (
         await call(operationRoutes.check, {

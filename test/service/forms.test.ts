@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
+import { consequenceMessages } from '../../src/aggregator/changes/consequences/consequenceMessages.ts';
 import { harmfulValueMessages } from '../../src/aggregator/changes/plan/harmfulValueMessages.ts';
 import type { GuestPayload } from '../../src/contract/intent/guestPayload.ts';
 import { parseRemovalDate, removalDateIn } from '../../src/domain/snapshots/removalDate.ts';
-import { creationMessages } from '../../src/ui/drafts/creationMessages.ts';
 import { formMessages } from '../../src/ui/forms/formMessages.ts';
 import { type FlowHarness, openFlows } from '../support/flows/flowHarness.ts';
 import { messagePattern } from '../support/messagePattern.ts';
@@ -79,7 +79,7 @@ describe('forms', function () {
     it('warn that HA cannot recover a guest on local storage', async () => {
       const form = await open('guest.createVm', 'cluster:main.prod');
       await form.fill({ name: 'app-3', ha: 'true', storage: 'local-zfs' });
-      assert.match(form.notices('ha'), messagePattern(creationMessages.haOnLocalStorage));
+      assert.match(form.notices('ha'), messagePattern(consequenceMessages.cannotFailOver));
       await form.fill({ storage: 'ceph-vm' });
       assert.equal(form.notices('ha'), '');
     });
@@ -92,7 +92,7 @@ describe('forms', function () {
       await eventually(
         () => form.fill({ ...template, name: 'twin', memory: '16 MiB', address: '198.51.100.7/24' }),
         () =>
-          messagePattern(harmfulValueMessages.addressInUse, { guest: 'VM 640 (db-7)' }).test(
+          messagePattern(consequenceMessages.addressInUse, { guest: 'VM 640 (db-7)' }).test(
             form.notices('address'),
           ),
       );

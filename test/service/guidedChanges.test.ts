@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { planFindingMessages } from '../../src/aggregator/changes/plan/planFindingMessages.ts';
+import { consequenceMessages } from '../../src/aggregator/changes/consequences/consequenceMessages.ts';
 import {
   creationSourcesSchema,
   guestSettingsSchema,
@@ -76,7 +76,7 @@ describe('the routes behind the guided flows', () => {
     assert.equal(verdict, 'warning');
     assert.match(
       findings.find(({ code }) => code === 'failover_capacity')?.message ?? '',
-      messagePattern(planFindingMessages.usesFailoverCapacity, { failedNode: 'pve1', node: 'pve2' }),
+      messagePattern(consequenceMessages.usesFailoverCapacity, { failedNode: 'pve1', node: 'pve2' }),
     );
   });
 });

@@ -5,6 +5,7 @@ import { allClusters, type ClusterLimit, canAccessCluster } from '../../contract
 import type { IntentDiff } from '../../contract/intent/diff.ts';
 import type { PlanReply } from '../../contract/intent/plan.ts';
 import type { TaskLog } from '../../contract/intent/taskLog.ts';
+import type { Preview } from '../../contract/operate/consequences.ts';
 import type { AuditJournal } from '../store/audit/auditJournal.ts';
 import type { IntentStore } from '../store/repositories/intentStore.ts';
 import { ApplyService } from './apply/applyService.ts';
@@ -14,15 +15,17 @@ import { ChangeRejectedError } from './changeRejectedError.ts';
 import { changeServiceMessages } from './changeServiceMessages.ts';
 import { CleanupScheduler } from './cleanupScheduler.ts';
 import type { IntentCluster } from './clusterAccess.ts';
+import { previewConsequences } from './consequences/previewConsequences.ts';
+import type { PreviewSources, Proposal } from './consequences/proposal.ts';
 import { planDocument } from './documents/planDocument.ts';
 import { makeReadOnlyPlan } from './documents/readOnlyPlan.ts';
 import type { ActorLookup, IntentActor, PermissionCheck } from './intentActor.ts';
 import type { ReadIntentSettings } from './intentSettings.ts';
 import type { ConflictBlocker } from './operations/checkStep.ts';
-import { OperationService } from './operations/operationService.ts';
-import type { ReadAddresses } from './plan/harmfulValues.ts';
-import { fingerprintOf, planSummary, type ReadSnapshot } from './plan/makePlan.ts';
+import { OperationService, parseStep } from './operations/operationService.ts';
+import { fingerprintOf, planSummary } from './plan/makePlan.ts';
 import { requestLookups } from './plan/requestLookups.ts';
+import { ClusterProbe } from './probe/clusterProbe.ts';
 import { readTaskLog } from './readTaskLog.ts';
 import { RunEngine } from './runs/runEngine.ts';
 import { TaskRunner } from './tasks/taskRunner.ts';
@@ -71,10 +74,11 @@ export class IntentService {
   readonly cleanup: CleanupScheduler;
   readonly store: IntentStore;
   readonly settings: ReadIntentSettings;
-  /** Reads the cluster snapshot that a plan's predictions use. The server sets it, because it owns the collector. */
-  readSnapshot: ReadSnapshot | undefined;
-  /** Reads the addresses that a plan compares new ones with. The server sets it too. */
-  readAddresses: ReadAddresses | undefined;
+  /** Returns the cached data that previews use. The server sets it, because it owns the collector. */
+  previewSources: (cluster: string) => PreviewSources = () => ({
+    readSnapshot: async () => null,
+    readAddresses: async () => [],
+  });
   readonly #options: IntentServiceOptions;
   readonly #runChanged = new Emitter<string>();
 
@@ -209,8 +213,7 @@ export class IntentService {
         actor,
         settings,
         ...requestLookups(store, cluster.key),
-        readSnapshot: this.readSnapshot,
-        readAddresses: this.readAddresses,
+        previewSources: this.previewSources(cluster.key),
       },
       clock.now(),
     );
@@ -244,9 +247,24 @@ export class IntentService {
     const { store, clock } = this.#options;
     return makeReadOnlyPlan(
       diffs,
-      { cluster, actor, readSnapshot: this.readSnapshot, ...requestLookups(store, cluster.key) },
+      {
+        cluster,
+        actor,
+        previewSources: this.previewSources(cluster.key),
+        ...requestLookups(store, cluster.key),
+      },
       clock.now(),
     );
+  }
+
+  /** Predicts the consequences of operations. Rejects with a 422 {@link ChangeRejectedError} for invalid options. */
+  async preview({ api, key }: IntentCluster, proposal: Proposal): Promise<Preview> {
+    for (const step of proposal.steps) parseStep(step);
+    return previewConsequences(proposal, {
+      probe: new ClusterProbe(api),
+      sources: this.previewSources(key),
+      nowMs: this.#options.clock.now(),
+    });
   }
 
   /** Returns the current log of a Proxmox task. */

@@ -1,6 +1,7 @@
 import * as z from 'zod';
 import { lenientNumber, lenientRows, lenientText, openEnum } from '../lenient.ts';
 import { wireName } from '../wireNames.ts';
+import { consequencesSchema } from './consequences.ts';
 
 /** Schemas of the plan that moves or stops all guests of a node. */
 
@@ -33,5 +34,10 @@ export const drainPlanSchema = z.object({
   stopped: lenientNumber,
   /** Why the node should not be powered off or rebooted afterward, as sentences. These still apply after the guests have been migrated. */
   warnings: lenientRows(z.string()),
+  consequences: consequencesSchema
+    .optional()
+    .describe(
+      'What the migrations do to failure tolerance, backup jobs and replication. Absent before 0.6.0.',
+    ),
 });
 export type DrainPlan = z.infer<typeof drainPlanSchema>;

@@ -4,6 +4,7 @@ import { lenientText, openEnum } from '../lenient.ts';
 import { outageRiskKinds, outageRiskSchema } from '../model/nodeOutage.ts';
 import { plainLine } from '../plainLine.ts';
 import { noParams, noQuery, route, segment, vmid } from '../routeDefinition.ts';
+import { previewSchema } from './consequences.ts';
 import { drainPlanSchema } from './drain.ts';
 import { declarationOf, guestOperationNames } from './guest/guestOperations.ts';
 import { operationNames } from './operationNames.ts';
@@ -133,6 +134,29 @@ export const operationRoutes = {
     oneOf: ['operate_guests', 'operate_nodes', 'manage_ha'],
     /** In the order of the steps. */
     reply: z.object({ results: z.array(stepCheckSchema) }),
+  }),
+  preview: route({
+    method: 'POST',
+    path: '/operate/preview',
+    isPublic: false,
+    isCostly: true,
+    scope: 'cluster',
+    summary:
+      'Predicts what steps do to failure tolerance, backup jobs, replication, HA rules and addresses, without changing anything',
+    params: noParams,
+    query: noQuery,
+    body: z.strictObject({
+      cluster: z.string().min(1).max(63),
+      steps: z.array(operationStepSchema).min(1).max(maxSteps),
+      failed_nodes: z
+        .array(z.string().min(1).max(63))
+        .min(1)
+        .max(100)
+        .optional()
+        .describe('Compares the failure of these nodes together, instead of each node alone.'),
+    }),
+    maxBodyBytes: 1024 * 1024,
+    reply: previewSchema,
   }),
   optionChoices: route({
     method: 'GET',

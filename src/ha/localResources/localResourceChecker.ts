@@ -9,7 +9,7 @@ import type { ClusterSnapshot } from '../prediction/clusterSnapshot.ts';
 import { shuttingDownNodeNames } from '../prediction/clusterSnapshot.ts';
 import { guestsBySid } from '../prediction/guestIds.ts';
 import { checkPlacement, type PlacementVerdict, toVerdict } from './checkPlacement.ts';
-import { dataLossMs } from './checkReplicas.ts';
+import { checkReplicas, dataLossMs } from './checkReplicas.ts';
 import { expectedMemoryBytes } from './expectedMemory.ts';
 import type {
   GuestRequirements,
@@ -58,6 +58,15 @@ export class LocalResourceChecker {
   /** Checks whether a guest could start on a node after its current node has failed. */
   start(sid: string, node: string): PlacementVerdict {
     return check(this.#query('recover', sid, node));
+  }
+
+  /** Returns whether no other node has all of a guest's local disks. */
+  isBoundByDisks(sid: string): boolean {
+    return this.#nodes
+      .filter(({ name }) => name !== this.#guests.get(sid)?.node)
+      .every(({ name }) =>
+        checkReplicas(this.#query('recover', sid, name)).some(({ level }) => level === 'blocker'),
+      );
   }
 
   /** Returns the age of the replica that a guest would start from on a node, or `null` if it has no known age. */

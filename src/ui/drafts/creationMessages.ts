@@ -45,8 +45,6 @@ export const creationMessages = defineMessages('creation', {
   linux: 'Linux',
   windows: 'Windows',
   otherSystem: 'Other',
-  haOnLocalStorage:
-    '{storage} is a local storage, so HA cannot restart the guest on another node. Choose a shared storage, or set up replication.',
   noLogin: 'Without a root password or an SSH key, you can log in only with "pct enter" on the node.',
 
   download: 'Download…',

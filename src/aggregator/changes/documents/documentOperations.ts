@@ -1,5 +1,4 @@
 import type * as z from 'zod';
-import { groupBy } from '../../../base/groupBy.ts';
 import { plainText } from '../../../base/text.ts';
 import type { IntentDiff } from '../../../contract/intent/diff.ts';
 import {
@@ -30,8 +29,6 @@ import { ClusterProbe } from '../probe/clusterProbe.ts';
 import { documentMessages } from './documentMessages.ts';
 import type { EntryOperations, OperationScope } from './planOperations.ts';
 import { planHaResource, planPool, planSection, planStart, refusal } from './planOperations.ts';
-import type { HaEffects } from './predictHaEffects.ts';
-import { predictHaEffects } from './predictHaEffects.ts';
 
 /** Adds the HA settings, pools, groups and rules of a document to the verdicts on its guests. */
 
@@ -41,7 +38,7 @@ export interface DocumentOperations {
   readonly steps: readonly OperationStep[];
 }
 
-type Context = Pick<PlanContext, 'cluster' | 'actor' | 'readSnapshot'> & { readonly isReadOnly?: boolean };
+type Context = Pick<PlanContext, 'cluster' | 'actor'> & { readonly isReadOnly?: boolean };
 
 /** Each operation finds what it refers to, and a guest leaves a group or rule before that is changed or it joins another. */
 const order: readonly OperationName[] = [
@@ -79,7 +76,6 @@ export async function addOperations(
   diffs: readonly IntentDiff[],
   guestVerdicts: readonly PlanVerdict[],
   context: Context,
-  nowMs: number,
 ): Promise<DocumentOperations> {
   if (diffs.length === guestVerdicts.length && !diffs.some(hasMembership))
     return { verdicts: guestVerdicts, steps: [] };
@@ -87,7 +83,6 @@ export async function addOperations(
   const scope = await orNull(readScope(diffs, guestVerdicts, probe, context.cluster.api));
   const verdicts: PlanVerdict[] = [];
   const steps: OperationStep[] = [];
-  const haIndexes: number[] = [];
   for (const [index, diff] of diffs.entries()) {
     const own = guestVerdicts[index];
     const parts = own?.verdict === 'blocked' ? [] : await planEntry(diff, own, scope);
@@ -119,22 +114,9 @@ export async function addOperations(
     verdicts.push(verdict);
     if (verdict.verdict === 'blocked') continue;
     steps.push(...entrySteps);
-    if (entrySteps.some(isHaStep)) haIndexes.push(index);
   }
   steps.sort((a, b) => order.indexOf(a.operation) - order.indexOf(b.operation));
-  if (haIndexes.length === 0 || context.readSnapshot === undefined) return { verdicts, steps };
-  const vmids = new Set([...(scope?.managedSids ?? [])].map((sid) => Number(sid.split(':')[1])));
-  const effects = await predictHaEffects(
-    await context.readSnapshot(context.cluster.key, vmids),
-    steps.filter(isHaStep),
-    verdicts,
-    nowMs,
-  );
-  return { verdicts: withEffects(verdicts, haIndexes, effects, context), steps };
-}
-
-function isHaStep({ operation }: OperationStep): boolean {
-  return operation !== 'set_pool' && operation !== 'start';
+  return { verdicts, steps };
 }
 
 function sidOfVerdict({ kind, vmid }: PlanVerdict): string {
@@ -261,30 +243,4 @@ function withFindings(
     reason: worst?.code ?? 'default_permit',
     message: worst?.message ?? (isReadOnly ? documentMessages.differs() : planFindingMessages.readyToApply()),
   };
-}
-
-/** Shows an effect with the entry of its guest, or else with the last entry that changes HA. */
-function withEffects(
-  verdicts: readonly PlanVerdict[],
-  haIndexes: readonly number[],
-  { consequences, findings }: HaEffects,
-  context: Context,
-): PlanVerdict[] {
-  const lastIndex = haIndexes.at(-1);
-  const changing = new Set(haIndexes);
-  const indexBySid = new Map(
-    verdicts
-      .filter(({ index }) => changing.has(index))
-      .map((verdict) => [sidOfVerdict(verdict), verdict.index]),
-  );
-  const byIndex = groupBy(consequences, ({ id }) => indexBySid.get(id) ?? lastIndex);
-  return verdicts.map((verdict) =>
-    changing.has(verdict.index)
-      ? withFindings(
-          { ...verdict, ha: byIndex.get(verdict.index) ?? [] },
-          verdict.index === lastIndex ? findings : [],
-          context,
-        )
-      : verdict,
-  );
 }

@@ -2,6 +2,8 @@ import type { IntentDiff } from '../../../contract/intent/diff.ts';
 import type { Plan, PlanContext } from '../plan/makePlan.ts';
 import { makePlan } from '../plan/makePlan.ts';
 import { diffsHash, planHash } from '../plan/planHash.ts';
+import { ClusterProbe } from '../probe/clusterProbe.ts';
+import { withConsequences } from './documentConsequences.ts';
 import type { DocumentOperations } from './documentOperations.ts';
 import { addOperations, guestDiffsOf } from './documentOperations.ts';
 
@@ -14,10 +16,17 @@ export async function planDocument(
   context: PlanContext,
   nowMs: number,
 ): Promise<DocumentPlan> {
-  const plan = await makePlan(guestDiffsOf(diffs), context);
+  const probe = new ClusterProbe(context.cluster.api);
+  const plan = await makePlan(guestDiffsOf(diffs), context, probe);
   const guestVerdicts = plan.changes.map(({ verdict }) => verdict);
-  const { verdicts, steps } = await addOperations(diffs, guestVerdicts, context, nowMs);
-  if (verdicts === guestVerdicts) return { ...plan, verdicts, steps };
+  const operations = await addOperations(diffs, guestVerdicts, context);
+  const { steps } = operations;
+  const sources = context.previewSources;
+  const prepared = plan.changes.map((change) => change.prepared);
+  const verdicts = sources
+    ? await withConsequences(operations, prepared, { probe, sources, nowMs })
+    : operations.verdicts;
+  if (operations.verdicts === guestVerdicts) return { ...plan, verdicts, steps };
   const digest = diffsHash(context.cluster.key, diffs);
   const seen = verdicts.map(({ verdict, changes }) => [verdict === 'blocked', changes]);
   return {

@@ -24,6 +24,7 @@ import type { ResolvedEntry } from '../plan/resolveEntry.ts';
 import { isInLine, maxConcurrentEntries, resolveEntry } from '../plan/resolveEntry.ts';
 import { blocked, warning } from '../preflight/findings.ts';
 import { ClusterProbe } from '../probe/clusterProbe.ts';
+import { withConsequences } from './documentConsequences.ts';
 import { documentMessages } from './documentMessages.ts';
 import { addOperations, guestDiffsOf } from './documentOperations.ts';
 import { findDrift } from './findDrift.ts';
@@ -53,7 +54,11 @@ export async function makeReadOnlyPlan(
     guestVerdicts[index] =
       'problem' in diff ? toVerdict(diff, invalidChange(diff)) : await compareEntry(diff, probe, context);
   });
-  const { verdicts } = await addOperations(diffs, guestVerdicts, { ...context, isReadOnly: true }, nowMs);
+  const operations = await addOperations(diffs, guestVerdicts, { ...context, isReadOnly: true });
+  const sources = context.previewSources;
+  const verdicts = sources
+    ? await withConsequences(operations, [], { probe, sources, nowMs })
+    : operations.verdicts;
   return {
     permitted: false,
     read_only: true,

@@ -6,18 +6,20 @@ import type {
   PlacementRequest,
   PlacementSuggestion,
 } from '../../../contract/intent/guidedChanges.ts';
+import { failoverCodes } from '../../../contract/operate/consequences.ts';
 import type { OptionChoice } from '../../../contract/operate/optionChoices.ts';
 import { freeMemoryAfter } from '../../../ha/localResources/checkMemory.ts';
 import { summarize } from '../../../ha/localResources/checkPlacement.ts';
 import { finding } from '../../../ha/localResources/placementQuery.ts';
 import type { ClusterSnapshot } from '../../../ha/prediction/clusterSnapshot.ts';
 import type { ClusterApi } from '../clusterAccess.ts';
+import { compareFailover } from '../consequences/compareFailover.ts';
+import { newGuest } from '../consequences/guestTransitions.ts';
 import { deviceFindings } from '../guest/deviceRules.ts';
 import { blockedChange, type GuestSize, type PreparedChange } from '../guest/preparedChange.ts';
 import { storageChoices } from '../operations/storageChoices.ts';
 import { type CheckedTarget, isRiskOrUnknown, rankTargets } from '../operations/targetRanking.ts';
 import { createBudgets } from '../plan/budgets.ts';
-import { failoverCapacityFindings } from '../plan/failoverCapacity.ts';
 import { prepareChange } from '../plan/makePlan.ts';
 import { plannedPlacementQuery } from '../plan/planPlacement.ts';
 import { acceptsNewVolumes, hasArmCpu, type StorageFacts } from '../probe/clusterFacts.ts';
@@ -56,9 +58,12 @@ export async function suggestPlacement(
   );
   for (const [index, candidate] of candidates.slice(0, maxFailoverChecks).entries()) {
     const { node, size, findings } = candidate;
-    if (size === undefined || findings.length > 0) break;
-    const problem = (await failoverCapacityFindings(snapshot, [{ ...size, vmid, node }])).get(vmid);
-    if (problem?.code !== 'failover_capacity') break;
+    if (snapshot === null || size === undefined || findings.length > 0) break;
+    const config = { memory: String(size.memoryBytes / 1024 ** 2) };
+    const guest = newGuest({ vmid, kind: request.kind, name: null, node, config });
+    const { consequences } = await compareFailover(snapshot, snapshot, [guest]);
+    const problem = consequences.find(({ code }) => code === failoverCodes.capacity);
+    if (problem === undefined) break;
     candidates[index] = { ...candidate, findings: [finding('warning', 'memory', problem.message)] };
   }
   return { vmid, nodes: rankTargets(candidates).map(toSuggestion) };

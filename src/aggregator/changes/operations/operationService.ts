@@ -350,7 +350,8 @@ function storedStep({ op, vmid, node, name, options_json: options }: RunItemReco
   });
 }
 
-function parseStep(step: OperationStep): ParsedStep {
+/** Validates the subject and the options of a step. Throws a 422 {@link ChangeRejectedError}. */
+export function parseStep(step: OperationStep): ParsedStep {
   const parsed = parseWithinLimits(operationOptionsSchema(step.operation), step.options ?? {});
   if (!parsed.success) {
     const [issue] = parsed.error.issues;

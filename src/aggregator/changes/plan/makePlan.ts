@@ -9,13 +9,13 @@ import {
 } from '../../../contract/intent/diff.ts';
 import type { PlanBlocker, PlanFinding, PlanVerdict } from '../../../contract/intent/plan.ts';
 import { reasonCodes } from '../../../contract/intent/reasonCodes.ts';
-import type { ClusterSnapshot } from '../../../ha/prediction/clusterSnapshot.ts';
 import { HttpFailure } from '../../../http/httpFailure.ts';
 import { parseNics } from '../../../pve/guestConfig.ts';
 import type { ApprovalRequestRecord } from '../../store/repositories/approvalRequestRepository.ts';
 import { changeServiceMessages } from '../changeServiceMessages.ts';
 import type { IntentCluster } from '../clusterAccess.ts';
 import { adviceForFailedRead } from '../clusterUnreadable.ts';
+import type { PreviewSources } from '../consequences/proposal.ts';
 import { deviceFindings } from '../guest/deviceRules.ts';
 import { desiredName } from '../guest/guestParams.ts';
 import { networkFindings } from '../guest/networkValidation.ts';
@@ -28,9 +28,8 @@ import { privilegeFindings } from '../preflight/privilegeFindings.ts';
 import type { ClusterFacts } from '../probe/clusterFacts.ts';
 import { ClusterProbe } from '../probe/clusterProbe.ts';
 import { createBudgets, type PlanBudgets } from './budgets.ts';
-import { failoverCapacityFindings } from './failoverCapacity.ts';
 import { fieldFindings } from './fieldFindings.ts';
-import { addressConflicts, harmfulValueFindings, type ReadAddresses } from './harmfulValues.ts';
+import { harmfulValueFindings } from './harmfulValues.ts';
 import { planFindingMessages } from './planFindingMessages.ts';
 import { diffsHash, planHash } from './planHash.ts';
 import { prepareCreate } from './prepareCreate.ts';
@@ -43,12 +42,6 @@ import { maxConcurrentEntries, resolveEntry } from './resolveEntry.ts';
 
 export type OpenRequest = Pick<ApprovalRequestRecord, 'id' | 'action'>;
 
-/**
- * Returns a cluster snapshot for predictions that includes the configurations of these guests, or `null` if the cluster
- * has not been loaded.
- */
-export type ReadSnapshot = (cluster: string, vmids: ReadonlySet<number>) => Promise<ClusterSnapshot | null>;
-
 /** The inputs of a plan other than its changes. */
 export interface PlanContext {
   readonly cluster: IntentCluster;
@@ -57,10 +50,8 @@ export interface PlanContext {
   /** Finds the open approval request for a guest in this cluster. */
   readonly findOpenRequest: (vmid: number) => Promise<OpenRequest | null>;
   readonly wasDeleted?: WasDeleted | undefined;
-  /** Enables the warning about failover capacity. An apply omits it, because warnings do not affect the plan's hash. */
-  readonly readSnapshot?: ReadSnapshot | undefined;
-  /** Enables the warning about addresses that are in use. An apply omits it too. */
-  readonly readAddresses?: ReadAddresses | undefined;
+  /** Enables the preview of a document's consequences. An apply omits it, because warnings do not affect the plan's hash. */
+  readonly previewSources?: PreviewSources | undefined;
 }
 
 /** One change with the results of its checks. */
@@ -82,9 +73,12 @@ export interface Plan {
 }
 
 /** Checks every change against the live cluster. Proxmox errors become verdicts, not rejections. */
-export async function makePlan(diffs: readonly IntentDiff[], context: PlanContext): Promise<Plan> {
+export async function makePlan(
+  diffs: readonly IntentDiff[],
+  context: PlanContext,
+  probe = new ClusterProbe(context.cluster.api),
+): Promise<Plan> {
   const { cluster, settings } = context;
-  const probe = new ClusterProbe(cluster.api);
   let parsed = diffs.map((diff, index) => parseDiff(diff, index));
   const blockers: PlanBlocker[] = [];
   const readOnlyBlocker = writeBlocker(settings, cluster);
@@ -134,7 +128,7 @@ export async function makePlan(diffs: readonly IntentDiff[], context: PlanContex
   }
   const diffsDigest = diffsHash(cluster.key, diffs);
   return {
-    changes: await withCapacityFindings(await withValueFindings(changes, probe, context), context),
+    changes: changes.map((change) => withFindings(change, harmfulValueFindings(change.verdict))),
     blockers,
     permitted: blockers.length === 0 && changes.every(({ verdict }) => verdict.verdict !== 'blocked'),
     quorate,
@@ -147,47 +141,10 @@ export async function makePlan(diffs: readonly IntentDiff[], context: PlanContex
   };
 }
 
-/** Adds the warnings about harmful values. */
-async function withValueFindings(
-  changes: readonly PlannedChange[],
-  probe: ClusterProbe,
-  { cluster, readAddresses }: PlanContext,
-): Promise<readonly PlannedChange[]> {
-  const conflicts =
-    readAddresses &&
-    (await addressConflicts(
-      changes.map(({ verdict }) => verdict),
-      async () => (await probe.facts()).guests,
-      () => readAddresses(cluster.key),
-    ));
-  return changes.map((change, index) =>
-    withFindings(change, [...(conflicts?.[index] ?? []), ...harmfulValueFindings(change.verdict)]),
-  );
-}
-
 function withFindings(change: PlannedChange, findings: readonly PlanFinding[]): PlannedChange {
   if (findings.length === 0) return change;
   const prepared = { ...change.prepared, findings: [...change.prepared.findings, ...findings] };
   return { ...change, prepared, verdict: toVerdict(change.diff, prepared) };
-}
-
-/** Adds the warnings that depend on all changes together. */
-async function withCapacityFindings(
-  changes: readonly PlannedChange[],
-  { cluster, readSnapshot }: PlanContext,
-): Promise<readonly PlannedChange[]> {
-  const plannedSizes = changes.flatMap(({ prepared: { size }, verdict: { verdict, vmid, node } }) =>
-    size === undefined || verdict === 'blocked' || vmid === null || node === null
-      ? []
-      : [{ ...size, vmid, node }],
-  );
-  if (plannedSizes.length === 0 || readSnapshot === undefined) return changes;
-  const snapshot = await readSnapshot(cluster.key, new Set(plannedSizes.map(({ vmid }) => vmid)));
-  const findings = await failoverCapacityFindings(snapshot, plannedSizes);
-  return changes.map((change) => {
-    const finding = change.verdict.verdict === 'blocked' ? undefined : findings.get(change.verdict.vmid ?? 0);
-    return withFindings(change, finding === undefined ? [] : [finding]);
-  });
 }
 
 /** Returns the fingerprint that must be unchanged when the change is applied: the live state and the verdict. */

@@ -39,14 +39,6 @@ export const planFindingMessages = defineMessages('planFinding', {
   memoryInsufficient: '{node} needs {gib} GiB more memory to run this guest.',
   lowMemory: '{node} will have only {gib} GiB of free memory while this guest is running.',
 
-  usesFailoverCapacity:
-    'This plan uses up the capacity needed to tolerate a node failure. If {failedNode} fails, {node} will need {size} more memory to run its own guests and those that HA moves to it.',
-  failoverShortfallIncreased:
-    'The cluster already lacks the capacity to tolerate a node failure, and this plan increases the shortfall. If {failedNode} fails, {node} will need {size} more memory than it has.',
-  cannotFailOver: 'After this change, HA will not be able to restart the guest if {failed} fails. {reason}',
-  failoverCapacityUnknown:
-    'Cannot determine whether the cluster will still tolerate a node failure, because the load or the HA state was not fully reported.',
-
   bridgesUnknown: 'Proxmox did not report the bridges of {node}, so they were not checked.',
   bridgeMissing:
     '{key}: bridge {bridge} does not exist on {node}, or the API token cannot use it. Available bridges: {available}.',

@@ -27,7 +27,6 @@ import type { PlanBudgets } from './budgets.ts';
 import { driveFindings } from './cloudInitFindings.ts';
 import { newDiskFindings } from './diskFindings.ts';
 import { existingSettingFindings } from './existingSettingFindings.ts';
-import { inheritedAddressFindings } from './harmfulValues.ts';
 import { cpuFindings } from './nodeFindings.ts';
 import { planFindingMessages } from './planFindingMessages.ts';
 
@@ -134,7 +133,6 @@ export async function prepareClone(
   findings.push(
     ...duplicateDeviceFindings(kind, mergedConfig),
     ...driveFindings(diff, mergedConfig),
-    ...inheritedAddressFindings(config.values, overrides),
     ...(kind === 'qemu' ? cpuFindings(facts, payload.node, mergedConfig) : []),
     ...(await machineFindings(probe, payload.node, config.values.machine)),
     ...(await inheritedBridgeFindings(config.values, overrides, payload.node, probe)),

@@ -1,6 +1,6 @@
 import type { Message } from '../../../base/messageCatalog.ts';
 import type { HaConsequence } from '../../../contract/intent/plan.ts';
-import { splitList } from '../../../pve/haConfig.ts';
+import { type PveHaRule, splitList } from '../../../pve/haConfig.ts';
 import type { HaFacts } from '../probe/clusterFacts.ts';
 import type { ClusterProbe } from '../probe/clusterProbe.ts';
 import { preflightMessages } from './preflightMessages.ts';
@@ -51,31 +51,26 @@ export async function haConsequencesOfDeletion(
       effect: 'unchanged',
       ...haMessageFields(preflightMessages.removedFromGroup.message({ sid, group: entry.group })),
     });
-  for (const rule of ha.rules) {
-    const members = splitList(rule.resources);
-    if (!members.includes(sid)) continue;
-    const remaining = members.length - 1;
-    const needed = rule.type === 'resource-affinity' ? 2 : 1;
-    consequences.push(
-      remaining === 0
-        ? emptyRuleConsequence(rule.rule, await probe.deletesEmptyRules(node))
-        : {
-            subject: 'rule',
-            id: rule.rule,
-            effect: 'changed',
-            ...haMessageFields(
-              remaining < needed
-                ? preflightMessages.ruleIneffective.message({ rule: rule.rule, remaining })
-                : preflightMessages.ruleReduced.message({
-                    rule: rule.rule,
-                    remaining,
-                    total: members.length,
-                  }),
-            ),
-          },
-    );
-  }
+  for (const rule of ha.rules)
+    if (splitList(rule.resources).includes(sid))
+      consequences.push(await ruleConsequence(rule, 1, () => probe.deletesEmptyRules(node)));
   return consequences;
+}
+
+/** Describes a rule after it has lost some of its resources. */
+export async function ruleConsequence(
+  { rule, type, resources }: PveHaRule,
+  lostCount: number,
+  deletesEmptyRules: () => Promise<boolean | null>,
+): Promise<HaConsequence> {
+  const total = splitList(resources).length;
+  const remaining = total - lostCount;
+  if (remaining === 0) return emptyRuleConsequence(rule, await deletesEmptyRules());
+  const message =
+    type === 'resource-affinity' && remaining < 2
+      ? preflightMessages.ruleIneffective.message({ rule, remaining })
+      : preflightMessages.ruleReduced.message({ rule, remaining, total });
+  return { subject: 'rule', id: rule, effect: 'changed', ...haMessageFields(message) };
 }
 
 function emptyRuleConsequence(id: string, isDeleted: boolean | null): HaConsequence {

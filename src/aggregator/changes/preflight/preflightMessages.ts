@@ -8,10 +8,10 @@ export const preflightMessages = defineMessages('preflight', {
   ruleIneffective: 'HA rule {rule} will have no effect because only {remaining} resource will remain in it.',
   ruleReduced: 'HA rule {rule} will keep {remaining} of its {total} resources.',
   emptyRuleRemains:
-    'HA rule {rule} will lose its only resource. The rule will remain and apply to the next guest with this VMID. Delete the rule after you delete the guest.',
-  emptyRuleDeleted: 'HA rule {rule} will lose its only resource and be deleted.',
+    'HA rule {rule} will lose its last resource. The rule will remain and apply to the next guest with this VMID. Delete the rule afterward.',
+  emptyRuleDeleted: 'HA rule {rule} will lose its last resource and be deleted.',
   emptyRuleMayRemain:
-    'HA rule {rule} will lose its only resource and be deleted. Before pve-ha-manager 5.0.7, the rule remains and applies to the next guest with this VMID.',
+    'HA rule {rule} will lose its last resource and be deleted. Before pve-ha-manager 5.0.7, the rule remains and applies to the next guest with this VMID.',
   privilegeMissing:
     "The cluster's API token lacks {privileges} on {path}, which is required for {purposes}. Grant the privilege in Proxmox, then try again.",
   forPrivilegedContainer: 'a privileged container',

@@ -222,6 +222,11 @@ export class ClusterProbe {
     });
   }
 
+  /** Returns the backup jobs; `null` when they cannot be read. */
+  backupJobs() {
+    return this.#memoize('backup jobs', () => orNull(pveApi.backupJobs.readAll(this.#api)));
+  }
+
   /** Returns the token's privileges by path; `null` when they cannot be read. */
   privileges(): Promise<PvePermissions | null> {
     return this.#memoize('permissions', () => orNull(pveApi.permissions.read(this.#api)));

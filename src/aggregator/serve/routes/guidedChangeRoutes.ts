@@ -39,7 +39,7 @@ export function registerGuidedChangeRoutes(registrar: RouteRegistrar, intent: In
   );
   registrar.route(guidedChangeRoutes.suggestPlacement, ({ params, body }, request) =>
     readCluster(params.cluster, request, async (api) =>
-      suggestPlacement(api, body, (await intent.readSnapshot?.(params.cluster, new Set())) ?? null),
+      suggestPlacement(api, body, await intent.previewSources(params.cluster).readSnapshot(new Set())),
     ),
   );
   registrar.route(guidedChangeRoutes.nodeResources, ({ params }, request) =>

@@ -6,6 +6,7 @@ import type { ApplyRequest, IntentRun } from '../../../contract/intent/run.ts';
 import { operationRoutes } from '../../../contract/operate/operationRoutes.ts';
 import type { ClusterSnapshot } from '../../../ha/prediction/clusterSnapshot.ts';
 import type { IntentCluster } from '../../changes/clusterAccess.ts';
+import { drainProposal } from '../../changes/consequences/drainProposal.ts';
 import type { IntentActor } from '../../changes/intentActor.ts';
 import { normalizeNetBoxDiff } from '../../changes/normalizeNetBoxDiff.ts';
 import { defaultConcurrency } from '../../changes/operations/concurrency.ts';
@@ -136,6 +137,17 @@ export function registerIntentRoutes(registrar: RouteRegistrar, options: IntentR
   );
 
   registrar.route(
+    operationRoutes.preview,
+    translateErrors(async ({ body }, request) =>
+      intent.preview(clusterOf(body, request), {
+        guests: [],
+        steps: body.steps,
+        failedNodes: body.failed_nodes,
+      }),
+    ),
+  );
+
+  registrar.route(
     operationRoutes.optionChoices,
     translateErrors(async ({ params, query }, request) =>
       intent.operate.choices(clusterOf(params, request), {
@@ -171,11 +183,10 @@ export function registerIntentRoutes(registrar: RouteRegistrar, options: IntentR
     operationRoutes.drainPlan,
     translateErrors(async ({ params }, request) => {
       const cluster = clusterOf(params, request);
-      return intent.operate.drainPlan(
-        cluster,
-        params.node,
-        await options.readSnapshot(cluster.key, params.node),
-      );
+      const snapshot = await options.readSnapshot(cluster.key, params.node);
+      const plan = await intent.operate.drainPlan(cluster, params.node, snapshot);
+      const { consequences } = await intent.preview(cluster, drainProposal(plan, params.node, snapshot));
+      return { ...plan, consequences };
     }),
   );
 }

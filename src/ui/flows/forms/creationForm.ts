@@ -112,33 +112,10 @@ class CreationForm implements Form<NewGuest | null> {
       fieldOf,
       describe: () => ({
         blocks: creationSummary(placed),
-        notices: [...this.#haWarnings(placed), ...notesOn(placed)],
+        notices: notesOn(placed),
       }),
       reportSuccess: () => this.#offerToOpen(placed),
     });
-  }
-
-  /** The plan cannot predict a failover, because the guest's disks do not exist yet. */
-  #haWarnings({ guest, node }: PlacedGuest): PlanNotice[] {
-    if (guest.ha === undefined) return [];
-    const {
-      context: { model },
-      entry,
-    } = this.#target;
-    const names =
-      node.storage == null ? (guest.template?.disks.map(({ storage }) => storage) ?? []) : [node.storage];
-    const local = [...model.index(entry.id).ids.storage]
-      .flatMap((id) => model.storage(id) ?? [])
-      .find((storage) => storage.node === node.value && names.includes(storage.name));
-    return local === undefined
-      ? []
-      : [
-          {
-            tone: 'warn',
-            field: 'ha',
-            text: messages.haOnLocalStorage({ storage: plainText(local.name, 60) }),
-          },
-        ];
   }
 
   async #offerToOpen({ guest: settings, vmid, node }: PlacedGuest): Promise<void> {

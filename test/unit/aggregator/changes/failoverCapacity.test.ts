@@ -1,9 +1,10 @@
 import assert from 'node:assert/strict';
+import { compareFailover } from '../../../../src/aggregator/changes/consequences/compareFailover.ts';
+import { consequenceMessages } from '../../../../src/aggregator/changes/consequences/consequenceMessages.ts';
 import {
-  failoverCapacityFindings,
-  type PlannedGuestSize,
-} from '../../../../src/aggregator/changes/plan/failoverCapacity.ts';
-import { planFindingMessages } from '../../../../src/aggregator/changes/plan/planFindingMessages.ts';
+  type GuestTransition,
+  newGuest,
+} from '../../../../src/aggregator/changes/consequences/guestTransitions.ts';
 import type { ClusterSnapshot } from '../../../../src/ha/prediction/clusterSnapshot.ts';
 import {
   buildCluster,
@@ -42,25 +43,31 @@ function snapshotWith({ usedBytes = (30 * gib) as number | null, isStopped = fal
   };
 }
 
-const sized = (vmid: number, node: string, memoryGib: number, vcpus = 2): PlannedGuestSize => ({
-  vmid,
-  node,
-  memoryBytes: memoryGib * gib,
-  vcpus,
-});
+function sized(vmid: number, node: string, memoryGib: number, cores = 2): GuestTransition {
+  const config = { memory: String(memoryGib * 1024), cores: String(cores) };
+  const guest = newGuest({ vmid, kind: 'qemu', name: null, node, config });
+  const bytes = snapshotWith().guests.find((existing) => existing.vmid === vmid)?.maxMemoryBytes;
+  if (bytes == null) return guest;
+  return {
+    ...guest,
+    isRunning: true,
+    before: { ...guest.after, config: { memory: String(bytes / 1024 ** 2), cores: '2' } },
+  };
+}
 
 describe('the failover capacity of a plan', () => {
-  const warned = async (...planned: PlannedGuestSize[]) => [
-    ...(await failoverCapacityFindings(snapshotWith(), planned)).keys(),
-  ];
-  const messageFor = async (snapshot: ClusterSnapshot | null, guest: PlannedGuestSize) =>
-    (await failoverCapacityFindings(snapshot, [guest])).get(guest.vmid)?.message ?? '';
+  const compare = async (snapshot: ClusterSnapshot, planned: GuestTransition[]) =>
+    (await compareFailover(snapshot, snapshot, planned)).consequences;
+  const warned = async (...planned: GuestTransition[]) =>
+    (await compare(snapshotWith(), planned)).map(({ vmid }) => vmid);
+  const messageFor = async (snapshot: ClusterSnapshot, guest: GuestTransition) =>
+    (await compare(snapshot, [guest]))[0]?.message ?? '';
 
   it('warns about a new guest that fits on its node, but not together with a recovered one', async () => {
     assert.deepEqual(await warned(sized(140, 'pve2', 14)), []);
     assert.match(
       await messageFor(snapshotWith(), sized(140, 'pve2', 16)),
-      messagePattern(planFindingMessages.usesFailoverCapacity, {
+      messagePattern(consequenceMessages.usesFailoverCapacity, {
         failedNode: 'pve1',
         node: 'pve2',
         size: '2 GiB',
@@ -90,11 +97,11 @@ describe('the failover capacity of a plan', () => {
     for (const isStopped of [false, true])
       assert.match(
         await messageFor(snapshotWith({ isStopped }), sized(101, 'pve1', 40)),
-        messagePattern(planFindingMessages.usesFailoverCapacity),
+        messagePattern(consequenceMessages.usesFailoverCapacity),
       );
     assert.match(
       await messageFor(snapshotWith(), sized(101, 'pve1', 20, 16)),
-      messagePattern(planFindingMessages.cannotFailOver, { failed: 'pve1' }),
+      messagePattern(consequenceMessages.cannotFailOver, { failed: 'pve1' }),
     );
   });
 
@@ -102,16 +109,16 @@ describe('the failover capacity of a plan', () => {
     const tight = snapshotWith({ usedBytes: 50 * gib });
     assert.match(
       await messageFor(tight, sized(140, 'pve2', 1)),
-      messagePattern(planFindingMessages.failoverShortfallIncreased),
+      messagePattern(consequenceMessages.failoverShortfallIncreased),
     );
     assert.equal(await messageFor(tight, sized(102, 'pve2', 4, 4)), '');
   });
 
   it('does not pass a plan silently if the load is unknown', async () => {
-    for (const snapshot of [null, snapshotWith({ usedBytes: null })])
-      assert.equal(
-        await messageFor(snapshot, sized(140, 'pve2', 1)),
-        planFindingMessages.failoverCapacityUnknown(),
-      );
+    const snapshot = snapshotWith({ usedBytes: null });
+    assert.equal(
+      await messageFor(snapshot, sized(140, 'pve2', 1)),
+      consequenceMessages.failoverCapacityUnknown(),
+    );
   });
 });

@@ -1,0 +1,104 @@
+import { groupBy } from '../../../base/groupBy.ts';
+import { guestLabel } from '../../../contract/guestName.ts';
+import type { PlanFinding } from '../../../contract/intent/plan.ts';
+import type { Consequence } from '../../../contract/operate/consequences.ts';
+import { parseNics } from '../../../pve/guestConfig.ts';
+import { note, warning } from '../preflight/findings.ts';
+import type { ClusterFacts } from '../probe/clusterFacts.ts';
+import { consequenceMessages as messages } from './consequenceMessages.ts';
+import type { GuestTransition } from './guestTransitions.ts';
+import { type GuestValues, type PreviewSources, toConsequence } from './proposal.ts';
+import { addressField, staticAddresses } from './staticAddresses.ts';
+
+/** Finds the MAC and static IP addresses that two guests will share. */
+
+interface Address {
+  /** In the notation of the address index. */
+  readonly value: string;
+  readonly isMac: boolean;
+}
+
+/** Compares each new address with those of existing guests, of earlier changes, and of a clone's source. */
+export async function compareAddresses(
+  transitions: readonly GuestTransition[],
+  { guests }: ClusterFacts,
+  sources: PreviewSources,
+): Promise<Consequence[]> {
+  const inherited = transitions.flatMap(inheritedAddresses);
+  const claims = transitions.flatMap((guest) =>
+    difference(guest.after.config, guest.before?.config ?? guest.sourceConfig).map((address) => ({
+      ...address,
+      guest,
+    })),
+  );
+  if (claims.length === 0) return inherited;
+  const known = new Map((await sources.readAddresses()).map(({ vmid, addresses }) => [vmid, addresses]));
+  for (const { vmid, before, after } of transitions) {
+    const released = difference(before?.config, after.config).map(({ value }) => value);
+    const kept = known.get(vmid)?.filter((value) => !released.includes(value));
+    if (kept !== undefined) known.set(vmid, kept);
+  }
+  const existing = [...guests.values()].filter(({ template }) => !template);
+  const count = existing.filter(({ vmid }) => !known.has(vmid)).length;
+  const owners = groupBy(
+    existing.flatMap((guest) => (known.get(guest.vmid) ?? []).map((value) => ({ value, guest }))),
+    ({ value }) => value,
+  );
+  const claimsByValue = groupBy(claims, ({ value }) => value);
+  const conflicts = claims.flatMap((claim) => {
+    const { value, isMac, guest } = claim;
+    const address = isMac ? value.toUpperCase() : value;
+    const code = isMac ? 'mac_in_use' : 'address_in_use';
+    const field = isMac ? 'nics' : addressField(guest);
+    const report = (finding: PlanFinding) => toConsequence('address', guest.vmid, finding);
+    const owner = owners.get(value)?.find((other) => other.guest.vmid !== guest.vmid);
+    if (owner !== undefined)
+      return report(warning(code, messages.addressInUse({ guest: guestLabel(owner.guest), address }), field));
+    const first = claimsByValue.get(value)?.[0] ?? claim;
+    if (first !== claim)
+      return report(
+        warning(code, messages.addressRepeated({ guest: guestLabel(first.guest), address }), field),
+      );
+    return count === 0
+      ? []
+      : report(note('addresses_unchecked', messages.addressesUnchecked({ address, count }), field));
+  });
+  return [...inherited, ...conflicts];
+}
+
+/** Proxmox gives a clone new MAC addresses, but keeps its IP addresses. */
+function inheritedAddresses({ vmid, sourceConfig, after }: GuestTransition): Consequence[] {
+  if (sourceConfig === undefined) return [];
+  const hosts = ipAddresses(sourceConfig).map(({ host }) => host);
+  return ipAddresses(after.config ?? {})
+    .filter(({ host }) => hosts.includes(host))
+    .map(({ cidr }) =>
+      toConsequence(
+        'address',
+        vmid,
+        warning('address_inherited', messages.addressInherited({ address: cidr }), 'template_vmid'),
+      ),
+    );
+}
+
+function ipAddresses(config: GuestValues) {
+  return staticAddresses(Object.entries(config).map(([key, after]) => ({ key, before: null, after })));
+}
+
+function addressesOf(config: GuestValues): Address[] {
+  return [
+    ...ipAddresses(config).map(({ host }) => ({ value: host, isMac: false })),
+    ...parseNics(config).flatMap(({ mac }) =>
+      mac === null ? [] : { value: mac.toLowerCase(), isMac: true },
+    ),
+  ];
+}
+
+/** Returns the addresses that only the first configuration has. */
+function difference(
+  config: GuestValues | null | undefined,
+  other: GuestValues | null | undefined,
+): Address[] {
+  const others = new Set(addressesOf(other ?? {}).map(({ value }) => value));
+  return addressesOf(config ?? {}).filter(({ value }) => !others.has(value));
+}

@@ -1,0 +1,74 @@
+import { sidLabel } from '../../../contract/guestName.ts';
+import type { HaResource } from '../../../contract/model/placement.ts';
+import { type Consequence, failoverCodes } from '../../../contract/operate/consequences.ts';
+import { LocalResourceChecker } from '../../../ha/localResources/localResourceChecker.ts';
+import { isIgnored } from '../../../ha/prediction/clusterSnapshot.ts';
+import { warning } from '../preflight/findings.ts';
+import { consequenceMessages as messages } from './consequenceMessages.ts';
+import type { FailureScenarios } from './failureScenarios.ts';
+import { isGrowing } from './guestRecords.ts';
+import type { GuestTransition } from './guestTransitions.ts';
+import { toConsequence } from './proposal.ts';
+
+/** Finds the guests that HA will not be able to restart after a change. */
+
+/** Why HA cannot, or may not be able to, restart a guest on another node. */
+interface Obstacle {
+  readonly isCertain: boolean;
+  readonly reason: string;
+}
+
+/** Warns about each HA guest that has an obstacle only after the change, including those that join HA. */
+export function compareRecovery(
+  before: FailureScenarios,
+  after: FailureScenarios,
+  transitions: readonly GuestTransition[],
+): Consequence[] {
+  const changed = new Map<number | null, GuestTransition>(transitions.map((guest) => [guest.vmid, guest]));
+  const previous = new Map(before.snapshot.resources.map((resource) => [resource.sid, resource]));
+  const checkerBefore = new LocalResourceChecker(before.snapshot);
+  const checker = new LocalResourceChecker(after.snapshot);
+  return after.snapshot.resources.flatMap((resource) => {
+    const { sid, vmid, name, node } = resource;
+    const guest = changed.get(vmid);
+    if (guest === undefined && after.outcomes.get(sid)?.outcome === before.outcomes.get(sid)?.outcome)
+      return [];
+    const obstacle = findObstacle(resource, after, checker);
+    if (obstacle === null) return [];
+    const old = previous.get(sid);
+    const oldObstacle = old && findObstacle(old, before, checkerBefore);
+    if (oldObstacle && (oldObstacle.isCertain || !obstacle.isCertain)) return [];
+    const params = { guest: sidLabel(sid, name), failed: node ?? '', reason: obstacle.reason };
+    const field = old === undefined ? 'ha' : null;
+    const report = (code: string, text: string, at: string | null = field) =>
+      toConsequence('failover', vmid, warning(code, text, at));
+    if (!obstacle.isCertain) return report(failoverCodes.unknown, messages.mayNotFailOver(params));
+    const text = messages.cannotFailOver(params);
+    if (checker.isBoundByDisks(sid)) return report(failoverCodes.localDisk, text);
+    return old && guest && isGrowing(guest)
+      ? report(failoverCodes.capacity, text, 'cores')
+      : report(failoverCodes.impossible, text);
+  });
+}
+
+function findObstacle(
+  resource: HaResource,
+  { snapshot, outcomes }: FailureScenarios,
+  checker: LocalResourceChecker,
+): Obstacle | null {
+  const predicted = outcomes.get(resource.sid);
+  if (isIgnored(resource) || predicted?.outcome === 'recovers') return null;
+  if (predicted !== undefined && ['fails', 'stuck', 'unknown'].includes(predicted.outcome))
+    return { isCertain: predicted.outcome !== 'unknown', reason: predicted.reason ?? '' };
+  // What If tries no start for a stopped guest, or without quorum. The guest still needs a node that it can start on.
+  const verdicts = snapshot.nodes
+    .filter(({ name }) => name !== resource.node)
+    .map(({ name }) => checker.start(resource.sid, name));
+  const best =
+    verdicts.find(({ isPossible }) => isPossible) ??
+    verdicts.find(({ isPossible }) => isPossible === null) ??
+    verdicts[0];
+  return best === undefined || best.isPossible
+    ? null
+    : { isCertain: best.isPossible === false, reason: best.reason };
+}

@@ -1,0 +1,155 @@
+import { forEachBounded } from '../../../base/forEachBounded.ts';
+import { parseDisk } from '../../../base/guestDisk.ts';
+import type { Replica } from '../../../contract/model/storage/replication.ts';
+import { mayHaveConsequences } from '../../../contract/operate/consequences.ts';
+import { noPool } from '../../../contract/operate/guest/setPool.ts';
+import type { OperationStep } from '../../../contract/operate/operationRoutes.ts';
+import { orNull } from '../../../http/orNull.ts';
+import type { GuestFacts } from '../probe/clusterFacts.ts';
+import type { ClusterProbe } from '../probe/clusterProbe.ts';
+import type { GuestValues, Proposal, ProposedGuest } from './proposal.ts';
+
+/** Determines each affected guest's state before and after a proposal. */
+
+const maxConcurrentReads = 8;
+
+/** The properties of a guest that its protection depends on. */
+export interface GuestSetup {
+  readonly node: string;
+  readonly pool: string | null;
+  /** `null` if it could not be read, or is not needed. */
+  readonly config: GuestValues | null;
+  /** `null` if they could not be read. */
+  readonly replicas: readonly Replica[] | null;
+}
+
+/** A guest before and after all changes. */
+export interface GuestTransition extends Omit<ProposedGuest, 'node' | 'config'> {
+  readonly isTemplate: boolean;
+  readonly isRunning: boolean;
+  /** `null` for a new guest. */
+  readonly before: GuestSetup | null;
+  readonly after: GuestSetup;
+}
+
+/** Returns the transitions by VMID. Steps on unknown guests are ignored. Rejects with `HttpFailure`. */
+export async function readTransitions(
+  { guests, steps }: Proposal,
+  probe: ClusterProbe,
+): Promise<Map<number, GuestTransition>> {
+  const facts = await probe.facts();
+  const stepsWithConfig = steps.filter(({ operation }) =>
+    ['add_to_ha', 'set_ha_state', 'move_disk', 'clone'].includes(operation),
+  );
+  const needsConfig = new Set([...guests, ...stepsWithConfig].map(({ vmid }) => vmid));
+  const vmids = new Set([...guests, ...steps.filter(mayHaveConsequences)].flatMap(({ vmid }) => vmid ?? []));
+  const existing = new Map<number, GuestTransition | null>();
+  await forEachBounded(vmids, maxConcurrentReads, async (vmid) => {
+    existing.set(vmid, await readUnchanged(facts.guests.get(vmid), probe, needsConfig.has(vmid)));
+  });
+  const transitions = new Map<number, GuestTransition>();
+  for (const guest of guests) {
+    const current = existing.get(guest.vmid) ?? newGuest(guest);
+    transitions.set(guest.vmid, { ...current, after: { ...current.after, config: guest.config } });
+  }
+  for (const step of steps) {
+    const vmid = step.vmid ?? 0;
+    const guest = transitions.get(vmid) ?? existing.get(vmid);
+    if (guest == null) continue;
+    if (step.operation === 'clone') {
+      const clone = cloneOf(
+        guest,
+        await probe.nextVmid(new Set(transitions.keys())),
+        String(step.options?.name),
+      );
+      transitions.set(clone.vmid, clone);
+    } else transitions.set(vmid, { ...guest, after: afterStep(guest.after, step) });
+  }
+  return transitions;
+}
+
+/** Returns the transition of an existing guest that nothing has changed yet; `null` if its node is unknown. */
+export async function readUnchanged(
+  guest: GuestFacts | undefined,
+  probe: ClusterProbe,
+  needsConfig: boolean,
+): Promise<GuestTransition | null> {
+  if (guest?.node == null) return null;
+  const { vmid, kind, name, node, pool } = guest;
+  const { nodes } = await probe.facts();
+  // A request to an offline node would wait for its timeout.
+  const isOnline = nodes.some((candidate) => candidate.name === node && candidate.online !== false);
+  const state = needsConfig && isOnline ? await orNull(probe.guestState(node, kind, vmid)) : null;
+  const mayBeReplicated = nodes.length > 1 && (await orNull(probe.replicatedVmids()))?.has(vmid) !== false;
+  const readReplicas = () => (isOnline ? probe.replicas(node, vmid) : null);
+  const setup = {
+    node,
+    pool,
+    config: state?.next ?? null,
+    replicas: mayBeReplicated ? await readReplicas() : [],
+  };
+  return {
+    vmid,
+    kind,
+    name,
+    isTemplate: guest.template,
+    isRunning: guest.status !== 'stopped',
+    before: setup,
+    after: setup,
+  };
+}
+
+/** Returns the transition of a guest that does not exist yet. */
+export function newGuest({ node, config, ...identity }: ProposedGuest): GuestTransition {
+  return {
+    ...identity,
+    isTemplate: false,
+    isRunning: false,
+    before: null,
+    after: { node, pool: null, config, replicas: [] },
+  };
+}
+
+function cloneOf(
+  { kind, after: { node, config } }: GuestTransition,
+  vmid: number,
+  name: string,
+): GuestTransition {
+  return newGuest({ vmid, kind, name, node, config, sourceConfig: config ?? undefined });
+}
+
+function afterStep(setup: GuestSetup, { operation, options = {} }: OperationStep): GuestSetup {
+  switch (operation) {
+    case 'migrate':
+    case 'migrate_with_ha':
+    case 'relocate_with_ha':
+      return movedTo(setup, String(options.target));
+    case 'set_pool':
+      return { ...setup, pool: options.pool === noPool ? null : String(options.pool) };
+    case 'move_disk':
+      return {
+        ...setup,
+        config: setup.config && withDisksOn(setup.config, [String(options.disk)], String(options.storage)),
+      };
+    default:
+      return setup;
+  }
+}
+
+/** Returns a guest's setup on another node. Proxmox reverses the replication job to that node. */
+export function movedTo(setup: GuestSetup, node: string): GuestSetup {
+  const replicas = setup.replicas?.map((job) => (job.target === node ? { ...job, target: setup.node } : job));
+  return { ...setup, node, replicas: replicas ?? null };
+}
+
+/** Returns a configuration in which these disks are full copies on a storage. */
+export function withDisksOn(config: GuestValues, keys: readonly string[], storage: string): GuestValues {
+  const moved = { ...config };
+  for (const key of keys) {
+    const value = config[key];
+    if (value === undefined) continue;
+    const { volume } = parseDisk(key, value);
+    moved[key] = value.replace(volume, () => `${storage}:${volume.split(/[:/]/).at(-1)}`);
+  }
+  return moved;
+}

@@ -1,0 +1,79 @@
+import type { Message } from '../../../base/messageCatalog.ts';
+import { sidLabel } from '../../../contract/guestName.ts';
+import type { HaConsequence, PlanFinding } from '../../../contract/intent/plan.ts';
+import { haRuleOperations } from '../../../contract/operate/haConfigOperations.ts';
+import type { OperationStep } from '../../../contract/operate/operationRoutes.ts';
+import { type PredictedMove, predictChange } from '../../../ha/checks/predictChange.ts';
+import type { ClusterSnapshot } from '../../../ha/prediction/clusterSnapshot.ts';
+import { guestsBySid } from '../../../ha/prediction/guestIds.ts';
+import { blocked, warning } from '../preflight/findings.ts';
+import { haMessageFields } from '../preflight/haConsequences.ts';
+import { haEffectMessages as messages } from './haEffectMessages.ts';
+
+/** Predicts what HA will do once its configuration has changed. */
+
+export interface HaReaction {
+  readonly moves: readonly PredictedMove[];
+  readonly effects: readonly HaConsequence[];
+  readonly findings: readonly PlanFinding[];
+}
+
+/** @param steps the changes to the HA configuration that lead from one snapshot to the other. */
+export function predictHaReaction(
+  before: ClusterSnapshot,
+  after: ClusterSnapshot,
+  steps: readonly OperationStep[],
+  nowMs: number,
+): HaReaction {
+  if (steps.length === 0) return { moves: [], effects: [], findings: [] };
+  const { moves, uncertainty, added } = predictChange(
+    { snapshot: before, staleReason: null, nowMs, disarmedLimitMs: Number.POSITIVE_INFINITY },
+    after,
+  );
+  // Proxmox refuses only the rule that completes a conflict. The rules before it would move guests unannounced.
+  const written = new Set(
+    steps.flatMap(({ operation, name }) => (operation in haRuleOperations ? name : [])),
+  );
+  const conflicts = added
+    .filter(
+      ({ code, subjects }) => code === 'rule-infeasible' && subjects.rules.some((name) => written.has(name)),
+    )
+    .map(({ title, nextStep }) => blocked('ha_rule_conflict', messages.ruleRefused({ title, nextStep })));
+  if (conflicts.length > 0) return { moves: [], effects: [], findings: conflicts };
+  return {
+    moves,
+    effects: [
+      ...moves.map(describeMove),
+      ...(moves.length === 0 && uncertainty === null ? [haEffect('', messages.noMoves.message())] : []),
+      ...powerChanges(before, after),
+    ],
+    findings: [
+      ...(uncertainty === null ? [] : [warning('ha_effect_unknown', uncertainty)]),
+      ...added.map(({ title, explanation }) =>
+        warning('ha_finding', messages.newFinding({ title, explanation })),
+      ),
+    ],
+  };
+}
+
+/** @param sid the affected HA resource; empty for the cluster. */
+export function haEffect(sid: string, message: Message): HaConsequence {
+  return { subject: 'resource', id: sid, effect: 'changed', ...haMessageFields(message) };
+}
+
+function describeMove({ resource, to, isTargetUncertain, blocker }: PredictedMove): HaConsequence {
+  const { sid, name, kind, node } = resource;
+  const params = { guest: sidLabel(sid, name), from: node ?? '', to };
+  if (blocker !== null) return haEffect(sid, messages.moveFails.message({ ...params, reason: blocker }));
+  const certain = kind === 'ct' ? messages.restarts : messages.migrates;
+  return haEffect(sid, (isTargetUncertain ? messages.migratesSomewhere : certain).message(params));
+}
+
+function powerChanges(before: ClusterSnapshot, after: ClusterSnapshot): HaConsequence[] {
+  return after.resources.flatMap(({ sid, name }) => {
+    const statusIn = ({ guests }: ClusterSnapshot) => guestsBySid(guests).get(sid)?.status ?? 'stopped';
+    if (statusIn(before) === statusIn(after)) return [];
+    const describe = statusIn(after) === 'running' ? messages.starts : messages.stops;
+    return haEffect(sid, describe.message({ guest: sidLabel(sid, name) }));
+  });
+}

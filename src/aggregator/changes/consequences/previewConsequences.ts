@@ -1,0 +1,61 @@
+import { guestLabel } from '../../../contract/guestName.ts';
+import {
+  type Consequence,
+  mayHaveConsequences,
+  type Preview,
+} from '../../../contract/operate/consequences.ts';
+import { HttpFailure } from '../../../http/httpFailure.ts';
+import { warning } from '../preflight/findings.ts';
+import { compareAddresses } from './compareAddresses.ts';
+import { compareBackups } from './compareBackups.ts';
+import { compareHaRules } from './compareHaRules.ts';
+import { compareReplication } from './compareReplication.ts';
+import { consequenceMessages as messages } from './consequenceMessages.ts';
+import { type GuestTransition, readTransitions } from './guestTransitions.ts';
+import { previewHa } from './previewHa.ts';
+import { type PreviewContext, type Proposal, toConsequence } from './proposal.ts';
+
+/** The one preview of what changes do to failover, backups, replication, HA rules and addresses. */
+
+/** Compares the cluster before and after all changes together. A failed read becomes a warning. */
+export async function previewConsequences(proposal: Proposal, context: PreviewContext): Promise<Preview> {
+  if (proposal.guests.length === 0 && !proposal.steps.some(mayHaveConsequences))
+    return { consequences: [], ha: [] };
+  const { probe, sources, nowMs } = context;
+  try {
+    const facts = await probe.facts();
+    const requested = [...(await readTransitions(proposal, probe)).values()];
+    const [ha, rules, addresses] = await Promise.all([
+      previewHa(proposal, requested, context),
+      compareHaRules(proposal.steps, probe),
+      compareAddresses(requested, facts, sources),
+    ]);
+    const consequences = [
+      ...(await compareBackups(ha.transitions, probe, nowMs)),
+      ...addresses,
+      ...rules,
+      ...ha.consequences,
+      ...compareReplication(ha.transitions, facts.storages),
+      ...unreadGuests(proposal, requested),
+    ];
+    return { consequences, ha: [...ha.effects] };
+  } catch (error) {
+    if (!(error instanceof HttpFailure)) throw error;
+    return { consequences: [unknown(null, messages.clusterUnreadable({ reason: error.message }))], ha: [] };
+  }
+}
+
+/** Without its configuration, a cloned guest or one whose disk moves would look unaffected. */
+function unreadGuests({ guests, steps }: Proposal, transitions: readonly GuestTransition[]): Consequence[] {
+  const isAffected = ({ vmid, before }: GuestTransition): boolean =>
+    before === null
+      ? !guests.some((guest) => guest.vmid === vmid)
+      : steps.some((step) => step.operation === 'move_disk' && step.vmid === vmid);
+  return transitions
+    .filter((guest) => guest.after.config === null && isAffected(guest))
+    .map((guest) => unknown(guest.vmid, messages.configUnreadable({ guest: guestLabel(guest) })));
+}
+
+function unknown(vmid: number | null, text: string): Consequence {
+  return toConsequence('unknown', vmid, warning('consequences_unknown', text));
+}

@@ -1,0 +1,54 @@
+import type { PlanFinding } from '../../../contract/intent/plan.ts';
+import type { Consequence } from '../../../contract/operate/consequences.ts';
+import type { OperationStep } from '../../../contract/operate/operationRoutes.ts';
+import type { ClusterSnapshot } from '../../../ha/prediction/clusterSnapshot.ts';
+import type { ClusterProbe } from '../probe/clusterProbe.ts';
+
+/** The inputs of a preview, which are the same for documents, forms, commands and drains. */
+
+/** A guest's complete Proxmox configuration, with its pending changes applied. */
+export type GuestValues = Readonly<Record<string, string>>;
+
+/** A guest that is created or reconfigured. */
+export interface ProposedGuest {
+  readonly vmid: number;
+  readonly kind: 'qemu' | 'lxc';
+  readonly name: string | null;
+  readonly node: string;
+  /** `null` if it is unknown, as in a read-only plan. */
+  readonly config: GuestValues | null;
+  /** For a clone, the configuration that it is copied from. */
+  readonly sourceConfig?: GuestValues | undefined;
+}
+
+/** All changes that are previewed together. The steps follow the changes to the guests, and have valid options. */
+export interface Proposal {
+  readonly guests: readonly ProposedGuest[];
+  readonly steps: readonly OperationStep[];
+  /** Nodes that fail together. Default: each node fails alone. */
+  readonly failedNodes?: readonly string[] | undefined;
+}
+
+/** The collector's cached data about one cluster. */
+export interface PreviewSources {
+  /** Returns a snapshot with the configurations of these HA guests; `null` if the cluster has not been read. */
+  readSnapshot(vmids: ReadonlySet<number>): Promise<ClusterSnapshot | null>;
+  /** Returns the IP and MAC addresses of the guests. A guest that could not be read is absent. */
+  readAddresses(): Promise<readonly { readonly vmid: number; readonly addresses: readonly string[] }[]>;
+}
+
+/** What a preview reads. A plan passes its own probe, so that no configuration is read twice. */
+export interface PreviewContext {
+  readonly probe: ClusterProbe;
+  readonly sources: PreviewSources;
+  readonly nowMs: number;
+}
+
+/** Attributes a finding to a topic and a guest. */
+export function toConsequence(
+  topic: Consequence['topic'],
+  vmid: number | null,
+  finding: PlanFinding,
+): Consequence {
+  return { ...finding, topic, vmid };
+}
