@@ -50,19 +50,12 @@ export const auditedCalls: Readonly<Record<string, AuditedCall>> = {
   [`POST ${vm}/status/resume`]: { omits: ['nocheck', 'skiplock'] },
 
   [`POST ${vm}/migrate`]: {
-    sends: ['online', 'target', 'with-local-disks'],
-    omits: [
-      'bwlimit',
-      'force',
-      'migration_network',
-      'migration_type',
-      'targetstorage',
-      'with-conntrack-state',
-    ],
+    sends: ['online', 'target', 'targetstorage', 'with-local-disks'],
+    omits: ['bwlimit', 'force', 'migration_network', 'migration_type', 'with-conntrack-state'],
   },
   [`POST ${ct}/migrate`]: {
-    sends: ['restart', 'target'],
-    omits: ['bwlimit', 'online', 'target-storage', 'timeout'],
+    sends: ['restart', 'target', 'target-storage'],
+    omits: ['bwlimit', 'online', 'timeout'],
   },
 
   [`POST ${vm}/snapshot`]: { sends: ['description', 'snapname', 'vmstate'] },

@@ -176,6 +176,18 @@ describe('forms', function () {
     assert.deepEqual([named('copy-2'), world().guests.get(150)?.status], [undefined, 'stopped']);
   });
 
+  it('submit a clone with its network, pool and HA as one run', async () => {
+    const form = await open('guest.clone', id(150));
+    await form.submit({ name: 'copy-3', vlan: '31', pool: 'tools', ha: 'true' });
+    const uuid = form.page.pageKey.split('/').at(-1) ?? '';
+    const run = await service.opened[0]?.writeServices?.intent.store.runs.find(uuid);
+    assert.deepEqual(
+      run?.items.map(({ op, status }) => `${op} ${status}`),
+      ['clone succeeded', 'configure succeeded', 'set_pool succeeded', 'add_to_ha succeeded'],
+    );
+    assert.equal(world().store.resources.get(`vm:${named('copy-3')?.vmid}`)?.state, 'stopped');
+  });
+
   it('take snapshots of a selection with RAM and a removal date, and refuse the same name again', async () => {
     const form = await open('guest.snapshot', [id(110), id(251)]);
     const dates = [removalDateIn(7, Date.now())];

@@ -82,6 +82,14 @@ class WriteExerciser {
         options: { name: 'audit', description: 'text', with_memory: true },
       },
       { operation: 'revert', vmid: container, options: { settings: ['swap'] } },
+      { operation: 'configure', vmid, options: { nics: [{ key: 'net0', tag: 30 }] } },
+      ...(['qemu', 'lxc'] as const).map(
+        (type): OperationStep => ({
+          operation: 'migrate',
+          vmid: this.#put({ type, storage: 'local-zfs', status: 'stopped' }),
+          options: { target: 'pve2', storage: 'local-zfs' },
+        }),
+      ),
       { operation: 'set_pool', vmid, options: { pool: 'tools' } },
       { operation: 'set_pool', vmid, options: { pool: '(none)' } },
     ]);

@@ -53,6 +53,7 @@ const item: RunItemRecord = {
   audit_entry_id: 'entry-2',
   options_json: null,
   sent_json: null,
+  dependencies_json: null,
 };
 
 /** Returns the first run of a store as the repository reads it. */

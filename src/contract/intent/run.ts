@@ -62,6 +62,11 @@ export const runItemSchema = z.object({
   new_vmid: lenientNumber
     .optional()
     .describe('Not in proxbox-api: the VMID of the guest that a clone operation creates.'),
+  depends_on: z
+    .array(z.number())
+    .optional()
+    .catch(undefined)
+    .describe('Not in proxbox-api: the indexes of the steps that must succeed before this one runs.'),
   status: itemStatusSchema.describe(
     '`outcome_unknown`: the call was sent, but its effect could not be determined.',
   ),

@@ -1,4 +1,5 @@
 import type * as z from 'zod';
+import { configureOperations } from './configure.ts';
 import { downloadOperations } from './downloads.ts';
 import {
   type GuestOperation,
@@ -15,7 +16,7 @@ import { testRestoreOperations } from './testRestore.ts';
 
 /** The names and option schemas of all operations. */
 
-/** Operations that do not act on an existing guest directly, each with its option schema. */
+/** Operations that are not declared as guest operations, each with its option schema. */
 const otherOperations = {
   ...nodeOperations,
   ...haResourceOperations,
@@ -25,6 +26,7 @@ const otherOperations = {
   ...restoreOperations,
   ...testRestoreOperations,
   ...downloadOperations,
+  ...configureOperations,
 } as const;
 
 /** Built once, because a run can have a thousand steps. */

@@ -27,10 +27,17 @@ const optionDocs = guestOperationNames
   )
   .concat(
     `- \`reboot_node\` and \`shut_down_node\`, \`accept_risks\` (optional): The accepted risks, out of ${outageRiskKinds.join(', ')}. Any other risk refuses the step. Pass an empty list to accept none.`,
+    '- `configure`: `nics`, each with `key`, `bridge` (optional) and `tag` (optional; `none` removes it). Other options of a device are kept.',
     '- `test_restore`: `backup`, `storage` (optional) and `agent_timeout_seconds` (optional, default 180). `vmid` and `node` are those of the copy.',
     '- `download_iso` and `download_template`: `storage`, `filename`, `url` and `checksum` (optional). A template without `url` comes from the catalog of Proxmox.',
   )
   .join('\n');
+
+const stepIndex = z
+  .number()
+  .int()
+  .min(0)
+  .max(maxSteps - 1);
 
 const wireStepSchema = z.strictObject({
   /** The name of the operation. */
@@ -45,6 +52,18 @@ const wireStepSchema = z.strictObject({
   name: z.string().max(255).nullable().optional(),
   /** Validated against the operation's option schema. */
   options: z.record(z.string(), z.unknown()).optional().describe(optionDocs),
+  guest_from: stepIndex
+    .optional()
+    .describe(
+      'Replaces `vmid`: the index, from 0, of the earlier `clone` or `restore` step that creates the guest.',
+    ),
+  depends_on: z
+    .array(stepIndex)
+    .max(maxSteps)
+    .optional()
+    .describe(
+      'The indexes, from 0, of earlier steps that must succeed or have nothing to do. Otherwise, this step fails with `dependency_failed`.',
+    ),
 });
 
 /**

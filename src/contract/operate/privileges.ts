@@ -23,12 +23,13 @@ export function requiredPrivileges(
 ): RequiredPrivilege[] {
   if (nodeOperations.has(operation))
     return [{ privileges: ['Sys.PowerMgmt'], path: node === null ? '/nodes' : `/nodes/${node}` }];
-  if (operation === 'restore')
-    return [{ privileges: ['VM.Allocate'], path: vmid === null ? '/vms' : `/vms/${vmid}` }];
+  const guestPath = vmid === null ? '/vms' : `/vms/${vmid}`;
+  if (operation === 'configure') return [{ privileges: ['VM.Config.Network'], path: guestPath }];
+  if (operation === 'restore') return [{ privileges: ['VM.Allocate'], path: guestPath }];
   if (operation === 'test_restore')
     return ['VM.Allocate', 'VM.PowerMgmt', 'VM.Config.Options', 'VM.Config.Network'].map((privilege) => ({
       privileges: [privilege],
-      path: vmid === null ? '/vms' : `/vms/${vmid}`,
+      path: guestPath,
     }));
   const { storage, url, pool }: { pool?: unknown; storage?: unknown; url?: unknown } = options ?? {};
   if (operation === 'download_iso' || operation === 'download_template')
@@ -42,9 +43,12 @@ export function requiredPrivileges(
     ];
   if (!isGuestOperation(operation)) return [{ privileges: ['Sys.Console'], path: '/' }];
   return [
-    { privileges: declarationOf(operation).privileges, path: vmid === null ? '/vms' : `/vms/${vmid}` },
+    { privileges: declarationOf(operation).privileges, path: guestPath },
     ...(typeof pool === 'string' && pool !== noPool
       ? [{ privileges: ['Pool.Allocate'], path: `/pool/${pool}` }]
+      : []),
+    ...(operation === 'migrate' && storage !== undefined
+      ? [{ privileges: ['VM.Config.Disk'], path: guestPath }]
       : []),
     ...(typeof storage === 'string'
       ? [{ privileges: ['Datastore.AllocateSpace'], path: `/storage/${storage}` }]

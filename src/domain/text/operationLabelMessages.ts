@@ -52,4 +52,6 @@ export const operationLabelMessages = defineMessages('operationLabel', {
   downloadIso: 'Download ISO Image',
   downloadTemplate: 'Download Container Template',
   downloadProgress: 'Downloading',
+  configure: 'Configure',
+  configureProgress: 'Configuring',
 });

@@ -7,7 +7,8 @@ export interface OperationLabels {
   /** The start of its progress notification, which is followed by the target: "Shutting down". */
   readonly progressTitle: string;
   readonly icon: string;
-  readonly command: OperationCommandId;
+  /** `configure` has no command of its own, and names the one that edits the same settings. */
+  readonly command: OperationCommandId | 'proxbox.guest.editNetworkDevice';
   /** The disruption that it causes; `null` if there is none, in which case it needs no confirmation. */
   readonly warning: string | null;
   /** The kind of target, unless it is a guest or a node. */

@@ -60,5 +60,12 @@ export const operationLabels: Readonly<Record<OperationName, OperationLabels>> =
     warning: null,
     isCancellable: true,
   },
+  configure: {
+    title: operationLabelMessages.configure(),
+    progressTitle: operationLabelMessages.configureProgress(),
+    icon: 'gear',
+    command: 'proxbox.guest.editNetworkDevice',
+    warning: null,
+  },
   ...haOperationLabels,
 };

@@ -34,6 +34,7 @@ export function runTitle({
   if (drainedNode != null) return runStateMessages.drainTitle({ node: plainText(drainedNode, 63) });
   const [firstItem] = results;
   if (firstItem === undefined || !isOperationName(firstItem.op)) return null;
+  if (createsOneGuest(results)) return runTitle({ results: [firstItem] });
   const count = countSubjects(results);
   const formatCount = isNodeItem(firstItem) ? runStateMessages.nodeCount : runStateMessages.guestCount;
   const subject = count === 1 ? itemLabel(firstItem) : formatCount({ count });
@@ -75,6 +76,7 @@ export function operationResultText({ results }: Pick<IntentRun, 'results'>, act
   const failed = results.find(
     (item) => isItemFinished(item) && !isItemSuccessful(item) && item.status !== 'cancelled',
   );
+  if (createsOneGuest(results)) return creationResultText(results);
   const last = results.at(-1);
   // Several steps on one guest are reported as one operation.
   if (countSubjects(results) === 1 && last !== undefined) return itemResultText(failed ?? last);
@@ -90,6 +92,27 @@ export function operationResultText({ results }: Pick<IntentRun, 'results'>, act
   ]
     .filter((part) => part !== null)
     .join(' ');
+}
+
+/** Returns whether a run clones or restores one guest, and then only works on that guest. */
+function createsOneGuest([first, ...others]: IntentRun['results']): boolean {
+  if (first?.op !== 'clone' && first?.op !== 'restore') return false;
+  const newVmid = first.op === 'clone' ? first.new_vmid : first.vmid;
+  return (
+    others.length > 0 &&
+    others.every(({ vmid, depends_on: steps }) => steps?.includes(0) && (!vmid || vmid === newVmid))
+  );
+}
+
+/** Reports the creation, and then the last step or the one at which the run stopped. */
+function creationResultText(results: IntentRun['results']): string {
+  const stoppedAt = results.findIndex((item) => !isItemSuccessful(item));
+  const lastIndex = stoppedAt === -1 ? results.length - 1 : stoppedAt;
+  const texts = results.filter((_item, index) => index === 0 || index === lastIndex).map(itemResultText);
+  const left = results.slice(lastIndex).filter((item) => !isItemSuccessful(item));
+  if (stoppedAt > 0)
+    texts.push(runStateMessages.stepsLeft({ steps: left.map(({ op }) => operationName(op)).join(', ') }));
+  return texts.join(' ');
 }
 
 function haTargetOf({ op }: ItemSubject): 'HA' | 'rule' | 'group' | undefined {

@@ -93,4 +93,5 @@ export const runStateMessages = defineMessages('runState', {
   stopWatching: 'Stop Watching',
   openTaskLog: 'Open Task Log',
   downloadTo: 'Download to',
+  stepsLeft: 'The new guest exists, but these steps were not completed: {steps}.',
 });

@@ -82,10 +82,4 @@ export const creationMessages = defineMessages('creation', {
   nextFree: 'Next free',
   cloneKeepsAddresses:
     'The clone has the IP settings of {guest}. If they are static, starting it will cause an address conflict.',
-  keepOpen:
-    'The network, pool, HA and start follow once the copy has finished. Keep this window open until then.',
-  cloneNotConfigured:
-    'The clone was created, but it has the settings of the original and was not started. {reason}',
-  cloneVmidUnknown: 'The aggregator did not report its VMID. Update the aggregator.',
-  cloneSettingsNotApplied: 'Its settings were not applied.',
 });

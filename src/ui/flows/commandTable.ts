@@ -70,10 +70,12 @@ const edit = (setting: Parameters<typeof editSetting>[1]): Flow =>
   );
 
 const operationCommands = Object.fromEntries(
-  Object.entries(operationLabels).map(([operation, { command }]): [OperationCommandId, Flow] => [
-    command,
-    (context, argument, selection) => runOperationCommand(context, operation, argument, selection),
-  ]),
+  Object.entries(operationLabels)
+    .filter(([operation]) => operation !== 'configure')
+    .map(([operation, { command }]): [SharedCommandId, Flow] => [
+      command,
+      (context, argument, selection) => runOperationCommand(context, operation, argument, selection),
+    ]),
 ) as Record<OperationCommandId, Flow>;
 
 /**

@@ -32,6 +32,22 @@ function defineTests(lab: Lab): void {
     for (const { vmid } of sources) assert.equal(await countClones(`copy-of-${vmid}`), 1);
   });
 
+  it('configures and migrates a clone in the same run', async () => {
+    const source = await lab.createVm(layout.nodeA);
+    guests.push(source);
+    await aggregator.expectSuccess([
+      { operation: 'clone', vmid: source.vmid, options: { name: 'configured' } },
+      {
+        operation: 'configure',
+        guest_from: 0,
+        options: { nics: [{ key: 'net0', bridge: 'vmbr0', tag: 20 }] },
+      },
+      { operation: 'migrate', guest_from: 0, depends_on: [1], options: { target: layout.nodeB } },
+    ]);
+    assert.equal(await countClones('configured'), 1);
+    assert.match(String((await guests.at(-1)?.config())?.net0), /tag=20/);
+  });
+
   it('does not report a refused clone as done right after a successful one', async () => {
     const container = await lab.createContainer(layout.nodeB);
     guests.push(container);

@@ -38,10 +38,11 @@ export async function undoMigrations({ db }: Store, from: '004' | '006'): Promis
   ])
     await db.schema.dropTable(table).execute();
   await db.schema.dropIndex('intent_run_items_by_upid').execute();
+  await db.schema.dropIndex('intent_run_items_by_vmid').execute();
   const later = {
     keys: ['earlier_rotations_json', 'clusters_json'],
     intent_runs: ['is_paused', ...Object.keys(emptyResumeColumns)],
-    intent_run_items: ['outcome', 'options_json', 'sent_json'],
+    intent_run_items: ['outcome', 'options_json', 'sent_json', 'dependencies_json'],
     deletion_requests: [
       'outcome',
       'warning',

@@ -21,18 +21,17 @@ import { planDocument } from '../documents/planDocument.ts';
 import { type IntentActor, permissionFor } from '../intentActor.ts';
 import { type ReadIntentSettings, requireWrites } from '../intentSettings.ts';
 import type { OperationService } from '../operations/operationService.ts';
-import { queuedOperation } from '../operations/operationService.ts';
-import { fingerprintOf, type Plan } from '../plan/makePlan.ts';
+import { fingerprintOf, makePlan, type Plan } from '../plan/makePlan.ts';
 import { diffsHash } from '../plan/planHash.ts';
 import { requestLookups } from '../plan/requestLookups.ts';
 import { resolveEntry } from '../plan/resolveEntry.ts';
 import { ClusterProbe } from '../probe/clusterProbe.ts';
 import { finishItem } from '../runs/auditedItem.ts';
-import { queuedItem } from '../runs/queuedItem.ts';
 import type { RunEngine } from '../runs/runEngine.ts';
 import type { TaskRunner } from '../tasks/taskRunner.ts';
 import { applyItem } from './applyItem.ts';
 import { applyResultMessages } from './applyResultMessages.ts';
+import { laterClonesOf, queueDocument } from './queueDocument.ts';
 
 /** Validates apply requests against their plan, and starts their runs. */
 
@@ -81,11 +80,8 @@ export class ApplyService {
       command.planHash === null
         ? null
         : await this.#requireStoredPlan(cluster, actor, command, command.planHash);
-    const plan = await planDocument(
-      command.diffs,
-      { cluster, actor, settings, ...requestLookups(store, cluster.key) },
-      this.#options.clock.now(),
-    );
+    const context = { cluster, actor, settings, ...requestLookups(store, cluster.key) };
+    const plan = await planDocument(command.diffs, context, this.#options.clock.now());
     if (storedPlan !== null) requireSameState(cluster, storedPlan, plan);
     for (const blocker of plan.blockers)
       throw new ChangeRejectedError(
@@ -103,7 +99,7 @@ export class ApplyService {
         blockedEntry.reason ?? 'blocked',
         joinSentences(blockedEntry.message, changeServiceMessages.nothingChanged()),
       );
-    const failedVmids = new Set<number | null>();
+    const fingerprints = plan.changes.map(fingerprintOf);
     return runs.begin(
       {
         uuid: command.runUuid,
@@ -111,17 +107,7 @@ export class ApplyService {
         actor,
         requestHash,
         planHash: command.planHash,
-        items: [
-          ...plan.changes.map(({ diff, verdict: { vmid, name, node } }) =>
-            queuedItem({
-              ...{ run_uuid: command.runUuid, item_index: diff.index, netbox_id: diff.netboxId },
-              ...{ op: diff.op, kind: diff.kind, vmid, name, node },
-            }),
-          ),
-          ...plan.steps.map((step, index) =>
-            queuedOperation(command.runUuid, plan.changes.length + index, step),
-          ),
-        ],
+        items: queueDocument(command.runUuid, plan),
         action: 'intent_apply',
         concurrency: 1,
       },
@@ -129,7 +115,7 @@ export class ApplyService {
         executeItem: async (item, control) => {
           const step = plan.steps[item.item_index - plan.changes.length];
           if (step !== undefined) {
-            const vmid = await findUnappliedGuest(step, plan, failedVmids, cluster);
+            const vmid = await findReplacedGuest(step, plan, cluster);
             if (vmid === undefined)
               return this.#options.executeOperation(item, step, control, cluster, actor);
             return finishItem(
@@ -148,9 +134,14 @@ export class ApplyService {
             cluster,
             actor,
             runUuid: command.runUuid,
-            fingerprint: command.planHash === null ? null : fingerprintOf(planned),
+            fingerprint: command.planHash === null ? null : (fingerprints[item.item_index] ?? ''),
           });
-          if (result.status !== 'succeeded' && result.status !== 'skipped') failedVmids.add(item.vmid);
+          // The run's own change to a template does not make the plan of its clones outdated.
+          if (result.status === 'succeeded' && command.planHash !== null)
+            for (const { originalDiff, diff } of laterClonesOf(planned, plan)) {
+              const [replanned] = (await makePlan([originalDiff], context)).changes;
+              if (replanned !== undefined) fingerprints[diff.index] = fingerprintOf(replanned);
+            }
           return result;
         },
       },
@@ -210,19 +201,16 @@ function permissionsOf({ op, kind }: IntentDiff): string[] {
   return ops.map((resolved) => permissionFor(resolved, kind === 'lxc' ? 'lxc' : 'qemu'));
 }
 
-/** Returns a guest of an operation whose own entry has failed, or that is no longer the guest of that entry. */
-async function findUnappliedGuest(
-  { vmid, options }: OperationStep,
+/** Returns the VMID of an operation if its guest is no longer that of its entry. */
+async function findReplacedGuest(
+  { vmid }: OperationStep,
   plan: Plan,
-  failedVmids: ReadonlySet<number | null>,
   { api }: IntentCluster,
 ): Promise<number | undefined> {
-  const sids: readonly unknown[] = Array.isArray(options?.resources) ? options.resources : [];
-  if (vmid === undefined)
-    return sids.map((sid) => Number(String(sid).split(':')[1])).find((member) => failedVmids.has(member));
+  if (vmid === undefined) return undefined;
   const change = plan.changes.find(({ verdict }) => verdict.vmid === vmid);
   const diff = change && parseDiff(change.originalDiff, 0);
-  if (failedVmids.has(vmid) || diff === undefined || 'problem' in diff) return vmid;
+  if (diff === undefined || 'problem' in diff) return vmid;
   return (await resolveEntry(diff, new ClusterProbe(api))).settings === undefined ? vmid : undefined;
 }
 

@@ -61,8 +61,18 @@ export async function recoverRun(uuid: string, options: RecoverRunOptions): Prom
 
 function finishOrRequeue(run: RunRecord, options: RecoverRunOptions): ItemExecutor {
   return async (item, control) => {
-    const { run_uuid, item_index, op, vmid, kind, name, node, options_json } = item;
-    const queued = queuedItem({ run_uuid, item_index, op, vmid, kind, name, node, options_json });
+    const { run_uuid, item_index, op, vmid, kind, name, node, options_json, dependencies_json } = item;
+    const queued = queuedItem({
+      run_uuid,
+      item_index,
+      op,
+      vmid,
+      kind,
+      name,
+      node,
+      options_json,
+      dependencies_json,
+    });
     if (item.audit_entry_id !== null) {
       const finishedItem = await finishInterrupted(item, run, control, options);
       if (finishedItem.reason !== 'not_sent') return finishedItem;

@@ -23,11 +23,9 @@ export const documentMessages = defineMessages('intentDocument', {
   sectionRepeated: '{section} appears twice. Remove one entry.',
   groupUnknown: 'HA group {group} does not exist. Add it to ha_groups, or correct the name.',
   failbackUnsupported: 'Before Proxmox VE 9, failback is a setting of the HA group. Use nofailback there.',
-  poolUnknown:
-    'Pool {pool} does not exist, or the API token lacks Pool.Audit on it. Create it in Proxmox, or correct the name.',
   poolsHidden: 'The pool of this guest is not known, because the API token lacks Pool.Audit on /pool.',
   guestNotApplied:
-    'Not applied, because the entry of VMID {vmid} failed or its guest has changed. Plan again.',
+    'Not applied, because VMID {vmid} is no longer the guest of its entry, or could not be read. Plan again.',
   differs: 'Differs from the cluster. Whether it can be applied was not checked.',
   keysNotCompared: 'The SSH keys were not compared, because that requires the permission {permission}.',
 });

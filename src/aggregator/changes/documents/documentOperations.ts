@@ -8,23 +8,19 @@ import {
 } from '../../../contract/intent/haEntries.ts';
 import { intentValidationMessages } from '../../../contract/intent/intentValidationMessages.ts';
 import type { PlanFinding, PlanVerdict } from '../../../contract/intent/plan.ts';
-import { noPool } from '../../../contract/operate/guest/setPool.ts';
 import type { OperationName } from '../../../contract/operate/operationNames.ts';
 import type { OperationStep } from '../../../contract/operate/operationRoutes.ts';
-import { requiredPrivileges } from '../../../contract/operate/privileges.ts';
 import { parseWithinLimits } from '../../../contract/sizeLimits.ts';
 import { orNull } from '../../../http/orNull.ts';
 import { readText } from '../../../pve/values.ts';
 import { changeServiceMessages } from '../changeServiceMessages.ts';
 import type { ClusterApi } from '../clusterAccess.ts';
+import { accessFindings } from '../operations/accessFindings.ts';
 import { haStepMessages } from '../operations/haStepMessages.ts';
-import { operationByName } from '../operations/operationRegistry.ts';
 import type { PlanContext } from '../plan/makePlan.ts';
 import { planFindingMessages } from '../plan/planFindingMessages.ts';
 import { blocked, mostSevere } from '../preflight/findings.ts';
 import { haSid } from '../preflight/haConsequences.ts';
-import { preflightMessages } from '../preflight/preflightMessages.ts';
-import { missingPrivilegeFindings } from '../preflight/privilegeFindings.ts';
 import { ClusterProbe } from '../probe/clusterProbe.ts';
 import { documentMessages } from './documentMessages.ts';
 import type { EntryOperations, OperationScope } from './planOperations.ts';
@@ -175,32 +171,6 @@ function invalidEntry({ issues: [issue] }: z.ZodError): EntryOperations {
     intentValidationMessages.problemAtPath({ problem: issue?.message ?? '', path }),
     path,
   );
-}
-
-async function accessFindings(
-  steps: readonly OperationStep[],
-  probe: ClusterProbe,
-  { actor }: Context,
-): Promise<PlanFinding[]> {
-  const findings = new Map<string, PlanFinding>();
-  for (const { operation, vmid = null, options } of steps) {
-    const { permission } = operationByName(operation).subjectKind;
-    const requirements = requiredPrivileges(operation, { vmid, node: null }, options).map(
-      ({ privileges, path }) => ({
-        privileges,
-        paths: [path] as const,
-        purpose: preflightMessages.forOperation(),
-      }),
-    );
-    const found = actor.has(permission)
-      ? await missingPrivilegeFindings(requirements, probe)
-      : [blocked('permission_missing', changeServiceMessages.permissionMissing({ permission }))];
-    for (const finding of found) findings.set(finding.message, finding);
-    const pool = options?.pool;
-    if (typeof pool === 'string' && pool !== noPool && (await probe.pools())?.includes(pool) === false)
-      findings.set(pool, blocked('pool_unknown', documentMessages.poolUnknown({ pool }), 'pool'));
-  }
-  return [...findings.values()];
 }
 
 function sectionVerdict(

@@ -104,7 +104,13 @@ export async function checkStep(
     ]);
     if (subject === null)
       return rejectStep(reasonCodes.guestDeleted, operationStepMessages.subjectNotFound(target));
-    if (expectedName !== null && subject.name !== expectedName)
+    const permission = operation.extraPermission?.(subject);
+    if (permission !== undefined && !currentActor.has(permission))
+      return rejectStep(
+        'permission_missing',
+        operationStepMessages.permissionMissing({ actor: actor.actor, permission }),
+      );
+    if (expectedName !== null && !(await hasName(subject, expectedName, api)))
       return rejectStep(
         'guest_renamed',
         subject.name === null
@@ -149,6 +155,12 @@ export async function checkStep(
       adviceForFailedRead(error),
     );
   }
+}
+
+/** The name of an HA resource comes from the resource list, which lacks that of a new guest for some seconds. */
+async function hasName({ name, vmid }: Subject, expected: string, api: ClusterApi): Promise<boolean> {
+  if (name === expected) return true;
+  return vmid !== null && (await orNull(readGuestSubject(api, vmid)))?.name === expected;
 }
 
 const maxConcurrentChecks = 4;

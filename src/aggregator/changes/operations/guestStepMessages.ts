@@ -65,4 +65,7 @@ export const guestStepMessages = defineMessages('guestStep', {
     '{guest} cannot have snapshots because of the format of {disks}. In Proxmox, use Move Storage to convert to qcow2, or create a backup instead.',
   tpmFormatWithoutSnapshots:
     '{guest} cannot have snapshots because of the format of {disks}. A TPM state in qcow2 needs Proxmox VE 9.1. Move it to ZFS, LVM-thin or Ceph, or create a backup instead.',
+  configured: 'Settings changed.',
+  alreadyConfigured: 'The guest already has these settings.',
+  settingsPending: 'These settings are already saved. If they are pending, stop and start the guest.',
 });

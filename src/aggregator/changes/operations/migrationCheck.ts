@@ -39,9 +39,14 @@ export async function readMigrationCheck(
 export function reportedBlockers(
   check: MigrationCheck,
   { mode, target }: PlacementQuery,
+  replacedStorages: readonly string[] = [],
 ): PlacementFinding[] {
   const node = target.name;
   const rejection = check.rejections[node];
+  // Proxmox's check does not know the target storage.
+  const missingStorages = (rejection?.unavailable_storages ?? []).filter(
+    (name) => !replacedStorages.includes(name),
+  );
   const blocking = rejection?.['blocking-ha-resources'] ?? [];
   const separatedSids = blocking.filter(({ cause }) => cause !== 'node-affinity').map(({ sid }) => sid);
   const optionalBlocker = (
@@ -59,7 +64,7 @@ export function reportedBlockers(
     ...optionalBlocker(check.localImages, 'localFile', (drives) =>
       migrationCheckMessages.localDrive({ drives }),
     ),
-    ...optionalBlocker(rejection?.unavailable_storages ?? [], 'storage', (storage) =>
+    ...optionalBlocker(missingStorages, 'storage', (storage) =>
       localResourceMessages.volumeStorageAbsent({ storage, node }),
     ),
     ...optionalBlocker(rejection?.['unavailable-resources'] ?? [], 'mapping', (devices) =>

@@ -38,4 +38,6 @@ export const migrationCheckMessages = defineMessages('migrationCheck', {
     'Automatic rebalancing will move HA guests back to {node} unless the node is in maintenance mode.',
   haTargetUnknown: 'Cannot determine whether HA will move the guest when the node enters maintenance mode.',
   haTargetUnsafe: 'HA will select {node} as the target when maintenance mode is enabled. {reason}',
+  haIgnoresStorage:
+    '{guest} can be migrated to another storage only if HA does not manage it, because HA ignores the target storage. Omit the storage, or remove the guest from HA first.',
 });

@@ -32,15 +32,21 @@ export function readMigratingConfig(
  * Returns one placement query for each target node. Rejects with `HttpFailure`.
  *
  * @param check Proxmox's migration check, which reports mapped devices without extra privileges; `null` ignores them.
+ * @param targetStorage the storage that receives the local volumes, if it is another one.
  */
 export async function readMigrationQueries(
   probe: ClusterProbe,
   guest: MigratingGuest,
   targets: readonly string[],
   check: MigrationCheck | null,
+  targetStorage?: string,
 ): Promise<PlacementQuery[]> {
   const facts = await probe.facts();
-  const requirements = await readRequirements(probe, guest, facts, check);
+  const current = await readRequirements(probe, guest, facts, check);
+  const requirements =
+    current === null || targetStorage === undefined
+      ? current
+      : withTargetStorage(current, targetStorage, facts);
   const nodes = await Promise.all(
     facts.nodes.map((node) =>
       node.online !== false && (node.name === guest.node || targets.includes(node.name))
@@ -72,6 +78,33 @@ export async function readMigrationQueries(
       return { ...shared, target: { ...node, outage } };
     });
   return Promise.all(queries);
+}
+
+/** Returns the storages whose volumes a migration copies. */
+export function localStorageNames({ storages }: ClusterFacts): string[] {
+  return storages.filter(({ shared }) => !shared).map(({ storage }) => storage);
+}
+
+/** Returns the requirements of a guest whose local volumes all move to one storage. Images in its drives do not move. */
+function withTargetStorage(
+  requirements: GuestRequirements,
+  name: string,
+  facts: ClusterFacts,
+): GuestRequirements {
+  const { storages = [], unusedStorages = [] } = requirements;
+  const local = localStorageNames(facts);
+  const moved = storages.filter(
+    ({ shared, use, hasImage }) => shared === false && use !== 'file' && hasImage !== true,
+  );
+  const sizeBytes = moved.reduce((sum, storage) => sum + (storage.sizeBytes ?? 0), 0);
+  return {
+    ...requirements,
+    storages: [
+      ...storages.filter((storage) => !moved.includes(storage)),
+      { name, use: 'disk', shared: false, sizeBytes },
+    ],
+    unusedStorages: unusedStorages.filter((unused) => !local.includes(unused)),
+  };
 }
 
 async function readRequirements(

@@ -19,7 +19,12 @@ import { LiveHaRules } from './liveHaRules.ts';
 import { migratedVolumeFindings } from './migratedVolumes.ts';
 import { readMigrationCheck, reportedBlockers } from './migrationCheck.ts';
 import { migrationCheckMessages } from './migrationCheckMessages.ts';
-import { type MigratingGuest, readMigratingConfig, readMigrationQueries } from './migrationQueries.ts';
+import {
+  localStorageNames,
+  type MigratingGuest,
+  readMigratingConfig,
+  readMigrationQueries,
+} from './migrationQueries.ts';
 import type { StepBlocker } from './operation.ts';
 
 /** Evaluates the nodes that a guest could migrate to. */
@@ -47,13 +52,15 @@ export interface MigrationQuery {
   readonly rules?: LiveHaRules;
   /** Checks only this node. */
   readonly target?: string;
+  /** The storage that receives the local volumes. Default: the storages with the same names. */
+  readonly storage?: string | undefined;
 }
 
 /** Reads a guest's requirements, the other nodes, and Proxmox's own migration check. Rejects with `HttpFailure`. */
 export async function assessMigration(
   api: ClusterApi,
   guest: MigratingGuest,
-  { probe = new ClusterProbe(api), rules, target: onlyNode }: MigrationQuery = {},
+  { probe = new ClusterProbe(api), rules, target: onlyNode, storage }: MigrationQuery = {},
 ): Promise<MigrationAssessment> {
   const [check, config, facts] = await Promise.all([
     readMigrationCheck(api, guest),
@@ -67,9 +74,10 @@ export async function assessMigration(
   const names = facts.nodes
     .map(({ name }) => name)
     .filter((name) => name !== guest.node && name === (onlyNode ?? name));
-  const queries = await readMigrationQueries(probe, guest, names, check);
+  const queries = await readMigrationQueries(probe, guest, names, check, storage);
   const partners = await readPartnerFindings(probe, check, names);
   const volumes = await migratedVolumeFindings(probe, guest);
+  const replacedStorages = storage === undefined ? [] : localStorageNames(facts);
   const ha = (rules ?? new LiveHaRules(facts)).constraints(haSid(guest.kind, guest.vmid));
   return {
     lock: null,
@@ -79,7 +87,7 @@ export async function assessMigration(
         query: { ...query, ha },
         reportedFindings: [
           ...volumes,
-          ...reportedBlockers(check, query),
+          ...reportedBlockers(check, query, replacedStorages),
           ...(await targetStartFindings(probe, query, config)),
           ...(partners.get(query.target.name) ?? []),
         ],

@@ -21,6 +21,7 @@ import type { OperationName } from '../../../contract/operate/operationNames.ts'
 import type { PveHaGroup, PveHaRule } from '../../../pve/haConfig.ts';
 import { backup } from './definitions/backup.ts';
 import { clone } from './definitions/clone.ts';
+import { configure } from './definitions/configure.ts';
 import { downloadOperation } from './definitions/download.ts';
 import {
   addToHa,
@@ -119,6 +120,7 @@ const otherOperations = {
   ...haGroupTable,
   ...haRuleTable,
   restore,
+  configure,
   test_restore: testRestore,
   download_iso: downloadOperation('download_iso'),
   download_template: downloadOperation('download_template'),

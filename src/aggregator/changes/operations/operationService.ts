@@ -1,6 +1,5 @@
 import { createHash } from 'node:crypto';
 import type { Clock } from '../../../base/clock.ts';
-import { plainText } from '../../../base/text.ts';
 import { guestLabel } from '../../../contract/guestName.ts';
 import { reasonCodes } from '../../../contract/intent/reasonCodes.ts';
 import type { DrainPlan } from '../../../contract/operate/drain.ts';
@@ -37,12 +36,13 @@ import { PlannedVmids } from '../restore/plannedVmids.ts';
 import { planTestRestores } from '../restore/planTestRestores.ts';
 import { previewRestore } from '../restore/previewRestore.ts';
 import { finishItem } from '../runs/auditedItem.ts';
-import { queuedItem } from '../runs/queuedItem.ts';
+import { dependenciesOf } from '../runs/dependencies.ts';
 import type { RunEngine } from '../runs/runEngine.ts';
 import type { ItemExecutor, RunControl, RunWork } from '../runs/runWorker.ts';
 import type { TaskContext } from '../tasks/taskJob.ts';
 import type { TaskRunner } from '../tasks/taskRunner.ts';
-import { type ConflictBlocker, checkSteps, type ParsedStep } from './checkStep.ts';
+import { checkFutureStep } from './checkFutureStep.ts';
+import { type CheckOptions, type ConflictBlocker, checkSteps, type ParsedStep } from './checkStep.ts';
 import { planDrain } from './drainPlan.ts';
 import { readGuestSubject } from './guestSubject.ts';
 import { operationByName } from './operationRegistry.ts';
@@ -50,6 +50,8 @@ import type { RequestDeletion } from './operationStep.ts';
 import { executeOperationStep, recoverStep } from './operationStep.ts';
 import { operationStepMessages } from './operationStepMessages.ts';
 import { createOperationWork, type OperationWorkOptions } from './operationWork.ts';
+import { queueOperations } from './queueOperations.ts';
+import { guestSourceOf, requireValidReferences } from './stepReferences.ts';
 import { VmidAllocator } from './vmidAllocator.ts';
 
 /** Implements the `/operate` routes, which check and start operations on guests, nodes and HA. */
@@ -96,7 +98,7 @@ export class OperationService {
   /**
    * Starts a run, or returns the run that the same request started earlier. Rejects with {@link ChangeRejectedError} before
    * any change: 403 when the key may run none of the steps or write access is disabled, 409 when the run ID was used
-   * for another request, and 422 for invalid options.
+   * for another request, 422 for invalid options or references, and 502 when the VMIDs after a clone cannot be checked.
    */
   async start(cluster: IntentCluster, actor: IntentActor, command: OperationCommand): Promise<RunWithItems> {
     const { runs, settings } = this.#options;
@@ -114,6 +116,7 @@ export class OperationService {
     const existingRun = await runs.findExisting(runUuid, requestHash);
     if (existingRun !== null) return existingRun;
     requireWrites(await settings(), cluster);
+    requireValidReferences(command.steps);
     const steps = command.steps.map(parseStep);
     // A single operation is not resumed after an interruption, because the user may no longer expect it to run.
     const canContinue = steps.length > 1 || drainNode !== null;
@@ -124,7 +127,7 @@ export class OperationService {
         actor,
         requestHash,
         planHash: null,
-        items: command.steps.map((step, index) => queuedOperation(runUuid, index, step)),
+        items: await mapReadErrors(cluster, queueOperations(runUuid, command.steps, cluster.api)),
         action: 'operate',
         concurrency,
         canContinue,
@@ -133,7 +136,9 @@ export class OperationService {
       this.#createRunWork({ cluster, drainNode, canContinue, wasInterrupted: false }, (item, control) => {
         const step = steps[item.item_index];
         if (step === undefined) throw new Error('A run item must have a step');
-        return this.#executeStep(item, step, control, cluster, actor);
+        // The item has the guest that an earlier step created.
+        const resolved = dependenciesOf(item).guestFrom === undefined ? step : storedStep(item);
+        return this.#executeStep(item, resolved, control, cluster, actor);
       }),
     );
   }
@@ -172,7 +177,11 @@ export class OperationService {
     cluster: IntentCluster,
     actor: IntentActor,
   ): Promise<RunItemRecord> {
-    return this.#executeStep(item, parseStep(step), control, cluster, actor);
+    const work = this.#createRunWork(
+      { cluster, drainNode: null, canContinue: false, wasInterrupted: false },
+      () => this.#executeStep(item, parseStep(step), control, cluster, actor),
+    );
+    return work.executeItem(item, control);
   }
 
   #createRunWork(
@@ -237,18 +246,27 @@ export class OperationService {
   }
 
   /** Checks the preconditions of steps without running them. Rejects with {@link ChangeRejectedError} like {@link start}. */
-  check(cluster: IntentCluster, actor: IntentActor, steps: readonly OperationStep[]): Promise<StepCheck[]> {
+  async check(
+    cluster: IntentCluster,
+    actor: IntentActor,
+    steps: readonly OperationStep[],
+  ): Promise<StepCheck[]> {
     requireOneOf(
       actor,
       steps.map(({ operation }) => operationByName(operation).subjectKind.permission),
     );
-    // Powering off a node needs no options, so none of its checks is skipped.
-    const parsed = steps.map((step) =>
-      step.options === undefined && operationByName(step.operation).outage === undefined
-        ? withOptions(step, undefined)
-        : parseStep(step),
+    requireValidReferences(steps);
+    const options: CheckOptions = { ...this.#options, cluster, actor, withStoreRetry: (work) => work() };
+    const results = await checkSteps(
+      steps.filter((step) => step.guest_from === undefined).map(parseForCheck),
+      options,
     );
-    return checkSteps(parsed, { ...this.#options, cluster, actor, withStoreRetry: (work) => work() });
+    for (const [index, step] of steps.entries()) {
+      const source = guestSourceOf(step, steps);
+      if (source !== undefined)
+        results.splice(index, 0, await checkFutureStep(step, parseForCheck(step), source, options));
+    }
+    return results;
   }
 
   /**
@@ -304,23 +322,6 @@ export class OperationService {
   }
 }
 
-/** Returns the item of a run that stands for an operation. */
-export function queuedOperation(runUuid: string, index: number, step: OperationStep): RunItemRecord {
-  const { operation, vmid = null, node = null, name, options } = step;
-  return queuedItem({
-    run_uuid: runUuid,
-    item_index: index,
-    op: operation,
-    vmid,
-    node,
-    name: name == null ? null : plainText(name, 255),
-    options_json:
-      options === undefined
-        ? null
-        : JSON.stringify(operationByName(operation).redactOptions?.(options) ?? options),
-  });
-}
-
 /** Turns a failure to read the cluster into a 502. */
 async function mapReadErrors<T>(cluster: IntentCluster, request: Promise<T>): Promise<T> {
   try {
@@ -368,11 +369,18 @@ export function parseStep(step: OperationStep): ParsedStep {
   return withOptions(step, parsed.data);
 }
 
+function parseForCheck(step: OperationStep): ParsedStep {
+  // Powering off a node needs no options, so none of its checks is skipped.
+  return step.options === undefined && operationByName(step.operation).outage === undefined
+    ? withOptions(step, undefined)
+    : parseStep(step);
+}
+
 function withOptions(step: OperationStep, options: unknown): ParsedStep {
   const operation = operationByName(step.operation);
   const kind = options === undefined ? null : (operation.newGuestKind?.(options) ?? null);
   const subject = { vmid: step.vmid ?? null, node: step.node ?? null, name: step.name ?? null, kind };
-  if (operation.subjectKind.label(subject) === null)
+  if (step.guest_from === undefined && operation.subjectKind.label(subject) === null)
     throw new ChangeRejectedError(
       422,
       'subject_missing',

@@ -49,4 +49,12 @@ export const operationStepMessages = defineMessages('operationStep', {
   nodeRebooted: 'The node was rebooted.',
   nodeShutDown: 'The node was shut down.',
   nodePoweredOn: 'The node was powered on.',
+  dependencyNotEarlier:
+    'The step at index {index} depends on a step that does not come before it. Nothing was changed. In depends_on, count the steps from 0.',
+  guestSourceInvalid:
+    'In the step at index {index}, guest_from does not name an earlier clone or restore. Nothing was changed. Count the steps from 0.',
+  guestSourceNotAllowed:
+    'The step at index {index} cannot use guest_from, because it has a VMID or does not act on a guest. Nothing was changed. Remove vmid or guest_from.',
+  poolUnknown:
+    'Pool {pool} does not exist, or the API token lacks Pool.Audit on it. Create it in Proxmox, or correct the name.',
 });

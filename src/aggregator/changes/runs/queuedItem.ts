@@ -9,6 +9,7 @@ export function queuedItem(item: Pick<RunItemRecord, RequiredKeys> & Partial<Run
     ...{ status: 'queued', reason: null, message: null, outcome: null },
     ...{ upid: null, deletion_request_id: null, audit_entry_id: null },
     ...{ progress: null, started_at_ms: null, ended_at_ms: null },
+    dependencies_json: null,
     ...item,
   };
 }

@@ -9,6 +9,7 @@ import { ChangeRejectedError } from '../changeRejectedError.ts';
 import type { IntentCluster } from '../clusterAccess.ts';
 import type { IntentActor } from '../intentActor.ts';
 import { RunInterruptedError, RunOwnershipLostError, RunStoreError } from '../runErrors.ts';
+import { withImplicitDependencies } from './dependencies.ts';
 import { runEngineMessages } from './runEngineMessages.ts';
 import { leaseMs, renewLease } from './runLease.ts';
 import { planEvent } from './runView.ts';
@@ -77,7 +78,8 @@ export class RunEngine {
   /** Starts a run, or returns the run that an identical concurrent request just started. */
   async begin(newRun: NewRun, work: RunWork): Promise<RunWithItems> {
     const { store, clock, journal } = this.#options;
-    const { uuid, cluster, actor, requestHash, planHash, items } = newRun;
+    const { uuid, cluster, actor, requestHash, planHash } = newRun;
+    const items = withImplicitDependencies(newRun.items);
     const entry = await journal.begin({
       actor: actor.actor,
       keyId: actor.keyId,
@@ -134,7 +136,9 @@ export class RunEngine {
     if (!(await store.runs.takeOver(uuid, ownedRun.lease_owner, clock.now(), clock.now() + leaseMs))) return;
     await renewLease(ownedRun, { runs: store.runs, clock });
     const found = await store.runs.find(uuid);
-    if (found?.run.lease_owner === ownedRun.lease_owner) await this.#start(found, work);
+    if (found?.run.lease_owner !== ownedRun.lease_owner) return;
+    // Earlier releases stored no dependencies.
+    await this.#start({ run: found.run, items: withImplicitDependencies(found.items) }, work);
   }
 
   /**

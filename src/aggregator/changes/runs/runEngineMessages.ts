@@ -19,4 +19,10 @@ export const runEngineMessages = defineMessages('runEngine', {
   internalError:
     'An internal error occurred in the aggregator. Check the guest and its tasks before you try again.',
   auditEntryIncomplete: 'The result could not be written to the audit journal.',
+  dependencyFailed:
+    'Not run, because it depends on step {position}, which did not succeed. Resolve the problem of that step, and try again.',
+  dependencyUnknown:
+    'Not run, because it depends on step {position}, whose outcome is unknown. Check the guest and its tasks before you try again.',
+  vmidNotCloned:
+    'Not run, because VMID {vmid} was free when the run began, and no clone of this run has received it. Use guest_from to refer to a clone.',
 });

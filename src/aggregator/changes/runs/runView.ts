@@ -9,6 +9,7 @@ import type {
   RunItemRecord,
   RunWithItems,
 } from '../../store/repositories/runRepository.ts';
+import { dependenciesOf } from './dependencies.ts';
 import { runEngineMessages } from './runEngineMessages.ts';
 import { parseSentRecord } from './sentRecord.ts';
 
@@ -31,9 +32,11 @@ export function toWireRun({ run, items }: RunWithItems): IntentRun {
 function toWireItem(item: RunItemRecord): RunItem {
   const sent = parseSentRecord(item.sent_json);
   const risks = sent?.outage?.risks;
+  const { steps } = dependenciesOf(item);
   return {
     ...(sent?.newVmid != null && { new_vmid: sent.newVmid }),
     ...(risks && { risks }),
+    ...(steps.length > 0 && { depends_on: steps }),
     ...pick(item, 'netbox_id', 'op', 'name', 'node', 'status', 'reason', 'message', 'outcome'),
     ...pick(item, 'deletion_request_id', 'progress'),
     index: item.item_index,

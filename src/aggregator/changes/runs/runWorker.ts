@@ -6,6 +6,7 @@ import type { RunItemRecord, RunRecord, RunWithItems } from '../../store/reposit
 import { isStoreFailure } from '../../store/storeFailure.ts';
 import { changeResult } from '../changeResult.ts';
 import { RunInterruptedError, RunOwnershipLostError, RunStoreError } from '../runErrors.ts';
+import { resolveDependencies, type StartedStep } from './resolveDependencies.ts';
 import { runEngineMessages } from './runEngineMessages.ts';
 import { keepLeaseAlive, maxInterruptionMs, renewLease } from './runLease.ts';
 import { doneEvent, overallResultOf, progressEvent, runCompletion } from './runView.ts';
@@ -100,12 +101,14 @@ export class RunWorker {
     const lease = keepLeaseAlive(this.#run, { ...this.#options, runs: this.#options.store.runs });
     try {
       const finished = [...this.#items];
-      const unfinished = [...this.#items.entries()].filter(([, item]) => item.ended_at_ms === null).values();
+      const started: StartedStep[] = [];
+      const remaining = this.#items.entries();
+      // Workers take the items in order, so a step never waits for one that no worker has.
       const worker = async (): Promise<void> => {
-        for (const [index, item] of unfinished) {
-          const result = await this.#finishItem(item);
-          await this.#control.save(result);
-          finished[index] = result;
+        for (const [index, item] of remaining) {
+          const result = this.#finishAndSave(item, [...started]);
+          started.push({ op: item.op, result });
+          finished[index] = await result;
           if (this.#failure !== null) return;
         }
       };
@@ -141,12 +144,28 @@ export class RunWorker {
     onDidChangeRun(run.run_uuid);
   }
 
-  async #finishItem(storedItem: RunItemRecord): Promise<RunItemRecord> {
-    const { blocker, shouldRetry } = this.#work;
-    const item = await this.#recover(storedItem);
+  async #finishAndSave(item: RunItemRecord, earlier: readonly StartedStep[]): Promise<RunItemRecord> {
     if (item.ended_at_ms !== null) return item;
+    const result = await this.#finishItem(item, earlier);
+    await this.#control.save(result);
+    return result;
+  }
+
+  async #finishItem(storedItem: RunItemRecord, earlier: readonly StartedStep[]): Promise<RunItemRecord> {
+    const { blocker, shouldRetry } = this.#work;
+    const recovered = await this.#recover(storedItem);
+    if (recovered.ended_at_ms !== null) return recovered;
+    const { item, refusal } = await resolveDependencies(recovered, earlier);
     const wait = this.#createWaiter(item);
     while (await this.#waitUntilStartable(item)) {
+      if (refusal !== null)
+        return {
+          ...item,
+          status: 'failed',
+          reason: 'dependency_failed',
+          message: refusal,
+          ended_at_ms: this.#options.clock.now(),
+        };
       const reason = (await blocker?.()) ?? null;
       if (reason !== null) {
         await wait(reason);

@@ -221,6 +221,8 @@ export interface IntentRunItemsTable {
   options_json: string | null;
   /** The data needed to verify an operation after a restart, as JSON. */
   sent_json: string | null;
+  /** What the item needs from earlier items of its run, as JSON; `null` if it needs nothing. */
+  dependencies_json: string | null;
 }
 
 export interface IntentRunEventsTable {

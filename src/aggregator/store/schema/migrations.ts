@@ -41,6 +41,7 @@ import { backupInventoryTable } from './migrations/034BackupInventories.ts';
 import { restoreTests } from './migrations/035RestoreTests.ts';
 import { testedBackups } from './migrations/036TestedBackups.ts';
 import { testCopyRequests } from './migrations/037TestCopyRequests.ts';
+import { stepDependencies } from './migrations/038StepDependencies.ts';
 
 /** The schema migrations, applied in name order. Never edit a released migration. Add a new one instead. */
 function createMigrations(dialect: Dialect): Record<string, Migration> {
@@ -82,6 +83,7 @@ function createMigrations(dialect: Dialect): Record<string, Migration> {
     '035RestoreTests': { up: restoreTests },
     '036TestedBackups': { up: testedBackups },
     '037TestCopyRequests': { up: testCopyRequests },
+    '038StepDependencies': { up: stepDependencies },
   };
 }
 

@@ -86,4 +86,6 @@ export const guestOperationMessages = defineMessages('guestOperation', {
   moveDiskOneAtATime: 'You can move disks for only one guest at a time.',
   diskMoved: 'Disk {disk} moved to {storage}.',
   diskAlreadyOnStorage: 'Disk {disk} is already on {storage}.',
+  migrateStorageOption: 'Storage on the target node for local disks. Disks on shared storage are not moved.',
+  invalidStorageName: 'Enter the name of one storage, such as local-lvm.',
 });

@@ -24,7 +24,17 @@ export const migrate = declareGuestOperation({
   command: 'proxbox.guest.migrate',
   privileges: ['VM.Migrate'],
   menu: 'top@2',
-  options: { target: targetNode },
+  options: {
+    target: targetNode,
+    storage: {
+      type: 'text',
+      description: guestOperationMessages.migrateStorageOption(),
+      isOptional: true,
+      // Proxmox would read `1` or `a:b` as a mapping.
+      validate: (name) =>
+        /^[A-Za-z][\w.-]{0,62}$/.test(name) ? null : guestOperationMessages.invalidStorageName(),
+    },
+  },
   allowedStates: ['running', 'stopped', 'paused'],
   isForwardedToHa: true,
   warning: null,
@@ -32,9 +42,10 @@ export const migrate = declareGuestOperation({
   noOpMessage: ({ target }) => guestOperationMessages.alreadyOnNode({ target }),
   call: {
     path: '{guest}/migrate',
-    parameters: ['target', 'online', 'restart', 'with-local-disks'],
-    buildParams: ({ target }, { kind, status }) => ({
+    parameters: ['target', 'online', 'restart', 'with-local-disks', 'targetstorage', 'target-storage'],
+    buildParams: ({ target, storage }, { kind, status }) => ({
       target,
+      ...(storage !== undefined && { [kind === 'lxc' ? 'target-storage' : 'targetstorage']: storage }),
       ...(status === 'stopped' ? {} : kind === 'lxc' ? { restart: 1 } : { online: 1 }),
     }),
     taskTypes: ['qmigrate', 'vzmigrate', 'hamigrate'],

@@ -23,7 +23,10 @@ export async function checkSteps(
       client.checkSteps(key, steps.slice(0, maxCheckedSteps)),
     );
     const refusals = results.filter(({ verdict }) => verdict === 'refused');
-    const tone = refusals.length === steps.length ? 'fail' : 'warn';
+    // The other steps on a new guest cannot run without the first.
+    const isCreationRefused =
+      results[0]?.verdict === 'refused' && steps.some((step) => step.guest_from === 0);
+    const tone = isCreationRefused || refusals.length === steps.length ? 'fail' : 'warn';
     const partial = formMessages.partlyChecked({ count: maxCheckedSteps, cluster });
     return [
       ...refusals.map(

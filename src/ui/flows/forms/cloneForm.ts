@@ -1,11 +1,10 @@
 import { plainText } from '../../../base/text.ts';
-import type { IntentRun } from '../../../contract/intent/run.ts';
 import type { Guest } from '../../../contract/model/guests/guest.ts';
+import type { OperationName } from '../../../contract/operate/operationNames.ts';
+import type { OperationStep } from '../../../contract/operate/operationRoutes.ts';
 import { operationLabels } from '../../../domain/text/operationLabels.ts';
 import { formatGuestLabel } from '../../changes/planText.ts';
-import { isRunSuccessful } from '../../changes/runStates.ts';
 import { creationMessages as messages } from '../../drafts/creationMessages.ts';
-import { draftProblem, effectiveChanges } from '../../drafts/draftReview.ts';
 import { editMessages } from '../../drafts/editMessages.ts';
 import { firstNicOf, type Membership, membershipEntry } from '../../drafts/newGuest.ts';
 import { linkText, membershipFacts, planHeading, summaryFacts } from '../../drafts/planSummary.ts';
@@ -13,13 +12,9 @@ import { parseName } from '../../drafts/settingInputs.ts';
 import { linkFields, membershipFields } from '../../drafts/sharedFields.ts';
 import type { Form, FormPlan, PlanNotice } from '../../forms/form.ts';
 import { formMessages } from '../../forms/formMessages.ts';
-import { UserFacingError } from '../../host/userFacingError.ts';
-import { Draft, withDrafts } from '../drafts/draft.ts';
-import { updateEntry } from '../drafts/editedGuest.ts';
 import { fetchFrom } from '../drafts/prompts.ts';
-import { confirmProtectedClusters, reviewDrafts } from '../drafts/reviewDrafts.ts';
-import { applyConfirmedPlan } from '../intent/applyPlan.ts';
-import { startAndTrackRun, startNewGuest } from '../operations/trackRun.ts';
+import { confirmIfProtected } from '../operations/clusterAccess.ts';
+import { startAndTrackRun } from '../operations/trackRun.ts';
 import { checkSteps } from './checkedSteps.ts';
 import { type FormLoader, type FormTarget, formTarget, readMembershipChoices } from './formTarget.ts';
 
@@ -75,11 +70,10 @@ function hasSettings({ link, pool, ha }: Clone): boolean {
 async function planClone(target: FormTarget, guest: Guest, clone: Clone): Promise<FormPlan> {
   const { name, link, shouldStart } = clone;
   const label = formatGuestLabel(guest);
-  const steps = [{ operation: 'clone', vmid: guest.vmid, name: guest.name, options: { name } } as const];
+  const steps = cloneSteps(guest, clone);
   const notices: PlanNotice[] = await checkSteps(target, steps);
   if (shouldStart && link === undefined)
     notices.push({ tone: 'warn', text: messages.cloneKeepsAddresses({ guest: label }) });
-  if (shouldStart || hasSettings(clone)) notices.push({ tone: 'neutral', text: messages.keepOpen() });
   const blocks = [
     planHeading(
       messages.newClone({ name: plainText(name, 100) }),
@@ -94,59 +88,36 @@ async function planClone(target: FormTarget, guest: Guest, clone: Clone): Promis
   ];
   return {
     view: () => ({ blocks, notices }),
-    submit: (didStart) =>
-      startAndTrackRun(target.context, {
-        ...{ connection: target.access.connection, cluster: target.access.cluster, steps, didStart },
+    async submit(didStart) {
+      const { context, entry, access } = target;
+      if (hasSettings(clone) && !(await confirmIfProtected(context, entry.id, messages.cloneTitle()))) return;
+      await startAndTrackRun(context, {
+        connection: access.connection,
+        cluster: access.cluster,
+        steps,
+        didStart,
         progressTitle: operationLabels.clone.progressTitle,
         targetLabel: label,
         isCancellable: true,
-        async report(run) {
-          if (isRunSuccessful(run) && (shouldStart || hasSettings(clone)))
-            await finishClone(target, guest, clone, run);
-          return false;
-        },
-      }),
+      });
+    },
   };
 }
 
-/** Applies the settings that Proxmox's clone call lacks. The clone is started only if it has all of them. */
-async function finishClone(
-  target: FormTarget,
-  original: Guest,
-  clone: Clone,
-  { results: [result] }: IntentRun,
-): Promise<void> {
-  const { context, entry, access } = target;
-  const fail = (reason: string) => new UserFacingError(messages.cloneNotConfigured({ reason }));
-  if (result?.new_vmid == null) throw fail(messages.cloneVmidUnknown());
-  const { name, link } = clone;
-  const guest = { ...original, vmid: result.new_vmid, name };
-  if (hasSettings(clone)) {
-    const draft = new Draft(context, entry, messages.cloneTitle());
-    await withDrafts([draft], async () => {
-      const nics = link && [{ key: 'net0', bridge: link.bridge, tag: link.vlan ?? 'none' }];
-      await draft.plan([updateEntry(guest, { identity: `name=${name}`, nics, ...membershipEntry(clone) })]);
-      const problem = draftProblem(draft.document.session);
-      if (problem !== null) throw fail(problem);
-      if (!(await applySettings(draft))) throw fail(messages.cloneSettingsNotApplied());
-    });
-  }
-  if (clone.shouldStart && clone.ha === undefined) await startNewGuest(context, access, guest);
-}
-
-/** The user has confirmed the settings in the form, but has not seen this plan's warnings. */
-async function applySettings(draft: Draft): Promise<boolean> {
-  const { context, document } = draft;
-  const { plan } = document.session;
-  if (plan === null || effectiveChanges(plan).length === 0) return plan !== null;
-  if (plan.verdicts.some(({ verdict }) => verdict !== 'permitted'))
-    return (await reviewDrafts(context, [draft], { summary: [] })) === 'applied';
-  if (
-    !(await confirmProtectedClusters(context, [
-      { draft, plan, cluster: document.session.plannedClusterName() ?? '' },
-    ]))
-  )
-    return false;
-  const run = await applyConfirmedPlan(context, document, plan);
-  return run !== null && isRunSuccessful(run);
+/** Returns the steps of the run. The clone is started only once it has its network and its pool. */
+function cloneSteps(guest: Guest, clone: Clone): OperationStep[] {
+  const { name, link, shouldStart } = clone;
+  const { pool, ha } = membershipEntry(clone);
+  const steps: OperationStep[] = [
+    { operation: 'clone', vmid: guest.vmid, name: guest.name, options: { name } },
+  ];
+  const append = (operation: OperationName, options: OperationStep['options']): void => {
+    steps.push({ operation, options, guest_from: 0, depends_on: [steps.length - 1] });
+  };
+  if (link !== undefined)
+    append('configure', { nics: [{ key: 'net0', bridge: link.bridge, tag: link.vlan ?? 'none' }] });
+  if (pool !== undefined) append('set_pool', { pool });
+  if (ha !== undefined) append('add_to_ha', ha);
+  else if (shouldStart) append('start', {});
+  return steps;
 }

@@ -11,7 +11,7 @@ import { type Restore, restoreFields } from '../../restore/restoreFields.ts';
 import { restoreViewMessages as messages } from '../../restore/restoreViewMessages.ts';
 import { submitRequest } from '../approvals/submitRequest.ts';
 import { fetchFrom } from '../drafts/prompts.ts';
-import { startAndTrackRun, startNewGuest } from '../operations/trackRun.ts';
+import { startAndTrackRun } from '../operations/trackRun.ts';
 import { type FormLoader, type FormTarget, formTarget } from './formTarget.ts';
 import { findingNotice } from './intentPlan.ts';
 
@@ -141,14 +141,14 @@ function runRestore(
         node,
         options: { ...optionsOf(restore), ...(storage === null ? {} : { storage }) },
       },
+      ...(restore.shouldStart ? [{ operation: 'start', guest_from: 0, name } as const] : []),
     ],
     progressTitle: operationLabels.restore.progressTitle,
     targetLabel: formatGuestLabel(guest),
     isCancellable: true,
-    async report({ results: [result] }, summary) {
-      if (result?.outcome !== 'done') return false;
-      if (restore.shouldStart) await startNewGuest(context, access, guest);
-      else if ((await host.notify('info', summary, { open: messages.openGuest() })) !== undefined)
+    async report({ results }, summary) {
+      if (results.some(({ outcome }) => outcome !== 'done')) return false;
+      if ((await host.notify('info', summary, { open: messages.openGuest() })) !== undefined)
         await host.runCommand('proxbox.guest.open', model.guestId(entry.id, vmid));
       return true;
     },

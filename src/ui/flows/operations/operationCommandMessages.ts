@@ -74,4 +74,6 @@ export const operationCommandMessages = defineMessages('operationCommand', {
   locked: '{guest} is locked ({lock})',
   unlockAdvice: 'Unlock the guest only if no task is running on it.',
   openTerminal: 'Open Terminal',
+  dependentStepsUnsupported:
+    'Nothing was changed, because {connection} is too old to configure or start a new guest in the same run. Update the aggregator, or create the guest without these options.',
 });

@@ -1,10 +1,8 @@
 import { plainText } from '../../../base/text.ts';
 import type { IntentRun } from '../../../contract/intent/run.ts';
-import type { Guest } from '../../../contract/model/guests/guest.ts';
 import type { OperationStep } from '../../../contract/operate/operationRoutes.ts';
-import { operationLabels } from '../../../domain/text/operationLabels.ts';
+import { IntentRejectedError } from '../../changes/intentApi.ts';
 import { operationResultText } from '../../changes/operationText.ts';
-import { formatGuestLabel } from '../../changes/planText.ts';
 import { isItemFinished, isRunSuccessful, waitingMessage } from '../../changes/runStates.ts';
 import { taskOfRun } from '../../changes/taskLogText.ts';
 import { hostMessages } from '../../host/hostMessages.ts';
@@ -14,6 +12,7 @@ import { RunFollower } from '../../plans/runFollower.ts';
 import { createOperationsApi } from '../createOperationsApi.ts';
 import type { FlowContext } from '../flowContext.ts';
 import { watchWithProgress } from '../watchWithProgress.ts';
+import { operationCommandMessages } from './operationCommandMessages.ts';
 
 /** Starts a run of operations and reports its progress and result in notifications. */
 
@@ -43,12 +42,21 @@ export async function startAndTrackRun(context: FlowContext, request: RunRequest
   if (api === null)
     throw new UserFacingError(hostMessages.connectionDisabled({ name: plainText(connection.name, 60) }));
   const runUuid = context.newUuid();
-  const startedRun = await api.operate(cluster, {
-    runUuid,
-    steps,
-    ...(concurrency === undefined ? {} : { concurrency }),
-    ...(drainNode == null ? {} : { drainNode }),
-  });
+  const startedRun = await api
+    .operate(cluster, {
+      runUuid,
+      steps,
+      ...(concurrency === undefined ? {} : { concurrency }),
+      ...(drainNode == null ? {} : { drainNode }),
+    })
+    .catch((error: unknown) => {
+      // Servers before 0.6.0 do not know `guest_from`.
+      const isInvalid = error instanceof IntentRejectedError && error.reason === 'request_invalid';
+      if (!isInvalid || steps.every((step) => step.guest_from === undefined)) throw error;
+      throw new UserFacingError(
+        operationCommandMessages.dependentStepsUnsupported({ connection: plainText(connection.name, 60) }),
+      );
+    });
   request.didStart?.(runPageKey({ connectionId: connection.id, runUuid }));
   const follower = new RunFollower({
     uuid: runUuid,
@@ -87,24 +95,6 @@ export async function startAndTrackRun(context: FlowContext, request: RunRequest
   } finally {
     follower.dispose();
   }
-}
-
-/**
- * Starts a guest that another run has created. One run must not do both, because the VMID may belong to another guest if
- * the first step fails.
- */
-export function startNewGuest(
-  context: FlowContext,
-  { connection, cluster }: Pick<RunRequest, 'connection' | 'cluster'>,
-  guest: Pick<Guest, 'kind' | 'vmid' | 'name'>,
-): Promise<void> {
-  return startAndTrackRun(context, {
-    ...{ connection, cluster },
-    steps: [{ operation: 'start', vmid: guest.vmid, name: guest.name }],
-    progressTitle: operationLabels.start.progressTitle,
-    targetLabel: formatGuestLabel(guest),
-    isCancellable: false,
-  });
 }
 
 function progressOf({ run }: RunFollower): { readonly message: string; readonly percent: number } {

@@ -1,6 +1,7 @@
 import { formatBytes } from '../../../../base/format.ts';
 import { guestLabel } from '../../../../contract/guestName.ts';
 import { volumeUseUnknown } from '../../../../contract/intent/approvalRequest.ts';
+import { reasonCodes } from '../../../../contract/intent/reasonCodes.ts';
 import { migrate as declaration } from '../../../../contract/operate/guest/migrate.ts';
 import { blockerMessage } from '../../../../contract/operate/preconditions.ts';
 import { freeMemoryAfter } from '../../../../ha/localResources/checkMemory.ts';
@@ -42,7 +43,7 @@ export const migrate = guestOperation(declaration, {
   recoveryHint: (guest, _options, sent) =>
     lockRecoveryHint(declaration, guest) ?? moveRecoveryHint(guest, sent),
 
-  async blocker(guest, { target }, api) {
+  async blocker(guest, { target, storage }, api) {
     const { lock } = guest;
     if (lock !== null)
       return { code: 'guest_locked', message: blockerMessage({ code: 'guest_locked', lock }, guest) };
@@ -54,7 +55,12 @@ export const migrate = guestOperation(declaration, {
       };
     const stateBlocker = applicabilityBlocker(declaration, guest);
     if (stateBlocker !== null) return stateBlocker;
-    const assessment = await assessMigration(api, guest, { target });
+    if (storage !== undefined && guest.isManaged !== false)
+      return {
+        code: reasonCodes.unsupported,
+        message: migrationCheckMessages.haIgnoresStorage({ guest: guestLabel(guest) }),
+      };
+    const assessment = await assessMigration(api, guest, { target, storage });
     const blocker = guestBlocker(guest, assessment);
     if (blocker !== null) return blocker;
     const [candidate] = assessment.targets;
@@ -116,11 +122,11 @@ export const migrate = guestOperation(declaration, {
 export async function migrationNotes(
   guest: GuestSubject,
   api: ClusterApi,
-  options: { readonly target: string } | undefined,
+  options: { readonly target: string; readonly storage?: string | undefined } | undefined,
 ): Promise<string[]> {
   if (options === undefined) return [];
   const probe = new ClusterProbe(api);
-  const { targets } = await assessMigration(api, guest, { probe, target: options.target });
+  const { targets } = await assessMigration(api, guest, { ...options, probe });
   const risks = targets.flatMap((target) => findingsOf(target)).filter(isRiskOrUnknown);
   const use = await readMigratedVolumeUse(probe, guest);
   return [...risks.map(({ text }) => text), ...(use === null ? [] : volumeWarnings(use))];

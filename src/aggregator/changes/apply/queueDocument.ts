@@ -1,0 +1,54 @@
+import type { RunItemRecord } from '../../store/repositories/runRepository.ts';
+import type { DocumentPlan } from '../documents/planDocument.ts';
+import { queuedOperation } from '../operations/queueOperations.ts';
+import type { Plan, PlannedChange } from '../plan/makePlan.ts';
+import { usedVmidsOf, withDependencies } from '../runs/dependencies.ts';
+import { queuedItem } from '../runs/queuedItem.ts';
+
+/** Turns the plan of a document into the items of a run. The run engine ties each operation to the entries of its guests. */
+
+/** Returns the entries, followed by the operations. */
+export function queueDocument(runUuid: string, plan: DocumentPlan): RunItemRecord[] {
+  // For each guest, the last item so far that its operations and clones need.
+  const prerequisites = new Map<number | null, number>();
+  const after = (item: RunItemRecord, vmids: readonly number[]): RunItemRecord =>
+    withDependencies(item, { steps: vmids.flatMap((vmid) => prerequisites.get(vmid) ?? []) });
+  const items: RunItemRecord[] = [];
+  for (const change of plan.changes) {
+    const { index, netboxId, op, kind } = change.diff;
+    const { vmid, name, node } = change.verdict;
+    const item = queuedItem({
+      run_uuid: runUuid,
+      item_index: index,
+      netbox_id: netboxId,
+      op,
+      kind,
+      vmid,
+      name,
+      node,
+    });
+    const template = templateOf(change);
+    items.push(template === undefined ? item : after(item, [template]));
+    if (op !== 'delete') prerequisites.set(vmid, index);
+  }
+  const operations = plan.steps.map((step, index) => queuedOperation(runUuid, items.length + index, step));
+  const rules = operations.filter(({ op }) => op === 'change_ha_rule' || op === 'create_ha_rule');
+  for (const item of operations) {
+    // A rule that is written twice makes room for the others first. That must not begin if it cannot be completed.
+    const isInterim = rules.includes(item) && rules.findLast(({ name }) => name === item.name) !== item;
+    items.push(after(item, (isInterim ? rules : [item]).flatMap(usedVmidsOf)));
+    if (item.op === 'migrate') prerequisites.set(item.vmid, item.item_index);
+  }
+  return items;
+}
+
+/** Returns the entries after a change that clone its guest. */
+export function laterClonesOf({ diff, verdict }: PlannedChange, { changes }: Plan): PlannedChange[] {
+  return changes.slice(diff.index + 1).filter((change) => templateOf(change) === verdict.vmid);
+}
+
+/** Reads the VMID from the call, because an entry can also give its template by name. */
+function templateOf({ prepared: { calls } }: PlannedChange): number | undefined {
+  const vmid = /\/(\d+)\/clone$/.exec(calls[0]?.path ?? '')?.[1];
+  return vmid === undefined ? undefined : Number(vmid);
+}

@@ -1,0 +1,39 @@
+import type { PlanFinding } from '../../../contract/intent/plan.ts';
+import { noPool } from '../../../contract/operate/guest/setPool.ts';
+import type { OperationStep } from '../../../contract/operate/operationRoutes.ts';
+import { requiredPrivileges } from '../../../contract/operate/privileges.ts';
+import { changeServiceMessages } from '../changeServiceMessages.ts';
+import type { IntentActor } from '../intentActor.ts';
+import { blocked } from '../preflight/findings.ts';
+import { preflightMessages } from '../preflight/preflightMessages.ts';
+import { missingPrivilegeFindings } from '../preflight/privilegeFindings.ts';
+import type { ClusterProbe } from '../probe/clusterProbe.ts';
+import { operationByName } from './operationRegistry.ts';
+import { operationStepMessages } from './operationStepMessages.ts';
+
+/** Checks the permissions, privileges and pools of steps whose guests may not exist yet. Privileges on a guest need its VMID. */
+export async function accessFindings(
+  steps: readonly OperationStep[],
+  probe: ClusterProbe,
+  { actor }: { readonly actor: IntentActor },
+): Promise<PlanFinding[]> {
+  const findings = new Map<string, PlanFinding>();
+  for (const { operation, vmid = null, options } of steps) {
+    const { permission } = operationByName(operation).subjectKind;
+    const requirements = requiredPrivileges(operation, { vmid, node: null }, options)
+      .filter(({ path }) => path !== '/vms')
+      .map(({ privileges, path }) => ({
+        privileges,
+        paths: [path] as const,
+        purpose: preflightMessages.forOperation(),
+      }));
+    const found = actor.has(permission)
+      ? await missingPrivilegeFindings(requirements, probe)
+      : [blocked('permission_missing', changeServiceMessages.permissionMissing({ permission }))];
+    for (const finding of found) findings.set(finding.message, finding);
+    const pool = options?.pool;
+    if (typeof pool === 'string' && pool !== noPool && (await probe.pools())?.includes(pool) === false)
+      findings.set(pool, blocked('pool_unknown', operationStepMessages.poolUnknown({ pool }), 'pool'));
+  }
+  return [...findings.values()];
+}

@@ -1,0 +1,77 @@
+import type { ParsedDiff } from '../../../../contract/intent/diff.ts';
+import type { ConfigureOptions } from '../../../../contract/operate/configure.ts';
+import { HttpFailure } from '../../../../http/httpFailure.ts';
+import type { ClusterApi } from '../../clusterAccess.ts';
+import { deviceFindings } from '../../guest/deviceRules.ts';
+import { blockedChange, type PreparedChange } from '../../guest/preparedChange.ts';
+import { permissionFor } from '../../intentActor.ts';
+import { createBudgets } from '../../plan/budgets.ts';
+import { prepareChange } from '../../plan/makePlan.ts';
+import { isInLine } from '../../plan/resolveEntry.ts';
+import { ClusterProbe } from '../../probe/clusterProbe.ts';
+import { readGuestState } from '../../probe/guestState.ts';
+import { guestStepMessages } from '../guestStepMessages.ts';
+import { type GuestSubject, guests } from '../guestSubject.ts';
+import type { Operation, StepBlocker } from '../operation.ts';
+
+/** The operation that changes the settings of a guest, with the checks and the call of a document's update. */
+export const configure: Operation<GuestSubject, ConfigureOptions> = {
+  subjectKind: guests,
+  extraPermission: ({ kind }) => permissionFor('update', kind),
+  successMessage: () => guestStepMessages.configured(),
+  noOpMessage: () => guestStepMessages.alreadyConfigured(),
+  taskTypes: [],
+  isIdempotent: true,
+
+  async isInDesiredState(guest, options, api) {
+    const { live, next } = await readGuestState(api, guest.node, guest.kind, guest.vmid);
+    const update = toUpdate(guest, options);
+    return isInLine(update, next) && (guest.status === 'stopped' || isInLine(update, live));
+  },
+
+  blocker: async (guest, options, api) => blockerOf(await prepare(guest, options, api)),
+
+  async notes(guest, api, options) {
+    if (options === undefined) return [];
+    const { findings } = await prepare(guest, options, api);
+    return findings.filter(({ verdict }) => verdict === 'warning').map(({ message }) => message);
+  },
+
+  async call(guest, options, { api }) {
+    const prepared = await prepare(guest, options, api);
+    const blocker = blockerOf(prepared);
+    // Network devices are changed by a single PUT.
+    const [call] = prepared.calls;
+    if (blocker !== null || call === undefined)
+      throw new HttpFailure(
+        'unexpectedShape',
+        guest.node,
+        blocker?.message ?? guestStepMessages.settingsPending(),
+      );
+    return { method: 'PUT', path: call.path, params: call.params };
+  },
+};
+
+function toUpdate({ kind, vmid, node }: GuestSubject, options: ConfigureOptions): ParsedDiff {
+  const nics = options.nics.map(({ key, bridge, tag }) => ({
+    key,
+    ...(bridge && { bridge }),
+    ...(tag && { tag }),
+  }));
+  return { index: 0, op: 'update', kind, netboxId: null, reason: null, payload: { vmid, node, nics } };
+}
+
+async function prepare(
+  guest: GuestSubject,
+  options: ConfigureOptions,
+  api: ClusterApi,
+): Promise<PreparedChange> {
+  const update = toUpdate(guest, options);
+  const problems = deviceFindings(update);
+  if (problems.length > 0) return blockedChange(problems, 'devices', guest.name, guest.node);
+  return prepareChange(update, new ClusterProbe(api), createBudgets(), false);
+}
+
+function blockerOf({ findings }: PreparedChange): StepBlocker | null {
+  return findings.find(({ verdict }) => verdict === 'blocked') ?? null;
+}

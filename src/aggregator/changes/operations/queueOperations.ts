@@ -1,0 +1,71 @@
+import { plainText } from '../../../base/text.ts';
+import type { OperationStep } from '../../../contract/operate/operationRoutes.ts';
+import type { RunItemRecord } from '../../store/repositories/runRepository.ts';
+import type { ClusterApi } from '../clusterAccess.ts';
+import { ClusterProbe } from '../probe/clusterProbe.ts';
+import { providesGuest, usedVmidsOf, withDependencies } from '../runs/dependencies.ts';
+import { queuedItem } from '../runs/queuedItem.ts';
+import { operationByName } from './operationRegistry.ts';
+import { guestSourceOf } from './stepReferences.ts';
+
+/** Turns operations into the items of a run. */
+
+/** Returns the item of a run that stands for an operation. */
+export function queuedOperation(runUuid: string, index: number, step: OperationStep): RunItemRecord {
+  const { operation, vmid = null, node = null, name, options } = step;
+  return queuedItem({
+    run_uuid: runUuid,
+    item_index: index,
+    op: operation,
+    vmid,
+    node,
+    name: name == null ? null : plainText(name, 255),
+    options_json:
+      options === undefined
+        ? null
+        : JSON.stringify(operationByName(operation).redactOptions?.(options) ?? options),
+  });
+}
+
+/** Returns the items for the steps of a request, with their dependencies. Rejects with `HttpFailure`. */
+export function queueOperations(
+  runUuid: string,
+  steps: readonly OperationStep[],
+  api: ClusterApi,
+): Promise<RunItemRecord[]> {
+  const items = steps.map((step, index) =>
+    withDependencies(queuedOperation(runUuid, index, withNewGuest(step, steps)), {
+      steps: step.depends_on ?? [],
+      guestFrom: step.guest_from,
+    }),
+  );
+  return withClonedVmids(items, new ClusterProbe(api));
+}
+
+/** Adds what is known about a guest before it exists. A clone gets its VMID only when it is sent. */
+function withNewGuest(step: OperationStep, steps: readonly OperationStep[]): OperationStep {
+  const source = guestSourceOf(step, steps);
+  if (source === undefined) return step;
+  return source.operation === 'clone'
+    ? { ...step, name: step.name ?? String(source.options?.name) }
+    : { ...step, vmid: source.vmid };
+}
+
+/** After a clone, a free VMID is a guess at the clone's. Another guest may get it instead. */
+async function withClonedVmids(
+  items: readonly RunItemRecord[],
+  probe: ClusterProbe,
+): Promise<RunItemRecord[]> {
+  const result: RunItemRecord[] = [];
+  const restored = new Set<number | null>();
+  let isAfterClone = false;
+  for (const item of items) {
+    const clonedVmids: number[] = [];
+    for (const vmid of isAfterClone ? usedVmidsOf(item) : [])
+      if (!restored.has(vmid) && !(await probe.facts()).guests.has(vmid)) clonedVmids.push(vmid);
+    result.push(withDependencies(item, { clonedVmids }));
+    if (providesGuest(item)) restored.add(item.vmid);
+    isAfterClone ||= item.op === 'clone';
+  }
+  return result;
+}

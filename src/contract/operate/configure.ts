@@ -1,0 +1,19 @@
+import * as z from 'zod';
+
+/** The option schema of the operation that updates a guest within a run, such as a new clone. */
+
+const nic = z.strictObject({
+  key: z.string().regex(/^net(?:[12]?\d|3[01])$/),
+  bridge: z
+    .string()
+    .regex(/^[\w.-]{1,63}$/)
+    .optional(),
+  tag: z.union([z.number().int().min(1).max(4094), z.literal('none')]).optional(),
+});
+
+/** The options are a part of an update's payload. They are stored, so no field may be able to hold a secret. */
+export const configureOperations = {
+  configure: z.strictObject({ nics: z.array(nic).min(1).max(32) }),
+} as const;
+
+export type ConfigureOptions = z.output<typeof configureOperations.configure>;
