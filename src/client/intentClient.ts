@@ -293,14 +293,21 @@ export function createIntentClient(client: () => Promise<HttpClient>): IntentCli
       call(guidedChangeRoutes.nodeResources, { params: { cluster, node }, timeoutMs: longTimeoutMs }),
     templateCatalog: (cluster, node) =>
       call(guidedChangeRoutes.templateCatalog, { params: { cluster, node }, timeoutMs: longTimeoutMs }),
-    exportDocument: async (cluster, query) =>
-      (
-        await call(guidedChangeRoutes.exportDocument, {
+    async exportDocument(cluster, selection) {
+      const request = (complete?: 'true') =>
+        call(guidedChangeRoutes.exportDocument, {
           params: { cluster },
-          query,
+          query: { ...selection, complete },
           timeoutMs: longTimeoutMs,
-        })
-      ).text,
+        });
+      try {
+        return (await request('true')).text;
+      } catch (error) {
+        // A server before 0.6.0 rejects the parameter.
+        if (!(error instanceof ServerRejectionError) || error.status !== 422) throw error;
+        return (await request()).text;
+      }
+    },
     guestSettings: (cluster, vmid) =>
       call(guidedChangeRoutes.guestSettings, { params: { cluster, vmid }, timeoutMs: longTimeoutMs }),
     tokenCheck: (cluster) =>

@@ -24,10 +24,10 @@ const shutdown: AuditedCall = {
   requiresWithHa: { timeout: anyValue },
   omits: ['forceStop', 'keepActive', 'skiplock'],
 };
-const creationOmits = ['bwlimit', 'ha-managed', 'pool', 'start'];
+const creationOmits = ['bwlimit', 'ha-managed', 'start'];
 // Only an approved restore sends `force`.
-const creationSends = ['force', 'storage', 'unique', 'vmid'];
-const cloneOmits = ['bwlimit', 'description', 'pool', 'snapname'];
+const creationSends = ['force', 'pool', 'storage', 'unique', 'vmid'];
+const cloneOmits = ['bwlimit', 'description', 'snapname'];
 const moveOmits = ['bwlimit', 'digest', 'target-digest', 'target-vmid'];
 const resourceSettings = ['comment', 'failback', 'group', 'max_relocate', 'max_restart'];
 const ruleSettings = ['affinity', 'comment', 'disable', 'nodes', 'resources', 'strict', 'type'];
@@ -82,10 +82,13 @@ export const auditedCalls: Readonly<Record<string, AuditedCall>> = {
   },
 
   [`POST ${vm}/clone`]: {
-    sends: ['full', 'name', 'newid', 'storage', 'target'],
-    omits: [...cloneOmits, 'format'],
+    sends: ['format', 'full', 'name', 'newid', 'pool', 'storage', 'target'],
+    omits: cloneOmits,
   },
-  [`POST ${ct}/clone`]: { sends: ['full', 'hostname', 'newid', 'storage', 'target'], omits: cloneOmits },
+  [`POST ${ct}/clone`]: {
+    sends: ['full', 'hostname', 'newid', 'pool', 'storage', 'target'],
+    omits: cloneOmits,
+  },
   [`POST ${vm}/move_disk`]: {
     sends: ['delete', 'disk', 'storage'],
     omits: [...moveOmits, 'format', 'target-disk'],

@@ -200,7 +200,7 @@ describe('a document on a cluster with a past', () => {
       [{ op: 'ensure', cores: 4, node: 'pve2' }, 'update'],
       [{ op: 'ensure', name: 'other' }, 'guest_replaced'],
       [{ op: 'ensure', kind: 'lxc' }, 'vmid_taken'],
-      [{ op: 'ensure', bios: 'ovmf' }, 'field_not_changeable'],
+      [{ op: 'ensure', bios: 'ovmf' }, 'update'],
       [{ op: 'ensure', name: 'other', identity: identityFieldOf(await settingsOf(720)) }, 'update'],
       [{ op: 'delete', name: 'other', reason: 'retired' }, 'guest_replaced'],
     ];

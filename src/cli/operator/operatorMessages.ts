@@ -67,7 +67,7 @@ export const operatorMessages = defineMessages('cliOperator', {
   queryArgument: 'words, addresses and filters, such as is:down tag:web',
   alarmArgument: 'an ID from "proxbox alarms"',
   guestArgument: 'a VMID or an exact name',
-  fileArgument: 'an intent document in YAML or JSON',
+  fileArgument: 'an intent document in YAML or JSON, or - for standard input',
   clusterOption: 'consider only this cluster',
   yesOption: 'do not ask for confirmation',
   confirmOption: 'identify the guest here instead of at the prompt',

@@ -5,7 +5,7 @@ import { documentToDiffs } from '../../contract/intent/intentDocument.ts';
 import { type PlanReply, planReplySchema } from '../../contract/intent/plan.ts';
 import { toWire } from '../../contract/wireNames.ts';
 import { applyConfirmation } from '../../ui/changes/applyConfirmation.ts';
-import { countChanges, countVerdicts } from '../../ui/changes/planText.ts';
+import { countChanges, countVerdicts, hasOnlyRemainingDrift } from '../../ui/changes/planText.ts';
 import { type IntentDiagnostic, parseIntent } from '../../ui/documents/parseIntent.ts';
 import { planDiagnostics } from '../../ui/plans/planDiagnostics.ts';
 import { serverConnectionMessages } from '../cliMessages.ts';
@@ -18,7 +18,7 @@ import { executeRun } from './executeRun.ts';
 import { type CommonOptions, defineCommand, withYes } from './operatorCommand.ts';
 import { operatorMessages as messages } from './operatorMessages.ts';
 import { printResult } from './output.ts';
-import { formatDiagnostic, isBlocked, planLines, planMarkdown } from './planReport.ts';
+import { comparedVerdicts, formatDiagnostic, isBlocked, planLines, planMarkdown } from './planReport.ts';
 
 /** The commands that plan and apply an intent document. */
 
@@ -33,7 +33,8 @@ export const planCommand = defineCommand<{ readonly markdown?: true; readonly re
     const report = await planFile(server, file, options.readOnly);
     if (options.markdown) printLines(planMarkdown(report));
     else printPlan(options, report.plan);
-    return report.code;
+    const differs = report.code === exitCodes.ok && report.plan?.verdicts.some(hasOnlyRemainingDrift);
+    return differs ? exitCodes.changes : report.code;
   },
 );
 
@@ -91,14 +92,14 @@ async function planFile(server: ServerConnection, file: string, isReadOnly = fal
 
 function readDocument(file: string): string {
   try {
-    return decodeConfig(readFileSync(file));
+    return decodeConfig(readFileSync(file === '-' ? 0 : file));
   } catch (error) {
     throw new CommandError(messages.fileUnreadable({ file, code: codeOf(error) }));
   }
 }
 
 function exitCodeOf(plan: PlanReply, diffCount: number): number {
-  const { verdicts } = plan;
+  const verdicts = comparedVerdicts(plan);
   if (isBlocked(plan)) return exitCodes.blocked;
   const counts = countVerdicts(verdicts);
   if (counts.unknown > 0 || verdicts.length !== diffCount) return exitCodes.unknown;

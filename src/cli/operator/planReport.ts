@@ -1,6 +1,13 @@
-import type { PlanReply } from '../../contract/intent/plan.ts';
+import type { PlanReply, PlanVerdict } from '../../contract/intent/plan.ts';
 import { changeLine } from '../../ui/changes/applyConfirmation.ts';
-import { changeText, countsText, haChanges, haConsequenceText } from '../../ui/changes/planText.ts';
+import { changeTextMessages } from '../../ui/changes/changeTextMessages.ts';
+import {
+  changeText,
+  countsText,
+  haChanges,
+  haConsequenceText,
+  isUnreadable,
+} from '../../ui/changes/planText.ts';
 import type { IntentDiagnostic } from '../../ui/documents/parseIntent.ts';
 import { operatorMessages as messages } from './operatorMessages.ts';
 
@@ -49,16 +56,27 @@ export function planMarkdown({ file, plan, problems }: PlanReport): string[] {
 /** Returns whether a plan is blocked. A read-only plan is never permitted, so its findings decide. */
 export function isBlocked({ permitted, read_only: isReadOnly, blockers, verdicts }: PlanReply): boolean {
   return isReadOnly
-    ? blockers.length > 0 || verdicts.some(({ verdict }) => verdict === 'blocked')
+    ? blockers.length > 0 || verdicts.some((entry) => entry.verdict === 'blocked' && !isUnreadable(entry))
     : !permitted;
 }
 
 function totals(plan: PlanReply): string {
-  return countsText(plan.verdicts, isBlocked(plan));
+  const compared = comparedVerdicts(plan);
+  const count = plan.verdicts.length - compared.length;
+  const text = countsText(compared, isBlocked(plan));
+  if (count === 0) return text;
+  return [...(compared.length === 0 ? [] : [text]), changeTextMessages.notComparedCount({ count })].join(
+    ', ',
+  );
 }
 
-function changeLines({ verdicts }: PlanReply): string[] {
-  return verdicts
+/** In a read-only plan, an entry that could not be read is neither a change nor a refusal. */
+export function comparedVerdicts({ verdicts, read_only: isReadOnly }: PlanReply): PlanVerdict[] {
+  return isReadOnly ? verdicts.filter((verdict) => !isUnreadable(verdict)) : verdicts;
+}
+
+function changeLines(plan: PlanReply): string[] {
+  return comparedVerdicts(plan)
     .filter(({ no_change }) => !no_change)
     .flatMap((verdict) => [
       `${verdict.verdict === 'blocked' ? '!' : signs[verdict.op]} ${changeLine(verdict)}`,

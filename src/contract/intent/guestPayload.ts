@@ -1,5 +1,8 @@
 import * as z from 'zod';
 import { intentValidationMessages } from './intentValidationMessages.ts';
+import { shapeOf } from './options/optionRow.ts';
+import { cloudInitRows, optionRows } from './options/optionTable.ts';
+import { guestNameSchema, oneLine } from './options/valueSchemas.ts';
 
 /** Schemas of the desired configuration of a guest. */
 
@@ -19,21 +22,6 @@ const resourceName = z
 
 /** Node of a guest. */
 export const nodeSchema = resourceName;
-
-/** Name of a guest: a DNS name. */
-export const guestNameSchema = z
-  .string()
-  .max(253)
-  .regex(
-    /^[A-Za-z0-9]([A-Za-z0-9-]*[A-Za-z0-9])?(\.[A-Za-z0-9]([A-Za-z0-9-]*[A-Za-z0-9])?)*$/,
-    intentValidationMessages.invalidGuestName(),
-  );
-
-/** One line of text for a Proxmox property. A line break would start another property in the configuration file. */
-const oneLine = z
-  .string()
-  .max(4096)
-  .regex(/^\P{Cc}*$/u, intentValidationMessages.notOneLine());
 
 /** A volume such as `local:iso/debian-13.iso`. */
 const volumeId = oneLine.regex(
@@ -67,61 +55,37 @@ export const deviceSchema = z
     iso: deviceOptionValue
       .optional()
       .describe('ISO image for a CD/DVD drive, such as `local:iso/debian-13.iso`. `none` ejects it.'),
+    import_from: z
+      .string()
+      .max(400)
+      .regex(
+        /^[A-Za-z][\w.-]*:import\/[\w.+=-]+\.(?:qcow2|raw|vmdk)$/,
+        intentValidationMessages.invalidImport(),
+      )
+      .optional()
+      .describe('Image to copy into a new disk of a VM, such as `local:import/debian-13.qcow2`.'),
     value: oneLine
       .optional()
-      .describe('Complete value in Proxmox syntax, such as `local-lvm:32` or `virtio,bridge=vmbr0`.'),
+      .describe(
+        'Value in Proxmox syntax, such as `local-lvm:32` or `virtio,bridge=vmbr0`. An existing device keeps its other options.',
+      ),
   })
   .catchall(deviceOptionValue);
 export type DevicePayload = z.infer<typeof deviceSchema>;
 
 /** Cloud-init settings. Passwords are rejected, because any user who can view the guest could read them in Proxmox. */
-export const cloudInitSchema = z.strictObject({
-  user: oneLine.min(1).optional().describe('User to create.'),
-  ssh_keys: z
-    .array(oneLine.regex(/^(ssh-|ecdsa-|sk-)\S+ \S+/, intentValidationMessages.invalidPublicKey()))
-    .max(64)
-    .optional()
-    .describe('SSH public keys of the user, one per entry. Private keys are rejected.'),
-  user_data: z
-    .union([z.string().max(65_536), z.record(z.string(), z.unknown())])
-    .optional()
-    .describe('`user=local:snippets/x.yaml`, or a cloud-config as YAML text or as an object.'),
-  network: z
-    .strictObject({
-      ipconfig0: oneLine
-        .optional()
-        .describe('IP configuration in Proxmox syntax, such as `ip=10.0.0.5/24,gw=10.0.0.1`.'),
-      ip: oneLine.optional().describe('IP address, or `dhcp`.'),
-      cidr: z
-        .union([z.number().int().min(0).max(128), oneLine])
-        .optional()
-        .describe('Network prefix length, such as 24.'),
-      gw: oneLine.optional().describe('Gateway.'),
-      gateway: oneLine.optional().describe('Gateway.'),
-    })
-    .optional()
-    .describe('IP configuration of the first network interface.'),
-  search_domain: oneLine.optional().describe('DNS search domain.'),
-  dns_servers: z.array(oneLine).max(8).optional().describe('Addresses of DNS servers.'),
-});
+export const cloudInitSchema = z.strictObject(shapeOf(cloudInitRows));
 export type CloudInitPayload = z.infer<typeof cloudInitSchema>;
 
-/** The upper limits exceed any real guest. They catch typos before the request reaches Proxmox. */
-const cores = z.number().int().min(1).max(8192);
-const memoryMib = z
-  .number()
-  .int()
-  .min(16)
-  .max(64 * 1024 * 1024);
-const tags = z
-  .array(z.string().regex(/^[A-Za-z0-9_][A-Za-z0-9_+.-]*$/, intentValidationMessages.invalidTag()))
-  .max(64);
+/** The fields of the option table. */
+export const optionFields = shapeOf(optionRows);
 
-/** Matches the keys of the devices that a VM can boot from. */
-export const bootDevicePattern = /^(?:ide|sata|scsi|virtio|net|usb|hostpci)\d{1,2}$/;
+/** The value of an option; `null` if it is not set and has no default. */
+export const optionValueSchema = z.union([z.string().max(4096), z.number(), z.boolean()]).nullable();
 
-/** The length of notes that Proxmox allows. */
-export const maxNotesLength = 8192;
+const settingNames = z
+  .array(z.string().regex(/^[\w.-]{1,80}$/, intentValidationMessages.invalidName()))
+  .max(1_000);
 
 /** The values that an edit started from. `null` means that the setting was not set. */
 const expectedSettingsSchema = z.strictObject({
@@ -135,6 +99,10 @@ const expectedSettingsSchema = z.strictObject({
     .record(z.string().max(16), z.string().max(4096).nullable())
     .optional()
     .describe('Current values in Proxmox syntax, by disk or network device. `null` requires an unused key.'),
+  options: z
+    .record(z.string().max(40), optionValueSchema)
+    .optional()
+    .describe('Current values of the advanced options of the hardware form, by field.'),
   boot_order: z.array(z.string().max(16)).max(128).optional().describe('Current boot order.'),
 });
 
@@ -149,9 +117,7 @@ export const guestPayloadSchema = z.strictObject({
     .describe(
       'Node that hosts the guest. The guest is looked up by VMID; if a node is given, it must match.',
     ),
-  name: guestNameSchema
-    .optional()
-    .describe('Name of the guest, which must be a DNS name. For a container, this is the hostname.'),
+  ...optionFields,
   hostname: guestNameSchema.optional(),
   identity: z
     .string()
@@ -168,28 +134,25 @@ export const guestPayloadSchema = z.strictObject({
     .max(255)
     .optional()
     .describe('Name in NetBox, which may differ from the name in Proxmox.'),
-  description: z.string().max(maxNotesLength).optional().describe('Notes of the guest, in Markdown.'),
   notes_title: z.string().max(8192).optional().describe('First line of the notes, as stored in NetBox.'),
   template_vmid: vmidSchema.optional().describe('VMID of the template to clone.'),
+  template: guestNameSchema
+    .optional()
+    .describe('Name of the template to clone. Among several with this name, the one on `node` is used.'),
+  pool: z
+    .string()
+    .max(255)
+    .regex(/^(?:[\w.-]+(?:\/[\w.-]+){0,2})?$/, intentValidationMessages.invalidName())
+    .optional()
+    .describe('Existing pool of the guest. An empty string removes it from its pool.'),
   full_clone: z
     .boolean()
     .optional()
     .describe(
       "Copy the template's disks instead of linking to them. Defaults to true, because a linked clone depends on its template.",
     ),
-  cores: cores
-    .optional()
-    .describe('Number of CPU cores. For a running VM, a change takes effect after a stop and start.'),
-  cpu_total: cores.optional().describe('Total number of vCPUs across all sockets, as stored in NetBox.'),
-  memory_mib: memoryMib.optional().describe('Memory in MiB.'),
-  memory: memoryMib.optional(),
-  swap: z
-    .number()
-    .int()
-    .min(0)
-    .max(64 * 1024 * 1024)
-    .optional()
-    .describe('Swap of a container, in MiB.'),
+  cpu_total: optionFields.cores.describe('Total number of vCPUs across all sockets, as stored in NetBox.'),
+  memory: optionFields.memory_mib,
   storage: resourceName.optional().describe('Default storage for new disks.'),
   disk_gb: z
     .number()
@@ -224,54 +187,30 @@ export const guestPayloadSchema = z.strictObject({
     .max(32)
     .optional()
     .describe(
-      'Network interfaces. Interfaces that are not listed stay unchanged. `tag: none` removes a VLAN tag.',
+      'Network interfaces. Unless the entry is complete, those that are not listed stay unchanged. `tag: none` removes a VLAN tag.',
     ),
-  tags: tags.optional().describe('All tags of the guest; an empty list clears them.'),
-  add_tags: tags.optional().describe('Tags to add. The other tags of the guest stay unchanged.'),
-  remove_tags: tags.optional().describe('Tags to remove. The other tags of the guest stay unchanged.'),
-  netbox_tags: tags.optional().describe('All tags in NetBox, including those added by the sync.'),
-  onboot: z
-    .boolean()
-    .optional()
-    .describe('Start the guest when its node boots. Ignored for a guest managed by HA.'),
-  unprivileged: z
-    .boolean()
-    .optional()
-    .describe('Run the container without root privileges on its node. Defaults to true.'),
-  nesting: z
-    .boolean()
-    .optional()
-    .describe('Allow nesting in a new unprivileged container, which recent versions of systemd need.'),
-  cpu_type: z
-    .string()
-    .regex(/^[A-Za-z0-9][\w.-]{0,62}$/, intentValidationMessages.invalidName())
-    .optional()
-    .describe('CPU type of a new VM, such as `x86-64-v2-AES` or `host`. Defaults to `kvm64`.'),
-  os_type: z
-    .enum(['l26', 'win11', 'win10', 'other'])
+  add_tags: optionFields.tags.describe('Tags to add. The other tags of the guest stay unchanged.'),
+  remove_tags: optionFields.tags.describe('Tags to remove. The other tags of the guest stay unchanged.'),
+  netbox_tags: optionFields.tags.describe('All tags in NetBox, including those added by the sync.'),
+  reset: settingNames
     .optional()
     .describe(
-      'Operating system of a new VM. `l26` is Linux, and `win11` includes Windows Server 2022 and later.',
+      'Options to return to their defaults, such as `[cpu_type, cloud_init.user, net0.mtu]`. `net1` removes that network device.',
     ),
-  bios: z
-    .enum(['seabios', 'ovmf'])
+  complete: z
+    .boolean()
     .optional()
-    .describe('Firmware of a new VM. `ovmf` is UEFI, which stores its settings on the disk `efidisk0`.'),
-  machine: z
-    .enum(['pc', 'q35'])
+    .describe(
+      'The entry describes the whole guest. Options that it omits are reset, and network devices removed. Disks are never detached.',
+    ),
+  unmanaged: settingNames
     .optional()
-    .describe('Machine type of a new x86 VM. Defaults to `pc` (i440fx).'),
-  boot_order: z
-    .array(z.string().regex(bootDevicePattern, intentValidationMessages.invalidDeviceKey()))
-    .min(1)
-    .max(128)
-    .optional()
-    .describe('Devices that a VM tries to boot from, such as `[scsi0, ide2, net0]`.'),
+    .describe('Settings that a complete entry leaves alone, such as `[description, hostpci0, pool, ha]`.'),
   allow_pending: z
     .boolean()
     .optional()
     .describe(
-      'Save the cores, memory, boot order and new drives of a running VM for its next start, instead of blocking the change.',
+      'Save the changes that a running guest cannot take for its next start, instead of blocking them.',
     ),
   expect: expectedSettingsSchema
     .optional()

@@ -2,7 +2,13 @@ import * as z from 'zod';
 import { lenientFlag, lenientNumber, lenientRows, lenientText, openEnum } from '../lenient.ts';
 import { optionChoiceSchema } from '../operate/optionChoices.ts';
 import { noQuery, route } from '../routeDefinition.ts';
-import { guestKindSchema, guestPayloadSchema, nodeSchema, vmidSchema } from './guestPayload.ts';
+import {
+  guestKindSchema,
+  guestPayloadSchema,
+  nodeSchema,
+  optionValueSchema,
+  vmidSchema,
+} from './guestPayload.ts';
 
 /** Schemas and read-only routes for the wizards that create and edit guests. The wizards submit ordinary plans. */
 
@@ -121,6 +127,8 @@ export const guestSettingsSchema = z.object({
   has_cloud_init: lenientFlag,
   /** The disks that can be enlarged. */
   disks: lenientRows(z.object({ key: z.string(), storage: z.string(), size_gib: z.number() })),
+  /** The advanced options of the hardware form, by field. Absent before version 0.6.0. */
+  options: z.record(z.string(), optionValueSchema).optional().catch(undefined),
   /** Absent before version 0.4.0. */
   hardware: guestHardwareSchema.optional().catch(undefined),
 });
@@ -199,6 +207,10 @@ export const guidedChangeRoutes = {
         .optional()
         .describe('Comma-separated VMIDs.'),
       pool: z.string().min(1).max(255).optional(),
+      complete: z
+        .enum(['true', 'false'])
+        .optional()
+        .describe('Write complete entries with all options. Clients before 0.6.0 cannot read them.'),
     }),
     reply: z.object({ text: z.string().describe('The document, in YAML.') }),
   }),

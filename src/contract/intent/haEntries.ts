@@ -1,6 +1,7 @@
 import * as z from 'zod';
 import { haGroupOperations, haRuleOperations } from '../operate/haConfigOperations.ts';
 import { haRequestedStates, haResourceOperations, haSectionName } from '../operate/haOperations.ts';
+import { guestPayloadSchema } from './guestPayload.ts';
 import { intentValidationMessages } from './intentValidationMessages.ts';
 
 /** The parts of a document that operations apply: HA settings, pools, HA groups and HA rules. */
@@ -11,12 +12,7 @@ const [{ shape: nodeRule }, { shape: resourceRule }] = haRuleOperations.create_h
 
 /** The fields of a guest's entry that are not part of the guest's own configuration. */
 export const membershipSchema = z.object({
-  pool: z
-    .string()
-    .max(255)
-    .regex(/^(?:[\w.-]+(?:\/[\w.-]+){0,2})?$/, intentValidationMessages.invalidName())
-    .optional()
-    .describe('Existing pool of the guest. An empty string removes it from its pool.'),
+  pool: guestPayloadSchema.shape.pool,
   ha: z
     .strictObject({
       state: z

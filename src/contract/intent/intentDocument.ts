@@ -1,8 +1,9 @@
 import * as z from 'zod';
 import { plainLine } from '../plainLine.ts';
 import type { IntentDiff } from './diff.ts';
-import { guestKindSchema, guestNameSchema, guestPayloadSchema, nodeSchema } from './guestPayload.ts';
+import { guestKindSchema, guestPayloadSchema, nodeSchema, optionFields } from './guestPayload.ts';
 import { documentGroupSchema, documentRuleSchema, membershipSchema } from './haEntries.ts';
+import { guestNameSchema } from './options/valueSchemas.ts';
 
 /** The schema of intent documents, the YAML or JSON files that describe changes to guests. */
 
@@ -54,22 +55,18 @@ export const documentGuestSchema = z.discriminatedUnion('op', [
       vmid: true,
       node: true,
       identity: true,
-      name: true,
-      description: true,
-      cores: true,
-      memory_mib: true,
-      swap: true,
+      reset: true,
+      complete: true,
+      unmanaged: true,
       disks: true,
       nics: true,
-      boot_order: true,
-      tags: true,
       add_tags: true,
       remove_tags: true,
       allow_pending: true,
       expect: true,
-      onboot: true,
       cloud_init: true,
     }).shape,
+    ...optionFields,
     ...membershipSchema.shape,
   }),
   z.strictObject({

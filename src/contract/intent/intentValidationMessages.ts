@@ -14,6 +14,10 @@ export const intentValidationMessages = defineMessages('intentValidation', {
   invalidVolumeId: 'expected a volume ID in the form storage:path',
   invalidDeviceKey: 'expected a device such as scsi0',
   invalidPublicKey: 'expected a public key such as "ssh-ed25519 AAAA… name"',
+  invalidMachine: 'must be pc, q35, or a version such as pc-q35-9.2',
+  invalidAddress: 'must be an IP address',
+  invalidImport:
+    'must be a .qcow2, .raw or .vmdk file on a storage with the content type Import, such as local:import/debian-13.qcow2',
   invalidIdentity: 'must be uuid=…, mac=… or name=…',
   unmanagedWithSettings: 'cannot have other settings if its state is unmanaged',
   sectionMisplaced: 'HA groups and rules need the operation ensure, and must follow the guests',

@@ -11,6 +11,8 @@ export const reasonCodes = {
   diskMoveUnsupported: 'disk_move_not_offered',
   diskNotResizable: 'disk_size_fixed',
   dnsServerNotAnAddress: 'dns_server_by_name',
+  /** The guest differs from its entry in a way that no apply changes. */
+  driftRemains: 'drift_remains',
   duplicateCloudInitDrive: 'cloud_init_drive_twice',
   duplicateDevice: 'device_twice',
   duplicateVmid: 'vmid_twice',

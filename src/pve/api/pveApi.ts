@@ -115,6 +115,7 @@ export const pveApi = {
   updates: defineListReader('/nodes/{node}/apt/update', pvePackageRow),
   journal: defineListReader('/nodes/{node}/journal', z.string(), ['lastentries']),
   machines: defineListReader('/nodes/{node}/capabilities/qemu/machines', pveMachine),
+  cpuTypes: defineListReader('/nodes/{node}/capabilities/qemu/cpu', (row: RawRow) => readText(row.name)),
   templateCatalog: defineListReader('/nodes/{node}/aplinfo', pveCatalogRow),
   replicationStates: defineListReader('/nodes/{node}/replication', pveReplicationState, ['guest']),
   disks: defineListReader('/nodes/{node}/disks/list', diskSchema.extend(pveDiskLayout.shape), [

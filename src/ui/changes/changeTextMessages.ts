@@ -27,6 +27,8 @@ export const changeTextMessages = defineMessages('changeText', {
   notApplicable: 'Cannot be applied: {changes}',
   notApplicableWithBlocked: 'Cannot be applied: {changes} ({count} blocked)',
   unrecognizedCount: '{count} unrecognized',
+  differingCount: '{count} to correct by hand',
+  notComparedCount: '{count} not compared',
   unchangedCount: '{count} unchanged',
   warningCount: '{count} {count:warning|warnings}',
   noChanges: 'No changes',

@@ -2,6 +2,7 @@ import type { MessageFormat } from '../../base/messageCatalog.ts';
 import { markLineBreaks, plainText } from '../../base/text.ts';
 import { guestLabel } from '../../contract/guestName.ts';
 import type { HaConsequence, PlanChange, PlanVerdict } from '../../contract/intent/plan.ts';
+import { reasonCodes } from '../../contract/intent/reasonCodes.ts';
 import type { RunItem } from '../../contract/intent/run.ts';
 import { changeTextMessages } from './changeTextMessages.ts';
 
@@ -82,10 +83,12 @@ export function countChanges(counts: PlanCounts): number {
 export function countsText(verdicts: readonly PlanVerdict[], isClusterDown: boolean): string {
   const counts = countVerdicts(verdicts);
   const requested = verdicts.filter(isAlreadyRequested).length;
+  const differing = verdicts.filter(hasOnlyRemainingDrift).length;
   const others: LabeledCount[] = [
     [requested, changeTextMessages.alreadyRequestedCount],
     [counts.unknown, changeTextMessages.unrecognizedCount],
-    [counts.noChange - requested, changeTextMessages.unchangedCount],
+    [differing, changeTextMessages.differingCount],
+    [counts.noChange - requested - differing, changeTextMessages.unchangedCount],
   ];
   if (counts.blocked === 0 && !(isClusterDown && countChanges(counts) > 0))
     return joinCounts([...changeCounts(counts), ...others]);
@@ -100,6 +103,16 @@ export function countsText(verdicts: readonly PlanVerdict[], isClusterDown: bool
   return counts.blocked === 0
     ? changeTextMessages.notApplicable({ changes })
     : changeTextMessages.notApplicableWithBlocked({ changes, count: counts.blocked });
+}
+
+/** Whether a guest differs from its entry, but only in ways that an apply does not change. */
+export function hasOnlyRemainingDrift({ no_change: isNoOp, verdict, findings }: PlanVerdict): boolean {
+  return isNoOp && verdict === 'warning' && findings.some(({ code }) => code === reasonCodes.driftRemains);
+}
+
+/** Whether an entry was not compared, because its guest or pool could not be read. */
+export function isUnreadable({ reason }: PlanVerdict): boolean {
+  return ['not_readable', 'guest_unreadable', 'ha_unknown', 'pool_hidden'].includes(reason ?? '');
 }
 
 /** Whether a change is a deletion that an earlier request already covers. */

@@ -34,5 +34,6 @@ export function intentJsonSchema(): SchemaNode & { readonly title: string } {
       if (jsonSchema.description !== undefined) jsonSchema.markdownDescription = jsonSchema.description;
     },
   });
+  schema.patternProperties = { '^x-': { description: 'Shared values for YAML anchors.' } };
   return { title: 'Proxbox intent document', ...(schema as SchemaNode) };
 }

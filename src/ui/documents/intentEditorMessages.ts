@@ -47,6 +47,9 @@ export const intentEditorMessages = defineMessages('intentEditor', {
   looksLikeBytes: 'The value appears to be in bytes, but the unit is {unit}. Did you mean {value}?',
   passwordKey:
     '"{key}" is not allowed because documents are shared and stored. Use public keys in cloud_init.ssh_keys instead.',
+  rootOnlyKey: '"{key}" is not allowed because only root@pam can set it. Set it in Proxmox.',
+  proxmoxKey: '"{key}" is the name in Proxmox. In a document, use {fields}.',
+  useReset: 'To return {field} to its default, write "reset: [{field}]" instead.',
   unknownKeyForOperation: 'Unknown key "{key}" for op "{op}".',
   unknownKey: 'Unknown key "{key}".',
 

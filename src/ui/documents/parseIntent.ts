@@ -84,7 +84,7 @@ function validate(source: SourceTree): ParsedIntent {
       );
     return { document: null, cluster, findings, source };
   }
-  const parsed = intentDocumentSchema.safeParse(source.value);
+  const parsed = intentDocumentSchema.safeParse(withoutSharedValues(source.value));
   // After a syntax error the parsed data is unreliable and would cause false schema errors.
   if (!parsed.success && findings.length === 0) findings.push(...schemaDiagnostics(parsed.error, source));
   findings.push(...duplicateVmids(source));
@@ -95,6 +95,12 @@ function validate(source: SourceTree): ParsedIntent {
     });
   const isValid = parsed.success && findings.every(({ severity }) => severity !== 'error');
   return { document: isValid ? parsed.data : null, cluster, findings, source };
+}
+
+/** Keys at the top that start with `x-` only hold YAML anchors. */
+function withoutSharedValues(value: unknown): unknown {
+  if (typeof value !== 'object' || value === null || Array.isArray(value)) return value;
+  return Object.fromEntries(Object.entries(value).filter(([key]) => !key.startsWith('x-')));
 }
 
 function schemaDiagnostics(error: z.ZodError, source: SourceTree): IntentDiagnostic[] {

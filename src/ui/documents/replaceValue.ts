@@ -2,6 +2,7 @@ import { Lexer, parseDocument, stringify } from 'yaml';
 import { deepEqual } from '../../base/deepEqual.ts';
 import type { IntentLanguage } from './intentFile.ts';
 import type { SourcePath, SourceTree } from './sourceTree.ts';
+import { valueAt } from './sourceTree.ts';
 
 /** Replaces one value in the text of a document, and leaves the rest of the text as it is. */
 
@@ -16,6 +17,8 @@ export function replacementText(
   path: SourcePath,
   value: unknown,
 ): string | null {
+  const current = valueAt(source.value, path);
+  if (current === undefined) return null;
   if (language === 'json') return JSON.stringify(value);
   const { start, end } = source.valueRange(path);
   const old = text.slice(start, end);
@@ -26,7 +29,6 @@ export function replacementText(
     return /&[\w-]+\s+$/.test(text.slice(Math.max(0, offset - 200), offset));
   });
   if (isAnchored || tokens.some((token) => /^\*\S+$/.test(token))) return null;
-  const current = path.reduce<unknown>((parent, step) => Reflect.get(Object(parent), step), source.value);
   const isBlockText = /^[|>]/.test(old);
   if (!deepEqual(parseDocument(`${indent}${old}`).toJS(), current)) return null;
   const comments = isBlockText

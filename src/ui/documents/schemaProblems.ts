@@ -2,8 +2,10 @@ import type * as z from 'zod';
 import type { MessageFormat } from '../../base/messageCatalog.ts';
 import { plainText } from '../../base/text.ts';
 import { intentOps } from '../../contract/intent/diff.ts';
+import { optionOfField, optionsOfKey } from '../../contract/intent/options/guestOptions.ts';
 import { intentEditorMessages } from './intentEditorMessages.ts';
 import type { SourcePath } from './sourceTree.ts';
+import { valueAt } from './sourceTree.ts';
 
 /** Converts Zod validation issues into readable problems for an intent document. */
 
@@ -28,6 +30,8 @@ function problemsOf(issue: z.core.$ZodIssue, parentPath: SourcePath, value: unkn
   const toProblems = (message: string, code: string = issue.code): SchemaProblem[] => [
     { code, message, path, at: 'value' },
   ];
+  if (valueAt(value, path) === 'default' && isOption(field))
+    return toProblems(intentEditorMessages.useReset({ field }));
   switch (issue.code) {
     case 'unrecognized_keys':
       return issue.keys.map((key) => ({
@@ -117,10 +121,23 @@ function unitHint(field: string | number | undefined, value: unknown): string | 
     : null;
 }
 
+function isOption(field: string): boolean {
+  return (optionOfField('qemu', field) ?? optionOfField('lxc', field)) !== undefined;
+}
+
+/** Settings that Proxmox accepts from no API token. */
+const rootOnlyKey = /^(?:args|hookscript|affinity|hugepages|ivshmem|keyctl|fuse|mknod|dev\d+|lxc(?:\..*)?)$/;
+
 function unknownKeyText(key: string, parent: unknown): string {
   const name = plainText(key, 60);
   if (/passw/i.test(key)) return intentEditorMessages.passwordKey({ key: name });
   const op = typeof parent === 'object' && parent !== null && 'op' in parent ? parent.op : undefined;
+  if (rootOnlyKey.test(key)) return intentEditorMessages.rootOnlyKey({ key: name });
+  const fields = new Set(
+    [...optionsOfKey('qemu', key), ...optionsOfKey('lxc', key)].map(({ field }) => field),
+  );
+  if (op !== undefined && op !== 'delete' && fields.size > 0)
+    return intentEditorMessages.proxmoxKey({ key: name, fields: formatAlternatives([...fields]) });
   return typeof op === 'string'
     ? intentEditorMessages.unknownKeyForOperation({ key: name, op: plainText(op, 20) })
     : intentEditorMessages.unknownKey({ key: name });
@@ -137,14 +154,4 @@ function formatAlternatives(values: readonly unknown[]): string {
   const names = values.map(String);
   const last = names.pop() ?? '';
   return names.length === 0 ? last : intentEditorMessages.alternatives({ values: names.join(', '), last });
-}
-
-function valueAt(value: unknown, path: SourcePath): unknown {
-  return path.reduce<unknown>(
-    (inner, step) =>
-      typeof inner === 'object' && inner !== null
-        ? (inner as Record<string | number, unknown>)[step]
-        : undefined,
-    value,
-  );
 }

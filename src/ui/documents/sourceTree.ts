@@ -244,3 +244,14 @@ function firstLine(message: string): string {
   const line = message.split('\n', 1)[0] ?? message;
   return line.endsWith('.') ? line : `${line}.`;
 }
+
+/** Returns the data at a path; `undefined` if there is none. */
+export function valueAt(value: unknown, path: SourcePath): unknown {
+  return path.reduce<unknown>(
+    (inner, step) =>
+      typeof inner === 'object' && inner !== null
+        ? (inner as Record<string | number, unknown>)[step]
+        : undefined,
+    value,
+  );
+}

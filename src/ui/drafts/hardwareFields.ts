@@ -2,19 +2,21 @@ import { cdMedium } from '../../base/cdDrive.ts';
 import { parseDisk } from '../../base/guestDisk.ts';
 import { parsePropertyString } from '../../base/propertyString.ts';
 import { compareNatural, plainText } from '../../base/text.ts';
-import { bootDevicePattern, type DevicePayload, maxDiskGib } from '../../contract/intent/guestPayload.ts';
+import { type DevicePayload, maxDiskGib } from '../../contract/intent/guestPayload.ts';
 import type {
   CreationSources,
   GuestHardware,
   GuestSettings,
   NodeResources,
 } from '../../contract/intent/guidedChanges.ts';
+import { bootDevicePattern } from '../../contract/intent/options/valueSchemas.ts';
 import { operationButton } from '../../domain/text/operationButtons.ts';
 import type { FormFields, InputParser } from '../forms/formFields.ts';
 import { hardwareMessages } from '../hardware/hardwareMessages.ts';
 import { creationMessages } from './creationMessages.ts';
 import { editMessages as messages } from './editMessages.ts';
 import { defaultBridge, defaultDiskGib, formatOption } from './newGuest.ts';
+import { advancedOptionFields, diskSwitchFields, type OptionEdits } from './optionFields.ts';
 import { diskSize, formatGib, gibFieldText, parseCores, parseMemory, wholeNumber } from './settingInputs.ts';
 import { addressFields, linkFields } from './sharedFields.ts';
 import { choiceOption, nameOptions, sourceOption, sourceProblem } from './sourceOptions.ts';
@@ -44,7 +46,9 @@ export interface DeviceEdit {
 export interface HardwareEdit {
   readonly cores: number | undefined;
   readonly memoryMib: number | undefined;
-  readonly resizedDisks: readonly DeviceEdit[];
+  readonly options: OptionEdits;
+  /** The existing disks that get another size or other options. */
+  readonly disks: readonly DeviceEdit[];
   readonly drives: readonly DeviceEdit[];
   readonly nics: readonly DeviceEdit[];
   readonly bootOrder: readonly string[] | undefined;
@@ -55,7 +59,7 @@ type Choices = HardwareChoices & { readonly hardware: GuestHardware };
 /** Declares the fields, and returns what the user has changed. */
 export function hardwareFields(fields: FormFields, base: HardwareChoices): HardwareEdit {
   const { settings } = base;
-  const { sockets, hardware, kind } = settings;
+  const { sockets, hardware } = settings;
   fields.section(messages.cpuAndMemory());
   const cores = fields.changedText('cores', {
     label: sockets > 1 ? messages.coresPerSocket() : messages.cores(),
@@ -71,17 +75,41 @@ export function hardwareFields(fields: FormFields, base: HardwareChoices): Hardw
     parse: parseMemory,
   });
   fields.section(messages.disks());
-  const common = { cores, memoryMib, resizedDisks: diskSizeFields(fields, settings) };
+  const disks = diskFields(fields, settings);
   // An older server reports no devices.
-  if (hardware === undefined) return { ...common, drives: [], nics: [], bootOrder: undefined };
-  const choices = { ...base, hardware };
+  const devices =
+    hardware === undefined
+      ? { drives: [], nics: [], bootOrder: undefined }
+      : deviceFields(fields, { ...base, hardware });
+  fields.section(messages.advanced());
+  const isAdvanced =
+    settings.options !== undefined &&
+    fields.checkbox('advanced', { label: messages.editAdvanced(), width: 'full' });
+  const options = isAdvanced ? advancedOptionFields(fields, settings) : {};
+  const editedDisks = disks.flatMap((disk) => {
+    const switches = diskSwitchFields(
+      fields,
+      disk.key,
+      hardware?.devices[disk.key],
+      isAdvanced ? ['discard', 'ssd', 'iothread'] : [],
+    );
+    const edits = { ...disk.options, ...switches };
+    return Object.keys(edits).length === 0 ? [] : { ...disk, options: edits };
+  });
+  return { cores, memoryMib, options, disks: editedDisks, ...devices };
+}
+
+function deviceFields(
+  fields: FormFields,
+  choices: Choices,
+): Pick<HardwareEdit, 'drives' | 'nics' | 'bootOrder'> {
   const newDisks = newDiskFields(fields, choices);
   fields.section(creationMessages.network());
   const nics = [...nicFields(fields, choices), ...newNicFields(fields, choices)];
-  if (kind !== 'qemu') return { ...common, drives: newDisks, nics, bootOrder: undefined };
+  if (choices.settings.kind !== 'qemu') return { drives: newDisks, nics, bootOrder: undefined };
   fields.section(messages.boot());
   const drives = [...newDisks, ...cdDriveFields(fields, choices)];
-  return { ...common, drives, nics, bootOrder: bootOrderField(fields, hardware, [...drives, ...nics]) };
+  return { drives, nics, bootOrder: bootOrderField(fields, choices.hardware, [...drives, ...nics]) };
 }
 
 /** Returns the keys of a VM's CD/DVD drives, or the key for its first one. */
@@ -90,8 +118,9 @@ export function cdDriveKeys({ devices, free_keys: { cd_drive: freeKey } }: Guest
   return keys.length === 0 && freeKey !== null ? [freeKey] : keys.sort(compareNatural);
 }
 
-function diskSizeFields(fields: FormFields, { disks, kind }: GuestSettings): DeviceEdit[] {
-  return disks.flatMap(({ key, storage, size_gib: current }) => {
+/** Returns an edit for every disk, which may be empty. */
+function diskFields(fields: FormFields, { disks, kind, hardware }: GuestSettings): DeviceEdit[] {
+  return disks.map(({ key, storage, size_gib: current }) => {
     const size = fields.changedText(key, {
       label: messages.disk({ key: plainText(key, 40) }),
       unit: 'GiB',
@@ -103,7 +132,10 @@ function diskSizeFields(fields: FormFields, { disks, kind }: GuestSettings): Dev
       messages.cannotShrinkLater({ key }),
       ...(kind === 'qemu' ? [messages.growPartition()] : []),
     ];
-    return size === undefined ? [] : { key, field: key, options: { size_gib: size }, notes };
+    const options = diskSwitchFields(fields, key, hardware?.devices[key], ['backup']);
+    return size === undefined
+      ? { key, field: key, options }
+      : { key, field: key, options: { ...options, size_gib: size }, notes };
   });
 }
 

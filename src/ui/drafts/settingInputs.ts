@@ -1,10 +1,6 @@
 import { plainText } from '../../base/text.ts';
-import {
-  cloudInitSchema,
-  guestNameSchema,
-  guestPayloadSchema,
-  maxDiskGib,
-} from '../../contract/intent/guestPayload.ts';
+import { cloudInitSchema, guestPayloadSchema, maxDiskGib } from '../../contract/intent/guestPayload.ts';
+import { guestNameSchema } from '../../contract/intent/options/valueSchemas.ts';
 import type { InputParser, ParseResult } from '../forms/formFields.ts';
 import { draftMessages as messages } from './draftMessages.ts';
 

@@ -5,10 +5,12 @@ import { plainText } from '../../base/text.ts';
 import type { IntentDocument } from '../../contract/intent/intentDocument.ts';
 import { documentEntries } from '../../contract/intent/intentDocument.ts';
 import type { Drift, PlanReply } from '../../contract/intent/plan.ts';
+import { reasonCodes } from '../../contract/intent/reasonCodes.ts';
 import type { IntentLanguage } from '../documents/intentFile.ts';
 import type { IntentDiagnostic, ParsedIntent } from '../documents/parseIntent.ts';
 import { formatValue, replacementText } from '../documents/replaceValue.ts';
 import type { SourcePath } from '../documents/sourceTree.ts';
+import { valueAt } from '../documents/sourceTree.ts';
 import { driftMessages } from './driftMessages.ts';
 import { messageOf } from './planError.ts';
 
@@ -76,6 +78,12 @@ export class DriftMonitor implements Disposable {
       const path = [...entryPath, ...field];
       if (live === null) return note('drift', path, driftMessages.notSet());
       const value = plainText(formatValue(live), 120);
+      if (valueAt(source.value, path) === undefined)
+        return note(
+          'drift',
+          path,
+          driftMessages.notListed({ name: plainText(String(field.at(-1)), 60), value }),
+        );
       const replacement = replacementText(text, this.#options.language, source, path, live);
       return {
         ...note('drift', path, driftMessages.liveValue({ value })),
@@ -86,11 +94,17 @@ export class DriftMonitor implements Disposable {
     };
     const compared = documentEntries(result.document);
     const current = documentEntries(document);
-    const marks = result.plan.verdicts.flatMap(({ index, op, verdict, message, drift = [] }) => {
+    const marks = result.plan.verdicts.flatMap(({ index, op, verdict, message, findings, drift = [] }) => {
       const location = current[index];
       if (location === undefined || !deepEqual(location, compared[index])) return [];
       const { path, idField } = location;
-      if (drift.length > 0) return drift.map((value) => mark(path, value));
+      const differences = [
+        ...drift.map((value) => mark(path, value)),
+        ...findings
+          .filter(({ code }) => code === reasonCodes.driftRemains)
+          .map((finding) => note('drift', [...path, finding.field ?? idField], plainText(finding.message))),
+      ];
+      if (differences.length > 0) return differences;
       if (verdict !== 'blocked' && op !== 'create') return [];
       return note(
         'drift_unknown',

@@ -113,7 +113,7 @@ function severityOf(verdict: PlanVerdict, finding: PlanFinding): IntentDiagnosti
     case 'unknown':
       return 'warning';
     case 'permitted':
-      return null;
+      return finding.code === 'not_compared' ? 'information' : null;
   }
 }
 

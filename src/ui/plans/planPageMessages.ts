@@ -63,6 +63,7 @@ export const planPageMessages = defineMessages('planPage', {
   removeTag: 'remove tag {tag}',
   startAtBoot: 'start at boot',
   noStartAtBoot: 'do not start at boot',
+  driftRemains: 'Differs, but an apply will not change it',
   upToDate: 'Already up to date',
   quickFix: 'Change {field} to {value}',
 

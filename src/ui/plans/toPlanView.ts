@@ -8,6 +8,7 @@ import {
   formatGuestLabel,
   haChanges,
   haConsequenceText,
+  hasOnlyRemainingDrift,
   isAlreadyRequested,
   shortId,
 } from '../changes/planText.ts';
@@ -173,7 +174,8 @@ function summaryOf(verdict: PlanVerdict): string {
   if (verdict.verdict !== 'permitted' && verdict.op !== 'delete')
     return plainText(verdict.message ?? planPageMessages.noReason());
   if (verdict.op === 'delete') return plainText(verdict.message ?? planPageMessages.requiresApproval());
-  if (verdict.no_change) return planPageMessages.upToDate();
+  if (verdict.no_change)
+    return hasOnlyRemainingDrift(verdict) ? planPageMessages.driftRemains() : planPageMessages.upToDate();
   return verdict.changes.length === 0 ? plainText(verdict.message ?? '') : changesText(verdict);
 }
 

@@ -1,7 +1,14 @@
 import type { ParsedDiff } from '../../../contract/intent/diff.ts';
+import { HttpFailure } from '../../../http/httpFailure.ts';
 import { type ChangeResult, changeResult } from '../changeResult.ts';
+import type { ClusterApi } from '../clusterAccess.ts';
+import { importedImage } from '../guest/devices.ts';
+import { guestChanges } from '../guest/guestChanges.ts';
+import { desiredDisks } from '../guest/guestParams.ts';
 import { changedKeysOf, createsGuest, type PreparedCall } from '../guest/preparedChange.ts';
 import { ForbiddenChangeError, sendChange } from '../guest/sendChange.ts';
+import { updateCalls } from '../guest/updateCalls.ts';
+import { readGuestState } from '../probe/guestState.ts';
 import type { TaskContext, TaskJob } from '../tasks/taskJob.ts';
 import type { TaskRunner } from '../tasks/taskRunner.ts';
 import { applyResultMessages } from './applyResultMessages.ts';
@@ -25,7 +32,14 @@ export async function sendCalls(
   };
   let creationResult: ChangeResult | null = null;
   let updateResult: ChangeResult | null = null;
-  for (const call of calls) {
+  for (const planned of calls) {
+    const call =
+      creationResult === null && updateResult === null ? planned : await forCurrentGuest(api, diff, planned);
+    if (call === null) continue;
+    if ('outcome' in call) {
+      updateResult = updateResult === null ? call : mergeResults(updateResult, call);
+      break;
+    }
     if (createsGuest(call)) {
       creationResult = await run(creationJob(api, diff, call.path), call);
       if (creationResult.status !== 'succeeded') return creationResult;
@@ -42,6 +56,33 @@ export async function sendCalls(
     return updateResult === null ? creationResult : mergeCreationResult(creationResult, updateResult);
   if (updateResult === null) throw new Error('A change must have at least one call');
   return updateResult;
+}
+
+/**
+ * Builds a later call from what the earlier ones produced: the volumes and MAC addresses of a copy, or the size of an
+ * imported disk. Returns `null` if the call is not needed, or the result if it cannot be built.
+ */
+async function forCurrentGuest(
+  api: ClusterApi,
+  diff: ParsedDiff,
+  planned: PreparedCall,
+): Promise<PreparedCall | ChangeResult | null> {
+  const keys = changedKeysOf(planned);
+  const isResize = planned.path.endsWith('/resize');
+  const isImport = desiredDisks(diff.kind, diff.payload).some(
+    (disk) => keys.includes(disk.key) && importedImage(disk) !== undefined,
+  );
+  if (isResize && !isImport) return planned;
+  try {
+    const state = await readGuestState(api, diff.payload.node, diff.kind, diff.payload.vmid);
+    const calls = updateCalls(diff, guestChanges(diff, state.next), state);
+    return (
+      calls.find(({ path, params }) => path === planned.path && params.disk === planned.params.disk) ?? null
+    );
+  } catch (error) {
+    if (!(error instanceof HttpFailure)) throw error;
+    return changeResult('none', 'error', applyResultMessages.updateFailed({ error: error.message }));
+  }
 }
 
 /** Combines the results of a settings change and a subsequent disk resize. */

@@ -11,6 +11,7 @@ import type { IntentActor } from '../intentActor.ts';
 import type { ReadIntentSettings } from '../intentSettings.ts';
 import { fingerprintOf, makePlan, type PlannedChange } from '../plan/makePlan.ts';
 import { requestLookups } from '../plan/requestLookups.ts';
+import { isInLine } from '../plan/resolveEntry.ts';
 import { finishItem, runAudited } from '../runs/auditedItem.ts';
 import type { RunControl } from '../runs/runEngine.ts';
 import { deletionRequestedText } from '../runs/runView.ts';
@@ -71,10 +72,7 @@ export async function applyItem(
       replanned.verdict.reason,
       replanned.verdict.message ?? applyResultMessages.blocked(),
     );
-  if (
-    replanned.diff.op !== diff.op ||
-    (options.fingerprint !== null && fingerprintOf(replanned) !== options.fingerprint)
-  )
+  if (replanned.diff.op !== diff.op || !isAsPlanned(planned, replanned, options.fingerprint))
     return finish('failed', reasonCodes.planOutdated, applyResultMessages.guestChangedSincePlan());
   if (replanned.prepared.isNoOp && diff.op === 'delete') {
     const { vmid } = diff.payload;
@@ -133,6 +131,17 @@ export async function applyItem(
   return runAudited(item, auditFields, options, (onTask) =>
     sendCalls(resolved, replanned.prepared.calls, taskRunner, { cluster, isStopped, onTask }),
   );
+}
+
+/** A template that this run was to update has a new fingerprint, and must have the new settings instead. */
+function isAsPlanned(
+  { prepared }: PlannedChange,
+  replanned: PlannedChange,
+  fingerprint: string | null,
+): boolean {
+  if (prepared.templateUpdate === undefined)
+    return fingerprint === null || fingerprintOf(replanned) === fingerprint;
+  return isInLine(prepared.templateUpdate, replanned.prepared.calls[0]?.existingConfig ?? {});
 }
 
 /** Plans a single change again, with the current settings and key. */

@@ -3,7 +3,7 @@ import { mayHaveStartedTask } from '../../../pve/writeOutcome.ts';
 import { type ChangeResult, changeResult } from '../changeResult.ts';
 import { changeServiceMessages } from '../changeServiceMessages.ts';
 import type { ClusterApi } from '../clusterAccess.ts';
-import { desiredName } from '../guest/guestParams.ts';
+import { desiredName } from '../guest/optionChanges.ts';
 import { changedKeysOf, type PreparedCall } from '../guest/preparedChange.ts';
 import { readGuestState } from '../probe/guestState.ts';
 import type { TaskJob } from '../tasks/taskJob.ts';

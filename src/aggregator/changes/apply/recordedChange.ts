@@ -2,9 +2,11 @@ import { isDeepStrictEqual } from 'node:util';
 import * as z from 'zod';
 import type { ParsedDiff } from '../../../contract/intent/diff.ts';
 import { guestPayloadSchema } from '../../../contract/intent/guestPayload.ts';
+import { guestOptions } from '../../../contract/intent/options/guestOptions.ts';
 import { scrub } from '../../store/audit/scrub.ts';
 import type { RunItemRecord } from '../../store/repositories/runRepository.ts';
-import { guestChanges } from '../guest/guestChanges.ts';
+import { desiredDisks, desiredNics } from '../guest/guestParams.ts';
+import { listedValue } from '../guest/optionChanges.ts';
 import { changedKeysOf, createsGuest, type PreparedCall } from '../guest/preparedChange.ts';
 
 /** Records a change before it is sent, so that another process can verify it after a crash. */
@@ -37,18 +39,25 @@ export function serializeChange(diff: ParsedDiff, calls: readonly PreparedCall[]
   const { vmid, node } = diff.payload;
   const payload = { ...Object.fromEntries(fields), vmid, node };
   const settings = calls.filter((call) => !createsGuest(call));
-  const cleared = settings.flatMap((call) => call.cleared ?? []);
   const keys = [...new Set(settings.flatMap(changedKeysOf))];
-  const verifiableKeys = new Set(
-    [{}, Object.fromEntries(cleared.map((key) => [key, 'set']))].flatMap((live) =>
-      guestChanges({ kind: diff.kind, payload }, live).changes.map(({ key }) => key),
-    ),
+  const { kind } = diff;
+  const omitted = {
+    ...Object.fromEntries(Object.entries(diff.payload).filter(([field]) => !(field in payload))),
+    vmid,
+    node,
+  };
+  const hiddenKeys = new Set(
+    [
+      ...guestOptions[kind].filter((option) => listedValue({ kind, payload: omitted }, option) !== undefined),
+      ...desiredDisks(kind, omitted),
+      ...desiredNics(omitted),
+    ].map(({ key }) => key),
   );
   return JSON.stringify({
     payload,
     path: calls.find(createsGuest)?.path ?? null,
-    keys: keys.filter((key) => verifiableKeys.has(key)),
-    hidden: keys.filter((key) => !verifiableKeys.has(key)),
+    keys: keys.filter((key) => !hiddenKeys.has(key)),
+    hidden: keys.filter((key) => hiddenKeys.has(key)),
   });
 }
 

@@ -4,7 +4,7 @@ import { HttpFailure } from '../../../http/httpFailure.ts';
 import { type ChangeResult, changeResult } from '../changeResult.ts';
 import { changeServiceMessages } from '../changeServiceMessages.ts';
 import type { ClusterApi } from '../clusterAccess.ts';
-import { desiredName } from '../guest/guestParams.ts';
+import { desiredName } from '../guest/optionChanges.ts';
 import { readGuestConfig } from '../probe/clusterProbe.ts';
 import { isVmidFree } from '../probe/vmidAvailability.ts';
 import { identifyCloneTask } from '../tasks/cloneTask.ts';

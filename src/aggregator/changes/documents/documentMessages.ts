@@ -3,6 +3,8 @@ import { defineMessages } from '../../../base/messageCatalog.ts';
 /** Texts of exports and of read-only plans. */
 export const documentMessages = defineMessages('intentDocument', {
   header: 'Exported from {cluster}. Removing an entry or a field deletes nothing.',
+  completeHeader:
+    'Exported from {cluster}. Removing a field resets it. Removing an entry or a disk deletes nothing.',
   partial: 'The API token cannot see all guests, so some may be missing.',
   notManaged: 'Not managed here: {keys}',
   guestsMissing: '{cluster} has no visible guest with VMID {vmids}. Check the selection.',
@@ -27,5 +29,4 @@ export const documentMessages = defineMessages('intentDocument', {
   guestNotApplied:
     'Not applied, because VMID {vmid} is no longer the guest of its entry, or could not be read. Plan again.',
   differs: 'Differs from the cluster. Whether it can be applied was not checked.',
-  keysNotCompared: 'The SSH keys were not compared, because that requires the permission {permission}.',
 });

@@ -1,26 +1,20 @@
 import { Document, isMap, isPair, visit } from 'yaml';
 import { forEachBounded } from '../../../base/forEachBounded.ts';
 import { formatNameList } from '../../../base/format.ts';
-import { compareNatural, joinSentences, plainText } from '../../../base/text.ts';
+import { joinSentences, plainText } from '../../../base/text.ts';
 import { guestLabel } from '../../../contract/guestName.ts';
-import { maxDiffs, parseDiff } from '../../../contract/intent/diff.ts';
-import type { GuestPayload } from '../../../contract/intent/guestPayload.ts';
+import { maxDiffs } from '../../../contract/intent/diff.ts';
 import { holdsPrivilege } from '../../../pve/api/holdsPrivilege.ts';
 import type { GuestAddress } from '../../../pve/api/paths.ts';
-import { redactedConfig } from '../../../pve/guestDetail.ts';
 import { hasCopySettings } from '../../collect/testCopies/copyMark.ts';
 import { ChangeRejectedError } from '../changeRejectedError.ts';
 import type { ClusterApi } from '../clusterAccess.ts';
-import { deviceFindings } from '../guest/deviceRules.ts';
-import { fieldsOfSetting, mergeFields } from '../guest/documentFields.ts';
-import { identityFieldOf } from '../guest/entryIdentity.ts';
-import { defaultSettings } from '../guest/guestChanges.ts';
-import { networkFindings } from '../guest/networkValidation.ts';
-import { isInLine, maxConcurrentEntries } from '../plan/resolveEntry.ts';
+import { maxConcurrentEntries } from '../plan/resolveEntry.ts';
 import type { ClusterFacts } from '../probe/clusterFacts.ts';
 import { ClusterProbe } from '../probe/clusterProbe.ts';
 import type { GuestState } from '../probe/guestState.ts';
 import { documentMessages } from './documentMessages.ts';
+import { exportGuest } from './exportGuest.ts';
 import { exportMembership, exportSections } from './exportHa.ts';
 
 /** Writes existing guests as an intent document whose plan has no changes. */
@@ -29,23 +23,9 @@ import { exportMembership, exportSections } from './exportHa.ts';
 export interface ExportSelection {
   readonly vmids?: readonly number[] | undefined;
   readonly pool?: string | undefined;
+  /** Whether to write complete entries, which clients before 0.6.0 cannot read. */
+  readonly isComplete?: boolean;
 }
-
-/** Proxmox maintains these itself. */
-const internalKeys: ReadonlySet<string> = new Set(['lock', 'meta', 'parent', 'smbios1', 'vmgenid']);
-const fieldOrder = [
-  'name',
-  'identity',
-  'cores',
-  'memory_mib',
-  'swap',
-  'onboot',
-  'tags',
-  'boot_order',
-  'disks',
-  'nics',
-  'cloud_init',
-] as const;
 
 /** Returns the document in YAML, with test copies only if they are named. Rejects with `HttpFailure` or `ChangeRejectedError` rather than omit a guest. */
 export async function exportDocument(
@@ -57,24 +37,38 @@ export async function exportDocument(
   const facts = await probe.facts();
   const selected = selectGuests(facts, cluster, selection);
   const settings = new Map<GuestAddress, GuestState['next']>();
+  const rawKeys = new Map<GuestAddress, string[]>();
   await forEachBounded(selected, maxConcurrentEntries, async (guest) => {
     const { next } = await probe.guestState(guest.node, guest.kind, guest.vmid);
     if (selection.vmids !== undefined || !hasCopySettings(guest.vmid, next)) settings.set(guest, next);
+    rawKeys.set(guest, await rawContainerKeys(probe, guest));
   });
   const guests = selected.filter((guest) => settings.has(guest));
-  const exported = guests.map((guest) => exportGuest(guest, settings.get(guest) ?? {}));
+  const { isComplete = false } = selection;
+  const hiddenFields = facts.ha.resources === null ? ['ha'] : [];
+  const seesPools = isComplete && (await probe.holdsPrivilege('/pool', 'Pool.Audit'));
+  const exported = guests.map((guest) => {
+    const { kind, vmid } = guest;
+    const { fields, unmanaged } = exportGuest(guest, settings.get(guest) ?? {}, isComplete);
+    const entry = { op: 'ensure', kind, vmid, ...fields, ...exportMembership(facts, guest) };
+    const raw = rawKeys.get(guest) ?? [];
+    if (!isComplete) return { entry, omitted: [...unmanaged, ...raw] };
+    unmanaged.push(...hiddenFields, ...(seesPools || entry.pool !== undefined ? [] : ['pool']));
+    return { entry: { ...entry, complete: true, ...(unmanaged.length > 0 && { unmanaged }) }, omitted: raw };
+  });
   const isWholeCluster = selection.vmids === undefined && selection.pool === undefined;
   const { sections, note } = exportSections(facts, isWholeCluster ? null : guests);
-  const entries = exported.map(({ entry }) => ({ ...entry, ...exportMembership(facts, entry) }));
+  const entries = exported.map(({ entry }) => entry);
   const document = new Document({ version: 1, cluster, guests: entries, ...sections });
-  const isComplete = !isWholeCluster || (await holdsPrivilege(api, '/vms', 'VM.Audit'));
-  document.commentBefore = ` ${joinSentences(documentMessages.header({ cluster }), isComplete ? null : documentMessages.partial(), note)}`;
-  for (const [index, { unmanaged }] of exported.entries()) {
+  const header = isComplete ? documentMessages.completeHeader : documentMessages.header;
+  const seesAllGuests = !isWholeCluster || (await holdsPrivilege(api, '/vms', 'VM.Audit'));
+  document.commentBefore = ` ${joinSentences(header({ cluster }), seesAllGuests ? null : documentMessages.partial(), note)}`;
+  for (const [index, { omitted }] of exported.entries()) {
     const node = document.getIn(['guests', index]);
     if (!isMap(node)) continue;
     node.spaceBefore = index > 0;
-    if (unmanaged.length > 0)
-      node.comment = ` ${documentMessages.notManaged({ keys: plainText(unmanaged.join(', '), 2_000) })}`;
+    if (omitted.length > 0)
+      node.comment = ` ${documentMessages.notManaged({ keys: plainText(omitted.join(', '), 2_000) })}`;
   }
   // A device or a list of words takes one line.
   visit(document, {
@@ -122,41 +116,11 @@ function selectGuests(
   });
 }
 
-function exportGuest(guest: GuestAddress, settings: GuestState['next']) {
-  const { kind, vmid } = guest;
-  const withDefaults = { ...defaultSettings[kind], ...settings };
-  const visible = redactedConfig(withDefaults) ?? {};
-  const parts: Partial<GuestPayload>[] = [{ identity: identityFieldOf(settings) }];
-  const unmanaged: string[] = [];
-  for (const [key, value] of Object.entries(withDefaults).sort(([a], [b]) => compareNatural(a, b))) {
-    // Notes are free text, in which a secret cannot be recognized reliably.
-    const fields = key === 'description' || visible[key] !== value ? null : fieldsOfSetting(kind, key, value);
-    if (fields !== null && survivesPlanning(guest, fields, settings)) parts.push(fields);
-    else if (!internalKeys.has(key)) unmanaged.push(key);
-  }
-  const fields = mergeFields(parts);
-  return {
-    entry: {
-      op: 'ensure',
-      kind,
-      vmid,
-      ...Object.fromEntries(fieldOrder.map((name) => [name, fields[name]])),
-    },
-    unmanaged,
-  };
-}
-
-/** Older tools wrote values that a document does not accept, or would write differently. */
-function survivesPlanning(
-  { kind, vmid, node }: GuestAddress,
-  fields: Partial<GuestPayload>,
-  settings: GuestState['next'],
-): boolean {
-  const diff = parseDiff({ op: 'update', kind, payload: { ...fields, vmid, node } }, 0);
-  if ('problem' in diff) return false;
-  return (
-    deviceFindings(diff).length === 0 &&
-    networkFindings(diff).every(({ verdict }) => verdict !== 'blocked') &&
-    isInLine(diff, settings)
-  );
+/** Returns the keys of a container's raw LXC settings, which Proxmox omits from the pending configuration. */
+async function rawContainerKeys(probe: ClusterProbe, { node, kind, vmid }: GuestAddress): Promise<string[]> {
+  if (kind !== 'lxc') return [];
+  const lines: unknown = Reflect.get(Object(await probe.rawGuestConfig(node, kind, vmid, false)), 'lxc');
+  return Array.isArray(lines)
+    ? [...new Set(lines.flatMap((line: unknown) => (Array.isArray(line) ? String(line[0]) : [])))]
+    : [];
 }

@@ -2,12 +2,15 @@ import { parsePropertyString } from '../../../base/propertyString.ts';
 import type { ParsedDiff } from '../../../contract/intent/diff.ts';
 import type { CloudInitPayload, DevicePayload, GuestPayload } from '../../../contract/intent/guestPayload.ts';
 import type { Drift } from '../../../contract/intent/plan.ts';
-import { readNumber, readText } from '../../../pve/values.ts';
+import { readNumber } from '../../../pve/values.ts';
+import { removedNics, removedOptions } from '../guest/deviceResets.ts';
 import type { DesiredDevice } from '../guest/devices.ts';
-import { fieldsOfSetting, fixedFields, mergeFields, toUpdate } from '../guest/documentFields.ts';
-import { defaultSettings } from '../guest/guestChanges.ts';
+import { deviceEntry, documentValue } from '../guest/documentFields.ts';
 import { desiredDisks, desiredNics } from '../guest/guestParams.ts';
-import { noVlan } from '../guest/mergeDevice.ts';
+import { deviceDefault } from '../guest/mergeDevice.ts';
+import { changedOptions } from '../guest/optionChanges.ts';
+import { parseTags } from '../guest/tags.ts';
+import { toUpdate } from '../guest/toUpdate.ts';
 import { isInLine } from '../plan/resolveEntry.ts';
 import type { GuestState } from '../probe/guestState.ts';
 
@@ -22,64 +25,51 @@ interface Leaf {
   readonly live: Drift['live'] | undefined;
 }
 
-const plainFields = [
-  'name',
-  'description',
-  'cores',
-  'memory_mib',
-  'swap',
-  'onboot',
-  'tags',
-  'boot_order',
-] as const;
-
 /** Compares each value on its own, with the same comparison as a plan. `settings` must hold no secrets. */
 export function findDrift(diff: ParsedDiff, settings: Settings): Drift[] {
   const { kind, payload } = diff;
   const { vmid, node } = payload;
-  const withDefaults = { description: '', tags: '', ...defaultSettings[kind], ...settings };
-  const live = mergeFields(
-    Object.entries(withDefaults).flatMap(([key, value]) => fieldsOfSetting(kind, key, value) ?? []),
-  );
   const asUpdate = (fields: Partial<GuestPayload>): ParsedDiff => {
     const isolated = { ...diff, payload: { ...fields, vmid, node } };
     return diff.op === 'create' ? toUpdate(isolated, node, settings) : isolated;
   };
-  const firstDisk = { disk_gb: payload.disk_gb, template_vmid: payload.template_vmid };
-  const firstDiskKey = asUpdate(firstDisk).payload.disks?.[0]?.key;
+  const firstDisk = {
+    disk_gb: payload.disk_gb,
+    template: payload.template,
+    template_vmid: payload.template_vmid,
+  };
+  const firstDiskKey = asUpdate(firstDisk).payload.disks?.[0]?.key ?? '';
+  const tags = parseTags(settings.tags ?? '');
   const leaves: Leaf[] = [
-    ...plainFields.map((field) => ({
-      path: [field],
-      fields: { [field]: payload[field] },
-      live: live[field],
-    })),
     {
       path: ['add_tags'],
       fields: { add_tags: payload.add_tags },
-      live: payload.add_tags?.filter((tag) => live.tags?.includes(tag)),
+      live: payload.add_tags?.filter((tag) => tags.includes(tag)),
     },
     {
       path: ['remove_tags'],
       fields: { remove_tags: payload.remove_tags },
-      live: payload.remove_tags?.filter((tag) => !live.tags?.includes(tag)),
+      live: payload.remove_tags?.filter((tag) => !tags.includes(tag)),
     },
     {
       path: ['disk_gb'],
       fields: firstDisk,
-      live: live.disks?.find(({ key }) => key === firstDiskKey)?.size_gib,
+      live: deviceEntry(firstDiskKey, settings[firstDiskKey] ?? '')?.size_gib,
     },
-    ...deviceLeaves('disks', payload, desiredDisks(kind, payload), live, settings),
-    ...deviceLeaves('nics', payload, desiredNics(payload), live, settings),
-    ...cloudInitLeaves(payload.cloud_init ?? {}, live.cloud_init ?? {}),
+    ...deviceLeaves('disks', payload, desiredDisks(kind, payload), settings),
+    ...deviceLeaves('nics', payload, desiredNics(payload), settings),
   ];
-  const requested: Readonly<Record<string, unknown>> = payload;
+  const network = payload.cloud_init?.network;
   return [
+    ...[...changedOptions(asUpdate(payload), settings).keys()].flatMap((option) =>
+      option.key === 'ipconfig0' && network !== undefined
+        ? networkDrift(network, settings.ipconfig0)
+        : { path: option.field.split('.'), live: documentValue(option, settings) },
+    ),
     ...leaves
       .filter(({ fields }) => !isInLine(asUpdate(fields), settings))
       .map((leaf) => ({ path: leaf.path, live: leaf.live ?? null })),
-    ...Object.entries(fixedFields(kind, settings)).flatMap(([field, value]) =>
-      (requested[field] ?? value) === value ? [] : { path: [field], live: value },
-    ),
+    ...removedNics(payload, settings).map((key) => ({ path: ['nics', key], live: settings[key] ?? null })),
   ];
 }
 
@@ -87,7 +77,6 @@ function deviceLeaves(
   list: 'disks' | 'nics',
   payload: GuestPayload,
   devices: readonly DesiredDevice[],
-  live: Partial<GuestPayload>,
   settings: Settings,
 ): Leaf[] {
   return (payload[list] ?? []).flatMap((entry, index): Leaf[] => {
@@ -95,33 +84,31 @@ function deviceLeaves(
     const text = settings[key];
     if (text === undefined)
       return [{ path: [list, index], fields: { [list]: [{ ...entry, key }] }, live: null }];
-    const device = live[list]?.find((candidate) => candidate.key === key);
-    const values: DevicePayload = { value: text, config: text, tag: noVlan, ...device };
-    return Object.entries(entry)
+    const values: DevicePayload = { value: text, config: text, ...deviceEntry(key, text) };
+    const listed = Object.entries(entry)
       .filter(([, value]) => value !== key)
       .map(([option, value]) => ({
         path: [list, index, option],
         fields: { [list]: [{ key, [option]: value }] },
-        live: values[option === 'size' ? 'size_gib' : option],
+        live:
+          values[option === 'size' ? 'size_gib' : option] ??
+          readNumber(deviceDefault(key, option)) ??
+          deviceDefault(key, option),
       }));
+    const added = removedOptions(payload, key, text, devices[index]?.options).map((option) => ({
+      path: [list, index, option],
+      fields: { reset: [`${key}.${option}`] },
+      live: values[option] ?? parsePropertyString(text).pairs.get(option),
+    }));
+    return [...listed, ...added];
   });
 }
 
-function cloudInitLeaves(desired: CloudInitPayload, live: CloudInitPayload): Leaf[] {
-  const leaves = (['user', 'ssh_keys', 'search_domain', 'dns_servers'] as const).map(
-    (field): Leaf => ({
-      path: ['cloud_init', field],
-      fields: { cloud_init: { [field]: desired[field] } },
-      live: live[field],
-    }),
-  );
-  const { user_data: userData, network = {} } = desired;
-  leaves.push({
-    path: ['cloud_init', 'user_data'],
-    fields: { cloud_init: { user_data: userData } },
-    live: readText(live.user_data),
-  });
-  const ipconfig0 = live.network?.ipconfig0;
+/** Returns the parts of a differing address, which cannot be planned alone. */
+function networkDrift(
+  network: NonNullable<CloudInitPayload['network']>,
+  ipconfig0: string | undefined,
+): Drift[] {
   const { pairs } = parsePropertyString(ipconfig0 ?? '');
   const address = pairs.get(network.ip?.includes(':') ? 'ip6' : 'ip');
   const [host, prefix] = address?.split('/') ?? [];
@@ -133,13 +120,7 @@ function cloudInitLeaves(desired: CloudInitPayload, live: CloudInitPayload): Lea
     gw: gateway,
     gateway,
   };
-  // The parts of an address cannot be planned alone.
-  for (const part of ['ipconfig0', 'ip', 'cidr', 'gw', 'gateway'] as const)
-    if (network[part] !== undefined && String(network[part]) !== String(values[part]))
-      leaves.push({
-        path: ['cloud_init', 'network', part],
-        fields: { cloud_init: { network } },
-        live: values[part],
-      });
-  return leaves;
+  return (['ipconfig0', 'ip', 'cidr', 'gw', 'gateway'] as const)
+    .filter((part) => network[part] !== undefined && String(network[part]) !== String(values[part]))
+    .map((part) => ({ path: ['cloud_init', 'network', part], live: values[part] ?? null }));
 }

@@ -1,28 +1,32 @@
 import { forEachBounded } from '../../../base/forEachBounded.ts';
-import { redactFreeText } from '../../../base/redactFreeText.ts';
 import { guestLabel } from '../../../contract/guestName.ts';
 import type { IntentDiff, ParsedDiff } from '../../../contract/intent/diff.ts';
 import { parseDiff } from '../../../contract/intent/diff.ts';
 import type { PlanFinding, PlanReply, PlanVerdict } from '../../../contract/intent/plan.ts';
+import { reasonCodes } from '../../../contract/intent/reasonCodes.ts';
 import { HttpFailure } from '../../../http/httpFailure.ts';
 import { redactedConfig } from '../../../pve/guestDetail.ts';
 import { clusterUnreadable } from '../clusterUnreadable.ts';
 import { deviceFindings } from '../guest/deviceRules.ts';
 import { guestChanges } from '../guest/guestChanges.ts';
-import { desiredName } from '../guest/guestParams.ts';
+import { desiredDisks, isClone } from '../guest/guestParams.ts';
+import { networkFindings } from '../guest/networkValidation.ts';
+import { desiredName } from '../guest/optionChanges.ts';
 import type { PreparedChange } from '../guest/preparedChange.ts';
 import { blockedChange } from '../guest/preparedChange.ts';
 import { resolveTagEdits } from '../guest/tags.ts';
-import type { IntentActor } from '../intentActor.ts';
-import { permissionFor } from '../intentActor.ts';
 import { fieldFindings } from '../plan/fieldFindings.ts';
+import { withoutHiddenValues } from '../plan/hiddenValues.ts';
 import type { PlanContext } from '../plan/makePlan.ts';
 import { invalidChange, planSummary, toVerdict, withResolvedNode } from '../plan/makePlan.ts';
+import { nodeFindings } from '../plan/nodeFindings.ts';
 import { planFindingMessages } from '../plan/planFindingMessages.ts';
 import { findGuest } from '../plan/prepareUpdate.ts';
+import { findTemplate } from '../plan/readTemplate.ts';
 import type { ResolvedEntry } from '../plan/resolveEntry.ts';
 import { isInLine, maxConcurrentEntries, resolveEntry } from '../plan/resolveEntry.ts';
-import { blocked, warning } from '../preflight/findings.ts';
+import { blocked } from '../preflight/findings.ts';
+import type { ClusterFacts } from '../probe/clusterFacts.ts';
 import { ClusterProbe } from '../probe/clusterProbe.ts';
 import { withConsequences } from './documentConsequences.ts';
 import { documentMessages } from './documentMessages.ts';
@@ -83,18 +87,26 @@ async function compareEntry(
   probe: ClusterProbe,
   context: Context,
 ): Promise<PlanVerdict> {
-  const { visibleDiff, notes } = withoutHiddenValues(requested, context.actor);
-  const { diff, settings, settled } = await resolveEntry(visibleDiff, probe, context.wasDeleted);
+  const { diff: visibleDiff, findings: notes } = withoutHiddenValues(requested, context.actor);
+  const {
+    diff,
+    settings,
+    settled,
+    unapplied = [],
+  } = await resolveEntry(visibleDiff, probe, context.wasDeleted);
   const problems = [
     ...fieldFindings(requested),
     ...(settled === undefined && diff.op !== 'delete' ? deviceFindings(diff) : []),
   ];
   const result = settled ?? (await compare(diff, settings, probe, context));
-  const isNoOp = result.isNoOp && problems.length === 0;
+  const isNoOp =
+    result.isNoOp &&
+    problems.length === 0 &&
+    !unapplied.some(({ code }) => code === reasonCodes.driftRemains);
   const verdict = toVerdict(diff, {
     ...result,
     isNoOp,
-    findings: [...problems, ...result.findings, ...notes],
+    findings: [...problems, ...result.findings, ...unapplied, ...notes],
   });
   if (verdict.reason === 'default_permit') verdict.message = documentMessages.differs();
   if (settings === undefined || isNoOp) return verdict;
@@ -103,24 +115,6 @@ async function compareEntry(
     ...verdict,
     drift: findDrift(visibleDiff, { ...redactedConfig(settings), ...(sshkeys !== undefined && { sshkeys }) }),
   };
-}
-
-/** A comparison would confirm a guess at a value that the guest's page hides. */
-function withoutHiddenValues(
-  diff: ParsedDiff,
-  actor: IntentActor,
-): { visibleDiff: ParsedDiff; notes: PlanFinding[] } {
-  const payload = { ...diff.payload };
-  const notes: PlanFinding[] = [];
-  const permission = permissionFor('update', diff.kind);
-  if (payload.description !== undefined) payload.description = redactFreeText(payload.description);
-  if (diff.kind === 'qemu' && payload.cloud_init?.ssh_keys !== undefined && !actor.has(permission)) {
-    payload.cloud_init = { ...payload.cloud_init, ssh_keys: undefined };
-    notes.push(
-      warning('not_compared', documentMessages.keysNotCompared({ permission }), 'cloud_init.ssh_keys'),
-    );
-  }
-  return { visibleDiff: { ...diff, payload }, notes };
 }
 
 async function compare(
@@ -136,7 +130,10 @@ async function compare(
     blockedChange(findings, '', desiredName(diff) ?? guest?.name ?? null, node);
   if (diff.op === 'create')
     return guest === undefined
-      ? { ...withFindings(), changes: guestChanges(diff, {}).changes }
+      ? {
+          ...withFindings(...unknownNameFindings(diff, facts), ...networkFindings(diff)),
+          changes: guestChanges(diff, {}).changes,
+        }
       : withFindings(
           blocked('vmid_taken', planFindingMessages.otherGuest({ vmid, guest: guestLabel(guest) }), 'vmid'),
         );
@@ -155,4 +152,23 @@ async function compare(
     ...withFindings(...findings.map((finding) => ({ ...finding, verdict: 'warning' as const }))),
     changes,
   };
+}
+
+/** Refuses a new guest whose node, storage or template does not exist. A viewer can see all three. */
+function unknownNameFindings(diff: ParsedDiff, facts: ClusterFacts): PlanFinding[] {
+  const { kind, payload } = diff;
+  const { node } = payload;
+  const findings = nodeFindings(facts, node, true).filter(({ code }) => code === 'node_unknown');
+  const template = isClone(payload) ? findTemplate(diff, facts) : 0;
+  if (typeof template !== 'number') findings.push(template);
+  const sources = desiredDisks(kind, payload).map(({ source }) =>
+    source !== null && 'storage' in source ? source.storage : null,
+  );
+  const known = facts.storages.flatMap((row) => (row.node === node ? row.storage : []));
+  for (const storage of new Set([payload.storage, ...sources]))
+    if (storage != null && known.length > 0 && !known.includes(storage))
+      findings.push(
+        blocked('storage_unknown', planFindingMessages.storageUnknown({ node, storage }), 'storage'),
+      );
+  return findings;
 }

@@ -1,6 +1,8 @@
 import { parseDisks, sizeGibOf } from '../../../base/guestDisk.ts';
 import { parsePropertyString } from '../../../base/propertyString.ts';
 import type { ParsedDiff } from '../../../contract/intent/diff.ts';
+import type { GuestKind } from '../../../contract/intent/guestPayload.ts';
+import type { GuestConfigValues } from '../../../contract/intent/options/guestOptions.ts';
 import { mbToGib } from '../normalizeNetBoxDiff.ts';
 
 /** Determines which disk to resize when a change gives a size but no disk name. */
@@ -14,7 +16,13 @@ import { mbToGib } from '../normalizeNetBoxDiff.ts';
  */
 export function withBootDisk(diff: ParsedDiff, live: Readonly<Record<string, string>>): ParsedDiff | null {
   const { disk_gb: desired, disk_total_mb: totalMb, ...payload } = diff.payload;
-  if ((desired ?? totalMb) === undefined || payload.disks !== undefined) return diff;
+  if ((desired ?? totalMb) === undefined) return diff;
+  // The mount points of a container do not include its root disk.
+  if (
+    payload.disks !== undefined &&
+    (diff.kind === 'qemu' || desired === undefined || payload.disks.some(({ key }) => key === 'rootfs'))
+  )
+    return diff;
   const dataDisks = parseDisks(live).filter(({ role }) => role === 'data');
   const disks = dataDisks.map(({ key }) => key);
   const totalGib = dataDisks.reduce((sum, disk) => sum + (sizeGibOf(disk) ?? Number.NaN), 0);
@@ -31,10 +39,16 @@ export function withBootDisk(diff: ParsedDiff, live: Readonly<Record<string, str
   // GiB.
   if (desired === undefined || (diff.op === 'update' && matchesTotal(desired, 1)))
     return { ...diff, payload };
-  if (diff.kind === 'lxc') return withDiskSize(diff, payload, 'rootfs', desired);
-  const order = bootOrderOf(live) ?? [live.bootdisk ?? ''];
-  const key = order.find((name) => disks.includes(name)) ?? onlyDisk;
+  const key = bootDiskOf(diff.kind, live);
   return key === undefined ? null : withDiskSize(diff, payload, key, desired);
+}
+
+/** Returns the disk that a guest boots from: the first in the boot order, or the only one. */
+export function bootDiskOf(kind: GuestKind, config: GuestConfigValues): string | undefined {
+  if (kind === 'lxc') return 'rootfs';
+  const disks = parseDisks(config).flatMap(({ key, role }) => (role === 'data' ? key : []));
+  const order = bootOrderOf(config) ?? [config.bootdisk ?? ''];
+  return order.find((key) => disks.includes(key)) ?? (disks.length === 1 ? disks[0] : undefined);
 }
 
 /** Returns a VM's boot devices; `null` if it has no order or one in the legacy syntax. */
@@ -48,5 +62,5 @@ function withDiskSize(
   key: string,
   sizeGib: number,
 ): ParsedDiff {
-  return { ...diff, payload: { ...payload, disks: [{ key, size_gib: sizeGib }] } };
+  return { ...diff, payload: { ...payload, disks: [...(payload.disks ?? []), { key, size_gib: sizeGib }] } };
 }

@@ -2,28 +2,18 @@ import { isIPv6 } from 'node:net';
 import { type Document, isScalar, Lexer, parseDocument, stringify, visit } from 'yaml';
 import { formatPropertyString, parsePropertyString } from '../../../base/propertyString.ts';
 import type { CloudInitPayload } from '../../../contract/intent/guestPayload.ts';
+import { dropUnusedGateways } from './mergeDevice.ts';
 
 /** Converts cloud-init settings to Proxmox parameters, and inspects user data. */
 
 /** Parts of `cicustom` that name a snippet. */
 const customPart = /^(user|network|vendor|meta)=/;
 
-/**
- * Returns the Proxmox parameters for cloud-init settings. They never include a password, because Proxmox would show
- * it to any user who can view the guest.
- */
-export function cloudInitParams(settings: CloudInitPayload): Record<string, string> {
-  const params: Record<string, string> = {};
-  if (settings.user !== undefined) params.ciuser = settings.user;
-  // Proxmox expects the keys URL-encoded, in addition to the form encoding.
-  if (settings.ssh_keys !== undefined) params.sshkeys = encodeURIComponent(settings.ssh_keys.join('\n'));
+/** Returns the value of `cicustom`, if the settings have user data. */
+export function snippetsOf(settings: CloudInitPayload): string | undefined {
   const userData = userDataText(settings);
-  if (userData !== null) params.cicustom = customPart.test(userData) ? userData : `user=${userData}`;
-  const ipconfig = settings.network === undefined ? null : ipConfigOf(settings.network);
-  if (ipconfig !== null) params.ipconfig0 = ipconfig;
-  if (settings.search_domain !== undefined) params.searchdomain = settings.search_domain;
-  if (settings.dns_servers !== undefined) params.nameserver = settings.dns_servers.join(' ');
-  return params;
+  if (userData === null) return undefined;
+  return customPart.test(userData) ? userData : `user=${userData}`;
 }
 
 /**
@@ -43,12 +33,7 @@ export function mergeCloudInit(
   // The raw field gives the whole value, which is the way to remove a part.
   const isWhole = key === 'ipconfig0' && settings.network?.ipconfig0 !== undefined;
   const pairs = new Map(isWhole ? requested : [...before, ...requested]);
-  // Proxmox rejects a gateway without a static address.
-  for (const [address, gateway] of [
-    ['ip', 'gw'],
-    ['ip6', 'gw6'],
-  ] as const)
-    if (requested.get(address)?.includes('/') === false && !requested.has(gateway)) pairs.delete(gateway);
+  dropUnusedGateways(pairs, requested);
   const isUnchanged =
     pairs.size === before.size && [...pairs].every(([name, value]) => before.get(name) === value);
   return isUnchanged ? live : formatPropertyString({ head: null, pairs });
@@ -137,8 +122,8 @@ function findPlaintextPasswords(text: string): string[] {
   return /^[ \t]*(?:-[ \t]*)?(?:password|plain_text_passwd)[ \t]*:[ \t]*\S/im.test(text) ? ['password'] : [];
 }
 
-/** Builds `ipconfig0` from the separate network fields; `null` when they specify no address. */
-function ipConfigOf(network: NonNullable<CloudInitPayload['network']>): string | null {
+/** Builds `ipconfig0` from the separate network fields, if they specify an address. */
+export function ipConfigOf(network: NonNullable<CloudInitPayload['network']>): string | undefined {
   if (network.ipconfig0 !== undefined) return network.ipconfig0;
   const { ip, cidr } = network;
   const gateway = network.gw ?? network.gateway;
@@ -149,7 +134,7 @@ function ipConfigOf(network: NonNullable<CloudInitPayload['network']>): string |
     parts.push(`${isV6(ip) ? 'ip6' : 'ip'}=${address}`);
   }
   if (gateway !== undefined) parts.push(`${isV6(gateway) ? 'gw6' : 'gw'}=${gateway}`);
-  return parts.length === 0 ? null : parts.join(',');
+  return parts.length === 0 ? undefined : parts.join(',');
 }
 
 function isV6(address: string): boolean {

@@ -4,6 +4,7 @@ import type { PlanFinding } from '../../../contract/intent/plan.ts';
 import { reasonCodes } from '../../../contract/intent/reasonCodes.ts';
 import { optionFormats } from './deviceOptions.ts';
 import type { DesiredDevice } from './devices.ts';
+import { importedImage } from './devices.ts';
 import { desiredDisks, desiredNics, desiredRoot } from './guestParams.ts';
 import { guestSettingMessages } from './guestSettingMessages.ts';
 import { nicModels } from './mergeDevice.ts';
@@ -24,7 +25,7 @@ export function deviceFindings({ kind, payload }: Pick<ParsedDiff, 'kind' | 'pay
   };
   const seen = new Set<string>();
   if (payload.iso !== undefined && kind === 'qemu') seen.add('ide2');
-  const validate = ({ key, value, ignored }: DesiredDevice, field: 'disks' | 'nics'): void => {
+  const validate = ({ key, value, ignored, source }: DesiredDevice, field: 'disks' | 'nics'): void => {
     if (field === 'disks' ? !isDiskKey(kind, key) : !isNicKey(key)) {
       blocked(reasonCodes.deviceUnsupported, invalidKeyMessage(kind, field, truncate(key)), field);
       return;
@@ -40,6 +41,8 @@ export function deviceFindings({ kind, payload }: Pick<ParsedDiff, 'kind' | 'pay
       );
     const seenNames = new Set<string>();
     for (const [index, part] of value.split(',').entries()) {
+      // The schema has validated `import_from`.
+      if (index === 1 && importedImage({ source }) !== undefined) continue;
       const equals = part.indexOf('=');
       const name = equals > 0 ? part.slice(0, equals) : part;
       const format = Object.hasOwn(formats, name) ? formats[name] : undefined;
@@ -60,7 +63,9 @@ export function deviceFindings({ kind, payload }: Pick<ParsedDiff, 'kind' | 'pay
       } else if (format === undefined)
         blocked(
           'device_option_unknown',
-          guestSettingMessages.unknownOption({ key, option: truncate(name) }),
+          name === 'import-from'
+            ? guestSettingMessages.rawImport({ key })
+            : guestSettingMessages.unknownOption({ key, option: truncate(name) }),
           field,
         );
       else if (equals === part.length - 1)

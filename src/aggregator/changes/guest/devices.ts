@@ -14,6 +14,8 @@ export type VolumeSource =
       /** Whether the storage is the payload's default, which does not apply to existing disks. */
       readonly isDefault: boolean;
       readonly sizeGib: number | null;
+      /** The image that is copied into it. */
+      readonly image?: string;
     }
   | { readonly kind: 'cloudinit'; readonly storage: string }
   /** An ISO image, such as `local:iso/debian.iso`. */
@@ -66,10 +68,11 @@ export function desiredDevices(
     const isNamed =
       deviceName(nonEmptyString(entry.name)) !== null && entry.key === undefined && entry.slot === undefined;
     const isOption = (name: string): boolean =>
-      !reservedFields.has(name) || (name === 'name' && !isNamed && prefix === 'net');
+      (!reservedFields.has(name) && name !== 'import_from') ||
+      (name === 'name' && !isNamed && prefix === 'net');
     const pairs = Object.entries(entry)
       .filter(([name]) => isOption(name))
-      .map(([name, value]) => `${name}=${typeof value === 'boolean' ? Number(value) : String(value)}`);
+      .map(([name, value]) => `${name}=${optionToText(name, value)}`);
     const names = Object.keys(entry);
     // The fields that identify the device. Only the first one is used.
     const identifyingFields = names.filter(
@@ -97,7 +100,12 @@ export function desiredDevices(
     const size = entry.size_gib ?? entry.size;
     const options = pairs.join(',');
     const sourceInOptions = sourceOf(options);
-    const isNew = storage !== null || size !== undefined;
+    const image = prefix === 'scsi' && !isFirmwareDisk(key) ? entry.import_from : undefined;
+    const isNew =
+      storage !== null ||
+      size !== undefined ||
+      image !== undefined ||
+      (isFirmwareDisk(key) && defaultStorage !== null);
     if (sourceInOptions !== null || !isNew)
       return {
         key,
@@ -106,24 +114,49 @@ export function desiredDevices(
         options,
         ignored: [
           ...identifyingFields.slice(1),
-          ...names.filter((name) => /^(storage|size|size_gib|value|config)$/.test(name)),
+          ...names.filter((name) => /^(storage|size|size_gib|value|config|import_from)$/.test(name)),
         ],
       };
     const targetStorage = storage ?? defaultStorage;
     const sizeGib = parseGib(size);
-    const volumeSpec = `${targetStorage ?? ''}:${sizeGib ?? 0}`;
+    const volumeSpec = `${targetStorage ?? ''}:${image === undefined ? (sizeGib ?? Number(isFirmwareDisk(key))) : `0,import-from=${image}`}`;
     return {
       key,
       value: pairs.length === 0 ? volumeSpec : `${volumeSpec},${options}`,
-      source: { kind: 'new', storage: targetStorage, isDefault: storage === null, sizeGib },
+      source: {
+        kind: 'new',
+        storage: targetStorage,
+        isDefault: storage === null,
+        sizeGib,
+        ...(image !== undefined && { image }),
+      },
       options,
       ignored: [
         ...identifyingFields.slice(1),
-        ...names.filter((name) => name === 'value' || name === 'config'),
+        ...names.filter(
+          (name) => name === 'value' || name === 'config' || (name === 'import_from' && image === undefined),
+        ),
         ...(entry.size_gib !== undefined && entry.size !== undefined ? ['size'] : []),
       ],
     };
   });
+}
+
+/** `discard` is the only switch that Proxmox spells in words. */
+function optionToText(name: string, value: unknown): string {
+  if (typeof value !== 'boolean') return String(value);
+  if (name === 'discard') return value ? 'on' : 'ignore';
+  return String(Number(value));
+}
+
+/** Returns whether a key holds an EFI disk or a TPM state, whose size Proxmox chooses. */
+export function isFirmwareDisk(key: string): boolean {
+  return key === 'efidisk0' || key === 'tpmstate0';
+}
+
+/** Returns the image that a new disk is imported from. */
+export function importedImage({ source }: Pick<DesiredDevice, 'source'>): string | undefined {
+  return source?.kind === 'new' ? source.image : undefined;
 }
 
 /** Parses the volume from a disk's value; `null` when it has none. */

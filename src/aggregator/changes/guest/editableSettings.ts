@@ -3,27 +3,32 @@ import { hasCloudInitDrive, sizeGibOf, volumesOf } from '../../../base/guestDisk
 import { redactFreeText, redactSettings } from '../../../base/redactFreeText.ts';
 import { compareNatural } from '../../../base/text.ts';
 import type { GuestKind } from '../../../contract/intent/guestPayload.ts';
-import { bootDevicePattern } from '../../../contract/intent/guestPayload.ts';
 import type { GuestSettings } from '../../../contract/intent/guidedChanges.ts';
-import { defaultSettings, parseMemoryMib } from './guestChanges.ts';
+import { fieldValue, guestOptions, optionValue } from '../../../contract/intent/options/guestOptions.ts';
+import { bootDevicePattern } from '../../../contract/intent/options/valueSchemas.ts';
 import { parseTags, pendingTag } from './tags.ts';
 
 /** Extracts the editable settings from a guest's configuration, and fills in Proxmox's defaults. */
 export function editableSettings(
   kind: GuestKind,
-  configured: Readonly<Record<string, string>>,
+  config: Readonly<Record<string, string>>,
 ): Omit<GuestSettings, 'status'> {
-  const config = { ...defaultSettings[kind], ...configured };
-
+  const cores = fieldValue(kind, 'cores', config);
   return {
     kind,
     name: config.name ?? config.hostname ?? null,
     description: redactFreeText(config.description ?? '').trimEnd(),
     tags: parseTags(config.tags ?? '').filter((tag) => tag !== pendingTag),
     onboot: Number(config.onboot) === 1,
-    cores: config.cores === undefined ? null : Number(config.cores),
+    cores: cores === null ? null : Number(cores),
     sockets: Number(config.sockets ?? 1),
-    memory_mib: parseMemoryMib(config.memory ?? ''),
+    memory_mib: Number(fieldValue(kind, 'memory_mib', config)),
+    options: Object.fromEntries(
+      guestOptions[kind].flatMap((option) => {
+        const value = optionValue(option, config);
+        return option.formLabel === undefined || Array.isArray(value) ? [] : [[option.field, value]];
+      }),
+    ),
     has_cloud_init: hasCloudInitDrive(config),
     disks: volumesOf(config).flatMap((disk) => {
       const { key, role, storage } = disk;

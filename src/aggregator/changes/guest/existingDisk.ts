@@ -69,7 +69,7 @@ export function planDiskChange(disk: DesiredDevice, live: string): DiskChangePla
           }),
         );
       const size = sizeGibOf(current);
-      if (source.sizeGib === null || source.sizeGib === size) return unchanged;
+      if (source.sizeGib === null || (size !== null && hasSize(size, source.sizeGib))) return unchanged;
       if (size === null)
         return finding('disk_size_unknown', guestSettingMessages.sizeUnknown({ disk: disk.key }));
       if (role !== 'data')
@@ -82,6 +82,8 @@ export function planDiskChange(disk: DesiredDevice, live: string): DiskChangePla
           reasonCodes.diskFormatUnsupported,
           guestSettingMessages.vmdkNotResizable({ disk: disk.key }),
         );
+      // The size of an image is not known before it is imported.
+      if (source.image !== undefined && source.sizeGib < size) return unchanged;
       return source.sizeGib > size
         ? { findings: [], newSizeGib: source.sizeGib }
         : finding('disk_cannot_shrink', guestSettingMessages.cannotShrink({ disk: disk.key, size }));
@@ -98,6 +100,12 @@ export function planDiskChange(disk: DesiredDevice, live: string): DiskChangePla
     case 'existing':
       return source.volid === volume ? unchanged : replacementBlocked(source.volid);
   }
+}
+
+/** Returns whether a disk has a requested size. Proxmox cuts off fractions of a KiB, and LVM rounds up to 4 MiB. */
+export function hasSize(actualGib: number, requestedGib: number): boolean {
+  const excessMib = (actualGib - requestedGib) * 1024;
+  return excessMib > -1 / 1024 && excessMib < 4;
 }
 
 /**

@@ -1,16 +1,24 @@
+import { isDiskKey, isNicKey } from '../../../base/deviceKeys.ts';
 import { redactText } from '../../../base/redact.ts';
 import { redactedTextRejection, redactFreeText, restoreRedacted } from '../../../base/redactFreeText.ts';
 import type { ParsedDiff } from '../../../contract/intent/diff.ts';
+import type { GuestKind } from '../../../contract/intent/guestPayload.ts';
+import {
+  fieldValue,
+  type GuestConfigValues,
+  optionValue,
+} from '../../../contract/intent/options/guestOptions.ts';
+import { decodeSshKeys } from '../../../contract/intent/options/optionCodecs.ts';
 import type { PlanChange, PlanFinding } from '../../../contract/intent/plan.ts';
 import type { PveParams } from '../../../pve/pveClient.ts';
-import { mergeCloudInit } from './cloudInit.ts';
+import { removedNics, removedOptions, withoutOptions } from './deviceResets.ts';
 import { duplicateDeviceFindings } from './duplicateDevices.ts';
 import { changeableOptions, planDiskChange, withMedium } from './existingDisk.ts';
-import { desiredDisks, desiredName, desiredNics, settingParams } from './guestParams.ts';
+import { desiredDisks, desiredNics, newNicValue } from './guestParams.ts';
 import { guestSettingMessages } from './guestSettingMessages.ts';
 import { mergeDisk, mergeNic } from './mergeDevice.ts';
+import { changedOptions, optionParams } from './optionChanges.ts';
 import type { GuestSize } from './preparedChange.ts';
-import { parseTags, preservePendingTag } from './tags.ts';
 
 /** Computes the difference between the desired and the actual configuration of a guest. */
 
@@ -23,105 +31,106 @@ export interface GuestChanges {
   readonly resized: ReadonlyMap<string, number>;
   /** Settings to remove. */
   readonly cleared: readonly string[];
+  /** The whole configuration afterward. */
+  readonly config: GuestConfigValues;
   /** Requested changes that a configuration update cannot make. */
   readonly findings: readonly PlanFinding[];
 }
 
-/**
- * Compares a payload with a live configuration. Only fields in the payload are considered. Numbers are compared by
- * value, tags as sets, and devices by the options that the payload specifies.
- */
+/** Compares an entry with a configuration. What the entry neither lists nor resets stays as it is, unless it is complete. */
 export function guestChanges(
   diff: Pick<ParsedDiff, 'kind' | 'payload'>,
-  live: Readonly<Record<string, string>>,
+  live: GuestConfigValues,
 ): GuestChanges {
   const { kind, payload } = diff;
+  const options = [...changedOptions(diff, live)];
+  const devices = deviceChanges(diff, live);
+  const values = {
+    ...optionParams(
+      options.filter(([{ applies }]) => applies !== 'creation'),
+      live,
+    ),
+    ...devices.values,
+  };
   const changes: PlanChange[] = [];
-  const findings: PlanFinding[] = [];
   const params: Record<string, string | number> = {};
   const cleared: string[] = [];
-  const resized = new Map<string, number>();
-  const set = (key: string, value: string | number): void => {
-    const before = live[key] ?? null;
-    if (isEqual(key, before ?? defaultSettings[kind][key] ?? null, String(value))) return;
-    changes.push({ key, before: displayValue(key, before), after: displayValue(key, String(value)) });
+  const config = { ...live };
+  for (const [key, value] of Object.entries(values)) {
+    const sizeGib = devices.resized.get(key);
+    const after = sizeGib === undefined ? String(value) : mergeDisk(key, String(value), `size=${sizeGib}G`);
+    if (after === live[key]) continue;
+    changes.push({ key, before: displayValue(key, live[key] ?? null), after: displayValue(key, after) });
+    config[key] = after;
     if (value === '') cleared.push(key);
-    else params[key] = value;
-  };
-  const name = desiredName(diff);
-  if (name !== null) set(kind === 'lxc' ? 'hostname' : 'name', name);
-  if (payload.cpu_total !== undefined && live.vcpus !== undefined) set('vcpus', payload.cpu_total);
-  const { nics: _nics, ...withoutNics } = payload;
-  for (const [key, value] of Object.entries(settingParams(kind, withoutNics))) {
-    const desired = key === 'description' ? restoreRedacted(String(value), live.description) : value;
-    if (desired === null) findings.push({ ...redactedTextRejection, verdict: 'blocked', field: key });
-    else if (typeof desired === 'number') set(key, desired);
-    else if (key === 'tags') set(key, preservePendingTag(live.tags ?? '', desired));
-    else set(key, mergeCloudInit(key, live[key], desired, payload.cloud_init));
+    else if (value !== live[key]) params[key] = value;
   }
-  for (const nic of desiredNics(payload)) {
-    const before = live[nic.key];
-    set(
-      nic.key,
-      before === undefined ? String(settingParams(kind, payload)[nic.key]) : mergeNic(before, nic.value),
-    );
+  for (const key of cleared) delete config[key];
+  const findings = [...devices.findings, ...duplicateDeviceFindings(kind, config)];
+  if (payload.description !== undefined && restoreRedacted(payload.description, live.description) === null)
+    findings.push({ ...redactedTextRejection, verdict: 'blocked', field: 'description' });
+  for (const [option] of options.filter(([{ applies }]) => applies === 'creation')) {
+    const { field } = option;
+    const suggestion = String(optionValue(option, live));
+    findings.push({
+      code: 'field_not_changeable',
+      verdict: 'blocked',
+      message: guestSettingMessages.fixedOption({ field, live: suggestion }),
+      field,
+      suggestion,
+    });
   }
-  for (const disk of desiredDisks(kind, payload)) {
-    const before = live[disk.key];
-    if (before === undefined) set(disk.key, disk.value);
-    else {
-      const drive = withMedium(before, disk);
-      const { findings: diskFindings, newSizeGib } = planDiskChange(disk, drive);
-      findings.push(...diskFindings);
-      const mergedValue = mergeDisk(drive, changeableOptions(disk.options));
-      if (newSizeGib === null) set(disk.key, mergedValue);
-      else {
-        resized.set(disk.key, newSizeGib);
-        const after = displayValue(disk.key, mergeDisk(mergedValue, `size=${newSizeGib}G`));
-        changes.push({ key: disk.key, before: displayValue(disk.key, before), after });
-        if (mergedValue !== before) params[disk.key] = mergedValue;
-      }
-    }
-  }
-  findings.push(...duplicateDeviceFindings(kind, { ...live, ...params }));
-  return { changes, findings, params, resized, cleared };
+  return { changes, findings, params, resized: devices.resized, cleared, config };
 }
 
-/** Proxmox's defaults for unset settings. A container without `cores` can use all cores of its node. */
-export const defaultSettings: Readonly<Record<ParsedDiff['kind'], Readonly<Record<string, string>>>> = {
-  qemu: { cores: '1', memory: '512', onboot: '0' },
-  lxc: { memory: '512', swap: '512', onboot: '0' },
-};
-
-const numericKeys = new Set(['cores', 'swap', 'onboot']);
-
-/** Parses a memory setting in MiB: `4096`, or `current=4096` in newer versions. */
-export function parseMemoryMib(text: string): number {
-  return Number(text.replace(/^current=/, ''));
+/** Returns the values that devices will have before any is resized. That of a removed network device is empty. */
+function deviceChanges({ kind, payload }: Pick<ParsedDiff, 'kind' | 'payload'>, live: GuestConfigValues) {
+  const values: Record<string, string> = {};
+  const resized = new Map<string, number>();
+  const findings: PlanFinding[] = [];
+  const nics = desiredNics(payload);
+  const disks = desiredDisks(kind, payload);
+  for (const nic of nics) {
+    const before = live[nic.key];
+    values[nic.key] = before === undefined ? newNicValue(kind, nic) : mergeNic(before, nic.value);
+  }
+  for (const disk of disks) {
+    const { key, source } = disk;
+    const before = live[key];
+    if (before === undefined) {
+      if (disk.value !== '') values[key] = disk.value;
+      if (source?.kind === 'new' && source.image !== undefined && source.sizeGib !== null)
+        resized.set(key, source.sizeGib);
+      continue;
+    }
+    const drive = withMedium(before, disk);
+    const plan = planDiskChange(disk, drive);
+    findings.push(...plan.findings);
+    if (plan.newSizeGib !== null) resized.set(key, plan.newSizeGib);
+    values[key] = mergeDisk(key, drive, changeableOptions(disk.options));
+  }
+  if (payload.complete !== true && payload.reset === undefined) return { values, resized, findings };
+  for (const [key, before] of Object.entries(live)) {
+    if (!isNicKey(key) && !isDiskKey(kind, key)) continue;
+    const listed = [...nics, ...disks].find((device) => device.key === key);
+    values[key] = withoutOptions(
+      values[key] ?? before,
+      removedOptions(payload, key, before, listed?.options),
+    );
+  }
+  for (const key of removedNics(payload, live)) values[key] = '';
+  return { values, resized, findings };
 }
 
 /** Returns the memory and vCPUs that a configuration gives a guest. */
-export function guestSize(kind: ParsedDiff['kind'], config: PveParams): GuestSize {
-  const { memory, cores, sockets = 1 } = { ...defaultSettings[kind], ...config };
+export function guestSize(kind: GuestKind, params: PveParams): GuestSize {
+  const config = Object.fromEntries(Object.entries(params).map(([key, value]) => [key, String(value)]));
+  const count = (field: 'memory_mib' | 'sockets' | 'cores'): number =>
+    Number(fieldValue(kind, field, config) ?? Number.NaN);
   return {
-    memoryBytes: parseMemoryMib(String(memory)) * 1024 ** 2,
-    vcpus: kind === 'qemu' ? Number(sockets) * Number(cores) : null,
+    memoryBytes: count('memory_mib') * 1024 ** 2,
+    vcpus: kind === 'qemu' ? count('sockets') * count('cores') : null,
   };
-}
-
-function isEqual(key: string, before: string | null, after: string): boolean {
-  if (before === null) return after === '';
-  if (key === 'memory') return parseMemoryMib(before) === parseMemoryMib(after);
-  if (numericKeys.has(key)) return Number(before) === Number(after);
-  if (key === 'tags') return tagSet(before) === tagSet(after);
-  // Proxmox appends a newline to a description.
-  if (key === 'description') return before.trimEnd() === after.trimEnd();
-  if (key === 'sshkeys') return decodeKeys(before).trim() === decodeKeys(after).trim();
-  return before === after;
-}
-
-function tagSet(text: string): string {
-  return [...new Set(parseTags(text.toLowerCase()))].sort().join(';');
 }
 
 /** Matches snippet references, which contain no secrets, unlike inline user data. */
@@ -134,13 +143,14 @@ export function displayValue(key: string, value: string | null): string | null {
   if (key === 'cicustom' && !snippetReferencePattern.test(value))
     return guestSettingMessages.hiddenUserData();
   if (key === 'description') return redactFreeText(value);
-  return redactText(key === 'sshkeys' ? decodeKeys(value) : value);
+  return redactText(key === 'sshkeys' ? decodeSshKeys(value) : value);
 }
 
-function decodeKeys(value: string): string {
-  try {
-    return decodeURIComponent(value);
-  } catch {
-    return value;
-  }
+/** Returns the parameters of a new guest as the changes of a plan. */
+export function changesOf(params: PveParams): PlanChange[] {
+  return Object.entries(params).map(([key, value]) => ({
+    key,
+    before: null,
+    after: displayValue(key, String(value)),
+  }));
 }

@@ -1,18 +1,20 @@
+import { busOf, isDiskKey, isNicKey } from '../../../base/deviceKeys.ts';
 import type { ParsedDiff } from '../../../contract/intent/diff.ts';
-import type { GuestPayload } from '../../../contract/intent/guestPayload.ts';
+import type { GuestKind, GuestPayload } from '../../../contract/intent/guestPayload.ts';
+import { optionsOfKey } from '../../../contract/intent/options/guestOptions.ts';
 import type { PveParams } from '../../../pve/pveClient.ts';
-import { cloudInitParams } from './cloudInit.ts';
 import { type DesiredDevice, desiredDevices, sourceOf } from './devices.ts';
 import { nicModels, noVlan } from './mergeDevice.ts';
+import { newOptionParams } from './optionChanges.ts';
 
-/** Converts a payload to the parameters of Proxmox's create, clone and configuration calls. */
+/** Converts a payload to the parameters of Proxmox's calls that create a guest. */
 
 /** Returns the disks of a payload. `disk_gb` describes the first disk of a new VM. */
 export function desiredDisks(kind: 'qemu' | 'lxc', payload: GuestPayload): DesiredDevice[] {
   const storage = payload.storage ?? null;
   if (payload.disks !== undefined)
     return desiredDevices(payload.disks, kind === 'qemu' ? 'scsi' : 'mp', storage);
-  if (kind === 'qemu' && payload.disk_gb !== undefined && payload.template_vmid === undefined)
+  if (kind === 'qemu' && payload.disk_gb !== undefined && !isClone(payload))
     return desiredDevices([{ key: 'scsi0', size_gib: payload.disk_gb }], 'scsi', storage);
   return [];
 }
@@ -34,52 +36,41 @@ export function isoDriveKey(isArm: boolean): string {
   return isArm ? 'scsi2' : 'ide2';
 }
 
-/** Returns the guest's name, which is the hostname for a container. */
-export function desiredName({
-  kind,
-  payload,
-}: {
-  readonly kind: ParsedDiff['kind'];
-  readonly payload: GuestPayload;
-}): string | null {
-  return (kind === 'lxc' ? (payload.hostname ?? payload.name) : (payload.name ?? payload.hostname)) ?? null;
+/** Returns whether an entry clones a template. */
+export function isClone({ template, template_vmid: vmid }: GuestPayload): boolean {
+  return (template ?? vmid) !== undefined;
 }
 
-/** Returns the Proxmox parameters that creations and updates share. */
-export function settingParams(kind: 'qemu' | 'lxc', payload: GuestPayload): Record<string, string | number> {
-  const params: Record<string, string | number> = {};
-  if (payload.cores !== undefined) params.cores = payload.cores;
-  const memory = payload.memory_mib ?? payload.memory;
-  if (memory !== undefined) params.memory = memory;
-  if (kind === 'lxc' && payload.swap !== undefined) params.swap = payload.swap;
-  if (payload.description !== undefined) params.description = payload.description;
-  if (payload.tags !== undefined) params.tags = payload.tags.join(';');
-  if (payload.onboot !== undefined) params.onboot = payload.onboot ? 1 : 0;
-  for (const { key, value } of desiredNics(payload))
-    params[key] = (kind === 'qemu' ? withModel(value) : withName(key, value))
-      .split(',')
-      .filter((option) => option !== `tag=${noVlan}`)
-      .join(',');
-  if (kind === 'qemu' && payload.boot_order !== undefined)
-    params.boot = `order=${payload.boot_order.join(';')}`;
-  if (kind === 'qemu' && payload.cloud_init !== undefined)
-    Object.assign(params, cloudInitParams(payload.cloud_init));
+/** Returns whether a parameter is stored in the guest's configuration. */
+export function isSettingKey(kind: GuestKind, key: string): boolean {
+  return isNicKey(key) || isDiskKey(kind, key) || optionsOfKey(kind, key).length > 0;
+}
+
+/** Returns the value of a network device that does not exist yet. */
+export function newNicValue(kind: GuestKind, { key, value }: DesiredDevice): string {
+  return (kind === 'qemu' ? withModel(value) : withName(key, value))
+    .split(',')
+    .filter((option) => option !== `tag=${noVlan}`)
+    .join(',');
+}
+
+function creationParams(diff: Pick<ParsedDiff, 'kind' | 'payload'>): Record<string, string | number> {
+  const { kind, payload } = diff;
+  const params: Record<string, string | number> = { vmid: payload.vmid, ...newOptionParams(diff) };
+  for (const nic of desiredNics(payload)) params[nic.key] = newNicValue(kind, nic);
+  for (const disk of desiredDisks(kind, payload)) params[disk.key] = disk.value;
+  if (payload.pool) params.pool = payload.pool;
   return params;
 }
 
 /** Returns the parameters of `POST /nodes/{node}/qemu`. A VM on an Arm node has neither SeaBIOS nor IDE. */
-export function createQemuParams(payload: GuestPayload, isArm = false): PveParams {
-  const params: Record<string, string | number> = { vmid: payload.vmid, ...settingParams('qemu', payload) };
-  const name = desiredName({ kind: 'qemu', payload });
-  if (name !== null) params.name = name;
-  const disks = desiredDisks('qemu', payload);
-  for (const disk of disks) params[disk.key] = disk.value;
-  if (isArm || disks.some(({ key }) => key.startsWith('scsi'))) params.scsihw = 'virtio-scsi-single';
-  if (isArm || payload.bios !== undefined) params.bios = payload.bios ?? 'ovmf';
-  if (payload.machine !== undefined) params.machine = payload.machine;
-  if (payload.cpu_type !== undefined) params.cpu = payload.cpu_type;
-  if (payload.os_type !== undefined) params.ostype = payload.os_type;
-  if (payload.iso !== undefined) params[isoDriveKey(isArm)] = `${payload.iso},media=cdrom`;
+export function createQemuParams(diff: Pick<ParsedDiff, 'kind' | 'payload'>, isArm = false): PveParams {
+  const { iso, reset = [] } = diff.payload;
+  const params = creationParams(diff);
+  const usesScsi = isArm || Object.keys(params).some((key) => busOf(key) === 'scsi');
+  if (usesScsi && !reset.includes('scsi_controller')) params.scsihw ??= 'virtio-scsi-single';
+  if (isArm) params.bios ??= 'ovmf';
+  if (iso !== undefined) params[isoDriveKey(isArm)] = `${iso},media=cdrom`;
   return params;
 }
 
@@ -89,35 +80,15 @@ export function createQemuParams(payload: GuestPayload, isArm = false): PveParam
  */
 export function createLxcParams(diff: Pick<ParsedDiff, 'kind' | 'payload'>): PveParams {
   const { payload } = diff;
-  const params: Record<string, string | number> = {
-    vmid: payload.vmid,
-    ...settingParams('lxc', payload),
-    unprivileged: payload.unprivileged === false ? 0 : 1,
-  };
-  const name = desiredName(diff);
-  if (name !== null) params.hostname = name;
+  const params = creationParams(diff);
+  params.unprivileged ??= 1;
   if (payload.ostemplate !== undefined) params.ostemplate = payload.ostemplate;
   if (payload.storage !== undefined) params.storage = payload.storage;
   const root = desiredRoot(payload);
   if (root !== null) params.rootfs = root.value;
-  for (const disk of desiredDisks('lxc', payload)) params[disk.key] = disk.value;
-  if (payload.nesting === true) params.features = 'nesting=1';
   if (payload.password !== undefined) params.password = payload.password;
   const keys = payload.cloud_init?.ssh_keys;
   if (keys !== undefined) params['ssh-public-keys'] = keys.join('\n');
-  return params;
-}
-
-/** Returns the parameters of `POST …/{template}/clone`. */
-export function cloneParams(diff: Pick<ParsedDiff, 'kind' | 'payload'>): PveParams {
-  const { kind, payload } = diff;
-  const params: Record<string, string | number> = { newid: payload.vmid, target: payload.node };
-  const name = desiredName(diff);
-  if (name !== null) params[kind === 'lxc' ? 'hostname' : 'name'] = name;
-  const full = payload.full_clone !== false;
-  params.full = full ? 1 : 0;
-  // Proxmox accepts a storage only for a full clone.
-  if (full && payload.storage !== undefined) params.storage = payload.storage;
   return params;
 }
 

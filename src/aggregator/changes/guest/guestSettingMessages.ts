@@ -10,6 +10,9 @@ export const guestSettingMessages = defineMessages('guestSetting', {
   unknownModel: '{key}: {model} is not a network interface model. Use one of {models}.',
   notAnOption: '{key}: {text} is not a valid option. Use the form name=value.',
   unknownOption: '{key}: the option {option} is not supported.',
+  rawImport: '{key}: the option import-from is not supported. Use the fields storage and import_from.',
+  fixedOption:
+    '{field} is {live}, and Proxmox sets it only when it creates a guest. Correct the entry, or create another guest.',
   emptyOption: '{key}: {option} is empty. Enter a value or remove the option.',
   invalidOption: '{key}: {text} is invalid. {option} must be {expected}.',
   duplicateOption: '{key}: {option} is specified twice. Remove one of them.',

@@ -1,7 +1,7 @@
 import { redactFreeText } from '../../../base/redactFreeText.ts';
 import { guestLabel } from '../../../contract/guestName.ts';
 import type { ParsedDiff } from '../../../contract/intent/diff.ts';
-import { type GuestPayload, guestNameSchema } from '../../../contract/intent/guestPayload.ts';
+import { guestNameSchema } from '../../../contract/intent/options/valueSchemas.ts';
 import type { PlanFinding } from '../../../contract/intent/plan.ts';
 import { reasonCodes } from '../../../contract/intent/reasonCodes.ts';
 import {
@@ -37,8 +37,7 @@ export function resolveNetBoxFields(
   reportedCpus: number | null,
 ): ResolvedDiff {
   const { netbox_name: netBoxName, cpu_total: cpus, notes_title: title, ...rest } = diff.payload;
-  const { netbox_tags: tags, ...settings } = rest;
-  const payload: typeof settings & Pick<GuestPayload, 'cpu_total'> = settings;
+  const { netbox_tags: tags, ...payload } = rest;
   const findings: PlanFinding[] = [];
   const currentName = live.name ?? live.hostname ?? defaultGuestName(payload.vmid);
   if (netBoxName !== undefined && !matchesGuestName(netBoxName, currentName)) {
@@ -61,8 +60,8 @@ export function resolveNetBoxFields(
   const currentCpus = configuredCpus(diff.kind, live) ?? reportedCpus;
   if (cpus !== undefined && cpus !== currentCpus) {
     if (live.vcpus !== undefined) {
-      // The VM starts with `vcpus`, which `guestChanges` sets from this field. Its cores are only the upper limit.
-      payload.cpu_total = cpus;
+      // The VM starts with `vcpus`. Its cores are only the upper limit.
+      payload.vcpus = cpus;
       if (cpus > sockets * Number(live.cores ?? 1)) payload.cores = Math.ceil(cpus / sockets);
     } else if (cpus % sockets === 0) payload.cores = cpus / sockets;
     else

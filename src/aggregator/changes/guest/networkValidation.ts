@@ -3,7 +3,7 @@ import { parsePropertyString } from '../../../base/propertyString.ts';
 import type { ParsedDiff } from '../../../contract/intent/diff.ts';
 import type { PlanFinding } from '../../../contract/intent/plan.ts';
 import { reasonCodes } from '../../../contract/intent/reasonCodes.ts';
-import { cloudInitParams } from './cloudInit.ts';
+import { ipConfigOf } from './cloudInit.ts';
 import { desiredNics } from './guestParams.ts';
 import { guestSettingMessages } from './guestSettingMessages.ts';
 import { isPublicKey } from './publicKey.ts';
@@ -21,7 +21,7 @@ export function networkFindings(diff: Pick<ParsedDiff, 'kind' | 'payload'>): Pla
     findings.push({ code: 'network_invalid', verdict: 'blocked', message, field });
   };
   if (kind === 'qemu' && payload.cloud_init?.network !== undefined) {
-    const { ipconfig0 } = cloudInitParams({ network: payload.cloud_init.network });
+    const ipconfig0 = ipConfigOf(payload.cloud_init.network);
     for (const problem of ipconfig0 === undefined
       ? []
       : [...ipConfigProblems(ipconfig0), ...addressProblems(ipconfig0)])

@@ -1,5 +1,6 @@
 import { parseDisks } from '../../../base/guestDisk.ts';
 import type { ParsedDiff } from '../../../contract/intent/diff.ts';
+import type { GuestConfigValues } from '../../../contract/intent/options/guestOptions.ts';
 import type { HaConsequence, PlanChange, PlanFinding } from '../../../contract/intent/plan.ts';
 import type { PveParams } from '../../../pve/pveClient.ts';
 import { sourceOf } from './devices.ts';
@@ -62,6 +63,10 @@ export interface PreparedChange {
   readonly size?: GuestSize;
   /** Where a clone is migrated afterward, because Proxmox cannot copy its template there directly. */
   readonly relocation?: { readonly node: string; readonly storage: string | undefined };
+  /** The whole configuration after the change. A new disk is written as it is requested, such as `local:32`. */
+  readonly plannedConfig?: GuestConfigValues;
+  /** For a clone, the update that the same plan makes to its template before. */
+  readonly templateUpdate?: ParsedDiff;
   readonly isNoOp: boolean;
   /** The guest's name and node for display, which the diff may omit. */
   readonly name: string | null;

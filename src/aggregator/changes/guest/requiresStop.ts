@@ -1,8 +1,9 @@
-import { busOf, type DeviceBus, isDiskKey } from '../../../base/deviceKeys.ts';
+import { busOf, type DeviceBus, isDiskKey, isNicKey } from '../../../base/deviceKeys.ts';
+import { optionsOfKey } from '../../../contract/intent/options/guestOptions.ts';
 import { isMediumChange } from './existingDisk.ts';
 
-/** The settings that require a stopped VM. Proxmox changes those of a running container through its cgroup. */
-const offlineVmKeys = ['cores', 'vcpus', 'memory', 'boot', 'scsihw'];
+/** The options that Proxmox changes on the disk of a running VM. Any change to a container's volume waits for a restart. */
+const liveDiskOption = /^(?:backup|replicate|shared|(?:m?bps|iops)\w*)=/;
 
 const hotpluggableBuses: readonly (DeviceBus | null)[] = ['scsi', 'virtio', 'mp'];
 
@@ -10,7 +11,7 @@ const hotpluggableBuses: readonly (DeviceBus | null)[] = ['scsi', 'virtio', 'mp'
  * Returns whether the guest must be stopped to change this key.
  *
  * @param config the guest's current configuration
- * @param value the new value
+ * @param value the new value; empty if the key is removed
  */
 export function requiresStop(
   kind: 'qemu' | 'lxc',
@@ -18,13 +19,24 @@ export function requiresStop(
   config: Readonly<Record<string, string>>,
   value = '',
 ): boolean {
-  if (!isDiskKey(kind, key)) return kind === 'qemu' && offlineVmKeys.includes(key);
+  if (key === 'balloon') return (config.balloon === '0') !== (value === '0');
+  if (isNicKey(key)) return value === '' && kind === 'qemu' && !hasHotplug(config, 'network');
+  if (!isDiskKey(kind, key)) return optionsOfKey(kind, key).some(({ applies }) => applies !== 'running');
+  if (kind === 'qemu' && fixedDiskOptions(config[key] ?? '') === fixedDiskOptions(value)) return false;
   if (isMediumChange(config[key] ?? '', value)) return false;
   return (
     config[key] !== undefined ||
     !hotpluggableBuses.includes(busOf(key)) ||
     (kind === 'qemu' && !hasHotplug(config, 'disk'))
   );
+}
+
+function fixedDiskOptions(disk: string): string {
+  return disk
+    .split(',')
+    .filter((part) => !liveDiskOption.test(part))
+    .sort()
+    .join();
 }
 
 /** Returns whether a hotplug feature is enabled for a VM. The default, `1`, includes disks and network devices but not memory. */

@@ -8,27 +8,64 @@ import { configMethod, type PreparedCall } from './preparedChange.ts';
 
 type Kind = 'qemu' | 'lxc';
 
-/** Allowed configuration settings other than devices. */
+/** The settings other than devices that may be set or removed. As a guard, this list is not derived from the option table. */
 const settings: Readonly<Record<Kind, readonly string[]>> = {
   qemu: [
-    ...['name', 'cores', 'vcpus', 'memory', 'description', 'tags', 'onboot', 'boot'],
-    ...['ciuser', 'sshkeys', 'cicustom', 'ipconfig0', 'searchdomain', 'nameserver'],
+    'name',
+    'description',
+    'cores',
+    'sockets',
+    'vcpus',
+    'cpu',
+    'numa',
+    'cpulimit',
+    'cpuunits',
+    'memory',
+    'balloon',
+    'ostype',
+    'bios',
+    'machine',
+    'scsihw',
+    'vga',
+    'serial0',
+    'agent',
+    'onboot',
+    'startup',
+    'tags',
+    'boot',
+    'ciuser',
+    'sshkeys',
+    'cicustom',
+    'ipconfig0',
+    'searchdomain',
+    'nameserver',
+    'ciupgrade',
   ],
-  lxc: ['hostname', 'cores', 'memory', 'swap', 'description', 'tags', 'onboot'],
+  lxc: [
+    'hostname',
+    'description',
+    'cores',
+    'cpulimit',
+    'cpuunits',
+    'memory',
+    'swap',
+    'ostype',
+    'features',
+    'nameserver',
+    'searchdomain',
+    'onboot',
+    'startup',
+    'tags',
+  ],
 };
 const createParameters: Readonly<Record<Kind, readonly string[]>> = {
-  qemu: ['vmid', 'scsihw', 'cpu', 'ostype', 'bios', 'machine'],
-  lxc: ['vmid', 'unprivileged', 'features', 'ostemplate', 'storage', 'password', 'ssh-public-keys'],
+  qemu: ['vmid', 'pool'],
+  lxc: ['vmid', 'pool', 'unprivileged', 'ostemplate', 'storage', 'password', 'ssh-public-keys'],
 };
 const cloneParameters: Readonly<Record<Kind, readonly string[]>> = {
-  qemu: ['newid', 'target', 'full', 'storage', 'name'],
-  lxc: ['newid', 'target', 'full', 'storage', 'hostname'],
+  qemu: ['newid', 'target', 'full', 'storage', 'pool', 'name', 'format'],
+  lxc: ['newid', 'target', 'full', 'storage', 'pool', 'hostname'],
 };
-
-/** Settings that a change may remove. Devices are excluded, because detaching a disk can lead to its deletion. */
-const clearable = new Set([
-  ...['description', 'tags', 'ciuser', 'sshkeys', 'ipconfig0', 'searchdomain', 'nameserver'],
-]);
 
 /** Values that may span lines. In any other value, a line break would start another property. */
 const multiline = new Set(['description', 'ssh-public-keys']);
@@ -69,6 +106,9 @@ function allowedParams({ method, path, params, cleared = [] }: PreparedCall): Pv
     const isDevice =
       (callType === 'create' || callType === 'config') && (isDiskKey(kind, name) || isNicKey(name));
     if (!names.includes(name) && !isDevice) throw new ForbiddenChangeError(`${method} ${path} (${name})`);
+    // Any other value passes a device of the host through.
+    if (name === 'serial0' && value !== 'socket')
+      throw new ForbiddenChangeError(`${method} ${path} (${name})`);
     if (!multiline.has(name) && /\p{Cc}/u.test(String(value)))
       throw new ForbiddenChangeError(`${method} ${path} (control characters in ${name})`);
   }
@@ -79,8 +119,13 @@ function allowedParams({ method, path, params, cleared = [] }: PreparedCall): Pv
   )
     throw new ForbiddenChangeError(`${method} ${path} (disk=${params.disk}, size=${params.size})`);
   if (cleared.length === 0) return params;
+  // Disks are never removed, because detaching one can lead to its deletion.
   for (const name of cleared)
-    if (callType !== 'config' || !clearable.has(name) || Object.hasOwn(params, name))
+    if (
+      callType !== 'config' ||
+      !(settings[kind].includes(name) || isNicKey(name)) ||
+      Object.hasOwn(params, name)
+    )
       throw new ForbiddenChangeError(`${method} ${path} (delete=${name})`);
   return { ...params, delete: cleared.join(',') };
 }

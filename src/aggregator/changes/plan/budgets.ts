@@ -1,3 +1,4 @@
+import type { ParsedDiff } from '../../../contract/intent/diff.ts';
 import { MemoryBudget } from './nodeFindings.ts';
 import { StorageBudget } from './storageFindings.ts';
 
@@ -5,9 +6,11 @@ import { StorageBudget } from './storageFindings.ts';
 export interface PlanBudgets {
   readonly memory: MemoryBudget;
   readonly storage: StorageBudget;
+  /** The updates of templates so far, by VMID. Later clones inherit them. */
+  readonly templateUpdates: Map<number, ParsedDiff>;
 }
 
 /** Returns the totals of a plan that has no changes yet. */
 export function createBudgets(): PlanBudgets {
-  return { memory: new MemoryBudget(), storage: new StorageBudget() };
+  return { memory: new MemoryBudget(), storage: new StorageBudget(), templateUpdates: new Map() };
 }

@@ -6,7 +6,7 @@ import type { PlanFinding } from '../../../contract/intent/plan.ts';
 import { reasonCodes } from '../../../contract/intent/reasonCodes.ts';
 import { HttpFailure } from '../../../http/httpFailure.ts';
 import type { PveParams } from '../../../pve/pveClient.ts';
-import { cloudInitParams, inspectUserData } from '../guest/cloudInit.ts';
+import { inspectUserData, snippetsOf } from '../guest/cloudInit.ts';
 import { blocked, warning } from '../preflight/findings.ts';
 import type { ClusterProbe } from '../probe/clusterProbe.ts';
 import { planFindingMessages } from './planFindingMessages.ts';
@@ -87,7 +87,7 @@ export async function snippetFindings(
   const field = 'cloud_init.user_data';
   const unknown = (message: string): PlanFinding => warning('snippet_unknown', message, field);
   const seenNames = new Set<string>();
-  for (const part of (cloudInitParams(settings).cicustom ?? '').split(',')) {
+  for (const part of (snippetsOf(settings) ?? '').split(',')) {
     const [, snippetType = '', volid, storage] = snippetPattern.exec(part) ?? [];
     // The message does not quote the text, because misplaced user data may contain secrets.
     if (volid === undefined || storage === undefined || seenNames.has(snippetType)) {

@@ -5,11 +5,12 @@ import type { ParsedDiff } from '../../../contract/intent/diff.ts';
 import type { PlanFinding } from '../../../contract/intent/plan.ts';
 import { reasonCodes } from '../../../contract/intent/reasonCodes.ts';
 import type { DesiredDevice } from '../guest/devices.ts';
+import { isFirmwareDisk } from '../guest/devices.ts';
 import { blocked, note, warning } from '../preflight/findings.ts';
 import type { ClusterFacts } from '../probe/clusterFacts.ts';
 import type { ClusterProbe } from '../probe/clusterProbe.ts';
 import { planFindingMessages } from './planFindingMessages.ts';
-import { fileFindings, type StorageBudget } from './storageFindings.ts';
+import { diskContent, fileFindings, type StorageBudget } from './storageFindings.ts';
 
 /** Plan checks for new disks. */
 
@@ -29,7 +30,7 @@ export async function newDiskFindings(
   { probe, facts, storage }: DiskContext,
 ): Promise<PlanFinding[]> {
   const field = disk.key === 'rootfs' ? 'rootfs' : 'disks';
-  const content = kind === 'lxc' ? 'rootdir' : 'images';
+  const content = diskContent(kind);
   const { source } = disk;
   const sizeOption = parsePropertyString(disk.options).pairs.get('size');
   if (sizeOption !== undefined)
@@ -50,11 +51,14 @@ export async function newDiskFindings(
         return [
           blocked('disk_without_storage', planFindingMessages.diskStorageMissing({ disk: disk.key }), field),
         ];
-      if (source.sizeGib === null)
+      if (source.sizeGib === null && source.image === undefined && !isFirmwareDisk(disk.key))
         return [blocked('disk_without_size', planFindingMessages.diskSizeMissing({ disk: disk.key }), field)];
       return [
         ...(await storage.add(probe, payload.node, source.storage, content, source.sizeGib, field)),
         ...(await formatFindings(disk, source.storage, probe)),
+        ...(source.image === undefined
+          ? []
+          : await fileFindings(probe, facts, payload.node, source.image, 'import', field)),
         ...backupFindings(disk),
       ];
     case 'cloudinit':
@@ -83,7 +87,8 @@ function backupFindings({ key, options }: DesiredDevice): PlanFinding[] {
   return [note('volume_not_backed_up', planFindingMessages.notBackedUp({ disk: key }), 'disks')];
 }
 
-async function formatFindings(
+/** Checks that a storage supports the format that a disk asks for. */
+export async function formatFindings(
   { key, options }: DesiredDevice,
   storage: string,
   probe: ClusterProbe,

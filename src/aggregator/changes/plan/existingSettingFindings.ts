@@ -1,50 +1,59 @@
 import { isDiskKey } from '../../../base/deviceKeys.ts';
+import type { GuestKind } from '../../../contract/intent/guestPayload.ts';
+import { fieldValue, type GuestConfigValues } from '../../../contract/intent/options/guestOptions.ts';
 import type { PlanFinding } from '../../../contract/intent/plan.ts';
-import type { PveParams } from '../../../pve/pveClient.ts';
+import { guestSize } from '../guest/guestChanges.ts';
 import { blocked, warning } from '../preflight/findings.ts';
 import { memoryConflicts } from '../preflight/settingConflicts.ts';
+import { optionFindingMessages } from './optionFindingMessages.ts';
 import { planFindingMessages } from './planFindingMessages.ts';
 
-/**
- * Finds existing or inherited settings that would make Proxmox reject the new ones.
- *
- * @param owner the guest or template that has the settings, such as "Guest 105"
- * @param params the new settings
- */
-export function existingSettingFindings(
-  kind: 'qemu' | 'lxc',
-  owner: string,
-  config: Readonly<Record<string, string>>,
-  params: PveParams,
-): PlanFinding[] {
-  if (kind === 'qemu') return vmSettingFindings(owner, config, params);
-  // Resized disks are not in `params`, and protection does not prevent resizing.
-  return config.protection === '1' && Object.keys(params).some((key) => isDiskKey(kind, key))
-    ? [blocked('guest_protected', planFindingMessages.protectedVolumes({ guest: owner }), 'disks')]
-    : [];
+interface ConfigChange {
+  readonly before: GuestConfigValues;
+  readonly after: GuestConfigValues;
+  /** The keys that the configuration call sets or removes. */
+  readonly written: ReadonlySet<string>;
 }
 
-function vmSettingFindings(
-  guest: string,
-  config: Readonly<Record<string, string>>,
-  params: PveParams,
-): PlanFinding[] {
+/**
+ * Finds settings that would make Proxmox reject the new ones, or the guest's next start.
+ *
+ * @param owner the guest or template that has the settings, such as "VM 105"
+ */
+export function existingSettingFindings(kind: GuestKind, owner: string, change: ConfigChange): PlanFinding[] {
+  return (kind === 'qemu' ? vmFindings : containerFindings)(owner, change);
+}
+
+function containerFindings(guest: string, { after, written }: ConfigChange): PlanFinding[] {
   const findings: PlanFinding[] = [];
-  const [balloon, vcpus] = [Number(config.balloon ?? 0), Number(config.vcpus ?? 0)];
-  if (params.memory !== undefined && balloon > Number(params.memory))
+  // Protection does not prevent resizing, which is a separate call.
+  if (after.protection === '1' && [...written].some((key) => isDiskKey('lxc', key)))
+    findings.push(blocked('guest_protected', planFindingMessages.protectedVolumes({ guest }), 'disks'));
+  if (written.has('features') && fieldValue('lxc', 'unprivileged', after) !== true)
+    findings.push(blocked('field_not_applied', optionFindingMessages.rootOnlyNesting(), 'nesting'));
+  return findings;
+}
+
+function vmFindings(guest: string, { before, after, written }: ConfigChange): PlanFinding[] {
+  const findings: PlanFinding[] = [];
+  const writes = (...keys: string[]): boolean => keys.some((key) => written.has(key));
+  const balloon = Number(after.balloon ?? 0);
+  if (writes('memory', 'balloon') && balloon > Number(fieldValue('qemu', 'memory_mib', after)))
     findings.push(
       blocked(
         'memory_below_balloon',
         planFindingMessages.memoryBelowBalloon({ guest, balloon }),
-        'memory_mib',
+        writes('memory') ? 'memory_mib' : 'balloon_mib',
       ),
     );
-  if (params.memory !== undefined)
-    findings.push(...memoryConflicts({ ...config, memory: String(params.memory) }));
-  const total = Number(config.sockets ?? 1) * Number(params.cores);
-  if (params.cores !== undefined && vcpus > total)
+  if (writes('memory', 'numa', 'sockets')) findings.push(...memoryConflicts(after));
+  const vcpus = Number(after.vcpus ?? 0);
+  const total = guestSize('qemu', after).vcpus ?? 0;
+  if (writes('cores', 'sockets', 'vcpus') && vcpus > total)
     findings.push(
       warning('cores_below_vcpus', planFindingMessages.coresBelowVcpus({ guest, vcpus, total }), 'cores'),
     );
+  if (writes('serial0') && fieldValue('qemu', 'serial_socket', before) === null)
+    findings.push(blocked('field_not_applied', optionFindingMessages.rootOnlySerial(), 'serial_socket'));
   return findings;
 }

@@ -20,13 +20,14 @@ export function expectationFindings(
 ): PlanFinding[] {
   if (expect === undefined || changes.length === 0) return [];
   const actual = editableSettings(kind, config);
-  const { disks = {}, devices = {}, boot_order: bootOrder, description, ...others } = expect;
+  const { disks = {}, devices = {}, options = {}, boot_order: bootOrder, description, ...others } = expect;
   const actualDevices = editableDevices(kind, config);
   const expected = { ...others, description: description?.trimEnd() };
   const changedFields = [
     ...(['name', 'description', 'onboot', 'cores', 'memory_mib'] as const).filter(
       (field) => expected[field] !== undefined && expected[field] !== actual[field],
     ),
+    ...Object.keys(options).filter((field) => actual.options?.[field] !== options[field]),
     ...Object.keys(disks).filter(
       (disk) => actual.disks.find(({ key }) => key === disk)?.size_gib !== disks[disk],
     ),

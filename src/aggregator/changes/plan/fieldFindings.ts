@@ -1,69 +1,66 @@
 import type { ParsedDiff } from '../../../contract/intent/diff.ts';
-import type { GuestPayload } from '../../../contract/intent/guestPayload.ts';
+import type { GuestKind, GuestPayload } from '../../../contract/intent/guestPayload.ts';
+import { optionOfField } from '../../../contract/intent/options/guestOptions.ts';
+import type { optionRows } from '../../../contract/intent/options/optionTable.ts';
 import type { PlanFinding } from '../../../contract/intent/plan.ts';
-import { cloudInitParams } from '../guest/cloudInit.ts';
+import { ipConfigOf } from '../guest/cloudInit.ts';
+import { desiredDisks, isClone } from '../guest/guestParams.ts';
 import { blocked } from '../preflight/findings.ts';
+import { optionFindingMessages } from './optionFindingMessages.ts';
 import { planFindingMessages } from './planFindingMessages.ts';
+import { resetFindings } from './resetFindings.ts';
 
 /** Finds payload fields that would have no effect. */
 
 type Field = keyof GuestPayload;
 type ChangeMode = 'create' | 'clone' | 'update';
 
-const commonFields: readonly Field[] = [
-  ...(['vmid', 'node', 'name', 'hostname', 'description', 'cores', 'memory_mib', 'memory'] as const),
-  ...(['disks', 'nics', 'tags', 'onboot', 'identity'] as const),
-];
+/** Where the fields that are not in the option table take effect. `create` builds a guest from scratch. */
+const scopes: Readonly<Record<Exclude<Field, keyof typeof optionRows>, FieldScope>> = {
+  vmid: {},
+  node: {},
+  hostname: {},
+  memory: {},
+  identity: {},
+  disks: {},
+  nics: {},
+  storage: {},
+  disk_gb: {},
+  cloud_init: {},
+  reset: {},
+  complete: {},
+  unmanaged: {},
+  pool: { modes: ['create', 'clone'] },
+  template: { modes: ['clone'] },
+  template_vmid: { modes: ['clone'] },
+  full_clone: { modes: ['clone'] },
+  iso: { kind: 'qemu', modes: ['create'] },
+  ostemplate: { kind: 'lxc', modes: ['create'] },
+  rootfs: { kind: 'lxc', modes: ['create'] },
+  password: { kind: 'lxc', modes: ['create'] },
+  disk_total_mb: { modes: ['clone', 'update'] },
+  cpu_total: { modes: ['update'] },
+  notes_title: { modes: ['update'] },
+  netbox_name: { modes: ['update'] },
+  netbox_tags: { modes: ['update'] },
+  add_tags: { modes: ['update'] },
+  remove_tags: { modes: ['update'] },
+  expect: { modes: ['update'] },
+  allow_pending: { modes: ['update'] },
+};
 
-/** Fields that carry values in NetBox's representation. */
-const netBoxFields: readonly Field[] = ['cpu_total', 'notes_title', 'netbox_name', 'netbox_tags'];
+interface FieldScope {
+  readonly kind?: GuestKind;
+  readonly modes?: readonly ChangeMode[];
+}
 
-/** Fields that refer to the settings that a guest already has. */
-const editFields: readonly Field[] = ['add_tags', 'remove_tags', 'expect'];
-
-/** Additional fields that take effect, by guest type and kind of change. `create` builds a guest from scratch. */
-const effectiveFields: Readonly<Record<ParsedDiff['kind'], Readonly<Record<ChangeMode, readonly Field[]>>>> =
-  {
-    qemu: {
-      create: [
-        'storage',
-        'disk_gb',
-        'iso',
-        'cpu_type',
-        'os_type',
-        'bios',
-        'machine',
-        'boot_order',
-        'cloud_init',
-      ],
-      clone: ['template_vmid', 'full_clone', 'storage', 'disk_gb', 'disk_total_mb', 'cloud_init'],
-      update: [
-        'storage',
-        'disk_gb',
-        'disk_total_mb',
-        ...netBoxFields,
-        ...editFields,
-        'allow_pending',
-        'boot_order',
-        'cloud_init',
-      ],
-    },
-    lxc: {
-      create: [
-        'swap',
-        'storage',
-        'disk_gb',
-        'ostemplate',
-        'rootfs',
-        'unprivileged',
-        'nesting',
-        'password',
-        'cloud_init',
-      ],
-      clone: ['swap', 'template_vmid', 'full_clone', 'storage', 'disk_gb', 'disk_total_mb'],
-      update: ['swap', 'storage', 'disk_gb', 'disk_total_mb', ...netBoxFields, ...editFields],
-    },
-  };
+function takesEffect(field: Field, kind: GuestKind, mode: ChangeMode): boolean {
+  const scope: FieldScope | undefined = Reflect.get(scopes, field);
+  if (scope === undefined) return optionOfField(kind, field) !== undefined;
+  // A container gets its SSH keys when its root disk is unpacked.
+  if (field === 'cloud_init' && kind === 'lxc') return mode === 'create';
+  return (scope.kind ?? kind) === kind && scope.modes?.includes(mode) !== false;
+}
 
 const noEffectMessages = {
   qemu: {
@@ -89,8 +86,7 @@ export function fieldFindings({
   isEnsure,
 }: Pick<ParsedDiff, 'op' | 'kind' | 'payload' | 'isEnsure'>): PlanFinding[] {
   if (op === 'delete') return [];
-  const mode: ChangeMode =
-    op === 'update' ? 'update' : payload.template_vmid === undefined ? 'create' : 'clone';
+  const mode: ChangeMode = op === 'update' ? 'update' : isClone(payload) ? 'clone' : 'create';
   const has = (field: Field): boolean => payload[field] !== undefined;
   const findings: PlanFinding[] = [];
   const reportIgnored = (field: string, message: string): void => {
@@ -99,13 +95,19 @@ export function fieldFindings({
   const reportOverridden = (field: Field, other: Field): void =>
     reportIgnored(field, planFindingMessages.fieldOverridden({ field, other }));
   for (const field of Object.keys(payload) as Field[])
-    if (
-      has(field) &&
-      !(isEnsure && field === 'allow_pending') &&
-      !commonFields.includes(field) &&
-      !effectiveFields[kind][mode].includes(field)
-    )
+    if (has(field) && !(isEnsure && field === 'allow_pending') && !takesEffect(field, kind, mode))
       reportIgnored(field, noEffectMessages[kind][mode]({ field }));
+
+  findings.push(...resetFindings({ kind, payload }));
+  for (const [field, value] of Object.entries(payload))
+    if (value !== undefined && optionOfField(kind, field)?.schema.safeParse(value).success === false)
+      reportIgnored(
+        field,
+        (kind === 'qemu' ? optionFindingMessages.invalidForVm : optionFindingMessages.invalidForContainer)({
+          field,
+        }),
+      );
+  if (has('template') && has('template_vmid')) reportOverridden('template', 'template_vmid');
 
   const checkConflict = (field: Field, other: Field): void => {
     if (has(field) && has(other) && payload[field] !== payload[other])
@@ -126,23 +128,19 @@ export function fieldFindings({
       'remove_tags',
       planFindingMessages.fieldConflict({ field: 'remove_tags', other: 'add_tags' }),
     );
-  // Proxmox lets only root@pam set the features of a privileged container.
-  if (payload.nesting === true && payload.unprivileged === false)
-    reportIgnored('nesting', planFindingMessages.fieldConflict({ field: 'nesting', other: 'unprivileged' }));
   if (has('notes_title') && has('description')) reportOverridden('notes_title', 'description');
 
   // The default storage applies only to disks that specify no storage of their own.
-  const usesDefaultStorage = (payload.disks ?? []).some(
-    (disk) => disk.storage === undefined && (disk.size !== undefined || disk.size_gib !== undefined),
+  const usesDefaultStorage = desiredDisks(kind, { ...payload, disk_gb: undefined }).some(
+    ({ source }) => source?.kind === 'new' && source.isDefault,
   );
   const isStorageUsed =
     usesDefaultStorage ||
     (kind === 'qemu' && mode === 'create' && has('disk_gb') && !has('disks')) ||
     (kind === 'lxc' && mode === 'create') ||
     (mode === 'clone' && payload.full_clone !== false);
-  if (has('storage') && effectiveFields[kind][mode].includes('storage') && !isStorageUsed)
-    reportIgnored('storage', planFindingMessages.storageUnused());
-  if (has('disk_gb') && effectiveFields[kind][mode].includes('disk_gb')) {
+  if (has('storage') && !isStorageUsed) reportIgnored('storage', planFindingMessages.storageUnused());
+  if (has('disk_gb')) {
     if (kind === 'qemu' && has('disks')) reportOverridden('disk_gb', 'disks');
     if (kind === 'lxc' && has('rootfs')) reportOverridden('disk_gb', 'rootfs');
     else if (kind === 'lxc' && mode === 'create' && !has('storage'))
@@ -154,7 +152,7 @@ export function fieldFindings({
     const hasSeparateFields = Object.keys(parts).length > 0;
     if (ipconfig0 !== undefined && hasSeparateFields)
       reportIgnored('cloud_init.network', planFindingMessages.ipConfigOverrides());
-    else if (ipconfig0 === undefined && !Object.hasOwn(cloudInitParams({ network }), 'ipconfig0'))
+    else if (ipconfig0 === undefined && ipConfigOf(network) === undefined)
       reportIgnored('cloud_init.network', planFindingMessages.networkWithoutAddress());
     else if (parts.gw !== undefined && parts.gateway !== undefined && parts.gw !== parts.gateway)
       reportIgnored(

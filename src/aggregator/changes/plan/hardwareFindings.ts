@@ -22,9 +22,7 @@ export function newHardwareFindings(
   isArm: boolean,
 ): PlanFinding[] {
   const { node } = payload;
-  const findings = bootOrderFindings(payload, params);
-  if (payload.bios === 'ovmf' && params.efidisk0 === undefined)
-    findings.push(warning('efi_disk_missing', planFindingMessages.efiDiskMissing(), 'bios'));
+  const findings: PlanFinding[] = [];
   const volume = payload.iso ?? payload.ostemplate ?? '';
   if ((isArm ? /\/.*(?:amd64|x86|x64)/i : /\/.*(?:arm64|aarch64)/i).test(volume))
     findings.push(
@@ -52,7 +50,7 @@ export async function changedHardwareFindings(
   params: PveParams,
   probe: ClusterProbe,
 ): Promise<PlanFinding[]> {
-  const findings = bootOrderFindings(payload, { ...next, ...params });
+  const findings: PlanFinding[] = [];
   const order = bootOrderOf(live);
   const appended: string[] = [];
   for (const key of Object.keys(params).filter((name) => isDiskKey(kind, name))) {
@@ -79,7 +77,11 @@ export async function changedHardwareFindings(
   ];
 }
 
-function bootOrderFindings({ boot_order: order = [] }: GuestPayload, config: PveParams): PlanFinding[] {
+/** Checks that a VM has each device of its new boot order. */
+export function bootOrderFindings(
+  { boot_order: order = [] }: GuestPayload,
+  config: PveParams,
+): PlanFinding[] {
   return order.flatMap((key, index) => {
     if (!(key in config))
       return blocked('boot_device_missing', planFindingMessages.bootDeviceMissing({ key }), 'boot_order');

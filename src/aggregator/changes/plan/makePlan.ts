@@ -17,8 +17,8 @@ import type { IntentCluster } from '../clusterAccess.ts';
 import { adviceForFailedRead } from '../clusterUnreadable.ts';
 import type { PreviewSources } from '../consequences/proposal.ts';
 import { deviceFindings } from '../guest/deviceRules.ts';
-import { desiredName } from '../guest/guestParams.ts';
 import { networkFindings } from '../guest/networkValidation.ts';
+import { desiredName } from '../guest/optionChanges.ts';
 import { blockedChange, type PreparedChange } from '../guest/preparedChange.ts';
 import { type IntentActor, permissionFor } from '../intentActor.ts';
 import { type IntentSettings, writeBlocker } from '../intentSettings.ts';
@@ -30,6 +30,7 @@ import { ClusterProbe } from '../probe/clusterProbe.ts';
 import { createBudgets, type PlanBudgets } from './budgets.ts';
 import { fieldFindings } from './fieldFindings.ts';
 import { harmfulValueFindings } from './harmfulValues.ts';
+import { withoutHiddenValues } from './hiddenValues.ts';
 import { planFindingMessages } from './planFindingMessages.ts';
 import { diffsHash, planHash } from './planHash.ts';
 import { prepareCreate } from './prepareCreate.ts';
@@ -99,7 +100,7 @@ export async function makePlan(
       });
     parsed = parsed.map((diff) => withResolvedNode(diff, facts));
     await forEachBounded(parsed, maxConcurrentEntries, async (diff) => {
-      if (!('problem' in diff)) entries.set(diff.index, await resolveEntry(diff, probe, context.wasDeleted));
+      if (!('problem' in diff)) entries.set(diff.index, await resolveForCaller(diff, probe, context));
     });
     prefetch(
       [...entries.values()].flatMap(({ diff, settled }) => (settled === undefined ? diff : [])),
@@ -139,6 +140,20 @@ export async function makePlan(
       quorate,
     ),
   };
+}
+
+/** A caller who may not make a change learns no more from its plan than from a read-only plan. */
+async function resolveForCaller(
+  diff: ParsedDiff,
+  probe: ClusterProbe,
+  { actor, wasDeleted }: PlanContext,
+): Promise<ResolvedEntry> {
+  const exists = (await probe.facts()).guests.has(diff.payload.vmid);
+  if (actor.has(permissionFor(exists ? 'update' : diff.op, diff.kind)))
+    return resolveEntry(diff, probe, wasDeleted);
+  const visible = withoutHiddenValues(diff, actor);
+  const entry = await resolveEntry(visible.diff, probe, wasDeleted);
+  return { ...entry, unapplied: [...(entry.unapplied ?? []), ...visible.findings] };
 }
 
 function withFindings(change: PlannedChange, findings: readonly PlanFinding[]): PlannedChange {
@@ -239,10 +254,9 @@ async function prepare(
   const prepared =
     entry?.settled ??
     (await prepareChange(diff, probe, budgets, context.settings.warnPlaintextPassword, request));
-  if (earlyFindings.length === 0) return prepared;
   return {
     ...prepared,
-    findings: [...earlyFindings, ...prepared.findings],
+    findings: [...earlyFindings, ...prepared.findings, ...(entry?.unapplied ?? [])],
     // A blocked field was not compared, so the change cannot count as a no-op.
     isNoOp: prepared.isNoOp && earlyFindings.every(({ verdict }) => verdict !== 'blocked'),
   };

@@ -46,7 +46,7 @@ export const planFindingMessages = defineMessages('planFinding', {
     '{key} inherits bridge {bridge} from the template. {node} does not have this bridge, so the guest will not start there. Set another bridge under nics.',
 
   cloudInitForContainer:
-    'Containers use only the SSH keys from cloud_init. The other settings have no effect.',
+    'Containers use only the SSH keys from cloud_init. The other settings have no effect. Put dns_servers and search_domain at the top of the entry.',
   plainTextUserDataPassword:
     'The user data contains a plaintext password ({paths}). Use a hash or a public key instead.',
   plainTextRootPassword: 'The root password is sent in plain text. Use a public key instead.',
@@ -68,7 +68,8 @@ export const planFindingMessages = defineMessages('planFinding', {
   newDiskAsCdrom: '{disk}: a new disk cannot be a CD/DVD drive. Remove media=cdrom.',
   diskStorageMissing: 'No storage is specified for {disk}. Specify a storage.',
   diskSizeMissing: 'The size of {disk} is missing or invalid. Specify it in GiB.',
-  existingVolume: '{disk}: a plan cannot attach the existing volume {volume}. Attach it in Proxmox.',
+  existingVolume:
+    '{disk}: a plan cannot attach the existing volume {volume}. Attach it in Proxmox. Only root@pam can attach a path of the host.',
   notBackedUp: 'Backups will not include {disk}. To include it, set the backup option to true.',
   notReplicable:
     '{disk}: {guest} is replicated, but {storage} does not support replication. Choose ZFS or shared storage, or set replicate: false.',
@@ -98,8 +99,6 @@ export const planFindingMessages = defineMessages('planFinding', {
   alreadyDeleted: 'The guest no longer exists. This entry can be removed.',
   deletedAndReused:
     'The guest of this entry no longer exists. VMID {vmid} now belongs to {guest}, which is left alone. Remove the entry, or add the "identity" of that guest to delete it too.',
-  fixedFieldDiffers:
-    '{field} is {live} on {guest}, and a document can set it only for a new guest. Change it in Proxmox, or in the document.',
   vmidTakenByHiddenGuest:
     'VMID {vmid} is used by a guest that the API token cannot see. Choose another VMID.',
   nameMissing: 'A name is required for a new guest.',
@@ -108,6 +107,10 @@ export const planFindingMessages = defineMessages('planFinding', {
     'A container with mount points also needs an explicit root disk. Set storage and disk_gb.',
 
   templateMissing: 'No template has VMID {vmid}, or it is not visible to the API token.',
+  templateNameMissing: 'No template is named {name}. Available templates: {available}.',
+  noTemplates:
+    'No template is named {name}, and the API token sees no other template of this type. Create it first.',
+  templateNameAmbiguous: 'Several templates are named {name} ({vmids}). Use template_vmid instead.',
   templateNodeUnknown: 'Proxmox did not report which node template {guest} is on.',
   templateUnreadable: 'Cannot read template {guest}: {error}.',
   notATemplate: '{guest} is not a template. Convert it first.',
@@ -118,13 +121,11 @@ export const planFindingMessages = defineMessages('planFinding', {
   templateOnLocalStorage:
     '{disk} of template {guest} is on {storage}, which is local to {source} and not accessible from {node}. Create the guest on {source}.',
   cloneTargetNotShared:
-    'Cloning to another node requires shared storage, but {storage} is local to {node}. Create the guest on {source}, or choose a shared storage.',
+    '{storage} is local to {node}, and this copy cannot be made on {source} and migrated there. Create the guest on {source}, or choose a shared storage.',
   cloneStorageMissingOnSource:
     'Storage {storage} is not available on {source}, where template {guest} is located. Choose a storage that is available on both nodes.',
   templateDiskAmbiguous:
     'Cannot determine which disk of template {guest} the size applies to. Specify the size under disks.',
-  diskFromTemplate:
-    '{disk} is inherited from the template and can only be resized with size_gib. Use another key for a new disk.',
 
   guestMissing:
     'VMID {vmid} was not found. It may have been deleted, or it might not be visible to the API token.',
@@ -137,19 +138,20 @@ export const planFindingMessages = defineMessages('planFinding', {
   updatesTemplate: '{guest} is a template. Future clones will inherit the change.',
   templateDiskNotResizable:
     'The disks of a template cannot be resized. Resize the disks of its clones instead.',
-  requiresStop: 'Cannot change {keys} while the guest is {status}. Shut it down, then create a new plan.',
+  requiresStop:
+    'Cannot change {keys} while the guest is {status}. Shut it down, or set allow_pending to save the change for its next start.',
   savedAsPending:
-    'The VM is running, so {key} will be saved as a pending change. It will take effect when the VM is stopped and started, or rebooted through Proxmox.',
+    'The guest is running, so {key} will be saved as a pending change. It will take effect when the guest is stopped and started, or rebooted through Proxmox.',
   memoryHotplugged: 'The VM has memory hotplug enabled, so Proxmox will change its memory immediately.',
   changedSinceEdit:
     '{guest} has changed since you started editing it ({fields}). Nothing was overwritten. Check its current settings, then edit it again.',
   coresBelowVcpus:
-    '{guest} will fail to start because its vCPU count ({vcpus}) exceeds the new total number of cores ({total}). Reduce its vCPU count in Proxmox.',
+    '{guest} will fail to start because its vCPU count ({vcpus}) exceeds the new total number of cores ({total}). Reduce vcpus, or add cores.',
   alreadyPending: '{keys} {count:is|are} already saved and will take effect the next time the guest starts.',
   haMembershipUnknown: 'Proxmox did not report whether the guest is managed by HA.',
   pendingValue: '{current} ({pending} after the next start)',
   memoryBelowBalloon:
-    '{guest} has a minimum memory (balloon) of {balloon} MiB, which exceeds the new memory size. Lower the minimum in Proxmox first.',
+    '{guest} has a minimum memory (balloon) of {balloon} MiB, which exceeds the new memory size. Lower balloon_mib, or choose more memory.',
   protectedVolumes:
     '{guest} is protected, so Proxmox does not allow changes to its volumes. Disable protection first.',
 

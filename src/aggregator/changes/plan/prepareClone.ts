@@ -1,317 +1,237 @@
-import { isDiskKey } from '../../../base/deviceKeys.ts';
+import { isDiskKey, isVolumeKey } from '../../../base/deviceKeys.ts';
 import { holdsGuestData, isOnStorage, parseDisk, parseDisks, sizeGibOf } from '../../../base/guestDisk.ts';
 import { guestLabel } from '../../../contract/guestName.ts';
 import type { ParsedDiff } from '../../../contract/intent/diff.ts';
-import type { PlanFinding } from '../../../contract/intent/plan.ts';
+import type { GuestKind } from '../../../contract/intent/guestPayload.ts';
+import type { GuestConfigValues } from '../../../contract/intent/options/guestOptions.ts';
+import type { PlanChange, PlanFinding } from '../../../contract/intent/plan.ts';
 import { reasonCodes } from '../../../contract/intent/reasonCodes.ts';
-import { HttpFailure } from '../../../http/httpFailure.ts';
 import { guestPath } from '../../../pve/api/paths.ts';
-import type { PveParams } from '../../../pve/pveClient.ts';
-import { changeServiceMessages } from '../changeServiceMessages.ts';
 import { withBootDisk } from '../guest/bootDisk.ts';
-import { mergeCloudInit } from '../guest/cloudInit.ts';
-import { duplicateDeviceFindings } from '../guest/duplicateDevices.ts';
-import { planDiskChange } from '../guest/existingDisk.ts';
-import { guestSize, parseMemoryMib } from '../guest/guestChanges.ts';
-import { cloneParams, desiredDisks, settingParams } from '../guest/guestParams.ts';
-import { configMethod, type GuestSize, type PreparedCall } from '../guest/preparedChange.ts';
-import { resizeCalls } from '../guest/resizeCalls.ts';
+import { ipConfigOf } from '../guest/cloudInit.ts';
+import { sourceOf } from '../guest/devices.ts';
+import { changesOf, type GuestChanges, guestChanges, guestSize } from '../guest/guestChanges.ts';
+import { desiredDisks, desiredNics } from '../guest/guestParams.ts';
+import type { PreparedChange } from '../guest/preparedChange.ts';
+import { toUpdate } from '../guest/toUpdate.ts';
+import { updateCalls } from '../guest/updateCalls.ts';
 import { cloneSourceFindings } from '../preflight/diskAccessFindings.ts';
 import { blocked } from '../preflight/findings.ts';
 import { machineFindings } from '../preflight/machineFindings.ts';
-import { tagFindings } from '../preflight/tagFindings.ts';
-import type { ClusterFacts } from '../probe/clusterFacts.ts';
 import type { ClusterProbe } from '../probe/clusterProbe.ts';
 import { inheritedBridgeFindings } from './bridgeFindings.ts';
 import type { PlanBudgets } from './budgets.ts';
-import { driveFindings } from './cloudInitFindings.ts';
-import { newDiskFindings } from './diskFindings.ts';
-import { existingSettingFindings } from './existingSettingFindings.ts';
+import { checkUpdate, type SettingsContext } from './checkSettings.ts';
+import { type CloneCopy, cloneParams, copiedConfig, onOtherStorage, planCopy } from './cloneCopy.ts';
+import { formatFindings } from './diskFindings.ts';
 import { cpuFindings } from './nodeFindings.ts';
 import { planFindingMessages } from './planFindingMessages.ts';
+import { readTemplate, type Template } from './readTemplate.ts';
+import { diskContent } from './storageFindings.ts';
 
 /** Plans the cloning of a guest from a template. */
 
-interface PreparedClone {
-  readonly findings: readonly PlanFinding[];
-  readonly calls: readonly PreparedCall[];
-  readonly resolvedDiff: ParsedDiff;
-  /** All settings of the new guest, for display. */
-  readonly params: PveParams;
-  readonly size?: GuestSize;
-  readonly templateDigest: string;
-}
-
-interface Template {
-  readonly kind: ParsedDiff['kind'];
-  readonly name: string | null;
-  readonly vmid: number;
-  readonly node: string;
-  readonly lock: string | null;
-  readonly config: Awaited<ReturnType<ClusterProbe['guestConfig']>>;
-}
-
-interface CloneContext {
-  readonly diff: ParsedDiff;
-  readonly template: Template;
-  readonly probe: ClusterProbe;
-  readonly facts: ClusterFacts;
-  readonly budgets: PlanBudgets;
-}
+type PreparedClone = Pick<
+  PreparedChange,
+  | 'findings'
+  | 'changes'
+  | 'calls'
+  | 'resolvedDiff'
+  | 'size'
+  | 'plannedConfig'
+  | 'relocation'
+  | 'templateUpdate'
+> & { readonly templateDigest: string };
 
 /** Size of a cloud-init drive, GiB. */
 const cloudInitGib = 4 / 1024;
 
 /**
- * Checks a clone and prepares its calls. The clone inherits the template's settings. Those from the payload are
- * applied after the copy, so a rejection at that point would leave an incomplete guest. Rejects with `HttpFailure`
- * when the cluster cannot be read.
+ * Checks a clone, which is a copy followed by an ordinary update. The update is checked against the predicted copy,
+ * because a later rejection would leave an incomplete guest. Rejects with `HttpFailure` when the cluster cannot be read.
  */
 export async function prepareClone(
   diff: ParsedDiff,
-  templateVmid: number,
   probe: ClusterProbe,
-  facts: ClusterFacts,
   budgets: PlanBudgets,
 ): Promise<PreparedClone> {
   const { kind, payload } = diff;
-  const template = await readTemplate(kind, templateVmid, probe, facts);
-  if (!('config' in template))
-    return { findings: [template], calls: [], resolvedDiff: diff, params: {}, templateDigest: '' };
-  const { config, lock } = template;
-  const context: CloneContext = { diff, template, probe, facts, budgets };
-  const findings: PlanFinding[] = [];
-  if (lock !== null)
-    findings.push(
-      blocked(
-        'template_locked',
-        planFindingMessages.templateLocked({ guest: guestLabel(template), lock }),
-        'template_vmid',
-      ),
-    );
-  if (
-    payload.full_clone === false &&
-    (await probe.supportsLinkedClone(template.node, kind, templateVmid)) === false
-  )
-    findings.push(
-      blocked(
-        'linked_clone_not_supported',
-        planFindingMessages.linkedCloneUnsupported({ guest: guestLabel(template) }),
-        'full_clone',
-      ),
-    );
-  const inheritedMemoryMib = parseMemoryMib(config.values.memory ?? '');
-  if ((payload.memory_mib ?? payload.memory) === undefined && Number.isFinite(inheritedMemoryMib))
-    findings.push(...(await budgets.memory.add(probe, payload.node, inheritedMemoryMib)));
-  findings.push(
-    ...otherNodeFindings(context),
-    ...(await copySpaceFindings(context)),
-    ...(await cloneSourceFindings(probe, template.node, config.values)),
-  );
-  const base = guestPath(template.node, kind, templateVmid);
-  const resolvedDiff = withBootDisk(diff, config.values);
-  if (resolvedDiff === null)
-    findings.push(
+  const facts = await probe.facts();
+  const stored = await readTemplate(diff, probe, facts);
+  if ('code' in stored) return refusedClone(stored);
+  const templateUpdate = budgets.templateUpdates.get(stored.vmid);
+  const template =
+    templateUpdate === undefined
+      ? stored
+      : { ...stored, config: guestChanges(templateUpdate, stored.config).config };
+  const owner = guestLabel(template);
+  const sized = withBootDisk(diff, template.config);
+  if (sized === null)
+    return refusedClone(
       blocked(
         reasonCodes.diskAmbiguous,
-        planFindingMessages.templateDiskAmbiguous({ guest: guestLabel(template) }),
+        planFindingMessages.templateDiskAmbiguous({ guest: owner }),
         'disk_gb',
       ),
     );
-  const disks = desiredDisks(kind, resolvedDiff?.payload ?? { ...payload, disk_gb: undefined });
-  const { added, resized } = await planDisks(context, disks, findings);
-  const overrides = { ...settingParams(kind, payload), ...added };
-  // Unlike its snippets, the addresses of a template must not be passed on to every clone.
-  if (typeof overrides.cicustom === 'string')
-    overrides.cicustom = mergeCloudInit(
-      'cicustom',
-      config.values.cicustom,
-      overrides.cicustom,
-      payload.cloud_init,
-    );
-  const mergedConfig = { ...config.values, ...overrides };
-  findings.push(
-    ...duplicateDeviceFindings(kind, mergedConfig),
-    ...driveFindings(diff, mergedConfig),
-    ...(kind === 'qemu' ? cpuFindings(facts, payload.node, mergedConfig) : []),
-    ...(await machineFindings(probe, payload.node, config.values.machine)),
-    ...(await inheritedBridgeFindings(config.values, overrides, payload.node, probe)),
-    ...existingSettingFindings(kind, guestLabel(template), config.values, overrides),
-    ...(await tagFindings(config.values.tags, overrides.tags, probe)),
-  );
-  const calls: PreparedCall[] = [
-    { method: 'POST', path: `${base}/clone`, params: cloneParams(diff), existingConfig: config.values },
+  const copy = planCopy(sized, template, facts);
+  if ('code' in copy) return refusedClone(copy);
+
+  const config = copiedConfig(diff, template, copy);
+  const state = { live: config, next: config, digest: null };
+  const isLinked = payload.full_clone === false;
+  const space = { kind, isLinked, probe, budgets };
+  const findings = [
+    ...(await templateFindings(template, isLinked, probe)),
+    ...(await spaceFindings(config, copy.node, space)),
   ];
-  if (Object.keys(overrides).length > 0)
-    calls.push({
-      method: configMethod(kind, overrides),
-      path: `${guestPath(payload.node, kind, payload.vmid)}/config`,
-      params: overrides,
-    });
-  calls.push(...resizeCalls({ node: payload.node, kind, vmid: payload.vmid }, resized));
-  const sizes = [...resized].map(([key, sizeGib]) => [key, `size=${sizeGib}G`]);
+  const update = updateOfCopy(sized, copy, config);
+  const checked = await checkUpdate(update, state, { owner, node: payload.node, probe, budgets });
+  // One finding about a storage is enough.
+  findings.push(...checked.findings.filter(({ code }) => !findings.some((earlier) => earlier.code === code)));
+  const plannedConfig = Object.fromEntries(
+    Object.entries(checked.config).map(([key, value]) => [
+      key,
+      isDiskKey(kind, key) ? onOtherStorage(value, copy.storage, copy.relocation?.storage) : value,
+    ]),
+  );
+  if (copy.relocation !== undefined) {
+    const isLocal = (value: string): boolean =>
+      !facts.storages.some(({ storage, shared }) => shared && value.startsWith(`${storage}:`));
+    const moved = Object.fromEntries(Object.entries(plannedConfig).filter(([, value]) => isLocal(value)));
+    findings.push(...(await spaceFindings(moved, payload.node, space)));
+  }
+  for (const disk of desiredDisks(kind, update.payload)) {
+    const { storage } = parseDisk(disk.key, config[disk.key] ?? '');
+    if (storage !== null) findings.push(...(await formatFindings(disk, storage, probe)));
+  }
+  const size = guestSize(kind, plannedConfig);
+  if ((payload.memory_mib ?? payload.memory) === undefined)
+    findings.push(...(await budgets.memory.add(probe, payload.node, size.memoryBytes / 1024 ** 2)));
+  findings.push(...(await inheritedFindings(diff, checked, probe)));
+  const params = cloneParams(diff, copy);
   return {
     findings,
-    calls,
-    resolvedDiff: resolvedDiff ?? diff,
-    params: { ...cloneParams(diff), template: templateVmid, ...overrides, ...Object.fromEntries(sizes) },
-    size: guestSize(kind, mergedConfig),
-    templateDigest: config.digest ?? JSON.stringify(config.values),
+    changes: [
+      ...changesOf({ ...params, template: template.vmid }),
+      ...checked.changes.map((change) => describeChange(change, config)),
+    ],
+    calls: [
+      {
+        method: 'POST',
+        path: `${guestPath(template.node, kind, template.vmid)}/clone`,
+        params,
+        existingConfig: template.config,
+      },
+      ...updateCalls(update, checked, state),
+    ],
+    resolvedDiff: { ...update, op: 'create' },
+    size,
+    plannedConfig,
+    ...(copy.relocation && { relocation: copy.relocation }),
+    ...(templateUpdate && { templateUpdate }),
+    templateDigest: template.digest,
   };
 }
 
-/** Returns the template, or the finding that rules it out. */
-async function readTemplate(
-  kind: ParsedDiff['kind'],
-  vmid: number,
+function refusedClone(finding: PlanFinding): PreparedClone {
+  return { findings: [finding], changes: [], calls: [], templateDigest: '' };
+}
+
+/** Returns the update of the copy, on the node and the storage where it is made. */
+function updateOfCopy(diff: ParsedDiff, copy: CloneCopy, config: GuestConfigValues): ParsedDiff {
+  const update = toUpdate(diff, copy.node, config);
+  const payload = { ...update.payload };
+  const ipconfig0 = ipConfigOf(payload.cloud_init?.network ?? {});
+  // Unlike its other settings, the addresses of a template must not be passed on to every clone.
+  if (ipconfig0 !== undefined) payload.cloud_init = { ...payload.cloud_init, network: { ipconfig0 } };
+  const finalStorage = copy.relocation?.storage;
+  if (finalStorage === undefined || copy.storage === undefined) return { ...update, payload };
+  const { storage } = copy;
+  if (payload.storage === finalStorage) payload.storage = storage;
+  payload.disks = payload.disks?.map((disk) => ({
+    ...disk,
+    ...(disk.storage === finalStorage && { storage }),
+    ...(disk.value !== undefined && { value: onOtherStorage(disk.value, finalStorage, storage) }),
+  }));
+  return { ...update, payload };
+}
+
+/** A new guest has no earlier values, except for those that it does not keep. The name of a copied volume is only a guess. */
+function describeChange({ key, before, after }: PlanChange, copy: GuestConfigValues): PlanChange {
+  if (after === null) return { key, before, after };
+  const { volume, storage, role } = parseDisk(key, isVolumeKey(key) ? (copy[key] ?? '') : '');
+  return {
+    key,
+    before: null,
+    after: storage === null || role === 'cdrom' ? after : after.replace(volume, storage),
+  };
+}
+
+async function templateFindings(
+  template: Template,
+  isLinked: boolean,
   probe: ClusterProbe,
-  facts: ClusterFacts,
-): Promise<Template | PlanFinding> {
-  const unusable = (code: string, message: string): PlanFinding => blocked(code, message, 'template_vmid');
-  const template = facts.guests.get(vmid);
-  if (template === undefined)
-    return unusable('template_missing', planFindingMessages.templateMissing({ vmid }));
-  if (template.kind !== kind)
-    return unusable(
-      reasonCodes.templateTypeMismatch,
-      (template.kind === 'lxc' ? changeServiceMessages.guestIsContainer : changeServiceMessages.guestIsVm)({
-        vmid,
-      }),
-    );
-  if (template.node === null)
-    return unusable(
-      'template_node_unknown',
-      planFindingMessages.templateNodeUnknown({ guest: guestLabel(template) }),
-    );
-  let config: Template['config'];
-  try {
-    config = await probe.guestConfig(template.node, kind, vmid);
-  } catch (error) {
-    const reason = error instanceof HttpFailure ? error.message : changeServiceMessages.unexpectedError();
-    return unusable(
-      'template_unreadable',
-      planFindingMessages.templateUnreadable({ guest: guestLabel(template), error: reason }),
-    );
-  }
-  // The resource list lacks the template flag for a node that reports no metrics.
-  if (!template.template && config.values.template !== '1')
-    return unusable(
-      'template_not_a_template',
-      planFindingMessages.notATemplate({ guest: guestLabel(template) }),
-    );
-  return { ...template, node: template.node, lock: config.values.lock ?? template.lock, config };
-}
-
-/** Checks that the storages allow a clone to another node than the template's. */
-function otherNodeFindings({ diff: { kind, payload }, template, facts }: CloneContext): PlanFinding[] {
+): Promise<PlanFinding[]> {
+  const { kind, node, vmid, lock } = template;
+  const guest = guestLabel(template);
   const findings: PlanFinding[] = [];
-  const isOtherNode = template.node !== payload.node;
-  const isShared = (storage: string, node: string): boolean =>
-    facts.storages.some(
-      (candidate) => candidate.storage === storage && candidate.node === node && candidate.shared,
+  if (lock !== null)
+    findings.push(
+      blocked('template_locked', planFindingMessages.templateLocked({ guest, lock }), 'template_vmid'),
     );
-  // For a VM, Proxmox checks every drive, including ISO images and cloud-init. For a container, it checks only the
-  // target storage.
-  const shouldCheckSourceStorage = isOtherNode && (kind === 'qemu' || payload.storage === undefined);
-  for (const { key, storage } of shouldCheckSourceStorage ? parseDisks(template.config.values) : []) {
-    if (isDiskKey(kind, key) && storage !== null && !isShared(storage, template.node))
-      findings.push(
-        blocked(
-          'template_not_reachable',
-          planFindingMessages.templateOnLocalStorage({
-            disk: key,
-            guest: guestLabel(template),
-            storage,
-            source: template.node,
-            node: payload.node,
-          }),
-          'template_vmid',
-        ),
-      );
-  }
-  if (isOtherNode && payload.storage !== undefined && !isShared(payload.storage, payload.node))
+  if (isLinked && (await probe.supportsLinkedClone(node, kind, vmid)) === false)
     findings.push(
       blocked(
-        'clone_target_not_shared',
-        planFindingMessages.cloneTargetNotShared({
-          storage: payload.storage,
-          node: payload.node,
-          source: template.node,
-        }),
-        'storage',
+        'linked_clone_not_supported',
+        planFindingMessages.linkedCloneUnsupported({ guest }),
+        'full_clone',
       ),
     );
-  // The template's node performs the copy, so it also needs the target storage.
-  else if (isOtherNode && payload.storage !== undefined && !isShared(payload.storage, template.node))
-    findings.push(
-      blocked(
-        'storage_unknown',
-        planFindingMessages.cloneStorageMissingOnSource({
-          guest: guestLabel(template),
-          source: template.node,
-          storage: payload.storage,
-        }),
-        'storage',
-      ),
-    );
-  return findings;
+  return [...findings, ...(await cloneSourceFindings(probe, node, template.config))];
 }
 
-/** Adds the copied volumes to the storage budget. */
-async function copySpaceFindings({ diff, template, probe, budgets }: CloneContext): Promise<PlanFinding[]> {
-  const { kind, payload } = diff;
+/** Checks the settings that the update leaves as the template has them against the clone's node. */
+async function inheritedFindings(
+  { kind, payload }: ParsedDiff,
+  { config, params }: GuestChanges,
+  probe: ClusterProbe,
+): Promise<PlanFinding[]> {
+  const { node } = payload;
+  const ownBridges = Object.fromEntries(
+    desiredNics(payload).flatMap(({ key, value }) => (value.includes('bridge=') ? [[key, value]] : [])),
+  );
+  const hasTemplateCpus = kind === 'qemu' && (params.cores ?? params.sockets) === undefined;
+  return [
+    ...(hasTemplateCpus ? cpuFindings(await probe.facts(), node, config) : []),
+    ...(params.machine === undefined ? await machineFindings(probe, node, config.machine) : []),
+    ...(await inheritedBridgeFindings(config, ownBridges, node, probe)),
+  ];
+}
+
+/** Adds the volumes of a configuration to the storage budget of a node. */
+async function spaceFindings(
+  config: GuestConfigValues,
+  node: string,
+  {
+    kind,
+    isLinked,
+    probe,
+    budgets,
+  }: Pick<SettingsContext, 'probe' | 'budgets'> & { readonly kind: GuestKind; readonly isLinked: boolean },
+): Promise<PlanFinding[]> {
   const findings: PlanFinding[] = [];
-  const isLinked = payload.full_clone === false;
-  const content = kind === 'lxc' ? 'rootdir' : 'images';
-  for (const disk of parseDisks(template.config.values).filter(isOnStorage)) {
+  for (const disk of parseDisks(config).filter(isOnStorage)) {
     // A linked clone shares the disks of its template and still gets a cloud-init drive of its own.
     if (disk.role !== 'cloudInit' && (isLinked || !holdsGuestData(disk))) continue;
-    const storage = isLinked ? disk.storage : (payload.storage ?? disk.storage);
-    const sizeGib = disk.role === 'cloudInit' ? cloudInitGib : sizeGibOf(disk);
-    findings.push(...(await budgets.storage.add(probe, payload.node, storage, content, sizeGib, 'storage')));
+    const source = sourceOf(disk.volume);
+    const sizeGib =
+      disk.role === 'cloudInit'
+        ? cloudInitGib
+        : (sizeGibOf(disk) ?? (source?.kind === 'new' ? source.sizeGib : null));
+    findings.push(
+      ...(await budgets.storage.add(probe, node, disk.storage, diskContent(kind), sizeGib, 'storage')),
+    );
   }
   return findings;
-}
-
-/** Returns the disks to add and the new sizes, in GiB, of inherited ones. Appends their problems to `findings`. */
-async function planDisks(
-  { diff, template: { config }, probe, facts, budgets }: CloneContext,
-  disks: ReturnType<typeof desiredDisks>,
-  findings: PlanFinding[],
-): Promise<{ added: Record<string, string>; resized: Map<string, number> }> {
-  const { kind, payload } = diff;
-  const added: Record<string, string> = {};
-  const resized = new Map<string, number>();
-  for (const disk of disks) {
-    const live = config.values[disk.key];
-    if (live === undefined) {
-      findings.push(...(await newDiskFindings(diff, disk, { probe, facts, storage: budgets.storage })));
-      added[disk.key] = disk.value;
-      continue;
-    }
-    if (disk.options !== '' || (disk.source?.kind === 'new' && !disk.source.isDefault))
-      findings.push(
-        blocked('disk_from_template', planFindingMessages.diskFromTemplate({ disk: disk.key }), 'disks'),
-      );
-    const { findings: diskProblems, newSizeGib } = planDiskChange(disk, live);
-    findings.push(...diskProblems);
-    if (newSizeGib === null) continue;
-    resized.set(disk.key, newSizeGib);
-    const inherited = parseDisk(disk.key, live);
-    const storage = payload.storage ?? inherited.storage ?? inherited.volume;
-    const addedGib = newSizeGib - (sizeGibOf(inherited) ?? 0);
-    // The copy is already counted, and one finding about its storage is enough.
-    if (!findings.some(({ field }) => field === 'storage'))
-      findings.push(
-        ...(await budgets.storage.add(
-          probe,
-          payload.node,
-          storage,
-          kind === 'lxc' ? 'rootdir' : 'images',
-          addedGib,
-          'disks',
-        )),
-      );
-  }
-  return { added, resized };
 }

@@ -1,29 +1,32 @@
+import { guestLabel } from '../../../contract/guestName.ts';
 import type { ParsedDiff } from '../../../contract/intent/diff.ts';
-import type { PlanChange, PlanFinding } from '../../../contract/intent/plan.ts';
+import type { PlanFinding } from '../../../contract/intent/plan.ts';
 import { nodePath } from '../../../pve/api/paths.ts';
-import type { PveParams } from '../../../pve/pveClient.ts';
 import { duplicateDeviceFindings } from '../guest/duplicateDevices.ts';
-import { displayValue, guestSize } from '../guest/guestChanges.ts';
+import { changesOf, guestChanges, guestSize } from '../guest/guestChanges.ts';
 import {
   createLxcParams,
   createQemuParams,
   desiredDisks,
-  desiredName,
   desiredRoot,
+  isClone,
+  isSettingKey,
 } from '../guest/guestParams.ts';
+import { desiredName } from '../guest/optionChanges.ts';
 import { blockedChange, type PreparedChange } from '../guest/preparedChange.ts';
+import { resizeCalls } from '../guest/resizeCalls.ts';
 import { blocked, warning } from '../preflight/findings.ts';
 import { outageFindings } from '../preflight/outageFindings.ts';
 import { reusedVmidFindings } from '../preflight/reusedVmidFindings.ts';
-import { tagFindings } from '../preflight/tagFindings.ts';
 import { hasArmCpu } from '../probe/clusterFacts.ts';
 import type { ClusterProbe } from '../probe/clusterProbe.ts';
 import { bridgeFindings } from './bridgeFindings.ts';
 import type { PlanBudgets } from './budgets.ts';
-import { cloudInitFindings, driveFindings, snippetFindings } from './cloudInitFindings.ts';
+import { configFindings } from './checkSettings.ts';
+import { cloudInitFindings, snippetFindings } from './cloudInitFindings.ts';
 import { newDiskFindings } from './diskFindings.ts';
 import { newHardwareFindings } from './hardwareFindings.ts';
-import { cpuFindings, nodeFindings } from './nodeFindings.ts';
+import { nodeFindings } from './nodeFindings.ts';
 import { planFindingMessages } from './planFindingMessages.ts';
 import { prepareClone } from './prepareClone.ts';
 import { fileFindings } from './storageFindings.ts';
@@ -67,9 +70,9 @@ export async function prepareCreate(
     return blockedChange(findings, creationFingerprint(existingGuest?.name ?? null, ''), name, node);
 
   findings.push(...cloudInitFindings(kind, payload, warnPlaintextPassword));
-  const root = kind === 'lxc' && payload.template_vmid === undefined ? desiredRoot(payload) : null;
+  const root = kind === 'lxc' && !isClone(payload) ? desiredRoot(payload) : null;
   const context = { probe, facts, storage: budgets.storage };
-  if (payload.template_vmid === undefined)
+  if (!isClone(payload))
     for (const disk of [...(root === null ? [] : [root]), ...desiredDisks(kind, payload)])
       findings.push(...(await newDiskFindings(diff, disk, context)));
   if (payload.iso !== undefined)
@@ -78,19 +81,16 @@ export async function prepareCreate(
   const memory = payload.memory_mib ?? payload.memory;
   if (memory !== undefined) findings.push(...(await budgets.memory.add(probe, node, memory)));
 
-  if (payload.template_vmid !== undefined) {
-    const clone = await prepareClone(diff, payload.template_vmid, probe, facts, budgets);
+  if (isClone(payload)) {
+    const { templateDigest, ...clone } = await prepareClone(diff, probe, budgets);
     return {
+      ...clone,
       findings: [...findings, ...clone.findings],
-      changes: changesOf({ ...clone.params }),
       ha: [],
-      calls: clone.calls,
-      resolvedDiff: clone.resolvedDiff,
-      ...(clone.size === undefined ? {} : { size: clone.size }),
       isNoOp: false,
       name,
       node,
-      fingerprint: creationFingerprint(null, clone.templateDigest),
+      fingerprint: creationFingerprint(null, templateDigest),
     };
   }
   if (kind === 'lxc') {
@@ -98,11 +98,12 @@ export async function prepareCreate(
       findings.push(blocked('ostemplate_missing', planFindingMessages.osTemplateMissing(), 'ostemplate'));
     else
       findings.push(...(await fileFindings(probe, facts, node, payload.ostemplate, 'vztmpl', 'ostemplate')));
-    if (root === null && desiredDisks(kind, payload).length > 0)
+    const hasRoot = root !== null || desiredDisks(kind, payload).some(({ key }) => key === 'rootfs');
+    if (!hasRoot && desiredDisks(kind, payload).length > 0)
       findings.push(blocked('rootfs_missing', planFindingMessages.rootVolumeMissing(), 'disk_gb'));
     // Without an explicit root volume, Proxmox creates one of 4 GiB, by default on `local`.
-    const size = root === null ? defaultRootGib : null;
-    if (payload.storage !== undefined || root === null)
+    const size = hasRoot ? null : defaultRootGib;
+    if (payload.storage !== undefined || !hasRoot)
       findings.push(
         ...(await budgets.storage.add(probe, node, payload.storage ?? 'local', 'rootdir', size, 'storage')),
       );
@@ -112,20 +113,29 @@ export async function prepareCreate(
       );
   }
   const isArm = hasArmCpu(facts, node);
-  const params = kind === 'lxc' ? createLxcParams(diff) : createQemuParams(payload, isArm);
+  const params = kind === 'lxc' ? createLxcParams(diff) : createQemuParams(diff, isArm);
+  const config = Object.fromEntries(
+    Object.entries(params).flatMap(([key, value]) => (isSettingKey(kind, key) ? [[key, String(value)]] : [])),
+  );
+  const owner = guestLabel({ kind, vmid, name });
   findings.push(
     ...duplicateDeviceFindings(kind, params),
-    ...driveFindings(diff, params),
     ...newHardwareFindings(diff, params, isArm),
-    ...(kind === 'qemu' ? cpuFindings(facts, node, params) : []),
-    ...(await tagFindings('', params.tags, probe)),
+    ...(await configFindings(diff, {}, { params, cleared: [], config }, { owner, node, probe, budgets })),
   );
+  // An imported disk has the size of its image at first.
+  const { resized, config: sized } = guestChanges(diff, {});
+  const imported = Object.fromEntries([...resized.keys()].map((key) => [key, sized[key] ?? '']));
   return {
     findings,
-    changes: changesOf(params),
+    changes: changesOf({ ...params, ...imported }),
     ha: [],
-    calls: [{ method: 'POST', path: `${nodePath(node)}/${kind}`, params }],
+    calls: [
+      { method: 'POST', path: `${nodePath(node)}/${kind}`, params },
+      ...resizeCalls({ node, kind, vmid }, resized),
+    ],
     size: guestSize(kind, params),
+    plannedConfig: { ...config, ...imported },
     isNoOp: false,
     name,
     node,
@@ -134,14 +144,6 @@ export async function prepareCreate(
 }
 
 const defaultRootGib = 4;
-
-function changesOf(params: PveParams): PlanChange[] {
-  return Object.entries(params).map(([key, value]) => ({
-    key,
-    before: null,
-    after: displayValue(key, String(value)),
-  }));
-}
 
 /** Returns the fingerprint of a creation. The JSON keys are part of stored plan fingerprints and must not change. */
 function creationFingerprint(existingName: string | null, templateDigest: string): string {

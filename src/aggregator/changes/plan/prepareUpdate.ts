@@ -1,38 +1,33 @@
-import { isNicKey } from '../../../base/deviceKeys.ts';
-import { parseDisk, sizeGibOf } from '../../../base/guestDisk.ts';
+import { parseDisk } from '../../../base/guestDisk.ts';
 import { guestLabel } from '../../../contract/guestName.ts';
 import type { ParsedDiff } from '../../../contract/intent/diff.ts';
 import type { PlanChange, PlanFinding } from '../../../contract/intent/plan.ts';
 import { reasonCodes } from '../../../contract/intent/reasonCodes.ts';
 import { HttpFailure } from '../../../http/httpFailure.ts';
-import { guestPath } from '../../../pve/api/paths.ts';
 import type { PveGuestStatus } from '../../../pve/guestDetail.ts';
-import type { PveParams } from '../../../pve/pveClient.ts';
 import { changeServiceMessages } from '../changeServiceMessages.ts';
 import { withBootDisk } from '../guest/bootDisk.ts';
 import type { DesiredDevice } from '../guest/devices.ts';
 import { displayValue, guestChanges, guestSize } from '../guest/guestChanges.ts';
 import { desiredDisks } from '../guest/guestParams.ts';
 import { resolveNetBoxFields } from '../guest/netBoxFields.ts';
-import { blockedChange, configMethod, type PreparedChange } from '../guest/preparedChange.ts';
+import { blockedChange, type PreparedChange } from '../guest/preparedChange.ts';
 import { requiresStop } from '../guest/requiresStop.ts';
-import { resizeCalls } from '../guest/resizeCalls.ts';
 import { resolveTagEdits } from '../guest/tags.ts';
+import { updateCalls } from '../guest/updateCalls.ts';
 import { blocked, warning } from '../preflight/findings.ts';
 import { haConsequencesOfUpdate } from '../preflight/haConsequences.ts';
-import { tagFindings } from '../preflight/tagFindings.ts';
 import type { ClusterFacts, GuestFacts } from '../probe/clusterFacts.ts';
 import type { ClusterProbe } from '../probe/clusterProbe.ts';
 import type { GuestState } from '../probe/guestState.ts';
+import { isBeingBuilt } from '../probe/guestState.ts';
 import { bridgeFindings } from './bridgeFindings.ts';
 import type { PlanBudgets } from './budgets.ts';
-import { cloudInitFindings, driveFindings, snippetFindings } from './cloudInitFindings.ts';
+import { checkUpdate } from './checkSettings.ts';
+import { cloudInitFindings, snippetFindings } from './cloudInitFindings.ts';
 import type { DiskContext } from './diskFindings.ts';
-import { newDiskFindings } from './diskFindings.ts';
-import { existingSettingFindings } from './existingSettingFindings.ts';
 import { expectationFindings } from './expectationFindings.ts';
-import { changedHardwareFindings } from './hardwareFindings.ts';
-import { cpuFindings, nodeFindings } from './nodeFindings.ts';
+import { nodeFindings } from './nodeFindings.ts';
 import { planFindingMessages } from './planFindingMessages.ts';
 import { sideEffectFindings } from './sideEffectFindings.ts';
 import { stopFindings } from './stopFindings.ts';
@@ -125,41 +120,24 @@ export async function prepareUpdate(
     ...(await bridgeFindings(resolvedDiff, node, probe)),
     ...(await snippetFindings(resolvedDiff, node, probe)),
   );
-  const lock = state.live.lock ?? guest.lock;
-  if (lock !== null && lock !== undefined)
+  const update = await checkUpdate(resolvedDiff, state, { owner: guestLabel(guest), node, probe, budgets });
+  const { changes, params, cleared, resized, config } = update;
+  // A lock prevents only changes, but a guest that is still being built is not finished.
+  const lock = changes.length > 0 || isBeingBuilt(state.live) ? (state.live.lock ?? guest.lock) : null;
+  if (lock !== null)
     findings.push(
       blocked('guest_locked', planFindingMessages.guestLocked({ guest: guestLabel(guest), lock })),
     );
+  if (guest.template && changes.length > 0) budgets.templateUpdates.set(payload.vmid, resolvedDiff);
   if (guest.template)
     findings.push(
       warning('guest_is_template', planFindingMessages.updatesTemplate({ guest: guestLabel(guest) })),
     );
   findings.push(...cloudInitFindings(kind, payload, warnPlaintextPassword));
-  const {
-    changes,
-    params,
-    cleared,
-    resized,
-    findings: deviceFindings,
-  } = guestChanges(resolvedDiff, state.next);
   const alreadyPending = pendingKeysOf(resolvedDiff, state);
-  findings.push(...expectationFindings(requested, state.next, changes), ...deviceFindings);
-  const context = { probe, facts, storage: budgets.storage };
+  findings.push(...expectationFindings(requested, state.next, changes), ...update.findings);
   const added = desiredDisks(kind, resolvedDiff.payload).filter(({ key }) => state.next[key] === undefined);
-  for (const disk of added) findings.push(...(await newDiskFindings(resolvedDiff, disk, context)));
-  findings.push(
-    ...(await changedHardwareFindings(resolvedDiff, state, params, probe)),
-    ...(await replicationFindings({ vmid: payload.vmid, node }, added, context)),
-    ...(await tagFindings(state.live.tags, cleared.includes('tags') ? '' : params.tags, probe)),
-  );
-  for (const [key, sizeGib] of resized) {
-    const disk = parseDisk(key, state.next[key] ?? '');
-    const addedGib = sizeGib - (sizeGibOf(disk) ?? 0);
-    const content = kind === 'lxc' ? 'rootdir' : 'images';
-    findings.push(
-      ...(await budgets.storage.add(probe, node, disk.storage ?? disk.volume, content, addedGib, 'disks')),
-    );
-  }
+  findings.push(...(await replicationFindings({ vmid: payload.vmid, node }, added, { probe, facts })));
   if (resized.size > 0 && guest.template)
     findings.push(
       blocked(reasonCodes.templateDiskNotResizable, planFindingMessages.templateDiskNotResizable(), 'disks'),
@@ -177,15 +155,10 @@ export async function prepareUpdate(
   const addedMib = Number(params.memory ?? 0) - countedMib;
   if (addedMib > 0 && (isStopped || payload.allow_pending === true))
     findings.push(...(await budgets.memory.add(probe, node, addedMib)));
-  const isResized = !guest.template && (params.memory ?? params.cores) !== undefined;
-  findings.push(
-    ...driveFindings(resolvedDiff, { ...state.next, ...params }),
-    ...(kind === 'qemu' && params.cores !== undefined
-      ? cpuFindings(facts, node, { ...state.next, ...params })
-      : []),
-  );
-  findings.push(...existingSettingFindings(kind, guestLabel(guest), state.next, params));
-  findings.push(...stopFindings(requested, offlineKeys, status, state.live));
+  const size = guestSize(kind, config);
+  const isResized =
+    !guest.template && changes.some(({ key }) => ['memory', 'cores', 'sockets'].includes(key));
+  findings.push(...stopFindings(requested, offlineKeys, status, state.live, resized));
   if (alreadyPending.length > 0)
     findings.push(
       warning(
@@ -196,36 +169,21 @@ export async function prepareUpdate(
   findings.push(...(await sideEffectFindings({ kind, state, params, cleared, readStatus })));
   const ha = haConsequencesOfUpdate(kind, payload.vmid, facts.ha);
   if (ha === null) findings.push(warning('ha_unknown', planFindingMessages.haMembershipUnknown()));
-  const replacedNics = Object.entries(state.live).filter(([key]) => isNicKey(key) && key in params);
-  const digest: PveParams = state.digest === null ? {} : { digest: state.digest };
   return {
     findings,
     changes: changes.map((change) => withPending(change, state)),
     ha: ha ?? [],
-    calls: [
-      ...(Object.keys(params).length + cleared.length === 0
-        ? []
-        : // The digest makes Proxmox reject the update after a concurrent change.
-          [
-            {
-              method: configMethod(kind, params),
-              path: `${guestPath(node, kind, payload.vmid)}/config`,
-              params: { ...params, ...digest },
-              ...(replacedNics.length === 0 ? {} : { existingConfig: Object.fromEntries(replacedNics) }),
-              ...(cleared.length === 0 ? {} : { cleared }),
-            },
-          ]),
-      ...resizeCalls({ node, kind, vmid: payload.vmid }, resized, state.next),
-    ],
+    calls: updateCalls(resolvedDiff, update, state),
     resolvedDiff,
-    ...(isResized ? { size: guestSize(kind, { ...state.next, ...params }) } : {}),
+    plannedConfig: config,
+    ...(isResized && { size }),
     isNoOp: changes.length === 0 && !findings.some(({ verdict }) => verdict === 'blocked'),
     name: state.live.name ?? state.live.hostname ?? guest.name,
     node,
     fingerprint: JSON.stringify({
       config: state.digest ?? state.next,
       off: needsStatus ? isStopped : null,
-      lock: lock ?? null,
+      lock,
       node,
     }),
   };

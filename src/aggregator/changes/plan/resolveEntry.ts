@@ -6,19 +6,24 @@ import type { PlanFinding } from '../../../contract/intent/plan.ts';
 import { HttpFailure } from '../../../http/httpFailure.ts';
 import { orNull } from '../../../http/orNull.ts';
 import { withBootDisk } from '../guest/bootDisk.ts';
-import { fixedFields, toUpdate } from '../guest/documentFields.ts';
+import { importedImage } from '../guest/devices.ts';
 import { duplicateDeviceFindings } from '../guest/duplicateDevices.ts';
 import { hasIdentity } from '../guest/entryIdentity.ts';
 import { guestChanges } from '../guest/guestChanges.ts';
-import { desiredName } from '../guest/guestParams.ts';
+import { desiredDisks } from '../guest/guestParams.ts';
+import { desiredName } from '../guest/optionChanges.ts';
 import type { PreparedChange } from '../guest/preparedChange.ts';
 import { blockedChange } from '../guest/preparedChange.ts';
 import { resolveTagEdits } from '../guest/tags.ts';
+import { toUpdate } from '../guest/toUpdate.ts';
 import { blocked, warning } from '../preflight/findings.ts';
 import type { GuestFacts } from '../probe/clusterFacts.ts';
 import type { ClusterProbe } from '../probe/clusterProbe.ts';
 import type { GuestState } from '../probe/guestState.ts';
+import { isBeingBuilt } from '../probe/guestState.ts';
 import { planFindingMessages } from './planFindingMessages.ts';
+import { findTemplate } from './readTemplate.ts';
+import { unappliedFindings } from './unappliedFindings.ts';
 
 /** Decides what an entry means for the guest that has its VMID now, so that a document can be applied again and again. */
 
@@ -28,6 +33,8 @@ export interface ResolvedEntry {
   readonly diff: ParsedDiff;
   /** The settings of the entry's own guest, including pending ones. Absent unless it exists and was read. */
   readonly settings?: GuestState['next'];
+  /** What an apply will neither compare nor change on that guest. */
+  readonly unapplied?: readonly PlanFinding[];
   /** The result, if no further check is needed. */
   readonly settled?: PreparedChange;
 }
@@ -40,6 +47,16 @@ export const maxConcurrentEntries = 8;
 
 /** Resolves an entry. A failed read blocks only this entry. */
 export async function resolveEntry(
+  diff: ParsedDiff,
+  probe: ClusterProbe,
+  wasDeleted?: WasDeleted,
+): Promise<ResolvedEntry> {
+  const entry = await matchGuest(diff, probe, wasDeleted);
+  if (entry.settings === undefined || entry.diff.op !== 'update') return entry;
+  return { ...entry, unapplied: unappliedFindings(diff, entry.diff, entry.settings) };
+}
+
+async function matchGuest(
   diff: ParsedDiff,
   probe: ClusterProbe,
   wasDeleted?: WasDeleted,
@@ -59,7 +76,10 @@ export async function resolveEntry(
     if (state === null) return { diff };
     const name = desiredName(diff);
     const required = identity ?? (name === null ? null : `name=${name}`);
-    if (!isPlainUpdate && (required === null || !hasIdentity(state.next, required)))
+    // A guest that is known only by its name has another one once this entry has renamed it.
+    const wasRenamed =
+      identity?.startsWith('name=') === true && name !== null && hasIdentity(state.next, `name=${name}`);
+    if (!isPlainUpdate && !wasRenamed && (required === null || !hasIdentity(state.next, required)))
       return diff.op === 'create' && diff.isEnsure !== true ? { diff } : otherGuest(diff, guest);
     if (diff.op === 'create')
       return await resolveExisting(diff, { ...guest, node: guest.node }, state, probe);
@@ -71,8 +91,9 @@ export async function resolveEntry(
     };
   } catch (error) {
     if (!(error instanceof HttpFailure)) throw error;
+    const exists = (await orNull(probe.facts()))?.guests.has(diff.payload.vmid) === true;
     return refuse(
-      diff,
+      exists && diff.isEnsure === true ? { ...diff, op: 'update' } : diff,
       blocked('not_readable', planFindingMessages.dependencyUnreadable({ error: error.message })),
     );
   }
@@ -141,23 +162,15 @@ async function resolveExisting(
 ): Promise<ResolvedEntry> {
   const diff = toUpdate(creation, guest.node, settings);
   const label = guestLabel(guest);
-  const requested: Readonly<Record<string, unknown>> = creation.payload;
-  const conflicts = Object.entries(fixedFields(diff.kind, settings)).flatMap(([field, value]) =>
-    (requested[field] ?? value) === value
-      ? []
-      : blocked(
-          'field_not_changeable',
-          planFindingMessages.fixedFieldDiffers({ field, live: String(value), guest: label }),
-          field,
-          String(value),
-        ),
-  );
-  if (conflicts.length > 0) return { ...refuse(diff, ...conflicts), settings };
   // A guest that is still being built is not finished, whatever its settings are so far.
-  if (live.lock === 'create' || live.lock === 'clone') return { diff, settings };
+  if (isBeingBuilt(live)) return { diff, settings };
   if (isInLine(diff, settings))
     return { diff, settings, ...(isInLine(diff, live) && { settled: unchanged(diff, []) }) };
-  if (creation.isEnsure === true || (await isUnfinishedClone(creation, diff, settings, probe)))
+  if (
+    creation.isEnsure === true ||
+    isUnfinishedImport(diff, settings) ||
+    (await isUnfinishedClone(creation, diff, settings, probe))
+  )
     return { diff, settings };
   const keys =
     guestChanges(diff, settings)
@@ -186,14 +199,26 @@ export function isInLine(update: ParsedDiff, settings: GuestState['next']): bool
   return changes.length === 0 && findings.length === duplicateDeviceFindings(update.kind, settings).length;
 }
 
+/** An imported disk is enlarged after the creation, which may have failed. */
+function isUnfinishedImport(update: ParsedDiff, settings: GuestState['next']): boolean {
+  const { changes, params } = guestChanges(update, settings);
+  const imported = desiredDisks(update.kind, update.payload).filter(
+    (disk) => importedImage(disk) !== undefined,
+  );
+  return changes.every(({ key }) => !(key in params) && imported.some((disk) => disk.key === key));
+}
+
 /** A clone is configured after the copy. If that failed, every setting that differs still has the template's value. */
 async function isUnfinishedClone(
-  { kind, payload }: ParsedDiff,
+  creation: ParsedDiff,
   update: ParsedDiff,
   settings: GuestState['next'],
   probe: ClusterProbe,
 ): Promise<boolean> {
-  const template = (await probe.facts()).guests.get(payload.template_vmid ?? 0);
+  const { kind } = creation;
+  const facts = await probe.facts();
+  const vmid = findTemplate(creation, facts);
+  const template = typeof vmid === 'number' ? facts.guests.get(vmid) : undefined;
   if (template?.node == null || template.kind !== kind) return false;
   const { values } = await probe.guestConfig(template.node, kind, template.vmid);
   const inherited = (key: string, value = ''): unknown =>

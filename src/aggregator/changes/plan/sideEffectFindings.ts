@@ -26,7 +26,7 @@ export interface ConfigUpdate {
 }
 
 /** Settings that Proxmox hashes into cloud-init's instance ID, apart from the MAC addresses. */
-const cloudInitKeys = /^(?:name|ciuser|sshkeys|cicustom|ipconfig\d+|searchdomain|nameserver)$/;
+const cloudInitKeys = /^(?:name|ciuser|ciupgrade|sshkeys|cicustom|ipconfig\d+|searchdomain|nameserver)$/;
 
 /** Options of a network device that Proxmox changes by removing the device from a running guest and adding a new one. */
 const repluggedOptions = { qemu: ['model', 'macaddr', 'queues', 'mtu'], lxc: ['hwaddr', 'name'] } as const;

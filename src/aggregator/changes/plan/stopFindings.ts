@@ -7,23 +7,23 @@ import { planFindingMessages } from './planFindingMessages.ts';
 
 /**
  * Checks the settings that do not take effect in a running guest. They block the update, except that `allow_pending`
- * lets Proxmox save the cores, memory, boot order and new drives of a VM for its next start.
+ * lets Proxmox save them for its next start.
  *
  * @param keys the changed settings that require a stop
  * @param status the guest's status; `null` if it could not be read
  * @param config the guest's active configuration
+ * @param resized the disks that grow. Their pending value would keep the old size.
  */
 export function stopFindings(
   { payload }: ParsedDiff,
   keys: readonly string[],
   status: string | null,
   config: Readonly<Record<string, string>>,
+  resized: ReadonlyMap<string, number>,
 ): PlanFinding[] {
   if (status === 'stopped') return [];
   const canBePending = (key: string): boolean =>
-    payload.allow_pending === true &&
-    status !== null &&
-    (['cores', 'vcpus', 'memory', 'boot'].includes(key) || config[key] === undefined);
+    payload.allow_pending === true && status !== null && !resized.has(key);
   const blockedKeys = keys.filter((key) => !canBePending(key));
   if (blockedKeys.length > 0)
     return [

@@ -1,6 +1,6 @@
 import { storageCapabilities } from '../../../base/storageCapabilities.ts';
 import { storageOfVolume } from '../../../base/volumeId.ts';
-import { maxDiskGib } from '../../../contract/intent/guestPayload.ts';
+import { type GuestKind, maxDiskGib } from '../../../contract/intent/guestPayload.ts';
 import type { PlanFinding } from '../../../contract/intent/plan.ts';
 import { reasonCodes } from '../../../contract/intent/reasonCodes.ts';
 import { isThin, storageOf } from '../../../ha/localResources/checkStorages.ts';
@@ -86,13 +86,20 @@ export class StorageBudget {
   }
 }
 
+/** Returns the content type that a storage needs for the disks of a guest. */
+export function diskContent(kind: GuestKind): 'images' | 'rootdir' {
+  return kind === 'lxc' ? 'rootdir' : 'images';
+}
+
+const missingFileCodes = { iso: 'iso_missing', vztmpl: 'template_missing', import: 'image_missing' } as const;
+
 /** Checks that a file such as `local:iso/debian.iso` exists. */
 export async function fileFindings(
   probe: ClusterProbe,
   facts: ClusterFacts,
   node: string,
   volid: string,
-  content: 'iso' | 'vztmpl',
+  content: keyof typeof missingFileCodes,
   field: string,
 ): Promise<PlanFinding[]> {
   const storage = storageOfVolume(volid);
@@ -102,13 +109,7 @@ export async function fileFindings(
     const files = await probe.storageFiles(node, storage, content);
     return files.some((file) => file.volid === volid)
       ? []
-      : [
-          blocked(
-            content === 'iso' ? 'iso_missing' : 'template_missing',
-            planFindingMessages.fileMissing({ volume: volid, node }),
-            field,
-          ),
-        ];
+      : [blocked(missingFileCodes[content], planFindingMessages.fileMissing({ volume: volid, node }), field)];
   } catch (error) {
     const reason = error instanceof HttpFailure ? error.message : changeServiceMessages.unexpectedError();
     return [

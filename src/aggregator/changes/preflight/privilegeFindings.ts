@@ -1,9 +1,11 @@
 import { isDiskKey, isNicKey } from '../../../base/deviceKeys.ts';
 import { parseDisk } from '../../../base/guestDisk.ts';
 import { parsePropertyString } from '../../../base/propertyString.ts';
+import { optionsOfKey } from '../../../contract/intent/options/guestOptions.ts';
 import type { PlanFinding } from '../../../contract/intent/plan.ts';
 import type { PvePermissions } from '../../../pve/permissions.ts';
 import { sourceOf } from '../guest/devices.ts';
+import { isSettingKey } from '../guest/guestParams.ts';
 import type { PreparedCall } from '../guest/preparedChange.ts';
 import type { ClusterProbe } from '../probe/clusterProbe.ts';
 import { blocked } from './findings.ts';
@@ -20,28 +22,6 @@ export interface PrivilegeRequirement {
   readonly purpose: string;
 }
 
-/** Parameters of a creation that are not guest settings. */
-const nonSettingParams: ReadonlySet<string> = new Set([
-  ...['vmid', 'digest', 'ostemplate', 'password', 'ssh-public-keys', 'storage', 'unprivileged'],
-]);
-
-/** The privileges that Proxmox requires per setting. All other settings require `VM.Config.Options`. */
-const privilegesBySetting: Readonly<Record<Kind, readonly (readonly [RegExp, readonly string[]])[]>> = {
-  qemu: [
-    [/^(?:cores|cpu)$/, ['VM.Config.CPU']],
-    [/^memory$/, ['VM.Config.Memory']],
-    [/^boot$/, ['VM.Config.Disk']],
-    [/^(?:scsihw|machine)$/, ['VM.Config.HWType']],
-    [/^(?:ci\w+|ipconfig\d+|nameserver|searchdomain|sshkeys)$/, ['VM.Config.Cloudinit', 'VM.Config.Network']],
-  ],
-  lxc: [
-    [/^cores$/, ['VM.Config.CPU']],
-    [/^features$/, ['VM.Allocate']],
-    [/^(?:memory|swap)$/, ['VM.Config.Memory']],
-    [/^(?:hostname|nameserver|searchdomain)$/, ['VM.Config.Network']],
-  ],
-};
-
 /**
  * Checks that the token may make all of these calls. Proxmox checks each call separately, so it could create a clone
  * and then reject its settings.
@@ -51,7 +31,9 @@ export async function privilegeFindings(
   calls: readonly PreparedCall[],
   probe: ClusterProbe,
 ): Promise<PlanFinding[]> {
-  const requirements = calls.flatMap((call) => requirementsOf(kind, call));
+  // A guest that is created in a pool has the pool's privileges from the start.
+  const poolPaths = calls.flatMap(({ params }) => (params.pool === undefined ? [] : `/pool/${params.pool}`));
+  const requirements = calls.flatMap((call) => requirementsOf(kind, call, poolPaths));
   const isPrivileged = calls.some(({ params }) => params.unprivileged === 0);
   if (isPrivileged && ((await probe.majorVersion()) ?? 0) >= 9)
     requirements.push({
@@ -93,11 +75,12 @@ export async function missingPrivilegeFindings(
 function requirementsOf(
   kind: Kind,
   { path, params, cleared = [], existingConfig = {} }: PreparedCall,
+  poolPaths: readonly string[],
 ): PrivilegeRequirement[] {
   const [, vmid = String(params.vmid), call = 'create'] = /\/(\d+)\/(config|resize|clone)$/.exec(path) ?? [];
   const guestRequirement = (purpose: string, ...privileges: string[]): PrivilegeRequirement => ({
     privileges,
-    paths: [`/vms/${vmid}`],
+    paths: [`/vms/${vmid}`, ...(call === 'clone' ? [] : poolPaths)],
     purpose,
   });
   const settingRequirements = (key: string, value: string): PrivilegeRequirement[] => {
@@ -108,13 +91,14 @@ function requirementsOf(
         ...bridgeRequirements(key, value),
         ...bridgeRequirements(key, existingConfig[key] ?? ''),
       ];
-    if (!isDiskKey(kind, key))
-      return [
-        guestRequirement(
-          key,
-          ...(privilegesBySetting[kind].find(([names]) => names.test(key))?.[1] ?? ['VM.Config.Options']),
-        ),
-      ];
+    const [option] = optionsOfKey(kind, key);
+    if (option?.applies === 'creation') return [];
+    if (option !== undefined) {
+      const requirements = [guestRequirement(key, ...option.privileges)];
+      if (option.rootPrivilege !== undefined)
+        requirements.push({ privileges: [option.rootPrivilege], paths: ['/'], purpose: key });
+      return requirements;
+    }
     const source = sourceOf(value);
     const isCdrom = parsePropertyString(value).pairs.get('media') === 'cdrom';
     return [
@@ -138,7 +122,7 @@ function requirementsOf(
         guestRequirement(preflightMessages.forCloning(), 'VM.Clone'),
         {
           privileges: ['VM.Allocate'],
-          paths: [`/vms/${params.newid}`],
+          paths: [`/vms/${params.newid}`, ...poolPaths],
           purpose: preflightMessages.forNewGuest(),
         },
         ...Object.entries(existingConfig).flatMap(([key, value]) =>
@@ -155,7 +139,7 @@ function requirementsOf(
         ...(hasDefaultRoot ? settingRequirements('rootfs', `${params.storage ?? 'local'}:4`) : []),
         ...Object.entries(params)
           .concat(cleared.map((key) => [key, '']))
-          .filter(([key]) => !nonSettingParams.has(key))
+          .filter(([key]) => isSettingKey(kind, key))
           .flatMap(([key, value]) => settingRequirements(key, String(value))),
       ];
     }

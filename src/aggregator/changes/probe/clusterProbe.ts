@@ -278,6 +278,11 @@ export class ClusterProbe {
     return this.#memoize(`cpu ${node}`, () => readCpu(this.#api, node));
   }
 
+  /** Returns the CPU types that a node offers to VMs; `null` when they cannot be read. */
+  cpuTypes(node: string): Promise<readonly string[] | null> {
+    return this.#memoize(`cpu types ${node}`, () => orNull(pveApi.cpuTypes.readAll(this.#api, { node })));
+  }
+
   /** Returns the newest machine version that a node's QEMU supports; `null` when it cannot be read. */
   newestMachineVersion(node: string): Promise<string | null> {
     return this.#memoize(`qemu ${node}`, () => readNewestMachineVersion(this.#api, node));
@@ -376,7 +381,7 @@ export class ClusterProbe {
   storageFiles(
     node: string,
     storage: string,
-    content: 'iso' | 'vztmpl' | 'snippets',
+    content: 'iso' | 'vztmpl' | 'snippets' | 'import',
   ): Promise<readonly StorageFile[]> {
     return this.#memoize(`files ${node} ${storage} ${content}`, async () => {
       const { rows } = await pveApi.storageContent.read(this.#api, { node, storage, content });

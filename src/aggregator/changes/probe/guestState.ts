@@ -67,3 +67,8 @@ export async function supportsFeature(
 ): Promise<boolean | null> {
   return orNull(pveApi.guestFeature.read(api, { node, kind, vmid, feature }));
 }
+
+/** Returns whether Proxmox is still creating or copying a guest. */
+export function isBeingBuilt({ lock }: GuestState['live']): boolean {
+  return lock === 'create' || lock === 'clone';
+}

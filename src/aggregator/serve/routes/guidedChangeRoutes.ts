@@ -55,6 +55,7 @@ export function registerGuidedChangeRoutes(registrar: RouteRegistrar, intent: In
     readCluster(params.cluster, request, async (api) => ({
       text: await exportDocument(api, params.cluster, {
         pool: query.pool,
+        isComplete: query.complete === 'true',
         vmids: query.vmids?.split(',').map(Number),
       }),
     })),

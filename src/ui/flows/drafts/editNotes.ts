@@ -1,5 +1,5 @@
 import { redactFreeText } from '../../../base/redactFreeText.ts';
-import { maxNotesLength } from '../../../contract/intent/guestPayload.ts';
+import { maxNotesLength } from '../../../contract/intent/options/valueSchemas.ts';
 import { formatGuestLabel } from '../../changes/planText.ts';
 import { editMessages as messages } from '../../drafts/editMessages.ts';
 import type { EditableText } from '../../host/host.ts';

@@ -68,9 +68,9 @@ async function planHardware(
   settings: GuestSettings,
   edit: HardwareEdit,
 ): Promise<FormPlan> {
-  const { cores, memoryMib, bootOrder, resizedDisks, drives, nics } = edit;
-  const devices = [...resizedDisks, ...drives, ...nics];
-  if ((cores ?? memoryMib ?? bootOrder ?? devices[0]) === undefined)
+  const { cores, memoryMib, bootOrder, disks, drives, nics } = edit;
+  const devices = [...disks, ...drives, ...nics];
+  if ((cores ?? memoryMib ?? bootOrder ?? devices[0] ?? Object.keys(edit.options)[0]) === undefined)
     return { view: () => ({ blocks: [], notices: [], hasNoChanges: true }), submit: async () => undefined };
   const notes = [...new Set(devices.flatMap((device) => device.notes ?? []))];
   return planIntent(target, {
@@ -85,7 +85,9 @@ async function planHardware(
       notices: notes.map((text) => ({ tone: 'neutral', text })),
       // The label makes it clear that the change does not take effect yet.
       submitLabel: findings.some(({ code }) => code === 'saved_as_pending')
-        ? (devices.length === 0 ? messages.saveAsPending : messages.applyPartlyPending)()
+        ? (findings.filter(({ code }) => code === 'saved_as_pending').length === changes.length
+            ? messages.saveAsPending
+            : messages.applyPartlyPending)()
         : undefined,
     }),
   });
@@ -94,28 +96,39 @@ async function planHardware(
 /** Each change also names the value that the form showed, so that the server detects another user's edit. */
 function editedFields(
   settings: GuestSettings,
-  { cores, memoryMib, bootOrder, resizedDisks, drives, nics }: HardwareEdit,
+  { cores, memoryMib, bootOrder, disks, drives, nics, options }: HardwareEdit,
 ): EditedFields {
   const { kind, status, hardware } = settings;
   const unlessEmpty = <T>(edits: readonly DeviceEdit[], convert: (edits: readonly DeviceEdit[]) => T) =>
     edits.length === 0 ? undefined : convert(edits);
-  const toPayload = (edits: readonly DeviceEdit[]) => edits.map(({ key, options }) => ({ key, ...options }));
+  const toPayload = (edits: readonly DeviceEdit[]) =>
+    edits.map((edit) => ({ key: edit.key, ...edit.options }));
   const sizeOf = (key: string): number => settings.disks.find((disk) => disk.key === key)?.size_gib ?? 0;
+  const edited = Object.keys(options);
+  const reset = edited.filter((field) => options[field] === null);
+  const resized = disks.filter((disk) => 'size_gib' in disk.options);
+  const switched = disks.filter((disk) => Object.keys(disk.options).some((name) => name !== 'size_gib'));
+  // The other edits of a container take effect at once, and an older server rejects `allow_pending` for it.
+  const mayBePending = kind === 'qemu' || edited.length + switched.length > 0;
   return {
+    ...Object.fromEntries(Object.entries(options).filter(([, value]) => value !== null)),
+    reset: reset.length === 0 ? undefined : reset,
     cores,
     memory_mib: memoryMib,
-    disks: unlessEmpty([...resizedDisks, ...drives], toPayload),
+    disks: unlessEmpty([...disks, ...drives], toPayload),
     nics: unlessEmpty(nics, toPayload),
     boot_order: bootOrder && [...bootOrder],
-    allow_pending: kind === 'qemu' && status !== 'stopped' ? true : undefined,
+    allow_pending: mayBePending && status !== 'stopped' ? true : undefined,
     expect: {
+      options:
+        edited.length === 0
+          ? undefined
+          : Object.fromEntries(edited.map((field) => [field, settings.options?.[field] ?? null])),
       cores: cores === undefined ? undefined : settings.cores,
       memory_mib: memoryMib === undefined ? undefined : settings.memory_mib,
       boot_order: bootOrder && hardware?.boot_order,
-      disks: unlessEmpty(resizedDisks, (edits) =>
-        Object.fromEntries(edits.map(({ key }) => [key, sizeOf(key)])),
-      ),
-      devices: unlessEmpty([...drives, ...nics], (edits) =>
+      disks: unlessEmpty(resized, (edits) => Object.fromEntries(edits.map(({ key }) => [key, sizeOf(key)]))),
+      devices: unlessEmpty([...switched, ...drives, ...nics], (edits) =>
         Object.fromEntries(edits.map(({ key }) => [key, hardware?.devices[key] ?? null])),
       ),
     },
@@ -123,21 +136,22 @@ function editedFields(
 }
 
 const fieldNames: Readonly<Record<string, string>> = {
-  ...{
-    address_in_use: 'address',
-    address_not_usable: 'address',
-    gateway_missing: 'gateway',
-    gateway_not_usable: 'gateway',
-  },
-  ...{ cores: 'cores', memory_mib: 'memory', boot_order: 'bootOrder' },
+  address_in_use: 'address',
+  address_not_usable: 'address',
+  gateway_missing: 'gateway',
+  gateway_not_usable: 'gateway',
+  cores: 'cores',
+  memory_mib: 'memory',
+  boot_order: 'bootOrder',
 };
 
 function fieldOf(
   { code, field }: PlanFinding,
-  { resizedDisks, drives, nics }: HardwareEdit,
+  { disks, drives, nics, options }: HardwareEdit,
 ): string | undefined {
   const [root = '', index] = field?.split('.') ?? [];
+  if (root in options) return root;
   const devices =
-    root === 'nics' ? nics : root === 'disks' || root === 'storage' ? [...resizedDisks, ...drives] : [];
+    root === 'nics' ? nics : root === 'disks' || root === 'storage' ? [...disks, ...drives] : [];
   return fieldNames[code] ?? fieldNames[root] ?? devices[devices.length === 1 ? 0 : Number(index)]?.field;
 }

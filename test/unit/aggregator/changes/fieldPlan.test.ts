@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { makePlan } from '../../../../src/aggregator/changes/plan/makePlan.ts';
 import { guestPayloadSchema } from '../../../../src/contract/intent/guestPayload.ts';
+import { optionPayload } from '../../../support/optionSamples.ts';
 import { publicKey } from '../../../support/publicKey.ts';
 import { actorNamed, FakeCluster, settingsWith } from './fakeCluster.ts';
 
@@ -9,18 +10,22 @@ type ChangeMode = 'create' | 'clone' | 'update';
 
 /** A value for each field that differs from the current one. */
 const desired: Readonly<Record<string, unknown>> = {
+  ...optionPayload,
+  template: 'small',
+  pool: 'shop',
+  reset: ['name'],
+  complete: false,
+  unmanaged: ['tags'],
   name: 'other-name',
   hostname: 'other-name',
   description: 'new notes',
   template_vmid: 9000,
   full_clone: true,
-  cores: 3,
   cpu_total: 3,
   netbox_name: 'other-name',
   notes_title: 'new notes',
   memory_mib: 4096,
   memory: 4096,
-  swap: 256,
   storage: 'ceph',
   disk_gb: 64,
   disk_total_mb: 65_536,
@@ -33,17 +38,10 @@ const desired: Readonly<Record<string, unknown>> = {
   tags: ['other'],
   add_tags: ['added'],
   remove_tags: ['db'],
-  nesting: true,
-  cpu_type: 'host',
-  os_type: 'l26',
-  bios: 'ovmf',
-  machine: 'q35',
   boot_order: ['scsi0'],
   allow_pending: true,
   expect: { name: 'earlier' },
   identity: 'name=earlier',
-  onboot: true,
-  unprivileged: true,
   password: 'never shown',
   cloud_init: { ssh_keys: [publicKey] },
 };
@@ -115,8 +113,8 @@ describe('the fields of a plan', () => {
           if (field in base[kind][mode] || (field === 'unprivileged' && kind === 'lxc' && mode === 'create'))
             continue;
           // These are conditions for other fields.
-          if (mode === 'update' && (field === 'expect' || (field === 'allow_pending' && kind === 'qemu')))
-            continue;
+          if (mode === 'update' && (field === 'expect' || field === 'allow_pending')) continue;
+          if (field === 'complete' || field === 'unmanaged') continue;
           const verdict = await planned(kind, mode, { [field]: value });
           if (verdict.verdict === 'blocked') {
             assert.match(verdict.message ?? '', /\w/);

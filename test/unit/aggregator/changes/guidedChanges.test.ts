@@ -184,11 +184,11 @@ describe('guided changes', () => {
       assert.equal((await plan(105, { cores: 2, expect: { cores: 1 } })).reason, 'no_change');
     });
 
-    it('saves only cores and memory of a running VM as pending, and only when asked', async () => {
+    it('saves changes of a running VM as pending when asked, except for a disk that also grows', async () => {
       cluster.setConfig('pve1', 'qemu', 106, { scsi0: 'ceph:vm-106-disk-0,size=8G' });
       assert.equal((await plan(106, { cores: 4 })).reason, 'update_requires_vm_stop');
       assert.deepEqual((await plan(106, { cores: 4, allow_pending: true })).codes, ['saved_as_pending']);
-      const disks = [{ key: 'scsi0', discard: 'on' }];
+      const disks = [{ key: 'scsi0', discard: 'on', size_gib: 9 }];
       assert.equal(
         (await plan(106, { cores: 4, disks, allow_pending: true })).reason,
         'update_requires_vm_stop',

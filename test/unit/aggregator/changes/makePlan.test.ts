@@ -91,8 +91,8 @@ describe('a plan', () => {
       ['a missing template', create({ template_vmid: 9001 }), 'template_missing'],
       ['a source that is not a template', create({ template_vmid: 105 }), 'template_not_a_template'],
       [
-        'a template of another node that is not shared',
-        create({ node: 'pve2', template_vmid: 9000 }),
+        'a link to a template of another node that is not shared',
+        create({ node: 'pve2', template_vmid: 9000, full_clone: false }),
         'template_not_reachable',
       ],
       ['user data that is not YAML', create({ cloud_init: { user_data: 'a: [' } }), 'user_data_not_yaml'],

@@ -4,6 +4,7 @@ import { ForbiddenChangeError, sendChange } from '../../../../src/aggregator/cha
 import { makePlan } from '../../../../src/aggregator/changes/plan/makePlan.ts';
 import type { IntentDiff } from '../../../../src/contract/intent/diff.ts';
 import { guestPayloadSchema } from '../../../../src/contract/intent/guestPayload.ts';
+import { optionPayload } from '../../../support/optionSamples.ts';
 import { publicKey } from '../../../support/publicKey.ts';
 import { actorNamed, FakeCluster, settingsWith } from './fakeCluster.ts';
 
@@ -11,6 +12,12 @@ type Kind = 'qemu' | 'lxc';
 
 /** A sample value for each payload field that describes a guest setting. */
 const samples: Readonly<Record<string, unknown>> = {
+  ...optionPayload,
+  template: 'small',
+  pool: 'shop',
+  reset: ['name'],
+  complete: false,
+  unmanaged: ['tags'],
   vmid: 140,
   node: 'pve1',
   name: 'web-4',
@@ -20,11 +27,9 @@ const samples: Readonly<Record<string, unknown>> = {
   full_clone: true,
   netbox_name: 'web-9',
   notes_title: 'one line',
-  cores: 3,
   cpu_total: 3,
   memory_mib: 4096,
   memory: 4096,
-  swap: 256,
   storage: 'local-lvm',
   disk_gb: 8,
   disk_total_mb: 8192,
@@ -37,17 +42,10 @@ const samples: Readonly<Record<string, unknown>> = {
   tags: ['a', 'b'],
   add_tags: ['added'],
   remove_tags: ['db'],
-  nesting: true,
-  cpu_type: 'host',
-  os_type: 'l26',
-  bios: 'ovmf',
-  machine: 'q35',
   boot_order: ['scsi0'],
   allow_pending: true,
   expect: { name: 'earlier' },
   identity: 'name=earlier',
-  onboot: true,
-  unprivileged: true,
   password: 'never shown',
   cloud_init: {
     user: 'ops',

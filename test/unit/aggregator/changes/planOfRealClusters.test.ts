@@ -88,25 +88,27 @@ describe('a plan', () => {
   });
 
   describe('of a clone to another node', () => {
-    for (const [label, config] of [
-      ['a local cloud-init drive', { ide2: 'local-lvm:vm-9000-cloudinit,media=cdrom' }],
-      ['an image on local storage in its drive', { ide2: 'local:iso/debian-13.iso,media=cdrom,size=700M' }],
+    for (const [label, config, codes] of [
+      ['is permitted with a local cloud-init drive', { ide2: 'local-lvm:vm-9000-cloudinit,media=cdrom' }, []],
+      [
+        'is blocked by an image on local storage in its drive',
+        { ide2: 'local:iso/debian-13.iso,media=cdrom,size=700M' },
+        ['template_not_reachable'],
+      ],
     ] as const)
-      it(`is blocked by ${label}`, async () => {
+      it(label, async () => {
         cluster.setConfig('pve1', 'qemu', 9000, {
           template: 1,
           memory: 2048,
           scsi0: 'ceph:base-9000-disk-0,size=8G',
           ...config,
         });
-        assert.deepEqual(await codesOf(clone({ node: 'pve2' })), ['template_not_reachable']);
+        assert.deepEqual(await codesOf(clone({ node: 'pve2' })), codes);
         assert.deepEqual(await codesOf(clone({})), []);
       });
 
-    it('is blocked when the target storage is local to that node', async () => {
-      assert.deepEqual(await codesOf(clone({ node: 'pve2', storage: 'local-lvm' })), [
-        'clone_target_not_shared',
-      ]);
+    it('is permitted when the target storage is local to that node', async () => {
+      assert.deepEqual(await codesOf(clone({ node: 'pve2', storage: 'local-lvm' })), []);
     });
   });
 
@@ -347,7 +349,9 @@ describe('a plan', () => {
       });
 
       it('clones a local template to shared storage on another node', async () => {
-        assert.deepEqual(await codesOf(small({ node: 'pve2' })), ['template_not_reachable']);
+        assert.deepEqual(await codesOf(small({ node: 'pve2', full_clone: false })), [
+          'template_not_reachable',
+        ]);
         assert.deepEqual(await codesOf(small({ node: 'pve2', storage: 'ceph' })), []);
         const rows = cluster.responses.get('/cluster/resources') as { id?: string }[];
         cluster.set(

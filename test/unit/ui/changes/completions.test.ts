@@ -67,6 +67,7 @@ describe('completion in an intent document', () => {
       'key',
       'size_gib',
       'iso',
+      'import_from',
       'value',
     ]);
   });

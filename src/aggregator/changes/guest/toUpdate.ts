@@ -1,0 +1,60 @@
+import { parseDisk, sizeGibOf } from '../../../base/guestDisk.ts';
+import type { ParsedDiff } from '../../../contract/intent/diff.ts';
+import type { DevicePayload, GuestPayload } from '../../../contract/intent/guestPayload.ts';
+import { type GuestConfigValues, guestOptions } from '../../../contract/intent/options/guestOptions.ts';
+import { bootDiskOf } from './bootDisk.ts';
+import { isFirmwareDisk } from './devices.ts';
+import { desiredDisks, isClone, isoDriveKey } from './guestParams.ts';
+/** Turns the entry of a new guest into the update of that guest, once it exists. */
+
+/** The fields that say what a guest is built from. Its configuration does not record them. */
+export const sourceFields = [
+  'template',
+  'template_vmid',
+  'full_clone',
+  'iso',
+  'ostemplate',
+  'password',
+] as const;
+
+/** Returns the update that brings an existing guest in line with a creation. */
+export function toUpdate(creation: ParsedDiff, node: string, settings: GuestConfigValues): ParsedDiff {
+  const { kind } = creation;
+  const {
+    disk_gb: firstDiskGib,
+    disk_total_mb: _total,
+    rootfs: _root,
+    pool: _pool,
+    ...payload
+  } = creation.payload;
+  for (const field of sourceFields) delete payload[field];
+  if (kind === 'lxc') delete payload.cloud_init;
+  const desired = desiredDisks(kind, payload);
+  const disks = (payload.disks ?? []).map((entry, index): DevicePayload => {
+    const key = desired[index]?.key ?? '';
+    // The options of an EFI disk or a TPM state describe its content, which is written once.
+    return key in settings && isFirmwareDisk(key) ? { key } : entry;
+  });
+  if (firstDiskGib !== undefined) disks.push(...firstDiskOf(creation, firstDiskGib, settings));
+  return { ...creation, op: 'update', payload: { ...payload, ...unmanagedField(creation), node, disks } };
+}
+
+/** A complete entry that can create its guest must accept what the creation adds by itself. */
+function unmanagedField({ kind, payload }: ParsedDiff): Pick<GuestPayload, 'unmanaged'> {
+  if (payload.complete !== true || payload.identity !== undefined) return {};
+  const unmanaged = guestOptions[kind].flatMap(({ isGenerated, field }) =>
+    isGenerated === true ? field : [],
+  );
+  if (payload.iso !== undefined) unmanaged.push(isoDriveKey(false));
+  return { unmanaged: [...(payload.unmanaged ?? []), ...unmanaged] };
+}
+
+function firstDiskOf(diff: ParsedDiff, sizeGib: number, settings: GuestConfigValues): DevicePayload[] {
+  if (!isClone(diff.payload)) return [{ key: diff.kind === 'lxc' ? 'rootfs' : 'scsi0', size_gib: sizeGib }];
+  const key = bootDiskOf(diff.kind, settings);
+  if (key === undefined) return [];
+  // For a clone, the size is a minimum.
+  return [
+    (sizeGibOf(parseDisk(key, settings[key] ?? '')) ?? 0) < sizeGib ? { key, size_gib: sizeGib } : { key },
+  ];
+}

@@ -1,0 +1,105 @@
+import { isNicKey } from '../../../base/deviceKeys.ts';
+import { parseDisk, sizeGibOf } from '../../../base/guestDisk.ts';
+import type { ParsedDiff } from '../../../contract/intent/diff.ts';
+import type { GuestConfigValues } from '../../../contract/intent/options/guestOptions.ts';
+import type { PlanFinding } from '../../../contract/intent/plan.ts';
+import { type GuestChanges, guestChanges } from '../guest/guestChanges.ts';
+import { desiredDisks } from '../guest/guestParams.ts';
+import { blocked, warning } from '../preflight/findings.ts';
+import { machineFindings } from '../preflight/machineFindings.ts';
+import { tagFindings } from '../preflight/tagFindings.ts';
+import type { ClusterProbe } from '../probe/clusterProbe.ts';
+import type { GuestState } from '../probe/guestState.ts';
+import { bootFindings } from './bootFindings.ts';
+import type { PlanBudgets } from './budgets.ts';
+import { driveFindings } from './cloudInitFindings.ts';
+import { newDiskFindings } from './diskFindings.ts';
+import { existingSettingFindings } from './existingSettingFindings.ts';
+import { bootOrderFindings, changedHardwareFindings } from './hardwareFindings.ts';
+import { cpuFindings } from './nodeFindings.ts';
+import { optionFindingMessages } from './optionFindingMessages.ts';
+import { diskContent } from './storageFindings.ts';
+/** The checks of a guest's settings that creations, clones and updates share. */
+
+/** The guest whose settings are checked. */
+export interface SettingsContext {
+  /** The guest or template that has the current settings, for messages. */
+  readonly owner: string;
+  /** The node that the guest will run on. */
+  readonly node: string;
+  readonly probe: ClusterProbe;
+  readonly budgets: PlanBudgets;
+}
+
+/** Compares an update with a guest, or with the copy that a clone will make, and checks the differences. */
+export async function checkUpdate(
+  diff: ParsedDiff,
+  state: GuestState,
+  context: SettingsContext,
+): Promise<GuestChanges> {
+  const { kind, payload } = diff;
+  const { probe, budgets } = context;
+  const update = guestChanges(diff, state.next);
+  const findings = [...update.findings];
+  const diskContext = { probe, facts: await probe.facts(), storage: budgets.storage };
+  for (const disk of desiredDisks(kind, payload))
+    if (!(disk.key in state.next)) findings.push(...(await newDiskFindings(diff, disk, diskContext)));
+  findings.push(...(await changedHardwareFindings(diff, state, update.params, probe)));
+  for (const [key, sizeGib] of update.resized) {
+    const disk = parseDisk(key, state.next[key] ?? '');
+    if (disk.volume === '') continue;
+    const addedGib = sizeGib - (sizeGibOf(disk) ?? 0);
+    findings.push(
+      ...(await budgets.storage.add(
+        probe,
+        payload.node,
+        disk.storage ?? disk.volume,
+        diskContent(kind),
+        addedGib,
+        'disks',
+      )),
+    );
+  }
+  findings.push(...(await configFindings(diff, state.next, update, context)));
+  return { ...update, findings };
+}
+
+/** Checks the configuration that a guest will have. `before` is empty for a guest that is built from scratch. */
+export async function configFindings(
+  diff: ParsedDiff,
+  before: GuestConfigValues,
+  { params, cleared, config }: Pick<GuestChanges, 'params' | 'cleared' | 'config'>,
+  { owner, node, probe }: SettingsContext,
+): Promise<PlanFinding[]> {
+  const { kind, payload } = diff;
+  const written = new Set([...Object.keys(params), ...cleared]);
+  const isCpuCountChanged = kind === 'qemu' && (written.has('cores') || written.has('sockets'));
+  return [
+    ...bootOrderFindings(payload, config),
+    ...(await tagFindings(before.tags ?? '', written.has('tags') ? (config.tags ?? '') : undefined, probe)),
+    ...driveFindings(diff, config),
+    ...(isCpuCountChanged ? cpuFindings(await probe.facts(), node, config) : []),
+    ...(written.has('cpu') ? await cpuTypeFindings(payload.cpu_type, node, probe) : []),
+    ...(written.has('machine') ? await machineFindings(probe, node, config.machine) : []),
+    ...existingSettingFindings(kind, owner, { before, after: config, written }),
+    ...bootFindings(kind, before, config),
+    ...cleared
+      .filter(isNicKey)
+      .map((key) => warning('network_device_removed', optionFindingMessages.nicRemoved({ key }), 'nics')),
+  ];
+}
+
+/** Proxmox rejects an unknown type only when it is written, which for a clone is after the copy. Custom types may be hidden. */
+async function cpuTypeFindings(
+  type: string | undefined,
+  node: string,
+  probe: ClusterProbe,
+): Promise<PlanFinding[]> {
+  if (type === undefined || type.startsWith('custom-')) return [];
+  const known = (await probe.cpuTypes(node)) ?? [];
+  if (known.length === 0 || known.includes(type)) return [];
+  const suggestion = known.find((name) => name.toLowerCase() === type.toLowerCase());
+  return [
+    blocked('cpu_type_unknown', optionFindingMessages.cpuTypeUnknown({ node, type }), 'cpu_type', suggestion),
+  ];
+}

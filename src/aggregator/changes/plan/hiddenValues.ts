@@ -1,0 +1,28 @@
+import { redactFreeText } from '../../../base/redactFreeText.ts';
+import type { ParsedDiff } from '../../../contract/intent/diff.ts';
+import type { PlanFinding } from '../../../contract/intent/plan.ts';
+import { type IntentActor, permissionFor } from '../intentActor.ts';
+import { warning } from '../preflight/findings.ts';
+import { optionFindingMessages } from './optionFindingMessages.ts';
+/** An entry that can be compared for its caller, and what was left out. */
+export interface VisibleEntry {
+  readonly diff: ParsedDiff;
+  readonly findings: readonly PlanFinding[];
+}
+
+/** Removes the values that the guest's page hides from this caller, because a comparison would confirm a guess at them. */
+export function withoutHiddenValues(diff: ParsedDiff, actor: IntentActor): VisibleEntry {
+  const payload = { ...diff.payload };
+  const findings: PlanFinding[] = [];
+  const permission = permissionFor('update', diff.kind);
+  const field = 'cloud_init.ssh_keys';
+  if (payload.description !== undefined) payload.description = redactFreeText(payload.description);
+  const namesKeys = payload.cloud_init?.ssh_keys !== undefined || payload.reset?.includes(field) === true;
+  if (diff.kind === 'qemu' && namesKeys && !actor.has(permission)) {
+    payload.cloud_init = { ...payload.cloud_init, ssh_keys: undefined };
+    payload.reset = payload.reset?.filter((name) => name !== field);
+    if (payload.complete === true) payload.unmanaged = [...(payload.unmanaged ?? []), field];
+    findings.push(warning('not_compared', optionFindingMessages.keysNotCompared({ permission }), field));
+  }
+  return { diff: { ...diff, payload }, findings };
+}

@@ -1,0 +1,54 @@
+import { defineMessages } from '../../../base/messageCatalog.ts';
+/** Plan findings about guest options, complete entries and booting. */
+export const optionFindingMessages = defineMessages('optionFinding', {
+  creationOnly: 'Not compared, because Proxmox does not record how a guest was created: {fields}.',
+  containerKeysNotCompared:
+    'The SSH keys were not compared. Proxmox installs them only when it creates a container, so change them inside the container.',
+  keysNotCompared: 'The SSH keys were not compared, because that requires the permission {permission}.',
+  otherStorage:
+    '{key} is on {storage}, not {desired}. A document does not move disks. Use Move Disk, or correct the entry.',
+  largerThanListed: '{key} is {size}, and Proxmox cannot shrink disks. Correct size_gib.',
+  firmwareDiskDiffers:
+    '{key} has other options than this entry, and they apply only to a new disk. Replace the disk in Proxmox, or correct the entry.',
+  unlistedDisk:
+    'The guest has {name}, which this entry does not list. A document never detaches a disk or drive. Detach it in Proxmox, or add it to "disks" or "unmanaged".',
+  unlistedOption:
+    'The guest has a value for {name}, which this entry does not list. The value is kept. Set {name} in the entry, or add it to "unmanaged".',
+  unlistedSetting:
+    'The guest has the setting {name}, which a document cannot change. Remove it in Proxmox, or add it to "unmanaged".',
+
+  invalidForVm: 'This value of {field} is not valid for a VM. Choose another one.',
+  invalidForContainer: 'This value of {field} is not valid for a container. Choose another one.',
+  resetUnknown:
+    '{name} is not an option of this guest. Use a name such as cores, cloud_init.user or net0.mtu.',
+  resetImpossible: '{name} has no default to return to. Set a value instead.',
+  resetDisk: 'A document never detaches a disk or drive. Detach {name} in Proxmox.',
+  resetAndSet: '{name} is both set and reset. Remove one of them.',
+  rootOnlyNesting:
+    'Only root@pam can change the features of a privileged container. Change nesting in Proxmox.',
+  rootOnlySerial: 'serial0 is a device of the host, which only root@pam can change. Change it in Proxmox.',
+  cpuTypeUnknown:
+    '{node} has no CPU type named {type}. Use a name such as x86-64-v2-AES or host, or add cpu_type to "reset".',
+  nicRemoved:
+    '{key} will be removed, and the guest will lose its connections and its MAC address on that device.',
+
+  firmwareChanged:
+    'An installed system usually does not boot after a change between BIOS and UEFI. Check that it has a boot loader for the new firmware.',
+  machineChanged:
+    'Another machine type changes the virtual hardware. The system may not boot, or may rename its network interfaces.',
+  controllerChanged:
+    'The system will not find its SCSI disks, and may not boot, unless it has a driver for {controller}.',
+  controllerNotBootable:
+    'UEFI and most cloud images cannot boot from the SCSI controller {controller}. Set scsi_controller to virtio-scsi-single.',
+  cpuChanged:
+    'The system may not boot if {type} lacks a CPU feature that it needs. For example, RHEL 9 needs x86-64-v2, and RHEL 10 needs x86-64-v3.',
+  systemChanged:
+    'Proxmox adapts the hardware and the configuration of a guest to its os_type. The system may not boot with another one.',
+  machinePinned: 'Proxmox will also pin the machine type of this Windows VM to its current version.',
+  bootDiskDropped: '{key} will no longer be in the boot order, so the installed system may not boot.',
+  bootDiskReadOnly: '{key} will be read-only, so the system may not boot.',
+  nestingOff: 'Recent versions of systemd may not start their services without nesting.',
+  displayWithoutSerial:
+    'The display is serial0, but the VM has no serial port, so it will have no console. Set serial_socket to true.',
+  serialRemoved: 'Some cloud images do not boot without a serial port.',
+});

@@ -1,0 +1,125 @@
+/** Names what an apply leaves as it is on an existing guest: fields that cannot be compared, and differences that remain. */
+
+import { isDiskKey } from '../../../base/deviceKeys.ts';
+import { formatBytes } from '../../../base/format.ts';
+import { parseDisk, sizeGibOf } from '../../../base/guestDisk.ts';
+import type { ParsedDiff } from '../../../contract/intent/diff.ts';
+import {
+  type GuestConfigValues,
+  guestOptions,
+  haveSameEffect,
+  optionText,
+} from '../../../contract/intent/options/guestOptions.ts';
+import type { PlanFinding } from '../../../contract/intent/plan.ts';
+import { reasonCodes } from '../../../contract/intent/reasonCodes.ts';
+import { bootDiskOf } from '../guest/bootDisk.ts';
+import { importedImage, isFirmwareDisk } from '../guest/devices.ts';
+import { changeableOptions, hasSize } from '../guest/existingDisk.ts';
+import { desiredDisks, isClone } from '../guest/guestParams.ts';
+import { mergeDisk } from '../guest/mergeDevice.ts';
+import { isOmitted } from '../guest/optionChanges.ts';
+import { otherSettings } from '../guest/otherSettings.ts';
+import { sourceFields } from '../guest/toUpdate.ts';
+import { note, warning } from '../preflight/findings.ts';
+import { optionFindingMessages as messages } from './optionFindingMessages.ts';
+
+/**
+ * @param entry the entry as it was written
+ * @param update the same entry as an update of its guest
+ */
+export function unappliedFindings(
+  entry: ParsedDiff,
+  update: ParsedDiff,
+  settings: GuestConfigValues,
+): PlanFinding[] {
+  return [
+    ...uncomparedFindings(entry, settings),
+    ...diskDifferences(entry, settings),
+    ...unlistedFindings(update, settings),
+  ];
+}
+
+function uncomparedFindings({ op, kind, payload }: ParsedDiff, settings: GuestConfigValues): PlanFinding[] {
+  const findings: PlanFinding[] = [];
+  const fields: string[] = [];
+  if (op === 'create')
+    fields.push(...([...sourceFields, 'rootfs'] as const).filter((field) => payload[field] !== undefined));
+  if (desiredDisks(kind, payload).some((disk) => importedImage(disk) !== undefined && disk.key in settings))
+    fields.push('import_from');
+  if (fields.length > 0)
+    findings.push(note('not_compared', messages.creationOnly({ fields: fields.join(', ') })));
+  if (op === 'create' && kind === 'lxc' && payload.cloud_init !== undefined)
+    findings.push(warning('not_compared', messages.containerKeysNotCompared(), 'cloud_init'));
+  return findings;
+}
+
+function diskDifferences({ op, kind, payload }: ParsedDiff, settings: GuestConfigValues): PlanFinding[] {
+  const findings: PlanFinding[] = [];
+  const remains = (message: string, field: string): number =>
+    findings.push(warning(reasonCodes.driftRemains, message, field));
+  const checkStorage = (key: string, desired: string | null | undefined, field: string): void => {
+    const { storage } = parseDisk(key, settings[key] ?? '');
+    if (storage !== null && desired != null && storage !== desired)
+      remains(messages.otherStorage({ key, storage, desired }), field);
+  };
+  const listed = desiredDisks(kind, payload).filter(({ key }) => key in settings);
+  for (const disk of listed) {
+    const { key, source } = disk;
+    const live = settings[key] ?? '';
+    if (source?.kind !== 'new') continue;
+    const size = sizeGibOf(parseDisk(key, live)) ?? 0;
+    if (
+      source.image !== undefined &&
+      source.sizeGib !== null &&
+      size > source.sizeGib &&
+      !hasSize(size, source.sizeGib)
+    )
+      remains(messages.largerThanListed({ key, size: formatBytes(size * 1024 ** 3) }), 'disks');
+    if (op !== 'create') continue;
+    if (source.isDefault || isFirmwareDisk(key))
+      checkStorage(key, source.storage, source.isDefault ? 'storage' : 'disks');
+    if (isFirmwareDisk(key) && mergeDisk(key, live, changeableOptions(disk.options)) !== live)
+      remains(messages.firmwareDiskDiffers({ key }), 'disks');
+  }
+  const firstDisk =
+    op === 'create' && (kind === 'lxc' || isClone(payload)) ? bootDiskOf(kind, settings) : undefined;
+  if (
+    firstDisk !== undefined &&
+    payload.rootfs === undefined &&
+    !listed.some(({ key, source }) => key === firstDisk && source !== null)
+  )
+    checkStorage(firstDisk, payload.storage, 'storage');
+  return findings;
+}
+
+function unlistedFindings(update: ParsedDiff, settings: GuestConfigValues): PlanFinding[] {
+  const { kind, payload } = update;
+  if (payload.complete !== true) return [];
+  const known = new Set([
+    'rootfs',
+    'name',
+    ...(payload.unmanaged ?? []),
+    ...(payload.reset ?? []),
+    ...desiredDisks(kind, payload).map(({ key }) => key),
+  ]);
+  const disks = Object.keys(settings).filter((key) => isDiskKey(kind, key));
+  const keptOptions = guestOptions[kind].filter(
+    (option) =>
+      (option.reset === 'explicit' || option.reset === 'never') &&
+      isOmitted(update, option) &&
+      !haveSameEffect(option, optionText(option, settings), ''),
+  );
+  const others = otherSettings(kind, settings).filter((name) => !known.has(name.split('.')[0] ?? ''));
+  const report = (names: readonly string[], describe: typeof messages.unlistedDisk): PlanFinding[] =>
+    names
+      .filter((name) => !known.has(name))
+      .map((name) => warning(reasonCodes.driftRemains, describe({ name }), 'complete'));
+  return [
+    ...report(disks, messages.unlistedDisk),
+    ...report(
+      keptOptions.map(({ field }) => field),
+      messages.unlistedOption,
+    ),
+    ...report(others, messages.unlistedSetting),
+  ];
+}

@@ -1,0 +1,50 @@
+import type { z } from 'zod';
+import type { OptionCodec, OptionValue } from './optionCodecs.ts';
+
+/** What an option is in Proxmox, and how documents treat it. */
+export interface OptionTraits {
+  /** The valid values, with the description that editors and the manual show. */
+  readonly schema: z.ZodType;
+  readonly codec: OptionCodec;
+  /** The key in the guest's configuration. */
+  readonly key: string;
+  /** Set if the option is one part of a property string. Changing it keeps the other parts. */
+  readonly part?: string | undefined;
+  /** Whether Proxmox also accepts this part without its name. */
+  readonly isMainPart?: boolean;
+  /** What Proxmox uses if the option is not set; `null` if no value has that meaning. */
+  readonly default: OptionValue | null;
+  /** The token needs one of these on the guest. */
+  readonly privileges: readonly string[];
+  /** The token also needs this one on `/`. */
+  readonly rootPrivilege?: string;
+  /** When a change takes effect: on a running guest, at its next start, or only for a new guest. */
+  readonly applies: 'running' | 'restart' | 'creation';
+  /**
+   * How the option is reset. By default, it is deleted. `write` sets the default instead, and `explicit` protects a value
+   * that no export holds from `complete: true`.
+   */
+  readonly reset?: 'write' | 'explicit' | 'never';
+  /** Whether a new guest gets another value than the default if its entry has none. */
+  readonly isGenerated?: boolean;
+  /** By default, an export has the option if it is set. */
+  readonly exported?: 'always' | 'never';
+  /** Puts the option among the advanced options of the hardware form. */
+  readonly formLabel?: string | undefined;
+}
+
+/** A row of the option table. */
+export interface OptionRow extends OptionTraits {
+  /** The kinds of guests that have the option, each with the traits that differ for it. */
+  readonly kinds: { readonly qemu?: Partial<OptionTraits>; readonly lxc?: Partial<OptionTraits> };
+}
+
+type OptionalShape<Rows extends Record<string, OptionRow>> = {
+  -readonly [Field in keyof Rows]: z.ZodOptional<Rows[Field]['schema']>;
+};
+
+/** Returns the optional fields of an object schema for these rows. */
+export function shapeOf<Rows extends Record<string, OptionRow>>(rows: Rows): OptionalShape<Rows> {
+  const fields = Object.entries(rows).map(([field, { schema }]) => [field, schema.optional()]);
+  return Object.fromEntries(fields) as OptionalShape<Rows>;
+}

@@ -1,0 +1,40 @@
+/** Valid values for the rows of the option table. A new switch, number or choice needs no entry here. */
+
+import * as z from 'zod';
+import { type GuestOption, guestOptions } from '../../src/contract/intent/options/guestOptions.ts';
+import type { OptionValue } from '../../src/contract/intent/options/optionCodecs.ts';
+import { publicKey } from './publicKey.ts';
+
+const samples: Readonly<Record<string, readonly OptionValue[]>> = {
+  name: ['other-name', 'db.example'],
+  description: ['new notes', 'two\nlines'],
+  cpu_type: ['host', 'x86-64-v2-AES'],
+  cpu_limit: [0.5, 2],
+  machine: ['q35', 'pc-i440fx-8.1'],
+  tags: [['other'], ['a', 'b']],
+  boot_order: [['net0', 'scsi0'], ['scsi0']],
+  dns_servers: [['10.0.0.53'], ['10.0.0.53', '2001:db8::53']],
+  search_domain: ['example.net'],
+  user: ['deploy'],
+  ssh_keys: [[publicKey]],
+  user_data: ['user=local:snippets/user.yaml'],
+  network: ['ip=10.9.0.5/24,gw=10.9.0.1', 'ip6=auto'],
+};
+
+/** Returns values of an option other than its default. */
+export function optionSamples({ field, schema, default: fallback }: GuestOption): readonly OptionValue[] {
+  const listed = samples[field.replace('cloud_init.', '')];
+  if (listed !== undefined) return listed;
+  if (schema instanceof z.ZodBoolean) return [fallback !== true];
+  if (schema instanceof z.ZodEnum) return schema.options.filter((value) => value !== fallback);
+  if (schema instanceof z.ZodNumber)
+    return [2, 1, 0].map((step) => (schema.minValue ?? 0) + step).filter((value) => value !== fallback);
+  throw new Error(`Add sample values for ${field}`);
+}
+
+/** One value for each option at the top of an entry. */
+export const optionPayload: Readonly<Record<string, unknown>> = Object.fromEntries(
+  [...guestOptions.lxc, ...guestOptions.qemu]
+    .filter(({ field }) => !field.includes('.'))
+    .map((option) => [option.field, optionSamples(option)[0]]),
+);
