@@ -250,7 +250,12 @@ function readFields(contentType: string | undefined, body: string): Record<strin
     try {
       const parsed: unknown = JSON.parse(body);
       if (parsed === null || typeof parsed !== 'object') return {};
-      return Object.fromEntries(Object.entries(parsed).map(([key, value]) => [key, String(value)]));
+      return Object.fromEntries(
+        Object.entries(parsed).map(([key, value]) => [
+          key,
+          String(typeof value === 'boolean' ? Number(value) : value),
+        ]),
+      );
     } catch {
       throw new PveError(
         500,

@@ -21,6 +21,10 @@ export type Rules = Readonly<Record<string, Rule>>;
 
 export type Params = Readonly<Record<string, string>>;
 
+/** Proxmox's error for an unknown parameter or option. */
+export const unknownPropertyMessage =
+  'property is not defined in schema and the schema does not allow additional properties';
+
 /** The highest index of each numbered parameter. */
 const maxIndex: Readonly<Record<string, number>> = {
   ide: 3,
@@ -29,6 +33,7 @@ const maxIndex: Readonly<Record<string, number>> = {
   virtio: 15,
   net: 31,
   mp: 255,
+  serial: 3,
 };
 
 export const text = (options: Omit<Rule, 'type'> = {}): Rule => ({ type: 'string', ...options });
@@ -60,23 +65,23 @@ export function ruleFor(rules: Rules, name: string): Rule | undefined {
   return rules[`${stem}[n]`];
 }
 
-/**
- * Validates parameters like Proxmox's schema check, reporting all errors at once. Returns the values in their stored
- * form, with flags as 0 and 1.
- */
+/** Validates parameters like Proxmox's schema check, reporting all errors at once. */
 export function checkParams(provided: Params, rules: Rules): Record<string, string> {
   const errors: Record<string, string> = {};
   const checked: Record<string, string> = {};
   for (const [name, value] of Object.entries(provided)) {
     const rule = ruleFor(rules, name);
     if (rule === undefined) {
-      errors[name] = 'property is not defined in schema and the schema does not allow additional properties';
+      errors[name] = unknownPropertyMessage;
       continue;
     }
-    const stored = rule.type === 'boolean' ? flagValue(value) : value;
-    const message = validationError(value, rule, name);
+    // Words such as `on` and `true` are booleans only inside a property string.
+    const message =
+      rule.type === 'boolean' && !/^[01]$/.test(value)
+        ? typeError('boolean', value)
+        : validationError(value, rule, name);
     if (message !== null) errors[name] = message;
-    else if (stored !== null) checked[name] = stored;
+    else checked[name] = value;
   }
   for (const [name, rule] of Object.entries(rules)) {
     if (rule.required === true && provided[name] === undefined)
@@ -97,7 +102,8 @@ export function checkParamsWithVmid(
   return checked;
 }
 
-function flagValue(value: string): string | null {
+/** Returns `0` or `1` for any spelling of a boolean, or null for other text. */
+export function flagValue(value: string): string | null {
   if (/^(?:1|on|yes|true)$/i.test(value)) return '1';
   return /^(?:0|off|no|false)$/i.test(value) ? '0' : null;
 }

@@ -213,7 +213,7 @@ describe('lifecycle of simulated guests', () => {
       ipconfig0: 'ip=192.0.2.80/24,gw=192.0.2.1',
     });
     const config = await pve.row('/nodes/pve1/qemu/360/config');
-    assert.equal(config.ide2, 'nas:360/vm-360-cloudinit.qcow2,media=cdrom');
+    assert.equal(config.ide2, 'nas:360/vm-360-cloudinit.qcow2,media=cdrom,size=4M');
     assert.equal(
       decodeURIComponent(String(config.sshkeys)),
       'ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIJ ops@desk',

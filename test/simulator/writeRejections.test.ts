@@ -87,8 +87,8 @@ describe('rejections of simulated writes', () => {
       "storage 'attic' does not exist",
     ]);
     assert.deepEqual(await pve.rejection('POST', create, { vmid: 400, pool: 'none' }), [
-      500,
-      "pool 'none' does not exist",
+      403,
+      "Permission check failed (pool 'none' does not exist)",
     ]);
     assert.deepEqual(
       await pve.rejection('POST', '/nodes/pve1/qemu/900/clone', { newid: 400, target: 'pve9' }),

@@ -58,10 +58,16 @@ function* samples({ type, enum: words, minimum, maximum }: Schema): Generator<re
   }
 }
 
+/** Returns the options that a property string cannot omit. */
+function requiredPart(kind: string, name: string): string {
+  if (name === 'net[n]') return kind === 'qemu' ? 'virtio' : 'name=eth0';
+  return { agent: '1', features: '', machine: '', 'mp[n]': 'nas:8,mp=/srv', vga: '' }[name] ?? 'nas:8';
+}
+
 describe('parameters of simulated writes', () => {
   for (const release of ['8.3', '9.1']) {
     const file = new URL(`pve-api-${release}.json`, folder);
-    itWith(file)(`take the options of disks and cards of ${release}, with the same bounds`, () => {
+    itWith(file)(`take the options of property strings of ${release}, with the same bounds`, () => {
       const { paths } = JSON.parse(readFileSync(file, 'utf8')) as {
         paths: Record<string, Record<string, Operation>>;
       };
@@ -74,13 +80,14 @@ describe('parameters of simulated writes', () => {
         )) {
           const format = ruleFor(configRules[kind], name.replace('[n]', '0'))?.format;
           if (typeof options !== 'object' || format === undefined || name === 'memory') continue;
-          const base = name.startsWith('net') ? (kind === 'qemu' ? 'virtio' : 'name=eth0') : 'nas:8';
-          const rest = name === 'mp[n]' ? ',mp=/srv' : '';
           for (const [option, schema] of Object.entries(options))
             for (const [value, isValid] of samples(schema)) {
               if (schema['x-pve-alias'] !== undefined || geometry.test(option)) continue;
               seen += 1;
-              const text = option === 'model' ? value : `${base}${rest},${option}=${value}`;
+              const text =
+                option === 'model' || option === 'enabled'
+                  ? value
+                  : `${requiredPart(kind, name)},${option}=${value}`;
               const wrong = format(text, name);
               if ((wrong === null) !== isValid) differences.push(`${kind} ${name} ${text}: ${wrong}`);
             }

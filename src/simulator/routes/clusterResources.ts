@@ -16,7 +16,11 @@ export const clusterResourceRoutes: readonly Route[] = [
     const { query } = context;
     const type = enumParameter(query, 'type', ['vm', 'storage', 'node', 'sdn']);
     const rows: Row[] = [];
-    const guests = visibleGuests(context).map((guest) => guestRow(context.view, guest));
+    const guests = visibleGuests(context).map((guest) => {
+      const row = guestRow(context.view, guest);
+      if (guest.pool !== null && !context.hasPrivilege(`/pool/${guest.pool}`, 'Pool.Audit')) delete row.pool;
+      return row;
+    });
     if (type === null) rows.push(...poolRows(context, guests));
     if (type === null || type === 'vm') rows.push(...guests);
     if (type === null || type === 'node') rows.push(...nodeRows(context));

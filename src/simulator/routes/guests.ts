@@ -234,7 +234,7 @@ function guestStatus(guest: SimGuest, view: ClusterView): Row {
 
 /** Returns every key with its current value and, if it differs, its pending value. */
 function pendingRows(guest: SimGuest): Row[] {
-  const { digest, ...current } = configRow(guest, true);
+  const { digest, lxc: _rawLines, ...current } = configRow(guest, true);
   const rows: Row[] = Object.entries(current).map(([key, value]) => {
     const pending = guest.pending.get(key);
     if (pending === undefined) return { key, value };

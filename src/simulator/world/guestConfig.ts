@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto';
-import { bootDisk, isDiskKey, markUnused, volumeOf } from './guestDisks.ts';
+import { bootDisk, isDiskKey, markUnused, volumeOf, withCurrentSize } from './guestDisks.ts';
 import type { SimGuest } from './model.ts';
+import { parseOptions } from './propertyString.ts';
 
 /** Maintains a simulated guest's configuration, and formats it as the API does. */
 
@@ -31,10 +32,19 @@ export function refreshDerivedFields(guest: SimGuest, nodeCores: number = guest.
   guest.onboot = config.get('onboot') === '1';
   guest.osType = config.get('ostype') ?? 'other';
   guest.protected = config.get('protection') === '1';
-  guest.cores =
-    type === 'qemu' ? number('vcpus', number('cores', 1) * number('sockets', 1)) : number('cores', nodeCores);
-  guest.memoryBytes = number('memory', 512) * 1024 ** 2;
+  guest.cores = type === 'qemu' ? number('vcpus', maxVcpus(config)) : number('cores', nodeCores);
+  guest.memoryBytes = memoryMib(config.get('memory')) * 1024 ** 2;
   guest.diskBytes = bootDisk(type, config)?.sizeBytes ?? 0;
+}
+
+/** Parses a `memory` setting, which for a VM can also be `current=2048`. */
+export function memoryMib(value = ''): number {
+  return Number(parseOptions(value, 'current').get('current')) || 512;
+}
+
+/** Returns the number of CPUs in a VM's topology, which limits `vcpus`. */
+export function maxVcpus(config: ReadonlyMap<string, string>): number {
+  return Number(config.get('sockets') ?? 1) * Number(config.get('cores') ?? 1);
 }
 
 /** Returns the name of a guest that has none configured. */
@@ -54,8 +64,8 @@ export function digestOfGuest({ config, pending, lock, template }: SimGuest): st
  *
  * @param isCurrent whether to omit pending changes
  */
-export function configRow(guest: SimGuest, isCurrent: boolean): Record<string, string | number> {
-  const row: Record<string, string | number> = {};
+export function configRow(guest: SimGuest, isCurrent: boolean): Record<string, unknown> {
+  const row: Record<string, unknown> = {};
   const values = new Map(guest.config);
   if (!isCurrent) {
     for (const [key, value] of guest.pending) {
@@ -63,7 +73,12 @@ export function configRow(guest: SimGuest, isCurrent: boolean): Record<string, s
       else values.set(key, value);
     }
   }
-  for (const [key, value] of values) row[key] = configValue(guest, key, value);
+  const rawLines: [key: string, value: string][] = [];
+  for (const [key, value] of values) {
+    if (key.startsWith('lxc.')) rawLines.push([key, value]);
+    else row[key] = configValue(guest, key, value);
+  }
+  if (rawLines.length > 0) row.lxc = rawLines;
   if (guest.lock !== null) row.lock = guest.lock;
   if (guest.template) row.template = 1;
   row.digest = digestOfGuest(guest);
@@ -85,6 +100,8 @@ export function applyPending(guest: SimGuest): void {
     if (before === undefined || !isDiskKey(guest.type, key)) continue;
     if (volumeOf(guest.type, before) !== volumeOf(guest.type, value ?? ''))
       markUnused(guest.type, guest.config, before);
+    else if (value !== null && key.startsWith('mp'))
+      guest.config.set(key, withCurrentSize('lxc', before, value));
   }
   guest.pending.clear();
   refreshDerivedFields(guest);

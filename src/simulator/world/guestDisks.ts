@@ -1,5 +1,6 @@
+import { flagValue } from '../parameters.ts';
 import type { GuestType } from './guestType.ts';
-import { type Options, parseOptions, parseSize } from './propertyString.ts';
+import { formatPropertyString, type Options, parseOptions, parseSize } from './propertyString.ts';
 
 /** Parses the disks in a simulated guest's configuration. */
 
@@ -26,6 +27,27 @@ export function isDiskKey(type: GuestType, key: string): boolean {
 /** Parses a disk's options. The volume is stored under the guest type's default key. */
 export function parseDisk(type: GuestType, text: string): Options {
   return parseOptions(text, diskDefaultKey[type]);
+}
+
+const diskFlags =
+  /^(?:acl|backup|detect_zeroes|iothread|pre-enrolled-keys|quota|replicate|ro|scsiblock|shared|snapshot|ssd)$/;
+
+/** Formats a disk as Proxmox stores it: the volume, a mount point's path, and the other options sorted by name. */
+export function formatDisk(type: GuestType, options: Options): string {
+  const defaultKey = diskDefaultKey[type];
+  const stored: Options = new Map();
+  for (const [option, value] of options)
+    stored.set(option, diskFlags.test(option) ? (flagValue(value) ?? value) : value);
+  if (stored.delete('mp')) stored.set(defaultKey, `${options.get(defaultKey)},mp=${options.get('mp')}`);
+  return formatPropertyString(stored, defaultKey);
+}
+
+/** Formats new options for the same volume. Its size stays, whatever size was sent. */
+export function withCurrentSize(type: GuestType, current: string, value: string): string {
+  const options = parseDisk(type, value);
+  const size = parseDisk(type, current).get('size');
+  if (size !== undefined) options.set('size', size);
+  return formatDisk(type, options);
 }
 
 export function isCdrom(options: Options): boolean {

@@ -154,7 +154,7 @@ export class GuestJobs {
       return;
     }
     if (job.kind === 'start') startGuest(guest, nowMs, this.#random);
-    else if (job.kind === 'stop') stopGuest(guest);
+    else if (job.kind === 'stop') stopAndApplyPending(guest);
     this.#jobs.delete(guest.vmid);
     this.#cluster.tasks.finish(job.task, nowMs);
     job.onEnd?.(true, nowMs);
@@ -221,6 +221,12 @@ export function stopGuest(guest: SimGuest): void {
   guest.keptMachine = undefined;
   guest.pid = 0;
   clearGuestLoad(guest);
+}
+
+/** Stops a guest as a stop or shutdown task does. After a crash or a power loss, changes stay pending instead. */
+export function stopAndApplyPending(guest: SimGuest): void {
+  stopGuest(guest);
+  applyPending(guest);
 }
 
 /** Returns the task status of a job that was canceled. */

@@ -1,4 +1,5 @@
 import { cpuTypeError } from './cpuModels.ts';
+import { maxVcpus, memoryMib } from './guestConfig.ts';
 import { isDiskKey, volumeOf } from './guestDisks.ts';
 import type { GuestType } from './guestType.ts';
 import { machineError } from './machineVersions.ts';
@@ -23,7 +24,7 @@ export function startError(cluster: SimCluster, guest: SimGuest, node: string): 
     if (error !== null) return error;
   }
   return (
-    (guest.type === 'qemu' ? memoryError(config) : null) ??
+    (guest.type === 'qemu' ? (memoryError(config) ?? topologyError(config)) : null) ??
     cpuTypeError(config.get('cpu'), cluster.nodes.get(node)?.cpuModel) ??
     machineError(cluster, guest, node)
   );
@@ -55,10 +56,14 @@ function diskError({ volumes }: SimCluster, type: GuestType, node: string, value
     : null;
 }
 
+function topologyError(config: ReadonlyMap<string, string>): string | null {
+  return Number(config.get('vcpus')) > maxVcpus(config) ? 'start failed: QEMU exited with code 1' : null;
+}
+
 function memoryError(config: ReadonlyMap<string, string>): string | null {
   if (config.get('hotplug')?.includes('memory') !== true) return null;
   if (config.get('numa') !== '1') return 'NUMA needs to be enabled for memory hotplug';
-  const memory = Number(config.get('memory') ?? 512);
+  const memory = memoryMib(config.get('memory'));
   if (memory < 1024) return 'minimum memory must be 1024MB';
   let moduleSize = 512;
   let rest = memory - 1024;

@@ -7,11 +7,13 @@ import type { SimStorage } from './storage.ts';
 const gib = 1024 ** 3;
 const secondsPerDay = 86_400;
 
-/** A file that is on a storage from the start: an ISO image or a container template. */
+/** A file that is on a storage from the start: an ISO image, a container template or a disk image. */
 export interface FileSpec {
   readonly content: 'import' | 'iso' | 'vztmpl';
   readonly name: string;
   readonly mib: number;
+  /** The size of the disk inside a disk image. Defaults to the file's size. */
+  readonly virtualGib?: number;
 }
 
 export interface StorageSpec {
@@ -50,7 +52,7 @@ export function buildStorage(
 export function addFiles(cluster: SimCluster, specs: readonly StorageSpec[], nowMs: number): void {
   for (const { storage, shared, files = [] } of specs) {
     for (const node of shared === true ? [''] : cluster.nodes.keys()) {
-      for (const [index, { content, name, mib }] of files.entries()) {
+      for (const [index, { content, name, mib, virtualGib }] of files.entries()) {
         const sizeBytes = mib * 1024 ** 2;
         cluster.volumes.put({
           volid: `${storage}:${content}/${name}`,
@@ -63,6 +65,7 @@ export function addFiles(cluster: SimCluster, specs: readonly StorageSpec[], now
           parent: null,
           sizeBytes,
           allocatedBytes: sizeBytes,
+          ...(virtualGib !== undefined && { virtualBytes: virtualGib * gib }),
         });
       }
     }

@@ -36,6 +36,8 @@ export interface Volume {
   /** Base volume of a linked clone. */
   readonly parent: string | null;
   sizeBytes: number;
+  /** The size of the disk inside an image to import, if it differs from the file's size. */
+  readonly virtualBytes?: number;
   /** The space that it occupies, which can be less than its size, as with thin provisioning. */
   allocatedBytes: number;
   readonly backup?: BackupMetadata;
@@ -200,7 +202,7 @@ export class VolumeStore {
     const taken = new Set([...this.#byKey.values()].filter(({ node }) => node === nodeKey).map(baseName));
     for (let index = 0; ; index += 1) {
       const file = fileName(storage, requested.type, requested.vmid, 'vm', `disk-${index}`, format);
-      if (!taken.has(`${storage.storage} ${file.slice(file.lastIndexOf('/') + 1)}`)) return file;
+      if (!taken.has(baseName({ storage: storage.storage, volid: file }))) return file;
     }
   }
 }
@@ -232,9 +234,9 @@ function keyOf(node: string, volid: string): string {
   return `${node} ${volid}`;
 }
 
-/** Returns a volume's storage and file name, without the base volume that a linked clone's ID starts with. */
-function baseName({ storage, volid }: Volume): string {
-  return `${storage} ${volid.slice(Math.max(volid.lastIndexOf('/'), volid.indexOf(':')) + 1)}`;
+/** Returns a volume's storage and file name, without its extension and without a linked clone's base volume. */
+function baseName({ storage, volid }: Pick<Volume, 'storage' | 'volid'>): string {
+  return `${storage} ${volid.slice(Math.max(volid.lastIndexOf('/'), volid.indexOf(':')) + 1).replace(/\.\w+$/, '')}`;
 }
 
 function isFileStorage({ type }: SimStorage): boolean {

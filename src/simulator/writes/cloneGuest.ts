@@ -1,16 +1,24 @@
 import { allowedValues, flag, integer, number, type Rules, required, text, vmidRule } from '../parameters.ts';
 import { PveError, parameterError } from '../pveError.ts';
 import { guestFromPath } from '../routes/route.ts';
-import { diskDefaultKey, disksOf, type GuestDisk, isCloudInit, isDiskKey } from '../world/guestDisks.ts';
+import {
+  diskDefaultKey,
+  disksOf,
+  formatDisk,
+  type GuestDisk,
+  isCloudInit,
+  isDiskKey,
+  volumeOf,
+} from '../world/guestDisks.ts';
 import { addGuest, newMac, newUuid, removeGuest, setConfig } from '../world/guestLifecycle.ts';
 import type { GuestType } from '../world/guestType.ts';
 import { moveGuest, type SimGuest } from '../world/model.ts';
-import { formatPropertyString, formatSize, parseOptions } from '../world/propertyString.ts';
+import { formatSize, parseOptions } from '../world/propertyString.ts';
 import type { Task } from '../world/tasks.ts';
 import { storageOf, type Volume } from '../world/volumes.ts';
 import { requireBridgeAccess } from './bridgePrivileges.ts';
 import { progressStages } from './copyProgress.ts';
-import { freeVolumes, requireDiskStorage, requireStorage } from './diskWrites.ts';
+import { freeVolumes, requireDiskStorage, requireStorage, requireStorageOnNode } from './diskWrites.ts';
 import { name, nodeName, poolId, storageId } from './formats.ts';
 import { withNewMac } from './storedValues.ts';
 import {
@@ -148,6 +156,7 @@ function checkClone(context: WriteContext): ClonePlan {
   if (!view.cluster.nodes.has(target)) throw new PveError(500, `no such cluster node '${target}'\n`);
   if (storage !== undefined) {
     const found = requireStorage(context, storage);
+    for (const name of [node, target]) requireStorageOnNode(found, name);
     if (target !== node && !found.shared)
       throw new PveError(500, `can't clone to non-shared storage '${storage}'\n`);
     if (type === 'qemu' && !found.content.split(',').includes('images'))
@@ -169,13 +178,20 @@ function checkClone(context: WriteContext): ClonePlan {
     if (isDiskKey(type, key) && value.startsWith('/'))
       throw new PveError(500, `unable to clone mountpoint '${key}' (type bind)\n`);
   const disks = disksOf(type, config);
+  // A VM needs shared sources, including its CD images. A container needs only a shared destination.
+  const usesLocalStorage = [...config].some(
+    ([key, value]) =>
+      isDiskKey(type, key) &&
+      view.cluster.volumes.storage(storageOf(volumeOf(type, value)))?.shared === false,
+  );
+  if (target !== node && usesLocalStorage && (type === 'qemu' || storage === undefined))
+    throw new PveError(
+      500,
+      `can't clone ${guestTypeLabel(type)} to node '${target}' (${guestTypeLabel(type)} uses local storage)\n`,
+    );
   for (const { key, volid } of disks) {
-    const diskStorage = requireDiskStorage(context, type, storage ?? storageOf(volid));
-    if (target !== node && !diskStorage.shared)
-      throw new PveError(
-        500,
-        `can't clone ${guestTypeLabel(type)} to node '${target}' (${guestTypeLabel(type)} uses local storage)\n`,
-      );
+    if (isCloudInit(volid)) continue;
+    requireDiskStorage(context, type, storage ?? storageOf(volid));
     if (!full && !source.template)
       throw new PveError(
         500,
@@ -242,12 +258,12 @@ function copyDisk(
     sizeBytes: base.sizeBytes,
     format: params.format ?? base.format,
     nowMs,
-    ...(full || isCloudInitDrive ? {} : { parent: base }),
+    ...(full || isCloudInitDrive || disk.key === 'tpmstate0' ? {} : { parent: base }),
     ...(isCloudInitDrive ? { suffix: 'cloudinit' } : {}),
   });
   volumes.push(volume);
   const options = new Map(disk.options);
   options.set(diskDefaultKey[source.type], volume.volid);
-  if (!isCloudInitDrive) options.set('size', formatSize(volume.sizeBytes));
-  return formatPropertyString(options, diskDefaultKey[source.type]);
+  options.set('size', formatSize(volume.sizeBytes));
+  return formatDisk(source.type, options);
 }

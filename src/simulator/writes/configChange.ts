@@ -1,21 +1,17 @@
 import { PveError, parameterError } from '../pveError.ts';
 import { applyPending, refreshDerivedFields } from '../world/guestConfig.ts';
-import { diskDefaultKey, isCdrom, isDiskKey, markUnused, parseDisk, volumeOf } from '../world/guestDisks.ts';
+import { isCdrom, isDiskKey, markUnused, parseDisk, volumeOf, withCurrentSize } from '../world/guestDisks.ts';
 import { fieldBackedKeys, setFieldBackedKey } from '../world/guestLifecycle.ts';
-import type { GuestType } from '../world/guestType.ts';
 import type { SimGuest } from '../world/model.ts';
 import { plugError } from '../world/startError.ts';
+import { formatBootOrder, parseBootOrder } from './bootOrder.ts';
 import { createDisks } from './diskWrites.ts';
-import { uniqueTags, withHwaddr, withMac } from './storedValues.ts';
+import { hotplugError, staysPending } from './hotplug.ts';
+import { machineForOsType, requireConsistentHardware } from './machineSettings.ts';
+import { storedOption } from './storedValues.ts';
 import type { WriteContext } from './writeContext.ts';
 
 /** Applies a configuration change to a simulated guest, immediately or as a pending change. */
-
-/** Keys that apply immediately to a running guest. Other changes stay pending until its next start. */
-const hotpluggableKeys: Readonly<Record<GuestType, RegExp>> = {
-  qemu: /^(?:description|hookscript|lock|migrate_downtime|migrate_speed|name|onboot|protection|shares|startup|tags|vmstatestorage|ci\w+|nameserver|searchdomain|sshkeys|ipconfig\d+|balloon|cpulimit|cpuunits|net\d+|usb\d+|(?:scsi|virtio)\d+|unused\d+)$/,
-  lxc: /^(?:description|hookscript|hostname|lock|onboot|protection|startup|tags|cores|cpulimit|cpuunits|memory|swap|net\d+|mp\d+|dev\d+|unused\d+)$/,
-};
 
 const requiredContainerKeys = new Set(['memory', 'ostype', 'rootfs']);
 
@@ -39,42 +35,52 @@ export function applyChange(
   change: ConfigChange,
   log: string[],
 ): void {
+  const pendingBefore = [...guest.pending];
   try {
     for (const key of change.reverts) dropPending(guest, key);
     // Any change to a stopped VM applies all its pending changes. A container applies only the settings of this call.
     if (guest.startedAtMs === null && guest.type === 'qemu') applyPending(guest);
-    for (const key of change.deletions) deleteKey(context, guest, node, key, log);
-    const stored = toStoredSettings(context, guest, node, nowMs, withBootOrder(guest, change.settings));
+    // A change to `hotplug` does not affect the other settings of the same call.
+    const before = { ...guest, config: new Map(guest.config) };
+    for (const key of change.deletions) stageDeletion(context, guest, node, key, log);
+    const settings = [
+      ...change.settings,
+      ...impliedBootOrder(guest, change),
+      ...impliedMachine(context, guest, node, change),
+    ];
+    const stored = toStoredSettings(context, guest, node, nowMs, settings);
     const rejected = rejectedSetting(context, guest, node, stored);
     if (rejected !== null && guest.type === 'lxc') throw rejected.error;
-    for (const [key, value] of stored) if (key !== rejected?.key) applySetting(guest, key, value);
+    for (const key of change.deletions) if (!staysPending(before, key, null)) applyDeletion(guest, key);
+    for (const [key, value] of stored)
+      if (key !== rejected?.key) applySetting(guest, key, value, staysPending(before, key, value));
     if (rejected !== null) throw rejected.error;
+  } catch (error) {
+    if (guest.type === 'lxc') {
+      guest.pending.clear();
+      for (const [key, value] of pendingBefore) guest.pending.set(key, value);
+    }
+    throw error;
   } finally {
     // Changes made before a failure are kept.
     refreshDerivedFields(guest, context.view.cluster.nodes.get(node)?.cores);
   }
 }
 
-function staysPending(guest: SimGuest, key: string, value: string): boolean {
-  if (guest.startedAtMs === null) return false;
-  // CD images can be changed while the guest is running.
-  if (isDiskKey(guest.type, key) && isCdrom(parseDisk(guest.type, value)) && guest.config.has(key))
-    return false;
-  const hotplug = guest.config.get('hotplug') ?? '1';
-  const feature = /^net\d/.test(key) ? 'network' : isDiskKey(guest.type, key) ? 'disk' : null;
-  if (feature !== null && !guest.config.has(key) && hotplug !== '1' && !hotplug.includes(feature))
-    return true;
-  return (
-    !hotpluggableKeys[guest.type].test(key) ||
-    (guest.type === 'lxc' && /^mp\d+$/.test(key) && guest.config.has(key))
-  );
-}
-
-function deleteKey({ view }: WriteContext, guest: SimGuest, node: string, key: string, log: string[]): void {
+/** Marks a key for deletion. An unused volume is destroyed immediately. */
+function stageDeletion(
+  { view }: WriteContext,
+  guest: SimGuest,
+  node: string,
+  key: string,
+  log: string[],
+): void {
   if (setFieldBackedKey(guest, key, null)) return;
   if (guest.type === 'lxc') {
     if (requiredContainerKeys.has(key))
       throw new PveError(500, `unable to delete required option '${key}'\n`);
+    if (key === 'unprivileged' && guest.config.has(key))
+      throw new PveError(500, `unable to delete read-only option: '${key}'\n`);
     requireUnprotectedDrive(guest, key, 'remove');
   }
   const value = guest.config.get(key) ?? guest.pending.get(key) ?? undefined;
@@ -82,8 +88,9 @@ function deleteKey({ view }: WriteContext, guest: SimGuest, node: string, key: s
     log.push(`WARN: cannot delete '${key}' - not set in current configuration!`);
     return;
   }
+  if (guest.protected && isDiskKey('qemu', key))
+    throw new PveError(500, `can't remove drive '${key}' - protection mode enabled\n`);
   dropPending(guest, key);
-  dropFromBootOrder(guest, key);
   if (/^unused\d+$/.test(key)) {
     const volid = value.split(',')[0] ?? '';
     if (guest.protected)
@@ -94,13 +101,19 @@ function deleteKey({ view }: WriteContext, guest: SimGuest, node: string, key: s
     return;
   }
   if (!guest.config.has(key)) return;
-  if (
-    staysPending(guest, key, value) ||
-    (guest.type === 'lxc' && guest.startedAtMs !== null && isDiskKey('lxc', key))
-  ) {
-    guest.pending.set(key, null);
-    return;
-  }
+  guest.pending.set(key, null);
+  const bootOrder = parseBootOrder(guest.config.get('boot'));
+  if (bootOrder.includes(key) && guest.pending.get('boot') !== null)
+    guest.pending.set(
+      'boot',
+      formatBootOrder(bootOrder.filter((device) => guest.pending.get(device) !== null)),
+    );
+}
+
+function applyDeletion(guest: SimGuest, key: string): void {
+  const value = guest.config.get(key);
+  if (value === undefined) return;
+  guest.pending.delete(key);
   guest.config.delete(key);
   if (isDiskKey(guest.type, key)) markUnused(guest.type, guest.config, value);
 }
@@ -120,35 +133,44 @@ function dropPending(guest: SimGuest, key: string): void {
     markUnused(guest.type, guest.config, value);
 }
 
-/** Validates a new boot order, and appends the written CD drives to the active one. */
-function withBootOrder(guest: SimGuest, settings: ConfigChange['settings']): ConfigChange['settings'] {
+/** Validates a new boot order. The active one loses the deleted devices, and gains the written CD drives. */
+function impliedBootOrder(guest: SimGuest, { settings, deletions }: ConfigChange): ConfigChange['settings'] {
   const written = new Map(settings);
-  for (const key of parseBootOrder(written.get('boot')) ?? [])
-    if (!written.has(key) && !guest.config.has(key) && !guest.pending.has(key))
+  const requested = parseBootOrder(written.get('boot'));
+  for (const key of requested)
+    if (deletions.includes(key) || !(written.has(key) || guest.config.has(key) || guest.pending.has(key)))
       throw new PveError(500, `invalid bootorder: device '${key}' does not exist'\n`);
-  const order = parseBootOrder(guest.config.get('boot'));
-  if (order === undefined) return settings;
+  const active = parseBootOrder(guest.config.get('boot'));
+  const remaining = active.filter((key) => !deletions.includes(key));
   const drives = settings
     .filter(
       ([key, value]) =>
         isDiskKey('qemu', key) && isCdrom(parseDisk('qemu', value)) && !value.includes('cloudinit'),
     )
     .map(([key]) => key)
-    .filter((key) => !order.includes(key));
-  return drives.length === 0 ? settings : [...settings, ['boot', `order=${[...order, ...drives].join(';')}`]];
+    .filter((key) => !active.includes(key));
+  // Proxmox handles the keys in random order, so a CD drive can override the boot order of the same call.
+  if (remaining.length > 0 && drives.length > 0)
+    return [['boot', formatBootOrder([...remaining, ...drives])]];
+  if (requested.length > 0) return [['boot', formatBootOrder(requested)]];
+  return remaining.length === active.length || written.has('boot') || deletions.includes('boot')
+    ? []
+    : [['boot', formatBootOrder(remaining)]];
 }
 
-function parseBootOrder(boot = ''): string[] | undefined {
-  return /^order=(.*)$/.exec(boot)?.[1]?.split(';');
-}
-
-/** Removes a deleted device from the boot order. */
-function dropFromBootOrder(guest: SimGuest, key: string): void {
-  const bootOrder = parseBootOrder(guest.config.get('boot'));
-  if (bootOrder?.includes(key) !== true) return;
-  const remainingOrder = `order=${bootOrder.filter((device) => device !== key).join(';')}`;
-  if (guest.startedAtMs === null) guest.config.set('boot', remainingOrder);
-  else guest.pending.set('boot', remainingOrder);
+/** Setting a VM's OS type also writes its machine, unless that has a change of its own. */
+function impliedMachine(
+  { view }: WriteContext,
+  { type, config, pending }: SimGuest,
+  node: string,
+  { settings, deletions }: ConfigChange,
+): ConfigChange['settings'] {
+  const written = new Map(settings);
+  if (type === 'lxc' || !written.has('ostype')) return [];
+  if (written.has('machine') || typeof pending.get('machine') === 'string') return [];
+  if (deletions.includes('machine') && config.has('machine')) return [];
+  const machine = machineForOsType(view.cluster, node, config.get('machine'), written.get('ostype'));
+  return machine === '' ? [] : [['machine', machine]];
 }
 
 /** Converts settings to their stored form, creating new volumes. */
@@ -166,6 +188,7 @@ function toStoredSettings(
       continue;
     }
     requireUnprotectedDrive(guest, key, 'update');
+    requireConsistentHardware(key, value);
     const text = storedValue(context, guest, node, nowMs, key, value);
     stored.set(key, text);
     if (guest.type === 'qemu') markPending(guest, key, text);
@@ -188,7 +211,7 @@ function rejectedSetting(
     const reason =
       startedAtMs === null || staysPending(guest, key, value)
         ? null
-        : plugError(live.world, node, key, value);
+        : (plugError(live.world, node, key, value) ?? hotplugError(guest, key, value));
     return reason === null ? [] : { key, reason };
   });
   if (failures[0] === undefined) return null;
@@ -208,9 +231,9 @@ function markPending(guest: SimGuest, key: string, stored: string): void {
   if (stored !== guest.config.get(key)) guest.pending.set(key, stored);
 }
 
-function applySetting(guest: SimGuest, key: string, stored: string): void {
+function applySetting(guest: SimGuest, key: string, stored: string, isPending: boolean): void {
   if (setFieldBackedKey(guest, key, stored)) return;
-  if (staysPending(guest, key, stored)) {
+  if (isPending) {
     markPending(guest, key, stored);
     return;
   }
@@ -229,24 +252,20 @@ function applySetting(guest: SimGuest, key: string, stored: string): void {
 /** Converts a value to its stored form, creating volumes and generating addresses. */
 function storedValue(
   context: WriteContext,
-  { type, vmid, config }: SimGuest,
+  { type, vmid, config, startedAtMs }: SimGuest,
   node: string,
   nowMs: number,
   key: string,
   value: string,
 ): string {
-  if (key === 'tags') return uniqueTags(value);
-  if (/^net\d+$/.test(key))
-    return type === 'lxc' ? withHwaddr(value, context.random) : withMac(value, context.random);
-  if (!isDiskKey(type, key)) return value;
+  if (!isDiskKey(type, key)) return storedOption(type, key, value, context.random);
   const current = config.get(key);
-  // Changing only the options of a volume keeps the volume and its size.
-  if (
-    current !== undefined &&
-    parseDisk(type, current).get(diskDefaultKey[type]) === parseDisk(type, value).get(diskDefaultKey[type])
-  ) {
-    const size = parseDisk(type, current).get('size');
-    return size === undefined || parseDisk(type, value).has('size') ? value : `${value},size=${size}`;
-  }
-  return createDisks(context, type, vmid, node, nowMs, [[key, value]]).entries.get(key) ?? value;
+  if (current === undefined || volumeOf(type, current) !== volumeOf(type, value))
+    return createDisks(context, type, vmid, node, nowMs, [[key, value]], config).entries.get(key) ?? value;
+  const [before, options] = [parseDisk(type, current), parseDisk(type, value)];
+  if (key === 'tpmstate0' && (before.get('version') ?? 'v1.2') !== (options.get('version') ?? 'v1.2'))
+    throw new PveError(500, 'cannot change TPM state version after creation\n');
+  // A container's root disk and pending mount points are stored as they were sent, even without a size.
+  if (type === 'lxc' && (key === 'rootfs' || startedAtMs !== null)) return value;
+  return withCurrentSize(type, current, value);
 }

@@ -1,7 +1,8 @@
 import { PveError } from '../pveError.ts';
 import { isCdrom, isDiskKey, parseDisk } from '../world/guestDisks.ts';
 import type { GuestType } from '../world/guestType.ts';
-import type { WriteContext } from './writeContext.ts';
+import { changedOptions } from './storedValues.ts';
+import { requirePrivileges, type WriteContext } from './writeContext.ts';
 
 /** The privileges that changing each guest setting requires. */
 
@@ -21,16 +22,20 @@ const byKey: Readonly<
   Record<GuestType, readonly (readonly [keys: RegExp, privileges: readonly string[]])[]>
 > = {
   qemu: [
-    [/^(?:cores|sockets|cpu|cpulimit|cpuunits|vcpus|numa|affinity)$/, ['VM.Config.CPU']],
-    [/^(?:memory|balloon|shares|hugepages)$/, ['VM.Config.Memory']],
-    [/^(?:boot|vmstatestorage|unused\d+)$/, ['VM.Config.Disk']],
+    [/^(?:cores|sockets|cpu|cpulimit|cpuunits|vcpus|smp|numa\d*)$/, ['VM.Config.CPU']],
+    [/^(?:memory|balloon|shares|allow-ksm)$/, ['VM.Config.Memory']],
+    [/^(?:boot|bootdisk|vmstatestorage|unused\d+)$/, ['VM.Config.Disk']],
     [/^net\d+$/, ['VM.Config.Network']],
     [/^(?:ci\w+|nameserver|searchdomain|sshkeys|ipconfig\d+)$/, ['VM.Config.Cloudinit', 'VM.Config.Network']],
-    [/^(?:acpi|hotplug|kvm|machine|scsihw|smbios1|tablet|vga|watchdog|audio0|arch)$/, ['VM.Config.HWType']],
+    [
+      /^(?:acpi|hotplug|kvm|machine|scsihw|smbios1|tablet|vga|watchdog|audio0|rng0|serial\d)$/,
+      ['VM.Config.HWType'],
+    ],
     [/^(?:freeze)$/, ['VM.PowerMgmt']],
   ],
   lxc: [
     [/^(?:cores|cpulimit|cpuunits)$/, ['VM.Config.CPU']],
+    [/^features$/, ['VM.Allocate']],
     [/^(?:memory|swap)$/, ['VM.Config.Memory']],
     [/^unused\d+$/, ['VM.Config.Disk']],
     [/^(?:net\d+|nameserver|searchdomain|hostname)$/, ['VM.Config.Network']],
@@ -46,22 +51,86 @@ function privilegesFor(type: GuestType, key: string, value: string): readonly st
   return byKey[type].find(([keys]) => keys.test(key))?.[1] ?? ['VM.Config.Options'];
 }
 
+const rootOnlyVmKeys =
+  /^(?:affinity|amd-sev|arch|args|hookscript|hugepages|intel-tdx|ivshmem|keephugepages|lock|parallel\d|spice_enhancements|vmgenid)$/;
+
+/** The guest whose settings are checked. */
+export interface ConfigTarget {
+  readonly type: GuestType;
+  readonly vmid: number;
+  readonly pool: string | null;
+  /** The current configuration, or null for a new guest. */
+  readonly config: ReadonlyMap<string, string> | null;
+  readonly isUnprivileged: boolean;
+}
+
 /**
- * Throws 403 unless the caller may set all of these keys, on the guest or through its pool.
+ * Throws unless the caller may change all of these keys, on the guest or through its pool. Root's tokens do not count
+ * as root.
  *
- * @param entries keys with their new values, or with the current value for a deleted key
+ * @param entries keys with their new values, or with null for a deletion
  */
 export function requireConfigPrivileges(
-  { hasPrivilege }: Pick<WriteContext, 'hasPrivilege'>,
-  type: GuestType,
-  vmid: number,
-  pool: string | null,
-  entries: Iterable<readonly [key: string, value: string]>,
+  context: WriteContext,
+  target: ConfigTarget,
+  entries: Iterable<readonly [key: string, value: string | null]>,
 ): void {
+  if (context.user === 'root@pam') return;
+  const { type, config } = target;
   for (const [key, value] of entries) {
-    const privileges = privilegesFor(type, key, value);
-    const paths = [`/vms/${vmid}`, ...(pool === null ? [] : [`/pool/${pool}`])];
-    if (privileges.some((privilege) => paths.some((path) => hasPrivilege(path, privilege)))) continue;
-    throw new PveError(403, `Permission check failed (/vms/${vmid}, ${privileges.join('|')})\n`);
+    const current = config?.get(key);
+    if (type === 'qemu') rejectRootOnlyVmSetting(target, key, value);
+    else rejectRootOnlyContainerSetting(target, key, value);
+    if (key === 'features' && changedOptions(current ?? '', value ?? '', '').length === 0) continue;
+    const isVmDrive = type === 'qemu' && isDiskKey(type, key);
+    // A new VM's drives need only privileges on their storages.
+    if (isVmDrive && config === null) continue;
+    for (const text of [current ?? value ?? '', value ?? current ?? '']) {
+      if (isVmDrive && /[:-]cloudinit\b/.test(text)) {
+        requireGuestPrivilege(context, target, ['VM.Config.Cloudinit']);
+        requireGuestPrivilege(context, target, ['VM.Config.CDROM']);
+      } else requireGuestPrivilege(context, target, privilegesFor(type, key, text));
+    }
+    if (type === 'qemu' && key === 'startup')
+      requirePrivileges(context, { path: '/', privileges: ['Sys.Modify'] });
   }
+}
+
+/** Throws 403 unless the caller has one of the privileges, on the guest or on its pool. */
+export function requireGuestPrivilege(
+  { hasPrivilege }: WriteContext,
+  { vmid, pool }: Pick<ConfigTarget, 'vmid' | 'pool'>,
+  privileges: readonly string[],
+): void {
+  const paths = [`/vms/${vmid}`, ...(pool === null ? [] : [`/pool/${pool}`])];
+  if (!privileges.some((privilege) => paths.some((path) => hasPrivilege(path, privilege))))
+    throw permissionError(`/vms/${vmid}, ${privileges.join('|')}`);
+}
+
+function rejectRootOnlyVmSetting({ config }: ConfigTarget, key: string, value: string | null): void {
+  if (rootOnlyVmKeys.test(key)) throw new PveError(500, `only root can set '${key}' config\n`);
+  if (!/^serial\d$/.test(key) || ![config?.get(key), value].some((port) => port?.startsWith('/'))) return;
+  const change = value === null ? 'delete' : 'modify';
+  throw new PveError(
+    500,
+    `only root can ${config === null ? 'set' : change} '${key}' config for real devices\n`,
+  );
+}
+
+function rejectRootOnlyContainerSetting(
+  { config, isUnprivileged }: ConfigTarget,
+  key: string,
+  value: string | null,
+): void {
+  const rootOnly = (action: string): PveError => permissionError(`${action} is only allowed for root@pam`);
+  if (key === 'hookscript') throw rootOnly('changing the hookscript');
+  if (/^dev\d+$/.test(key)) throw rootOnly('configuring device passthrough');
+  if (key !== 'features') return;
+  if (!isUnprivileged) throw rootOnly('changing feature flags for privileged container');
+  if (changedOptions(config?.get(key) ?? '', value ?? '', '').some((feature) => feature !== 'nesting'))
+    throw rootOnly('changing feature flags (except nesting)');
+}
+
+function permissionError(detail: string): PveError {
+  return new PveError(403, `Permission check failed (${detail})\n`);
 }

@@ -6,7 +6,7 @@ import { lxcConfigRules } from './configRules.ts';
 import { requireDiskStorage, requireStorage } from './diskWrites.ts';
 import { checkCreation, checkSettings, creationRules, startCreation } from './guestCreation.ts';
 import { restoreGuest } from './restoreGuest.ts';
-import { uniqueTags, withHwaddr } from './storedValues.ts';
+import { storedOption } from './storedValues.ts';
 import {
   requireFreeVmid,
   requirePrivileges,
@@ -57,7 +57,7 @@ function createLxc(context: WriteContext): string {
   checkCreation(context, vmid);
   checkTemplate(context, ostemplate);
   const settings = settingsOf(context);
-  checkSettings(context, 'lxc', vmid, settings);
+  checkSettings(context, { type: 'lxc', vmid, isUnprivileged: unprivileged === '1' }, settings);
   return startCreation(context, {
     type: 'lxc',
     vmid,
@@ -120,18 +120,17 @@ function withDefaults(
   unprivileged: string,
   { parameters, params, random }: WriteContext,
 ): Map<string, string> {
-  for (const [key, value] of entries) {
-    if (/^net\d+$/.test(key)) entries.set(key, withHwaddr(value, random));
-    if (key === 'tags') entries.set(key, uniqueTags(value));
-  }
+  for (const [key, value] of entries) entries.set(key, storedOption('lxc', key, value, random));
   const defaults: [string, string][] = [
     ['arch', 'amd64'],
     ['hostname', params.hostname ?? `CT${params.vmid ?? parameters.vmid}`],
     ['memory', '512'],
     ['swap', '512'],
-    ['ostype', /\/([a-z]+)-/.exec(ostemplate)?.[1] ?? 'unmanaged'],
   ];
   for (const [key, value] of defaults) if (!entries.has(key)) entries.set(key, value);
+  // The detected type replaces any requested one other than `unmanaged`.
+  if (entries.get('ostype') !== 'unmanaged')
+    entries.set('ostype', /\/([a-z]+)-/.exec(ostemplate)?.[1] ?? 'unmanaged');
   if (unprivileged === '1') entries.set('unprivileged', '1');
   return entries;
 }

@@ -1,10 +1,13 @@
 import { text } from '../parameters.ts';
 import { disksOf } from '../world/guestDisks.ts';
 import { newUuid } from '../world/guestLifecycle.ts';
+import { defaultBootOrder, formatBootOrder } from './bootOrder.ts';
+import { requireGuestPrivilege } from './configPrivileges.ts';
 import { qemuConfigRules } from './configRules.ts';
 import { checkCreation, checkSettings, creationRules, startCreation } from './guestCreation.ts';
+import { machineForOsType, requireConsistentHardware } from './machineSettings.ts';
 import { restoreGuest } from './restoreGuest.ts';
-import { uniqueTags, withMac } from './storedValues.ts';
+import { storedOption } from './storedValues.ts';
 import { requireFreeVmid, requireQuorum, type WriteContext, type WriteRoute } from './writeContext.ts';
 
 /** `POST /nodes/{node}/qemu`: creates a VM, or restores one. */
@@ -22,9 +25,11 @@ function createQemu(context: WriteContext): string {
   const { params, view } = context;
   const vmid = Number(params.vmid);
   requireQuorum(context);
+  if (params.start === '1' && view.cluster.release.name === '9.2')
+    requireGuestPrivilege(context, { vmid, pool: params.pool ?? null }, ['VM.PowerMgmt']);
   checkCreation(context, vmid);
   const settings = settingsOf(params);
-  checkSettings(context, 'qemu', vmid, settings);
+  checkSettings(context, { type: 'qemu', vmid, isUnprivileged: false }, settings);
   requireFreeVmid(context, vmid, `unable to create VM ${vmid} - `);
   return startCreation(context, {
     type: 'qemu',
@@ -50,25 +55,23 @@ function settingsOf(params: WriteContext['params']): [key: string, value: string
 /** Adds the values that Proxmox generates: MAC addresses, boot order, identifiers and metadata. */
 function withDefaults(
   entries: Map<string, string>,
-  { view, random }: WriteContext,
+  { parameters, view, random }: WriteContext,
   nowMs: number,
 ): Map<string, string> {
   for (const [key, value] of entries) {
-    if (/^net\d+$/.test(key)) entries.set(key, withMac(value, random));
-    if (key === 'tags') entries.set(key, uniqueTags(value));
+    requireConsistentHardware(key, value);
+    entries.set(key, storedOption('qemu', key, value, random));
   }
-  if (!entries.has('boot')) entries.set('boot', `order=${defaultBootOrder(entries).join(';')}`);
+  const machine = machineForOsType(
+    view.cluster,
+    parameters.node ?? '',
+    entries.get('machine'),
+    entries.get('ostype'),
+  );
+  if (machine !== '') entries.set('machine', machine);
+  if (!entries.has('boot')) entries.set('boot', formatBootOrder(defaultBootOrder(entries)));
   if (!entries.has('smbios1')) entries.set('smbios1', `uuid=${newUuid(random)}`);
   if (!entries.has('vmgenid') || entries.get('vmgenid') === '1') entries.set('vmgenid', newUuid(random));
   entries.set('meta', `creation-qemu=${view.cluster.release.qemu},ctime=${Math.floor(nowMs / 1000)}`);
   return entries;
-}
-
-/** Returns the first disk, the first CD drive and the first NIC. */
-function defaultBootOrder(entries: ReadonlyMap<string, string>): string[] {
-  const drives = [...entries].filter(([key]) => /^(?:ide|sata|scsi|virtio)\d+$/.test(key));
-  const disk = drives.find(([, value]) => !value.includes('media=cdrom'))?.[0];
-  const cd = drives.find(([, value]) => value.includes('media=cdrom') && !value.includes('cloudinit'))?.[0];
-  const nic = [...entries.keys()].filter((key) => /^net\d+$/.test(key)).sort()[0];
-  return [disk, cd, nic].filter((key) => key !== undefined);
 }

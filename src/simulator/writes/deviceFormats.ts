@@ -8,6 +8,7 @@ import {
   type Rules,
   required,
   text,
+  unknownPropertyMessage,
   validationError,
 } from '../parameters.ts';
 
@@ -26,7 +27,7 @@ interface OptionNames {
 }
 
 /** A value of the form `first,option=value,…`. */
-function optionsRule(rules: Rules, { first, alias = {}, models = [] }: OptionNames = {}): Rule {
+export function optionsRule(rules: Rules, { first, alias = {}, models = [] }: OptionNames = {}): Rule {
   return text({
     format(value, key) {
       const options = new Map<string, string>();
@@ -44,7 +45,7 @@ function optionsRule(rules: Rules, { first, alias = {}, models = [] }: OptionNam
         }
         const option = models.includes(name) ? 'macaddr' : (alias[name] ?? name);
         if (options.has(option)) return `duplicate key in comma-separated list property: ${name}`;
-        if (rules[option] === undefined) return `invalid key in comma-separated list property: ${name}`;
+        if (rules[option] === undefined) return `format error\n${key}.${name}: ${unknownPropertyMessage}`;
         options.set(option, separatorIndex === -1 ? part : part.slice(separatorIndex + 1));
       }
       for (const [name, rule] of Object.entries(rules)) {
@@ -103,6 +104,7 @@ const drive: Rules = {
   ...throttle,
 };
 const wwn = text({ pattern: /^0x[0-9a-fA-F]{16}/ });
+
 const driveNames: OptionNames = { first: 'file', alias: { volume: 'file' } };
 
 export const ide = optionsRule({ ...drive, model: urlEncodedRule(120), ssd: flag, wwn }, driveNames);

@@ -1,15 +1,26 @@
 import { PveError, parameterError } from '../pveError.ts';
-import { diskDefaultKey, isCdrom, isDiskKey, parseAllocation, parseDisk } from '../world/guestDisks.ts';
+import {
+  diskDefaultKey,
+  disksOf,
+  formatDisk,
+  isCdrom,
+  isCloudInit,
+  isDiskKey,
+  parseAllocation,
+  parseDisk,
+} from '../world/guestDisks.ts';
 import type { GuestType } from '../world/guestType.ts';
 import { formatPropertyString, formatSize, type Options } from '../world/propertyString.ts';
-import type { SimStorage } from '../world/storage.ts';
+import { isOnNode, type SimStorage } from '../world/storage.ts';
 import { defaultFormat, StorageError, storageOf, type Volume } from '../world/volumes.ts';
+import { checkImport, importSource } from './diskImport.ts';
 import { requirePrivileges, type WriteContext } from './writeContext.ts';
 
 /** Validates, creates and frees the disks that a write refers to. */
 
+const mib = 1024 ** 2;
 const gib = 1024 ** 3;
-const cloudInitBytes = 4 * 1024 ** 2;
+const cloudInitBytes = 4 * mib;
 
 /** Returns the named storage, or throws 500. */
 export function requireStorage({ view }: WriteContext, name: string): SimStorage {
@@ -46,7 +57,9 @@ export function checkDisks(
     if (!isDiskKey(type, key)) continue;
     const options = parseDisk(type, value);
     const volid = options.get(diskDefaultKey[type]) ?? '';
-    if (volid === '') throw parameterError({ [key]: 'unable to parse drive options' });
+    if (volid === '' || hasConflictingOptions(key, options))
+      throw parameterError({ [key]: 'unable to parse drive options' });
+    checkImport(context, key, options);
     if (isCdrom(options) && (volid === 'none' || volid === 'cdrom')) continue;
     const requested = parseAllocation(volid);
     if (requested !== null) requireDiskStorage(context, type, requested.storage);
@@ -56,6 +69,30 @@ export function checkDisks(
     else if (!volid.includes(':')) throw parameterError({ [key]: `unable to parse volume ID '${volid}'` });
     else checkExisting(context, key, volid, options);
   }
+}
+
+/** A total limit excludes limits by direction, a burst needs the limit that it extends, and VirtIO has no CD drives. */
+function hasConflictingOptions(key: string, options: Options): boolean {
+  const isSet = (option: string): boolean => Number(options.get(option) ?? 0) !== 0;
+  const lacks = (option: string, base: string): boolean => isSet(option) && !isSet(base);
+  return (
+    (isCdrom(options) && (key.startsWith('virtio') || options.has('format'))) ||
+    ['mbps', 'iops'].some((unit) => isSet(unit) && (isSet(`${unit}_rd`) || isSet(`${unit}_wr`))) ||
+    ['', '_rd', '_wr'].some(
+      (direction) =>
+        lacks(`mbps${direction}_max`, `mbps${direction}`) ||
+        lacks(`bps${direction}_max_length`, `mbps${direction}_max`) ||
+        lacks(`iops${direction}_max_length`, `iops${direction}_max`),
+    )
+  );
+}
+
+/** Throws 500 unless a storage is enabled on a node. */
+export function requireStorageOnNode(storage: SimStorage, node: string): void {
+  if (storage.configuration.disable === 1)
+    throw new PveError(500, `storage '${storage.storage}' is disabled\n`);
+  if (!isOnNode(storage, node))
+    throw new PveError(500, `storage '${storage.storage}' is not available on node '${node}'\n`);
 }
 
 /** Validates an existing volume: an ISO image, or a disk of this guest. */
@@ -69,6 +106,8 @@ function checkExisting(context: WriteContext, key: string, volid: string, option
   });
   if (volid.startsWith(`${name}:iso/`) && !isCdrom(options))
     throw parameterError({ [key]: "explicit 'media=cdrom' is required for iso images" });
+  if (/:(?:import|vztmpl)\//.test(volid))
+    throw parameterError({ [key]: "content type needs to be 'images' or 'iso'" });
   const file = volid.slice(name.length + 1);
   if (storage.type === 'dir' && !file.includes('/'))
     throw new PveError(500, `unable to parse directory volume name '${file}'\n`);
@@ -84,6 +123,8 @@ export interface CreatedDisks {
 /**
  * Creates the volumes that the entries request, and returns the updated entries. On failure, it frees the volumes
  * created so far and throws the task's error.
+ *
+ * @param config the configuration of an existing guest
  */
 export function createDisks(
   context: WriteContext,
@@ -92,19 +133,41 @@ export function createDisks(
   node: string,
   nowMs: number,
   entries: Iterable<readonly [key: string, value: string]>,
+  config: ReadonlyMap<string, string> = new Map(),
 ): CreatedDisks {
   const created: CreatedDisks = { entries: new Map(), volumes: [] };
   try {
-    for (const [key, value] of entries)
-      created.entries.set(
-        key,
-        isDiskKey(type, key) ? createDisk(context, type, vmid, node, nowMs, value, created) : value,
-      );
+    // A VM's volumes are numbered in the order of their keys.
+    const ordered = type === 'qemu' ? [...entries].sort(([a], [b]) => (a < b ? -1 : 1)) : entries;
+    for (const [key, value] of ordered) {
+      if (!isDiskKey(type, key)) {
+        created.entries.set(key, value);
+        continue;
+      }
+      if (value.includes(':cloudinit'))
+        requireNoOtherCloudInit(key, new Map([...config, ...created.entries]));
+      created.entries.set(key, createDisk(context, type, vmid, node, nowMs, [key, value], created));
+    }
   } catch (error) {
     freeVolumes(context, created.volumes);
     throw error;
   }
   return created;
+}
+
+function requireNoOtherCloudInit(key: string, config: ReadonlyMap<string, string>): void {
+  const other = disksOf('qemu', config).find((disk) => disk.key !== key && isCloudInit(disk.volid));
+  if (other !== undefined)
+    throw new StorageError(`${key} - cloud-init drive is already attached at '${other.key}'`);
+}
+
+/** Returns the size of a new EFI or TPM volume, for which Proxmox ignores the requested size. */
+function stateVolumeBytes(key: string, options: Options, storageType = ''): number | undefined {
+  if (key === 'tpmstate0') return 4 * mib;
+  if (key !== 'efidisk0') return undefined;
+  if (storageType.startsWith('lvm')) return 4 * mib;
+  if (storageType === 'zfspool' || storageType === 'rbd') return mib;
+  return (options.get('efitype') === '4m' ? 528 : 128) * 1024;
 }
 
 function createDisk(
@@ -113,7 +176,7 @@ function createDisk(
   vmid: number,
   node: string,
   nowMs: number,
-  value: string,
+  [key, value]: readonly [key: string, value: string],
   created: CreatedDisks,
 ): string {
   const { volumes } = live.world;
@@ -123,7 +186,7 @@ function createDisk(
   const withVolume = (volume: Volume): string => {
     options.set(defaultKey, volume.volid);
     options.set('size', formatSize(volume.sizeBytes));
-    return formatPropertyString(options, defaultKey);
+    return formatDisk(type, options);
   };
   if (volid.endsWith(':cloudinit')) {
     const volume = volumes.allocate(node, storageOf(volid), {
@@ -150,15 +213,22 @@ function createDisk(
       defaultFormat(storage, 'qemu') === 'raw'
     )
       throw new StorageError(`unsupported format '${format}'`);
-    const sizeBytes = Math.max(cloudInitBytes, Math.round(requested.gib * gib));
+    if (storage !== undefined) requireStorageOnNode(storage, node);
+    const source = importSource(volumes, node, options);
+    const sizeBytes =
+      source?.virtualBytes ??
+      source?.sizeBytes ??
+      stateVolumeBytes(key, options, storage?.type) ??
+      Math.max(cloudInitBytes, Math.round(requested.gib * gib));
     const volume = volumes.allocate(node, requested.storage, {
       vmid,
       type,
       sizeBytes,
       nowMs,
-      ...(format === undefined ? {} : { format }),
+      format: format ?? source?.format ?? 'raw',
     });
     options.delete('format');
+    options.delete('import-from');
     created.volumes.push(volume);
     return withVolume(volume);
   }

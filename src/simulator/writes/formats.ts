@@ -1,6 +1,5 @@
 import { isIP } from 'node:net';
 import { type Rule, text } from '../parameters.ts';
-import { parseOptions } from '../world/propertyString.ts';
 
 /** Validation rules for Proxmox's named parameter formats, with Proxmox's error messages. */
 
@@ -13,17 +12,6 @@ export const name: Rule = text({
 export const haSid: Rule = text({
   format: (value) =>
     /^(?:(?:vm|ct):)?\d+$/.test(value) ? null : 'value does not look like a valid ha resource id',
-});
-/** A VM's memory: a number of MiB, or a property string with that number. */
-export const qemuMemory: Rule = text({
-  format: (value) => {
-    const current = parseOptions(value, 'current').get('current') ?? '';
-    if (!/^\d+$/.test(current))
-      return `format error\nmemory.current: type check ('integer') failed - got '${current}'`;
-    return Number(current) < 16
-      ? 'format error\nmemory.current: value must have a minimum value of 16'
-      : null;
-  },
 });
 export const storageId: Rule = text({
   format: (value) =>
@@ -70,14 +58,7 @@ export const ipList: Rule = text({
     splitList(value).every(isAddress) ? null : 'value does not look like a valid IP address',
 });
 
-/** Snippets that replace the generated cloud-init data. */
-export const ciCustom: Rule = text({
-  format: (value) =>
-    value.split(',').every((part) => /^(?:meta|network|user|vendor)=[A-Za-z][\w.-]*:\S+$/.test(part))
-      ? null
-      : 'format error\nproperty is not defined in schema and the schema does not allow additional properties',
-});
-
-function splitList(value: string): string[] {
+/** Splits a list at any of the separators that Proxmox accepts. */
+export function splitList(value = ''): string[] {
   return value.split(/[;,\s]+/).filter((part) => part !== '');
 }

@@ -6,7 +6,7 @@ import type { SimGuest } from '../world/model.ts';
 import type { Task } from '../world/tasks.ts';
 import type { Volume } from '../world/volumes.ts';
 import { requireBridgeAccess, requireValidMtu } from './bridgePrivileges.ts';
-import { requireConfigPrivileges } from './configPrivileges.ts';
+import { type ConfigTarget, requireConfigPrivileges } from './configPrivileges.ts';
 import { type CreatedDisks, checkDisks, createDisks, freeVolumes } from './diskWrites.ts';
 import { poolId, storageId } from './formats.ts';
 import { addToHa } from './haConfigWrites.ts';
@@ -43,12 +43,12 @@ export function checkCreation(context: WriteContext, vmid: number): void {
 /** Checks the privileges, storages and bridges that the configuration needs. */
 export function checkSettings(
   context: WriteContext,
-  type: GuestType,
-  vmid: number,
+  guest: Pick<ConfigTarget, 'type' | 'vmid' | 'isUnprivileged'>,
   settings: readonly (readonly [key: string, value: string])[],
 ): void {
+  const { type } = guest;
   checkDisks(context, type, settings);
-  requireConfigPrivileges(context, type, vmid, context.params.pool ?? null, settings);
+  requireConfigPrivileges(context, { ...guest, pool: context.params.pool ?? null, config: null }, settings);
   requireBridgeAccess(context, settings);
   requireValidMtu(type, settings);
 }
@@ -94,7 +94,7 @@ export function startCreation(context: WriteContext, creation: Creation): string
               setConfig(view.cluster, guest, node, complete(created, task, nowMs));
               guest.lock = 'create';
             } catch (error) {
-              const reason = error instanceof Error ? error.message : 'unknown error';
+              const reason = error instanceof Error ? error.message.trimEnd() : 'unknown error';
               throw new Error(`unable to create ${guestTypeLabel(type)} ${vmid} - ${reason}`);
             }
           },

@@ -1,7 +1,7 @@
 import { flag, integer, type Rules, text } from '../parameters.ts';
 import { PveError, parameterError } from '../pveError.ts';
 import { guestFromPath } from '../routes/route.ts';
-import { startFailureStatus, startGuest, stopGuest } from '../world/guestJobs.ts';
+import { startFailureStatus, startGuest, stopAndApplyPending } from '../world/guestJobs.ts';
 import { hasAgent } from '../world/guestLifecycle.ts';
 import type { GuestType } from '../world/guestType.ts';
 import { isManaged } from '../world/ha/isManaged.ts';
@@ -198,7 +198,7 @@ function stop(context: WriteContext, guest: SimGuest): string {
   return startPowerTask(context, guest, 'stop', view.cluster.timings.secondMs, (task) => {
     if (overruled.length > 0)
       task.log.push(`overruled ${type} tasks: ${overruled.map(({ upid }) => upid).join(', ')}`);
-    stopGuest(guest);
+    stopAndApplyPending(guest);
   });
 }
 
@@ -220,7 +220,7 @@ function shutDown(context: WriteContext, guest: SimGuest, action: 'shutdown' | '
       if (params.forceStop !== '1') throw new Error('VM quit/powerdown failed - got timeout');
       task.log.push('VM still running - terminating now with SIGTERM');
     }
-    stopGuest(guest);
+    stopAndApplyPending(guest);
     if (action === 'shutdown' || isVm) return;
     if (guest.lock !== null) throw new Error(`startup for container '${guest.vmid}' failed`);
     startGuest(guest, nowMs, random);

@@ -49,7 +49,11 @@ export function restoreGuest(
   const storage = params.storage ?? (type === 'lxc' ? 'local' : null);
   if (storage !== null) requireDiskStorage(context, type, storage);
   const settings = overrides.filter(([key]) => key !== 'unprivileged');
-  requireConfigPrivileges(context, type, vmid, null, settings);
+  requireConfigPrivileges(
+    context,
+    { type, vmid, pool: null, config: null, isUnprivileged: params.unprivileged === '1' },
+    settings,
+  );
   if (existing === undefined) requireFreeVmid(context, vmid, type === 'qemu' ? errorPrefix : '');
   else requireUnlocked(context, existing);
   if (type === 'lxc' && existing !== undefined) requireOverwritable(existing, errorPrefix);

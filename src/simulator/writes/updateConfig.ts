@@ -1,7 +1,7 @@
 import { flag, integer, type Params, type Rules, ruleFor, text } from '../parameters.ts';
 import { PveError, parameterError } from '../pveError.ts';
 import { guestFromPath } from '../routes/route.ts';
-import { digestOfGuest } from '../world/guestConfig.ts';
+import { digestOfGuest, memoryMib } from '../world/guestConfig.ts';
 import type { GuestType } from '../world/guestType.ts';
 import type { SimGuest } from '../world/model.ts';
 import { requireBridgeAccess, requireValidMtu } from './bridgePrivileges.ts';
@@ -9,7 +9,7 @@ import { applyChange, type ConfigChange } from './configChange.ts';
 import { configPrivileges, requireConfigPrivileges } from './configPrivileges.ts';
 import { configRules } from './configRules.ts';
 import { checkDisks } from './diskWrites.ts';
-import { configIdList } from './formats.ts';
+import { configIdList, splitList } from './formats.ts';
 import {
   requireIdle,
   requireUnlocked,
@@ -113,7 +113,7 @@ function formatParams(params: Params): string {
 /** Runs the checks that Proxmox makes before it changes anything. */
 function checkChange(context: WriteContext, guest: SimGuest): ConfigChange {
   const { params } = context;
-  const { type, vmid, pool } = guest;
+  const { type, config } = guest;
   const rules = configRules[type];
   const settings = Object.entries(params).flatMap(([key, value]): [string, string][] => {
     if (ruleFor(rules, key) === undefined) return [];
@@ -133,19 +133,17 @@ function checkChange(context: WriteContext, guest: SimGuest): ConfigChange {
         throw parameterError({ [kind]: `you can't use '-${key}' and -${kind} ${key}' at the same time` });
     }
   }
-  if (type === 'qemu' && deletions.includes('lock') && context.user !== 'root@pam')
-    throw new PveError(500, "only root can set 'lock' config\n");
   if (type === 'lxc' && params.unprivileged !== undefined)
     throw new PveError(500, "unable to modify read-only option: 'unprivileged'\n");
-  requireConfigPrivileges(context, type, vmid, pool, [
-    ...deletions.map((key) => [key, guest.config.get(key) ?? ''] as const),
+  requireConfigPrivileges(context, { ...guest, isUnprivileged: config.get('unprivileged') === '1' }, [
+    ...deletions.map((key) => [key, null] as const),
     ...settings,
   ]);
   checkDisks(context, type, settings);
   requireBridgeAccess(context, settings);
   checkLockAndDigest(context, guest);
   requireValidMtu(type, settings);
-  const memory = Number(params.memory ?? guest.pending.get('memory') ?? guest.config.get('memory') ?? 512);
+  const memory = memoryMib(params.memory ?? guest.pending.get('memory') ?? config.get('memory'));
   const balloon = Number(params.balloon ?? guest.pending.get('balloon') ?? guest.config.get('balloon') ?? 0);
   if ((params.memory !== undefined || params.balloon !== undefined) && balloon > memory)
     throw new PveError(500, 'balloon value too large (must be smaller than assigned memory)\n');
@@ -164,8 +162,4 @@ function checkLockAndDigest(context: WriteContext, guest: SimGuest): void {
   }
   if (!digestMatches) throw new PveError(500, 'checksum mismatch (file change by other user?)\n');
   requireUnlocked(context, guest);
-}
-
-function splitList(list: string | undefined): string[] {
-  return (list ?? '').split(/[;,\s]+/).filter((key) => key !== '');
 }

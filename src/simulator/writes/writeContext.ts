@@ -102,10 +102,10 @@ export function requireFreeVmid({ view }: WriteContext, vmid: number, prefix = '
   );
 }
 
-/** Throws 500 if the named pool does not exist. */
+/** Throws 403 if the named pool does not exist. */
 export function requirePool({ view }: WriteContext, pool: string | undefined): void {
   if (pool !== undefined && !view.cluster.pools.has(pool))
-    throw new PveError(500, `pool '${pool}' does not exist\n`);
+    throw new PveError(403, `Permission check failed (pool '${pool}' does not exist)\n`);
 }
 
 /** Throws 403 without VM.Allocate on the guest or on its pool. */

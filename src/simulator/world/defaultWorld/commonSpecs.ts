@@ -17,9 +17,12 @@ export const installMedia: readonly FileSpec[] = [
 export const local: StorageSpec = {
   storage: 'local',
   type: 'dir',
-  content: 'iso,vztmpl,backup',
+  content: 'iso,vztmpl,backup,import',
   totalGib: 94,
-  files: installMedia,
+  files: [
+    ...installMedia,
+    { content: 'import', name: 'debian-13-genericcloud-amd64.qcow2', mib: 323, virtualGib: 3 },
+  ],
   configuration: { path: '/var/lib/vz' },
 };
 export const localZfs: StorageSpec = {
