@@ -142,12 +142,13 @@ export class Manager {
     }
   }
 
-  /** Returns the compiled rules. A change to the services alone does not recompile them. */
+  /** Returns the compiled rules. The rules that stand for groups depend on which services are in them. */
   #rules(services: Record<string, ServiceConfig>, hasNodeSetChanged: boolean): CompiledRules {
     const sections = this.#env.readRules();
     const groups = this.#env.readGroups();
     applyGroupFailback(services, groups);
-    const text = JSON.stringify([sections, groups]);
+    const members = Object.entries(services).map(([sid, { group }]) => [sid, group]);
+    const text = JSON.stringify([sections, groups, members]);
     if (this.#compiled === null || hasNodeSetChanged || this.#compiled.text !== text)
       this.#compiled = {
         text,

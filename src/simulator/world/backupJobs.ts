@@ -64,14 +64,14 @@ export interface JobRun {
   readonly endMs: number;
 }
 
-/** Records a run of a job on one node. Returns its task, or `null` if the cluster has no job. */
+/** Records a run of a job on one node. Returns its task, or `null` if the node has no job. */
 export function runBackupJob(
   cluster: SimCluster,
   node: string,
   { job = cluster.backupJobs[0], startMs, endMs }: JobRun,
   { errors, warning, abort, hangs, skippedVmids = [] }: RunFaults = {},
 ): Task | null {
-  if (job === undefined) return null;
+  if (job === undefined || (job.node ?? node) !== node) return null;
   const task = cluster.tasks.start(node, 'vzdump', '', startMs);
   if (abort !== undefined) {
     cluster.tasks.finish(task, endMs, abort);
@@ -80,7 +80,8 @@ export function runBackupJob(
   task.log.push(`INFO: starting new backup job: ${commandLine(job)}`);
   if (warning !== undefined) warn(task, warning);
   const guests = [...(cluster.guestsByNode.get(node) ?? [])].filter(
-    ({ vmid }) => !skippedVmids.includes(vmid) && !job.excludedVmids?.includes(vmid),
+    ({ vmid, pool }) =>
+      (job.pool ?? pool) === pool && !skippedVmids.includes(vmid) && !job.excludedVmids?.includes(vmid),
   );
   for (const guest of guests) {
     const error = errors?.get(guest.vmid);
@@ -102,9 +103,10 @@ export function runBackupJob(
   return task;
 }
 
-function commandLine({ storage, excludedVmids = [], retention }: SimBackupJob): string {
+function commandLine({ storage, pool, excludedVmids = [], retention }: SimBackupJob): string {
   const target = storage === null ? `--dumpdir ${dumpDirectory}` : `--storage ${storage}`;
-  const parts = [`vzdump --all 1 ${target} --mode snapshot --quiet 1`];
+  const selection = pool === undefined ? '--all 1' : `--pool ${pool}`;
+  const parts = [`vzdump ${selection} ${target} --mode snapshot --quiet 1`];
   if (excludedVmids.length > 0) parts.push(`--exclude ${excludedVmids.join(',')}`);
   if (retention !== undefined) parts.push(`--prune-backups '${retention}'`);
   return parts.join(' ');

@@ -331,6 +331,10 @@ export interface SimBackupJob {
   readonly storage: string | null;
   /** When it is due next, in epoch milliseconds. It repeats daily at the same time. */
   nextRunMs: number;
+  /** Limits the job to one node. */
+  readonly node?: string;
+  /** Selects the guests of a pool instead of all guests. */
+  readonly pool?: string;
   /** The job includes all other guests. */
   readonly excludedVmids?: readonly number[];
   /** The job's `prune-backups`, which each run then applies. By default, runs delete nothing. */
@@ -423,12 +427,17 @@ export function copyStore(store: ClusterStore): ClusterStore {
   };
 }
 
-/** Moves a guest's configuration to a node. */
-export function moveGuest(cluster: SimCluster, guest: SimGuest, node: string): void {
+/** Moves a guest's configuration to a node, along with its local volumes unless they are left behind. */
+export function moveGuest(cluster: SimCluster, guest: SimGuest, node: string, leavesVolumes = false): void {
   const from = cluster.store.guestNodes.get(guest.vmid);
   if (from !== undefined) {
     cluster.guestsByNode.get(from)?.delete(guest);
-    cluster.volumes.moveGuest(guest.vmid, from, node);
+    // A replica is not a volume of its own here, so the original stands in for it.
+    const hasReplica = cluster.replications.some(
+      (job) => job.guest === guest.vmid && job.target === node && job.lastSync > 0,
+    );
+    const sources = hasReplica ? [...cluster.nodes.keys()] : leavesVolumes ? [] : [from];
+    for (const source of sources) cluster.volumes.moveGuest(guest.vmid, source, node);
   }
   cluster.store.guestNodes.set(guest.vmid, node);
   let guests = cluster.guestsByNode.get(node);

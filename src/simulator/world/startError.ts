@@ -19,7 +19,7 @@ export function startError(cluster: SimCluster, guest: SimGuest, node: string): 
   }
   for (const [key, value] of config) {
     const error = isDiskKey(guest.type, key)
-      ? diskError(cluster, guest.type, node, value)
+      ? (diskError(cluster, guest.type, node, value) ?? leftBehindError(cluster, guest, node, value))
       : plugError(cluster, node, key, value);
     if (error !== null) return error;
   }
@@ -58,6 +58,20 @@ function diskError({ volumes }: SimCluster, type: GuestType, node: string, value
 
 function topologyError(config: ReadonlyMap<string, string>): string | null {
   return Number(config.get('vcpus')) > maxVcpus(config) ? 'start failed: QEMU exited with code 1' : null;
+}
+
+/** HA recovers only a guest's configuration. A migration takes along the volumes on the guest's current node. */
+function leftBehindError(
+  { volumes, store, nodes }: SimCluster,
+  { vmid, type }: SimGuest,
+  node: string,
+  value: string,
+): string | null {
+  const volid = volumeOf(type, value);
+  const isOn = (name: string): boolean => volumes.find(name, volid) !== undefined;
+  // A start regenerates the cloud-init drive.
+  if (volid.includes('cloudinit') || isOn(store.guestNodes.get(vmid) ?? node)) return null;
+  return [...nodes.keys()].some(isOn) ? `volume '${volid}' does not exist` : null;
 }
 
 function memoryError(config: ReadonlyMap<string, string>): string | null {

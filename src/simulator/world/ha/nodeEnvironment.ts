@@ -171,7 +171,7 @@ export class NodeEnvironment implements HaEnvironment {
     if (guest === undefined || store.guestNodes.get(guest.vmid) !== from)
       throw new RoundError(`${sid} is not on ${from}`);
     stopGuest(guest);
-    moveGuest(this.#cluster, guest, to);
+    moveGuest(this.#cluster, guest, to, true);
   }
 
   readRules(): Section[] {
