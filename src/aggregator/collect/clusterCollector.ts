@@ -11,6 +11,7 @@ import { cephIoOf } from '../../ha/ceph/cephIo.ts';
 import { hasPrivilege } from '../../pve/permissions.ts';
 import { toClusterTasks } from '../store/records/taskEvents.ts';
 import type { JobObservation } from './backups/jobChanges.ts';
+import type { JobMembership } from './backups/jobMembership.ts';
 import { CephPoller } from './ceph/cephPoller.ts';
 import type { CheckInput } from './checks/check.ts';
 import { readClockOffset } from './checks/clockCheck.ts';
@@ -67,6 +68,8 @@ export interface SavedGuestState extends ReturnType<UnexpectedStopDetector['save
   readonly lastSyncs: readonly LastSync[];
   /** `null` if the backup jobs have never been read. */
   readonly backupJobs: readonly JobObservation[] | null;
+  /** Versions before 0.6.0 did not save it. */
+  readonly jobMembership?: JobMembership | undefined;
 }
 
 export interface RoundResult {
@@ -400,6 +403,7 @@ export class ClusterCollector {
       missedStarts: this.#missedStarts.list,
       lastSyncs: this.localResources.replication.lastSyncs,
       backupJobs: this.metadata.backups.observations,
+      jobMembership: this.metadata.backups.membership,
     };
   }
 
@@ -410,6 +414,7 @@ export class ClusterCollector {
     this.#missedStarts.restore(state.missedStarts);
     this.localResources.replication.restore(state.lastSyncs);
     if (state.backupJobs !== null) this.metadata.backups.restore(state.backupJobs);
+    if (state.jobMembership !== undefined) this.metadata.backups.membership = state.jobMembership;
     if (state.health === undefined) return;
     const { checks, levels, flaggedDisks, quorumDevice } = state.health;
     this.#checks.restore(checks);

@@ -29,6 +29,7 @@ import { type JudgedPlace, withFailures, withoutAliases, withStoppedJobs } from 
 import { type GuestJobState, JobEvaluator, type JobStateInputs } from './guestJobState.ts';
 import type { StorageInputs } from './guestStorages.ts';
 import { guestStorages } from './guestStorages.ts';
+import { type JobMembership, recentlyLostVmids } from './jobMembership.ts';
 import { type BackupCandidate, type ScheduledJob, selectsGuest } from './scheduledJob.ts';
 
 /** Evaluates whether each guest is being backed up on schedule. */
@@ -232,8 +233,19 @@ export class BackupCoverage {
     return storages;
   }
 
+  /** Returns whether an enabled job includes each guest that needs backups, by VMID; `null` if that is unknown. */
+  membership(): Map<number, boolean | null> {
+    const hasJob = new Map<number, boolean | null>();
+    for (const { guest, coverage } of this.#allGuests()) {
+      const isCovered = coverage.jobs.some(({ state }) => state !== 'disabled');
+      if (needsBackup(guest))
+        hasJob.set(guest.vmid, isCovered || (coverage.state === 'noJob' ? false : null));
+    }
+    return hasJob;
+  }
+
   /** Summarizes the cluster for its record. */
-  status(): BackupStatus {
+  status(membership: JobMembership): BackupStatus {
     const { index, nodes, nodeState, jobsProblem, servers } = this.#inputs;
     const guests = this.#allGuests();
     const jobs = [...this.#evaluators].map(([job, { lastRunMs }]) =>
@@ -256,6 +268,8 @@ export class BackupCoverage {
       needsBackup(guest) ? [hasUsableBackup(coverage)] : [],
     );
     const tooOld = covered.filter(({ guest, coverage }) => this.#isTooOld(guest, coverage.lastSuccessMs));
+    const formerMembers = new Set(membership.lost.map(({ vmid }) => vmid));
+    const lostJobVmids = recentlyLostVmids(membership, index.sources.nowMs);
     const problems = [
       jobsProblem,
       this.#selectionProblem,
@@ -288,8 +302,11 @@ export class BackupCoverage {
       uncoveredCount: this.#selectionProblem === null ? uncovered.length : null,
       uncoveredVmids: uncovered
         .map(({ guest }) => guest.vmid)
-        .sort((a, b) => a - b)
-        .slice(0, maxUncoveredVmids),
+        // Former members are kept, because this list shows that the end of their alarms is no recovery.
+        .sort((a, b) => Number(formerMembers.has(b)) - Number(formerMembers.has(a)) || a - b)
+        .slice(0, maxUncoveredVmids)
+        .sort((a, b) => a - b),
+      ...(lostJobVmids.length > 0 && { lostJobVmids }),
       isComplete: index.sources.jobs !== null && nodes.every((node) => nodeState(node).knownUntilMs !== null),
       unknown: [...new Set(problems.flatMap((problem) => problem ?? []))],
     };

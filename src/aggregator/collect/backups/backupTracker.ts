@@ -35,6 +35,7 @@ import { FailedRestores } from './failedRestores.ts';
 import type { NodeTaskState } from './guestJobState.ts';
 import { GuestProfiles } from './guestProfiles.ts';
 import { type JobObservation, observeJobs } from './jobChanges.ts';
+import { type JobMembership, observeMembership } from './jobMembership.ts';
 import type { BackupEvidence, JudgedBackup } from './judgeBackups.ts';
 import { judgeBackups } from './judgeBackups.ts';
 import { mayBeSameStorage, type ScheduledJob, toScheduledJob } from './scheduledJob.ts';
@@ -87,6 +88,8 @@ export class BackupTracker implements Disposable {
   readonly inspector: BackupInspector;
   readonly profiles: GuestProfiles;
   readonly stored: StoredEvidenceCache;
+  /** The guests that are or were in a job. It is saved across restarts. */
+  membership: JobMembership = { covered: [], lost: [] };
   readonly #options: BackupTrackerOptions;
   readonly #deletedGuests = new DeletedGuests();
   readonly #history = new BackupHistory();
@@ -340,7 +343,9 @@ export class BackupTracker implements Disposable {
     const hasTasks = this.#hasClusterTasks || nodes.some((node) => this.#taskLists.value(node) !== null);
     const coverage = isReadingAll ? this.#coverage(index, failures) : null;
     this.#storagesToList = coverage?.storagesToList() ?? new Map();
-    const summary = { failed: hasTasks ? failures : null, status: coverage?.status() ?? null };
+    if (coverage !== null)
+      this.membership = observeMembership(this.membership, coverage.membership(), clock.now());
+    const summary = { failed: hasTasks ? failures : null, status: coverage?.status(this.membership) ?? null };
     const availability = coverage?.availability() ?? this.#availability;
     const isSame =
       availability.size === this.#availability.size &&

@@ -159,7 +159,7 @@ export class FleetBackupReader implements Disposable {
     const map = maps.build(key, [...current.map(({ listed }) => listed), ...absent]);
     if (map !== null) tracker.useStorageMap(map);
     const coverage = tracker.coverage();
-    const { jobs, unknown, isComplete } = coverage.status();
+    const { jobs, unknown, isComplete } = coverage.status(tracker.membership);
     const readers = this.#readers.get(key);
     const guests = current
       .filter(({ guest }) => (isWholeCluster ? !isTestCopy(guest) : isSelected(guest)))

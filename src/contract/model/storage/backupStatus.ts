@@ -124,7 +124,12 @@ export const backupStatusSchema = z.object({
   uncoveredCount: lenientNumber.describe(
     'The number of guests in no enabled job, without templates. `null` if it is unknown.',
   ),
-  uncoveredVmids: vmids.describe('The first 100 of those guests. `GET /fleet/backups` lists all of them.'),
+  uncoveredVmids: vmids.describe('Up to 100 of those guests. `GET /fleet/backups` lists all of them.'),
+  lostJobVmids: z
+    .array(z.number())
+    .optional()
+    .catch(undefined)
+    .describe('The guests that lost their last enabled job within seven days. Absent if there are none.'),
   isComplete: z
     .boolean()
     .catch(false)

@@ -82,6 +82,17 @@ export const backupKinds = {
     inputs: backupJobInputs,
     ...dataProtectionProblem,
   },
+  backupJobLost: {
+    name: 'Backup job lost',
+    description:
+      'A guest was in an enabled backup job, and is now in none. After seven days, only `noBackupJob` lists it.',
+    severities: ['warning'],
+    area: 'backups',
+    order: 361,
+    outageRole: 'independent',
+    inputs: { sections: ['resources'], isKnown: ({ cluster }) => cluster.backups?.uncoveredCount != null },
+    ...dataProtectionProblem,
+  },
   backupWarning: {
     name: 'Backup warning',
     description: 'A backup completed with warnings. The alarm quotes them.',

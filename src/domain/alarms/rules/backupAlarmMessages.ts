@@ -36,6 +36,11 @@ export const backupAlarmMessages = defineMessages('backupAlarm', {
     '{count} {count:guest has|guests have} not had a successful backup in more than {hours} hours.',
   tooOldNextStep: 'Back up these guests now, and check their backup schedules.',
 
+  jobLost: '{count} {count:guest is|guests are} no longer in a backup job',
+  jobLostExplanation:
+    'An enabled backup job included {count:this guest|these guests} before. A guest leaves a job when the job is edited, disabled or deleted, or when the guest moves to a pool or node that the job does not cover.',
+  jobLostNextStep:
+    'Add {count:the guest|the guests} to a backup job in Proxmox (Datacenter > Backup). If this is intentional, acknowledge the alarm.',
   uncovered: '{count} {count:guest is|guests are} not in a backup job',
   uncoveredExplanation:
     'No enabled backup job includes {count:this guest|these guests}. This may be intentional.',

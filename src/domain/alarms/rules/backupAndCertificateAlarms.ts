@@ -97,7 +97,7 @@ export function hasLeftItsJob(
   const concernsJob =
     kind === 'backupFailed'
       ? !/\/\d+$/.test(id)
-      : ['backupMissed', 'backupMissing', 'backupTooOld'].includes(kind);
+      : ['backupMissed', 'backupMissing', 'backupTooOld', 'backupJobLost'].includes(kind);
   const uncovered =
     active.find((other) => other.kind === 'noBackupJob' && other.cluster === cluster)?.guests ?? [];
   return concernsJob && uncovered.some(({ vmid }) => guests.some((guest) => guest.vmid === vmid));

@@ -31,6 +31,7 @@ export function backupJobAlarms(input: AlarmContext): Alarm[] {
     ...storedBackupAlarms(input, 'corrupt', backups.corruptVmids),
     ...storedBackupAlarms(input, 'unusable', backups.unusableVmids),
     ...backupAgeAlarms(input, backups),
+    ...lostJobAlarms(input, backups),
     ...noBackupJobAlarms(input, backups),
   ];
 }
@@ -160,6 +161,23 @@ function backupAgeAlarms(input: AlarmContext, { tooOldVmids, tooOldHours }: Back
       nextStep: messages.tooOldNextStep(),
       guests,
       actions: [backupButton(guests)],
+    }),
+  ];
+}
+
+function lostJobAlarms(input: AlarmContext, { lostJobVmids = [] }: BackupStatus): Alarm[] {
+  const guests = guestsWithVmids(input, lostJobVmids);
+  const count = guests.length;
+  if (count === 0) return [];
+  return [
+    clusterAlarm(input.entry, {
+      kind: 'backupJobLost',
+      tone: 'warn',
+      icon: 'archive',
+      condition: messages.jobLost.message({ count }),
+      explanation: messages.jobLostExplanation({ count }),
+      nextStep: messages.jobLostNextStep({ count }),
+      guests,
     }),
   ];
 }
