@@ -71,6 +71,8 @@ export const pageActionSchema = z.discriminatedUnion('kind', [
     ids: z.array(z.string().max(400)).min(1).max(1_000),
     disk: z.string().max(16).optional(),
   }),
+  /** Opens the open approval request for a guest, or the guest if it has none. */
+  z.strictObject({ kind: z.literal('request'), id: z.string().max(400) }),
   /** Drains a node, after showing the plan for each guest. */
   z.strictObject({ kind: z.literal('drain'), id: z.string().max(400) }),
   /** Clears the HA error state of guests, after showing what failed. */

@@ -46,9 +46,14 @@ describe('HA operations in a real extension host', () => {
   const run = (name: string, id: string, picks: readonly string[], button: string | null) =>
     runCommand(name, id, { picks, buttons: button === null ? [] : [button] });
 
-  it('add a guest without confirmation, and confirm its removal', async () => {
-    const added = await run('proxbox.ha.add', 'guest:ha.lab/150', [haCommandMessages.noGroup()], null);
-    assert.deepEqual(added, [`${vmLabel(150, 'scratch')}: ${haStepMessages.added()}\n`]);
+  it('confirm adding a guest and removing it', async () => {
+    const added = await run(
+      'proxbox.ha.add',
+      'guest:ha.lab/150',
+      [haCommandMessages.noGroup()],
+      operationLabels.add_to_ha.title,
+    );
+    assert.deepEqual(added.slice(1), [`${vmLabel(150, 'scratch')}: ${haStepMessages.added()}\n`]);
     await eventually('the guest to be managed', () =>
       parts.services.model.guest('guest:ha.lab/150')?.haManaged === 'managed' ? true : undefined,
     );

@@ -2,12 +2,13 @@ import assert from 'node:assert/strict';
 import { attentionRoutes } from '../../src/contract/attentionRoutes.ts';
 import { routes } from '../../src/contract/routes.ts';
 import { installUpdates, publishUpdates } from '../../src/simulator/world/packages.ts';
+import { runPageAction } from '../../src/ui/flows/pageAction.ts';
 import { createPage } from '../../src/ui/flows/pageKinds.ts';
 import { attentionListMessages } from '../../src/ui/overview/attentionListMessages.ts';
 import { pageText } from '../../src/ui/pages/pageText.ts';
 import { openFlows } from '../support/flows/flowHarness.ts';
 import { eventually } from './harness.ts';
-import { type IntentService, startIntentService } from './intentHarness.ts';
+import { enableWrites, type IntentService, startIntentService } from './intentHarness.ts';
 
 describe('what needs attention, through the aggregator', () => {
   let service: IntentService;
@@ -44,6 +45,18 @@ describe('what needs attention, through the aggregator', () => {
     );
   });
 
+  it('leads from a guest to its open request, or else to the guest', async () => {
+    const open = async () => {
+      await runPageAction(mira.context, { kind: 'request', id: 'guest:main.lab/150' });
+      return mira.shown.pages.at(-1);
+    };
+    assert.equal(await open(), 'proxbox.guest');
+    await enableWrites(service);
+    const diffs = [{ op: 'delete', kind: 'qemu', payload: { vmid: 150 } }];
+    await service.request('mira', 'POST', '/intent/apply?cluster=lab', { run_uuid: 'deletion', diffs });
+    assert.equal(await open(), 'proxbox.deletion');
+  });
+
   it('lets a user dismiss a row for everyone on the Overview, and restore it', async () => {
     const rebootItem = async () =>
       (await read()).items.find(({ kind, cluster }) => kind === 'rebootPending' && cluster === 'lab');
@@ -57,6 +70,11 @@ describe('what needs attention, through the aggregator', () => {
     try {
       page.setVisible?.(true);
       await mira.until(() => shown().includes(text));
+      assert.ok(
+        JSON.stringify(page.build(Date.now())).includes(
+          JSON.stringify({ kind: 'drain', id: 'node:main.lab/pve2' }),
+        ),
+      );
       await press('attention.dismiss');
       assert.ok(!shown().includes(text));
       assert.ok(shown().includes(attentionListMessages.showDismissed({ count: 1 })));

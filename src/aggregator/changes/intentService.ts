@@ -23,6 +23,7 @@ import type { ActorLookup, IntentActor, PermissionCheck } from './intentActor.ts
 import type { ReadIntentSettings } from './intentSettings.ts';
 import type { ConflictBlocker } from './operations/checkStep.ts';
 import { OperationService, parseStep } from './operations/operationService.ts';
+import { requireValidReferences } from './operations/stepReferences.ts';
 import { fingerprintOf, planSummary } from './plan/makePlan.ts';
 import { requestLookups } from './plan/requestLookups.ts';
 import { ClusterProbe } from './probe/clusterProbe.ts';
@@ -259,6 +260,7 @@ export class IntentService {
 
   /** Predicts the consequences of operations. Rejects with a 422 {@link ChangeRejectedError} for invalid options. */
   async preview({ api, key }: IntentCluster, proposal: Proposal): Promise<Preview> {
+    requireValidReferences(proposal.steps);
     for (const step of proposal.steps) parseStep(step);
     return previewConsequences(proposal, {
       probe: new ClusterProbe(api),

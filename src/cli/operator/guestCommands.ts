@@ -1,6 +1,7 @@
 import { Option } from 'commander';
 import { joinSentences } from '../../base/text.ts';
 import type { GuestState } from '../../contract/model/fleetQueries.ts';
+import { mayHaveConsequences } from '../../contract/operate/consequences.ts';
 import {
   declarationOf,
   type GuestOperation,
@@ -9,14 +10,17 @@ import {
 import type { OptionDeclaration } from '../../contract/operate/optionDeclarations.ts';
 import { optionsSchema } from '../../contract/operate/optionsSchema.ts';
 import { readServerProtection } from '../../ui/flows/protection.ts';
+import { fetchPreview, isWarning, previewLines } from '../../ui/operations/consequenceText.ts';
 import { guestOperationImpact, operationConfirmation } from '../../ui/operations/operationConfirmation.ts';
 import { sortForRun } from '../../ui/operations/runOrder.ts';
-import { CommandError, collect, UsageError } from '../commandLine.ts';
+import { CommandError, collect, printNotes, UsageError } from '../commandLine.ts';
 import { confirm } from '../confirm.ts';
+import { exitCodes } from '../exitCodes.ts';
 import type { ServerConnection } from '../serverConnection.ts';
 import { executeRun } from './executeRun.ts';
 import { defineCommand, type OperatorCommand, withCluster, withYes } from './operatorCommand.ts';
 import { operatorMessages as messages } from './operatorMessages.ts';
+import { printResult } from './output.ts';
 import { resolveGuest } from './targets.ts';
 
 const toKebabCase = (name: string): string => name.replaceAll('_', '-');
@@ -33,6 +37,7 @@ function toCommand(operation: GuestOperation): OperatorCommand {
     commandTitle.toLowerCase(),
     (command) => {
       for (const { flag } of flags) command.addOption(flag);
+      if (mayHaveConsequences({ operation })) command.option('--dry-run', messages.previewOption());
       return withYes(withCluster(command)).argument(
         singleGuestReason === undefined ? '<GUEST...>' : '<GUEST>',
         messages.guestArgument(),
@@ -45,6 +50,23 @@ function toCommand(operation: GuestOperation): OperatorCommand {
         throw new UsageError(`--${toKebabCase(String(issue.path[0]))}: ${issue.message}`);
       const { cluster, guests } = await resolveGuests(server, names, given.cluster);
       const reported = guests.map(({ kind, reportedStatus: status }) => ({ kind, status }));
+      const steps = sortForRun(operation, guests).map(({ vmid, name }) => ({
+        operation,
+        vmid,
+        name,
+        options,
+      }));
+      // A dry run must not take the lack of a preview for a harmless change.
+      const preview = await (given.dryRun
+        ? server.previewSteps(cluster, steps)
+        : fetchPreview(server, cluster, steps));
+      const lines = previewLines(preview, Number.POSITIVE_INFINITY);
+      if (given.dryRun === true) {
+        printResult(given, preview, () => (lines.length === 0 ? [messages.noConsequences()] : lines));
+        return preview.consequences.some(isWarning) ? exitCodes.blocked : exitCodes.ok;
+      }
+      // A warning adds no prompt, which would stop existing scripts.
+      if (lines.length > 0) printNotes(...lines);
       const confirmation = operationConfirmation(
         operation,
         guests,
@@ -53,12 +75,6 @@ function toCommand(operation: GuestOperation): OperatorCommand {
         guestOperationImpact(operation, reported, options),
       );
       if (confirmation !== null) await confirm(confirmation, given);
-      const steps = sortForRun(operation, guests).map(({ vmid, name }) => ({
-        operation,
-        vmid,
-        name,
-        options,
-      }));
       return executeRun(server, given, (runUuid) => server.operate(cluster, { runUuid, steps }));
     },
   );

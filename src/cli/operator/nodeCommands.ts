@@ -3,6 +3,7 @@ import { drainPlanSchema } from '../../contract/operate/drain.ts';
 import { toWireStep } from '../../contract/operate/operationRoutes.ts';
 import { toWire } from '../../contract/wireNames.ts';
 import { operationCommandMessages } from '../../ui/flows/operations/operationCommandMessages.ts';
+import { fetchPreview, previewLines } from '../../ui/operations/consequenceText.ts';
 import {
   drainLines,
   drainSteps,
@@ -83,6 +84,7 @@ export const returnCommand = defineCommand<NodeOptions>(
     const steps = await server.returnSteps(cluster, node);
     const { guests } = await readGuests(server, '', cluster);
     const lines = returnLines(steps, (vmid) => guests.find((guest) => guest.vmid === vmid));
+    lines.push(...previewLines(await fetchPreview(server, cluster, steps), Number.POSITIVE_INFINITY));
     if (options.dryRun || steps.length === 0) {
       printResult(options, { steps: steps.map(toWireStep) }, () =>
         steps.length === 0 ? [operationCommandMessages.nothingToReturn({ node })] : lines,

@@ -71,6 +71,8 @@ export const operatorMessages = defineMessages('cliOperator', {
   clusterOption: 'consider only this cluster',
   yesOption: 'do not ask for confirmation',
   confirmOption: 'identify the guest here instead of at the prompt',
+  previewOption: 'print the consequences without changing anything',
+  noConsequences: 'No effect on failover, backups, replication or addresses is predicted.',
   dryRunOption: 'print the steps without running them',
   acceptRisksOption: 'also migrate the guests whose best target has a risk',
   commentOption: 'comment for other users',

@@ -50,6 +50,7 @@ const placingOperations: ReadonlySet<OperationName> = new Set([
   'move_disk',
   'set_pool',
   'clone',
+  'configure',
 ]);
 
 /** Returns whether a step changes an HA resource, group or rule. */

@@ -9,7 +9,7 @@ import type { ClusterSnapshot } from '../prediction/clusterSnapshot.ts';
 import { shuttingDownNodeNames } from '../prediction/clusterSnapshot.ts';
 import { guestsBySid } from '../prediction/guestIds.ts';
 import { checkPlacement, type PlacementVerdict, toVerdict } from './checkPlacement.ts';
-import { checkReplicas, dataLossMs } from './checkReplicas.ts';
+import { dataLossMs, isLocalDisk } from './checkReplicas.ts';
 import { expectedMemoryBytes } from './expectedMemory.ts';
 import type {
   GuestRequirements,
@@ -60,13 +60,13 @@ export class LocalResourceChecker {
     return check(this.#query('recover', sid, node));
   }
 
-  /** Returns whether no other node has all of a guest's local disks. */
+  /** Returns whether a guest can start on no other node, but could if its disks were on shared storage. */
   isBoundByDisks(sid: string): boolean {
-    return this.#nodes
+    const queries = this.#nodes
       .filter(({ name }) => name !== this.#guests.get(sid)?.node)
-      .every(({ name }) =>
-        checkReplicas(this.#query('recover', sid, name)).some(({ level }) => level === 'blocker'),
-      );
+      .map(({ name }) => this.#query('recover', sid, name));
+    const isBlocked = (query: PlacementQuery): boolean => check(query).isPossible === false;
+    return queries.every(isBlocked) && !queries.map(withoutLocalDisks).every(isBlocked);
   }
 
   /** Returns the age of the replica that a guest would start from on a node, or `null` if it has no known age. */
@@ -108,6 +108,12 @@ export class LocalResourceChecker {
 function check(query: PlacementQuery): PlacementVerdict {
   const isInPlace = query.source === query.target && query.guest.requirements !== null;
   return toVerdict(isInPlace ? [] : checkPlacement(query));
+}
+
+function withoutLocalDisks(query: PlacementQuery): PlacementQuery {
+  const { requirements } = query.guest;
+  const storages = requirements?.storages?.filter((storage) => !isLocalDisk(storage)) ?? [];
+  return { ...query, guest: { ...query.guest, requirements: { ...requirements, storages } } };
 }
 
 /** An older server reports only the targets of replication jobs, so it is unknown whether their copies are complete. */

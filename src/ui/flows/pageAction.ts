@@ -32,6 +32,9 @@ export async function runPageAction(
     case 'taskLog':
       await openTaskLog(context, action);
       return;
+    case 'request':
+      await openRequestOf(context, action.id);
+      return;
     case 'operate': {
       const { operation, ids, snapshot } = action;
       await run(
@@ -89,4 +92,20 @@ async function openTaskLog(
 ): Promise<void> {
   const taskReference = toTaskReference(id, upid);
   if (taskReference !== null) await context.host.runCommand('proxbox.intent.openTaskLog', taskReference);
+}
+
+async function openRequestOf({ model, poller, host }: FlowContext, guestId: string): Promise<void> {
+  const entry = model.entryOf(guestId);
+  const connectionId = entry?.connection.id ?? '';
+  await poller.refresh();
+  const request = poller
+    .snapshot(connectionId)
+    ?.requests.find(
+      ({ cluster, vmid, state }) =>
+        cluster === entry?.record.key &&
+        vmid === model.guest(guestId)?.vmid &&
+        ['pending', 'approved'].includes(state),
+    );
+  if (request === undefined) await host.runCommand('proxbox.guest.open', guestId);
+  else await host.runCommand('proxbox.deletion.open', { connectionId, requestId: request.id });
 }

@@ -5,6 +5,7 @@ import type { OperationStep } from '../../contract/operate/operationRoutes.ts';
 import { changeTextMessages } from '../changes/changeTextMessages.ts';
 import { formatGuestLabel } from '../changes/planText.ts';
 import { isItemSuccessful } from '../changes/runStates.ts';
+import { previewLines } from './consequenceText.ts';
 import { nodeImpactMessages } from './nodeImpactMessages.ts';
 
 /** Turns a drain plan into a confirmation text and run steps, and reports the guests that remain afterward. */
@@ -15,7 +16,12 @@ export const maxConcurrentMigrations = 2;
 const maxListed = 10;
 
 /** Describes a drain plan: which guests will be migrated, and which will be shut down and why. */
-export function drainLines({ steps, stopped, warnings }: Omit<DrainPlan, 'node'>): string[] {
+export function drainLines({
+  steps,
+  stopped,
+  warnings,
+  consequences = [],
+}: Omit<DrainPlan, 'node'>): string[] {
   const moved = steps.filter(({ action }) => action === 'migrate');
   const shutDown = steps.filter(({ action }) => action === 'shutdown');
   const haManagedCount = steps.filter(({ action }) => action === 'maintenance').length;
@@ -24,6 +30,7 @@ export function drainLines({ steps, stopped, warnings }: Omit<DrainPlan, 'node'>
   const unchecked = moved.filter(({ reason }) => reason !== null);
   return [
     ...warnings.map((warning) => plainText(warning, 400)),
+    ...previewLines({ consequences, ha: [] }),
     ...(moved.length === 0
       ? [nodeImpactMessages.nothingToMigrate()]
       : [nodeImpactMessages.willMigrate({ count: moved.length }), ...withTargets(moved)]),

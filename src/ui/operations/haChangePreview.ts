@@ -1,5 +1,5 @@
 import { plainText } from '../../base/text.ts';
-import type { HaGroup, HaResource, HaRule } from '../../contract/model/placement.ts';
+import type { HaGroup, HaRule } from '../../contract/model/placement.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { clusterSnapshotOf } from '../../domain/prediction/modelSnapshot.ts';
 import { nameText, resourceLabel } from '../../domain/text/labels.ts';
@@ -9,7 +9,7 @@ import { changeTextMessages } from '../changes/changeTextMessages.ts';
 import { findingState } from '../checks/findingState.ts';
 import { haImpactMessages } from './haImpactMessages.ts';
 
-/** Previews how HA will react to a change of its rules, groups or resources. */
+/** Previews how HA will react to a change of its rules or groups. */
 
 /** Maximum number of moves or findings that are listed individually. */
 const maxListed = 6;
@@ -18,7 +18,6 @@ const maxListed = 6;
 export interface HaChange {
   readonly rule?: { readonly name: string; readonly record: HaRule | null };
   readonly group?: { readonly name: string; readonly record: HaGroup | null };
-  readonly resources?: readonly HaResource[];
 }
 
 /** The predicted effects of a change, as lines of text. */
@@ -57,7 +56,7 @@ export function previewHaChange(
   };
 }
 
-function applyChange(snapshot: ClusterSnapshot, { rule, group, resources }: HaChange): ClusterSnapshot {
+function applyChange(snapshot: ClusterSnapshot, { rule, group }: HaChange): ClusterSnapshot {
   const replaceByName = <T extends { readonly name: string }>(
     list: readonly T[],
     replacement: { readonly name: string; readonly record: T | null } | undefined,
@@ -72,13 +71,6 @@ function applyChange(snapshot: ClusterSnapshot, { rule, group, resources }: HaCh
     ...snapshot,
     rules: replaceByName(snapshot.rules, rule),
     groups: replaceByName(snapshot.groups, group),
-    resources:
-      resources === undefined
-        ? snapshot.resources
-        : [
-            ...snapshot.resources.filter(({ sid }) => !resources.some((item) => item.sid === sid)),
-            ...resources,
-          ],
   };
 }
 

@@ -1,12 +1,9 @@
 import type { Guest } from '../../contract/model/guests/guest.ts';
-import type { HaResource, HaRule } from '../../contract/model/placement.ts';
+import type { HaResource } from '../../contract/model/placement.ts';
 import type { HaResourceOperation } from '../../contract/operate/haOperationNames.ts';
 import { type HaRequestedState, haRequestedStates } from '../../contract/operate/haOperations.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
-import { nameText } from '../../domain/text/labels.ts';
-import { proposedResource } from '../../ha/checks/proposedRecords.ts';
 import { sidOf } from '../../ha/prediction/guestIds.ts';
-import { previewHaChange } from './haChangePreview.ts';
 import { haImpactMessages } from './haImpactMessages.ts';
 
 /** Describes the downtime and side effects of HA operations for their confirmation prompts. */
@@ -49,71 +46,25 @@ export function migrationDowntime(
     : haImpactMessages.restartMultiple({ count: stopped.length });
 }
 
-/** Describes how rules change when the given resources are removed from HA. */
-export function rulesAfterRemoval(rules: readonly HaRule[], sids: readonly string[]): string[] {
-  return rules.flatMap(({ name, kind, resources }) => {
-    const remaining = resources.filter((sid) => !sids.includes(sid)).length;
-    if (remaining === resources.length) return [];
-    if (remaining === 0) return [haImpactMessages.ruleRemoved({ rule: nameText(name) })];
-    return kind === 'resourceAffinity' && remaining < 2
-      ? [haImpactMessages.ruleIneffective({ rule: nameText(name), count: remaining })]
-      : [
-          haImpactMessages.ruleLosesResources({
-            rule: nameText(name),
-            count: remaining,
-            total: resources.length,
-          }),
-        ];
-  });
-}
-
 /** Looks up a guest's HA resource by its service ID, which also works for a placeholder of a deleted guest. */
 export function resourceFor(model: FleetModel, clusterId: string, guest: Guest): HaResource | undefined {
   return model.resource(model.resourceId(clusterId, sidOf(guest)));
 }
 
-/** Returns a guest's HA resource with the given settings applied, or a new resource if it has none. */
-function withSettings(
-  model: FleetModel,
-  clusterId: string,
-  guest: Guest,
-  { group, failback }: Readonly<Record<string, unknown>>,
-): HaResource {
-  const current: HaResource = resourceFor(model, clusterId, guest) ?? proposedResource(guest);
-  return {
-    ...current,
-    ...(typeof group === 'string' ? { group: group === '' ? null : group } : {}),
-    ...(typeof failback === 'boolean' ? { failback } : {}),
-  };
-}
-
-/** Predicts the downtime and side effects of an operation on HA resources from the current cluster state. */
+/** Returns why an operation on HA resources needs a confirmation, apart from its predicted consequences. */
 export function haImpact(
-  model: FleetModel,
-  clusterId: string,
-  request: {
-    readonly operation: HaResourceOperation;
-    readonly guests: readonly Guest[];
-    readonly options: Readonly<Record<string, unknown>>;
-  },
-  nowMs: number,
-): { readonly downtime?: string | null; readonly sideEffects?: readonly string[] } {
-  const { operation, guests, options } = request;
+  operation: HaResourceOperation,
+  guests: readonly Guest[],
+  options: Readonly<Record<string, unknown>>,
+): { readonly downtime?: string | null } {
+  const count = guests.length;
+  const bulkWarning = count > 1 ? haImpactMessages.largeBatch({ count }) : null;
   const requestState = haRequestedStates.find((item) => item === options.state);
-  if (operation === 'set_ha_state' && requestState !== undefined)
-    return { downtime: stateChangeDowntime(requestState, guests) };
+  if (operation === 'remove_from_ha') return {};
+  if (operation === 'add_to_ha') return { downtime: haImpactMessages.willBeManaged({ count }) };
   if (operation === 'relocate_with_ha' || operation === 'migrate_with_ha')
-    return { downtime: migrationDowntime(operation, guests) };
-  if (options.group !== undefined || options.failback !== undefined) {
-    const resources = guests.map((guest) => withSettings(model, clusterId, guest, options));
-    const { lines, hasNoImpact } = previewHaChange(model, clusterId, { resources }, nowMs);
-    const [first = null, ...sideEffects] = lines;
-    return hasNoImpact ? {} : { downtime: first, sideEffects };
-  }
-  if (operation !== 'remove_from_ha') return {};
-  const sids = guests.map(sidOf);
-  const rules = new Set(sids.flatMap((sid) => model.rulesReferencing(clusterId, sid)));
-  return { sideEffects: rulesAfterRemoval([...rules], sids) };
+    return { downtime: migrationDowntime(operation, guests) ?? bulkWarning };
+  return { downtime: (requestState && stateChangeDowntime(requestState, guests)) ?? bulkWarning };
 }
 
 /** The ways to treat guests while HA is disarmed, each with its button and description. */

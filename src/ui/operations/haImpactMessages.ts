@@ -15,10 +15,9 @@ export const haImpactMessages = defineMessages('haImpact', {
     '{count} of the guests will be shut down, moved and restarted. Their services will be unavailable during the move.',
   backupDowntime: 'A backup in {mode} mode will interrupt the services of a running guest.',
   snapshotName: 'Snapshot: {name}',
-  ruleRemoved: 'Rule {rule} will be removed along with its last resource.',
-  ruleIneffective:
-    'Rule {rule} will have only {count} {count:resource|resources} left and will have no effect.',
-  ruleLosesResources: 'Rule {rule} will keep {count} of its {total} resources.',
+  previewFailed: 'The effects on failover, backups and replication could not be predicted. {reason}',
+  willBeManaged:
+    'HA will manage {count:this guest|these guests}, and try to restart {count:it|them} on another node after a failure.',
 
   freezeButton: 'Freeze Guests',
   freezeDescription: 'Guests stay in their current state. Start and stop requests wait until HA is armed.',

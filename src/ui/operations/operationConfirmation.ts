@@ -32,7 +32,7 @@ const maxListed = 12;
 const largeBatchThreshold = 10;
 
 /**
- * Returns the confirmation for an operation on guests; `null` if the operation causes no downtime.
+ * Returns the confirmation for an operation on guests; `null` if the operation causes no downtime and has no warnings.
  *
  * The last argument can override the operation's default warning and add further side effects.
  */
@@ -41,16 +41,24 @@ export function operationConfirmation(
   guests: readonly ConfirmedGuest[],
   cluster: string,
   level: ProtectionLevel | null,
-  { downtime = operationLabels[operation].warning, sideEffects = [] as readonly string[] } = {},
+  {
+    downtime = operationLabels[operation].warning,
+    sideEffects = [] as readonly string[],
+    hasWarnings = false,
+  } = {},
 ): Confirmation | null {
   const { title } = operationLabels[operation];
-  if (downtime === null) return null;
+  if (downtime === null && !hasWarnings) return null;
   const [firstGuest] = guests;
   const subject =
     guests.length === 1 && firstGuest !== undefined
       ? formatGuestLabel(firstGuest)
       : runStateMessages.guestCount({ count: guests.length });
-  const lines = [downtime, ...impliedEffects(operation, guests), ...sideEffects];
+  const lines = [
+    ...(downtime === null ? [] : [downtime]),
+    ...impliedEffects(operation, guests),
+    ...sideEffects,
+  ];
   if (guests.length > 1) {
     lines.push('', ...guests.slice(0, maxListed).map((guest) => formatGuestLabel(guest)));
     if (guests.length > maxListed)

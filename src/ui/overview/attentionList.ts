@@ -9,6 +9,7 @@ import { clusterDisplayName } from '../../domain/fleet/clusterNames.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { actorName } from '../../domain/text/actorName.ts';
 import { nameText } from '../../domain/text/labels.ts';
+import { drainButton, operationButton } from '../../domain/text/operationButtons.ts';
 import { lines, linkTo, section, text } from '../pages/blocks.ts';
 import { requestErrorText } from '../pages/dataNotices.ts';
 import type { PageServices } from '../pages/pageController.ts';
@@ -234,7 +235,11 @@ function nextStep(model: FleetModel, { id }: ClusterEntry, item: AttentionItem):
     return open(messages.showStorage(), storageId ?? id, 'storage');
   }
   if (kind === 'failureTolerance') return { label: messages.whatIf(), action: { kind: 'whatIf', id } };
-  if (kind === 'rebootPending') return { label: messages.showUpdates(), action: { kind: 'updates', id } };
+  if (kind === 'rebootPending') return rebootStep(model, id, nodes);
+  if (kind === 'excludedDisks' && guestId !== null)
+    return { label: messages.editHardware(), action: { kind: 'editGuest', setting: 'disk', ids: [guestId] } };
+  if (kind === 'testCopies' && vmid !== undefined)
+    return { label: messages.showRequest(), action: { kind: 'request', id: model.guestId(id, vmid) } };
   if (
     [
       'excludedDisks',
@@ -251,4 +256,17 @@ function nextStep(model: FleetModel, { id }: ClusterEntry, item: AttentionItem):
   return query === null
     ? open(messages.showCluster(), id, 'guests')
     : { label: messages.showGuests(), action: { kind: 'guests', id, query } };
+}
+
+/** Offers to drain the first of these nodes, or to reboot it if it is empty or the only one. */
+function rebootStep(model: FleetModel, clusterId: string, [node = '']: readonly string[]): ActionButton {
+  const { ids } = model.index(clusterId);
+  const id = model.nodeId(clusterId, node);
+  const isInUse = [...ids.guest].some((guestId) => {
+    const guest = model.guest(guestId);
+    return guest?.node === node && guest.status !== 'stopped';
+  });
+  return isInUse && ids.node.size > 1
+    ? { ...drainButton(id), label: messages.drain({ node: nameText(node) }) }
+    : { ...operationButton('reboot_node', [id]), label: messages.reboot({ node: nameText(node) }) };
 }

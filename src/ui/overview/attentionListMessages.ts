@@ -21,7 +21,10 @@ export const attentionListMessages = defineMessages('attentionList', {
   showGuests: 'Show Guests',
   showBackups: 'Show Backups',
   showSnapshots: 'Show Snapshots',
-  showUpdates: 'Show Updates',
+  showRequest: 'Show Request',
+  editHardware: 'Edit Hardware…',
+  drain: 'Drain {node}…',
+  reboot: 'Reboot {node}…',
   whatIf: 'What If',
   showCluster: 'Show Cluster',
 });

@@ -21,8 +21,8 @@ import type { PageContent } from '../pages/pageController.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { withHealthyTone } from '../text/healthyState.ts';
 import { toneIcons, toneLabels } from '../text/rowFormatting.ts';
+import type { Fix } from './fix.ts';
 import { nodeListParams } from './offlineNodeNotes.ts';
-import type { Fix } from './predictionFixes.ts';
 import { fixMessages, predictionPageMessages as messages } from './predictionPageMessages.ts';
 import type { GuestOutcome, NodeColumn, PredictionMode, PredictionReport } from './predictionReport.ts';
 

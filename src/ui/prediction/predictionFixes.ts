@@ -1,33 +1,30 @@
 import { formatPercent } from '../../base/format.ts';
 import { joinSentences, plainText } from '../../base/text.ts';
-import { guestLabel, sidLabel } from '../../contract/guestName.ts';
+import { sidLabel } from '../../contract/guestName.ts';
 import { levelsOf } from '../../contract/model/usageLevel.ts';
 import type { ResourceOutcome, TargetNode } from '../../contract/model/whatIf.ts';
+import type { Consequence } from '../../contract/operate/consequences.ts';
 import type { ActionButton } from '../../contract/pageElements.ts';
-import type { Tone } from '../../contract/stateView.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { nameText } from '../../domain/text/labels.ts';
 import { operationButton, recoverButton } from '../../domain/text/operationButtons.ts';
 import { expectedBlockReasons } from '../../ha/ceph/ioVerdict.ts';
 import { isFailingOutcome } from '../../ha/prediction/failingOutcomes.ts';
-import { sidOf } from '../../ha/prediction/guestIds.ts';
 import { usageTone } from '../pages/usageSpans.ts';
+import type { Fix } from './fix.ts';
 import { fixMessages as messages } from './predictionPageMessages.ts';
 import type { PredictedProblems } from './predictionReport.ts';
+import { unmanagedFixes } from './unmanagedFixes.ts';
 
 /** Pairs each predicted problem with the action that addresses it. */
 
-/** More guests without HA are listed as one problem. */
-const maxUnmanagedRows = 3;
-
-export interface Fix {
-  readonly tone: Tone;
-  readonly problem: string;
-  readonly button: ActionButton;
-}
-
 /** Returns the fixes, the most fundamental first. Without quorum, nothing else would help, so only that is listed. */
-export function predictionFixes(model: FleetModel, entry: ClusterEntry, problems: PredictedProblems): Fix[] {
+export function predictionFixes(
+  model: FleetModel,
+  entry: ClusterEntry,
+  problems: PredictedProblems,
+  preview: readonly Consequence[] | null,
+): Fix[] {
   const { cause, remainsQuorate, ceph, resources, targets } = problems;
   const causeFix = (label: string, tab: string): Fix[] =>
     cause === null
@@ -52,7 +49,7 @@ export function predictionFixes(model: FleetModel, entry: ClusterEntry, problems
     ...resources
       .filter(({ outcome }) => isFailingOutcome(outcome) && outcome !== 'waits')
       .map((resource) => resourceFix(model, entry.id, resource)),
-    ...unmanagedFixes(model, entry.id, problems.unmanaged),
+    ...unmanagedFixes(model, entry.id, problems.unmanaged, preview),
     ...targets.flatMap((target) => memoryFix(model, entry, target, resources)),
   ];
 }
@@ -86,34 +83,6 @@ function placementButton(model: FleetModel, clusterId: string, sid: string): Act
     return rule !== undefined && rule.disabled !== true && rule.resources.includes(sid);
   });
   return ruleIds.length === 1 ? operationButton('change_ha_rule', ruleIds) : null;
-}
-
-function unmanagedFixes(model: FleetModel, clusterId: string, guests: PredictedProblems['unmanaged']): Fix[] {
-  const idOf = ({ vmid }: { vmid: number }): string => model.guestId(clusterId, vmid);
-  const ignored = guests.filter(
-    (guest) => model.resource(model.resourceId(clusterId, sidOf(guest))) !== undefined,
-  );
-  const unmanaged = guests.filter((guest) => !ignored.includes(guest));
-  const groups = unmanaged.length > maxUnmanagedRows ? [unmanaged] : unmanaged.map((guest) => [guest]);
-  return [
-    ...ignored.map(
-      (guest): Fix => ({
-        tone: 'fail',
-        problem: messages.ignored({ guest: guestLabel(guest) }),
-        button: operationButton('set_ha_state', [idOf(guest)]),
-      }),
-    ),
-    ...groups.map(
-      (group): Fix => ({
-        tone: 'fail',
-        problem:
-          group.length === 1
-            ? messages.unmanaged({ guest: group.map(guestLabel).join('') })
-            : messages.severalUnmanaged({ count: group.length }),
-        button: operationButton('add_to_ha', group.slice(0, 1_000).map(idOf)),
-      }),
-    ),
-  ];
 }
 
 function memoryFix(

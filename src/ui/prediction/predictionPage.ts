@@ -25,12 +25,14 @@ import { PagePoller } from '../pages/pagePoller.ts';
 import { pageText } from '../pages/pageText.ts';
 import { addedGuestsBlock, noAddedGuests, parseAddedGuests } from './addedGuestsBlock.ts';
 import { failureReport } from './failureReport.ts';
+import { FixPreview } from './fixPreview.ts';
 import { maintenanceReport } from './maintenanceReport.ts';
 import { predictionContent, unknownClusterContent } from './predictionContent.ts';
 import { predictionFixes } from './predictionFixes.ts';
 import { predictionMap } from './predictionMap.ts';
 import { predictionPageMessages } from './predictionPageMessages.ts';
 import type { PredictionMode, PredictionReport } from './predictionReport.ts';
+import { managingSteps } from './unmanagedFixes.ts';
 
 /** The What If and Maintenance pages. */
 
@@ -86,6 +88,7 @@ class PredictionPage extends BasePage implements PageController {
   readonly #services: PageServices;
   readonly #outageCheck: PagePoller<OutageCheck | null>;
   readonly #drainPlan: PagePoller<DrainPlan | null>;
+  readonly #fixPreview: FixPreview;
   #addedGuests = noAddedGuests;
   #timer: Disposable | null = null;
 
@@ -93,6 +96,7 @@ class PredictionPage extends BasePage implements PageController {
     super();
     this.#params = params;
     this.#services = services;
+    this.#fixPreview = this.disposables.add(new FixPreview(services, () => this.changed.fire()));
     this.#outageCheck = this.disposables.add(
       new PagePoller({
         read: () => this.#readOutageCheck(),
@@ -153,6 +157,8 @@ class PredictionPage extends BasePage implements PageController {
     }));
     const guests = mode === 'failure' ? parseAddedGuests(this.#addedGuests) : null;
     const { fit, byNode } = this.#fit(snapshot, report, guests === 'invalid' ? null : guests);
+    const steps = managingSteps(model, clusterId, report.problems);
+    const preview = this.#fixPreview.consequencesOf({ clusterId, nodes, steps });
     return predictionContent(
       this.#params,
       { ...report, columns },
@@ -163,7 +169,7 @@ class PredictionPage extends BasePage implements PageController {
         nodeId: (node) => model.nodeId(clusterId, node),
         guestId: (vmid) => model.guestId(clusterId, vmid),
         map: predictionMap(model, entry, this.#params, report, byNode),
-        fixes: predictionFixes(model, entry, report.problems),
+        fixes: predictionFixes(model, entry, report.problems, preview),
         extraBlocks: mode === 'failure' ? [addedGuestsBlock(this.#addedGuests, fit)] : [],
       },
     );
@@ -205,6 +211,7 @@ class PredictionPage extends BasePage implements PageController {
   }
 
   setVisible(isVisible: boolean): void {
+    this.#fixPreview.setVisible(isVisible && this.#params.mode === 'failure');
     for (const poller of [this.#outageCheck, this.#drainPlan])
       poller.setVisible(isVisible && this.#params.mode === 'maintenance');
   }

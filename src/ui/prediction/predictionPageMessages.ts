@@ -197,6 +197,11 @@ export const fixMessages = defineMessages('predictionFix', {
   guest: '{guest}: {reason}',
   unmanaged: '{guest} is not managed by HA.',
   severalUnmanaged: '{count} guests are not managed by HA.',
+  localDisk: '{guest} has a local disk. Move the disk to shared storage before HA manages the guest.',
+  severalLocalDisks:
+    '{count} guests have local disks. Move the disks to shared storage before HA manages the guests.',
+  haInsufficient: 'Managing {guest} with HA may not be enough. {reason}',
+  openGuests: 'Show Guests',
   ignored: 'HA is set to ignore {guest}.',
   disarmed: 'HA is disarmed.',
   memory: '{node} would use {percent} of its memory after taking over {count} {count:guest|guests}.',

@@ -139,7 +139,7 @@ describe('the cluster map', () => {
     const actionsFor = (snapshot: ClusterSnapshot, failed: string[]): PageAction[] => {
       const { fixture, entry } = load(snapshot);
       const { problems } = failureReport(snapshot, 'prod', failed);
-      return predictionFixes(fixture.model, entry, problems).map(({ button }) => button.action);
+      return predictionFixes(fixture.model, entry, problems, []).map(({ button }) => button.action);
     };
 
     it('edit the rule of a stuck guest, and add a guest without HA', () => {

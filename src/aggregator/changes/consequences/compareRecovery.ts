@@ -1,3 +1,4 @@
+import { deepEqual } from '../../../base/deepEqual.ts';
 import { sidLabel } from '../../../contract/guestName.ts';
 import type { HaResource } from '../../../contract/model/placement.ts';
 import { type Consequence, failoverCodes } from '../../../contract/operate/consequences.ts';
@@ -28,6 +29,9 @@ export function compareRecovery(
   const previous = new Map(before.snapshot.resources.map((resource) => [resource.sid, resource]));
   const checkerBefore = new LocalResourceChecker(before.snapshot);
   const checker = new LocalResourceChecker(after.snapshot);
+  const hasSameRules =
+    deepEqual(before.snapshot.rules, after.snapshot.rules) &&
+    deepEqual(before.snapshot.groups, after.snapshot.groups);
   return after.snapshot.resources.flatMap((resource) => {
     const { sid, vmid, name, node } = resource;
     const guest = changed.get(vmid);
@@ -38,6 +42,10 @@ export function compareRecovery(
     const old = previous.get(sid);
     const oldObstacle = old && findObstacle(old, before, checkerBefore);
     if (oldObstacle && (oldObstacle.isCertain || !obstacle.isCertain)) return [];
+    // The rules that leave a guest no other node applied while it was stopped too.
+    const isOnlyStarted =
+      old !== undefined && !isIgnored(old) && !before.outcomes.has(sid) && old.group === resource.group;
+    if (isOnlyStarted && hasSameRules && after.outcomes.get(sid)?.outcome === 'stuck') return [];
     const params = { guest: sidLabel(sid, name), failed: node ?? '', reason: obstacle.reason };
     const field = old === undefined ? 'ha' : null;
     const report = (code: string, text: string, at: string | null = field) =>

@@ -25,7 +25,12 @@ export function isMoving({ before, after }: GuestTransition): boolean {
 
 /** Returns whether a guest will need other storages, bridges or devices from a node. */
 export function changesRequirements({ kind, before, after }: GuestTransition): boolean {
-  return !deepEqual(parseLocalResources(kind, before?.config), parseLocalResources(kind, after.config));
+  return !deepEqual(requirementsOf(kind, before?.config), requirementsOf(kind, after.config));
+}
+
+/** The parser takes a configuration without a digest for an incomplete response. */
+function requirementsOf(kind: 'qemu' | 'lxc', config: GuestSetup['config'] | undefined) {
+  return config == null ? null : parseLocalResources(kind, { ...config, digest: '' });
 }
 
 /** Returns the snapshot with the guests as they are before or after their changes. New guests are stopped. */
@@ -51,7 +56,7 @@ export function withGuests(
       node: setup.node,
       maxMemoryBytes: size?.memoryBytes ?? guest.maxMemoryBytes,
       maxCpu: size?.vcpus ?? guest.maxCpu,
-      localResources: localResourcesOf(guest, setup, shared),
+      localResources: localResourcesOf(guest, transition, setup, shared),
     });
   }
   return {
@@ -89,13 +94,14 @@ function emptyRecord(cluster: string, { vmid, kind, name, isRunning, isTemplate 
 }
 
 function localResourcesOf(
-  { kind, localResources }: Guest,
+  { localResources }: Guest,
+  { kind, hostDevices = localResources?.hostDevices }: GuestTransition,
   { config, replicas }: GuestSetup,
   shared: ReadonlyMap<string, boolean | null>,
 ): GuestLocalResources | null {
   const replication = { replicas: replicas && [...replicas], replicatedTo: null };
-  if (config === null || kind === 'unknown') return localResources && { ...localResources, ...replication };
-  const parsed = parseLocalResources(kind, config);
+  if (config === null) return localResources && { ...localResources, ...replication };
+  const parsed = requirementsOf(kind, config);
   if (parsed === null) return null;
   return {
     ...parsed,
@@ -103,10 +109,7 @@ function localResourcesOf(
     readAtMs: localResources?.readAtMs ?? 0,
     foreignVolumes: localResources?.foreignVolumes,
     // A plan's configuration has no raw LXC options, which can pass devices through.
-    hostDevices: [
-      ...parsed.hostDevices,
-      ...(localResources?.hostDevices.filter(({ key }) => key.startsWith('lxc.')) ?? []),
-    ],
+    hostDevices: [...parsed.hostDevices, ...(hostDevices?.filter(({ key }) => key.startsWith('lxc.')) ?? [])],
     storages: withSharedFlags(parsed.storages, (name) => shared.get(name) ?? null),
   };
 }

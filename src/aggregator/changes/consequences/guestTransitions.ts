@@ -1,11 +1,15 @@
 import { forEachBounded } from '../../../base/forEachBounded.ts';
-import { parseDisk } from '../../../base/guestDisk.ts';
+import { parseDisk, volumesOf } from '../../../base/guestDisk.ts';
+import type { HostDevice } from '../../../contract/model/guests/guestLocalResources.ts';
 import type { Replica } from '../../../contract/model/storage/replication.ts';
+import { configureOperations } from '../../../contract/operate/configure.ts';
 import { mayHaveConsequences } from '../../../contract/operate/consequences.ts';
 import { noPool } from '../../../contract/operate/guest/setPool.ts';
 import type { OperationStep } from '../../../contract/operate/operationRoutes.ts';
 import { orNull } from '../../../http/orNull.ts';
-import type { GuestFacts } from '../probe/clusterFacts.ts';
+import { parseLocalResources } from '../../../pve/localResources.ts';
+import { mergeNic } from '../guest/mergeDevice.ts';
+import type { ClusterFacts, GuestFacts } from '../probe/clusterFacts.ts';
 import type { ClusterProbe } from '../probe/clusterProbe.ts';
 import type { GuestValues, Proposal, ProposedGuest } from './proposal.ts';
 
@@ -27,6 +31,8 @@ export interface GuestSetup {
 export interface GuestTransition extends Omit<ProposedGuest, 'node' | 'config'> {
   readonly isTemplate: boolean;
   readonly isRunning: boolean;
+  /** The current devices of a container that joins HA, including those of its raw LXC options. */
+  readonly hostDevices?: readonly HostDevice[] | undefined;
   /** `null` for a new guest. */
   readonly before: GuestSetup | null;
   readonly after: GuestSetup;
@@ -38,14 +44,18 @@ export async function readTransitions(
   probe: ClusterProbe,
 ): Promise<Map<number, GuestTransition>> {
   const facts = await probe.facts();
-  const stepsWithConfig = steps.filter(({ operation }) =>
-    ['add_to_ha', 'set_ha_state', 'move_disk', 'clone'].includes(operation),
+  const managingSteps = steps.filter(
+    ({ operation }) => operation === 'add_to_ha' || operation === 'set_ha_state',
   );
-  const needsConfig = new Set([...guests, ...stepsWithConfig].map(({ vmid }) => vmid));
+  const needsConfig = new Set(
+    [...guests, ...managingSteps, ...steps.filter(editsConfig)].map(({ vmid }) => vmid),
+  );
   const vmids = new Set([...guests, ...steps.filter(mayHaveConsequences)].flatMap(({ vmid }) => vmid ?? []));
   const existing = new Map<number, GuestTransition | null>();
   await forEachBounded(vmids, maxConcurrentReads, async (vmid) => {
-    existing.set(vmid, await readUnchanged(facts.guests.get(vmid), probe, needsConfig.has(vmid)));
+    const guest = await readUnchanged(facts.guests.get(vmid), probe, needsConfig.has(vmid));
+    const isJoining = managingSteps.some((step) => step.vmid === vmid);
+    existing.set(vmid, guest && isJoining ? await withRawOptions(guest, probe) : guest);
   });
   const transitions = new Map<number, GuestTransition>();
   for (const guest of guests) {
@@ -56,16 +66,25 @@ export async function readTransitions(
     const vmid = step.vmid ?? 0;
     const guest = transitions.get(vmid) ?? existing.get(vmid);
     if (guest == null) continue;
-    if (step.operation === 'clone') {
-      const clone = cloneOf(
-        guest,
-        await probe.nextVmid(new Set(transitions.keys())),
-        String(step.options?.name),
-      );
-      transitions.set(clone.vmid, clone);
-    } else transitions.set(vmid, { ...guest, after: afterStep(guest.after, step) });
+    transitions.set(vmid, { ...guest, after: afterStep(guest.after, step, facts) });
   }
   return transitions;
+}
+
+/** Returns whether a step changes its guest's disks or network devices. */
+export function editsConfig({ operation, options }: OperationStep): boolean {
+  return (
+    operation === 'move_disk' ||
+    operation === 'configure' ||
+    (operation === 'migrate' && options?.storage !== undefined)
+  );
+}
+
+async function withRawOptions(guest: GuestTransition, probe: ClusterProbe): Promise<GuestTransition> {
+  const { kind, vmid, after } = guest;
+  if (kind !== 'lxc' || after.config === null) return guest;
+  const raw = parseLocalResources(kind, await probe.rawGuestConfig(after.node, kind, vmid, false));
+  return { ...guest, hostDevices: raw?.hostDevices };
 }
 
 /** Returns the transition of an existing guest that nothing has changed yet; `null` if its node is unknown. */
@@ -110,17 +129,34 @@ export function newGuest({ node, config, ...identity }: ProposedGuest): GuestTra
   };
 }
 
-function cloneOf(
-  { kind, after: { node, config } }: GuestTransition,
-  vmid: number,
-  name: string,
-): GuestTransition {
-  return newGuest({ vmid, kind, name, node, config, sourceConfig: config ?? undefined });
-}
-
-function afterStep(setup: GuestSetup, { operation, options = {} }: OperationStep): GuestSetup {
+function afterStep(
+  setup: GuestSetup,
+  { operation, options = {} }: OperationStep,
+  { storages }: ClusterFacts,
+): GuestSetup {
   switch (operation) {
-    case 'migrate':
+    case 'configure': {
+      if (setup.config === null) return setup;
+      const config = { ...setup.config };
+      for (const { key, bridge } of configureOperations.configure.parse(options).nics)
+        if (bridge !== undefined) config[key] = mergeNic(config[key] ?? '', `bridge=${bridge}`);
+      return { ...setup, config };
+    }
+    case 'migrate': {
+      const moved = movedTo(setup, String(options.target));
+      if (options.storage === undefined || setup.config === null) return moved;
+      const local = volumesOf(setup.config).filter((disk) =>
+        storages.some(({ storage, shared }) => storage === disk.storage && !shared),
+      );
+      return {
+        ...moved,
+        config: withDisksOn(
+          setup.config,
+          local.map(({ key }) => key),
+          String(options.storage),
+        ),
+      };
+    }
     case 'migrate_with_ha':
     case 'relocate_with_ha':
       return movedTo(setup, String(options.target));

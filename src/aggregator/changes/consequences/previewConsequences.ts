@@ -11,19 +11,21 @@ import { compareBackups } from './compareBackups.ts';
 import { compareHaRules } from './compareHaRules.ts';
 import { compareReplication } from './compareReplication.ts';
 import { consequenceMessages as messages } from './consequenceMessages.ts';
-import { type GuestTransition, readTransitions } from './guestTransitions.ts';
+import { editsConfig, type GuestTransition, readTransitions } from './guestTransitions.ts';
 import { previewHa } from './previewHa.ts';
 import { type PreviewContext, type Proposal, toConsequence } from './proposal.ts';
+import { resolveClones } from './resolveClones.ts';
 
 /** The one preview of what changes do to failover, backups, replication, HA rules and addresses. */
 
 /** Compares the cluster before and after all changes together. A failed read becomes a warning. */
-export async function previewConsequences(proposal: Proposal, context: PreviewContext): Promise<Preview> {
-  if (proposal.guests.length === 0 && !proposal.steps.some(mayHaveConsequences))
+export async function previewConsequences(request: Proposal, context: PreviewContext): Promise<Preview> {
+  if (request.guests.length === 0 && !request.steps.some(mayHaveConsequences))
     return { consequences: [], ha: [] };
   const { probe, sources, nowMs } = context;
   try {
     const facts = await probe.facts();
+    const proposal = await resolveClones(request, probe);
     const requested = [...(await readTransitions(proposal, probe)).values()];
     const [ha, rules, addresses] = await Promise.all([
       previewHa(proposal, requested, context),
@@ -46,11 +48,9 @@ export async function previewConsequences(proposal: Proposal, context: PreviewCo
 }
 
 /** Without its configuration, a cloned guest or one whose disk moves would look unaffected. */
-function unreadGuests({ guests, steps }: Proposal, transitions: readonly GuestTransition[]): Consequence[] {
-  const isAffected = ({ vmid, before }: GuestTransition): boolean =>
-    before === null
-      ? !guests.some((guest) => guest.vmid === vmid)
-      : steps.some((step) => step.operation === 'move_disk' && step.vmid === vmid);
+function unreadGuests({ steps }: Proposal, transitions: readonly GuestTransition[]): Consequence[] {
+  const isAffected = ({ vmid, sourceConfig }: GuestTransition): boolean =>
+    sourceConfig !== undefined || steps.some((step) => step.vmid === vmid && editsConfig(step));
   return transitions
     .filter((guest) => guest.after.config === null && isAffected(guest))
     .map((guest) => unknown(guest.vmid, messages.configUnreadable({ guest: guestLabel(guest) })));

@@ -3,6 +3,7 @@ import { maxCheckedSteps, type OperationStep } from '../../../contract/operate/o
 import type { PlanNotice } from '../../forms/form.ts';
 import { formMessages } from '../../forms/formMessages.ts';
 import { failureText } from '../../forms/formPlanner.ts';
+import { fetchPreview, isWarning } from '../../operations/consequenceText.ts';
 import { fetchFrom } from '../drafts/prompts.ts';
 import { operationCommandMessages } from '../operations/operationCommandMessages.ts';
 import type { FormTarget } from './formTarget.ts';
@@ -36,6 +37,7 @@ export async function checkSteps(
           field: steps.length === 1 ? fields[reason ?? ''] : undefined,
         }),
       ),
+      ...(tone === 'fail' ? [] : await consequenceNotices(access, steps)),
       ...[
         ...new Set(results.flatMap(({ notes = [] }) => notes)),
         ...(steps.length > maxCheckedSteps ? [partial] : []),
@@ -44,4 +46,20 @@ export async function checkSteps(
   } catch (error) {
     return [{ tone: 'warn', text: formMessages.checkFailed({ reason: failureText(error) }) }];
   }
+}
+
+/** Omits the moves and findings of HA, which the forms for rules and groups show with their map. */
+async function consequenceNotices(
+  { active, cluster }: FormTarget['access'],
+  steps: readonly OperationStep[],
+): Promise<PlanNotice[]> {
+  const { consequences } = await fetchPreview(active.intent, cluster, steps);
+  const shown = consequences.filter(
+    ({ topic }) => topic !== 'ha' || steps.some(({ vmid }) => vmid !== undefined),
+  );
+  const byText = new Map(shown.map((consequence) => [plainText(consequence.message, 400), consequence]));
+  return [...byText].map(([text, consequence]) => ({
+    tone: isWarning(consequence) ? 'warn' : 'neutral',
+    text,
+  }));
 }

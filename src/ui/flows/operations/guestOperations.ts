@@ -6,6 +6,7 @@ import { operationLabels } from '../../../domain/text/operationLabels.ts';
 import { formatIntentError } from '../../changes/intentErrors.ts';
 import { formatGuestLabel } from '../../changes/planText.ts';
 import { UserFacingError } from '../../host/userFacingError.ts';
+import { fetchPreview, isWarning, previewLines } from '../../operations/consequenceText.ts';
 import { haImpact } from '../../operations/haImpact.ts';
 import {
   type GuestRowOperation,
@@ -139,17 +140,24 @@ async function promptForSteps(
     presetOptions ??
     (prompt === undefined ? {} : await runPrompt(() => prompt(active, [first, ...others]), connection.name));
   if (options === undefined) return null;
-  const effects = isHa
-    ? haImpact(model, clusterId, { operation, guests, options }, context.clock.now())
+  const steps = baseSteps.map((baseStep) => ({ ...baseStep, options }));
+  const preview = await fetchPreview(active.intent, access.cluster, steps);
+  // A new state names its effect, but a new group or failback setting can move guests unexpectedly.
+  const movesGuests = operation === 'change_ha_resource' && preview.ha.some(({ id }) => id !== '');
+  const effects: ReturnType<typeof guestOperationImpact> = isHa
+    ? haImpact(operation, guests, options)
     : guestOperationImpact(operation, guests, options, guestCount);
   const confirmation = operationConfirmation(
     operation,
     guests,
     name,
     await readProtection(context, clusterId),
-    effects,
+    {
+      ...effects,
+      sideEffects: [...(effects?.sideEffects ?? []), ...previewLines(preview)],
+      hasWarnings: movesGuests || preview.consequences.some(isWarning),
+    },
   );
-  const steps = baseSteps.map((baseStep) => ({ ...baseStep, options }));
   if (confirmation === null) return steps;
   await preflightSteps(access, title, steps);
   return (await context.host.confirm(confirmation)) ? steps : null;

@@ -5,6 +5,7 @@ import type { FleetModel } from '../../../domain/fleet/fleetModel.ts';
 import { describeGroup, describeRule } from '../../../domain/states/placementStates.ts';
 import { operationLabels } from '../../../domain/text/operationLabels.ts';
 import { UserFacingError } from '../../host/userFacingError.ts';
+import { fetchPreview, previewLines } from '../../operations/consequenceText.ts';
 import { previewHaChange } from '../../operations/haChangePreview.ts';
 import { knownRecordId, rowIdsOf } from '../commandArguments.ts';
 import type { FlowContext } from '../flowContext.ts';
@@ -77,15 +78,18 @@ export async function runHaConfigOperation(
   const { name, digest } = record;
   const target = section.label({ name: plainText(name, 60) });
   const { lines } = previewHaChange(model, entry.id, { [kind]: { name, record: null } }, context.clock.now());
+  const steps = [{ operation, name, options: { digest } }];
+  const preview = await fetchPreview(access.active.intent, access.cluster, steps);
+  const consequences = preview.consequences.filter(({ topic }) => topic !== 'ha');
   const dialog = {
     title: messages.deleteTitle({ target, cluster: plainText(clusterDisplayName(model, entry), 60) }),
-    lines,
+    lines: [...lines, ...previewLines({ consequences, ha: [] })],
   };
   if ((await confirmOnCluster(context, entry.id, dialog, { confirm: messages.deleteButton() })) === undefined)
     return;
   await startAndTrackRun(context, {
     ...{ connection: access.connection, cluster: access.cluster, progressTitle },
-    steps: [{ operation, name, options: { digest } }],
+    steps,
     targetLabel: target,
     isCancellable: false,
   });

@@ -1,10 +1,11 @@
 import type { OperationStep } from '../../../contract/operate/operationRoutes.ts';
 import { UserFacingError } from '../../host/userFacingError.ts';
+import { fetchPreview, previewLines } from '../../operations/consequenceText.ts';
 import { maxConcurrentMigrations } from '../../operations/drainText.ts';
 import { findColocatedGuests, isInMaintenance, returnLines, stepLabel } from '../../operations/returnText.ts';
 import type { FlowContext } from '../flowContext.ts';
 import { callServer } from '../pickServer.ts';
-import { confirmOnCluster } from './clusterAccess.ts';
+import { type ClusterAccess, confirmOnCluster } from './clusterAccess.ts';
 import { chooseNode, setNodeMaintenance } from './nodeOperations.ts';
 import { operationCommandMessages } from './operationCommandMessages.ts';
 import { preflightSteps } from './preflight.ts';
@@ -35,7 +36,7 @@ export async function returnGuests(context: FlowContext, argument: unknown): Pro
     return;
   }
   await preflightSteps(chosen, operationCommandMessages.returnOperation(), allSteps);
-  const steps = await confirmSteps(context, clusterId, node, allSteps);
+  const steps = await confirmSteps(context, chosen, allSteps);
   if (steps.length === 0) return;
   await startAndTrackRun(context, {
     connection,
@@ -51,17 +52,18 @@ export async function returnGuests(context: FlowContext, argument: unknown): Pro
 /** Returns the steps that the user confirmed, or an empty list if the user cancels. */
 async function confirmSteps(
   context: FlowContext,
-  clusterId: string,
-  node: string,
+  chosen: ClusterAccess & { readonly clusterId: string; readonly node: string },
   steps: readonly OperationStep[],
 ): Promise<readonly OperationStep[]> {
+  const { clusterId, node, active, cluster } = chosen;
+  const consequences = previewLines(await fetchPreview(active.intent, cluster, steps));
   const title = operationCommandMessages.returnTitle({ node });
   const guestOf = (vmid: number) => context.model.guest(context.model.guestId(clusterId, vmid));
   const lines = returnLines(steps, guestOf, findColocatedGuests(context.model, clusterId, node, steps));
   const choice = await confirmOnCluster(
     context,
     clusterId,
-    { title, lines },
+    { title, lines: [...lines, ...consequences] },
     {
       confirm: operationCommandMessages.returnButton(),
       choose: steps.length > 1 ? operationCommandMessages.chooseGuestsButton() : null,
@@ -80,8 +82,7 @@ async function confirmSteps(
   if (picked === undefined || picked.length === 0) return [];
   return confirmSteps(
     context,
-    clusterId,
-    node,
+    chosen,
     picked.map(({ step }) => step),
   );
 }

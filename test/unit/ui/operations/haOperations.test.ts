@@ -12,7 +12,7 @@ import {
   ruleOptions,
   ruleToDraft,
 } from '../../../../src/ui/operations/haDrafts.ts';
-import { haImpact, rulesAfterRemoval } from '../../../../src/ui/operations/haImpact.ts';
+import { haImpact } from '../../../../src/ui/operations/haImpact.ts';
 import { haImpactMessages } from '../../../../src/ui/operations/haImpactMessages.ts';
 import { operationConfirmation } from '../../../../src/ui/operations/operationConfirmation.ts';
 import {
@@ -52,30 +52,15 @@ const liveMigration = haImpactMessages.liveMigration({
 });
 
 describe('the impact of an HA operation', () => {
-  it('includes the rules that lose a resource', () => {
-    const rules = [
-      buildRule('pair'),
-      buildNodeRule('alone', ['pve1'], ['vm:101']),
-      buildRule('three', { resources: ['vm:101', 'vm:102', 'vm:103'] }),
-      buildNodeRule('others', ['pve1'], ['vm:102']),
-    ];
-    assert.deepEqual(rulesAfterRemoval(rules, ['vm:101']), [
-      haImpactMessages.ruleIneffective({ rule: 'pair', count: 1 }),
-      haImpactMessages.ruleRemoved({ rule: 'alone' }),
-      haImpactMessages.ruleLosesResources({ rule: 'three', count: 2, total: 3 }),
-    ]);
-  });
-
   it('needs confirmation only if a running guest will stop', () => {
     const confirm = (state: string, status: string) => {
       const some = [buildGuest(101, { status })];
-      const request = { operation: 'set_ha_state', guests: some, options: { state } } as const;
       return operationConfirmation(
         'set_ha_state',
         some,
         'prod',
         'open',
-        haImpact(modelWith(), clusterId, request, builtAtMs),
+        haImpact('set_ha_state', some, { state }),
       );
     };
     const question = confirm('disabled', 'running');
@@ -89,29 +74,12 @@ describe('the impact of an HA operation', () => {
 
   it('includes the downtime of a move', () => {
     const downtimeOf = (operation: 'migrate_with_ha' | 'relocate_with_ha', overrides: Partial<Guest>) => {
-      const request = { operation, guests: [buildGuest(101, overrides)], options: { target: 'pve2' } };
-      return haImpact(modelWith(), clusterId, request, builtAtMs).downtime;
+      return haImpact(operation, [buildGuest(101, overrides)], { target: 'pve2' }).downtime;
     };
     assert.equal(downtimeOf('migrate_with_ha', {}), null);
     assert.equal(downtimeOf('migrate_with_ha', { kind: 'lxc' }), haImpactMessages.restartSingle());
     assert.equal(downtimeOf('relocate_with_ha', {}), haImpactMessages.restartSingle());
     assert.equal(downtimeOf('relocate_with_ha', { status: 'stopped' }), null);
-  });
-
-  it('includes the moves that a change of group causes', () => {
-    const model = modelWith({
-      groups: [buildGroup('far', { restricted: true, nodes: [{ name: 'pve3', priority: 0 }] })],
-    });
-    const impact = (vmid: number) => {
-      const some = guests.filter((guest) => guest.vmid === vmid);
-      const request = { operation: 'change_ha_resource', guests: some, options: { group: 'far' } } as const;
-      return haImpact(model, clusterId, request, builtAtMs).downtime;
-    };
-    assert.equal(impact(101), liveMigration);
-    assert.equal(
-      impact(201),
-      haImpactMessages.restartMigration({ resource: 'CT 201 (guest-201)', from: 'pve1', to: 'pve3' }),
-    );
   });
 });
 
