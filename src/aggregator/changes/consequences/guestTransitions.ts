@@ -179,7 +179,7 @@ export function movedTo(setup: GuestSetup, node: string): GuestSetup {
 }
 
 /** Returns a configuration in which these disks are full copies on a storage. */
-export function withDisksOn(config: GuestValues, keys: readonly string[], storage: string): GuestValues {
+function withDisksOn(config: GuestValues, keys: readonly string[], storage: string): GuestValues {
   const moved = { ...config };
   for (const key of keys) {
     const value = config[key];

@@ -1,13 +1,10 @@
 import { groupBy } from '../../../base/groupBy.ts';
-import { parseDisks } from '../../../base/guestDisk.ts';
 import type { PlanVerdict } from '../../../contract/intent/plan.ts';
 import { changesHaConfig } from '../../../contract/operate/consequences.ts';
-import { withDisksOn } from '../consequences/guestTransitions.ts';
 import { previewConsequences } from '../consequences/previewConsequences.ts';
 import type { PreviewContext, ProposedGuest } from '../consequences/proposal.ts';
 import type { PreparedChange } from '../guest/preparedChange.ts';
 import { mostSevere } from '../preflight/findings.ts';
-import type { ClusterProbe } from '../probe/clusterProbe.ts';
 import type { DocumentOperations } from './documentOperations.ts';
 
 /** Adds the preview of consequences to the verdicts on a document. */
@@ -25,11 +22,7 @@ export async function withConsequences(
   const changing = verdicts.filter(
     ({ verdict, op, no_change }) => verdict !== 'blocked' && op !== 'delete' && !no_change,
   );
-  const guests = (
-    await Promise.all(
-      changing.map((verdict) => toProposedGuests(verdict, prepared[verdict.index], context.probe)),
-    )
-  ).flat();
+  const guests = changing.flatMap((verdict) => toProposedGuests(verdict, prepared[verdict.index]));
   const preview = await previewConsequences({ guests, steps }, context);
   const haVmids = new Set(steps.filter(changesHaConfig).map(({ vmid }) => vmid ?? null));
   const fallback = changing.findLast(({ vmid }) => haVmids.has(vmid)) ?? changing.at(-1);
@@ -51,25 +44,15 @@ export async function withConsequences(
   });
 }
 
-async function toProposedGuests(
+function toProposedGuests(
   { op, kind, vmid, name, node }: PlanVerdict,
   prepared: PreparedChange | undefined,
-  probe: ClusterProbe,
-): Promise<ProposedGuest[]> {
+): ProposedGuest[] {
   if (kind === 'unknown' || vmid === null || node === null) return [];
   const guest = { vmid, kind, name, node: prepared?.relocation?.node ?? node };
-  if (!prepared?.calls.length) return op === 'create' ? [{ ...guest, config: null }] : [];
-  const clone = prepared.calls.find(({ path }) => path.endsWith('/clone'));
-  const sourceConfig = clone?.existingConfig;
-  const base = op === 'create' ? (sourceConfig ?? {}) : (await probe.guestState(node, kind, vmid)).next;
-  const storage = prepared.relocation?.storage ?? clone?.params.storage;
-  const copied = parseDisks(base).flatMap(({ key, role }) => (role === 'cdrom' ? [] : key));
-  const config = { ...(storage === undefined ? base : withDisksOn(base, copied, String(storage))) };
-  for (const call of prepared.calls) {
-    if (call === clone || call.path.endsWith('/resize')) continue;
-    for (const [key, value] of Object.entries(call.params)) config[key] = String(value);
-    for (const key of call.cleared ?? []) delete config[key];
-  }
+  if (prepared?.plannedConfig === undefined) return op === 'create' ? [{ ...guest, config: null }] : [];
+  const sourceConfig = prepared.calls.find(({ path }) => path.endsWith('/clone'))?.existingConfig;
+  const config = { ...prepared.plannedConfig };
   // Without an explicit root volume, Proxmox creates one, by default on `local`.
   if (kind === 'lxc') config.rootfs ??= `${config.storage ?? 'local'}:4`;
   return [{ ...guest, config, sourceConfig }];
