@@ -137,10 +137,14 @@ function storedComment(comment: string): string {
   return Buffer.from(unescaped, 'latin1').toString('utf8');
 }
 
-/** A resource can be in only one node affinity rule. */
+/** A resource can be in only one enabled node affinity rule. */
 function sharedResourceErrors(rule: HaRule, others: Iterable<HaRule>): string[] {
-  if (rule.type !== 'node-affinity') return [];
-  const taken = new Set([...others].flatMap((other) => (other.type === rule.type ? other.resources : [])));
+  if (rule.type !== 'node-affinity' || rule.disable !== undefined) return [];
+  const taken = new Set(
+    [...others].flatMap((other) =>
+      other.type === rule.type && other.disable === undefined ? other.resources : [],
+    ),
+  );
   return rule.resources
     .filter((sid) => taken.has(sid))
     .map((sid) => `resource '${sid}' is already used in another node affinity rule`);

@@ -43,6 +43,22 @@ function defineTests(lab: Lab): void {
     assert.equal(await readRule(name), undefined);
   });
 
+  it('lets a rule take the guest of a disabled rule, which a document needs for a swap', async function () {
+    const rule = {
+      type: 'node-affinity',
+      resources: (await resources(this)).slice(0, 1),
+      nodes: [{ name: layout.nodeA }],
+    };
+    const first = `${lab.tag}-first`;
+    const second = `${lab.tag}-second`;
+    await aggregator.expectSuccess([
+      { operation: 'create_ha_rule', name: first, options: { ...rule, disabled: true } },
+      { operation: 'create_ha_rule', name: second, options: rule },
+      { operation: 'delete_ha_rule', name: first },
+      { operation: 'delete_ha_rule', name: second },
+    ]);
+  });
+
   it('saves any text as the comment of a rule', async function () {
     const rule = { type: 'resource-affinity', affinity: 'negative', resources: await resources(this) };
     const name = `${lab.tag}-apart`;

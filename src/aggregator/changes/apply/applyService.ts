@@ -21,7 +21,7 @@ import { planDocument } from '../documents/planDocument.ts';
 import { type IntentActor, permissionFor } from '../intentActor.ts';
 import { type ReadIntentSettings, requireWrites } from '../intentSettings.ts';
 import type { OperationService } from '../operations/operationService.ts';
-import { fingerprintOf, makePlan, type Plan } from '../plan/makePlan.ts';
+import { fingerprintOf, type Plan } from '../plan/makePlan.ts';
 import { diffsHash } from '../plan/planHash.ts';
 import { requestLookups } from '../plan/requestLookups.ts';
 import { resolveEntry } from '../plan/resolveEntry.ts';
@@ -31,7 +31,7 @@ import type { RunEngine } from '../runs/runEngine.ts';
 import type { TaskRunner } from '../tasks/taskRunner.ts';
 import { applyItem } from './applyItem.ts';
 import { applyResultMessages } from './applyResultMessages.ts';
-import { laterClonesOf, queueDocument } from './queueDocument.ts';
+import { queueDocument } from './queueDocument.ts';
 
 /** Validates apply requests against their plan, and starts their runs. */
 
@@ -99,7 +99,6 @@ export class ApplyService {
         blockedEntry.reason ?? 'blocked',
         joinSentences(blockedEntry.message, changeServiceMessages.nothingChanged()),
       );
-    const fingerprints = plan.changes.map(fingerprintOf);
     return runs.begin(
       {
         uuid: command.runUuid,
@@ -128,21 +127,14 @@ export class ApplyService {
           }
           const planned = plan.changes[item.item_index];
           if (planned === undefined) throw new Error('A run item must have a planned change');
-          const result = await applyItem(item, planned, {
+          return applyItem(item, planned, {
             ...this.#options,
             ...control,
             cluster,
             actor,
             runUuid: command.runUuid,
-            fingerprint: command.planHash === null ? null : (fingerprints[item.item_index] ?? ''),
+            fingerprint: command.planHash === null ? null : fingerprintOf(planned),
           });
-          // The run's own change to a template does not make the plan of its clones outdated.
-          if (result.status === 'succeeded' && command.planHash !== null)
-            for (const { originalDiff, diff } of laterClonesOf(planned, plan)) {
-              const [replanned] = (await makePlan([originalDiff], context)).changes;
-              if (replanned !== undefined) fingerprints[diff.index] = fingerprintOf(replanned);
-            }
-          return result;
         },
       },
     );

@@ -1,7 +1,7 @@
 import type { RunItemRecord } from '../../store/repositories/runRepository.ts';
 import type { DocumentPlan } from '../documents/planDocument.ts';
+import { cloneSourceOf } from '../guest/cloneSource.ts';
 import { queuedOperation } from '../operations/queueOperations.ts';
-import type { Plan, PlannedChange } from '../plan/makePlan.ts';
 import { usedVmidsOf, withDependencies } from '../runs/dependencies.ts';
 import { queuedItem } from '../runs/queuedItem.ts';
 
@@ -27,8 +27,8 @@ export function queueDocument(runUuid: string, plan: DocumentPlan): RunItemRecor
       name,
       node,
     });
-    const template = templateOf(change);
-    items.push(template === undefined ? item : after(item, [template]));
+    const template = cloneSourceOf(change.prepared);
+    items.push(template === undefined ? item : after(item, [template.vmid]));
     if (op !== 'delete') prerequisites.set(vmid, index);
   }
   const operations = plan.steps.map((step, index) => queuedOperation(runUuid, items.length + index, step));
@@ -40,15 +40,4 @@ export function queueDocument(runUuid: string, plan: DocumentPlan): RunItemRecor
     if (item.op === 'migrate') prerequisites.set(item.vmid, item.item_index);
   }
   return items;
-}
-
-/** Returns the entries after a change that clone its guest. */
-export function laterClonesOf({ diff, verdict }: PlannedChange, { changes }: Plan): PlannedChange[] {
-  return changes.slice(diff.index + 1).filter((change) => templateOf(change) === verdict.vmid);
-}
-
-/** Reads the VMID from the call, because an entry can also give its template by name. */
-function templateOf({ prepared: { calls } }: PlannedChange): number | undefined {
-  const vmid = /\/(\d+)\/clone$/.exec(calls[0]?.path ?? '')?.[1];
-  return vmid === undefined ? undefined : Number(vmid);
 }

@@ -29,4 +29,15 @@ export const documentMessages = defineMessages('intentDocument', {
   guestNotApplied:
     'Not applied, because VMID {vmid} is no longer the guest of its entry, or could not be read. Plan again.',
   differs: 'Differs from the cluster. Whether it can be applied was not checked.',
+  relocates:
+    'The clone will be migrated from {source} to {node}, because Proxmox cannot create it there directly.',
+  neverStarted: '{guest} will be started, because the apply that created it did not start it.',
+  startLeft:
+    'The apply that created {guest} did not start it. This apply will not start it either, because a user may have stopped it since. Start the guest, or remove "start".',
+  migrationLeft:
+    'The apply that created {guest} did not migrate it to {node}. This apply will not migrate it either, because it may be in use. Migrate the guest, or change "node".',
+  ruleSuspended:
+    'Rule {name} will be disabled while the other rules are changed, because Proxmox rejects rules that conflict. If the apply fails, check that the rule is enabled.',
+  migrateFirst:
+    'The apply that created this guest did not migrate it to {node}. If the entry needs a storage or a bridge of that node, run "{command}", and apply again.',
 });

@@ -1,5 +1,6 @@
 import type * as z from 'zod';
 import { plainText } from '../../../base/text.ts';
+import { guestLabel } from '../../../contract/guestName.ts';
 import type { IntentDiff } from '../../../contract/intent/diff.ts';
 import {
   documentGroupSchema,
@@ -15,16 +16,29 @@ import { orNull } from '../../../http/orNull.ts';
 import { readText } from '../../../pve/values.ts';
 import { changeServiceMessages } from '../changeServiceMessages.ts';
 import type { ClusterApi } from '../clusterAccess.ts';
+import { cloneSourceOf } from '../guest/cloneSource.ts';
+import type { PreparedChange } from '../guest/preparedChange.ts';
 import { accessFindings } from '../operations/accessFindings.ts';
 import { haStepMessages } from '../operations/haStepMessages.ts';
 import type { PlanContext } from '../plan/makePlan.ts';
 import { planFindingMessages } from '../plan/planFindingMessages.ts';
-import { blocked, mostSevere } from '../preflight/findings.ts';
+import { blocked, mostSevere, warning } from '../preflight/findings.ts';
 import { haSid } from '../preflight/haConsequences.ts';
 import { ClusterProbe } from '../probe/clusterProbe.ts';
 import { documentMessages } from './documentMessages.ts';
+import { orderRuleWrites } from './orderRuleWrites.ts';
 import type { EntryOperations, OperationScope } from './planOperations.ts';
-import { planHaResource, planPool, planSection, planStart, refusal } from './planOperations.ts';
+import {
+  planHaResource,
+  planPool,
+  planRelocation,
+  planSection,
+  planStart,
+  refusal,
+} from './planOperations.ts';
+import { adviseMigration, planRemainingSteps } from './planRemainingSteps.ts';
+import { TaskHistory } from './taskHistory.ts';
+import { findUnfinishedCreations, type UnfinishedCreation } from './unfinishedCreations.ts';
 
 /** Adds the HA settings, pools, groups and rules of a document to the verdicts on its guests. */
 
@@ -34,10 +48,13 @@ export interface DocumentOperations {
   readonly steps: readonly OperationStep[];
 }
 
-type Context = Pick<PlanContext, 'cluster' | 'actor'> & { readonly isReadOnly?: boolean };
+type Context = Pick<PlanContext, 'cluster' | 'actor' | 'listCreationSteps'> & {
+  readonly isReadOnly?: boolean;
+};
 
 /** Each operation finds what it refers to, and a guest leaves a group or rule before that is changed or it joins another. */
 const order: readonly OperationName[] = [
+  'migrate',
   'set_pool',
   'create_ha_group',
   'remove_from_ha',
@@ -67,13 +84,19 @@ export function guestDiffsOf(diffs: readonly IntentDiff[]): IntentDiff[] {
   });
 }
 
-/** @param guestVerdicts the verdicts on {@link guestDiffsOf}. */
+/**
+ * @param guestVerdicts the verdicts on {@link guestDiffsOf}.
+ * @param prepared their prepared changes, which a read-only plan lacks.
+ */
 export async function addOperations(
   diffs: readonly IntentDiff[],
   guestVerdicts: readonly PlanVerdict[],
   context: Context,
+  prepared: readonly PreparedChange[] = [],
 ): Promise<DocumentOperations> {
-  if (diffs.length === guestVerdicts.length && !diffs.some(hasMembership))
+  const unfinished = await findUnfinishedCreations(diffs, guestVerdicts, context);
+  const hasCreationSteps = unfinished.size > 0 || prepared.some(({ relocation }) => relocation !== undefined);
+  if (diffs.length === guestVerdicts.length && !diffs.some(hasMembership) && !hasCreationSteps)
     return { verdicts: guestVerdicts, steps: [] };
   const probe = new ClusterProbe(context.cluster.api);
   const scope = await orNull(readScope(diffs, guestVerdicts, probe, context.cluster.api));
@@ -81,7 +104,11 @@ export async function addOperations(
   const steps: OperationStep[] = [];
   for (const [index, diff] of diffs.entries()) {
     const own = guestVerdicts[index];
-    const parts = own?.verdict === 'blocked' ? [] : await planEntry(diff, own, scope);
+    const creationParts = await planCreationSteps(diff, own?.vmid ?? 0, prepared[index], unfinished, scope);
+    const parts =
+      own?.verdict === 'blocked'
+        ? adviseMigration(own, unfinished.has(own.vmid ?? 0) ? creationParts : [])
+        : [...creationParts, ...(await planEntry(diff, own, scope))];
     const entrySteps = parts.flatMap((part) => part.steps);
     const findings = [
       ...parts.flatMap((part) => part.findings),
@@ -101,7 +128,8 @@ export async function addOperations(
           {
             ...base,
             ...drift,
-            no_change: false,
+            no_change:
+              base.no_change && entrySteps.length === 0 && mostSevere(findings)?.verdict !== 'blocked',
             changes: [...base.changes, ...parts.flatMap((part) => part.changes)],
           },
           findings,
@@ -112,7 +140,29 @@ export async function addOperations(
     steps.push(...entrySteps);
   }
   steps.sort((a, b) => order.indexOf(a.operation) - order.indexOf(b.operation));
-  return { verdicts, steps };
+  return scope === null ? { verdicts, steps } : withOrderedRules({ verdicts, steps }, scope, context);
+}
+
+/** Replaces the writes of rules, which are adjacent, with a sequence that Proxmox accepts. */
+function withOrderedRules(
+  { verdicts, steps }: DocumentOperations,
+  scope: OperationScope,
+  context: Context,
+): DocumentOperations {
+  const isRuleWrite = ({ operation }: OperationStep): boolean =>
+    operation === 'change_ha_rule' || operation === 'create_ha_rule';
+  const requested = steps.filter(isRuleWrite);
+  if (requested.length < 2) return { verdicts, steps };
+  const writes = orderRuleWrites(requested, scope);
+  return {
+    steps: steps.toSpliced(steps.findIndex(isRuleWrite), requested.length, ...writes.steps),
+    verdicts: verdicts.map((verdict) => {
+      const findings = writes.suspended
+        .filter((name) => verdict.name === haStepMessages.sectionLabel({ section: 'rule', name }))
+        .map((name) => warning('rule_suspended', documentMessages.ruleSuspended({ name })));
+      return findings.length === 0 ? verdict : withFindings(verdict, findings, context);
+    }),
+  };
 }
 
 function sidOfVerdict({ kind, vmid }: PlanVerdict): string {
@@ -137,7 +187,25 @@ async function readScope(
     if (ha?.state === 'unmanaged') managedSids.delete(sidOfVerdict(verdict));
     else if (ha !== undefined) managedSids.add(sidOfVerdict(verdict));
   }
-  return { api, facts, hasRules, groups, managedSids };
+  return { api, facts, hasRules, groups, managedSids, taskHistory: new TaskHistory(api) };
+}
+
+/** Plans the migration of a new clone, or the steps that an earlier creation of the guest left undone. */
+async function planCreationSteps(
+  diff: IntentDiff,
+  vmid: number,
+  prepared: PreparedChange | undefined,
+  unfinished: ReadonlyMap<number, UnfinishedCreation>,
+  scope: OperationScope | null,
+): Promise<EntryOperations[]> {
+  const source = prepared && cloneSourceOf(prepared);
+  if (source !== undefined && prepared?.relocation !== undefined)
+    return [planRelocation(vmid, source.node, prepared.relocation)];
+  const creation = unfinished.get(vmid);
+  if (creation === undefined) return [];
+  if (scope === null)
+    return [refusal('not_readable', documentMessages.notCompared({ guest: guestLabel({ vmid }) }), 'vmid')];
+  return planRemainingSteps(vmid, diff, creation, scope);
 }
 
 async function planEntry(

@@ -19,10 +19,10 @@ export async function planDocument(
   const probe = new ClusterProbe(context.cluster.api);
   const plan = await makePlan(guestDiffsOf(diffs), context, probe);
   const guestVerdicts = plan.changes.map(({ verdict }) => verdict);
-  const operations = await addOperations(diffs, guestVerdicts, context);
+  const prepared = plan.changes.map((change) => change.prepared);
+  const operations = await addOperations(diffs, guestVerdicts, context, prepared);
   const { steps } = operations;
   const sources = context.previewSources;
-  const prepared = plan.changes.map((change) => change.prepared);
   const verdicts = sources
     ? await withConsequences(operations, prepared, { probe, sources, nowMs })
     : operations.verdicts;

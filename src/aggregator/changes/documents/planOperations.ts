@@ -9,13 +9,16 @@ import { operationOptionsSchema } from '../../../contract/operate/operationNames
 import type { OperationStep } from '../../../contract/operate/operationRoutes.ts';
 import { holdsPrivilege } from '../../../pve/api/holdsPrivilege.ts';
 import type { ClusterApi } from '../clusterAccess.ts';
+import type { PreparedChange } from '../guest/preparedChange.ts';
 import { resourceCommentBlocker } from '../operations/definitions/haComment.ts';
 import { haStepMessages } from '../operations/haStepMessages.ts';
 import { operationStepMessages } from '../operations/operationStepMessages.ts';
-import { blocked } from '../preflight/findings.ts';
+import { blocked, note } from '../preflight/findings.ts';
 import type { ClusterFacts } from '../probe/clusterFacts.ts';
 import { documentMessages } from './documentMessages.ts';
 import { liveGroup, liveHaSettings, liveRule } from './liveHaEntries.ts';
+import { settingsBeforeSuspension } from './suspendedRule.ts';
+import type { TaskHistory } from './taskHistory.ts';
 
 /** Turns the HA settings, pools, groups and rules of a document into operations. */
 
@@ -35,6 +38,7 @@ export interface OperationScope {
   readonly hasRules: boolean | null;
   readonly groups: ReadonlySet<string>;
   readonly managedSids: ReadonlySet<string>;
+  readonly taskHistory: TaskHistory;
 }
 
 type Values = Readonly<Record<string, Drift['live'] | undefined>>;
@@ -102,11 +106,31 @@ export function planStart(
   if (start !== true) return refusal('payload_invalid', documentMessages.startNotAFlag(), 'start');
   if (ha?.state !== undefined && ha.state !== 'unmanaged')
     return refusal('start_with_ha_state', documentMessages.startWithHaState(), 'start');
-  if (facts.guests.has(vmid)) return noOperations;
+  return facts.guests.has(vmid) ? noOperations : startOperations(vmid, null);
+}
+
+/** Returns the start of a guest. `before` is its status, or `null` for a new guest. */
+export function startOperations(vmid: number, before: string | null): EntryOperations {
   return {
     ...noOperations,
-    changes: [{ key: 'status', before: null, after: 'running' }],
+    changes: [{ key: 'status', before, after: 'running' }],
     steps: [{ operation: 'start', vmid, options: {} }],
+  };
+}
+
+/** Plans the migration of a clone from the node of its template to the node of its entry. */
+export function planRelocation(
+  vmid: number,
+  source: string,
+  { node, storage }: NonNullable<PreparedChange['relocation']>,
+): EntryOperations {
+  return {
+    ...noOperations,
+    changes: [{ key: 'node', before: source, after: node }],
+    findings: [note('clone_migrated', documentMessages.relocates({ source, node }), 'node')],
+    steps: [
+      { operation: 'migrate', vmid, options: { target: node, ...(storage !== undefined && { storage }) } },
+    ],
   };
 }
 
@@ -187,7 +211,8 @@ export function planSection(
     (candidate) => ('rule' in candidate ? candidate.rule : candidate.group) === desired.name,
   );
   const live = row && ('rule' in row ? liveRule(row) : liveGroup(row));
-  const found = differences(desired, live ?? { name: desired.name });
+  const resumed = isRule ? settingsBeforeSuspension(live?.comment) : {};
+  const found = differences({ ...resumed, ...desired }, live ?? { name: desired.name });
   if (live === null || (live !== undefined && found.changes.some(({ key }) => key === 'type')))
     return refusal(
       reasonCodes.ruleTypeMismatch,
@@ -204,7 +229,7 @@ export function planSection(
   const sid = isRule ? desired.resources.find((candidate) => !managedSids.has(candidate)) : undefined;
   if (sid !== undefined)
     return refusal('not_ha_managed', haStepMessages.resourceNotManaged({ sid }), 'resources');
-  const { name, ...options } = { ...live, ...desired };
+  const { name, ...options } = { ...live, ...resumed, ...desired };
   const operation = `${live === undefined ? 'create' : 'change'}_ha_${isRule ? 'rule' : 'group'}` as const;
   if (!operationOptionsSchema(operation).safeParse(options).success)
     return refusal('options_invalid', documentMessages.sectionNotEditable({ section: name }), 'name');

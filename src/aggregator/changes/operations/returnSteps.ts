@@ -69,6 +69,8 @@ function findUnreturnedGuests(runs: readonly IntentRun[]): GuestDeparture[] {
   const byGuest = new Map<number, GuestDeparture[]>();
   let sequence = 0;
   for (const run of [...runs].reverse()) {
+    // A document migrates a guest only to put a new clone on its node.
+    if (run.results.some(({ op }) => op === 'create' || op === 'update')) continue;
     const isDrain = run.drain_node != null;
     const isSingle = !isDrain && run.results.length === 1;
     // Earlier versions did not set `drain_node`, so any run with a migration may be a drain. In other runs, shutdowns

@@ -12,6 +12,7 @@ import { reasonCodes } from '../../../contract/intent/reasonCodes.ts';
 import { HttpFailure } from '../../../http/httpFailure.ts';
 import { parseNics } from '../../../pve/guestConfig.ts';
 import type { ApprovalRequestRecord } from '../../store/repositories/approvalRequestRepository.ts';
+import type { RunItemRecord } from '../../store/repositories/runRepository.ts';
 import { changeServiceMessages } from '../changeServiceMessages.ts';
 import type { IntentCluster } from '../clusterAccess.ts';
 import { adviceForFailedRead } from '../clusterUnreadable.ts';
@@ -51,6 +52,8 @@ export interface PlanContext {
   /** Finds the open approval request for a guest in this cluster. */
   readonly findOpenRequest: (vmid: number) => Promise<OpenRequest | null>;
   readonly wasDeleted?: WasDeleted | undefined;
+  /** Lists the run items that were to create, migrate or start these guests, oldest first. */
+  readonly listCreationSteps?: ((vmids: readonly number[]) => Promise<RunItemRecord[]>) | undefined;
   /** Enables the preview of a document's consequences. An apply omits it, because warnings do not affect the plan's hash. */
   readonly previewSources?: PreviewSources | undefined;
 }

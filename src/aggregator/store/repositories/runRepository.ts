@@ -183,6 +183,20 @@ export function runRepository(db: Kysely<StoreSchema>, redact: RedactText) {
         .execute();
     },
 
+    /** Returns the items that were to create, migrate or start these guests, oldest first. */
+    listCreationSteps(cluster: string, vmids: readonly number[]): Promise<RunItemRecord[]> {
+      return db
+        .selectFrom('intent_run_items as item')
+        .innerJoin('intent_runs as run', 'run.run_uuid', 'item.run_uuid')
+        .selectAll('item')
+        .where('item.vmid', 'in', vmids)
+        .where('item.op', 'in', ['create', 'migrate', 'start'])
+        .where('run.cluster', '=', cluster)
+        .orderBy('run.id')
+        .orderBy('item.item_index')
+        .execute();
+    },
+
     /** Whether a step of a run or an approval request has recorded this Proxmox task as its own. */
     async isTaskClaimed(upid: string): Promise<boolean> {
       const owner = await db

@@ -1,0 +1,67 @@
+import { orNull } from '../../../http/orNull.ts';
+import { holdsPrivilege } from '../../../pve/api/holdsPrivilege.ts';
+import { pveApi } from '../../../pve/api/pveApi.ts';
+import type { PveTask } from '../../../pve/tasks.ts';
+import type { ClusterApi } from '../clusterAccess.ts';
+
+/** Reads from the task lists of nodes what has been done with a guest, by any user. */
+
+const maxTasks = 1_000;
+
+/** Proxmox rotates a node's task index at 50 kB and keeps one old file, so a shorter list has lost nothing. */
+const minRotatedTasks = 100;
+
+/** What the tasks since a point in time show. */
+export interface GuestUse {
+  /** Whether the guest was destroyed or overwritten. */
+  readonly wasReplaced: boolean;
+  /** Whether it was started, or a user asked for it to be stopped. */
+  readonly wasOperated: boolean;
+  readonly migrationCount: number;
+  /** Whether the lists are known to contain every task of that period. */
+  readonly isComplete: boolean;
+}
+
+/** Reads the task list of each node once. */
+export class TaskHistory {
+  readonly #api: ClusterApi;
+  readonly #lists = new Map<string, Promise<readonly PveTask[] | null>>();
+
+  constructor(api: ClusterApi) {
+    this.#api = api;
+  }
+
+  /** @param sinceSeconds epoch seconds, by the clock of the nodes */
+  async useOf(vmid: number, nodes: readonly string[], sinceSeconds: number): Promise<GuestUse> {
+    const lists = await Promise.all([...new Set(nodes)].map((node) => this.#list(node)));
+    const isOlder = ({ starttime }: PveTask): boolean => starttime !== null && starttime < sinceSeconds;
+    const tasks = lists
+      .flatMap((list) => list ?? [])
+      .filter((task) => task.id === String(vmid) && !isOlder(task) && !hasFailed(task));
+    const count = (pattern: RegExp): number => tasks.filter(({ type }) => pattern.test(type)).length;
+    return {
+      wasReplaced: count(/^(?:qm|vz)(?:destroy|restore)$/) > 0,
+      wasOperated: count(/^(?:(?:qm|vz)(?:start|stop|shutdown)|hastop)$/) > 0,
+      migrationCount: count(/^(?:q|vz)migrate$/),
+      isComplete: lists.every(
+        (list) => list !== null && (list.length < minRotatedTasks || list.some(isOlder)),
+      ),
+    };
+  }
+
+  #list(node: string): Promise<readonly PveTask[] | null> {
+    const list = this.#lists.get(node) ?? this.#read(node);
+    this.#lists.set(node, list);
+    return list;
+  }
+
+  /** Without `Sys.Audit`, Proxmox lists only the token's own tasks. */
+  async #read(node: string): Promise<readonly PveTask[] | null> {
+    if (!(await holdsPrivilege(this.#api, `/nodes/${node}`, 'Sys.Audit'))) return null;
+    return orNull(pveApi.nodeTasks.readAll(this.#api, { node, source: 'all', limit: maxTasks }));
+  }
+}
+
+function hasFailed({ endtime, status }: PveTask): boolean {
+  return endtime !== null && status !== null && !/^(?:OK|WARNINGS)/.test(status);
+}
