@@ -49,9 +49,10 @@ export function predictHaReaction(
     ],
     findings: [
       ...(uncertainty === null ? [] : [warning('ha_effect_unknown', uncertainty)]),
-      ...added.map(({ title, explanation }) =>
-        warning('ha_finding', messages.newFinding({ title, explanation })),
-      ),
+      // The first HA guest makes the checks list all others, which are no worse off.
+      ...added
+        .filter(({ code }) => code !== 'unmanaged-guests')
+        .map(({ title, explanation }) => warning('ha_finding', messages.newFinding({ title, explanation }))),
     ],
   };
 }
