@@ -15,6 +15,7 @@ import { alarmKind, alarmKindsIn, channelSettleTimeMs } from '../../src/domain/a
 import type { AlarmArea, KindDescription } from '../../src/domain/alarms/kinds/kindDefinition.ts';
 import { backupServerKinds, noticeKinds, serverKinds } from '../../src/domain/alarms/kinds/serverKinds.ts';
 import { configJsonSchema, configSections } from './configReference.ts';
+import { guestOptionsPage } from './guestOptionsReference.ts';
 import { httpApiPage } from './httpApiReference.ts';
 import { table } from './markdownTable.ts';
 import { permissionsPage } from './permissionsReference.ts';
@@ -55,6 +56,7 @@ export async function referencePages(): Promise<ReadonlyMap<URL, string>> {
     metrics: metricsPage(),
     alarms: alarmsPage(),
     'http-api': await httpApiPage(),
+    'guest-options': guestOptionsPage(),
     permissions: permissionsPage(),
   };
   return new Map(

@@ -207,3 +207,23 @@ function decodeCookie(value: string): string {
     return value;
   }
 }
+
+/** Extends the privileges on a pool to its guests. */
+export function withPoolMembers(
+  identity: Identity,
+  guests: ReadonlyMap<number, { readonly vmid: number; readonly pool: string | null }>,
+): Identity {
+  const { grantedPaths, hasPrivilege } = identity;
+  if (!grantedPaths.some((path) => path.startsWith('/pool/'))) return identity;
+  const poolPaths = new Map(
+    [...guests.values()].flatMap(({ vmid, pool }): [string, string][] =>
+      grantedPaths.includes(`/pool/${pool}`) ? [[`/vms/${vmid}`, `/pool/${pool}`]] : [],
+    ),
+  );
+  return {
+    ...identity,
+    grantedPaths: [...grantedPaths, ...poolPaths.keys()],
+    hasPrivilege: (path, privilege) =>
+      hasPrivilege(path, privilege) || hasPrivilege(poolPaths.get(path) ?? path, privilege),
+  };
+}

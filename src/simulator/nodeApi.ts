@@ -2,6 +2,7 @@ import type { IncomingMessage } from 'node:http';
 import type { Clock } from '../base/clock.ts';
 import { plainText } from '../base/text.ts';
 import type { AccessControl, Identity } from './auth.ts';
+import { withPoolMembers } from './auth.ts';
 import { corruptTypes, htmlPage } from './faults/corruptResponse.ts';
 import type { Fault } from './faults/fault.ts';
 import { checkParamsWithVmid, type Params } from './parameters.ts';
@@ -82,10 +83,9 @@ export class NodeApi {
       if (path === null) throw new PveError(404, `no such file '${target.pathname}'`, { body: 'none' });
       if (path === '/access/ticket' && method === 'POST')
         return json(200, { data: this.#issueTicket(request, body) }, true);
-      const identity = this.#services.access.authenticate(
-        request.headers,
-        method,
-        this.#services.clock.now(),
+      const identity = withPoolMembers(
+        this.#services.access.authenticate(request.headers, method, this.#services.clock.now()),
+        this.#services.cluster.world.guests,
       );
       if (method !== 'GET') return json(200, { data: this.#write(identity, path, call, body) }, true);
       return this.#read(identity, path, call);

@@ -52,6 +52,18 @@ describe('the examples in the manual', function () {
     return { code, output: read('output.txt') };
   }
 
+  for (const name of ['cloud-image', 'clones', 'containers'])
+    it(`build and start the guests of "${name}", and change nothing the second time`, async () => {
+      const file = path.join(rootDir, 'docs/examples', `${name}.proxbox-intent.yaml`);
+      const { code, output } = await shell(`proxbox apply '${file}' --yes && proxbox plan - < '${file}'`);
+      assert.equal(code, 0, output);
+      for (const { vmid, node } of parse(readFileSync(file, 'utf8'), { merge: true }).guests)
+        assert.deepEqual(
+          [world().guests.get(vmid)?.status, world().store.guestNodes.get(vmid)],
+          ['running', node],
+        );
+    });
+
   it('plan and apply a document in a pipeline, and change nothing the second time', async () => {
     const jobs: Record<string, { script: string[] }> = parse(example('Plans in CI'));
     const runJob = (name: string) => shell(jobs[name]?.script.join(' && ') ?? assert.fail(name));

@@ -1,3 +1,5 @@
+import { guestOptions } from '../../src/contract/intent/options/guestOptions.ts';
+import { optionSamples } from './optionSamples.ts';
 import { publicKey } from './publicKey.ts';
 
 /** Generates random guests for tests of intent documents. */
@@ -95,6 +97,7 @@ export class RandomGuests {
       ...(isClone
         ? this.#randomFields({
             template_vmid: [1, () => this.#value([template.vmid], [101, 9999])],
+            template: [0.01, () => 'unknown'],
             full_clone: [0.4, () => this.#maybe(0.5)],
             storage: [0.3, () => this.#storage()],
             disk_gb: [0.3, () => this.#value([64, 100], [1, 107_374_182_400])],
@@ -159,7 +162,17 @@ export class RandomGuests {
 
   /** @param disks the keys of the guest's existing disks. */
   #common(kind: 'qemu' | 'lxc', disks: readonly string[]): Fields {
+    const options = guestOptions[kind].filter(({ field }) => field !== 'name' && !field.includes('.'));
     return this.#randomFields({
+      ...Object.fromEntries(
+        options.map((option) => [option.field, [0.03, () => this.#pick(optionSamples(option))]]),
+      ),
+      reset: [
+        0.05,
+        () => this.#value([[this.#pick(options).field], ['net0.tag'], ['net1']], [['scsi0'], ['color']]),
+      ],
+      complete: [0.03, () => true],
+      unmanaged: [0.03, () => ['net0', 'ha', 'pool']],
       description: [0.2, () => this.#value(['notes', 'two\nlines', 'ümläut: 100 %', ''], ['x'.repeat(8193)])],
       cores: [0.3, () => this.#value([1, 2, 8, 64], [0, 2.5, '2', 10_000])],
       memory_mib: [0.3, () => this.#value([16, 512, 2048, 65_536], [4, 4_294_967_296, '2G'])],

@@ -1,5 +1,6 @@
 import type { ClusterView } from '../world/clusterView.ts';
 import { cpuFlagsOf } from '../world/cpuModels.ts';
+import { cpuTypes } from '../world/cpuTypes.ts';
 import { supportedMachineVersions } from '../world/machineVersions.ts';
 import type { SimNode } from '../world/model.ts';
 import { managerVersion } from '../world/packages.ts';
@@ -50,6 +51,9 @@ export const nodeRoutes: readonly Route[] = [
         ['i440fx', 'q35'].map((type) => ({ id: `pc-${type}-${version}`, type, version })),
       ),
     ),
+  ),
+  get('/nodes/{node}/capabilities/qemu/cpu', null, () =>
+    reply(cpuTypes.map((name) => ({ name, custom: 0, vendor: 'default' }))),
   ),
   get('/nodes/{node}/config', ['/', 'Sys.Audit'], (context) => {
     const { wakeOnLanMac } = nodeFromPath(context);

@@ -16,7 +16,9 @@ export function supportedMachineVersions(cluster: SimCluster, node: string): str
   for (let series = major; series >= 5; series -= 1)
     for (let release = series === major ? minor : 2; release >= 0; release -= 1)
       versions.push(`${series}.${release}`);
-  return versions;
+  return versions.flatMap((version) =>
+    version in machineRevisions ? [`${version}${machineRevisions[version]}`, version] : version,
+  );
 }
 
 /** Returns the QEMU version and the machine type of a running VM. */
@@ -56,3 +58,10 @@ function machineAtStart(cluster: SimCluster, { config }: SimGuest, node: string)
   const version = versionPattern.exec(configured) ?? versionPattern.exec(installedQemu(cluster, node));
   return `pc-${configured.includes('q35') ? 'q35' : 'i440fx'}-${version?.[0]}+pve0`;
 }
+
+/** Proxmox's own revisions of QEMU's machine versions. */
+export const machineRevisions: Readonly<Record<string, string>> = {
+  '9.2': '+pve1',
+  '10.0': '+pve1',
+  '11.0': '+pve2',
+};

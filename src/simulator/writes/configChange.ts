@@ -90,6 +90,8 @@ function stageDeletion(
   }
   if (guest.protected && isDiskKey('qemu', key))
     throw new PveError(500, `can't remove drive '${key}' - protection mode enabled\n`);
+  // A container keeps a value that is only pending. It takes `revert` to discard that.
+  if (guest.type === 'lxc' && !guest.config.has(key)) return;
   dropPending(guest, key);
   if (/^unused\d+$/.test(key)) {
     const volid = value.split(',')[0] ?? '';

@@ -1,12 +1,9 @@
 import { PveError } from '../pveError.ts';
-import { installedQemu } from '../world/machineVersions.ts';
+import { installedQemu, machineRevisions } from '../world/machineVersions.ts';
 import type { SimCluster } from '../world/model.ts';
 import { formatPropertyString, parseOptions } from '../world/propertyString.ts';
 
 /** Checks a VM's machine and display, and pins the machine version of Windows VMs. */
-
-/** Proxmox's own revisions of QEMU's machine versions. */
-const revisions: Readonly<Record<string, string>> = { '9.2': '+pve1', '10.0': '+pve1', '11.0': '+pve2' };
 
 /**
  * Returns the `machine` value that Proxmox writes along with an OS type, or an empty string for none. Windows gets the
@@ -17,7 +14,7 @@ export function machineForOsType(cluster: SimCluster, node: string, machine = ''
   const type = options.get('type') ?? 'pc';
   if (osType.startsWith('w') && (type === 'pc' || type === 'q35')) {
     const version = installedQemu(cluster, node).split('.', 2).join('.');
-    options.set('type', `pc-${type === 'pc' ? 'i440fx' : type}-${version}${revisions[version] ?? ''}`);
+    options.set('type', `pc-${type === 'pc' ? 'i440fx' : type}-${version}${machineRevisions[version] ?? ''}`);
   }
   return formatPropertyString(options, 'type');
 }

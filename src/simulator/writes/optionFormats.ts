@@ -1,4 +1,5 @@
 import { allowedValues, flag, integer, number, required, ruleFor, text } from '../parameters.ts';
+import { cpuTypes } from '../world/cpuTypes.ts';
 import { parseOptions } from '../world/propertyString.ts';
 import { optionsRule } from './deviceFormats.ts';
 import { splitList } from './formats.ts';
@@ -17,17 +18,6 @@ export const agent = optionsRule(
 
 export const qemuMemory = optionsRule({ current: required(integer(16)) }, { first: 'current' });
 
-const cpuFamilies = [
-  'host|max|(?:kvm|qemu)(?:32|64)|x86-64-v(?:[234]|2-AES)',
-  '486|pentium[23]?|core2?duo|Conroe|Penryn|KnightsMill|ClearwaterForest',
-  '(?:Nehalem|Westmere|SandyBridge|IvyBridge|(?:Haswell|Broadwell)(?:-noTSX)?)(?:-IBRS)?',
-  'Skylake-(?:Client|Server)(?:-IBRS|-noTSX-IBRS|-v4)?|Skylake-Server-v5',
-  'Cascadelake-Server(?:-noTSX|-v[245])?|Cooperlake(?:-v2)?|Icelake-Server(?:-noTSX|-v[3-7])?',
-  '(?:SapphireRapids|GraniteRapids|SierraForest)(?:-v[23])?',
-  'athlon|phenom|Opteron_G[1-5]',
-  'EPYC(?:-IBPB|-v[345]|-Rome(?:-v[2-5])?|-Milan(?:-v[23])?|-Genoa(?:-v2)?|-Turin)?',
-];
-const builtInCpuType = new RegExp(`^(?:${cpuFamilies.join('|')})$`);
 const cpuFlags =
   'aes amd-no-ssb amd-ssbd hv-evmcs hv-tlbflush ibpb md-clear nested-virt pcid pdpe1gb spec-ctrl ssbd virt-ssbd'.split(
     ' ',
@@ -53,7 +43,7 @@ export const cpu = text({
     const type = options.get('cputype');
     if (type === undefined) return 'CPU is missing cputype';
     if (type.startsWith('custom-')) return `Custom cputype '${type.slice('custom-'.length)}' not found`;
-    if (!builtInCpuType.test(type))
+    if (!cpuTypes.includes(type))
       return `Built-in cputype '${type}' is not defined (missing 'custom-' prefix?)`;
     return splitList(options.get('flags')).every((signed) => cpuFlags.includes(signed.slice(1)))
       ? null

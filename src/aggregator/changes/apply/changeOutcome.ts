@@ -34,9 +34,9 @@ export function classifySettings(
     keysOf(guestChanges(diff, values), part);
   const [differsFromLive, differsFromPending] = [differingKeys(state.live), differingKeys(state.next)];
   return {
-    applied: keys.filter((key) => !differsFromLive.has(key)),
+    applied: keys.filter((key) => !differsFromLive.has(key) && !differsFromPending.has(key)),
     pending: keys.filter((key) => differsFromLive.has(key) && !differsFromPending.has(key)),
-    missing: keys.filter((key) => differsFromLive.has(key) && differsFromPending.has(key)),
+    missing: keys.filter((key) => differsFromPending.has(key)),
   };
 }
 

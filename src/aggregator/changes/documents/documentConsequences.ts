@@ -52,8 +52,5 @@ function toProposedGuests(
   const guest = { vmid, kind, name, node: prepared?.relocation?.node ?? node };
   if (prepared?.plannedConfig === undefined) return op === 'create' ? [{ ...guest, config: null }] : [];
   const sourceConfig = prepared.calls.find(({ path }) => path.endsWith('/clone'))?.existingConfig;
-  const config = { ...prepared.plannedConfig };
-  // Without an explicit root volume, Proxmox creates one, by default on `local`.
-  if (kind === 'lxc') config.rootfs ??= `${config.storage ?? 'local'}:4`;
-  return [{ ...guest, config, sourceConfig }];
+  return [{ ...guest, config: prepared.plannedConfig, sourceConfig }];
 }

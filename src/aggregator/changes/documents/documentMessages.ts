@@ -25,7 +25,8 @@ export const documentMessages = defineMessages('intentDocument', {
   sectionRepeated: '{section} appears twice. Remove one entry.',
   groupUnknown: 'HA group {group} does not exist. Add it to ha_groups, or correct the name.',
   failbackUnsupported: 'Before Proxmox VE 9, failback is a setting of the HA group. Use nofailback there.',
-  poolsHidden: 'The pool of this guest is not known, because the API token lacks Pool.Audit on /pool.',
+  poolsHidden:
+    'The pool of this guest is not known, because the API token lacks Pool.Audit. Grant it, or remove "pool" and add it to "unmanaged".',
   guestNotApplied:
     'Not applied, because VMID {vmid} is no longer the guest of its entry, or could not be read. Plan again.',
   differs: 'Differs from the cluster. Whether it can be applied was not checked.',

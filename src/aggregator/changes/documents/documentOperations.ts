@@ -25,6 +25,7 @@ import { planFindingMessages } from '../plan/planFindingMessages.ts';
 import { blocked, mostSevere, warning } from '../preflight/findings.ts';
 import { haSid } from '../preflight/haConsequences.ts';
 import { ClusterProbe } from '../probe/clusterProbe.ts';
+import { completeMembership } from './completeMembership.ts';
 import { documentMessages } from './documentMessages.ts';
 import { orderRuleWrites } from './orderRuleWrites.ts';
 import type { EntryOperations, OperationScope } from './planOperations.ts';
@@ -72,15 +73,16 @@ function isSection({ op, kind }: IntentDiff): boolean {
 }
 
 function hasMembership({ op, payload }: IntentDiff): boolean {
-  return op !== 'delete' && (payload?.ha ?? payload?.pool ?? payload?.start) != null;
+  return op !== 'delete' && (payload?.ha ?? payload?.pool ?? payload?.start ?? payload?.complete) != null;
 }
 
 /** Returns the changes to the guests' own configurations. They keep their indexes, because groups and rules come last. */
 export function guestDiffsOf(diffs: readonly IntentDiff[]): IntentDiff[] {
   return diffs.slice(0, diffs.findLastIndex((diff) => !isSection(diff)) + 1).map((diff) => {
     if (!hasMembership(diff)) return diff;
-    const { ha: _ha, pool: _pool, start: _start, ...payload } = diff.payload ?? {};
-    return { ...diff, payload };
+    const { ha: _ha, pool, start: _start, ...payload } = diff.payload ?? {};
+    // A new guest is created in its pool, which is all that a token for one pool may do.
+    return { ...diff, payload: diff.op === 'update' || pool == null ? payload : { ...payload, pool } };
   });
 }
 
@@ -109,10 +111,11 @@ export async function addOperations(
       own?.verdict === 'blocked'
         ? adviseMigration(own, unfinished.has(own.vmid ?? 0) ? creationParts : [])
         : [...creationParts, ...(await planEntry(diff, own, scope))];
+    const creationPool = prepared[index]?.calls[0]?.params.pool?.toString();
     const entrySteps = parts.flatMap((part) => part.steps);
     const findings = [
       ...parts.flatMap((part) => part.findings),
-      ...(context.isReadOnly ? [] : await accessFindings(entrySteps, probe, context)),
+      ...(context.isReadOnly ? [] : await accessFindings(entrySteps, probe, { ...context, creationPool })),
     ];
     const base = own ?? sectionVerdict(diff, index, entrySteps);
     if (own === undefined && verdicts.some(({ name }) => name === base.name))
@@ -130,14 +133,19 @@ export async function addOperations(
             ...drift,
             no_change:
               base.no_change && entrySteps.length === 0 && mostSevere(findings)?.verdict !== 'blocked',
-            changes: [...base.changes, ...parts.flatMap((part) => part.changes)],
+            changes: [
+              ...base.changes.filter(({ key }) => key !== 'pool'),
+              ...parts.flatMap((part) => part.changes),
+            ],
           },
           findings,
           context,
         );
     verdicts.push(verdict);
     if (verdict.verdict === 'blocked') continue;
-    steps.push(...entrySteps);
+    steps.push(
+      ...entrySteps.filter(({ operation }) => operation !== 'set_pool' || creationPool === undefined),
+    );
   }
   steps.sort((a, b) => order.indexOf(a.operation) - order.indexOf(b.operation));
   return scope === null ? { verdicts, steps } : withOrderedRules({ verdicts, steps }, scope, context);
@@ -183,11 +191,17 @@ async function readScope(
     if (kind === 'ha_group' && !hasRules) groups.add(String(payload?.name));
   const managedSids = new Set(facts.ha.resources?.map(({ sid }) => sid));
   for (const verdict of guestVerdicts) {
-    const ha = membershipSchema.safeParse(diffs[verdict.index]?.payload).data?.ha;
+    const payload = diffs[verdict.index]?.payload;
+    const { ha } = completeMembership(
+      membershipSchema.safeParse(payload).data ?? {},
+      payload,
+      verdict,
+      facts,
+    );
     if (ha?.state === 'unmanaged') managedSids.delete(sidOfVerdict(verdict));
     else if (ha !== undefined) managedSids.add(sidOfVerdict(verdict));
   }
-  return { api, facts, hasRules, groups, managedSids, taskHistory: new TaskHistory(api) };
+  return { probe, facts, hasRules, groups, managedSids, taskHistory: new TaskHistory(api) };
 }
 
 /** Plans the migration of a new clone, or the steps that an earlier creation of the guest left undone. */
@@ -225,9 +239,10 @@ async function planEntry(
   const { data, error } = membershipSchema.safeParse(diff.payload);
   if (error !== undefined) return [invalidEntry(error)];
   const vmid = own.vmid ?? 0;
+  const { pool, ha } = completeMembership(data, diff.payload, own, scope.facts);
   return [
-    await planPool(vmid, data.pool, scope),
-    planHaResource(vmid, sidOfVerdict(own), data.ha, scope),
+    await planPool(vmid, pool, scope),
+    planHaResource(vmid, sidOfVerdict(own), ha, scope),
     planStart(vmid, diff.payload?.start, data.ha, scope),
   ];
 }

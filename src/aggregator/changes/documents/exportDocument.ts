@@ -15,7 +15,7 @@ import { ClusterProbe } from '../probe/clusterProbe.ts';
 import type { GuestState } from '../probe/guestState.ts';
 import { documentMessages } from './documentMessages.ts';
 import { exportGuest } from './exportGuest.ts';
-import { exportMembership, exportSections } from './exportHa.ts';
+import { exportMembership, exportSections, unexportedHaSettings } from './exportHa.ts';
 
 /** Writes existing guests as an intent document whose plan has no changes. */
 
@@ -45,7 +45,6 @@ export async function exportDocument(
   });
   const guests = selected.filter((guest) => settings.has(guest));
   const { isComplete = false } = selection;
-  const hiddenFields = facts.ha.resources === null ? ['ha'] : [];
   const seesPools = isComplete && (await probe.holdsPrivilege('/pool', 'Pool.Audit'));
   const exported = guests.map((guest) => {
     const { kind, vmid } = guest;
@@ -53,7 +52,10 @@ export async function exportDocument(
     const entry = { op: 'ensure', kind, vmid, ...fields, ...exportMembership(facts, guest) };
     const raw = rawKeys.get(guest) ?? [];
     if (!isComplete) return { entry, omitted: [...unmanaged, ...raw] };
-    unmanaged.push(...hiddenFields, ...(seesPools || entry.pool !== undefined ? [] : ['pool']));
+    unmanaged.push(
+      ...unexportedHaSettings(facts, guest),
+      ...(seesPools || entry.pool !== undefined ? [] : ['pool']),
+    );
     return { entry: { ...entry, complete: true, ...(unmanaged.length > 0 && { unmanaged }) }, omitted: raw };
   });
   const isWholeCluster = selection.vmids === undefined && selection.pool === undefined;

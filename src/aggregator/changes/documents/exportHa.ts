@@ -7,19 +7,11 @@ import { splitList } from '../../../pve/haConfig.ts';
 import { haSid } from '../preflight/haConsequences.ts';
 import type { ClusterFacts } from '../probe/clusterFacts.ts';
 import { documentMessages } from './documentMessages.ts';
-import { liveGroup, liveHaSettings, liveRule } from './liveHaEntries.ts';
+import { haDefaults, liveGroup, liveHaSettings, liveRule } from './liveHaEntries.ts';
 
 /** Exports pools and the HA configuration. Comments are left out, because they are free text. */
 
 type ExportedGuest = Pick<GuestAddress, 'kind' | 'vmid'>;
-
-/** The values that Proxmox uses for omitted settings. */
-const haDefaults: Readonly<Record<string, unknown>> = {
-  group: '',
-  failback: true,
-  max_restart: 1,
-  max_relocate: 1,
-};
 
 /** Returns the `pool` and `ha` fields of a guest. */
 export function exportMembership(
@@ -66,4 +58,13 @@ export function exportSections(
     },
     note: omitted.length === 0 ? null : documentMessages.notExported({ names: formatNameList(omitted, 20) }),
   };
+}
+
+/** Returns the names of the HA settings of a guest that {@link exportMembership} cannot express. */
+export function unexportedHaSettings({ ha }: ClusterFacts, { kind, vmid }: ExportedGuest): string[] {
+  if (ha.resources === null) return ['ha'];
+  return Object.entries(liveHaSettings(ha.resources.find(({ sid }) => sid === haSid(kind, vmid)))).flatMap(
+    ([key, value]) =>
+      key in haDefaults && !membershipSchema.safeParse({ ha: { [key]: value } }).success ? `ha.${key}` : [],
+  );
 }

@@ -10,6 +10,14 @@ import { requestedStateOf } from '../operations/haResourceSubject.ts';
 
 type HaSettings = NonNullable<GuestMembership['ha']>;
 
+/** The values that Proxmox uses for omitted settings. */
+export const haDefaults: Readonly<Record<string, unknown>> = {
+  group: '',
+  failback: true,
+  max_restart: 1,
+  max_relocate: 1,
+};
+
 /** Returns the HA settings of a guest. A setting that cannot be read is `null`. */
 export function liveHaSettings(
   resource: PveHaResource | undefined,

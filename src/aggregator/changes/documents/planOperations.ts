@@ -7,14 +7,13 @@ import { reasonCodes } from '../../../contract/intent/reasonCodes.ts';
 import { noPool } from '../../../contract/operate/guest/setPool.ts';
 import { operationOptionsSchema } from '../../../contract/operate/operationNames.ts';
 import type { OperationStep } from '../../../contract/operate/operationRoutes.ts';
-import { holdsPrivilege } from '../../../pve/api/holdsPrivilege.ts';
-import type { ClusterApi } from '../clusterAccess.ts';
 import type { PreparedChange } from '../guest/preparedChange.ts';
 import { resourceCommentBlocker } from '../operations/definitions/haComment.ts';
 import { haStepMessages } from '../operations/haStepMessages.ts';
 import { operationStepMessages } from '../operations/operationStepMessages.ts';
 import { blocked, note } from '../preflight/findings.ts';
 import type { ClusterFacts } from '../probe/clusterFacts.ts';
+import type { ClusterProbe } from '../probe/clusterProbe.ts';
 import { documentMessages } from './documentMessages.ts';
 import { liveGroup, liveHaSettings, liveRule } from './liveHaEntries.ts';
 import { settingsBeforeSuspension } from './suspendedRule.ts';
@@ -32,7 +31,7 @@ export interface EntryOperations {
 
 /** The cluster, and what will exist in it once the document is applied. */
 export interface OperationScope {
-  readonly api: ClusterApi;
+  readonly probe: ClusterProbe;
   readonly facts: ClusterFacts;
   /** `null` if the version cannot be read, which leaves the check to Proxmox. */
   readonly hasRules: boolean | null;
@@ -82,11 +81,12 @@ function differences(
 export async function planPool(
   vmid: number,
   pool: string | undefined,
-  { facts, api }: OperationScope,
+  { facts, probe }: OperationScope,
 ): Promise<EntryOperations> {
   const live = facts.guests.get(vmid)?.pool ?? '';
-  if (pool === '' && live === '' && !(await holdsPrivilege(api, '/pool', 'Pool.Audit')))
-    return refusal('pool_unknown', documentMessages.poolsHidden(), 'pool');
+  const mayBeHidden = pool !== undefined && live === '' && facts.guests.has(vmid);
+  if (mayBeHidden && !(await probe.holdsPrivilege(pool === '' ? '/pool' : `/pool/${pool}`, 'Pool.Audit')))
+    return refusal('pool_hidden', documentMessages.poolsHidden(), 'pool');
   if (pool === undefined || pool === live) return noOperations;
   return {
     ...differences({ pool }, { pool: live }),

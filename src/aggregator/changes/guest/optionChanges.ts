@@ -70,7 +70,7 @@ function isReset(entry: Entry, option: GuestOption): boolean {
 function desiredText(entry: Entry, option: GuestOption, config: GuestConfigValues): string | null {
   const value = listedValue(entry, option);
   if (value === undefined && !isReset(entry, option)) return null;
-  const resetText = option.reset === 'write' ? defaultText(option) : '';
+  const resetText = option.reset === 'setDefault' ? defaultText(option) : '';
   const text = value === undefined ? resetText : option.codec.encode(value);
   switch (option.key) {
     case 'description':

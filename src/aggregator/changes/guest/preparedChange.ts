@@ -14,6 +14,8 @@ export interface PreparedCall {
   readonly params: PveParams;
   /** Settings to remove. They are never part of `params`. */
   readonly cleared?: readonly string[];
+  /** Those of `cleared` that a container has only as pending values, which `delete` would keep. */
+  readonly reverted?: readonly string[];
   /**
    * The existing settings that the call uses, for the privilege check: the whole configuration of a cloned template,
    * the disk being resized, or the network devices being replaced.

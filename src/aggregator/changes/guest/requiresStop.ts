@@ -19,6 +19,8 @@ export function requiresStop(
   config: Readonly<Record<string, string>>,
   value = '',
 ): boolean {
+  // This only discards a pending change.
+  if ((config[key] ?? '') === value) return false;
   if (key === 'balloon') return (config.balloon === '0') !== (value === '0');
   if (isNicKey(key)) return value === '' && kind === 'qemu' && !hasHotplug(config, 'network');
   if (!isDiskKey(kind, key)) return optionsOfKey(kind, key).some(({ applies }) => applies !== 'running');

@@ -89,7 +89,7 @@ export async function sendChange(api: ClusterApi, call: PreparedCall): Promise<u
   return api.write(call.method, call.path, allowedParams(call));
 }
 
-function allowedParams({ method, path, params, cleared = [] }: PreparedCall): PveParams {
+function allowedParams({ method, path, params, cleared = [], reverted = [] }: PreparedCall): PveParams {
   const match = /^\/nodes\/[A-Za-z0-9._-]+\/(qemu|lxc)(?:\/\d+\/(clone|config|resize))?$/.exec(path);
   const kind = match?.[1] as Kind | undefined;
   const callType = match?.[2] ?? 'create';
@@ -127,5 +127,11 @@ function allowedParams({ method, path, params, cleared = [] }: PreparedCall): Pv
       Object.hasOwn(params, name)
     )
       throw new ForbiddenChangeError(`${method} ${path} (delete=${name})`);
-  return { ...params, delete: cleared.join(',') };
+  const deleted = cleared.filter((name) => !reverted.includes(name)).join(',');
+  const discarded = cleared.filter((name) => reverted.includes(name)).join(',');
+  return {
+    ...params,
+    ...(deleted !== '' && { delete: deleted }),
+    ...(discarded !== '' && { revert: discarded }),
+  };
 }

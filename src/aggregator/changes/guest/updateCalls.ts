@@ -16,6 +16,7 @@ export function updateCalls(
   const replacedNics = Object.entries(state.live).filter(
     ([key]) => isNicKey(key) && (key in params || cleared.includes(key)),
   );
+  const reverted = kind === 'lxc' ? cleared.filter((key) => !(key in state.live)) : [];
   return [
     {
       method: configMethod(kind, params),
@@ -23,6 +24,7 @@ export function updateCalls(
       params: state.digest === null ? params : { ...params, digest: state.digest },
       ...(replacedNics.length > 0 && { existingConfig: Object.fromEntries(replacedNics) }),
       ...(cleared.length > 0 && { cleared }),
+      ...(reverted.length > 0 && { reverted }),
     },
     ...resizes,
   ];

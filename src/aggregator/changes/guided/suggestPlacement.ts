@@ -22,6 +22,7 @@ import { type CheckedTarget, isRiskOrUnknown, rankTargets } from '../operations/
 import { createBudgets } from '../plan/budgets.ts';
 import { prepareChange } from '../plan/makePlan.ts';
 import { plannedPlacementQuery } from '../plan/planPlacement.ts';
+import { warning } from '../preflight/findings.ts';
 import { acceptsNewVolumes, hasArmCpu, type StorageFacts } from '../probe/clusterFacts.ts';
 import { ClusterProbe } from '../probe/clusterProbe.ts';
 import { toPlacementNode } from '../probe/toPlacementNode.ts';
@@ -113,6 +114,8 @@ async function checkNode(
     : [null, null];
   const format =
     kind === 'qemu' ? snapshotFormat(storages.find((row) => row.storage === storage)?.type) : null;
+  const detour =
+    prepared?.relocation === undefined ? [] : [warning('clone_migrated', guidedChangeMessages.copiedTwice())];
   const memoryBytes = prepared?.size?.memoryBytes ?? null;
   const freeMemoryBytes = freeMemoryAfter(
     plannedPlacementQuery(toPlacementNode(facts, node, cacheBytes), { kind, memoryBytes, requirements: {} }),
@@ -121,7 +124,7 @@ async function checkNode(
     node,
     freeMemoryBytes,
     size: prepared?.size,
-    findings: (prepared?.findings ?? []).flatMap(({ verdict, message }) =>
+    findings: [...(prepared?.findings ?? []), ...detour].flatMap(({ verdict, message }) =>
       verdict === 'permitted'
         ? []
         : finding(verdict === 'warning' ? 'warning' : 'blocker', 'config', message),

@@ -15,16 +15,26 @@ import { operationStepMessages } from './operationStepMessages.ts';
 export async function accessFindings(
   steps: readonly OperationStep[],
   probe: ClusterProbe,
-  { actor }: { readonly actor: IntentActor },
+  {
+    actor,
+    creationPool,
+  }: {
+    readonly actor: IntentActor;
+    /** The pool that the guest of these steps is created in, and whose privileges it will have. */
+    readonly creationPool?: string | undefined;
+  },
 ): Promise<PlanFinding[]> {
   const findings = new Map<string, PlanFinding>();
   for (const { operation, vmid = null, options } of steps) {
     const { permission } = operationByName(operation).subjectKind;
     const requirements = requiredPrivileges(operation, { vmid, node: null }, options)
-      .filter(({ path }) => path !== '/vms')
+      .filter(({ path }) => path !== '/vms' && (operation !== 'set_pool' || creationPool === undefined))
       .map(({ privileges, path }) => ({
         privileges,
-        paths: [path] as const,
+        paths: [
+          path,
+          ...(creationPool !== undefined && path === `/vms/${vmid}` ? [`/pool/${creationPool}`] : []),
+        ] as const,
         purpose: preflightMessages.forOperation(),
       }));
     const found = actor.has(permission)

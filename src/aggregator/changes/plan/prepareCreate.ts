@@ -117,6 +117,7 @@ export async function prepareCreate(
   const config = Object.fromEntries(
     Object.entries(params).flatMap(([key, value]) => (isSettingKey(kind, key) ? [[key, String(value)]] : [])),
   );
+  if (kind === 'lxc') config.rootfs ??= `${payload.storage ?? 'local'}:${defaultRootGib}`;
   const owner = guestLabel({ kind, vmid, name });
   findings.push(
     ...duplicateDeviceFindings(kind, params),

@@ -21,10 +21,10 @@ export interface OptionTraits {
   /** When a change takes effect: on a running guest, at its next start, or only for a new guest. */
   readonly applies: 'running' | 'restart' | 'creation';
   /**
-   * How the option is reset. By default, it is deleted. `write` sets the default instead, and `explicit` protects a value
+   * How the option is reset. By default, it is deleted. `setDefault` writes the default instead, and `explicit` protects a value
    * that no export holds from `complete: true`.
    */
-  readonly reset?: 'write' | 'explicit' | 'never';
+  readonly reset?: 'setDefault' | 'explicit' | 'never';
   /** Whether a new guest gets another value than the default if its entry has none. */
   readonly isGenerated?: boolean;
   /** By default, an export has the option if it is set. */

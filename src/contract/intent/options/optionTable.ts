@@ -160,7 +160,7 @@ export const optionRows = {
     default: 512,
     privileges: ['VM.Config.Memory'],
     applies: 'restart',
-    reset: 'write',
+    reset: 'setDefault',
     exported: 'always',
   },
   balloon_mib: {
@@ -184,7 +184,7 @@ export const optionRows = {
     privileges: ['VM.Config.Memory'],
     applies: 'running',
     // Deleting it would leave a running container without swap.
-    reset: 'write',
+    reset: 'setDefault',
     exported: 'always',
     formLabel: 'Swap',
   },

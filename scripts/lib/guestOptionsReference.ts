@@ -1,0 +1,31 @@
+import { type GuestOption, guestOptions } from '../../src/contract/intent/options/guestOptions.ts';
+import { table } from './markdownTable.ts';
+
+const takesEffect = { running: 'at once', restart: 'at the next start', creation: 'only for a new guest' };
+
+/** Returns the reference page of the option table. */
+export function guestOptionsPage(): string[] {
+  const head = ['Field', 'Meaning', 'In Proxmox', 'Default', 'Takes effect', 'Privilege'];
+  return [
+    '# Guest options',
+    'An entry of an [intent document](../guide/documents.md) accepts these options when it creates, clones or updates a guest. The default is the value that Proxmox uses if the option is not set. Cloud-init settings are saved at once, and the VM reads them at its next start.',
+    '## VMs',
+    table(head, guestOptions.qemu.map(toRow)),
+    '## Containers',
+    table(head, guestOptions.lxc.map(toRow)),
+  ];
+}
+
+function toRow(option: GuestOption): string[] {
+  const code = (text: string): string => (text === '' ? '' : `\`${text}\``);
+  const { key, part, isMainPart, rootPrivilege } = option;
+  const privileges = option.privileges.map(code).join(' or ');
+  return [
+    code(option.field),
+    option.description,
+    part === undefined || isMainPart === true ? code(key) : `${code(part)} in ${code(key)}`,
+    code(String(option.default ?? '')),
+    takesEffect[option.applies],
+    rootPrivilege === undefined ? privileges : `${privileges}, and ${code(rootPrivilege)} on \`/\``,
+  ];
+}
