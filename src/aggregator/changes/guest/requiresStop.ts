@@ -1,5 +1,5 @@
 import { busOf, type DeviceBus, isDiskKey, isNicKey } from '../../../base/deviceKeys.ts';
-import { optionsOfKey } from '../../../contract/intent/options/guestOptions.ts';
+import { optionsOfKey, optionText } from '../../../contract/intent/options/guestOptions.ts';
 import { isMediumChange } from './existingDisk.ts';
 
 /** The options that Proxmox changes on the disk of a running VM. Any change to a container's volume waits for a restart. */
@@ -23,7 +23,11 @@ export function requiresStop(
   if ((config[key] ?? '') === value) return false;
   if (key === 'balloon') return (config.balloon === '0') !== (value === '0');
   if (isNicKey(key)) return value === '' && kind === 'qemu' && !hasHotplug(config, 'network');
-  if (!isDiskKey(kind, key)) return optionsOfKey(kind, key).some(({ applies }) => applies !== 'running');
+  if (!isDiskKey(kind, key))
+    return optionsOfKey(kind, key).some(
+      (option) =>
+        option.applies !== 'running' && optionText(option, config) !== optionText(option, { [key]: value }),
+    );
   if (kind === 'qemu' && fixedDiskOptions(config[key] ?? '') === fixedDiskOptions(value)) return false;
   if (isMediumChange(config[key] ?? '', value)) return false;
   return (

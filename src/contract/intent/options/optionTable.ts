@@ -301,7 +301,7 @@ export const optionRows = {
     kinds: vm,
     default: false,
     privileges: ['VM.Config.Options'],
-    applies: 'restart',
+    applies: 'running',
   },
   unprivileged: {
     schema: z
