@@ -1,5 +1,4 @@
 import { forEachBounded } from '../../../base/forEachBounded.ts';
-import { storageOfVolume } from '../../../base/volumeId.ts';
 import type { IntentOp } from '../../../contract/intent/diff.ts';
 import {
   type IntentDiff,
@@ -34,6 +33,7 @@ import { harmfulValueFindings } from './harmfulValues.ts';
 import { withoutHiddenValues } from './hiddenValues.ts';
 import { planFindingMessages } from './planFindingMessages.ts';
 import { diffsHash, planHash } from './planHash.ts';
+import { prefetch } from './prefetch.ts';
 import { prepareCreate } from './prepareCreate.ts';
 import { prepareDelete } from './prepareDelete.ts';
 import { prepareUpdate } from './prepareUpdate.ts';
@@ -108,6 +108,7 @@ export async function makePlan(
     prefetch(
       [...entries.values()].flatMap(({ diff, settled }) => (settled === undefined ? diff : [])),
       probe,
+      facts,
     );
   } catch (error) {
     connectionError = error instanceof HttpFailure ? error.message : changeServiceMessages.unexpectedError();
@@ -177,29 +178,6 @@ export function withResolvedNode(
 ): ParsedDiff | InvalidDiff {
   if ('problem' in diff || diff.payload.node !== '') return diff;
   return { ...diff, payload: { ...diff.payload, node: guests.get(diff.payload.vmid)?.node ?? '' } };
-}
-
-/** Starts all reads concurrently. */
-function prefetch(parsed: readonly ParsedDiff[], probe: ClusterProbe): void {
-  void probe.facts().then(({ guests }) => {
-    for (const diff of parsed) {
-      const { vmid, template_vmid: templateVmid, iso, ostemplate, node } = diff.payload;
-      if (diff.op !== 'create') {
-        const guest = guests.get(vmid);
-        if (guest?.node !== node || guest.kind !== diff.kind) continue;
-        if (diff.op === 'delete') void probe.guestConfig(node, diff.kind, vmid);
-        else void probe.guestState(node, diff.kind, vmid);
-      } else {
-        void probe.isVmidFree(vmid).catch(() => undefined);
-        const template = templateVmid === undefined ? undefined : guests.get(templateVmid);
-        if (template?.node != null && templateVmid !== undefined)
-          void probe.guestConfig(template.node, diff.kind, templateVmid);
-
-        if (iso !== undefined) void probe.storageFiles(node, storageOfVolume(iso), 'iso');
-        if (ostemplate !== undefined) void probe.storageFiles(node, storageOfVolume(ostemplate), 'vztmpl');
-      }
-    }
-  });
 }
 
 async function prepare(
