@@ -19,7 +19,10 @@ const forms: Record<FormKind, readonly [subject: string, values: Record<string, 
   ],
   'create-container': ['cluster:server.lab', { name: 'not a name' }],
   clone: ['guest:server.lab/150', { start: true }],
-  hardware: ['guest:server.lab/103', { memory: '12', scsi0: '+10', addNic: true }],
+  hardware: [
+    'guest:server.lab/103',
+    { memory: '12', scsi0: '+10', addNic: true, advanced: true, machine: 'q35' },
+  ],
   snapshot: ['guest:server.lab/103', { days: '7' }],
   restore: ['cluster:server.lab/150', { vmid: '777' }],
   'ha-rule': [

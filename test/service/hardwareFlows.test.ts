@@ -53,6 +53,32 @@ describe('everyday hardware', function () {
     return verdicts[0]?.findings.filter(({ verdict }) => verdict === 'blocked').map(({ code }) => code);
   }
 
+  describe('advanced options', () => {
+    it('sets and resets options, and includes a disk of a running VM in backups', async () => {
+      const vm = put({ cpulimit: '2' });
+      vm.config.set('scsi0', `${vm.config.get('scsi0')},backup=0`);
+      await edit('changeIso', vm, {
+        advanced: 'true',
+        numa: 'true',
+        cpu_limit: '',
+        start_order: '3',
+        'scsi0.backup': 'true',
+      });
+      assert.deepEqual(
+        [vm.pending.get('numa'), vm.config.get('cpulimit'), vm.config.get('startup')],
+        ['1', undefined, 'order=3'],
+      );
+      assert.doesNotMatch(vm.config.get('scsi0') ?? '', /backup=0/);
+    });
+
+    it('does not overwrite an option that another user has changed', async () => {
+      const { vmid } = put({ cpulimit: '2' });
+      assert.deepEqual(await blockers({ vmid, cpu_limit: 1, expect: { options: { cpu_limit: 0 } } }), [
+        'changed_since_edit',
+      ]);
+    });
+  });
+
   describe('drives', () => {
     it('adds a drive beside a cloud-init drive, and ejects its image', async () => {
       const ide2 = 'nas:1/vm-1-cloudinit.qcow2,media=cdrom';

@@ -44,6 +44,20 @@ describe('parsing an intent document', () => {
     ]);
   });
 
+  it('explains root-only options, the names of Proxmox, and how to reset', () => {
+    const problem = (field: string) =>
+      parseIntent(
+        `version: 1\ncluster: lab\nguests: [{ op: update, kind: qemu, vmid: 105, ${field} }]`,
+        'yaml',
+      ).findings[0]?.message;
+    assert.equal(problem('args: x'), intentEditorMessages.rootOnlyKey({ key: 'args' }));
+    assert.equal(
+      problem('scsihw: lsi'),
+      intentEditorMessages.proxmoxKey({ key: 'scsihw', fields: 'scsi_controller' }),
+    );
+    assert.equal(problem('cores: default'), intentEditorMessages.useReset({ field: 'cores' }));
+  });
+
   it('rejects a password without repeating it', () => {
     const [finding = ''] = diagnostics(good.replace('name: web-4', 'password: hunter22'));
     assert.equal(finding, `password → ${intentEditorMessages.passwordKey({ key: 'password' })}`);
