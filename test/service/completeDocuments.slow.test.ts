@@ -99,6 +99,23 @@ describe('documents that describe whole guests', () => {
       );
     });
 
+    it('puts no empty disk in the place of a detached one, unless it is told to', async () => {
+      const { vmid } = await create('qemu');
+      const exported = await documents.exportEntry(vmid);
+      await documents.editInProxmox(vmid, { delete: 'scsi0' });
+      const { verdict, reason } = await documents.plan(exported);
+      assert.deepEqual([verdict, reason], ['blocked', 'disk_detached']);
+      assert.equal((await documents.plan({ ...exported, unmanaged: ['unused0'] })).reason, 'disk_is_new');
+    });
+
+    it('undoes a pending change of a running VM without a shutdown', async () => {
+      const { vmid } = await create('qemu', { start: true });
+      const exported = await documents.exportEntry(vmid);
+      await documents.editInProxmox(vmid, { cores: 2, numa: 1 });
+      await documents.apply(exported);
+      assert.deepEqual(await documents.exportEntry(vmid), exported);
+    });
+
     it('undoes a pool, HA, and HA settings', async () => {
       const { vmid } = await create('qemu');
       const update = { op: 'update', kind: 'qemu', vmid };
@@ -160,6 +177,12 @@ describe('documents that describe whole guests', () => {
       assert.equal((await documents.compare(entry)).reason, 'pool_hidden');
     });
 
+    it('warns about the device options that it drops by being complete', async () => {
+      const source = await template({ nics: [{ bridge: 'vmbr0', tag: 10 }] });
+      const { codes } = await documents.plan(clone(source, { complete: true, nics: [{ bridge: 'vmbr0' }] }));
+      assert.ok(codes.includes('inherited_options_dropped') && codes.includes('drift_remains'), codes.join());
+    });
+
     it('inherits an edit that the same document makes to its template', async () => {
       const source = await template();
       const entry = clone(source);
@@ -207,6 +230,18 @@ describe('documents that describe whole guests', () => {
     assert.equal((await documents.plan(update(true))).no_change, true);
     await documents.apply(update(false));
     assert.match((await documents.state(vmid)).live.scsi0 ?? '', /backup=0/);
+  });
+
+  it('warns about an address that it has just given to another guest', async () => {
+    const fields = { nics: [{ bridge: 'vmbr0', ip: '192.0.2.77/24', gw: '192.0.2.1' }] };
+    const first = await create('lxc');
+    const second = guest('lxc', fields);
+    await eventually(
+      () => documents.plan(second),
+      ({ codes }) => !codes.includes('addresses_unchecked'),
+    );
+    await documents.apply({ ...first, ...fields });
+    assert.ok((await documents.plan(second)).codes.includes('address_in_use'));
   });
 
   it('names the fields that it cannot compare or change', async () => {

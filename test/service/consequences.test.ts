@@ -254,6 +254,7 @@ describe('the preview of consequences', () => {
       runCommand(`--cluster prod ${line}`.split(' '), env, runOperatorCommandLine);
     assert.equal((await cli('set-pool 1061 --pool shop --dry-run')).code, exitCodes.blocked);
     assert.equal(world().guests.get(1061)?.pool, 'infra');
+    assert.equal((await cli('migrate 1064 --target px-99 --dry-run')).code, exitCodes.blocked);
     setJobs({ node: 'px-04' });
     const { code, stderr } = await cli('migrate 1064 --target px-05');
     assert.equal(code, exitCodes.ok);

@@ -7,6 +7,7 @@ import {
   type GuestOperation,
   guestOperationNames,
 } from '../../contract/operate/guest/guestOperations.ts';
+import { maxCheckedSteps, type OperationStep } from '../../contract/operate/operationRoutes.ts';
 import type { OptionDeclaration } from '../../contract/operate/optionDeclarations.ts';
 import { optionsSchema } from '../../contract/operate/optionsSchema.ts';
 import { readServerProtection } from '../../ui/flows/protection.ts';
@@ -18,7 +19,13 @@ import { confirm } from '../confirm.ts';
 import { exitCodes } from '../exitCodes.ts';
 import type { ServerConnection } from '../serverConnection.ts';
 import { executeRun } from './executeRun.ts';
-import { defineCommand, type OperatorCommand, withCluster, withYes } from './operatorCommand.ts';
+import {
+  type CommonOptions,
+  defineCommand,
+  type OperatorCommand,
+  withCluster,
+  withYes,
+} from './operatorCommand.ts';
 import { operatorMessages as messages } from './operatorMessages.ts';
 import { printResult } from './output.ts';
 import { resolveGuest } from './targets.ts';
@@ -56,15 +63,8 @@ function toCommand(operation: GuestOperation): OperatorCommand {
         name,
         options,
       }));
-      // A dry run must not take the lack of a preview for a harmless change.
-      const preview = await (given.dryRun
-        ? server.previewSteps(cluster, steps)
-        : fetchPreview(server, cluster, steps));
-      const lines = previewLines(preview, Number.POSITIVE_INFINITY);
-      if (given.dryRun === true) {
-        printResult(given, preview, () => (lines.length === 0 ? [messages.noConsequences()] : lines));
-        return preview.consequences.some(isWarning) ? exitCodes.blocked : exitCodes.ok;
-      }
+      if (given.dryRun === true) return dryRun(server, cluster, steps, given);
+      const lines = previewLines(await fetchPreview(server, cluster, steps), Number.POSITIVE_INFINITY);
       // A warning adds no prompt, which would stop existing scripts.
       if (lines.length > 0) printNotes(...lines);
       const confirmation = operationConfirmation(
@@ -78,6 +78,28 @@ function toCommand(operation: GuestOperation): OperatorCommand {
       return executeRun(server, given, (runUuid) => server.operate(cluster, { runUuid, steps }));
     },
   );
+}
+
+/** Prints the refusals and the consequences of steps. Unlike a real run, it fails if the server offers no preview. */
+async function dryRun(
+  server: ServerConnection,
+  cluster: string,
+  steps: readonly OperationStep[],
+  options: CommonOptions,
+): Promise<number> {
+  const preview = await server.previewSteps(cluster, steps);
+  const refusals: string[] = [];
+  for (let start = 0; start < steps.length; start += maxCheckedSteps)
+    for (const { verdict, message } of await server.checkSteps(
+      cluster,
+      steps.slice(start, start + maxCheckedSteps),
+    ))
+      if (verdict === 'refused' || verdict === 'unknown') refusals.push(message ?? verdict);
+  const lines = [...refusals, ...previewLines(preview, Number.POSITIVE_INFINITY)];
+  printResult(options, { ...preview, refusals }, () =>
+    lines.length === 0 ? [messages.noConsequences()] : lines,
+  );
+  return refusals.length > 0 || preview.consequences.some(isWarning) ? exitCodes.blocked : exitCodes.ok;
 }
 
 function toFlag(name: string, option: OptionDeclaration): Option {

@@ -1,4 +1,4 @@
-import { isDiskKey, isNicKey } from '../../../base/deviceKeys.ts';
+import { busOf, isDiskKey, isNicKey } from '../../../base/deviceKeys.ts';
 import { compareNatural } from '../../../base/text.ts';
 import { parseDiff } from '../../../contract/intent/diff.ts';
 import type { GuestKind, GuestPayload } from '../../../contract/intent/guestPayload.ts';
@@ -36,7 +36,10 @@ export function exportGuest(
   const { kind } = guest;
   const visible = redactedConfig(settings) ?? {};
   const parts: Partial<GuestPayload>[] = [];
-  const unmanaged = otherSettings(kind, settings);
+  const unmanaged = [
+    ...otherSettings(kind, settings),
+    ...Object.keys(settings).filter((key) => busOf(key) === 'unused'),
+  ];
   const add = (name: string, key: string, fields: Partial<GuestPayload> | null): void => {
     if (fields !== null && visible[key] === settings[key] && survivesPlanning(guest, fields, settings))
       parts.push(fields);

@@ -23,6 +23,7 @@ import { nodeFindings } from '../plan/nodeFindings.ts';
 import { planFindingMessages } from '../plan/planFindingMessages.ts';
 import { findGuest } from '../plan/prepareUpdate.ts';
 import { findTemplate } from '../plan/readTemplate.ts';
+import { replacedDiskFindings } from '../plan/replacedDiskFindings.ts';
 import type { ResolvedEntry } from '../plan/resolveEntry.ts';
 import { isInLine, maxConcurrentEntries, resolveEntry } from '../plan/resolveEntry.ts';
 import { blocked } from '../preflight/findings.ts';
@@ -149,7 +150,12 @@ async function compare(
   if (isInLine(update, settings)) return { ...withFindings(), isNoOp: true };
   const { changes, findings } = guestChanges(update, settings);
   return {
-    ...withFindings(...findings.map((finding) => ({ ...finding, verdict: 'warning' as const }))),
+    ...withFindings(
+      ...[...findings, ...replacedDiskFindings(update, settings)].map((finding) => ({
+        ...finding,
+        verdict: 'warning' as const,
+      })),
+    ),
     changes,
   };
 }

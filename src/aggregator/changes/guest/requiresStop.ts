@@ -1,5 +1,5 @@
 import { busOf, type DeviceBus, isDiskKey, isNicKey } from '../../../base/deviceKeys.ts';
-import { optionsOfKey, optionText } from '../../../contract/intent/options/guestOptions.ts';
+import { haveSameEffect, optionsOfKey, optionText } from '../../../contract/intent/options/guestOptions.ts';
 import { isMediumChange } from './existingDisk.ts';
 
 /** The options that Proxmox changes on the disk of a running VM. Any change to a container's volume waits for a restart. */
@@ -19,12 +19,20 @@ export function requiresStop(
   config: Readonly<Record<string, string>>,
   value = '',
 ): boolean {
-  // This only discards a pending change.
+  // These only discard a pending change.
   if ((config[key] ?? '') === value) return false;
+  const options = optionsOfKey(kind, key);
+  if (
+    options.length > 0 &&
+    options.every((option) =>
+      haveSameEffect(option, optionText(option, config), optionText(option, { [key]: value })),
+    )
+  )
+    return false;
   if (key === 'balloon') return (config.balloon === '0') !== (value === '0');
   if (isNicKey(key)) return value === '' && kind === 'qemu' && !hasHotplug(config, 'network');
   if (!isDiskKey(kind, key))
-    return optionsOfKey(kind, key).some(
+    return options.some(
       (option) =>
         option.applies !== 'running' && optionText(option, config) !== optionText(option, { [key]: value }),
     );

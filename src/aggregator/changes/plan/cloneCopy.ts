@@ -11,6 +11,7 @@ import { desiredName } from '../guest/optionChanges.ts';
 import type { PreparedChange } from '../guest/preparedChange.ts';
 import { blocked } from '../preflight/findings.ts';
 import { acceptsNewVolumes, type ClusterFacts } from '../probe/clusterFacts.ts';
+import { optionFindingMessages } from './optionFindingMessages.ts';
 import { planFindingMessages } from './planFindingMessages.ts';
 import type { Template } from './readTemplate.ts';
 import { diskContent } from './storageFindings.ts';
@@ -107,6 +108,35 @@ export function planCopy(
         planFindingMessages.cloneTargetNotShared({ ...names, storage: String(storage) }),
         'storage',
       );
+}
+
+/** Refuses the added disks that a migration cannot deliver. It keeps the storages of all local disks, or puts them all on one. */
+export function misplacedDiskFindings(
+  { kind, payload }: ParsedDiff,
+  template: Template,
+  { relocation }: CloneCopy,
+  facts: ClusterFacts,
+): PlanFinding[] {
+  if (relocation === undefined) return [];
+  return desiredDisks(kind, payload).flatMap(({ key, source }) => {
+    const storage = source !== null && 'storage' in source ? source.storage : null;
+    const rowOn = (node: string) =>
+      facts.storages.find((row) => row.node === node && row.storage === storage);
+    if (
+      key in template.config ||
+      storage === null ||
+      storage === relocation.storage ||
+      rowOn(relocation.node) === undefined
+    )
+      return [];
+    const onSource = rowOn(template.node);
+    if (onSource !== undefined && (onSource.shared || relocation.storage === undefined)) return [];
+    return blocked(
+      'disk_after_migration',
+      optionFindingMessages.diskAfterMigration({ key, storage, source: template.node }),
+      'disks',
+    );
+  });
 }
 
 /** Proxmox drops these settings from a copy, or generates them again. */

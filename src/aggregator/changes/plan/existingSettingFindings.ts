@@ -53,6 +53,8 @@ function vmFindings(guest: string, { before, after, written }: ConfigChange): Pl
     findings.push(
       warning('cores_below_vcpus', planFindingMessages.coresBelowVcpus({ guest, vcpus, total }), 'cores'),
     );
+  if (writes('machine') && after.machine?.includes('viommu=intel') && !after.machine.includes('q35'))
+    findings.push(blocked('machine_conflict', optionFindingMessages.viommuNeedsQ35(), 'machine'));
   if (writes('serial0') && fieldValue('qemu', 'serial_socket', before) === null)
     findings.push(blocked('field_not_applied', optionFindingMessages.rootOnlySerial(), 'serial_socket'));
   return findings;

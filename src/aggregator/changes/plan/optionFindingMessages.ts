@@ -17,6 +17,17 @@ export const optionFindingMessages = defineMessages('optionFinding', {
   unlistedSetting:
     'The guest has the setting {name}, which a document cannot change. Remove it in Proxmox, or add it to "unmanaged".',
 
+  diskDetached:
+    'The guest has no {key}, so an apply would create a new disk. Its data may be in {volumes}. Attach that as {key} in Proxmox, or add its key to "unmanaged" to get a new disk.',
+  diskIsNew:
+    'The guest has no {key}, so an empty disk will be created. If the disk was deleted, restore it from a backup instead.',
+  inheritedOptionsDropped:
+    '{key} will not keep these options of the template, because the entry is complete: {options}. List them to keep them.',
+  diskAfterMigration:
+    'The clone is made on {source} and then migrated, so {key} cannot be put on {storage} in the same apply. Apply the entry without {key} first, and then add it.',
+  viommuNeedsQ35:
+    'The VM has an Intel vIOMMU, which needs the machine type q35. Set machine to q35, or remove the vIOMMU in Proxmox.',
+
   invalidForVm: 'This value of {field} is not valid for a VM. Choose another one.',
   invalidForContainer: 'This value of {field} is not valid for a container. Choose another one.',
   resetUnknown:

@@ -140,6 +140,8 @@ export const planFindingMessages = defineMessages('planFinding', {
     'The disks of a template cannot be resized. Resize the disks of its clones instead.',
   requiresStop:
     'Cannot change {keys} while the guest is {status}. Shut it down, or set allow_pending to save the change for its next start.',
+  requiresStopToResize:
+    'Cannot change {keys} while the guest is {status}. Shut it down, or resize the disk first and change its options afterward.',
   savedAsPending:
     'The guest is running, so {key} will be saved as a pending change. It will take effect when the guest is stopped and started, or rebooted through Proxmox.',
   memoryHotplugged: 'The VM has memory hotplug enabled, so Proxmox will change its memory immediately.',

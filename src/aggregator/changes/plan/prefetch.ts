@@ -24,10 +24,12 @@ function guestReads(
 }
 
 function creationReads(diff: ParsedDiff, probe: ClusterProbe, facts: ClusterFacts): Promise<unknown>[] {
-  const { vmid, node, iso, ostemplate, storage } = diff.payload;
+  const { vmid, node, iso, ostemplate, storage, nics, memory_mib: memory } = diff.payload;
   const reads: Promise<unknown>[] = [probe.isVmidFree(vmid), probe.backedUpVmids(), probe.privileges()];
   if (!facts.nodes.some(({ name, online }) => name === node && online === true)) return reads;
-  reads.push(probe.pendingOutage(node), probe.bridges(node), probe.zfsCacheBytes(node));
+  reads.push(probe.pendingOutage(node));
+  if (nics !== undefined || isClone(diff.payload)) reads.push(probe.bridges(node));
+  if (memory !== undefined || isClone(diff.payload)) reads.push(probe.zfsCacheBytes(node));
   if (storage !== undefined) reads.push(probe.factsWithFreeSpace(node, (row) => row.storage === storage));
   if (iso !== undefined) reads.push(probe.storageFiles(node, storageOfVolume(iso), 'iso'));
   if (ostemplate !== undefined) reads.push(probe.storageFiles(node, storageOfVolume(ostemplate), 'vztmpl'));

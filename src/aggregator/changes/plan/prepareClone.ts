@@ -9,25 +9,41 @@ import { reasonCodes } from '../../../contract/intent/reasonCodes.ts';
 import { guestPath } from '../../../pve/api/paths.ts';
 import { withBootDisk } from '../guest/bootDisk.ts';
 import { ipConfigOf } from '../guest/cloudInit.ts';
+import { removedOptions } from '../guest/deviceResets.ts';
 import { sourceOf } from '../guest/devices.ts';
-import { changesOf, type GuestChanges, guestChanges, guestSize } from '../guest/guestChanges.ts';
+import {
+  changesOf,
+  displayValue,
+  type GuestChanges,
+  guestChanges,
+  guestSize,
+} from '../guest/guestChanges.ts';
 import { desiredDisks, desiredNics } from '../guest/guestParams.ts';
 import type { PreparedChange } from '../guest/preparedChange.ts';
 import { toUpdate } from '../guest/toUpdate.ts';
 import { updateCalls } from '../guest/updateCalls.ts';
 import { cloneSourceFindings } from '../preflight/diskAccessFindings.ts';
-import { blocked } from '../preflight/findings.ts';
+import { blocked, warning } from '../preflight/findings.ts';
 import { machineFindings } from '../preflight/machineFindings.ts';
 import type { ClusterProbe } from '../probe/clusterProbe.ts';
 import { inheritedBridgeFindings } from './bridgeFindings.ts';
 import type { PlanBudgets } from './budgets.ts';
 import { checkUpdate, type SettingsContext } from './checkSettings.ts';
-import { type CloneCopy, cloneParams, copiedConfig, onOtherStorage, planCopy } from './cloneCopy.ts';
+import {
+  type CloneCopy,
+  cloneParams,
+  copiedConfig,
+  misplacedDiskFindings,
+  onOtherStorage,
+  planCopy,
+} from './cloneCopy.ts';
 import { formatFindings } from './diskFindings.ts';
 import { cpuFindings } from './nodeFindings.ts';
+import { optionFindingMessages } from './optionFindingMessages.ts';
 import { planFindingMessages } from './planFindingMessages.ts';
 import { readTemplate, type Template } from './readTemplate.ts';
 import { diskContent } from './storageFindings.ts';
+import { unlistedFindings } from './unappliedFindings.ts';
 
 /** Plans the cloning of a guest from a template. */
 
@@ -76,6 +92,8 @@ export async function prepareClone(
     );
   const copy = planCopy(sized, template, facts);
   if ('code' in copy) return refusedClone(copy);
+  const [misplaced] = misplacedDiskFindings(sized, template, copy, facts);
+  if (misplaced !== undefined) return refusedClone(misplaced);
 
   const config = copiedConfig(diff, template, copy);
   const state = { live: config, next: config, digest: null };
@@ -108,13 +126,22 @@ export async function prepareClone(
   const size = guestSize(kind, plannedConfig);
   if ((payload.memory_mib ?? payload.memory) === undefined)
     findings.push(...(await budgets.memory.add(probe, payload.node, size.memoryBytes / 1024 ** 2)));
-  findings.push(...(await inheritedFindings(diff, checked, probe)));
+  findings.push(
+    ...(await inheritedFindings(diff, checked, probe)),
+    ...droppedOptionFindings(update, config),
+    ...unlistedFindings(update, config),
+  );
+  const finalStorage = copy.relocation?.storage;
   const params = cloneParams(diff, copy);
   return {
     findings,
     changes: [
-      ...changesOf({ ...params, template: template.vmid }),
-      ...checked.changes.map((change) => describeChange(change, config)),
+      ...changesOf({
+        ...params,
+        ...(finalStorage !== undefined && { storage: finalStorage }),
+        template: template.vmid,
+      }),
+      ...checked.changes.map((change) => describeChange(change, plannedConfig, config)),
     ],
     calls: [
       {
@@ -158,14 +185,33 @@ function updateOfCopy(diff: ParsedDiff, copy: CloneCopy, config: GuestConfigValu
 }
 
 /** A new guest has no earlier values, except for those that it does not keep. The name of a copied volume is only a guess. */
-function describeChange({ key, before, after }: PlanChange, copy: GuestConfigValues): PlanChange {
+function describeChange(
+  { key, before, after }: PlanChange,
+  planned: GuestConfigValues,
+  copy: GuestConfigValues,
+): PlanChange {
   if (after === null) return { key, before, after };
-  const { volume, storage, role } = parseDisk(key, isVolumeKey(key) ? (copy[key] ?? '') : '');
-  return {
-    key,
-    before: null,
-    after: storage === null || role === 'cdrom' ? after : after.replace(volume, storage),
-  };
+  if (!isVolumeKey(key)) return { key, before: null, after };
+  const value = planned[key] ?? after;
+  const { volume, storage, role } = parseDisk(key, value);
+  const isCopied = key in copy && storage !== null && role !== 'cdrom';
+  return { key, before: null, after: displayValue(key, isCopied ? value.replace(volume, storage) : value) };
+}
+
+/** The changes of a new guest show only the new value of a device, and so not what it loses, such as its VLAN. */
+function droppedOptionFindings({ kind, payload }: ParsedDiff, copy: GuestConfigValues): PlanFinding[] {
+  return [...desiredNics(payload), ...desiredDisks(kind, payload)].flatMap(({ key, options }) => {
+    const dropped = removedOptions(payload, key, copy[key] ?? '', options).filter(
+      (option) => !payload.reset?.includes(`${key}.${option}`),
+    );
+    return dropped.length === 0
+      ? []
+      : warning(
+          'inherited_options_dropped',
+          optionFindingMessages.inheritedOptionsDropped({ key, options: dropped.join(', ') }),
+          'complete',
+        );
+  });
 }
 
 async function templateFindings(

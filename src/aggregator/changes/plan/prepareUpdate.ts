@@ -29,6 +29,7 @@ import type { DiskContext } from './diskFindings.ts';
 import { expectationFindings } from './expectationFindings.ts';
 import { nodeFindings } from './nodeFindings.ts';
 import { planFindingMessages } from './planFindingMessages.ts';
+import { replacedDiskFindings } from './replacedDiskFindings.ts';
 import { sideEffectFindings } from './sideEffectFindings.ts';
 import { stopFindings } from './stopFindings.ts';
 
@@ -135,7 +136,11 @@ export async function prepareUpdate(
     );
   findings.push(...cloudInitFindings(kind, payload, warnPlaintextPassword));
   const alreadyPending = pendingKeysOf(resolvedDiff, state);
-  findings.push(...expectationFindings(requested, state.next, changes), ...update.findings);
+  findings.push(
+    ...expectationFindings(requested, state.next, changes),
+    ...update.findings,
+    ...replacedDiskFindings(resolvedDiff, state.next),
+  );
   const added = desiredDisks(kind, resolvedDiff.payload).filter(({ key }) => state.next[key] === undefined);
   findings.push(...(await replicationFindings({ vmid: payload.vmid, node }, added, { probe, facts })));
   if (resized.size > 0 && guest.template)

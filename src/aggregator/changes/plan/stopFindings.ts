@@ -29,7 +29,9 @@ export function stopFindings(
     return [
       blocked(
         'update_requires_vm_stop',
-        planFindingMessages.requiresStop({
+        (blockedKeys.some((key) => resized.has(key))
+          ? planFindingMessages.requiresStopToResize
+          : planFindingMessages.requiresStop)({
           keys: blockedKeys.join(', '),
           status: status ?? changeServiceMessages.unknownState(),
         }),

@@ -92,7 +92,8 @@ function diskDifferences({ op, kind, payload }: ParsedDiff, settings: GuestConfi
   return findings;
 }
 
-function unlistedFindings(update: ParsedDiff, settings: GuestConfigValues): PlanFinding[] {
+/** Names what a guest has beyond its complete entry, and keeps. */
+export function unlistedFindings(update: ParsedDiff, settings: GuestConfigValues): PlanFinding[] {
   const { kind, payload } = update;
   if (payload.complete !== true) return [];
   const known = new Set([

@@ -54,9 +54,10 @@ export class GuestAddressIndex implements Disposable {
     return this.#view.entries;
   }
 
-  /** Keeps the index updating, starting with guests that are new or have started or stopped. */
+  /** Keeps the index updating, starting with guests that are new, were changed by this process, or have started or stopped. */
   touch(records: FleetRecords): void {
     if (records.guests !== this.#lastGuests) this.#update(records);
+    this.#view.invalidate(this.#cache.takeChangedConfigs());
     this.#view.setEnabled(true);
     this.#idleTimer?.dispose();
     const { clock } = this.#cache;
@@ -100,12 +101,18 @@ export class GuestAddressIndex implements Disposable {
     if (hardware === null) return null;
     const isRunning = this.#statuses.get(vmid) === 'running';
     const runtime = await readGuestRuntimeInfo(guest, hardware, isRunning, this.#cache.getImmediately);
+    // A guest takes its configured address at its next start, whatever it reports now.
+    const configured = hardware.nics.map(({ mac, staticAddresses }) => ({ mac, addresses: staticAddresses }));
     return {
       disks: sizesByStorage(kind, config),
-      addresses: allInterfaces(runtime).flatMap(({ mac, addresses }) => [
-        ...(addresses ?? []).map((address) => normalizeAddress(address.replace(/\/\d+$/, ''))),
-        ...(mac === null ? [] : [mac.toLowerCase()]),
-      ]),
+      addresses: [
+        ...new Set(
+          [...allInterfaces(runtime), ...configured].flatMap(({ mac, addresses }) => [
+            ...(addresses ?? []).map((address) => normalizeAddress(address.replace(/\/\d+$/, ''))),
+            ...(mac === null ? [] : [mac.toLowerCase()]),
+          ]),
+        ),
+      ],
     };
   }
 }

@@ -23,8 +23,9 @@ export interface GuestConfigCacheOptions {
   readonly onDidRead?: (guest: GuestLocation, config: RawRow) => void;
 }
 
-/** How long a task that takes or deletes a snapshot is assumed to last. */
-const snapshotTaskMs = 120_000;
+/** How long a task that changes a snapshot or a setting is assumed to last. */
+const writeTaskMs = 120_000;
+const configPath = /\/(?:qemu|lxc)\/(\d+)\/config$/;
 const snapshotPath = /\/(?:qemu|lxc)\/(\d+)\/snapshot(?:$|[/?])/;
 
 /** Describes the value that a view caches for each guest. */
@@ -52,6 +53,7 @@ export class GuestConfigCache implements Disposable {
   readonly #throttle: GuestReadThrottle;
   /** When this process last changed the snapshots of a guest, on the monotonic clock. */
   readonly #snapshotWrites = new Map<number, number>();
+  readonly #configWrites = new Map<number, number>();
   readonly #schedule = createSharedReadSchedule();
   readonly #backgroundViews: Pick<GuestConfigView<unknown>, 'setEnabled' | 'dispose'>[] = [];
 
@@ -87,13 +89,23 @@ export class GuestConfigCache implements Disposable {
   recordWrite(path: string): void {
     const vmid = snapshotPath.exec(path)?.[1];
     if (vmid !== undefined) this.#snapshotWrites.set(Number(vmid), this.clock.monotonicMs());
+    const configured = configPath.exec(path)?.[1];
+    if (configured !== undefined) this.#configWrites.set(Number(configured), this.clock.monotonicMs());
   }
 
   /** Returns the guests whose snapshots may have changed since the last call, because of this process's own calls. */
   takeChangedSnapshots(): number[] {
-    const vmids = [...this.#snapshotWrites.keys()];
-    for (const [vmid, atMs] of this.#snapshotWrites)
-      if (this.clock.monotonicMs() - atMs > snapshotTaskMs) this.#snapshotWrites.delete(vmid);
+    return this.#takeWrites(this.#snapshotWrites);
+  }
+
+  /** Like {@link takeChangedSnapshots}, for their settings. */
+  takeChangedConfigs(): number[] {
+    return this.#takeWrites(this.#configWrites);
+  }
+
+  #takeWrites(writes: Map<number, number>): number[] {
+    const vmids = [...writes.keys()];
+    for (const [vmid, atMs] of writes) if (this.clock.monotonicMs() - atMs > writeTaskMs) writes.delete(vmid);
     return vmids;
   }
 

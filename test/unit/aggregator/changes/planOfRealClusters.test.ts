@@ -107,6 +107,17 @@ describe('a plan', () => {
         assert.deepEqual(await codesOf(clone({})), []);
       });
 
+    it('is blocked by an added disk that the migration would put on another storage', async () => {
+      const rows = cluster.responses.get('/cluster/resources') as { id?: string }[];
+      const local = rows.find(({ id }) => id === 'storage/pve2/local-lvm');
+      cluster.set('/cluster/resources', [...rows, { ...local, id: 'storage/pve2/fast', storage: 'fast' }]);
+      const codes = (storage: string, added: string) =>
+        codesOf(clone({ node: 'pve2', storage, disks: [{ key: 'scsi1', storage: added, size_gib: 1 }] }));
+      assert.deepEqual(await codes('fast', 'fast'), []);
+      assert.deepEqual(await codes('fast', 'local-lvm'), ['disk_after_migration']);
+      assert.deepEqual(await codes('local-lvm', 'fast'), ['disk_after_migration']);
+    });
+
     it('is permitted when the target storage is local to that node', async () => {
       assert.deepEqual(await codesOf(clone({ node: 'pve2', storage: 'local-lvm' })), []);
     });

@@ -1,0 +1,38 @@
+import { volumesOf } from '../../../base/guestDisk.ts';
+import type { ParsedDiff } from '../../../contract/intent/diff.ts';
+import type { GuestConfigValues } from '../../../contract/intent/options/guestOptions.ts';
+import type { PlanFinding } from '../../../contract/intent/plan.ts';
+import { desiredDisks } from '../guest/guestParams.ts';
+import { blocked, warning } from '../preflight/findings.ts';
+import { optionFindingMessages } from './optionFindingMessages.ts';
+/**
+ * Finds the disks that an entry would create empty, although it probably means one that the guest had. Such a disk was
+ * detached, moved to another bus or deleted in Proxmox. A plain update asks for a new disk.
+ */
+export function replacedDiskFindings(
+  { kind, payload, isEnsure }: ParsedDiff,
+  config: GuestConfigValues,
+): PlanFinding[] {
+  const { complete = false, unmanaged = [] } = payload;
+  if (isEnsure !== true && !complete) return [];
+  const listed = desiredDisks(kind, payload);
+  const known = new Set(['rootfs', ...unmanaged, ...listed.map(({ key }) => key)]);
+  // Without an identity, the entry may have inherited the disks that it does not list.
+  const listsAllDisks = complete && payload.identity !== undefined;
+  const candidates = volumesOf(config).filter(
+    ({ key, role }) => !known.has(key) && (role === 'unused' || listsAllDisks),
+  );
+  const volumes = candidates.map(({ key, volume }) => `${key} (${volume})`).join(', ');
+  return listed.flatMap(({ key, source }) => {
+    if (key in config || source?.kind !== 'new') return [];
+    if (candidates.length > 0)
+      return (complete ? blocked : warning)(
+        'disk_detached',
+        optionFindingMessages.diskDetached({ key, volumes }),
+        'disks',
+      );
+    return listsAllDisks && source.image === undefined
+      ? warning('disk_is_new', optionFindingMessages.diskIsNew({ key }), 'disks')
+      : [];
+  });
+}
