@@ -348,7 +348,12 @@ export function createAggregator(options: AggregatorOptions): Aggregator {
   const updates = new UpdateStatusReader({ collector, kernels, clock, logger });
   const readers = { backups, updates, forecasts: new StorageForecastReader(collector, clock), clock };
   if (alarms !== undefined)
-    registerAttentionRoutes(registrar, { ...readers, alarms, store: writeServices?.store ?? null });
+    registerAttentionRoutes(registrar, {
+      ...readers,
+      alarms,
+      backupServers,
+      store: writeServices?.store ?? null,
+    });
   registerDetailRoutes(registrar, {
     ...readers,
     collector,

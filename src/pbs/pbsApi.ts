@@ -144,6 +144,10 @@ export const pbsApi = {
       total: pveNumber,
       used: pveNumber,
       avail: pveNumber,
+      /** The usage of the last month from 0 to 1. */
+      history: z.array(z.number().nullable()).catch([]),
+      'history-start': pveNumber,
+      'history-delta': pveNumber,
       'estimated-full-date': pveNumber,
       error: pveText,
     }),

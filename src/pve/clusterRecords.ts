@@ -34,6 +34,7 @@ export const pveReplicationState = z.object({
   duration: pveNumber,
   /** Set while a sync is running. */
   pid: pveNumber,
+  remove_job: pveText,
   fail_count: pveNumber,
   error: pveText,
 });

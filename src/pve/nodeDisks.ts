@@ -61,12 +61,13 @@ export const diskSchema = z.object({
   /** Despite its name, the endurance that is left, in percent. Negative once the rated endurance is exceeded. */
   wearout: pveNumber,
 });
-/** A physical disk (`/nodes/{node}/disks/list`). */
-export type DiskRow = z.infer<typeof diskSchema>;
 
 /** Parses `/nodes/{node}/disks/zfs/{pool}`. */
 export function parseZfsPoolDetails(data: unknown) {
   const [pool] = parsePveRows(vdevSchema, [data]).rows;
+  const resilverPercent = readResilverPercent(data);
+  const { margin = 0, isReduced = false } =
+    pool === undefined ? {} : redundancyOf(pool, resilverPercent !== null);
   return {
     /** Every pool has devices. Without them, the response does not show that a failed device has been replaced. */
     hasDevices: pool !== undefined && pool.children.length > 0,
@@ -74,47 +75,60 @@ export function parseZfsPoolDetails(data: unknown) {
     failedDevices: readFailedZfsDevices(data),
     activeSpares: findZfsDevices(data, new Set(['INUSE'])),
     errors: readZfsErrors(data),
-    isRedundancyExceeded: pool !== undefined && exceedsRedundancy(pool),
+    resilverPercent,
+    redundancy: Math.max(0, margin),
+    isRedundancyReduced: isReduced,
+    isRedundancyExceeded: margin < 0,
   };
 }
 
 /** The sections of a pool that it can lose without losing stored data. */
 const expendableSections: ReadonlySet<string> = new Set(['logs', 'cache', 'spares']);
 
-function dataDevicesOf({ children }: z.infer<typeof vdevSchema>): string[] {
+function dataDevicesOf({ children }: Vdev): string[] {
   return parsePveRows(vdevSchema, children).rows.flatMap((vdev) => {
     if (!vdev.state && expendableSections.has(vdev.name)) return [];
     return vdev.children.length === 0 ? vdev.name : dataDevicesOf(vdev);
   });
 }
 
-/** Whether some data is only on failing devices. ZFS keeps using such a device, and calls it `DEGRADED`. */
-function exceedsRedundancy({ name, state, children }: z.infer<typeof vdevSchema>): boolean {
-  if (children.length === 0) return failedDeviceStates.has(state ?? '');
-  // Unlike a pool with the same name, a section has no state.
-  if (!state && expendableSections.has(name)) return false;
-  const tolerated = /^(?:mirror|spare|replacing)-\d+$/.test(name)
-    ? children.length - 1
-    : Number(/^(?:raidz|draid)(\d)/.exec(name)?.[1] ?? 0);
-  return parsePveRows(vdevSchema, children).rows.filter(exceedsRedundancy).length > tolerated;
+type Vdev = z.infer<typeof vdevSchema>;
+
+/** `margin` is how many more devices can fail. It is negative if some data is only on failing devices. */
+function redundancyOf(
+  { name, state, children }: Vdev,
+  isResilvering: boolean,
+): { margin: number; isReduced: boolean } {
+  if (children.length === 0) {
+    const hasFailed = failedDeviceStates.has(state ?? '');
+    return { margin: hasFailed ? -1 : 0, isReduced: hasFailed };
+  }
+  const members = parsePveRows(vdevSchema, children)
+    // Unlike a pool with the same name, a section has no state.
+    .rows.filter((vdev) => vdev.state || !expendableSections.has(vdev.name))
+    .map((vdev) => redundancyOf(vdev, isResilvering));
+  const failedCount = members.filter(({ margin }) => margin < 0).length;
+  if (/^(?:spare|replacing)-\d+$/.test(name)) {
+    // The new device has no complete copy until the resilver ends.
+    const hasFailed = failedCount >= children.length - (isResilvering ? 1 : 0);
+    return { margin: hasFailed ? -1 : 0, isReduced: hasFailed };
+  }
+  const isReduced = members.some((member) => member.isReduced);
+  if (/^mirror-\d+$/.test(name)) return { margin: children.length - 1 - failedCount, isReduced };
+  const parity = /^(?:raidz|draid)(\d)/.exec(name)?.[1];
+  if (parity !== undefined) return { margin: Number(parity) - failedCount, isReduced };
+  return { margin: members.length === 0 ? 0 : Math.min(...members.map(({ margin }) => margin)), isReduced };
 }
 
-const smartSchema = z.object({
-  type: z.string(),
-  attributes: z.array(z.object({ name: z.string(), raw: pveText })).optional(),
-});
+function readResilverPercent(data: unknown): number | null {
+  const scan = isJsonObject(data) && typeof data.scan === 'string' ? data.scan : '';
+  if (!/resilver (?:\(\S{1,60}\) )?in progress/.test(scan)) return null;
+  return Number(/(\d{1,3})[.,]\d\d% done/.exec(scan)?.[1] ?? 0);
+}
 
-/**
- * Parses `/nodes/{node}/disks/smart` into the number of sectors that the disk cannot read, which does not affect SMART's
- * verdict. Only ATA disks report it. Returns `null` if `smartctl` failed.
- */
-export function parsePendingSectors(data: unknown): number | null {
-  const smart = smartSchema.safeParse(data).data;
-  if (smart === undefined || (smart.type === 'ata' && smart.attributes === undefined)) return null;
-  const pending = smart.attributes?.find(({ name }) => name === 'Current_Pending_Sector');
-  if (pending === undefined) return 0;
-  const count = Number.parseInt(pending.raw ?? '', 10);
-  return Number.isNaN(count) ? null : count;
+/** ZFS lists a missing device by its GUID, followed by "was /dev/…". */
+function deviceName({ name, msg }: Pick<Vdev, 'name' | 'msg'>): string {
+  return /\bwas (\/\S+)/.exec(msg ?? '')?.[1] ?? name;
 }
 
 /** Returns the failed devices in the tree of a pool (`/nodes/{node}/disks/zfs/{name}`). Invalid entries are skipped. */
@@ -124,14 +138,11 @@ export function readFailedZfsDevices(data: unknown): FailedZfsDevice[] {
 
 function findZfsDevices(data: unknown, states: ReadonlySet<string>): FailedZfsDevice[] {
   const childrenOf = (rows: readonly unknown[]) => parsePveRows(vdevSchema, rows).rows;
-  const findBelow = ({ children }: z.infer<typeof vdevSchema>): FailedZfsDevice[] =>
+  const findBelow = ({ children }: Vdev): FailedZfsDevice[] =>
     childrenOf(children).flatMap((vdev) => {
-      const { name, state, msg } = vdev;
+      const { state } = vdev;
       if (vdev.children.length > 0) return findBelow(vdev);
-      // ZFS lists a missing device by its GUID, followed by "was /dev/…".
-      return state !== null && states.has(state)
-        ? { name: /\bwas (\/\S+)/.exec(msg ?? '')?.[1] ?? name, state }
-        : [];
+      return state !== null && states.has(state) ? { name: deviceName(vdev), state } : [];
     });
   // The top level has the pool itself and sections such as `logs`, but no devices.
   return childrenOf(childrenOf([data])[0]?.children ?? []).flatMap(findBelow);
@@ -144,9 +155,9 @@ function findZfsDevices(data: unknown, states: ReadonlySet<string>): FailedZfsDe
 export function readZfsErrors(data: unknown): { dataErrors?: string; errorDevices?: string[] } | null {
   if (!isJsonObject(data) || typeof data.errors !== 'string') return null;
   const findDevices = (rows: readonly unknown[]): string[] =>
-    parsePveRows(vdevSchema, rows).rows.flatMap(({ name, read, write, cksum, children }) => {
+    parsePveRows(vdevSchema, rows).rows.flatMap(({ name, msg, read, write, cksum, children }) => {
       const below = findDevices(children);
-      return below.length === 0 && (read || write || cksum) ? name : below;
+      return below.length === 0 && (read || write || cksum) ? deviceName({ name, msg }) : below;
     });
   const errorDevices = findDevices([data]);
   const [dataErrors] = /^[1-9]\d* data errors?|^Permanent errors/i.exec(data.errors) ?? [];
@@ -155,17 +166,6 @@ export function readZfsErrors(data: unknown): { dataErrors?: string; errorDevice
     ...(dataErrors !== undefined && { dataErrors }),
     ...(errorDevices.length > 0 && { errorDevices }),
   };
-}
-
-/** WD Blue, Green and Red SATA SSDs. Their wear attribute can count upward, and Proxmox passes it on unchanged. */
-const unreliableWearPattern =
-  /WDS\d{3}[GT]\d[BGR]0[AB]|WD[ _]+(?:Blue|Red)[ _]+SA5\d0|WD[ _]+Green[ _]+(?:2\.5|M\.2)/i;
-
-/** Returns the remaining write endurance of an SSD from 0 to 100, or `null` if it is unknown. */
-export function lifeLeftOf({ wearout, model }: DiskRow): number | null {
-  return wearout === null || unreliableWearPattern.test(model ?? '')
-    ? null
-    : Math.min(100, Math.max(0, wearout));
 }
 
 /**

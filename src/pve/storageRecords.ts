@@ -62,7 +62,13 @@ export const pveThinPool = z.object({
   used: pveNumber,
   metadata_size: pveNumber,
   metadata_used: pveNumber,
+  lv_state: pveText,
 });
+
+/** LVM prints no usage for a failed pool, which Proxmox reports as zero. Even an empty pool uses some metadata. */
+export function hasThinPoolFailed({ lv_state, used, metadata_used }: PveThinPool): boolean {
+  return lv_state === 'a' && used === 0 && metadata_used === 0;
+}
 
 /**
  * A storage's usage on a node (`/nodes/{node}/storage/{storage}/status`), or a point of its `rrddata`. Sizes are

@@ -30,6 +30,7 @@ const benchmarks = {
   documents: async () => (await import('./documentBench.ts')).measureDocuments(),
   quiet: async () => (await import('./alarmAccuracyBench.ts')).measureAlarmAccuracy(),
   loss: async () => (await import('./hardwareLossBench.ts')).measureHardwareLoss(),
+  forecast: async () => (await import('./forecastBench.ts')).measureForecasts(),
   storage: async () => (await import('./storageRequestBench.ts')).measureStorageRequestRate(),
   'backup-server': async () => (await import('./backupServerBench.ts')).measureBackupServer(),
   page: async () => (await import('./pageBench.ts')).measurePage(),

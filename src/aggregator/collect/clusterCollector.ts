@@ -395,6 +395,7 @@ export class ClusterCollector {
       health: {
         checks: this.#checks.save(),
         levels: this.#levels.reached,
+        zfsPools: this.disks.pools.saved,
         flaggedDisks: Object.fromEntries(this.disks.flaggedDisks),
         quorumDevice: qdevice?.present ? { algorithm: qdevice.algorithm, host: qdevice.host, version } : null,
       },
@@ -419,6 +420,7 @@ export class ClusterCollector {
     const { checks, levels, flaggedDisks, quorumDevice } = state.health;
     this.#checks.restore(checks);
     this.#levels.reached = levels;
+    this.disks.pools.saved = state.health.zfsPools ?? {};
     this.disks.flaggedDisks = new Map(Object.entries(flaggedDisks));
     if (quorumDevice !== null) this.#rounds.restoreQuorumDevice(quorumDevice);
   }

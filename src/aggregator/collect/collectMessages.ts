@@ -7,6 +7,8 @@ export const collectMessages = defineMessages('collect', {
   unexpectedError: 'unexpected error',
   malformedResponse: 'the response from {path} has an unexpected format',
 
+  reallocatedSectors: '{count} reallocated sectors',
+  mediaErrors: '{count} media errors',
   unreadableSectors: '{count} unreadable sectors',
   unexpectedFormat: 'the response has an unexpected format',
   noNodeOnline: 'no node is online',

@@ -3,7 +3,9 @@ import { deepEqual } from '../../base/deepEqual.ts';
 import type { FleetRecords } from '../../contract/model/fleet.ts';
 import type { ClusterNode } from '../../contract/model/node.ts';
 import { usedMemoryBytes } from '../../contract/model/nodeMemory.ts';
+import { arePoolsPending } from '../../contract/model/storage/diskHealth.ts';
 import type { ClusterStorage } from '../../contract/model/storage/storage.ts';
+import { fullnessOf } from '../../contract/model/storage/storageRisk.ts';
 import type { EffectiveLevels, UsageLevels } from '../../contract/model/thresholds.ts';
 import { storageNameOf } from '../../contract/model/unlistedObjects.ts';
 import { diskUsageRatio, levelsOf, usageLevel } from '../../contract/model/usageLevel.ts';
@@ -77,6 +79,7 @@ export class LevelTracker {
       }
       return Object.keys(levels).length === 0 ? record : { ...record, levels };
     };
+    const pendingNodes = records.nodes.filter(({ diskHealth }) => arePoolsPending(diskHealth));
     return {
       ...records,
       nodes: records.nodes.map((node) => {
@@ -95,8 +98,10 @@ export class LevelTracker {
       }),
       storages: records.storages.map((storage) => {
         const levels = storageThresholds(thresholds, storage);
+        const isPending =
+          storage.type === 'zfspool' && pendingNodes.some(({ name }) => name === storage.node);
         return withLevels(storage, [
-          ['storage', storage.usedRatio, levels],
+          ['storage', isPending ? null : fullnessOf(storage), levels],
           ['metadata', storage.metadataRatio, levels],
         ]);
       }),

@@ -17,6 +17,7 @@ import type { KnownLocalResources } from './model/localResourceRecords.ts';
 import { CapabilityTracker } from './placement/capabilityTracker.ts';
 import type { PlacementArchive } from './placement/placementArchive.ts';
 import { ReplicationPoller } from './replicationPoller.ts';
+import { isReplicaStorage } from './replicaVolumes.ts';
 
 /** Tracks which storages, devices and networks guests need, and which ones each node provides. */
 
@@ -92,6 +93,12 @@ export class LocalResourceTracker implements Disposable {
       get: cache.get,
       clock: cache.clock,
       changed: () => this.#configs.scheduleNotification(),
+      storagesOn: (node) =>
+        (this.#records?.storages ?? [])
+          .filter(
+            (storage) => storage.node === node && this.#onlineNodes.has(node) && isReplicaStorage(storage),
+          )
+          .map(({ name }) => name),
       nodesOf: (vmids) => this.#onlineNodesByVmid(vmids),
     });
   }
@@ -143,7 +150,12 @@ export class LocalResourceTracker implements Disposable {
     const thresholds = clusters[0]?.thresholds ?? defaultThresholds;
     const atRisk = new Set(storages.flatMap((storage) => nodesAtRisk(storage, thresholds)));
     for (const { name, diskHealth } of records.nodes)
-      if (diskHealth?.zfsPools?.some((pool) => pool.dataErrors ?? pool.errorDevices)) atRisk.add(name);
+      if (
+        diskHealth?.zfsPools?.some(
+          (pool) => pool.dataErrors ?? pool.errorDevices ?? pool.failedMembers ?? pool.isRecovering,
+        )
+      )
+        atRisk.add(name);
     const ceph = clusters[0]?.ceph ?? null;
     if (
       this.#clock.monotonicMs() < this.#trackAllUntilMs ||

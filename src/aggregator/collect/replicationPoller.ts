@@ -1,6 +1,7 @@
 import type { Clock } from '../../base/clock.ts';
 import { deepEqual } from '../../base/deepEqual.ts';
 import { forEachBounded } from '../../base/forEachBounded.ts';
+import { groupBy } from '../../base/groupBy.ts';
 import type { Disposable } from '../../base/lifecycle.ts';
 import { Poller } from '../../base/poller.ts';
 import type { FailedReplication } from '../../contract/model/storage/failedReplication.ts';
@@ -15,7 +16,14 @@ import { holdsPrivilege } from '../../pve/api/holdsPrivilege.ts';
 import { pveApi } from '../../pve/api/pveApi.ts';
 import type { PveReplicationJob, ReplicationState } from '../../pve/clusterRecords.ts';
 import { collectMessages } from './collectMessages.ts';
-import { detectReplicationDelay, isFailing, summarizeTargets, toSyncMs } from './replicationState.ts';
+import {
+  detectReplicationDelay,
+  isFailing,
+  summarizeTargets,
+  toReplica,
+  toSyncMs,
+} from './replicationState.ts';
+import { listReplicaVolumes, type ReplicaVolumes } from './replicaVolumes.ts';
 import { toFleetError } from './toFleetError.ts';
 
 /** Polls the replication jobs of a cluster and their states. */
@@ -36,6 +44,8 @@ export interface ReplicationPollerOptions {
   readonly changed: () => void;
   /** Returns the current nodes of these guests, omitting offline nodes. */
   readonly nodesOf: (vmids: ReadonlySet<number>) => ReadonlyMap<number, string>;
+  /** Returns the responding storages of a node that can hold replicas. */
+  readonly storagesOn: (node: string) => readonly string[];
 }
 
 /** The time of a job's last completed sync. */
@@ -65,6 +75,12 @@ interface Report {
   readonly readAtMs: number;
 }
 
+/** The disks on a job's target, and the job's `last_sync` at that time. */
+interface Listing {
+  readonly volumes: ReplicaVolumes;
+  readonly lastSync: number | null;
+}
+
 /**
  * Returns the key of a replica. The job ID is unsuitable, because a job's target changes when the guest migrates there.
  */
@@ -78,6 +94,7 @@ export class ReplicationPoller implements Disposable {
   readonly #poller: Poller;
   #jobs: readonly PveReplicationJob[] | null = null;
   #reports = new Map<string, Report>();
+  #listings = new Map<string, Listing>();
   #restored: ReadonlyMap<string, LastSync> = new Map();
   /** The nodes of the replicated guests when the states were last requested. */
   #sources: ReadonlyMap<number, string> = new Map();
@@ -110,6 +127,11 @@ export class ReplicationPoller implements Disposable {
 
   get known(): KnownReplication {
     return this.#known;
+  }
+
+  /** Returns the disks that a job's target had when it was last listed. */
+  volumesOf(vmid: number, target: string): ReplicaVolumes {
+    return this.#listings.get(replicaKey(vmid, target))?.volumes ?? new Map();
   }
 
   /** The times to pass to {@link restore} after a restart. */
@@ -183,7 +205,34 @@ export class ReplicationPoller implements Disposable {
     this.#publish(typeof jobs === 'string' ? jobs : null);
     if (typeof jobs === 'string') return false;
     await forEachBounded(new Set(this.#sources.values()), maxConcurrency, (node) => this.#readStates(node));
+    await this.#listTargets();
     return true;
+  }
+
+  async #listTargets(): Promise<void> {
+    const { get, storagesOn } = this.#options;
+    if (!this.#jobs?.length) return;
+    const listings = new Map<string, Listing>();
+    await forEachBounded(
+      [...groupBy(this.#jobs, ({ target }) => target)],
+      maxConcurrency,
+      async ([target, jobs]) => {
+        const vmids = jobs.map(({ guest }) => guest);
+        for (const [vmid, own] of await listReplicaVolumes(get, target, storagesOn(target), vmids))
+          listings.set(replicaKey(vmid, target), this.#toListing(replicaKey(vmid, target), own));
+      },
+    );
+    this.#listings = listings;
+    this.#publish(this.#known.error);
+  }
+
+  /** A replica that was missing stays so while its storage cannot be listed, until the job has synced again. */
+  #toListing(key: string, listed: ReplicaVolumes): Listing {
+    const lastSync = this.#reports.get(key)?.state?.last_sync ?? null;
+    const before = this.#listings.get(key);
+    const missing =
+      before?.lastSync === lastSync ? [...before.volumes].filter(([, { size }]) => size === 0) : [];
+    return { lastSync, volumes: new Map([...missing, ...listed]) };
   }
 
   /** A known job stays while it may be in a malformed row, or hidden along with its guest. */
@@ -245,7 +294,8 @@ export class ReplicationPoller implements Disposable {
       const lastSyncMs = toSyncMs(state?.last_sync ?? null) ?? restoredMs;
       const isEnabled = disable !== true;
       const isReported = state?.last_sync != null || restoredMs !== null;
-      const replica = {
+      const replica: Replica = {
+        ...(report?.state && toReplica(report.state, report.readAtMs)),
         jobId: id,
         target,
         isEnabled,
@@ -253,6 +303,9 @@ export class ReplicationPoller implements Disposable {
         lastSyncMs,
         failCount: state?.fail_count ?? null,
       };
+      const volumes = [...this.volumesOf(vmid, target)];
+      if (volumes.length > 0)
+        replica.hasVolumes = Object.fromEntries(volumes.map(([storage, { size }]) => [storage, size > 0]));
       replicas.set(vmid, [...(replicas.get(vmid) ?? []), replica]);
       if (report !== undefined) reports.set(key, report);
       else if (isEnabled) isComplete = false;

@@ -56,13 +56,36 @@ export function detectReplicationDelay(state: ReplicationState, nowMs: number): 
   if (isFailing(state)) return null;
   if (lastSyncMs === null) return { ...job, problem: 'neverCompleted' };
   const dueMs = toSyncMs(next_sync);
+  // "Schedule now" sets `last_try` to zero, which puts `next_sync` in 1970 until the job starts.
   const isOverdue =
-    (dueMs !== null && nowMs - dueMs > graceMs) || hasSkippedSync(state.schedule, lastSyncMs, nowMs);
+    (last_try !== 0 && dueMs !== null && nowMs - dueMs > graceMs) ||
+    hasSkippedSync(state.schedule, lastSyncMs, nowMs);
   if (runningSinceMs !== null) return null;
   if (isOverdue) return { ...job, problem: 'stale' };
   return dueMs === null && !isScheduledAfter(state.schedule, lastSyncMs)
     ? { ...job, problem: 'unknown' }
     : null;
+}
+
+/** Converts a job's state. Without the time at which it was read, a stalled sync is not detected. */
+export function toReplica(state: ReplicationState, readAtMs: number | null): Replica {
+  const replica: Replica = {
+    jobId: state.id,
+    target: state.target,
+    isEnabled: state.disable !== true,
+    isReported: state.last_sync !== null,
+    lastSyncMs: toSyncMs(state.last_sync),
+    failCount: state.fail_count,
+  };
+  if (state.fail_count && state.error !== null) replica.error = state.error;
+  if (state.remove_job !== null) replica.isBeingRemoved = true;
+  if (
+    readAtMs !== null &&
+    state.pid !== null &&
+    detectReplicationDelay(state, readAtMs)?.problem === 'stalled'
+  )
+    replica.isStalled = true;
+  return replica;
 }
 
 /** Returns whether a schedule can be parsed and triggers after this time. */

@@ -1,6 +1,7 @@
 import * as z from 'zod';
 import { flaggedDiskSchema } from '../../contract/model/storage/diskHealth.ts';
 import { savedChecksSchema } from './checks/clusterChecks.ts';
+import { savedPoolsSchema } from './disks/zfsPoolReader.ts';
 import { reachedLevelsSchema } from './levelTracker.ts';
 
 /** The saved observations without which an alarm would end when the aggregator restarts. */
@@ -8,6 +9,7 @@ export const savedHealthSchema = z.object({
   checks: savedChecksSchema,
   levels: reachedLevelsSchema,
   flaggedDisks: z.record(z.string(), z.array(flaggedDiskSchema)),
+  zfsPools: savedPoolsSchema.optional(),
   /** The quorum device, and the version of the Corosync configuration that has it. */
   quorumDevice: z
     .object({ algorithm: z.string().nullable(), host: z.string().nullable(), version: z.number().nullable() })

@@ -13,6 +13,7 @@ import { connectivityAlarms } from './rules/connectivityAlarms.ts';
 import { disabledStorageAlarms } from './rules/disabledStorageAlarms.ts';
 import { diskAlarms } from './rules/diskAlarms.ts';
 import { failedNodes } from './rules/failedNodes.ts';
+import { isLimitedByPool } from './rules/fullPools.ts';
 import { guestAlarms } from './rules/guestAlarms.ts';
 import { haStackAlarms, unhealthyNodeAlarms } from './rules/haStackAlarms.ts';
 import { missingDataAlarms } from './rules/missingDataAlarms.ts';
@@ -75,7 +76,10 @@ export function clusterAlarms(source: AlarmSource, clusterId: string, nowMs: num
       : rules.flatMap(
           (rule, index) => source.errors.attempt(clusterId, `rule ${index}`, () => rule(input)) ?? [],
         );
-  return [...dropRedundantToleranceAlarm(source, clusterId, alarms), ...evaluationAlarms(source, entry)];
+  const causes = alarms.filter(
+    ({ kind, recordId }) => kind !== 'guestDiskFull' || !isLimitedByPool(source, clusterId, recordId),
+  );
+  return [...dropRedundantToleranceAlarm(source, clusterId, causes), ...evaluationAlarms(source, entry)];
 }
 
 /** Drops the `noFailureTolerance` alarm if Ceph is its cause and a Ceph alarm already reports the same risk. */

@@ -4,6 +4,7 @@ import { defineMessages } from '../../base/messageCatalog.ts';
 export const attentionMessages = defineMessages('attention', {
   storageFull: '{storage} will be full in about {days} {days:day|days}.',
   storageFullToday: '{storage} will be full within a day.',
+  datastore: 'Datastore {datastore} on {server}',
   storageGrowth: 'It grows by {size} per day.',
   noBackup: '{guest} has no usable backup.',
   noBackups: '{count} guests have no usable backup.',

@@ -6,7 +6,7 @@ import type { ClusterUpdates } from '../../contract/model/updateStatus.ts';
 import { explainHiddenData } from '../../ha/checks/missingPrivileges.ts';
 import type { ClusterEntry, FleetModel } from '../fleet/fleetModel.ts';
 import { nameText, storageLabel } from '../text/labels.ts';
-import { type CheckResult, foundItem } from './attentionItem.ts';
+import { type CheckResult, type FoundItem, foundItem } from './attentionItem.ts';
 import { attentionMessages as messages } from './attentionMessages.ts';
 import { fillingWarningDays } from './forecastStorage.ts';
 import { checkBackups, checkGuestDetails, checkTestCopies } from './guestChecks.ts';
@@ -15,9 +15,19 @@ import { checkBackups, checkGuestDetails, checkTestCopies } from './guestChecks.
 const urgentDays = 7;
 const maxNames = 3;
 
+/** A growing datastore that holds backups of a cluster, or copies of them. */
+export interface FillingDatastore {
+  readonly server: string;
+  readonly name: string;
+  /** The cluster's storages on it. */
+  readonly storages: readonly string[];
+  readonly fullAtMs: number;
+}
+
 /** What the checks need besides the fleet model. It is read on demand. */
 export interface AttentionEvidence {
   readonly forecasts: StorageForecasts['storages'];
+  readonly datastores?: readonly FillingDatastore[];
   readonly coverage: readonly GuestCoverage[];
   readonly updates: ClusterUpdates | undefined;
 }
@@ -26,7 +36,7 @@ export interface AttentionEvidence {
 export function findAttention(
   model: FleetModel,
   entry: ClusterEntry,
-  { forecasts, coverage, updates }: AttentionEvidence,
+  { forecasts, datastores = [], coverage, updates }: AttentionEvidence,
   nowMs: number,
 ): CheckResult {
   if (model.staleReason(entry.id) !== null || entry.record.sections.resources.state !== 'read')
@@ -38,7 +48,7 @@ export function findAttention(
     (part) => explainHiddenData(entry.record, part) ?? [],
   );
   const results = [
-    checkStorages(forecasts),
+    checkStorages(forecasts, datastores, nowMs),
     checkBackups(guests),
     checkTolerance(model, entry),
     checkReboots(model, entry, updates),
@@ -55,23 +65,38 @@ export function findAttention(
   };
 }
 
-function checkStorages(forecasts: AttentionEvidence['forecasts']): CheckResult {
-  const items = forecasts.flatMap((forecast) => {
+function fillingItem(key: string, storage: string, days: number): FoundItem {
+  return foundItem({
+    kind: 'storageFilling',
+    id: `storageFilling:${key}`,
+    severity: 'warning',
+    text: days === 0 ? messages.storageFullToday({ storage }) : messages.storageFull({ storage, days }),
+    subjects: days <= urgentDays ? ['urgent'] : [],
+    rank: days,
+  });
+}
+
+function checkStorages(
+  forecasts: AttentionEvidence['forecasts'],
+  datastores: readonly FillingDatastore[],
+  nowMs: number,
+): CheckResult {
+  const items: FoundItem[] = forecasts.flatMap((forecast) => {
     const { name, node, daysLeft: days, bytesPerDay } = forecast;
     if (days === null || days > fillingWarningDays) return [];
-    const storage = storageLabel(forecast);
-    return foundItem({
-      kind: 'storageFilling',
-      id: `storageFilling:${name}${node === null ? '' : `@${node}`}`,
-      severity: 'warning',
-      text: days === 0 ? messages.storageFullToday({ storage }) : messages.storageFull({ storage, days }),
+    return {
+      ...fillingItem(`${name}${node === null ? '' : `@${node}`}`, storageLabel(forecast), days),
       detail: messages.storageGrowth({ size: formatBytes(bytesPerDay ?? 0) }),
       storage: name,
       nodes: node === null ? [] : [node],
-      subjects: days <= urgentDays ? ['urgent'] : [],
-      rank: days,
-    });
+    };
   });
+  for (const { server, name, storages, fullAtMs } of datastores) {
+    const days = Math.max(0, Math.round((fullAtMs - nowMs) / 86_400_000));
+    if (days > fillingWarningDays || items.some(({ storage }) => storages.includes(storage ?? ''))) continue;
+    const label = messages.datastore({ datastore: nameText(name), server: nameText(server) });
+    items.push(fillingItem(`${server}/${name}`, label, days));
+  }
   const unknown = forecasts.filter(({ trend }) => trend === 'unknown' || trend === 'tooLittleHistory');
   const names = formatNameList(unknown.map(storageLabel), maxNames);
   return { items, notChecked: unknown.length === 0 ? [] : [messages.storagesNotChecked({ names })] };

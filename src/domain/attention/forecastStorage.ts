@@ -1,18 +1,18 @@
 import type { StoragePoint } from '../../contract/model/storage/storageDetail.ts';
 import type { StorageForecast } from '../../contract/model/storage/storageForecast.ts';
+import { lowestOf, monthlyGrowth, recentGrowth } from './growthRates.ts';
 
 /*
- * Each day's peak is compared with the same day one week earlier, which cancels daily and weekly cycles such as
- * backups and their pruning. The median of these differences ignores a single import or cleanup.
+ * The forecast follows each day's lowest free space, because the total of a ZFS or Ceph storage shrinks as the rest of
+ * its pool grows. It uses the month's trend, unless the last days show clearly faster growth.
  */
 
 const dayMs = 86_400_000;
-const week = 7;
-/** A single jump changes seven differences, so the median of fourteen still ignores it. */
-const minDifferences = 14;
 const maxDaysLeft = 365;
 /** A daily change below this share of the capacity counts as none. */
 const stableRatio = 1 / 10_000;
+/** The same for the last days alone, which are noisier. */
+const minRecentRatio = 1 / 500;
 
 /** A storage that will be full within this many days needs attention. */
 export const fillingWarningDays = 30;
@@ -33,43 +33,36 @@ export function unknownForecast(reason: string): StorageForecast {
 
 /** Predicts when a storage will be full, from about a month of its usage. */
 export function forecastStorage(points: readonly StoragePoint[], options: ForecastOptions): StorageForecast {
-  const peaks = dailyPeaks(points, options.nowMs);
-  const differences = [...peaks]
-    .flatMap(([age, bytes]) => {
-      const earlier = peaks.get(age + week);
-      return earlier === undefined ? [] : [(bytes - earlier) / week];
-    })
-    .sort((a, b) => a - b);
-  const latest = points.findLast(({ usedBytes, totalBytes }) => usedBytes !== null && totalBytes !== null);
-  const isCurrent = peaks.has(0) || peaks.has(1);
-  if (differences.length < minDifferences || !isCurrent || latest?.usedBytes == null || !latest.totalBytes)
+  const samples = points.flatMap(({ timeSeconds, usedBytes, totalBytes }) =>
+    usedBytes === null || !totalBytes ? [] : { timeSeconds, totalBytes, freeBytes: totalBytes - usedBytes },
+  );
+  const lows = new Map<number, number>();
+  // Days end with the newest sample, so that the last one is complete.
+  const latest = samples.at(-1);
+  if (latest === undefined || options.nowMs - latest.timeSeconds * 1000 >= 2 * dayMs)
     return { ...noFigures, trend: 'tooLittleHistory' };
-  const peakOf = (fromAge: number, toAge: number): number =>
-    Math.max(0, ...[...peaks].flatMap(([age, bytes]) => (age >= fromAge && age < toAge ? bytes : [])));
-  const lastWeekPeak = peakOf(0, week);
-  const median = differences[Math.floor((differences.length - 1) / 2)] ?? 0;
+  for (const { timeSeconds, freeBytes } of samples) {
+    const age = Math.max(0, Math.floor(((latest.timeSeconds - timeSeconds) * 1000) / dayMs));
+    lows.set(age, Math.min(freeBytes, lows.get(age) ?? freeBytes));
+  }
   const threshold = latest.totalBytes * stableRatio;
-  if (median < -threshold) return { ...noFigures, trend: 'shrinking', bytesPerDay: Math.round(median) };
-  // Growth that has ended is not extended, as when a new backup storage reaches its retention.
-  const rate = Math.min(median, (lastWeekPeak - peakOf(week, 2 * week)) / week);
-  const isBelowEarlierPeak = options.hasBackups && lastWeekPeak <= peakOf(week, Number.POSITIVE_INFINITY);
-  if (rate <= threshold || isBelowEarlierPeak) return { ...noFigures, trend: 'stable' };
-  const usedBytes = options.hasBackups ? lastWeekPeak : latest.usedBytes;
-  const daysLeft = Math.max(0, (latest.totalBytes - options.reservedBytes - usedBytes) / rate);
+  const monthly = monthlyGrowth(lows, options.hasBackups);
+  const recent = recentGrowth(lows, options.hasBackups);
+  const isFaster = recent > Math.max(latest.totalBytes * minRecentRatio, 1.25 * (monthly ?? 0));
+  const rate = isFaster ? recent : monthly;
+  if (rate === null) return { ...noFigures, trend: 'tooLittleHistory' };
+  if (rate < -threshold) return { ...noFigures, trend: 'shrinking', bytesPerDay: Math.round(rate) };
+  if (rate <= threshold) return { ...noFigures, trend: 'stable' };
+  // Backups return to their weekly peak. Space that was added since then still counts.
+  const weekAgo =
+    samples.find(({ timeSeconds }) => (latest.timeSeconds - timeSeconds) * 1000 < 7 * dayMs) ?? latest;
+  const freeAtPeak = lowestOf(lows, 0, 7) + Math.max(0, latest.totalBytes - weekAgo.totalBytes);
+  const freeBytes = options.hasBackups ? Math.min(freeAtPeak, latest.freeBytes) : latest.freeBytes;
+  const daysLeft = Math.max(0, (freeBytes - options.reservedBytes) / rate);
   return {
     trend: 'growing',
     bytesPerDay: Math.round(rate),
     daysLeft: daysLeft > maxDaysLeft ? null : Math.round(daysLeft),
     reason: null,
   };
-}
-
-/** Returns the highest usage of each day, by the age of the day. */
-function dailyPeaks(points: readonly StoragePoint[], nowMs: number): ReadonlyMap<number, number> {
-  const peaks = new Map<number, number>();
-  for (const { timeSeconds, usedBytes } of points) {
-    const age = Math.max(0, Math.floor((nowMs - timeSeconds * 1000) / dayMs));
-    if (usedBytes !== null) peaks.set(age, Math.max(usedBytes, peaks.get(age) ?? 0));
-  }
-  return peaks;
 }

@@ -187,7 +187,8 @@ export class FleetIndexer {
     const index = this.#indexes.get(clusterId);
     if (index === undefined) return;
     const nodes = [...index.ids.node].flatMap((id) => this.#model.node(id) ?? []);
-    const conditions = guestConditions(this.#model.cluster(clusterId)?.ceph ?? null, nodes);
+    const storages = [...index.ids.storage].flatMap((id) => this.#model.storage(id) ?? []);
+    const conditions = guestConditions(this.#model.cluster(clusterId)?.ceph ?? null, nodes, storages);
     if (deepEqual(conditions, index.conditions)) return;
     index.conditions = conditions;
     for (const kind of ['guest', 'ha', 'storage'] as const)

@@ -3,6 +3,7 @@ import type { FleetRecord } from '../../contract/model/fleet.ts';
 import type { Guest } from '../../contract/model/guests/guest.ts';
 import type { ClusterNode } from '../../contract/model/node.ts';
 import { usedMemoryBytes } from '../../contract/model/nodeMemory.ts';
+import { hasFailedPool } from '../../contract/model/storage/storageRisk.ts';
 import { isManagerStatusCurrent } from '../../ha/prediction/drainProgress.ts';
 import type { FleetModel, ModelChange } from '../fleet/fleetModel.ts';
 import { RecordChangeDetector } from '../fleet/recordChangeDetector.ts';
@@ -51,7 +52,9 @@ function fieldsOf(record: FleetRecord): unknown {
   if ('online' in record) return nodeFields(record);
   if ('quorum' in record) return clusterFields(record);
   // For a storage, only pool health matters. `nodeFields` covers availability, and usage does not affect recovery.
-  return 'usedRatio' in record ? record.poolHealth : { ...record, rawStatus: null, stateSinceMs: null };
+  return 'usedRatio' in record
+    ? `${hasFailedPool(record)} ${record.usedRatio === 1}`
+    : { ...record, rawStatus: null, stateSinceMs: null };
 }
 
 function isSimilar(before: number | null, now: number | null): boolean {

@@ -1,6 +1,8 @@
 import type { Guest } from '../../contract/model/guests/guest.ts';
 import type { ClusterNode } from '../../contract/model/node.ts';
 import type { Ceph, CephStorage } from '../../contract/model/storage/ceph.ts';
+import type { ClusterStorage } from '../../contract/model/storage/storage.ts';
+import { hasFailedPool, mayHoldDisks } from '../../contract/model/storage/storageRisk.ts';
 import type { StateView } from '../../contract/stateView.ts';
 import { formatNames } from '../../ha/checks/formatNames.ts';
 import { blockedState, internalCephStorages } from './cephStates.ts';
@@ -13,6 +15,8 @@ export interface GuestConditions {
   /** The storages with guest disks whose I/O hangs, and those for which that is likely. */
   readonly blockedStorages: readonly string[];
   readonly unresponsiveStorages: readonly string[];
+  /** The local storages whose pool has stopped working. */
+  readonly failedStorages: readonly Pick<ClusterStorage, 'name' | 'node'>[];
   /** The online nodes whose guest statuses are old. */
   readonly staleNodes: readonly string[];
 }
@@ -20,17 +24,25 @@ export interface GuestConditions {
 export const normalConditions: GuestConditions = {
   blockedStorages: [],
   unresponsiveStorages: [],
+  failedStorages: [],
   staleNodes: [],
 };
 
 /** Returns the current conditions of a cluster. */
-export function guestConditions(ceph: Ceph | null, nodes: readonly ClusterNode[]): GuestConditions {
+export function guestConditions(
+  ceph: Ceph | null,
+  nodes: readonly ClusterNode[],
+  clusterStorages: readonly ClusterStorage[],
+): GuestConditions {
   const offline = nodes.filter(isNodeOffline).map(({ name }) => name);
   const namesOf = (storages: readonly CephStorage[] = []): string[] =>
     storages.filter(({ holdsDisks }) => holdsDisks).map(({ name }) => name);
   return {
     blockedStorages: ceph === null ? [] : namesOf(blockedState(ceph, offline)?.storages),
     unresponsiveStorages: ceph?.isUnresponsive === true ? namesOf(internalCephStorages(ceph)) : [],
+    failedStorages: clusterStorages
+      .filter((storage) => hasFailedPool(storage) && mayHoldDisks(storage))
+      .map(({ name, node }) => ({ name, node })),
     staleNodes: nodes
       .filter(isNotReporting)
       .map(({ name }) => name)
@@ -39,13 +51,39 @@ export function guestConditions(ceph: Ceph | null, nodes: readonly ClusterNode[]
 }
 
 /** Whether the state of a guest depends on where its disks are. */
-export function hasHungStorage({ blockedStorages, unresponsiveStorages }: GuestConditions): boolean {
-  return blockedStorages.length + unresponsiveStorages.length > 0;
+export function hasHungStorage({
+  blockedStorages,
+  unresponsiveStorages,
+  failedStorages,
+}: GuestConditions): boolean {
+  return blockedStorages.length + unresponsiveStorages.length + failedStorages.length > 0;
 }
 
 /** Returns the state that a guest has while it runs, or `null` if its storages serve I/O. */
 export function frozenState(guest: Guest | undefined, conditions: GuestConditions): StateView | null {
   if (guest === undefined || !hasHungStorage(conditions)) return null;
+  return failedPoolState(guest, conditions) ?? cephOutageState(guest, conditions);
+}
+
+function failedPoolState(guest: Guest, { failedStorages }: GuestConditions): StateView | null {
+  const failed = failedStorages.filter(({ node }) => node === guest.node).map(({ name }) => name);
+  if (failed.length === 0) return null;
+  if (guest.localResources === null)
+    return stateView(
+      messages.mayBeFrozen,
+      'warn',
+      'warning',
+      messages.poolUseUnknownExplanation(),
+      messages.poolFailedNextStep(),
+    );
+  const used = diskStorages(guest).filter((name) => failed.includes(name));
+  if (used.length === 0) return null;
+  const explanation = messages.poolFailedExplanation({ storages: formatNames(used) });
+  return stateView(messages.frozen, 'fail', 'error', explanation, messages.poolFailedNextStep());
+}
+
+function cephOutageState(guest: Guest, conditions: GuestConditions): StateView | null {
+  if (conditions.blockedStorages.length + conditions.unresponsiveStorages.length === 0) return null;
   const mayBeFrozen = (explanation: string): StateView =>
     stateView(messages.mayBeFrozen, 'warn', 'warning', explanation, messages.frozenNextStep());
   // A storage without a name stands for those that the token cannot see.

@@ -7,6 +7,10 @@ export const guestStateMessages = defineMessages('guestState', {
   frozen: 'I/O blocked',
   frozenExplanation: 'The guest is frozen because Ceph is not serving I/O for {storages}.',
   frozenNextStep: 'Repair Ceph. Do not restart the guest. It will recover once I/O resumes.',
+  poolFailedExplanation: 'The guest cannot use its disks on {storages}, because the pool is not working.',
+  poolUseUnknownExplanation:
+    "A pool on the guest's node is not working, and it is not known whether the guest has disks on it.",
+  poolFailedNextStep: 'Repair the pool before you restart the guest.',
   mayBeFrozen: 'May be frozen',
   disksUnknownExplanation: 'Ceph has an outage, and it is not known whether this guest has disks on it.',
   cephUnresponsiveExplanation: 'Ceph is not responding, and this guest has disks on it.',

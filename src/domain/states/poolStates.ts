@@ -11,6 +11,14 @@ import { storageStateMessages as messages } from './storageStateMessages.ts';
 
 /** Returns the problem of the ZFS pool or thin pool that holds a storage, or `null` if none is known. */
 export function poolState(storage: ClusterStorage, thresholds: Thresholds): StateView | null {
+  if (storage.hasThinPoolFailed)
+    return stateView(
+      messages.poolFailed,
+      'fail',
+      'database',
+      messages.thinPoolFailedExplanation(),
+      messages.thinPoolFailedNextStep(),
+    );
   return zfsPoolState(storage.poolHealth) ?? metadataState(storage, thresholds);
 }
 

@@ -15,10 +15,14 @@ export const storageStateMessages = defineMessages('storageState', {
   allocatedExplanation: 'Space for existing disks is already allocated. New disks and snapshots may not fit.',
   allocatedNextStep: 'Extend the storage, or remove unused disks and snapshots.',
   poolDegraded: 'Pool degraded',
-  poolDegradedExplanation:
-    'A disk in the ZFS pool has failed or is missing. The pool still works, but another disk failure may destroy it.',
+  poolDegradedExplanation: 'A disk in the ZFS pool has failed or is missing. The pool still works.',
   poolFailed: 'Pool not working',
   poolFailedExplanation: 'The ZFS pool cannot be read from or written to.',
+  thinPoolFailedExplanation:
+    'LVM reports no usage for the thin pool, which means that it has failed. Its disks cannot be read or written.',
+  thinPoolFailedNextStep:
+    'Run "lvs -a" and "dmesg" on the node. Check its disks before you try "lvconvert --repair".',
+  poolFull: 'Pool {percent} full',
   poolNextStep: 'Run "zpool status -x" on the node, and replace or reconnect the failed disks.',
   metadataFull: 'Metadata {percent} full',
   metadataFullExplanation:

@@ -3,6 +3,8 @@ import { plainText } from '../../base/text.ts';
 import type { ClusterStorage } from '../../contract/model/storage/storage.ts';
 import {
   freeBytesOf,
+  fullnessOf,
+  hasFailedPool,
   isPreallocated,
   mayHoldDisks,
   type StorageSpace,
@@ -48,13 +50,15 @@ export function storageState(storage: ClusterStorage, context: StorageContext): 
     return intentionallyOffState(intentionallyOffMessages.storageNodesExplanation());
   if (nodes.length > 0 && nodes.every((node) => offlineNodes.has(node)))
     return notReportedState(messages.nodesOffline({ count: nodes.length }));
+  const pool = poolState(storage, thresholds);
+  if (pool !== null && hasFailedPool(storage) && !isIntentionallyOff) return pool;
   const full = fullState(storage, thresholds);
   if (full !== null && !isPreallocated(storage)) return full;
   if (isBlocked) return blockedStorageState;
   const unreported = unresponsiveNodes.filter((node) => !offlineNodes.has(node));
   if (isIntentionallyOff && unreported.length > 0)
     return intentionallyOffState(intentionallyOffMessages.storageExplanation());
-  const problem = unavailableState(storage, context) ?? poolState(storage, thresholds) ?? full;
+  const problem = unavailableState(storage, context) ?? pool ?? full;
   if (problem !== null) return problem;
   if (unreported.length > 0)
     return notReportedState(
@@ -77,7 +81,10 @@ export interface StorageProblems {
 
 /** Returns whether a storage is nearly full, and whether it is unavailable on a node that should have it. */
 export function storageProblems(storage: ClusterStorage, context: StorageContext): StorageProblems {
-  const isExplained = context.isBlocked === true || context.isIntentionallyOff === true;
+  if (storage.hasThinPoolFailed && !context.offlineNodes.has(storage.node ?? ''))
+    return { full: null, unavailable: poolState(storage, context.thresholds) };
+  const isExplained =
+    hasFailedPool(storage) || context.isBlocked === true || context.isIntentionallyOff === true;
   return {
     full: fullState(storage, context.thresholds),
     unavailable: isExplained ? null : unavailableState(storage, context),
@@ -85,10 +92,11 @@ export function storageProblems(storage: ClusterStorage, context: StorageContext
 }
 
 function fullState(storage: ClusterStorage, thresholds: Thresholds): StateView | null {
-  const { usedRatio } = storage;
+  const usedRatio = fullnessOf(storage);
   const level = usageLevel(usedRatio, levelsOf(storage, 'storage', thresholds));
   if (usedRatio === null || level === null) return null;
-  const label = messages.full.message({ percent: formatPercent(usedRatio) });
+  const template = storage.poolUsedRatio === undefined ? messages.full : messages.poolFull;
+  const label = template.message({ percent: formatPercent(usedRatio) });
   return isPreallocated(storage)
     ? stateView(label, 'warn', 'database', messages.allocatedExplanation(), messages.allocatedNextStep())
     : stateView(

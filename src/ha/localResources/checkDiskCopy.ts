@@ -16,7 +16,8 @@ export function checkDiskCopy(query: PlacementQuery): PlacementFinding[] {
   const { mode, guest, target } = query;
   if (mode === 'create' || mode === 'recover') return [];
   const local = (guest.requirements?.storages ?? []).filter(isLocalDisk);
-  if (local.length === 0) return [];
+  const blockers = [...local.flatMap((storage) => checkSourcePool(storage, query)), ...checkCloudInit(query)];
+  if (local.length === 0 || blockers.length > 0) return blockers;
   const params = { storages: local.map(({ name }) => name).join(', '), node: target.name };
   const findings = local.flatMap((storage) => checkStorageType(storage, query) ?? []);
   if (local.some(({ isLinkedClone }) => isLinkedClone ?? guest.requirements?.isLinkedClone === true))
@@ -31,6 +32,18 @@ export function checkDiskCopy(query: PlacementQuery): PlacementFinding[] {
         (guest.kind === 'lxc' ? messages.copiesWhileStopped : messages.copiesDisks)(params),
       );
   return [...findings, note];
+}
+
+function checkSourcePool({ name }: GuestStorage, { source }: PlacementQuery): PlacementFinding[] {
+  if (source === null || storageOf(source, name)?.hasPoolFailed !== true) return [];
+  return [finding('blocker', 'diskCopy', messages.sourcePoolFailed({ storage: name, node: source.name }))];
+}
+
+/** Unlike a disk, a cloud-init volume is not renamed if the target has one of its name. */
+function checkCloudInit({
+  target: { name: node, leftoverCloudInit: volume },
+}: PlacementQuery): PlacementFinding[] {
+  return volume == null ? [] : [finding('blocker', 'diskCopy', messages.cloudInitExists({ volume, node }))];
 }
 
 function checkStorageType(storage: GuestStorage, query: PlacementQuery): PlacementFinding | null {

@@ -7,6 +7,7 @@ import { checkMemory } from './checkMemory.ts';
 import { checkPendingOutage } from './checkPendingOutage.ts';
 import { checkQemu } from './checkQemu.ts';
 import { checkReplicas } from './checkReplicas.ts';
+import { checkReplicationJob } from './checkReplicationJob.ts';
 import { checkStorages } from './checkStorages.ts';
 import { localResourceMessages as messages } from './localResourceMessages.ts';
 import {
@@ -21,6 +22,7 @@ import {
 
 const checks: readonly ((query: PlacementQuery) => PlacementFinding[])[] = [
   checkReplicas,
+  checkReplicationJob,
   checkStorages,
   checkDevices,
   checkDiskCopy,

@@ -1,7 +1,8 @@
 import { formatDuration } from '../../base/format.ts';
 import type { GuestStorage } from '../../contract/model/guests/guestLocalResources.ts';
+import type { Replica } from '../../contract/model/storage/replication.ts';
 import { localResourceMessages as messages } from './localResourceMessages.ts';
-import { finding, type PlacementFinding, type PlacementQuery } from './placementQuery.ts';
+import { finding, type PlacementFinding, type PlacementNode, type PlacementQuery } from './placementQuery.ts';
 
 /** Checks that a target node has replicas of a guest's local disks, and estimates the data loss. */
 
@@ -25,7 +26,13 @@ export function checkReplicas(query: PlacementQuery): PlacementFinding[] {
     lossMs === null
       ? messages.startsFromReplica({ storages })
       : messages.startsFromReplicaWithAge({ storages, age: formatDuration(Math.max(60_000, lossMs)) });
-  return [finding('note', 'replica', text)];
+  const { target } = query;
+  const full = local
+    .filter(({ name }) => target.storages?.find((storage) => storage.name === name)?.freeBytes === 0)
+    .map(({ name }) =>
+      finding('unknown', 'storageSpace', messages.replicaStorageFull({ storage: name, node: target.name })),
+    );
+  return [...full, finding('note', 'replica', text)];
 }
 
 /**
@@ -71,11 +78,28 @@ function checkStorageReplica(
     return finding('blocker', 'replica', messages.diskOnlyOnSource(sourceParams));
   if (skipsReplication === true)
     return finding('blocker', 'replica', messages.diskNotReplicated(sourceParams));
+  const hasVolumes = replica?.hasVolumes?.[name];
+  const hasNeverSynced = replica?.isReported === true && replica.lastSyncMs === null;
+  // A job forgets its last sync when HA recovers the guest, but the old volumes remain.
+  if (hasNeverSynced)
+    return hasVolumes === true
+      ? finding('unknown', 'replica', messages.replicaAgeUnknown(targetParams))
+      : finding('blocker', 'replica', messages.replicaIncomplete(targetParams));
+  if (hasVolumes === false) return finding('blocker', 'replica', messages.replicaMissing(targetParams));
   if (replica?.isReported !== true)
     return finding('unknown', 'replica', messages.replicationUnknown(targetParams));
-  return replica.lastSyncMs === null
-    ? finding('blocker', 'replica', messages.replicaIncomplete(targetParams))
+  return hasVolumes !== true && isJobFailing(replica, target)
+    ? finding('unknown', 'replica', messages.replicaUnconfirmed(targetParams))
     : null;
+}
+
+/** Proxmox retries a failed job after at most 30 minutes, and its state is read every five. */
+const maxRetrySeconds = 35 * 60;
+
+/** Returns whether a job's last attempt failed, unless it only could not connect to a target that has just restarted. */
+export function isJobFailing({ failCount, error = '' }: Replica, { uptimeSeconds }: PlacementNode): boolean {
+  const hasRestarted = uptimeSeconds != null && uptimeSeconds < maxRetrySeconds;
+  return Boolean(failCount) && !(hasRestarted && /exit code 255|ssh: connect/.test(error));
 }
 
 /** Proxmox migrates a running VM that has any replication job, even a disabled one, only to the target of a job. */

@@ -3,8 +3,7 @@ import type { GuestLocalResources } from '../../contract/model/guests/guestLocal
 import type { ClusterNode } from '../../contract/model/node.ts';
 import { usedMemoryBytes } from '../../contract/model/nodeMemory.ts';
 import type { ClusterStorage } from '../../contract/model/storage/storage.ts';
-import { freeBytesOf } from '../../contract/model/storage/storageRisk.ts';
-import { zfsPoolCondition } from '../../contract/model/storage/zfsPoolCondition.ts';
+import { freeBytesOf, hasFailedPool } from '../../contract/model/storage/storageRisk.ts';
 import type { ClusterSnapshot } from '../prediction/clusterSnapshot.ts';
 import { shuttingDownNodeNames } from '../prediction/clusterSnapshot.ts';
 import { guestsBySid } from '../prediction/guestIds.ts';
@@ -135,6 +134,7 @@ function toPlacementNode(node: ClusterNode, usage: readonly ClusterStorage[]): P
     ...capabilities,
     storages: storages?.map((storage) => ({ ...storage, ...stateOf(local.get(storage.name)) })) ?? null,
     cpuCount: maxCpu,
+    uptimeSeconds: node.uptimeSeconds,
     maxMemoryBytes,
     freeMemoryBytes: usedBytes === null || maxMemoryBytes === null ? null : maxMemoryBytes - usedBytes,
   };
@@ -142,6 +142,6 @@ function toPlacementNode(node: ClusterNode, usage: readonly ClusterStorage[]): P
 
 function stateOf(storage: ClusterStorage | undefined): Partial<PlacementStorage> {
   if (storage === undefined) return {};
-  if (zfsPoolCondition(storage.poolHealth) === 'failed') return { available: false };
+  if (hasFailedPool(storage)) return { available: false, hasPoolFailed: true };
   return { freeBytes: freeBytesOf(storage) };
 }

@@ -33,6 +33,22 @@ export const localResourceMessages = defineMessages('haLocalResource', {
   diskNotReplicated:
     'A disk on {storage} is excluded from replication (replicate=0) and exists only on {node}.',
   replicaIncomplete: 'Its disk on {storage} has never been fully replicated to {node}.',
+  replicaMissing: 'Storage {storage} on {node} has no replica of its disks.',
+  replicaUnconfirmed:
+    'Its replication to {node} is failing, and storage {storage} could not be checked for its replica there.',
+  replicaAgeUnknown:
+    'Storage {storage} on {node} has its disks, but no completed sync is recorded. They may be old or incomplete.',
+  replicaStorageFull: 'Storage {storage} is full on {node}, so the guest may be unable to write there.',
+  jobFailing:
+    'Replication job {job} to {node} is failing, and a migration must run it first. Repair the job, and select "Schedule now" in Proxmox.',
+  jobError: 'Its last error was "{error}".',
+  jobBeingRemoved:
+    'Proxmox will refuse the migration to {node} until replication job {job} has been removed.',
+  syncStalled:
+    'Replication job {job} to {node} is stalled. A migration will fail while that sync is running.',
+  sourcePoolFailed: 'Its disks on {storage} cannot be read, because the pool on {node} is not working.',
+  cloudInitExists:
+    'Its cloud-init volume {volume} already exists on {node}. Run "pvesm free {volume}" on {node}.',
   startsFromReplica: 'It will start from the last replica on {storages}, and newer data will be lost.',
   startsFromReplicaWithAge:
     'It will start from the last replica on {storages}, and data written in the last {age} will be lost.',

@@ -32,6 +32,8 @@ export interface PlacedGuest {
 /** A storage of a node. An omitted property is not checked. */
 export interface PlacementStorage extends NodeStorage {
   readonly freeBytes?: number | null;
+  /** Whether its ZFS pool or thin pool has stopped working. */
+  readonly hasPoolFailed?: boolean;
   /** Whether ZFS thin provisioning is enabled. */
   readonly isSparse?: boolean;
   readonly content?: readonly string[];
@@ -47,6 +49,9 @@ export interface PlacementNode extends Partial<NodeCapabilities> {
   readonly isInMaintenance?: boolean | null;
   readonly outage?: PendingOutage | null;
   readonly storages?: readonly PlacementStorage[] | null;
+  readonly uptimeSeconds?: number | null;
+  /** A copy of the guest's cloud-init volume, which an HA recovery has left on this node. */
+  readonly leftoverCloudInit?: string | null;
   /** The number of logical CPUs. */
   readonly cpuCount?: number | null;
   readonly maxMemoryBytes?: number | null;
@@ -93,6 +98,7 @@ export type PlacementTopic =
   | 'diskCopy'
   | 'volumeUse'
   | 'replica'
+  | 'replicationJob'
   | 'localFile'
   | 'hostPath'
   | 'device'

@@ -42,14 +42,9 @@ import {
   pveServiceRow,
   pveVersion,
 } from '../nodeDetail.ts';
-import {
-  diskSchema,
-  parsePendingSectors,
-  parseZfsPoolDetails,
-  pveVolumeGroups,
-  pveZfsPool,
-} from '../nodeDisks.ts';
+import { diskSchema, parseZfsPoolDetails, pveVolumeGroups, pveZfsPool } from '../nodeDisks.ts';
 import { parsePermissions } from '../permissions.ts';
+import { parseSmartReport } from '../smartReport.ts';
 import {
   pveNodeStorage,
   pveStorageConfig,
@@ -122,7 +117,7 @@ export const pveApi = {
     'skipsmart',
     'include-partitions',
   ]),
-  pendingSectors: defineReader('/nodes/{node}/disks/smart', parsePendingSectors, ['disk']),
+  smart: defineReader('/nodes/{node}/disks/smart', parseSmartReport, ['disk']),
   zfsPools: defineListReader('/nodes/{node}/disks/zfs', pveZfsPool),
   zfsPool: defineReader('/nodes/{node}/disks/zfs/{pool}', parseZfsPoolDetails),
   volumeGroups: defineReader('/nodes/{node}/disks/lvm', pveVolumeGroups),

@@ -56,6 +56,7 @@ export const diskRoutes: readonly Route[] = [
       storagesOf(context.view.cluster, node, 'lvmthin').map((storage) => ({
         vg: storage.configuration.vgname ?? 'pve',
         lv: storage.configuration.thinpool ?? 'data',
+        lv_state: 'a',
         lv_size: totalBytesOn(storage, node),
         used: usedBytes(storage, node),
         metadata_size: metadataBytes,

@@ -308,6 +308,8 @@ export function timingsFor(speed: number): Timings {
 
 /** A replication job and its status. Times are epoch seconds. */
 export interface SimReplicationJob {
+  /** Whether the target lists only the volumes that were put there. By default, the originals stand in for them. */
+  hasOwnVolumes?: boolean;
   readonly guest: number;
   target: string;
   /** The node that last ran the job. */

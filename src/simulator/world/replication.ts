@@ -1,4 +1,6 @@
 import type { SimCluster, SimReplicationJob } from './model.ts';
+import type { SimStorage } from './storage.ts';
+import type { Volume } from './volumes.ts';
 
 /** Simulates storage replication jobs. */
 
@@ -41,4 +43,17 @@ export function attemptSync({ nodes }: SimCluster, job: SimReplicationJob, nowMs
     job.lastSync = job.lastTry;
     delete job.error;
   } else job.error = error;
+}
+
+/** Lists the volumes of a storage on a node, including the disks that were replicated to it. */
+export function listWithReplicas(cluster: SimCluster, node: string, { storage, type }: SimStorage): Volume[] {
+  const own = cluster.volumes.listByStorage(node, storage);
+  const replicas = cluster.replications
+    .filter((job) => type === 'zfspool' && job.target === node && job.lastSync > 0 && !job.hasOwnVolumes)
+    .flatMap(({ guest }) =>
+      cluster.volumes
+        .listByStorage(cluster.store.guestNodes.get(guest) ?? node, storage)
+        .filter(({ vmid, volid }) => vmid === guest && !volid.endsWith('-cloudinit')),
+    );
+  return [...own, ...replicas.filter(({ volid }) => !own.some((volume) => volume.volid === volid))];
 }

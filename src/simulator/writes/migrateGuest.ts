@@ -235,6 +235,10 @@ function startMigration(context: WriteContext, migration: Migration): string {
                   log(task, nowMs, 'aborting phase 1 - cleanup resources');
                   abort(task, nowMs, volumeScanError);
                 }
+                const job = view.cluster.replications.find(
+                  (other) => other.guest === guest.vmid && other.target === target,
+                );
+                if (job?.fault !== undefined) abort(task, nowMs, job.fault);
                 guest.lock = 'migrate';
                 if (!isLive) return;
                 guest.keptMachine = runningQemu(view.cluster, guest).machine;

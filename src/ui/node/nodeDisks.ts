@@ -143,11 +143,17 @@ function poolBlocks({ node, isOutdated }: NodeContext): Block[] {
   ];
 }
 
-function poolState({ health }: ZfsPool): StateView {
+function poolState({ health, resilverPercent, isRecovering, failedMembers }: ZfsPool): StateView {
   if (health === null) return notReportedState();
   const result = messages.poolResult({ health: plainText(health, 40) });
   switch (zfsPoolCondition(health)) {
     case 'online':
+      if (failedMembers !== undefined)
+        return stateView(messages.poolDeviceProblem, 'warn', 'warning', result, messages.checkPool());
+      if (resilverPercent !== undefined) {
+        const label = messages.poolResilvering.message({ percent: formatPercent(resilverPercent / 100) });
+        return stateView(label, isRecovering ? 'warn' : 'neutral', 'sync', result);
+      }
       return stateView(messages.poolOnline, 'ok', 'pass', result);
     case 'degraded':
       return stateView(messages.poolDegraded, 'warn', 'warning', result, messages.checkPool());

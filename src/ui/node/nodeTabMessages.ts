@@ -25,6 +25,8 @@ export const nodeDiskMessages = defineMessages('nodeDisk', {
   poolsNotReported: 'ZFS pool information is not available for this node.',
   poolOnline: 'Online',
   poolDegraded: 'Degraded',
+  poolResilvering: 'Resilvering ({percent})',
+  poolDeviceProblem: 'Device problem',
   poolFailed: 'Failed',
   poolResult: 'ZFS reports this pool as {health}.',
   checkPool: 'Run "zpool status" on the node.',

@@ -244,6 +244,7 @@ function nextStep(model: FleetModel, { id }: ClusterEntry, item: AttentionItem):
     [
       'excludedDisks',
       'unsavedDisks',
+      'storageFilling',
       'backupOnSameHardware',
       'stoppedCopies',
       'backupLocationUnknown',

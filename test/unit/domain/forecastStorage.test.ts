@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { forecastStorage } from '../../../src/domain/attention/forecastStorage.ts';
+import { findForecastErrors } from '../../support/storageHistories.ts';
 
 const gib = 1024 ** 3;
 const nowMs = Date.UTC(2026, 5, 30, 15);
@@ -81,8 +82,18 @@ describe('the forecast of a storage', () => {
     );
   });
 
-  it('needs three weeks of history that reaches the present', () => {
-    const growth = (day: number) => 500 + 10 * day;
+  it('notices five days of growth, also on a new storage', () => {
+    assert.equal(forecast((day) => 460 + 60 * Math.max(0, day - 25)).daysLeft, 4);
+    assert.equal(forecast((day) => 460 + 60 * day, { days: 5 }).daysLeft, 4);
+  });
+
+  it('flags at least 95% of generated storages that fill, and at most 2% of harmless ones', () => {
+    assert.ok(findForecastErrors('fills', 1_000_000, 400).length <= 20);
+    assert.ok(findForecastErrors('harmless', 1_000_000, 400).length <= 8);
+  }).timeout(30_000);
+
+  it('needs three weeks of history that reaches the present for slow growth', () => {
+    const growth = (day: number) => 500 + day;
     assert.equal(forecast(growth, { days: 14 }).trend, 'tooLittleHistory');
     assert.equal(forecast((day) => (day < 16 ? null : growth(day))).trend, 'tooLittleHistory');
     assert.equal(forecast((day) => (day > 26 ? null : growth(day))).trend, 'tooLittleHistory');

@@ -1,10 +1,5 @@
 import assert from 'node:assert/strict';
-import {
-  lifeLeftOf,
-  parsePendingSectors,
-  parseZfsPoolDetails,
-  readFailedZfsDevices,
-} from '../../../src/pve/nodeDisks.ts';
+import { parseZfsPoolDetails, readFailedZfsDevices } from '../../../src/pve/nodeDisks.ts';
 
 describe('the redundancy of a ZFS pool', () => {
   const good = { name: '/dev/sda', state: 'ONLINE' };
@@ -25,13 +20,6 @@ describe('the redundancy of a ZFS pool', () => {
     it(`is ${expected ? 'exceeded' : 'not exceeded'} by ${title}`, () => {
       assert.equal(parseZfsPoolDetails(group('tank', section)).isRedundancyExceeded, expected);
     });
-});
-
-describe('the pending sectors of a disk', () => {
-  it('are unknown if smartctl returned no attributes', () => {
-    assert.equal(parsePendingSectors({ health: 'UNKNOWN' }), null);
-    assert.equal(parsePendingSectors({ health: 'PASSED', type: 'ata' }), null);
-  });
 });
 
 describe('the failed members of a ZFS pool', () => {
@@ -70,22 +58,5 @@ describe('the failed members of a ZFS pool', () => {
   it('are empty for a response without devices', () => {
     for (const data of [null, 'text', [], { name: 'tank', children: [{ name: 'tank', state: 'FAULTED' }] }])
       assert.deepEqual(readFailedZfsDevices(data), []);
-  });
-});
-
-describe('the wear of an SSD', () => {
-  it('is unknown for models whose attribute can count upward', () => {
-    const models = [
-      'WDC_WDS500G2B0A-00SM50',
-      'WD_Blue_SA510_2.5_1TB',
-      'WDC WDS500G2B0C-00PXH0',
-      'Samsung_SSD_870',
-    ];
-    assert.deepEqual(
-      models.map((model) =>
-        lifeLeftOf({ devpath: '/dev/sda', model, serial: null, health: 'PASSED', wearout: 2 }),
-      ),
-      [null, null, 2, 2],
-    );
   });
 });

@@ -9,6 +9,7 @@ import type {
 } from '../../../ha/localResources/placementQuery.ts';
 import { parseLocalResources } from '../../../pve/localResources.ts';
 import type { MigrationCheck } from '../../../pve/migrationPreconditions.ts';
+import { isJsonObject } from '../../../pve/values.ts';
 import { withSharedFlags } from '../../collect/model/localResourceRecords.ts';
 import type { ClusterFacts, NodeFacts } from '../probe/clusterFacts.ts';
 import type { ClusterProbe } from '../probe/clusterProbe.ts';
@@ -75,9 +76,26 @@ export async function readMigrationQueries(
     .filter(({ name }) => targets.includes(name))
     .map(async (node) => {
       const outage = node.isOnline === false ? null : await probe.pendingOutage(node.name);
-      return { ...shared, target: { ...node, outage } };
+      const keepsStorage = targetStorage === undefined && node.isOnline !== false && node.name !== guest.node;
+      const leftoverCloudInit = keepsStorage ? await findLeftoverCloudInit(probe, guest, node.name) : null;
+      return { ...shared, target: { ...node, outage, leftoverCloudInit } };
     });
   return Promise.all(queries);
+}
+
+async function findLeftoverCloudInit(
+  probe: ClusterProbe,
+  guest: MigratingGuest,
+  target: string,
+): Promise<string | null> {
+  const config = await readMigratingConfig(probe, guest);
+  const local = localStorageNames(await probe.facts());
+  for (const [key, value] of Object.entries(isJsonObject(config) ? config : {})) {
+    const [volume, storage = ''] = /^([\w.-]+):(?:\d+\/)?vm-\d+-cloudinit[^,]*/.exec(String(value)) ?? [];
+    if (volume === undefined || !/^(?:ide|sata|scsi)\d+$/.test(key) || !local.includes(storage)) continue;
+    if (await probe.hasVolume(target, storage, volume)) return volume;
+  }
+  return null;
 }
 
 /** Returns the storages whose volumes a migration copies. */
@@ -136,37 +154,40 @@ async function readNode(
 ): Promise<PlacementNode> {
   const { name } = node;
   const isTarget = name !== guest.node;
-  const requiredStorages = facts.storages.filter(
-    (row) =>
-      isTarget && row.node === name && guestRequirements?.storages?.some((used) => used.name === row.storage),
+  const usedStorages = facts.storages.filter(
+    (row) => row.node === name && guestRequirements?.storages?.some((used) => used.name === row.storage),
   );
   const [bridges, cpu, newestMachineVersion, measuredFacts, cacheBytes, inactiveStorages] = await Promise.all(
     [
       guestRequirements?.bridges === undefined ? null : probe.bridges(name),
       guestRequirements?.cpuType === undefined ? null : probe.cpu(name),
       guest.kind === 'qemu' ? probe.newestMachineVersion(name) : null,
-      probe.factsWithFreeSpace(name, (row) => !row.shared && requiredStorages.includes(row)),
+      probe.factsWithFreeSpace(name, (row) => isTarget && !row.shared && usedStorages.includes(row)),
       isTarget ? probe.zfsCacheBytes(name) : null,
       Promise.all(
-        requiredStorages.map(async ({ storage, available, zfsPool }) => {
-          if (!available && (await probe.isStorageActive(name, storage)) === false) return storage;
-          return zfsPool !== null && (await probe.hasPoolFailed(name, zfsPool)) ? storage : null;
+        usedStorages.map(async (row) => {
+          const hasPoolFailed = await probe.hasPoolFailed(row);
+          const isInactive =
+            hasPoolFailed ||
+            (isTarget && !row.available && (await probe.isStorageActive(name, row.storage)) === false);
+          return isInactive ? { name: row.storage, available: false, hasPoolFailed } : null;
         }),
       ),
     ],
   );
   const live = toPlacementNode(measuredFacts, name, cacheBytes);
-  const storages = live.storages?.map((storage) =>
-    inactiveStorages.includes(storage.name) ? { ...storage, available: false } : storage,
-  );
+  const storages = live.storages?.map((storage) => ({
+    ...storage,
+    ...inactiveStorages.find((inactive) => inactive?.name === storage.name),
+  }));
   return withState(
     { ...live, storages: storages ?? null, bridges: null, ...bridges, cpu, newestMachineVersion },
     node,
   );
 }
 
-function withState(node: PlacementNode, { online, maintenance }: NodeFacts): PlacementNode {
-  return { ...node, isOnline: online, isInMaintenance: maintenance };
+function withState(node: PlacementNode, { online, maintenance, uptimeSeconds }: NodeFacts): PlacementNode {
+  return { ...node, isOnline: online, isInMaintenance: maintenance, uptimeSeconds };
 }
 
 function withMappings(

@@ -11,8 +11,14 @@ export interface CheckedTarget {
 }
 
 /** Missing information on these topics can leave a guest stopped on the target, or harm the guests there. */
-const riskyTopics: ReadonlySet<PlacementTopic> = new Set([
-  ...(['config', 'storageState', 'storageSpace', 'device', 'cpu', 'memory'] as const),
+const riskyTopics: ReadonlySet<PlacementTopic> = new Set<PlacementTopic>([
+  'config',
+  'storageState',
+  'storageSpace',
+  'replicationJob',
+  'device',
+  'cpu',
+  'memory',
 ]);
 
 /** Returns whether a finding is a risk that only the user may accept. */

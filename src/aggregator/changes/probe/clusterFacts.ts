@@ -57,6 +57,8 @@ export interface StorageFacts {
   readonly sparse: boolean;
   /** The local ZFS pool that holds it; `null` for other types, or when not reported. */
   readonly zfsPool: string | null;
+  /** Its LVM thin pool as `vg/lv`, if that reports no usage, as a failed one does. */
+  readonly emptyThinPool?: string;
   readonly shared: boolean;
   /** Content types, such as `images` and `rootdir`; empty when not reported. */
   readonly content: readonly string[];
@@ -148,6 +150,10 @@ export function toClusterFacts({
       sparse: configs.get(row.storage)?.sparse === true,
       // `pool` names a dataset, such as `rpool/data`.
       zfsPool: row.plugintype === 'zfspool' ? (configs.get(row.storage)?.pool?.split('/')[0] ?? null) : null,
+      ...(row.plugintype === 'lvmthin' &&
+        row.disk === 0 && {
+          emptyThinPool: `${configs.get(row.storage)?.vgname}/${configs.get(row.storage)?.thinpool}`,
+        }),
       freeBytes:
         row.maxdisk === null || row.maxdisk === 0 || row.disk === null ? null : row.maxdisk - row.disk,
       shared: row.shared === true,

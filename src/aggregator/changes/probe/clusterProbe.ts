@@ -14,6 +14,7 @@ import { zfsCacheBytesOf } from '../../../pve/nodeDisks.ts';
 import type { PvePermissions } from '../../../pve/permissions.ts';
 import { isMigratedToRules, isNotImplemented } from '../../../pve/pveClient.ts';
 import type { StorageRecord } from '../../../pve/storageRecords.ts';
+import { hasThinPoolFailed } from '../../../pve/storageRecords.ts';
 import { readVolumeReferences, type VolumeReference } from '../../../pve/volumeReferences.ts';
 import {
   type NodeBridges,
@@ -330,12 +331,29 @@ export class ClusterProbe {
     });
   }
 
-  /** Returns whether a ZFS pool of a node is known to have stopped working. */
-  async hasPoolFailed(node: string, pool: string): Promise<boolean> {
+  /** Returns whether the ZFS pool or thin pool of a storage is known to have stopped working. */
+  async hasPoolFailed({ node, zfsPool, emptyThinPool }: StorageFacts): Promise<boolean> {
+    if (emptyThinPool !== undefined) {
+      const thin = await this.#memoize(`thin pools ${node}`, () =>
+        orNull(pveApi.thinPools.read(this.#api, { node })),
+      );
+      return (
+        thin?.rows.some((row) => `${row.vg}/${row.lv}` === emptyThinPool && hasThinPoolFailed(row)) === true
+      );
+    }
+    if (zfsPool === null) return false;
     const pools = await this.#memoize(`pools ${node}`, () =>
       orNull(pveApi.zfsPools.read(this.#api, { node })),
     );
-    return zfsPoolCondition(pools?.rows.find(({ name }) => name === pool)?.health ?? null) === 'failed';
+    return zfsPoolCondition(pools?.rows.find(({ name }) => name === zfsPool)?.health ?? null) === 'failed';
+  }
+
+  /** Returns whether a node is known to have a VM's volume. */
+  async hasVolume(node: string, storage: string, volume: string): Promise<boolean> {
+    const list = await this.#memoize(`images ${node} ${storage}`, () =>
+      orNull(pveApi.storageContent.read(this.#api, { node, storage, content: 'images' })),
+    );
+    return list?.rows.some(({ volid }) => volid === volume) === true;
   }
 
   /** Returns the replicas of a guest on a node; `null` when they cannot be read. */

@@ -6,7 +6,7 @@ import type {
   Datastore,
 } from '../../../contract/model/storage/backupServer.ts';
 import type { UsageLevels } from '../../../contract/model/thresholds.ts';
-import { usageLevel } from '../../../contract/model/usageLevel.ts';
+import { diskUsageRatio, usageLevel } from '../../../contract/model/usageLevel.ts';
 import { backupServerMessages as messages } from './backupServerMessages.ts';
 import { type BackupTopology, type Place, type Server, type SyncRoute, wasListed } from './backupTopology.ts';
 import { isSyncWaiting, mayFindOff, type SyncComparison } from './missingCopies.ts';
@@ -109,6 +109,7 @@ function describeDatastore(
     reason,
     usedRatio,
     usageLevel: usageLevel(usedRatio, levels),
+    ...describeCache(datastore, levels),
     totalBytes,
     fullAtMs,
     listedAtMs,
@@ -119,6 +120,20 @@ function describeDatastore(
       )
       .map(([path]) => path)
       .sort(compareNatural),
+  };
+}
+
+/** A cache is meant to be well used, so it gets only a warning, at the higher threshold. */
+function describeCache(
+  { backend, fileSystem }: DatastoreState,
+  { warning, critical }: UsageLevels,
+): Partial<Pick<Datastore, 'cacheUsedRatio' | 'usageLevel'>> {
+  if (backend?.type !== 's3' || fileSystem === null) return {};
+  const { usedBytes, availableBytes } = fileSystem;
+  const cacheUsedRatio = diskUsageRatio(usedBytes, usedBytes + availableBytes) ?? 0;
+  return {
+    cacheUsedRatio,
+    usageLevel: usageLevel(cacheUsedRatio, { warning: critical ?? warning, critical: null }),
   };
 }
 

@@ -8,6 +8,7 @@ import { hasPbsPrivilege, type PbsPermissions } from '../../../pbs/pbsPermission
 import { parsePbsUpid } from '../../../pbs/pbsUpid.ts';
 import type { PveGet } from '../../../pve/api/reader.ts';
 import { backupServerMessages as messages } from './backupServerMessages.ts';
+import { estimateFullTime } from './estimateFullTime.ts';
 import { readBackends } from './readIdentity.ts';
 import {
   type DatastoreBackend,
@@ -53,7 +54,6 @@ export async function readDatastores(
     const usage = usages?.find(({ store }) => store === name);
     const backend = mergeBackend(type, backends?.get(name), before?.backend ?? null);
     const { total = null, used = null, avail = null, error = null } = usage ?? {};
-    const fullAtMs = (usage?.['estimated-full-date'] ?? 0) * 1000;
     const { head, pairs } = parsePropertyString(maintenance ?? '');
     const mode = maintenance === null ? null : (head ?? pairs.get('type') ?? 'offline');
     const datastore: DatastoreState = {
@@ -82,7 +82,7 @@ export async function readDatastores(
         backend?.type !== 's3' && {
           usedRatio: Math.floor((used / (used + avail)) * 100) / 100,
           totalBytes: used + avail,
-          fullAtMs: fullAtMs > context.now() ? fullAtMs : null,
+          fullAtMs: usage === undefined ? null : estimateFullTime(usage, context.now()),
         }),
     };
     if (mount === 'notmounted' || mode === 'unmount') result.push({ ...datastore, state: 'unplugged' });

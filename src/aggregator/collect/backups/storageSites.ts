@@ -59,7 +59,8 @@ export async function readStorageConfigs(
   return configs;
 }
 
-function toStorageConfig(record: StorageRecord): StorageConfig {
+/** Converts a storage's configuration to its location. */
+export function toStorageConfig(record: StorageRecord): StorageConfig {
   const { name, type, content, port, datastore, namespace, fingerprint, username } = record;
   const key = record['encryption-key'];
   const address = record.server ?? record.portal ?? record.monhost;

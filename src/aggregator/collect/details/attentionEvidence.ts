@@ -1,6 +1,7 @@
 import type { Clock } from '../../../base/clock.ts';
 import type { GuestCoverage } from '../../../contract/model/storage/backupCoverage.ts';
-import type { AttentionEvidence } from '../../../domain/attention/findAttention.ts';
+import type { AttentionEvidence, FillingDatastore } from '../../../domain/attention/findAttention.ts';
+import type { BackupServers } from '../backupServers/backupServers.ts';
 import type { UpdateStatusReader } from '../updates/updateStatusReader.ts';
 import type { FleetBackupReader } from './fleetBackups.ts';
 import type { StorageForecastReader } from './storageForecasts.ts';
@@ -12,6 +13,7 @@ export interface EvidenceSources {
   readonly backups: Pick<FleetBackupReader, 'read'>;
   readonly updates: Pick<UpdateStatusReader, 'read'>;
   readonly forecasts: Pick<StorageForecastReader, 'read'>;
+  readonly backupServers?: Pick<BackupServers, 'limitedTo' | 'usesOf'> | undefined;
   readonly clock: Clock;
 }
 
@@ -45,10 +47,25 @@ export class AttentionEvidenceReader {
     const [status] = updates.clusters;
     return {
       forecasts: forecasts.storages,
+      datastores: this.#fillingDatastores(key),
       coverage: coverage.guests,
       updates: status,
       isLoading: forecasts.isLoading || coverage.isLoading || status?.isLoading === true,
     };
+  }
+
+  #fillingDatastores(key: string): FillingDatastore[] {
+    const { backupServers } = this.#sources;
+    if (backupServers === undefined) return [];
+    return backupServers.limitedTo([key]).flatMap(({ name: server, datastores }) =>
+      datastores.flatMap(({ name, state, fullAtMs }) => {
+        if (fullAtMs === null || state === 'unplugged') return [];
+        const uses = backupServers
+          .usesOf(server)
+          .filter(({ cluster, place }) => cluster === key && place.store === name);
+        return { server, name, fullAtMs, storages: uses.map(({ config }) => config.name) };
+      }),
+    );
   }
 
   async #readCoverage(key: string, maxAgeMs: number): Promise<CachedCoverage> {

@@ -47,6 +47,7 @@ export async function readNodeDetail(
     try {
       const parsed = await part.read((path) => get(path, timeoutMs), name, {
         ...options,
+        correctedLife: diskHealth?.disks?.correctedLife,
         isSmartOff: diskHealth?.isSmartOff === true,
       });
       return parsed === null

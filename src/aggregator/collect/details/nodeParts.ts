@@ -7,7 +7,8 @@ import { pveApi } from '../../../pve/api/pveApi.ts';
 import type { PveGet } from '../../../pve/api/reader.ts';
 import type { PvePackage } from '../../../pve/nodeDetail.ts';
 import { isJournalCursor } from '../../../pve/nodeDetail.ts';
-import { lifeLeftOf, smartStatus } from '../../../pve/nodeDisks.ts';
+import { smartStatus } from '../../../pve/nodeDisks.ts';
+import { reportedLifeLeft } from '../../../pve/ssdWear.ts';
 import type { PveRows } from '../../../pve/values.ts';
 
 /** Defines the Proxmox request and the response parser for each section of a node's details. */
@@ -16,6 +17,8 @@ export interface NodePartOptions {
   readonly timeframe: LoadTimeframe;
   readonly lines: number;
   readonly isSmartOff?: boolean;
+  /** The remaining endurance by path, where it differs from Proxmox's figure. */
+  readonly correctedLife?: Readonly<Record<string, number | null>> | undefined;
 }
 
 interface ParsedPart<T> {
@@ -46,12 +49,12 @@ function splitWords(...texts: readonly (string | null)[]): string[] {
 
 function listPart<Row, T>(
   read: (...args: Parameters<NodePart<T>['read']>) => Promise<PveRows<Row>>,
-  convert: (row: Row) => T,
+  convert: (row: Row, options: NodePartOptions) => T,
 ): NodePart<T[]>['read'] {
-  return async (...args) => {
-    const { rows, dropped } = await read(...args);
+  return async (get, node, options) => {
+    const { rows, dropped } = await read(get, node, options);
     if (rows.length === 0 && dropped > 0) return null;
-    const data = rows.slice(0, maxNodeRows).map(convert);
+    const data = rows.slice(0, maxNodeRows).map((row) => convert(row, options));
     return { data, omittedRows: dropped + rows.length - data.length };
   };
 }
@@ -106,7 +109,7 @@ export const nodeParts: { readonly [Name in NodePartName]: NodePart<NodePartData
     privilege: 'Sys.Audit',
     read: listPart(
       (get, node, { isSmartOff }) => pveApi.disks.read(get, { node, skipsmart: isSmartOff ? 1 : undefined }),
-      (row) => ({
+      (row, { correctedLife = {} }) => ({
         path: truncate(row.devpath) ?? '',
         type: truncate(row.type),
         model: truncate(row.model),
@@ -118,7 +121,9 @@ export const nodeParts: { readonly [Name in NodePartName]: NodePart<NodePartData
           .slice(0, maxListItems),
         smart: smartStatus(row.health),
         smartText: truncate(row.health),
-        lifeLeftPercent: lifeLeftOf(row),
+        lifeLeftPercent: Object.hasOwn(correctedLife, row.devpath)
+          ? (correctedLife[row.devpath] ?? null)
+          : reportedLifeLeft(row.wearout),
       }),
     ),
   },

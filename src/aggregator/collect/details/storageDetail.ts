@@ -94,8 +94,9 @@ export async function readStorageHistory(
   node: string,
   storage: string,
   timeframe: LoadTimeframe,
+  cf: 'AVERAGE' | 'MAX' = 'AVERAGE',
 ): Promise<StoragePoint[]> {
-  const { rows } = await pveApi.storageLoad.read(get, { node, storage, timeframe, cf: 'AVERAGE' });
+  const { rows } = await pveApi.storageLoad.read(get, { node, storage, timeframe, cf });
   return rows.flatMap(({ time, used, total }) =>
     time === null ? [] : [{ timeSeconds: time, usedBytes: used, totalBytes: total }],
   );

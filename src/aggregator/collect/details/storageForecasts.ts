@@ -120,7 +120,7 @@ async function readForecast(
   const node = nodeForStorage(records, storage);
   if (node === undefined) return unknownForecast(detailReadMessages.storageNodesOffline());
   try {
-    return forecastStorage(await readStorageHistory(get, node, storage.name, 'month'), {
+    return forecastStorage(await readStorageHistory(get, node, storage.name, 'month', 'MAX'), {
       reservedBytes: storage.reservedBytes ?? 0,
       hasBackups: storage.content.includes('backup'),
       nowMs: clock.now(),

@@ -1,10 +1,8 @@
 import type { Clock } from '../../../base/clock.ts';
 import { waitWithTimeout } from '../../../base/waitWithTimeout.ts';
 import type { ReplicaEvidence } from '../../../domain/backups/restoreSources.ts';
-import { orNull } from '../../../http/orNull.ts';
-import { pveApi } from '../../../pve/api/pveApi.ts';
-import { hasPrivilege } from '../../../pve/permissions.ts';
 import type { MutableFleetCollector } from '../fleetCollector.ts';
+import { isReplicaStorage } from '../replicaVolumes.ts';
 
 const maxAgeMs = 30_000;
 const timeoutMs = 3_000;
@@ -20,33 +18,14 @@ export async function readReplicas(
 ): Promise<ReplicaEvidence[] | null> {
   const records = collector.records(cluster);
   const replication = collector.replication(cluster);
-  const client = collector.apiClient(cluster);
-  const permissions = collector.backups(cluster)?.permissions ?? null;
-  if (records === null || replication === null || client === null) return null;
+  if (records === null || replication === null) return null;
   if (records.clusters[0]?.mode === 'standalone') return [];
   await waitWithTimeout(replication.ensure(maxAgeMs), clock, timeoutMs);
   const { replicas, late } = replication.known;
   if (replicas === null) return null;
   const jobs = [...replicas].flatMap(([vmid, own]) => own.map((job) => ({ ...job, vmid })));
-  const targets = new Set(jobs.map(({ target }) => target));
-  const pools = records.storages.filter(
-    ({ type, node, unresponsiveNodes, maxBytes }) =>
-      type === 'zfspool' && targets.has(node ?? '') && unresponsiveNodes.length === 0 && maxBytes !== 0,
-  );
-  const content = new Map<string, ReadonlySet<string>>();
-  const listTarget = async (node: string): Promise<void> => {
-    for (const { id, name: storage } of pools.filter((pool) => pool.node === node)) {
-      const rows = await orNull(pveApi.storageContent.readAll(client.get, { node, storage }));
-      if (rows !== null) content.set(id, new Set(rows.map(({ volid }) => volid)));
-    }
-  };
-  if (records.clusters[0]?.freshness.error === null)
-    await waitWithTimeout(Promise.all([...targets].map(listTarget)), clock, timeoutMs);
-  // Proxmox silently omits the volumes that the token may not use.
-  const canSee = (storage: string, vmid: number): boolean =>
-    permissions !== null &&
-    (hasPrivilege(permissions, `/storage/${storage}`, 'Datastore.Allocate') ||
-      hasPrivilege(permissions, `/vms/${vmid}`, 'VM.Config.Disk'));
+  const pools = records.storages.filter(isReplicaStorage);
+  const isReachable = records.clusters[0]?.freshness.error === null;
   return jobs.map(({ vmid, jobId, target, isEnabled, isReported, failCount, lastSyncMs }) => ({
     vmid,
     node: target,
@@ -56,7 +35,10 @@ export async function readReplicas(
     volumes: new Map(
       pools
         .filter(({ node }) => node === target)
-        .map(({ id, name }) => [name, canSee(name, vmid) ? (content.get(id) ?? null) : null]),
+        .map(({ name }) => [
+          name,
+          isReachable ? (replication.volumesOf(vmid, target).get(name) ?? null) : null,
+        ]),
     ),
   }));
 }

@@ -9,6 +9,7 @@ import type { Ceph } from '../../../contract/model/storage/ceph.ts';
 import type { DiskHealth } from '../../../contract/model/storage/diskHealth.ts';
 import type { FailedBackup } from '../../../contract/model/storage/failedBackup.ts';
 import type { UnlistedObjects } from '../../../contract/model/unlistedObjects.ts';
+import type { PveThinPool } from '../../../pve/storageRecords.ts';
 import type { KnownLocalResources } from './localResourceRecords.ts';
 
 /** Types for the data that a cluster's records are built from, in addition to the polled Proxmox lists. */
@@ -54,8 +55,8 @@ export const emptyMetadata: KnownMetadata = {
 export interface KnownNodeDisks {
   readonly health: DiskHealth;
   readonly zfsCacheBytes: number | null;
-  /** The metadata usage of thin pools from 0 to 1, by storage name. */
-  readonly metadataRatios: ReadonlyMap<string, number>;
+  /** By storage name. */
+  readonly thinPools: ReadonlyMap<string, PveThinPool>;
   /** The names of the ZFS storages that reserve space for VM disks. */
   readonly thickStorages?: readonly string[];
   /** The unused space that is not available, by storage. A shared storage is read on only one of its nodes. */

@@ -1,6 +1,9 @@
 import { compareNatural } from '../../../base/text.ts';
+import type { ZfsPool } from '../../../contract/model/storage/diskHealth.ts';
 import type { ClusterStorage } from '../../../contract/model/storage/storage.ts';
+import { diskUsageRatio } from '../../../contract/model/usageLevel.ts';
 import type { PveStorageRow } from '../../../pve/clusterResources.ts';
+import { hasThinPoolFailed, type PveThinPool } from '../../../pve/storageRecords.ts';
 import type { RecordInputs } from './recordInputs.ts';
 
 /** Builds the storage records of a cluster from its per-node storage rows. */
@@ -55,17 +58,32 @@ function toStorage(id: string, cluster: string, rows: readonly PveStorageRow[]):
 export function withPoolState(storages: ClusterStorage[], disks: RecordInputs['disks']): ClusterStorage[] {
   return storages.map((storage) => {
     const known = storage.node === null ? undefined : disks?.get(storage.node);
-    const poolHealth =
-      known?.health.zfsPools?.find((pool) => pool.storages.includes(storage.name))?.health ?? null;
-    const metadataRatio = known?.metadataRatios.get(storage.name) ?? null;
+    const zfsPool = known?.health.zfsPools?.find((pool) => pool.storages.includes(storage.name));
+    const thinPool = known?.thinPools.get(storage.name);
     const [reservedBytes] = storage.nodes.flatMap(
       (node) => disks?.get(node)?.reservedBytes.get(storage.name) ?? [],
     );
     const isThick = storage.nodes.some((node) => disks?.get(node)?.thickStorages?.includes(storage.name));
     const configured = isThick ? { ...storage, isThick } : storage;
     const measured = reservedBytes ? { ...configured, reservedBytes } : configured;
-    return poolHealth === null && metadataRatio === null
-      ? measured
-      : { ...measured, poolHealth, metadataRatio };
+    if (thinPool !== undefined) return withThinPool(measured, thinPool);
+    return zfsPool === undefined ? measured : withZfsPool(measured, zfsPool);
   });
+}
+
+function withZfsPool(storage: ClusterStorage, { name, health, usedRatio = 0 }: ZfsPool): ClusterStorage {
+  const located = { ...storage, zfsPool: name, poolHealth: health };
+  return usedRatio > (storage.usedRatio ?? 1) ? { ...located, poolUsedRatio: usedRatio } : located;
+}
+
+function withThinPool(storage: ClusterStorage, pool: PveThinPool): ClusterStorage {
+  if (hasThinPoolFailed(pool)) return { ...storage, usedRatio: null, hasThinPoolFailed: true };
+  const { metadata_size: size, metadata_used: used } = pool;
+  // A failed pool reports no usage, so a drop to zero counts only when the pool has been read again.
+  const isUnconfirmed = storage.usedRatio === 0 && (diskUsageRatio(pool.used, pool.lv_size) ?? 0) > 0.01;
+  return {
+    ...storage,
+    usedRatio: isUnconfirmed ? null : storage.usedRatio,
+    metadataRatio: size && used ? Math.round((used / size) * 100) / 100 : null,
+  };
 }

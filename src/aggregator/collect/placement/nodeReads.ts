@@ -12,6 +12,7 @@ import { orNull } from '../../../http/orNull.ts';
 import { pveApi } from '../../../pve/api/pveApi.ts';
 import type { PveSource } from '../../../pve/api/reader.ts';
 import type { PveNodeStorage } from '../../../pve/storageRecords.ts';
+import { toReplica } from '../replicationState.ts';
 
 /**
  * Reads the bridges, CPUs, QEMU versions, storages and device mappings of nodes, for the background cache and for live checks. Each
@@ -81,15 +82,11 @@ export async function readReplicaStates(
   const states = await orNull(pveApi.replicationStates.readAll(get, { node }));
   if (states === null) return null;
   const byVmid = new Map<number, Replica[]>();
-  for (const { id, guest, target, disable, last_sync: lastSyncSeconds, fail_count: failCount } of states) {
-    // Proxmox uses zero for "never".
-    const sync = {
-      isReported: lastSyncSeconds !== null,
-      lastSyncMs: lastSyncSeconds ? lastSyncSeconds * 1000 : null,
-    };
-    const replica = { jobId: id, target, isEnabled: disable !== true, failCount, ...sync };
-    byVmid.set(guest, [...(byVmid.get(guest) ?? []), replica]);
-  }
+  const isSyncing = states.some(({ pid }) => pid !== null);
+  const clock = isSyncing ? await orNull(pveApi.nodeTime.read(get, { node })) : null;
+  const nowMs = clock?.time ? clock.time * 1000 : null;
+  for (const state of states)
+    byVmid.set(state.guest, [...(byVmid.get(state.guest) ?? []), toReplica(state, nowMs)]);
   return byVmid;
 }
 

@@ -48,13 +48,18 @@ export const datastoreSchema = z.object({
   state: openEnum(['ok', 'readOnly', 'maintenance', 'unplugged', 'failed']),
   reason: lenientText.describe('Why it cannot be read.'),
   usedRatio: lenientNumber.describe('The usage of its file system from 0 to 1. `null` for S3.'),
+  cacheUsedRatio: z
+    .number()
+    .optional()
+    .catch(undefined)
+    .describe('The usage of the local cache of an S3 datastore from 0 to 1.'),
   usageLevel: z
     .enum(['warning', 'critical'])
     .nullable()
     .catch(null)
     .describe('The threshold that it has reached.'),
   totalBytes: lenientNumber,
-  fullAtMs: lenientNumber.describe("The server's own estimate of when it will be full."),
+  fullAtMs: lenientNumber.describe('When it is expected to be full.'),
   listedAtMs: lenientNumber.describe('When its backups were last listed.'),
   snapshotCount: lenientNumber,
   damagedGroups: z.array(z.string()).catch([]).describe('The groups with a backup that failed verification.'),

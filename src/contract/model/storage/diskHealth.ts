@@ -7,6 +7,42 @@ export const zfsPoolSchema = z.object({
   name: z.string(),
   health: lenientText.describe('The state that ZFS reports: `ONLINE`, `DEGRADED`, `FAULTED`, `SUSPENDED`, …'),
   storages: z.array(z.string()).catch([]).describe('The names of the storages in this pool.'),
+  usedRatio: z
+    .number()
+    .optional()
+    .catch(undefined)
+    .describe('The allocated space from 0 to 1, including datasets that are not storages.'),
+  freeBytes: z
+    .number()
+    .optional()
+    .catch(undefined)
+    .describe('The unallocated space including parity, rounded to three digits.'),
+  isSystemPool: z
+    .boolean()
+    .optional()
+    .catch(undefined)
+    .describe("Present if it holds the node's root file system."),
+  redundancy: z
+    .number()
+    .optional()
+    .catch(undefined)
+    .describe('How many more devices can fail, whichever they are, without a loss of data.'),
+  isRedundancyReduced: z
+    .boolean()
+    .optional()
+    .catch(undefined)
+    .describe('Present if a device with data has failed, and no other has taken over.'),
+  resilverPercent: z.number().optional().catch(undefined).describe('The progress of a running resilver.'),
+  isRecovering: z
+    .boolean()
+    .optional()
+    .catch(undefined)
+    .describe('Present during a resilver that follows a failure.'),
+  missingSinceMs: z
+    .number()
+    .optional()
+    .catch(undefined)
+    .describe('When the node stopped listing a pool that had a problem. Its `health` is then `UNAVAIL`.'),
   dataErrors: z
     .string()
     .optional()
@@ -40,14 +76,24 @@ export type ZfsPool = z.infer<typeof zfsPoolSchema>;
 /** A disk that failed its SMART check or is worn out. */
 export const flaggedDiskSchema = z.object({
   path: z.string().describe('`/dev/sda`.'),
+  alarmKey: z
+    .string()
+    .optional()
+    .catch(undefined)
+    .describe('Identifies its alarms instead of `path`, after the disks were renamed.'),
   model: lenientText.describe('The disk model.'),
   serial: lenientText.describe('Its serial number.'),
   smartFailure: lenientText.describe(
-    "SMART's verdict if the disk failed the check, such as `FAILED!`, or its number of unreadable sectors. Otherwise `null`.",
+    "SMART's verdict if the disk failed the check, such as `FAILED!`, or its number of bad sectors or media errors. Otherwise `null`.",
   ),
   lifeLeftPercent: lenientNumber.describe('The remaining write endurance of an SSD, from 0 to 100.'),
 });
 export type FlaggedDisk = z.infer<typeof flaggedDiskSchema>;
+
+/** Returns the part of an alarm's ID that identifies a disk. */
+export function alarmKeyOf({ alarmKey, path }: FlaggedDisk): string {
+  return alarmKey ?? path;
+}
 
 export const diskHealthSchema = z.object({
   zfsPools: z
@@ -65,6 +111,13 @@ export const diskHealthSchema = z.object({
       minLifeLeftPercent: lenientNumber.describe(
         'The lowest remaining write endurance of any SSD, from 0 to 100.',
       ),
+      correctedLife: z
+        .record(z.string(), z.number().nullable())
+        .optional()
+        .catch(undefined)
+        .describe(
+          "The remaining endurance by path, where the disk's attributes do not confirm the figure from Proxmox.",
+        ),
       flagged: lenientRows(flaggedDiskSchema).describe('The disks that need attention.'),
     })
     .nullable()
@@ -86,6 +139,11 @@ export const diskHealthSchema = z.object({
   ).describe('The parts whose last read failed, with the reason. Their previous values are kept.'),
 });
 export type DiskHealth = z.infer<typeof diskHealthSchema>;
+
+/** Whether the first read of a node's ZFS pools has yet to end. */
+export function arePoolsPending(health: DiskHealth | null | undefined): boolean {
+  return health?.zfsPools == null && !health?.readErrors.some(({ part }) => part === 'zfsPools');
+}
 
 /** An SSD counts as worn out when this much of its write endurance is left, or less. */
 export const wornOutPercent = 10;

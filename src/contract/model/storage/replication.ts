@@ -19,6 +19,22 @@ export const replicaSchema = z.object({
       'offline. `null` if no sync has completed, or if the state is not reported.',
   ),
   failCount: lenientNumber.describe('The number of consecutive failures.'),
+  error: z.string().optional().catch(undefined).describe('The error of the latest attempt, if it failed.'),
+  isStalled: z
+    .boolean()
+    .optional()
+    .catch(undefined)
+    .describe('Present if a sync has been running for too long.'),
+  isBeingRemoved: z
+    .boolean()
+    .optional()
+    .catch(undefined)
+    .describe('Present if the job is marked for removal.'),
+  hasVolumes: z
+    .record(z.string(), z.boolean())
+    .optional()
+    .catch(undefined)
+    .describe('Whether the target has disks of the guest, for each storage that could be listed.'),
 });
 export type Replica = z.infer<typeof replicaSchema>;
 

@@ -38,8 +38,23 @@ export const clusterStorageSchema = z.object({
     .catch(undefined)
     .describe('Set for a ZFS storage without `sparse`, which reserves the full size of VM disks.'),
   poolHealth: lenientText.describe(
-    "The state of the storage's ZFS pool, such as `DEGRADED`. `null` for other types, and if it is unknown.",
+    "The state of the storage's ZFS pool, such as `DEGRADED`. `null` without one, and if it is unknown.",
   ),
+  zfsPool: z
+    .string()
+    .optional()
+    .catch(undefined)
+    .describe('The ZFS pool that holds it, also for a directory.'),
+  poolUsedRatio: z
+    .number()
+    .optional()
+    .catch(undefined)
+    .describe('The usage of that whole pool from 0 to 1, if it is higher than `usedRatio`.'),
+  hasThinPoolFailed: z
+    .boolean()
+    .optional()
+    .catch(undefined)
+    .describe('Present if its LVM thin pool has failed.'),
   metadataRatio: lenientNumber.describe(
     'The metadata usage of an LVM thin pool from 0 to 1. `null` for other types, and if it is unknown.',
   ),

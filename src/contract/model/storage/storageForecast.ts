@@ -4,7 +4,7 @@ import { lenientNumber, lenientText, openEnum } from '../../lenient.ts';
 /** A storage's trend over the last month. */
 export const storageForecastSchema = z.object({
   trend: openEnum(['growing', 'stable', 'shrinking', 'tooLittleHistory']).describe(
-    '`tooLittleHistory`: a forecast needs three weeks of recent history. `unknown`: the history could not be read.',
+    '`tooLittleHistory`: a forecast needs three weeks of recent history, or five days of growth. `unknown`: the history could not be read.',
   ),
   bytesPerDay: lenientNumber.describe('The change per day. `null` unless it is growing or shrinking.'),
   daysLeft: lenientNumber.describe('The days until it is full. `null` unless that is within a year.'),

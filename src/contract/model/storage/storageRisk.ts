@@ -6,9 +6,22 @@ import { zfsPoolCondition } from './zfsPoolCondition.ts';
 
 /** Determines whether a storage puts guests at risk. */
 
+/**
+ * Returns the usage that thresholds apply to. The size of a ZFS storage is its own data plus the pool's free space, so
+ * its own usage can stay low while other datasets fill the pool.
+ */
+export function fullnessOf({ usedRatio, poolUsedRatio }: ClusterStorage): number | null {
+  return poolUsedRatio ?? usedRatio;
+}
+
+/** Returns whether the ZFS pool or thin pool of a storage serves no I/O. */
+export function hasFailedPool({ poolHealth, hasThinPoolFailed }: ClusterStorage): boolean {
+  return hasThinPoolFailed === true || zfsPoolCondition(poolHealth) === 'failed';
+}
+
 /** Returns whether a storage is nearly full. Returns `false` if its usage was not reported. */
-export function isNearlyFull({ usedRatio, levels }: ClusterStorage, thresholds: Thresholds): boolean {
-  return usageLevel(usedRatio, levelsOf({ levels }, 'storage', thresholds)) !== null;
+export function isNearlyFull(storage: ClusterStorage, thresholds: Thresholds): boolean {
+  return usageLevel(fullnessOf(storage), levelsOf(storage, 'storage', thresholds)) !== null;
 }
 
 /** Returns whether a storage can hold guest disks. That is assumed if its content types were not reported. */
@@ -28,15 +41,11 @@ export function guestsAtRiskWhenFull(storage: ClusterStorage): 'all' | 'containe
 }
 
 /** Returns whether the ZFS pool of a storage is unhealthy, or the metadata of its thin pool is nearly full. */
-export function hasPoolProblem(
-  { poolHealth, metadataRatio, levels }: ClusterStorage,
-  thresholds: Thresholds,
-): boolean {
-  const condition = zfsPoolCondition(poolHealth);
+export function hasPoolProblem(storage: ClusterStorage, thresholds: Thresholds): boolean {
   return (
-    condition === 'degraded' ||
-    condition === 'failed' ||
-    usageLevel(metadataRatio, levelsOf({ levels }, 'metadata', thresholds)) !== null
+    zfsPoolCondition(storage.poolHealth) === 'degraded' ||
+    hasFailedPool(storage) ||
+    usageLevel(storage.metadataRatio, levelsOf(storage, 'metadata', thresholds)) !== null
   );
 }
 

@@ -1,3 +1,4 @@
+import { isLimitedByPool } from '../rules/fullPools.ts';
 import { guestDown, guestInputs, wasChecked } from './commonProperties.ts';
 import type { AlarmKindDefinitions } from './kindDefinition.ts';
 
@@ -64,7 +65,9 @@ export const guestKinds = {
     outageRole: 'independent',
     inputs: {
       sections: ['status', 'resources'],
-      isKnown: (context, recordId) => wasChecked(context, 'guestDisks', recordId),
+      isKnown: (context, recordId) =>
+        wasChecked(context, 'guestDisks', recordId) &&
+        !isLimitedByPool(context.source, context.clusterId, recordId ?? ''),
     },
     escalates: true,
     isUrgentWarning: true,

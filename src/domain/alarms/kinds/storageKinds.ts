@@ -1,8 +1,14 @@
 import type { DiskHealth } from '../../../contract/model/storage/diskHealth.ts';
+import { alarmKeyOf, arePoolsPending } from '../../../contract/model/storage/diskHealth.ts';
+import {
+  countDangerousFailures,
+  zfsPoolCondition,
+} from '../../../contract/model/storage/zfsPoolCondition.ts';
 import { systemDiskLevel } from '../../model/systemDisk.ts';
 import { isProblemTone } from '../../states/states.ts';
+import { groupFullStorages } from '../rules/fullPools.ts';
 import { guestInputs, wasChecked } from './commonProperties.ts';
-import type { AlarmInputs, AlarmKindDefinitions } from './kindDefinition.ts';
+import type { AlarmInputs, AlarmKindDefinitions, InputContext } from './kindDefinition.ts';
 
 const storageProblem = {
   isUrgentWarning: true,
@@ -20,18 +26,45 @@ function diskInputs(isRead: (health: DiskHealth, topic?: string) => boolean): Al
   };
 }
 
+/** @param topic the pool's name. The alarm about a further failure adds `/` and the number of failed devices. */
+function showsPoolState({ zfsPools }: DiskHealth, topic = ''): boolean {
+  const [name, count] = topic.split('/');
+  const pool = zfsPools?.find((other) => other.name === name);
+  if (pool === undefined) return zfsPools !== null;
+  const condition = zfsPoolCondition(pool.health);
+  if (pool.detailsError !== undefined || condition === 'unknown') return false;
+  if (count === undefined) return true;
+  return condition !== 'failed' && !pool.isRecovering && countDangerousFailures(pool) < Number(count);
+}
+
+/** Whether a storage's figures are conclusive only once its pool has been read. */
+function awaitsPool({ source, clusterId }: InputContext, recordId: string | null): boolean {
+  const storage = source.storage(recordId ?? '');
+  if (storage?.node == null) return false;
+  if (storage.type === 'lvmthin') return storage.usedRatio === 0 && storage.metadataRatio === null;
+  const node = source.node(source.nodeId(clusterId, storage.node));
+  return (storage.type === 'zfspool' || storage.type === 'dir') && arePoolsPending(node?.diskHealth);
+}
+
+/** Whether a storage is still full, although the alarm of another one in its pool has replaced its own. */
+function isInFullPool({ source, clusterId }: InputContext, recordId: string | null): boolean {
+  return groupFullStorages(source, clusterId).some((group) =>
+    group.slice(1).some(({ id }) => id === recordId),
+  );
+}
+
 /** The kinds of alarms about storages, pools and disks. */
 export const storageKinds = {
   zfsPoolUnhealthy: {
     name: 'ZFS pool unhealthy',
     shortLabel: 'ZFS unhealthy',
     description:
-      'A ZFS pool is `DEGRADED`, has a failed device or uses a spare (warning). It is critical if more devices are failing than the pool can lose, or the pool is `FAULTED`, `UNAVAIL`, `SUSPENDED`, `REMOVED` or `OFFLINE`.',
+      'A ZFS pool is `DEGRADED`, has a failed device, uses a spare or is resilvering after a failure (warning). Each further failed device raises another warning. It is critical if more devices are failing than the pool can lose, or the pool is `FAULTED`, `UNAVAIL`, `SUSPENDED`, `REMOVED` or `OFFLINE`, or vanishes while it has a problem.',
     severities: ['warning', 'critical'],
     area: 'storage',
     order: 150,
     outageRole: 'independent',
-    inputs: diskInputs(({ zfsPools }) => zfsPools !== null),
+    inputs: diskInputs(showsPoolState),
     ...storageProblem,
     escalates: true,
   },
@@ -53,14 +86,18 @@ export const storageKinds = {
   storageFull: {
     name: 'Storage full',
     shortLabel: 'Storage {percent} full',
-    description: 'A storage is above a threshold.',
+    description:
+      'A storage or its ZFS pool is above a threshold. The storages of a full pool share one alarm.',
     severities: ['warning', 'critical'],
     area: 'storage',
     order: 170,
     outageRole: 'independent',
     inputs: {
       ...guestInputs,
-      isKnown: ({ source }, recordId) => source.storage(recordId ?? '')?.usedRatio !== null,
+      isKnown: (context, recordId) =>
+        context.source.storage(recordId ?? '')?.usedRatio !== null &&
+        !awaitsPool(context, recordId) &&
+        !isInFullPool(context, recordId),
     },
     escalates: true,
     isUrgentWarning: true,
@@ -69,7 +106,7 @@ export const storageKinds = {
   storageUnavailable: {
     name: 'Storage offline',
     description:
-      'A storage is unavailable on an online node. It is critical if a guest that is running there has a disk on it.',
+      'A storage is unavailable on an online node, or its thin pool has failed. It is critical if a guest that is running there has a disk on it.',
     severities: ['warning', 'critical'],
     area: 'storage',
     order: 230,
@@ -77,11 +114,16 @@ export const storageKinds = {
     // While the storage has any problem and an online node does not report it, it may still be unavailable.
     inputs: {
       ...guestInputs,
-      isKnown: ({ source, clusterId }, recordId) =>
-        !isProblemTone(source.health(recordId ?? '')?.state.tone ?? 'neutral') ||
-        source
-          .storage(recordId ?? '')
-          ?.unresponsiveNodes.every((node) => source.isOffline(clusterId, node)) !== false,
+      isKnown: (context, recordId) => {
+        const { source, clusterId } = context;
+        if (awaitsPool(context, recordId)) return false;
+        return (
+          !isProblemTone(source.health(recordId ?? '')?.state.tone ?? 'neutral') ||
+          source
+            .storage(recordId ?? '')
+            ?.unresponsiveNodes.every((node) => source.isOffline(clusterId, node)) !== false
+        );
+      },
     },
     isUrgentWarning: true,
     notification: { kind: 'capacity', settleMs: 15_000 },
@@ -105,7 +147,8 @@ export const storageKinds = {
   },
   diskFailing: {
     name: 'Disk failing',
-    description: 'A disk fails its SMART check, or has at least two unreadable (pending) sectors.',
+    description:
+      'A disk fails its SMART check, or has at least 2 unreadable (pending) sectors, 100 reallocated sectors or 10 NVMe media errors.',
     severities: ['warning'],
     area: 'storage',
     order: 420,
@@ -121,7 +164,10 @@ export const storageKinds = {
     area: 'storage',
     order: 430,
     outageRole: 'independent',
-    inputs: diskInputs(({ disks }) => disks !== null),
+    inputs: diskInputs(
+      ({ disks }, key) =>
+        disks?.flagged.every((disk) => alarmKeyOf(disk) !== key || disk.smartFailure === null) === true,
+    ),
     isRisk: true,
     notification: storageProblem.notification,
   },
@@ -137,7 +183,7 @@ export const storageKinds = {
       const pool = zfsPools?.find((other) => other.name === name);
       return pool === undefined
         ? zfsPools !== null
-        : pool.health === 'ONLINE' && pool.detailsError === undefined;
+        : pool.health === 'ONLINE' && !pool.isRedundancyReduced && pool.detailsError === undefined;
     }),
     ...storageProblem,
     escalates: true,

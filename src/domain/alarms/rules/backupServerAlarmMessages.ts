@@ -20,7 +20,9 @@ export const backupServerAlarmMessages = defineMessages('backupServerAlarm', {
 
   full: 'Datastore {datastore} on {server} is {percent} full',
   fullExplanation: 'Backups and syncs to it will fail when it is full.',
-  fullEstimate: 'The server estimates that this will happen on {date}.',
+  fullEstimate: 'At its current growth, this will happen on {date}.',
+  cacheFull: 'The cache of S3 datastore {datastore} on {server} is {percent} full',
+  cacheFullNextStep: 'Extend the disk of the cache, or remove other data from it.',
   fullNextStep: 'Prune old backups and run a garbage collection, or add space.',
   failed: 'Datastore {datastore} on {server} cannot be read',
   failedNextStep: 'Check the disks and mounts of the backup server.',

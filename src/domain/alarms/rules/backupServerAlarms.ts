@@ -100,10 +100,17 @@ export function backupServerAlarms(server: BackupServer): BackupServerAlarm[] {
 type DatastoreParams = Readonly<Record<'server' | 'datastore', string>>;
 
 function fullDetails(
-  { usedRatio, fullAtMs }: Datastore,
+  { usedRatio, cacheUsedRatio, fullAtMs }: Datastore,
   params: DatastoreParams,
   severity: 'warning' | 'critical',
 ): Details {
+  if (cacheUsedRatio !== undefined)
+    return {
+      severity,
+      summary: messages.cacheFull({ ...params, percent: formatPercent(cacheUsedRatio) }),
+      explanation: messages.fullExplanation(),
+      nextStep: messages.cacheFullNextStep(),
+    };
   return {
     severity,
     summary: messages.full({ ...params, percent: formatPercent(usedRatio ?? 0) }),

@@ -14,6 +14,11 @@ export const capacityAlarmMessages = defineMessages('capacityAlarm', {
     'Enable the storage in Proxmox (Datacenter > Storage). If it is enabled only for its backups, list it under intentionallyOff in the configuration.',
   containersNotReserved:
     'ZFS reserves no space for containers, so they will get write errors when the storage is full.',
+  inPool:
+    '{count:Storage|Storages} {storages} {count:shares|share} the free space of ZFS pool {pool} with its other datasets and snapshots.',
+  systemInPool: "The node's system is in the same pool, so tasks and logins will also fail when it is full.",
+  poolNextStep:
+    'Run "zfs list -r -o space {pool}" on the node to see which datasets and snapshots use the space. Remove some, or extend the pool or quota.',
   backupsAtRisk: 'backups at risk',
   newDisksAtRisk: 'new disks may not fit',
   writesAtRisk: 'writes at risk',

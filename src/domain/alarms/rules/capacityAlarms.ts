@@ -1,9 +1,10 @@
-import { formatPercent } from '../../../base/format.ts';
+import { formatNameList, formatPercent } from '../../../base/format.ts';
 import { compareNatural, joinSentences } from '../../../base/text.ts';
 import type { ClusterNode } from '../../../contract/model/node.ts';
 import { hasUnknownZfsCache, usedMemoryBytes } from '../../../contract/model/nodeMemory.ts';
 import type { ClusterStorage } from '../../../contract/model/storage/storage.ts';
 import {
+  fullnessOf,
   guestsAtRiskWhenFull,
   isPreallocated,
   mayHoldDisks,
@@ -15,11 +16,13 @@ import { isNodeOffline } from '../../states/nodeStates.ts';
 import type { StateLabel } from '../../states/states.ts';
 import { nameText, storageLabel } from '../../text/labels.ts';
 import { drainButton, operationButton } from '../../text/operationButtons.ts';
-import { type Alarm, type AlarmGuest, clusterAlarm, fieldsFromState } from '../alarm.ts';
+import { type Alarm, type AlarmDetails, type AlarmGuest, clusterAlarm, fieldsFromState } from '../alarm.ts';
 import type { AlarmContext } from '../alarmContext.ts';
 import { alarmMessages } from '../alarmMessages.ts';
 import { capacityAlarmMessages as messages } from './capacityAlarmMessages.ts';
+import { diskAlarmMessages } from './diskAlarmMessages.ts';
 import { expectedGuests } from './expectedGuests.ts';
+import { groupFullStorages, sharesSystemPool } from './fullPools.ts';
 import { describeStorageUsers, runningGuestsOn } from './storageUsers.ts';
 
 /** The alarm rules for storage capacity and availability, and for node memory and CPU usage. */
@@ -28,37 +31,51 @@ import { describeStorageUsers, runningGuestsOn } from './storageUsers.ts';
 export function storageAlarms(input: AlarmContext): Alarm[] {
   const { source, entry } = input;
   const ids = [...source.index(entry.id).problems].filter((id) => id.startsWith('storage:'));
-  return ids.sort(compareNatural).flatMap((id) => {
+  const full = groupFullStorages(source, entry.id).map(([{ id, storage, state }, ...others]) =>
+    storageAlarm(
+      input,
+      id,
+      storage,
+      'storageFull',
+      state,
+      others.map((other) => other.storage),
+    ),
+  );
+  const unavailable = ids.sort(compareNatural).flatMap((id) => {
     const storage = source.storage(id);
-    const { full = null, unavailable = null } = source.health(id)?.storageProblems ?? {};
-    if (storage === undefined) return [];
-    return [
-      ...(full === null ? [] : [storageAlarm(input, id, storage, 'storageFull', full)]),
-      ...(unavailable === null ? [] : [storageAlarm(input, id, storage, 'storageUnavailable', unavailable)]),
-    ];
+    const state = source.health(id)?.storageProblems?.unavailable;
+    return storage === undefined || state == null
+      ? []
+      : storageAlarm(input, id, storage, 'storageUnavailable', state);
   });
+  return [...full, ...unavailable];
 }
 
+/** @param others the storages that are full because they are in the same pool. */
 function storageAlarm(
   input: AlarmContext,
   id: string,
   storage: ClusterStorage,
   kind: 'storageFull' | 'storageUnavailable',
   state: StateView,
+  others: readonly ClusterStorage[] = [],
 ): Alarm {
   const isFull = kind === 'storageFull';
-  const nodes = isFull ? storage.nodes : storage.unresponsiveNodes;
-  const atRisk = isFull ? guestsAtRiskWhenFull(storage) : 'all';
+  const nodes = isFull || storage.hasThinPoolFailed ? storage.nodes : storage.unresponsiveNodes;
+  const withDisks = [storage, ...others].filter(mayHoldDisks);
+  const isAnyThin = withDisks.some((member) => !isPreallocated(member));
+  const atRisk = isFull && !isAnyThin ? guestsAtRiskWhenFull(storage) : 'all';
   const { guests, unknownCount } = runningGuestsOn(
     input,
-    mayHoldDisks(storage) && atRisk !== 'none' ? nodes : [],
-    [storage.name],
+    withDisks.length > 0 && atRisk !== 'none' ? nodes : [],
+    withDisks.map(({ name }) => name),
     atRisk === 'containers' ? 'lxc' : undefined,
   );
-  const level = usageLevel(storage.usedRatio, levelsOf(storage, 'storage', input.entry.record.thresholds));
+  const level = usageLevel(fullnessOf(storage), levelsOf(storage, 'storage', input.entry.record.thresholds));
   const isCritical = state.tone === 'fail' || (guests.length > 0 && (!isFull || level === 'critical'));
   const cause =
     atRisk === 'containers' && guests.length > 0 ? messages.containersNotReserved() : state.explanation;
+  const explanation = joinSentences(cause, ...describeStorageUsers(guests.length, unknownCount));
   const node = input.source.node(input.source.nodeId(input.entry.id, storage.node ?? ''));
   return clusterAlarm(input.entry, {
     kind,
@@ -68,8 +85,10 @@ function storageAlarm(
     subject: messages.storage({ storage: storageLabel(storage) }),
     condition: storageCondition(state),
     impact: storageImpact(storage, isFull, isCritical, guests.length, unknownCount),
-    explanation: [cause, ...describeStorageUsers(guests.length, unknownCount)].join(' '),
+    explanation,
+    ...(isFull && poolTexts(storage, others, node, explanation)),
     ...(isFull &&
+      storage.zfsPool === undefined &&
       node !== undefined &&
       isOnSystemDisk(storage, node) &&
       systemDiskTexts(
@@ -87,6 +106,27 @@ function storageAlarm(
   });
 }
 
+function poolTexts(
+  storage: ClusterStorage,
+  others: readonly ClusterStorage[],
+  node: ClusterNode | undefined,
+  explanation: string,
+): Partial<AlarmDetails> {
+  if (storage.zfsPool === undefined) return {};
+  const pool = nameText(storage.zfsPool);
+  const names = [storage, ...others].map(({ name }) => nameText(name));
+  const texts = {
+    explanation: joinSentences(
+      explanation,
+      messages.inPool({ count: names.length, storages: formatNameList(names, 4), pool }),
+      sharesSystemPool(storage, node) ? messages.systemInPool() : null,
+    ),
+    nextStep: messages.poolNextStep({ pool }),
+  };
+  if (others.length === 0 && storage.poolUsedRatio === undefined) return texts;
+  return { ...texts, subject: diskAlarmMessages.pool({ pool, node: nameText(storage.node ?? '') }) };
+}
+
 /** Returns alarms for full system disks, unless the alarm of a storage on the same disk reports them. */
 export function systemDiskAlarms({ source, entry }: AlarmContext): Alarm[] {
   const { ids } = source.index(entry.id);
@@ -100,7 +140,7 @@ export function systemDiskAlarms({ source, entry }: AlarmContext): Alarm[] {
       const storageTone = source.health(storageId)?.storageProblems?.full?.tone;
       return (
         storage !== undefined &&
-        isOnSystemDisk(storage, node) &&
+        (isOnSystemDisk(storage, node) || sharesSystemPool(storage, node)) &&
         (storageTone === tone || storageTone === 'fail')
       );
     });
@@ -150,6 +190,7 @@ function storageImpact(
   if (count === 0 && isFull && isPreallocated(storage)) return messages.newDisksAtRisk;
   if (count === 0) return storage.content.includes('backup') ? messages.backupsAtRisk : messages.writesAtRisk;
   const isExact = unknownCount === 0;
+  if (storage.hasThinPoolFailed && isExact) return diskAlarmMessages.guestsBlocked.message({ count });
   if (!isFull) return (isExact ? messages.guestsMayFreeze : messages.maxGuestsMayFreeze).message({ count });
   if (isImminent)
     return (isExact ? messages.guestsAboutToStop : messages.maxGuestsAboutToStop).message({ count });

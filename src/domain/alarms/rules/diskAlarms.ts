@@ -2,7 +2,11 @@ import { formatNameList, formatPercent } from '../../../base/format.ts';
 import { compareNatural, joinSentences, plainText } from '../../../base/text.ts';
 import type { ClusterNode } from '../../../contract/model/node.ts';
 import type { FlaggedDisk, ZfsPool } from '../../../contract/model/storage/diskHealth.ts';
-import { zfsPoolCondition } from '../../../contract/model/storage/zfsPoolCondition.ts';
+import { alarmKeyOf } from '../../../contract/model/storage/diskHealth.ts';
+import {
+  countDangerousFailures,
+  zfsPoolCondition,
+} from '../../../contract/model/storage/zfsPoolCondition.ts';
 import type { StateView } from '../../../contract/stateView.ts';
 import { metadataState, zfsPoolState } from '../../states/poolStates.ts';
 import { stateView } from '../../states/states.ts';
@@ -33,17 +37,11 @@ export function diskAlarms(input: AlarmContext): Alarm[] {
   return [...nodeAlarms, ...metadataAlarms(input)];
 }
 
-function poolAlarms(
-  input: AlarmContext,
-  nodeId: string,
-  node: ClusterNode,
-  { name, health, storages, failedMembers = [], isRedundancyExceeded }: ZfsPool,
-): Alarm[] {
-  const poolState = zfsPoolState(health);
-  const state = poolState ?? (health === 'ONLINE' ? memberState(name, failedMembers) : null);
+function poolAlarms(input: AlarmContext, nodeId: string, node: ClusterNode, pool: ZfsPool): Alarm[] {
+  const { name, health, storages, failedMembers = [] } = pool;
+  const state = poolProblem(pool);
   if (state === null) return [];
-  const hasFailed = zfsPoolCondition(health) === 'failed';
-  const isFailing = zfsPoolCondition(health) === 'degraded' && isRedundancyExceeded === true;
+  const isCritical = state.tone === 'fail';
   const members = failedMembers.map((member) =>
     messages.member({ name: plainText(member.name, 120), state: nameText(member.state) }),
   );
@@ -51,28 +49,78 @@ function poolAlarms(
     members.length === 0
       ? null
       : messages.failedMembers({ count: members.length, members: formatNameList(members, 4) }),
-    isFailing ? messages.poolFailingExplanation() : state.explanation,
+    state.explanation,
+    isCritical ? null : describeRedundancy(pool),
   );
   const affected = affectedGuestFields(input, node.name, storages, explanation);
-  const count = affected.guests?.length ?? 0;
+  const blockedCount = zfsPoolCondition(health) === 'failed' ? (affected.guests?.length ?? 0) : 0;
+  const details: AlarmDetails = {
+    kind: 'zfsPoolUnhealthy',
+    id: alarmIdOf('zfsPoolUnhealthy', nodeId, isCritical ? `${name} critical` : name),
+    ...fieldsFromState(state),
+    ...affected,
+    ...(blockedCount > 0 && { impact: messages.guestsBlocked.message({ count: blockedCount }) }),
+    ...(!isCritical && pool.resilverPercent !== undefined && { nextStep: messages.resilverNextStep() }),
+    recordId: nodeId,
+    subject: messages.pool({ pool: nameText(name), node: nameText(node.name) }),
+    condition: labelMessage(state),
+  };
+  const alarm = clusterAlarm(input.entry, details);
+  const count = countDangerousFailures(pool);
+  if (isCritical || count < 2) return [alarm];
+  // A further failure has its own ID, so that it is sent even if the first one was acknowledged.
+  const id = alarmIdOf('zfsPoolUnhealthy', nodeId, `${name}/${count}`);
   return [
-    clusterAlarm(input.entry, {
-      kind: 'zfsPoolUnhealthy',
-      id: alarmIdOf('zfsPoolUnhealthy', nodeId, hasFailed || isFailing ? `${name} critical` : name),
-      ...fieldsFromState(state),
-      ...affected,
-      ...(hasFailed && count > 0 ? { impact: messages.guestsBlocked.message({ count }) } : {}),
-      recordId: nodeId,
-      subject: messages.pool({ pool: nameText(name), node: nameText(node.name) }),
-      condition: hasFailed ? messages.poolFailed.message({ health: health ?? '' }) : messages.poolDegraded,
-      ...(poolState === null && { condition: labelMessage(state) }),
-      ...(isFailing && {
-        tone: 'fail',
-        condition: messages.poolFailing,
-        nextStep: messages.poolFailingNextStep(),
-      }),
-    }),
+    alarm,
+    clusterAlarm(input.entry, { ...details, id, condition: messages.severalFailed.message({ count }) }),
   ];
+}
+
+/** Returns the worst problem of a pool's devices. Its label is the condition of the alarm. */
+function poolProblem(pool: ZfsPool): StateView | null {
+  const { name, health, failedMembers = [] } = pool;
+  if (health === null || zfsPoolCondition(health) === 'unknown') return null;
+  if (pool.missingSinceMs !== undefined)
+    return stateView(
+      messages.poolMissing,
+      'fail',
+      'database',
+      messages.poolMissingExplanation(),
+      messages.poolMissingNextStep(),
+    );
+  const state = zfsPoolState(health);
+  if (state?.tone === 'fail') {
+    const nextStep =
+      health === 'SUSPENDED' ? messages.suspendedNextStep({ pool: nameText(name) }) : state.nextStep;
+    return stateView(
+      messages.poolFailed.message({ health }),
+      'fail',
+      'database',
+      state.explanation,
+      nextStep,
+    );
+  }
+  if (state !== null)
+    return pool.isRedundancyExceeded
+      ? stateView(
+          messages.poolFailing,
+          'fail',
+          'database',
+          messages.poolFailingExplanation(),
+          messages.poolFailingNextStep(),
+        )
+      : stateView(messages.poolDegraded, 'warn', 'database', state.explanation, state.nextStep);
+  return pool.isRecovering && failedMembers.length === 0
+    ? stateView(messages.resilvering, 'warn', 'database', messages.recoveringExplanation())
+    : memberState(name, failedMembers);
+}
+
+function describeRedundancy({ redundancy, resilverPercent, detailsError }: ZfsPool): string {
+  if (resilverPercent !== undefined)
+    return messages.resilverProgress({ percent: formatPercent(resilverPercent / 100) });
+  return redundancy && detailsError === undefined
+    ? messages.redundancyLeft({ count: redundancy })
+    : messages.noRedundancy();
 }
 
 /** A failed cache device or spare does not degrade its pool, and neither does a disk that returned after a spare took over. */
@@ -94,8 +142,8 @@ function poolErrorAlarms(
   { name, health, storages, dataErrors, errorDevices = [] }: ZfsPool,
 ): Alarm[] {
   const hasLostData = dataErrors !== undefined;
-  // The alarm about an unhealthy pool already names its devices.
-  if (!hasLostData && (errorDevices.length === 0 || zfsPoolState(health) !== null)) return [];
+  // A suspended pool counts every blocked request as a data error, until it is resumed.
+  if (zfsPoolCondition(health) === 'failed' || (!hasLostData && errorDevices.length === 0)) return [];
   const explanation = joinSentences(
     hasLostData ? messages.dataErrorsExplanation({ errors: plainText(dataErrors, 80) }) : null,
     errorDevices.length === 0
@@ -173,7 +221,7 @@ function diskAlarm({ entry }: AlarmContext, nodeId: string, node: ClusterNode, d
       : messages.smartFailedExplanation({ result: plainText(smartFailure, 120) });
   return clusterAlarm(entry, {
     kind,
-    id: alarmIdOf(kind, nodeId, path),
+    id: alarmIdOf(kind, nodeId, alarmKeyOf(disk)),
     tone: 'warn',
     icon: 'database',
     recordId: nodeId,

@@ -1,5 +1,6 @@
 import { formatAge } from '../../../base/format.ts';
 import { formatDayAndTime } from '../../../base/formatTime.ts';
+import { formatReplicationError } from '../../../contract/model/storage/failedReplication.ts';
 import type { DelayedReplication } from '../../../contract/model/storage/replication.ts';
 import type { StateLabel } from '../../states/states.ts';
 import { nameText } from '../../text/labels.ts';
@@ -42,7 +43,10 @@ export function replicationAlarms(input: AlarmContext): Alarm[] {
       kind: 'replicationFailed',
       risk: describeRisk(input, jobs),
       condition: messages.failed,
-      cause: jobs[0]?.error == null ? null : messages.replicationError({ error: nameText(jobs[0].error) }),
+      cause:
+        jobs[0]?.error == null
+          ? null
+          : messages.replicationError({ error: formatReplicationError(jobs[0].error) }),
       nextStep: messages.replicationNextStep(),
     })),
     ...alarmsByTarget(input, jobsWithProblem('stalled'), (jobs) => ({

@@ -63,6 +63,16 @@ describe('storage incidents', () => {
     assert.deepEqual(await alarmsAfter(3 * minuteMs), []);
   });
 
+  it('do not wake the disks with every read of an unchanged pool', async () => {
+    await cluster.run(minuteMs);
+    cluster.requests.length = 0;
+    await cluster.run(5 * minuteMs);
+    assert.deepEqual(
+      cluster.requests.filter((path) => /disks\/(?:list|smart)/.test(path)),
+      [],
+    );
+  });
+
   it('name the failed member of a pool, which is read again as soon as the pool is unhealthy', async () => {
     const detailPath = `/nodes/${node}/disks/zfs/tank`;
     const namedDisks = (): string[] =>
