@@ -28,7 +28,7 @@ function creationReads(diff: ParsedDiff, probe: ClusterProbe, facts: ClusterFact
   const reads: Promise<unknown>[] = [probe.isVmidFree(vmid), probe.backedUpVmids(), probe.privileges()];
   if (!facts.nodes.some(({ name, online }) => name === node && online === true)) return reads;
   reads.push(probe.pendingOutage(node));
-  if (nics !== undefined || isClone(diff.payload)) reads.push(probe.bridges(node));
+  if (nics !== undefined) reads.push(probe.bridges(node));
   if (memory !== undefined || isClone(diff.payload)) reads.push(probe.zfsCacheBytes(node));
   if (storage !== undefined) reads.push(probe.factsWithFreeSpace(node, (row) => row.storage === storage));
   if (iso !== undefined) reads.push(probe.storageFiles(node, storageOfVolume(iso), 'iso'));
