@@ -143,7 +143,7 @@ describe('incidents in a 1024x768 window while another connection is failing', f
         await page.locator('#nodeList tbody tr').first().waitFor();
         await assertShownThreeTimes(page, facts);
         await workbench.saveForReview(`page-${name}`);
-        await page.locator('.banner.one-line a').click();
+        await page.locator('.banner.one-line a').first().click();
         const alarms = await workbench.webviewFrame(alarmViewMessages.title());
         const table = async () => (await alarms.locator('#alarms').innerText()).replaceAll(/\s+/g, ' ');
         await waitForPlace('the alarm table', table, explanation);

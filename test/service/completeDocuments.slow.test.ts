@@ -171,7 +171,10 @@ describe('documents that describe whole guests', () => {
     it('is made and started by a token that may allocate only in its pool', async () => {
       const entry = clone(await template(), { pool: 'tools', cores: 2, start: true });
       await grant({ path: '/', privileges: auditing }, { path: '/pool/tools', privileges: operating });
-      await documents.apply(entry);
+      await documents.apply(
+        entry,
+        guest('qemu', { pool: 'tools', tags: ['a'], complete: true, unmanaged: ['ha'] }),
+      );
       assert.equal(documents.world.guests.get(entry.vmid)?.pool, 'tools');
       await grant({ path: '/', privileges: auditing });
       assert.equal((await documents.compare(entry)).reason, 'pool_hidden');

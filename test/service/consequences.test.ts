@@ -270,6 +270,28 @@ describe('the preview of consequences', () => {
     assert.equal(world().store.resources.has('vm:1060'), false);
   });
 
+  it('warns if a wider group gives a guest only nodes that it cannot start on', async () => {
+    const options = { nodes: [{ name: 'pve3', priority: 2 }, { name: 'pve1' }], restricted: true };
+    const { consequences } = await flows.server.intent.previewSteps('lab', [
+      { operation: 'change_ha_group', name: 'dongle', options },
+    ]);
+    assert.ok(
+      consequences.some(({ vmid, topic }) => vmid === 104 && topic === 'failover'),
+      JSON.stringify(consequences),
+    );
+    const key = predictionPageKey({ clusterId: 'cluster:main.lab', nodes: ['pve3'], mode: 'failure' });
+    const page = createPage(flows.context, 'proxbox.whatIf', key) ?? assert.fail();
+    try {
+      const text = () => JSON.stringify(page.build(Date.now()));
+      await flows.until(() =>
+        text().includes(JSON.stringify({ kind: 'open', id: 'guest:main.lab/104', tab: 'hardware' })),
+      );
+      assert.ok(!text().includes('dongle"]'));
+    } finally {
+      page.dispose();
+    }
+  });
+
   it('lets What If offer HA only after a local disk has moved', async () => {
     const key = predictionPageKey({ clusterId: 'cluster:main.prod', nodes: ['px-04'], mode: 'failure' });
     const page = createPage(flows.context, 'proxbox.whatIf', key) ?? assert.fail();

@@ -63,6 +63,13 @@ describe('forms', function () {
       assert.equal(flows.shown.drafts, '{}');
     });
 
+    it('drop the VLAN of a template if its field is cleared, and inherit an empty size', async () => {
+      const template = named('ubuntu-24.04-template') ?? assert.fail();
+      template.config.set('net0', 'virtio=BC:24:11:00:00:09,bridge=vmbr0,tag=30');
+      await (await open('guest.clone', id(template.vmid))).submit({ name: 'untagged', vlan: '', cores: '' });
+      assert.match(named('untagged')?.config.get('net0') ?? '', /bridge=vmbr0$/);
+    });
+
     it('put it in a pool and under HA', async () => {
       const form = await open('guest.createVm', 'cluster:main.prod');
       await form.fill({ name: 'app-2' });
@@ -183,8 +190,9 @@ describe('forms', function () {
     const run = await service.opened[0]?.writeServices?.intent.store.runs.find(uuid);
     assert.deepEqual(
       run?.items.map(({ op, status }) => `${op} ${status}`),
-      ['clone succeeded', 'configure succeeded', 'set_pool succeeded', 'add_to_ha succeeded'],
+      ['clone succeeded', 'configure succeeded', 'add_to_ha succeeded'],
     );
+    assert.equal(named('copy-3')?.pool, 'tools');
     assert.equal(world().store.resources.get(`vm:${named('copy-3')?.vmid}`)?.state, 'stopped');
   });
 

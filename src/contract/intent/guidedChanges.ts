@@ -47,6 +47,7 @@ export const placementRequestSchema = z.strictObject({
   ...guestPayloadSchema.pick({
     template_vmid: true,
     full_clone: true,
+    pool: true,
     iso: true,
     ostemplate: true,
     cores: true,

@@ -7,7 +7,7 @@ import type {
   PlacementSuggestion,
 } from '../../contract/intent/guidedChanges.ts';
 import { operationButton } from '../../domain/text/operationButtons.ts';
-import type { FormFields } from '../forms/formFields.ts';
+import type { FormFields, InputParser } from '../forms/formFields.ts';
 import { formMessages } from '../forms/formMessages.ts';
 import { creationMessages as messages } from './creationMessages.ts';
 import { editMessages } from './editMessages.ts';
@@ -132,27 +132,28 @@ function sizeFields(
     : defaultSize(kind, system);
   // A clone inherits each value that the user has not changed.
   const declare = isClone ? 'changedText' : 'text';
+  const orInherited = (parse: InputParser<number>) => (isClone ? optional(parse) : parse);
   const common = { width: 'third', placeholder: isClone ? messages.sameAsTemplate() : undefined } as const;
   return {
     cores: fields[declare]('cores', {
       ...common,
       label: (template?.sockets ?? 1) > 1 ? editMessages.coresPerSocket() : editMessages.cores(),
       initial: initial.cores,
-      parse: parseCores,
+      parse: orInherited(parseCores),
     }),
     memoryMib: fields[declare]('memory', {
       ...common,
       label: editMessages.memory(),
       unit: 'GiB',
       initial: initial.memoryMib && gibFieldText(initial.memoryMib),
-      parse: parseMemory,
+      parse: orInherited(parseMemory),
     }),
     diskGib: fields[declare]('disk', {
       ...common,
       label: messages.disk(),
       unit: 'GiB',
       initial: initial.diskGib,
-      parse: wholeNumber(Math.ceil(onlyDisk?.size_gib ?? 1), maxDiskGib),
+      parse: orInherited(wholeNumber(Math.ceil(onlyDisk?.size_gib ?? 1), maxDiskGib)),
     }),
   };
 }

@@ -88,6 +88,7 @@ export function placementRequest(guest: NewGuest): PlacementRequest {
     kind,
     ...(source.type === 'template' ? { template_vmid: source.vmid } : { [source.type]: source.volume }),
     full_clone: isLinkedClone === true ? false : undefined,
+    pool: guest.pool,
     cores: guest.cores,
     memory_mib: guest.memoryMib,
     storage: isLinkedClone === true ? undefined : guest.storage,
@@ -137,6 +138,7 @@ export function creationEntry(placed: PlacedGuest): DocumentGuest {
     return {
       ...entry,
       nics: guest.hasOwnNetwork === true ? [clonedNic(placed)] : undefined,
+      ...(dropsGateway(guest) && { reset: ['net0.gw'] }),
       cloud_init: (user ?? keys ?? network) === undefined ? undefined : { user, ssh_keys: keys, network },
     };
   }
@@ -163,15 +165,13 @@ export function firstNicOf(settings: GuestSettings | null): ReadonlyMap<string, 
   return parsePropertyString(settings?.hardware?.devices.net0 ?? '').pairs;
 }
 
-/** A clone's device replaces the template's, so it repeats the template's options, except for the MAC address. */
+/**
+ * Names each option that the form shows, because a clone keeps the others. It also repeats those, except for the MAC
+ * address, because a server before 0.6.0 replaces the whole device.
+ */
 function clonedNic(placed: PlacedGuest): DevicePayload {
   const { template, vlan, address, kind } = placed.guest;
-  const replaced = [
-    'macaddr',
-    'hwaddr',
-    'tag',
-    ...(kind === 'lxc' && address !== undefined ? ['ip', 'gw'] : []),
-  ];
+  const replaced = ['macaddr', 'hwaddr', ...(kind === 'lxc' && address !== undefined ? ['ip', 'gw'] : [])];
   const inherited = [...firstNicOf(template)]
     .filter(([option]) => !replaced.includes(option))
     .map(([option, value]) =>
@@ -181,9 +181,19 @@ function clonedNic(placed: PlacedGuest): DevicePayload {
     key: 'net0',
     ...Object.fromEntries(inherited),
     bridge: bridgeOf(placed),
-    ...(vlan === undefined ? {} : { tag: vlan }),
+    ...((vlan !== undefined || firstNicOf(template).has('tag')) && { tag: vlan ?? 'none' }),
     ...(kind === 'lxc' ? address : {}),
   };
+}
+
+/** Returns whether a container's clone gets a static address without the gateway of its template. */
+function dropsGateway({ template, address, hasOwnNetwork }: NewGuest): boolean {
+  return (
+    hasOwnNetwork === true &&
+    address?.ip.includes('/') === true &&
+    address.gw === undefined &&
+    firstNicOf(template).has('gw')
+  );
 }
 
 /** Returns the firmware of a VM that is installed from an ISO image. */

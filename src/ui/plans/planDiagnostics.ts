@@ -113,7 +113,7 @@ function severityOf(verdict: PlanVerdict, finding: PlanFinding): IntentDiagnosti
     case 'unknown':
       return 'warning';
     case 'permitted':
-      return finding.code === 'not_compared' ? 'information' : null;
+      return ['not_compared', 'addresses_unchecked'].includes(finding.code) ? 'information' : null;
   }
 }
 

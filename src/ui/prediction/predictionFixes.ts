@@ -6,9 +6,12 @@ import type { ResourceOutcome, TargetNode } from '../../contract/model/whatIf.ts
 import type { Consequence } from '../../contract/operate/consequences.ts';
 import type { ActionButton } from '../../contract/pageElements.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
+import { snapshotForPrediction } from '../../domain/prediction/modelSnapshot.ts';
 import { nameText } from '../../domain/text/labels.ts';
 import { operationButton, recoverButton } from '../../domain/text/operationButtons.ts';
 import { expectedBlockReasons } from '../../ha/ceph/ioVerdict.ts';
+import { bestStart } from '../../ha/localResources/bestStart.ts';
+import { LocalResourceChecker } from '../../ha/localResources/localResourceChecker.ts';
 import { isFailingOutcome } from '../../ha/prediction/failingOutcomes.ts';
 import { usageTone } from '../pages/usageSpans.ts';
 import type { Fix } from './fix.ts';
@@ -38,6 +41,22 @@ export function predictionFixes(
         ];
   if (remainsQuorate === false) return causeFix(messages.openQuorum(), 'ha');
   const isDisarmed = resources.some(({ outcome }) => outcome === 'waits');
+  const snapshot = resources.some(({ outcome }) => outcome === 'stuck')
+    ? snapshotForPrediction(model, entry.id)
+    : null;
+  const checker = snapshot && new LocalResourceChecker(snapshot);
+  // Allowing more nodes does not help a guest that can start on none of them.
+  const withStartProblem = (resource: ResourceOutcome): ResourceOutcome => {
+    if (resource.outcome !== 'stuck' || checker === null) return resource;
+    const best = bestStart(
+      checker,
+      resource.sid,
+      targets.map(({ node }) => node).filter((node) => node !== resource.from),
+    );
+    return best?.isPossible === false
+      ? { ...resource, outcome: 'fails', reason: joinSentences(resource.reason, best.reason) }
+      : resource;
+  };
   const arm: Fix = {
     tone: 'fail',
     problem: messages.disarmed(),
@@ -48,7 +67,7 @@ export function predictionFixes(
     ...(isDisarmed && entry.record.fencing.state.startsWith('disarm') ? [arm] : []),
     ...resources
       .filter(({ outcome }) => isFailingOutcome(outcome) && outcome !== 'waits')
-      .map((resource) => resourceFix(model, entry.id, resource)),
+      .map((resource) => resourceFix(model, entry.id, withStartProblem(resource))),
     ...unmanagedFixes(model, entry.id, problems.unmanaged, preview),
     ...targets.flatMap((target) => memoryFix(model, entry, target, resources)),
   ];
@@ -68,7 +87,7 @@ function resourceFix(model: FleetModel, clusterId: string, predicted: ResourceOu
       ? open(messages.openHardware(), guestId, 'hardware')
       : ((outcome === 'stuck' ? placementButton(model, clusterId, sid) : null) ??
         open(messages.openPlacement(), guestId, 'ha'));
-  const problem = messages.guest({ guest: sidLabel(sid, name), reason: plainText(reason ?? '', 200) });
+  const problem = messages.guest({ guest: sidLabel(sid, name), reason: plainText(reason ?? '', 400) });
   return { tone: 'fail', problem, button };
 }
 

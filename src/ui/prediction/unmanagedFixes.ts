@@ -57,7 +57,8 @@ export function unmanagedFixes(
   const remedyOf = (guest: UnmanagedGuest): Remedy => {
     const code = obstacleOf(guest)?.code;
     if (preview !== null && code === undefined) return managingOperation(model, clusterId, guest);
-    return code === failoverCodes.localDisk && hasSharedStorage(model, clusterId, guest)
+    // Proxmox moves no volume of a running container.
+    return code === failoverCodes.localDisk && guest.kind === 'qemu' && hasSharedStorage(model, clusterId)
       ? 'move_disk'
       : 'inspect';
   };
@@ -97,9 +98,9 @@ export function unmanagedFixes(
   });
 }
 
-function hasSharedStorage(model: FleetModel, clusterId: string, { kind }: UnmanagedGuest): boolean {
+function hasSharedStorage(model: FleetModel, clusterId: string): boolean {
   return [...model.index(clusterId).ids.storage].some((id) => {
     const storage = model.storage(id);
-    return storage?.node === null && storage.content.includes(kind === 'lxc' ? 'rootdir' : 'images');
+    return storage?.node === null && storage.content.includes('images');
   });
 }

@@ -75,9 +75,13 @@ async function forCurrentGuest(
   if (isResize && !isImport) return planned;
   try {
     const state = await readGuestState(api, diff.payload.node, diff.kind, diff.payload.vmid);
-    const calls = updateCalls(diff, guestChanges(diff, state.next), state);
+    const changes = guestChanges(diff, state.next);
+    // Only the settings that the plan showed are sent.
+    const params = Object.fromEntries(Object.entries(changes.params).filter(([key]) => keys.includes(key)));
+    const cleared = changes.cleared.filter((key) => keys.includes(key));
+    const calls = updateCalls(diff, { ...changes, params, cleared }, state);
     return (
-      calls.find(({ path, params }) => path === planned.path && params.disk === planned.params.disk) ?? null
+      calls.find((call) => call.path === planned.path && call.params.disk === planned.params.disk) ?? null
     );
   } catch (error) {
     if (!(error instanceof HttpFailure)) throw error;

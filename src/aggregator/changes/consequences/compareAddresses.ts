@@ -4,7 +4,7 @@ import type { PlanFinding } from '../../../contract/intent/plan.ts';
 import type { Consequence } from '../../../contract/operate/consequences.ts';
 import { parseNics } from '../../../pve/guestConfig.ts';
 import { note, warning } from '../preflight/findings.ts';
-import type { ClusterFacts } from '../probe/clusterFacts.ts';
+import type { ClusterProbe } from '../probe/clusterProbe.ts';
 import { consequenceMessages as messages } from './consequenceMessages.ts';
 import type { GuestTransition } from './guestTransitions.ts';
 import { type GuestValues, type PreviewSources, toConsequence } from './proposal.ts';
@@ -21,7 +21,7 @@ interface Address {
 /** Compares each new address with those of existing guests, of earlier changes, and of a clone's source. */
 export async function compareAddresses(
   transitions: readonly GuestTransition[],
-  { guests }: ClusterFacts,
+  probe: ClusterProbe,
   sources: PreviewSources,
 ): Promise<Consequence[]> {
   const inherited = transitions.flatMap(inheritedAddresses);
@@ -32,6 +32,8 @@ export async function compareAddresses(
     })),
   );
   if (claims.length === 0) return inherited;
+  const { guests } = await probe.facts();
+  const seesAllGuests = await probe.holdsPrivilege('/vms', 'VM.Audit');
   const known = new Map((await sources.readAddresses()).map(({ vmid, addresses }) => [vmid, addresses]));
   for (const { vmid, before, after } of transitions) {
     const released = difference(before?.config, after.config).map(({ value }) => value);
@@ -59,6 +61,8 @@ export async function compareAddresses(
       return report(
         warning(code, messages.addressRepeated({ guest: guestLabel(first.guest), address }), field),
       );
+    if (!seesAllGuests)
+      return report(note('addresses_unchecked', messages.addressesHidden({ address }), field));
     return count === 0
       ? []
       : report(note('addresses_unchecked', messages.addressesUnchecked({ address, count }), field));

@@ -2,6 +2,7 @@ import { deepEqual } from '../../../base/deepEqual.ts';
 import { sidLabel } from '../../../contract/guestName.ts';
 import type { HaResource } from '../../../contract/model/placement.ts';
 import { type Consequence, failoverCodes } from '../../../contract/operate/consequences.ts';
+import { bestStart } from '../../../ha/localResources/bestStart.ts';
 import { LocalResourceChecker } from '../../../ha/localResources/localResourceChecker.ts';
 import { isIgnored } from '../../../ha/prediction/clusterSnapshot.ts';
 import { warning } from '../preflight/findings.ts';
@@ -41,7 +42,11 @@ export function compareRecovery(
     if (obstacle === null) return [];
     const old = previous.get(sid);
     const oldObstacle = old && findObstacle(old, before, checkerBefore);
-    if (oldObstacle && (oldObstacle.isCertain || !obstacle.isCertain)) return [];
+    // A change that gives a guest another node looks like a remedy, even if the guest cannot start there.
+    const isReleased =
+      before.outcomes.get(sid)?.outcome === 'stuck' &&
+      ['fails', 'unknown'].includes(after.outcomes.get(sid)?.outcome ?? '');
+    if (oldObstacle && !isReleased && (oldObstacle.isCertain || !obstacle.isCertain)) return [];
     // The rules that leave a guest no other node applied while it was stopped too.
     const isOnlyStarted =
       old !== undefined && !isIgnored(old) && !before.outcomes.has(sid) && old.group === resource.group;
@@ -69,13 +74,8 @@ function findObstacle(
   if (predicted !== undefined && ['fails', 'stuck', 'unknown'].includes(predicted.outcome))
     return { isCertain: predicted.outcome !== 'unknown', reason: predicted.reason ?? '' };
   // What If tries no start for a stopped guest, or without quorum. The guest still needs a node that it can start on.
-  const verdicts = snapshot.nodes
-    .filter(({ name }) => name !== resource.node)
-    .map(({ name }) => checker.start(resource.sid, name));
-  const best =
-    verdicts.find(({ isPossible }) => isPossible) ??
-    verdicts.find(({ isPossible }) => isPossible === null) ??
-    verdicts[0];
+  const others = snapshot.nodes.flatMap(({ name }) => (name === resource.node ? [] : name));
+  const best = bestStart(checker, resource.sid, others);
   return best === undefined || best.isPossible
     ? null
     : { isCertain: best.isPossible === false, reason: best.reason };

@@ -45,6 +45,7 @@ export const consequenceMessages = defineMessages('consequence', {
   addressInUse: '{guest} already uses {address}.',
   addressRepeated: '{guest} also gets {address} in this plan.',
   addressesUnchecked: '{address} could not be compared with the addresses of {count} {count:guest|guests}.',
+  addressesHidden: '{address} was compared only with the guests that the API token can see.',
   addressInherited:
     'The clone inherits the static address {address} from its source. Give it its own address.',
 });

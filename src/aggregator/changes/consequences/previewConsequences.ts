@@ -30,7 +30,7 @@ export async function previewConsequences(request: Proposal, context: PreviewCon
     const [ha, rules, addresses] = await Promise.all([
       previewHa(proposal, requested, context),
       compareHaRules(proposal.steps, probe),
-      compareAddresses(requested, facts, sources),
+      compareAddresses(requested, probe, sources),
     ]);
     const consequences = [
       ...(await compareBackups(ha.transitions, probe, nowMs)),

@@ -2,6 +2,7 @@ import { guestLabel } from '../../../contract/guestName.ts';
 import type { ParsedDiff } from '../../../contract/intent/diff.ts';
 import type { PlanFinding } from '../../../contract/intent/plan.ts';
 import { nodePath } from '../../../pve/api/paths.ts';
+import type { PveParams } from '../../../pve/pveClient.ts';
 import { duplicateDeviceFindings } from '../guest/duplicateDevices.ts';
 import { changesOf, guestChanges, guestSize } from '../guest/guestChanges.ts';
 import {
@@ -13,7 +14,7 @@ import {
   isSettingKey,
 } from '../guest/guestParams.ts';
 import { desiredName } from '../guest/optionChanges.ts';
-import { blockedChange, type PreparedChange } from '../guest/preparedChange.ts';
+import { blockedChange, type PreparedCall, type PreparedChange } from '../guest/preparedChange.ts';
 import { resizeCalls } from '../guest/resizeCalls.ts';
 import { blocked, warning } from '../preflight/findings.ts';
 import { outageFindings } from '../preflight/outageFindings.ts';
@@ -131,10 +132,7 @@ export async function prepareCreate(
     findings,
     changes: changesOf({ ...params, ...imported }),
     ha: [],
-    calls: [
-      { method: 'POST', path: `${nodePath(node)}/${kind}`, params },
-      ...resizeCalls({ node, kind, vmid }, resized),
-    ],
+    calls: [...creationCalls(diff, params), ...resizeCalls({ node, kind, vmid }, resized)],
     size: guestSize(kind, params),
     plannedConfig: { ...config, ...imported },
     isNoOp: false,
@@ -145,6 +143,17 @@ export async function prepareCreate(
 }
 
 const defaultRootGib = 4;
+
+/** Proxmox checks the privilege for tags before a new guest has joined its pool, so they follow in a second call. */
+function creationCalls({ kind, payload: { node, vmid } }: ParsedDiff, params: PveParams): PreparedCall[] {
+  const path = `${nodePath(node)}/${kind}`;
+  const { tags, ...others } = params;
+  if (tags === undefined || params.pool === undefined) return [{ method: 'POST', path, params }];
+  return [
+    { method: 'POST', path, params: others },
+    { method: 'PUT', path: `${path}/${vmid}/config`, params: { tags } },
+  ];
+}
 
 /** Returns the fingerprint of a creation. The JSON keys are part of stored plan fingerprints and must not change. */
 function creationFingerprint(existingName: string | null, templateDigest: string): string {

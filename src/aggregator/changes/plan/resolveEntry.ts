@@ -168,7 +168,7 @@ async function resolveExisting(
     return { diff, settings, ...(isInLine(diff, live) && { settled: unchanged(diff, []) }) };
   if (
     creation.isEnsure === true ||
-    isUnfinishedImport(diff, settings) ||
+    isUnfinishedCreation(creation, diff, settings) ||
     (await isUnfinishedClone(creation, diff, settings, probe))
   )
     return { diff, settings };
@@ -199,13 +199,20 @@ export function isInLine(update: ParsedDiff, settings: GuestState['next']): bool
   return changes.length === 0 && findings.length === duplicateDeviceFindings(update.kind, settings).length;
 }
 
-/** An imported disk is enlarged after the creation, which may have failed. */
-function isUnfinishedImport(update: ParsedDiff, settings: GuestState['next']): boolean {
+/** Imported disks are enlarged after the creation, and a guest in a pool gets its tags then. That may have failed. */
+function isUnfinishedCreation(
+  creation: ParsedDiff,
+  update: ParsedDiff,
+  settings: GuestState['next'],
+): boolean {
   const { changes, params } = guestChanges(update, settings);
   const imported = desiredDisks(update.kind, update.payload).filter(
     (disk) => importedImage(disk) !== undefined,
   );
-  return changes.every(({ key }) => !(key in params) && imported.some((disk) => disk.key === key));
+  const lacksTags = creation.payload.pool !== undefined && settings.tags === undefined;
+  return changes.every(({ key }) =>
+    key === 'tags' ? lacksTags : !(key in params) && imported.some((disk) => disk.key === key),
+  );
 }
 
 /** A clone is configured after the copy. If that failed, every setting that differs still has the template's value. */

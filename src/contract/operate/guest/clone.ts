@@ -19,6 +19,13 @@ export const clone = declareGuestOperation({
           ? null
           : guestOperationMessages.invalidCloneName(),
     },
+    pool: {
+      type: 'text',
+      description: guestOperationMessages.clonePoolOption(),
+      isOptional: true,
+      validate: (name: string) =>
+        /^[\w./-]{1,255}$/.test(name) ? null : guestOperationMessages.invalidPool(),
+    },
     linked: {
       type: 'flag',
       description: guestOperationMessages.cloneLinkedOption(),
@@ -32,10 +39,11 @@ export const clone = declareGuestOperation({
   successMessage: ({ name }) => guestOperationMessages.cloned({ name }),
   call: {
     path: '{guest}/clone',
-    parameters: ['newid', 'name', 'hostname', 'full'],
-    buildParams: ({ name, linked }, { kind }) => ({
+    parameters: ['newid', 'name', 'hostname', 'full', 'pool'],
+    buildParams: ({ name, linked, pool }, { kind }) => ({
       [kind === 'lxc' ? 'hostname' : 'name']: name,
       ...(linked === true ? {} : { full: 1 }),
+      ...(pool !== undefined && { pool }),
     }),
     taskTypes: ['qmclone', 'vzclone'],
   },

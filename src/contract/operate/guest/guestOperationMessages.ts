@@ -72,6 +72,7 @@ export const guestOperationMessages = defineMessages('guestOperation', {
   cloneProgress: 'Cloning',
   cloneNameOption:
     'Name of the new guest. The clone gets the next free VMID, a copy of the disks, and the same settings, including static IP addresses and the "Start at boot" option.',
+  clonePoolOption: 'Pool to create the clone in',
   cloneLinkedOption: 'Shares the disks of a template instead of copying them.',
   invalidCloneName: 'Enter a valid DNS name with only letters, digits, dots and hyphens.',
   cloneOneAtATime: 'Only one guest can be cloned at a time because each clone needs its own name.',

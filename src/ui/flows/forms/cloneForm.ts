@@ -109,14 +109,18 @@ function cloneSteps(guest: Guest, clone: Clone): OperationStep[] {
   const { name, link, shouldStart } = clone;
   const { pool, ha } = membershipEntry(clone);
   const steps: OperationStep[] = [
-    { operation: 'clone', vmid: guest.vmid, name: guest.name, options: { name } },
+    {
+      operation: 'clone',
+      vmid: guest.vmid,
+      name: guest.name,
+      options: pool === undefined ? { name } : { name, pool },
+    },
   ];
   const append = (operation: OperationName, options: OperationStep['options']): void => {
     steps.push({ operation, options, guest_from: 0, depends_on: [steps.length - 1] });
   };
   if (link !== undefined)
     append('configure', { nics: [{ key: 'net0', bridge: link.bridge, tag: link.vlan ?? 'none' }] });
-  if (pool !== undefined) append('set_pool', { pool });
   if (ha !== undefined) append('add_to_ha', ha);
   else if (shouldStart) append('start', {});
   return steps;

@@ -36,7 +36,7 @@ export const clone = guestOperation(declaration, {
   identify: async (upids, { node, kind }, _options, api, { newVmid }) =>
     newVmid === null ? null : identifyCloneTask(api, { node, kind, vmid: newVmid }, upids),
 
-  async blocker(guest, { linked }, api) {
+  async blocker(guest, { linked, pool }, api) {
     const { node, kind, vmid } = guest;
     const stateBlocker = applicabilityBlocker(declaration, guest);
     if (stateBlocker !== null) return stateBlocker;
@@ -63,7 +63,7 @@ export const clone = guestOperation(declaration, {
     const call = {
       method: 'POST',
       path,
-      params: { newid: String(newid) },
+      params: { newid: String(newid), ...(pool !== undefined && { pool }) },
       existingConfig,
     } as const;
     const [missingPrivilege = null] = await privilegeFindings(kind, [call], probe);
