@@ -169,7 +169,7 @@ export class DiskHealthTracker {
       if (before === undefined) this.#disksByNode = null;
       // A restart empties the cache, and disks are often replaced while a node is off.
       else if (online === true && before.online === false) this.invalidate(name);
-      else if (storages?.length !== before.storages?.length) {
+      else if (namesOf(storages) !== namesOf(before.storages)) {
         this.#locations.invalidate();
         this.#zfsPools.invalidate(name);
       }
@@ -236,6 +236,13 @@ function toStorageLocations(storages: readonly StorageRecord[]): StorageLocation
       vgname === null || thinpool === null ? [] : { storage: name, pool: `${vgname}/${thinpool}` },
     ),
   };
+}
+
+function namesOf(storages: ClusterNode['storages']): string {
+  return (storages ?? [])
+    .map(({ name }) => name)
+    .sort()
+    .join();
 }
 
 function statesOf(pools: readonly ZfsPool[]): string {

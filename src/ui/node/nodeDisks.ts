@@ -129,6 +129,7 @@ function poolBlocks({ node, isOutdated }: NodeContext): Block[] {
       columns: [
         { title: messages.pool() },
         { title: messages.health() },
+        { title: messages.usage() },
         { title: commonMessages.storage(), isWide: true },
       ],
       rows: pools.map((pool) => ({
@@ -136,6 +137,7 @@ function poolBlocks({ node, isOutdated }: NodeContext): Block[] {
         cells: [
           nameText(pool.name),
           stateLine(poolState(pool), isOutdated || reason !== undefined),
+          pool.usedRatio === undefined ? '' : formatPercent(pool.usedRatio),
           pool.storages.map(nameText).join(', '),
         ],
       })),

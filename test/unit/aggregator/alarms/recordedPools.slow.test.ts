@@ -108,6 +108,19 @@ describe('recorded pools and disks', () => {
     assert.deepEqual(site.takeSent(), ['worsened zfsPoolUnhealthy']);
   });
 
+  it('a vanished pool is resolved once its storage is removed', async () => {
+    const replies: Replies = {};
+    const site = await watch('pool-suspended', replies);
+    replies['/nodes/pve1/disks/zfs'] = [];
+    await site.expectAfter(3, 'zfsPoolUnhealthy critical');
+    site.takeSent();
+    const onLvm = readRecording('pool-vanishes');
+    for (const path of ['/storage', '/cluster/resources', '/nodes/pve1/disks/lvmthin'])
+      replies[path] = onLvm[path];
+    await site.run(180_000);
+    assert.deepEqual(site.takeSent(), ['resolved zfsPoolUnhealthy']);
+  });
+
   it('a full thin pool that fails is an outage of its guests', async () => {
     const site = await watch('thin-pool-fails');
     await site.expectAfter(1, 'storageUnavailable critical');
