@@ -201,6 +201,7 @@ describe('the outcome of a change', () => {
 
   it('lists the settings that a new guest did not get', async () => {
     finishTask('OK');
+    cluster.set('/nodes/pve1/qemu/140/pending', [{ key: 'name', value: 'web-4' }]);
     cluster.onWrite = async ({ method }) => {
       if (method === 'POST') return upid;
       cluster.set('/nodes/pve1/qemu/140/pending', [{ key: 'cores', value: 4 }]);
