@@ -19,7 +19,7 @@ export interface BackupLog {
   readonly warnings: readonly string[];
   /** The last error that belongs to no guest, such as a timeout while waiting for another backup. */
   readonly jobError?: string;
-  /** The container that the task has frozen for a snapshot of several volumes, and has not resumed yet. */
+  /** The container that the task has frozen for a snapshot of several volumes or a final sync, and has not resumed yet. */
   readonly frozenVmid?: number;
 }
 
@@ -48,7 +48,7 @@ export async function readBackupLog(
   let command: BackupCommand | null = null;
   let causeLine: string | undefined;
   let jobError: string | undefined;
-  let currentVmid: number | undefined;
+  let containerVmid: number | undefined;
   let frozenVmid: number | undefined;
   for (let start = 0; start < maxLines; start += linesPerCall) {
     const { rows, dropped, isTruncated } = await pveApi.taskLog.read(get, {
@@ -72,8 +72,10 @@ export async function readBackupLog(
       if (failedVmid !== undefined || succeededVmid !== undefined || line.startsWith('INFO: Starting Backup'))
         [causeLine, jobError] = [undefined, undefined];
       else if (isCauseLine(line) && !line.includes(' Name: ')) causeLine = line;
-      currentVmid = Number(/^INFO: Starting Backup of VM (\d+)/.exec(line)?.[1]) || currentVmid;
-      if (line.startsWith('INFO: suspend vm to make snapshot')) frozenVmid = currentVmid;
+      const [, startedVmid, type] = /^INFO: Starting Backup of VM (\d+) \((\w+)\)/.exec(line) ?? [];
+      // A suspended VM resumes as soon as its backup has started, without the line that a container gets.
+      if (type !== undefined) containerVmid = type === 'lxc' ? Number(startedVmid) : undefined;
+      if (/^INFO: (?:suspend vm to make snapshot|suspending guest)/.test(line)) frozenVmid = containerVmid;
       else if (/^INFO: (?:\w+ is online again|Starting Backup|Finished Backup)/.test(line))
         frozenVmid = undefined;
       const [, warning] = /^(?:INFO: )?WARN: (.+)/.exec(line) ?? [];

@@ -140,13 +140,18 @@ export class UnexpectedStopDetector {
       // A backup restores the guest's previous state. It temporarily runs a stopped VM to read its disks.
       const wasRequested = stopTasks.some(({ type, startMs }) =>
         type === 'vzdump'
-          ? stop.runningSinceMs > startMs - backupMarginMs && startMs < stop.sinceMs
+          ? stop.runningSinceMs > startMs - backupMarginMs &&
+            startMs < stop.sinceMs &&
+            !this.#isContainer(stop)
           : !restartTaskPattern.test(type),
       );
       const dueMs =
         stopTasks.length === 0
           ? stop.sinceMs + confirmationDelayMs(stop, tasks)
-          : Math.max(stop.unlockedSinceMs ?? nowMs, this.#restartEndMs(stop, tasks, nowMs)) + backupMarginMs;
+          : Math.max(
+              stop.unlockedSinceMs ?? this.#lastEndMs(stopTasks, nowMs),
+              this.#restartEndMs(stop, tasks, nowMs),
+            ) + backupMarginMs;
       if (wasRequested || (!stop.isConfirmed && mayBeMissingFromTaskList(tasks, stop)))
         this.#stops.delete(stop.vmid);
       else if (nowMs >= dueMs) stop.isConfirmed = true;
@@ -186,6 +191,15 @@ export class UnexpectedStopDetector {
     this.#finishedMs = new Map([...this.#finishedMs].map(([upid, atMs]) => [upid, atMs + byMs]));
     this.#readAtMs = shift(this.#readAtMs);
     this.#previousReadMs = shift(this.#previousReadMs);
+  }
+
+  #isContainer(stop: TrackedStop): boolean {
+    return this.#previousGuests.some(({ vmid, kind }) => vmid === stop.vmid && kind === 'lxc');
+  }
+
+  /** Returns the last time at which one of these tasks was running. A killed backup leaves its lock behind. */
+  #lastEndMs(tasks: readonly ClusterTask[], nowMs: number): number {
+    return Math.max(...tasks.map(({ upid }) => this.#finishedMs.get(upid) ?? nowMs));
   }
 
   /** Returns the last time at which a task was still restarting a stopped guest. */

@@ -33,6 +33,16 @@ describe('unexpected stops', () => {
     return stops.list.map(({ vmid }) => vmid);
   };
 
+  for (const lock of [null, 'backup'])
+    it(`include a container whose backup was killed during a restart of the aggregator (lock: ${lock})`, () => {
+      const stops = new UnexpectedStopDetector();
+      const killed = task('vzdump', 101, { startMs: stopMs - 300_000, status: 'unexpected status' });
+      stops.restore({ running: [101], stops: [] }, stopMs - 200_000);
+      stops.observe([buildGuest(101, { kind: 'lxc', status: 'stopped', lock })], stopMs, stopMs);
+      for (const elapsedMs of [0, 70_000]) stops.evaluate([killed], stopMs + elapsedMs);
+      assert.deepEqual(stops.list, [{ vmid: 101, sinceMs: stopMs }]);
+    });
+
   it('are reported once a stop task would have been listed', () => {
     const stops = stopped();
     assert.deepEqual(stops.list, []);

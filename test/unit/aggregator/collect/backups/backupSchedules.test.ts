@@ -152,25 +152,26 @@ describe('backup schedules', () => {
     assert.deepEqual(jobs?.[0]?.missedVmids, []);
   });
 
-  it('report a task as stalled while it keeps a container frozen, but not for a brief freeze', async () => {
-    const guests = [buildGuest(101, { node: 'pve1', kind: 'lxc', lock: 'backup' })];
-    cluster.records = { ...cluster.records, guests };
-    const log = [
-      jobStartLine('--all 1 --storage pbs'),
-      'INFO: Starting Backup of VM 101 (lxc)',
-      'INFO: suspend vm to make snapshot',
-    ];
-    cluster.addTask(0, log, { status: null });
-    const frozenAfter = async (minutes: number) => {
-      await cluster.clock.advance(minutes * 60_000);
-      return (await cluster.read()).stalled.map(({ frozenVmid }) => frozenVmid);
-    };
-    assert.deepEqual(await frozenAfter(0), []);
-    assert.deepEqual(await frozenAfter(1), []);
-    assert.deepEqual(await frozenAfter(5), [101]);
-    log.push('INFO: resume vm', 'INFO: guest is online again after 400 seconds');
-    assert.deepEqual(await frozenAfter(5), []);
-  });
+  for (const line of ['suspend vm to make snapshot', 'suspending guest'])
+    it(`report a task that keeps a container frozen after "${line}", but not for a brief freeze`, async () => {
+      const guests = [buildGuest(101, { node: 'pve1', kind: 'lxc', lock: 'backup' })];
+      cluster.records = { ...cluster.records, guests };
+      const log = [
+        jobStartLine('--all 1 --storage pbs'),
+        'INFO: Starting Backup of VM 101 (lxc)',
+        `INFO: ${line}`,
+      ];
+      cluster.addTask(0, log, { status: null });
+      const frozenAfter = async (minutes: number) => {
+        await cluster.clock.advance(minutes * 60_000);
+        return (await cluster.read()).stalled.map(({ frozenVmid }) => frozenVmid);
+      };
+      assert.deepEqual(await frozenAfter(0), []);
+      assert.deepEqual(await frozenAfter(1), []);
+      assert.deepEqual(await frozenAfter(5), [101]);
+      log.push('INFO: resume vm', 'INFO: guest is online again after 400 seconds');
+      assert.deepEqual(await frozenAfter(5), []);
+    });
 
   it('report backups that exceed the age threshold although the schedule is met', async () => {
     cluster.jobs = [{ ...nightly, schedule: 'mon 02:00', exclude: '103' }];
