@@ -11,6 +11,9 @@ import { haveSameNames } from '../model/diff.ts';
 /** How long the guests must stay the same before the address is trusted again. */
 const stableAfterMs = 5 * 60_000;
 
+/** How often a single guest must change back. An operator may rename or replace one, and undo that. */
+const singleGuestReversals = 4;
+
 type GuestNames = readonly Pick<Guest, 'vmid' | 'name'>[];
 
 /**
@@ -26,6 +29,8 @@ export class LoadBalancerDetector {
   /** When the set of guests last changed, on the monotonic clock. */
   #changedMs: number | null = null;
   #isAlternating = false;
+  /** How many changes in a row have restored the previous guests. */
+  #reversals = 0;
 
   constructor(clock: Clock) {
     this.#clock = clock;
@@ -43,8 +48,10 @@ export class LoadBalancerDetector {
     if (response.every(({ name }) => name === null)) return;
     if (!mayBeSameCluster(this.#guests, response)) {
       // A single change may be a reinstallation. A change back indicates a second cluster.
-      this.#isAlternating =
-        this.#hasJustChanged && (this.#isAlternating || mayBeSameCluster(this.#previousGuests, response));
+      const isReversal = this.#hasJustChanged && mayBeSameCluster(this.#previousGuests, response);
+      this.#reversals = isReversal ? this.#reversals + 1 : 0;
+      const needed = differInOneGuest(this.#guests, response) ? singleGuestReversals : 1;
+      this.#isAlternating = this.#hasJustChanged && (this.#isAlternating || this.#reversals >= needed);
       this.#previousGuests = this.#guests;
       this.#changedMs = this.#clock.monotonicMs();
     }
@@ -61,6 +68,12 @@ export class LoadBalancerDetector {
       ? fleetError('unexpectedShape', collectMessages.alternatingGuests())
       : null;
   }
+}
+
+function differInOneGuest(first: GuestNames, second: GuestNames): boolean {
+  const names = new Map(first.map(({ vmid, name }) => [vmid, name]));
+  const sameCount = second.filter(({ vmid, name }) => names.get(vmid) === name).length;
+  return Math.max(first.length, second.length) - sameCount <= 1;
 }
 
 /** Ignores guests that have no name in either list, because an isolated node knows only the names of its own guests. */

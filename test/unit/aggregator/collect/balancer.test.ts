@@ -1,5 +1,7 @@
 import assert from 'node:assert/strict';
 import { collectMessages } from '../../../../src/aggregator/collect/collectMessages.ts';
+import { LoadBalancerDetector } from '../../../../src/aggregator/collect/endpoints/loadBalancerDetector.ts';
+import { FakeClock } from '../../../support/fakeClock.ts';
 import { messagePattern } from '../../../support/messagePattern.ts';
 import { CollectedCluster, FakeProxmox, healthyLists, rowsOf } from './harness.ts';
 
@@ -87,6 +89,20 @@ describe('a load balancer in front of a cluster', () => {
     renamed.cluster.proxmox.lists = site('till-south');
     for (let round = 0; round < 3; round += 1) await renamed.cluster.round();
     assert.equal(renamed.cluster.cluster.freshness.error, null);
+  });
+
+  it('accepts a rename that is undone on a small host, but not one that keeps alternating', () => {
+    const detector = new LoadBalancerDetector(new FakeClock());
+    const errorAfter = (...names: string[]) => {
+      for (const name of names)
+        detector.recordGuests([
+          { vmid: 100, name: 'dns' },
+          { vmid: 101, name },
+        ]);
+      return detector.error?.message;
+    };
+    assert.equal(errorAfter('web', 'shop', 'web'), undefined);
+    assert.equal(errorAfter('shop', 'web', 'shop'), collectMessages.alternatingGuests());
   });
 
   it('reports a loss of quorum once no node has confirmed it, and no split when it returns', async () => {
