@@ -6,7 +6,10 @@ import { createMemoryAlarmStore } from './alarms/engine/memoryAlarmStore.ts';
 import { startAlarmService } from './alarms/engine/startAlarmService.ts';
 import { watchStore } from './alarms/engine/storeAlarm.ts';
 import { createFleetPolling } from './alarms/notifications/fleetPolling.ts';
-import { NotificationService } from './alarms/notifications/notificationService.ts';
+import {
+  NotificationService,
+  type NotificationServiceOptions,
+} from './alarms/notifications/notificationService.ts';
 import { AcknowledgementCleaner } from './alarms/silences/acknowledgementCleaner.ts';
 import { SuppressionPublisher } from './alarms/silences/suppressionPublisher.ts';
 import { createActorLookup } from './changes/actorLookup.ts';
@@ -27,9 +30,11 @@ import {
   recordHistory,
 } from './collect/history/historyRecorder.ts';
 import { createMemoryHistory } from './collect/history/memoryHistory.ts';
+import { CertificateWatch } from './config/certificateWatch.ts';
 import { ClusterSet } from './config/clusterSet.ts';
 import { type ResolvedConfig, secretsOf } from './config/config.ts';
 import { createConfigReload, type ReloadResult } from './config/configReload.ts';
+import type { ClientFactory } from './config/createReaders.ts';
 import { StoredStateWatch } from './config/storedStateWatch.ts';
 import {
   type Aggregator,
@@ -66,6 +71,10 @@ export interface OpenAggregatorOptions
   readonly random: () => number;
   /** Returns the accepted host names for a reloaded configuration. Default: they never change. */
   readonly hostPolicyOf?: (config: ResolvedConfig) => HostPolicy;
+  /** Default: clients that use the network. */
+  readonly clients?: ClientFactory;
+  /** Default: the receivers at the configured addresses. */
+  readonly receivers?: Pick<NotificationServiceOptions, 'openChannel' | 'heartbeatReceiver'>;
 }
 
 export interface OpenedAggregator {
@@ -121,11 +130,16 @@ export async function openAggregator(input: OpenAggregatorOptions): Promise<Open
   // Clients compare stored timestamps with the server time, so both must come from the same clock.
   const clock = store?.clock ?? options.clock;
   const storedEvidence = (key: string) => store && storedEvidenceOf(store, key);
-  const clusters = new ClusterSet(config, clock, (key) => ({
-    readWorkInProgress: async () => store && readWorkInProgress(store, key),
-    storedEvidence: storedEvidence(key),
-    readLostVmids: (): Promise<number[]> => readLostVmids(collector, backups.sources.inventory, key),
-  }));
+  const clusters = new ClusterSet(
+    config,
+    clock,
+    (key) => ({
+      readWorkInProgress: async () => store && readWorkInProgress(store, key),
+      storedEvidence: storedEvidence(key),
+      readLostVmids: (): Promise<number[]> => readLostVmids(collector, backups.sources.inventory, key),
+    }),
+    input.clients,
+  );
   let { enforceNodeSafety, publicUrl } = config;
   const { readers } = clusters;
   const configuredKeys = createConfiguredKeys(config.apiKeys);
@@ -151,7 +165,7 @@ export async function openAggregator(input: OpenAggregatorOptions): Promise<Open
   const core: CoreServices = { config, store, writeServices, clusters, collector, clock, logger };
   const { suppressions, alarmService, storeWatch, cleaner } = await startAlarms(core, input);
   const alarms = alarmService.engine;
-  const backups = await openBackupServices(core, alarms);
+  const backups = await openBackupServices(core, alarms, input.clients);
   const { history, runRetention } = startHistory(core);
   const netbox = await openNetBoxServices({ ...core, secrets });
   const rolling = createRollingService(core, alarms, input);
@@ -159,7 +173,8 @@ export async function openAggregator(input: OpenAggregatorOptions): Promise<Open
   await rolling?.continueRuns();
   const storedState = store && new StoredStateWatch({ store, clusters, alarms, logger });
   await storedState?.refresh();
-  const notifications = createNotificationService(core, alarms, random);
+  const certificateWatch = new CertificateWatch(config.tls, alarms, clock);
+  const notifications = createNotificationService(core, alarms, input);
   await notifications.update(config.notifications);
   const keys =
     writeServices === null ? configuredKeys : combineVerifiers(configuredKeys, writeServices.keyRing);
@@ -212,7 +227,10 @@ export async function openAggregator(input: OpenAggregatorOptions): Promise<Open
       sessions: (next) => {
         sessions.limits = next.sessions;
       },
-      tls: (next) => aggregator.setCertificate(next.tls),
+      tls: (next) => {
+        aggregator.setCertificate(next.tls);
+        certificateWatch.replace(next.tls);
+      },
       enforceNodeSafety: (next) => {
         enforceNodeSafety = next.enforceNodeSafety;
       },
@@ -253,6 +271,7 @@ export async function openAggregator(input: OpenAggregatorOptions): Promise<Open
       backups.dispose();
       storeWatch?.dispose();
       storedState?.dispose();
+      certificateWatch.dispose();
       netbox.stop();
       // Stop the cleaner first. Closing the channels clears their alarms, and it would then delete their
       // acknowledgements.
@@ -382,9 +401,10 @@ function createRollingService(
 function createNotificationService(
   { config, store, writeServices, collector, clock, logger }: CoreServices,
   alarms: AlarmEngine,
-  random: () => number,
+  { random, receivers }: OpenAggregatorOptions,
 ): NotificationService {
   return new NotificationService({
+    ...receivers,
     alarms,
     polling: createFleetPolling(collector, alarms, clock, () => config.pollIntervalMs),
     store: store?.outbox ?? transientOutboxStore,

@@ -12,7 +12,7 @@ import type { MutableFleetCollector } from './collect/fleetCollector.ts';
 import { readReplicas } from './collect/hardware/readReplicas.ts';
 import { StorageMaps } from './collect/hardware/storageMaps.ts';
 import type { ResolvedConfig } from './config/config.ts';
-import { toBackupServerAccess } from './config/createReaders.ts';
+import { type ClientFactory, toBackupServerAccess } from './config/createReaders.ts';
 import { createMemoryBackupInventories } from './store/repositories/backupInventoryRepository.ts';
 import type { Store } from './store/store.ts';
 
@@ -38,6 +38,7 @@ const loadTimeoutMs = 2_000;
 export async function openBackupServices(
   { config, store, collector, clock, logger }: BackupServicesOptions,
   alarms: AlarmEngine,
+  clients?: ClientFactory,
 ): Promise<BackupServices> {
   const { pollIntervalMs } = config;
   let { thresholds } = config;
@@ -76,7 +77,7 @@ export async function openBackupServices(
   const configure = (next: ResolvedConfig): Promise<void> => {
     thresholds = next.thresholds;
     return servers.configure(
-      next.backupServers.map((server) => toBackupServerAccess(server, readFileSync, clock)),
+      next.backupServers.map((server) => toBackupServerAccess(server, readFileSync, clock, clients)),
     );
   };
   await configure(config);

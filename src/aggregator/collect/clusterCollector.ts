@@ -10,6 +10,7 @@ import { defaultThresholds } from '../../contract/model/usageLevel.ts';
 import { cephIoOf } from '../../ha/ceph/cephIo.ts';
 import { hasPrivilege } from '../../pve/permissions.ts';
 import { toClusterTasks } from '../store/records/taskEvents.ts';
+import type { SavedFindings } from './backups/earlierFindings.ts';
 import type { JobObservation } from './backups/jobChanges.ts';
 import type { JobMembership } from './backups/jobMembership.ts';
 import { CephPoller } from './ceph/cephPoller.ts';
@@ -70,6 +71,7 @@ export interface SavedGuestState extends ReturnType<UnexpectedStopDetector['save
   readonly backupJobs: readonly JobObservation[] | null;
   /** Versions before 0.6.0 did not save it. */
   readonly jobMembership?: JobMembership | undefined;
+  readonly backupFindings?: SavedFindings | undefined;
 }
 
 export interface RoundResult {
@@ -405,6 +407,7 @@ export class ClusterCollector {
       lastSyncs: this.localResources.replication.lastSyncs,
       backupJobs: this.metadata.backups.observations,
       jobMembership: this.metadata.backups.membership,
+      backupFindings: this.metadata.backups.earlierFindings.save(this.metadata.backups.availability),
     };
   }
 
@@ -416,6 +419,8 @@ export class ClusterCollector {
     this.localResources.replication.restore(state.lastSyncs);
     if (state.backupJobs !== null) this.metadata.backups.restore(state.backupJobs);
     if (state.jobMembership !== undefined) this.metadata.backups.membership = state.jobMembership;
+    if (state.backupFindings !== undefined)
+      this.metadata.backups.earlierFindings.restore(state.backupFindings);
     if (state.health === undefined) return;
     const { checks, levels, flaggedDisks, quorumDevice } = state.health;
     this.#checks.restore(checks);

@@ -77,7 +77,7 @@ export class ClusterMetadata {
         earliestExpiryMs !== null && earliestExpiryMs - clock.now() < expiryThresholdMs
           ? expiringIntervalMs
           : certificatesIntervalMs,
-      read: async () => {
+      read: async (): Promise<NonNullable<KnownMetadata['certificates']>> => {
         const { rows: nodes } = await pveApi.nodes.read(get);
         const onlineNodes = nodes.flatMap(({ node, status }) => (status === 'online' ? node : []));
         const known: (NodeCertificates & { readonly node: string })[] = [];
@@ -91,6 +91,17 @@ export class ClusterMetadata {
           const endSeconds = presented?.notafter ?? null;
           return endSeconds === null ? [] : [{ node, endMs: endSeconds * 1000 }];
         });
+        // A node that cannot be read keeps its last expiration.
+        const { earliestExpiryNode: lastNode = null, earliestExpiryMs: lastEndMs = null } =
+          this.#certificates.value ?? {};
+        const isLastNode = ({ node }: { readonly node: string }): boolean => node === lastNode;
+        if (
+          lastNode !== null &&
+          lastEndMs !== null &&
+          nodes.some(isLastNode) &&
+          !expirations.some(isLastNode)
+        )
+          expirations.push({ node: lastNode, endMs: lastEndMs });
         const [first] = expirations.sort((a, b) => a.endMs - b.endMs);
         return {
           caFingerprint: known.find(({ ca }) => ca !== null)?.ca?.fingerprint ?? null,
@@ -145,10 +156,11 @@ export class ClusterMetadata {
     return this.#privileges.readNow();
   }
 
-  /** Reads privileges and certificates now, because the user may have just changed them. */
+  /** Reads privileges, certificates and test copies now, because the user may have just changed them. */
   async readNow(): Promise<void> {
     await Promise.all([
       this.#privileges.readNow(),
+      this.testCopies.readNow(),
       this.#localNode() === null ? null : this.#certificates.readNow(),
     ]);
   }

@@ -310,6 +310,7 @@ export class ReplicationPoller implements Disposable {
       if (report !== undefined) reports.set(key, report);
       else if (isEnabled) isComplete = false;
       if (report === undefined || state === null || !isEnabled) continue;
+      if (state.last_sync === null || state.fail_count === null) isComplete = false;
       if (isFailing(state)) failed.push({ id, vmid, target, error: state.error, lastSyncMs });
       const problem = detectReplicationDelay(state, report.readAtMs);
       if (problem !== null) late.push(problem);

@@ -6,7 +6,7 @@ import { BackedUpVmids } from '../changes/probe/backedUpVmids.ts';
 import type { PveClusterReader } from '../collect/endpoints/clusterReader.ts';
 import type { MutableFleetCollector } from '../collect/fleetCollector.ts';
 import type { ResolvedCluster, ResolvedConfig } from './config.ts';
-import { createReaders } from './createReaders.ts';
+import { type ClientFactory, createReaders } from './createReaders.ts';
 
 type StoreAccess = (
   key: string,
@@ -24,6 +24,7 @@ export class ClusterSet {
   readonly #requestTimeoutMs: number;
   readonly #clock: Clock;
   readonly #storeAccess: StoreAccess;
+  readonly #clients: ClientFactory | undefined;
   #nextEndpointId: number;
   #collector: MutableFleetCollector | null = null;
 
@@ -31,11 +32,13 @@ export class ClusterSet {
     config: Pick<ResolvedConfig, 'clusters' | 'callDeadlineMs'>,
     clock: Clock,
     storeAccess: StoreAccess,
+    clients?: ClientFactory,
   ) {
+    this.#clients = clients;
     this.#storeAccess = storeAccess;
     this.#requestTimeoutMs = config.callDeadlineMs;
     this.#clock = clock;
-    this.readers = createReaders(config, readFileSync, clock);
+    this.readers = createReaders(config, readFileSync, clock, undefined, clients);
     this.intentClusters = this.readers.map((reader) => this.#toIntentCluster(reader));
     for (const cluster of config.clusters)
       this.#configured.set(cluster.name, serializeConnectionSettings(cluster));
@@ -110,7 +113,7 @@ export class ClusterSet {
   #open(cluster: ResolvedCluster, position: number, endpointIds: readonly number[]): void {
     const config = { clusters: [cluster], callDeadlineMs: this.#requestTimeoutMs };
     const endpointIdAt = (index: number): number => endpointIds[index] ?? this.#nextEndpointId++;
-    for (const reader of createReaders(config, readFileSync, this.#clock, endpointIdAt)) {
+    for (const reader of createReaders(config, readFileSync, this.#clock, endpointIdAt, this.#clients)) {
       this.readers.splice(position, 0, reader);
       this.intentClusters.splice(position, 0, this.#toIntentCluster(reader));
       this.#collector?.add(reader, position);

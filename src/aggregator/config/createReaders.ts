@@ -24,12 +24,24 @@ import type { ResolvedBackupServer, ResolvedConfig, ResolvedEndpoint } from './c
 
 /** Creates the Proxmox API clients for the configured clusters. */
 
+/** Creates the clients that open connections. A simulation replaces them, so that its clock controls all timing. */
+export interface ClientFactory {
+  pve(options: ConstructorParameters<typeof PveClient>[0]): PveEndpoint;
+  pbs(options: ConstructorParameters<typeof PbsClient>[0]): ReturnType<BackupServerAccess['connect']>;
+}
+
+const networkClients: ClientFactory = {
+  pve: (options) => new PveClient(options),
+  pbs: (options) => new PbsClient(options),
+};
+
 /** Creates one reader per cluster. By default, endpoints are numbered from 1 in configuration order. */
 export function createReaders(
   config: Pick<ResolvedConfig, 'clusters' | 'callDeadlineMs'>,
   readCaFile: (path: string) => Uint8Array,
   clock: Clock,
   endpointIdAt = (index: number): number => index + 1,
+  clients = networkClients,
 ): PveClusterReader[] {
   let count = 0;
   return config.clusters.map((cluster) => {
@@ -52,7 +64,7 @@ export function createReaders(
           const { callDeadlineMs: timeoutMs } = config;
           if (credential.kind === 'missing')
             throw new HttpFailure('secretUnavailable', `${url.hostname}:${port}`, collectMessages.noToken());
-          return new PveClient({
+          return clients.pve({
             origin,
             trust: trust(readCaFile),
             credential,
@@ -178,6 +190,7 @@ export function toBackupServerAccess(
   { token, verifyTls = true, caFile, ...server }: ResolvedBackupServer,
   readCaFile: (path: string) => Uint8Array,
   clock: Clock,
+  clients = networkClients,
 ): BackupServerAccess {
   const url = new URL(server.url);
   const port = resolvePort(server.url, defaultPbsPort);
@@ -191,6 +204,6 @@ export function toBackupServerAccess(
     host: url.hostname,
     port,
     fingerprint,
-    connect: () => new PbsClient({ origin, trust: trust(readCaFile), token, clock }),
+    connect: () => clients.pbs({ origin, trust: trust(readCaFile), token, clock }),
   };
 }

@@ -6,6 +6,7 @@ import type { AlarmFeed } from '../alarms/engine/alarmFeed.ts';
 import { isOrphaned } from '../changes/rolling/orphanedRuns.ts';
 import type { Store } from '../store/store.ts';
 import type { ClusterSet } from './clusterSet.ts';
+import { apiKeyAlarms } from './expiryAlarms.ts';
 import { findLostProtection } from './findLostProtection.ts';
 import { storedStateMessages as messages } from './storedStateMessages.ts';
 
@@ -23,7 +24,7 @@ type Warning = Pick<FleetAlarm, 'id' | 'kind' | 'subject' | 'summary' | 'explana
 const intervalMs = 30_000;
 const restoreWarningMs = 24 * 3_600_000;
 
-/** Warns that the store was restored, and about the guards that stayed with the old name of a cluster. */
+/** Warns that the store was restored, about expiring keys, and about the guards that stayed with the old name of a cluster. */
 export class StoredStateWatch implements Disposable {
   readonly #options: StoredStateWatchOptions;
   readonly #poller: Poller;
@@ -58,6 +59,7 @@ export class StoredStateWatch implements Disposable {
       ...(await this.#restoreWarnings()),
       ...(await this.#protectionWarnings()),
       ...(await this.#runWarnings()),
+      ...(await store.keys.list()).flatMap((key) => apiKeyAlarms(key, store.clock.now())),
     ];
     if (this.#poller.isDisposed || warnings.length + this.#alarms.length === 0) return;
     this.#alarms = warnings.map((warning) => {

@@ -2,11 +2,13 @@ import { readFileSync } from 'node:fs';
 import { detectService } from '../../aggregator/alarms/notifications/channels/detectService.ts';
 import { coversCluster } from '../../aggregator/alarms/notifications/resolveNotifications.ts';
 import { type ResolvedConfig, secretsOf } from '../../aggregator/config/config.ts';
+import { serverCertificateAlarms } from '../../aggregator/config/expiryAlarms.ts';
 import { openNetBox, readRelease } from '../../aggregator/netbox/openNetBox.ts';
 import type { ResolvedNetBox } from '../../aggregator/netbox/resolveNetBox.ts';
 import { scrubText } from '../../aggregator/store/audit/scrub.ts';
+import { systemClock } from '../../base/clock.ts';
 import { forEachBounded } from '../../base/forEachBounded.ts';
-import { plainText } from '../../base/text.ts';
+import { joinSentences, plainText, toSentence } from '../../base/text.ts';
 import { requireCaFiles } from '../caFiles.ts';
 import { cliHelpMessages } from '../cliHelpMessages.ts';
 import { cliMessages } from '../cliMessages.ts';
@@ -73,6 +75,7 @@ export async function runCheckCommand(args: readonly string[]): Promise<number> 
     ...secretWarnings,
     ...(options.offline ? [] : await checkConnections(config)),
     ...checkChannels(config),
+    ...checkCertificate(config),
   ];
   // Without a store, the aggregator changes nothing.
   if (config.store !== null && !config.enforceNodeSafety)
@@ -108,6 +111,15 @@ async function checkConnections(config: ResolvedConfig): Promise<CheckResult[]> 
       : { state: 'ok', subject: 'notifications', message: checkMessages.channels({ count }) },
   );
   return results;
+}
+
+/** An expired certificate is only a warning, because the aggregator still starts and sends notifications. */
+export function checkCertificate({ tls }: Pick<ResolvedConfig, 'tls'>): CheckResult[] {
+  return serverCertificateAlarms(tls, systemClock.now()).map(({ subject, summary, nextStep }) => ({
+    state: 'warning',
+    subject,
+    message: joinSentences(toSentence(summary), nextStep),
+  }));
 }
 
 async function checkNetBox(netbox: ResolvedNetBox): Promise<CheckResult> {

@@ -37,6 +37,7 @@ export function hasRuleInputs(
   if (staleReason !== null && !(staleReason === 'noQuorum' && worksWithoutQuorum === true)) return false;
   if (sections.some((name) => ['failed', 'notLoaded', 'unknown'].includes(cluster.sections[name].state)))
     return false;
+  if (sections.includes('haRules') && hasMalformedRule(context)) return false;
   // Another aggregator may have raised the alarm from newer data. The resource list can lag behind the others.
   const readAtMs = sections.includes('resources')
     ? cluster.sections.resources.readAtMs
@@ -51,6 +52,13 @@ export function hasRuleInputs(
   if (dependsOnListedGuests(kind) && vmids.some((vmid) => unlisted.has(vmid))) return false;
   if (kind === 'storageDisabled' && isDisabledButInUse(context, topic ?? '')) return false;
   return isKnown?.(context, recordId, topic, vmids) ?? true;
+}
+
+function hasMalformedRule({ source, clusterId, cluster }: InputContext): boolean {
+  return (
+    cluster.sections.haRules.droppedRows > 0 ||
+    [...source.index(clusterId).ids.rule].some((id) => source.rule(id)?.resources.length === 0)
+  );
 }
 
 /** Whether a kind's rule stops reporting a guest as soon as that guest is not listed. */

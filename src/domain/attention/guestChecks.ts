@@ -82,7 +82,9 @@ export function checkGuestDetails(
       expired.set(snapshot.name, list);
     }
   const days = oldSnapshotDays;
-  const count = guests.length - where(({ snapshots }) => snapshots !== null).length;
+  const count =
+    guests.length -
+    where(({ snapshots }) => snapshots?.every(({ takenAtMs }) => takenAtMs !== null) === true).length;
   return {
     items: [
       ...guestItem(

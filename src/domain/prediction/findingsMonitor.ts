@@ -73,7 +73,12 @@ export class FindingsMonitor implements Disposable {
 
   /** Whether a cluster's findings are missing or known to be outdated. */
   isPending(clusterId: string): boolean {
-    return this.#states.get(clusterId)?.pendingCheck != null || this.#model.findings(clusterId) === undefined;
+    return this.isScheduled(clusterId) || this.#model.findings(clusterId) === undefined;
+  }
+
+  /** Whether a check of a cluster is waiting to run. */
+  isScheduled(clusterId: string): boolean {
+    return this.#states.get(clusterId)?.pendingCheck != null;
   }
 
   dispose(): void {

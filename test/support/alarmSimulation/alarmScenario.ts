@@ -1,29 +1,12 @@
 import assert from 'node:assert/strict';
 import { resolveThresholds } from '../../../src/aggregator/collect/fleetThresholds.ts';
 import type { ThresholdsConfig } from '../../../src/contract/config/thresholdsConfig.ts';
-import type { SimGuest, SimNode } from '../../../src/simulator/world/model.ts';
-import type { SimStorage } from '../../../src/simulator/world/storage.ts';
 import { WatchedCluster, type WatchedClusterOptions } from './watchedCluster.ts';
 
 /** A watched cluster with a notification channel, and shorthands for tests that follow its alarms over time. */
 export class AlarmScenario extends WatchedCluster {
   constructor(options: WatchedClusterOptions = {}) {
     super({ ha: 0, addressing: 'firstNode', startsIdle: true, ...options });
-  }
-
-  /** Returns the true state of a guest. */
-  guest(vmid: number): SimGuest {
-    return this.actualState.guests.get(vmid) ?? assert.fail(`no guest ${vmid}`);
-  }
-
-  /** Returns the true state of a node, by its position. */
-  node(index: number): SimNode {
-    return [...this.actualState.nodes.values()][index] ?? assert.fail(`no node ${index}`);
-  }
-
-  /** Returns the true state of a storage. */
-  storage(name: string): SimStorage {
-    return this.actualState.volumes.storage(name) ?? assert.fail(`no storage ${name}`);
   }
 
   setThresholds(thresholds: ThresholdsConfig): void {

@@ -1,12 +1,15 @@
 import { HttpFailure } from '../../../src/http/httpFailure.ts';
+import { pbsApi } from '../../../src/pbs/pbsApi.ts';
 import { pveApi } from '../../../src/pve/api/pveApi.ts';
 import type { TokenPermission } from '../../../src/simulator/auth.ts';
-import type { Random } from '../../../src/simulator/world/random.ts';
 import type { Interceptor } from '../alarmSimulation/inProcessEndpoint.ts';
 
 /** Degrades the responses of one Proxmox endpoint at a time. The endpoints are those of the product's readers. */
 
-export type ReaderName = keyof typeof pveApi;
+export type ReaderName = keyof typeof pveApi | `pbs.${keyof typeof pbsApi}`;
+
+/** Distinguishes the paths of backup servers from those of Proxmox VE. */
+export const backupServerPrefix = '/pbs';
 
 /** One way in which one endpoint gives less information. */
 export interface Degradation {
@@ -15,21 +18,40 @@ export interface Degradation {
   readonly field?: string;
 }
 
-const patterns = Object.entries(pveApi).map(([name, { template }]) => ({
+const templates = [
+  ...Object.entries(pveApi).map(([name, { template }]) => ({ name, template })),
+  ...Object.entries(pbsApi).map(([name, { template }]) => ({
+    name: `pbs.${name}`,
+    template: backupServerPrefix + template,
+  })),
+];
+const patterns = templates.map(({ name, template }) => ({
   name: name as ReaderName,
   pattern: new RegExp(
     `^${template.replace('{kind}', '(?:qemu|lxc)').replace(/\{\w+\}/g, '[^/?]+')}(?:\\?|$)`,
   ),
 }));
 
+/** Returns the reader that requests a path. */
+export function readerOf(path: string): ReaderName | undefined {
+  return patterns.find(({ pattern }) => pattern.test(path))?.name;
+}
+
 /** The fields that Proxmox omits to say "none" or "default". A response without one describes another cluster. */
 const meaningfulAbsences: Partial<Record<ReaderName, RegExp>> = {
-  resources: /^(?:lock|template)$/,
+  resources: /^(?:lock|template|tags)$/,
   guestConfig: /./,
   guestPending: /^(?:pending|delete)$/,
   guestStatus: /^lock$/,
   storageContent: /^(?:verification|encrypted)$/,
-  backupJobs: /^(?:all|vmid|pool|storage)$/,
+  backupJobs: /^(?:all|vmid|pool|storage|exclude)$/,
+  replicationJobs: /^(?:disable|schedule)$/,
+  replicationStates: /^(?:disable|schedule|pid)$/,
+  haRules: /^(?:strict|errors)$/,
+  storages: /^disable$/,
+  snapshots: /^description$/,
+  'pbs.datastores': /^maintenance$/,
+  'pbs.snapshots': /^(?:verification|size)$/,
 };
 
 export class Degrader {
@@ -42,7 +64,7 @@ export class Degrader {
   readonly #lastResponses = new Map<string, unknown>();
 
   readonly intercept: Interceptor = async (path, respond) => {
-    const reader = patterns.find(({ pattern }) => pattern.test(path))?.name;
+    const reader = readerOf(path);
     if (reader === undefined) {
       this.uncovered.add(path);
       return respond();
@@ -70,13 +92,17 @@ export class Degrader {
     }
   };
 
-  /** Returns the degradations of every endpoint that has been read, with up to `fieldCount` missing fields each. */
-  degradations(random: Random, fieldCount: number): Degradation[] {
+  /** Keeps the mode `stale` from repeating the responses so far, which would describe the time before a fault. */
+  forgetResponses(): void {
+    this.#lastResponses.clear();
+  }
+
+  /** Returns the degradations of every endpoint that has been read. */
+  degradations(): Degradation[] {
     return [...this.#fields].flatMap(([reader, fields]) => [
       ...(['failed', 'forbidden', 'malformed', 'stale'] as const).map((mode) => ({ reader, mode })),
-      ...random
-        .shuffle([...fields].filter((field) => !meaningfulAbsences[reader]?.test(field)))
-        .slice(0, fieldCount)
+      ...[...fields]
+        .filter((field) => !meaningfulAbsences[reader]?.test(field))
         .map((field) => ({ reader, mode: 'missingField' as const, field })),
     ]);
   }

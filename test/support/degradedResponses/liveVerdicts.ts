@@ -8,7 +8,7 @@ import { volumeFindings } from '../../../src/aggregator/changes/preflight/volume
 import { checkOutage } from '../../../src/ha/prediction/checkOutage.ts';
 import { startGuest, stopGuest } from '../../../src/simulator/world/guestJobs.ts';
 import type { WatchedCluster, WatchedClusterOptions } from '../alarmSimulation/watchedCluster.ts';
-import { backUp, damageBackups, subjectsOf } from './problems.ts';
+import { backUp, damageBackups, subjectsOf } from './subjects.ts';
 
 /** The decisions that read the live cluster, each in a situation where the right answer is "no". */
 

@@ -14,7 +14,7 @@ import { type ClusterEntry, FleetModel, toFleetId } from '../../../domain/fleet/
 import { FindingsMonitor } from '../../../domain/prediction/findingsMonitor.ts';
 import { PredictionMonitor } from '../../../domain/prediction/predictionMonitor.ts';
 import type { MutableFleetCollector } from '../../collect/fleetCollector.ts';
-import type { AlarmFeed, AlarmReference, AlarmUpdates } from './alarmFeed.ts';
+import type { AlarmFeed, AlarmReference, AlarmUpdates, PersistenceTest } from './alarmFeed.ts';
 import { ClusterAlarmState } from './clusterAlarmState.ts';
 import { CollectorSource, ownConnectionId } from './collectorSource.ts';
 import { dataPendingAlarm, decisiveUnconfirmedAlarms, pendingPart } from './dataPendingAlarm.ts';
@@ -63,6 +63,8 @@ export class AlarmEngine implements AlarmFeed, AlarmUpdates, Disposable {
   /** Caches the fleet ID of each cluster by key, because every evaluation needs all of them. */
   readonly #clusterIds = new Map<string, string>();
   readonly #serverAlarms = new ServerAlarmState();
+  readonly #persistenceTests = new Map<string, PersistenceTest>();
+  #storedAlarms: readonly FleetAlarm[] = [];
   #storedStartTimes: ReadonlyMap<string, number> = new Map();
   #readPending: (waitMs: number) => Promise<FleetAlarm[]> = async () => [];
   #sortedAlarms: readonly FleetAlarm[] | null = null;
@@ -121,7 +123,8 @@ export class AlarmEngine implements AlarmFeed, AlarmUpdates, Disposable {
   }
 
   canConfirmEnd(alarm: AlarmReference): boolean {
-    if (alarm.cluster === null) return true;
+    if (alarm.cluster === null)
+      return ![...this.#persistenceTests.values()].some((mayPersist) => mayPersist(alarm));
     const entry = this.model.clusterEntry(this.clusterId(alarm.cluster));
     if (entry === undefined || this.#session === null) return false;
     // A pending evaluation of this cluster may be about to raise the alarm.
@@ -133,8 +136,12 @@ export class AlarmEngine implements AlarmFeed, AlarmUpdates, Disposable {
   unconfirmed(cluster: string): FleetAlarm[] {
     const entry = this.model.clusterEntry(this.clusterId(cluster));
     if (entry === undefined || entry.record.freshness.error !== null) return [];
+    const stored = this.#storedAlarms.filter((alarm) => alarm.cluster === cluster);
     return (
-      this.#clusters.get(cluster)?.unconfirmed.filter((alarm) => !this.#hasDataToEvaluate(entry, alarm)) ?? []
+      this.#clusters
+        .get(cluster)
+        ?.unconfirmed(stored)
+        .filter((alarm) => !this.#hasDataToEvaluate(entry, alarm)) ?? []
     );
   }
 
@@ -146,7 +153,12 @@ export class AlarmEngine implements AlarmFeed, AlarmUpdates, Disposable {
     return this.#clusters.get(cluster)?.isIncomplete === true;
   }
 
-  setServerAlarms(component: string, alarms: readonly FleetAlarm[]): void {
+  setServerAlarms(
+    component: string,
+    alarms: readonly FleetAlarm[],
+    mayPersist: PersistenceTest = () => false,
+  ): void {
+    this.#persistenceTests.set(component, mayPersist);
     this.#serverAlarms.alarmsByComponent.set(component, alarms);
     this.#evaluateServerAlarms();
   }
@@ -159,11 +171,12 @@ export class AlarmEngine implements AlarmFeed, AlarmUpdates, Disposable {
   }
 
   /**
-   * Sets the start times of the alarms that are open in the store, by alarm id. They cap the start times that the
-   * engine reports.
+   * Sets the alarms that are open in the store. They cap the start times that the engine reports, and count as
+   * unconfirmed until their data has been read.
    */
-  setStoredStartTimes(starts: ReadonlyMap<string, number>): void {
-    this.#storedStartTimes = starts;
+  setStoredAlarms(alarms: readonly FleetAlarm[]): void {
+    this.#storedAlarms = alarms;
+    this.#storedStartTimes = new Map(alarms.map(({ id, sinceMs }) => [id, sinceMs]));
     this.#scheduleEvaluation();
   }
 
@@ -351,7 +364,7 @@ export class AlarmEngine implements AlarmFeed, AlarmUpdates, Disposable {
         source: this.model,
         clusterId,
         cluster,
-        isPredictionPending: this.#predictions.isPending(clusterId),
+        isPredictionPending: this.#predictions.isPending(clusterId) || this.#findings.isScheduled(clusterId),
         nowMs: this.#options.clock.now(),
       },
       {

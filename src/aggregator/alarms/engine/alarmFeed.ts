@@ -8,6 +8,9 @@ import type { FleetAlarm } from '../../../contract/model/alarms/fleetAlarm.ts';
 export type AlarmReference = Pick<FleetAlarm, 'cluster' | 'kind'> &
   Partial<Pick<FleetAlarm, 'id' | 'sinceMs' | 'guests'>>;
 
+/** Returns whether the end of an absent alarm is not proven. */
+export type PersistenceTest = (alarm: AlarmReference) => boolean;
+
 /** The aggregator's current alarms, for routes, metrics and notifications. */
 export interface AlarmFeed {
   /** Returns all current alarms, most severe first. */
@@ -24,8 +27,12 @@ export interface AlarmFeed {
   statusReadAtMs(cluster: string): number | null;
   /** Returns whether a cluster's alarms were evaluated before its guests, HA, votes and Ceph were first loaded. */
   isIncomplete(cluster: string): boolean;
-  /** Replaces the alarms that a component of the aggregator raises about itself. */
-  setServerAlarms(component: string, alarms: readonly FleetAlarm[]): void;
+  /**
+   * Replaces the alarms that a component of the aggregator raises about itself.
+   *
+   * @param mayPersist returns whether an earlier alarm may still apply, although the component does not raise it now.
+   */
+  setServerAlarms(component: string, alarms: readonly FleetAlarm[], mayPersist?: PersistenceTest): void;
   /** Fires when an alarm starts, changes or ends, and when `canConfirmEnd` may have changed. */
   readonly onDidChange: Event<void>;
 }

@@ -13,7 +13,7 @@ import type { RuleStates } from './ruleStates.ts';
 export interface AlarmRecorderOptions {
   readonly engine: Pick<
     AlarmEngine,
-    'all' | 'canConfirmEnd' | 'observedAtMs' | 'onDidChange' | 'setStoredStartTimes'
+    'all' | 'canConfirmEnd' | 'observedAtMs' | 'onDidChange' | 'setStoredAlarms'
   >;
   readonly store: AlarmStore;
   readonly ruleStates: Pick<RuleStates, 'save'>;
@@ -201,7 +201,7 @@ export class AlarmRecorder {
       this.#startTimes.get(alarm.id) === alarm.sinceMs;
     if (ongoing.length === this.#startTimes.size && ongoing.every(isPublished)) return;
     this.#startTimes = new Map(ongoing.map(({ alarm }) => [alarm.id, alarm.sinceMs]));
-    this.#options.engine.setStoredStartTimes(this.#startTimes);
+    this.#options.engine.setStoredAlarms(ongoing.map(({ alarm }) => alarm));
   }
 
   /** Returns whether a periodic task is due, and if so, counts it as run. */

@@ -3,6 +3,7 @@ import { type Disposable, DisposableStore } from '../../../base/lifecycle.ts';
 import type { FleetAlarm } from '../../../contract/model/alarms/fleetAlarm.ts';
 import type { BackupServer } from '../../../contract/model/storage/backupServer.ts';
 import { alarmIdOf } from '../../../domain/alarms/alarmIds.ts';
+import { mayPersistOn } from '../../../domain/alarms/backupServerInputs.ts';
 import { backupServerAlarmMessages as messages } from '../../../domain/alarms/rules/backupServerAlarmMessages.ts';
 import {
   type BackupServerAlarm,
@@ -42,7 +43,9 @@ export function watchBackupServers({ servers, alarms, clock }: BackupServerWatch
       };
     });
     startTimes = new Map(current.map(({ id, sinceMs }) => [id, sinceMs]));
-    alarms.setServerAlarms('backupServers', current);
+    alarms.setServerAlarms('backupServers', current, (alarm) =>
+      servers.all.some((server) => mayPersistOn(server, alarm)),
+    );
   };
   disposables.add(
     servers.onDidChange(() => {

@@ -50,10 +50,11 @@ export class ClusterAlarmState {
     return this.#alarms;
   }
 
-  /** The alarms that the rules no longer raise, but that had not ended at the last evaluation. */
-  get unconfirmed(): FleetAlarm[] {
+  /** Returns the alarms that the rules do not raise, but that had not ended at the last evaluation or in the store. */
+  unconfirmed(stored: readonly FleetAlarm[]): FleetAlarm[] {
     const current = new Set(this.#alarms.map(({ id }) => id));
-    return [...this.#openAlarms.values()].filter(({ id }) => !current.has(id));
+    const inherited = stored.filter(({ id }) => !this.#openAlarms.has(id));
+    return [...this.#openAlarms.values(), ...inherited].filter(({ id }) => !current.has(id));
   }
 
   /** The alarms for the stream; `null` before the first evaluation. */

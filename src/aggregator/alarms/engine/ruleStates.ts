@@ -2,6 +2,7 @@ import * as z from 'zod';
 import type { Clock } from '../../../base/clock.ts';
 import type { Disposable } from '../../../base/lifecycle.ts';
 import type { SavedNodeState } from '../../../domain/model/savedNodeState.ts';
+import { savedFindingsSchema } from '../../collect/backups/earlierFindings.ts';
 import { jobMembershipSchema } from '../../collect/backups/jobMembership.ts';
 import type { SavedGuestState } from '../../collect/clusterCollector.ts';
 import type { MutableFleetCollector } from '../../collect/fleetCollector.ts';
@@ -53,6 +54,7 @@ const guestStateSchema: z.ZodType<SavedGuestState> = z.object({
   health: savedHealthSchema.optional().catch(undefined),
   lastSyncs: z.array(z.object({ vmid: z.number(), target: z.string(), lastSyncMs: z.number() })).catch([]),
   jobMembership: jobMembershipSchema.optional().catch(undefined),
+  backupFindings: savedFindingsSchema.optional().catch(undefined),
   backupJobs: z
     .array(z.object({ id: z.string(), settings: z.string(), sinceMs: z.number(), isChange: z.boolean() }))
     .nullable()

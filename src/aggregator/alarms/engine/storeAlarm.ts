@@ -47,6 +47,8 @@ export function watchStore(
     if (alarm === null && !collector.isPolling) poller.stop();
     return intervalMs;
   });
+  // Only a probe shows that a failure from before a restart has ended.
+  alarms.setServerAlarms('store', [], ({ kind }) => kind === 'storeFailed');
   disposables.add(poller);
   disposables.add(collector.onDidChangePolling((isPolling) => isPolling && poller.start()));
   if (collector.isPolling) poller.start();

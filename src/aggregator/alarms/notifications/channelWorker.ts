@@ -84,6 +84,11 @@ export class ChannelWorker {
     return this.#lease.failure;
   }
 
+  /** Whether the channel's state has been loaded, without which {@link failure} is unknown. */
+  get isLoaded(): boolean {
+    return this.#lease.ledger !== null || this.#lease.isHeld;
+  }
+
   get status(): ChannelStatus {
     const { ledger } = this.#lease;
     return {
@@ -129,7 +134,8 @@ export class ChannelWorker {
     this.#config = config;
     if (!hasNewReceiver) return;
     await this.#sender.dispose();
-    if (this.#lease.ledger !== null) this.#lease.ledger.failure = null;
+    // With unsent messages, the next attempt shows whether the new receiver works.
+    if (this.#lease.ledger?.outbox.length === 0) this.#lease.ledger.failure = null;
     this.#sender = this.#createSender();
   }
 

@@ -28,6 +28,8 @@ export class Heartbeat implements Disposable {
   readonly #poller: Poller;
   #failures: (ChannelFailure & { readonly count: number }) | null = null;
 
+  #hasSucceeded = false;
+
   constructor(options: HeartbeatOptions) {
     this.#options = options;
     this.#poller = new Poller(options.clock, () => this.#sendHeartbeat());
@@ -36,6 +38,11 @@ export class Heartbeat implements Disposable {
 
   get failure(): ChannelFailure | null {
     return this.#failures !== null && this.#failures.count >= failureAlarmThreshold ? this.#failures : null;
+  }
+
+  /** Whether a request has succeeded. Until then, a failure from before a restart may persist. */
+  get hasSucceeded(): boolean {
+    return this.#hasSucceeded;
   }
 
   dispose(): void {
@@ -50,6 +57,7 @@ export class Heartbeat implements Disposable {
     const error = await receiver.request({ method: 'GET' }).then(() => null, toDeliveryError);
     if (error === null || this.#poller.isDisposed) {
       this.#failures = null;
+      this.#hasSucceeded = true;
       return intervalMs;
     }
     const count = (this.#failures?.count ?? 0) + 1;

@@ -2,7 +2,10 @@ import { randomUUID } from 'node:crypto';
 import type { Clock } from '../../../base/clock.ts';
 import { isAtLeast } from '../../../contract/model/alarms/alarmSeverity.ts';
 import type { FleetAlarm } from '../../../contract/model/alarms/fleetAlarm.ts';
-import { hasLeftItsJob } from '../../../domain/alarms/rules/backupAndCertificateAlarms.ts';
+import {
+  backupIdWithoutStorage,
+  hasLeftItsJob,
+} from '../../../domain/alarms/rules/backupAndCertificateAlarms.ts';
 import {
   type Incident,
   type IncidentEvent,
@@ -110,7 +113,7 @@ export class IncidentTracker {
     // The store can hold notices of a cluster that is no longer configured.
     const isWatched = ({ cluster }: FleetAlarm): boolean =>
       coversCluster(filter, cluster) && (cluster === null || this.#view.hasCluster(cluster));
-    const alarms = [...all, ...missed].filter(isWatched);
+    const alarms = [...all, ...missed].filter(isWatched).map((alarm) => this.#withAnnouncedId(alarm, all));
     const activeByKey = new Map(alarms.map((alarm) => [incidentKey(alarm), alarm]));
     this.#rateLimit.prune(nowMs);
     const open = [...this.#ledger.incidents.values()];
@@ -180,6 +183,15 @@ export class IncidentTracker {
         this.#rateLimit.record(event, nowMs);
         return this.#rateLimit.isLimited(event.incident.key) ? { ...event, isRateLimited: true } : event;
       });
+  }
+
+  /** A failed backup whose log has become unreadable continues its incident. */
+  #withAnnouncedId(alarm: FleetAlarm, all: readonly FleetAlarm[]): FleetAlarm {
+    if (alarm.kind !== 'backupFailed' || this.#ledger.incidents.has(alarm.id)) return alarm;
+    const id = [...this.#ledger.incidents.keys()].find(
+      (key) => backupIdWithoutStorage(key) === alarm.id && !all.some((other) => other.id === key),
+    );
+    return id === undefined ? alarm : { ...alarm, id };
   }
 
   /** Whether an active alarm has taken over guests from one that has ended, or is part of the same recovery. */

@@ -12,7 +12,7 @@ import type { Channel } from './channels/channel.ts';
 import { HttpReceiver } from './channels/httpReceiver.ts';
 import { openChannel } from './channels/openChannel.ts';
 import { type ChannelStatus, ChannelWorker } from './channelWorker.ts';
-import { channelAlarm, heartbeatAlarm } from './deliveryAlarms.ts';
+import { channelAlarm, channelAlarmId, heartbeatAlarm } from './deliveryAlarms.ts';
 import { CoverageAlarms, type CoverageInputs, undeliverableClusters } from './deliveryCoverage.ts';
 import { Heartbeat, type HeartbeatOptions } from './heartbeat.ts';
 import type { AlarmView } from './incidentTracker.ts';
@@ -225,12 +225,26 @@ export class NotificationService {
 
   #publishFailures(): void {
     const heartbeatFailure = this.#heartbeat?.sender.failure ?? null;
-    this.#options.alarms.setServerAlarms('notifications', [
-      ...[...this.#workers].flatMap(([name, { failure }]) =>
-        failure === null ? [] : [channelAlarm(name, failure)],
-      ),
-      ...(heartbeatFailure === null ? [] : [heartbeatAlarm(heartbeatFailure)]),
-      ...this.#coverageAlarms.evaluate(this.#coverage(), this.#heartbeat !== null, this.#options.clock.now()),
-    ]);
+    this.#options.alarms.setServerAlarms(
+      'notifications',
+      [
+        ...[...this.#workers].flatMap(([name, { failure }]) =>
+          failure === null ? [] : [channelAlarm(name, failure)],
+        ),
+        ...(heartbeatFailure === null ? [] : [heartbeatAlarm(heartbeatFailure)]),
+        ...this.#coverageAlarms.evaluate(
+          this.#coverage(),
+          this.#heartbeat !== null,
+          this.#options.clock.now(),
+        ),
+      ],
+      ({ id, kind }) =>
+        kind === 'heartbeatFailing'
+          ? this.#heartbeat?.sender.hasSucceeded === false
+          : [...this.#workers].some(
+              ([name, { isLoaded, failure }]) =>
+                id === channelAlarmId(name) && (!isLoaded || failure !== null),
+            ),
+    );
   }
 }

@@ -31,17 +31,22 @@ export function isPartOfOutage(alarm: FleetAlarm): boolean {
   return isOutage(alarm) || outageRoleOf(alarm.kind) === 'nodeSymptom' || alarm.kind === 'unreachable';
 }
 
-/** Whether an active alarm still reports a guest of this cleared alarm as down, or as not backed up. */
+/** Whether an active alarm still reports the problem of this cleared alarm, or a worse form of it. */
 export function continuesInOtherAlarm(alarm: FleetAlarm, activeAlarms: readonly FleetAlarm[]): boolean {
   if (isOutage(alarm)) return false;
+  const { worsensInto = [] } = isAlarmKind(alarm.kind) ? alarmKind(alarm.kind) : {};
   const hasSameProblem = (other: FleetAlarm): boolean =>
-    (hasGuestsDown(alarm) && hasGuestsDown(other)) || mayBeSameBackupFailure(alarm, other);
+    worsensInto.includes(other.kind) ||
+    (hasGuestsDown(alarm) && hasGuestsDown(other)) ||
+    mayBeSameBackupFailure(alarm, other);
   const vmids = new Set(alarm.guests.map(({ vmid }) => vmid));
   return activeAlarms.some(
     (other) =>
       other.cluster === alarm.cluster &&
       hasSameProblem(other) &&
-      other.guests.some(({ vmid }) => vmids.has(vmid)),
+      (vmids.size === 0
+        ? worsensInto.includes(other.kind)
+        : other.guests.some(({ vmid }) => vmids.has(vmid))),
   );
 }
 

@@ -61,6 +61,8 @@ export interface CoverageInputs extends Omit<JobStateInputs, 'stalledNodes'>, St
   readonly disksOf: (vmid: number) => readonly ProfileDisk[];
   /** `null` until the hardware has been read. */
   readonly sharedHardware: SharedHardware | null;
+  /** Whether a guest's backups had a problem before a restart, and have not been checked again. */
+  readonly hasEarlierFinding: (vmid: number) => boolean;
 }
 
 /** A guest's coverage according to the jobs and the task history. */
@@ -146,6 +148,10 @@ export class BackupCoverage {
         recentBackupPlaces({ node: guest.node, copies, jobs: coverage.jobs, storages: stored.storages }),
       ),
     };
+    if (backup.state === 'usable' && this.#inputs.hasEarlierFinding(guest.vmid)) {
+      backup.state = 'unknown';
+      backup.reason = backupMessages.notCheckedAgain();
+    }
     const result = { ...coverage, ...stored, places, backup };
     const state = stateWithContent(result);
     const health = backupHealthOf({ ...result, state, copies, isTemplate: guest.template });
@@ -234,8 +240,9 @@ export class BackupCoverage {
   }
 
   /** Returns whether an enabled job includes each guest that needs backups, by VMID; `null` if that is unknown. */
-  membership(): Map<number, boolean | null> {
+  membership(unlistedVmids: Iterable<number>): Map<number, boolean | null> {
     const hasJob = new Map<number, boolean | null>();
+    for (const vmid of unlistedVmids) hasJob.set(vmid, null);
     for (const { guest, coverage } of this.#allGuests()) {
       const isCovered = coverage.jobs.some(({ state }) => state !== 'disabled');
       if (needsBackup(guest))

@@ -72,6 +72,11 @@ export class BackupInspector {
     return typeof origin === 'object' && origin.type === 'create' ? origin.at * 1000 : 0;
   }
 
+  /** Whether an inspection has read a guest's configuration, and those in its newest backups. */
+  hasReadContent(vmid: number): boolean {
+    return isComplete(this.#inspectionOf(vmid)?.evidence);
+  }
+
   /** Ends the pause, because a list has changed. */
   wake(): void {
     if (Number.isFinite(this.#nextPollMs)) this.#nextPollMs = Number.NEGATIVE_INFINITY;
@@ -129,7 +134,8 @@ export class BackupInspector {
           saved: await this.#withCopies({ vmid, kind }, listings, evidence.saved, known),
         };
       }
-      const isUsable = config !== null && judgeListings(listings, evidence)[0]?.verdict === 'usable';
+      const isUsable =
+        config !== null && isComplete(evidence) && judgeListings(listings, evidence)[0]?.verdict === 'usable';
       this.#inspections.set(vmid, {
         evidence,
         replacedAtMs,
@@ -198,6 +204,10 @@ export class BackupInspector {
       .filter((guest) => this.#isDue(guest, listingsOf(guest.vmid)))
       .sort((a, b) => Number(this.#isUrgent(b)) - Number(this.#isUrgent(a)) || dueAtMs(a) - dueAtMs(b));
   }
+}
+
+function isComplete(evidence: BackupEvidence | undefined): boolean {
+  return evidence?.saved !== undefined && ![...evidence.saved.values()].includes('unreadable');
 }
 
 /** Changes if the guest is renamed, or if a backup is added, finished, removed, tested or found to be damaged. */

@@ -23,6 +23,8 @@ export const backupMessages = defineMessages('backupCoverage', {
   privilegesUnknown:
     "No backups are listed on {storage}, but they may be hidden. The API token's privileges could not be checked.",
   notCompared: 'The backups cannot be compared with the guest now.',
+  notCheckedAgain:
+    'Its backups had a problem before the aggregator restarted, and have not been checked again.',
   configNotLoaded: "The guest's configuration has not been loaded yet.",
   snapshotsUnreadable: 'The snapshots could not be read: {reason}',
 });

@@ -8,6 +8,7 @@ import type { BackupAvailability } from '../../../contract/model/storage/backupA
 import type { BackupStatus } from '../../../contract/model/storage/backupStatus.ts';
 import type { FailedBackup } from '../../../contract/model/storage/failedBackup.ts';
 import type { RestoreTest } from '../../../contract/model/storage/restoreTest.ts';
+import { unlistedVmids } from '../../../contract/model/unlistedObjects.ts';
 import { defaultThresholds } from '../../../contract/model/usageLevel.ts';
 import { SharedHardware } from '../../../domain/backups/sharedHardware.ts';
 import type { StorageMap } from '../../../domain/hardware/storageMap.ts';
@@ -31,6 +32,7 @@ import { BackupLogReader } from './backupLogReader.ts';
 import { backupMessages } from './backupMessages.ts';
 import { judgePlace, judgeSyncedPlace } from './backupPlaces.ts';
 import { DeletedGuests } from './deletedGuests.ts';
+import { EarlierFindings } from './earlierFindings.ts';
 import { FailedRestores } from './failedRestores.ts';
 import type { NodeTaskState } from './guestJobState.ts';
 import { GuestProfiles } from './guestProfiles.ts';
@@ -90,6 +92,7 @@ export class BackupTracker implements Disposable {
   readonly stored: StoredEvidenceCache;
   /** The guests that are or were in a job. It is saved across restarts. */
   membership: JobMembership = { covered: [], lost: [] };
+  readonly earlierFindings = new EarlierFindings();
   readonly #options: BackupTrackerOptions;
   readonly #deletedGuests = new DeletedGuests();
   readonly #history = new BackupHistory();
@@ -344,7 +347,11 @@ export class BackupTracker implements Disposable {
     const coverage = isReadingAll ? this.#coverage(index, failures) : null;
     this.#storagesToList = coverage?.storagesToList() ?? new Map();
     if (coverage !== null)
-      this.membership = observeMembership(this.membership, coverage.membership(), clock.now());
+      this.membership = observeMembership(
+        this.membership,
+        coverage.membership(unlistedVmids(records().clusters[0])),
+        clock.now(),
+      );
     const summary = { failed: hasTasks ? failures : null, status: coverage?.status(this.membership) ?? null };
     const availability = coverage?.availability() ?? this.#availability;
     const isSame =
@@ -447,6 +454,14 @@ export class BackupTracker implements Disposable {
     const localStorages = new Set(
       this.#options.records().storages.flatMap(({ name, node }) => (node === null ? [] : name)),
     );
+    const isDeleted = (vmid: number): boolean =>
+      cluster?.sections.resources.readAtMs != null &&
+      index.guest(vmid) === undefined &&
+      !unlistedVmids(cluster).has(vmid);
+    this.earlierFindings.update(
+      (vmid) => isDeleted(vmid) || this.inspector.hasReadContent(vmid),
+      (vmid) => isDeleted(vmid) || (this.#sharedHardware !== null && this.profiles.get(vmid) !== undefined),
+    );
     return new BackupCoverage({
       servers: servers?.servers ?? [],
       syncedPlacesOf: (vmid) =>
@@ -474,6 +489,7 @@ export class BackupTracker implements Disposable {
       listStateOf: (storage, vmid) => this.content.listState(storage, vmid, this.permissions),
       disksOf: (vmid) => this.profiles.get(vmid)?.disks ?? [],
       sharedHardware: this.#sharedHardware,
+      hasEarlierFinding: (vmid) => this.earlierFindings.has(vmid),
       hiddenStoragesReason: cluster === undefined ? null : explainHiddenData(cluster, 'storages'),
       disabledStorages: cluster?.checks?.disabledStorages ?? [],
       observations: this.#observations ?? [],

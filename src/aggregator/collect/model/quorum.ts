@@ -89,7 +89,8 @@ function buildQuorumDevice(input: QuorumInput): Quorum['device'] {
  * counts require, gives the node count minus one. For any other algorithm, the votes are unknown.
  */
 function deviceVotes(algorithm: string | null, nodeCount: number | null): number | null {
-  if (algorithm === null) return null;
+  // With two nodes, both algorithms give one vote.
+  if (algorithm === null) return nodeCount === 2 ? 1 : null;
   if (/fifty|ffsplit/i.test(algorithm)) return 1;
   return /last man\b|lms/i.test(algorithm) && nodeCount !== null ? nodeCount - 1 : null;
 }

@@ -57,6 +57,12 @@ export class CopyUsePoller {
     this.#publish();
   }
 
+  /** Reads all tagged guests again. Never rejects. */
+  readNow(): Promise<void> {
+    this.#poller.invalidate();
+    return this.readDue();
+  }
+
   async #read(guest: Guest | undefined): Promise<{ readonly isInUse: boolean } | null> {
     if (guest?.node == null || guest.kind === 'unknown') return null;
     const { get } = this.#options;

@@ -34,16 +34,19 @@ const cephDegradedInputs: AlarmInputs = {
 const cephNoRedundancyInputs: AlarmInputs = {
   sections: guestSections,
   isKnown: (context) => {
-    const { ceph, configProgress } = context.cluster;
+    const { ceph, configProgress, unlisted } = context.cluster;
     if (ceph === null) return true;
-    if (!isCephKnown(context) || configProgress !== undefined) return false;
+    if (!isCephKnown(context) || configProgress !== undefined || unlisted !== undefined) return false;
     const isLayoutRead = ceph.readErrors.length === 0 && ceph.osds !== null && ceph.pools !== null;
     return isLayoutRead && degradedState(ceph, []) === null && blockedState(ceph, []) === null;
   },
 };
 const cephStatusInputs: AlarmInputs = {
   sections: ['status', 'resources'],
-  isKnown: ({ cluster: { ceph } }) => ceph?.state !== 'notLoaded' && ceph?.state !== 'pending',
+  isKnown: ({ cluster: { ceph } }, _recordId, topic) =>
+    ceph?.state !== 'notLoaded' &&
+    ceph?.state !== 'pending' &&
+    !ceph?.status?.checks.some(({ code }) => code === topic),
 };
 
 /** The kinds of alarms about Ceph. */
@@ -106,6 +109,7 @@ export const cephKinds = {
     area: 'ceph',
     order: 210,
     outageRole: 'sideEffect',
+    worsensInto: ['cephError', 'cephBlocked'],
     inputs: cephInputs,
     isRisk: true,
     channelSettleMs: 60_000,

@@ -49,6 +49,7 @@ export const guestKinds = {
     area: 'guests',
     order: 540,
     outageRole: 'independent',
+    worsensInto: ['guestHalted', 'guestStopped'],
     inputs: guestInputs,
     isRisk: true,
     isPersistent: true,

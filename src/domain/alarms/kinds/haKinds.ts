@@ -32,7 +32,11 @@ export const haKinds = {
     area: 'ha',
     order: 20,
     outageRole: 'clusterOutage',
-    inputs: { sections: ['status'], isKnown: haveRejoinedNodesReported },
+    // A node that appears offline may still be isolated.
+    inputs: {
+      sections: ['status'],
+      isKnown: (context) => haveRejoinedNodesReported(context) && areAllNodesOnline(context),
+    },
     usesFirstSeenTime: true,
     scope: 'cluster',
     notification: { kind: 'quorum', settleMs: 15_000 },
@@ -59,7 +63,12 @@ export const haKinds = {
     area: 'ha',
     order: 90,
     outageRole: 'guestOutage',
-    inputs: guestInputs,
+    // After a restart, a recovery counts as stuck only once it has been seen for a while.
+    inputs: {
+      ...guestInputs,
+      isKnown: ({ source, clusterId }, _recordId, _topic, vmids = []) =>
+        vmids.every((vmid) => source.guest(source.guestId(clusterId, vmid))?.haState !== 'recovery'),
+    },
     ...guestDown,
     notification: { kind: 'resource', settleMs: 0 },
   },
@@ -107,7 +116,8 @@ export const haKinds = {
   },
   noVoteMargin: {
     name: 'No spare votes',
-    description: 'All nodes are online, but losing one vote would break quorum, as in a two-node cluster.',
+    description:
+      'No node has failed, but votes are missing and one more would break quorum, as when a node is intentionally off.',
     severities: ['info'],
     area: 'ha',
     order: 470,
@@ -155,7 +165,9 @@ export const haKinds = {
     outageRole: 'sideEffect',
     inputs: {
       sections: placementSections,
-      isKnown: ({ source, clusterId }) => source.findings(clusterId) !== undefined,
+      isKnown: ({ source, clusterId, isPredictionPending }) =>
+        !isPredictionPending &&
+        source.findings(clusterId)?.every(({ code }) => code !== 'not-checked') === true,
     },
     isRisk: true,
     isPersistent: true,

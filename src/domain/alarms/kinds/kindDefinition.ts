@@ -33,7 +33,7 @@ export interface InputContext {
   readonly source: AlarmSource;
   readonly clusterId: string;
   readonly cluster: Cluster;
-  /** Whether the failure tolerance still has to be computed from the current records. */
+  /** Whether the failure tolerance or the HA findings still have to be computed from the current records. */
   readonly isPredictionPending: boolean;
   readonly nowMs: number;
 }
@@ -97,6 +97,8 @@ export interface AlarmKindDefinition extends KindDescription {
   readonly order: number;
   readonly outageRole: OutageRole;
   readonly inputs: AlarmInputs;
+  /** The kinds that replace it when its fault gets worse. Channels get no all-clear while one of them names its guests. */
+  readonly worsensInto?: readonly string[];
   /** The alarm has no impact yet, and matters only if something else fails. */
   readonly isRisk?: boolean;
   /**

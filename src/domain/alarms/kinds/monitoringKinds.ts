@@ -1,4 +1,4 @@
-import { guestInputs, haSections, wasChecked } from './commonProperties.ts';
+import { areAllNodesOnline, guestInputs, haSections, wasChecked } from './commonProperties.ts';
 import type { AlarmKindDefinitions, InputContext } from './kindDefinition.ts';
 
 const isResponding = ({ cluster: { freshness, quorum } }: InputContext): boolean =>
@@ -136,7 +136,10 @@ export const monitoringKinds = {
     area: 'monitoring',
     order: 535,
     outageRole: 'independent',
-    inputs: { sections: ['status', 'resources'], isKnown: ({ cluster }) => cluster.backups !== null },
+    inputs: {
+      sections: ['status', 'resources'],
+      isKnown: (context) => context.cluster.backups !== null && areAllNodesOnline(context),
+    },
     isRisk: true,
     isPersistent: true,
     isInformational: true,

@@ -1,4 +1,11 @@
-import { guestInputs, haveRejoinedNodesReported, nodeInputs, wasChecked } from './commonProperties.ts';
+import {
+  areAllNodesOnline,
+  guestInputs,
+  haveRejoinedNodesReported,
+  nodeInputs,
+  placementSections,
+  wasChecked,
+} from './commonProperties.ts';
 import type { AlarmKindDefinitions, InputContext } from './kindDefinition.ts';
 
 /** Whether a node was removed from its cluster, and guests are still assigned to it. */
@@ -142,7 +149,7 @@ export const nodeKinds = {
     area: 'nodes',
     order: 480,
     outageRole: 'nodeSymptom',
-    inputs: guestInputs,
+    inputs: { sections: placementSections, isKnown: ({ isPredictionPending }) => !isPredictionPending },
     isRisk: true,
     channelSettleMs: 60_000,
   },
@@ -153,7 +160,10 @@ export const nodeKinds = {
     area: 'nodes',
     order: 490,
     outageRole: 'independent',
-    inputs: { sections: [], isKnown: ({ cluster }) => cluster.certificateExpiryMs !== null },
+    inputs: {
+      sections: [],
+      isKnown: (context) => context.cluster.certificateExpiryMs !== null && areAllNodesOnline(context),
+    },
     isRisk: true,
     escalates: true,
   },

@@ -18,6 +18,18 @@ export const serverKinds = {
     description: "The aggregator's store was restored from a backup in the last 24 hours.",
     severities: ['warning'],
   },
+  serverCertificateExpiry: {
+    name: 'Aggregator certificate expiry',
+    description:
+      'The certificate in `tls` expires within 14 days, and is in the last quarter of its validity. It is critical once it has expired.',
+    severities: ['warning', 'critical'],
+  },
+  apiKeyExpiry: {
+    name: 'API key expiry',
+    description:
+      'A key that is in use expires within 14 days, and is in the last quarter of its validity. Keys for 14 days or less are exempt. The alarm ends when the key is revoked, or 14 days after it has expired.',
+    severities: ['warning'],
+  },
   clusterRenamed: {
     name: 'Cluster renamed',
     description:

@@ -88,6 +88,11 @@ export function mayBeSameBackupFailure(
   return alarms.every(({ kind }) => kind === 'backupFailed') && new Set(storages).size <= 1;
 }
 
+/** Returns the ID that the alarm about a failed backup has while its task's log, which names the storage, cannot be read. */
+export function backupIdWithoutStorage(id: string): string {
+  return id.replace(/^(backupFailed \S+ [^ /]+)\/[^ /]+\//, '$1//');
+}
+
 /** Whether a guest of an ended alarm about a backup job is now in no job, so that the end is no recovery. */
 export function hasLeftItsJob(
   { id, kind, cluster, guests }: FleetAlarm,

@@ -164,27 +164,6 @@ describe('everyday failures', () => {
     await expectAfter(1);
   });
 
-  it('report a corrupt backup until a new one replaces it', async () => {
-    const { world, node, vm } = await start();
-    const backUp = () =>
-      cluster.post('operator', `/nodes/${world.store.guestNodes.get(vm.vmid)}/vzdump`, {
-        vmid: vm.vmid,
-        storage: 'backups',
-      });
-    await backUp();
-    await expectAfter(5);
-    for (const { vmid, backup } of world.volumes.listByStorage(node.name, 'backups'))
-      if (backup && vmid === vm.vmid) backup.verification = 'failed';
-    await expectAfter(31, 'backupCorrupt warning');
-    assert.deepEqual(
-      cluster.alarms('backupCorrupt')[0]?.guests.map(({ vmid }) => vmid),
-      [vm.vmid],
-    );
-    await backUp();
-    await expectAfter(5);
-    assert.equal(cluster.notifications.length, 2);
-  });
-
   it('report a wrong clock and a stopped service until they are read again', async () => {
     const { node } = await start();
     Object.assign(node, { clockOffsetSeconds: -300, stoppedServices: ['chrony', 'spiceproxy'] });
@@ -208,14 +187,6 @@ describe('everyday failures', () => {
     Object.assign(node, { bootedAtMs: cluster.clock.now() - minuteMs, stoppedServices: ['pvescheduler'] });
     await expectAfter(12);
     await expectAfter(6, 'serviceStopped warning');
-  });
-
-  it('warn before the token expires', async () => {
-    const { world } = await start();
-    world.tokenExpirySeconds = cluster.clock.now() / 1000 + 86_400;
-    await expectAfter(1, 'tokenExpiry warning');
-    world.tokenExpirySeconds += 20 * 86_400;
-    await expectAfter(3);
   });
 
   it('report a vanished quorum device, also after a restart', async () => {

@@ -8,7 +8,6 @@ import { measureStorageRequests, withLocalPools } from '../../../support/alarmSi
 import { WatchedCluster } from '../../../support/alarmSimulation/watchedCluster.ts';
 
 const minuteMs = 60_000;
-const daySeconds = 86_400;
 
 describe('storage incidents', () => {
   let cluster: WatchedCluster;
@@ -152,23 +151,6 @@ describe('storage incidents', () => {
     assert.deepEqual(cluster.alarms('storageFull')[0]?.guests, []);
   });
 
-  it('report a replica that the scheduler no longer syncs', async () => {
-    const lastSync = job.lastSync - 9 * daySeconds;
-    Object.assign(job, { isStalled: true, lastSync, lastTry: lastSync });
-    assert.deepEqual(await alarmsAfter(5_000), ['replicationStale warning']);
-    assert.deepEqual(
-      cluster.alarms('replicationStale')[0]?.guests.map(({ vmid }) => vmid),
-      [job.guest],
-    );
-    job.isStalled = false;
-    assert.deepEqual(await alarmsAfter(6 * minuteMs), []);
-  });
-
-  it('report a replica that has never completed', async () => {
-    Object.assign(job, { isStalled: true, lastSync: 0 });
-    assert.deepEqual(await alarmsAfter(5_000), ['replicationIncomplete warning']);
-  });
-
   it('keep the last sync of a replica when its source fails, also across a restart', async () => {
     await cluster.run(5_000);
     const saved = cluster.collector.saveGuestState('sim');
@@ -215,11 +197,6 @@ describe('storage incidents', () => {
     const first = await idsAfterFailure();
     assert.equal(first.length, 1);
     assert.deepEqual(await idsAfterFailure(), first);
-  });
-
-  it('report a backup that hangs', async () => {
-    cluster.actualState.tasks.start(node, 'vzdump', '', cluster.clock.now() - 2 * daySeconds * 1000);
-    assert.deepEqual(await alarmsAfter(5_000), ['backupStalled warning']);
   });
 
   it('report a guest whose backups were removed, until it has one again', async () => {

@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
 import { notificationText } from '../../../../../src/aggregator/alarms/notifications/notificationText.ts';
 import type { Fault } from '../../../../../src/simulator/faults/fault.ts';
-import { type Addressing, WatchedCluster } from '../../../../support/alarmSimulation/watchedCluster.ts';
+import type { Addressing } from '../../../../support/alarmSimulation/simulatedCluster.ts';
+import { WatchedCluster } from '../../../../support/alarmSimulation/watchedCluster.ts';
 import { notifyCluster } from '../../../../support/notifications/notifyCluster.ts';
 import type { RecordingChannel } from '../../../../support/notifications/recordingChannel.ts';
 

@@ -1,0 +1,53 @@
+import type { ReaderName } from '../degradedResponses/degrader.ts';
+import type { Site } from './site.ts';
+import type { SiteOptions } from './siteOptions.ts';
+
+/** Something that happens at a site. A list happens in order. */
+export type Step = ((site: Site) => unknown) | readonly Step[];
+
+/** A sentence that says why a check does not apply. */
+export type Reason = `${string}.`;
+
+/** `unknown`: the problem is not listed, but the product does not claim that it has ended. */
+export type Visibility = 'raised' | 'unknown' | 'absent';
+
+/** Reads whether the product reports a problem. It is created while the site is still healthy. */
+export type Probe = (site: Site, kind: string) => Promise<() => Promise<Visibility>>;
+
+/** The life of one kind of alarm or attention item. `checkScenario.ts` runs it. */
+export interface Scenario {
+  readonly site?: SiteOptions;
+  /** Runs before the aggregator starts. */
+  readonly prepare?: Step;
+  /** The nearest case that must not raise it. The fault follows it on the same site. */
+  readonly harmless: Step;
+  readonly fault: Step;
+  /** The responses that show the fault. Each is degraded, and also fails across a restart. */
+  readonly evidence: readonly [ReaderName, ...ReaderName[]] | Reason;
+  /** Renames or moves its object, which must send nothing. The recovery follows it. */
+  readonly move: Step | Reason;
+  /** The ways in which the fault gets worse, by title. They happen in order. */
+  readonly worse: Readonly<Record<string, Step>> | Reason;
+  readonly recovery: Step;
+  /** Deliberately removes the object, or the check. */
+  readonly removal: Step | Reason;
+  /** Set if channels get no message about it. */
+  readonly silent?: Reason;
+  /** Set if it ends by itself. A check starts at most this long after it was raised, and otherwise stages it again. */
+  readonly restageAfterMs?: number;
+  /** Whether the fault makes the aggregator log errors. */
+  readonly logsErrors?: boolean;
+  /** The titles of the checks that the product still fails. The test fails if one of them passes. */
+  readonly knownFaults?: readonly string[];
+  /** Default: the aggregator's alarms. */
+  readonly probe?: Probe;
+}
+
+/** A scenario for each kind in a table of kinds. */
+export type ScenariosOf<Kinds> = Readonly<Record<keyof Kinds, Scenario>>;
+
+/** Runs a step. */
+export async function perform(site: Site, step: Step): Promise<void> {
+  if (typeof step === 'function') await step(site);
+  else for (const part of step) await perform(site, part);
+}

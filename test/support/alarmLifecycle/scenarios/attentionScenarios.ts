@@ -1,0 +1,174 @@
+import assert from 'node:assert/strict';
+import { copyMark } from '../../../../src/aggregator/collect/testCopies/copyMark.ts';
+import type { attentionKinds } from '../../../../src/contract/attentionRoutes.ts';
+import { testCopyTag } from '../../../../src/contract/model/guests/testCopy.ts';
+import { oldSnapshotDays } from '../../../../src/domain/queries/guestFacets.ts';
+import { installUpdates, publishUpdates } from '../../../../src/simulator/world/packages.ts';
+import { createSnapshot } from '../../../../src/simulator/world/snapshots.ts';
+import { addBackupServers, onOffsite } from '../backupServerSteps.ts';
+import { attentionProbe } from '../probes.ts';
+import { reasons } from '../reasons.ts';
+import type { Scenario, Step } from '../scenario.ts';
+import {
+  configure,
+  dayMs,
+  deleteBackups,
+  destroy,
+  minuteMs,
+  operate,
+  powerOff,
+  reboot,
+  rename,
+  renameAndMigrate,
+  retireNode,
+  runBackups,
+  setBackupJob,
+  setDiskBackup,
+  setReachable,
+  skipTime,
+  stopMonitoring,
+  wait,
+} from '../steps.ts';
+import { haScenarios } from './haScenarios.ts';
+
+const locateBackups = (on: string): Step => configure({ locations: [{ storage: 'pbs', on }] });
+
+const snapshot =
+  (name: string, ageDays: number, description = ''): Step =>
+  (site) =>
+    createSnapshot(site.guest(101), name, {
+      takenAtSeconds: Math.floor((site.clock.now() - ageDays * dayMs) / 1000),
+      description,
+      includesMemory: false,
+    });
+const deleteSnapshots: Step = (site) => {
+  site.guest(101).snapshots.clear();
+  site.guest(101).config.delete('parent');
+};
+
+/** Installs updates on the third node. The aggregator lists packages at most every ten minutes. */
+const update = (withKernel: boolean): Step => [
+  (site) => publishUpdates(site.node(2).packages, { withKernel }),
+  (site) => installUpdates(site.node(2).packages),
+  skipTime(10 * minuteMs),
+];
+
+const setSyncManual = (isManual: boolean): Step =>
+  onOffsite((_server, job) => Object.assign(job, { isManual }));
+
+const item = { probe: attentionProbe, silent: reasons.attention, site: { release: '8.4' } } as const;
+const aboutVm = {
+  ...item,
+  move: renameAndMigrate(101),
+  worse: { 'its node fails': powerOff(1) },
+  removal: destroy(101),
+};
+const aboutBackups = {
+  ...aboutVm,
+  worse: { 'the storage goes offline': setReachable('pbs', false), ...aboutVm.worse },
+};
+
+/** The scenarios of attention items. They use version 8, whose usage histories are twenty times shorter. */
+export const attentionScenarios: Readonly<
+  Record<Exclude<(typeof attentionKinds)[number], 'storageFilling'>, Scenario>
+> = {
+  noBackup: {
+    ...aboutBackups,
+    harmless: setBackupJob({ excludedVmids: [101] }),
+    fault: [setBackupJob({ excludedVmids: [101] }), deleteBackups(101)],
+    evidence: ['storageContent'],
+    recovery: [setBackupJob({ excludedVmids: [] }), runBackups()],
+  },
+  backupOnSameHardware: {
+    ...aboutBackups,
+    harmless: locateBackups('other-machine'),
+    fault: locateBackups('storage:nas'),
+    evidence: ['storages'],
+    recovery: locateBackups('other-machine'),
+    removal: stopMonitoring,
+  },
+  backupLocationUnknown: {
+    // A storage without a type is not compared with the guests.
+    knownFaults: ['storages missingField type'],
+    ...aboutBackups,
+    prepare: (site) => site.guest(100).config.delete('agent'),
+    harmless: rename(100),
+    fault: operate(100, 'config', { name: 'pbs' }),
+    evidence: ['storages'],
+    recovery: locateBackups('other-machine'),
+    removal: destroy(100),
+  },
+  stoppedCopies: {
+    ...aboutBackups,
+    prepare: addBackupServers,
+    harmless: [setSyncManual(true), runBackups()],
+    fault: [
+      runBackups(),
+      onOffsite((server) => server.jobs.splice(0)),
+      wait(3 * minuteMs),
+      skipTime(15 * dayMs),
+    ],
+    evidence: ['pbs.groups'],
+    recovery: ({ backupServers: [remote, offsite] }) => {
+      assert.ok(remote && offsite);
+      offsite.run(
+        offsite.addJob({ type: 'sync', id: 'pull', store: 'copies', sync: { remote, remoteStore: 'main' } }),
+      );
+    },
+    removal: ({ backupServers }) => backupServers[1]?.datastore('copies').groups.clear(),
+  },
+  failureTolerance: { ...item, ...haScenarios.noFailureTolerance },
+  rebootPending: {
+    ...item,
+    harmless: update(false),
+    fault: update(true),
+    evidence: ['packages', 'nodeStatus'],
+    move: reasons.nodeName,
+    worse: { 'another kernel is installed': update(true) },
+    recovery: reboot(2),
+    removal: retireNode,
+  },
+  unsavedDisks: {
+    ...aboutBackups,
+    harmless: [operate(101, 'config', { scsi2: 'nas:1' }), runBackups()],
+    fault: operate(101, 'config', { scsi1: 'nas:1' }),
+    evidence: ['savedConfig', 'guestConfig'],
+    recovery: runBackups(),
+  },
+  excludedDisks: {
+    ...aboutBackups,
+    harmless: operate(101, 'config', { scsi2: 'nas:1' }),
+    fault: operate(101, 'config', { scsi1: 'nas:1,backup=0' }),
+    evidence: ['guestConfig'],
+    recovery: setDiskBackup(101, 'scsi1', true),
+  },
+  testCopies: {
+    ...aboutVm,
+    harmless: [operate(104, 'config', { tags: testCopyTag }), wait(30_000)],
+    fault: [
+      operate(101, 'status/stop'),
+      operate(101, 'config', {
+        tags: testCopyTag,
+        description: copyMark('a'.repeat(24), 101),
+        onboot: 0,
+        delete: 'net0',
+      }),
+    ],
+    evidence: ['resources', 'guestConfig'],
+    recovery: operate(101, 'config', { delete: 'tags' }),
+  },
+  expiredSnapshots: {
+    ...aboutVm,
+    harmless: snapshot('today', 2, 'Remove after 2026-01-01'),
+    fault: snapshot('yesterday', 2, 'Remove after 2025-12-31'),
+    evidence: ['snapshots'],
+    recovery: deleteSnapshots,
+  },
+  oldSnapshots: {
+    ...aboutVm,
+    harmless: snapshot('recent', oldSnapshotDays - 1),
+    fault: snapshot('old', oldSnapshotDays + 1),
+    evidence: ['snapshots'],
+    recovery: deleteSnapshots,
+  },
+};

@@ -1,0 +1,79 @@
+import type { guestKinds } from '../../../../src/domain/alarms/kinds/guestKinds.ts';
+import { moveGuest } from '../../../../src/simulator/world/model.ts';
+import type { ScenariosOf } from '../scenario.ts';
+import {
+  crash,
+  destroy,
+  minuteMs,
+  operate,
+  powerOff,
+  rename,
+  renameAndMigrate,
+  setGuest,
+  skipTime,
+  wait,
+} from '../steps.ts';
+
+const aboutVm = {
+  move: rename(101),
+  worse: { 'the VM crashes': crash(101), 'its node fails': powerOff(1) },
+  removal: destroy(101),
+};
+
+/** The scenarios of guests. */
+export const guestScenarios: ScenariosOf<typeof guestKinds> = {
+  guestHalted: {
+    ...aboutVm,
+    harmless: operate(101, 'status/suspend'),
+    fault: setGuest(101, { status: 'io-error' }),
+    evidence: ['resources'],
+    recovery: setGuest(101, { status: 'running' }),
+  },
+  guestStopped: {
+    ...aboutVm,
+    harmless: operate(104, 'status/shutdown'),
+    fault: crash(101),
+    evidence: ['resources', 'clusterTasks'],
+    move: [rename(101), (site) => moveGuest(site.actualState, site.guest(101), 'sim-n03')],
+    worse: { 'another guest crashes': crash(103), 'its node fails': powerOff(1) },
+    recovery: operate(101, 'status/start'),
+  },
+  guestRestarted: {
+    ...aboutVm,
+    site: { ha: 2 },
+    harmless: [operate(101, 'status/reboot'), wait(2 * minuteMs)],
+    fault: [wait(minuteMs), crash(101)],
+    evidence: ['clusterTasks'],
+    move: renameAndMigrate(101),
+    recovery: skipTime(30 * minuteMs),
+    restageAfterMs: 20 * minuteMs,
+  },
+  guestPaused: {
+    ...aboutVm,
+    harmless: [operate(101, 'status/suspend'), operate(101, 'status/resume')],
+    fault: operate(101, 'status/suspend'),
+    evidence: ['resources'],
+    recovery: operate(101, 'status/resume'),
+  },
+  guestDiskFull: {
+    ...aboutVm,
+    harmless: [setGuest(101, { filesystemRatio: 0.89 }), setGuest(103, { filesystemRatio: 0.89 })],
+    fault: setGuest(101, { filesystemRatio: 0.92 }),
+    evidence: ['agentFilesystems'],
+    move: renameAndMigrate(101),
+    worse: {
+      'it fills up': setGuest(101, { filesystemRatio: 1 }),
+      'the agent stops': setGuest(101, { isAgentStopped: true }),
+      ...aboutVm.worse,
+    },
+    recovery: setGuest(101, { filesystemRatio: 0.5 }),
+  },
+  staleLock: {
+    ...aboutVm,
+    harmless: setGuest(104, { lock: 'suspended' }),
+    fault: setGuest(101, { lock: 'snapshot' }),
+    evidence: ['resources'],
+    move: 'Proxmox refuses to rename or migrate a locked guest.',
+    recovery: setGuest(101, { lock: null }),
+  },
+};

@@ -1,0 +1,154 @@
+import type { storageKinds } from '../../../../src/domain/alarms/kinds/storageKinds.ts';
+import type { DiskFaults } from '../../../../src/simulator/world/model.ts';
+import { attentionProbe } from '../probes.ts';
+import { reasons } from '../reasons.ts';
+import type { Scenario, ScenariosOf, Step } from '../scenario.ts';
+import {
+  configureCluster,
+  deleteStorage,
+  editRows,
+  fill,
+  powerOff,
+  rename,
+  retireNode,
+  setGuest,
+  setNode,
+  setReachable,
+  wait,
+} from '../steps.ts';
+
+const setDisks = (diskFaults: DiskFaults): Step => setNode(2, { diskFaults });
+const setDisabled =
+  (name: string, isDisabled: boolean): Step =>
+  (site) => {
+    site.storage(name).configuration.disable = Number(isDisabled);
+  };
+
+const nodeFailure = { 'its node fails': powerOff(2) };
+const aboutDisks = { site: { storage: 'local-zfs' }, recovery: setDisks({}), removal: retireNode } as const;
+const poolName = 'A pool that holds guests cannot be renamed.';
+
+/** The kernel numbers the disks in another order after a reboot. */
+const renumberDisks = editRows('disks', ({ devpath }) => ({
+  devpath: String(devpath).replace(/nvme(\d)/, (_name, digit) => `nvme${Number(digit) ^ 1}`),
+}));
+const losePool: Step = (site) =>
+  site.responseEdits.set('zfsPools', (rows, path) => (path.includes('sim-n03') ? [] : rows));
+
+/** The scenarios of storages, pools, disks and forecasts. */
+export const storageScenarios: ScenariosOf<typeof storageKinds> & { readonly storageFilling: Scenario } = {
+  zfsPoolUnhealthy: {
+    ...aboutDisks,
+    harmless: setDisks({ spareState: 'AVAIL' }),
+    fault: setDisks({ poolHealth: 'DEGRADED' }),
+    evidence: ['zfsPools', 'zfsPool'],
+    move: poolName,
+    worse: {
+      'the pool is suspended': setDisks({ poolHealth: 'SUSPENDED' }),
+      'the pool no longer imports': losePool,
+      ...nodeFailure,
+    },
+  },
+  zfsErrors: {
+    ...aboutDisks,
+    harmless: setDisks({ checksumErrors: 0, spareState: 'AVAIL' }),
+    fault: setDisks({ checksumErrors: 3 }),
+    evidence: ['zfsPools', 'zfsPool'],
+    move: poolName,
+    worse: {
+      'data is corrupt': setDisks({ dataErrors: 2 }),
+      'the disk fails': setDisks({ poolHealth: 'DEGRADED' }),
+      'the pool no longer imports': losePool,
+    },
+  },
+  diskFailing: {
+    ...aboutDisks,
+    harmless: setDisks({ pendingSectors: 1 }),
+    fault: setDisks({ smartHealth: 'FAILED!' }),
+    evidence: ['disks'],
+    move: renumberDisks,
+    worse: { 'the disk stops responding': setDisks({ smartHealth: 'UNKNOWN' }), ...nodeFailure },
+  },
+  diskWornOut: {
+    ...aboutDisks,
+    harmless: setDisks({ remainingLifePercent: 11 }),
+    fault: setDisks({ remainingLifePercent: 5 }),
+    evidence: ['disks'],
+    move: renumberDisks,
+    worse: {
+      'the disk fails': setDisks({ remainingLifePercent: -4, smartHealth: 'FAILED!' }),
+      ...nodeFailure,
+    },
+  },
+  thinMetadataFull: {
+    ...aboutDisks,
+    site: { storage: 'local-lvm' },
+    harmless: setDisks({ metadataRatio: 0.8 }),
+    fault: setDisks({ metadataRatio: 0.92 }),
+    evidence: ['thinPools'],
+    move: reasons.storageName,
+    worse: {
+      'it fills up': setDisks({ metadataRatio: 1 }),
+      'the pool fails and reports no usage': [setDisks({ metadataRatio: 0 }), fill('local-lvm', 0)],
+      ...nodeFailure,
+    },
+  },
+  systemDiskFull: {
+    ...aboutDisks,
+    harmless: setDisks({ systemDiskRatio: 0.89 }),
+    fault: setDisks({ systemDiskRatio: 0.92 }),
+    evidence: ['resources'],
+    move: reasons.nodeName,
+    worse: { 'it fills up': setDisks({ systemDiskRatio: 1 }), ...nodeFailure },
+  },
+  storageFull: {
+    site: { storage: 'local-lvm' },
+    harmless: fill('local-lvm', 0.8),
+    fault: fill('local-lvm', 0.92),
+    evidence: ['resources'],
+    move: reasons.storageName,
+    worse: {
+      'it fills up': fill('local-lvm', 1),
+      'the pool fails and reports no usage': [setDisks({ metadataRatio: 0 }), fill('local-lvm', 0)],
+      'it goes offline': setReachable('local-lvm', false),
+    },
+    recovery: fill('local-lvm', 0.5),
+    removal: deleteStorage('local-lvm'),
+  },
+  storageUnavailable: {
+    harmless: [
+      configureCluster({ intentionallyOff: { storages: ['pbs'] } }),
+      wait(5_000),
+      setReachable('pbs', false),
+    ],
+    fault: setReachable('nas', false),
+    evidence: ['resources'],
+    move: reasons.storageName,
+    worse: { 'it is disabled under its guests': setDisabled('nas', true), 'a node fails': powerOff(2) },
+    recovery: setReachable('nas', true),
+    removal: deleteStorage('nas'),
+  },
+  storageDisabled: {
+    harmless: setDisabled('local', true),
+    fault: setDisabled('nas', true),
+    evidence: ['storages'],
+    move: rename(101),
+    worse: { 'a guest is halted': setGuest(101, { status: 'io-error' }), 'a node fails': powerOff(2) },
+    recovery: setDisabled('nas', false),
+    removal: deleteStorage('nas'),
+  },
+  // The simulator's history of a Ceph storage grows by 1.4% of its usage each day.
+  storageFilling: {
+    site: { storage: 'ceph-vm', release: '8.4' },
+    probe: attentionProbe,
+    silent: reasons.attention,
+    prepare: fill('ceph-vm', 0.3),
+    harmless: fill('ceph-vm', 0.6),
+    fault: fill('ceph-vm', 0.8),
+    evidence: ['storageLoad'],
+    move: reasons.storageName,
+    worse: { 'it fills up': fill('ceph-vm', 1), 'it goes offline': setReachable('ceph-vm', false) },
+    recovery: fill('ceph-vm', 0.3),
+    removal: deleteStorage('ceph-vm'),
+  },
+};

@@ -1,0 +1,11 @@
+import assert from 'node:assert/strict';
+import { checkScenario } from '../../../support/alarmLifecycle/checkScenario.ts';
+import { scenarioTable } from '../../../support/alarmLifecycle/scenarioTable.ts';
+
+describe('the life of an alarm or attention item', () => {
+  for (const [kind, scenario] of Object.entries(scenarioTable))
+    it(`${kind} starts with its fault, and ends only with it`, async () => {
+      const failures = await checkScenario(kind, scenario);
+      assert.ok(failures.length === 0, failures.join('\n'));
+    });
+});
