@@ -76,7 +76,8 @@ describe('documents that describe whole guests', () => {
         'nics.net1',
       ]);
       assert.equal((await documents.plan({ ...exported, complete: undefined })).no_change, true);
-      assert.ok((await documents.plan(exported)).codes.includes('network_device_removed'));
+      const { codes } = await documents.plan(exported);
+      assert.ok(codes.includes('network_device_removed') && codes.includes('network_options_removed'));
       await documents.apply(exported);
       assert.deepEqual(await documents.config(vmid), before);
     });
@@ -106,6 +107,8 @@ describe('documents that describe whole guests', () => {
       const { verdict, reason } = await documents.plan(exported);
       assert.deepEqual([verdict, reason], ['blocked', 'disk_detached']);
       assert.equal((await documents.plan({ ...exported, unmanaged: ['unused0'] })).reason, 'disk_is_new');
+      await documents.editInProxmox(vmid, { scsi0: 'nas:1' });
+      assert.ok((await documents.compare(exported)).codes.includes('drift_remains'));
     });
 
     it('undoes a pending change of a running VM without a shutdown', async () => {
@@ -285,6 +288,13 @@ describe('documents that describe whole guests', () => {
       { scsi_controller: 'pvscsi' },
       { cpu_type: 'kvm64' },
       { boot_order: ['net0'] },
+      { reset: ['boot_order'] },
+      {
+        disk_gb: undefined,
+        storage: undefined,
+        disks: [{ key: 'ide2', iso: 'nas:iso/debian-12.11.0-amd64-netinst.iso' }],
+        boot_order: ['ide2', 'scsi0'],
+      },
       { display: 'serial0' },
     ])
       assert.ok(await warns(fields), JSON.stringify(fields));

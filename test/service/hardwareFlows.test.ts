@@ -71,6 +71,15 @@ describe('everyday hardware', function () {
       assert.doesNotMatch(vm.config.get('scsi0') ?? '', /backup=0/);
     });
 
+    it('says which values are pending, and does not resize such a disk', async () => {
+      const vm = put({});
+      vm.pending.set('scsi0', `${vm.config.get('scsi0')},ssd=1`);
+      assert.ok((await open('changeIso', vm)).text.includes(editMessages.showsPending({ keys: 'scsi0' })));
+      assert.deepEqual(await blockers({ vmid: vm.vmid, disks: [{ key: 'scsi0', size_gib: 64 }] }), [
+        'disk_change_pending',
+      ]);
+    });
+
     it('does not overwrite an option that another user has changed', async () => {
       const { vmid } = put({ cpulimit: '2' });
       assert.deepEqual(await blockers({ vmid, cpu_limit: 1, expect: { options: { cpu_limit: 0 } } }), [

@@ -130,6 +130,8 @@ export const guestSettingsSchema = z.object({
   disks: lenientRows(z.object({ key: z.string(), storage: z.string(), size_gib: z.number() })),
   /** The advanced options of the hardware form, by field. Absent before version 0.6.0. */
   options: z.record(z.string(), optionValueSchema).optional().catch(undefined),
+  /** The keys whose values take effect only at the next start. Absent before version 0.6.0. */
+  pending: z.array(z.string()).optional().catch(undefined),
   /** Absent before version 0.4.0. */
   hardware: guestHardwareSchema.optional().catch(undefined),
 });

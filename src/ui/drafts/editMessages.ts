@@ -55,6 +55,8 @@ export const editMessages = defineMessages('guestEdit', {
     'The API token cannot see an available storage with the content type {content} on {node}. Check the storages in Proxmox.',
   selectStorage: 'Select a storage',
   bootOrderPrompt: 'Enter devices in boot order, each at most once. The VM has {keys}.',
+  showsPending:
+    'The form shows pending values for {keys}. The guest keeps its earlier values until it is restarted.',
   advanced: 'Advanced',
   editAdvanced: 'Edit advanced options',
   backUpDisk: 'Include {key} in backups',

@@ -5,6 +5,7 @@ import { parseDiff } from '../../../contract/intent/diff.ts';
 import type { PlanFinding, PlanReply, PlanVerdict } from '../../../contract/intent/plan.ts';
 import { reasonCodes } from '../../../contract/intent/reasonCodes.ts';
 import { HttpFailure } from '../../../http/httpFailure.ts';
+import { orNull } from '../../../http/orNull.ts';
 import { redactedConfig } from '../../../pve/guestDetail.ts';
 import { clusterUnreadable } from '../clusterUnreadable.ts';
 import { deviceFindings } from '../guest/deviceRules.ts';
@@ -21,7 +22,7 @@ import type { PlanContext } from '../plan/makePlan.ts';
 import { invalidChange, planSummary, toVerdict, withResolvedNode } from '../plan/makePlan.ts';
 import { nodeFindings } from '../plan/nodeFindings.ts';
 import { planFindingMessages } from '../plan/planFindingMessages.ts';
-import { findGuest } from '../plan/prepareUpdate.ts';
+import { alreadyPendingFindings, findGuest } from '../plan/prepareUpdate.ts';
 import { findTemplate } from '../plan/readTemplate.ts';
 import { replacedDiskFindings } from '../plan/replacedDiskFindings.ts';
 import type { ResolvedEntry } from '../plan/resolveEntry.ts';
@@ -147,7 +148,13 @@ async function compare(
       blocked('guest_unreadable', documentMessages.notCompared({ guest: guestLabel(found.guest) })),
     );
   const update = resolveTagEdits(diff, settings.tags ?? '');
-  if (isInLine(update, settings)) return { ...withFindings(), isNoOp: true };
+  if (isInLine(update, settings)) {
+    const state = await orNull(probe.guestState(node, diff.kind, vmid));
+    return {
+      ...withFindings(...(state === null ? [] : alreadyPendingFindings(update, state))),
+      isNoOp: true,
+    };
+  }
   const { changes, findings } = guestChanges(update, settings);
   return {
     ...withFindings(

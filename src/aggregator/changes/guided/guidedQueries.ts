@@ -10,6 +10,7 @@ import type {
 } from '../../../contract/intent/guidedChanges.ts';
 import { preconditionMessages } from '../../../contract/operate/optionValidationMessages.ts';
 import { pveApi } from '../../../pve/api/pveApi.ts';
+import { pendingKeys } from '../../../pve/guestPending.ts';
 import { ChangeRejectedError } from '../changeRejectedError.ts';
 import type { ClusterApi, IntentCluster } from '../clusterAccess.ts';
 import { editableSettings } from '../guest/editableSettings.ts';
@@ -81,5 +82,5 @@ export async function readGuestSettings(api: ClusterApi, vmid: number): Promise<
     readGuestStatus(api, guest.node, guest.type, vmid),
   ]);
   const hardware = describeHardware(guest.type, state, hasArmCpu(facts, guest.node));
-  return { ...editableSettings(guest.type, state.next), status, hardware };
+  return { ...editableSettings(guest.type, state.next), status, hardware, pending: [...pendingKeys(state)] };
 }

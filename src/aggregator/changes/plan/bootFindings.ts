@@ -1,5 +1,6 @@
 /** Warns about settings that Proxmox accepts, but with which a guest may not boot. */
 
+import { cdMedium } from '../../../base/cdDrive.ts';
 import { busOf } from '../../../base/deviceKeys.ts';
 import { hasCloudInitDrive, parseDisk, parseDisks } from '../../../base/guestDisk.ts';
 import { parseFlag } from '../../../base/propertyString.ts';
@@ -86,13 +87,26 @@ function riskyChanges(kind: GuestKind, before: GuestConfigValues, after: GuestCo
     findings.push(note('machine_pinned', messages.machinePinned(), 'os_type'));
   check('nesting', next('nesting') === 'false', messages.nestingOff());
   check('serial_socket', after.serial0 === undefined && hasCloudInitDrive(after), messages.serialRemoved());
+  const drive = imageDriveBefore(key, after);
+  if (key !== undefined && drive !== undefined && imageDriveBefore(key, before) === undefined)
+    findings.push(mayNotBoot(messages.bootsFromImage({ drive, key }), 'disks'));
   if (key !== undefined)
     check(
       'boot_order',
-      bootOrderOf(before)?.includes(key) !== false && bootOrderOf(after)?.includes(key) === false,
+      bootOrderOf(before)?.includes(key) !== false &&
+        bootOrderOf(after)?.includes(key) !== true &&
+        after.bootdisk !== key,
       messages.bootDiskDropped({ key }),
     );
   return findings;
+}
+
+/** Returns the first CD/DVD drive with an image that precedes a disk in the boot order. */
+function imageDriveBefore(disk: string | undefined, config: GuestConfigValues): string | undefined {
+  const order = bootOrderOf(config) ?? [];
+  return order
+    .slice(0, Math.max(0, order.indexOf(disk ?? '')))
+    .find((key) => (cdMedium(config[key]) ?? 'none') !== 'none');
 }
 
 /** Each of these has the features of those before it. */

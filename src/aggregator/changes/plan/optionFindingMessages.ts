@@ -28,6 +28,16 @@ export const optionFindingMessages = defineMessages('optionFinding', {
   viommuNeedsQ35:
     'The VM has an Intel vIOMMU, which needs the machine type q35. Set machine to q35, or remove the vIOMMU in Proxmox.',
 
+  unlistedVolume:
+    'The guest has the detached volume {name}, which may hold the data of a replaced disk. Attach or delete it in Proxmox, or add it to "unmanaged".',
+  diskIsNewBesideDetached:
+    'The guest has no {key}, so an empty disk will be created. First check that its data is not in {volumes}.',
+  resizeWhilePending:
+    '{key} has a pending change, which would keep its old size. Restart the guest or revert that change, and then resize the disk.',
+  linkOptionsRemoved: "{key} will lose {options}, which can interrupt the guest's connections.",
+  bootsFromImage:
+    'At its next start, the VM will try the image in {drive} before {key}. An installer on it could overwrite the disk.',
+
   invalidForVm: 'This value of {field} is not valid for a VM. Choose another one.',
   invalidForContainer: 'This value of {field} is not valid for a container. Choose another one.',
   resetUnknown:

@@ -7,9 +7,10 @@ import { HttpFailure } from '../../../http/httpFailure.ts';
 import type { PveGuestStatus } from '../../../pve/guestDetail.ts';
 import { changeServiceMessages } from '../changeServiceMessages.ts';
 import { withBootDisk } from '../guest/bootDisk.ts';
+import { removedOptions } from '../guest/deviceResets.ts';
 import type { DesiredDevice } from '../guest/devices.ts';
 import { displayValue, guestChanges, guestSize } from '../guest/guestChanges.ts';
-import { desiredDisks } from '../guest/guestParams.ts';
+import { desiredDisks, desiredNics } from '../guest/guestParams.ts';
 import { resolveNetBoxFields } from '../guest/netBoxFields.ts';
 import { blockedChange, type PreparedChange } from '../guest/preparedChange.ts';
 import { requiresStop } from '../guest/requiresStop.ts';
@@ -28,6 +29,7 @@ import { cloudInitFindings, snippetFindings } from './cloudInitFindings.ts';
 import type { DiskContext } from './diskFindings.ts';
 import { expectationFindings } from './expectationFindings.ts';
 import { nodeFindings } from './nodeFindings.ts';
+import { optionFindingMessages } from './optionFindingMessages.ts';
 import { planFindingMessages } from './planFindingMessages.ts';
 import { replacedDiskFindings } from './replacedDiskFindings.ts';
 import { sideEffectFindings } from './sideEffectFindings.ts';
@@ -135,7 +137,6 @@ export async function prepareUpdate(
       warning('guest_is_template', planFindingMessages.updatesTemplate({ guest: guestLabel(guest) })),
     );
   findings.push(...cloudInitFindings(kind, payload, warnPlaintextPassword));
-  const alreadyPending = pendingKeysOf(resolvedDiff, state);
   findings.push(
     ...expectationFindings(requested, state.next, changes),
     ...update.findings,
@@ -143,6 +144,11 @@ export async function prepareUpdate(
   );
   const added = desiredDisks(kind, resolvedDiff.payload).filter(({ key }) => state.next[key] === undefined);
   findings.push(...(await replicationFindings({ vmid: payload.vmid, node }, added, { probe, facts })));
+  for (const key of resized.keys())
+    if (state.live[key] !== state.next[key])
+      findings.push(
+        blocked('disk_change_pending', optionFindingMessages.resizeWhilePending({ key }), 'disks'),
+      );
   if (resized.size > 0 && guest.template)
     findings.push(
       blocked(reasonCodes.templateDiskNotResizable, planFindingMessages.templateDiskNotResizable(), 'disks'),
@@ -164,13 +170,10 @@ export async function prepareUpdate(
   const isResized =
     !guest.template && changes.some(({ key }) => ['memory', 'cores', 'sockets'].includes(key));
   findings.push(...stopFindings(requested, offlineKeys, status, state.live, resized));
-  if (alreadyPending.length > 0)
-    findings.push(
-      warning(
-        'waits_for_restart',
-        planFindingMessages.alreadyPending({ keys: alreadyPending.join(', '), count: alreadyPending.length }),
-      ),
-    );
+  findings.push(
+    ...alreadyPendingFindings(resolvedDiff, state),
+    ...linkLossFindings(resolvedDiff, state.next),
+  );
   findings.push(...(await sideEffectFindings({ kind, state, params, cleared, readStatus })));
   const ha = haConsequencesOfUpdate(kind, payload.vmid, facts.ha);
   if (ha === null) findings.push(warning('ha_unknown', planFindingMessages.haMembershipUnknown()));
@@ -194,12 +197,35 @@ export async function prepareUpdate(
   };
 }
 
-/** Returns the desired settings that are already saved as pending. */
-function pendingKeysOf(diff: ParsedDiff, { live, next }: GuestState): string[] {
+/** Names the desired settings that are saved, but not in effect yet. */
+export function alreadyPendingFindings(diff: ParsedDiff, { live, next }: GuestState): PlanFinding[] {
   const missing = new Set(guestChanges(diff, next).changes.map(({ key }) => key));
-  return guestChanges(diff, live)
+  const keys = guestChanges(diff, live)
     .changes.map(({ key }) => key)
     .filter((key) => !missing.has(key));
+  if (keys.length === 0) return [];
+  return [
+    warning(
+      'waits_for_restart',
+      planFindingMessages.alreadyPending({ keys: keys.join(', '), count: keys.length }),
+    ),
+  ];
+}
+
+/** Warns if a listed network device loses its address, gateway or VLAN, which is easy to miss in its long value. */
+function linkLossFindings({ payload }: ParsedDiff, config: GuestState['next']): PlanFinding[] {
+  return desiredNics(payload).flatMap(({ key, options: listed }) => {
+    const options = removedOptions(payload, key, config[key] ?? '', listed)
+      .filter((option) => /^(?:ip6?|gw6?|tag|trunks)$/.test(option))
+      .join(', ');
+    return options === ''
+      ? []
+      : warning(
+          'network_options_removed',
+          optionFindingMessages.linkOptionsRemoved({ key, options }),
+          'nics',
+        );
+  });
 }
 
 /** Adds the active value to a change's `before` text when the value being replaced was still pending. */

@@ -22,7 +22,10 @@ export function replacedDiskFindings(
   const candidates = volumesOf(config).filter(
     ({ key, role }) => !known.has(key) && (role === 'unused' || listsAllDisks),
   );
-  const volumes = candidates.map(({ key, volume }) => `${key} (${volume})`).join(', ');
+  // Proxmox reuses the keys of detached volumes, so even one under `unmanaged` may be the missing disk.
+  const named =
+    candidates.length > 0 ? candidates : volumesOf(config).filter(({ role }) => role === 'unused');
+  const volumes = named.map(({ key, volume }) => `${key} (${volume})`).join(', ');
   return listed.flatMap(({ key, source }) => {
     if (key in config || source?.kind !== 'new') return [];
     if (candidates.length > 0)
@@ -32,7 +35,13 @@ export function replacedDiskFindings(
         'disks',
       );
     return listsAllDisks && source.image === undefined
-      ? warning('disk_is_new', optionFindingMessages.diskIsNew({ key }), 'disks')
+      ? warning(
+          'disk_is_new',
+          volumes === ''
+            ? optionFindingMessages.diskIsNew({ key })
+            : optionFindingMessages.diskIsNewBesideDetached({ key, volumes }),
+          'disks',
+        )
       : [];
   });
 }

@@ -1,6 +1,6 @@
 /** Names what an apply leaves as it is on an existing guest: fields that cannot be compared, and differences that remain. */
 
-import { isDiskKey } from '../../../base/deviceKeys.ts';
+import { busOf, isDiskKey } from '../../../base/deviceKeys.ts';
 import { formatBytes } from '../../../base/format.ts';
 import { parseDisk, sizeGibOf } from '../../../base/guestDisk.ts';
 import type { ParsedDiff } from '../../../contract/intent/diff.ts';
@@ -117,6 +117,10 @@ export function unlistedFindings(update: ParsedDiff, settings: GuestConfigValues
       .map((name) => warning(reasonCodes.driftRemains, describe({ name }), 'complete'));
   return [
     ...report(disks, messages.unlistedDisk),
+    ...report(
+      Object.keys(settings).filter((key) => busOf(key) === 'unused'),
+      messages.unlistedVolume,
+    ),
     ...report(
       keptOptions.map(({ field }) => field),
       messages.unlistedOption,

@@ -11,7 +11,7 @@ import {
   hardwareFields,
 } from '../../drafts/hardwareFields.ts';
 import { planHeading } from '../../drafts/planSummary.ts';
-import type { Form, FormPlan } from '../../forms/form.ts';
+import type { Form, FormPlan, PlanNotice } from '../../forms/form.ts';
 import { formMessages } from '../../forms/formMessages.ts';
 import { failureText } from '../../forms/formPlanner.ts';
 import { lines } from '../../pages/blocks.ts';
@@ -70,8 +70,13 @@ async function planHardware(
 ): Promise<FormPlan> {
   const { cores, memoryMib, bootOrder, disks, drives, nics } = edit;
   const devices = [...disks, ...drives, ...nics];
+  const keys = settings.pending?.join(', ') ?? '';
+  const pending: PlanNotice[] = keys === '' ? [] : [{ tone: 'warn', text: messages.showsPending({ keys }) }];
   if ((cores ?? memoryMib ?? bootOrder ?? devices[0] ?? Object.keys(edit.options)[0]) === undefined)
-    return { view: () => ({ blocks: [], notices: [], hasNoChanges: true }), submit: async () => undefined };
+    return {
+      view: () => ({ blocks: [], notices: pending, hasNoChanges: true }),
+      submit: async () => undefined,
+    };
   const notes = [...new Set(devices.flatMap((device) => device.notes ?? []))];
   return planIntent(target, {
     title: messages.hardwareTitle(),
@@ -82,7 +87,7 @@ async function planHardware(
         planHeading(formatGuestLabel(guest), node),
         ...(changes.length === 0 ? [] : [lines(changes.map((change) => capitalize(settingText(change))))]),
       ],
-      notices: notes.map((text) => ({ tone: 'neutral', text })),
+      notices: [...pending, ...notes.map((text): PlanNotice => ({ tone: 'neutral', text }))],
       // The label makes it clear that the change does not take effect yet.
       submitLabel: findings.some(({ code }) => code === 'saved_as_pending')
         ? (findings.filter(({ code }) => code === 'saved_as_pending').length === changes.length
