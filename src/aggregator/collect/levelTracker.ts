@@ -3,7 +3,7 @@ import { deepEqual } from '../../base/deepEqual.ts';
 import type { FleetRecords } from '../../contract/model/fleet.ts';
 import type { ClusterNode } from '../../contract/model/node.ts';
 import { usedMemoryBytes } from '../../contract/model/nodeMemory.ts';
-import { arePoolsPending } from '../../contract/model/storage/diskHealth.ts';
+import { arePoolsPending } from '../../contract/model/storage/diskCondition.ts';
 import type { ClusterStorage } from '../../contract/model/storage/storage.ts';
 import { fullnessOf } from '../../contract/model/storage/storageRisk.ts';
 import type { EffectiveLevels, UsageLevels } from '../../contract/model/thresholds.ts';

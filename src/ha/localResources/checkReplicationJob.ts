@@ -1,5 +1,5 @@
 import { joinSentences } from '../../base/text.ts';
-import { formatReplicationError } from '../../contract/model/storage/failedReplication.ts';
+import { formatReplicationError } from '../../contract/model/storage/replicationError.ts';
 import { isJobFailing, replicaOnTarget } from './checkReplicas.ts';
 import { localResourceMessages as messages } from './localResourceMessages.ts';
 import { finding, type PlacementFinding, type PlacementQuery } from './placementQuery.ts';

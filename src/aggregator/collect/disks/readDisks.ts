@@ -1,6 +1,6 @@
 import { forEachBounded } from '../../../base/forEachBounded.ts';
+import { alarmKeyOf } from '../../../contract/model/storage/diskCondition.ts';
 import {
-  alarmKeyOf,
   type DiskHealth,
   type FlaggedDisk,
   wornOutPercent,

@@ -90,11 +90,6 @@ export const flaggedDiskSchema = z.object({
 });
 export type FlaggedDisk = z.infer<typeof flaggedDiskSchema>;
 
-/** Returns the part of an alarm's ID that identifies a disk. */
-export function alarmKeyOf({ alarmKey, path }: FlaggedDisk): string {
-  return alarmKey ?? path;
-}
-
 export const diskHealthSchema = z.object({
   zfsPools: z
     .array(zfsPoolSchema)
@@ -139,11 +134,6 @@ export const diskHealthSchema = z.object({
   ).describe('The parts whose last read failed, with the reason. Their previous values are kept.'),
 });
 export type DiskHealth = z.infer<typeof diskHealthSchema>;
-
-/** Whether the first read of a node's ZFS pools has yet to end. */
-export function arePoolsPending(health: DiskHealth | null | undefined): boolean {
-  return health?.zfsPools == null && !health?.readErrors.some(({ part }) => part === 'zfsPools');
-}
 
 /** An SSD counts as worn out when this much of its write endurance is left, or less. */
 export const wornOutPercent = 10;

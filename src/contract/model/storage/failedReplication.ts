@@ -1,5 +1,4 @@
 import * as z from 'zod';
-import { plainText } from '../../../base/text.ts';
 import { lenientNumber, lenientText } from '../../lenient.ts';
 
 /** A replication job whose latest attempts failed. */
@@ -13,12 +12,3 @@ export const failedReplicationSchema = z.object({
   ),
 });
 export type FailedReplication = z.infer<typeof failedReplicationSchema>;
-
-/** Returns a job's error on one line, without the options of `ssh`. A long one loses its middle, because the cause is last. */
-export function formatReplicationError(error: string): string {
-  const line = error
-    .replace(/ -e none| -o '[^']{0,200}'/g, '')
-    .trim()
-    .replace(/\.?\r?\n/g, '. ');
-  return plainText(line.length > 300 ? `${line.slice(0, 120)} … ${line.slice(-170)}` : line);
-}

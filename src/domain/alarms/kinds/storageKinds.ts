@@ -1,5 +1,5 @@
+import { alarmKeyOf, arePoolsPending } from '../../../contract/model/storage/diskCondition.ts';
 import type { DiskHealth } from '../../../contract/model/storage/diskHealth.ts';
-import { alarmKeyOf, arePoolsPending } from '../../../contract/model/storage/diskHealth.ts';
 import {
   countDangerousFailures,
   zfsPoolCondition,

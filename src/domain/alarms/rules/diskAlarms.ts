@@ -1,8 +1,8 @@
 import { formatNameList, formatPercent } from '../../../base/format.ts';
 import { compareNatural, joinSentences, plainText } from '../../../base/text.ts';
 import type { ClusterNode } from '../../../contract/model/node.ts';
+import { alarmKeyOf } from '../../../contract/model/storage/diskCondition.ts';
 import type { FlaggedDisk, ZfsPool } from '../../../contract/model/storage/diskHealth.ts';
-import { alarmKeyOf } from '../../../contract/model/storage/diskHealth.ts';
 import {
   countDangerousFailures,
   zfsPoolCondition,

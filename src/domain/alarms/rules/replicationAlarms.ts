@@ -1,7 +1,7 @@
 import { formatAge } from '../../../base/format.ts';
 import { formatDayAndTime } from '../../../base/formatTime.ts';
-import { formatReplicationError } from '../../../contract/model/storage/failedReplication.ts';
 import type { DelayedReplication } from '../../../contract/model/storage/replication.ts';
+import { formatReplicationError } from '../../../contract/model/storage/replicationError.ts';
 import type { StateLabel } from '../../states/states.ts';
 import { nameText } from '../../text/labels.ts';
 import { type Alarm, clusterAlarm } from '../alarm.ts';
