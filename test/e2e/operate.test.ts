@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { waitUntil } from '../../scripts/lib/processes.ts';
+import { consequenceMessages } from '../../src/aggregator/changes/consequences/consequenceMessages.ts';
 import { haStepMessages } from '../../src/aggregator/changes/operations/haStepMessages.ts';
 import { migrationCheckMessages } from '../../src/aggregator/changes/operations/migrationCheckMessages.ts';
 import { guestOperationMessages } from '../../src/contract/operate/guest/guestOperationMessages.ts';
@@ -196,6 +197,7 @@ describe('everyday jobs, started from a row of the tree', function () {
   it('adds a guest to HA', async () => {
     await menu('CT 251 (netbox)', 'High Availability > Add Guest to HA…');
     await pick(messagePattern(haCommandMessages.noGroup));
+    await answer(messagePattern(consequenceMessages.cannotFailOver), operationLabels.add_to_ha.title);
     await expectNotification(inOrder(`${netbox}: ${haStepMessages.added()}`));
   });
 

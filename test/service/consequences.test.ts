@@ -137,6 +137,8 @@ describe('the preview of consequences', () => {
     await flows.server.intent.operate('lab', { runUuid: 'stop', steps: [step('stopped')] });
     await flows.until(() => flows.context.model.resource('ha:main.lab/vm:104')?.state === 'stopped');
     assert.deepEqual((await flows.server.intent.previewSteps('lab', [step('started')])).consequences, []);
+    await flows.server.intent.operate('lab', { runUuid: 'start', steps: [step('started')] });
+    await flows.until(() => flows.context.model.resource('ha:main.lab/vm:104')?.state === 'started');
   });
 
   it('judges the steps of a run together', async () => {

@@ -15,7 +15,7 @@ const documented: readonly (readonly [RegExp, readonly Role[]])[] = [
   [/\/execute$/, ['approver', ...operators]],
   [/ \/consoles/, operators],
   [
-    /^GET|acknowledgements|attention\/dismissals|\/(mcp|refresh|what-if|maintenance-readiness|placement|plan|restore-preview|rolling-updates\/preview)$/,
+    /^GET|acknowledgements|attention\/dismissals|\/(mcp|refresh|what-if|maintenance-readiness|placement|plan|restore-preview|(rolling-updates|operate)\/preview)$/,
     roles,
   ],
   [

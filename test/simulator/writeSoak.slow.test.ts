@@ -18,18 +18,27 @@ const lists = [
   '/nodes/pve2/storage/local-zfs/content',
 ];
 
-/** Asserts the invariants that must hold after any sequence of writes. */
-function checkInvariants(cluster: SimCluster): void {
+/**
+ * Asserts the invariants that must hold after any sequence of writes.
+ *
+ * @param leftBehind collects the volumes that stayed on the failed node when HA recovered their guests
+ */
+function checkInvariants(cluster: SimCluster, leftBehind: Set<string>): void {
   for (const guest of cluster.guests.values()) {
     const node = cluster.store.guestNodes.get(guest.vmid) ?? '';
     assert.ok(cluster.guestsByNode.get(node)?.has(guest), `${guest.vmid} is indexed on ${node}`);
     if (guest.lock === 'create' || guest.lock === 'clone') continue;
-    for (const { volid } of disksOf(guest.type, guest.config))
-      assert.ok(cluster.volumes.find(node, volid), `${guest.vmid} has its ${volid} on ${node}`);
-    for (const [, volid] of unusedVolumes(guest.config)) assert.ok(cluster.volumes.find(node, volid), volid);
+    const isManaged = cluster.store.resources.has(`${guest.type === 'lxc' ? 'ct' : 'vm'}:${guest.vmid}`);
+    const assertExists = (volid: string): void => {
+      if (cluster.volumes.find(node, volid)) return;
+      if (isManaged && cluster.volumes.find('pve3', volid)) leftBehind.add(volid);
+      assert.ok(leftBehind.has(volid), `${guest.vmid} has its ${volid} on ${node}`);
+    };
+    for (const { volid } of disksOf(guest.type, guest.config)) assertExists(volid);
+    for (const [, volid] of unusedVolumes(guest.config)) assertExists(volid);
   }
   for (const volume of cluster.volumes.all) {
-    if (volume.vmid !== null)
+    if (volume.vmid !== null && !leftBehind.has(volume.volid))
       assert.ok(cluster.guests.has(volume.vmid), `${volume.volid} belongs to a guest`);
   }
   for (const storage of cluster.storages) {
@@ -51,6 +60,7 @@ describe('any mix of simulated writes', () => {
       const random = createRandom(seed);
       const nodes = ['pve1', 'pve2', 'pve3'];
       const rejected = new Set<string>();
+      const leftBehind = new Set<string>();
       let done = 0;
       // Calls to an offline node are slow to fail.
       const send = async (...call: Parameters<WritingClient['send']>) =>
@@ -100,7 +110,7 @@ describe('any mix of simulated writes', () => {
         const guests = await pve.rows('/cluster/resources?type=vm');
         await write(random.pick(guests));
         await pve.advanceSeconds(random.between(0, 8));
-        checkInvariants(world);
+        checkInvariants(world, leftBehind);
         for (const path of lists) {
           const result = await send('GET', path);
           const isOffline = result.status === 595;

@@ -144,15 +144,22 @@ export async function prepareCreate(
 
 const defaultRootGib = 4;
 
-/** Proxmox checks the privilege for tags before a new guest has joined its pool, so they follow in a second call. */
+/**
+ * Two settings need a second call. Proxmox checks the privilege for tags before a new guest has joined its pool, and
+ * replaces the `ostype` of a new container with the one that it detects.
+ */
 function creationCalls({ kind, payload: { node, vmid } }: ParsedDiff, params: PveParams): PreparedCall[] {
   const path = `${nodePath(node)}/${kind}`;
   const { tags, ...others } = params;
-  if (tags === undefined || params.pool === undefined) return [{ method: 'POST', path, params }];
-  return [
-    { method: 'POST', path, params: others },
-    { method: 'PUT', path: `${path}/${vmid}/config`, params: { tags } },
-  ];
+  const hasLateTags = tags !== undefined && params.pool !== undefined;
+  const late = {
+    ...(hasLateTags && { tags }),
+    ...(kind === 'lxc' && params.ostype !== undefined && { ostype: params.ostype }),
+  };
+  const creation = { method: 'POST', path, params: hasLateTags ? others : params } as const;
+  return Object.keys(late).length === 0
+    ? [creation]
+    : [creation, { method: 'PUT', path: `${path}/${vmid}/config`, params: late }];
 }
 
 /** Returns the fingerprint of a creation. The JSON keys are part of stored plan fingerprints and must not change. */
