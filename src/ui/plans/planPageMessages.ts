@@ -104,7 +104,7 @@ export const planPageMessages = defineMessages('planPage', {
   progress: '{done} of {total}',
   runProgressLabel: 'Finished changes',
   taskProgressLabel: 'Task progress',
-  completedIn: '{state} in {duration}',
+  completedIn: '{state} (took {duration})',
   cancelRemaining: 'Cancel Remaining',
   cancelHint:
     'Canceling skips the changes that have not started. Running tasks will continue, and nothing will be undone.',
