@@ -142,7 +142,7 @@ export function desiredDevices(
   });
 }
 
-/** `discard` is the only switch that Proxmox spells in words. */
+/** Proxmox uses `on` and `ignore` for `discard`, and 1 and 0 for other flags. */
 function optionToText(name: string, value: unknown): string {
   if (typeof value !== 'boolean') return String(value);
   if (name === 'discard') return value ? 'on' : 'ignore';

@@ -6,7 +6,7 @@ type Usage = Awaited<ReturnType<typeof pbsApi.usage.readAll>>[number];
 const dayMs = 86_400_000;
 
 /**
- * Returns when a datastore will be full, or `null` if that is not in sight. The server's own estimate is a line
+ * Returns when a datastore will be full, or `null` if there is no forecast. The server's own estimate is a line
  * through the whole month, which hides recent growth, so it applies only if the history is too short for a forecast.
  */
 export function estimateFullTime(usage: Usage, nowMs: number): number | null {
