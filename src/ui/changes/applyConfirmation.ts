@@ -12,6 +12,7 @@ import {
   haChanges,
   haConsequenceText,
   shortId,
+  warningsOf,
 } from './planText.ts';
 
 /** Confirmation prompts for applying a plan and for enabling writes. */
@@ -112,9 +113,7 @@ function changeLines(plan: PlanReply): string[] {
     .slice(0, maxListedChanges)
     .flatMap((verdict) => [
       changeLine(verdict),
-      ...(verdict.verdict === 'warning' && verdict.op !== 'delete' && verdict.message !== null
-        ? [`    ${plainText(verdict.message, 200)}`]
-        : []),
+      ...warningsOf(verdict).map((warning) => `    ${plainText(warning, 200)}`),
       ...haChanges(verdict).map(
         (consequence) =>
           `    ${changeTextMessages.haConsequence({ consequence: haConsequenceText(consequence) })}`,

@@ -63,10 +63,17 @@ export function countVerdicts(verdicts: readonly PlanVerdict[]): PlanCounts {
     else if (verdict.verdict === 'unknown' || verdict.op === 'unknown') counts.unknown += 1;
     else if (verdict.no_change) counts.noChange += 1;
     else counts[verdict.op] += 1;
-    // Every deletion has the verdict `warning` because it requires approval, so it is not counted as a warning.
-    if (verdict.verdict === 'warning' && verdict.op !== 'delete') counts.warnings += 1;
+    counts.warnings += warningsOf(verdict).length;
   }
   return counts;
+}
+
+/** Returns all warnings about a change that can be applied. That a deletion requires approval is not a warning. */
+export function warningsOf({ verdict, op, message, findings }: PlanVerdict): string[] {
+  if (verdict !== 'warning') return [];
+  const others = findings.filter((finding) => finding.verdict === 'warning' && finding.message !== message);
+  const first = op === 'delete' ? [] : [message ?? ''];
+  return [...new Set([...first, ...others.map((finding) => finding.message)])];
 }
 
 /** Returns the number of changes that applying the plan would make. */

@@ -100,13 +100,16 @@ function subjectOf({ label, node }: PlanRow): Line {
 function planLine(row: PlanRow): ChangeLine {
   const { sign, verdict, summary, changes, notes } = row;
   const isPermitted = verdict.code === planPageMessages.permitted.code;
-  const problem: Line = [{ state: verdict }, `: ${summary}`];
+  const problems = [...(isPermitted ? [] : [row]), ...row.otherProblems];
   return {
     sign,
     subject: subjectOf(row),
     summary: isPermitted ? summary : changes,
     end: rowLinks(row),
-    notes: [...(isPermitted ? [] : [problem]), ...mutedLines(notes)],
+    notes: [
+      ...problems.map((problem): Line => [{ state: problem.verdict }, `: ${problem.summary}`]),
+      ...mutedLines(notes),
+    ],
   };
 }
 
@@ -114,8 +117,9 @@ function runLine(row: PlanRow): ChangeLine {
   const { sign, verdict, summary, changes, notes, run } = row;
   const hasWarning = verdict.code === planPageMessages.warning.code;
   const message = run?.message ?? '';
+  const problems = [...(hasWarning ? [row] : []), ...row.otherProblems].map((problem) => problem.summary);
   // Omit the predictions for a deletion request, because they become outdated. The request's page shows the impact.
-  const predictions = run?.requestId != null ? [] : hasWarning ? [summary, ...notes] : notes;
+  const predictions = run?.requestId != null ? [] : [...problems, ...notes];
   return {
     sign,
     subject: subjectOf(row),

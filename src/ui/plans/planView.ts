@@ -24,7 +24,9 @@ export interface PlanRow {
   readonly summary: string;
   /** The changed settings, whatever the verdict; empty if none were reported. */
   readonly changes: string;
-  /** Additional findings and HA consequences, one sentence each. */
+  /** The warnings and refusals besides the one in the summary. */
+  readonly otherProblems: readonly Pick<PlanRow, 'verdict' | 'summary'>[];
+  /** Harmless findings and HA consequences, one sentence each. */
   readonly notes: readonly string[];
   /** One-based line number in the document; `null` if the guest was removed from it. */
   readonly line: number | null;

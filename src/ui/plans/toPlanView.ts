@@ -140,10 +140,9 @@ function runGroups(input: PlanViewInput, run: RunSnapshot): PlanGroup[] {
 }
 
 function planRow(verdict: PlanVerdict, { lineOf }: PlanViewInput): PlanRow {
+  const findings = verdict.findings.filter(({ message }) => message !== verdict.message);
   const notes = [
-    ...verdict.findings
-      .filter(({ message }) => message !== verdict.message)
-      .map(({ message }) => plainText(message)),
+    ...findings.filter((finding) => finding.verdict === 'permitted').map(({ message }) => plainText(message)),
     ...haChanges(verdict).map((consequence) =>
       changeTextMessages.haConsequence({ consequence: haConsequenceText(consequence) }),
     ),
@@ -156,6 +155,9 @@ function planRow(verdict: PlanVerdict, { lineOf }: PlanViewInput): PlanRow {
     node: verdict.node === null ? '' : plainText(verdict.node, 60),
     summary: summaryOf(verdict),
     changes: verdict.op === 'delete' ? deletionText(verdict) : changesText(verdict),
+    otherProblems: findings
+      .filter((finding) => finding.verdict !== 'permitted')
+      .map((finding) => ({ verdict: verdictState(finding.verdict), summary: plainText(finding.message) })),
     notes,
     line: lineOf(verdict.index),
     hasDiff: verdict.changes.length > 0 || verdict.ha.length > 0,
