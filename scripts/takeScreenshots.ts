@@ -128,7 +128,7 @@ async function recordFailure(): Promise<void> {
   await record('The prediction: three guests restart elsewhere, and one stays down.', 5);
 
   const alarms = (await showOverview()).locator('#alarms');
-  await tree.chooseInContextMenu('px-04', 'Demo > Pull the Plug…');
+  await tree.chooseInContextMenu('px-04', 'Demo > Pull the Plug');
   await alarms.locator('[aria-expanded="false"]').first().click();
   await waitForText(alarms, messagePattern(recoveryMessages.willRestartAt));
   await workbench.waitForNotification(/px-04/);

@@ -68,7 +68,7 @@ describe('the demo in a workbench', function () {
       .tree('Clusters')
       .waitForRow('lab', ({ description }) => description.includes(quorumStateMessages.quorate()));
     // A restarted demo would have this node online again.
-    await workbench.runCommand('Proxbox: Pull the Plug…');
+    await workbench.runCommand('Proxbox: Pull the Plug');
     await workbench.choose(/px-04/);
     await workbench.tree('Clusters').waitForRow('prod', hasOfflineNode);
   });

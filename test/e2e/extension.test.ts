@@ -198,7 +198,7 @@ describe('the extension in a workbench', function () {
 
   it('shows the failure of the connected node in the tree, the status bar and the cluster page', async () => {
     await workbench.setTheme('dark');
-    await workbench.runCommand('Proxbox: Pull the Plug…');
+    await workbench.runCommand('Proxbox: Pull the Plug');
     await workbench.choose(/px-01/, 'px-01');
     const tree = workbench.tree('Clusters');
     await tree.waitForRow('px-01', (row) => row.description.startsWith(nodeStateMessages.offline()));
@@ -241,7 +241,7 @@ describe('the extension in a workbench', function () {
 
   it('shows the return of the node', async () => {
     const tree = workbench.tree('Clusters');
-    await workbench.runCommand('Proxbox: Restore Power…');
+    await workbench.runCommand('Proxbox: Restore Power');
     await workbench.choose(/px-01/, 'px-01');
     // It takes most of a minute for the node to boot, for its LRM to report, and for the manager to detect it.
     await waitUntil(
