@@ -52,3 +52,8 @@ export function toSentence(clause: string): string {
 export function joinSentences(...sentences: readonly (string | null | undefined)[]): string {
   return sentences.filter((sentence) => sentence != null && sentence !== '').join(' ');
 }
+
+/** Splits a list at white space, commas and semicolons. */
+export function splitWords(text: string): string[] {
+  return text.split(/[\s,;]+/).filter((word) => word !== '');
+}

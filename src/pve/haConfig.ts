@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { compareNatural } from '../base/text.ts';
+import { compareNatural, splitWords } from '../base/text.ts';
 import { pveMessages } from './pveMessages.ts';
 import { fieldIndexes, type RowValues, valuesOf } from './rowValues.ts';
 import {
@@ -149,5 +149,5 @@ export function parsePrioritizedNodes(text: string | null): { name: string; prio
 
 /** Splits a Proxmox list at commas, semicolons and whitespace, dropping empty parts. */
 export function splitList(text: string | null): string[] {
-  return (text ?? '').split(/[,;\s]+/).filter((part) => part !== '');
+  return splitWords(text ?? '');
 }

@@ -1,5 +1,6 @@
 import { strict as assert } from 'node:assert';
 import * as vscode from 'vscode';
+import { haEffectMessages } from '../../src/aggregator/changes/consequences/haEffectMessages.ts';
 import { haStepMessages } from '../../src/aggregator/changes/operations/haStepMessages.ts';
 import { guestOperationMessages } from '../../src/contract/operate/guest/guestOperationMessages.ts';
 import { operationLabels } from '../../src/domain/text/operationLabels.ts';
@@ -76,7 +77,7 @@ describe('HA operations in a real extension host', () => {
     const shownMessages = await runCommand('proxbox.ha.createGroup', 'cluster:ha.lab', {
       async afterward() {
         const form = await (await activeForm(parts)).fill({ kind: 'only', nodes: '+pve2 +pve3' });
-        assert.ok(form.text.includes(haImpactMessages.noMoves()));
+        assert.ok(form.text.includes(haEffectMessages.noMoves()));
         await form.submit();
       },
     });

@@ -1,22 +1,36 @@
 import assert from 'node:assert/strict';
 import { consequenceMessages as messages } from '../../src/aggregator/changes/consequences/consequenceMessages.ts';
+import { previewMessages } from '../../src/aggregator/changes/rolling/rollingMessages.ts';
 import { exitCodes } from '../../src/cli/exitCodes.ts';
 import { runOperatorCommandLine } from '../../src/cli/operator/operatorCommands.ts';
 import { documentToDiffs, intentDocumentSchema } from '../../src/contract/intent/intentDocument.ts';
 import type { OperationStep } from '../../src/contract/operate/operationRoutes.ts';
 import type { GuestSpec } from '../../src/simulator/world/guestSpec.ts';
+import type { SimGuest } from '../../src/simulator/world/model.ts';
+import { countVerdicts, warningsOf } from '../../src/ui/changes/planText.ts';
 import { runPageAction } from '../../src/ui/flows/pageAction.ts';
 import { createPage } from '../../src/ui/flows/pageKinds.ts';
 import { predictionPageKey } from '../../src/ui/prediction/predictionPage.ts';
 import { type FlowHarness, openFlows } from '../support/flows/flowHarness.ts';
 import { messagePattern } from '../support/messagePattern.ts';
-import { putGuest } from '../support/putGuest.ts';
+import { putBackup, putGuest } from '../support/putGuest.ts';
 import { runCommand } from '../support/runCommand.ts';
 import { enableWrites, type IntentService, people, startIntentService } from './intentHarness.ts';
 
 const id = (vmid: number): string => `guest:main.prod/${vmid}`;
 const mac = 'BC:24:11:00:00:01';
-const vmids = { local: 1060, shared: 700, replicated: 701, stoppedHa: 702, addressed: 703, template: 704 };
+const vmids = {
+  local: 1060,
+  shared: 700,
+  replicated: 701,
+  stoppedHa: 702,
+  addressed: 703,
+  template: 704,
+  twin: 705,
+  large: 706,
+  server: 707,
+  standby: 708,
+};
 
 describe('the preview of consequences', () => {
   let service: IntentService;
@@ -46,6 +60,12 @@ describe('the preview of consequences', () => {
       'ipconfig0',
       'ip=203.0.113.9/24',
     );
+    const setAddress = (guest: SimGuest, host: number) =>
+      guest.config.set('net0', `name=eth0,bridge=vmbr0,ip=203.0.113.${host}/24`);
+    setAddress(put(vmids.twin, { type: 'lxc', status: 'stopped' }), 21);
+    setAddress(put(vmids.server, { type: 'lxc' }), 20);
+    setAddress(put(vmids.standby, { type: 'lxc', status: 'stopped' }), 20);
+    put(vmids.large, { status: 'stopped', ha: { state: 'stopped' } }).config.set('memory', String(1024 ** 2));
     world().replications.push({
       guest: vmids.replicated,
       target: 'px-05',
@@ -247,6 +267,92 @@ describe('the preview of consequences', () => {
     for (const prompts of [migrate, drain])
       assert.match(prompts.at(-1)?.text ?? '', messagePattern(messages.losesLastJob));
     assert.equal(world().store.guestNodes.get(vmids.shared), 'px-04');
+  });
+
+  it('warns about a start only if the address is in use or the spare memory is needed', async () => {
+    const start = (vmid: number): OperationStep => ({ operation: 'start', vmid });
+    assert.deepEqual(await preview(start(vmids.twin), start(vmids.stoppedHa)), []);
+    assert.deepEqual(await preview(start(vmids.standby)), ['address_in_use']);
+    assert.deepEqual(await preview({ operation: 'shutdown', vmid: vmids.server }, start(vmids.standby)), []);
+    assert.deepEqual(await preview(start(vmids.large)), ['failover_capacity']);
+    const [prompt] = await flows.run('guest.start', [id(vmids.standby)], null);
+    assert.match(prompt?.text ?? '', messagePattern(messages.addressInUse));
+  });
+
+  it('covers a restore, and the steps that follow it', async () => {
+    const restore = (vmid: number, options = {}): OperationStep => ({
+      operation: 'restore',
+      vmid: 810,
+      node: 'px-04',
+      options: { backup: putBackup(world(), vmid, { storage: 'pbs' }), ...options },
+    });
+    const manage: OperationStep = { operation: 'add_to_ha', guest_from: 0 };
+    assert.deepEqual(await preview(restore(vmids.shared), manage), []);
+    assert.deepEqual(await preview(restore(vmids.shared, { storage: 'local-zfs' }), manage), [
+      'failover_local_disk',
+    ]);
+    assert.deepEqual(await preview(restore(vmids.addressed)), ['address_in_use']);
+    assert.deepEqual(await preview(restore(vmids.addressed, { disconnect_network: true })), []);
+  });
+
+  it('tells the requester and the approver that an overwrite ties an HA guest to its node', async () => {
+    const vmid = vmids.stoppedHa;
+    const backup = putBackup(world(), vmid, { storage: 'pbs' });
+    for (const storage of ['ceph-vm', 'local-zfs']) {
+      const request = { cluster: 'prod', backup, storage };
+      const { findings } = await flows.server.intent.restorePreview({ ...request, overwrite: true });
+      const { side_effects: effects } = await flows.server.intent.previewRequest({
+        ...request,
+        vmid,
+        kind: 'qemu',
+        node: 'px-04',
+        action: 'restore',
+      });
+      const expected = storage === 'local-zfs' ? ['failover_local_disk'] : [];
+      assert.deepEqual(
+        findings.map(({ code }) => code),
+        expected,
+      );
+      assert.deepEqual(
+        effects?.flatMap((effect) => effect.id?.match(/^failover_.*/) ?? []),
+        expected,
+      );
+    }
+  });
+
+  it('names the jobs that a deletion in a document removes', async () => {
+    assert.deepEqual(
+      await plan([{ op: 'delete', kind: 'qemu', vmid: vmids.replicated, reason: 'No longer used' }]),
+      [['replication_changed']],
+    );
+  });
+
+  it('names the backups that a rolling update can interrupt', async () => {
+    const request = { cluster: 'prod', mode: 'reboot', nodes: ['px-04'] };
+    const read = async () =>
+      (await service.request('mira', 'POST', '/rolling-updates/preview', request)).text;
+    assert.doesNotMatch(await read(), messagePattern(previewMessages.whileMoved));
+    setJobs({ node: 'px-04' });
+    assert.match(await read(), messagePattern(messages.losesLastJob));
+  });
+
+  it('returns the moves that a new rule causes', async () => {
+    const options = { type: 'node-affinity', resources: ['vm:1021'], nodes: [{ name: 'px-05' }] };
+    const { moves } = await flows.server.intent.previewSteps('prod', [
+      { operation: 'create_ha_rule', name: 'far', options },
+    ]);
+    assert.deepEqual(moves, [{ sid: 'vm:1021', to: 'px-05', blocker: null }]);
+  });
+
+  it('counts every warning of a change', async () => {
+    setJobs({ pool: 'infra' });
+    const guests = [update(vmids.local, { pool: 'shop', ha: { state: 'started' } })];
+    const document = intentDocumentSchema.parse({ version: 1, cluster: 'prod', guests });
+    const { verdicts } = await flows.server.intent.plan('prod', documentToDiffs(document));
+    const warnings = verdicts.flatMap(warningsOf);
+    assert.match(warnings.join(), messagePattern(messages.losesLastJob));
+    assert.match(warnings.join(), messagePattern(messages.cannotFailOver));
+    assert.equal(countVerdicts(verdicts).warnings, warnings.length);
   });
 
   it('is printed by the command line, where a warning fails only a dry run', async () => {

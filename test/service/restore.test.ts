@@ -51,7 +51,11 @@ describe('restoring backups', () => {
     complete(runRequest(service, [{ operation: 'restore', vmid, node, options }]));
   const sendPreview = (body: object) =>
     service.request('mira', 'POST', '/operate/restore-preview', { cluster: 'lab', ...body });
-  const preview = async (body: object) => parseResponse(restorePreviewSchema, (await sendPreview(body)).body);
+  const preview = async (body: object) => {
+    const reply = parseResponse(restorePreviewSchema, (await sendPreview(body)).body);
+    // This note depends on whether the guests that a test has just added were polled yet.
+    return { ...reply, findings: reply.findings.filter(({ code }) => code !== 'addresses_unchecked') };
+  };
   const codesOf = async (body: object) => (await preview(body)).findings.map(({ code }) => code);
   const list = async (query: string) =>
     parseResponse(

@@ -16,7 +16,7 @@ import { changeServiceMessages } from './changeServiceMessages.ts';
 import { CleanupScheduler } from './cleanupScheduler.ts';
 import type { IntentCluster } from './clusterAccess.ts';
 import { previewConsequences } from './consequences/previewConsequences.ts';
-import type { PreviewSources, Proposal } from './consequences/proposal.ts';
+import type { Previewer, PreviewSources, Proposal } from './consequences/proposal.ts';
 import { planDocument } from './documents/planDocument.ts';
 import { makeReadOnlyPlan } from './documents/readOnlyPlan.ts';
 import type { ActorLookup, IntentActor, PermissionCheck } from './intentActor.ts';
@@ -98,7 +98,8 @@ export class IntentService {
     const tasks = { taskRunner };
     const clusterOf = (key: string): IntentCluster | null => this.clusterOf(key);
     const onDidChangeRun = (uuid: string): void => this.#runChanged.fire(uuid);
-    this.approvals = new ApprovalService({ ...shared, store: store.approvalRequests, clusterOf });
+    const preview: Previewer = (cluster, proposal) => this.preview(cluster, proposal);
+    this.approvals = new ApprovalService({ ...shared, preview, store: store.approvalRequests, clusterOf });
     this.runs = new RunEngine({
       ...shared,
       store,
@@ -118,6 +119,7 @@ export class IntentService {
       ...tasks,
       store,
       runs: this.runs,
+      preview,
       findActorByKey: options.findActorByKey ?? (() => Promise.resolve(null)),
       requestDeletion: (...args) => this.approvals.request(...args),
       conflictBlocker: async (cluster, step) =>

@@ -1,6 +1,6 @@
 import * as z from 'zod';
 import { haConsequenceSchema, planFindingSchema } from '../intent/plan.ts';
-import { lenientNumber, openEnum } from '../lenient.ts';
+import { lenientNumber, lenientText, openEnum } from '../lenient.ts';
 import type { OperationName } from './operationNames.ts';
 
 /** What a change does to the protection of guests, beyond its purpose. */
@@ -9,16 +9,26 @@ import type { OperationName } from './operationNames.ts';
 export const consequenceSchema = planFindingSchema.extend({
   topic: openEnum(['ha', 'failover', 'backup', 'replication', 'address']).describe('What is affected.'),
   vmid: lenientNumber.describe('The guest that causes or suffers it; `null` for the changes as a whole.'),
+  job: z.string().optional().describe('The backup or replication job that a deletion changes.'),
 });
 export type Consequence = z.infer<typeof consequenceSchema>;
 
 /** A list is rejected as a whole, because a missing warning would look like a harmless change. */
 export const consequencesSchema = z.array(consequenceSchema);
 
+/** A move that HA will make because its configuration changes. */
+const haMoveSchema = z.object({
+  sid: z.string(),
+  to: z.string().describe('The probable target node.'),
+  blocker: lenientText.describe('Why the move will fail.'),
+});
+export type HaMove = z.infer<typeof haMoveSchema>;
+
 /** The result of comparing a cluster before and after a set of changes. */
 export const previewSchema = z.object({
   consequences: consequencesSchema.describe('Warnings and notes. Empty for harmless changes.'),
   ha: z.array(haConsequenceSchema).describe('What HA will do. Empty unless the HA configuration changes.'),
+  moves: z.array(haMoveSchema).optional().describe('The moves that `ha` describes.'),
 });
 export type Preview = z.infer<typeof previewSchema>;
 
@@ -51,6 +61,8 @@ const placingOperations: ReadonlySet<OperationName> = new Set([
   'set_pool',
   'clone',
   'configure',
+  'restore',
+  'start',
 ]);
 
 /** Returns whether a step changes an HA resource, group or rule. */
@@ -58,7 +70,7 @@ export function changesHaConfig({ operation }: { readonly operation: OperationNa
   return haConfigOperations.has(operation);
 }
 
-/** Returns whether the preview can report anything about a step. */
+/** Returns whether the preview can report anything about a step. A stop only frees memory and addresses for others. */
 export function mayHaveConsequences(step: { readonly operation: OperationName }): boolean {
   return changesHaConfig(step) || placingOperations.has(step.operation);
 }

@@ -1,4 +1,4 @@
-import { plainText } from '../../base/text.ts';
+import { plainText, splitWords } from '../../base/text.ts';
 import { cloudInitSchema, guestPayloadSchema, maxDiskGib } from '../../contract/intent/guestPayload.ts';
 import { guestNameSchema } from '../../contract/intent/options/valueSchemas.ts';
 import type { InputParser, ParseResult } from '../forms/formFields.ts';
@@ -84,10 +84,6 @@ export function tagEdit(currentTags: readonly string[]): InputParser<TagEdit> {
     if ('error' in added) return added;
     return 'error' in removed ? removed : { value: { added: added.value, removed: removed.value } };
   };
-}
-
-function splitWords(text: string): string[] {
-  return text.split(/[\s,;]+/).filter((word) => word !== '');
 }
 
 /** The IPv4 configuration of a guest's first interface. `ip` is `dhcp` or an address with its prefix length. */

@@ -1,11 +1,11 @@
 import { plainText } from '../../base/text.ts';
 import type { MapBlock } from '../../contract/clusterMap.ts';
 import type { ResourceOutcome, TargetNode } from '../../contract/model/whatIf.ts';
+import type { HaMove } from '../../contract/operate/consequences.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { clusterSnapshotOf } from '../../domain/prediction/modelSnapshot.ts';
 import { stateView } from '../../domain/states/states.ts';
 import { nameText } from '../../domain/text/labels.ts';
-import type { PredictedMove } from '../../ha/checks/predictChange.ts';
 import { guestsBySid } from '../../ha/prediction/guestIds.ts';
 import { predictTargetLoads } from '../../ha/prediction/targetLoads.ts';
 import { clusterMap } from './clusterMap.ts';
@@ -16,11 +16,16 @@ import { mapMessages as messages } from './mapMessages.ts';
 export function haChangeMap(
   model: FleetModel,
   entry: ClusterEntry,
-  moves: readonly PredictedMove[],
+  predicted: readonly HaMove[],
 ): MapBlock | null {
-  const snapshot = moves.length === 0 ? null : clusterSnapshotOf(model, entry.id);
+  const snapshot = predicted.length === 0 ? null : clusterSnapshotOf(model, entry.id);
   if (snapshot === null) return null;
   const guests = guestsBySid(snapshot.guests);
+  const resources = new Map(snapshot.resources.map((resource) => [resource.sid, resource]));
+  const moves = predicted.flatMap((move) => {
+    const resource = resources.get(move.sid);
+    return resource === undefined ? [] : { ...move, resource };
+  });
   const running = moves.filter(
     ({ resource, blocker }) => blocker === null && guests.get(resource.sid)?.status !== 'stopped',
   );
@@ -53,7 +58,7 @@ export function haChangeMap(
   });
 }
 
-function changeOf({ to, blocker }: PredictedMove): GuestChange {
+function changeOf({ to, blocker }: HaMove): GuestChange {
   return blocker === null
     ? { state: stateView(messages.willMove.message({ node: nameText(to) }), 'busy', 'arrow-swap', ''), to }
     : { state: stateView(messages.cannotMove, 'fail', 'error', plainText(blocker, 200)), to: null };

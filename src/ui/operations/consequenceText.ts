@@ -3,6 +3,7 @@ import { plainText } from '../../base/text.ts';
 import { isUnsupportedRoute } from '../../client/apiCaller.ts';
 import type { IntentClient } from '../../client/intentClient.ts';
 import { type Consequence, mayHaveConsequences, type Preview } from '../../contract/operate/consequences.ts';
+import { haGroupOperations, haRuleOperations } from '../../contract/operate/haConfigOperations.ts';
 import type { OperationStep } from '../../contract/operate/operationRoutes.ts';
 import { changeTextMessages } from '../changes/changeTextMessages.ts';
 import { haImpactMessages } from './haImpactMessages.ts';
@@ -11,7 +12,10 @@ import { haImpactMessages } from './haImpactMessages.ts';
 
 const maxLinesPerCode = 4;
 
-/** Returns the preview of steps. A failed request becomes a warning. An aggregator before 0.6.0 has no preview. */
+/**
+ * Returns the preview of steps. A failed request becomes a warning. An aggregator before 0.6.0 has no preview,
+ * which is a warning only for rules and groups, because they move guests that the step does not name.
+ */
 export async function fetchPreview(
   client: Pick<IntentClient, 'previewSteps'>,
   cluster: string,
@@ -21,7 +25,15 @@ export async function fetchPreview(
   try {
     return await client.previewSteps(cluster, steps);
   } catch (error) {
-    const message = haImpactMessages.previewFailed({ reason: error instanceof Error ? error.message : '' });
+    const isUnsupported = isUnsupportedRoute(error);
+    if (
+      isUnsupported &&
+      !steps.some(({ operation }) => operation in haRuleOperations || operation in haGroupOperations)
+    )
+      return { consequences: [], ha: [] };
+    const message = isUnsupported
+      ? haImpactMessages.predictionUnavailable()
+      : haImpactMessages.previewFailed({ reason: error instanceof Error ? error.message : '' });
     const failure: Consequence = {
       code: 'consequences_unknown',
       verdict: 'warning',
@@ -30,7 +42,7 @@ export async function fetchPreview(
       field: null,
       message,
     };
-    return { consequences: isUnsupportedRoute(error) ? [] : [failure], ha: [] };
+    return { consequences: [failure], ha: [] };
   }
 }
 

@@ -1,6 +1,5 @@
 import type { HaGroup, HaRule, PrioritizedNode } from '../../contract/model/placement.ts';
 import type { HaGroupOptions, HaRuleOptions } from '../../contract/operate/haConfigOperations.ts';
-import { proposedGroup, proposedRule } from '../../ha/checks/proposedRecords.ts';
 import { haImpactMessages } from './haImpactMessages.ts';
 
 /** Editable drafts of HA rules and groups, and their conversion to and from records and request options. */
@@ -58,11 +57,6 @@ export function ruleOptions(draft: RuleDraft, digest: string | null): HaRuleOpti
     : { ...common, type: 'node-affinity', nodes: [...nodes], ...(kind === 'only' ? { strict: true } : {}) };
 }
 
-/** Converts a draft to the record that HA would report, for use in predictions. */
-export function draftToRule(draft: RuleDraft, cluster: string, name: string): HaRule {
-  return proposedRule(cluster, name, ruleOptions(draft, null));
-}
-
 /** A group that the user is editing. */
 export interface GroupDraft {
   readonly nodes: HaGroupOptions['nodes'];
@@ -93,11 +87,6 @@ export function groupOptions(draft: GroupDraft, digest: string | null): HaGroupO
     ...(hasFailback ? {} : { nofailback: true }),
     ...(comment === '' ? {} : { comment }),
   };
-}
-
-/** Converts a draft to the record that HA would report, for use in predictions. */
-export function draftToGroup(draft: GroupDraft, cluster: string, name: string): HaGroup {
-  return proposedGroup(cluster, name, groupOptions(draft, null));
 }
 
 /** Formats nodes and their priorities in Proxmox's syntax: `pve1:2, pve2`. */

@@ -28,16 +28,7 @@ export const haImpactMessages = defineMessages('haImpact', {
   noFencing:
     'Until HA is armed again, a failed node will not be fenced and its guests will not be recovered.',
 
-  predictionUnavailable: 'The effect on HA cannot be predicted.',
-  noMoves: 'No guests will be moved.',
-  onceArmed: 'Once HA is armed:',
-  newFindings: 'The change will cause {count} new {count:finding|findings}:',
-  resolvedFinding: 'Resolved: {title}.',
-  nodeOrAnother: '{node} (or another node, depending on load)',
-  currentNode: 'its current node',
-  moveFails: 'HA will try to move {resource} from {from} to {to}, but the move will fail. {reason}',
-  restartMigration: '{resource} will be stopped, moved from {from} to {to}, and restarted.',
-  liveMigration: '{resource} will be live-migrated from {from} to {to}.',
+  predictionUnavailable: 'HA may move guests. To see which ones, upgrade the aggregator to 0.6.0 or later.',
 
   keepApart: 'Keep apart',
   keepApartDetail: 'Run each guest on a different node, so that one node failure does not affect them all.',

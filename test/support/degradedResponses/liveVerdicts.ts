@@ -3,8 +3,10 @@ import { destroyGuest } from '../../../src/aggregator/changes/approvals/actions/
 import { readLiveGuest } from '../../../src/aggregator/changes/approvals/guestSnapshot.ts';
 import { readLastBackup } from '../../../src/aggregator/changes/approvals/readLastBackup.ts';
 import { readAffectedUse } from '../../../src/aggregator/changes/approvals/volumeGuard.ts';
+import { compareDeletions } from '../../../src/aggregator/changes/consequences/compareDeletions.ts';
 import { readOutageInputs } from '../../../src/aggregator/changes/outage/readOutageInputs.ts';
 import { volumeFindings } from '../../../src/aggregator/changes/preflight/volumeFindings.ts';
+import { ClusterProbe } from '../../../src/aggregator/changes/probe/clusterProbe.ts';
 import { checkOutage } from '../../../src/ha/prediction/checkOutage.ts';
 import { startGuest, stopGuest } from '../../../src/simulator/world/guestJobs.ts';
 import type { WatchedCluster, WatchedClusterOptions } from '../alarmSimulation/watchedCluster.ts';
@@ -48,9 +50,9 @@ const deletionVerdict = {
   async isFavorable(cluster: WatchedCluster) {
     const { live, subject } = await readVm(cluster);
     const blocker = await destroyGuest.blocker(subject, live, cluster.intentCluster);
-    const sideEffects = await destroyGuest.sideEffects(subject, live, cluster.intentCluster);
+    const sideEffects = await compareDeletions([subject.vmid], new ClusterProbe(cluster.intentCluster.api));
     const use = await readAffectedUse(destroyGuest, subject, cluster.intentCluster);
-    return blocker === null && volumeFindings(use).length === 0 && sideEffects?.length === 0;
+    return blocker === null && volumeFindings(use).length === 0 && sideEffects.length === 0;
   },
 };
 

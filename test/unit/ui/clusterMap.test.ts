@@ -6,7 +6,6 @@ import { predictFailure } from '../../../src/domain/prediction/predictFailure.ts
 import type { ClusterSnapshot } from '../../../src/ha/prediction/clusterSnapshot.ts';
 import { haChangeMap } from '../../../src/ui/map/haChangeMap.ts';
 import { liveMap } from '../../../src/ui/map/liveMap.ts';
-import { previewHaChange } from '../../../src/ui/operations/haChangePreview.ts';
 import { pageText } from '../../../src/ui/pages/pageText.ts';
 import { failureReport } from '../../../src/ui/prediction/failureReport.ts';
 import { maintenanceReport } from '../../../src/ui/prediction/maintenanceReport.ts';
@@ -184,18 +183,7 @@ describe('the cluster map', () => {
         resources: [service(101, 'pve1')],
       }),
     );
-    const record = rule('home', {
-      kind: 'nodeAffinity',
-      nodes: [{ name: 'pve2', priority: 0 }],
-      resources: ['vm:101'],
-      strict: true,
-    });
-    const { moves } = previewHaChange(
-      fixture.model,
-      clusterId,
-      { rule: { name: 'home', record } },
-      builtAtMs,
-    );
+    const moves = [{ sid: 'vm:101', to: 'pve2', blocker: null }];
     const map = haChangeMap(fixture.model, entry, moves) ?? assert.fail();
     assert.deepEqual(rolesOf(map), { pve1: ['guest-101 leaving'], pve2: ['guest-101 arriving'], pve3: [] });
     assert.deepEqual(

@@ -97,9 +97,6 @@ export const approvalRequestMessages = defineMessages('approvalRequest', {
   snapshotInUse:
     'Snapshot {snapshot} is required by rollback request {id} from {requester}. Wait for the rollback to finish.',
   choiceRequiredByRollback: 'is required by an open rollback request',
-  replicationJobRemoved: 'Replication job {id} to {target} will be removed.',
-  backupJobRemoved: 'Backup job {id} contains only this guest and will be removed.',
-  removedFromBackupJob: 'Backup job {id} will keep {remaining} of its {total} guests.',
   otherEffectsUnknown: 'The other side effects could not be read.',
   notApprovedNow: 'The request was not approved.',
 });

@@ -15,6 +15,7 @@ import type {
 import { ChangeRejectedError } from '../changeRejectedError.ts';
 import { changeServiceMessages } from '../changeServiceMessages.ts';
 import type { IntentCluster } from '../clusterAccess.ts';
+import type { Previewer } from '../consequences/proposal.ts';
 import type { IntentActor } from '../intentActor.ts';
 import { type IntentSettings, type ReadIntentSettings, requireWrites } from '../intentSettings.ts';
 import type { ApprovalBlocker } from './actions/guardedAction.ts';
@@ -40,6 +41,7 @@ export interface ApprovalServiceOptions {
   readonly journal: AuditJournal;
   readonly settings: ReadIntentSettings;
   readonly clusterOf: (key: string) => IntentCluster | null;
+  readonly preview: Previewer;
   readonly clock: Clock;
   readonly logger: Logger;
 }
@@ -60,7 +62,7 @@ export class ApprovalService {
 
   constructor(options: ApprovalServiceOptions) {
     this.#options = options;
-    this.guests = new LiveGuests(options.store, options.clock);
+    this.guests = new LiveGuests(options.store, options.clock, options.preview);
     this.pendingTags = new PendingTagManager({ ...options, guests: this.guests });
     this.expiry = new RequestExpiry({ ...options, pendingTags: this.pendingTags });
   }

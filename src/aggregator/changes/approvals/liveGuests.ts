@@ -10,9 +10,11 @@ import type {
 import { ChangeRejectedError } from '../changeRejectedError.ts';
 import { changeServiceMessages } from '../changeServiceMessages.ts';
 import type { IntentCluster } from '../clusterAccess.ts';
+import type { Previewer } from '../consequences/proposal.ts';
 import { pendingTag } from '../guest/tags.ts';
 import type { VolumeUse } from '../preflight/volumeUse.ts';
 import { ClusterProbe } from '../probe/clusterProbe.ts';
+import { readSideEffects } from './actionEffects.ts';
 import type { ActionSubject, GuardedAction } from './actions/guardedAction.ts';
 import { actionOf } from './actions/guardedActions.ts';
 import { approvalRequestMessages } from './approvalRequestMessages.ts';
@@ -77,10 +79,12 @@ async function findBackupElsewhere(
 /** Reads the current state of a request's guest and compares it with the recorded state. */
 export class LiveGuests {
   readonly #store: ApprovalRequestStore;
+  readonly #preview: Previewer;
   readonly #clock: Clock;
   readonly #displayedVolumes: DisplayedVolumeFindings;
 
-  constructor(store: ApprovalRequestStore, clock: Clock) {
+  constructor(store: ApprovalRequestStore, clock: Clock, preview: Previewer) {
+    this.#preview = preview;
     this.#store = store;
     this.#clock = clock;
     this.#displayedVolumes = new DisplayedVolumeFindings(clock);
@@ -105,6 +109,11 @@ export class LiveGuests {
     return readAffectedUse(action, subject, cluster).catch((error: unknown) => {
       throw error instanceof HttpFailure ? guestUnreadable(cluster, subject, error) : error;
     });
+  }
+
+  /** Lists what an action does besides its purpose; see {@link readSideEffects}. */
+  sideEffects(action: GuardedAction, subject: ActionSubject, live: LiveGuest, cluster: IntentCluster) {
+    return readSideEffects(action, subject, live, cluster, this.#preview);
   }
 
   /** Compares the guest with its state at the time of the request. */
@@ -142,7 +151,7 @@ export class LiveGuests {
     const isSignificant = this.significantChanges(record, live).length > 0;
     const [volumes, sideEffects, backup] = await Promise.all([
       this.#displayedVolumes.read({ ...record, node: live.node }, cluster),
-      actionOf(record).sideEffects(record, live, cluster),
+      this.sideEffects(actionOf(record), record, live, cluster),
       readLastBackup(cluster.api, { ...record, node: live.node }, live.snapshot.config, live.facts),
     ]);
     const details = {

@@ -17,7 +17,7 @@ export async function previewRequest(
   const guest = { cluster: cluster.key, vmid: request.vmid, kind: request.kind };
   const subject = { ...guest, node: live.node, target };
   const [sideEffects, lastBackup, blocker] = await Promise.all([
-    action.sideEffects(subject, live, cluster),
+    options.guests.sideEffects(action, subject, live, cluster),
     readLastBackup(cluster.api, subject, live.snapshot.config, live.facts),
     live.lock === null
       ? action.blocker(subject, live, cluster)

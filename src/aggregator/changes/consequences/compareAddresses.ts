@@ -1,9 +1,11 @@
 import { groupBy } from '../../../base/groupBy.ts';
+import { parsePropertyString } from '../../../base/propertyString.ts';
 import { guestLabel } from '../../../contract/guestName.ts';
 import type { PlanFinding } from '../../../contract/intent/plan.ts';
 import type { Consequence } from '../../../contract/operate/consequences.ts';
 import { parseNics } from '../../../pve/guestConfig.ts';
 import { note, warning } from '../preflight/findings.ts';
+import type { GuestFacts } from '../probe/clusterFacts.ts';
 import type { ClusterProbe } from '../probe/clusterProbe.ts';
 import { consequenceMessages as messages } from './consequenceMessages.ts';
 import type { GuestTransition } from './guestTransitions.ts';
@@ -25,12 +27,7 @@ export async function compareAddresses(
   sources: PreviewSources,
 ): Promise<Consequence[]> {
   const inherited = transitions.flatMap(inheritedAddresses);
-  const claims = transitions.flatMap((guest) =>
-    difference(guest.after.config, guest.before?.config ?? guest.sourceConfig).map((address) => ({
-      ...address,
-      guest,
-    })),
-  );
+  const claims = transitions.flatMap(claimsOf);
   if (claims.length === 0) return inherited;
   const { guests } = await probe.facts();
   const seesAllGuests = await probe.holdsPrivilege('/vms', 'VM.Audit');
@@ -47,13 +44,18 @@ export async function compareAddresses(
     ({ value }) => value,
   );
   const claimsByValue = groupBy(claims, ({ value }) => value);
+  const powerChanges = new Map(transitions.map(({ vmid, powerChange }) => [vmid, powerChange]));
+  const keepsRunning = ({ vmid, status }: GuestFacts): boolean =>
+    status !== 'stopped' && powerChanges.get(vmid) !== 'stop';
   const conflicts = claims.flatMap((claim) => {
-    const { value, isMac, guest } = claim;
+    const { value, isMac, isNew, guest } = claim;
     const address = isMac ? value.toUpperCase() : value;
     const code = isMac ? 'mac_in_use' : 'address_in_use';
     const field = isMac ? 'nics' : addressField(guest);
     const report = (finding: PlanFinding) => toConsequence('address', guest.vmid, finding);
-    const owner = owners.get(value)?.find((other) => other.guest.vmid !== guest.vmid);
+    const owner = owners
+      .get(value)
+      ?.find((other) => other.guest.vmid !== guest.vmid && (isNew || keepsRunning(other.guest)));
     if (owner !== undefined)
       return report(warning(code, messages.addressInUse({ guest: guestLabel(owner.guest), address }), field));
     const first = claimsByValue.get(value)?.[0] ?? claim;
@@ -61,6 +63,7 @@ export async function compareAddresses(
       return report(
         warning(code, messages.addressRepeated({ guest: guestLabel(first.guest), address }), field),
       );
+    if (!isNew) return [];
     if (!seesAllGuests)
       return report(note('addresses_unchecked', messages.addressesHidden({ address }), field));
     return count === 0
@@ -68,6 +71,15 @@ export async function compareAddresses(
       : report(note('addresses_unchecked', messages.addressesUnchecked({ address, count }), field));
   });
   return [...inherited, ...conflicts];
+}
+
+/** Returns the addresses that a guest gets, and those that it begins to use because it starts. */
+function claimsOf(guest: GuestTransition) {
+  const { before, after, sourceConfig, powerChange } = guest;
+  const added = new Set(difference(after.config, before?.config ?? sourceConfig).map(({ value }) => value));
+  return addressesOf(after.config ?? {})
+    .map((address) => ({ ...address, guest, isNew: added.has(address.value) }))
+    .filter(({ isNew }) => isNew || powerChange === 'start');
 }
 
 /** Proxmox gives a clone new MAC addresses, but keeps its IP addresses. */
@@ -89,7 +101,13 @@ function ipAddresses(config: GuestValues) {
   return staticAddresses(Object.entries(config).map(([key, after]) => ({ key, before: null, after })));
 }
 
-function addressesOf(config: GuestValues): Address[] {
+/** Returns the addresses of the connected network devices. */
+function addressesOf(values: GuestValues): Address[] {
+  const isConnected = (key: string): boolean =>
+    parsePropertyString(values[key.replace('ipconfig', 'net')] ?? '').pairs.get('link_down') !== '1';
+  const config = Object.fromEntries(
+    Object.entries(values).filter(([key]) => /^(?:net|ipconfig)\d+$/.test(key) && isConnected(key)),
+  );
   return [
     ...ipAddresses(config).map(({ host }) => ({ value: host, isMac: false })),
     ...parseNics(config).flatMap(({ mac }) =>

@@ -54,7 +54,10 @@ export function compareCapacity(
       if (isWorse) report(null, bytes, finding);
       for (const guest of contributors) {
         const isOnTarget = (destinations.get(sidOf(guest)) ?? guest.after.node) === target.node;
-        if (isOnTarget && (isUnknown || isWorse || adding.has(guest))) report(guest.vmid, bytes, finding);
+        if (!isOnTarget || !(isUnknown || isWorse || adding.has(guest))) continue;
+        // Otherwise, every start would need a confirmation in a cluster that has no spare memory.
+        const isRoutine = guest.powerChange === 'start' && (isUnknown || worstBeforeBytes > 0);
+        report(guest.vmid, bytes, isRoutine ? { ...finding, verdict: 'permitted' } : finding);
       }
     }
   }

@@ -42,6 +42,12 @@ export const consequenceMessages = defineMessages('consequence', {
   replicaIncomplete:
     'The replica of {guest} on {target} will be incomplete until job {job} has copied {disk}.',
 
+  replicationJobRemoved: 'Replication job {id} to {target} will be removed.',
+  backupJobRemoved: 'Backup job {id} will have no guests left, so it will be removed.',
+  removedFromBackupJob: 'Backup job {id} will keep {remaining} of its {total} guests.',
+  purgedJobsUnknown:
+    'Cannot determine which backup and replication jobs the deletion will change, because they could not be read.',
+
   addressInUse: '{guest} already uses {address}.',
   addressRepeated: '{guest} also gets {address} in this plan.',
   addressesUnchecked: '{address} could not be compared with the addresses of {count} {count:guest|guests}.',

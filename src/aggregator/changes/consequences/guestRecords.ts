@@ -1,6 +1,7 @@
 import { deepEqual } from '../../../base/deepEqual.ts';
 import type { Guest } from '../../../contract/model/guests/guest.ts';
 import type { GuestLocalResources } from '../../../contract/model/guests/guestLocalResources.ts';
+import type { HaResource } from '../../../contract/model/placement.ts';
 import type { ClusterSnapshot } from '../../../ha/prediction/clusterSnapshot.ts';
 import { parseLocalResources } from '../../../pve/localResources.ts';
 import { withSharedFlags } from '../../collect/model/localResourceRecords.ts';
@@ -9,10 +10,10 @@ import type { GuestSetup, GuestTransition } from './guestTransitions.ts';
 
 /** Writes guest transitions into the records that predictions read. */
 
-/** Returns whether a guest is new, or gets more memory or vCPUs. */
-export function isGrowing({ kind, isTemplate, before, after }: GuestTransition): boolean {
+/** Returns whether a guest is new, starts, or gets more memory or vCPUs. */
+export function isGrowing({ kind, isTemplate, powerChange, before, after }: GuestTransition): boolean {
   if (isTemplate || after.config === null) return false;
-  if (before?.config == null) return true;
+  if (before?.config == null || powerChange === 'start') return true;
   const old = guestSize(kind, before.config);
   const next = guestSize(kind, after.config);
   return next.memoryBytes > old.memoryBytes || (next.vcpus ?? 0) > (old.vcpus ?? 0);
@@ -54,6 +55,7 @@ export function withGuests(
     guests.set(vmid, {
       ...guest,
       node: setup.node,
+      status: side === 'after' && transition.powerChange === 'stop' ? 'stopped' : guest.status,
       maxMemoryBytes: size?.memoryBytes ?? guest.maxMemoryBytes,
       maxCpu: size?.vcpus ?? guest.maxCpu,
       localResources: localResourcesOf(guest, transition, setup, shared),
@@ -121,6 +123,9 @@ export function withPlannedLoad(
   transitions: readonly GuestTransition[],
 ): ClusterSnapshot {
   const growing = new Set<number | null>(transitions.filter(isGrowing).map(({ vmid }) => vmid));
+  const stopping = new Set<number | null>(
+    transitions.flatMap(({ vmid, powerChange }) => (powerChange === 'stop' ? vmid : [])),
+  );
   const previous = new Map(before.guests.map((guest) => [guest.vmid, guest]));
   const addedBytes = new Map<string | null, number>();
   const add = (node: string | null, bytes: number) =>
@@ -146,10 +151,14 @@ export function withPlannedLoad(
         ? node
         : { ...node, memoryBytes: node.memoryBytes + (addedBytes.get(node.name) ?? 0) },
     ),
-    resources: after.resources.map((resource) =>
-      growing.has(resource.vmid) && resource.requestState === 'stopped'
-        ? { ...resource, requestState: 'started', crmState: 'started', state: 'started' }
-        : resource,
-    ),
+    resources: after.resources.map((resource) => {
+      const { vmid, requestState } = resource;
+      if (growing.has(vmid)) return requestState === 'stopped' ? inState(resource, 'started') : resource;
+      return stopping.has(vmid) && requestState === 'started' ? inState(resource, 'stopped') : resource;
+    }),
   };
+}
+
+function inState(resource: HaResource, state: 'started' | 'stopped'): HaResource {
+  return { ...resource, requestState: state, crmState: state, state };
 }

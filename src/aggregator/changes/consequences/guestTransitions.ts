@@ -31,6 +31,8 @@ export interface GuestSetup {
 export interface GuestTransition extends Omit<ProposedGuest, 'node' | 'config'> {
   readonly isTemplate: boolean;
   readonly isRunning: boolean;
+  /** Set if a step starts or stops an existing guest. */
+  readonly powerChange?: 'start' | 'stop' | undefined;
   /** The current devices of a container that joins HA, including those of its raw LXC options. */
   readonly hostDevices?: readonly HostDevice[] | undefined;
   /** `null` for a new guest. */
@@ -47,10 +49,12 @@ export async function readTransitions(
   const managingSteps = steps.filter(
     ({ operation }) => operation === 'add_to_ha' || operation === 'set_ha_state',
   );
+  const startSteps = steps.filter(({ operation }) => operation === 'start');
   const needsConfig = new Set(
-    [...guests, ...managingSteps, ...steps.filter(editsConfig)].map(({ vmid }) => vmid),
+    [...guests, ...managingSteps, ...startSteps, ...steps.filter(editsConfig)].map(({ vmid }) => vmid),
   );
-  const vmids = new Set([...guests, ...steps.filter(mayHaveConsequences)].flatMap(({ vmid }) => vmid ?? []));
+  const relevantSteps = steps.filter((step) => mayHaveConsequences(step) || stopsGuest(step));
+  const vmids = new Set([...guests, ...relevantSteps].flatMap(({ vmid }) => vmid ?? []));
   const existing = new Map<number, GuestTransition | null>();
   await forEachBounded(vmids, maxConcurrentReads, async (vmid) => {
     const guest = await readUnchanged(facts.guests.get(vmid), probe, needsConfig.has(vmid));
@@ -66,9 +70,24 @@ export async function readTransitions(
     const vmid = step.vmid ?? 0;
     const guest = transitions.get(vmid) ?? existing.get(vmid);
     if (guest == null) continue;
-    transitions.set(vmid, { ...guest, after: afterStep(guest.after, step, facts) });
+    transitions.set(vmid, {
+      ...guest,
+      powerChange: powerChangeAfter(guest, step),
+      after: afterStep(guest.after, step, facts),
+    });
   }
   return transitions;
+}
+
+function stopsGuest({ operation }: OperationStep): boolean {
+  return operation === 'stop' || operation === 'shutdown';
+}
+
+function powerChangeAfter(guest: GuestTransition, step: OperationStep): GuestTransition['powerChange'] {
+  if (guest.before === null) return undefined;
+  if (step.operation === 'start') return guest.isRunning ? undefined : 'start';
+  if (stopsGuest(step)) return guest.isRunning ? 'stop' : undefined;
+  return guest.powerChange;
 }
 
 /** Returns whether a step changes its guest's disks or network devices. */
@@ -179,7 +198,7 @@ export function movedTo(setup: GuestSetup, node: string): GuestSetup {
 }
 
 /** Returns a configuration in which these disks are full copies on a storage. */
-function withDisksOn(config: GuestValues, keys: readonly string[], storage: string): GuestValues {
+export function withDisksOn(config: GuestValues, keys: readonly string[], storage: string): GuestValues {
   const moved = { ...config };
   for (const key of keys) {
     const value = config[key];

@@ -26,7 +26,7 @@ export function predictHaReaction(
   nowMs: number,
 ): HaReaction {
   if (steps.length === 0) return { moves: [], effects: [], findings: [] };
-  const { moves, uncertainty, added } = predictChange(
+  const { moves, uncertainty, added, resolved } = predictChange(
     { snapshot: before, staleReason: null, nowMs, disarmedLimitMs: Number.POSITIVE_INFINITY },
     after,
   );
@@ -40,12 +40,15 @@ export function predictHaReaction(
     )
     .map(({ title, nextStep }) => blocked('ha_rule_conflict', messages.ruleRefused({ title, nextStep })));
   if (conflicts.length > 0) return { moves: [], effects: [], findings: conflicts };
+  const isDeferred = moves.length > 0 && before.cluster.fencing.state === 'disarmed';
   return {
     moves,
     effects: [
+      ...(isDeferred ? [haEffect('', messages.movesDeferred.message())] : []),
       ...moves.map(describeMove),
       ...(moves.length === 0 && uncertainty === null ? [haEffect('', messages.noMoves.message())] : []),
       ...powerChanges(before, after),
+      ...resolved.map(({ title }) => haEffect('', messages.resolvedFinding.message({ title }))),
     ],
     findings: [
       ...(uncertainty === null ? [] : [warning('ha_effect_unknown', uncertainty)]),

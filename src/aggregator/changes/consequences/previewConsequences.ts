@@ -8,24 +8,26 @@ import { HttpFailure } from '../../../http/httpFailure.ts';
 import { warning } from '../preflight/findings.ts';
 import { compareAddresses } from './compareAddresses.ts';
 import { compareBackups } from './compareBackups.ts';
+import { compareDeletions } from './compareDeletions.ts';
 import { compareHaRules } from './compareHaRules.ts';
 import { compareReplication } from './compareReplication.ts';
 import { consequenceMessages as messages } from './consequenceMessages.ts';
 import { editsConfig, type GuestTransition, readTransitions } from './guestTransitions.ts';
 import { previewHa } from './previewHa.ts';
 import { type PreviewContext, type Proposal, toConsequence } from './proposal.ts';
-import { resolveClones } from './resolveClones.ts';
+import { resolveNewGuests } from './resolveNewGuests.ts';
 
 /** The one preview of what changes do to failover, backups, replication, HA rules and addresses. */
 
 /** Compares the cluster before and after all changes together. A failed read becomes a warning. */
 export async function previewConsequences(request: Proposal, context: PreviewContext): Promise<Preview> {
+  const deletions = await compareDeletions(request.deletedVmids ?? [], context.probe);
   if (request.guests.length === 0 && !request.steps.some(mayHaveConsequences))
-    return { consequences: [], ha: [] };
+    return { consequences: deletions, ha: [] };
   const { probe, sources, nowMs } = context;
   try {
     const facts = await probe.facts();
-    const proposal = await resolveClones(request, probe);
+    const proposal = await resolveNewGuests(request, probe);
     const requested = [...(await readTransitions(proposal, probe)).values()];
     const [ha, rules, addresses] = await Promise.all([
       previewHa(proposal, requested, context),
@@ -39,8 +41,9 @@ export async function previewConsequences(request: Proposal, context: PreviewCon
       ...ha.consequences,
       ...compareReplication(ha.transitions, facts.storages),
       ...unreadGuests(proposal, requested),
+      ...deletions,
     ];
-    return { consequences, ha: [...ha.effects] };
+    return { consequences, ha: [...ha.effects], moves: [...ha.moves] };
   } catch (error) {
     if (!(error instanceof HttpFailure)) throw error;
     return { consequences: [unknown(null, messages.clusterUnreadable({ reason: error.message }))], ha: [] };

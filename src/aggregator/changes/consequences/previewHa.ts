@@ -1,5 +1,5 @@
 import type { HaConsequence } from '../../../contract/intent/plan.ts';
-import { type Consequence, changesHaConfig } from '../../../contract/operate/consequences.ts';
+import { type Consequence, changesHaConfig, type HaMove } from '../../../contract/operate/consequences.ts';
 import type { PredictedMove } from '../../../ha/checks/predictChange.ts';
 import type { ClusterSnapshot } from '../../../ha/prediction/clusterSnapshot.ts';
 import { unknownCapabilities } from '../../collect/placement/capabilityTracker.ts';
@@ -19,6 +19,7 @@ import { type PreviewContext, type Proposal, toConsequence } from './proposal.ts
 export interface HaPreview {
   readonly consequences: readonly Consequence[];
   readonly effects: readonly HaConsequence[];
+  readonly moves: readonly HaMove[];
   /** The guests once HA has moved them, including those that the proposal does not name. */
   readonly transitions: readonly GuestTransition[];
 }
@@ -38,7 +39,7 @@ export async function previewHa(
     (guest) => isGrowing(guest) || isMoving(guest) || (mayBeManaged(guest) && changesRequirements(guest)),
   );
   const hasFailover = nodes.length > 1 && ha.resources?.length !== 0;
-  const unchanged = { consequences: [], effects: [], transitions: requested };
+  const unchanged = { consequences: [], effects: [], moves: [], transitions: requested };
   if (!changesHa && (!hasFailover || relevant.length === 0)) return unchanged;
   const unread = relevant.flatMap(({ vmid, after }) => (after.config === null ? vmid : []));
   const snapshot = await sources.readSnapshot(changesHa ? managed : new Set(unread));
@@ -60,6 +61,7 @@ export async function previewHa(
   return {
     consequences: [...failover.consequences, ...consequences],
     effects: changesHa && failover.summary !== null ? [...effects, haEffect('', failover.summary)] : effects,
+    moves: moves.map(({ resource, to, blocker }) => ({ sid: resource.sid, to, blocker })),
     transitions,
   };
 }

@@ -1,7 +1,8 @@
 import type { PlanFinding } from '../../../contract/intent/plan.ts';
-import type { Consequence } from '../../../contract/operate/consequences.ts';
+import type { Consequence, Preview } from '../../../contract/operate/consequences.ts';
 import type { OperationStep } from '../../../contract/operate/operationRoutes.ts';
 import type { ClusterSnapshot } from '../../../ha/prediction/clusterSnapshot.ts';
+import type { IntentCluster } from '../clusterAccess.ts';
 import type { ClusterProbe } from '../probe/clusterProbe.ts';
 
 /** The inputs of a preview, which are the same for documents, forms, commands and drains. */
@@ -25,9 +26,14 @@ export interface ProposedGuest {
 export interface Proposal {
   readonly guests: readonly ProposedGuest[];
   readonly steps: readonly OperationStep[];
+  /** Guests whose deletion is requested. They keep their memory and addresses, because the request may be rejected. */
+  readonly deletedVmids?: readonly number[];
   /** Nodes that fail together. Default: each node fails alone. */
   readonly failedNodes?: readonly string[] | undefined;
 }
+
+/** Predicts the consequences of a proposal on a cluster. */
+export type Previewer = (cluster: IntentCluster, proposal: Proposal) => Promise<Preview>;
 
 /** The collector's cached data about one cluster. */
 export interface PreviewSources {

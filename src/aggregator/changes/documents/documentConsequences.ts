@@ -19,18 +19,18 @@ export async function withConsequences(
   prepared: readonly PreparedChange[],
   context: PreviewContext,
 ): Promise<readonly PlanVerdict[]> {
-  const changing = verdicts.filter(
-    ({ verdict, op, no_change }) => verdict !== 'blocked' && op !== 'delete' && !no_change,
-  );
+  const changing = verdicts.filter(({ verdict, no_change }) => verdict !== 'blocked' && !no_change);
   const guests = changing.flatMap((verdict) => toProposedGuests(verdict, prepared[verdict.index]));
-  const preview = await previewConsequences({ guests, steps }, context);
+  const deletedVmids = changing.flatMap(({ op, vmid }) => (op === 'delete' ? (vmid ?? []) : []));
+  const preview = await previewConsequences({ guests, steps, deletedVmids }, context);
   const haVmids = new Set(steps.filter(changesHaConfig).map(({ vmid }) => vmid ?? null));
-  const fallback = changing.findLast(({ vmid }) => haVmids.has(vmid)) ?? changing.at(-1);
+  const fallback =
+    changing.findLast(({ vmid }) => haVmids.has(vmid)) ?? changing.findLast(({ op }) => op !== 'delete');
   const byVmid = new Map(changing.map((verdict) => [verdict.vmid, verdict]));
   const consequences = groupBy(preview.consequences, ({ vmid }) => byVmid.get(vmid) ?? fallback);
   const effects = groupBy(preview.ha, ({ id }) => byVmid.get(Number(id.split(':')[1])) ?? fallback);
   return verdicts.map((verdict) => {
-    const added = (consequences.get(verdict) ?? []).map(({ topic: _topic, vmid, ...finding }) =>
+    const added = (consequences.get(verdict) ?? []).map(({ topic: _topic, job: _job, vmid, ...finding }) =>
       vmid === verdict.vmid ? finding : { ...finding, field: null },
     );
     const findings = [...verdict.findings, ...added];

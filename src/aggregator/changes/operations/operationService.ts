@@ -29,12 +29,13 @@ import type { ChangeResult } from '../changeResult.ts';
 import { changeServiceMessages } from '../changeServiceMessages.ts';
 import type { IntentCluster } from '../clusterAccess.ts';
 import { adviceForFailedRead } from '../clusterUnreadable.ts';
+import type { Previewer } from '../consequences/proposal.ts';
+import { previewRestoreWithConsequences } from '../consequences/restoreConsequences.ts';
 import type { ActorLookup, IntentActor } from '../intentActor.ts';
 import { type ReadIntentSettings, requireWrites } from '../intentSettings.ts';
 import { listBackups } from '../restore/backupList.ts';
 import { PlannedVmids } from '../restore/plannedVmids.ts';
 import { planTestRestores } from '../restore/planTestRestores.ts';
-import { previewRestore } from '../restore/previewRestore.ts';
 import { finishItem } from '../runs/auditedItem.ts';
 import { dependenciesOf } from '../runs/dependencies.ts';
 import type { RunEngine } from '../runs/runEngine.ts';
@@ -57,6 +58,7 @@ import { VmidAllocator } from './vmidAllocator.ts';
 /** Implements the `/operate` routes, which check and start operations on guests, nodes and HA. */
 
 export interface OperationServiceOptions {
+  readonly preview: Previewer;
   readonly runs: RunEngine;
   readonly store: IntentStore;
   readonly findActorByKey: ActorLookup;
@@ -297,7 +299,7 @@ export class OperationService {
    * the cluster cannot be read.
    */
   restorePreview(cluster: IntentCluster, request: RestorePreviewRequest): Promise<RestorePreview> {
-    return mapReadErrors(cluster, previewRestore(cluster, request));
+    return mapReadErrors(cluster, previewRestoreWithConsequences(cluster, request, this.#options.preview));
   }
 
   /** Plans test restores. Rejects with a 502 {@link ChangeRejectedError} when the cluster cannot be read. */

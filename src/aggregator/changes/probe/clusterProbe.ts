@@ -56,11 +56,11 @@ const maxVmidChecks = 20;
  * outlive its plan, or its cached data would be mistaken for the current state.
  */
 export class ClusterProbe {
-  readonly #api: ClusterApi;
+  readonly api: ClusterApi;
   readonly #cache = new Map<string, Promise<unknown>>();
 
   constructor(api: ClusterApi) {
-    this.#api = api;
+    this.api = api;
   }
 
   /**
@@ -70,12 +70,12 @@ export class ClusterProbe {
   facts(): Promise<ClusterFacts> {
     return this.#memoize('facts', async () => {
       const [status, resources, haResources, haGroups, haRules, managerStatus] = await Promise.all([
-        pveApi.clusterStatus.read(this.#api),
-        pveApi.resources.read(this.#api),
-        readOptionalList(pveApi.haResources.readAll(this.#api)),
-        readOptionalList(pveApi.haGroups.readAll(this.#api)),
-        readOptionalList(pveApi.haRules.readAll(this.#api)),
-        orNull(pveApi.managerStatus.read(this.#api)),
+        pveApi.clusterStatus.read(this.api),
+        pveApi.resources.read(this.api),
+        readOptionalList(pveApi.haResources.readAll(this.api)),
+        readOptionalList(pveApi.haGroups.readAll(this.api)),
+        readOptionalList(pveApi.haRules.readAll(this.api)),
+        orNull(pveApi.managerStatus.read(this.api)),
       ]);
       const hasZfs = resources.storages.rows.some(({ type }) => type === 'zfspool' || type === 'zfs');
       const storages = hasZfs ? await this.storageConfigs() : [];
@@ -86,30 +86,28 @@ export class ClusterProbe {
 
   /** Returns the configuration of the storages that the token can see; `null` when it cannot be read. */
   storageConfigs(): Promise<readonly StorageRecord[] | null> {
-    return this.#memoize('storages', () => orNull(pveApi.storages.readAll(this.#api)));
+    return this.#memoize('storages', () => orNull(pveApi.storages.readAll(this.api)));
   }
 
   /** Returns why an online node must not receive guests; `null` if no reason is found. Rejects if the store fails. */
   pendingOutage(node: string): Promise<PendingOutage | null> {
     return this.#memoize(`outage ${node}`, async () => {
-      const work = await this.#memoize('work', async () => this.#api.readWorkInProgress?.());
+      const work = await this.#memoize('work', async () => this.api.readWorkInProgress?.());
       if (work?.updatingNode === node) return 'updating';
       const isGoingDown =
-        work?.shuttingDownNodes.includes(node) || (await orNull(isShuttingDown(this.#api, node)));
+        work?.shuttingDownNodes.includes(node) || (await orNull(isShuttingDown(this.api, node)));
       return isGoingDown === true ? 'shuttingDown' : null;
     });
   }
 
   /** Reads a guest's configuration, including pending changes. Rejects with `HttpFailure`. */
   guestConfig(node: string, kind: 'qemu' | 'lxc', vmid: number): Promise<ParsedGuestConfig> {
-    return this.#memoize(`config ${node} ${kind} ${vmid}`, () =>
-      readGuestConfig(this.#api, node, kind, vmid),
-    );
+    return this.#memoize(`config ${node} ${kind} ${vmid}`, () => readGuestConfig(this.api, node, kind, vmid));
   }
 
   /** Reads a guest's current and pending configuration. Rejects with `HttpFailure`. */
   guestState(node: string, kind: 'qemu' | 'lxc', vmid: number): Promise<GuestState> {
-    return this.#memoize(`state ${node} ${kind} ${vmid}`, () => readGuestState(this.#api, node, kind, vmid));
+    return this.#memoize(`state ${node} ${kind} ${vmid}`, () => readGuestState(this.api, node, kind, vmid));
   }
 
   /** Reads like {@link guestState}, but follows a guest that has migrated since it was listed on this node. */
@@ -118,7 +116,7 @@ export class ClusterProbe {
       return await this.guestState(node, kind, vmid);
     } catch (error) {
       if (!(error instanceof HttpFailure) || error.code !== 'httpError') throw error;
-      const current = await locateGuest(this.#api, vmid);
+      const current = await locateGuest(this.api, vmid);
       if (current === null || current.node === node) throw error;
       return this.guestState(current.node, kind, vmid);
     }
@@ -126,21 +124,19 @@ export class ClusterProbe {
 
   /** Reads a guest's current status. Rejects with `HttpFailure`. */
   guestStatus(node: string, kind: 'qemu' | 'lxc', vmid: number): ReturnType<typeof readGuestStatus> {
-    return this.#memoize(`status ${node} ${kind} ${vmid}`, () =>
-      readGuestStatus(this.#api, node, kind, vmid),
-    );
+    return this.#memoize(`status ${node} ${kind} ${vmid}`, () => readGuestStatus(this.api, node, kind, vmid));
   }
 
   /** Returns whether a VMID is free, also considering guests that the token cannot see. Rejects with `HttpFailure`. */
   isVmidFree(vmid: number): Promise<boolean> {
-    return this.#memoize(`vmid-free ${vmid}`, () => isVmidFree(this.#api, vmid));
+    return this.#memoize(`vmid-free ${vmid}`, () => isVmidFree(this.api, vmid));
   }
 
   /** Returns the VMIDs that have backups, each with one of their storages. Rejects with `HttpFailure`. */
   backedUpVmids(): Promise<ReadonlyMap<number, string>> {
     return this.#memoize(
       'backed-up VMIDs',
-      async () => this.#api.readBackedUpVmids?.(await this.facts()) ?? new Map(),
+      async () => this.api.readBackedUpVmids?.(await this.facts()) ?? new Map(),
     );
   }
 
@@ -150,10 +146,10 @@ export class ClusterProbe {
    */
   async nextVmid(excluded: Pick<ReadonlySet<number | null>, 'has'> = new Set()): Promise<number> {
     const [lowest, { guests }, backedUp, unconfirmed] = await Promise.all([
-      readNextVmid(this.#api),
+      readNextVmid(this.api),
       this.facts(),
       this.backedUpVmids(),
-      this.#memoize('unconfirmed VMIDs', async () => readUnconfirmedVmids(this.#api, await this.facts())),
+      this.#memoize('unconfirmed VMIDs', async () => readUnconfirmedVmids(this.api, await this.facts())),
     ]);
     let vmid = lowest;
     for (let checks = 0; checks < maxVmidChecks; checks += 1, vmid += 1) {
@@ -171,7 +167,7 @@ export class ClusterProbe {
   deletesEmptyRules(node: string): Promise<boolean | null> {
     return this.#memoize(`packages ${node}`, async () => {
       try {
-        const { rows } = await pveApi.packages.read(this.#api, { node });
+        const { rows } = await pveApi.packages.read(this.api, { node });
         // `OldVersion` is the installed version, and `Version` the available one.
         const installed = rows.find((row) => row.Package === 'pve-ha-manager')?.OldVersion ?? null;
         return installed === null ? null : !isOlder(installed, '5.0.7');
@@ -186,7 +182,7 @@ export class ClusterProbe {
   /** Returns whether a guest supports linked clones; `null` when Proxmox does not report it. */
   supportsLinkedClone(node: string, kind: 'qemu' | 'lxc', vmid: number): Promise<boolean | null> {
     return this.#memoize(`clone ${node} ${kind} ${vmid}`, () =>
-      supportsFeature(this.#api, 'clone', { node, kind, vmid }),
+      supportsFeature(this.api, 'clone', { node, kind, vmid }),
     );
   }
 
@@ -199,48 +195,53 @@ export class ClusterProbe {
   ): Promise<{ readonly node: string; readonly references: readonly VolumeReference[] }> {
     return this.#memoize(`volumes ${guest.vmid}`, async () => {
       try {
-        return { node: guest.node, references: await readVolumeReferences(this.#api, guest) };
+        return { node: guest.node, references: await readVolumeReferences(this.api, guest) };
       } catch (error) {
         if (!(error instanceof HttpFailure) || error.code !== 'httpError') throw error;
-        const node = (await locateGuest(this.#api, guest.vmid))?.node;
+        const node = (await locateGuest(this.api, guest.vmid))?.node;
         if (node === guest.node) throw error;
         if (node === undefined) return { node: guest.node, references: [] };
-        return { node, references: await readVolumeReferences(this.#api, { ...guest, node }) };
+        return { node, references: await readVolumeReferences(this.api, { ...guest, node }) };
       }
     });
   }
 
   /** See {@link linkedClones}. */
   linkedClones(template: TemplateDisks): Promise<readonly number[]> {
-    return this.#memoize(`clones of ${template.vmid}`, () => linkedClones(this.#api, template));
+    return this.#memoize(`clones of ${template.vmid}`, () => linkedClones(this.api, template));
   }
 
   /** Returns the VMIDs that have a replication job. Rejects with `HttpFailure`. */
   replicatedVmids(): Promise<ReadonlySet<number>> {
     return this.#memoize('replication', async () => {
-      const jobs = await pveApi.replicationJobs.readAll(this.#api);
+      const jobs = await this.replicationJobs();
       return new Set(jobs.map(({ guest }) => guest));
     });
   }
 
+  /** Returns the replication jobs. Rejects with `HttpFailure`. */
+  replicationJobs() {
+    return this.#memoize('replication jobs', () => pveApi.replicationJobs.readAll(this.api));
+  }
+
   /** Returns the backup jobs; `null` when they cannot be read. */
   backupJobs() {
-    return this.#memoize('backup jobs', () => orNull(pveApi.backupJobs.readAll(this.#api)));
+    return this.#memoize('backup jobs', () => orNull(pveApi.backupJobs.readAll(this.api)));
   }
 
   /** Returns the token's privileges by path; `null` when they cannot be read. */
   privileges(): Promise<PvePermissions | null> {
-    return this.#memoize('permissions', () => orNull(pveApi.permissions.read(this.#api)));
+    return this.#memoize('permissions', () => orNull(pveApi.permissions.read(this.api)));
   }
 
   /** See {@link holdsPrivilege}. */
   holdsPrivilege(path: string, privilege: string): Promise<boolean> {
-    return this.#memoize(`${privilege} ${path}`, () => holdsPrivilege(this.#api, path, privilege));
+    return this.#memoize(`${privilege} ${path}`, () => holdsPrivilege(this.api, path, privilege));
   }
 
   /** Returns the major version of Proxmox VE on the node that responds; `null` when it cannot be read. */
   async majorVersion(): Promise<number | null> {
-    const response = await this.#memoize('version', () => orNull(pveApi.version.read(this.#api)));
+    const response = await this.#memoize('version', () => orNull(pveApi.version.read(this.api)));
     const major = Number.parseInt(response?.version ?? '', 10);
     return Number.isNaN(major) ? null : major;
   }
@@ -253,7 +254,7 @@ export class ClusterProbe {
   /** Returns whether a node's Proxmox VE is older than a release; `null` when its version cannot be read. */
   async isOlderThan(node: string, release: string): Promise<boolean | null> {
     const response = await this.#memoize(`version ${node}`, () =>
-      orNull(pveApi.nodeVersion.read(this.#api, { node })),
+      orNull(pveApi.nodeVersion.read(this.api, { node })),
     );
     const version = response?.version;
     return version == null ? null : isOlder(version, release);
@@ -261,37 +262,37 @@ export class ClusterProbe {
 
   /** Returns the pools that the token can see; `null` when they cannot be read. */
   pools(): Promise<readonly string[] | null> {
-    return this.#memoize('pools', () => orNull(pveApi.pools.readAll(this.#api)));
+    return this.#memoize('pools', () => orNull(pveApi.pools.readAll(this.api)));
   }
 
   /** Returns the tag restrictions that apply to the token. Rejects with `HttpFailure`. */
   tagRules(): Promise<TagRules> {
-    return this.#memoize('tags', () => readTagRules(this.#api));
+    return this.#memoize('tags', () => readTagRules(this.api));
   }
 
   /** Returns the bridges that guests can use on a node; `null` when they cannot be read. */
   bridges(node: string): Promise<NodeBridges | null> {
-    return this.#memoize(`bridges ${node}`, () => readBridges(this.#api, node));
+    return this.#memoize(`bridges ${node}`, () => readBridges(this.api, node));
   }
 
   /** Returns the CPU of a node; `null` when it cannot be read. */
   cpu(node: string): Promise<NodeCpu | null> {
-    return this.#memoize(`cpu ${node}`, () => readCpu(this.#api, node));
+    return this.#memoize(`cpu ${node}`, () => readCpu(this.api, node));
   }
 
   /** Returns the CPU types that a node offers to VMs; `null` when they cannot be read. */
   cpuTypes(node: string): Promise<readonly string[] | null> {
-    return this.#memoize(`cpu types ${node}`, () => orNull(pveApi.cpuTypes.readAll(this.#api, { node })));
+    return this.#memoize(`cpu types ${node}`, () => orNull(pveApi.cpuTypes.readAll(this.api, { node })));
   }
 
   /** Returns the newest machine version that a node's QEMU supports; `null` when it cannot be read. */
   newestMachineVersion(node: string): Promise<string | null> {
-    return this.#memoize(`qemu ${node}`, () => readNewestMachineVersion(this.#api, node));
+    return this.#memoize(`qemu ${node}`, () => readNewestMachineVersion(this.api, node));
   }
 
   /** Returns the machine and QEMU versions of a running VM; `null` when they cannot be read. */
   runningVersions(node: string, vmid: number): ReturnType<typeof readRunningVersions> {
-    return this.#memoize(`running ${node} ${vmid}`, () => readRunningVersions(this.#api, node, vmid));
+    return this.#memoize(`running ${node} ${vmid}`, () => readRunningVersions(this.api, node, vmid));
   }
 
   /** Returns whether a storage is active on a node; `null` when that cannot be read. */
@@ -326,7 +327,7 @@ export class ClusterProbe {
   /** Returns the size of a node's ZFS cache; `null` when it is not reported. */
   zfsCacheBytes(node: string): Promise<number | null> {
     return this.#memoize(`zfs cache ${node}`, async () => {
-      const load = await orNull(pveApi.nodeLoad.read(this.#api, { node, timeframe: 'hour', cf: 'AVERAGE' }));
+      const load = await orNull(pveApi.nodeLoad.read(this.api, { node, timeframe: 'hour', cf: 'AVERAGE' }));
       return load && zfsCacheBytesOf(load.rows);
     });
   }
@@ -335,7 +336,7 @@ export class ClusterProbe {
   async hasPoolFailed({ node, zfsPool, emptyThinPool }: StorageFacts): Promise<boolean> {
     if (emptyThinPool !== undefined) {
       const thin = await this.#memoize(`thin pools ${node}`, () =>
-        orNull(pveApi.thinPools.read(this.#api, { node })),
+        orNull(pveApi.thinPools.read(this.api, { node })),
       );
       return (
         thin?.rows.some((row) => `${row.vg}/${row.lv}` === emptyThinPool && hasThinPoolFailed(row)) === true
@@ -343,7 +344,7 @@ export class ClusterProbe {
     }
     if (zfsPool === null) return false;
     const pools = await this.#memoize(`pools ${node}`, () =>
-      orNull(pveApi.zfsPools.read(this.#api, { node })),
+      orNull(pveApi.zfsPools.read(this.api, { node })),
     );
     return zfsPoolCondition(pools?.rows.find(({ name }) => name === zfsPool)?.health ?? null) === 'failed';
   }
@@ -351,14 +352,14 @@ export class ClusterProbe {
   /** Returns whether a node is known to have a VM's volume. */
   async hasVolume(node: string, storage: string, volume: string): Promise<boolean> {
     const list = await this.#memoize(`images ${node} ${storage}`, () =>
-      orNull(pveApi.storageContent.read(this.#api, { node, storage, content: 'images' })),
+      orNull(pveApi.storageContent.read(this.api, { node, storage, content: 'images' })),
     );
     return list?.rows.some(({ volid }) => volid === volume) === true;
   }
 
   /** Returns the replicas of a guest on a node; `null` when they cannot be read. */
   async replicas(node: string, vmid: number): Promise<Replica[] | null> {
-    const states = await this.#memoize(`replicas ${node}`, () => readReplicaStates(this.#api, node));
+    const states = await this.#memoize(`replicas ${node}`, () => readReplicaStates(this.api, node));
     return states === null ? null : (states.get(vmid) ?? []);
   }
 
@@ -371,7 +372,7 @@ export class ClusterProbe {
     const params = { node, kind, vmid, current: isCurrent ? 1 : undefined };
     const path = pveApi.guestConfig.path(params);
     return this.#memoize(path, () =>
-      pveApi.guestConfig.read(this.#api, params).catch((error: unknown) => {
+      pveApi.guestConfig.read(this.api, params).catch((error: unknown) => {
         this.#cache.delete(path);
         throw error;
       }),
@@ -381,7 +382,7 @@ export class ClusterProbe {
   /** Returns the MTU of a bridge on a node; `null` when it is not reported. */
   async bridgeMtu(node: string, bridge: string): Promise<number | null> {
     const network = await this.#memoize(`network ${node}`, () =>
-      orNull(pveApi.network.read(this.#api, { node })),
+      orNull(pveApi.network.read(this.api, { node })),
     );
     return bridgeMtu(bridge, network?.rows ?? []);
   }
@@ -389,7 +390,7 @@ export class ClusterProbe {
   /** Returns whether guests can use VLANs on a bridge or VNet; `null` when the node does not list it. */
   async acceptsVlans(node: string, bridge: string): Promise<boolean | null> {
     const bridges = await this.#memoize(`vnets ${node}`, () =>
-      orNull(pveApi.network.read(this.#api, { node, type: 'any_bridge' })),
+      orNull(pveApi.network.read(this.api, { node, type: 'any_bridge' })),
     );
     const row = bridges?.rows.find(({ iface }) => iface === bridge);
     return row === undefined ? null : acceptsVlans(row);
@@ -402,7 +403,7 @@ export class ClusterProbe {
     content: 'iso' | 'vztmpl' | 'snippets' | 'import',
   ): Promise<readonly StorageFile[]> {
     return this.#memoize(`files ${node} ${storage} ${content}`, async () => {
-      const { rows } = await pveApi.storageContent.read(this.#api, { node, storage, content });
+      const { rows } = await pveApi.storageContent.read(this.api, { node, storage, content });
       return rows.map((row) => ({
         volid: row.volid,
         sizeBytes: row.size,
@@ -411,7 +412,7 @@ export class ClusterProbe {
   }
 
   #storageStatus(node: string, storage: string): ReturnType<typeof readStorageStatus> {
-    return this.#memoize(`storage ${node} ${storage}`, () => readStorageStatus(this.#api, node, storage));
+    return this.#memoize(`storage ${node} ${storage}`, () => readStorageStatus(this.api, node, storage));
   }
 
   #memoize<T>(key: string, load: () => Promise<T>): Promise<T> {

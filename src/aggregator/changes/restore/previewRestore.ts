@@ -36,7 +36,7 @@ import { restoreMessages } from './restoreMessages.ts';
 export async function previewRestore(
   { api, users, key }: IntentCluster,
   request: RestorePreviewRequest,
-): Promise<RestorePreview> {
+): Promise<RestorePreview & { readonly backup: InspectedBackup }> {
   const probe = new ClusterProbe(api);
   const facts = await probe.facts();
   const backupStorage = backupStorageOf(request.backup);
@@ -65,7 +65,8 @@ export async function previewRestore(
   const { listEntry, config } = backup;
   const damage = await damageFindings(api, backup);
   const measuredFacts = await readRestoreFacts(probe, node);
-  const toPreview = (vmid: number, storage: string | null, findings: PlanFinding[]): RestorePreview => ({
+  const toPreview = (vmid: number, storage: string | null, findings: PlanFinding[]) => ({
+    backup,
     name: config.values.name ?? config.values.hostname ?? null,
     ...{ vmid, node, storage, findings },
     nodes: listEntry.node === null ? nodesWithAccess : [node],

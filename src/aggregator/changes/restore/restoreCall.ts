@@ -63,11 +63,11 @@ export function newGuestCall(
 ): RestoreCall {
   const { path, params } = restoreCall(backup, target);
   const { values } = backup.config;
-  const shouldKeepMacs = options.keep_mac_addresses ?? target.vmid === backup.listEntry.vmid;
+  const shouldKeepMacs = keepsMacs(backup, target, options);
   const disconnected =
     options.disconnect_network === true
       ? Object.entries(values).flatMap(([key, nic]) =>
-          isNicKey(key) ? [[key, disconnect(nic, shouldKeepMacs)]] : [],
+          isNicKey(key) ? [[key, restoredNic(nic, shouldKeepMacs, true)]] : [],
         )
       : [];
   // With `unique`, Proxmox discards a container's network parameters in favor of the saved ones.
@@ -84,6 +84,11 @@ export function newGuestCall(
         : {}),
     },
   };
+}
+
+/** Returns whether a restored guest keeps its MAC addresses, which by default it does only with its own VMID. */
+export function keepsMacs(backup: InspectedBackup, target: RestoreTarget, options: NewGuestOptions): boolean {
+  return options.keep_mac_addresses ?? target.vmid === backup.listEntry.vmid;
 }
 
 /** Returns the keys of a container's mount points that are paths or devices of its node. */
@@ -105,10 +110,11 @@ function volumeParams(backup: InspectedBackup, target: RestoreTarget): Record<st
   );
 }
 
-/** Sets a network device's link down. Proxmox generates a MAC address for a device that has none. */
-function disconnect(nic: string, shouldKeepMac: boolean): string {
+/** Returns a network device as it is restored. Proxmox generates a MAC address for a device that has none. */
+export function restoredNic(nic: string, shouldKeepMac: boolean, isDisconnected: boolean): string {
   let { head, pairs } = parsePropertyString(nic);
-  const options = new Map(pairs).set('link_down', '1');
+  const options = new Map(pairs);
+  if (isDisconnected) options.set('link_down', '1');
   for (const [key, value] of shouldKeepMac ? [] : pairs) {
     if (!/^(?:[0-9A-F]{2}:){5}[0-9A-F]{2}$/i.test(value)) continue;
     options.delete(key);

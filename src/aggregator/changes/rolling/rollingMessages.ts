@@ -40,6 +40,9 @@ export const gateMessages = defineMessages('rollingGate', {
 
 /** The blockers and warnings of a preview, and the reasons for rejecting a request. */
 export const previewMessages = defineMessages('rollingPreview', {
+  whileMoved: 'While {node} is out of service: {consequence}',
+  whileSeveralMoved:
+    'While {node} is out of service: {consequence} This also affects {count} other {count:guest|guests}.',
   singleNode:
     '{cluster} has only one node, so its guests cannot be migrated. Update and reboot the node manually instead.',
   twoNodes:

@@ -16,6 +16,7 @@ import { requireWrites, writeBlocker } from '../intentSettings.ts';
 import { runEngineMessages } from '../runs/runEngineMessages.ts';
 import { readGuestGroups } from './guestChanges.ts';
 import { type RollingCluster, readLiveState } from './liveState.ts';
+import { moveWarnings } from './moveConsequences.ts';
 import { isOrphaned } from './orphanedRuns.ts';
 import { findStartBlockers, planRollingUpdate } from './planRollingUpdate.ts';
 import { applyControl, type RollingControl } from './rollingControl.ts';
@@ -27,7 +28,7 @@ import { rollingPermissions } from './stepContext.ts';
 /** Previews, starts and controls rolling updates. Its methods reject with {@link ChangeRejectedError}. */
 
 export interface RollingServiceOptions extends RollingSchedulerOptions {
-  readonly intent: RollingSchedulerOptions['intent'] & Pick<IntentService, 'onDidChangeRun'>;
+  readonly intent: RollingSchedulerOptions['intent'] & Pick<IntentService, 'onDidChangeRun' | 'preview'>;
 }
 
 /** A stored preview. */
@@ -69,6 +70,7 @@ export class RollingService {
       cluster,
       planRollingUpdate(cluster, request),
     );
+    warnings.push(...(await moveWarnings(nodes, (proposal) => intent.preview(cluster, proposal))));
     const active = await this.#findActive(cluster);
     const readOnly = writeBlocker(await intent.settings(), cluster);
     const blockers = [

@@ -1,4 +1,5 @@
 import { parseFlag, parsePropertyString } from '../../../base/propertyString.ts';
+import { splitWords } from '../../../base/text.ts';
 
 /** The value of an option in a document. */
 export type OptionValue = string | number | boolean | string[];
@@ -15,10 +16,6 @@ export interface OptionCodec {
 
 function join(value: OptionValue, separator: string): string {
   return [value].flat().join(separator);
-}
-
-function splitWords(text: string): string[] {
-  return text.split(/[;, ]+/).filter((word) => word !== '');
 }
 
 /** Decodes `sshkeys`, which Proxmox stores URL-encoded. */

@@ -1,4 +1,5 @@
 import { plainText } from '../../../base/text.ts';
+import type { Preview } from '../../../contract/operate/consequences.ts';
 import { maxCheckedSteps, type OperationStep } from '../../../contract/operate/operationRoutes.ts';
 import type { PlanNotice } from '../../forms/form.ts';
 import { formMessages } from '../../forms/formMessages.ts';
@@ -13,11 +14,13 @@ import type { FormTarget } from './formTarget.ts';
  * does a refusal of some of the steps.
  *
  * @param fields the form's field for each reason of a refusal.
+ * @param preview the preview of the steps, if the form has already fetched it.
  */
 export async function checkSteps(
   { access, cluster }: FormTarget,
   steps: readonly OperationStep[],
   fields: Readonly<Record<string, string>> = {},
+  preview?: Preview,
 ): Promise<PlanNotice[]> {
   try {
     const results = await fetchFrom(access, (client, key) =>
@@ -37,7 +40,9 @@ export async function checkSteps(
           field: steps.length === 1 ? fields[reason ?? ''] : undefined,
         }),
       ),
-      ...(tone === 'fail' ? [] : await consequenceNotices(access, steps)),
+      ...(tone === 'fail'
+        ? []
+        : consequenceNotices(preview ?? (await fetchPreview(access.active.intent, access.cluster, steps)))),
       ...[
         ...new Set(results.flatMap(({ notes = [] }) => notes)),
         ...(steps.length > maxCheckedSteps ? [partial] : []),
@@ -48,16 +53,10 @@ export async function checkSteps(
   }
 }
 
-/** Omits the moves and findings of HA, which the forms for rules and groups show with their map. */
-async function consequenceNotices(
-  { active, cluster }: FormTarget['access'],
-  steps: readonly OperationStep[],
-): Promise<PlanNotice[]> {
-  const { consequences } = await fetchPreview(active.intent, cluster, steps);
-  const shown = consequences.filter(
-    ({ topic }) => topic !== 'ha' || steps.some(({ vmid }) => vmid !== undefined),
+function consequenceNotices({ consequences }: Preview): PlanNotice[] {
+  const byText = new Map(
+    consequences.map((consequence) => [plainText(consequence.message, 400), consequence]),
   );
-  const byText = new Map(shown.map((consequence) => [plainText(consequence.message, 400), consequence]));
   return [...byText].map(([text, consequence]) => ({
     tone: isWarning(consequence) ? 'warn' : 'neutral',
     text,

@@ -2,6 +2,7 @@ import { deepEqual } from '../../../base/deepEqual.ts';
 import { formatNameList } from '../../../base/format.ts';
 import { plainText } from '../../../base/text.ts';
 import type { OperationStep } from '../../../contract/operate/operationRoutes.ts';
+import { clusterSnapshotOf } from '../../../domain/prediction/modelSnapshot.ts';
 import { resourceLabel } from '../../../domain/text/labels.ts';
 import { operationLabels } from '../../../domain/text/operationLabels.ts';
 import { planHeading, type SummaryFact, summaryFacts } from '../../drafts/planSummary.ts';
@@ -10,10 +11,8 @@ import { FormFields } from '../../forms/formFields.ts';
 import { formMessages } from '../../forms/formMessages.ts';
 import { UserFacingError } from '../../host/userFacingError.ts';
 import { haChangeMap } from '../../map/haChangeMap.ts';
-import { type HaChange, previewHaChange } from '../../operations/haChangePreview.ts';
+import { fetchPreview, previewLines } from '../../operations/consequenceText.ts';
 import {
-  draftToGroup,
-  draftToRule,
   type GroupDraft,
   groupOptions,
   groupToDraft,
@@ -43,14 +42,13 @@ interface Proposal {
   readonly step: OperationStep;
   readonly label: string;
   readonly facts: readonly SummaryFact[];
-  readonly change: HaChange;
 }
 
 export const loadHaRuleForm: FormLoader = async (context, id) => {
   const { model } = context;
   const [target, rule] = [formTarget(context, id), model.rule(id)];
   if (target === null) return null;
-  const { id: clusterId, record } = target.entry;
+  const clusterId = target.entry.id;
   const rules = [...model.index(clusterId).ids.rule].flatMap((ruleId) => model.rule(ruleId) ?? []);
   const current = rule && ruleToDraft(rule);
   if (current === null)
@@ -82,7 +80,6 @@ export const loadHaRuleForm: FormLoader = async (context, id) => {
         [messages.guests(), formatNameList(draft.resources.map(labelOf), maxListedGuests)],
         [messages.nodes(), nodesText(draft.nodes)],
       ],
-      change: { rule: { name, record: draftToRule(draft, record.key, name) } },
     }),
   );
 };
@@ -91,7 +88,7 @@ export const loadHaGroupForm: FormLoader = async (context, id) => {
   const { model } = context;
   const [target, group] = [formTarget(context, id), model.group(id)];
   if (target === null) return null;
-  const { id: clusterId, record } = target.entry;
+  const clusterId = target.entry.id;
   const groups = [...model.index(clusterId).ids.group].flatMap((groupId) => model.group(groupId) ?? []);
   const current = group && groupToDraft(group);
   if (current === null)
@@ -114,7 +111,6 @@ export const loadHaGroupForm: FormLoader = async (context, id) => {
         [messages.nodes(), nodesText(draft.nodes)],
         [messages.failback(), draft.hasFailback ? messages.failbackOn() : messages.failbackOff()],
       ],
-      change: { group: { name, record: draftToGroup(draft, record.key, name) } },
     }),
   );
 };
@@ -149,23 +145,24 @@ function sectionForm<Draft>(
 
 async function planSection(
   target: FormTarget,
-  { step, label, facts, change }: Proposal,
+  { step, label, facts }: Proposal,
   title: string,
 ): Promise<FormPlan> {
   const { context, entry, access } = target;
-  const notices = await checkSteps(target, [step]);
-  const predict = () => previewHaChange(context.model, entry.id, change, context.clock.now());
-  const { lines, moves, hasNoImpact } = predict();
-  if (!hasNoImpact) notices.push({ tone: 'warn', text: messages.hasImpact() });
+  const placement = placementOf(target);
+  const preview = await fetchPreview(access.active.intent, access.cluster, [step]);
+  const notices = await checkSteps(target, [step], {}, preview);
+  const { ha, moves = [] } = preview;
+  if (moves.length > 0) notices.push({ tone: 'warn', text: messages.hasImpact() });
   const blocks = [
     planHeading(label, null),
     summaryFacts(facts),
-    ...lines.filter((line) => line !== '').map(text),
+    ...previewLines({ consequences: [], ha }).map(text),
   ];
   const picture = haChangeMap(context.model, entry, moves);
   return {
     view: () => ({ blocks, notices, picture }),
-    isOutdated: () => !deepEqual(predict().lines, lines),
+    isOutdated: () => !deepEqual(placementOf(target), placement),
     async submit(didStart) {
       if (!(await confirmIfProtected(context, entry.id, title))) return;
       await startAndTrackRun(context, {
@@ -176,5 +173,19 @@ async function planSection(
         isCancellable: false,
       });
     },
+  };
+}
+
+/** Returns what a preview of HA's moves depends on, apart from the load. */
+function placementOf({ context: { model }, entry }: FormTarget): unknown {
+  const snapshot = clusterSnapshotOf(model, entry.id);
+  if (snapshot === null) return null;
+  const { cluster, nodes, resources, rules, groups } = snapshot;
+  return {
+    fencing: cluster.fencing.state,
+    nodes: nodes.map(({ name, online, haState }) => [name, online, haState]),
+    resources: resources.map(({ sid, node, requestState, group }) => [sid, node, requestState, group]),
+    rules,
+    groups,
   };
 }

@@ -6,7 +6,6 @@ import { describeGroup, describeRule } from '../../../domain/states/placementSta
 import { operationLabels } from '../../../domain/text/operationLabels.ts';
 import { UserFacingError } from '../../host/userFacingError.ts';
 import { fetchPreview, previewLines } from '../../operations/consequenceText.ts';
-import { previewHaChange } from '../../operations/haChangePreview.ts';
 import { knownRecordId, rowIdsOf } from '../commandArguments.ts';
 import type { FlowContext } from '../flowContext.ts';
 import { checkClusterAccess, confirmOnCluster } from './clusterAccess.ts';
@@ -77,13 +76,11 @@ export async function runHaConfigOperation(
     return host.form({ kind: `ha-${kind}`, subject: record.id, focus: 'kind' });
   const { name, digest } = record;
   const target = section.label({ name: plainText(name, 60) });
-  const { lines } = previewHaChange(model, entry.id, { [kind]: { name, record: null } }, context.clock.now());
   const steps = [{ operation, name, options: { digest } }];
   const preview = await fetchPreview(access.active.intent, access.cluster, steps);
-  const consequences = preview.consequences.filter(({ topic }) => topic !== 'ha');
   const dialog = {
     title: messages.deleteTitle({ target, cluster: plainText(clusterDisplayName(model, entry), 60) }),
-    lines: [...lines, ...previewLines({ consequences, ha: [] })],
+    lines: previewLines(preview),
   };
   if ((await confirmOnCluster(context, entry.id, dialog, { confirm: messages.deleteButton() })) === undefined)
     return;

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { approvalRequestMessages } from '../../../../src/aggregator/changes/approvals/approvalRequestMessages.ts';
+import { consequenceMessages } from '../../../../src/aggregator/changes/consequences/consequenceMessages.ts';
 import { preflightMessages } from '../../../../src/aggregator/changes/preflight/preflightMessages.ts';
 import { HttpFailure } from '../../../../src/http/httpFailure.ts';
 import { messagePattern } from '../../../support/messagePattern.ts';
@@ -32,9 +32,9 @@ describe('the side effects of a destroy', () => {
     assert.deepEqual(
       (await compare()).sideEffects?.map(({ message }) => message),
       [
-        approvalRequestMessages.replicationJobRemoved({ id: '105-0', target: 'pve2' }),
-        approvalRequestMessages.backupJobRemoved({ id: 'nightly' }),
-        approvalRequestMessages.removedFromBackupJob({ id: 'weekly', remaining: 2, total: 3 }),
+        consequenceMessages.replicationJobRemoved({ id: '105-0', target: 'pve2' }),
+        consequenceMessages.backupJobRemoved({ id: 'nightly' }),
+        consequenceMessages.removedFromBackupJob({ id: 'weekly', remaining: 2, total: 3 }),
       ],
     );
   });

@@ -2,11 +2,8 @@ import assert from 'node:assert/strict';
 import { formatTime } from '../../../../src/base/formatTime.ts';
 import type { Guest } from '../../../../src/contract/model/guests/guest.ts';
 import { haGroupOperations, haRuleOperations } from '../../../../src/contract/operate/haConfigOperations.ts';
-import { checkMessages } from '../../../../src/ha/checks/checkMessages.ts';
-import { previewHaChange } from '../../../../src/ui/operations/haChangePreview.ts';
+import { proposedGroup, proposedRule } from '../../../../src/ha/checks/proposedRecords.ts';
 import {
-  draftToGroup,
-  draftToRule,
   groupOptions,
   groupToDraft,
   ruleOptions,
@@ -22,10 +19,8 @@ import {
   recoverySteps,
 } from '../../../../src/ui/operations/recovery.ts';
 import {
-  buildFleet,
   buildGroup,
   buildGuest,
-  buildNode,
   buildNodeRule,
   buildResource,
   buildRule,
@@ -33,23 +28,6 @@ import {
 } from '../../../support/fleetBuilders.ts';
 import { vmLabel } from '../../../support/guestLabels.ts';
 import { messagePattern } from '../../../support/messagePattern.ts';
-import { openModel } from '../support.ts';
-
-const clusterId = 'cluster:c.prod';
-const nodes = ['pve1', 'pve2', 'pve3'].map((name) => buildNode(name));
-const guests = [buildGuest(101), buildGuest(102, { node: 'pve2' }), buildGuest(201, { kind: 'lxc' })];
-const resources = [
-  buildResource(101),
-  buildResource(102, { node: 'pve2' }),
-  buildResource(201, { kind: 'ct' }),
-];
-const modelWith = (overrides: object = {}) =>
-  openModel({ c: { ...buildFleet(), nodes, guests, resources, ...overrides } }).model;
-const liveMigration = haImpactMessages.liveMigration({
-  resource: 'VM 101 (guest-101)',
-  from: 'pve1',
-  to: 'pve3',
-});
 
 describe('the impact of an HA operation', () => {
   it('needs confirmation only if a running guest will stop', () => {
@@ -92,7 +70,12 @@ describe('drafts of HA rules and groups', () => {
         haRuleOperations.change_ha_rule.parse(ruleOptions(draft, 'd')).resources,
         rule.resources,
       );
-      const { nodes: named, affinity, kind, disabled } = draftToRule(draft, 'prod', rule.name);
+      const {
+        nodes: named,
+        affinity,
+        kind,
+        disabled,
+      } = proposedRule('prod', rule.name, ruleOptions(draft, null));
       assert.deepEqual(
         { named, affinity, kind, disabled },
         { named: rule.nodes, affinity: rule.affinity, kind: rule.kind, disabled: false },
@@ -101,7 +84,7 @@ describe('drafts of HA rules and groups', () => {
     const group = buildGroup('db', { comment: 'fast' });
     const draft = groupToDraft(group);
     assert.ok(draft);
-    assert.deepEqual(draftToGroup(draft, 'prod', 'db'), group);
+    assert.deepEqual(proposedGroup('prod', 'db', groupOptions(draft, null)), group);
     assert.equal(haGroupOperations.change_ha_group.safeParse(groupOptions(draft, null)).success, true);
   });
 
@@ -111,24 +94,6 @@ describe('drafts of HA rules and groups', () => {
     const avoiding = buildNodeRule('avoid', ['pve1'], ['vm:101']);
     assert.equal(ruleToDraft({ ...avoiding, affinity: 'negative' }), null);
     assert.equal(groupToDraft(buildGroup('db', { restricted: null })), null);
-  });
-
-  it('are previewed with their moves and findings', () => {
-    const model = modelWith();
-    const record = buildNodeRule('far', ['pve3'], ['vm:101']);
-    const { lines, hasNoImpact: isQuiet } = previewHaChange(
-      model,
-      clusterId,
-      { rule: { name: 'far', record } },
-      builtAtMs,
-    );
-    assert.equal(isQuiet, false);
-    assert.equal(lines[0], liveMigration);
-    assert.match(
-      lines.join('\n'),
-      messagePattern(checkMessages.singleNodeTitle, { rule: /.*far.*/, node: 'pve3' }),
-    );
-    assert.equal(previewHaChange(model, clusterId, {}, builtAtMs).hasNoImpact, true);
   });
 });
 

@@ -13,7 +13,6 @@ import { destroyedVolumes } from '../../preflight/volumeFindings.ts';
 import { ClusterProbe } from '../../probe/clusterProbe.ts';
 import { linkedClones, linkedClonesText } from '../../probe/linkedClones.ts';
 import { firstBlocker } from '../../restore/restoreFindings.ts';
-import { readDeletionSideEffects } from '../deletionSideEffects.ts';
 import { replacementReason } from '../guestReplacement.ts';
 import { approvedActionMessages } from './approvedActionMessages.ts';
 import { type ActionResult, type GuardedAction, unknownResult } from './guardedAction.ts';
@@ -67,7 +66,7 @@ export const destroyGuest: GuardedAction = {
     };
   },
 
-  sideEffects: ({ vmid }, _live, { api }) => readDeletionSideEffects(api, vmid),
+  predict: async ({ vmid }) => ({ effects: [], proposal: { guests: [], steps: [], deletedVmids: [vmid] } }),
 
   send: ({ kind, node, vmid }, _live, { deleteClient }) =>
     (kind === 'lxc' ? destroyLxc : destroyQemu)(deleteClient, node, vmid),

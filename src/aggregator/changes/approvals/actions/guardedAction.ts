@@ -8,6 +8,7 @@ import type { Outcome } from '../../../../contract/intent/outcome.ts';
 import type { ApprovalRequestRecord } from '../../../store/repositories/approvalRequestRepository.ts';
 import { deriveOutcome } from '../../changeResult.ts';
 import type { IntentCluster } from '../../clusterAccess.ts';
+import type { Proposal } from '../../consequences/proposal.ts';
 import type { VolumeFilter } from '../../preflight/volumeUse.ts';
 import type { LiveGuest } from '../guestSnapshot.ts';
 import { approvedActionMessages } from './approvedActionMessages.ts';
@@ -75,8 +76,12 @@ export interface GuardedAction {
   ): Promise<ApprovalBlocker | null>;
   /** Returns what prevents executing the action now. */
   blocker(record: ActionSubject, live: LiveGuest, cluster: IntentCluster): Promise<ApprovalBlocker | null>;
-  /** Lists the side effects for the approver; `null` when they cannot be read. */
-  sideEffects(record: ActionSubject, live: LiveGuest, cluster: IntentCluster): Promise<SideEffect[] | null>;
+  /** Returns the effects on the guest, and the change to preview for the cluster; `null` when they cannot be read. */
+  predict(
+    record: ActionSubject,
+    live: LiveGuest,
+    cluster: IntentCluster,
+  ): Promise<{ readonly effects: SideEffect[]; readonly proposal: Proposal } | null>;
   /** Sends the call and returns the task's UPID. Rejects with `HttpFailure`. */
   send(record: ApprovalRequestRecord, live: LiveGuest, cluster: IntentCluster): Promise<unknown>;
   /** Returns the result after a successful task; `null` while it is not yet known. */

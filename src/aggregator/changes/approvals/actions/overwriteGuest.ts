@@ -9,6 +9,7 @@ import { ChangeRejectedError } from '../../changeRejectedError.ts';
 import { deriveOutcome } from '../../changeResult.ts';
 import { changeServiceMessages } from '../../changeServiceMessages.ts';
 import type { IntentCluster } from '../../clusterAccess.ts';
+import { restoredGuest } from '../../consequences/restoredGuest.ts';
 import { permissionFor } from '../../intentActor.ts';
 import { sendOverwrite } from '../../irreversible/sendOverwrite.ts';
 import { blocked } from '../../preflight/findings.ts';
@@ -147,7 +148,7 @@ export const overwriteGuest: GuardedAction = {
     return blocker;
   },
 
-  async sideEffects(subject, live, cluster) {
+  async predict(subject, live, cluster) {
     const currentSubject = { ...subject, node: live.node };
     try {
       const [{ backup, findings }, snapshots] = await Promise.all([
@@ -157,7 +158,7 @@ export const overwriteGuest: GuardedAction = {
       const storage = subject.target?.backup?.target_storage ?? null;
       const failures =
         backup === null ? [] : await earlierFailureFindings(cluster.api, live.node, backup.listEntry);
-      return [
+      const effects = [
         ...[...failures, ...findings].map(({ code, message }) => ({
           subject: 'state' as const,
           id: code,
@@ -165,6 +166,8 @@ export const overwriteGuest: GuardedAction = {
         })),
         ...(backup === null ? [] : overwriteLosses(backup, live, snapshots, storage)),
       ];
+      const guests = backup === null ? [] : [restoredGuest(backup, { ...currentSubject, storage })];
+      return { effects, proposal: { guests, steps: [] } };
     } catch (error) {
       if (error instanceof HttpFailure) return null;
       throw error;

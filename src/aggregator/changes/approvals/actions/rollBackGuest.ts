@@ -1,4 +1,5 @@
 import { guestLabel } from '../../../../contract/guestName.ts';
+import type { SideEffect } from '../../../../contract/intent/approvalRequest.ts';
 import { reasonCodes } from '../../../../contract/intent/reasonCodes.ts';
 import { orNull } from '../../../../http/orNull.ts';
 import { pveApi } from '../../../../pve/api/pveApi.ts';
@@ -89,12 +90,12 @@ export const rollBackGuest: GuardedAction = {
     return live.status === 'running' ? ownGuestBlocker(api, subject) : null;
   },
 
-  async sideEffects({ node, kind, vmid, target }, live, { api }) {
+  async predict({ node, kind, vmid, target }, live, { api }) {
     const snapshotConfig = redactedConfig(
       await orNull(pveApi.guestConfig.read(api, { node, kind, vmid, snapshot: target?.name ?? '' })),
     );
     if (snapshotConfig === null) return null;
-    return [
+    const effects: SideEffect[] = [
       { subject: 'data', id: null, message: approvedActionMessages.dataLost() },
       {
         subject: 'state',
@@ -103,6 +104,8 @@ export const rollBackGuest: GuardedAction = {
       },
       ...settingChanges(live.snapshot.config, snapshotConfig),
     ];
+    const guest = { vmid, kind, name: live.snapshot.name, node: live.node, config: snapshotConfig };
+    return { effects, proposal: { guests: [guest], steps: [] } };
   },
 
   send(record, live, { api }) {

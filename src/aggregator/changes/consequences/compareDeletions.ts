@@ -1,0 +1,42 @@
+import type { Consequence } from '../../../contract/operate/consequences.ts';
+import { orNull } from '../../../http/orNull.ts';
+import { splitList } from '../../../pve/haConfig.ts';
+import { note, warning } from '../preflight/findings.ts';
+import type { ClusterProbe } from '../probe/clusterProbe.ts';
+import { consequenceMessages as messages } from './consequenceMessages.ts';
+import { toConsequence } from './proposal.ts';
+
+/** Lists the jobs that Proxmox purges deleted guests from. It removes a backup job with its last listed guest. */
+export async function compareDeletions(
+  vmids: readonly number[],
+  probe: ClusterProbe,
+): Promise<Consequence[]> {
+  if (vmids.length === 0) return [];
+  const [replications, backupJobs] = await Promise.all([orNull(probe.replicationJobs()), probe.backupJobs()]);
+  if (replications === null || backupJobs === null)
+    return vmids.map((vmid) =>
+      toConsequence('unknown', vmid, warning('consequences_unknown', messages.purgedJobsUnknown())),
+    );
+  const deleted = new Set(vmids);
+  const consequences: Consequence[] = [];
+  for (const { id, guest, target } of replications) {
+    if (!deleted.has(guest)) continue;
+    const finding = note(
+      'replication_changed',
+      messages.replicationJobRemoved({ id, target: String(target) }),
+    );
+    consequences.push({ ...toConsequence('replication', guest, finding), job: id });
+  }
+  for (const { id, vmid: list } of backupJobs) {
+    const members = splitList(list).map(Number);
+    const leaving = members.filter((vmid) => deleted.has(vmid));
+    const remaining = members.length - leaving.length;
+    const text =
+      remaining === 0
+        ? messages.backupJobRemoved({ id })
+        : messages.removedFromBackupJob({ id, remaining, total: members.length });
+    for (const vmid of leaving)
+      consequences.push({ ...toConsequence('backup', vmid, note('backup_job_changed', text)), job: id });
+  }
+  return consequences;
+}

@@ -1,0 +1,27 @@
+import { groupBy } from '../../../base/groupBy.ts';
+import type { Message } from '../../../base/messageCatalog.ts';
+import type { Preview } from '../../../contract/operate/consequences.ts';
+import type { OperationStep } from '../../../contract/operate/operationRoutes.ts';
+import type { PlannedNode } from '../../../contract/rolling/rollingPreview.ts';
+import type { Proposal } from '../consequences/proposal.ts';
+import { previewMessages as messages } from './rollingMessages.ts';
+
+/** Previews the moves off each node on their own, because guests return before the next node starts. */
+export async function moveWarnings(
+  nodes: readonly PlannedNode[],
+  preview: (proposal: Proposal) => Promise<Preview>,
+): Promise<Message[]> {
+  const warnings: Message[] = [];
+  for (const { node, guests } of nodes) {
+    const steps = guests.flatMap(({ vmid, target }): OperationStep[] =>
+      target === null ? [] : [{ operation: 'migrate', vmid, options: { target } }],
+    );
+    const { consequences } = await preview({ guests: [], steps, failedNodes: [node] });
+    const serious = consequences.filter(({ verdict }) => verdict !== 'permitted');
+    for (const [first, ...others] of groupBy(serious, ({ code }) => code).values()) {
+      const describe = others.length === 0 ? messages.whileMoved : messages.whileSeveralMoved;
+      warnings.push(describe.message({ node, consequence: first?.message ?? '', count: others.length }));
+    }
+  }
+  return warnings;
+}
