@@ -176,6 +176,16 @@ export const pbsApi = {
     'running',
     'errors',
   ]),
+  /** Any token sees its own user. `expire` is 0 or absent without an expiration date. */
+  users: defineListReader(
+    '/access/users',
+    z.object({
+      userid: name,
+      expire: z.number().optional(),
+      tokens: z.array(z.object({ tokenid: name, expire: z.number().optional() })).optional(),
+    }),
+    ['include_tokens'],
+  ),
   remotes: defineListReader(
     '/config/remote',
     z.object({ name, host: name, port: pveNumber, fingerprint: pveText }),

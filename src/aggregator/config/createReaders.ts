@@ -204,6 +204,7 @@ export function toBackupServerAccess(
     host: url.hostname,
     port,
     fingerprint,
+    tokenId: token.slice(0, token.lastIndexOf(':')),
     connect: () => clients.pbs({ origin, trust: trust(readCaFile), token, clock }),
   };
 }

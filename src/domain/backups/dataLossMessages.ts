@@ -51,6 +51,9 @@ export const dataLossMessages = defineMessages('dataLoss', {
   disksMayBeLost: 'It is not known whether the lost hardware holds {disks}.',
   contentUnknown: 'It could not be confirmed that the backup contains {disks}.',
   copyMayBeLost: 'The backups on {place} may be on the lost hardware.',
+  serverHasReplica:
+    'The server of {place} has a replica on {node}, which should hold the backups that were complete at {time}. Start it there, and verify them.',
+  serverMayHaveReplica: 'The server of {place} may have a replica that holds these backups.',
   mayBeDamaged: 'The remaining backups on {place} may be damaged. Verify them, or try a restore.',
   unsavedDisksMayBeLost:
     'The source of the restore lacks {disks}, and it is not known whether the lost hardware holds that data.',

@@ -238,7 +238,7 @@ function explainSource(source: RestoreSource | undefined, hardware: LostHardware
     ...(source.copy.behindSinceMs === null || source.timeMs === null
       ? []
       : [messages.sourceBehind({ place, time: formatDayAndTime(source.timeMs) })]),
-    ...(medium !== 's3' && hardware.isServerLost(source.copy)
+    ...(medium !== 's3' && hardware.isServerLost(source.copy) && hardware.fateOfCopy(source.copy) !== 'lost'
       ? [explainLostServer(source.copy, hardware)]
       : []),
     ...(medium === 's3' ? [messages.fromBucket({ place })] : []),

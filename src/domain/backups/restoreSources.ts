@@ -1,3 +1,4 @@
+import { formatDayAndTime } from '../../base/formatTime.ts';
 import type { ProfileDisk } from '../../contract/model/guests/guestProfile.ts';
 import type { BackupCopy } from '../../contract/model/storage/backupCopy.ts';
 import type { GuestCoverage } from '../../contract/model/storage/backupCoverage.ts';
@@ -66,7 +67,7 @@ export function backupSources(
       ({ usableMs, backup, verdict }) =>
         (usableMs ?? backup) !== null || verdict === 'needsKey' || verdict === 'unknown',
     )
-    .filter((copy) => hardware.fateOfCopy(copy) !== 'lost')
+    .filter((copy) => hardware.fateOfCopy(copy) !== 'lost' || findServerReplica(copy, scenario) !== undefined)
     .map((copy) => ({
       copy,
       replica: null,
@@ -83,8 +84,26 @@ export function backupSources(
   return [...listed, ...unlisted];
 }
 
-function doubtAbout(copy: BackupCopy, { hardware, hasFailed }: Scenario): string | null {
+/** Returns a remaining replica of the virtual disk that holds a copy. */
+function findServerReplica(copy: BackupCopy, scenario: Scenario): RestoreSource | undefined {
+  const { hardware } = scenario;
+  return hardware.map
+    .disksOfCopy(copy)
+    .filter(({ disk, node }) => hardware.fateOfDisk(disk, node) !== 'survives')
+    .flatMap((serving) => replicaSources(serving, [serving.disk], scenario))
+    .find(({ timeMs }) => timeMs === null || timeMs > (copy.oldestUsableMs ?? 0));
+}
+
+function doubtAbout(copy: BackupCopy, scenario: Scenario): string | null {
+  const { hardware, hasFailed } = scenario;
   const place = placeLabel(copy);
+  if (hardware.fateOfCopy(copy) === 'lost') {
+    // No reply shows which backups were complete when the server's disk was replicated.
+    const replica = findServerReplica(copy, scenario)?.replica;
+    return replica == null
+      ? messages.serverMayHaveReplica({ place })
+      : messages.serverHasReplica({ place, node: replica.node, time: formatDayAndTime(replica.syncedAtMs) });
+  }
   if (hardware.fateOfCopy(copy) === 'unknown') return messages.copyMayBeLost({ place });
   if (copy.usableMs === null && copy.verdict === 'unknown')
     return messages.uncheckedStorages({ storages: place });
@@ -95,7 +114,7 @@ function doubtAbout(copy: BackupCopy, { hardware, hasFailed }: Scenario): string
 
 /** Returns the replicas that may hold one of a guest's lost disks. */
 export function replicaSources(
-  { vmid }: GuestCoverage,
+  { vmid }: Pick<GuestCoverage, 'vmid'>,
   lostDisks: readonly ProfileDisk[],
   { hardware, replicas }: Scenario,
 ): RestoreSource[] {

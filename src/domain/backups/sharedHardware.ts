@@ -10,11 +10,10 @@ const maxLagMs = 35 * 86_400_000;
 
 /** Returns where a guest's recent backups are. The target of a job counts even if the token may not list it. */
 export function recentBackupPlaces({
-  node,
   copies,
   jobs,
   storages,
-}: Pick<GuestCoverage, 'node' | 'storages'> & {
+}: Pick<GuestCoverage, 'storages'> & {
   readonly copies: readonly BackupCopy[];
   readonly jobs: readonly GuestBackupJob[];
 }): CopyLocation[] {
@@ -26,7 +25,7 @@ export function recentBackupPlaces({
   return [
     ...copies.filter(({ usableMs }) => usableMs !== null && newestMs - usableMs <= maxLagMs),
     ...copies.filter((copy) => isUnlistedCopy(copy) && copy.behindSinceMs === null),
-    ...unlisted.map(({ storage }) => ({ storage, node, server: null, datastore: null })),
+    ...unlisted.map(({ storage }) => ({ storage, node: null, server: null, datastore: null })),
   ];
 }
 
@@ -48,8 +47,11 @@ export class SharedHardware {
   ): string | null {
     if (places.length === 0 || node === null) return null;
     const storages = disks.flatMap(({ storage, isBackedUp }) => (isBackedUp ? (storage ?? []) : []));
+    const located = places.map((place) =>
+      this.map.storage(place.storage)?.isShared ? place : { ...place, node: place.node ?? node },
+    );
     const takesBackups = (storage: string): boolean =>
-      places.every((copy) => ['lost', fate].includes(this.#lossOf(storage, node).fateOfCopy(copy)));
+      located.every((copy) => ['lost', fate].includes(this.#lossOf(storage, node).fateOfCopy(copy)));
     return storages.find(takesBackups) ?? null;
   }
 

@@ -48,6 +48,7 @@ export class LostHardware {
   }
 
   fateOfCopy(copy: CopyLocation): Fate {
+    if (this.#destroyed.get(part.storage(copy.storage ?? '', null)) === 'lost') return 'lost';
     return this.fateOf(this.map.placesOfCopy(copy));
   }
 

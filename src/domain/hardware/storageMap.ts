@@ -26,6 +26,11 @@ export interface LocatedHost extends StorageHost {
 /** Identifies the place of a guest's backups. */
 export type CopyLocation = Pick<BackupCopy, 'storage' | 'node' | 'server' | 'datastore'>;
 
+/** A disk of a guest that may hold what the guest serves. */
+export interface ServingDisk extends Pick<SiteGuest, 'vmid' | 'node'> {
+  readonly disk: ProfileDisk;
+}
+
 /** A file system that a host serves. */
 interface ServedData {
   readonly id: string;
@@ -50,6 +55,7 @@ export class StorageMap {
   /** The declarations that were ignored, because they name something that the cluster lacks. */
   readonly invalidDeclarations: readonly DeclaredLocation[];
   readonly #declarations: readonly DeclaredLocation[];
+  readonly #servingDisks = new Map<string, ServingDisk[]>();
   readonly #pools = new Map<string, NodePools>();
 
   constructor(site: Site) {
@@ -102,9 +108,19 @@ export class StorageMap {
   }
 
   placesOfCopy({ storage, node, server, datastore }: CopyLocation): Places {
+    const site = this.storage(storage);
+    // A copy on a shared storage names its node only if the other nodes list different files.
+    if (site?.isShared === true && node !== null) return this.#poolsOf(node).placesOfStorage(site);
     if (storage !== null) return this.partsOfStorage(storage, node);
     const id = part.datastore(server ?? '', datastore ?? '');
     return [this.storedOn.has(id) ? id : part.host(server ?? '')];
+  }
+
+  /** Returns the virtual disks that may hold a copy, if its server is a guest. */
+  disksOfCopy(copy: CopyLocation): ServingDisk[] {
+    return this.placesOfCopy(copy)
+      .flatMap((id) => [id, ...(this.storedOn.get(id) ?? [])])
+      .flatMap((id) => this.#servingDisks.get(id) ?? []);
   }
 
   /** Returns the machine that serves a copy, unless it is in a directory. */
@@ -264,6 +280,7 @@ export class StorageMap {
         .filter(({ holdsDisks }) => holdsDisks)
         .flatMap(({ name }) => this.partsOfStorage(name, node));
     const placesOf = (disk: ProfileDisk): Places => {
+      this.#servingDisks.set(id, [...(this.#servingDisks.get(id) ?? []), { vmid, node, disk }]);
       const places = this.placesOfDisk(disk, node);
       const isMeasurable = places.length > 1 && disk.storage === null && space !== null;
       return isMeasurable ? this.#poolsOf(node ?? '').placesOfDirectory(disk.volume, space, id) : places;

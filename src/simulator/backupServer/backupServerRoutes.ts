@@ -32,6 +32,12 @@ const routes: Readonly<Record<string, readonly [parameters: readonly string[], h
       return since(server, 4, hasBucket ? [client] : []);
     },
   ],
+  '/access/users': [
+    ['include_tokens'],
+    ({ tokenId, tokenExpiresAt }) => [
+      { userid: 'proxbox@pbs', tokens: [{ tokenid: tokenId, expire: tokenExpiresAt }] },
+    ],
+  ],
   '/access/permissions': [
     [],
     ({ role }) => {

@@ -89,7 +89,10 @@ const secondsPerDay = 86_400;
 /** The state of one server. */
 export class SimBackupServer {
   readonly name: string;
-  readonly token = `proxbox@pbs!monitor:${randomUUID()}`;
+  /** In epoch seconds, or 0 if the token does not expire. */
+  tokenExpiresAt = 0;
+  readonly tokenId = 'proxbox@pbs!monitor';
+  readonly token = `${this.tokenId}:${randomUUID()}`;
   readonly instanceId = randomUUID().replaceAll('-', '');
   readonly datastores = new Map<string, SimDatastore>();
   readonly jobs: SimJob[] = [];

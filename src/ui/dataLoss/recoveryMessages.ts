@@ -24,6 +24,7 @@ export const recoveryMessages = defineMessages('recovery', {
   ha: 'HA: {state}',
   haGroup: 'HA group: {group}',
   haRule: 'HA rule: {rule}',
+  lastKnownState: 'Last known state ({time})',
   preparation: 'Preparation',
   isolate:
     'Keep the lost nodes off, or disconnect their guest network. They will start their guests when they return.',

@@ -10,6 +10,7 @@ import { asFleetConnection } from '../asFleetConnection.ts';
 import { connectingContent } from '../banners/connectingContent.ts';
 import type { ChangesPoller } from '../changes/changesPoller.ts';
 import { consoleRejection, consoleTarget } from '../consoles/consoleTarget.ts';
+import { LostGuest } from '../dataLoss/lostGuest.ts';
 import { readOnlyServerReason } from '../operations/availability.ts';
 import { menuTags } from '../operations/hiddenOperations.ts';
 import { guestButtons, guestHaButtons } from '../operations/operationButtons.ts';
@@ -47,6 +48,7 @@ class GuestPage extends BasePage implements PageController {
   readonly #services: PageServices;
   readonly #poller: Pick<ChangesPoller, 'snapshot'>;
   readonly #view: GuestView;
+  readonly #lost: LostGuest;
   readonly #detailCache = new GuestDetailCache();
   readonly #detail: PagePoller<GuestDetailResult>;
   readonly #facts: PagePoller<GuestFacts>;
@@ -89,10 +91,14 @@ class GuestPage extends BasePage implements PageController {
       }),
     );
     this.#view = new GuestView(services.model, guestId);
+    this.#lost = this.disposables.add(
+      new LostGuest(services, guestId, this.#view.clusterId ?? '', () => this.changed.fire()),
+    );
     this.#checkStatus();
     this.disposables.add(
       services.model.onDidChange((change) => {
         if (!this.#view.isAffectedBy(change)) return;
+        this.#lost.update(this.#isVisible);
         if (change.removed.has(guestId)) this.#detail.refreshIfVisible();
         this.changed.fire();
         this.#checkStatus();
@@ -115,6 +121,8 @@ class GuestPage extends BasePage implements PageController {
       };
     const connecting = view.isFound ? null : connectingContent(this.#services.model, this.pageKey, nowMs);
     if (connecting !== null) return { ...head, ...connecting };
+    const lost = this.#tab === 'timeline' ? null : this.#lost.blocks(this.#view.address?.vmid);
+    if (lost !== null) return { ...head, blocks: lost };
     const { state } = view.guest;
     // A deleted guest still has a timeline, and may have backups to restore.
     const hasContent = this.#tab === 'timeline' || (this.#tab === 'backups' && view.backups.rows.length > 0);
@@ -161,6 +169,7 @@ class GuestPage extends BasePage implements PageController {
   setVisible(isVisible: boolean): void {
     for (const pagePoller of [this.#detail, this.#facts, this.#backups]) pagePoller.setVisible(isVisible);
     this.#isVisible = isVisible;
+    this.#lost.update(isVisible);
     this.#timeline?.setVisible(isVisible && this.#tab === 'timeline');
   }
 

@@ -26,6 +26,7 @@ export function inProcessBackupServer(server: SimBackupServer, requests: string[
     port: 8007,
     url: `https://${host}:8007`,
     fingerprint: null,
+    tokenId: server.tokenId,
     connect,
   };
 }

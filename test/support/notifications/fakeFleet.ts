@@ -108,6 +108,7 @@ export class FakeFleet {
       alarms,
       polling: {
         pollIntervalMs: () => 5_000,
+        hasLeftBackupTarget: () => false,
         hasCluster: (key) => key !== this.removedCluster,
         clusters: () => clusters,
         isCutOff: () => false,

@@ -168,6 +168,7 @@ export class RollingRig {
         plans: store.plans,
         runs: killSwitch.wrap(store.runs),
         approvalRequests: store.approvalRequests,
+        leases: store.leases,
         restoreTests: store.restoreTests,
       },
       settings: async () => settingsWith({ writesEnabled: this.writesEnabled }),

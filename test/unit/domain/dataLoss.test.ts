@@ -164,6 +164,31 @@ describe('the prediction of lost data', () => {
       assert.ok(result.warnings.includes(messages.hostIs({ host: 'main', names: 'VM 101 (guest-101)' })));
     });
 
+  for (const [disk, outcome] of [
+    ['zfs:a', 'unknown'],
+    ['zfs:a,replicate=0', 'lost'],
+  ] as const)
+    it(`is ${outcome} if the backups are on the disk ${disk} of a replicated guest`, () => {
+      const guests = [
+        buildCoverage(100, { copies: [onMain], diskStorages: ['zfs'] }),
+        buildCoverage(101, { copies: [], profile: vm({ scsi0: disk }) }),
+      ];
+      const result = predict(storage('zfs', 'pve1'), guests, {
+        seen: { 101: { addresses: ['10.0.0.9'], bootedAtMs: null, stoppedSinceMs: null } },
+        replicas: [
+          {
+            vmid: 101,
+            node: 'pve2',
+            isReported: true,
+            isCurrent: true,
+            syncedAtMs: builtAtMs,
+            volumes: new Map([['zfs', null]]),
+          },
+        ],
+      });
+      assert.equal(result.guests.find(({ vmid }) => vmid === 100)?.outcome, outcome);
+    });
+
   it('names the lost disks that backups exclude', () => {
     const excludedDisks = [
       { key: 'scsi1', volume: 'ceph:vm-100-disk-1' },

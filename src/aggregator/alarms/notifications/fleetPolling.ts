@@ -1,6 +1,7 @@
 import type { Clock } from '../../../base/clock.ts';
 import { isNoResponse, mayBeWrongServer } from '../../../contract/model/networkFailure.ts';
-import type { FleetCollector } from '../../collect/collector.ts';
+import { backupTargetOf } from '../../../domain/alarms/rules/backupAndCertificateAlarms.ts';
+import type { MutableFleetCollector } from '../../collect/fleetCollector.ts';
 import type { AlarmEngine } from '../engine/alarmEngine.ts';
 import type { FleetPolling } from './notificationService.ts';
 
@@ -11,7 +12,7 @@ const maxOverdueMs = 120_000;
 
 /** Describes a collector's polling to the notification service. */
 export function createFleetPolling(
-  collector: FleetCollector,
+  collector: MutableFleetCollector,
   engine: Pick<AlarmEngine, 'evaluatedAtMs'>,
   clock: Clock,
   pollIntervalMs: () => number,
@@ -21,6 +22,12 @@ export function createFleetPolling(
     hasCluster: (key) => collector.readers.some((reader) => reader.key === key),
     watch: () => collector.watch({ guestConfigs: true }),
     clusters: () => collector.readers.map(({ key }) => key),
+    hasLeftBackupTarget(alarm) {
+      const target = backupTargetOf(alarm);
+      if (target === null) return false;
+      const index = collector.backups(alarm.cluster ?? '')?.coverage().index;
+      return alarm.guests.some(({ vmid }) => index?.hasLeftTarget(vmid, target));
+    },
     isCutOff(key) {
       const code = collector.records(key)?.clusters[0]?.freshness.error?.code;
       return code !== undefined && (isNoResponse(code) || mayBeWrongServer(code));

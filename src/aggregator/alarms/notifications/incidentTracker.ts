@@ -34,6 +34,8 @@ export interface AlarmView {
   isIncomplete(cluster: string): boolean;
   /** Whether the cluster is still configured. */
   hasCluster(key: string): boolean;
+  /** Whether a guest of an ended alarm has left the backup job or storage that the alarm was about. */
+  hasLeftBackupTarget(alarm: FleetAlarm): boolean;
   /** Returns the poll interval of the clusters. */
   pollIntervalMs(): number;
   /** Whether an alarm must wait, because this process has only just woken up or regained contact. */
@@ -174,7 +176,10 @@ export class IncidentTracker {
       if (!isConfirmed && before.get(key)?.state !== 'resolved') continue;
       if (!this.#hasEnded(key, markPending(key, 'resolved'), nowMs) || !isConfirmed) continue;
       const event = this.#resolve(incident, alarms);
-      events.push(hasLeftItsJob(alarm, alarms) ? { ...event, isUnmonitored: true, hasNoJob: true } : event);
+      if (hasLeftItsJob(alarm, alarms)) events.push({ ...event, isUnmonitored: true, hasNoJob: true });
+      else if (this.#view.hasLeftBackupTarget(alarm))
+        events.push({ ...event, isUnmonitored: true, hasLeftTarget: true });
+      else events.push(event);
     }
     for (const { incident } of events) this.#pending.delete(incident.key);
     return events

@@ -25,7 +25,9 @@ import { sendTestMessage } from './testNotification.ts';
 /** Sends the aggregator's alarms through the configured notification channels. */
 
 /** The state of cluster polling that the notification service depends on. */
-export interface FleetPolling extends Pick<AlarmView, 'hasCluster' | 'pollIntervalMs'>, ClusterContact {
+export interface FleetPolling
+  extends Pick<AlarmView, 'hasCluster' | 'hasLeftBackupTarget' | 'pollIntervalMs'>,
+    ClusterContact {
   /** Keeps all clusters polled until the handle is disposed. */
   watch(): Disposable;
   /** Whether a poll of a cluster has finished recently, successfully or not, and the alarms were evaluated. */
@@ -80,6 +82,7 @@ export class NotificationService {
           : alarms.canConfirmEnd(alarm) && !this.#coverageAlarms.isPending(alarm),
       statusReadAtMs: (key) => alarms.statusReadAtMs(key),
       isIncomplete: (key) => alarms.isIncomplete(key),
+      hasLeftBackupTarget: (alarm) => polling.hasLeftBackupTarget(alarm),
       hasCluster: (key) => polling.hasCluster(key),
       pollIntervalMs: () => polling.pollIntervalMs(),
       isTooEarly: (alarm) => this.#connectivity.isTooEarly(alarm),

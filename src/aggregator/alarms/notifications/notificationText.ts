@@ -121,10 +121,12 @@ function detailLines({
   atMs,
   isUnmonitored,
   hasNoJob,
+  hasLeftTarget,
   isRateLimited,
   incident,
 }: IncidentEvent): string[] {
   const { alarm, startedAtMs } = incident;
+  if (hasLeftTarget) return [messages.leftTargetNote()];
   if (isUnmonitored) return [hasNoJob ? messages.noJobNote() : messages.unmonitoredNote()];
   if (incident.isOnlyMentioned) return [messages.mentionEnded()];
   if (change === 'resolved')

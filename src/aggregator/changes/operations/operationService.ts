@@ -94,7 +94,7 @@ export class OperationService {
 
   constructor(options: OperationServiceOptions) {
     this.#options = options;
-    this.#plannedVmids = new PlannedVmids(options.clock);
+    this.#plannedVmids = new PlannedVmids(options.clock, options.store.leases);
   }
 
   /**

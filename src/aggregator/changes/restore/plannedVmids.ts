@@ -1,15 +1,21 @@
+import { randomUUID } from 'node:crypto';
 import type { Clock } from '../../../base/clock.ts';
+import type { IntentStore } from '../../store/repositories/intentStore.ts';
 import type { ClusterProbe } from '../probe/clusterProbe.ts';
 
 /** How long a user may take to confirm a plan. */
 const holdMs = 10 * 60_000;
+/** How long other aggregators avoid the VMID. The store allows no longer lease. */
+const leaseMs = 4 * 60_000;
 
 /** Keeps two plans from choosing the same VMID before either has been started. */
 export class PlannedVmids {
   readonly #clock: Clock;
+  readonly #leases: IntentStore['leases'];
   readonly #heldUntilMs = new Map<string, number>();
 
-  constructor(clock: Clock) {
+  constructor(clock: Clock, leases: IntentStore['leases']) {
+    this.#leases = leases;
     this.#clock = clock;
   }
 
@@ -24,7 +30,7 @@ export class PlannedVmids {
       if (isHeld(vmid)) continue;
       this.#heldUntilMs.set(`${cluster}/${vmid}`, nowMs + holdMs);
       excluded.add(vmid);
-      return vmid;
+      if (await this.#leases.claim(`vmid:${cluster}/${vmid}`, randomUUID(), leaseMs)) return vmid;
     }
   }
 }

@@ -10,6 +10,7 @@ import {
   namesDatastore,
   type ServerState,
   type Snapshot,
+  splitGroupPath,
 } from './serverState.ts';
 
 /** Joins the storages of the clusters with the datastores of the backup servers, and those with their copies. */
@@ -51,6 +52,8 @@ export interface CopyPlace {
   readonly from: Place;
   /** Whether it only keeps the copies of a sync job that was removed. */
   readonly isJobRemoved?: boolean;
+  /** Set if no job was ever seen. With `suspected`, the backups there may be those of another cluster. */
+  readonly inference?: 'confirmed' | 'suspected';
 }
 
 /** A server counts as unreachable after this many failed polls in a row. */
@@ -67,6 +70,7 @@ export class BackupTopology {
   readonly #usesByCluster: ReadonlyMap<string, readonly StorageUse[]>;
   readonly #isReportedDown: (use: StorageUse) => boolean;
   readonly #copies = new Map<Place, CopyPlace[]>();
+  #unexplained: readonly Place[] | undefined;
 
   /** @param isReportedDown whether a cluster reports its storage as unavailable. */
   constructor(
@@ -111,6 +115,10 @@ export class BackupTopology {
           queue.push(place);
           found.push({ place, from, isJobRemoved: routes !== this.routes });
         }
+    for (const place of this.#unexplainedPlaces()) {
+      const inference = inferCopy(origin, place);
+      if (inference !== null) found.push({ place, from: origin, inference });
+    }
     this.#copies.set(origin, found);
     return found;
   }
@@ -189,6 +197,20 @@ export class BackupTopology {
     };
   }
 
+  /** Returns the namespaces with backups that no known storage or sync job writes to. */
+  #unexplainedPlaces(): readonly Place[] {
+    const targets = [...this.routes, ...this.#formerRoutes].map(({ target }) => target);
+    this.#unexplained ??= this.servers
+      .flatMap(listPlaces)
+      .filter(
+        (place) =>
+          this.#normalize(place).server === place.server &&
+          !this.uses.some((use) => isSamePlace(use.place, place)) &&
+          !targets.some((target) => isSameDatastore(target, place) && isWithin(place.ns, target.ns)),
+      );
+    return this.#unexplained;
+  }
+
   #toUse(cluster: string, config: StorageConfig): StorageUse {
     const address = { ...config, host: config.address };
     const place = { address, store: config.datastore ?? '', ns: config.namespace ?? '' };
@@ -250,6 +272,38 @@ export class BackupTopology {
       target: this.#normalize(settings.isPush ? other : local),
     };
   }
+}
+
+function listPlaces(server: Server): Place[] {
+  return server.state.datastores.flatMap(({ name: store, groups }) => {
+    const namespaces = new Set(Object.keys(groups).map((path) => splitGroupPath(path).ns));
+    return [...namespaces].map((ns) => ({ server, address: addressOf(server), store, ns }));
+  });
+}
+
+/**
+ * Looks for the traces of a sync job that was removed before it was seen. One trace is not enough: two clusters can
+ * back up the same VMID in the same second, and a past task names only the datastore.
+ */
+function inferCopy(origin: Place, place: Place): NonNullable<CopyPlace['inference']> | null {
+  const hasRunSync = (local: Place, remote: Place): boolean =>
+    local.server?.state.pastSyncs.some(
+      ({ store, ns, remoteStore }) =>
+        store === local.store && isWithin(local.ns, ns) && remoteStore === remote.store,
+    ) === true;
+  if (isSameDatastore(origin, place)) return null;
+  const wasSynced = hasRunSync(place, origin) || hasRunSync(origin, place);
+  let hasSameBackup = false;
+  for (const [path, { snapshots }] of Object.entries(datastoreOf(place)?.groups ?? {})) {
+    const { ns, group } = splitGroupPath(path);
+    if (ns !== place.ns) continue;
+    const times = new Set(
+      datastoreOf(origin)?.groups[joinPath(origin.ns, group)]?.snapshots.map(({ time }) => time),
+    );
+    hasSameBackup ||= snapshots.some(({ time }) => times.has(time));
+  }
+  if (wasSynced && hasSameBackup) return 'confirmed';
+  return wasSynced || hasSameBackup ? 'suspected' : null;
 }
 
 function addressOf({ access, state }: Server): ServerAddress {

@@ -118,7 +118,7 @@ export class ClusterServerBackups implements ServerBackups {
       const originals = groupsOf(source.place, vmid).flatMap(([, { snapshots }]) => snapshots);
       const isOwner = this.#isOwner(source, vmid);
       if (source.neighbors.length > 0 && (!isOwner || originals.length === 0)) continue;
-      for (const { place, isMixed, isJobRemoved = false } of source.copies) {
+      for (const { place, isMixed, isJobRemoved = false, inference } of source.copies) {
         if (found.some((other) => isSamePlace(other.place, place))) continue;
         const isOriginal = (time: number | null): boolean =>
           originals.some((original) => original.time === time);
@@ -132,7 +132,10 @@ export class ClusterServerBackups implements ServerBackups {
         const mayHaveCopies =
           listed.listedAtMs === 0 && originals.length > 0 && storage === null && !isJobRemoved;
         if (listed.listing.volumes.length === 0 && behindSinceMs === null && !mayHaveCopies) continue;
-        found.push({ ...listed, place, storage, behindSinceMs, isJobOff: isJobRemoved });
+        const newestTime = Math.max(...listed.listing.volumes.map(({ ctime }) => ctime ?? 0));
+        const isUnconfirmed =
+          inference === 'suspected' || (inference === 'confirmed' && !isOriginal(newestTime));
+        found.push({ ...listed, place, storage, behindSinceMs, isJobOff: isJobRemoved, isUnconfirmed });
       }
     }
     return found;

@@ -10,6 +10,7 @@ import { diskUsageRatio, usageLevel } from '../../../contract/model/usageLevel.t
 import { backupServerMessages as messages } from './backupServerMessages.ts';
 import { type BackupTopology, type Place, type Server, type SyncRoute, wasListed } from './backupTopology.ts';
 import { isSyncWaiting, mayFindOff, type SyncComparison } from './missingCopies.ts';
+import { expiringCredentials } from './readCredentials.ts';
 import {
   type DatastoreState,
   isSuccess,
@@ -37,6 +38,7 @@ export function describeServer(
   nowMs: number,
 ): BackupServer {
   const { access, state } = server;
+  const expiring = expiringCredentials(state, nowMs);
   const isLimited =
     state.isLimited && topology.uses.every(({ place }) => place.server !== server || wasListed(place));
   return {
@@ -45,6 +47,7 @@ export function describeServer(
     version: state.version,
     ...describeConnection(topology, server, nowMs),
     ...(state.certificate && { certificate: state.certificate }),
+    ...(expiring.length > 0 && { expiringCredentials: expiring }),
     readAtMs: state.readAtMs,
     notChecked: isLimited ? [messages.limited()] : state.notChecked,
     ...(isLimited && { isLimited }),

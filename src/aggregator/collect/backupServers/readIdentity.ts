@@ -1,3 +1,4 @@
+import { deepEqual } from '../../../base/deepEqual.ts';
 import { parsePropertyString } from '../../../base/propertyString.ts';
 import { orNull } from '../../../http/orNull.ts';
 import { pbsApi } from '../../../pbs/pbsApi.ts';
@@ -8,7 +9,7 @@ import type { DatastoreBackend, ServerState } from './serverState.ts';
 
 export type ServerIdentity = Pick<
   ServerState,
-  'version' | 'instanceId' | 'fingerprint' | 'addresses' | 'machine'
+  'version' | 'instanceId' | 'fingerprint' | 'addresses' | 'machine' | 'pastSyncs'
 >;
 
 /** A boot time is computed from the uptime, so it varies with the delay of the response. */
@@ -39,7 +40,23 @@ export async function readIdentity(
     fingerprint: status?.info.fingerprint ?? previous.fingerprint,
     addresses: cidrs?.map((cidr) => cidr.replace(/\/\d+$/, '')) ?? previous.addresses,
     machine: machine ?? previous.machine,
+    pastSyncs: await readPastSyncs(get, previous.pastSyncs),
   };
+}
+
+/** The worker ID is `remote:remoteStore:store:ns:job`. Earlier results are kept, because the server rotates its tasks. */
+async function readPastSyncs(
+  get: PveGet,
+  known: ServerState['pastSyncs'],
+): Promise<ServerState['pastSyncs']> {
+  const tasks = await orNull(pbsApi.tasks.readAll(get, { typefilter: 'syncjob', limit: 1_000 }));
+  const syncs = [...known];
+  for (const id of new Set(tasks?.map((task) => task.worker_id))) {
+    const [, remoteStore = '', store = '', ns = ''] = (id ?? '').split(':');
+    const sync = { store, ns, remoteStore };
+    if (!syncs.some((other) => deepEqual(other, sync))) syncs.push(sync);
+  }
+  return syncs;
 }
 
 function stabilize(bootedAtMs: number, { machine }: ServerIdentity): number {

@@ -106,6 +106,7 @@ export class ServerPoller implements Disposable {
       [node, addresses, machine],
       outage,
       watched?.tasks,
+      this.state.credentials,
       jobs.map(({ runs, schedule, runningSinceMs }) => [runs, schedule, runningSinceMs]),
       datastores.map(({ state, usedRatio, backend }) => [state, usedRatio, backend]),
     ]);

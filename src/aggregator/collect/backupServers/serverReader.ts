@@ -7,6 +7,7 @@ import { hasPbsPrivilege, missingPbsPrivileges, type PbsPermissions } from '../.
 import { parsePbsUpid } from '../../../pbs/pbsUpid.ts';
 import type { PveGet } from '../../../pve/api/reader.ts';
 import { backupServerMessages as messages } from './backupServerMessages.ts';
+import { expiringCredentials, readCredentials } from './readCredentials.ts';
 import { readDatastores } from './readDatastores.ts';
 import { readIdentity, type ServerIdentity } from './readIdentity.ts';
 import { type JobReadContext, jobReaders } from './readJobs.ts';
@@ -89,6 +90,10 @@ export class ServerReader implements Disposable {
     if (isIdentityDue) this.#identityReadAtMs = this.#clock.monotonicMs();
     const now = (): number => this.#clock.now();
     const identity: ServerIdentity = isIdentityDue ? await readIdentity(get, previous, now) : previous;
+    const credentials =
+      isIdentityDue || expiringCredentials(previous, readAtMs).length > 0
+        ? await readCredentials(get, this.access.tokenId, previous.credentials)
+        : previous.credentials;
     const missing = missingPbsPrivileges(permissions);
     const notChecked = missing.map((part) => messages[part]());
     const attempt = <T>(path: string, read: Promise<T>): Promise<T | null> =>
@@ -149,6 +154,7 @@ export class ServerReader implements Disposable {
     return {
       ...identity,
       outage: null,
+      credentials,
       neverGranted,
       isLimited,
       watched: watched ?? previous.watched,

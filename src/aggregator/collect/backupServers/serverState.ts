@@ -11,6 +11,7 @@ export interface BackupServerAccess
   extends Pick<BackupServerConfig, 'name' | 'url' | 'mayBeOff' | 'maxCopyLagDays' | 'storages'> {
   readonly host: string;
   readonly port: number;
+  readonly tokenId: string;
   readonly fingerprint: string | null;
   /** @throws HttpFailure if the CA file cannot be read. */
   readonly connect: () => Pick<PbsClient, 'get' | 'dispose' | 'clockOffsetMs'>;
@@ -171,6 +172,10 @@ export const serverStateSchema = z.object({
   remotes: remotesSchema,
   /** The sync jobs that were removed or redirected, each with its remote. Their copies still exist. */
   formerSyncs: z.array(z.object({ job: jobSchema, remotes: remotesSchema })).default([]),
+  /** The datastores of past sync tasks, which outlive their jobs. A task names neither its direction nor the remote namespace. */
+  pastSyncs: z.array(z.object({ store: z.string(), ns: z.string(), remoteStore: z.string() })).default([]),
+  /** The token and its user, if they expire. */
+  credentials: z.array(z.object({ id: z.string(), expiresMs: z.number() })).default([]),
   /** The recent verification tasks, newest first. */
   verifications: z.array(z.object({ upid: z.string(), start: z.number(), isRunning: z.boolean() })),
 });
@@ -196,6 +201,8 @@ export const unreadServer: ServerState = {
   datastores: [],
   jobs: [],
   formerSyncs: [],
+  pastSyncs: [],
+  credentials: [],
   remotes: [],
   verifications: [],
 };

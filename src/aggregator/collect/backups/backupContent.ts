@@ -77,6 +77,8 @@ export class BackupContent {
   readonly #lists: KeyedPoller<ContentList>;
   /** The `node/storage` keys to read, by storage name. `null` marks a location that no online node can list. */
   #keys: ReadonlyMap<string, readonly (string | null)[]> = new Map();
+  /** The keys of the other nodes of a directory that is marked as shared. Proxmox does not check that it is. */
+  readonly #comparedKeys = new Map<string, readonly string[]>();
   /** When each key was last requested in the background, on the monotonic clock. */
   readonly #polledAtMs = new Map<string, number>();
   /** When the complete list of each key last timed out, on the monotonic clock. */
@@ -120,7 +122,7 @@ export class BackupContent {
   read(records: FleetRecords): Promise<void> {
     this.selectNodes(records);
     const keys = [...this.#keys].flatMap(([storage, ofStorage]) =>
-      this.#needsOwnList(storage) ? ofStorage : [],
+      this.#needsOwnList(storage) ? [...ofStorage, ...this.#comparedKeysOf(storage)] : [],
     );
     return this.#lists.readDue(keys.flatMap((key) => key ?? []));
   }
@@ -133,7 +135,7 @@ export class BackupContent {
   poll(storages: ReadonlyMap<string, boolean>): Promise<void> {
     const nowMs = this.#clock.monotonicMs();
     const due = [...storages].flatMap(([storage, isOutdated]) =>
-      (this.#keys.get(storage) ?? []).flatMap((key) => {
+      [...(this.#keys.get(storage) ?? []), ...this.#comparedKeysOf(storage)].flatMap((key) => {
         if (key === null || !this.#needsOwnList(storage)) return [];
         const state = this.#lists.resultOf(key)?.error ? 'failed' : isOutdated ? 'outdated' : 'current';
         const ageMs = nowMs - (this.#polledAtMs.get(key) ?? Number.NEGATIVE_INFINITY);
@@ -156,12 +158,24 @@ export class BackupContent {
     this.#guests = guests;
     const online = new Set(nodes.flatMap(({ name, online: isOnline }) => (isOnline === true ? [name] : [])));
     const keys = new Map<string, (string | null)[]>();
-    for (const { name, content, nodes: candidates, unresponsiveNodes } of storages) {
+    this.#comparedKeys.clear();
+    for (const { name, type, content, nodes: candidates, unresponsiveNodes } of storages) {
       if (!content.includes('backup')) continue;
-      const node = candidates.find(
+      const readers = candidates.filter(
         (candidate) => online.has(candidate) && !unresponsiveNodes.includes(candidate),
       );
-      keys.set(name, [...(keys.get(name) ?? []), node === undefined ? null : `${node}/${name}`]);
+      const readable = readers.map((node) => `${node}/${name}`);
+      const all = candidates.map((node) => `${node}/${name}`);
+      const isDirectory = type === 'dir' || type === 'btrfs';
+      if (isDirectory && this.#haveSeparateFiles(all)) {
+        keys.set(
+          name,
+          all.map((key) => (readable.includes(key) ? key : null)),
+        );
+        continue;
+      }
+      if (isDirectory) this.#comparedKeys.set(name, readable.slice(1));
+      keys.set(name, [...(keys.get(name) ?? []), readable[0] ?? null]);
     }
     this.#keys = keys;
   }
@@ -184,7 +198,11 @@ export class BackupContent {
     if (lists.some(({ listing }) => listing?.volumes.some((volume) => !isUnfinished(volume))))
       return 'present';
     if (backedUpAtMs === null || !lists.every(({ isComplete }) => isComplete)) return 'unknown';
-    return lists.every(({ listedAtMs }) => listedAtMs > backedUpAtMs) ? 'missing' : 'outdated';
+    const isCompared = this.#comparedKeysOf(storage).every(
+      (key) =>
+        this.#lists.resultOf(key)?.error || (this.#lists.value(key)?.requestedAtMs ?? 0) > backedUpAtMs,
+    );
+    return isCompared && lists.every(({ listedAtMs }) => listedAtMs > backedUpAtMs) ? 'missing' : 'outdated';
   }
 
   /** Returns the cached lists that have a backup with this VMID, and a node that can read it. */
@@ -202,6 +220,31 @@ export class BackupContent {
     if (known.some(({ staleReason }) => staleReason === null)) return known;
     const onServer = this.servers?.listingOf(storage, vmid);
     return onServer?.staleReason && onServer.listing.volumes.length > 0 ? [onServer] : known;
+  }
+
+  /** Whether several nodes have their own files on a storage, even if it is marked as shared. */
+  isListedPerNode(storage: string): boolean {
+    return (this.#keys.get(storage)?.length ?? 0) > 1;
+  }
+
+  #comparedKeysOf(storage: string): readonly string[] {
+    return this.#comparedKeys.get(storage) ?? [];
+  }
+
+  /** Whether one node lists backups, and another one listed none of them at the same time or later. */
+  #haveSeparateFiles(keys: readonly string[]): boolean {
+    const lists = keys.flatMap((key) => this.#lists.value(key) ?? []).filter(({ hasAllRows }) => hasAllRows);
+    const sharesFile = (list: ContentList, other: ContentList): boolean =>
+      [...list.guests].some(([vmid, { volumes }]) =>
+        other.guests.get(vmid)?.volumes.some(({ volid }) => volumes.some((own) => own.volid === volid)),
+      );
+    return lists.some(
+      (list) =>
+        list.guests.size > 0 &&
+        lists.some(
+          (other) => other.requestedAtMs > list.requestedAtMs - minCacheMs && !sharesFile(list, other),
+        ),
+    );
   }
 
   #needsOwnList(storage: string): boolean {

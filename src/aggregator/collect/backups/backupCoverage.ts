@@ -145,7 +145,7 @@ export class BackupCoverage {
       ...this.#findRisks(
         guest,
         copies,
-        recentBackupPlaces({ node: guest.node, copies, jobs: coverage.jobs, storages: stored.storages }),
+        recentBackupPlaces({ copies, jobs: coverage.jobs, storages: stored.storages }),
       ),
     };
     if (backup.state === 'usable' && this.#inputs.hasEarlierFinding(guest.vmid)) {

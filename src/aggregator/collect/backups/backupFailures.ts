@@ -93,8 +93,19 @@ function failedGuests(index: BackupIndex, run: BackupRun): FailedGuests | null {
   if (loggedFailures.length + unsaved.length === 0) return null;
   // A later complete run has a result for every guest that was on the node then, so any other guest there is newer.
   const isRepeated = isRepeatedInFull(index, run);
-  const open = unsaved.filter((guestVmid) => !isRepeated || index.guest(guestVmid)?.node !== run.node);
+  const open = unsaved.filter(
+    (guestVmid) =>
+      !isRepeated || index.guest(guestVmid)?.node !== run.node || hasLeftJobSince(index, run, guestVmid),
+  );
   return [...loggedFailures, ...open.map((guestVmid) => ({ vmid: guestVmid, reason: status }))];
+}
+
+/** Whether a guest that is older than a task is no longer backed up to its storage, so that later runs omit it. */
+function hasLeftJobSince(index: BackupIndex, run: BackupRun, vmid: number): boolean {
+  const existed =
+    index.sources.createdAtMs(vmid) > 0 ||
+    index.ownBackups(vmid).some((backup) => backup.run.startMs < run.startMs);
+  return existed && !index.isNewerThan(vmid, run) && !index.isScheduled(vmid, storageOfRun(run));
 }
 
 /** Returns the guests that an aborted task selected. They are fixed, so that neither new nor migrated guests change them. */
@@ -124,7 +135,7 @@ function isRepeatedInFull(index: BackupIndex, run: BackupRun): boolean {
   return jobs.length > 0 && jobs.every((job) => complete.some((later) => index.jobsOf(later).includes(job)));
 }
 
-/** A failure ends with a later success, or when the guest was deleted or taken out of the job. Time does not end it. */
+/** A failure ends with a later success, or when the guest was deleted or taken out of all jobs. Time does not end it. */
 function isResolved(index: BackupIndex, run: BackupRun, { vmid, reason }: FailedGuests[number]): boolean {
   const [job, otherJob] = index.jobsOf(run);
   const storage = storageOfRun(run) ?? (otherJob === undefined ? (job?.storage ?? null) : null);
@@ -138,8 +149,8 @@ function isResolved(index: BackupIndex, run: BackupRun, { vmid, reason }: Failed
   const isDeleted = guest === undefined && index.sources.deletedGuests.includes(vmid, run.startMs);
   // A job keeps failing as long as its selection includes a deleted guest.
   if (isDeleted) return !isScheduled || laterRuns(index, run).some((later) => later.vmid === null);
-  // The guest was removed from the job, and the job has worked since.
-  const isRemoved = !isScheduled && (guest?.node ?? run.node) === run.node;
+  // No job will back the guest up again, which has its own alarm.
+  const isRemoved = !index.isScheduled(vmid, null) && (guest?.node ?? run.node) === run.node;
   return isRemoved && laterRuns(index, run).some((later) => hasSucceeded(later) && isRerun(run, later));
 }
 

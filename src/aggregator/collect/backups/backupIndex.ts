@@ -1,3 +1,4 @@
+import type { BackupProblemTarget } from '../../../domain/alarms/rules/backupAndCertificateAlarms.ts';
 import { type BackupHistory, type BackupRun, hasSucceeded } from './backupHistory.ts';
 import type { DeletedGuests } from './deletedGuests.ts';
 import {
@@ -93,6 +94,19 @@ export class BackupIndex {
     const found = this.#jobsOfRun.get(run) ?? findJobsForRun(run, jobs ?? [], timeZoneOf(run.node));
     this.#jobsOfRun.set(run, found);
     return found;
+  }
+
+  /** Whether a guest is no longer backed up to the storage of a problem, or by its job, without a success there since. */
+  hasLeftTarget(vmid: number, { jobId, storage, sinceMs }: BackupProblemTarget): boolean {
+    const job = this.sources.jobs?.find(({ id }) => id === jobId);
+    if (this.guest(vmid) === undefined || this.sources.jobs === null) return false;
+    if (jobId !== null && job === undefined) return true;
+    const target = job?.storage ?? storage;
+    // The alarm starts a little after its task, and so possibly after the start of a successful retry.
+    const hasSucceededSince = this.ownBackups(vmid).some(
+      (backup) => mayBeSameStorage(backup.storage, target) && (backup.run.endMs ?? sinceMs) >= sinceMs,
+    );
+    return !hasSucceededSince && !this.isScheduled(vmid, target);
   }
 
   /** Returns whether an enabled job writes this guest to this storage. That is assumed while the jobs are unknown. */

@@ -72,6 +72,7 @@ export function judgePlace(
 
 /** Judges synced copies. What was read from an original applies to its copy, except for damage. */
 export function judgeSyncedPlace(synced: SyncedListing, evidence: BackupEvidence): JudgedPlace {
+  if (synced.isUnconfirmed) return judgePlace(synced, synced.listing, { kind: evidence.kind });
   const saved = new Map([...(evidence.saved ?? [])].filter(([, content]) => content !== 'damaged'));
   // The list names the storage of the originals, but only a test through the copy's own storage has read the copy.
   const tests = evidence.tests

@@ -475,7 +475,7 @@ export class BackupTracker implements Disposable {
             {
               storage,
               staleReason,
-              node: localStorages.has(storage) ? listing.node : null,
+              node: localStorages.has(storage) || this.content.isListedPerNode(storage) ? listing.node : null,
               ...servers?.placeOf(storage),
             },
             listing,

@@ -60,6 +60,9 @@ export interface JudgedBackup {
 /** A backup server reports the logical size, so a smaller backup can hold only a configuration. */
 const minDiskBytes = 16 * 1024;
 
+/** The most that an EFI disk and a TPM state add to a backup. */
+const maxFirmwareBytes = 16 * 1024 ** 2;
+
 /** Judges the backups with one VMID on one storage, and returns them newest first. */
 export function judgeBackups(listing: BackupListing, evidence: BackupEvidence): JudgedBackup[] {
   /** When damage was last found in a backup of each guest type. They share chunks on a backup server. */
@@ -75,7 +78,11 @@ export function judgeBackups(listing: BackupListing, evidence: BackupEvidence): 
   // A periodic verification reaches the oldest backup first, so damage there also puts the newer ones in doubt.
   for (const volume of listing.volumes) recordDamage(volume, 0);
   /** Only the newest backups are inspected. Older ones are assumed to have the same owner and disks. */
-  let inherited: BackupVerdict = evidence.isPresumedOwn ? 'usable' : 'unknown';
+  const presumed = evidence.isPresumedOwn ? 'usable' : 'unknown';
+  let inherited: BackupVerdict = presumed;
+  /** The size of the last backup without data. A much larger one is from before the disks were excluded. */
+  let emptyBytes = Number.POSITIVE_INFINITY;
+  let hasInspectedNewer = false;
   const keyProblems = new Map(
     [...groupBy(listing.volumes, ({ encrypted }) => encrypted)].map(([key, volumes]) => [
       key,
@@ -90,7 +97,7 @@ export function judgeBackups(listing: BackupListing, evidence: BackupEvidence): 
   return listing.volumes.toSorted(byNewest).map((volume) => {
     const kind = backupKindOf(volume);
     const saved = evidence.saved?.get(volume.volid);
-    const content = judgeContent(volume, evidence);
+    const content = judgeContent(volume, evidence, hasInspectedNewer);
     const check = lastCheckOf(backupNameOf(volume.volid), checks);
     const problem =
       findDamage(volume, saved, damageFoundAt.get(kind), check) ??
@@ -98,11 +105,17 @@ export function judgeBackups(listing: BackupListing, evidence: BackupEvidence): 
       keyProblems.get(volume.encrypted);
     recordDamage(volume, Number.POSITIVE_INFINITY);
     if (saved !== undefined) inherited = content ?? inherited;
+    hasInspectedNewer ||= typeof saved === 'object' && content !== null;
+    if (content === 'noData') emptyBytes = volume.size ?? emptyBytes;
+    const predatesExclusion = inherited === 'noData' && (volume.size ?? 0) > emptyBytes + maxFirmwareBytes;
     const disks = disksIn(volume, saved);
     return {
       volume,
       storage: listing.storage,
-      verdict: content === 'otherGuest' ? content : (problem ?? content ?? inherited),
+      verdict:
+        content === 'otherGuest'
+          ? content
+          : (problem ?? content ?? (predatesExclusion ? presumed : inherited)),
       disks,
       missingDisks: findMissingDisks(evidence.subject, disks),
     };
@@ -193,6 +206,7 @@ function findKeyProblem(
 function judgeContent(
   volume: PveVolume,
   { kind, subject, saved: savedById }: BackupEvidence,
+  hasInspectedNewer: boolean,
 ): BackupVerdict | null {
   if (kind === undefined) return null;
   if ((backupKindOf(volume) ?? kind) !== kind) return 'otherGuest';
@@ -202,10 +216,11 @@ function judgeContent(
   const match = typeof saved === 'object' ? compareWithSubject(saved.identity, subject) : null;
   if (isOfOtherGuest(volume.ctime, subject, match)) return 'otherGuest';
   const dataDisks = subject.disks.filter(({ role }) => role === 'data');
+  // Today's settings are only a guess about the newest backup, until it has been inspected.
   const hasData =
     typeof saved === 'object'
       ? saved.disks.some(({ key }) => parseDisk(key, '').role === 'data')
-      : !isConfigOnly && dataDisks.some(({ isBackedUp }) => isBackedUp);
+      : !isConfigOnly && (hasInspectedNewer || dataDisks.some(({ isBackedUp }) => isBackedUp));
   if (dataDisks.length > 0 && !hasData) return 'noData';
   if (saved === 'unsupported') return 'usable';
   return match === null || (match !== 'same' && subject.origin === 'unreadable') ? null : 'usable';

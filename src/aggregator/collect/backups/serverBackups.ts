@@ -15,6 +15,8 @@ export interface ServerListing
 export interface SyncedListing extends ServerListing, Pick<BackupCopy, 'behindSinceMs' | 'isJobOff'> {
   /** The cluster's own storage for that place, if it has one. */
   readonly storage: string | null;
+  /** Whether they may be the backups of another cluster's guest with the same VMID. */
+  readonly isUnconfirmed?: boolean;
 }
 
 /** What the backup servers know about one cluster's backups. */

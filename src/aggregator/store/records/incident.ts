@@ -36,6 +36,8 @@ export const incidentEventSchema = z.object({
   isUnmonitored: z.boolean().optional(),
   /** Set if the reason is that a guest has left its backup job. Otherwise the channel no longer covers the cluster. */
   hasNoJob: z.boolean().optional(),
+  /** Set instead of `hasNoJob` if the guest has left only the job or the storage that had the problem. */
+  hasLeftTarget: z.boolean().optional(),
   /** Set if further messages about the alarm will be delayed. */
   isRateLimited: z.boolean().optional(),
   /** The totals of the cluster, if the alarm is about one of several offline nodes. */

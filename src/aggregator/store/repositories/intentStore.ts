@@ -1,4 +1,5 @@
 import type { ApprovalRequestStore } from './approvalRequestRepository.ts';
+import type { LeaseRepository } from './leaseRepository.ts';
 import type { PlanStore } from './planRepository.ts';
 import type { RestoreTestStore } from './restoreTestRepository.ts';
 import type { RunStore } from './runRepository.ts';
@@ -10,6 +11,7 @@ import type { RunStore } from './runRepository.ts';
 export interface IntentStore {
   readonly plans: PlanStore;
   readonly runs: RunStore;
+  readonly leases: Pick<LeaseRepository, 'claim'>;
   readonly approvalRequests: ApprovalRequestStore;
   readonly restoreTests: RestoreTestStore;
 }

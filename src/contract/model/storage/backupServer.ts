@@ -80,6 +80,16 @@ export const backupServerSchema = z.object({
     .describe('Its certificate, if that was refused.'),
   readAtMs: lenientNumber.describe('When it last responded. The rest is the state at that time.'),
   notChecked: z.array(z.string()).catch([]).describe('What could not be read, as one sentence each.'),
+  expiringCredentials: z
+    .array(
+      z.object({
+        id: z.string().describe('The ID of the token or user.'),
+        expiresMs: z.number().describe('When it expires, in epoch milliseconds.'),
+      }),
+    )
+    .optional()
+    .catch(undefined)
+    .describe("The aggregator's token and its user, if they expire within 14 days."),
   isLimited: z
     .boolean()
     .optional()

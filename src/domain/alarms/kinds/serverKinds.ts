@@ -66,6 +66,11 @@ export const backupServerKinds = {
     description: 'The server responds, but rejects the API token. `mayBeOff` does not apply.',
     severities: ['warning'],
   },
+  backupServerTokenExpiry: {
+    name: 'Backup server token expiry',
+    description: 'The API token for a backup server, or its user, expires within 14 days.',
+    severities: ['warning'],
+  },
   backupServerNotChecked: {
     name: 'Backup server not checked',
     description:

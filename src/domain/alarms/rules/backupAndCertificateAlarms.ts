@@ -80,11 +80,29 @@ function alarmKey(backup: FailedBackup, all: readonly FailedBackup[]): string {
   return first === backup && backup.storage !== undefined ? keyOf(backup) : backup.upid;
 }
 
+function storageOfFailure(alarmId: string): string | null {
+  return / [^ /]+\/([^ /]+)\/\d*$/.exec(alarmId)?.[1] ?? null;
+}
+
+/** The job or the storage that an alarm about backups concerns, and the alarm's start. */
+export interface BackupProblemTarget {
+  readonly jobId: string | null;
+  readonly storage: string | null;
+  readonly sinceMs: number;
+}
+
+/** Returns the target of an alarm about failed, missed or missing backups, or `null` for any other alarm. */
+export function backupTargetOf({ id, kind, sinceMs }: FleetAlarm): BackupProblemTarget | null {
+  if (kind === 'backupFailed') return { jobId: null, storage: storageOfFailure(id), sinceMs };
+  if (kind !== 'backupMissed' && kind !== 'backupMissing') return null;
+  return { jobId: id.split(' ')[2] ?? null, storage: null, sinceMs };
+}
+
 /** Whether two alarms may be about failed backups to one storage. The ID changes with the node and the kind of task. */
 export function mayBeSameBackupFailure(
   ...alarms: readonly { readonly id: string; readonly kind: string }[]
 ): boolean {
-  const storages = alarms.flatMap(({ id }) => / [^ /]+\/([^ /]+)\/\d*$/.exec(id)?.[1] ?? []);
+  const storages = alarms.flatMap(({ id }) => storageOfFailure(id) ?? []);
   return alarms.every(({ kind }) => kind === 'backupFailed') && new Set(storages).size <= 1;
 }
 

@@ -7,6 +7,10 @@ export const backupServerAlarmMessages = defineMessages('backupServerAlarm', {
   unreachableNextStep:
     'Check the server and the network. With mayBeOff, a server can be off for up to maxCopyLagDays.',
   certificateNextStep: 'If its certificate was replaced, update the fingerprint or the CA in its settings.',
+  tokenExpiry: 'API token for backup server {server} valid only until {date}',
+  tokenExpiryExplanation: 'The server cannot be monitored after {id} has expired.',
+  tokenExpiryNextStep:
+    'Change the expiration date on the backup server (Configuration > Access Control), or configure a new token.',
   tokenRejected: 'Backup server {server} rejected the API token',
   tokenRejectedNextStep:
     'Renew the token on the backup server, or enter a new one. Until then, its jobs and copies are not checked.',

@@ -50,6 +50,13 @@ export function backupServerAlarms(server: BackupServer): BackupServerAlarm[] {
       explanation: joinSentences(error && toSentence(error), usedBy),
       nextStep: messages.tokenRejectedNextStep(),
     });
+  const [credential] = (server.expiringCredentials ?? []).toSorted((a, b) => a.expiresMs - b.expiresMs);
+  if (credential !== undefined)
+    raise('backupServerTokenExpiry', null, null, {
+      summary: messages.tokenExpiry({ server: name, date: formatDay(credential.expiresMs) }),
+      explanation: messages.tokenExpiryExplanation({ id: plainText(credential.id, 100) }),
+      nextStep: messages.tokenExpiryNextStep(),
+    });
   if (notChecked.length > 0)
     raise('backupServerNotChecked', null, null, {
       summary: messages.notChecked({ server: name }),

@@ -26,6 +26,10 @@ const rejectToken: Step = (site) => {
       throw new HttpFailure('unauthorized', 'pbs', 'authentication failed', { httpStatus: 401 });
     });
 };
+const expireTokenIn = (days: number): Step =>
+  onMain((server) => {
+    server.tokenExpiresAt = server.now + days * 86_400;
+  });
 const monitorOnlyMain: Step = ({ config }) => config.backupServers?.splice(1);
 
 const damageBackup: Step = (site) => {
@@ -72,6 +76,14 @@ export const backupServerScenarios: ScenariosOf<typeof backupServerKinds> = {
     evidence: reasons.noResponse,
     worse: serverFailure,
     recovery: clearEdits,
+  },
+  backupServerTokenExpiry: {
+    ...aboutServer,
+    harmless: expireTokenIn(15),
+    fault: expireTokenIn(13),
+    evidence: ['pbs.users'],
+    worse: { 'it rejects the token': rejectToken, ...serverFailure },
+    recovery: expireTokenIn(365),
   },
   backupServerNotChecked: {
     ...aboutServer,

@@ -82,6 +82,7 @@ export function startProcess(
   const store: IntentStore = {
     plans: wrap(world.store.plans),
     runs: wrap<RunStore>(world.store.runs),
+    leases: wrap(world.store.leases),
     restoreTests: wrap(world.store.restoreTests),
     approvalRequests: wrap<ApprovalRequestStore>(world.store.approvalRequests),
   };

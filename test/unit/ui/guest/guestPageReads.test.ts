@@ -1,12 +1,21 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'mocha';
 import { Emitter } from '../../../../src/base/event.ts';
+import { dataLossSchema } from '../../../../src/contract/model/storage/dataLoss.ts';
 import { connectionErrorMessages } from '../../../../src/domain/text/connectionErrorMessages.ts';
 import { openGuestPage } from '../../../../src/ui/guest/guestPage.ts';
 import { guestPageMessages } from '../../../../src/ui/guest/guestPageMessages.ts';
 import { pageText } from '../../../../src/ui/pages/pageText.ts';
+import { buildCopy } from '../../../support/backupFixtures.ts';
 import { settle } from '../../../support/fakeClock.ts';
-import { buildDetail, buildFleet, buildGuest } from '../../../support/fleetBuilders.ts';
+import {
+  buildCluster,
+  buildDetail,
+  buildError,
+  buildFleet,
+  buildGuest,
+  builtAtMs,
+} from '../../../support/fleetBuilders.ts';
 import { messagePattern } from '../../../support/messagePattern.ts';
 import { onlyConnection, openModel } from '../support.ts';
 
@@ -76,6 +85,35 @@ describe('polling of the guest page', () => {
         ['notFound'],
       );
     }
+    page.dispose();
+  });
+
+  it('shows the saved backup of a guest whose cluster has been down since before a restart', async () => {
+    const cluster = buildCluster();
+    const clusters = [
+      { ...cluster, freshness: { ...cluster.freshness, error: buildError({ code: 'timeout' }) } },
+    ];
+    const fixture = openModel({ demo: { ...buildFleet(), clusters, guests: [] } });
+    const { model, clock } = fixture;
+    const source = buildCopy('pbs', { backup: 'backup/vm/101/last' });
+    onlyConnection(fixture).responder = (path) => {
+      if (!path.includes('data-loss')) throw new Error('unreachable');
+      return dataLossSchema.parse({
+        serverTimeMs: builtAtMs,
+        lastKnownAtMs: builtAtMs,
+        isComplete: true,
+        guests: [{ cluster: 'prod', vmid: 101, kind: 'qemu', outcome: 'restorable', source }],
+      });
+    };
+    const page =
+      openGuestPage(
+        'guest:demo.prod/101',
+        { model, clock, run: async () => undefined, copy: async () => undefined },
+        { snapshot: () => undefined, onDidChange: new Emitter<void>().event },
+      ) ?? assert.fail();
+    page.setVisible?.(true);
+    await settle();
+    assert.ok(pageText(page.build(clock.now())).includes('backup/vm/101/last'));
     page.dispose();
   });
 });

@@ -18,6 +18,27 @@ describe('a copy whose job is off', () => {
     assert.partialDeepStrictEqual(fleet.copies(), [{ server: 'offsite', verdict: 'usable', isJobOff: true }]);
   });
 
+  for (const [traces, hasTask, hasOriginal, verdicts] of [
+    ['its task and the original', true, true, ['usable']],
+    ['only its task', true, false, ['unknown']],
+    ['only a backup of the same second', false, true, ['unknown']],
+    ['nothing', false, false, []],
+  ] as const)
+    it(`is ${verdicts[0] ?? 'no source'} if its job was never seen, and ${traces} can be found`, async () => {
+      const fleet = new ServerFleet();
+      fleet.backUp();
+      fleet.offsite.run(fleet.addPull());
+      fleet.offsite.jobs.length = 0;
+      if (!hasTask) fleet.offsite.tasks.length = 0;
+      if (!hasOriginal) fleet.main.group('store', 'vm/100').snapshots.length = 0;
+      fleet.backUp();
+      assert.deepEqual(await fleet.poll(), []);
+      assert.deepEqual(
+        fleet.copies().map(({ verdict }) => verdict),
+        verdicts,
+      );
+    });
+
   for (const [state, days, health] of [
     ['disabled', 60, 'atRisk'],
     ['disabled', 5, 'ok'],

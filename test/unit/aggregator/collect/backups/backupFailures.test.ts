@@ -79,6 +79,33 @@ describe('failed backups', () => {
 
   const aborted = { status: "could not activate storage 'pbs': Connection refused" };
 
+  for (const [kind, result] of [
+    ['failed', jobErrors],
+    ['was aborted', { status: 'interrupted by signal' }],
+  ] as const)
+    it(`last until a success if the guest leaves a job that ${kind}, but stays in another`, async () => {
+      cluster.jobs = [
+        { ...nightly, exclude: '101' },
+        { ...nightly, id: 'second', storage: 'nas' },
+      ];
+      cluster.addRun(40, 'nas');
+      cluster.addTask(34, result === jobErrors ? [toPbs, lockErrorLine(101)] : [toPbs], result);
+      cluster.addTask(10, [
+        jobStartLine('--all 1 --exclude 101 --storage pbs'),
+        finishedLine(102),
+        finishedLine(103),
+      ]);
+      assert.deepEqual(await cluster.failures(), [[101]]);
+      cluster.addRun(1, 'nas');
+      assert.deepEqual(await cluster.failures(), []);
+      const target = { jobId: null, storage: 'pbs', sinceMs: cluster.clock.now() - 33 * hourMs };
+      const { index } = cluster.tracker.coverage();
+      assert.deepEqual(
+        [101, 102].map((vmid) => index.hasLeftTarget(vmid, target)),
+        [true, false],
+      );
+    });
+
   it('do not return for a guest that is created after the job has recovered', async () => {
     cluster.addTask(34, [], aborted);
     cluster.addRun(10);

@@ -46,6 +46,30 @@ describe('a backup that was removed from its storage', () => {
     assert.equal(cluster.tracker.summary.status?.jobs?.[0]?.state, 'missing');
   });
 
+  for (const [kind, onSecondNode, missing, nodes] of [
+    ['local', [201], [], ['pve1']],
+    ['really shared', [101, 102, 103], [201], [null]],
+  ] as const)
+    it(`is looked for on every node of a directory that is marked as shared, and is ${kind}`, async () => {
+      const storages = [
+        buildStorage('pbs', { type: 'dir', node: null, nodes: ['pve1', 'pve2'], content: ['backup'] }),
+      ];
+      cluster.records = { ...cluster.records, storages };
+      list(101, 102, 103);
+      cluster.responses.set(
+        '/nodes/pve2/storage/pbs/content',
+        onSecondNode.map((vmid) => ({ volid: `pbs:${vmid}`, vmid, ctime: 1 })),
+      );
+      assert.deepEqual(await checkAfter(0), [missing, true]);
+      assert.deepEqual(
+        cluster.tracker
+          .coverage()
+          .guest(buildGuest(101))
+          .places.map(({ copy }) => copy.node),
+        nodes,
+      );
+    });
+
   const availability = () => [...cluster.tracker.availability.values()].map(({ state }) => state);
 
   it('is not found although its job succeeded, and not checked without the privilege', async () => {

@@ -1,0 +1,54 @@
+import assert from 'node:assert/strict';
+import { ClusterProbe } from '../../../../src/aggregator/changes/probe/clusterProbe.ts';
+import { PlannedVmids } from '../../../../src/aggregator/changes/restore/plannedVmids.ts';
+import { perform } from '../../../support/alarmLifecycle/scenario.ts';
+import { Site } from '../../../support/alarmLifecycle/site.ts';
+import {
+  minuteMs,
+  restartAggregator,
+  runBackups,
+  setDiskBackup,
+  wait,
+} from '../../../support/alarmLifecycle/steps.ts';
+import { clusterKey } from '../../../support/alarmSimulation/simulatedCluster.ts';
+
+describe('the backups of a running site', function () {
+  this.timeout(120_000);
+  let site: Site;
+  beforeEach(() => {
+    site = new Site({ nodes: 1, guests: 2 });
+  });
+  afterEach(() => site.dispose());
+
+  const olderVerdicts = () => {
+    const { collector } = site.aggregator;
+    const guest = collector.records(clusterKey)?.guests.find(({ vmid }) => vmid === 101) ?? assert.fail();
+    const [place] = collector.backups(clusterKey)?.coverage().guest(guest).places ?? [];
+    return [...new Set(place?.backups.slice(1).map(({ verdict }) => verdict))];
+  };
+
+  it('stay usable if they were made before the only disk was excluded', async () => {
+    await perform(site, [
+      runBackups(),
+      wait(minuteMs),
+      runBackups(),
+      setDiskBackup(101, 'scsi0', false),
+      restartAggregator,
+      wait(2 * minuteMs),
+    ]);
+    assert.deepEqual(olderVerdicts(), ['usable']);
+    await perform(site, [runBackups(), restartAggregator, wait(2 * minuteMs)]);
+    assert.deepEqual(olderVerdicts(), ['usable']);
+  });
+
+  it('are tested under different VMIDs by two aggregators with one store', async () => {
+    await site.start();
+    const take = () =>
+      new PlannedVmids(site.clock, site.store.leases).take(
+        clusterKey,
+        new ClusterProbe(site.operatorApi),
+        new Set(),
+      );
+    assert.equal(new Set(await site.waitFor(Promise.all([take(), take()]))).size, 2);
+  });
+});
