@@ -35,6 +35,8 @@ export interface PveGuestRow {
   readonly diskPercent: number | null;
   /** Whether it reports that it has neither read from a disk nor sent a packet since its process started. */
   readonly hasNoIo: boolean;
+  /** Whether it reports no bytes read from its disks. That is also the case while QEMU does not respond. */
+  readonly hasNoReads: boolean;
 }
 
 const mib = 1024 ** 2;
@@ -75,6 +77,7 @@ function parseGuestValues(row: RowValues): PveGuestRow | null {
     maxmem: readNumber(row[column.maxmem]),
     maxdisk,
     diskPercent: type === 'lxc' && disk && maxdisk ? rootDiskPercent(disk, maxdisk) : null,
+    hasNoReads: readNumber(row[column.diskread]) === 0,
     hasNoIo: readNumber(row[column.diskread]) === 0 && readNumber(row[column.netout]) === 0,
   };
 }
@@ -106,6 +109,7 @@ export function reuseGuestRow(row: PveGuestRow, previous: PveGuestRow | undefine
     previous.maxmem === row.maxmem &&
     previous.maxdisk === row.maxdisk &&
     previous.diskPercent === row.diskPercent &&
+    previous.hasNoReads === row.hasNoReads &&
     previous.hasNoIo === row.hasNoIo;
   if (isSame) return previous;
   // The fields are listed explicitly, because an object that is created with a spread uses more memory.
@@ -128,6 +132,7 @@ export function reuseGuestRow(row: PveGuestRow, previous: PveGuestRow | undefine
     maxmem,
     maxdisk,
     diskPercent: row.diskPercent,
+    hasNoReads: row.hasNoReads,
     hasNoIo: row.hasNoIo,
   };
 }
@@ -219,7 +224,7 @@ export interface PveResources {
 }
 
 const allFields: Record<
-  | Exclude<keyof PveGuestRow, 'diskPercent' | 'hasNoIo'>
+  | Exclude<keyof PveGuestRow, 'diskPercent' | 'hasNoIo' | 'hasNoReads'>
   | 'diskread'
   | 'netout'
   | keyof PveNodeRow

@@ -17,6 +17,7 @@ import { CephPoller } from './ceph/cephPoller.ts';
 import type { CheckInput } from './checks/check.ts';
 import { readClockOffset } from './checks/clockCheck.ts';
 import { ClusterChecks } from './checks/clusterChecks.ts';
+import { FleetIdentities } from './checks/fleetIdentities.ts';
 import type { OutageLookup } from './checks/restartCheck.ts';
 import { ClusterMetadata } from './clusterMetadata.ts';
 import { MissedStartDetector } from './detectors/missedStartDetector.ts';
@@ -121,6 +122,7 @@ export class ClusterCollector {
     random: () => number = Math.random,
     throttle = new GuestReadThrottle(),
     isLargeFleet: () => boolean = () => false,
+    identities = new FleetIdentities(),
   ) {
     this.reader = reader;
     this.#clock = clock;
@@ -154,6 +156,7 @@ export class ClusterCollector {
       { get, clock, changed: () => this.#scheduleRebuild() },
       reader.users,
       (node) => inBackground(() => readClockOffset(getImmediately, clock, node)),
+      identities,
     );
     this.#inventory = new Inventory({
       get,
@@ -167,7 +170,10 @@ export class ClusterCollector {
       clock,
       random,
       throttle,
-      onDidRead: (guest, config) => this.metadata.backups.profiles.record(guest, config),
+      onDidRead: (guest, config) => {
+        this.metadata.backups.profiles.record(guest, config);
+        identities.record({ cluster: reader.key, vmid: guest.vmid }, config, clock.monotonicMs());
+      },
     });
     this.localResources = new LocalResourceTracker(this.guestConfigs, {
       onGuestsChanged: () => {
@@ -540,7 +546,10 @@ export class ClusterCollector {
     const { endpoints } = this.reader;
     const conflictingViews = this.#rounds.conflictingViews;
     this.#inventory.observe(this.#rounds.parts, hiddenRetentionMs(this.#thresholds));
-    const parts = this.#backupProcesses.apply(this.#rounds.parts, this.#records.guests);
+    const parts = this.#backupProcesses.apply(
+      this.#checks.storageStatuses.apply(this.#rounds.parts),
+      this.#records.guests,
+    );
     const records = buildRecords(
       this.#confirmedStatuses.apply(parts, this.#clock.now()),
       {

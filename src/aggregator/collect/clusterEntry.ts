@@ -5,6 +5,7 @@ import { waitWithTimeout } from '../../base/waitWithTimeout.ts';
 import type { FleetRecords } from '../../contract/model/fleet.ts';
 import type { PlacementRepository } from '../store/records/placementRepository.ts';
 import type { StoredEvidence } from './backups/storedEvidence.ts';
+import type { FleetIdentities } from './checks/fleetIdentities.ts';
 import type { ClusterApiClient } from './clusterApiClient.ts';
 import { ClusterCollector } from './clusterCollector.ts';
 import { ConfigChangeDetector } from './detectors/configChangeDetector.ts';
@@ -35,6 +36,7 @@ export interface PollingOptions {
 interface ClusterEntryOptions extends PollingOptions {
   readonly pollInterval: AdaptivePollInterval;
   readonly guestThrottle: GuestReadThrottle;
+  readonly identities: FleetIdentities;
   readonly isLargeFleet: () => boolean;
   readonly publish: (entry: ClusterEntry) => void;
   /** Called after each round, before its result is published. */
@@ -90,6 +92,7 @@ export function createClusterEntry(
     options.random,
     guestThrottle,
     isLargeFleet,
+    options.identities,
   );
   if (thresholds !== undefined) collector.setThresholds(thresholdsOf(thresholds, reader.key));
   collector.metadata.backups.stored.source = options.storedEvidence?.(reader.key) ?? null;

@@ -12,6 +12,7 @@ import { fleetListNames } from '../../contract/model/fleetLists.ts';
 import { fleetSchemaVersion } from '../../contract/version.ts';
 import { toClusterTasks } from '../store/records/taskEvents.ts';
 import type { BackupTracker } from './backups/backupTracker.ts';
+import { FleetIdentities } from './checks/fleetIdentities.ts';
 import type { OutageLookup } from './checks/restartCheck.ts';
 import type { SavedGuestState } from './clusterCollector.ts';
 import {
@@ -99,6 +100,7 @@ export function createFleetCollector(options: FleetCollectorOptions): MutableFle
     isLargeFleet,
   });
 
+  const identities = new FleetIdentities((key) => findEntry(key)?.collector.records ?? null);
   const guestThrottle = new GuestReadThrottle(() => pollInterval.load);
 
   const emitDelta = (before: FleetRecords, after: FleetRecords): void => {
@@ -141,6 +143,7 @@ export function createFleetCollector(options: FleetCollectorOptions): MutableFle
       ...options,
       pollInterval,
       guestThrottle,
+      identities,
       isLargeFleet,
       thresholds,
       publish,

@@ -17,6 +17,7 @@ export const checkNames = [
   'restarts',
   'credential',
   'storageConfig',
+  'qemu',
 ] as const;
 export type CheckName = (typeof checkNames)[number];
 
@@ -99,6 +100,16 @@ export const healthChecksSchema = z.object({
     .optional()
     .catch(undefined)
     .describe('The guests that HA has recently restarted although no task had stopped them.'),
+  hungVms: z
+    .array(z.number())
+    .optional()
+    .catch(undefined)
+    .describe('The VMs whose QEMU process does not respond.'),
+  duplicateGuests: z
+    .array(z.object({ vmid: z.number(), mac: z.string().describe('A MAC address that both guests use.') }))
+    .optional()
+    .catch(undefined)
+    .describe('The guests that also run on another monitored cluster.'),
   disabledStorages: z
     .array(disabledStorageSchema)
     .optional()

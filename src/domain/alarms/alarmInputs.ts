@@ -44,7 +44,7 @@ export function hasRuleInputs(
     : cluster.freshness.lastSuccessMs;
   if ((readAtMs ?? 0) < sinceMs) return false;
   if (coversOfflineNodes !== true && source.isOffline(clusterId, nodeOf(source, recordId))) return false;
-  const isBack = kind === 'storageUnavailable' && isActiveBackupServer(context, recordId);
+  const isBack = kind === 'storageUnavailable' && isActiveWithoutSize(context, recordId);
   if (recordId !== null && !isBack && !isReported(context, recordId)) return false;
   const concernsGuests = isAlarmKind(kind) && alarmKind(kind).scope === 'guests';
   if (concernsGuests && !vmids.every((vmid) => isGuestReported(context, vmid))) return false;
@@ -76,13 +76,13 @@ function nodeOf(source: AlarmSource, recordId: string | null): string | null {
   return 'node' in record ? record.node : null;
 }
 
-/** A backup server reports no size to a token that is limited to a namespace, so only its status shows that it is back. */
-function isActiveBackupServer({ source }: InputContext, recordId: string | null): boolean {
+/** iSCSI and ESXi report no size, and neither does a backup server to a limited token. Only their status shows that they are back. */
+function isActiveWithoutSize({ source }: InputContext, recordId: string | null): boolean {
   const record = source.record(recordId ?? '');
   return (
     record !== undefined &&
     'usedRatio' in record &&
-    record.type === 'pbs' &&
+    ['pbs', 'iscsi', 'iscsidirect', 'esxi'].includes(record.type ?? '') &&
     record.unresponsiveNodes.length === 0
   );
 }

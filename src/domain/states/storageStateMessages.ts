@@ -38,6 +38,7 @@ export const storageStateMessages = defineMessages('storageState', {
     'The node cannot reach this storage. Its ISO images, templates and other files are unavailable.',
   unavailableNextStep: 'Run "pvesm status" on the node, and check the storage server.',
   nodesOffline: "The storage's {count:node is|nodes are} offline.",
+  justAdded: 'This storage was just added or enabled, and not all of its nodes have reported it yet.',
   nodesStarting: '{nodes} {count:has|have} just started and {count:has|have} not reported this storage yet.',
   usageNotReported: 'The usage of this storage was not reported.',
   totalSpace: '{total} total',

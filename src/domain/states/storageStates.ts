@@ -60,6 +60,7 @@ export function storageState(storage: ClusterStorage, context: StorageContext): 
     return intentionallyOffState(intentionallyOffMessages.storageExplanation());
   const problem = unavailableState(storage, context) ?? pool ?? full;
   if (problem !== null) return problem;
+  if (storage.newOnNodes !== undefined) return notReportedState(messages.justAdded());
   if (unreported.length > 0)
     return notReportedState(
       messages.nodesStarting({ nodes: listNodes(unreported), count: unreported.length }),
@@ -113,7 +114,7 @@ function unavailableState(
   { offlineNodes, startingNodes }: StorageContext,
 ): StateView | null {
   const nodes = storage.unresponsiveNodes.filter(
-    (node) => !offlineNodes.has(node) && !startingNodes.has(node),
+    (node) => !offlineNodes.has(node) && !startingNodes.has(node) && !storage.newOnNodes?.includes(node),
   );
   if (nodes.length === 0) return null;
   return stateView(

@@ -206,7 +206,7 @@ function guestStatus(guest: SimGuest, view: ClusterView): Row {
         };
   if (guest.type === 'lxc') return row;
   row.qmpstatus = guest.status;
-  if (guest.startedAtMs !== null) {
+  if (guest.startedAtMs !== null && !guest.isHung) {
     row.diskread = guest.diskReadBytes;
     row.diskwrite = guest.diskWriteBytes;
     const { machine, qemu } = runningQemu(view.cluster, guest);

@@ -17,8 +17,8 @@ export function broadcastOf(guest: SimGuest, release: Release, nowMs: number): G
     disk: guest.type === 'lxc' && guest.startedAtMs !== null ? usedFilesystemBytes(guest) : 0,
     netin: guest.netInBytes,
     netout: guest.netOutBytes,
-    diskread: guest.diskReadBytes,
-    diskwrite: guest.diskWriteBytes,
+    diskread: guest.isHung ? 0 : guest.diskReadBytes,
+    diskwrite: guest.isHung ? 0 : guest.diskWriteBytes,
     uptime: guest.startedAtMs === null ? 0 : Math.max(0, Math.floor((nowMs - guest.startedAtMs) / 1000)),
   };
   return release.hasHostMemoryStats ? { ...broadcast, memhost: hostMemory(guest) } : broadcast;

@@ -48,6 +48,7 @@ export interface ClusterSpec {
   readonly name: string;
   readonly release: ReleaseName;
   readonly standalone?: boolean;
+  readonly position?: SimCluster['position'];
   readonly configVersion?: number;
   readonly utcOffsetMinutes?: number;
   readonly scheduler?: SimCluster['scheduler'];
@@ -84,6 +85,7 @@ export function buildCluster(spec: ClusterSpec, random: Random, nowMs: number, s
     name: spec.name,
     release: releaseOf(spec.release),
     standalone: spec.standalone === true,
+    position: spec.position ?? 0,
     configVersion: spec.configVersion ?? spec.nodes.length,
     utcOffsetMinutes: spec.utcOffsetMinutes ?? 0,
     caCertificatePem: '',

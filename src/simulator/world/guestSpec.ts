@@ -205,7 +205,8 @@ function defaultConfig(
   const { qemu } = cluster.release;
   const megabytes = String(Math.round(guest.memoryBytes / 1024 ** 2));
   const size = formatSize(guest.diskBytes);
-  const mac = `BC:24:11:${guest.vmid.toString(16).padStart(6, '0').toUpperCase().match(/../g)?.join(':')}`;
+  const serial = (cluster.position * 0x10000 + guest.vmid) % 0x1000000;
+  const mac = `BC:24:11:${serial.toString(16).padStart(6, '0').toUpperCase().match(/../g)?.join(':')}`;
   const common: [string, string][] = [
     ['cores', String(guest.cores)],
     ['onboot', guest.onboot ? '1' : '0'],

@@ -215,6 +215,8 @@ export interface SimGuest {
   /** The host name that its agent reports. Default: its name. */
   hostName?: string;
   isAgentStopped?: boolean | undefined;
+  /** Whether its QEMU process does not respond, so that Proxmox omits what only QEMU knows. */
+  isHung?: boolean;
   netInBytes: number;
   netOutBytes: number;
   diskReadBytes: number;
@@ -349,6 +351,8 @@ export interface SimCluster {
   readonly release: Release;
   /** A single node outside any cluster. */
   readonly standalone: boolean;
+  /** Its index among the simulated clusters, which keeps their MAC addresses apart. */
+  readonly position: number;
   /** The version of the Corosync configuration, which lists nodes, votes and the quorum device. */
   configVersion: number;
   /** The nodes' offset from UTC. Status texts use local time; timestamps do not. */

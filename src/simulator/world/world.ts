@@ -67,9 +67,9 @@ export class World implements Disposable {
     const nowMs = clock.now();
     const random = createRandom(seed);
     const clusters = new Map<string, LiveCluster>();
-    for (const spec of specs) {
+    for (const [position, spec] of specs.entries()) {
       const clusterRandom = random.fork(spec.name);
-      const world = buildCluster(spec, clusterRandom.fork('build'), nowMs, speed);
+      const world = buildCluster({ ...spec, position }, clusterRandom.fork('build'), nowMs, speed);
       const faults = new TaskFaults();
       const behavior = createLiveBehavior({
         cluster: world,

@@ -12,6 +12,7 @@ import type { Store } from '../../../src/aggregator/store/store.ts';
 import type { AggregatorConfigInput } from '../../../src/contract/config/aggregatorConfig.ts';
 import { apiKeyHeader } from '../../../src/contract/routeDefinition.ts';
 import type { SimBackupServer } from '../../../src/simulator/backupServer/simBackupServer.ts';
+import { stopGuest } from '../../../src/simulator/world/guestJobs.ts';
 import { inProcessBackupServer } from '../alarmSimulation/inProcessBackupServer.ts';
 import type { Interceptor } from '../alarmSimulation/inProcessEndpoint.ts';
 import { clusterKey, SimulatedCluster, tokenId } from '../alarmSimulation/simulatedCluster.ts';
@@ -22,6 +23,8 @@ export const pollIntervalMs = 10_000;
 const jumpMs = 5_000;
 /** The part of each jump in which timers fire on time, so that batched evaluations finish. */
 const batchWindowMs = 300;
+const token = `${tokenId}=00000000-0000-4000-8000-000000000000`;
+const spareOrigin = 'https://spare:8006';
 const apiKey = 'key-of-the-alarm-scenarios-0123456789';
 
 /** The channel whose messages the checks read. It gets every severity. */
@@ -59,6 +62,7 @@ export class Site extends SimulatedCluster {
   readonly config: AggregatorConfigInput;
   /** Called for each new aggregator, before time passes. */
   onDidStart: () => unknown = () => undefined;
+  #spare: SimulatedCluster | null = null;
   readonly #intercept: Interceptor;
   #aggregator: OpenedAggregator | null = null;
 
@@ -75,7 +79,6 @@ export class Site extends SimulatedCluster {
     this.degrader = degrader;
     this.responseEdits = edits;
     this.#intercept = intercept;
-    const token = `${tokenId}=00000000-0000-4000-8000-000000000000`;
     this.config = {
       clusters: [
         {
@@ -98,6 +101,26 @@ export class Site extends SimulatedCluster {
     return this.aggregator.writeServices?.store ?? assert.fail('no store');
   }
 
+  /** A second cluster, which {@link addSpare} creates. */
+  get spare(): SimulatedCluster {
+    return this.#spare ?? assert.fail('no second cluster');
+  }
+
+  /** Adds a single node with stopped copies of the first two guests. The recorded channel does not cover it. */
+  addSpare(): void {
+    this.#spare = new SimulatedCluster({
+      ...toClusterOptions({ nodes: 1, guests: 2 }),
+      clock: this.clock,
+      name: 'spare',
+    });
+    for (const guest of this.#spare.guests) {
+      stopGuest(guest);
+      guest.config.set('meta', this.guest(guest.vmid).config.get('meta') ?? '');
+    }
+    this.config.clusters.push({ name: 'spare', endpoints: [{ url: spareOrigin, token }] });
+    this.config.notifications = { channels: [{ ...recordedChannel, clusters: [clusterKey] }] };
+  }
+
   /** Starts the aggregator. One that is running is stopped first, so that only its store remains. */
   async start(): Promise<void> {
     await this.#stop();
@@ -112,7 +135,9 @@ export class Site extends SimulatedCluster {
       allowedHosts: null,
       clients: {
         pve: ({ origin }) =>
-          this.endpoints.find(({ endpoint }) => origin.endsWith(endpoint)) ?? assert.fail(origin),
+          origin === spareOrigin
+            ? this.spare.operatorApi
+            : (this.endpoints.find(({ endpoint }) => origin.endsWith(endpoint)) ?? assert.fail(origin)),
         pbs: ({ origin }) => this.#connectBackupServer(new URL(origin).hostname),
       },
       receivers: {
@@ -170,6 +195,7 @@ export class Site extends SimulatedCluster {
 
   override async dispose(): Promise<void> {
     await this.#stop();
+    await this.#spare?.dispose();
     await super.dispose();
     rmSync(this.folder, { recursive: true });
   }

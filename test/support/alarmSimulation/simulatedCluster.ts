@@ -22,6 +22,9 @@ export type Addressing = 'everyNode' | 'firstNode' | 'loadBalancer';
 
 export interface SimulatedClusterOptions {
   readonly seed?: number;
+  /** Set both for a second cluster beside another one. */
+  readonly clock?: FakeClock;
+  readonly name?: string;
   readonly nodes?: number;
   readonly guests?: number;
   /** How many of the guests HA manages. */
@@ -54,7 +57,8 @@ const backupStorage = {
 
 /** A simulated cluster on a fake clock, with addresses that need no sockets. */
 export class SimulatedCluster {
-  readonly clock = new FakeClock();
+  readonly clock: FakeClock;
+  readonly #name: string;
   readonly faults = new FaultRegistry();
   readonly random: Random;
   /** The names of the nodes. */
@@ -73,10 +77,12 @@ export class SimulatedCluster {
 
   constructor(options: SimulatedClusterOptions) {
     const { seed = 1, nodes = 3, guests = 9, ha = 3, release = '9.2', addressing = 'everyNode' } = options;
-    const { clock } = this;
+    const { clock = new FakeClock(), name = clusterKey } = options;
+    this.clock = clock;
+    this.#name = name;
     this.random = createRandom(seed).fork('test');
     const specs = generateClusterSpecs({
-      clusterNames: [clusterKey],
+      clusterNames: [name],
       nodes,
       guests,
       ha,
@@ -92,9 +98,9 @@ export class SimulatedCluster {
       speed: options.speed ?? 1,
       noActivity: true,
     });
-    const cluster = this.#world.cluster(clusterKey);
+    const cluster = this.#world.cluster(this.#name);
     this.nodes = [...cluster.world.nodes.keys()];
-    const access = new AccessControl(cluster.world.standalone ? null : clusterKey);
+    const access = new AccessControl(cluster.world.standalone ? null : name);
     this.#access = access;
     const defaultPermissions = options.hasPast
       ? limitedPermissions(this.guests.map(({ vmid }) => vmid))
@@ -141,12 +147,12 @@ export class SimulatedCluster {
 
   /** The true state of the cluster. */
   get actualState(): SimCluster {
-    return this.#world.cluster(clusterKey).world;
+    return this.#world.cluster(this.#name).world;
   }
 
   /** The simulated cluster with its tasks and writes. */
   get live(): LiveCluster {
-    return this.#world.cluster(clusterKey);
+    return this.#world.cluster(this.#name);
   }
 
   /** The true state of the guests, without the VM that only owns a disk and must never start. */
@@ -166,7 +172,7 @@ export class SimulatedCluster {
 
   /** Changes the simulated cluster. */
   command(run: (behavior: WorldBehavior, nowMs: number) => void): void {
-    this.#world.command(clusterKey, run);
+    this.#world.command(this.#name, run);
   }
 
   /** Advances time in steps of five seconds, and calls `observe` after each. */

@@ -109,6 +109,7 @@ export class FakeFleet {
       polling: {
         pollIntervalMs: () => 5_000,
         hasLeftBackupTarget: () => false,
+        hasBootedSince: () => false,
         hasCluster: (key) => key !== this.removedCluster,
         clusters: () => clusters,
         isCutOff: () => false,

@@ -107,7 +107,6 @@ describe('a backup directory, when the pool of the guests is lost', () => {
         'pve1',
         disks,
         recentBackupPlaces({
-          node: 'pve1',
           jobs: [],
           storages: [],
           copies: [

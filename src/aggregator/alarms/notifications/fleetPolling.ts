@@ -28,6 +28,18 @@ export function createFleetPolling(
       const index = collector.backups(alarm.cluster ?? '')?.coverage().index;
       return alarm.guests.some(({ vmid }) => index?.hasLeftTarget(vmid, target));
     },
+    hasBootedSince(key, epochMs) {
+      const nodes = collector.records(key)?.nodes ?? [];
+      return (
+        nodes.length > 1 &&
+        nodes.every(
+          ({ online, uptimeSeconds, statistics }) =>
+            online === false ||
+            statistics?.state === 'stale' ||
+            clock.now() - (uptimeSeconds ?? 0) * 1000 > epochMs,
+        )
+      );
+    },
     isCutOff(key) {
       const code = collector.records(key)?.clusters[0]?.freshness.error?.code;
       return code !== undefined && (isNoResponse(code) || mayBeWrongServer(code));

@@ -14,6 +14,7 @@ import {
 } from '../../store/records/incident.ts';
 import { AlarmRateLimit, limitedIntervalMs } from './alarmRateLimit.ts';
 import type { ChannelLedger } from './channelLedger.ts';
+import { ColdStarts } from './coldStarts.ts';
 import { isFlappingWarning } from './flapDetection.ts';
 import { announcesEnd, isSingleEvent } from './noticeKinds.ts';
 import { escalatesOnNewGuests, hasSettled, meetsSeverity } from './notificationRules.ts';
@@ -36,6 +37,8 @@ export interface AlarmView {
   hasCluster(key: string): boolean;
   /** Whether a guest of an ended alarm has left the backup job or storage that the alarm was about. */
   hasLeftBackupTarget(alarm: FleetAlarm): boolean;
+  /** Whether a cluster has several nodes, and none is known to have been up since before a time. */
+  hasBootedSince(cluster: string, epochMs: number): boolean;
   /** Returns the poll interval of the clusters. */
   pollIntervalMs(): number;
   /** Whether an alarm must wait, because this process has only just woken up or regained contact. */
@@ -81,6 +84,7 @@ export class IncidentTracker {
   readonly #clock: Clock;
   readonly #createdAtMs: number;
   readonly #outages = new Outages();
+  readonly #coldStarts = new ColdStarts((cluster, epochMs) => this.#view.hasBootedSince(cluster, epochMs));
   readonly #rateLimit = new AlarmRateLimit();
   /** Until when each alarm is explained by another one, on the monotonic clock. */
   readonly #explainedUntilMs = new Map<string, number>();
@@ -126,6 +130,11 @@ export class IncidentTracker {
       this.#clock.now(),
     );
 
+    this.#coldStarts.update(
+      alarms,
+      open.flatMap(({ alarm, isOnlyMentioned }) => (isOnlyMentioned ? [] : alarm)),
+      nowMs,
+    );
     for (const [id, untilMs] of this.#explainedUntilMs)
       if (untilMs <= nowMs) this.#explainedUntilMs.delete(id);
     for (const cause of alarms.filter((alarm) => meetsSeverity(alarm, filter.minSeverity)))
@@ -171,6 +180,7 @@ export class IncidentTracker {
       }
       if (activeByKey.has(key) || this.#outages.supersedes(alarm) || continuesInOtherAlarm(alarm, alarms))
         continue;
+      if (this.#coldStarts.delays(alarm)) continue;
       if (incident.isOnlyMentioned && alarms.some((other) => this.#delaysAllClear(other, alarm))) continue;
       const isConfirmed = this.#view.canConfirmEnd(alarm);
       if (!isConfirmed && before.get(key)?.state !== 'resolved') continue;
@@ -258,7 +268,7 @@ export class IncidentTracker {
 
   #isDue(alarm: FleetAlarm, state: PendingChange, sinceMs: number, nowMs: number): boolean {
     if (state === 'reminder') return nowMs - sinceMs >= reminderSettleMs;
-    if (this.#view.isTooEarly(alarm)) return false;
+    if (this.#view.isTooEarly(alarm) || this.#coldStarts.delays(alarm)) return false;
     if (this.#outages.isCrashDuringFlap(alarm)) return true;
     if (this.#outages.isFlap(alarm) || this.#outages.explains(alarm, sinceMs, nowMs)) return false;
     if (this.#outages.isUnconfirmedPartition(alarm))

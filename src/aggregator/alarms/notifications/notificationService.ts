@@ -26,7 +26,7 @@ import { sendTestMessage } from './testNotification.ts';
 
 /** The state of cluster polling that the notification service depends on. */
 export interface FleetPolling
-  extends Pick<AlarmView, 'hasCluster' | 'hasLeftBackupTarget' | 'pollIntervalMs'>,
+  extends Pick<AlarmView, 'hasCluster' | 'hasBootedSince' | 'hasLeftBackupTarget' | 'pollIntervalMs'>,
     ClusterContact {
   /** Keeps all clusters polled until the handle is disposed. */
   watch(): Disposable;
@@ -83,6 +83,7 @@ export class NotificationService {
       statusReadAtMs: (key) => alarms.statusReadAtMs(key),
       isIncomplete: (key) => alarms.isIncomplete(key),
       hasLeftBackupTarget: (alarm) => polling.hasLeftBackupTarget(alarm),
+      hasBootedSince: (key, epochMs) => polling.hasBootedSince(key, epochMs),
       hasCluster: (key) => polling.hasCluster(key),
       pollIntervalMs: () => polling.pollIntervalMs(),
       isTooEarly: (alarm) => this.#connectivity.isTooEarly(alarm),

@@ -11,17 +11,24 @@ import { ClockCheck } from './clockCheck.ts';
 import { CrashCheck } from './crashCheck.ts';
 import { CredentialCheck } from './credentialCheck.ts';
 import { DisabledStorageCheck } from './disabledStorageCheck.ts';
+import { DuplicateGuestCheck, duplicateGuestSchema } from './duplicateGuestCheck.ts';
 import { FilesystemCheck } from './filesystemCheck.ts';
+import type { FleetIdentities } from './fleetIdentities.ts';
+import { HangCheck } from './hangCheck.ts';
 import { LockCheck } from './lockCheck.ts';
 import { nodeBootSchema, RestartCheck } from './restartCheck.ts';
 import { ServiceCheck } from './serviceCheck.ts';
 import { backupGaps, diskGaps } from './storageGaps.ts';
+import { inactiveStorageSchema, StorageStatusCheck } from './storageStatusCheck.ts';
 
 /** The observations of the checks that cannot be read from Proxmox again after a restart of the aggregator. */
 export const savedChecksSchema = z.object({
   fullFilesystems: z.array(fullFilesystemSchema),
   restarts: z.array(uncleanRestartSchema),
   crashes: z.array(guestCrashSchema).catch([]),
+  hungVms: z.array(z.number()).catch([]),
+  duplicateGuests: z.array(duplicateGuestSchema).catch([]),
+  inactiveStorages: z.array(inactiveStorageSchema).catch([]),
   boots: z.record(z.string(), nodeBootSchema),
   idleHost: z.string().nullable(),
 });
@@ -40,6 +47,9 @@ export class ClusterChecks {
   readonly restarts: RestartCheck;
   readonly #credentials: CredentialCheck;
   readonly #storages: DisabledStorageCheck;
+  readonly storageStatuses: StorageStatusCheck;
+  readonly #hangs: HangCheck;
+  readonly #duplicates: DuplicateGuestCheck;
   readonly #all: readonly BackgroundCheck[];
   #idleHost: string | null = null;
   #savedBoots: SavedChecks['boots'] = {};
@@ -52,6 +62,7 @@ export class ClusterChecks {
     options: CheckOptions,
     users: readonly string[],
     readOffset: (node: string) => Promise<number>,
+    identities: FleetIdentities,
   ) {
     this.locks = new LockCheck(options.clock);
     this.crashes = new CrashCheck(options.clock);
@@ -61,6 +72,9 @@ export class ClusterChecks {
     this.restarts = new RestartCheck(options, readOffset);
     this.#credentials = new CredentialCheck(options, users);
     this.#storages = new DisabledStorageCheck(options);
+    this.storageStatuses = new StorageStatusCheck(options);
+    this.#hangs = new HangCheck(options);
+    this.#duplicates = new DuplicateGuestCheck(options, identities);
     this.#all = [
       this.locks,
       this.crashes,
@@ -70,6 +84,9 @@ export class ClusterChecks {
       this.restarts,
       this.#credentials,
       this.#storages,
+      this.storageStatuses,
+      this.#hangs,
+      this.#duplicates,
     ];
   }
 
@@ -98,6 +115,9 @@ export class ClusterChecks {
       stoppedServices: this.#services.stopped(input),
       restarts: this.restarts.restarts,
       crashes: this.crashes.crashes,
+      hungVms: [...this.#hangs.hung],
+      // A key that is limited to this cluster must not learn the name of the other one.
+      duplicateGuests: this.#duplicates.duplicates.map(({ vmid, mac }) => ({ vmid, mac })),
       disabledStorages: this.#storages.disabled,
       credentials: this.#credentials.credentials,
       idleHost: this.#idleHost,
@@ -118,13 +138,28 @@ export class ClusterChecks {
       fullFilesystems: this.#filesystems.full.list,
       restarts,
       crashes: this.crashes.crashes,
+      hungVms: [...this.#hangs.hung],
+      duplicateGuests: this.#duplicates.duplicates,
+      inactiveStorages: this.storageStatuses.inactive,
       boots: this.#savedBoots,
       idleHost: this.#idleHost,
     };
   }
 
   /** Restores a saved state. Call it before the first round. */
-  restore({ fullFilesystems, restarts, crashes, boots, idleHost }: SavedChecks): void {
+  restore({
+    fullFilesystems,
+    restarts,
+    crashes,
+    boots,
+    idleHost,
+    hungVms,
+    duplicateGuests,
+    inactiveStorages,
+  }: SavedChecks): void {
+    this.#hangs.hung = new Set(hungVms);
+    this.#duplicates.duplicates = duplicateGuests;
+    this.storageStatuses.inactive = inactiveStorages;
     this.#filesystems.full.restore(fullFilesystems);
     this.restarts.restarts = restarts;
     this.restarts.boots = new Map(Object.entries(boots));

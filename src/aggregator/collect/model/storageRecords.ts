@@ -33,6 +33,7 @@ function toStorage(id: string, cluster: string, rows: readonly PveStorageRow[]):
   const fullest = rows.reduce((worst, row) =>
     (row.usedRatio ?? -1) > (worst.usedRatio ?? -1) ? row : worst,
   );
+  const newOnNodes = rows.flatMap(({ node, status }) => (status === 'new' ? node : [])).sort(compareNatural);
   return {
     id,
     cluster,
@@ -42,6 +43,7 @@ function toStorage(id: string, cluster: string, rows: readonly PveStorageRow[]):
     unresponsiveNodes: nodes.filter((name) =>
       rows.some(({ node, status }) => node === name && status !== 'available'),
     ),
+    ...(newOnNodes.length > 0 && { newOnNodes }),
     type: first.type,
     content: (first.content ?? '')
       .split(',')

@@ -18,6 +18,11 @@ export const clusterStorageSchema = z.object({
   unresponsiveNodes: wireName('silentNodes', z.array(z.string()).catch([])).describe(
     'The nodes that report no status for it, because it is disabled or unreachable there, or the node is not responding.',
   ),
+  newOnNodes: z
+    .array(z.string())
+    .optional()
+    .catch(undefined)
+    .describe('The nodes that report no status yet, because it was just added or enabled there.'),
   type: lenientText.describe('The Proxmox storage type: `dir`, `lvmthin`, `zfspool`, `nfs`, `rbd`, `pbs`, …'),
   content: z
     .array(z.string())

@@ -29,6 +29,32 @@ export const guestKinds = {
     // The rule has already waited for the task list, and for a restart from within the guest.
     channelSettleMs: 0,
   },
+  guestUnresponsive: {
+    name: 'VM not responding',
+    description: "A running VM's QEMU process has not responded to Proxmox for two minutes.",
+    severities: ['critical'],
+    area: 'guests',
+    order: 111,
+    outageRole: 'guestOutage',
+    worsensInto: ['guestHalted', 'guestStopped'],
+    inputs: guestInputs,
+    impairsGuests: true,
+    usesFirstSeenTime: true,
+    scope: 'guests',
+    notification: { kind: 'resource', settleMs: 2_000 },
+  },
+  guestDuplicated: {
+    name: 'Duplicate guest',
+    description:
+      'A guest runs on two monitored clusters, with the same MAC address on a connected device and, for a VM, the same UUID. Each cluster has the alarm.',
+    severities: ['critical'],
+    area: 'guests',
+    order: 112,
+    outageRole: 'independent',
+    inputs: guestInputs,
+    scope: 'guests',
+    notification: { kind: 'resource', settleMs: 2_000 },
+  },
   guestRestarted: {
     name: 'Guest crashed',
     description:

@@ -13,6 +13,16 @@ export const checkAlarmMessages = defineMessages('checkAlarm', {
   crashedExplanation:
     'No task stopped the guest. It crashed, was killed, or was shut down from within the guest OS.',
   crashedNextStep: "Check the guest's log, and search its node's journal for out-of-memory kills.",
+  hung: 'not responding',
+  hungExplanation:
+    'Proxmox reports the {count:VM|VMs} as running, but QEMU has not responded for at least two minutes. HA will not intervene.',
+  hungNextStep:
+    "Check the storages, any running backup, and the node's journal. If a VM does not recover, stop it and start it again.",
+  duplicated: 'also running on another cluster',
+  duplicatedExplanation:
+    'Another monitored cluster runs the same {count:guest|guests} with the MAC {count:address|addresses} {macs}, and has this alarm too. The copies can conflict on the network, and their data diverges.',
+  duplicatedNextStep:
+    'Stop the outdated copy, turn off its Start at boot, and remove it from HA. If both are meant to run, change the MAC address of one.',
   nodeClock: 'Clock of {node}',
   clusterClock: 'Proxmox clock',
   ahead: '{duration} ahead',
@@ -57,6 +67,7 @@ export const checkNameMessages = defineMessages('checkName', {
   services: 'Services',
   restarts: 'Restarts',
   credential: 'Token expiry',
+  qemu: 'QEMU processes',
   storageConfig: 'Disabled storages',
   unknown: 'Other checks',
 });

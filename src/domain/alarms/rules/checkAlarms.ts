@@ -1,4 +1,4 @@
-import { formatAge, formatDuration, formatPercent } from '../../../base/format.ts';
+import { formatAge, formatDuration, formatNameList, formatPercent } from '../../../base/format.ts';
 import { joinSentences } from '../../../base/text.ts';
 import type { HealthChecks } from '../../../contract/model/healthChecks.ts';
 import { nameText } from '../../text/labels.ts';
@@ -19,6 +19,8 @@ import { describeLocks } from './guestLocks.ts';
 
 /** A stopped service is read again every minute, so a restart or an update raises no alarm. */
 const serviceDelayMs = 150_000;
+/** After a move between clusters, the old status of the source can outlast the start of the target. */
+const duplicateDelayMs = 30_000;
 const criticalCrashCount = 3;
 
 /** Returns alarms for full guest disks, stale locks, wrong clocks, stopped services, crashes and expiring tokens. */
@@ -29,6 +31,8 @@ export function checkAlarms(input: AlarmContext): Alarm[] {
     filesystemAlarms,
     lockAlarms,
     crashAlarms,
+    hangAlarms,
+    duplicateAlarms,
     clockAlarms,
     serviceAlarms,
     restartAlarms,
@@ -94,6 +98,62 @@ function crashAlarms(input: AlarmContext, { crashes = [] }: HealthChecks): Alarm
       }),
     ),
   );
+}
+
+function hangAlarms(input: AlarmContext, { hungVms = [] }: HealthChecks): Alarm[] {
+  const { source, entry } = input;
+  const guests = guestsWithVmids(input, hungVms).filter(
+    ({ id }) => !source.isOffline(entry.id, source.guest(id)?.node ?? null),
+  );
+  if (guests.length === 0) return [];
+  return [
+    clusterAlarm(entry, {
+      kind: 'guestUnresponsive',
+      id: alarmIdOf('guestUnresponsive', entry.id),
+      tone: 'fail',
+      icon: 'debug-disconnect',
+      ...aboutGuests(guests),
+      condition: messages.hung,
+      explanation: messages.hungExplanation({ count: guests.length }),
+      nextStep: messages.hungNextStep(),
+    }),
+  ];
+}
+
+function duplicateAlarms(input: AlarmContext, { duplicateGuests = [] }: HealthChecks): Alarm[] {
+  const guests = guestsWithVmids(
+    input,
+    duplicateGuests.map(({ vmid }) => vmid),
+  );
+  if (guests.length === 0) return [];
+  const macs = formatNameList(
+    duplicateGuests.map(({ mac }) => nameText(mac)),
+    3,
+  );
+  return [
+    clusterAlarm(input.entry, {
+      kind: 'guestDuplicated',
+      id: alarmIdOf('guestDuplicated', input.entry.id),
+      tone: 'fail',
+      icon: 'copy',
+      delayMs: duplicateDelayMs,
+      ...aboutGuests(guests),
+      condition: messages.duplicated,
+      explanation: messages.duplicatedExplanation({ count: guests.length, macs }),
+      nextStep: messages.duplicatedNextStep(),
+    }),
+  ];
+}
+
+function aboutGuests(guests: readonly AlarmGuest[]) {
+  const [first, second] = guests;
+  const subject = formatNameList(
+    guests.map(({ label }) => label),
+    3,
+  );
+  return first !== undefined && second === undefined
+    ? { subject, ...aboutGuest(first) }
+    : { subject, guests };
 }
 
 function aboutGuest(guest: AlarmGuest) {

@@ -23,11 +23,14 @@ export function describeLocks(
       )
       .join(' '),
     nextStep: locked
-      .map(({ vmid, kind, node, lock }) =>
-        guestAlarmMessages.unlock({
-          command: `${kind === 'lxc' ? 'pct' : 'qm'} ${lock === 'mounted' ? 'unmount' : 'unlock'} ${vmid}`,
-          node: nameText(node ?? ''),
-        }),
+      .map(({ vmid, kind, node, lock, status }) =>
+        // A migration to another cluster leaves its source stopped and locked on purpose.
+        lock === 'migrate' && status !== 'running'
+          ? guestAlarmMessages.checkMigration({ vmid })
+          : guestAlarmMessages.unlock({
+              command: `${kind === 'lxc' ? 'pct' : 'qm'} ${lock === 'mounted' ? 'unmount' : 'unlock'} ${vmid}`,
+              node: nameText(node ?? ''),
+            }),
       )
       .join(' '),
   };

@@ -1,6 +1,6 @@
 import type { guestKinds } from '../../../../src/domain/alarms/kinds/guestKinds.ts';
 import { moveGuest } from '../../../../src/simulator/world/model.ts';
-import type { ScenariosOf } from '../scenario.ts';
+import type { ScenariosOf, Step } from '../scenario.ts';
 import {
   crash,
   destroy,
@@ -20,6 +20,11 @@ const aboutVm = {
   removal: destroy(101),
 };
 
+const onSpare = (vmid: number, action: string, params = {}): Step => [
+  ({ spare }) => spare.operatorApi.write('POST', `/nodes/${spare.nodes[0]}/qemu/${vmid}/${action}`, params),
+  wait(10_000),
+];
+
 /** The scenarios of guests. */
 export const guestScenarios: ScenariosOf<typeof guestKinds> = {
   guestHalted: {
@@ -37,6 +42,30 @@ export const guestScenarios: ScenariosOf<typeof guestKinds> = {
     move: [rename(101), (site) => moveGuest(site.actualState, site.guest(101), 'sim-n03')],
     worse: { 'another guest crashes': crash(103), 'its node fails': powerOff(1) },
     recovery: operate(101, 'status/start'),
+  },
+  guestUnresponsive: {
+    ...aboutVm,
+    harmless: [setGuest(101, { isHung: true }), wait(minuteMs), setGuest(101, { isHung: false })],
+    fault: setGuest(101, { isHung: true }),
+    evidence: ['resources', 'guestStatus'],
+    recovery: setGuest(101, { isHung: false }),
+  },
+  guestDuplicated: {
+    prepare: (site) => site.addSpare(),
+    harmless: [
+      onSpare(100, 'config', { net0: 'virtio=BC:24:11:00:00:64,bridge=vmbr0,link_down=1' }),
+      onSpare(100, 'status/start'),
+    ],
+    fault: onSpare(101, 'status/start'),
+    evidence: ['resources', 'guestConfig'],
+    move: renameAndMigrate(101),
+    worse: {
+      'the other cluster stops responding': ({ spare }) =>
+        spare.command((world, nowMs) => world.setNodePower(spare.node(0).name, false, nowMs)),
+      'its node fails': powerOff(1),
+    },
+    recovery: onSpare(101, 'status/stop'),
+    removal: destroy(101),
   },
   guestRestarted: {
     ...aboutVm,

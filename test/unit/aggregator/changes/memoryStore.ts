@@ -26,6 +26,13 @@ function openEmpty(): DatabaseSync {
 
 /** The intent store on in-memory SQLite. It outlives the processes of a test. */
 export class MemoryStore implements IntentStore {
+  readonly #leaseOwners = new Map<string, string>();
+  readonly leases: IntentStore['leases'] = {
+    claim: async (name, owner) => {
+      if (!this.#leaseOwners.has(name)) this.#leaseOwners.set(name, owner);
+      return this.#leaseOwners.get(name) === owner;
+    },
+  };
   readonly #db = createQueryBuilder(openEmpty());
   readonly plans = planRepository(this.#db);
   readonly runs = runRepository(this.#db, (text) => text);

@@ -1,0 +1,55 @@
+import type { FleetAlarm } from '../../../contract/model/alarms/fleetAlarm.ts';
+import { outageRoleOf } from '../../../domain/alarms/alarmKinds.ts';
+
+/** HA waits two minutes for the locks from before the outage to expire, and then starts its guests. */
+const maxStartMs = 200_000;
+
+/**
+ * Keeps the start of a whole cluster in the incident about its unreachability. Until HA has settled, its daemons look
+ * dead and its guests are down, which needs no action. Times are monotonic.
+ */
+export class ColdStarts {
+  readonly #hasBootedSince: (cluster: string, epochMs: number) => boolean;
+  /** When each cluster responded again after its last incident. */
+  readonly #returns = new Map<string, { readonly atMs: number; readonly lostAtEpochMs: number }>();
+  /** The alarms about the restarts of single nodes, which the incident has covered. */
+  readonly #restartIds = new Set<string>();
+  /** The clusters that are starting, and still have alarms from that. */
+  readonly #starting = new Set<string | null>();
+
+  constructor(hasBootedSince: (cluster: string, epochMs: number) => boolean) {
+    this.#hasBootedSince = hasBootedSince;
+  }
+
+  /** @param announced the alarms of the open incidents. */
+  update(active: readonly FleetAlarm[], announced: readonly FleetAlarm[], nowMs: number): void {
+    const outages = announced.filter(({ kind }) => kind === 'unreachable');
+    for (const { id, cluster, sinceMs } of outages) {
+      if (cluster === null) continue;
+      if (active.some((alarm) => alarm.id === id)) this.#returns.delete(cluster);
+      else if (!this.#returns.has(cluster))
+        this.#returns.set(cluster, { atMs: nowMs, lostAtEpochMs: sinceMs });
+    }
+    for (const id of this.#restartIds)
+      if (!active.some((alarm) => alarm.id === id)) this.#restartIds.delete(id);
+    this.#starting.clear();
+    for (const [cluster, { atMs, lostAtEpochMs }] of this.#returns) {
+      if (nowMs - atMs > maxStartMs || !this.#hasBootedSince(cluster, lostAtEpochMs)) continue;
+      const isOpen = outages.some((outage) => outage.cluster === cluster);
+      for (const alarm of active.filter((other) => other.cluster === cluster)) {
+        if (alarm.kind === 'nodeRestarted' && alarm.sinceMs > lostAtEpochMs) this.#restartIds.add(alarm.id);
+        if (isOpen && isStartEffect(alarm) && alarm.severity !== 'info') this.#starting.add(cluster);
+      }
+    }
+  }
+
+  /** Whether the message about the start or the end of an alarm must wait. */
+  delays(alarm: FleetAlarm): boolean {
+    if (this.#restartIds.has(alarm.id)) return true;
+    return this.#starting.has(alarm.cluster) && (alarm.kind === 'unreachable' || isStartEffect(alarm));
+  }
+}
+
+function isStartEffect({ kind }: FleetAlarm): boolean {
+  return outageRoleOf(kind) !== 'independent';
+}

@@ -1,0 +1,17 @@
+import assert from 'node:assert/strict';
+import { guestAlarmMessages } from '../../../src/domain/alarms/rules/guestAlarmMessages.ts';
+import { describeLocks } from '../../../src/domain/alarms/rules/guestLocks.ts';
+import { buildGuest } from '../../support/fleetBuilders.ts';
+
+describe('the advice for the lock of a migration', () => {
+  const adviceFor = (status: 'running' | 'stopped') =>
+    describeLocks({ guest: () => buildGuest(101, { lock: 'migrate', status }) }, [''])?.nextStep ?? '';
+
+  it('is to keep it on a stopped guest, which may have moved to another cluster', () => {
+    assert.equal(adviceFor('stopped'), guestAlarmMessages.checkMigration({ vmid: 101 }));
+  });
+
+  it('is to remove it from a guest that still runs', () => {
+    assert.match(adviceFor('running'), /qm unlock 101/);
+  });
+});
