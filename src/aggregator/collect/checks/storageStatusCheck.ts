@@ -18,7 +18,7 @@ interface NodeReport {
 
 const intervalsMs = { normal: 60_000, perNode: 10_000, contradicted: 15_000, max: 10 * 60_000 };
 /** The request occupies one of the node's three API workers, so a slow one is repeated less often. */
-const durationFactor = 20;
+const durationFactor = 10;
 /** By then, the resource list has dropped the last usage of an inactive storage. */
 const maxAgeMs = 6 * 60_000;
 /** How long a busy node may take to report a storage that was just added or enabled. */

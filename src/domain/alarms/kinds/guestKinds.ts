@@ -36,11 +36,8 @@ export const guestKinds = {
     area: 'guests',
     order: 111,
     outageRole: 'guestOutage',
-    worsensInto: ['guestHalted', 'guestStopped'],
     inputs: guestInputs,
-    impairsGuests: true,
-    usesFirstSeenTime: true,
-    scope: 'guests',
+    ...guestDown,
     notification: { kind: 'resource', settleMs: 2_000 },
   },
   guestDuplicated: {
