@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import { mayHoldDisks } from '../../../contract/model/storage/storageRisk.ts';
 import { orNull } from '../../../http/orNull.ts';
 import { pveApi } from '../../../pve/api/pveApi.ts';
 import type { PveStorageRow } from '../../../pve/clusterResources.ts';
@@ -16,7 +17,13 @@ interface NodeReport {
   readonly pauseMs: number;
 }
 
-const intervalsMs = { normal: 60_000, perNode: 10_000, contradicted: 15_000, max: 10 * 60_000 };
+const intervalsMs = {
+  withDisks: 60_000,
+  withoutDisks: 150_000,
+  perNode: 10_000,
+  contradicted: 15_000,
+  max: 10 * 60_000,
+};
 /** The request occupies one of the node's three API workers, so a slow one is repeated less often. */
 const durationFactor = 10;
 /** By then, the resource list has dropped the last usage of an inactive storage. */
@@ -43,19 +50,15 @@ export class StorageStatusCheck implements BackgroundCheck {
       clock: options.clock,
       changed: () => undefined,
       read: (node) => this.#read(node),
-      intervalMs: ({ inactive, pauseMs }) =>
-        Math.max(
-          pauseMs,
-          inactive.length > 0
-            ? intervalsMs.contradicted
-            : Math.max(intervalsMs.normal, this.#nodeCount * intervalsMs.perNode),
-        ),
+      intervalMs: ({ inactive, pauseMs }, node) =>
+        Math.max(pauseMs, inactive.length > 0 ? intervalsMs.contradicted : this.#normalIntervalMs(node)),
     });
   }
 
   update({ onlineNodes }: CheckInput): Promise<void> {
-    this.#nodeCount = onlineNodes.length;
-    return this.#poller.readDue(onlineNodes);
+    const nodes = onlineNodes.filter((node) => this.#mountsOn(node).length > 0);
+    this.#nodeCount = nodes.length;
+    return this.#poller.readDue(nodes);
   }
 
   /** Returns none, because the resource list shows the same failures later. */
@@ -78,6 +81,20 @@ export class StorageStatusCheck implements BackgroundCheck {
       return this.#isInactive(row) ? { ...row, status: 'unknown', usedRatio: null, maxBytes: null } : row;
     });
     return storages.every((row, index) => row === rows[index]) ? parts : { ...parts, storages };
+  }
+
+  #mountsOn(node: string): PveStorageRow[] {
+    return this.#rows?.filter((row) => row.node === node && mayBeMount(row)) ?? [];
+  }
+
+  #normalIntervalMs(node: string): number {
+    const holdsDisks = this.#mountsOn(node).some(({ content }) =>
+      mayHoldDisks({ content: content?.split(',') ?? [] }),
+    );
+    return Math.max(
+      holdsDisks ? intervalsMs.withDisks : intervalsMs.withoutDisks,
+      this.#nodeCount * intervalsMs.perNode,
+    );
   }
 
   #isInactive({ node, storage }: Pick<PveStorageRow, 'node' | 'storage'>): boolean {
@@ -115,6 +132,11 @@ export class StorageStatusCheck implements BackgroundCheck {
     this.inactive = [...kept, ...confirmed.map((storage) => ({ node, storage, atMs: clock.now() }))];
     return { inactive, pauseMs: confirmed.length < inactive.length ? 0 : pauseMs };
   }
+}
+
+/** Pools, Ceph and backup servers have checks of their own, and `local` is on the system disk. */
+function mayBeMount({ storage, type }: PveStorageRow): boolean {
+  return storage !== 'local' && !['zfspool', 'lvmthin', 'rbd', 'cephfs', 'pbs'].includes(type ?? '');
 }
 
 function keyOf({ node, storage }: Pick<PveStorageRow, 'node' | 'storage'>): string {
