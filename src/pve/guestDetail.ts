@@ -36,6 +36,8 @@ export const pveGuestStatus = z.object({
   mem: pveNumber,
   maxmem: pveNumber,
   maxdisk: pveNumber,
+  /** The memory that a VM's balloon leaves to it, in bytes. */
+  balloon: pveNumber,
   /** The percentage of the last 10 seconds in which one of its tasks was stalled. Since Proxmox VE 9. */
   pressurecpusome: pveNumber,
   pressureiosome: pveNumber,

@@ -18,6 +18,7 @@ import type { PveTask } from '../../pve/tasks.ts';
 import type { PveRows } from '../../pve/values.ts';
 import type { ClusterCollector } from './clusterCollector.ts';
 import { collectMessages } from './collectMessages.ts';
+import { readGuestPerformance } from './details/guestPerformance.ts';
 import { pendingSettings } from './model/pendingSettings.ts';
 import { toFleetError } from './toFleetError.ts';
 
@@ -42,27 +43,25 @@ export async function readGuestDetail(
     guest === null || node === null
       ? Promise.resolve(emptyPart)
       : nodes.read(node, (get) => request(get, { node, kind: guest.kind === 'lxc' ? 'lxc' : 'qemu', vmid }));
-  const isRunning = guest?.status === 'running';
-  const [config, status, load, snapshots, tasks, nodeLoad, backups] = await Promise.all([
-    readPart(pveApi.guestPending.read),
-    readPart(pveApi.guestStatus.read),
+  const ownParts = Promise.all([readPart(pveApi.guestPending.read), readPart(pveApi.guestStatus.read)]);
+  const [[config, status], load, snapshots, tasks, performance] = await Promise.all([
+    ownParts,
     readPart((get, address) => pveApi.guestLoad.read(get, { ...address, timeframe, cf: 'AVERAGE' })),
     readPart(pveApi.snapshots.read),
     node === null ? emptyPart : readTasks(nodes, vmid, node),
-    isRunning
-      ? readPart((get, address) =>
-          pveApi.nodeLoad.read(get, { node: address.node, timeframe: 'hour', cf: 'AVERAGE' }),
+    guest?.status === 'running'
+      ? readGuestPerformance(
+          async (request) => (await readPart(request)).data,
+          records,
+          guest,
+          ownParts.then(([pending, current]) => ({
+            config: pending.data?.live ?? null,
+            status: current.data,
+          })),
         )
-      : emptyPart,
-    isRunning
-      ? readPart((get, address) =>
-          pveApi.nodeTasks.readAll(get, { node: address.node, source: 'active', typefilter: 'vzdump' }),
-        )
-      : emptyPart,
+      : {},
   ]);
   const settings = config.data;
-  // The newest minutes can still be empty.
-  const nodePoint = nodeLoad.data?.rows.slice(-3).findLast(({ iowait }) => iowait !== null);
   return {
     serverTimeMs: clock.now(),
     cluster: reader.key,
@@ -88,16 +87,7 @@ export async function readGuestDetail(
           }
         : null,
     statusError: status.error,
-    ...(isRunning && {
-      contention: {
-        cpuPressure: toRatio(status.data?.pressurecpusome),
-        ioPressure: toRatio(status.data?.pressureiosome),
-        memoryPressure: toRatio(status.data?.pressurememorysome),
-        nodeIoDelay: nodePoint?.iowait ?? null,
-        nodeSwapBytes: nodePoint?.swapused ?? null,
-        isNodeBackingUp: backups.data?.some(({ endtime }) => endtime === null) ?? null,
-      },
-    }),
+    ...performance,
     snapshots: toSnapshots(snapshots.data),
     snapshotsError: snapshots.error,
     tasks: toTasks(tasks.data ?? []),
@@ -173,10 +163,6 @@ async function readTasks(nodes: NodeClient, vmid: number, guestNode: string): Pr
     data: parts.flatMap(({ data }) => data?.rows ?? []),
     error: parts.find(({ error }) => error !== null)?.error ?? null,
   };
-}
-
-function toRatio(percent: number | null | undefined): number | null {
-  return percent == null ? null : percent / 100;
 }
 
 function toSnapshots(list: PveRows<PveSnapshot> | null): GuestSnapshotRow[] | null {

@@ -102,7 +102,7 @@ export const operatorMessages = defineMessages('cliOperator', {
   runListColumns: 'ID,RUN,STATE',
   serverColumns: 'NAME,URL,DEFAULT',
   configColumns: 'OPTION,VALUE',
-  guestFacts: 'State,Cluster,Node,HA,Pool,Tags,Addresses,Uptime,CPU,Memory,Backup,Snapshots',
+  guestFacts: 'State,Cluster,Node,HA,Pool,Tags,Addresses,Uptime,CPU,Memory,Performance,Backup,Snapshots',
   guestColumns: 'CLUSTER,VMID,NAME,TYPE,NODE,STATE,TAGS,DETAIL',
   alarmColumns: 'SEVERITY,CLUSTER,AGE,SUMMARY,ACKNOWLEDGED,ID',
   silenceColumns: 'ID,CLUSTER,SUBJECT,KIND,EXPIRES,USER,COMMENT',

@@ -36,6 +36,7 @@ export const showCommand = defineCommand(
       addresses,
       snapshots,
       config,
+      performance: detail.performance ?? null,
     };
     printResult(options, json, () => {
       const backupState = guestBackupState({ backup });
@@ -51,6 +52,7 @@ export const showCommand = defineCommand(
         usage?.uptimeSeconds == null ? null : formatDuration(usage.uptimeSeconds * 1000),
         usage?.cpuRatio == null ? null : formatPercent(usage.cpuRatio),
         usage?.memoryBytes == null ? null : formatBytes(usage.memoryBytes),
+        detail.performance?.summary,
         joinSentences(`${backupState.label}.`, backupState.explanation),
         snapshots?.join(' '),
       ];

@@ -1,61 +1,78 @@
 import { formatBytes, formatPercent } from '../../base/format.ts';
-import { parseDisks } from '../../base/guestDisk.ts';
-import type { Message } from '../../base/messageCatalog.ts';
-import { plainText } from '../../base/text.ts';
+import { joinSentences, plainText } from '../../base/text.ts';
 import { guestLabel } from '../../contract/guestName.ts';
 import type { Guest } from '../../contract/model/guests/guest.ts';
-import type { GuestContention } from '../../contract/model/guests/guestDetail.ts';
-import type { ClusterNode } from '../../contract/model/node.ts';
-import type { Ceph } from '../../contract/model/storage/ceph.ts';
-import type { StateView } from '../../contract/stateView.ts';
+import type { GuestPerformance } from '../../contract/model/guests/guestDetail.ts';
+import { type Finding, findLargest, limits, memoryRatio, type SlownessEvidence } from './slownessEvidence.ts';
 import { slownessMessages as messages } from './slownessMessages.ts';
-import { stateView } from './states.ts';
+import {
+  areStorageWaitsVisible,
+  explainIoWait,
+  findCompetingWork,
+  findReachedLimit,
+  findStoppedStorage,
+  findUnmeasuredLimit,
+  withStorageCause,
+} from './slowStorage.ts';
 
-/** Answers "Why is it slow?" for a running guest, in one sentence. */
+/** Answers "Why is it slow?" for a running guest. */
 
-export interface SlownessEvidence extends GuestContention {
-  readonly guest: Guest;
-  /** `null` if it could not be read. */
-  readonly config: Readonly<Record<string, string>> | null;
-  readonly node: ClusterNode;
-  /** The guests of the same node. */
-  readonly neighbors: readonly Guest[];
-  readonly ceph: Ceph | null;
-}
-
-export interface Slowness {
-  readonly state: StateView;
-  /** The other guest that the sentence names. */
-  readonly neighbor: Guest | null;
-}
-
-interface Finding {
-  readonly message: Message;
-  readonly neighbor?: Guest;
-}
-
-/** The shares from which a value counts as evidence. Ordinary disk use causes some I/O pressure. */
-const limits = { pressure: 0.1, ioPressure: 0.2, nodeIoDelay: 0.1, usage: 0.9 };
 /** A node keeps some idle pages in swap even without a shortage. */
 const minSwapBytes = 256 * 1024 ** 2;
+/** A VM that uses less of the memory that its balloon leaves has enough. */
+const minBalloonUsage = 0.7;
 
-/** Names the strongest evidence: what the guest waits for, then a load that may affect it, then background work. */
-export function explainSlowness(evidence: SlownessEvidence): Slowness {
-  const finding = findPressure(evidence) ?? findLoad(evidence);
-  const toResult = (message: Message, tone: StateView['tone'], icon: string): Slowness => ({
-    state: stateView(message, tone, icon, messages.explanation()),
-    neighbor: finding?.neighbor ?? null,
-  });
-  if (finding !== null) return toResult(finding.message, 'warn', 'warning');
-  if (evidence.guest.lock === 'backup') return toResult(messages.ownBackup.message(), 'neutral', 'info');
-  if (isOnRecoveringCeph(evidence)) return toResult(messages.cephRecovery.message(), 'neutral', 'info');
-  const { cpuPressure, ioPressure, memoryPressure, nodeIoDelay, nodeSwapBytes, node } = evidence;
-  if (![cpuPressure, ioPressure, memoryPressure].includes(null))
-    return toResult(messages.noEvidence.message(), 'neutral', 'info');
+/**
+ * Names the strongest evidence: a stopped storage, a limit that the guest has reached, what it waits for, a load that may
+ * affect it, and then background work.
+ */
+export function explainSlowness(evidence: SlownessEvidence): GuestPerformance {
+  const {
+    message,
+    cause,
+    neighbor,
+    tone = 'warn',
+  } = findStoppedStorage(evidence) ??
+  findReachedLimit(evidence) ??
+  findBalloon(evidence) ??
+  findPressure(evidence) ??
+  findLoad(evidence) ??
+  explainWithoutSymptom(evidence);
+  return {
+    code: message.code,
+    summary: joinSentences(message.text, cause?.text ?? null),
+    tone,
+    neighborVmid: neighbor?.vmid ?? null,
+  };
+}
+
+function explainWithoutSymptom(evidence: SlownessEvidence): Finding {
+  const hint = findCompetingWork(evidence) ?? findUnmeasuredLimit(evidence);
+  if (hint !== null) return { ...hint, tone: 'neutral' };
+  const { cpuPressure, memoryPressure, nodeIoDelay, nodeSwapBytes, node, config } = evidence;
+  if (config === null) return { message: messages.configUnreadable.message(), tone: 'unknown' };
+  const hasPressure = cpuPressure !== null && memoryPressure !== null;
+  if (hasPressure && areStorageWaitsVisible(evidence))
+    return { message: messages.noEvidence.message(), tone: 'neutral' };
   const params = { node: plainText(node.name, 63) };
-  return [nodeIoDelay, nodeSwapBytes, node.cpuRatio, memoryRatio(node)].includes(null)
-    ? toResult(messages.unreadable.message(params), 'unknown', 'question')
-    : toResult(messages.noEvidenceOnNode.message(params), 'neutral', 'info');
+  if ([nodeIoDelay, nodeSwapBytes, node.cpuRatio, memoryRatio(node)].includes(null))
+    return { message: messages.unreadable.message(params), tone: 'unknown' };
+  return {
+    message: hasPressure ? messages.storageNotVisible.message() : messages.noEvidenceOnNode.message(params),
+    tone: 'neutral',
+  };
+}
+
+/** A VM that swaps inside causes no memory pressure on its node. */
+function findBalloon({
+  balloonBytes,
+  guest: { memoryBytes, maxMemoryBytes },
+}: SlownessEvidence): Finding | null {
+  if (!balloonBytes || maxMemoryBytes === null || balloonBytes >= limits.usage * maxMemoryBytes) return null;
+  if (memoryBytes !== null && memoryBytes < minBalloonUsage * balloonBytes) return null;
+  return {
+    message: messages.balloon.message({ size: formatBytes(balloonBytes), max: formatBytes(maxMemoryBytes) }),
+  };
 }
 
 function findPressure(evidence: SlownessEvidence): Finding | null {
@@ -102,19 +119,9 @@ function explainMemoryWait(evidence: SlownessEvidence, params: WaitParams): Find
   };
 }
 
-function explainIoWait(evidence: SlownessEvidence, { percent, node }: WaitParams): Finding {
-  if (evidence.guest.lock === 'backup') return { message: messages.ioWaitOwnBackup.message({ percent }) };
-  if (isOnRecoveringCeph(evidence)) return { message: messages.ioWaitCeph.message({ percent }) };
-  return {
-    message: evidence.isNodeBackingUp
-      ? messages.ioWaitBackup.message({ percent, node })
-      : messages.ioWait.message({ percent }),
-  };
-}
-
 /** The load of the node counts only where the guest's own pressure is unknown, because that would show its effect. */
 function findLoad(evidence: SlownessEvidence): Finding | null {
-  const { guest, nodeIoDelay, cpuPressure, ioPressure, memoryPressure } = evidence;
+  const { guest, nodeIoDelay, cpuPressure, memoryPressure } = evidence;
   const node = plainText(evidence.node.name, 63);
   const swapping = memoryPressure === null ? describeSwapping(evidence) : null;
   if (swapping !== null) {
@@ -132,7 +139,8 @@ function findLoad(evidence: SlownessEvidence): Finding | null {
   }
   const nodeCpu = evidence.node.cpuRatio ?? 0;
   if (cpuPressure === null && nodeCpu >= limits.usage) {
-    const [neighbor, load] = [findLargest(evidence, usedCpus), formatPercent(nodeCpu)];
+    const neighbor = findLargest(evidence, usedCpus);
+    const load = formatPercent(nodeCpu);
     return neighbor === undefined
       ? { message: messages.nodeCpu.message({ node, load }) }
       : {
@@ -140,10 +148,11 @@ function findLoad(evidence: SlownessEvidence): Finding | null {
           neighbor,
         };
   }
-  if (ioPressure === null && nodeIoDelay !== null && nodeIoDelay >= limits.nodeIoDelay) {
-    const format = evidence.isNodeBackingUp ? messages.nodeIoBackup : messages.nodeIo;
-    return { message: format.message({ node, load: formatPercent(nodeIoDelay) }) };
-  }
+  if (!areStorageWaitsVisible(evidence) && nodeIoDelay !== null && nodeIoDelay >= limits.nodeIoDelay)
+    return withStorageCause(messages.nodeIo.message({ node, load: formatPercent(nodeIoDelay) }), evidence);
+  const cpuLimit = Number(evidence.config?.cpulimit);
+  if (cpuLimit > 0 && usedCpus(guest) >= limits.usage * cpuLimit)
+    return { message: messages.cpuLimit.message({ limit: String(cpuLimit) }) };
   const { cpuRatio, maxCpu: count } = guest;
   return cpuRatio !== null && count !== null && cpuRatio >= limits.usage
     ? { message: messages.ownCpu.message({ percent: formatPercent(cpuRatio), count }) }
@@ -157,32 +166,6 @@ function describeSwapping({ node, nodeSwapBytes }: SlownessEvidence): { load: st
     : null;
 }
 
-function memoryRatio({ memoryBytes, maxMemoryBytes }: ClusterNode): number | null {
-  return memoryBytes === null || !maxMemoryBytes ? null : memoryBytes / maxMemoryBytes;
-}
-
 function usedCpus({ cpuRatio, maxCpu }: Guest): number {
   return (cpuRatio ?? 0) * (maxCpu ?? 0);
-}
-
-function findLargest(
-  { guest, neighbors }: SlownessEvidence,
-  sizeOf: (guest: Guest) => number,
-): Guest | undefined {
-  return neighbors
-    .filter((other) => other.vmid !== guest.vmid && other.status === 'running' && sizeOf(other) > 0)
-    .sort((a, b) => sizeOf(b) - sizeOf(a))[0];
-}
-
-function isOnRecoveringCeph({ ceph, config }: SlownessEvidence): boolean {
-  if (ceph?.state !== 'read' || config === null) return false;
-  const isRecovering = ceph.status?.pgs?.some(({ state }) => /recovering|backfilling/.test(state)) === true;
-  return (
-    isRecovering &&
-    parseDisks(config).some(
-      ({ role, storage }) =>
-        role === 'data' &&
-        ceph.storages.some(({ name, isExternal }) => name === storage && isExternal !== true),
-    )
-  );
 }

@@ -83,6 +83,21 @@ export const queryTools: Readonly<Record<string, QueryTool>> = {
       return { total, undecided, ...(warnings && { warnings }), guests };
     },
   ),
+  explain_performance: defineTool(
+    'Explain Guest Performance',
+    messages.performance(),
+    z.strictObject({ cluster, vmid: vmid.unwrap().describe(messages.vmid()) }),
+    async (call, params) => {
+      const {
+        guest,
+        performance = null,
+        contention = null,
+      } = await call(routes.guestDetail, { params, timeoutMs });
+      if (guest === null)
+        throw new Error(messages.unknownGuest({ cluster: params.cluster, vmid: String(params.vmid) }));
+      return { name: guest.name, node: guest.node, reportedStatus: guest.status, performance, contention };
+    },
+  ),
   what_if: defineTool(
     'Predict Node Failure',
     messages.whatIf(),

@@ -1,6 +1,7 @@
 import { guestLabel } from '../../contract/guestName.ts';
 import type { Line } from '../../contract/page.ts';
-import { explainSlowness } from '../../domain/states/slowness.ts';
+import { slownessMessages } from '../../domain/states/slownessMessages.ts';
+import { stateView } from '../../domain/states/states.ts';
 import type { GuestPageInput } from './guestPageInput.ts';
 import { guestPageMessages as messages } from './guestPageMessages.ts';
 
@@ -8,15 +9,13 @@ import { guestPageMessages as messages } from './guestPageMessages.ts';
 export function slownessLine({ model, entry, guest, detail, result }: GuestPageInput): Line | null {
   if (entry === undefined || guest?.status !== 'running' || guest.node === null || result.state !== 'read')
     return null;
-  if (detail?.contention === undefined || detail.guest?.node !== guest.node) return null;
-  const node = model.node(model.nodeId(entry.id, guest.node));
-  if (node === undefined || model.staleReason(entry.id) !== null || model.isOffline(entry.id, guest.node))
-    return null;
-  const { state, neighbor } = explainSlowness({
-    ...detail.contention,
-    ...{ guest, node, config: detail.config, ceph: entry.record.ceph ?? null },
-    neighbors: [...model.index(entry.id).guestsOn(guest.node)].flatMap((id) => model.guest(id) ?? []),
-  });
+  if (detail?.performance === undefined || detail.guest?.node !== guest.node) return null;
+  if (model.staleReason(entry.id) !== null || model.isOffline(entry.id, guest.node)) return null;
+  const { code, summary, tone, neighborVmid } = detail.performance;
+  const neighbor =
+    neighborVmid === null ? null : (model.guest(model.guestId(entry.id, neighborVmid)) ?? null);
+  const icon = tone === 'unknown' ? 'question' : 'warning';
+  const state = stateView({ code, params: {}, text: summary }, tone, icon, slownessMessages.explanation());
   const link = neighbor && {
     link: messages.openNeighbor({ guest: guestLabel({ ...neighbor, name: null }) }),
     action: { kind: 'open', id: model.guestId(entry.id, neighbor.vmid) } as const,

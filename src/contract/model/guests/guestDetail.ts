@@ -1,5 +1,6 @@
 import * as z from 'zod';
 import { lenientFlag, lenientNumber, lenientRows, lenientText, openEnum } from '../../lenient.ts';
+import { tones } from '../../stateView.ts';
 import { wireName } from '../../wireNames.ts';
 import { fleetErrorSchema } from '../fleetError.ts';
 import { loadTimeframes } from '../loadTimeframe.ts';
@@ -75,6 +76,15 @@ export const guestContentionSchema = z.object({
 });
 export type GuestContention = z.infer<typeof guestContentionSchema>;
 
+/** The answer to "Why is it slow?". */
+export const guestPerformanceSchema = z.object({
+  code: z.string().describe('Identifies the kind of finding.'),
+  summary: z.string().describe('The strongest evidence and its likely cause, as sentences.'),
+  tone: z.enum(tones).catch('unknown').describe('`neutral` if no symptom was found.'),
+  neighborVmid: lenientNumber.describe('The busy guest on the same node that the summary names.'),
+});
+export type GuestPerformance = z.infer<typeof guestPerformanceSchema>;
+
 /** Body of `GET /fleet/clusters/{cluster}/guests/{vmid}`. Each part has its own error and can fail independently. */
 export const guestDetailSchema = z.object({
   serverTimeMs: z.number(),
@@ -111,6 +121,8 @@ export const guestDetailSchema = z.object({
   statusError: nullableError,
   /** Absent unless the guest is running, and on older servers. */
   contention: guestContentionSchema.optional().catch(undefined),
+  /** Absent unless the guest is running, and before 0.6.0. */
+  performance: guestPerformanceSchema.optional().catch(undefined),
   /** `null` if not loaded, or on older servers. */
   snapshots: lenientRows(guestSnapshotRowSchema).nullable().catch(null).default(null),
   snapshotsError: nullableError,
