@@ -1,8 +1,10 @@
 import assert from 'node:assert/strict';
 import { randomUUID } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { documentToDiffs, intentDocumentSchema } from '../../src/contract/intent/intentDocument.ts';
 import { type History, type HistoryEntry, historySchema } from '../../src/contract/model/history.ts';
 import { parseResponse } from '../support/parseResponse.ts';
+import { runCommand } from '../support/runCommand.ts';
 import { enableWrites, type IntentService, people, startIntentService } from './intentHarness.ts';
 
 describe('GET /fleet/history', () => {
@@ -133,6 +135,38 @@ describe('GET /fleet/history', () => {
       next = page.next;
     }
     assert.deepEqual(paged, all.events);
+  });
+
+  it('prints the creation of a clone, the values of other actions, and the gap before the recording', async () => {
+    const template =
+      [...lab().guests.values()].find((guest) => guest.template && guest.type === 'qemu') ?? assert.fail();
+    const node = lab().store.guestNodes.get(template.vmid);
+    const guest = {
+      op: 'ensure',
+      kind: 'qemu',
+      vmid: 7100,
+      name: 'copy',
+      node,
+      template_vmid: template.vmid,
+      ha: { state: 'started' },
+    };
+    const diffs = documentToDiffs(
+      intentDocumentSchema.parse({ version: 1, cluster: 'lab', guests: [guest] }),
+    );
+    const run = await service.request('mira', 'POST', '/intent/apply?cluster=lab', {
+      run_uuid: randomUUID(),
+      diffs,
+    });
+    assert.equal(run.body.overall, 'succeeded', run.text);
+    const { code, stdout, stderr } = await runCommand(['history', '--url', service.urls[0] ?? ''], {
+      PROXBOX_API_KEY: people.tom,
+    });
+    assert.match(stdout, /mira.*7100.*Create/);
+    assert.match(stdout, /mira.*7100.*Add to HA: state set to started/);
+    assert.match(stdout, /lab\.allow_writes false → true/);
+    assert.match(stdout, /cores . → 3 +Saved as pending/);
+    assert.match(stderr, /records begin/);
+    assert.equal(code, 5);
   });
 
   it('rejects invalid filters and unknown clusters', async () => {

@@ -91,7 +91,7 @@ export const historyCommand = defineCommand<Options>(
     if (isTruncated) printNotes(messages.historyTruncated());
     printNotes(...notes('users'));
     const { clusters } = await server.call(queryRoutes.summary, { query: { cluster } });
-    return reportGaps(clusters, ...notes('tasks'));
+    return reportGaps(clusters, ...notes('tasks'), ...notes('period'));
   },
 );
 

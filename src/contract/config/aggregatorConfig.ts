@@ -188,7 +188,9 @@ export const historyConfigSchema = z.strictObject({
     .min(100)
     .max(10_000_000)
     .default(200_000)
-    .describe('Beyond this number, the oldest events are removed regardless of their age.'),
+    .describe(
+      'Beyond this number, the oldest events are removed regardless of their age. Changed guest settings are counted separately.',
+    ),
   runRetentionDays: z
     .number()
     .int()
@@ -196,7 +198,7 @@ export const historyConfigSchema = z.strictObject({
     .max(3_650)
     .optional()
     .describe(
-      'Days to keep finished runs, after which their IDs can be used again. Their journal entries stay. `init` sets 365. Default: forever.',
+      'Days to keep finished runs, after which their IDs can be used again. Their journal entries stay. Changed guest settings are kept as long. `init` sets 365. Default: forever.',
     ),
   readAlways: z
     .boolean()

@@ -18,6 +18,9 @@ import {
 export const historyKinds = [...fleetEventKinds, 'config', 'action'] as const;
 export type HistoryKind = (typeof historyKinds)[number];
 
+/** Starts the `subject` of a `config` entry about pending changes that have taken effect. */
+export const activationPrefix = 'activated:';
+
 /** A changed setting, without secrets. */
 export const settingChangeSchema = z.object({
   key: z.string().describe('The configuration key.'),
@@ -27,8 +30,27 @@ export const settingChangeSchema = z.object({
     .optional()
     .describe('The old value. It is `null` if the setting was unset, and absent if it is unknown.'),
   after: lenientText.describe('The new value; `null` if the setting was removed.'),
+  isPending: z
+    .boolean()
+    .optional()
+    .describe('Set if Proxmox saved the change for the next start of the guest.'),
 });
 export type SettingChange = z.infer<typeof settingChangeSchema>;
+
+/** Replaces a value that the history does not keep. */
+export const hiddenValue = '[redacted]';
+
+/** Whether a setting holds arbitrary text, in which secrets cannot be recognized reliably. */
+export function isFreeTextKey(key: string): boolean {
+  return key === 'description' || key === 'args' || key === 'comment';
+}
+
+/** Hides the values of a change to notes or `args`. */
+export function withoutFreeText(change: SettingChange): SettingChange {
+  if (!isFreeTextKey(change.key)) return change;
+  const { before, after } = change;
+  return { ...change, ...(before && { before: hiddenValue }), after: after && hiddenValue };
+}
 
 /** One entry of the history. The optional fields are absent where they do not apply. */
 export const historyEntrySchema = fleetEventSchema.extend({
@@ -36,9 +58,11 @@ export const historyEntrySchema = fleetEventSchema.extend({
   user: lenientText.describe('The Proxmox user or token; `null` if none was recorded.'),
   actor: z.string().optional().describe('The person or key that acted through the aggregator.'),
   settings: lenientRows(settingChangeSchema).optional(),
-  result: openEnum([...auditResults, 'requested'])
+  result: openEnum([...auditResults, 'requested', 'pending'])
     .optional()
-    .describe('The result of a change. `requested`: Proxmox logged it, but its effect was not observed.'),
+    .describe(
+      'The result of a change. `requested`: Proxmox logged it, but its effect was not observed. `pending`: some of it was saved for the next start.',
+    ),
   message: z.string().optional().describe('The result of an action, as a sentence.'),
   runUuid: z.string().optional().describe('The run to which an action belongs.'),
 });
@@ -95,10 +119,12 @@ export const historyExportQuerySchema = z.strictObject({ ...filters, format: z.e
 export const historySchema = fleetEventsSchema.extend({
   events: lenientRows(historyEntrySchema),
   gaps: lenientRows(
-    z.object({ cluster: z.string(), reason: openEnum(['tasks', 'users']), message: z.string() }),
+    z.object({ cluster: z.string(), reason: openEnum(['tasks', 'users', 'period']), message: z.string() }),
   )
     .optional()
-    .describe('What the list may lack: tasks and recent changes, or the users who changed settings.'),
+    .describe(
+      'What the list may lack: tasks and recent changes, the users who changed settings, or a period without records.',
+    ),
 });
 export type History = z.infer<typeof historySchema>;
 export type HistoryGap = NonNullable<History['gaps']>[number];

@@ -1,5 +1,6 @@
 import { capitalize, plainText } from '../../base/text.ts';
 import type { HistoryEntry, SettingChange } from '../../contract/model/history.ts';
+import { activationPrefix, isFreeTextKey } from '../../contract/model/history.ts';
 import { operationNames } from '../../contract/operate/operationNames.ts';
 import type { StateView } from '../../contract/stateView.ts';
 import { stateView } from '../../domain/states/states.ts';
@@ -24,30 +25,59 @@ export function isChange({ kind }: Pick<HistoryEntry, 'kind'>): boolean {
 export function whoText(entry: HistoryEntry): string {
   const [actor, user] = [entry.actor, entry.user].map((name) => (name == null ? null : plainText(name, 90)));
   if (actor != null && user != null) return commonMessages.actorVia({ actor, user });
-  return actor ?? user ?? (isChange(entry) ? messages.userUnknown() : '');
+  return (
+    actor ??
+    user ??
+    (isChange(entry) && !entry.subject.startsWith(activationPrefix) ? messages.userUnknown() : '')
+  );
 }
 
 /** Returns what was changed: "memory 4 GiB → 8 GiB", "Snapshot". */
 export function describeChange({ kind, detail, settings }: HistoryEntry): string {
-  if (settings !== undefined) return settings.map(describeSetting).join(', ');
+  if (settings !== undefined) {
+    const isPartlyPending = settings.some(({ isPending }) => !isPending);
+    const values = settings
+      .map((change) =>
+        isPartlyPending && change.isPending
+          ? messages.pendingSetting({ change: describeSetting(change) })
+          : describeSetting(change),
+      )
+      .join(', ');
+    return detail?.startsWith('operate_') || detail === 'settings_change'
+      ? messages.actionWithValues({ action: actionLabel(detail), values })
+      : values;
+  }
   if (kind === 'task') return detail === null ? messages.task() : taskName(detail);
   return detail === null ? activityMessages.unknownAction() : actionLabel(detail);
 }
 
 /** Returns the result of a change. */
-export function changeResult({ kind, detail, to, atMs, endMs, result = 'unknown' }: HistoryEntry): StateView {
+export function changeResult({
+  subject,
+  kind,
+  detail,
+  to,
+  atMs,
+  endMs,
+  result = 'unknown',
+}: HistoryEntry): StateView {
   if (kind === 'task') {
     const times = { startSeconds: atMs / 1000, endSeconds: endMs === null ? null : endMs / 1000 };
     return { ...taskState({ type: detail ?? '', status: to, ...times }), sinceMs: null };
   }
   if (result === 'requested')
     return stateView(messages.unconfirmed, 'unknown', 'question', messages.unconfirmedExplanation());
+  if (result === 'pending')
+    return stateView(messages.pending, 'notice', 'clock', messages.pendingExplanation());
+  if (subject.startsWith(activationPrefix))
+    return stateView(messages.activated, 'neutral', 'pass', messages.activatedExplanation());
   if (kind === 'config' && result === 'succeeded')
     return stateView(messages.applied, 'neutral', 'pass', messages.appliedExplanation());
   return journalState({ result, outcome: null });
 }
 
 function describeSetting({ key, before, after }: SettingChange): string {
+  if (isFreeTextKey(key) && after !== null) return messages.textChanged({ key });
   if (before !== undefined) return settingText({ key, before, after });
   const value = withMemoryUnits({ key, before: null, after }).after;
   if (value === null) return changeTextMessages.keyRemoved({ key: plainText(key, 60) });

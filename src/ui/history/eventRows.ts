@@ -215,10 +215,11 @@ function changeCells(
   result: StateView,
   guest: NamedGuest | undefined,
 ): Record<string, Cell> {
-  const isUserUnknown = event.kind === 'config' && event.user === null;
+  const isUserUnknown = event.kind === 'config' && event.user === null && whoText(event) !== '';
   const reason =
     guest?.kind === 'lxc' ? historyPageMessages.containerUserUnknown() : historyPageMessages.vmUserUnknown();
-  const lacksOldValue = event.settings?.some(({ before }) => before === undefined) === true;
+  const lacksOldValue =
+    event.kind === 'config' && event.settings?.some(({ before }) => before === undefined) === true;
   return {
     who: { text: whoText(event), ...(isUserUnknown && { hint: reason }) },
     change: { text: change, ...(lacksOldValue && { hint: historyPageMessages.oldValueUnknown() }) },

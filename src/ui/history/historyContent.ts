@@ -73,10 +73,12 @@ export function historyContent(input: HistoryInput, events: TableSource): PageCo
       ...(input.runs == null ? [] : [section('runs', historyPageMessages.runsTitle(), input.runs)]),
       ...stateSection(input, entries),
       liveTable('events', JSON.stringify(filter), events),
-      ...gapNotes(input, entries, 'users').map((note, index) => ({
-        id: `gap${index}`,
-        ...text([{ muted: note }]),
-      })),
+      ...['period', 'users']
+        .flatMap((reason) => gapNotes(input, entries, reason))
+        .map((note, index) => ({
+          id: `gap${index}`,
+          ...text([{ muted: note }]),
+        })),
       ...(snapshot.hasMore
         ? [
             {

@@ -3,6 +3,7 @@ import { compareNatural } from '../../base/text.ts';
 import type { HistoryKind } from '../../contract/model/history.ts';
 import type { ChoicesBlock } from '../../contract/page.ts';
 import type { ActionMenu } from '../../contract/pageElements.ts';
+import { clusterDisplayName } from '../../domain/fleet/clusterNames.ts';
 import type { ClusterEntry } from '../../domain/fleet/fleetModel.ts';
 import { nameText } from '../../domain/text/labels.ts';
 import { dropdown, pageButton } from '../pages/blocks.ts';
@@ -27,7 +28,7 @@ const rangeLabels: Readonly<Record<HistoryRange, string>> = {
 };
 
 /** The prefix of a node among the options of the Object dropdown. */
-export const nodePrefix = 'node:';
+const nodePrefix = 'node:';
 
 /** Returns the name of a filter's time range. */
 export function rangeLabel(filter: HistoryFilter, nowMs: number): string {
@@ -130,23 +131,37 @@ export function kindMenu({ kinds }: HistoryFilter): ActionMenu {
   };
 }
 
-/** Returns the guests that have events, sorted by VMID. */
+/** With several clusters, only the guests with the latest events are listed. */
+const maxFleetGuests = 30;
+
+/** Returns the guests that have events. With several clusters, a value is `VMID@cluster`, because VMIDs repeat. */
 function guestOptions(
   { model, snapshot }: HistoryInput,
   entries: readonly ClusterEntry[],
 ): { readonly value: string; readonly label: string }[] {
-  const names = new Map<number, string | null>();
-  for (const { event } of snapshot.events)
-    if (event.vmid !== null) names.set(event.vmid, event.name ?? names.get(event.vmid) ?? null);
-  return [...names]
-    .sort(([a], [b]) => a - b)
-    .map(([vmid, name]) => {
-      const [current, namesake] = entries.flatMap(({ id }) => model.guest(model.guestId(id, vmid)) ?? []);
-      // The filter selects the VMID in every cluster, so a shared one has no name.
-      const label =
-        namesake === undefined
-          ? recordedGuestLabel(vmid, name, current)
-          : recordedGuestLabel(vmid, null, undefined);
-      return { value: String(vmid), label };
+  const isFleet = entries.length > 1;
+  const clusters = new Map(entries.map((entry) => [`${entry.connection.id} ${entry.record.key}`, entry]));
+  const guests = new Map<string, { entry: ClusterEntry; vmid: number; name: string | null }>();
+  for (const { connectionId, event } of snapshot.events.toReversed()) {
+    const entry = clusters.get(`${connectionId} ${event.cluster}`);
+    if (entry === undefined || event.vmid === null) continue;
+    const value = isFleet ? `${event.vmid}@${entry.id}` : String(event.vmid);
+    guests.set(value, { entry, vmid: event.vmid, name: guests.get(value)?.name ?? event.name });
+  }
+  return [...guests]
+    .slice(0, isFleet ? maxFleetGuests : undefined)
+    .sort(([, a], [, b]) => compareNatural(a.entry.id, b.entry.id) || a.vmid - b.vmid)
+    .map(([value, { entry, vmid, name }]) => {
+      const guest = recordedGuestLabel(vmid, name, model.guest(model.guestId(entry.id, vmid)));
+      const cluster = clusterDisplayName(model, entry);
+      return { value, label: isFleet ? historyPageMessages.guestInCluster({ guest, cluster }) : guest };
     });
+}
+
+/** Returns the part of the filter that an option of the Object dropdown sets, or `null` if it sets none. */
+export function parseObjectOption(value: string): Partial<HistoryFilter> | null {
+  if (value.startsWith(nodePrefix)) return { node: value.slice(nodePrefix.length) };
+  const [, vmid, cluster] = /^(\d*)(?:@(.+))?$/.exec(value) ?? [];
+  if (vmid === undefined) return null;
+  return { guest: vmid === '' ? null : Number(vmid), ...(cluster !== undefined && { cluster }) };
 }

@@ -1,3 +1,4 @@
+import { deepEqual } from '../../base/deepEqual.ts';
 import { toFleetError } from '../../client/clientError.ts';
 import type { EventsQuery } from '../../client/historyClient.ts';
 import type { FleetError } from '../../contract/model/fleetError.ts';
@@ -188,7 +189,11 @@ export class HistoryFeed {
     const { source, query } = cursor;
     const end = this.#untilMs === null ? {} : { untilMs: source.toServerTime(this.#untilMs) };
     const reply = await source.read({ ...query, limit: pageSize, ...end, ...overrides });
-    this.#gaps.set(cursor, reply.gaps ?? []);
+    // A refresh covers only the last minutes, so it does not repeat the earlier periods without records.
+    const earlier = (this.#gaps.get(cursor) ?? []).filter(
+      (gap) => gap.reason === 'period' && !reply.gaps?.some((other) => deepEqual(other, gap)),
+    );
+    this.#gaps.set(cursor, [...earlier, ...(reply.gaps ?? [])]);
     const { connectionId } = source;
     for (const event of reply.events)
       this.#events.set(`${connectionId} ${event.id}`, { connectionId, event: withLocalTimes(event, source) });

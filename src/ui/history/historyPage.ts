@@ -12,7 +12,7 @@ import { DiffedTable } from '../table/diffedTable.ts';
 import { eventTable, type HistoryInput } from './eventTable.ts';
 import { feedSources } from './feedSources.ts';
 import { historyAlarmBanners, historyContent } from './historyContent.ts';
-import { nodePrefix, peopleOf } from './historyControls.ts';
+import { parseObjectOption, peopleOf } from './historyControls.ts';
 import { HistoryFeed } from './historyFeed.ts';
 import {
   dayOf,
@@ -95,12 +95,11 @@ class HistoryPage extends BasePage implements PageController {
       case 'cluster':
         this.#setFilter({ cluster: value, ...noObject });
         return;
-      case 'guest':
-        if (value.startsWith(nodePrefix))
-          this.#setFilter({ ...noObject, node: value.slice(nodePrefix.length) });
-        else if (/^\d*$/.test(value))
-          this.#setFilter({ ...noObject, guest: value === '' ? null : Number(value) });
+      case 'guest': {
+        const object = parseObjectOption(value);
+        if (object !== null) this.#setFilter({ ...noObject, ...object });
         return;
+      }
       case 'person':
         this.#setFilter({ person: value.slice(0, 200) || undefined });
         return;

@@ -108,7 +108,16 @@ export const historyPageMessages = defineMessages('historyPage', {
   settingSet: '{key} set to {value}',
   oldValueUnknown: 'The old value is unknown, because the change was made before the guest was first read.',
   applied: 'Applied',
-  appliedExplanation: 'The configuration has the new value. It may take effect only when the guest restarts.',
+  appliedExplanation: 'The configuration has the new value.',
+  pending: 'Saved as pending',
+  pendingExplanation:
+    'Proxmox saved the change for the next start of the guest. Another entry follows when it takes effect.',
+  pendingSetting: '{change} (pending)',
+  activated: 'Took effect',
+  activatedExplanation: 'This change was pending, and is now in effect.',
+  textChanged: '{key} changed',
+  actionWithValues: '{action}: {values}',
+  guestInCluster: '{guest} in {cluster}',
   unconfirmed: 'Not confirmed',
   unconfirmedExplanation:
     'Proxmox logged the request, but the configuration did not show the value afterward. It failed or was changed again.',

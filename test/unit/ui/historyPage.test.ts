@@ -40,6 +40,12 @@ describe('an open timeline page', () => {
   const choose = (name: string, value: string) => page.handle({ kind: 'input', name, value });
   const chosen = () => parsePageKey(page.pageKey) ?? assert.fail();
 
+  it("selects a guest's cluster together with the guest", () => {
+    void choose('guest', '101@cluster:demo.lab');
+    assert.equal(chosen().cluster, 'cluster:demo.lab');
+    assert.equal(chosen().guest, 101);
+  });
+
   it('polls every few seconds while visible, and not while hidden', async () => {
     assert.equal(requestCount, 0);
     page.setVisible?.(true);

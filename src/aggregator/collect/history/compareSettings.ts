@@ -1,5 +1,12 @@
+import { hash } from 'node:crypto';
+import { parseFlag } from '../../../base/propertyString.ts';
 import { redactFreeText } from '../../../base/redactFreeText.ts';
-import type { SettingChange } from '../../../contract/model/history.ts';
+import {
+  hiddenValue,
+  isFreeTextKey,
+  type SettingChange,
+  withoutFreeText,
+} from '../../../contract/model/history.ts';
 import type { ConfigLogLine, LoggedSetting } from '../../../pve/configLog.ts';
 import { isSecretConfigKey } from '../../../pve/guestDetail.ts';
 import { maskSecretPatterns } from '../../store/audit/secretText.ts';
@@ -32,15 +39,39 @@ export interface SettingsComparison {
   readonly isSettled: boolean;
 }
 
-const hidden = '[redacted]';
+const fingerprintPattern = /^\[text [0-9a-f]{8}\]$/;
 const maxValueLength = 500;
 
 /** Proxmox maintains these settings itself. */
 const internalKeyPattern = /^(?:lock|parent|snap(?:time|state)|vmstate|vmgenid|meta|running.+)$/;
 
-/** Removes the secrets from the value of a setting. Public SSH keys are kept out of the store too. */
+/**
+ * Removes the secrets from the value of a setting. Public SSH keys are kept out of the store too. Of free text, only a
+ * short hash remains, which is enough to notice a change.
+ */
 export function redactSetting(key: string, value: string): string {
-  return isSecretConfigKey(key) ? hidden : maskSecretPatterns(redactFreeText(value)).trimEnd();
+  if (isSecretConfigKey(key)) return hiddenValue;
+  return toComparable(key, maskSecretPatterns(redactFreeText(value)).trimEnd());
+}
+
+/** Replaces redacted free text with its hash. Version 0.5.0 stored the text itself. */
+export function toComparable(key: string, value: string): string {
+  return isFreeTextKey(key) && !fingerprintPattern.test(value)
+    ? `[text ${hash('sha256', value).slice(0, 8)}]`
+    : value;
+}
+
+/** Returns a change as the history stores it. `before` is `undefined` if it is unknown. */
+export function toSettingChange(
+  key: string,
+  before: string | null | undefined,
+  after: string | null,
+): SettingChange {
+  return withoutFreeText({
+    key,
+    ...(before !== undefined && { before: shorten(before) }),
+    after: shorten(after),
+  });
 }
 
 /**
@@ -87,9 +118,9 @@ export function compareSettings(
       const from = current.get(key) ?? null;
       const to = isConfirmed ? (after?.[key] ?? null) : value == null ? null : redactSetting(key, value);
       current.set(key, to);
-      if (isOwn(key, to, line.user) || (before !== null && from === to && to !== hidden)) return [];
+      if (isOwn(key, to, line.user) || (before !== null && from === to && to !== hiddenValue)) return [];
       isApplied &&= isConfirmed;
-      return [{ key, ...(before !== null && { before: shorten(from) }), after: shorten(to) }];
+      return [toSettingChange(key, before === null ? undefined : from, to)];
     });
     return settings.length === 0 ? [] : [{ line, settings, isApplied }];
   });
@@ -99,7 +130,7 @@ export function compareSettings(
     const [from, to] = [before?.[key] ?? null, after?.[key] ?? null];
     return from === to || applied.has(key) || internalKeyPattern.test(key) || isOwn(key, to, null)
       ? []
-      : [{ key, before: shorten(from), after: shorten(to) }];
+      : [toSettingChange(key, from, to)];
   });
   const lastRequests = new Map(requests.map((request) => [request.key, request]));
   const isSettled = [...lastRequests.values()].every((request) => request.isAmbiguous || isVisible(request));
@@ -109,23 +140,34 @@ export function compareSettings(
 /** Whether a stored value is the result of a request. Proxmox sorts options, and adds MAC addresses and volume names. */
 function isRequestedValue(key: string, requested: string | null, stored: string | null): boolean {
   if (requested === null || stored === null) return requested === stored;
-  if (isSecretConfigKey(key)) return true;
+  if (isSecretConfigKey(key) || isFreeTextKey(key)) return true;
   const value = redactSetting(key, requested);
   if (key === 'tags') return sortedTags(value) === sortedTags(stored);
-  if (!/^(?:net|ide|sata|scsi|virtio|efidisk|tpmstate|mp)\d+$|^rootfs$/.test(key)) return value === stored;
-  const options = stored.toLowerCase().split(',');
+  const options = normalizeOptions(stored);
+  if (!/^(?:net|ide|sata|scsi|virtio|efidisk|tpmstate|mp)\d+$|^rootfs$/.test(key))
+    return normalizeOptions(value).sort().join() === options.sort().join();
+  return normalizeOptions(value).every((option) => {
+    const newVolume = /^(?:file=|volume=)?([\w.-]+:)(?:[\d.]+|cloudinit)$/.exec(option)?.[1];
+    if (newVolume !== undefined) return options[0]?.startsWith(newVolume);
+    const bare = option.replace(/^(?:file|volume|model|macaddr)=/, '');
+    return (
+      /^(?:format|import-from|size)=/.test(option) ||
+      options.some((other) => other === option || other === bare || other.split('=').includes(bare))
+    );
+  });
+}
+
+/** Proxmox's web interface sends flags as `on` or `no`, which are stored as `1` and `0`. */
+function normalizeOptions(value: string): string[] {
   return value
     .toLowerCase()
     .split(',')
-    .every((option) => {
-      const newVolume = /^(?:file=|volume=)?([\w.-]+:)(?:[\d.]+|cloudinit)$/.exec(option)?.[1];
-      if (newVolume !== undefined) return options[0]?.startsWith(newVolume);
-      const bare = option.replace(/^(?:file|volume|model|macaddr)=/, '');
-      return (
-        /^(?:format|import-from)=/.test(option) ||
-        options.some((other) => other === option || other === bare || other.split('=').includes(bare))
-      );
-    });
+    .map((option) =>
+      option.replace(/(?<=^|=)\w+$/, (word) => {
+        const flag = parseFlag(word);
+        return flag === null ? word : String(Number(flag));
+      }),
+    );
 }
 
 function sortedTags(text: string): string {

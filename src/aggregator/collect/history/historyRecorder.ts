@@ -40,6 +40,7 @@ export interface HistoryRecorder {
 
 /** In a larger fleet, the settings of a guest are read only from its first change on. */
 const maxGuestsWithBaseline = 5_000;
+const dayMs = 86_400_000;
 const pruneIntervalMs = 3_600_000;
 /** The delay before retrying when no cluster reported its time. */
 const timeRetryMs = 300_000;
@@ -109,7 +110,11 @@ export function recordHistory(options: HistoryRecorderOptions): HistoryRecorder 
   let pruneTimer: Disposable | null = null;
   let pendingPrune: Promise<void> = Promise.resolve();
   let isDisposed = false;
-  const retentionMs = config.retentionDays * 86_400_000;
+  const retentionMs = config.retentionDays * dayMs;
+  const settingsRetentionMs = Math.max(
+    retentionMs,
+    (config.runRetentionDays ?? Number.POSITIVE_INFINITY) * dayMs,
+  );
   /**
    * Prunes by age only if a cluster's clock agrees, because this machine may have started with a wrong clock. No
    * cluster is queried unless some events look old enough.
@@ -119,10 +124,11 @@ export function recordHistory(options: HistoryRecorderOptions): HistoryRecorder 
     const hasExpiredEvents = recorded.some(({ sinceMs }) => sinceMs < clock.now() - retentionMs);
     const timeMs = hasExpiredEvents && !isDisposed ? await options.readClusterTime() : null;
     if (isDisposed) return;
-    const beforeMs = timeMs === null ? 0 : Math.min(timeMs, clock.now()) - retentionMs;
+    const cutoffMs = (ageMs: number): number => Math.max(0, Math.min(timeMs ?? 0, clock.now()) - ageMs);
     pruneTimer = clock.setTimeout(prune, hasExpiredEvents && timeMs === null ? timeRetryMs : pruneIntervalMs);
     pendingPrune = store
-      .prune(beforeMs, config.maxRows)
+      .prune(cutoffMs(retentionMs), config.maxRows)
+      .then(() => store.prune(cutoffMs(settingsRetentionMs), config.maxRows, 'settings'))
       .catch((error) => logger.warn('could not prune the timeline', { error }));
   };
   const prune = (): void => {

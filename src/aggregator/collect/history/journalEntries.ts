@@ -1,9 +1,10 @@
 import { z } from 'zod';
 import { type AuditEntry, auditedChangeSchema } from '../../../contract/intent/audit.ts';
 import { lenientRows, lenientText } from '../../../contract/lenient.ts';
-import { type HistoryEntry, settingChangeSchema } from '../../../contract/model/history.ts';
+import { type HistoryEntry, settingChangeSchema, withoutFreeText } from '../../../contract/model/history.ts';
 import { parseUpid } from '../../../pve/upid.ts';
 import type { AuditJournal } from '../../store/audit/auditJournal.ts';
+import { actionSettings } from './actionSettings.ts';
 import type { OwnChange } from './compareSettings.ts';
 
 /** Converts entries of the audit journal to entries of the history. */
@@ -42,7 +43,8 @@ export function toHistoryEntry(entry: AuditEntry): HistoryEntry | null {
   const details = detailsSchema.parse(entry.details);
   const [, kind, name = ''] = /^(qemu|lxc|guest|node|run)\/(.+)$/.exec(target ?? '') ?? [];
   const isGuest = kind !== 'node' && kind !== 'run' && /^\d+$/.test(name);
-  const upid = upidOf(entry);
+  const { upid, outcome } = auditedChangeSchema.parse(entry.outcome);
+  const settings = [...details.settings, ...actionSettings(entry)].map(withoutFreeText);
   const [onlyUser, ...otherUsers] = new Set(details.proxmox_users);
   const runUuid = kind === 'run' ? name : details.run_uuid;
   const isOlderUpdate = details.settings.length === 0 && action?.startsWith('intent_update_') === true;
@@ -62,12 +64,12 @@ export function toHistoryEntry(entry: AuditEntry): HistoryEntry | null {
         ? action
         : (action?.replace(/^deletion(?=_request_)/, details.action) ?? null),
     user: upid === null ? (otherUsers.length === 0 ? (onlyUser ?? null) : null) : parseUpid(upid).user,
-    result,
+    result: result === 'succeeded' && outcome === 'waits_for_restart' ? 'pending' : result,
     ...(actor !== null && { actor }),
     ...(message !== null && { message }),
     ...(isOlderUpdate && { message: [details.changes.join(', '), message].filter(Boolean).join(': ') }),
     ...(runUuid !== null && { runUuid }),
-    ...(details.settings.length > 0 && { settings: details.settings }),
+    ...(settings.length > 0 && { settings }),
   };
 }
 

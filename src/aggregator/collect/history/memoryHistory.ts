@@ -128,7 +128,9 @@ export function createMemoryHistory(maxRows: number, clock: Pick<Clock, 'now'> =
         }),
       ),
 
-    prune(beforeMs) {
+    // Without a store there are no runs, so changed settings expire with the timeline.
+    prune(beforeMs, _maxRows, part) {
+      if (part === 'settings') return Promise.resolve();
       droppedBeforeMs = Math.max(droppedBeforeMs, beforeMs);
       const retained = rows.findIndex(({ event }) => event.atMs >= beforeMs);
       drop(retained === -1 ? rows.length : retained);

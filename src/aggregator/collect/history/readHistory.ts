@@ -141,11 +141,13 @@ async function readActions({ journal, store }: HistorySources, query: Query): Pr
   const entries = rows.flatMap((row) => {
     const entry = toHistoryEntry(row);
     const task = tasks.get(`${row.cluster} task:${upidOf(row)}`);
-    // The task stands for its action, unless the action adds settings or has a different result.
+    // A clone's task names the template, and the task of a creation or an HA change can be the start that followed it.
     const isRedundant =
       entry !== null &&
       task !== undefined &&
       entry.settings === undefined &&
+      (entry.vmid === null || task.vmid === entry.vmid) &&
+      !/^intent_create_|^operate_add_to_ha$/.test(row.action ?? '') &&
       hasFailed(task) === hasFailed(entry);
     return entry === null || isRedundant ? [] : entry;
   });

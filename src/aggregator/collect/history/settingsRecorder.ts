@@ -4,7 +4,9 @@ import type { Disposable } from '../../../base/lifecycle.ts';
 import type { Logger } from '../../../base/logger.ts';
 import type { FleetRecords } from '../../../contract/model/fleet.ts';
 import type { Guest } from '../../../contract/model/guests/guest.ts';
-import type { HistoryEntry } from '../../../contract/model/history.ts';
+import type { HistoryEntry, SettingChange } from '../../../contract/model/history.ts';
+import { activationPrefix } from '../../../contract/model/history.ts';
+import { pveApi } from '../../../pve/api/pveApi.ts';
 import type { ConfigLogLine } from '../../../pve/configLog.ts';
 import { parseGuestConfig } from '../../../pve/guestConfig.ts';
 import { isJsonObject } from '../../../pve/values.ts';
@@ -16,6 +18,13 @@ import type { GuestLocation } from '../guestConfigs/guestQueue.ts';
 import { compareSettings, redactSetting, type SettingsComparison } from './compareSettings.ts';
 import { ConfigLogReader } from './configLogReader.ts';
 import { readOwnChanges } from './journalEntries.ts';
+import {
+  activeValues,
+  findActivated,
+  fromStoredSettings,
+  type TrackedSettings,
+  toStoredSettings,
+} from './pendingChanges.ts';
 
 /** Adds the changed settings of a cluster's guests to its history. */
 
@@ -44,6 +53,12 @@ const incompleteLocks = ['create', 'clone', 'rollback', 'destroyed'];
 /** Limits for each guest. */
 const maxPendingLines = 200;
 const maxSources = 1_000;
+
+interface ObservedChanges extends SettingsComparison {
+  readonly active?: TrackedSettings['active'];
+  /** The earlier changes that have taken effect. */
+  readonly activated?: SettingChange[];
+}
 
 interface ReadGuest {
   readonly digest: string | null;
@@ -178,8 +193,8 @@ export class SettingsRecorder implements Disposable {
     );
   }
 
-  async #compare(config: unknown, { vmid, kind }: GuestLocation): Promise<ReadGuest | null> {
-    const { key, store, clock } = this.#options;
+  async #compare(config: unknown, { vmid, kind, node }: GuestLocation): Promise<ReadGuest | null> {
+    const { key, store, clock, cache } = this.#options;
     if (!isJsonObject(config) || !('digest' in config)) return null;
     const { values, digest } = parseGuestConfig(config);
     const readAtMs = clock.now();
@@ -198,27 +213,45 @@ export class SettingsRecorder implements Disposable {
     if (baseline !== null && baseline.readAtMs > readAtMs && baseline.readAtMs < readAtMs + clockSkewMs)
       return postponed;
     // `meta` has the creation time of a VM, so it differs if the VMID was reused.
-    const before = baseline !== null && baseline.settings.meta === settings.meta ? baseline.settings : null;
-    const hasChanged = !deepEqual(before, settings);
-    if (hasChanged && before !== null) await this.#readLog();
+    const known =
+      baseline !== null && baseline.settings.meta === settings.meta
+        ? fromStoredSettings(baseline.settings)
+        : null;
+    const before = known?.settings ?? null;
+    // This also holds while a change is pending, because the baseline then has its active value.
+    const mayHaveChanged = !deepEqual(baseline?.settings, settings);
+    if (mayHaveChanged && before !== null) await this.#readLog();
 
     const read = [...(this.#pending.get(vmid)?.keys() ?? [])];
     const sources = baseline?.sources ?? [];
     const lines = read.filter(({ id }) => !sources.includes(id));
-    if (hasChanged || lines.length > 0) {
+    if (mayHaveChanged || lines.length > 0) {
       const sinceMs = Math.min(baseline?.readAtMs ?? readAtMs, ...lines.map(({ atMs }) => atMs));
-      const own = before === null && lines.length === 0 ? [] : await this.#ownChanges(vmid, sinceMs);
+      const isFirstRead = before === null && lines.length === 0;
+      const own = isFirstRead ? [] : await this.#ownChanges(vmid, sinceMs);
       const unused = own.filter(({ id }) => !sources.includes(id));
       const comparison = compareSettings(before, settings, lines, unused);
       if (!comparison.isSettled && this.#hasRecentLines(vmid)) return postponed;
+      const pending = isFirstRead ? null : await pveApi.guestPending.read(cache.get, { node, kind, vmid });
+      if ((pending?.digest ?? digest) !== digest) return postponed;
+      const current = { settings, active: pending === null ? {} : activeValues(pending) };
       const afterMs = (previous?.value.digest == null ? baseline : previous)?.readAtMs ?? null;
       const next = {
         seq: (baseline?.seq ?? 0) + 1,
         readAtMs,
-        settings,
+        settings: toStoredSettings(current),
         sources: [...sources, ...lines.map(({ id }) => id), ...comparison.ownIds].slice(-maxSources),
       };
-      const events = this.#toEvents(vmid, comparison, readAtMs, afterMs);
+      const events = this.#toEvents(
+        vmid,
+        {
+          ...comparison,
+          active: current.active,
+          activated: known === null ? [] : findActivated(known, current),
+        },
+        readAtMs,
+        afterMs,
+      );
       if (!(await store.saveSettings(key, vmid, next, events))) return postponed;
     }
     this.#discard(vmid, read);
@@ -248,7 +281,7 @@ export class SettingsRecorder implements Disposable {
 
   #toEvents(
     vmid: number,
-    { logged, unexplained }: SettingsComparison,
+    { logged, unexplained, active = {}, activated = [] }: ObservedChanges,
     atMs: number,
     afterMs: number | null,
   ): HistoryEntry[] {
@@ -259,17 +292,22 @@ export class SettingsRecorder implements Disposable {
       ...{ atMs, afterMs: null, endMs: null, from: null, fromNode: null, to: null, detail: null, user: null },
       ...fields,
     });
+    const confirmed = (changes: readonly SettingChange[]): Partial<HistoryEntry> => ({
+      settings: changes.map((change) => (change.key in active ? { ...change, isPending: true } : change)),
+      result: changes.some(({ key }) => key in active) ? 'pending' : 'succeeded',
+    });
     return [
       ...logged.map(({ line, settings, isApplied }) =>
         toEvent(`log:${line.id}`, {
-          ...{ atMs: line.atMs, node: line.node, user: line.user, settings },
-          result: isApplied ? 'succeeded' : 'requested',
+          atMs: line.atMs,
+          node: line.node,
+          user: line.user,
+          ...(isApplied ? confirmed(settings) : { settings, result: 'requested' }),
         }),
       ),
-      ...(unexplained.length === 0
-        ? []
-        : [toEvent(`settings:${vmid}:${atMs}`, { afterMs, settings: unexplained, result: 'succeeded' })]),
-    ];
+      toEvent(`settings:${vmid}:${atMs}`, { afterMs, ...confirmed(unexplained) }),
+      toEvent(`${activationPrefix}${vmid}:${atMs}`, { afterMs, ...confirmed(activated) }),
+    ].filter(({ settings }) => settings?.length);
   }
 }
 

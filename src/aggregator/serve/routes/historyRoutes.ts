@@ -14,6 +14,7 @@ import { historyEventMessages } from '../../collect/history/historyEventMessages
 import { HistoryGaps } from '../../collect/history/historyGaps.ts';
 import type { HistoryRecorder } from '../../collect/history/historyRecorder.ts';
 import { type HistorySources, readHistory } from '../../collect/history/readHistory.ts';
+import { findUnrecordedPeriods } from '../../collect/history/unrecordedPeriods.ts';
 import { authorize } from '../../identity/authorize.ts';
 import type { AuditJournal } from '../../store/audit/auditJournal.ts';
 import type { HistoryFilter, HistoryPosition } from '../../store/records/historyStore.ts';
@@ -111,7 +112,7 @@ export function registerHistoryRoutes(registrar: RouteRegistrar, options: Histor
     const keys = selectClusters(request, query.cluster);
     const gaps = await Promise.all(keys.map((key) => catchUp(key, query)));
     await recorder.flush();
-    return gaps.flat();
+    return [...gaps.flat(), ...(await findUnrecordedPeriods(store, keys, query))];
   };
 
   registrar.route(routes.fleetEvents, async ({ query }, request) => {

@@ -86,6 +86,9 @@ export interface HistoryPage {
   readonly next: HistoryPosition | null;
 }
 
+/** The parts that have a retention of their own: the `config` events, and by default all others. */
+export type HistoryPart = 'timeline' | 'settings';
+
 /** Stores timeline events and last known states. */
 export interface HistoryStore {
   readonly backend: 'store' | 'memory';
@@ -115,10 +118,10 @@ export interface HistoryStore {
   ): Promise<boolean>;
   /** Returns events newest first. Events with the same time are in reverse insertion order. */
   page(filter: HistoryFilter, before: HistoryPosition | null, limit: number): Promise<HistoryPage>;
-  /** Returns the start of each cluster's recorded history. `reading` events mark any later gaps. */
-  listRecordedSince(): Promise<{ readonly cluster: string; readonly sinceMs: number }[]>;
-  /** Deletes events before a time, and the oldest events beyond a row limit. */
-  prune(beforeMs: number, maxRows: number): Promise<void>;
+  /** Returns the start of each cluster's recorded timeline or settings. `reading` events mark any later gaps. */
+  listRecordedSince(part?: HistoryPart): Promise<{ readonly cluster: string; readonly sinceMs: number }[]>;
+  /** Deletes the events of one part before a time, and its oldest events beyond a row limit. */
+  prune(beforeMs: number, maxRows: number, part?: HistoryPart): Promise<void>;
 }
 
 /** Whether a change is stored with an event, stored without one, or skipped. */

@@ -1,13 +1,8 @@
-import { setImmediate as yieldToEventLoop } from 'node:timers/promises';
 import type { ExpressionBuilder, Kysely, Transaction } from 'kysely';
 import { z } from 'zod';
 import type { Clock } from '../../../base/clock.ts';
 import { pollingEventName, recordingStartSubject } from '../../../contract/model/fleetEvent.ts';
-import {
-  type HistoryEntry,
-  historyEntrySchema,
-  settingChangeSchema,
-} from '../../../contract/model/history.ts';
+import { type HistoryEntry, historyEntrySchema } from '../../../contract/model/history.ts';
 import type {
   StoreSchema,
   TimelineEventRow,
@@ -25,18 +20,14 @@ import {
   type StateChange,
 } from '../records/historyStore.ts';
 import { taskEvent } from '../records/taskEvents.ts';
+import { parseStoredChanges, pruneHistory, readPruneCutoff } from './historyRetention.ts';
 
 /** Stores the timeline in the database. */
 
 /** The maximum rows per insert. SQLite keeps one prepared statement per row count, and their memory grows with it. */
 const rowsPerStatement = 100;
-/** The maximum rows per delete. SQLite is synchronous, so a large delete would block everything else. */
-const rowsPerDelete = 500;
 /** How often to retry when another aggregator changes a subject concurrently. */
 const maxAttempts = 10;
-
-/** The primary key of the marker row that stores the cutoff time of the last pruning. */
-const prunedMarker = { cluster: '', lane: 'pruned' } as const;
 
 type NewEvent = Omit<TimelineEventsTable, 'id'>;
 
@@ -133,7 +124,7 @@ export function historyRepository(db: Kysely<StoreSchema>, clock: Pick<Clock, 'n
     },
 
     async saveSettings(cluster, vmid, baseline, events) {
-      const beforeMs = events.length === 0 ? 0 : await readPruneCutoff(db);
+      const beforeMs = events.length === 0 ? 0 : await readPruneCutoff(db, 'settings');
       return db.transaction().execute(async (tx) => {
         if (!(await replaceBaseline(tx, cluster, vmid, baseline))) return false;
         const rows = events.filter(({ atMs }) => atMs >= beforeMs).map(toRow);
@@ -173,46 +164,18 @@ export function historyRepository(db: Kysely<StoreSchema>, clock: Pick<Clock, 'n
       };
     },
 
-    async listRecordedSince() {
+    async listRecordedSince(part) {
       const rows = await db
         .selectFrom('timeline_lanes')
         .select(['cluster', 'at_ms'])
         .where('lane', '=', recordingStartSubject)
         .orderBy('cluster')
         .execute();
-      const beforeMs = await readPruneCutoff(db);
+      const beforeMs = await readPruneCutoff(db, part);
       return rows.map(({ cluster, at_ms }) => ({ cluster, sinceMs: Math.max(at_ms, beforeMs) }));
     },
 
-    async prune(beforeMs, maxRows) {
-      const overflow = await db
-        .selectFrom('timeline_events')
-        .select('at_ms')
-        .orderBy('at_ms', 'desc')
-        .orderBy('id', 'desc')
-        .offset(maxRows)
-        .limit(1)
-        .executeTakeFirst();
-      // Events with the same timestamp are deleted together, so that no event is missing after the cutoff.
-      const untilMs = Math.max(beforeMs, (overflow?.at_ms ?? -1) + 1);
-      await savePruneCutoff(db, untilMs);
-      for (;;) {
-        const removed = await db
-          .deleteFrom('timeline_events')
-          .where('id', 'in', (eb) =>
-            eb.selectFrom('timeline_events').select('id').where('at_ms', '<', untilMs).limit(rowsPerDelete),
-          )
-          .executeTakeFirst();
-        if (removed.numDeletedRows === 0n) break;
-        await yieldToEventLoop();
-      }
-      // Also delete the last state of subjects that were removed before the cutoff.
-      await db
-        .deleteFrom('timeline_lanes')
-        .where('state', '=', 'removed')
-        .where('at_ms', '<', untilMs)
-        .execute();
-    },
+    prune: (beforeMs, maxRows, part = 'timeline') => pruneHistory(db, part, beforeMs, maxRows),
   };
 }
 
@@ -360,28 +323,6 @@ function withoutNul(event: NewEvent): NewEvent {
   ) as NewEvent;
 }
 
-async function readPruneCutoff(db: Kysely<StoreSchema>): Promise<number> {
-  const row = await db
-    .selectFrom('timeline_lanes')
-    .select('at_ms')
-    .where((where) => where.and(prunedMarker))
-    .executeTakeFirst();
-  return row?.at_ms ?? 0;
-}
-
-async function savePruneCutoff(db: Kysely<StoreSchema>, untilMs: number): Promise<void> {
-  await db
-    .insertInto('timeline_lanes')
-    .values({ ...prunedMarker, seq: 1, state: 'pruned', node: null, at_ms: untilMs, seen_at_ms: null })
-    .onConflict((conflict) =>
-      conflict
-        .columns(['cluster', 'lane'])
-        .doUpdateSet({ at_ms: untilMs })
-        .where('timeline_lanes.at_ms', '<', untilMs),
-    )
-    .execute();
-}
-
 function conditions(where: ExpressionBuilder<StoreSchema, 'timeline_events'>, filter: HistoryFilter) {
   const { clusters = null, cluster, vmid, vmids, subjects, node, kinds, sinceMs, untilMs } = filter;
   return [
@@ -485,7 +426,7 @@ function toEvent(row: TimelineEventRow): HistoryEntry {
     ...(row.kind === 'config' && {
       to: null,
       detail: null,
-      settings: z.array(settingChangeSchema).parse(JSON.parse(row.detail ?? '[]')),
+      settings: parseStoredChanges(row.detail),
       result: historyEntrySchema.shape.result.parse(row.to_state),
     }),
   };

@@ -94,4 +94,23 @@ describe('changed settings', () => {
     const { logged } = compareSettings(null, { cores: '4' }, linesOf(['a@pve', '-cores 4']), []);
     assert.deepEqual(logged[0]?.settings, [{ key: 'cores', after: '4' }]);
   });
+
+  const disk = 'tank:vm-100-disk-0';
+  for (const [sent, stored, isApplied] of [
+    ['tank:32,iothread=on,ssd=on', `${disk},iothread=1,size=32G,ssd=1`, true],
+    [`${disk},backup=0,discard=on,iothread=on`, `${disk},backup=0,discard=on,iothread=1,size=8G`, true],
+    [`${disk},replicate=no`, `${disk},replicate=0,size=8G`, true],
+    ['local:iso/b.iso,media=cdrom,size=600M', 'local:iso/b.iso,media=cdrom,size=4G', true],
+    [`${disk},replicate=no`, `${disk},replicate=1`, false],
+  ] as const)
+    it(`${isApplied ? 'match' : 'do not match'} the web interface's ${sent} with ${stored}`, () => {
+      const { logged, unexplained } = compareSettings(
+        {},
+        { scsi1: stored },
+        linesOf(['a@pve', `-scsi1 ${sent}`]),
+        [],
+      );
+      assert.equal(logged[0]?.isApplied, isApplied);
+      assert.equal(unexplained.length, isApplied ? 0 : 1);
+    });
 });

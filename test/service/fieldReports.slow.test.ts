@@ -8,13 +8,16 @@ import { systemClock } from '../../src/base/clock.ts';
 import { nullLogger } from '../../src/base/logger.ts';
 import { backupServerAlarmMessages } from '../../src/domain/alarms/rules/backupServerAlarmMessages.ts';
 import { attentionMessages } from '../../src/domain/attention/attentionMessages.ts';
+import { slownessMessages } from '../../src/domain/states/slownessMessages.ts';
+import { callTool, connectMcp } from '../support/mcpClient.ts';
 import { itWith, referenceData } from '../support/referenceData.ts';
+import { runCommand } from '../support/runCommand.ts';
 import { configFor, eventually, request, serviceKey } from './harness.ts';
 
 const folder = referenceData('findings/0.5.0/field/');
 const it = itWith(folder);
 
-describe('the capacity of sites from public reports', () => {
+describe('sites from public reports', () => {
   let site: ChildProcess | undefined;
   let opened: OpenedAggregator | undefined;
   afterEach(async () => {
@@ -47,10 +50,27 @@ describe('the capacity of sites from public reports', () => {
     ['offsite-fills.json', 'attention', attentionMessages.storageFull({ storage: offsite, days: 9 })],
     ['s3-cache-full.json', 'alarms', backupServerAlarmMessages.cacheFullNextStep()],
   ] as const)
-    it(`is reported for ${file}`, async () => {
+    it(`have their capacity reported for ${file}`, async () => {
       const url = await open(file);
       const read = async () =>
         JSON.stringify((await request(`${url}/fleet/${route}`, { key: serviceKey })).body);
       await eventually(read, (body) => body.includes(text));
+    });
+
+  for (const [file, text] of [
+    ['slow-during-restore.json', slownessMessages.restore({ guest: 'VM 109', node: 'pve1' })],
+    ['slow-neighbor.json', slownessMessages.thrashingNeighbor({ neighbor: '', rate: '429 MiB' })],
+    ['slow-only-on-paper.json', slownessMessages.ioWaitOfIdleThreads({ percent: '96%' })],
+  ] as const)
+    it(`get the same cause from proxbox show and MCP for ${file}`, async () => {
+      const url = await open(file);
+      const client = await connectMcp(url, serviceKey);
+      const reply = await callTool(client, 'explain_performance', { cluster: 'site', vmid: 100 }).finally(
+        () => client.close(),
+      );
+      const { summary } = JSON.parse(reply).result.performance;
+      assert.ok(summary.includes(text), summary);
+      const { stdout } = await runCommand(['show', '100', '--url', url], { PROXBOX_API_KEY: serviceKey });
+      assert.ok(stdout.includes(summary), stdout);
     });
 });

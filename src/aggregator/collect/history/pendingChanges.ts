@@ -1,0 +1,50 @@
+import type { SettingChange } from '../../../contract/model/history.ts';
+import { type PendingConfig, pendingKeys } from '../../../pve/guestPending.ts';
+import { redactSetting, toComparable, toSettingChange } from './compareSettings.ts';
+
+/** Tracks the changes that wait for a guest's next start. */
+
+type Settings = Readonly<Record<string, string>>;
+
+/** The redacted settings of a guest. */
+export interface TrackedSettings {
+  /** Includes the pending changes. */
+  readonly settings: Settings;
+  /** The value in effect of each setting that has a pending change. It is empty if the setting is unset. */
+  readonly active: Settings;
+}
+
+/** No key of Proxmox contains a colon. */
+const activePrefix = 'active:';
+
+/** Returns {@link TrackedSettings.active} for a guest. */
+export function activeValues(config: PendingConfig): Settings {
+  return Object.fromEntries(
+    pendingKeys(config).map((key) => [key, config.live[key] ? redactSetting(key, config.live[key]) : '']),
+  );
+}
+
+/** Returns the changes that were pending and are now in effect. */
+export function findActivated(before: TrackedSettings, after: TrackedSettings): SettingChange[] {
+  return Object.entries(before.active)
+    .filter(([key]) => !(key in after.active) && before.settings[key] === after.settings[key])
+    .map(([key, value]) => toSettingChange(key, value || null, after.settings[key] ?? null));
+}
+
+/** Converts settings to the flat record of a stored baseline. */
+export function toStoredSettings({ settings, active }: TrackedSettings): Settings {
+  return {
+    ...settings,
+    ...Object.fromEntries(Object.entries(active).map(([key, value]) => [activePrefix + key, value])),
+  };
+}
+
+/** The inverse of {@link toStoredSettings}. */
+export function fromStoredSettings(stored: Settings): TrackedSettings {
+  const settings: Record<string, string> = {};
+  const active: Record<string, string> = {};
+  for (const [key, value] of Object.entries(stored))
+    if (key.startsWith(activePrefix)) active[key.slice(activePrefix.length)] = value;
+    else settings[key] = toComparable(key, value);
+  return { settings, active };
+}
