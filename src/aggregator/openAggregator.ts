@@ -1,6 +1,7 @@
 import type { Clock } from '../base/clock.ts';
 import type { Logger } from '../base/logger.ts';
 import type { HistoryConfig } from '../contract/config/aggregatorConfig.ts';
+import type { GuestConditions } from '../domain/states/guestConditions.ts';
 import type { AlarmEngine } from './alarms/engine/alarmEngine.ts';
 import { createMemoryAlarmStore } from './alarms/engine/memoryAlarmStore.ts';
 import { startAlarmService } from './alarms/engine/startAlarmService.ts';
@@ -23,6 +24,7 @@ import { readWorkInProgress } from './changes/rolling/workInProgress.ts';
 import { startRunRetention } from './changes/runs/runRetention.ts';
 import { storedEvidenceOf } from './collect/backups/storedEvidence.ts';
 import { readLostVmids } from './collect/details/lostVmids.ts';
+import { readStorageConditions } from './collect/details/storageConditions.ts';
 import { createFleetCollector, type MutableFleetCollector } from './collect/fleetCollector.ts';
 import {
   type HistoryRecorder,
@@ -136,6 +138,7 @@ export async function openAggregator(input: OpenAggregatorOptions): Promise<Open
     (key) => ({
       readWorkInProgress: async () => store && readWorkInProgress(store, key),
       storedEvidence: storedEvidence(key),
+      readStorageConditions: (): Promise<GuestConditions> => readStorageConditions(collector, key),
       readLostVmids: (): Promise<number[]> => readLostVmids(collector, backups.sources.inventory, key),
     }),
     input.clients,

@@ -13,7 +13,8 @@ const pveKey = z
 export const pveStorageConfig = z
   .object({
     storage: z.string().min(1),
-    type: pveText,
+    /** A row without it is malformed, because the type decides what its other fields mean. */
+    type: z.string().min(1),
     content: pveText,
     nodes: pveText,
     path: pveText,

@@ -1,3 +1,4 @@
+import { healthySites, watchHealthySite } from '../support/alarmLifecycle/healthySites.ts';
 import { measureIdleRequests } from '../support/alarmSimulation/idleRequests.ts';
 import { runRandomFaults } from '../support/alarmSimulation/randomFaults.ts';
 import { runRoutineWork } from '../support/alarmSimulation/routineWork.ts';
@@ -42,9 +43,24 @@ export async function measureAlarmAccuracy(): Promise<Figure[]> {
       goal: 130,
     });
   }
+  const sites: Figure[] = [];
+  for (const [name, options] of Object.entries(healthySites)) {
+    const { notifications, requestsPerMinute } = await watchHealthySite(options, hours * 60);
+    for (const summary of notifications) console.error(`${name}: ${summary}`);
+    sites.push(
+      { name, value: requestsPerMinute, unit: 'requests/min', goal: 130 },
+      {
+        name: `${name}, ${hours} simulated hours: notifications`,
+        value: notifications.length,
+        unit: '',
+        goal: 0,
+      },
+    );
+  }
   const routine = `${healthyFleet.length} healthy clusters, ${hours} simulated hours, ${totals.activities} activities`;
   return [
     ...requests,
+    ...sites,
     { name: `${routine}: notifications`, value: totals.notifications, unit: '', goal: 0 },
     { name: `${routine}: alarms above info`, value: totals.alarms, unit: '' },
     {

@@ -1,3 +1,4 @@
+import assert from 'node:assert/strict';
 import { type ChildProcess, spawn } from 'node:child_process';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
@@ -6,6 +7,7 @@ import { type OpenedAggregator, openAggregator } from '../../src/aggregator/open
 import { loopbackHosts } from '../../src/aggregator/serve/access/sameSite.ts';
 import { systemClock } from '../../src/base/clock.ts';
 import { nullLogger } from '../../src/base/logger.ts';
+import { runOperatorCommandLine } from '../../src/cli/operator/operatorCommands.ts';
 import { backupServerAlarmMessages } from '../../src/domain/alarms/rules/backupServerAlarmMessages.ts';
 import { attentionMessages } from '../../src/domain/attention/attentionMessages.ts';
 import { slownessMessages } from '../../src/domain/states/slownessMessages.ts';
@@ -70,7 +72,11 @@ describe('sites from public reports', () => {
       );
       const { summary } = JSON.parse(reply).result.performance;
       assert.ok(summary.includes(text), summary);
-      const { stdout } = await runCommand(['show', '100', '--url', url], { PROXBOX_API_KEY: serviceKey });
+      const { stdout } = await runCommand(
+        ['show', '100', '--url', url],
+        { PROXBOX_API_KEY: serviceKey },
+        runOperatorCommandLine,
+      );
       assert.ok(stdout.includes(summary), stdout);
     });
 });

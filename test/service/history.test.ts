@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { randomUUID } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { runOperatorCommandLine } from '../../src/cli/operator/operatorCommands.ts';
 import { documentToDiffs, intentDocumentSchema } from '../../src/contract/intent/intentDocument.ts';
 import { type History, type HistoryEntry, historySchema } from '../../src/contract/model/history.ts';
 import { parseResponse } from '../support/parseResponse.ts';
@@ -158,9 +159,18 @@ describe('GET /fleet/history', () => {
       diffs,
     });
     assert.equal(run.body.overall, 'succeeded', run.text);
-    const { code, stdout, stderr } = await runCommand(['history', '--url', service.urls[0] ?? ''], {
-      PROXBOX_API_KEY: people.tom,
+    const update = await service.request('mira', 'POST', '/intent/apply?cluster=lab', {
+      run_uuid: randomUUID(),
+      diffs: [{ op: 'update', kind: 'qemu', payload: { vmid: 7100, cores: 3, allow_pending: true } }],
     });
+    assert.equal(update.body.overall, 'succeeded', update.text);
+    const { code, stdout, stderr } = await runCommand(
+      ['history', '--url', service.urls[0] ?? ''],
+      {
+        PROXBOX_API_KEY: people.tom,
+      },
+      runOperatorCommandLine,
+    );
     assert.match(stdout, /mira.*7100.*Create/);
     assert.match(stdout, /mira.*7100.*Add to HA: state set to started/);
     assert.match(stdout, /lab\.allow_writes false → true/);

@@ -51,8 +51,15 @@ describe('the MCP tools', function () {
   /** Returns each tool with its required inputs. */
   async function callsFor(cluster: string) {
     const node = `${cluster}-n01`;
-    const sid = service.opened.collector.records(cluster)?.resources[0]?.sid;
-    const values: Record<string, unknown> = { cluster, node, nodes: [node], sid, upid: upids.get(cluster) };
+    const { sid, vmid } = service.opened.collector.records(cluster)?.resources[0] ?? {};
+    const values: Record<string, unknown> = {
+      cluster,
+      node,
+      nodes: [node],
+      sid,
+      vmid,
+      upid: upids.get(cluster),
+    };
     const { tools } = await root.listTools();
     assert.deepEqual(
       tools.map(({ name }) => name),

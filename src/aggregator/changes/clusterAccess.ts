@@ -1,4 +1,5 @@
 import type { Quorum } from '../../contract/model/cluster.ts';
+import type { GuestConditions } from '../../domain/states/guestConditions.ts';
 import type { ActiveMigration } from '../../ha/prediction/checkOutage.ts';
 import type { PveDeleteClient, PveParams } from '../../pve/pveClient.ts';
 import type { StoredEvidence } from '../collect/backups/storedEvidence.ts';
@@ -28,6 +29,8 @@ export interface ClusterApi {
   readWorkInProgress?(): Promise<WorkInProgress | null>;
   /** Returns the storage of each VMID that has backups, as far as that is known within a few seconds. */
   readBackedUpVmids?(locations: BackupLocations): Promise<ReadonlyMap<number, string>>;
+  /** Returns the storage problems that alarms report, and that Proxmox's storage status does not show. */
+  readStorageConditions?(): Promise<GuestConditions>;
   /** Returns the last known VMIDs of the other clusters that are unreachable. Their guests may be restored here. */
   readLostVmids?(): Promise<readonly number[]>;
   /** `null` without a store. */

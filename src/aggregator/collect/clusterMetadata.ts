@@ -108,6 +108,9 @@ export class ClusterMetadata {
           byNode: fingerprintsByNode(nodes),
           earliestExpiryMs: first?.endMs ?? null,
           earliestExpiryNode: first?.node ?? null,
+          unreadNodes: nodes.flatMap(({ node }) =>
+            expirations.some((row) => row.node === node) ? [] : node,
+          ),
         };
       },
     });

@@ -10,7 +10,7 @@ import { type ClientFactory, createReaders } from './createReaders.ts';
 
 type StoreAccess = (
   key: string,
-) => Pick<ClusterApi, 'readWorkInProgress' | 'storedEvidence' | 'readLostVmids'>;
+) => Pick<ClusterApi, 'readWorkInProgress' | 'storedEvidence' | 'readLostVmids' | 'readStorageConditions'>;
 
 /**
  * The clusters of an aggregator: first the configured ones, then those added at runtime. The arrays are modified in

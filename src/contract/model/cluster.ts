@@ -301,6 +301,11 @@ export const clusterSchema = z.object({
   certificateNode: lenientText.describe(
     "The node with that certificate. Servers without this field report the responding node's certificate.",
   ),
+  unreadCertificates: z
+    .array(z.string())
+    .optional()
+    .catch(undefined)
+    .describe('The nodes whose certificate could not be read, if any.'),
   configProgress: z
     .object({
       loaded: z.number().describe('The number read so far.'),

@@ -16,7 +16,9 @@ export interface GuestConditions {
   readonly blockedStorages: readonly string[];
   readonly unresponsiveStorages: readonly string[];
   /** The local storages whose pool has stopped working. */
-  readonly failedStorages: readonly Pick<ClusterStorage, 'name' | 'node'>[];
+  readonly failedStorages: readonly Pick<ClusterStorage, 'name' | 'node' | 'zfsPool'>[];
+  /** The storages with guest disks that a node cannot reach, although it reaches others. */
+  readonly unavailableStorages: readonly Pick<ClusterStorage, 'name' | 'node'>[];
   /** The online nodes whose guest statuses are old. */
   readonly staleNodes: readonly string[];
 }
@@ -25,6 +27,7 @@ export const normalConditions: GuestConditions = {
   blockedStorages: [],
   unresponsiveStorages: [],
   failedStorages: [],
+  unavailableStorages: [],
   staleNodes: [],
 };
 
@@ -35,6 +38,11 @@ export function guestConditions(
   clusterStorages: readonly ClusterStorage[],
 ): GuestConditions {
   const offline = nodes.filter(isNodeOffline).map(({ name }) => name);
+  const reporting = new Set(
+    nodes.flatMap(({ name, online, storages }) =>
+      online && storages?.some(({ available }) => available) ? name : [],
+    ),
+  );
   const namesOf = (storages: readonly CephStorage[] = []): string[] =>
     storages.filter(({ holdsDisks }) => holdsDisks).map(({ name }) => name);
   return {
@@ -42,7 +50,12 @@ export function guestConditions(
     unresponsiveStorages: ceph?.isUnresponsive === true ? namesOf(internalCephStorages(ceph)) : [],
     failedStorages: clusterStorages
       .filter((storage) => hasFailedPool(storage) && mayHoldDisks(storage))
-      .map(({ name, node }) => ({ name, node })),
+      .map(({ name, node, zfsPool }) => ({ name, node, zfsPool })),
+    unavailableStorages: clusterStorages
+      .filter(mayHoldDisks)
+      .flatMap(({ name, unresponsiveNodes }) =>
+        unresponsiveNodes.filter((node) => reporting.has(node)).map((node) => ({ name, node })),
+      ),
     staleNodes: nodes
       .filter(isNotReporting)
       .map(({ name }) => name)
@@ -55,14 +68,40 @@ export function hasHungStorage({
   blockedStorages,
   unresponsiveStorages,
   failedStorages,
+  unavailableStorages,
 }: GuestConditions): boolean {
-  return blockedStorages.length + unresponsiveStorages.length + failedStorages.length > 0;
+  return (
+    blockedStorages.length +
+      unresponsiveStorages.length +
+      failedStorages.length +
+      unavailableStorages.length >
+    0
+  );
 }
 
 /** Returns the state that a guest has while it runs, or `null` if its storages serve I/O. */
 export function frozenState(guest: Guest | undefined, conditions: GuestConditions): StateView | null {
   if (guest === undefined || !hasHungStorage(conditions)) return null;
-  return failedPoolState(guest, conditions) ?? cephOutageState(guest, conditions);
+  return (
+    failedPoolState(guest, conditions) ??
+    cephOutageState(guest, conditions) ??
+    unavailableStorageState(guest, conditions)
+  );
+}
+
+function unavailableStorageState(guest: Guest, { unavailableStorages }: GuestConditions): StateView | null {
+  const used = diskStorages(guest).filter((storage) =>
+    unavailableStorages.some(({ name, node }) => name === storage && node === guest.node),
+  );
+  if (used.length === 0) return null;
+  const explanation = messages.storageUnavailableExplanation({ storages: formatNames(used) });
+  return stateView(
+    messages.mayBeFrozen,
+    'warn',
+    'warning',
+    explanation,
+    messages.storageUnavailableNextStep(),
+  );
 }
 
 function failedPoolState(guest: Guest, { failedStorages }: GuestConditions): StateView | null {

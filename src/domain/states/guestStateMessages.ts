@@ -11,6 +11,8 @@ export const guestStateMessages = defineMessages('guestState', {
   poolUseUnknownExplanation:
     "A pool on the guest's node is not working, and it is not known whether the guest has disks on it.",
   poolFailedNextStep: 'Repair the pool before you restart the guest.',
+  storageUnavailableExplanation: 'The guest has disks on {storages}, which its node cannot reach.',
+  storageUnavailableNextStep: 'Check the storage before you restart the guest.',
   mayBeFrozen: 'May be frozen',
   disksUnknownExplanation: 'Ceph has an outage, and it is not known whether this guest has disks on it.',
   cephUnresponsiveExplanation: 'Ceph is not responding, and this guest has disks on it.',

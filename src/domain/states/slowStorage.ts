@@ -41,18 +41,18 @@ export function areStorageWaitsVisible({ guest, ioPressure }: SlownessEvidence):
 /** Reports a storage of the guest that serves no I/O. */
 export function findStoppedStorage(evidence: SlownessEvidence): Finding | null {
   const { node, conditions } = evidence;
-  const stopped = [
-    ...conditions.blockedStorages,
-    ...conditions.failedStorages.flatMap((storage) => (storage.node === node.name ? storage.name : [])),
-    ...(node.storages ?? []).flatMap(({ name, available }) => (available === false ? name : [])),
-  ];
+  const onNode = (storages: typeof conditions.unavailableStorages): string[] =>
+    storages.flatMap((storage) => (storage.node === node.name ? storage.name : []));
+  const stopped = [...conditions.blockedStorages, ...onNode(conditions.failedStorages)];
   const storage = stopped.find((name) => usesStorage(evidence, name));
   if (storage !== undefined)
     return { message: messages.storageStopped.message({ storage: plainText(storage, 63) }), tone: 'fail' };
   // A storage without a name stands for those that the token cannot see.
-  const isSuspected = [...stopped, ...conditions.unresponsiveStorages].some(
-    (name) => name === '' || evidence.config === null || usesStorage(evidence, name),
-  );
+  const isSuspected = [
+    ...stopped,
+    ...conditions.unresponsiveStorages,
+    ...onNode(conditions.unavailableStorages),
+  ].some((name) => name === '' || evidence.config === null || usesStorage(evidence, name));
   return isSuspected ? { message: messages.storageMayBeStopped.message() } : null;
 }
 

@@ -43,6 +43,10 @@ function checkStorage(storage: GuestStorage, query: PlacementQuery): PlacementFi
   if (targetStorage === undefined) return [missingStorageFinding(storage, query)];
   if (targetStorage.available === false)
     return [finding('blocker', 'storageState', messages.storageUnavailable(params))];
+  if (targetStorage.cephOutage === 'blocked')
+    return [finding('blocker', 'storageState', messages.cephBlocked({ storage: storage.name }))];
+  if (targetStorage.cephOutage === 'unresponsive')
+    return [finding('unknown', 'storageState', messages.cephUnresponsive({ storage: storage.name }))];
   const content = guest.kind === 'lxc' ? 'rootdir' : 'images';
   if (
     mode !== 'recover' &&

@@ -18,6 +18,8 @@ export const localResourceMessages = defineMessages('haLocalResource', {
   fileStorageAbsent: 'It uses a file on storage {storage}, which does not exist on {node}.',
   volumeStorageAbsent: 'It uses a volume on storage {storage}, which does not exist on {node}.',
   storageUnavailable: 'Storage {storage} is unavailable on {node}.',
+  cephBlocked: 'Ceph is not serving I/O for storage {storage}. Repair Ceph first.',
+  cephUnresponsive: 'Ceph is not responding, so I/O on storage {storage} may hang.',
   storageStateMissing:
     '{node} did not report the status of storage {storage}, so the storage may be unreachable from that node.',
   contentTypeNotAllowed: 'Storage {storage} on {node} does not allow this content type.',

@@ -29,11 +29,15 @@ export interface PlacedGuest {
   readonly running?: Readonly<Record<'machineVersion' | 'qemuVersion', string | undefined>> | null;
 }
 
+/** Why a Ceph storage serves no I/O, or probably none. */
+export type CephOutage = 'blocked' | 'unresponsive';
+
 /** A storage of a node. An omitted property is not checked. */
 export interface PlacementStorage extends NodeStorage {
   readonly freeBytes?: number | null;
   /** Whether its ZFS pool or thin pool has stopped working. */
   readonly hasPoolFailed?: boolean;
+  readonly cephOutage?: CephOutage | null;
   /** Whether ZFS thin provisioning is enabled. */
   readonly isSparse?: boolean;
   readonly content?: readonly string[];

@@ -1,4 +1,5 @@
 import { AssertionError } from 'node:assert';
+import { findContradictions } from './contradictions.ts';
 import { type Check, lessInformationChecks, restart } from './lessInformation.ts';
 import type { Scenario, Step } from './scenario.ts';
 import { Trial } from './trial.ts';
@@ -35,6 +36,7 @@ class ScenarioRun {
     const { harmless, move, worse, recovery, removal } = this.#scenario;
     const { site, detectionMs } = await this.#stage();
     this.#observationMs += detectionMs;
+    await this.#check(['the fault', (trial) => this.#compareAnswers('the fault', trial)]);
     for (const check of lessInformationChecks(this.#scenario, site, `${seed} ${this.#kind}`))
       await this.#check(check);
     await this.#check(['a restart', (trial) => restart(trial).then(() => trial.expectRaised())]);
@@ -46,7 +48,9 @@ class ScenarioRun {
     await this.#attempt('the harmless case', () => this.#stage(harmless));
     if (typeof worse !== 'string') {
       for (const [title, step] of Object.entries(worse))
-        await this.#checkStep(title, step, (trial) => trial.expectNoAllClear(this.#observationMs));
+        await this.#checkStep(title, step, (trial) =>
+          trial.expectNoAllClear(this.#observationMs).then(() => this.#compareAnswers(title, trial)),
+        );
       await this.endTrial();
     }
     if (typeof removal !== 'string')
@@ -76,6 +80,10 @@ class ScenarioRun {
     return trial;
   }
 
+  async #compareAnswers(title: string, { site }: Trial): Promise<void> {
+    for (const line of await findContradictions(site)) this.failures.push(`${title}: ${line}`);
+  }
+
   #checkStep(title: string, step: Step, expect: Check[1]): Promise<void> {
     return this.#check([title, (trial) => trial.apply(step).then(() => expect(trial))]);
   }
@@ -87,13 +95,11 @@ class ScenarioRun {
   }
 
   async #attempt(title: string, run: () => Promise<unknown>): Promise<void> {
-    const isKnownFault = this.#scenario.knownFaults?.includes(title) === true;
     try {
       await run();
-      if (isKnownFault) this.failures.push(`${title}: passes, so remove it from knownFaults`);
     } catch (error) {
       if (!(error instanceof AssertionError)) throw error;
-      if (!isKnownFault) this.failures.push(`${title}: ${error.message}`);
+      this.failures.push(`${title}: ${error.message}`);
       await this.endTrial();
     }
   }

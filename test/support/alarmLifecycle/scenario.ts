@@ -37,8 +37,6 @@ export interface Scenario {
   readonly restageAfterMs?: number;
   /** Whether the fault makes the aggregator log errors. */
   readonly logsErrors?: boolean;
-  /** The titles of the checks that the product still fails. The test fails if one of them passes. */
-  readonly knownFaults?: readonly string[];
   /** Default: the aggregator's alarms. */
   readonly probe?: Probe;
 }

@@ -160,17 +160,22 @@ export class Site extends SimulatedCluster {
     await this.waitFor(this.aggregator.collector.refresh(undefined, true));
   }
 
-  /** Calls a route of the aggregator, which must succeed. */
-  async request<Body>(
+  /** Calls a route of the aggregator. */
+  async send(
     method: 'GET' | 'POST' | 'PATCH' | 'DELETE',
     url: string,
     payload?: object,
-  ): Promise<Body> {
+  ): Promise<{ readonly statusCode: number; readonly body: string }> {
     const { app } = this.aggregator;
     await app.ready();
-    const reply = await this.waitFor(
+    return this.waitFor(
       app.inject({ method, url, headers: { [apiKeyHeader]: apiKey }, ...(payload && { payload }) }),
     );
+  }
+
+  /** Calls a route that must succeed. */
+  async request<Body>(...call: Parameters<Site['send']>): Promise<Body> {
+    const reply = await this.send(...call);
     assert.ok(reply.statusCode < 300, reply.body);
     return JSON.parse(reply.body || 'null');
   }

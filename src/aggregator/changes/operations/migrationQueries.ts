@@ -6,6 +6,7 @@ import type {
   GuestRequirements,
   PlacementNode,
   PlacementQuery,
+  PlacementStorage,
 } from '../../../ha/localResources/placementQuery.ts';
 import { parseLocalResources } from '../../../pve/localResources.ts';
 import type { MigrationCheck } from '../../../pve/migrationPreconditions.ts';
@@ -157,33 +158,51 @@ async function readNode(
   const usedStorages = facts.storages.filter(
     (row) => row.node === name && guestRequirements?.storages?.some((used) => used.name === row.storage),
   );
-  const [bridges, cpu, newestMachineVersion, measuredFacts, cacheBytes, inactiveStorages] = await Promise.all(
-    [
-      guestRequirements?.bridges === undefined ? null : probe.bridges(name),
-      guestRequirements?.cpuType === undefined ? null : probe.cpu(name),
-      guest.kind === 'qemu' ? probe.newestMachineVersion(name) : null,
-      probe.factsWithFreeSpace(name, (row) => isTarget && !row.shared && usedStorages.includes(row)),
-      isTarget ? probe.zfsCacheBytes(name) : null,
-      Promise.all(
-        usedStorages.map(async (row) => {
-          const hasPoolFailed = await probe.hasPoolFailed(row);
-          const isInactive =
-            hasPoolFailed ||
-            (isTarget && !row.available && (await probe.isStorageActive(name, row.storage)) === false);
-          return isInactive ? { name: row.storage, available: false, hasPoolFailed } : null;
-        }),
-      ),
-    ],
-  );
+  const [bridges, cpu, newestMachineVersion, measuredFacts, cacheBytes, storageStates] = await Promise.all([
+    guestRequirements?.bridges === undefined ? null : probe.bridges(name),
+    guestRequirements?.cpuType === undefined ? null : probe.cpu(name),
+    guest.kind === 'qemu' ? probe.newestMachineVersion(name) : null,
+    probe.factsWithFreeSpace(name, (row) => isTarget && !row.shared && usedStorages.includes(row)),
+    isTarget ? probe.zfsCacheBytes(name) : null,
+    Promise.all(
+      usedStorages.map(async (row) => {
+        const hasPoolFailed = await probe.hasPoolFailed(row);
+        const isInactive =
+          hasPoolFailed ||
+          (isTarget && !row.available && (await probe.isStorageActive(name, row.storage)) === false);
+        return isInactive
+          ? { name: row.storage, available: false, hasPoolFailed }
+          : { name: row.storage, cephOutage: await probe.cephOutage(row.storage) };
+      }),
+    ),
+  ]);
   const live = toPlacementNode(measuredFacts, name, cacheBytes);
-  const storages = live.storages?.map((storage) => ({
-    ...storage,
-    ...inactiveStorages.find((inactive) => inactive?.name === storage.name),
-  }));
+  const storages = live.storages?.map(
+    (storage): PlacementStorage => ({
+      ...storage,
+      ...storageStates.find((state) => state.name === storage.name),
+    }),
+  );
+  storages?.push(...(await findDisabledStorages(probe, facts, guestRequirements)));
   return withState(
     { ...live, storages: storages ?? null, bridges: null, ...bridges, cpu, newestMachineVersion },
     node,
   );
+}
+
+/** The resource list omits a disabled storage, just as it omits a hidden one. */
+async function findDisabledStorages(
+  probe: ClusterProbe,
+  facts: ClusterFacts,
+  requirements: GuestRequirements | null,
+): Promise<PlacementStorage[]> {
+  const unlisted = (requirements?.storages ?? [])
+    .map(({ name }) => name)
+    .filter((name) => !facts.storages.some(({ storage }) => storage === name));
+  const configs = unlisted.length === 0 ? null : await probe.storageConfigs();
+  return (configs ?? [])
+    .filter(({ name, disable }) => disable && unlisted.includes(name))
+    .map(({ name, type, shared }) => ({ name, type, shared, available: false }));
 }
 
 function withState(node: PlacementNode, { online, maintenance, uptimeSeconds }: NodeFacts): PlacementNode {

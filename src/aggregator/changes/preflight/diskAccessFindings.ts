@@ -29,6 +29,8 @@ export async function storageAccessFinding(
   const row = (await probe.facts()).storages.find(
     (other) => other.node === node && other.storage === storage,
   );
+  if (row !== undefined && (await probe.hasPoolFailed(row)))
+    return blocked('storage_unavailable', preflightMessages.poolFailed(params));
   return row?.available === false && (await probe.isStorageActive(node, storage)) === false
     ? blocked('storage_unavailable', preflightMessages.storageInactive(params), 'node')
     : null;

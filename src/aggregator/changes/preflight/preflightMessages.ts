@@ -29,6 +29,8 @@ export const preflightMessages = defineMessages('preflight', {
   storageDisabled: '{key} is on the storage {storage}, which is disabled. Enable the storage first.',
   storageNotOnNode:
     '{key} is on the storage {storage}, which is not enabled for {node}. Add the node to the storage first.',
+  poolFailed:
+    '{key} is on the storage {storage}, whose pool on {node} is not working. Repair the pool first.',
   storageInactive:
     '{key} is on the storage {storage}, which is not active on {node}. Check the storage first.',
   storageLacksContent:

@@ -1,6 +1,7 @@
 import { type GuestVolume, isOnStorage } from '../../../base/guestDisk.ts';
 import type { PlanFinding } from '../../../contract/intent/plan.ts';
 import { checkCpu } from '../../../ha/localResources/checkCpu.ts';
+import { localResourceMessages } from '../../../ha/localResources/localResourceMessages.ts';
 import { orNull } from '../../../http/orNull.ts';
 import type { GuestAddress } from '../../../pve/api/paths.ts';
 import type { GuestNic } from '../../../pve/guestConfig.ts';
@@ -40,6 +41,7 @@ export async function startFindings(
   ]);
   const findings = [
     ...diskProblems.filter((found) => found !== null),
+    ...(await cephFindings(probe, attached)),
     ...nodeProblems.flat().map((found) => ({ ...found, field: 'node' })),
   ];
   // A hook script runs first, and may enable a storage or create a bridge.
@@ -49,6 +51,18 @@ export async function startFindings(
       ? findings
       : findings.map(({ code, message }) => warning(code, message))),
   ];
+}
+
+async function cephFindings(probe: ClusterProbe, disks: readonly GuestVolume[]): Promise<PlanFinding[]> {
+  const findings: PlanFinding[] = [];
+  for (const storage of new Set(disks.map((disk) => disk.storage))) {
+    const outage = await probe.cephOutage(storage);
+    if (outage === 'blocked')
+      findings.push(blocked('storage_unavailable', localResourceMessages.cephBlocked({ storage })));
+    if (outage === 'unresponsive')
+      findings.push(warning('storage_unavailable', localResourceMessages.cephUnresponsive({ storage })));
+  }
+  return findings;
 }
 
 async function contentFinding(

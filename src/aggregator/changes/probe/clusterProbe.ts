@@ -2,7 +2,8 @@ import { compareNatural } from '../../../base/text.ts';
 import type { NodeCpu } from '../../../contract/model/nodeCapabilities.ts';
 import type { Replica } from '../../../contract/model/storage/replication.ts';
 import { zfsPoolCondition } from '../../../contract/model/storage/zfsPoolCondition.ts';
-import type { PendingOutage } from '../../../ha/localResources/placementQuery.ts';
+import { type GuestConditions, normalConditions } from '../../../domain/states/guestConditions.ts';
+import type { CephOutage, PendingOutage } from '../../../ha/localResources/placementQuery.ts';
 import { HttpFailure } from '../../../http/httpFailure.ts';
 import { orNull } from '../../../http/orNull.ts';
 import { holdsPrivilege } from '../../../pve/api/holdsPrivilege.ts';
@@ -77,8 +78,11 @@ export class ClusterProbe {
         readOptionalList(pveApi.haRules.readAll(this.api)),
         orNull(pveApi.managerStatus.read(this.api)),
       ]);
-      const hasZfs = resources.storages.rows.some(({ type }) => type === 'zfspool' || type === 'zfs');
-      const storages = hasZfs ? await this.storageConfigs() : [];
+      const needsPoolNames = resources.exactStorages.some(
+        ({ plugintype: type, disk }) =>
+          type === 'zfspool' || type === 'zfs' || (type === 'lvmthin' && disk === 0),
+      );
+      const storages = needsPoolNames ? await this.storageConfigs() : [];
       const ha = { resources: haResources, groups: haGroups, rules: haRules };
       return toClusterFacts({ status, resources, storages, ha, managerStatus });
     });
@@ -333,7 +337,7 @@ export class ClusterProbe {
   }
 
   /** Returns whether the ZFS pool or thin pool of a storage is known to have stopped working. */
-  async hasPoolFailed({ node, zfsPool, emptyThinPool }: StorageFacts): Promise<boolean> {
+  async hasPoolFailed({ node, storage, zfsPool, emptyThinPool }: StorageFacts): Promise<boolean> {
     if (emptyThinPool !== undefined) {
       const thin = await this.#memoize(`thin pools ${node}`, () =>
         orNull(pveApi.thinPools.read(this.api, { node })),
@@ -342,11 +346,28 @@ export class ClusterProbe {
         thin?.rows.some((row) => `${row.vg}/${row.lv}` === emptyThinPool && hasThinPoolFailed(row)) === true
       );
     }
-    if (zfsPool === null) return false;
+    // Only the collector knows the pool of a directory, and that a pool has vanished.
+    const known = (await this.#storageConditions()).failedStorages.find(
+      (row) => row.name === storage && row.node === node,
+    );
+    const pool = zfsPool ?? known?.zfsPool;
+    if (pool === undefined) return false;
     const pools = await this.#memoize(`pools ${node}`, () =>
       orNull(pveApi.zfsPools.read(this.api, { node })),
     );
-    return zfsPoolCondition(pools?.rows.find(({ name }) => name === zfsPool)?.health ?? null) === 'failed';
+    const listed = pools?.rows.find(({ name }) => name === pool);
+    return listed === undefined ? known !== undefined : zfsPoolCondition(listed.health) === 'failed';
+  }
+
+  /** Returns the known outage of a Ceph storage, which Proxmox can still list as available. */
+  async cephOutage(storage: string): Promise<CephOutage | null> {
+    const { blockedStorages, unresponsiveStorages } = await this.#storageConditions();
+    if (blockedStorages.includes(storage)) return 'blocked';
+    return unresponsiveStorages.includes(storage) ? 'unresponsive' : null;
+  }
+
+  #storageConditions(): Promise<GuestConditions> {
+    return this.#memoize('conditions', async () => this.api.readStorageConditions?.() ?? normalConditions);
   }
 
   /** Returns whether a node is known to have a VM's volume. */

@@ -10,6 +10,7 @@ import type { PveManagerStatus } from '../../../pve/managerStatus.ts';
 import type { PveRows } from '../../../pve/values.ts';
 import type { ListResult } from '../collector.ts';
 import { clusterRecordMessages } from './clusterRecordMessages.ts';
+import { deviceStateOf } from './quorum.ts';
 
 /** Merges the results of a polling round into the last known Proxmox lists of a cluster. */
 
@@ -222,11 +223,14 @@ function mergeQuorumDevice(
   reported: PveQdevice,
   version: number | null,
 ): Pick<ClusterParts, 'qdevice' | 'qdeviceVersion'> {
+  // Only a reported state ends a disconnection.
+  const lastFailure =
+    deviceStateOf(known.qdevice?.state ?? null) === 'notConnected' ? (known.qdevice?.state ?? null) : null;
   if (reported.present || known.qdevice?.present !== true)
-    return { qdevice: reported, qdeviceVersion: version };
+    return { qdevice: { ...reported, state: reported.state ?? lastFailure }, qdeviceVersion: version };
   if (version === null ? known.status !== null : version !== known.qdeviceVersion)
     return { qdevice: reported, qdeviceVersion: version };
-  return { qdevice: { ...known.qdevice, state: null }, qdeviceVersion: known.qdeviceVersion };
+  return { qdevice: { ...known.qdevice, state: lastFailure }, qdeviceVersion: known.qdeviceVersion };
 }
 
 /** Returns the corosync configuration version from the cluster status. */

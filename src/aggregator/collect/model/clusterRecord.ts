@@ -69,6 +69,9 @@ export function buildCluster(
     replicationError: context.localResources.error ?? null,
     ...(context.localResources.progress && { configProgress: context.localResources.progress }),
     ceph: context.ceph ?? null,
+    ...(context.metadata.certificates?.unreadNodes.length
+      ? { unreadCertificates: [...context.metadata.certificates.unreadNodes] }
+      : {}),
     certificateExpiryMs: context.metadata.certificates?.earliestExpiryMs ?? null,
     certificateNode: context.metadata.certificates?.earliestExpiryNode ?? null,
     ...(previous?.blockedRollingUpdate && { blockedRollingUpdate: previous.blockedRollingUpdate }),

@@ -66,17 +66,18 @@ function computeQuorumState(input: QuorumInput): Quorum['state'] {
   return flags.includes(true) ? 'quorate' : 'unknown';
 }
 
+/** Interprets the `State` that a quorum device reports. */
+export function deviceStateOf(rawState: string | null): Quorum['device']['state'] {
+  if (rawState === null) return 'unknown';
+  return /^connected$/i.test(rawState.trim()) ? 'connected' : 'notConnected';
+}
+
 function buildQuorumDevice(input: QuorumInput): Quorum['device'] {
   const { device } = input;
   if (device === null) return { state: 'unknown', votes: null, algorithm: null, host: null, rawState: null };
   if (!device.present) return { state: 'none', votes: 0, algorithm: null, host: null, rawState: null };
   return {
-    state:
-      device.state === null
-        ? 'unknown'
-        : /^connected$/i.test(device.state.trim())
-          ? 'connected'
-          : 'notConnected',
+    state: deviceStateOf(device.state),
     votes: deviceVotes(device.algorithm, input.members?.length ?? null),
     algorithm: device.algorithm,
     host: device.host,

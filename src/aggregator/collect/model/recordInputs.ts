@@ -27,6 +27,8 @@ export interface KnownMetadata {
     /** The earliest expiration in epoch milliseconds, and the node that it belongs to. */
     readonly earliestExpiryMs: number | null;
     readonly earliestExpiryNode: string | null;
+    /** The nodes whose expiration is unknown. */
+    readonly unreadNodes: readonly string[];
   } | null;
   readonly failedBackups: readonly FailedBackup[] | null;
   readonly backups: BackupStatus | null;

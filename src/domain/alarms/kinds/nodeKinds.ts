@@ -1,5 +1,4 @@
 import {
-  areAllNodesOnline,
   guestInputs,
   haveRejoinedNodesReported,
   nodeInputs,
@@ -162,7 +161,9 @@ export const nodeKinds = {
     outageRole: 'independent',
     inputs: {
       sections: [],
-      isKnown: (context) => context.cluster.certificateExpiryMs !== null && areAllNodesOnline(context),
+      isKnown: ({ cluster, source }, recordId) =>
+        cluster.certificateExpiryMs !== null &&
+        !cluster.unreadCertificates?.includes(source.node(recordId ?? '')?.name ?? ''),
     },
     isRisk: true,
     escalates: true,

@@ -88,8 +88,6 @@ export const attentionScenarios: Readonly<
     removal: stopMonitoring,
   },
   backupLocationUnknown: {
-    // A storage without a type is not compared with the guests.
-    knownFaults: ['storages missingField type'],
     ...aboutBackups,
     prepare: (site) => site.guest(100).config.delete('agent'),
     harmless: rename(100),

@@ -38,6 +38,7 @@ const aboutCeph = {
 export const cephScenarios: ScenariosOf<typeof cephKinds> = {
   cephBlocked: {
     ...aboutCeph,
+    site: { storage: 'ceph-vm', ha: 1 },
     harmless: stopOsds('sim-n03'),
     fault: stopOsds('sim-n02', 'sim-n03'),
     worse: { 'the managers stop': setCeph({ areManagersStopped: true }), ...loseMonitors },

@@ -123,8 +123,6 @@ export const haScenarios: ScenariosOf<typeof haKinds> = {
     removal: stopMonitoring,
   },
   quorumDeviceLost: {
-    // A device without a state is only a warning, even if it was last seen disconnected.
-    knownFaults: ['qdevice missingField State'],
     site: { nodes: 2, release: '8.4' },
     prepare: setQdevice('connected'),
     harmless: reboot(1),

@@ -177,7 +177,8 @@ export const nodeScenarios: ScenariosOf<typeof nodeKinds> = {
     fault: setCertificate(13),
     evidence: ['certificates'],
     worse: { 'it expires': setCertificate(-1), ...aboutThirdNode.worse },
-    recovery: setCertificate(365),
+    // Another node that is offline must not keep it open.
+    recovery: [powerOff(1), wait(minuteMs), setCertificate(365)],
   },
   nodeRestarted: {
     site: { nodes: 1 },

@@ -78,6 +78,8 @@ export const replicationScenarios: ScenariosOf<typeof replicationKinds> = {
   },
   replicationIncomplete: {
     ...aboutJob,
+    site: { ...aboutJob.site, ha: 2 },
+    move: rename(101),
     harmless: [setJob({ lastSync: 0 }), sync()],
     fault: [setJob({ isStalled: true, lastSync: 0 }), skipSettleTime],
   },

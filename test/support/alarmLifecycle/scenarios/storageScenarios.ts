@@ -116,6 +116,7 @@ export const storageScenarios: ScenariosOf<typeof storageKinds> & { readonly sto
     removal: deleteStorage('local-lvm'),
   },
   storageUnavailable: {
+    site: { ha: 1 },
     harmless: [
       configureCluster({ intentionallyOff: { storages: ['pbs'] } }),
       wait(5_000),
@@ -129,6 +130,7 @@ export const storageScenarios: ScenariosOf<typeof storageKinds> & { readonly sto
     removal: deleteStorage('nas'),
   },
   storageDisabled: {
+    site: { ha: 1 },
     harmless: setDisabled('local', true),
     fault: setDisabled('nas', true),
     evidence: ['storages'],
