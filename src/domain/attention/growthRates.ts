@@ -44,8 +44,7 @@ export function monthlyGrowth(lows: DailyLows, hasBackups: boolean): number | nu
 export function recentGrowth(lows: DailyLows, hasBackups: boolean): number {
   const ages = Array.from({ length: week }, (_, age) => age);
   const rate = sustainedRate(ages.map((age) => lossAt(lows, age)));
-  const isCleanup = (age: number): boolean => lossAt(lows, age) < -2 * rate;
-  const cleanups = [...lows.keys()].filter((age) => isCleanup(age) && !isCleanup(age + 1));
+  const cleanups = findCleanups(lows, rate);
   const isNewLow = lowestOf(lows, 0, 1) < lowestOf(lows, Math.min(...cleanups)) - 2 * rate;
   const isCycle = cleanups.length > 1 || (cleanups.length === 1 && hasBackups && !isNewLow);
   if (rate > 0 && !isCycle) return rate;
@@ -55,7 +54,26 @@ export function recentGrowth(lows: DailyLows, hasBackups: boolean): number {
       sustainedRate(ages.map((age) => lossAt(lows, age) - lossAt(lows, age + weeks * week))),
     ),
   );
-  return lossAt(lows, 0, week) >= 3 * excess ? excess : 0;
+  return Math.max(lossAt(lows, 0, week) >= 3 * excess ? excess : 0, growthDespiteCleanup(lows));
+}
+
+/** Returns the age of the first day of each cleanup that freed more than two days of growth. */
+function findCleanups(lows: DailyLows, rate: number): number[] {
+  const isCleanup = (age: number): boolean => lossAt(lows, age) < -2 * rate;
+  return [...lows.keys()].filter((age) => isCleanup(age) && !isCleanup(age + 1));
+}
+
+/** Returns steady growth of which a single cleanup has freed only a part, or zero. Regular pruning frees all of it. */
+function growthDespiteCleanup(lows: DailyLows): number {
+  const ages = [...lows.keys()].filter((age) => Number.isFinite(lossAt(lows, age))).sort((a, b) => a - b);
+  const losses = ages.map((age) => lossAt(lows, age));
+  const rate = median(losses);
+  const [cleanupAge, ...others] = findCleanups(lows, rate);
+  if (rate <= 0 || cleanupAge === undefined || others.length > 0) return 0;
+  const grownBytes = rate * ages.filter((age) => age > cleanupAge).length;
+  const freedBytes = -sum(losses.filter((loss) => loss < 0));
+  if (grownBytes <= 1.5 * freedBytes) return 0;
+  return sustainedRate(losses.slice(0, week).filter((loss) => loss >= -2 * rate));
 }
 
 /** @param losses of the last days, newest first. */

@@ -74,6 +74,19 @@ describe('the forecast of a storage', () => {
     assert.ok((forecast((day) => 650 + 10 * day - (day > 29.5 ? 450 : 0)).daysLeft ?? 0) >= 50);
   });
 
+  it('keeps warning about backups after a cleanup that freed only part of their growth', () => {
+    for (let cleanupDay = 20; cleanupDay < 30; cleanupDay += 1) {
+      const { daysLeft } = forecast((day) => 550 + 15 * day - (day > cleanupDay ? 150 : 0), {
+        hasBackups: true,
+      });
+      assert.ok(daysLeft !== null && daysLeft <= 30, `day ${cleanupDay}: ${daysLeft}`);
+    }
+  });
+
+  it('is stable for backups that are pruned once a month', () => {
+    assert.equal(forecast((day) => 450 + 15 * ((day + 8) % 30), { hasBackups: true }).daysLeft, null);
+  });
+
   it('reports a decline, and no date that is more than a year away', () => {
     assert.equal(forecast((day) => 900 - 10 * day).trend, 'shrinking');
     assert.partialDeepStrictEqual(
