@@ -42,12 +42,27 @@ const maxCount = 1e9;
 export function findDefect({ attributes = [], text }: SmartReport, isHardDisk: boolean): DiskDefect | null {
   const pending = attributes.find(({ name }) => name === 'Current_Pending_Sector');
   const reallocated = attributes.find(({ name }) => name === 'Reallocated_Sector_Ct');
+  const uncorrectable = attributes.find(({ name }) =>
+    /^(?:Uncorrectable_Error_Cnt|Reported_Uncorrect)$/.test(name),
+  );
+  // Proxmox reports no type for a hard disk behind USB, or without a rotation rate.
+  const hasHeads = isHardDisk || attributes.some(({ name }) => name === 'Seek_Error_Rate');
   // An SSD retires thousands of sectors with one block, so its own rating must confirm the count.
-  const isConfirmed = isHardDisk || (reallocated?.value ?? 100) <= 50;
+  const isConfirmed = hasHeads || (reallocated?.value ?? 100) <= 50;
+  const grownDefects = /^Elements in grown defect list: *(\d+)/m.exec(text ?? '')?.[1];
   const mediaErrors = /^Media and Data Integrity Errors:(.*)$/m.exec(text ?? '')?.[1] ?? '';
   const defects: DiskDefect[] = [
     { kind: 'unreadableSectors', count: rawCount(pending) },
     { kind: 'reallocatedSectors', count: isConfirmed ? rawCount(reallocated) : 0 },
+    { kind: 'reallocatedSectors', count: Number(grownDefects) },
+    // Failed reads count only if the SSD has also used up some of its spare blocks.
+    {
+      kind: 'mediaErrors',
+      count:
+        !hasHeads && rawCount(reallocated) > 0 && (reallocated?.value ?? 100) < 100
+          ? rawCount(uncorrectable)
+          : 0,
+    },
     { kind: 'mediaErrors', count: Number(mediaErrors.replace(/\D/g, '')) },
   ];
   return defects.find(({ kind, count }) => count >= minCounts[kind] && count < maxCount) ?? null;

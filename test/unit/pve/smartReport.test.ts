@@ -56,6 +56,26 @@ describe('the defects of a disk', () => {
       assert.equal(findDefect({ type: 'ata', text: null, attributes: [row] }, isHardDisk)?.kind, kind);
     });
 
+  for (const [title, other, rating, kind] of [
+    ['the sectors of a hard disk behind USB', attribute('Seek_Error_Rate', 80, 0), 98, 'reallocatedSectors'],
+    [
+      'failed reads of an SSD that is losing blocks',
+      attribute('Uncorrectable_Error_Cnt', 99, 1500),
+      90,
+      'mediaErrors',
+    ],
+    [
+      'failed reads that the rating does not confirm',
+      attribute('Uncorrectable_Error_Cnt', 99, 1500),
+      100,
+      undefined,
+    ],
+  ] as const)
+    it(`${kind === undefined ? 'exclude' : 'include'} ${title}`, () => {
+      const attributes = [attribute('Reallocated_Sector_Ct', rating, 105), other];
+      assert.equal(findDefect({ type: 'ata', text: null, attributes }, false)?.kind, kind);
+    });
+
   it('include repeated media errors of an NVMe disk', () => {
     const defectOf = (count: string) =>
       findDefect(

@@ -35,8 +35,7 @@ export async function readDisks(
     listTimeoutMs,
   );
   const reports = new Map<string, SmartReport | null>();
-  // SCSI disks report `OK`, and have no further data.
-  const detailed = rows.filter(({ health }) => health === 'PASSED');
+  const detailed = rows.filter(({ health }) => smartStatus(health) === 'passed');
   // Each request occupies one of the node's three privileged workers.
   await forEachBounded(detailed, 2, async ({ devpath: disk }) => {
     reports.set(disk, await orNull(pveApi.smart.read(get, { node, disk }, smartTimeoutMs)));
@@ -90,8 +89,8 @@ function judgeDisk(
   const defectText = defect && collectMessages[defect.kind]({ count: defect.count });
   // A dying disk often stops responding to `smartctl`, so an unknown result does not replace the last one.
   const kept = isInconclusive(row, report) ? last : undefined;
-  // NVMe defines its wear figure. That of a SATA disk is credible only together with its attributes.
-  const isUnconfirmed = report === null && !path.startsWith('/dev/nvme');
+  // NVMe and SCSI define their wear figures. That of a SATA disk is credible only together with its attributes.
+  const isUnconfirmed = report === null && health === 'PASSED' && !path.startsWith('/dev/nvme');
   const lifeLeft = isUnconfirmed ? null : lifeLeftOf(row, report?.attributes ?? []);
   const wasContradicted = lifeLeft === null && row.wearout !== null && kept === undefined;
   return {

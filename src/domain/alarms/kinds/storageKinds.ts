@@ -148,7 +148,7 @@ export const storageKinds = {
   diskFailing: {
     name: 'Disk failing',
     description:
-      'A disk fails its SMART check, or has at least 2 unreadable (pending) sectors, 100 reallocated sectors or 10 NVMe media errors.',
+      'A disk fails its SMART check, or has at least 2 unreadable (pending) sectors, 100 reallocated sectors or 10 SSD media errors.',
     severities: ['warning'],
     area: 'storage',
     order: 420,
