@@ -65,7 +65,8 @@ export const diskSchema = z.object({
 /** Parses `/nodes/{node}/disks/zfs/{pool}`. */
 export function parseZfsPoolDetails(data: unknown) {
   const [pool] = parsePveRows(vdevSchema, [data]).rows;
-  const resilverPercent = readResilverPercent(data);
+  const scan = isJsonObject(data) && typeof data.scan === 'string' ? data.scan : '';
+  const resilverPercent = readResilverPercent(scan);
   const { margin = 0, isReduced = false } =
     pool === undefined ? {} : redundancyOf(pool, resilverPercent !== null);
   return {
@@ -76,6 +77,7 @@ export function parseZfsPoolDetails(data: unknown) {
     activeSpares: findZfsDevices(data, new Set(['INUSE'])),
     errors: readZfsErrors(data),
     resilverPercent,
+    isScrubbing: scan.includes('scrub in progress'),
     redundancy: Math.max(0, margin),
     isRedundancyReduced: isReduced,
     isRedundancyExceeded: margin < 0,
@@ -120,8 +122,7 @@ function redundancyOf(
   return { margin: members.length === 0 ? 0 : Math.min(...members.map(({ margin }) => margin)), isReduced };
 }
 
-function readResilverPercent(data: unknown): number | null {
-  const scan = isJsonObject(data) && typeof data.scan === 'string' ? data.scan : '';
+function readResilverPercent(scan: string): number | null {
   if (!/resilver (?:\(\S{1,60}\) )?in progress/.test(scan)) return null;
   return Number(/(\d{1,3})[.,]\d\d% done/.exec(scan)?.[1] ?? 0);
 }

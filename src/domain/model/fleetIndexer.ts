@@ -188,7 +188,7 @@ export class FleetIndexer {
     if (index === undefined) return;
     const nodes = [...index.ids.node].flatMap((id) => this.#model.node(id) ?? []);
     const storages = [...index.ids.storage].flatMap((id) => this.#model.storage(id) ?? []);
-    const conditions = guestConditions(this.#model.cluster(clusterId)?.ceph ?? null, nodes, storages);
+    const conditions = guestConditions(this.#model.cluster(clusterId), nodes, storages);
     if (deepEqual(conditions, index.conditions)) return;
     index.conditions = conditions;
     for (const kind of ['guest', 'ha', 'storage'] as const)

@@ -1,6 +1,7 @@
+import type { Cluster } from '../../contract/model/cluster.ts';
 import type { Guest } from '../../contract/model/guests/guest.ts';
 import type { ClusterNode } from '../../contract/model/node.ts';
-import type { Ceph, CephStorage } from '../../contract/model/storage/ceph.ts';
+import type { CephStorage } from '../../contract/model/storage/ceph.ts';
 import type { ClusterStorage } from '../../contract/model/storage/storage.ts';
 import { hasFailedPool, mayHoldDisks } from '../../contract/model/storage/storageRisk.ts';
 import type { StateView } from '../../contract/stateView.ts';
@@ -21,6 +22,8 @@ export interface GuestConditions {
   readonly unavailableStorages: readonly Pick<ClusterStorage, 'name' | 'node'>[];
   /** The online nodes whose guest statuses are old. */
   readonly staleNodes: readonly string[];
+  /** The VMs whose QEMU process is not responding. */
+  readonly hungVms: readonly number[];
 }
 
 export const normalConditions: GuestConditions = {
@@ -29,14 +32,16 @@ export const normalConditions: GuestConditions = {
   failedStorages: [],
   unavailableStorages: [],
   staleNodes: [],
+  hungVms: [],
 };
 
 /** Returns the current conditions of a cluster. */
 export function guestConditions(
-  ceph: Ceph | null,
+  cluster: Pick<Cluster, 'ceph' | 'checks'> | undefined,
   nodes: readonly ClusterNode[],
   clusterStorages: readonly ClusterStorage[],
 ): GuestConditions {
+  const ceph = cluster?.ceph ?? null;
   const offline = nodes.filter(isNodeOffline).map(({ name }) => name);
   const reporting = new Set(
     nodes.flatMap(({ name, online, storages }) =>
@@ -60,6 +65,7 @@ export function guestConditions(
       .filter(isNotReporting)
       .map(({ name }) => name)
       .sort(),
+    hungVms: cluster?.checks?.hungVms ?? [],
   };
 }
 

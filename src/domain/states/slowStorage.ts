@@ -3,6 +3,7 @@ import { type GuestDisk, parseDisks } from '../../base/guestDisk.ts';
 import { plainText } from '../../base/text.ts';
 import { guestLabel } from '../../contract/guestName.ts';
 import type { Guest } from '../../contract/model/guests/guest.ts';
+import { zfsPoolCondition } from '../../contract/model/storage/zfsPoolCondition.ts';
 import {
   type DiskTraffic,
   type Finding,
@@ -33,9 +34,14 @@ const taskMessages = new Map<string, typeof messages.restore>([
   ['move_volume', messages.diskMove],
 ]);
 
-/** Whether a guest's I/O pressure covers all of its waits. That of a VM omits librbd and `aio=native`. */
-export function areStorageWaitsVisible({ guest, ioPressure }: SlownessEvidence): boolean {
-  return guest.kind === 'lxc' && ioPressure !== null;
+/**
+ * Whether a guest's I/O pressure covers all of its waits. That of a VM omits librbd and `aio=native`, and ZFS writes in
+ * kernel threads outside the container.
+ */
+export function areStorageWaitsVisible(evidence: SlownessEvidence): boolean {
+  const { guest, node, ioPressure } = evidence;
+  const isOnZfs = node.storages?.some(({ name, type }) => type === 'zfspool' && usesStorage(evidence, name));
+  return guest.kind === 'lxc' && ioPressure !== null && !isOnZfs;
 }
 
 /** Reports a storage of the guest that serves no I/O. */
@@ -112,7 +118,24 @@ export function findCompetingWork(evidence: SlownessEvidence): Finding | null {
   const remote = tasks.filter(
     ({ type }) => isOnSharedStorage || taskMessages.get(type) === messages.migration,
   );
-  return findTask(local, evidence) ?? findBusyNeighbor(evidence) ?? findTask(remote, evidence);
+  return (
+    findTask(local, evidence) ??
+    findBusyNeighbor(evidence) ??
+    findPoolWork(evidence) ??
+    findTask(remote, evidence)
+  );
+}
+
+function findPoolWork(evidence: SlownessEvidence): Finding | null {
+  for (const pool of evidence.node.diskHealth?.zfsPools ?? []) {
+    if (!pool.storages.some((name) => usesStorage(evidence, name))) continue;
+    const params = { pool: plainText(pool.name, 63) };
+    if (pool.resilverPercent !== undefined) return { message: messages.poolResilver.message(params) };
+    if (pool.isScrubbing) return { message: messages.poolScrub.message(params) };
+    if (zfsPoolCondition(pool.health) === 'degraded')
+      return { message: messages.poolDegraded.message(params) };
+  }
+  return null;
 }
 
 /** Reports an I/O limit that the guest's usage cannot be compared with. */

@@ -23,7 +23,7 @@ const minSwapBytes = 256 * 1024 ** 2;
 const minBalloonUsage = 0.7;
 
 /**
- * Names the strongest evidence: a stopped storage, a limit that the guest has reached, what it waits for, a load that may
+ * Names the strongest evidence: a stopped storage, a hang, a limit that the guest has reached, what it waits for, a load that may
  * affect it, and then background work.
  */
 export function explainSlowness(evidence: SlownessEvidence): GuestPerformance {
@@ -33,6 +33,7 @@ export function explainSlowness(evidence: SlownessEvidence): GuestPerformance {
     neighbor,
     tone = 'warn',
   } = findStoppedStorage(evidence) ??
+  findHang(evidence) ??
   findReachedLimit(evidence) ??
   findBalloon(evidence) ??
   findPressure(evidence) ??
@@ -61,6 +62,10 @@ function explainWithoutSymptom(evidence: SlownessEvidence): Finding {
     message: hasPressure ? messages.storageNotVisible.message() : messages.noEvidenceOnNode.message(params),
     tone: 'neutral',
   };
+}
+
+function findHang({ guest, conditions }: SlownessEvidence): Finding | null {
+  return conditions.hungVms.includes(guest.vmid) ? { message: messages.hung.message(), tone: 'fail' } : null;
 }
 
 /** A VM that swaps inside causes no memory pressure on its node. */

@@ -19,6 +19,7 @@ export const slownessMessages = defineMessages('slowness', {
   nodeSwap: '{node} uses {load} of its memory and {swap} of swap.',
   cpuLimit: 'It has reached its CPU limit of {limit}.',
   balloon: 'Ballooning has reduced its memory from {max} to {size}, so it may be swapping.',
+  hung: 'Its QEMU process is not responding.',
   storageStopped: 'Its storage {storage} is not serving I/O.',
   storageMayBeStopped: 'A storage is not responding, and its disks may be affected.',
   ioLimitReached: 'Its disks transfer {rate}/s, and {disk} is limited to {limit}/s.',
@@ -39,6 +40,9 @@ export const slownessMessages = defineMessages('slowness', {
   thrashingNeighbor: '{neighbor} on the same node is at its memory limit, and its disks transfer {rate}/s.',
   ownTraffic: 'Its own disks transfer {rate}/s.',
   cephRecovery: 'Ceph is recovering, which can slow down its disks.',
+  poolResilver: 'ZFS pool {pool} is resilvering, which can slow down its disks.',
+  poolScrub: 'ZFS pool {pool} is being scrubbed, which can slow down its disks.',
+  poolDegraded: 'ZFS pool {pool} is degraded, which can slow down its disks.',
   noEvidence: 'No sign of a bottleneck: it is hardly waiting for CPU, memory or storage.',
   noEvidenceOnNode: 'No sign of a bottleneck on {node}. Proxmox does not report how long this guest waits.',
   storageNotVisible:

@@ -6,7 +6,7 @@ import { checkHaRules } from './checkHaRules.ts';
 import { checkMemory } from './checkMemory.ts';
 import { checkPendingOutage } from './checkPendingOutage.ts';
 import { checkQemu } from './checkQemu.ts';
-import { checkReplicas } from './checkReplicas.ts';
+import { checkReplicaSpace, checkReplicas } from './checkReplicas.ts';
 import { checkReplicationJob } from './checkReplicationJob.ts';
 import { checkStorages } from './checkStorages.ts';
 import { localResourceMessages as messages } from './localResourceMessages.ts';
@@ -23,6 +23,7 @@ import {
 const checks: readonly ((query: PlacementQuery) => PlacementFinding[])[] = [
   checkReplicas,
   checkReplicationJob,
+  checkReplicaSpace,
   checkStorages,
   checkDevices,
   checkDiskCopy,
@@ -46,6 +47,8 @@ export function checkPlacement(query: PlacementQuery): PlacementFinding[] {
   if (target.isInMaintenance === true)
     findings.push(finding('blocker', 'nodeState', messages.nodeInMaintenance({ node: target.name })));
   if (guest.requirements === null) findings.push(finding('unknown', 'config', messages.configNotLoaded()));
+  if (guest.isHung === true && query.mode === 'migrate')
+    findings.push(finding('unknown', 'guestState', messages.guestHung()));
   for (const check of checks) findings.push(...check(query));
   return findings;
 }

@@ -26,13 +26,28 @@ export function checkReplicas(query: PlacementQuery): PlacementFinding[] {
     lossMs === null
       ? messages.startsFromReplica({ storages })
       : messages.startsFromReplicaWithAge({ storages, age: formatDuration(Math.max(60_000, lossMs)) });
-  const { target } = query;
-  const full = local
-    .filter(({ name }) => target.storages?.find((storage) => storage.name === name)?.freeBytes === 0)
-    .map(({ name }) =>
-      finding('unknown', 'storageSpace', messages.replicaStorageFull({ storage: name, node: target.name })),
-    );
-  return [...full, finding('note', 'replica', text)];
+  return [finding('note', 'replica', text)];
+}
+
+/** A ZFS pool that refuses writes can still report a little free space. */
+const minReplicaFreeBytes = 64 * 1024 ** 2;
+
+/** Checks that the target has room for the last sync of a migration, and for the guest's writes to its replicas. */
+export function checkReplicaSpace(query: PlacementQuery): PlacementFinding[] {
+  const { mode, guest, target } = query;
+  if (mode === 'create') return [];
+  return (guest.requirements?.storages ?? [])
+    .filter((storage) => isLocalDisk(storage) && isReplicatedTo(storage, query))
+    .flatMap(({ name }) => {
+      const freeBytes = target.storages?.find((storage) => storage.name === name)?.freeBytes;
+      return freeBytes != null && freeBytes < minReplicaFreeBytes
+        ? finding(
+            'unknown',
+            'storageSpace',
+            messages.replicaStorageFull({ storage: name, node: target.name }),
+          )
+        : [];
+    });
 }
 
 /**

@@ -30,6 +30,7 @@ type CheckedSnapshot = Pick<ClusterSnapshot, 'guests' | 'nodes' | 'storages'> &
  */
 export class LocalResourceChecker {
   readonly #guests: ReadonlyMap<string, Guest>;
+  readonly #hungVms: readonly number[];
   readonly #nodes: readonly PlacementNode[];
   readonly #nodeByName: ReadonlyMap<string | null, PlacementNode>;
   /** When each node failed, or the time of the snapshot for a node that is still online. */
@@ -37,6 +38,7 @@ export class LocalResourceChecker {
 
   constructor({ cluster, guests, nodes, storages = [] }: CheckedSnapshot) {
     this.#guests = guestsBySid(guests);
+    this.#hungVms = cluster?.checks?.hungVms ?? [];
     const shuttingDown = shuttingDownNodeNames({ nodes });
     const outageOf = (name: string): PendingOutage | null =>
       shuttingDown.includes(name) ? 'shuttingDown' : name === cluster?.updatingNode ? 'updating' : null;
@@ -93,6 +95,7 @@ export class LocalResourceChecker {
       guest: {
         kind: guest?.kind ?? 'unknown',
         isTemplate: guest?.template ?? false,
+        isHung: guest !== undefined && this.#hungVms.includes(guest.vmid),
         memoryBytes: guest === undefined ? null : expectedMemoryBytes(guest),
         requirements: guest?.localResources == null ? null : toGuestRequirements(guest.localResources),
       },

@@ -40,6 +40,7 @@ export const localResourceMessages = defineMessages('haLocalResource', {
     'Its replication to {node} is failing, and storage {storage} could not be checked for its replica there.',
   replicaAgeUnknown:
     'Storage {storage} on {node} has its disks, but no completed sync is recorded. They may be old or incomplete.',
+  guestHung: "The VM's QEMU process is not responding. A live migration will fail until it responds again.",
   replicaStorageFull: 'Storage {storage} is full on {node}, so the guest may be unable to write there.',
   jobFailing:
     'Replication job {job} to {node} is failing, and a migration must run it first. Repair the job, and select "Schedule now" in Proxmox.',

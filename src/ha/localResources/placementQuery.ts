@@ -21,6 +21,8 @@ export type GuestRequirements = Partial<Omit<GuestLocalResources, 'readAtMs' | '
 export interface PlacedGuest {
   readonly kind: Guest['kind'];
   readonly isTemplate?: boolean;
+  /** Whether its QEMU process has stopped responding. */
+  readonly isHung?: boolean;
   /** The memory that it will occupy, or `null` if that was not reported. */
   readonly memoryBytes?: number | null;
   /** `null` if its configuration has not been loaded. */
@@ -95,6 +97,7 @@ export interface PlacementQuery {
 export type PlacementTopic =
   | 'config'
   | 'nodeState'
+  | 'guestState'
   | 'storage'
   | 'storageState'
   | 'storageContent'

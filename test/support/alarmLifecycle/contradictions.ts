@@ -28,6 +28,7 @@ const deniedAlways: Readonly<Record<string, readonly Ability[]>> = {
   resourceStuck: ['run', 'recover'],
   haInactive: ['recover'],
   guestHalted: ['run'],
+  guestUnresponsive: ['run', 'move'],
   guestStopped: ['run'],
   guestPaused: ['run'],
   staleLock: ['start', 'move'],
@@ -102,14 +103,21 @@ export async function findContradictions(site: Site): Promise<string[]> {
     const denied =
       deniedAlways[alarm.kind] ?? (alarm.severity === 'critical' ? deniedIfCritical[alarm.kind] : undefined);
     if (denied === undefined) continue;
-    await enableWrites(site);
     for (const guest of subjectsOf(site, alarm).slice(0, 2))
       for (const ability of denied)
-        for (const [name, promises] of Object.entries(answers[ability]))
-          if (await promises(site, guest))
-            found.push(`despite ${alarm.kind}, ${name} says that ${guest.vmid} can ${ability}`);
+        for (const name of await findPromises(site, guest, ability))
+          found.push(`despite ${alarm.kind}, ${name} says that ${guest.vmid} can ${ability}`);
   }
   return found;
+}
+
+/** Returns the names of the answers that promise a guest an ability without a warning. */
+export async function findPromises(site: Site, guest: Subject, ability: Ability): Promise<string[]> {
+  await enableWrites(site);
+  const names: string[] = [];
+  for (const [name, promises] of Object.entries(answers[ability]))
+    if (await promises(site, guest)) names.push(name);
+  return names;
 }
 
 function subjectsOf(site: Site, { kind, guests }: FleetAlarm): Subject[] {

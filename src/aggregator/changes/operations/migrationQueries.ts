@@ -63,6 +63,7 @@ export async function readMigrationQueries(
     guest: {
       kind: guest.kind,
       isTemplate: template,
+      isHung: await probe.isHung(guest.vmid),
       requirements,
       running:
         guest.kind === 'qemu' && !isStopped ? await probe.runningVersions(guest.node, guest.vmid) : null,

@@ -16,6 +16,7 @@ const riskyTopics: ReadonlySet<PlacementTopic> = new Set<PlacementTopic>([
   'storageState',
   'storageSpace',
   'replicationJob',
+  'guestState',
   'device',
   'cpu',
   'memory',

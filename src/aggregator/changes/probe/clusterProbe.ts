@@ -366,6 +366,11 @@ export class ClusterProbe {
     return unresponsiveStorages.includes(storage) ? 'unresponsive' : null;
   }
 
+  /** Returns whether an alarm reports that a VM's QEMU process is not responding. */
+  async isHung(vmid: number): Promise<boolean> {
+    return (await this.#storageConditions()).hungVms.includes(vmid);
+  }
+
   #storageConditions(): Promise<GuestConditions> {
     return this.#memoize('conditions', async () => this.api.readStorageConditions?.() ?? normalConditions);
   }

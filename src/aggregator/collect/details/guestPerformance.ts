@@ -65,7 +65,7 @@ export async function readGuestPerformance(
     ceph,
     tasks,
     traffic,
-    conditions: guestConditions(ceph, records.nodes, records.storages),
+    conditions: guestConditions(records.clusters[0], records.nodes, records.storages),
     balloonBytes: status?.balloon ?? null,
     qemuVersion: status?.['running-qemu'] ?? null,
   });

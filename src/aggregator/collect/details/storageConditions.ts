@@ -17,7 +17,7 @@ export async function readStorageConditions(
     const records = collector.records(key);
     return records === null
       ? normalConditions
-      : guestConditions(records.clusters[0]?.ceph ?? null, records.nodes, records.storages);
+      : guestConditions(records.clusters[0], records.nodes, records.storages);
   };
   const known = evaluate();
   if (known.blockedStorages.length + known.unresponsiveStorages.length === 0) return known;

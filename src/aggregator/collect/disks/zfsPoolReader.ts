@@ -128,6 +128,7 @@ function withDetails(
   if (errors?.dataErrors !== undefined) result.dataErrors = errors.dataErrors;
   if (errorDevices.length > 0) result.errorDevices = errorDevices;
   if (failedMembers.length > 0) result.failedMembers = failedMembers;
+  if (details.isScrubbing) result.isScrubbing = true;
   if (details.isRedundancyReduced) result.isRedundancyReduced = true;
   if (details.isRedundancyExceeded) result.isRedundancyExceeded = true;
   // A device that is being resilvered is listed as online, so the devices do not show the redundancy.

@@ -33,6 +33,7 @@ export const zfsPoolSchema = z.object({
     .catch(undefined)
     .describe('Present if a device with data has failed, and no other has taken over.'),
   resilverPercent: z.number().optional().catch(undefined).describe('The progress of a running resilver.'),
+  isScrubbing: z.boolean().optional().catch(undefined).describe('Present while a scrub is running.'),
   isRecovering: z
     .boolean()
     .optional()

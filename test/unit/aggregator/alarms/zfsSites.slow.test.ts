@@ -1,0 +1,80 @@
+import assert from 'node:assert/strict';
+import { guestDetailSchema } from '../../../../src/contract/model/guests/guestDetail.ts';
+import { slownessMessages as messages } from '../../../../src/domain/states/slownessMessages.ts';
+import { findPromises } from '../../../support/alarmLifecycle/contradictions.ts';
+import { perform, type Step } from '../../../support/alarmLifecycle/scenario.ts';
+import { Site } from '../../../support/alarmLifecycle/site.ts';
+import { editRows, minuteMs, setGuest, setNode, wait } from '../../../support/alarmLifecycle/steps.ts';
+import { parseResponse } from '../../../support/parseResponse.ts';
+
+describe('two ZFS nodes with replication', () => {
+  let site: Site;
+  beforeEach(async () => {
+    site = new Site({
+      nodes: 2,
+      guests: 4,
+      ha: 1,
+      storage: 'local-zfs',
+      replications: [{ guest: 100, target: 'sim-n02' }],
+    });
+    site.command((world, nowMs) => world.setQdevice('connected', nowMs));
+    site.responseEdits.set('guestStatus', (status) =>
+      Object.assign({}, status, { pressurecpusome: 0, pressureiosome: 0, pressurememorysome: 0 }),
+    );
+    await site.start();
+    await site.run(30_000);
+  });
+  afterEach(() => site.dispose());
+
+  const apply = (step: Step) => perform(site, [step, () => site.refresh(), wait(20_000)]);
+  const promisedMoves = () =>
+    findPromises(site, { vmid: 100, node: 'sim-n01', targets: ['sim-n02'] }, 'move');
+  const performanceOf = async (vmid: number) =>
+    parseResponse(guestDetailSchema, await site.request('GET', `/fleet/clusters/sim/guests/${vmid}`))
+      .performance?.code;
+  const setScan =
+    (scan: string): Step =>
+    () =>
+      site.responseEdits.set('zfsPool', (pool) => Object.assign({}, pool, { scan }));
+
+  it('promises no migration to a replica on a full pool', async () => {
+    assert.notDeepEqual(await promisedMoves(), []);
+    const { usedBytes, totalBytes } = site.storage('local-zfs');
+    await apply(() => usedBytes.set('sim-n02', totalBytes - 1024 ** 2));
+    assert.deepEqual(await promisedMoves(), []);
+  });
+
+  it('promises no migration of a hung VM, and names the hang as the reason why it is slow', async () => {
+    await apply([setGuest(100, { isHung: true }), wait(4 * minuteMs)]);
+    assert.deepEqual(await promisedMoves(), []);
+    assert.equal(await performanceOf(100), messages.hung.code);
+  });
+
+  it('names what can slow down a container on a pool', async () => {
+    for (const [step, { code }] of [
+      [setScan('scrub repaired 0B in 00:10:00 with 0 errors'), messages.storageNotVisible],
+      [setNode(1, { diskFaults: { poolHealth: 'DEGRADED' } }), messages.poolDegraded],
+      [setScan('scrub in progress since Sun Dec 13 00:24:01 2026'), messages.poolScrub],
+      [setScan('resilver in progress since Sun Dec 13 00:24:01 2026'), messages.poolResilver],
+      [editRows('nodeLoad', () => ({ iowait: 0.4 })), messages.nodeIo],
+    ] as const) {
+      await apply(step);
+      assert.equal(await performanceOf(103), code);
+    }
+  });
+
+  it('reports a SAS disk with many grown defects, but not with a few', async () => {
+    for (const count of [3, 3000]) {
+      site.responseEdits.set('smart', () => ({
+        type: 'text',
+        health: 'OK',
+        text: `Elements in grown defect list: ${count}\n`,
+      }));
+      await apply(editRows('disks', () => ({ health: 'OK' })));
+      assert.equal(
+        site.aggregator.alarms.all().some(({ kind }) => kind === 'diskFailing'),
+        count === 3000,
+      );
+    }
+  });
+});
