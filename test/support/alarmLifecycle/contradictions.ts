@@ -102,7 +102,7 @@ export async function findContradictions(site: Site): Promise<string[]> {
   for (const alarm of site.aggregator.alarms.all()) {
     const denied =
       deniedAlways[alarm.kind] ?? (alarm.severity === 'critical' ? deniedIfCritical[alarm.kind] : undefined);
-    if (denied === undefined) continue;
+    if (denied === undefined || alarm.cluster !== cluster) continue;
     for (const guest of subjectsOf(site, alarm).slice(0, 2))
       for (const ability of denied)
         for (const name of await findPromises(site, guest, ability))
