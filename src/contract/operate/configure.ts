@@ -11,9 +11,13 @@ const nic = z.strictObject({
   tag: z.union([z.number().int().min(1).max(4094), z.literal('none')]).optional(),
 });
 
+const address = z
+  .strictObject({ ip: z.union([z.cidrv4(), z.literal('dhcp')]), gw: z.ipv4().optional() })
+  .describe('The IPv4 address of `net0`. A VM gets it through cloud-init.');
+
 /** The options are a part of an update's payload. They are stored, so no field may be able to hold a secret. */
 export const configureOperations = {
-  configure: z.strictObject({ nics: z.array(nic).min(1).max(32) }),
+  configure: z.strictObject({ nics: z.array(nic).min(1).max(32), address: address.optional() }),
 } as const;
 
 export type ConfigureOptions = z.output<typeof configureOperations.configure>;

@@ -82,4 +82,5 @@ export const creationMessages = defineMessages('creation', {
   nextFree: 'Next free',
   cloneKeepsAddresses:
     'The clone has the IP settings of {guest}. If they are static, starting it will cause an address conflict.',
+  sameAsOriginal: 'Same as the original',
 });

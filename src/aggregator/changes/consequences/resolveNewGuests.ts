@@ -1,3 +1,4 @@
+import { volumesOf } from '../../../base/guestDisk.ts';
 import type { OperationStep } from '../../../contract/operate/operationRoutes.ts';
 import { restoreOperations } from '../../../contract/operate/restore.ts';
 import type { ClusterProbe } from '../probe/clusterProbe.ts';
@@ -40,9 +41,16 @@ async function predictClone(
   const source = await readUnchanged(guests.get(step.vmid ?? 0), probe, true);
   if (source === null) return null;
   const { node, config } = source.after;
-  const vmid = await probe.nextVmid(takenVmids);
+  const { newid, storage } = step.options ?? {};
+  const vmid = newid === undefined ? await probe.nextVmid(takenVmids) : Number(newid);
+  if (guests.has(vmid)) return null;
+  const copy = config && { ...config };
+  if (copy && typeof storage === 'string')
+    for (const disk of volumesOf(copy))
+      if (disk.role !== 'cdrom')
+        copy[disk.key] = String(copy[disk.key]).replace(`${disk.storage}:`, `${storage}:`);
   const name = String(step.options?.name);
-  return { vmid, kind: source.kind, name, node, config, sourceConfig: config ?? {} };
+  return { vmid, kind: source.kind, name, node, config: copy, sourceConfig: config ?? {} };
 }
 
 async function predictRestore(step: OperationStep, probe: ClusterProbe): Promise<ProposedGuest | null> {

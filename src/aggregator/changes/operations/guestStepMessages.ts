@@ -68,4 +68,7 @@ export const guestStepMessages = defineMessages('guestStep', {
   configured: 'Settings changed.',
   alreadyConfigured: 'The guest already has these settings.',
   settingsPending: 'These settings are already saved. If they are pending, stop and start the guest.',
+  cloneVmidTaken: 'VMID {vmid} is in use. Choose another VMID.',
+  linkedCloneStorage:
+    'A linked clone stays on the storage of its template. Omit the storage, or make a full clone.',
 });

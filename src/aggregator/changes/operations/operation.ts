@@ -48,7 +48,7 @@ export interface CallContext {
   /** Identifies the step among all runs, and stays the same after a restart. */
   readonly stepId: string;
   /** Reserves a free VMID until the step ends. */
-  reserveVmid(): Promise<number>;
+  reserveVmid(requested?: number): Promise<number>;
 }
 
 /** The services available for the further calls of a step. */

@@ -162,8 +162,8 @@ async function send(
   const { cluster } = context;
   let record: SentRecord = { ...initialRecord(decision), statusBefore: subject.status ?? null };
   const reservations: Disposable[] = [];
-  const reserveVmid = async (): Promise<number> => {
-    const reservation = await vmids.reserve(cluster);
+  const reserveVmid = async (requested?: number): Promise<number> => {
+    const reservation = await vmids.reserve(cluster, requested);
     reservations.push(reservation);
     record = { ...record, newVmid: reservation.vmid };
     return reservation.vmid;

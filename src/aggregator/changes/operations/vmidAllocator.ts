@@ -1,7 +1,9 @@
 import type { Disposable } from '../../../base/lifecycle.ts';
+import { HttpFailure } from '../../../http/httpFailure.ts';
 import type { IntentCluster } from '../clusterAccess.ts';
 import { ClusterProbe } from '../probe/clusterProbe.ts';
 import { isVmidFree, readNextVmid } from '../probe/vmidAvailability.ts';
+import { guestStepMessages } from './guestStepMessages.ts';
 
 /** Allocates VMIDs for clones. */
 
@@ -14,20 +16,35 @@ export interface VmidReservation extends Disposable {
 export class VmidAllocator {
   readonly #reserved = new Set<string>();
 
-  /** Reserves the lowest VMID that is free and has no backups. Rejects with `HttpFailure`. */
-  async reserve({ key, api }: IntentCluster): Promise<VmidReservation> {
+  /** Reserves the requested VMID, or else the lowest that is free and has no backups. Rejects with `HttpFailure`. */
+  async reserve(cluster: IntentCluster, requested?: number): Promise<VmidReservation> {
+    if (requested !== undefined) {
+      const reservation = await this.#tryReserve(cluster, requested);
+      if (reservation !== null) return reservation;
+      throw new HttpFailure(
+        'unexpectedShape',
+        cluster.key,
+        guestStepMessages.cloneVmidTaken({ vmid: requested }),
+      );
+    }
+    const { api } = cluster;
     const backedUp = await new ClusterProbe(api).backedUpVmids();
     for (let vmid = await readNextVmid(api); ; vmid += 1) {
-      const id = `${key}/${vmid}`;
-      if (this.#reserved.has(id) || backedUp.has(vmid)) continue;
-      this.#reserved.add(id);
-      let isFree = false;
-      try {
-        isFree = await isVmidFree(api, vmid);
-      } finally {
-        if (!isFree) this.#reserved.delete(id);
-      }
-      if (isFree) return { vmid, dispose: () => this.#reserved.delete(id) };
+      const reservation = backedUp.has(vmid) ? null : await this.#tryReserve(cluster, vmid);
+      if (reservation !== null) return reservation;
     }
+  }
+
+  async #tryReserve({ key, api }: IntentCluster, vmid: number): Promise<VmidReservation | null> {
+    const id = `${key}/${vmid}`;
+    if (this.#reserved.has(id)) return null;
+    this.#reserved.add(id);
+    let isFree = false;
+    try {
+      isFree = await isVmidFree(api, vmid);
+    } finally {
+      if (!isFree) this.#reserved.delete(id);
+    }
+    return isFree ? { vmid, dispose: () => this.#reserved.delete(id) } : null;
   }
 }

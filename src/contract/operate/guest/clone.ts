@@ -1,7 +1,7 @@
 import { declareGuestOperation } from './guestOperationDeclaration.ts';
 import { guestOperationMessages } from './guestOperationMessages.ts';
 
-/** Clones a guest or template to the next free VMID. */
+/** Clones a guest or template on its node. */
 export const clone = declareGuestOperation({
   title: 'Clone',
   commandTitle: 'Clone Guest',
@@ -26,6 +26,20 @@ export const clone = declareGuestOperation({
       validate: (name: string) =>
         /^[\w./-]{1,255}$/.test(name) ? null : guestOperationMessages.invalidPool(),
     },
+    storage: {
+      type: 'text',
+      description: guestOperationMessages.cloneStorageOption(),
+      isOptional: true,
+      validate: (name: string) =>
+        /^[A-Za-z][\w.-]{0,62}$/.test(name) ? null : guestOperationMessages.invalidStorageName(),
+    },
+    newid: {
+      type: 'text',
+      description: guestOperationMessages.cloneVmidOption(),
+      isOptional: true,
+      validate: (text: string) =>
+        /^[1-9]\d{2,8}$/.test(text) ? null : guestOperationMessages.invalidCloneVmid(),
+    },
     linked: {
       type: 'flag',
       description: guestOperationMessages.cloneLinkedOption(),
@@ -39,11 +53,12 @@ export const clone = declareGuestOperation({
   successMessage: ({ name }) => guestOperationMessages.cloned({ name }),
   call: {
     path: '{guest}/clone',
-    parameters: ['newid', 'name', 'hostname', 'full', 'pool'],
-    buildParams: ({ name, linked, pool }, { kind }) => ({
+    parameters: ['newid', 'name', 'hostname', 'full', 'pool', 'storage'],
+    buildParams: ({ name, linked, pool, storage }, { kind }) => ({
       [kind === 'lxc' ? 'hostname' : 'name']: name,
       ...(linked === true ? {} : { full: 1 }),
       ...(pool !== undefined && { pool }),
+      ...(storage !== undefined && { storage }),
     }),
     taskTypes: ['qmclone', 'vzclone'],
   },

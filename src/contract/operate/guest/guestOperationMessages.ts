@@ -89,4 +89,7 @@ export const guestOperationMessages = defineMessages('guestOperation', {
   diskAlreadyOnStorage: 'Disk {disk} is already on {storage}.',
   migrateStorageOption: 'Storage on the target node for local disks. Disks on shared storage are not moved.',
   invalidStorageName: 'Enter the name of one storage, such as local-lvm.',
+  cloneStorageOption: "Storage for the disks of a full clone, instead of the original's",
+  cloneVmidOption: 'VMID of the clone, instead of the next free one',
+  invalidCloneVmid: 'A VMID is a number from 100 to 999999999.',
 });

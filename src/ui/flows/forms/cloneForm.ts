@@ -1,4 +1,5 @@
 import { plainText } from '../../../base/text.ts';
+import type { FormOption } from '../../../contract/form.ts';
 import type { Guest } from '../../../contract/model/guests/guest.ts';
 import type { OperationName } from '../../../contract/operate/operationNames.ts';
 import type { OperationStep } from '../../../contract/operate/operationRoutes.ts';
@@ -8,10 +9,13 @@ import { creationMessages as messages } from '../../drafts/creationMessages.ts';
 import { editMessages } from '../../drafts/editMessages.ts';
 import { firstNicOf, type Membership, membershipEntry } from '../../drafts/newGuest.ts';
 import { linkText, membershipFacts, planHeading, summaryFacts } from '../../drafts/planSummary.ts';
-import { parseName } from '../../drafts/settingInputs.ts';
-import { linkFields, membershipFields } from '../../drafts/sharedFields.ts';
+import { type Address, optional, parseName, parseVmid } from '../../drafts/settingInputs.ts';
+import { addressFields, linkFields, membershipFields } from '../../drafts/sharedFields.ts';
+import { choiceOption, nameOptions } from '../../drafts/sourceOptions.ts';
 import type { Form, FormPlan, PlanNotice } from '../../forms/form.ts';
 import { formMessages } from '../../forms/formMessages.ts';
+import { onlineNodes } from '../../onlineNodes.ts';
+import { commonMessages } from '../../text/commonMessages.ts';
 import { fetchFrom } from '../drafts/prompts.ts';
 import { confirmIfProtected } from '../operations/clusterAccess.ts';
 import { startAndTrackRun } from '../operations/trackRun.ts';
@@ -22,6 +26,11 @@ import { type FormLoader, type FormTarget, formTarget, readMembershipChoices } f
 
 interface Clone extends Membership {
   readonly name: string;
+  /** These are `undefined` if the user keeps the default. */
+  readonly vmid: number | undefined;
+  readonly node: string | undefined;
+  readonly storage: string | undefined;
+  readonly address: Address | undefined;
   /** Present if the first network device differs from the original's. */
   readonly link: { readonly bridge: string; readonly vlan: number | undefined } | undefined;
 }
@@ -35,6 +44,9 @@ export const loadCloneForm: FormLoader = async (context, id) => {
     fetchFrom(target.access, (client, key) => client.nodeResources(key, guest.node ?? '')).catch(() => null),
     readMembershipChoices(target),
   ]);
+  const storages = (resources?.storages ?? []).filter(({ content }) =>
+    content.includes(guest.kind === 'lxc' ? 'rootdir' : 'images'),
+  );
   const nic = firstNicOf(settings);
   const original = nic.get('bridge');
   return {
@@ -47,14 +59,38 @@ export const loadCloneForm: FormLoader = async (context, id) => {
           initial: `${guest.name ?? 'guest'}-copy`,
           parse: parseName,
         }) ?? '';
+      fields.section(messages.location());
+      const choose = (field: string, label: string, options: readonly FormOption[]) =>
+        options.length === 0
+          ? undefined
+          : fields.select(field, {
+              label,
+              options: [{ value: '', label: messages.sameAsOriginal() }, ...options],
+            }) || undefined;
+      const otherNodes = onlineNodes(context.model, target.entry.id).flatMap((other) =>
+        other.name === guest.node ? [] : other.name,
+      );
+      const node = choose('node', messages.node(), nameOptions(otherNodes));
+      const vmid = fields.text('vmid', {
+        label: messages.vmid(),
+        placeholder: messages.nextFree(),
+        parse: optional(parseVmid),
+      });
+      const storage = choose('storage', commonMessages.storage(), storages.map(choiceOption));
       fields.section(messages.network());
       const link =
         original === undefined
           ? null
           : linkFields(fields, '', resources?.bridges ?? [], { bridge: original, tag: nic.get('tag') });
+      const hasAddress = link !== null && (guest.kind === 'lxc' || settings?.has_cloud_init === true);
+      const address = hasAddress ? addressFields(fields, '', messages.sameAsOriginal()) : undefined;
       fields.section(messages.options());
       return {
         name,
+        vmid,
+        node,
+        storage,
+        address,
         link: link?.hasChanged === true ? { bridge: link.bridge ?? '', vlan: link.vlan } : undefined,
         ...membershipFields(fields, choices),
       };
@@ -63,25 +99,30 @@ export const loadCloneForm: FormLoader = async (context, id) => {
   } satisfies Form<Clone>;
 };
 
-function hasSettings({ link, pool, ha }: Clone): boolean {
-  return (link ?? pool ?? ha) !== undefined;
+function hasSettings({ link, address, pool, ha }: Clone): boolean {
+  return (link ?? address ?? pool ?? ha) !== undefined;
 }
 
 async function planClone(target: FormTarget, guest: Guest, clone: Clone): Promise<FormPlan> {
   const { name, link, shouldStart } = clone;
   const label = formatGuestLabel(guest);
   const steps = cloneSteps(guest, clone);
-  const notices: PlanNotice[] = await checkSteps(target, steps);
-  if (shouldStart && link === undefined)
+  const notices: PlanNotice[] = await checkSteps(target, steps, {
+    vmid_taken: 'vmid',
+    storage_not_allowed: 'storage',
+  });
+  if (shouldStart && (link ?? clone.address) === undefined)
     notices.push({ tone: 'warn', text: messages.cloneKeepsAddresses({ guest: label }) });
   const blocks = [
     planHeading(
       messages.newClone({ name: plainText(name, 100) }),
-      guest.node,
+      clone.node ?? guest.node,
       messages.fullCloneOf({ source: label }),
     ),
     summaryFacts([
-      [messages.vmid(), messages.nextFree()],
+      [messages.vmid(), String(clone.vmid ?? messages.nextFree())],
+      [commonMessages.storage(), clone.storage],
+      [messages.address(), clone.address?.ip],
       [messages.network(), link && linkText(link.bridge, link.vlan)],
       ...membershipFacts(clone),
     ]),
@@ -106,21 +147,31 @@ async function planClone(target: FormTarget, guest: Guest, clone: Clone): Promis
 
 /** Returns the steps of the run. The clone is started only once it has its network and its pool. */
 function cloneSteps(guest: Guest, clone: Clone): OperationStep[] {
-  const { name, link, shouldStart } = clone;
+  const { name, vmid, node, storage, link, address, shouldStart } = clone;
   const { pool, ha } = membershipEntry(clone);
   const steps: OperationStep[] = [
     {
       operation: 'clone',
       vmid: guest.vmid,
       name: guest.name,
-      options: pool === undefined ? { name } : { name, pool },
+      options: {
+        name,
+        ...(pool && { pool }),
+        ...(storage && { storage }),
+        ...(vmid && { newid: String(vmid) }),
+      },
     },
   ];
   const append = (operation: OperationName, options: OperationStep['options']): void => {
     steps.push({ operation, options, guest_from: 0, depends_on: [steps.length - 1] });
   };
-  if (link !== undefined)
-    append('configure', { nics: [{ key: 'net0', bridge: link.bridge, tag: link.vlan ?? 'none' }] });
+  if ((link ?? address) !== undefined)
+    append('configure', {
+      nics: [{ key: 'net0', ...(link && { bridge: link.bridge, tag: link.vlan ?? 'none' }) }],
+      ...(address && { address }),
+    });
+  // Proxmox clones directly to another node only on shared storage.
+  if (node !== undefined) append('migrate', { target: node });
   if (ha !== undefined) append('add_to_ha', ha);
   else if (shouldStart) append('start', {});
   return steps;

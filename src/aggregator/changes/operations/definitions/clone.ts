@@ -4,14 +4,19 @@ import { clone as declaration } from '../../../../contract/operate/guest/clone.t
 import { HttpFailure } from '../../../../http/httpFailure.ts';
 import { guestPath } from '../../../../pve/api/paths.ts';
 import { pveApi } from '../../../../pve/api/pveApi.ts';
+import type { ClusterApi } from '../../clusterAccess.ts';
 import { cloneSourceFindings } from '../../preflight/diskAccessFindings.ts';
 import { preflightMessages } from '../../preflight/preflightMessages.ts';
 import { privilegeFindings } from '../../preflight/privilegeFindings.ts';
+import { reusedVmidFindings } from '../../preflight/reusedVmidFindings.ts';
 import { ClusterProbe, readGuestConfig } from '../../probe/clusterProbe.ts';
 import { isVmidFree } from '../../probe/vmidAvailability.ts';
 import { identifyCloneTask } from '../../tasks/cloneTask.ts';
 import { applicabilityBlocker, guestOperation } from '../guestOperation.ts';
 import { guestStepMessages } from '../guestStepMessages.ts';
+import type { GuestSubject } from '../guestSubject.ts';
+import type { StepBlocker } from '../operation.ts';
+import { listStorages } from '../storageChoices.ts';
 
 /** The clone operation, with its live checks and its verification. */
 export const clone = guestOperation(declaration, {
@@ -36,7 +41,8 @@ export const clone = guestOperation(declaration, {
   identify: async (upids, { node, kind }, _options, api, { newVmid }) =>
     newVmid === null ? null : identifyCloneTask(api, { node, kind, vmid: newVmid }, upids),
 
-  async blocker(guest, { linked, pool }, api) {
+  async blocker(guest, options, api) {
+    const { linked, pool, storage } = options;
     const { node, kind, vmid } = guest;
     const stateBlocker = applicabilityBlocker(declaration, guest);
     if (stateBlocker !== null) return stateBlocker;
@@ -50,9 +56,11 @@ export const clone = guestOperation(declaration, {
         code: 'guest_running',
         message: guestStepMessages.cloneOfRunningContainer({ guest: guestLabel(guest) }),
       };
+    const targetProblem = await targetBlocker(guest, options, api);
+    if (targetProblem !== null) return targetProblem;
     const [{ values: existingConfig }, newid] = await Promise.all([
       readGuestConfig(api, node, kind, vmid),
-      pveApi.nextVmid.read(api),
+      options.newid ?? pveApi.nextVmid.read(api),
     ]);
     if (guest.status !== 'stopped' && existingConfig.tpmstate0 !== undefined)
       return { code: 'guest_running', message: preflightMessages.tpmNotClonable() };
@@ -63,12 +71,44 @@ export const clone = guestOperation(declaration, {
     const call = {
       method: 'POST',
       path,
-      params: { newid: String(newid), ...(pool !== undefined && { pool }) },
+      params: {
+        newid: String(newid),
+        ...(pool !== undefined && { pool }),
+        ...(storage !== undefined && { storage }),
+      },
       existingConfig,
     } as const;
     const [missingPrivilege = null] = await privilegeFindings(kind, [call], probe);
     return missingPrivilege;
   },
 
-  extraParams: async (_guest, _options, { reserveVmid }) => ({ newid: await reserveVmid() }),
+  async notes(_guest, api, options) {
+    if (options?.newid === undefined) return [];
+    return reusedVmidFindings(Number(options.newid), await new ClusterProbe(api).backedUpVmids()).map(
+      ({ message }) => message,
+    );
+  },
+  extraParams: async (_guest, { newid }, { reserveVmid }) => ({
+    newid: await reserveVmid(newid === undefined ? undefined : Number(newid)),
+  }),
 });
+
+async function targetBlocker(
+  { node, kind }: GuestSubject,
+  {
+    newid,
+    storage,
+    linked,
+  }: { readonly newid?: string; readonly storage?: string; readonly linked?: boolean },
+  api: ClusterApi,
+): Promise<StepBlocker | null> {
+  if (newid !== undefined && !(await isVmidFree(api, Number(newid))))
+    return { code: 'vmid_taken', message: guestStepMessages.cloneVmidTaken({ vmid: newid }) };
+  if (storage === undefined) return null;
+  const code = 'storage_not_allowed';
+  if (linked === true) return { code, message: guestStepMessages.linkedCloneStorage() };
+  const { choices } = await listStorages(api, node, kind === 'lxc' ? 'rootdir' : 'images');
+  return choices.some(({ value }) => value === storage)
+    ? null
+    : { code, message: guestStepMessages.storageNotForDisks({ node, storage }) };
+}

@@ -53,12 +53,25 @@ export const configure: Operation<GuestSubject, ConfigureOptions> = {
 };
 
 function toUpdate({ kind, vmid, node }: GuestSubject, options: ConfigureOptions): ParsedDiff {
+  const { address } = options;
   const nics = options.nics.map(({ key, bridge, tag }) => ({
     key,
     ...(bridge && { bridge }),
     ...(tag && { tag }),
+    ...(kind === 'lxc' && key === 'net0' && address),
   }));
-  return { index: 0, op: 'update', kind, netboxId: null, reason: null, payload: { vmid, node, nics } };
+  const payload = {
+    vmid,
+    node,
+    nics,
+    ...(kind === 'qemu' &&
+      address && {
+        cloud_init: {
+          network: { ipconfig0: `ip=${address.ip}${address.gw === undefined ? '' : `,gw=${address.gw}`}` },
+        },
+      }),
+  };
+  return { index: 0, op: 'update', kind, netboxId: null, reason: null, payload };
 }
 
 async function prepare(
