@@ -10,11 +10,11 @@ import { quorumStateMessages } from '../src/domain/states/quorumStateMessages.ts
 import { rollingTitle } from '../src/domain/text/rollingLabels.ts';
 import { approvalViewMessages } from '../src/ui/approvals/approvalViewMessages.ts';
 import { requestPageMessages } from '../src/ui/approvals/requestPageMessages.ts';
+import { attentionListMessages } from '../src/ui/attention/attentionListMessages.ts';
 import { changeTextMessages } from '../src/ui/changes/changeTextMessages.ts';
 import { destroyRequestMessages } from '../src/ui/changes/destroyRequestMessages.ts';
 import { clusterPageMessages } from '../src/ui/cluster/clusterPageMessages.ts';
 import { guestTableMessages } from '../src/ui/guestTable/guestTableMessages.ts';
-import { attentionListMessages } from '../src/ui/overview/attentionListMessages.ts';
 import { overviewMessages } from '../src/ui/overview/overviewMessages.ts';
 import { planPageMessages } from '../src/ui/plans/planPageMessages.ts';
 import { predictionPageMessages } from '../src/ui/prediction/predictionPageMessages.ts';
@@ -23,6 +23,7 @@ import { waitForText } from '../test/e2e/support/pages.ts';
 import { launchWorkbench } from '../test/e2e/support/workbench.ts';
 import { messagePattern } from '../test/support/messagePattern.ts';
 import { type AnimationFrame, animatedPng } from './lib/animatedPng.ts';
+import { oneNodePicture } from './lib/oneNodePicture.ts';
 import { phonePicture } from './lib/phonePicture.ts';
 
 const folder = fileURLToPath(new URL('../docs/images/', import.meta.url));
@@ -72,6 +73,7 @@ try {
   await workbench.close();
   rmSync(tempDir, { recursive: true });
 }
+writeFileSync(`${folder}one-node.png`, await oneNodePicture());
 writeFileSync(`${folder}phone.png`, await phonePicture());
 
 async function save(name: string): Promise<void> {

@@ -1,13 +1,6 @@
 import { html, nothing, type TemplateResult } from 'lit';
 import { repeat } from 'lit/directives/repeat.js';
-import {
-  isCrowded,
-  type MapBlock,
-  type MapGuest,
-  type MapMemory,
-  type MapNode,
-  type MapOthers,
-} from '../src/contract/clusterMap.ts';
+import type { MapBlock, MapGuest, MapMemory, MapNode, MapOthers } from '../src/contract/clusterMap.ts';
 import type { PageAction } from '../src/contract/pageElements.ts';
 import { addressOf, sendAction } from './host.ts';
 import { actionLink, followLink } from './links.ts';
@@ -17,8 +10,8 @@ import { stateBadge, toneIcon } from './stateBadge.ts';
 import { webviewMessages } from './webviewMessages.ts';
 
 /** Renders the cluster map as one tab stop. The arrow keys move between its nodes and within one. */
-export function renderMap({ caption, predictionLabel, nodes }: MapBlock): TemplateResult {
-  const style = `${predictionLabel === null ? '' : 'prediction'} ${isCrowded(nodes.length) ? 'crowded' : ''}`;
+export function renderMap({ caption, predictionLabel, isCompact, nodes }: MapBlock): TemplateResult {
+  const style = `${predictionLabel === null ? '' : 'prediction'} ${isCompact ? 'crowded' : ''}`;
   return html`<div class="map ${style}" role="group" aria-label=${caption} aria-description=${webviewMessages.mapKeys()} @keydown=${handleKey}>
     ${predictionLabel === null ? nothing : html`<p class="map-label">${toneIcon('telescope', 'busy')}${predictionLabel}</p>`}
     <ul class="map-nodes">${repeat(nodes, ({ id }) => id, renderNode)}</ul>

@@ -1,4 +1,5 @@
 import { html, nothing, type TemplateResult } from 'lit';
+import { editorTabInput } from '../src/contract/navigationInputs.ts';
 import type { PageAction } from '../src/contract/pageElements.ts';
 import { addressOf, sendAction } from './host.ts';
 
@@ -16,6 +17,7 @@ export function actionLink(
 /** Returns the click handler of a link. */
 export function followLink(action: PageAction): (event: MouseEvent) => void {
   return (event) => {
+    if (event.ctrlKey || event.metaKey) sendAction({ kind: 'input', name: editorTabInput, value: 'keep' });
     if (opensElsewhere(event, action)) event.stopPropagation();
     else handleClick(event, () => sendAction(action));
   };

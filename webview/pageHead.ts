@@ -1,6 +1,7 @@
 import { html, nothing, type TemplateResult } from 'lit';
 import { repeat } from 'lit/directives/repeat.js';
 import { joinSentences } from '../src/base/text.ts';
+import { editorTabInput } from '../src/contract/navigationInputs.ts';
 import type { PageHead, Span } from '../src/contract/page.ts';
 import type { Tone } from '../src/contract/stateView.ts';
 import { renderButtons } from './button.ts';
@@ -21,7 +22,7 @@ export function renderTitleBar(head: PageHead): TemplateResult {
     badge === undefined ? [] : [{ badge, tone: 'busy', hint: joinSentences(summary, reason) }],
   );
   const dropdowns = choices
-    .filter(({ control }) => control === 'list' || control === 'date')
+    .filter(({ control, isRedundant }) => !isRedundant && (control === 'list' || control === 'date'))
     .map(renderChoices);
   // Dropdowns share the title's line only if the actions still fit.
   const dropdownPosition = links.length > 0 ? 'above' : dropdowns.length > 2 ? 'below' : 'beside';
@@ -46,14 +47,26 @@ export function renderTitleBar(head: PageHead): TemplateResult {
 }
 
 /** Renders the links to the main pages as one tab stop. The arrow keys move the focus. */
-export function renderNavigation({ navigation = [] }: PageHead): TemplateResult | typeof nothing {
+export function renderNavigation({ navigation = [], editorTab }: PageHead): TemplateResult | typeof nothing {
   if (navigation.length === 0) return nothing;
   const handleKey = (event: KeyboardEvent): void =>
-    moveFocus(event, document.querySelectorAll<HTMLElement>('.page-nav button'), 'ArrowLeft', 'ArrowRight');
-  return html`<nav class="page-nav" aria-label=${webviewMessages.navigation()} @keydown=${handleKey}>${navigation.map(
+    moveFocus(
+      event,
+      document.querySelectorAll<HTMLElement>('.page-nav button:enabled'),
+      'ArrowLeft',
+      'ArrowRight',
+    );
+  const control = (value: string) => () => sendAction({ kind: 'input', name: editorTabInput, value });
+  const back =
+    editorTab &&
+    html`<button type="button" class="tab-control" tabindex="-1" ?disabled=${!editorTab.canGoBack} @click=${control('back')}><span class="codicon codicon-arrow-left" aria-hidden="true"></span>${webviewMessages.back()}</button>`;
+  const keep =
+    editorTab &&
+    html`<button type="button" class="tab-control" tabindex="-1" aria-pressed=${editorTab.isKept} title=${webviewMessages.keepOpenHint()} @click=${control(editorTab.isKept ? 'reuse' : 'keep')}><span class="codicon codicon-${editorTab.isKept ? 'pinned' : 'pin'}" aria-hidden="true"></span>${webviewMessages.keepOpen()}</button>`;
+  return html`<nav class="page-nav" aria-label=${webviewMessages.navigation()} @keydown=${handleKey}>${back}${navigation.map(
     ({ label, action, isCurrent }, index) =>
       html`<button type="button" aria-current=${isCurrent ? 'page' : 'false'} tabindex=${index === 0 ? 0 : -1} @click=${() => sendAction(action)}>${label}</button>`,
-  )}</nav>`;
+  )}${keep}</nav>`;
 }
 
 /** Renders a page's tabs. The arrow keys move the focus, and Enter or Space selects. */

@@ -48,4 +48,7 @@ export const webviewMessages = defineMessages('webview', {
   rowMenu: 'Actions for {row}',
   selectRow: 'Select {row}',
   gridKeys: 'Press Space to select a row, Shift+Arrow to select several, and Enter to open one.',
+  back: 'Back',
+  keepOpen: 'Keep Open',
+  keepOpenHint: 'Keeps this page, and opens the next one in a new tab. Ctrl+click on a link does the same.',
 });

@@ -8,6 +8,8 @@ export interface MapBlock {
   readonly caption: string;
   /** The label that marks the whole map as a prediction, or `null` for the live cluster. */
   readonly predictionLabel: string | null;
+  /** Whether its cards are small, and name only the affected guests. */
+  readonly isCompact: boolean;
   readonly nodes: readonly MapNode[];
 }
 

@@ -98,6 +98,7 @@ export type SharedCommandId =
   | 'proxbox.guest.editNotes'
   | 'proxbox.guest.rename'
   | 'proxbox.guest.editStartAtBoot'
+  | 'proxbox.guest.editHardware'
   | 'proxbox.guest.editCpu'
   | 'proxbox.guest.editMemory'
   | 'proxbox.guest.resizeDisk'
@@ -149,6 +150,7 @@ export type SharedCommandId =
 export type HostCommandId =
   | 'proxbox.connection.add'
   | 'proxbox.connection.test'
+  | 'proxbox.demo.openTutorial'
   | 'proxbox.demo.remove'
   | 'proxbox.demo.stageFailure'
   | 'proxbox.demo.start'

@@ -20,6 +20,8 @@ export interface GridColumn {
   /** The minimum width. The table scrolls sideways if its columns do not fit. */
   readonly widthEm: number;
   readonly align?: 'end';
+  /** Draws usage bars next to their values, instead of below them. */
+  readonly hasRoomForBar?: boolean;
   /** Keeps the second column in view, like the first, while the table scrolls sideways. */
   readonly isPinned?: boolean;
   /** Truncates a long value at its start, for names that differ only at the end. */

@@ -240,6 +240,8 @@ export interface GridCell {
 /** The controls above a table. */
 export interface ToolbarBlock {
   readonly kind: 'toolbar';
+  /** Shows only one of its two lines. */
+  readonly only?: 'presets' | 'actions';
   /** Mutually exclusive views of the table. */
   readonly presets: readonly {
     readonly label: string;
@@ -297,6 +299,8 @@ export interface ChoicesBlock {
   readonly kind: 'choices';
   readonly name: string;
   readonly legend: string;
+  /** Whether all options show the same, so that a page's header omits it. */
+  readonly isRedundant?: boolean;
   /** Radio buttons, checkboxes, a drop-down list, or a date field whose only option is its value, as `2026-03-01`. */
   readonly control: 'single' | 'multiple' | 'list' | 'date';
   readonly options: readonly Choice[];
@@ -417,6 +421,8 @@ export interface PageHead {
   readonly tab: string;
   /** Links to the pages about the whole fleet. The session adds them to every page. */
   readonly navigation?: readonly (Pick<ActionButton, 'label' | 'action'> & { readonly isCurrent: boolean })[];
+  /** The controls of an editor tab that navigation reuses. */
+  readonly editorTab?: { readonly canGoBack: boolean; readonly isKept: boolean } | undefined;
   /** Links to the objects that contain the page's subject, outermost first. */
   readonly breadcrumb?: readonly Pick<ActionButton, 'label' | 'action'>[];
   readonly title: string;

@@ -13,6 +13,7 @@ import { guestDetailSchema } from './model/guests/guestDetail.ts';
 import { guestBackupsSchema, guestFactsSchema } from './model/guests/guestFacts.ts';
 import { guestSearchQuerySchema, guestSearchSchema } from './model/guests/guestSearch.ts';
 import { guestSnapshotSchema } from './model/guests/guestSnapshot.ts';
+import { guestUsageSchema } from './model/guests/guestUsage.ts';
 import { historyExportQuerySchema, historyQuerySchema, historySchema } from './model/history.ts';
 import { loadTimeframes } from './model/loadTimeframe.ts';
 import { maintenanceReadinessSchema, maintenanceRequestSchema } from './model/maintenance.ts';
@@ -22,7 +23,7 @@ import { placementExplanationSchema, placementRequestSchema } from './model/plac
 import { fleetBackupsSchema } from './model/storage/backupCoverage.ts';
 import { backupServersSchema } from './model/storage/backupServer.ts';
 import { dataLossSchema } from './model/storage/dataLoss.ts';
-import { storageDetailSchema } from './model/storage/storageDetail.ts';
+import { storageDetailSchema, storageUsageSchema } from './model/storage/storageDetail.ts';
 import { fleetUpdatesQuerySchema, fleetUpdatesSchema } from './model/updateStatus.ts';
 import { whatIfRequestSchema, whatIfSchema } from './model/whatIf.ts';
 import { noParams, noQuery, route, segment, vmid } from './routeDefinition.ts';
@@ -418,6 +419,17 @@ export const routes = {
     query: z.strictObject({ node: segment.optional(), timeframe: z.enum(loadTimeframes).optional() }),
     reply: storageDetailSchema,
   }),
+  storageUsage: route({
+    method: 'GET',
+    path: '/fleet/clusters/{cluster}/storages/{storage}/usage',
+    isPublic: false,
+    isCostly: true,
+    scope: 'cluster',
+    summary: 'Lists what uses the space of a storage',
+    params: z.strictObject({ cluster: segment, storage: segment }),
+    query: z.strictObject({ node: segment.optional().describe('The node of a local storage.') }),
+    reply: storageUsageSchema,
+  }),
   guestSearch: route({
     method: 'GET',
     path: '/fleet/guests',
@@ -437,6 +449,17 @@ export const routes = {
     params: z.strictObject({ cluster: segment }),
     query: noQuery,
     reply: guestAddressesSchema,
+  }),
+  guestUsage: route({
+    method: 'GET',
+    path: '/fleet/clusters/{cluster}/guest-usage',
+    isPublic: false,
+    isCostly: true,
+    scope: 'cluster',
+    summary: "Reads the uptime and disk usage of a cluster's guests",
+    params: z.strictObject({ cluster: segment }),
+    query: noQuery,
+    reply: guestUsageSchema,
   }),
   fleetBackups: route({
     method: 'GET',

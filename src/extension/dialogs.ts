@@ -1,5 +1,7 @@
 import * as vscode from 'vscode';
+import { systemClock } from '../base/clock.ts';
 import { escapeEditorMessage } from '../base/escapeEditorMessage.ts';
+import { waitWithTimeout } from '../base/waitWithTimeout.ts';
 
 /*
  * Wrappers for VS Code's notifications, dialogs and input boxes. VS Code renders links and icons in these texts,
@@ -7,12 +9,50 @@ import { escapeEditorMessage } from '../base/escapeEditorMessage.ts';
  * Code functions directly.
  */
 
+/** VS Code hides a pop-up after at most this time, unless it is an error with buttons. */
+const toastLifetimeMs = 15_000;
+const minToastMs = 2_000;
+
+interface Toast {
+  readonly atMs: number;
+  readonly closed: Promise<unknown>;
+  untilMs: number;
+}
+
+let lastToast: Toast | null = null;
+
+/** Shows a pop-up once our previous one could be read, and moves that to the notification center. */
+function replaceToast<T>(show: () => Thenable<T>, isSticky: boolean): Promise<T> {
+  const previous = lastToast;
+  const nowMs = systemClock.monotonicMs();
+  const isCovered = (): boolean => nowMs < (previous?.untilMs ?? 0);
+  const waitMs = previous !== null && isCovered() ? Math.max(0, previous.atMs + minToastMs - nowMs) : 0;
+  const showInTurn = async (): Promise<T> => {
+    if (previous !== null && waitMs > 0) await waitWithTimeout(previous.closed, systemClock, waitMs);
+    if (isCovered()) await hideToasts();
+    return show();
+  };
+  const result = showInTurn();
+  const toast: Toast = {
+    atMs: nowMs + Math.min(waitMs, minToastMs),
+    untilMs: isSticky ? Number.POSITIVE_INFINITY : nowMs + waitMs + toastLifetimeMs,
+    closed: Promise.allSettled([result]).then(() => {
+      toast.untilMs = 0;
+    }),
+  };
+  lastToast = toast;
+  return result;
+}
+
 /** Shows an information message and resolves to the selected button. */
 export function showInfo<Button extends string>(
   text: string,
   ...buttons: readonly Button[]
 ): Thenable<Button | undefined> {
-  return vscode.window.showInformationMessage(escapeEditorMessage(text), ...buttons);
+  return replaceToast(
+    () => vscode.window.showInformationMessage(escapeEditorMessage(text), ...buttons),
+    false,
+  );
 }
 
 /** Shows a warning and resolves to the selected button. */
@@ -20,7 +60,7 @@ export function showWarning<Button extends string>(
   text: string,
   ...buttons: readonly Button[]
 ): Thenable<Button | undefined> {
-  return vscode.window.showWarningMessage(escapeEditorMessage(text), ...buttons);
+  return replaceToast(() => vscode.window.showWarningMessage(escapeEditorMessage(text), ...buttons), false);
 }
 
 /** Shows an error and resolves to the selected button. */
@@ -28,7 +68,10 @@ export function showError<Button extends string>(
   text: string,
   ...buttons: readonly Button[]
 ): Thenable<Button | undefined> {
-  return vscode.window.showErrorMessage(escapeEditorMessage(text), ...buttons);
+  return replaceToast(
+    () => vscode.window.showErrorMessage(escapeEditorMessage(text), ...buttons),
+    buttons.length > 0,
+  );
 }
 
 const openDialogs = new Set<string>();
@@ -56,17 +99,21 @@ export async function showModal<Button extends string>(
   }
 }
 
-/** Runs a task with a progress notification. */
+/** Runs a task with a progress notification, or with a spinner in the status bar if a page shows its progress. */
 export function withProgressNotification<T>(
   title: string,
   task: (
     report: (message: string, increment?: number) => void,
     token: vscode.CancellationToken,
   ) => Thenable<T>,
-  { cancellable = false } = {},
+  { cancellable = false, isOnPage = false } = {},
 ): Thenable<T> {
   return vscode.window.withProgress(
-    { location: vscode.ProgressLocation.Notification, title: escapeEditorMessage(title), cancellable },
+    {
+      location: isOnPage ? vscode.ProgressLocation.Window : vscode.ProgressLocation.Notification,
+      title: escapeEditorMessage(title),
+      cancellable,
+    },
     (progress, token) =>
       task(
         (message, increment) =>

@@ -4,6 +4,7 @@ import { Emitter } from '../base/event.ts';
 import { type Disposable, DisposableStore, toDisposable } from '../base/lifecycle.ts';
 import type { Logger } from '../base/logger.ts';
 import { FleetModel } from '../domain/fleet/fleetModel.ts';
+import type { NotificationQueue } from '../domain/notifications/notificationQueue.ts';
 import { createFleetTree } from '../ui/tree/fleetTree.ts';
 import type { FleetTree } from '../ui/tree/treeRow.ts';
 import { ConnectionRegistry } from './connections/connectionRegistry.ts';
@@ -11,6 +12,7 @@ import type { OpenConnectionOptions } from './connections/openConnection.ts';
 import { KnownSecrets } from './logging/knownSecrets.ts';
 import { createOutputLogger } from './logging/outputLogger.ts';
 import { buildNetBoxConfig, onDidChangeNetBox } from './netbox/netboxConnection.ts';
+import { createNotificationQueue } from './notifications/showNotification.ts';
 import { proxySetting, proxySettingNames } from './settings/proxySetting.ts';
 import { getUserSetting } from './settings/userSettings.ts';
 import { ConnectionSecrets } from './storage/connectionSecrets.ts';
@@ -34,6 +36,8 @@ export interface Services extends Disposable {
   readonly registry: ConnectionRegistry;
   readonly model: FleetModel;
   readonly tree: FleetTree;
+  readonly notifications: NotificationQueue;
+  readonly extensionId: string;
   /** Fires after the tree's filter changes. */
   readonly onDidChangeFilter: Emitter<void>;
 }
@@ -111,6 +115,8 @@ export function createServices(context: vscode.ExtensionContext): Services {
     model,
     tree,
     onDidChangeFilter,
+    notifications: disposables.add(createNotificationQueue(logger)),
+    extensionId: context.extension.id,
     dispose: () => disposables.dispose(),
   };
 }

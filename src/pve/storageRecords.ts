@@ -98,6 +98,9 @@ export const pveVolume = z.object({
   ctime: pveNumber,
   /** Bytes. */
   size: pveNumber,
+  /** Bytes. Only some storage types report it. */
+  used: z.number().optional().catch(undefined),
+  content: z.string().optional().catch(undefined),
   format: pveText,
   subtype: pveText,
   protected: pveFlag,

@@ -12,4 +12,10 @@ export const proxmoxPageMessages = defineMessages('proxmoxPage', {
   fileRestore: 'File restore',
   template: 'Convert to template (under More)',
   osds: 'Ceph OSDs',
+  vmDisks: 'VM disks',
+  containerVolumes: 'Container volumes',
+  backupFiles: 'Backups',
+  isoImages: 'ISO images',
+  containerTemplates: 'Container templates',
+  updates: 'Updates',
 });

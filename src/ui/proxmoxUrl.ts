@@ -4,7 +4,7 @@ import type { FleetModel } from '../domain/fleet/fleetModel.ts';
 import { onlineNodes } from './onlineNodes.ts';
 import { proxmoxPageMessages } from './proxmoxPageMessages.ts';
 
-type ObjectType = 'qemu' | 'lxc' | 'node' | 'root';
+type ObjectType = 'qemu' | 'lxc' | 'node' | 'storage' | 'root';
 
 /** The tab of the web interface for each task, by the type of the selected object. `root` is the datacenter. */
 const tabs = {
@@ -16,6 +16,12 @@ const tabs = {
   fileRestore: { qemu: 'backup', lxc: 'backup' },
   template: { qemu: 'summary', lxc: 'summary' },
   osds: { node: 'ceph-osdtree' },
+  vmDisks: { storage: 'contentImages' },
+  containerVolumes: { storage: 'contentRootdir' },
+  backupFiles: { storage: 'contentBackup' },
+  isoImages: { storage: 'contentIso' },
+  containerTemplates: { storage: 'contentVztmpl' },
+  updates: { node: 'apt' },
 } as const;
 
 /** A task that Proxbox leaves to the Proxmox web interface. */
@@ -53,17 +59,29 @@ export function proxmoxLinks(id: string, ...pages: readonly ProxmoxPage[]): Span
 
 /** Returns the URL fragment that selects an object and a tab; `null` if the page does not apply to the object. */
 function urlFragment(model: FleetModel, id: string, page: ProxmoxPage | undefined): string | null {
-  const guest = model.guest(id) ?? model.guestOf(id);
-  const node = model.node(id) ?? (page === 'osds' ? cephNode(model, id) : undefined);
-  const type =
-    guest === undefined ? (node === undefined ? 'root' : 'node') : guest.kind === 'lxc' ? 'lxc' : 'qemu';
-  const object = `#v1:0:=${type}/${guest?.vmid ?? node?.name}`;
+  const { type, name } = objectOf(model, id, page);
+  const object = `#v1:0:=${type}/${name}`;
   if (page === undefined) return type === 'root' ? '' : object;
   const tabByType: Partial<Record<ObjectType, string>> = tabs[page];
   const owner = type in tabByType ? type : 'root';
   if (!(owner in tabByType)) return null;
   const slots = tabSlots.map((slot) => (slot === owner ? `=${tabByType[owner]}` : ''));
   return [owner === 'root' ? '#v1:0:=root' : object, '=tasks', ...slots].join(':');
+}
+
+function objectOf(
+  model: FleetModel,
+  id: string,
+  page: ProxmoxPage | undefined,
+): { readonly type: ObjectType; readonly name: string } {
+  const guest = model.guest(id) ?? model.guestOf(id);
+  if (guest !== undefined) return { type: guest.kind === 'lxc' ? 'lxc' : 'qemu', name: String(guest.vmid) };
+  const storage = model.storage(id);
+  const host = storage?.nodes.find((name) => !model.isOffline(model.clusterIdOf(id) ?? '', name));
+  if (storage !== undefined && host !== undefined)
+    return { type: 'storage', name: `${host}/${storage.name}` };
+  const node = model.node(id) ?? (page === 'osds' ? cephNode(model, id) : undefined);
+  return node === undefined ? { type: 'root', name: '' } : { type: 'node', name: node.name };
 }
 
 /** The datacenter has no tab for OSDs, but each node lists those of the whole cluster. */

@@ -2,10 +2,10 @@ import type { PageAction } from '../contract/pageElements.ts';
 import { allClusters } from '../domain/fleet/clusterNames.ts';
 import type { FleetModel } from '../domain/fleet/fleetModel.ts';
 import { clusterPageKey, parseClusterTab } from '../ui/cluster/clusterPageKey.ts';
-import { dataLossPageKey } from '../ui/dataLoss/dataLossPage.ts';
 import { guestsViewOf } from '../ui/guestTable/guestsPage.ts';
 import { historyPageKey } from '../ui/history/historyFilter.ts';
 import { whatIfPageKey } from '../ui/prediction/predictionPage.ts';
+import { dataLossPageKey } from '../ui/prediction/scenarioKeys.ts';
 import type { PageAddress } from './pageAddress.ts';
 
 /** Returns the page that an action opens, so that its link has a real URL. Returns `null` if it opens none. */

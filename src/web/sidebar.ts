@@ -1,15 +1,15 @@
 import { html, nothing, render, svg, type TemplateResult } from 'lit';
-import { compareNatural } from '../base/text.ts';
 import type { Tone } from '../contract/stateView.ts';
 import { needsAttention } from '../domain/alarms/alarmProminence.ts';
 import { clusterDisplayName } from '../domain/fleet/clusterNames.ts';
+import { notReportedState } from '../domain/states/states.ts';
+import { clusterHealth } from '../domain/summary/clusterHealth.ts';
+import { isClustered } from '../domain/summary/fleetShape.ts';
 import { clusterPageKey, parseClusterPageKey } from '../ui/cluster/clusterPageKey.ts';
 import type { FlowContext } from '../ui/flows/flowContext.ts';
 import { navigationDestinations } from '../ui/flows/navigation.ts';
 import type { PageType } from '../ui/host/pageTypes.ts';
-import { healthTone } from '../ui/overview/clusterRow.ts';
-import { clusterState } from '../ui/quorum/clusterState.ts';
-import { toneIcons, toneLabels } from '../ui/text/rowFormatting.ts';
+import { commonMessages } from '../ui/text/commonMessages.ts';
 import { showCommands } from './commandMenus.ts';
 import { icon } from './dialogs/iconText.ts';
 import { defaultAddress, formatAddress, type PageAddress } from './pageAddress.ts';
@@ -84,7 +84,7 @@ export function mountNavigation(
       html`<p class="product">${logo}${webMessages.product()}</p>
         ${pages.map(renderLink)}
         <button type="button" @click=${openCommands}>${icon('terminal')}<span class="label">${webMessages.commands()}</span></button>
-        <p class="nav-heading">${webMessages.clusters()}</p>
+        <p class="nav-heading">${context.model.clusters().some(isClustered) ? webMessages.clusters() : commonMessages.nodes()}</p>
         ${clusterLinks(context, router.address).map(renderLink)}`,
       sidebar,
     );
@@ -124,27 +124,19 @@ function pageLinks(context: FlowContext, current: PageAddress | null): Link[] {
   }));
 }
 
-/** The order is by name, so that a link does not move when its cluster has a problem. */
+/** Clusters in trouble come first, as in the tree. */
 function clusterLinks({ model, clock }: FlowContext, current: PageAddress | null): Link[] {
   const pageKey = current?.pageKey ?? '';
   const currentId =
     current?.type === 'proxbox.haStatus' ? parseClusterPageKey(pageKey)?.clusterId : undefined;
-  return model
-    .clusters()
-    .map((entry): Link => {
-      const cluster = model.context(entry.id, clock.now());
-      const state = cluster && clusterState(model, cluster, entry.id);
-      const tone = cluster && state ? healthTone({ state, context: cluster }) : 'unknown';
-      return {
-        address: { type: 'proxbox.haStatus', pageKey: clusterPageKey({ clusterId: entry.id, tab: 'nodes' }) },
-        label: clusterDisplayName(model, entry),
-        // A check mark would contradict the Overview, which also judges backups and failure tolerance.
-        symbol:
-          tone === 'ok'
-            ? icon('server')
-            : html`<span class="codicon codicon-${toneIcons[tone]} tone-${tone}" role="img" aria-label=${toneLabels[tone] || (state?.shortLabel ?? '')}></span>`,
-        isCurrent: entry.id === currentId,
-      };
-    })
-    .sort((a, b) => compareNatural(a.label, b.label));
+  return model.clusters().map((entry): Link => {
+    const cluster = model.context(entry.id, clock.now());
+    const state = cluster === undefined ? notReportedState() : clusterHealth(model, entry.id, cluster);
+    return {
+      address: { type: 'proxbox.haStatus', pageKey: clusterPageKey({ clusterId: entry.id, tab: 'nodes' }) },
+      label: clusterDisplayName(model, entry),
+      symbol: html`<span class="codicon codicon-${state.icon} tone-${state.tone}" role="img" aria-label=${state.label}></span>`,
+      isCurrent: entry.id === currentId,
+    };
+  });
 }

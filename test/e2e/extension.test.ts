@@ -95,7 +95,7 @@ describe('the extension in a workbench', function () {
   it('opens the page of a cluster, with its HA status on a tab', async () => {
     await workbench.tree('Clusters').open('prod', clusterTab);
     const frame = await workbench.webviewFrame(clusterTab);
-    await frame.locator('#nodeList tbody tr', { hasText: 'px-05' }).waitFor();
+    await frame.locator('.map-node', { hasText: 'px-05' }).waitFor();
     await frame.getByRole('tab', { name: clusterPageMessages.ha(), exact: true }).click();
     const text = await waitForText(frame, new RegExp(prodQuorum));
     for (const expected of [
@@ -141,13 +141,7 @@ describe('the extension in a workbench', function () {
 
   it('groups guests as selected in the view menu, and checks the selected item', async () => {
     const tree = workbench.tree('Clusters');
-    await workbench.runCommand('Proxbox: Group Guests By…');
-    await workbench.choose(messagePattern(commonMessages.state), commonMessages.state());
-    await tree.expand(treeMessages.guests());
-    await tree.waitForRow(guestStateMessages.running(), (row) =>
-      messagePattern(commonMessages.guestCount, { count: anyCount }).test(row.description),
-    );
-    await workbench.saveForReview('guests-by-state');
+
     const entry = (hasText: string | RegExp) =>
       workbench.page.locator('.monaco-menu .action-label', { hasText });
     // The editor closes an open menu when it redraws the view's title.
@@ -157,8 +151,11 @@ describe('the extension in a workbench', function () {
         async () => {
           await workbench.page.keyboard.press('Escape');
           await workbench.page.keyboard.press('Escape');
-          await tree.pane.locator('.pane-header').hover();
-          await tree.pane.locator('.pane-header .codicon-toolbar-more').click(attemptOptions);
+
+          await workbench.page
+            .locator('.part.sidebar .title .codicon-toolbar-more:visible')
+            .first()
+            .click(attemptOptions);
           await entry('Group Guests By').hover(attemptOptions);
           await entry('✓').waitFor(attemptOptions);
           await act();
@@ -166,6 +163,19 @@ describe('the extension in a workbench', function () {
         },
         90_000,
       );
+    await inMenu('the grouping by state', async () => {
+      await entry(/State$/).click({ ...attemptOptions, delay: 300 });
+      await waitUntil(
+        'the list of guests',
+        async () => (await tree.labels()).includes(treeMessages.guests()),
+        20_000,
+      );
+    });
+    await tree.expand(treeMessages.guests());
+    await tree.waitForRow(guestStateMessages.running(), (row) =>
+      messagePattern(commonMessages.guestCount, { count: anyCount }).test(row.description),
+    );
+    await workbench.saveForReview('guests-by-state');
     await inMenu('the selected grouping to be checked', async () => {
       assert.deepEqual(
         (await entry('✓').allInnerTexts()).map((text) => text.trim()),
@@ -292,13 +302,15 @@ describe('the extension in a workbench', function () {
     await workbench.saveForReview('timeline');
   });
 
-  it("keeps a page's filter after switching to another page and back", async () => {
+  it("keeps a page's tab and filter after Keep Open", async () => {
     const problems = (frame: Frame) =>
       frame.getByRole('button', { name: messagePattern(webviewMessages.problemsTab, { count: anyCount }) });
     const filterLabel = webviewMessages.filterTable({ table: historyPageMessages.eventsTitle() });
     const frame = await workbench.webviewFrame(timelineTab);
     await problems(frame).click();
     await frame.getByLabel(filterLabel).fill('px-01');
+    await frame.getByRole('button', { name: webviewMessages.keepOpen() }).click();
+    await frame.locator('.page-nav [aria-pressed=true]').waitFor();
     await workbench.tree('Clusters').open('prod', clusterTab);
     await workbench.webviewFrame(clusterTab);
     await workbench.page.locator('.tab', { hasText: timelineTab }).click();
@@ -333,6 +345,13 @@ describe('the extension in a workbench', function () {
     await frame.getByRole('tab', { name: nodePageMessages.disksTab() }).click();
     await waitForText(frame, /\/dev\/\w+/);
     await workbench.saveForReview('node-disks');
+  });
+
+  it('goes back to the previous page in the same tab', async () => {
+    const frame = await workbench.webviewFrame(nodePageMessages.tab({ node: 'pve2', cluster: 'lab' }));
+    await frame.getByRole('button', { name: webviewMessages.back(), exact: true }).dispatchEvent('click');
+    await workbench.webviewFrame(guestPageMessages.tab({ guest: vmLabel(103, 'db-01'), cluster: 'lab' }));
+    assert.equal(await workbench.page.locator('.tabs-container .tab').count(), 2);
   });
 
   it('opens the Overview, the guest table and the search with their key bindings', async () => {

@@ -36,8 +36,7 @@ describe('incidents in a 1024x768 window while another connection is failing', f
     const broken = { id: 'frankfurt', name: 'Frankfurt', kind: 'proxmox', enabled: true, clusters };
     workbench = await launchWorkbench({
       viewport: { width: 1024, height: 768 },
-      // The summary at startup would repeat an alarm that starts in the first seconds.
-      settings: { 'proxbox.connections': [broken], 'proxbox.notifications.start': false },
+      settings: { 'proxbox.connections': [broken] },
     });
     await workbench.openViewContainer('Proxbox');
     await connectNodes(workbench, simulator, 'prod');
@@ -119,7 +118,7 @@ describe('incidents in a 1024x768 window while another connection is failing', f
     await workbench.tree('Clusters').chooseInContextMenu('prod', 'Open HA Status');
     const cluster = await workbench.webviewFrame(clusterPageMessages.tab({ cluster: 'prod' }));
     await waitForText(cluster, messagePattern(placementStateMessages.ignored));
-    await workbench.runCommand('Proxbox: Run What If Analysis…');
+    await workbench.runCommand('Proxbox: What If…');
     await workbench.choose(/px-05/, 'px-05');
     const subtitle = predictionPageMessages.failureSubtitle({ nodes: 'px-05', count: 1, cluster: 'prod' });
     await waitForText(
@@ -140,7 +139,7 @@ describe('incidents in a 1024x768 window while another connection is failing', f
         const tab = clusterPageMessages.tab({ cluster: 'prod' });
         await tree.open('prod', tab);
         const page = await workbench.webviewFrame(tab);
-        await page.locator('#nodeList tbody tr').first().waitFor();
+        await page.locator('.map-node').first().waitFor();
         await assertShownThreeTimes(page, facts);
         await workbench.saveForReview(`page-${name}`);
         await page.locator('.banner.one-line a').first().click();

@@ -289,7 +289,7 @@ describe('changing guests with two-person approval', function () {
 
   it('exports a cluster as a document', async () => {
     await workbench.runCommand('View: Close All Editor Groups');
-    await workbench.runCommand('Proxbox: Export Cluster or Pool…');
+    await workbench.runCommand('Proxbox: Export as Intent Document');
     await choose(/lab/);
     await choose(messagePattern(intentCommandMessages.allGuests));
     await workbench.page.locator('.view-line', { hasText: 'op: ensure' }).first().waitFor();
@@ -297,8 +297,8 @@ describe('changing guests with two-person approval', function () {
   });
 
   it('predicts a node failure, and updates the prediction when another node is selected', async () => {
-    await workbench.runCommand('Proxbox: Run What If Analysis…');
-    await choose(/pve3/);
+    await workbench.runCommand('Proxbox: What If…');
+    await choose(/pve3/, 'pve3');
     const subtitle = predictionPageMessages.failureSubtitle({ nodes: 'pve3', count: 1, cluster: 'lab' });
     const frame = await workbench.webviewFrame(`${predictionPageMessages.whatIfTitle()}: ${subtitle}`);
     await waitForText(

@@ -13,17 +13,30 @@ describe('findings in the Problems panel', () => {
       .filter(([uri, diagnostics]) => uri.scheme === 'proxbox-ha' && diagnostics.length > 0);
   const codes = (): unknown[] => published().flatMap(([, found]) => found.map(({ code }) => code));
 
+  const setEnabled = (value: true | undefined) =>
+    vscode.workspace
+      .getConfiguration('proxbox')
+      .update('problems.enabled', value, vscode.ConfigurationTarget.Global);
+
   before(async () => {
     simulated = await connectSimulator('findings', { clusters: ['prod'], hostileNames: true });
     await showSimulator(simulated);
   });
   after(async () => {
     await closePages();
+    await setEnabled(undefined);
     await setConnections(undefined);
     await simulated.simulator.close();
   });
 
+  it('are absent by default', async () => {
+    const { services } = await access();
+    await eventually('the findings', () => services.model.findings('cluster:findings.prod')?.[0]);
+    assert.deepEqual(codes(), []);
+  });
+
   it('point to the relevant lines of a read-only document', async () => {
+    await setEnabled(true);
     await eventually(
       'rules to be found infeasible',
       () => (codes().includes('rule-infeasible') ? true : undefined),

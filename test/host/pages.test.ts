@@ -36,6 +36,7 @@ describe('pages in a real extension host', () => {
       services.extensionUri,
       vscode.window.createWebviewPanel('proxbox.test', 'Page', vscode.ViewColumn.Active),
       page,
+      async () => undefined,
     );
     const warning = await eventually('a warning', () => warnings[0]);
     assert.match(JSON.stringify(warning), /^\{"viewType":"proxbox\.test","reason":"TypeError/);

@@ -23,6 +23,7 @@ import {
   setConnections,
   withStubbedPrompt,
 } from './support/access.ts';
+import { runCommand } from './support/scriptedCommands.ts';
 import { connectSimulator, type SimulatorConnection, showSimulator } from './support/simulatorConnection.ts';
 
 interface CapturedPick {
@@ -111,17 +112,7 @@ describe('pages and searching in a real extension host', () => {
   });
 
   it('What If finds a node of any cluster by name', async () => {
-    const pick = await capturePick(() => vscode.commands.executeCommand('proxbox.cluster.whatIf'));
-    pick.shown.value = 'pve2';
-    await eventually(
-      'the node alone',
-      () =>
-        pick.shown.items.map(({ label }) => label.replace(/^\$\(.*?\) /, '')).join() === 'pve2'
-          ? true
-          : undefined,
-      () => pick.shown.items.map(({ label }) => label),
-    );
-    await acceptUntil(pick.done);
+    await runCommand('proxbox.cluster.whatIf', undefined, { picks: ['$(server) pve2'] });
     await eventually('the page', () => labels().find((label) => label.includes('pve2')), labels);
     await closePages();
   });
@@ -149,14 +140,16 @@ describe('pages and searching in a real extension host', () => {
 
   it('opens the pages for a storage and for failed tasks', async () => {
     const [storage] = parts.services.model.index('cluster:pages.lab').ids.storage;
-    await vscode.commands.executeCommand('proxbox.cluster.capacity', storage);
-    await vscode.commands.executeCommand('proxbox.cluster.capacity');
-    await vscode.commands.executeCommand('proxbox.cluster.failedTasks', 'node:pages.lab/pve1');
+
     const { name, node } = parts.services.model.storage(storage ?? '') ?? assert.fail();
     const tab = capacityMessages.storageTab({ storage: storageLabel({ name, node }), cluster: 'lab' });
     const subtitle = historyPageMessages.subtitle({ scope: 'lab', range: historyPageMessages.lastNight() });
-    for (const label of [tab, capacityMessages.title(), historyPageMessages.tab({ subtitle })])
-      await waitForTab(label);
+    await vscode.commands.executeCommand('proxbox.cluster.capacity', storage);
+    await waitForTab(tab);
+    await vscode.commands.executeCommand('proxbox.cluster.capacity');
+    await waitForTab(capacityMessages.title());
+    await vscode.commands.executeCommand('proxbox.cluster.failedTasks', 'node:pages.lab/pve1');
+    await waitForTab(historyPageMessages.tab({ subtitle }));
     await closePages();
   });
 
@@ -269,14 +262,21 @@ describe('pages and searching in a real extension host', () => {
     assert.equal(labels().filter((label) => label === tab).length, 1);
   });
 
-  it('reuses a preview tab for single clicks, and keeps a guest that is opened twice', async () => {
+  it('reuses its tab for the next page, unless the tab is pinned', async () => {
     await closePages();
     const [a, b, c] = [...parts.services.model.index('cluster:pages.lab').ids.guest];
     assert.ok(a && b && c);
-    for (const id of [a, b, b, a, c])
-      await vscode.commands.executeCommand('proxbox.guest.open', id, 'preview');
+    for (const id of [a, b]) await vscode.commands.executeCommand('proxbox.guest.open', id);
+    await eventually('one tab', () => labels().join() === guestTab(b) || undefined, labels);
+    await vscode.commands.executeCommand('workbench.action.pinEditor');
+    await eventually(
+      'the pin',
+      () => vscode.window.tabGroups.activeTabGroup.activeTab?.isPinned || undefined,
+    );
+    for (const id of [a, c]) await vscode.commands.executeCommand('proxbox.guest.open', id);
     const expected = [b, c].map(guestTab);
     await eventually('two tabs', () => labels().join() === expected.join() || undefined, labels);
+    await vscode.window.tabGroups.close(vscode.window.tabGroups.activeTabGroup.tabs);
   });
 
   it('a closed page can be opened again', async () => {

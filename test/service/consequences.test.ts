@@ -10,7 +10,7 @@ import type { SimGuest } from '../../src/simulator/world/model.ts';
 import { countVerdicts, warningsOf } from '../../src/ui/changes/planText.ts';
 import { runPageAction } from '../../src/ui/flows/pageAction.ts';
 import { createPage } from '../../src/ui/flows/pageKinds.ts';
-import { predictionPageKey } from '../../src/ui/prediction/predictionPage.ts';
+import { predictionPageKey } from '../../src/ui/prediction/scenarioKeys.ts';
 import { type FlowHarness, openFlows } from '../support/flows/flowHarness.ts';
 import { messagePattern } from '../support/messagePattern.ts';
 import { putBackup, putGuest } from '../support/putGuest.ts';

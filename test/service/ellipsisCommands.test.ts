@@ -9,7 +9,7 @@ import { runPageAction } from '../../src/ui/flows/pageAction.ts';
 import { createPage } from '../../src/ui/flows/pageKinds.ts';
 import { pageTypes } from '../../src/ui/host/pageTypes.ts';
 import { UserFacingError } from '../../src/ui/host/userFacingError.ts';
-import { predictionPageKey } from '../../src/ui/prediction/predictionPage.ts';
+import { predictionPageKey } from '../../src/ui/prediction/scenarioKeys.ts';
 import { type FlowHarness, openFlows } from '../support/flows/flowHarness.ts';
 import { enableWrites, type IntentService, startIntentService } from './intentHarness.ts';
 

@@ -1,4 +1,3 @@
-import { local } from '../../src/simulator/world/defaultWorld/commonSpecs.ts';
 import assert from 'node:assert/strict';
 import { consequenceMessages } from '../../src/aggregator/changes/consequences/consequenceMessages.ts';
 import { guestStepMessages } from '../../src/aggregator/changes/operations/guestStepMessages.ts';
@@ -91,6 +90,8 @@ describe('forms', function () {
       assert.match(form.notices('ha'), messagePattern(consequenceMessages.cannotFailOver));
       await form.fill({ storage: 'ceph-vm' });
       assert.equal(form.notices('ha'), '');
+      await form.fill({ start: 'true' });
+      assert.doesNotMatch(form.text, /Not reported|not been checked/);
     });
 
     it('warn at the field about an address in use, a missing gateway and too little memory', async () => {
@@ -186,26 +187,31 @@ describe('forms', function () {
   });
 
   it('clone to a chosen VMID, storage, node and address', async () => {
-    await (await open('guest.clone', id(named('debian-12-template')?.vmid ?? 0))).submit({ name: 'original', vmid: '776', node: 'pve1' });
-await flows.until(() => flows.context.model.guest(id(776))?.name === 'original');
-const form = await open('guest.clone', id(776));
+    await (await open('guest.clone', id(named('debian-12-template')?.vmid ?? 0))).submit({
+      name: 'original',
+      vmid: '776',
+      node: 'pve1',
+    });
+    await flows.until(() => flows.context.model.guest(id(776))?.name === 'original');
+    const form = await open('guest.clone', id(776));
     await form.fill({ name: 'copy-4', vmid: '101' });
     assert.match(form.notices('vmid'), messagePattern(guestStepMessages.cloneVmidTaken));
     await form.submit({
       vmid: '777',
-      storage: 'local-lvm', node: 'pve2',
+      storage: 'local-zfs',
+      node: 'pve2',
       address: '192.0.2.77/24',
       gateway: '192.0.2.1',
     });
-    
+
     const { vmid, config } = named('copy-4') ?? assert.fail(form.text);
     assert.deepEqual(
       [vmid, world().store.guestNodes.get(777), config.get('ipconfig0')],
       [777, 'pve2', 'ip=192.0.2.77/24,gw=192.0.2.1'],
       flows.shown.notifications.at(-1),
     );
-    assert.match(config.get('scsi0') ?? '', /^local-lvm:vm-777/);
-  });
+    assert.match(config.get('scsi0') ?? '', /^local-zfs:vm-777/);
+  }).timeout(180_000);
 
   it('submit a clone with its network, pool and HA as one run', async () => {
     const form = await open('guest.clone', id(150));

@@ -54,6 +54,8 @@ export interface IntentService {
 }
 
 export interface IntentServiceOptions {
+  /** Replaces the default clusters. */
+  readonly specs?: readonly ClusterSpec[];
   /** Default: an SQLite file in a temporary folder. */
   readonly store?: ResolvedStore;
   /** How many aggregators share the store. Default 1. */
@@ -100,6 +102,7 @@ export async function startIntentService(options: IntentServiceOptions = {}): Pr
           ],
         }
       : {}),
+    ...(options.specs && { specs: [...options.specs] }),
     noActivity: true,
     past: options.hasPast ?? false,
     speed: 200,

@@ -31,9 +31,6 @@ describe('the snapshots of a selection', function () {
       () => flows.server.intent.run('take'),
       (run) => run?.overall === 'succeeded',
     );
-    // A poll may have seen a guest while its snapshot locked it, and an action skips locked guests.
-    await flows.server.connection.refresh();
-    await flows.until(() => [110, 111].every((vmid) => flows.context.model.guest(id(vmid))?.lock === null));
     page = createPage(flows.context, 'proxbox.guests', '') ?? assert.fail();
     page.setVisible?.(true);
     flows.context.host.activePageKey = () => page.pageKey;
@@ -90,6 +87,11 @@ describe('the snapshots of a selection', function () {
     assert.deepEqual(picker?.choices, ['Pre-Patch', 'before-upgrade', 'nightly']);
     assert.doesNotMatch(dialog?.text ?? '', /db-01/);
     assert.deepEqual([await namesOf(110), await namesOf(111), (await namesOf(103))?.length], [[], [], 2]);
+  });
+
+  it('name every guest that an action skips', async () => {
+    await flows.run('guest.shutdown', [id(110), id(105), id(901)], null);
+    assert.match(flows.shown.notifications.join(), /VM 105 .*901 /);
   });
 
   it('are what the menu of a selected row acts on, but not that of another row', async () => {

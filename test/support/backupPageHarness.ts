@@ -4,9 +4,10 @@ import { guestSetupSchema } from '../../src/contract/model/guests/guestProfile.t
 import { backupServerSchema } from '../../src/contract/model/storage/backupServer.ts';
 import { predictDataLoss } from '../../src/domain/backups/predictDataLoss.ts';
 import { openBackupsPage } from '../../src/ui/backups/backupsPage.ts';
-import { dataLossPageKey, openDataLossPage } from '../../src/ui/dataLoss/dataLossPage.ts';
+import { openDataLossPage } from '../../src/ui/dataLoss/dataLossPage.ts';
 import type { Host } from '../../src/ui/host/host.ts';
 import type { PageController, PageServices } from '../../src/ui/pages/pageController.ts';
+import { dataLossPageKey } from '../../src/ui/prediction/scenarioKeys.ts';
 import { onlyConnection, openModel } from '../unit/ui/support.ts';
 import { buildCopy, buildCoverage, buildStorageMap } from './backupFixtures.ts';
 import { settle } from './fakeClock.ts';

@@ -2,8 +2,9 @@ import assert from 'node:assert/strict';
 import type { MapBlock } from '../../src/contract/clusterMap.ts';
 import type { ClusterSnapshot } from '../../src/ha/prediction/clusterSnapshot.ts';
 import type { PageContent } from '../../src/ui/pages/pageController.ts';
-import { openPredictionPage, predictionPageKey } from '../../src/ui/prediction/predictionPage.ts';
+import { openPredictionPage } from '../../src/ui/prediction/predictionPage.ts';
 import type { PredictionMode } from '../../src/ui/prediction/predictionReport.ts';
+import { predictionPageKey } from '../../src/ui/prediction/scenarioKeys.ts';
 import { openModel } from '../unit/ui/support.ts';
 import { buildFleet } from './fleetBuilders.ts';
 

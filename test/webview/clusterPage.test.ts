@@ -35,7 +35,7 @@ describe('the cluster page in a browser', () => {
 
   it('lists nodes by name, even if one is offline', async () => {
     await show('nodes');
-    assert.deepEqual(await shown.page.locator('#nodeList tbody th a').allInnerTexts(), [
+    assert.deepEqual(await shown.page.locator('.map-title a').allInnerTexts(), [
       'pve1',
       'pve2',
       'pve3',

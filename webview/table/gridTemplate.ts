@@ -87,6 +87,7 @@ function gridRow({ name, columns }: GridBlock, row: GridRow, index: number, acti
 }
 
 function classOf(column: GridColumn | undefined): string {
+  if (column?.hasRoomForBar === true) return 'end with-bar';
   return column?.isPinned === true ? 'pinned' : (column?.align ?? '');
 }
 

@@ -95,7 +95,7 @@ export class ClusterCollector {
   readonly #clock: Clock;
   readonly #intervalMs: () => number;
   readonly #events: CollectorEvents;
-  readonly #checks: ClusterChecks;
+  readonly checks: ClusterChecks;
   readonly #inventory: Inventory;
   readonly #backupProcesses = new BackupProcesses();
   readonly #confirmedStatuses = new ConfirmedStatuses();
@@ -152,7 +152,7 @@ export class ClusterCollector {
         : read();
     const get: typeof getImmediately = (path, timeoutMs) =>
       inBackground(() => getImmediately(path, timeoutMs));
-    this.#checks = new ClusterChecks(
+    this.checks = new ClusterChecks(
       { get, clock, changed: () => this.#scheduleRebuild() },
       reader.users,
       (node) => inBackground(() => readClockOffset(getImmediately, clock, node)),
@@ -208,12 +208,12 @@ export class ClusterCollector {
       if (list !== 'tasks') return;
       if (result.state === 'read') this.#stopCauses.recordTasks(toClusterTasks(result.rows));
       this.metadata.recordTaskListError(result.state === 'failed' ? result.error : null, clock.now());
-      if (result.state === 'failed') this.#checks.locks.recordTasks(result.error.message);
+      if (result.state === 'failed') this.checks.locks.recordTasks(result.error.message);
       if (result.state !== 'read') return;
       const tasks = toClusterTasks(result.rows);
       this.#rounds.shutdowns.recordTasks(tasks, clock.now());
-      this.#checks.locks.recordTasks(tasks);
-      this.#checks.crashes.recordTasks(tasks);
+      this.checks.locks.recordTasks(tasks);
+      this.checks.crashes.recordTasks(tasks);
     });
     reader.endpoints.onDidConfirmStatus(({ vmid, status }) => {
       if (this.#confirmedStatuses.record(this.#rounds.parts, vmid, status, clock.now()))
@@ -269,7 +269,7 @@ export class ClusterCollector {
 
   /** Sets where to look up whether a restart was already reported as an outage. */
   setOutageLookup(lookup: OutageLookup): void {
-    this.#checks.restarts.wasOutageRecorded = lookup;
+    this.checks.restarts.wasOutageRecorded = lookup;
   }
 
   /** Sets the alarm thresholds. They persist across rounds. */
@@ -401,7 +401,7 @@ export class ClusterCollector {
     const { qdevice, qdeviceVersion: version } = this.#rounds.parts;
     return {
       health: {
-        checks: this.#checks.save(),
+        checks: this.checks.save(),
         levels: this.#levels.reached,
         zfsPools: this.disks.pools.saved,
         flaggedDisks: Object.fromEntries(this.disks.flaggedDisks),
@@ -429,7 +429,7 @@ export class ClusterCollector {
       this.metadata.backups.earlierFindings.restore(state.backupFindings);
     if (state.health === undefined) return;
     const { checks, levels, flaggedDisks, quorumDevice } = state.health;
-    this.#checks.restore(checks);
+    this.checks.restore(checks);
     this.#levels.reached = levels;
     this.disks.pools.saved = state.health.zfsPools ?? {};
     this.disks.flaggedDisks = new Map(Object.entries(flaggedDisks));
@@ -463,7 +463,7 @@ export class ClusterCollector {
     if (!this.#areBackgroundReadsEnabled || !this.#isReadable) return;
     void this.disks.readDue(this.#records);
     void this.metadata.backups.readAll();
-    this.#checks.update(this.#checkInput(this.#records)).catch(this.#events.internalError);
+    this.checks.update(this.#checkInput(this.#records)).catch(this.#events.internalError);
   }
 
   #checkInput(records: FleetRecords): CheckInput {
@@ -547,7 +547,7 @@ export class ClusterCollector {
     const conflictingViews = this.#rounds.conflictingViews;
     this.#inventory.observe(this.#rounds.parts, hiddenRetentionMs(this.#thresholds));
     const parts = this.#backupProcesses.apply(
-      this.#checks.storageStatuses.apply(this.#rounds.parts),
+      this.checks.storageStatuses.apply(this.#rounds.parts),
       this.#records.guests,
     );
     const records = buildRecords(
@@ -586,7 +586,7 @@ export class ClusterCollector {
       records.nodes,
       unlistedVmids(records.clusters[0]),
     );
-    const checks = this.#checks.results(this.#checkInput(records));
+    const checks = this.checks.results(this.#checkInput(records));
     const clusters = records.clusters.map((cluster) => ({ ...cluster, checks }));
     return this.#levels.apply({ ...records, clusters }, this.#thresholds, this.#clock.now());
   }

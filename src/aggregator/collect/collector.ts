@@ -124,6 +124,8 @@ export interface FleetCollector extends Disposable {
   guestDetail(clusterKey: string, vmid: number, timeframe: LoadTimeframe): Promise<GuestDetail | null>;
   /** Returns a client for arbitrary GET requests to a cluster, or `null` for an unknown key. */
   apiClient(clusterKey: string): ClusterApiClient | null;
+  /** Returns the usage of a guest's fullest file system, as it was last reported. */
+  diskRatio(clusterKey: string, vmid: number): number | null;
   /** Returns the guest configuration cache of a cluster, or `null` for an unknown key. */
   guestConfigCache(clusterKey: string): GuestConfigCache | null;
   /** Reads the addresses and certificates of a cluster's nodes. Returns `null` for an unknown key. */

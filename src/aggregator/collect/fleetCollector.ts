@@ -281,6 +281,7 @@ export function createFleetCollector(options: FleetCollectorOptions): MutableFle
       return entry === undefined ? null : readGuestDetail(entry.collector, vmid, timeframe, clock);
     },
     apiClient: (clusterKey) => findEntry(clusterKey)?.apiClient ?? null,
+    diskRatio: (clusterKey, vmid) => findEntry(clusterKey)?.collector.checks.diskRatios.get(vmid) ?? null,
     replication: (clusterKey) => findEntry(clusterKey)?.collector.localResources.replication ?? null,
     backups: (clusterKey) => findEntry(clusterKey)?.collector.metadata.backups ?? null,
     guestConfigCache: (clusterKey) => findEntry(clusterKey)?.collector.guestConfigs ?? null,

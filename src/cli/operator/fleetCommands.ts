@@ -20,13 +20,15 @@ export const clustersCommand = defineCommand(
     printResult(options, { clusters }, () =>
       tableLines(
         messages.clusterColumns(),
-        clusters.map(({ cluster, nodes, guests, headline }) => [
+        clusters.map(({ cluster, health, nodes, guests, backups, headline }) => [
           cluster,
           nodes && `${nodes.total - nodes.offline.length}/${nodes.total}`,
           guests.running,
           guests.down,
           guests.frozen,
           guests.unknown,
+          backups === undefined ? null : `${backups.ok}/${backups.total}`,
+          health ?? null,
           headline,
         ]),
       ),

@@ -91,7 +91,7 @@ export const operatorMessages = defineMessages('cliOperator', {
   required: 'Required.',
   repeatable: 'Repeatable.',
 
-  clusterColumns: 'CLUSTER,NODES,RUNNING,DOWN,FROZEN,UNKNOWN,PROBLEM',
+  clusterColumns: 'CLUSTER,NODES,RUNNING,DOWN,FROZEN,UNKNOWN,BACKUPS,STATE,PROBLEM',
   nodeColumns: 'CLUSTER,NODE,CPU,MEMORY,GUESTS,UPTIME,STATE',
   attentionColumns: 'CLUSTER,SEVERITY,PROBLEM',
   storageColumns: 'CLUSTER,STORAGE,NODE,TYPE,USED,SIZE,STATE',

@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { lenientNumber, lenientText } from '../lenient.ts';
+import { lenientNumber, lenientText, openEnum } from '../lenient.ts';
 import { tones } from '../stateView.ts';
 import { effectiveStates } from './guests/effectiveState.ts';
 import { guestSchema } from './guests/guest.ts';
@@ -107,7 +107,28 @@ export type NodeStopCheck = z.infer<typeof nodeStopCheckSchema>;
 
 const count = z.number();
 
+const clusterHealthSchema = openEnum(['critical', 'warning', 'planned', 'loading', 'needsAttention', 'ok']);
+export type ClusterHealth = z.infer<typeof clusterHealthSchema>;
+
+const backupCountsSchema = z.object({
+  total: count.describe('All guests except templates and the copies from test restores.'),
+  ok: count.describe('Backed up.'),
+  missing: count.describe('Without a usable backup.'),
+  atRisk: count.describe('With a usable backup, but in need of attention.'),
+  awaitingFirst: count.describe('New, and awaiting the first backup.'),
+  unknown: count.describe('Not read yet, or not readable now.'),
+});
+export type BackupCounts = z.infer<typeof backupCountsSchema>;
+
 export const clusterSummarySchema = dataStatusSchema.extend({
+  health: clusterHealthSchema
+    .optional()
+    .describe(
+      'The overall state, from its alarms and the age of its data. `needsAttention` means no alarm, but a problem with backups or failure tolerance. Absent on older servers.',
+    ),
+  backups: backupCountsSchema
+    .optional()
+    .describe('The number of guests with each backup result. Absent on older servers.'),
   guests: z
     .object({
       running: count.describe('Running normally.'),

@@ -35,6 +35,6 @@ export const attentionMessages = defineMessages('attention', {
   rebootsNotChecked: 'Could not determine whether {names} {count:needs|need} a reboot.',
   toleranceNotChecked: 'Could not determine whether a node failure would be tolerated.',
   historyNotLoaded: 'The history has not been loaded yet.',
-  dismissalsUnavailable: 'Dismissed items are shown, because the store could not be read.',
+  dismissalsUnavailable: 'Silenced items are shown, because the store could not be read.',
   unknownItem: 'This item no longer needs attention. Reload the list.',
 });

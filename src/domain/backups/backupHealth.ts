@@ -8,7 +8,6 @@ import {
   backupHealths,
 } from '../../contract/model/storage/backupCopy.ts';
 import type { GuestCoverage } from '../../contract/model/storage/backupCoverage.ts';
-import type { BackupStatus } from '../../contract/model/storage/backupStatus.ts';
 import type { StateView } from '../../contract/stateView.ts';
 import { backupStateMessages } from '../states/backupStateMessages.ts';
 import {
@@ -133,13 +132,6 @@ function explainFailure(copy: BackupCopy): string {
 /** Returns the result in a guest's record. An older server reports only whether a backup is usable. */
 export function recordedHealth({ backup }: Pick<Guest, 'backup'>): BackupHealth {
   return backup?.health ?? backupHealthOf({ backup, state: 'ok', reason: null });
-}
-
-/** Returns the numbers of a cluster's guests by result. An older server counts only two of them. */
-export function recordedHealthCounts(status: BackupStatus | null): Partial<Record<BackupHealth, number>> {
-  return (
-    status?.healthCounts ?? { missing: status?.withoutBackupCount ?? 0, unknown: status?.uncheckedCount ?? 0 }
-  );
 }
 
 /** Returns a guest's result as its server reports it. An older server reports only the inputs. */

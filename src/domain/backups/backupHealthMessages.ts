@@ -4,7 +4,7 @@ import { defineMessages } from '../../base/messageCatalog.ts';
 export const backupHealthMessages = defineMessages('backupHealth', {
   ok: 'Backed up',
   okExplanation: 'The guest has a usable backup, and its jobs and copies have no problem.',
-  atRisk: 'At risk',
+  atRisk: 'Needs attention',
   missing: 'No usable backup',
   awaitingFirst: 'Awaits first backup',
   unknown: 'Not checked',
@@ -25,7 +25,7 @@ export const backupHealthMessages = defineMessages('backupHealth', {
   backedUpCount: '{count} of {total} backed up',
   missingCount: '{count} {count:has|have} no usable backup',
   unknownCount: '{count} {count:was|were} not checked',
-  atRiskCount: '{count} {count:is|are} at risk',
+  atRiskCount: '{count} {count:needs|need} attention',
   awaitingFirstCount: '{count} {count:awaits its|await their} first backup',
   excludedCount: '{count} {count:has an excluded disk|have excluded disks}',
 

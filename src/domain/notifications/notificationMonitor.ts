@@ -2,6 +2,7 @@ import type { Clock } from '../../base/clock.ts';
 import type { Disposable } from '../../base/lifecycle.ts';
 import { Stopwatch } from '../../base/stopwatch.ts';
 import { clusterFingerprint, fingerprintsMatch } from '../../contract/model/clusterFingerprint.ts';
+import { severityOf } from '../alarms/alarm.ts';
 import type { ClusterEntry, FleetModel, ModelChange } from '../fleet/fleetModel.ts';
 import { ClusterTransitions, type DueTransition } from './clusterTransitions.ts';
 import { notifiableConditions } from './notifiableConditions.ts';
@@ -59,9 +60,16 @@ export class NotificationMonitor implements Disposable {
     this.#flush();
   }
 
-  /** Whether anything was recently reported for this cluster, so that a summary can skip it. */
+  /** Whether this cluster has had a notification recently, or is about to get a critical one, so that a summary can skip it. */
   hasReported(clusterId: string): boolean {
-    return this.#reported.some((reported) => reported.clusterId === clusterId);
+    const isPending = (name: TransitionName): boolean =>
+      this.#options.settings.isEnabled(transitionRule(name).kind) &&
+      (this.#clusters.get(clusterId)?.listUnreported(name) ?? []).some(
+        ({ alarm }) => severityOf(alarm) === 'critical',
+      );
+    return (
+      this.#reported.some((reported) => reported.clusterId === clusterId) || transitionNames.some(isPending)
+    );
   }
 
   dispose(): void {

@@ -15,6 +15,8 @@ import { countGuestStates } from '../effective/effectiveState.ts';
 import type { ClusterEntry, FleetModel } from '../fleet/fleetModel.ts';
 import { describeMissingSections } from '../model/missingSections.ts';
 import { isProblemTone, notReportedState } from '../states/states.ts';
+import { clusterHealth } from '../summary/clusterHealth.ts';
+import { countBackups } from '../summary/countBackups.ts';
 
 /** Answers queries about the fleet as plain data. Every result states the age of its data and what could not be read. */
 
@@ -81,10 +83,13 @@ export function summarizeCluster(model: FleetModel, entry: ClusterEntry, nowMs: 
   const { id } = entry;
   const worst = mergeLeadingAlarms(model.alarms.forCluster(id).filter(needsAttention));
   const tolerance = model.failureTolerance(id);
+  const context = model.context(id, nowMs);
   const isResponding = (model.staleReason(id) ?? 'noQuorum') === 'noQuorum';
   return {
     ...dataStatus(model, entry, nowMs),
+    health: context === undefined ? 'unknown' : clusterHealth(model, id, context).health,
     guests: countGuestStates(model, id),
+    backups: countBackups(model, entry),
     nodes: isResponding ? { total: model.index(id).ids.node.size, offline: model.offlineNodes(id) } : null,
     nodeNames: [...model.index(id).ids.node].flatMap((nodeId) => model.node(nodeId)?.name ?? []),
     headline: worst && staticHeadline(worst.alarm),

@@ -66,5 +66,6 @@ export const nodeStateMessages = defineMessages('nodeState', {
   drainBlocked: 'Maintenance ({count} to move, {blocked} blocked)',
   drainBlockedExplanation:
     'The drain is blocked because {count} HA {count:resource has|resources have} no eligible node.',
-  drainBlockedNextStep: 'Run Check Maintenance Readiness to see which resources are blocked and why.',
+  drainBlockedNextStep:
+    "Open the node's page, and select Check Maintenance Readiness under More to see which resources are blocked and why.",
 });

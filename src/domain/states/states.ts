@@ -109,3 +109,17 @@ export function stateText(state: StateView, nowMs: number, format: AgeFormat = '
   const age = format === 'age' ? formatAge(nowMs - state.sinceMs) : formatDuration(nowMs - state.sinceMs);
   return formatTimedText(timedLabelOf(state), age);
 }
+
+/** Returns the icon for a rolled-up tone, or `null` for tones below `warn`. */
+export function rollUpIcon(tone: Tone): string | null {
+  switch (tone) {
+    case 'fail':
+      return 'error';
+    case 'unknown':
+      return 'question';
+    case 'warn':
+      return 'warning';
+    default:
+      return null;
+  }
+}

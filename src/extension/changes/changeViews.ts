@@ -16,7 +16,6 @@ import type { RollingEvent } from '../../ui/rolling/rollingEvents.ts';
 import { RollingEventDetector } from '../../ui/rolling/rollingEvents.ts';
 import { activeServers } from '../connections/modelConnections.ts';
 import { notificationSettings } from '../notifications/notificationSettings.ts';
-import { showNotification } from '../notifications/showNotification.ts';
 import type { Services } from '../services.ts';
 import { ListView } from '../trees/listView.ts';
 
@@ -82,7 +81,7 @@ export class ChangeViews implements Disposable {
     this.approvals.refresh();
     this.activity.refresh();
     for (const notification of this.#requestNotifier.check(snapshots))
-      void showNotification(this.services.logger, notification);
+      this.services.notifications.add(notification);
     for (const event of this.#rollingEvents.check(snapshots))
       this.#onRollingEvent(event).catch((error: unknown) =>
         this.services.logger.error('Failed to show a rolling update notification', { error }),

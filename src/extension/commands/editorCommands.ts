@@ -103,6 +103,11 @@ export function editorCommands(
     'proxbox.row.revealInTree': (argument) => reveal(treeView, rowIdOf(argument)),
 
     'proxbox.demo.start': () => startDemo(services),
+    'proxbox.demo.openTutorial': () =>
+      vscode.commands.executeCommand(
+        'workbench.action.openWalkthrough',
+        `${services.extensionId}#proxbox.firstSteps`,
+      ),
     'proxbox.demo.remove': () => confirmAndRemoveDemo(services),
     'proxbox.demo.stageFailure': () => simulateFailure(services),
     'proxbox.demo.pullPlug': (argument) => setNodePower(services, argument, false),

@@ -11,8 +11,11 @@ import { virtualDocumentMessages } from '../../ui/flows/commandMessages.ts';
 import { haDocumentScheme } from '../documentSchemes.ts';
 import type { Services } from '../services.ts';
 import { disarmedLimitMs, disarmedSetting } from '../settings/disarmedSetting.ts';
+import { getUserSetting } from '../settings/userSettings.ts';
 
-/** Publishes HA findings and alarms in the Problems panel. */
+/** Publishes HA findings and alarms in the Problems panel, if the user has turned that on. */
+
+const problemsSetting = 'problems.enabled';
 
 const severities: Readonly<Record<Problem['severity'], vscode.DiagnosticSeverity>> = {
   error: vscode.DiagnosticSeverity.Error,
@@ -63,6 +66,8 @@ export class FindingDiagnostics implements Disposable {
     );
     const settings = vscode.workspace.onDidChangeConfiguration((event) => {
       if (event.affectsConfiguration(disarmedSetting)) this.#monitor.checkAll();
+      if (event.affectsConfiguration(`proxbox.${problemsSetting}`))
+        for (const { id } of model.clusters()) this.#publish(id);
     });
     this.#disposables.add(toDisposable(() => settings.dispose()));
   }
@@ -98,13 +103,14 @@ export class FindingDiagnostics implements Disposable {
       (openDocument) => openDocument.uri.toString() === uri.toString(),
     );
     const alarms = model.alarms.forCluster(clusterId);
-    const isNeeded = findings.length + alarms.length > 0 || isOpen;
+    const isEnabled = getUserSetting(problemsSetting) === true;
+    const isNeeded = (isEnabled && findings.length + alarms.length > 0) || isOpen;
     const document = isNeeded ? this.#documentOf(clusterId) : null;
     this.#published.set(clusterId, { uri, text: document?.text ?? null, alarms: signatureOf(alarms) });
     if (isOpen && before?.text !== document?.text) this.#notifyChanged(uri);
     this.#collection.set(
       uri,
-      document === null
+      document === null || !isEnabled
         ? []
         : [...alarmProblems(alarms, document), ...findingProblems(findings, document)].map((problem) =>
             toDiagnostic(uri, problem),

@@ -90,7 +90,7 @@ export async function createEditorHost(
         await (await parts.intent.load()).documents.load(pageKey);
     },
     createPage: (type, pageKey) => createPage(context, type, pageKey),
-    createPanel: (panel, page) => new PagePanel(context, extensionUri, panel, page),
+    createPanel: (panel, page, goBack) => new PagePanel(context, extensionUri, panel, page, goBack),
     async readDocument(uri) {
       const source = texts.sourceOf(uri);
       return source === undefined ? `# ${virtualDocumentMessages.expired()}\n` : readText(context, source);

@@ -2,7 +2,7 @@ import { systemClock } from '../../base/clock.ts';
 import { type Disposable, DisposableStore } from '../../base/lifecycle.ts';
 import type { Notification } from '../../domain/notifications/notificationTypes.ts';
 import type { Services } from '../services.ts';
-import { hideEndedNotifications, showNotification } from './showNotification.ts';
+import { hideEndedNotifications } from './showNotification.ts';
 
 /**
  * Shows notifications for new alarms. It does not start polling itself, so it receives data only while the status bar
@@ -37,7 +37,7 @@ export class NotificationFeature implements Disposable {
       model: this.#services.model,
       clock: systemClock,
       settings: notificationSettings,
-      notify: (notification: Notification) => void showNotification(this.#services.logger, notification),
+      notify: (notification: Notification) => this.#services.notifications.add(notification),
     };
     const monitor = this.#disposables.add(new NotificationMonitor(options));
     this.#disposables.add(options.model.onDidChange(hideEndedNotifications));

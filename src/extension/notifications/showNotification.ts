@@ -2,18 +2,33 @@ import * as vscode from 'vscode';
 import { systemClock } from '../../base/clock.ts';
 import { formatTime } from '../../base/formatTime.ts';
 import type { Logger } from '../../base/logger.ts';
+import { NotificationQueue } from '../../domain/notifications/notificationQueue.ts';
 import type { Notification } from '../../domain/notifications/notificationTypes.ts';
 import { hostMessages } from '../../ui/host/hostMessages.ts';
 import { hideToasts, showError, showInfo, showWarning } from '../dialogs.ts';
+import { getUserSetting } from '../settings/userSettings.ts';
 
 /** The critical notifications that the user has not closed. VS Code keeps their pop-ups on the screen. */
 const openCritical = new Set<Notification>();
+
+const severitySetting = 'notifications.minSeverity';
+
+/** Creates the queue of the notifications that the user did not ask for. */
+export function createNotificationQueue(logger: Logger): NotificationQueue {
+  return new NotificationQueue({
+    clock: systemClock,
+    minSeverity: () =>
+      (['warning', 'critical', 'off'] as const).find((level) => level === getUserSetting(severitySetting)) ??
+      'info',
+    show: (notification) => showNotification(logger, notification),
+  });
+}
 
 /**
  * Shows a notification with the icon of its severity. VS Code cannot withdraw or update it, so the text starts with its
  * time. Never rejects.
  */
-export async function showNotification(logger: Logger, notification: Notification): Promise<void> {
+async function showNotification(logger: Logger, notification: Notification): Promise<void> {
   const { transition, severity, text, buttons } = notification;
   logger.info('Notification', { transition, text });
   const show = { critical: showError, warning: showWarning, info: showInfo }[severity ?? 'info'];
@@ -22,8 +37,11 @@ export async function showNotification(logger: Logger, notification: Notificatio
     const label = await show(
       hostMessages.timedNotification({ time: formatTime(systemClock.now()), text }),
       ...buttons.map((button) => button.label),
+      hostMessages.turnOff(),
     );
     openCritical.delete(notification);
+    if (label === hostMessages.turnOff())
+      await vscode.commands.executeCommand('workbench.action.openSettings', `proxbox.${severitySetting}`);
     const button = buttons.find((candidate) => candidate.label === label);
     if (button !== undefined) await vscode.commands.executeCommand(button.command, button.argument);
   } catch (error) {

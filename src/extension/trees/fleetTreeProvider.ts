@@ -99,7 +99,7 @@ function openCommand(target: RowTarget): vscode.Command {
       return {
         command: 'proxbox.guest.open',
         title: hostMessages.openGuest(),
-        arguments: [target.guestId, 'preview'],
+        arguments: [target.guestId],
       };
     case 'command':
       return { command: target.command, title: hostMessages.open(), arguments: [target.argument] };

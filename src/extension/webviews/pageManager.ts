@@ -3,9 +3,9 @@ import { systemClock } from '../../base/clock.ts';
 import { type Disposable, DisposableStore, toDisposable } from '../../base/lifecycle.ts';
 import { hostMessages } from '../../ui/host/hostMessages.ts';
 import type { PageType } from '../../ui/host/pageTypes.ts';
-import { formerPageTypes, pageTypes } from '../../ui/host/pageTypes.ts';
+import { formerPageTypes, holdsDraft, pageTypes } from '../../ui/host/pageTypes.ts';
 import type { PageController } from '../../ui/pages/pageController.ts';
-import type { PagePanel } from './pagePanel.ts';
+import type { PageLocation, PagePanel } from './pagePanel.ts';
 
 /** The lazily loaded code of the pages. */
 export interface PageLoader {
@@ -13,10 +13,12 @@ export interface PageLoader {
   /** Loads what {@link createPage} needs. */
   preparePage(type: PageType, pageKey: string): Promise<void>;
   createPage(type: PageType, pageKey: string): PageController | null;
-  createPanel(panel: vscode.WebviewPanel, page: PageController): PagePanel;
+  createPanel(panel: vscode.WebviewPanel, page: PageController, goBack: () => Promise<unknown>): PagePanel;
 }
 
-/** Opens and restores the extension's webview pages. A page that is already open is revealed instead. */
+const maxHistoryLength = 50;
+
+/** Opens and restores the extension's webview pages. A new page takes the place of the last one, as in a browser. */
 export class PageManager implements Disposable {
   readonly #loadPages: () => Promise<PageLoader>;
   readonly #disposables = new DisposableStore();
@@ -38,33 +40,29 @@ export class PageManager implements Disposable {
    *
    * @param pageKey identifies what the page shows.
    * @param options.shouldOpenBeside opens the page next to the active editor, which keeps the focus.
-   * @param options.isPreview replaces the group's previous preview page, like a file that is clicked once. A page stops being a
-   * preview when it is opened again or used.
    */
-  async open(
-    type: PageType,
-    pageKey: string,
-    { shouldOpenBeside = false, isPreview = false } = {},
-  ): Promise<PageController> {
+  async open(type: PageType, pageKey: string, { shouldOpenBeside = false } = {}): Promise<PageController> {
     const { openPage, show } = await this.#load(type, pageKey);
     const existing = this.#find(type, pageKey);
     if (existing !== undefined) {
-      existing.isPreview = false;
       existing.panel.reveal(undefined, shouldOpenBeside);
+      const history = historyAfter(existing);
       existing.page.navigateTo?.(pageKey);
+      if (existing.page.pageKey !== history.at(-1)?.pageKey) existing.history = history;
       return existing.page;
     }
     const page = openPage(pageKey);
     if (page === null) throw new Error(hostMessages.pageUnavailable({ key: pageKey }));
-    const viewColumn = shouldOpenBeside ? vscode.ViewColumn.Beside : vscode.ViewColumn.Active;
-    const title = titleOf(page);
-    const replaced = isPreview ? this.#previewInActiveGroup() : undefined;
-    const panel = vscode.window.createWebviewPanel(type, title, {
+    const replaced = shouldOpenBeside || holdsDraft(type) ? undefined : this.#reusablePanel();
+    const viewColumn = shouldOpenBeside
+      ? vscode.ViewColumn.Beside
+      : (replaced?.panel.viewColumn ?? vscode.ViewColumn.Active);
+    // The type of a panel is fixed, and VS Code restores a tab by it, so the panel is exchanged.
+    const panel = vscode.window.createWebviewPanel(type, titleOf(page), {
       viewColumn,
       preserveFocus: shouldOpenBeside,
     });
-    show(page, panel).isPreview =
-      isPreview && vscode.workspace.getConfiguration('workbench.editor').get('enablePreview') !== false;
+    show(page, panel).history = replaced === undefined ? [] : historyAfter(replaced);
     replaced?.panel.dispose();
     return page;
   }
@@ -88,7 +86,8 @@ export class PageManager implements Disposable {
     const { restoredPageKey } = await this.#loadPages();
     const pageKey = restoredPageKey(state);
     const { openPage, show } = await this.#load(type, pageKey);
-    const page = this.#find(type, pageKey) === undefined ? openPage(pageKey) : null;
+    const duplicate = this.#find(type, pageKey);
+    const page = duplicate?.page.pageKey === pageKey ? null : openPage(pageKey);
     if (page === null) {
       panel.dispose();
       return;
@@ -107,7 +106,7 @@ export class PageManager implements Disposable {
     return {
       openPage: (pageKey: string) => loader.createPage(type, pageKey),
       show: (page: PageController, panel: vscode.WebviewPanel): PagePanel => {
-        const pagePanel = loader.createPanel(panel, page);
+        const pagePanel: PagePanel = loader.createPanel(panel, page, () => this.#goBack(pagePanel));
         this.#panels.add(pagePanel);
         panel.onDidDispose(() => this.#panels.delete(pagePanel));
         return pagePanel;
@@ -115,18 +114,28 @@ export class PageManager implements Disposable {
     };
   }
 
-  #previewInActiveGroup(): PagePanel | undefined {
-    const active = vscode.window.tabGroups.activeTabGroup.viewColumn;
-    // A newly created panel has no column yet.
-    return [...this.#panels].find(
-      ({ isPreview, panel }) => isPreview && (panel.viewColumn ?? active) === active,
-    );
+  async #goBack(from: PagePanel): Promise<void> {
+    const previous = from.history.at(-1);
+    if (previous === undefined) return;
+    const history = from.history.slice(0, -1);
+    from.history = history;
+    const page = await this.open(previous.type, previous.pageKey);
+    for (const pagePanel of this.#panels) if (pagePanel.page === page) pagePanel.history = history;
+  }
+
+  #reusablePanel(): PagePanel | undefined {
+    const reusable = [...this.#panels].filter(({ isReusable }) => isReusable);
+    return reusable.find(({ panel }) => panel.active) ?? reusable.at(-1);
   }
 
   #find(type: PageType, pageKey: string): PagePanel | undefined {
-    return [...this.#panels].find(
-      ({ panel, page }) =>
-        panel.viewType === type && (page.pageKey === pageKey || page.navigateTo !== undefined),
+    const candidates = [...this.#panels].filter(({ panel }) => panel.viewType === type);
+    return (
+      candidates.find(({ page }) => page.pageKey === pageKey) ??
+      candidates.find(
+        ({ page, isReusable }) =>
+          page.navigateTo !== undefined && (isReusable || holdsDraft(type) || pageKey === ''),
+      )
     );
   }
 }
@@ -134,4 +143,10 @@ export class PageManager implements Disposable {
 /** VS Code takes a webview's accessible name from its initial title, so the title must be set from the start. */
 function titleOf(page: PageController): string {
   return page.build(systemClock.now()).tab;
+}
+
+/** Returns the history of a tab once it has left its current page. */
+function historyAfter({ history, panel, page }: PagePanel): PageLocation[] {
+  const type = formerPageTypes[panel.viewType] ?? (panel.viewType as PageType);
+  return [...history, { type, pageKey: page.pageKey }].slice(-maxHistoryLength);
 }

@@ -5,6 +5,7 @@ import { parseWire, wireName } from '../../contract/wireNames.ts';
 import type { FlowContext } from '../../ui/flows/flowContext.ts';
 import { PageSession } from '../../ui/flows/pageSession.ts';
 import type { PageType } from '../../ui/host/pageTypes.ts';
+import { holdsDraft } from '../../ui/host/pageTypes.ts';
 import type { PageController } from '../../ui/pages/pageController.ts';
 import { pageHtml } from './html.ts';
 import { tabIcon } from './tabIcon.ts';
@@ -19,12 +20,18 @@ export function restoredPageKey(state: unknown): string {
   return parseWire(savedStateSchema, state).data?.pageKey ?? '';
 }
 
+export interface PageLocation {
+  readonly type: PageType;
+  readonly pageKey: string;
+}
+
 /** A page in its webview panel. It is disposed with the panel. */
 export class PagePanel implements Disposable {
   readonly panel: vscode.WebviewPanel;
   readonly page: PageController;
-  /** Whether the page is a preview, which the next preview replaces. */
-  isPreview = false;
+  /** The pages that its tab showed before, oldest first. */
+  history: readonly PageLocation[] = [];
+  #isKept = false;
   readonly #disposables = new DisposableStore();
 
   constructor(
@@ -32,6 +39,7 @@ export class PagePanel implements Disposable {
     extensionUri: vscode.Uri,
     panel: vscode.WebviewPanel,
     page: PageController,
+    goBack: () => Promise<unknown>,
   ) {
     this.panel = panel;
     this.page = page;
@@ -44,8 +52,15 @@ export class PagePanel implements Disposable {
           if (panel.title !== title) panel.title = title;
         },
         post: (message) => void panel.webview.postMessage(message),
-        onAction: () => {
-          this.isPreview = false;
+        editorTab: {
+          state: () =>
+            holdsDraft(panel.viewType)
+              ? undefined
+              : { canGoBack: this.history.length > 0, isKept: this.#isKept },
+          handle: async (control) => {
+            if (control === 'back') await goBack();
+            else this.#isKept = control === 'keep';
+          },
         },
       }),
     );
@@ -59,6 +74,15 @@ export class PagePanel implements Disposable {
       localResourceRoots: [vscode.Uri.joinPath(extensionUri, 'dist', 'webview')],
     };
     panel.webview.html = pageHtml(panel.webview, extensionUri);
+  }
+
+  /** Whether the next page may take its tab. The user prevents that with Keep Open, or by pinning the tab. */
+  get isReusable(): boolean {
+    const { viewType, title } = this.panel;
+    const isPinned = vscode.window.tabGroups.all.some(({ tabs }) =>
+      tabs.some((tab) => tab.isPinned && tab.label === title),
+    );
+    return !this.#isKept && !isPinned && !holdsDraft(viewType);
   }
 
   dispose(): void {

@@ -26,7 +26,7 @@ export const predictionMessages = defineMessages('haPrediction', {
   moveUncertain: 'HA will select {node}, but the migration may fail. {reason}',
   startBlocked: 'HA will select {node}, but the guest cannot start there. {reason}',
   startUncertain: 'HA will select {node}, but the guest might not start there. {reason}',
-  firstStartFails: 'It cannot start on {node}. {reason}',
+  firstStartFails: 'HA will try {node} first, where the start fails. {reason}',
   relocationLimitMissing: 'Its relocation limit was not reported.',
 
   noAvailableNode: 'No nodes are available to HA.',

@@ -4,10 +4,11 @@ import { joinSentences, plainText } from '../../base/text.ts';
 import type { FleetBackups, GuestCoverage } from '../../contract/model/storage/backupCoverage.ts';
 import type { BackupServer, BackupServers } from '../../contract/model/storage/backupServer.ts';
 import { routes } from '../../contract/routes.ts';
-import { isTemplateWithoutJob } from '../../domain/backups/backupHealth.ts';
+import { backupTotals, isTemplateWithoutJob } from '../../domain/backups/backupHealth.ts';
 import { clusterDisplayName } from '../../domain/fleet/clusterNames.ts';
 import type { ClusterEntry } from '../../domain/fleet/fleetModel.ts';
 import { coverageRank } from '../../domain/queries/backupOrder.ts';
+import { countBackups } from '../../domain/summary/countBackups.ts';
 import { asFleetConnection } from '../asFleetConnection.ts';
 import { ClusterPoller } from '../guestTable/clusterPoller.ts';
 import { requestErrorText } from '../pages/dataNotices.ts';
@@ -32,6 +33,8 @@ export interface BackupsView {
   /** What is missing or old, as whole sentences. */
   readonly notices: readonly string[];
   readonly isLoading: boolean;
+  /** The number of guests that have no row, because their backups have not been loaded. */
+  readonly unloadedCount: number;
   /** The addresses of the backup servers that the clusters use, but that are not monitored. */
   readonly unmonitored: readonly string[];
 }
@@ -101,12 +104,17 @@ export class BackupData implements Disposable {
     const ranked: { readonly row: GuestBackupRow; readonly rank: number }[] = [];
     const notices: string[] = [];
     const unmonitored = new Set<string>();
+    let unloadedCount = 0;
     for (const entry of clusters) {
       const { value = null, error = null } = this.#poller.get(entry.id) ?? {};
       const cluster = clusterDisplayName(model, entry);
       const failure =
         error && joinSentences(messages.loadFailed({ cluster }), requestErrorText(error, entry.connection));
       if (failure !== null) notices.push(failure);
+      unloadedCount += Math.max(
+        0,
+        countBackups(model, entry).total - backupTotals(value?.guests ?? []).total,
+      );
       if (value === null) continue;
       const { unknown = [], lastKnownAtMs, storages = [] } = value.clusters[0] ?? {};
       if (lastKnownAtMs !== undefined)
@@ -134,6 +142,7 @@ export class BackupData implements Disposable {
       notices,
       isLoading: clusters.some(({ id }) => this.#poller.get(id) === undefined),
       unmonitored: [...unmonitored],
+      unloadedCount,
     };
   }
 

@@ -82,7 +82,7 @@ class BackupsPage extends BasePage implements PageController {
   build(): PageContent {
     const { model } = this.#services;
     const view = this.#data.view(this.#entries());
-    const totals = backupTotals(view.rows.map(({ guest }) => guest));
+    const totals = totalsOf(view);
     const servers = this.#serverRows();
     const tab = servers.length === 0 ? 'guests' : this.#tab;
     const hasServerProblem = servers.some(({ server }) => isProblemTone(backupServerState(server).tone));
@@ -150,12 +150,14 @@ class BackupsPage extends BasePage implements PageController {
 
   #guestBlocks(view: BackupsView, totals: BackupTotals): PageBlock[] {
     const { rows, unmonitored, isLoading } = view;
-    if (rows.length === 0 && isLoading) return [{ id: 'loading', ...text([{ muted: messages.loading() }]) }];
+    const figures = totals.total === 0 ? [] : [tiles('totals', ...totalTiles(totals, isLoading))];
+    if (rows.length === 0 && isLoading)
+      return [...figures, { id: 'loading', ...text([{ muted: messages.loading() }]) }];
     const notice = tableNotice(view.notices);
     const addresses = formatNameList(unmonitored, 3);
     return [
       ...(notice === null ? [] : [{ id: 'notice', ...warningNotice(notice) }]),
-      ...(rows.length === 0 ? [] : [tiles('totals', ...totalTiles(totals))]),
+      ...figures,
       ...guestBackupBlocks(this.#services.model, this.#matching(rows), {
         limit: this.#limit,
         showsCluster: this.#entries().length > 1,
@@ -188,14 +190,15 @@ class BackupsPage extends BasePage implements PageController {
 }
 
 /** Summarizes the backups of the selected clusters in one line. */
-export function backupSummary({ rows, notices, isLoading }: BackupsView): string {
+export function backupSummary(view: BackupsView): string {
+  const { rows, notices, isLoading } = view;
   if (rows.length === 0 && isLoading) return messages.loading();
-  const summary = summarizeBackups(backupTotals(rows.map(({ guest }) => guest)));
+  const summary = summarizeBackups(totalsOf(view));
   return isLoading || notices.length > 0 ? messages.incomplete({ summary }) : summary;
 }
 
 /** Each count filters the table. A guest that awaits its first backup has none, as on the Overview. */
-function totalTiles(totals: BackupTotals): (Tile | null)[] {
+function totalTiles(totals: BackupTotals, isLoading: boolean): (Tile | null)[] {
   const { ok, total, missing, atRisk, unknown, awaitingFirst, excluded } = totals;
   const filtering = (coloredText: string, tone: Tone, value: string): Line => [
     { coloredText, tone, action: { kind: 'input', name: 'filter', value } },
@@ -221,9 +224,18 @@ function totalTiles(totals: BackupTotals): (Tile | null)[] {
     { label: healthMessages.atRisk(), value: count(atRisk, 'warn', healthMessages.atRisk()) },
     unknown === 0
       ? null
-      : { label: healthMessages.unknown(), value: count(unknown, 'unknown', healthMessages.unknown()) },
+      : {
+          label: healthMessages.unknown(),
+          value: count(unknown, 'unknown', healthMessages.unknown()),
+          ...(isLoading && { detail: messages.loading() }),
+        },
     excluded === 0
       ? null
       : { label: messages.withExcluded(), value: count(excluded, 'warn', messages.excludedDisks()) },
   ];
+}
+
+function totalsOf({ rows, unloadedCount }: BackupsView): BackupTotals {
+  const totals = backupTotals(rows.map(({ guest }) => guest));
+  return { ...totals, total: totals.total + unloadedCount, unknown: totals.unknown + unloadedCount };
 }

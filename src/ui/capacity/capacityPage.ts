@@ -1,5 +1,6 @@
 import type { PageInput } from '../../contract/page.ts';
 import { allClusters, selectedClusters } from '../../domain/fleet/clusterNames.ts';
+import { singleNodeOf } from '../../domain/summary/fleetShape.ts';
 import { headerBanners } from '../banners/headerBanners.ts';
 import { BasePage } from '../pages/basePage.ts';
 import { liveTable, text } from '../pages/blocks.ts';
@@ -36,19 +37,16 @@ class CapacityPage extends BasePage implements PageController {
     const { model, clock } = services;
     this.#services = services;
     this.#selected = selected;
+    const showsCluster = () => this.#selected === allClusters && singleNodeOf(model) === undefined;
     const entries = () => selectedClusters(model, this.#selected);
     const allocations = new AllocationCache(model);
     this.#clusters = new DiffedTable(() => clusterTable(model, entries(), allocations, clock.now()));
     this.#forecasts = this.disposables.add(new ForecastReads(services, () => this.changed.fire()));
     this.#storages = new DiffedTable(() =>
-      storageTable(model, entries(), this.#selected === allClusters, (entry) =>
-        this.#forecasts.forCluster(entry),
-      ),
+      storageTable(model, entries(), showsCluster(), (entry) => this.#forecasts.forCluster(entry)),
     );
-    this.#backupJobs = new DiffedTable(() =>
-      backupJobTable(model, entries(), this.#selected === allClusters),
-    );
-    this.#disks = new DiffedTable(() => diskTable(model, entries(), this.#selected === allClusters));
+    this.#backupJobs = new DiffedTable(() => backupJobTable(model, entries(), showsCluster()));
+    this.#disks = new DiffedTable(() => diskTable(model, entries(), showsCluster()));
     this.disposables.add(
       model.onDidChange((change) => {
         allocations.invalidate(change);
@@ -63,6 +61,8 @@ class CapacityPage extends BasePage implements PageController {
 
   build(): PageContent {
     const { model } = this.#services;
+    // A single node has fewer columns, and only a new key sends them again.
+    const contentKey = singleNodeOf(model) === undefined ? this.#selected : 'node';
     return {
       tab: capacityMessages.title(),
       title: capacityMessages.title(),
@@ -73,11 +73,11 @@ class CapacityPage extends BasePage implements PageController {
       banners: headerBanners(model, this.#selected),
       summary: '',
       blocks: [
-        liveTable('clusters', this.#selected, this.#clusters),
+        liveTable('clusters', contentKey, this.#clusters),
         { id: 'legend', ...text([{ muted: capacityMessages.memoryLegend() }]) },
-        liveTable('storages', this.#selected, this.#storages),
-        liveTable('backupJobs', this.#selected, this.#backupJobs),
-        liveTable('disks', this.#selected, this.#disks),
+        liveTable('storages', contentKey, this.#storages),
+        liveTable('backupJobs', contentKey, this.#backupJobs),
+        liveTable('disks', contentKey, this.#disks),
       ],
     };
   }

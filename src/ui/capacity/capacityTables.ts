@@ -19,6 +19,7 @@ import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts'
 import { stateMessages } from '../../domain/states/stateMessages.ts';
 import { storageStateMessages } from '../../domain/states/storageStateMessages.ts';
 import { formatFreeSpace } from '../../domain/states/storageStates.ts';
+import { singleNodeOf } from '../../domain/summary/fleetShape.ts';
 import { nameText } from '../../domain/text/labels.ts';
 import {
   describeMissingPrivilege,
@@ -43,15 +44,18 @@ export function clusterTable(
   allocations: AllocationCache,
   nowMs: number,
 ): TableModel {
+  const isNode = singleNodeOf(model) !== undefined;
   return {
     id: 'clusters',
-    title: capacityMessages.clusters(),
+    title: isNode ? commonMessages.node() : capacityMessages.clusters(),
     columns: [
-      { id: 'cluster', title: commonMessages.cluster(), priority: 1 },
+      { id: 'cluster', title: isNode ? commonMessages.node() : commonMessages.cluster(), priority: 1 },
       { id: 'memory', title: capacityMessages.freeMemory(), priority: 1, align: 'end' },
       { id: 'memoryUse', title: commonMessages.memory(), priority: 1, align: 'end' },
       { id: 'allocated', title: capacityMessages.allocated(), priority: 2, align: 'end' },
-      { id: 'headroom', title: capacityMessages.headroom(), priority: 2, align: 'end' },
+      ...(isNode
+        ? []
+        : [{ id: 'headroom', title: capacityMessages.headroom(), priority: 2, align: 'end' } as const]),
       { id: 'cpu', title: commonMessages.cpu(), priority: 1, align: 'end' },
       { id: 'storage', title: capacityMessages.freeStorage(), priority: 3, align: 'end' },
       { id: 'storageUse', title: commonMessages.storage(), priority: 2, align: 'end' },

@@ -2,7 +2,7 @@ import { formatBytes, formatPercent } from '../../base/format.ts';
 import { joinSentences } from '../../base/text.ts';
 import type { FleetError } from '../../contract/model/fleetError.ts';
 import { type LoadTimeframe, loadTimeframes } from '../../contract/model/loadTimeframe.ts';
-import type { StorageDetail } from '../../contract/model/storage/storageDetail.ts';
+import type { StorageDetail, StorageUsage } from '../../contract/model/storage/storageDetail.ts';
 import type { Block, PageBlock, PageInput } from '../../contract/page.ts';
 import type { Fact } from '../../contract/pageElements.ts';
 import { routes } from '../../contract/routes.ts';
@@ -22,15 +22,19 @@ import { BasePage } from '../pages/basePage.ts';
 import { pageButton, section, text, timeframeDropdown } from '../pages/blocks.ts';
 import type { PageContent, PageController, PageServices } from '../pages/pageController.ts';
 import { PagePoller } from '../pages/pagePoller.ts';
+import { clusterLabelMessages } from '../text/clusterLabelMessages.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { capacityMessages } from './capacityMessages.ts';
 import { forecastText } from './forecastText.ts';
+import { spaceBlock } from './spaceBlock.ts';
 
 /** The page of one storage, with its usage, growth and guests. */
 
 /** The polling interval while the page is visible. The shorter one applies while guests are still being scanned. */
 const pollIntervalMs = 60_000;
 const scanningIntervalMs = 2_000;
+/** Listing all volumes can be slow. */
+const usageIntervalMs = 300_000;
 
 /** Warning threshold for thin pool metadata. Full metadata stops every disk in the pool, and no other view shows it. */
 const metadataWarnRatio = 0.8;
@@ -44,7 +48,9 @@ class StoragePage extends BasePage implements PageController {
   readonly pageKey: string;
   readonly #services: PageServices;
   readonly #poller: PagePoller<StorageDetail>;
+  readonly #usage: PagePoller<StorageUsage>;
   #timeframe: LoadTimeframe = 'week';
+  #isVisible = false;
 
   constructor(storageId: string, services: PageServices) {
     super();
@@ -60,8 +66,17 @@ class StoragePage extends BasePage implements PageController {
         read: () => this.#read(),
       }),
     );
+    this.#usage = this.disposables.add(
+      new PagePoller({
+        clock,
+        intervalMs: (usage) => (usage === null ? pollIntervalMs : usageIntervalMs),
+        onChange: () => this.changed.fire(),
+        read: () => this.#readUsage(),
+      }),
+    );
     this.disposables.add(
       model.onDidChange(({ changed, removed, ticked }) => {
+        this.#updateVisibility();
         const isAffected = changed.has(storageId) || changed.has(this.#entry?.id ?? '');
         if (ticked || isAffected || removed.has(storageId)) this.changed.fire();
       }),
@@ -76,6 +91,7 @@ class StoragePage extends BasePage implements PageController {
     const entry = this.#entry;
     const cluster = entry === undefined ? null : clusterDisplayName(model, entry);
     const { value: detail, error } = this.#poller;
+    const { consumers = [], error: usageError = null } = this.#usage.value ?? {};
     return {
       tab: cluster === null ? label : capacityMessages.storageTab({ storage: label, cluster }),
       title: label,
@@ -89,6 +105,7 @@ class StoragePage extends BasePage implements PageController {
         ...(storage?.content.includes('backup') === true
           ? [operationButton('restore', [this.pageKey], readOnlyServerReason(model, this.pageKey))]
           : []),
+        { label: clusterLabelMessages.whatIf(), action: { kind: 'whatIf', id: this.pageKey } },
         pageButton('refresh', commonMessages.refresh()),
       ],
       banners: entry === undefined ? [] : alarmBanners(model, [entry], this.pageKey),
@@ -99,7 +116,16 @@ class StoragePage extends BasePage implements PageController {
         ...(error === null || storage === undefined
           ? []
           : [{ id: 'error', ...text([{ muted: readErrorText(error) }]) }]),
-        ...(detail === null ? [] : [growthBlock(detail, this.#timeframe), this.#guestsBlock(detail)]),
+        ...(usageError === null
+          ? []
+          : [{ id: 'usageError', ...text([{ muted: readErrorText(usageError) }]) }]),
+        ...(consumers.length === 0 ? [] : [spaceBlock(model, this.pageKey, consumers)]),
+        ...(detail === null
+          ? []
+          : [
+              growthBlock(detail, this.#timeframe),
+              { ...this.#guestsBlock(detail), ...(consumers.length > 0 && { isCollapsed: true }) },
+            ]),
       ],
     };
   }
@@ -107,12 +133,20 @@ class StoragePage extends BasePage implements PageController {
   handle({ name, value }: PageInput): void {
     if (name === 'timeframe')
       this.#timeframe = loadTimeframes.find((timeframe) => timeframe === value) ?? this.#timeframe;
+    if (name === 'refresh') this.#usage.refreshIfVisible();
     void this.#poller.readNow();
     this.changed.fire();
   }
 
   setVisible(isVisible: boolean): void {
-    this.#poller.setVisible(isVisible);
+    this.#isVisible = isVisible;
+    this.#updateVisibility();
+  }
+
+  /** A restored page waits for its storage's record. */
+  #updateVisibility(): void {
+    this.#poller.setVisible(this.#isVisible);
+    this.#usage.setVisible(this.#isVisible && this.#services.model.storage(this.pageKey) !== undefined);
   }
 
   get #entry(): ClusterEntry | undefined {
@@ -120,12 +154,22 @@ class StoragePage extends BasePage implements PageController {
   }
 
   async #read(): Promise<StorageDetail> {
+    const { connection, params, query } = this.#request();
+    return connection.read(routes.storageDetail, { params, query: { timeframe: this.#timeframe, ...query } });
+  }
+
+  async #readUsage(): Promise<StorageUsage> {
+    const { connection, params, query } = this.#request();
+    return connection.read(routes.storageUsage, { params, query });
+  }
+
+  #request() {
     const storage = this.#services.model.storage(this.pageKey);
     const entry = this.#entry;
     if (storage === undefined || entry === undefined) throw new Error(capacityMessages.storageNotFound());
-    const query = { timeframe: this.#timeframe, ...(storage.node === null ? {} : { node: storage.node }) };
+    const query = storage.node === null ? {} : { node: storage.node };
     const params = { cluster: entry.record.key, storage: storage.name };
-    return asFleetConnection(entry.connection).read(routes.storageDetail, { params, query });
+    return { connection: asFleetConnection(entry.connection), params, query };
   }
 
   #facts(detail: StorageDetail | null): Fact[] {

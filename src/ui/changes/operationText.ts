@@ -65,7 +65,7 @@ export function itemLabel(item: ItemSubject): string {
 }
 
 /**
- * Formats the result of a run of operations. For several subjects, it gives the counts and the first failure.
+ * Formats the result of a run of operations. For several subjects, it gives the counts, the first failure and the subjects of the others.
  *
  * @param activity the purpose of the run, such as "Draining node pve3"
  */
@@ -73,7 +73,7 @@ export function operationResultText({ results }: Pick<IntentRun, 'results'>, act
   const [first] = results;
   if (results.length === 1 && first !== undefined) return itemResultText(first);
   const succeeded = results.filter(isItemSuccessful).length;
-  const failed = results.find(
+  const [failed, ...otherFailed] = results.filter(
     (item) => isItemFinished(item) && !isItemSuccessful(item) && item.status !== 'cancelled',
   );
   if (createsOneGuest(results)) return creationResultText(results);
@@ -88,6 +88,9 @@ export function operationResultText({ results }: Pick<IntentRun, 'results'>, act
   return [
     formatCounts({ activity, succeeded, total: results.length }),
     failed === undefined ? null : itemResultText(failed),
+    otherFailed.length === 0
+      ? null
+      : runStateMessages.alsoNotCompleted({ names: [...new Set(otherFailed.map(itemLabel))].join(', ') }),
     canceled === 0 ? null : runStateMessages.stepsCanceled({ count: canceled }),
   ]
     .filter((part) => part !== null)

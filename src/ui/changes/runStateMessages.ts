@@ -94,4 +94,5 @@ export const runStateMessages = defineMessages('runState', {
   openTaskLog: 'Open Task Log',
   downloadTo: 'Download to',
   stepsLeft: 'The new guest exists, but these steps were not completed: {steps}.',
+  alsoNotCompleted: 'These were also skipped or failed: {names}.',
 });

@@ -1,12 +1,16 @@
 import { compareNatural } from '../../base/text.ts';
 import type { CommandId } from '../../contract/commandIds.ts';
 import type { ChoicesBlock, PageHead, Span } from '../../contract/page.ts';
-import type { ActionMenu } from '../../contract/pageElements.ts';
-import type { StateView, Tone } from '../../contract/stateView.ts';
+import type { ActionButton, ActionMenu } from '../../contract/pageElements.ts';
+import type { StateView } from '../../contract/stateView.ts';
 import { clusterDisplayName } from '../../domain/fleet/clusterNames.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
+import type { ClusterContext } from '../../domain/model/clusterContext.ts';
 import { cephStateMessages } from '../../domain/states/cephStateMessages.ts';
 import { withLabel } from '../../domain/states/states.ts';
+import { clusterHealth } from '../../domain/summary/clusterHealth.ts';
+import { clusterState } from '../../domain/summary/clusterState.ts';
+import { offersHa, usesHa } from '../../domain/summary/fleetShape.ts';
 import { alarmAnnouncement } from '../banners/alarmBanners.ts';
 import { emptyConnectionBanners, pageBanners } from '../banners/pageBanners.ts';
 import type { ChangesSnapshot } from '../changes/changesPoller.ts';
@@ -14,11 +18,9 @@ import { menuTags } from '../operations/hiddenOperations.ts';
 import { haStackButtons } from '../operations/operationButtons.ts';
 import { dropdown, pageButton, tabs } from '../pages/blocks.ts';
 import { readOnlyState } from '../pages/readOnlyState.ts';
-import { clusterState } from '../quorum/clusterState.ts';
 import { clusterLabelMessages } from '../text/clusterLabelMessages.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { rollingBadge } from '../text/rollingProgress.ts';
-import { toneIcons } from '../text/rowFormatting.ts';
 import { updateMessages } from '../updates/updateMessages.ts';
 import type { ClusterTab } from './clusterPageKey.ts';
 import { clusterPageMessages as messages } from './clusterPageMessages.ts';
@@ -35,7 +37,7 @@ export const headerCommands: ReadonlyMap<string, CommandId> = new Map<string, Co
   ['createVm', 'proxbox.guest.createVm'],
   ['createContainer', 'proxbox.guest.createContainer'],
   ['capacity', 'proxbox.cluster.capacity'],
-  ['failedTasks', 'proxbox.cluster.failedTasks'],
+
   ['updates', 'proxbox.showUpdates'],
   ['copySummary', 'proxbox.cluster.copySummary'],
 ]);
@@ -47,13 +49,6 @@ const tabLabels: Readonly<Record<ClusterTab, string>> = {
   storage: commonMessages.storage(),
   backups: messages.backups(),
   tasks: messages.tasks(),
-};
-
-const healthLabels: Readonly<Partial<Record<Tone, string>>> = {
-  fail: commonMessages.toneCritical(),
-  warn: commonMessages.toneWarning(),
-  unknown: commonMessages.unknown(),
-  ok: messages.healthy(),
 };
 
 const createButtons = [
@@ -77,7 +72,7 @@ export function clusterHeader(
   // The alarm of an unreachable cluster already shows the elapsed time.
   const isUnreachable = alarms.some(({ kind }) => kind === 'unreachable');
   const states = [
-    healthState(clusterState(model, context, id), entry),
+    healthState(model, entry, context),
     isUnreachable ? { ...context.freshness, sinceMs: null } : context.freshness,
   ];
   return {
@@ -93,10 +88,19 @@ export function clusterHeader(
       entry.record.mode === 'cluster'
         ? [{ label: clusterLabelMessages.whatIf(), isPrimary: true, action: { kind: 'whatIf', id } } as const]
         : [],
-    menus: headerMenus(entry, permissions),
+    menus: headerMenus(
+      entry,
+      usesHa(model, entry) || entry.record.fencing.state === 'disarmed' || tab === 'ha'
+        ? haStackButtons(entry, permissions)
+        : [],
+    ),
     banners: pageBanners(model, [entry], nowMs, null, false, alarmKindsForBanner(tab)),
     tiles: clusterTiles(model, view),
-    tabs: tabs(tab, tabLabels, clusterTabTones(model, view)),
+    tabs: tabs(
+      tab,
+      { ...tabLabels, ha: tab === 'ha' || offersHa(model, entry) ? tabLabels.ha : null },
+      clusterTabTones(model, view),
+    ),
     record: id,
     menuTags: menuTags(model, id),
     summary: alarmAnnouncement(model, [entry]),
@@ -119,15 +123,17 @@ export function missingClusterHeader(model: FleetModel, clusterId: string): Page
 }
 
 /** Reduces the overall state to one word. Its explanation remains as the tooltip. */
-function healthState(state: StateView, { connection }: ClusterEntry): StateView {
-  const tone = state.tone === 'neutral' || state.tone === 'off' ? 'ok' : state.tone;
+export function healthState(
+  model: FleetModel,
+  { id, connection }: ClusterEntry,
+  context: ClusterContext,
+): StateView {
+  const state = clusterState(model, context, id);
+  const health = clusterHealth(model, id, context, state);
   // proxbox-api reports nothing about storage, Ceph or backups.
-  const isLimited = tone === 'ok' && connection.connection.capabilities?.fleet === false;
-  const summary = isLimited ? messages.quorumAndHaHealthy() : healthLabels[tone];
-  const label = state.code === cephStateMessages.healthUnknown.code ? state.label : summary;
-  return label === undefined
-    ? state
-    : { ...withLabel(state, label), tone, icon: toneIcons[tone], sinceMs: null };
+  if (health.tone === 'ok' && connection.connection.capabilities?.fleet === false)
+    return withLabel(health, messages.quorumAndHaHealthy());
+  return state.code === cephStateMessages.healthUnknown.code || state.tone === 'busy' ? state : health;
 }
 
 /** Returns the dropdown of clusters in the order of their names, unless there is no other cluster to select. */
@@ -140,12 +146,9 @@ function clusterSwitcher(model: FleetModel, selected: string): ChoicesBlock[] {
   return options.length < 2 ? [] : [dropdown('cluster', commonMessages.cluster(), selected, options)];
 }
 
-function headerMenus(entry: ClusterEntry, permissions: ChangesSnapshot | undefined): ActionMenu[] {
-  const haButtons = haStackButtons(entry, permissions);
+function headerMenus(entry: ClusterEntry, haButtons: readonly ActionButton[]): ActionMenu[] {
   return [
-    ...(entry.connection.connection.capabilities?.fleet === false
-      ? []
-      : [{ label: messages.create(), groups: [createButtons] }]),
+    ...createMenus(entry),
     ...(haButtons.length === 0 ? [] : [{ label: messages.ha(), groups: [haButtons] }]),
     {
       label: messages.more(),
@@ -153,7 +156,7 @@ function headerMenus(entry: ClusterEntry, permissions: ChangesSnapshot | undefin
         [
           { label: messages.timeline(), action: { kind: 'timeline', id: entry.id } },
           pageButton('capacity', messages.showCapacity()),
-          pageButton('failedTasks', messages.showFailedTasks()),
+
           pageButton('updates', updateMessages.showUpdates()),
         ],
         [
@@ -164,4 +167,11 @@ function headerMenus(entry: ClusterEntry, permissions: ChangesSnapshot | undefin
       ],
     },
   ];
+}
+
+/** Returns the menu that creates guests, if the server can. */
+export function createMenus({ connection }: ClusterEntry): ActionMenu[] {
+  return connection.connection.capabilities?.fleet === false
+    ? []
+    : [{ label: messages.create(), groups: [createButtons] }];
 }

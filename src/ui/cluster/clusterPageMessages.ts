@@ -5,7 +5,6 @@ export const clusterPageMessages = defineMessages('clusterPage', {
   tab: 'Cluster {cluster}',
   overview: 'Overview',
   notLoaded: 'This cluster is not listed. It may have been removed, or its connection may be disabled.',
-  healthy: 'Healthy',
   ha: 'HA',
   backups: 'Backups',
   tasks: 'Tasks',
@@ -15,7 +14,6 @@ export const clusterPageMessages = defineMessages('clusterPage', {
   createContainer: 'Create Container…',
   more: 'More',
   showCapacity: 'Show Capacity',
-  showFailedTasks: 'Show Failed Tasks',
   openInProxmox: 'Open in Proxmox',
   copySummary: 'Copy Summary',
 
@@ -111,4 +109,6 @@ export const clusterPageMessages = defineMessages('clusterPage', {
   backUpGuests: 'Back Up {count} {count:Guest|Guests} Now…',
   jobOnNode: 'Backup on {node}',
   job: 'Job {job}',
+  showTable: 'Show as Table',
+  showMap: 'Show as Map',
 });

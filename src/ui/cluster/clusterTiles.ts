@@ -11,6 +11,7 @@ import { clusterCapacity, ratioOf, type Usage } from '../../domain/fleet/cluster
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { unknownToleranceBadge } from '../../domain/states/failureTolerance.ts';
 import { isProblemTone } from '../../domain/states/states.ts';
+import { isClustered } from '../../domain/summary/fleetShape.ts';
 import { explainHiddenData } from '../../ha/checks/missingPrivileges.ts';
 import { cephCards } from '../haStatus/cephCard.ts';
 import { haFieldMessages } from '../haStatus/haFieldMessages.ts';
@@ -24,44 +25,24 @@ import { clusterPageMessages as messages } from './clusterPageMessages.ts';
 import type { ClusterView } from './clusterTabView.ts';
 import { countUnprotected } from './guestTotals.ts';
 
+type TileView = Pick<ClusterView, 'entry' | 'context'>;
+
 /** Builds the summary strip of the cluster page. Stale values are dimmed or shown as unknown. */
 export function clusterTiles(model: FleetModel, view: ClusterView): Tile[] {
   const { id, record } = view.entry;
-  const { cpu, memory, storage } = clusterCapacity(model, id);
-  const isCurrent = view.context.staleReason === null && record.sections.resources.state === 'read';
-  const totalSizeText = ({ max }: Usage): string => messages.ofSize({ size: formatBytes(max) });
-  const staleDetail =
-    hasLostQuorum(model, id) && record.sections.resources.state === 'read'
-      ? messages.reachableNodesOnly()
-      : messages.lastKnown();
-  const usageTile = (
-    label: string,
-    usage: Usage | null,
-    toneOf: (ratio: number) => Tone | null,
-    total = totalSizeText,
-  ): Tile => {
-    const ratio = usage === null ? null : ratioOf(usage);
-    if (usage === null || ratio === null)
-      return { label, value: unknown, detail: commonMessages.notReported() };
-    if (!isCurrent) return { label, value: [{ muted: formatPercent(ratio) }], detail: staleDetail };
-    return { label, value: usageWithBar(ratio, toneOf(ratio)), detail: total(usage) };
+  const isCurrent = hasCurrentUsage(view);
+  const storageTile = {
+    label: messages.totalStorage(),
+    ...usageFigures(model, view, clusterCapacity(model, id).storage, (ratio) =>
+      usageTone(ratio, record.thresholds.storage),
+    ),
   };
-  const storageTile = usageTile(messages.totalStorage(), storage, (ratio) =>
-    usageTone(ratio, record.thresholds.storage),
-  );
   const [ceph] = cephCards(model, id).map(({ state }) => state);
   return [
-    nodesTile(model, view),
-    quorumTile(view),
+    ...(isClustered(view.entry) ? [nodesTile(model, view), quorumTile(view)] : []),
     ...(record.mode === 'cluster' ? [toleranceTile(model, view)] : []),
     guestsTile(model, view, isCurrent),
-    usageTile(
-      commonMessages.cpu(),
-      cpu,
-      (ratio) => usageTone(ratio, record.thresholds.cpu),
-      ({ max }) => messages.ofCores({ count: max }),
-    ),
-    usageTile(commonMessages.memory(), memory, () => memoryTone(model, view.entry)),
+    ...loadTiles(model, view),
     ceph === undefined || !(isCurrent || isBlockedWithoutQuorum(model, id, ceph))
       ? storageTile
       : {
@@ -75,6 +56,51 @@ export function clusterTiles(model: FleetModel, view: ClusterView): Tile[] {
           ],
         },
   ];
+}
+
+/** Returns the CPU and memory usage of a cluster. */
+export function loadTiles(model: FleetModel, view: TileView): Tile[] {
+  const { id, record } = view.entry;
+  const { cpu, memory } = clusterCapacity(model, id);
+  return [
+    {
+      label: commonMessages.cpu(),
+      ...usageFigures(
+        model,
+        view,
+        cpu,
+        (ratio) => usageTone(ratio, record.thresholds.cpu),
+        (count) => messages.ofCores({ count }),
+      ),
+    },
+    {
+      label: commonMessages.memory(),
+      ...usageFigures(model, view, memory, () => memoryTone(model, view.entry)),
+    },
+  ];
+}
+
+function hasCurrentUsage({ entry, context }: TileView): boolean {
+  return context.staleReason === null && entry.record.sections.resources.state === 'read';
+}
+
+function usageFigures(
+  model: FleetModel,
+  view: TileView,
+  usage: Usage | null,
+  toneOf: (ratio: number) => Tone | null,
+  describeTotal = (max: number): string => messages.ofSize({ size: formatBytes(max) }),
+): Omit<Tile, 'label'> {
+  const { id, record } = view.entry;
+  const ratio = usage === null ? null : ratioOf(usage);
+  if (usage === null || ratio === null) return { value: unknown, detail: commonMessages.notReported() };
+  if (hasCurrentUsage(view))
+    return { value: usageWithBar(ratio, toneOf(ratio)), detail: describeTotal(usage.max) };
+  const isPartial = hasLostQuorum(model, id) && record.sections.resources.state === 'read';
+  return {
+    value: [{ muted: formatPercent(ratio) }],
+    detail: isPartial ? messages.reachableNodesOnly() : messages.lastKnown(),
+  };
 }
 
 const unknown: Line = [{ muted: commonMessages.unknown() }];

@@ -12,15 +12,16 @@ import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts'
 import { allocatedMemoryBytes, memoryAllocation } from '../../domain/fleet/memoryHeadroom.ts';
 import { isNodeOffline } from '../../domain/states/nodeStates.ts';
 import { isProblemTone } from '../../domain/states/states.ts';
+import { isClustered } from '../../domain/summary/fleetShape.ts';
+import { AttentionList } from '../attention/attentionList.ts';
 import { capacityMessages } from '../capacity/capacityMessages.ts';
 import { allocationCell, headroomCell } from '../capacity/memoryCells.ts';
 import { clusterCard } from '../haStatus/haCards.ts';
 import { emptyTableText, sectionsNotice } from '../haStatus/haTableNotices.ts';
 import { tableRow } from '../haStatus/haTables.ts';
 import { liveMap } from '../map/liveMap.ts';
-import { columns, liveTable, section } from '../pages/blocks.ts';
+import { buttons, columns, liveTable, pageButton, section } from '../pages/blocks.ts';
 import type { PageServices } from '../pages/pageController.ts';
-import { Rankings } from '../rankings/rankings.ts';
 import { DiffedTable } from '../table/diffedTable.ts';
 import { ratioCell } from '../table/tableCells.ts';
 import { commonMessages } from '../text/commonMessages.ts';
@@ -28,44 +29,52 @@ import { ClusterLoad } from './clusterLoad.ts';
 import { clusterPageMessages as messages } from './clusterPageMessages.ts';
 import type { ClusterTabView } from './clusterTabView.ts';
 
-const topCpu = 'topCpu';
-
-/** Creates the Nodes tab: the map, the load of each node, the busiest guests, and the cluster's spare memory. */
+/** Creates the Nodes tab: what needs attention, the map or a table of the nodes, their load, and the cluster's spare memory. */
 export function nodesTab(services: PageServices, clusterId: string, onChange: () => void): ClusterTabView {
-  const { model, run } = services;
+  const { model } = services;
   const load = new ClusterLoad(services, clusterId, onChange);
   const table = new DiffedTable(() => nodeTable(model, model.clusterEntry(clusterId)));
-  const rankings = new Rankings(model, {
-    location: 'node',
-    lists: [
-      { name: 'guestCpu', showAll: { kind: 'input', name: topCpu, value: '' } },
-      { name: 'guestMemory' },
-    ],
-  });
+  const attention = new AttentionList(services, onChange);
+  let showsTable = false;
   return {
-    setVisible: (isVisible) => load.setVisible(isVisible),
+    setVisible(isVisible) {
+      load.setVisible(isVisible);
+      attention.setVisible(isVisible);
+    },
     refresh: () => load.refresh(),
-    dispose: () => load.dispose(),
-    handle: ({ name }) =>
-      name === topCpu ? run('proxbox.showGuests', { preset: topCpu, clusterId }) : undefined,
-    blocks: ({ entry, nowMs }) => {
+    dispose() {
+      load.dispose();
+      attention.dispose();
+    },
+    async handle(input) {
+      if (input.name === 'toggleTable') showsTable = !showsTable;
+      else if (attention.handles(input)) await attention.handle(input);
+      onChange();
+    },
+    blocks: ({ entry }) => {
       const skipped = (entry.record.checks?.notChecked ?? []).map((check) => ({
         label: skippedCheckLabel(check),
         value: plainText(check.reason, 300),
       }));
       const { title, state, facts } = clusterCard(model, entry);
       return [
-        { id: 'map', ...liveMap(model, entry) },
-        liveTable('nodeList', clusterId, table),
+        showsTable ? liveTable('nodeList', clusterId, table) : { id: 'map', ...liveMap(model, entry) },
+        {
+          id: 'toggleTable',
+          ...buttons(pageButton('toggleTable', showsTable ? messages.showMap() : messages.showTable())),
+        },
+        ...(attention.hasItems(entry) ? [attention.block([entry], { isBrief: true })] : []),
         ...load.blocks,
-        rankings.block([entry], nowMs),
+
         columns(
           'details',
           section('capacity', capacityMessages.title(), {
             kind: 'facts',
             facts: [
               cellFact(messages.allocated(), allocationCell(memoryAllocation(model, clusterId))),
-              cellFact(capacityMessages.headroom(), headroomCell(model, entry)),
+              ...(isClustered(entry)
+                ? [cellFact(capacityMessages.headroom(), headroomCell(model, entry))]
+                : []),
             ],
           }),
           section('clusterDetails', messages.details(), {

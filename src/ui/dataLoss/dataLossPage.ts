@@ -1,14 +1,15 @@
 import * as z from 'zod';
 import { formatCoarseDuration } from '../../base/format.ts';
 import { formatDayAndTime } from '../../base/formatTime.ts';
-import { compareNatural, plainText } from '../../base/text.ts';
+import { plainText } from '../../base/text.ts';
 import type { DataLoss, GuestLoss } from '../../contract/model/storage/dataLoss.ts';
-import type { ChoicesBlock, ListBlock, ListRow, PageBlock, PageInput } from '../../contract/page.ts';
+import type { ListBlock, ListRow, PageBlock, PageInput } from '../../contract/page.ts';
 import { routes } from '../../contract/routes.ts';
 import { copyState } from '../../domain/backups/backupHealth.ts';
 import { lossState, lossVerdict, sourceLabel } from '../../domain/backups/lossStates.ts';
 import { clusterDisplayName, clusterNameByKey } from '../../domain/fleet/clusterNames.ts';
 import { type ClusterEntry, toFleetId } from '../../domain/fleet/fleetModel.ts';
+import { isClustered } from '../../domain/summary/fleetShape.ts';
 import { nameText, storageLabel } from '../../domain/text/labels.ts';
 import { asFleetConnection } from '../asFleetConnection.ts';
 import { backupPageMessages } from '../backups/backupPageMessages.ts';
@@ -35,6 +36,8 @@ import { requestErrorText, warningNotice } from '../pages/dataNotices.ts';
 import type { PageContent, PageController, PageServices } from '../pages/pageController.ts';
 import { parsePageParams } from '../pages/pageParams.ts';
 import { PagePoller } from '../pages/pagePoller.ts';
+import { scenarioDropdown, scenarioInput } from '../prediction/scenarioDropdown.ts';
+import { dataLossPageKey, isLossKey } from '../prediction/scenarioKeys.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { dataLossPageMessages as messages } from './dataLossPageMessages.ts';
 import { copyCommandInput, preparationBlock, recoveryList } from './recoveryBlocks.ts';
@@ -56,11 +59,6 @@ type ExportHost = Pick<Host, 'saveFile' | 'notify'>;
 
 const intervalMs = 30_000;
 const loadingIntervalMs = 5_000;
-
-/** Returns the key of the page. Without a storage, a node or a server, the whole cluster is lost. */
-export function dataLossPageKey({ clusterId, storage, node, server }: Params): string {
-  return JSON.stringify({ clusterId, storage, node, server });
-}
 
 /** Opens the page. Returns `null` if the key is invalid. */
 export function openDataLossPage(
@@ -131,7 +129,9 @@ class DataLossPage extends BasePage implements PageController {
     if (name === copyCommandInput) return this.#copyCommand(value);
     if (name === tabInput) this.#tab = value;
     if (name === 'cluster') this.navigateTo(dataLossPageKey({ clusterId: value }));
-    if (name === 'target') this.navigateTo(value);
+    if (name === scenarioInput && !isLossKey(value))
+      return this.#services.run('proxbox.cluster.whatIf', { scenario: value });
+    if (name === scenarioInput) this.navigateTo(value);
     if (name === 'refresh') this.#poller.refreshIfVisible();
     if (name === moreInput) this.#limit += pageSize;
     this.changed.fire();
@@ -164,8 +164,10 @@ class DataLossPage extends BasePage implements PageController {
       subtitle: '',
       state: '',
       choices: [
-        dropdown('cluster', commonMessages.cluster(), this.#params.clusterId, clusters),
-        this.#targets(),
+        ...(clusters.length > 1
+          ? [dropdown('cluster', commonMessages.cluster(), this.#params.clusterId, clusters)]
+          : []),
+        scenarioDropdown(model, this.#params.clusterId, this.#params),
       ],
       buttons: [pageButton('refresh', commonMessages.refresh())],
       ...(canRecover && {
@@ -227,39 +229,11 @@ class DataLossPage extends BasePage implements PageController {
     if (storage !== undefined)
       return messages.storageSubject({ storage: storageLabel({ name: storage, node }) });
     if (node !== null) return messages.nodeSubject({ node: nameText(node) });
+    if (entry !== undefined && !isClustered(entry))
+      return messages.nodeSubject({ node: clusterDisplayName(this.#services.model, entry) });
     return messages.clusterSubject({
       cluster: entry === undefined ? '' : clusterDisplayName(this.#services.model, entry),
     });
-  }
-
-  #targets(): ChoicesBlock {
-    const { model } = this.#services;
-    const { clusterId } = this.#params;
-    const record = this.#entry?.record;
-    const storages = (record === undefined ? [] : [...model.index(clusterId).ids.storage])
-      .flatMap((id) => model.storage(id) ?? [])
-      .sort((a, b) => Number(a.node !== null) - Number(b.node !== null) || compareNatural(a.id, b.id));
-    const nodes = [...new Set(storages.flatMap((storage) => storage.nodes))].sort(compareNatural);
-    const targets: Params[] = [
-      { clusterId },
-      ...(nodes.length > 1 ? nodes.map((node) => ({ clusterId, node })) : []),
-      ...(record?.backups?.servers ?? []).map((server) => ({ clusterId, server })),
-      ...storages.map(({ name, node }) => ({ clusterId, storage: name, node: node ?? undefined })),
-      this.#params,
-    ];
-    const labelOf = ({ storage, node, server }: Params): string => {
-      if (server !== undefined) return messages.server({ server: nameText(server) });
-      if (storage === undefined)
-        return node === undefined ? messages.wholeCluster() : messages.node({ node: nameText(node) });
-      return messages.storage({ storage: storageLabel({ name: storage, node: node ?? null }) });
-    };
-    const options = new Map(targets.map((target) => [dataLossPageKey(target), labelOf(target)]));
-    return dropdown(
-      'target',
-      messages.lost(),
-      this.pageKey,
-      [...options].map(([value, label]) => ({ value, label })),
-    );
   }
 
   #predictionBlocks(prediction: DataLoss, entry: ClusterEntry, isRecovery: boolean): PageBlock[] {

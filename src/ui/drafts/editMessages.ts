@@ -91,4 +91,5 @@ export const editMessages = defineMessages('guestEdit', {
   notesClosed: 'These notes are no longer linked to their guest. Copy your text, then run Edit Notes again.',
   compareNotes: 'Compare with Current Notes',
   notesDiffTitle: '{guest}: Current Notes ↔ Your Notes',
+  editHardware: 'Edit Hardware',
 });

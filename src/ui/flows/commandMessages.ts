@@ -25,8 +25,6 @@ export const commandMessages = defineMessages('command', {
   currentConfigLabel: 'Now',
   currentConfigDescription: 'Current configuration',
 
-  selectFailingNode:
-    'Select a node to simulate its failure. To select multiple nodes, run What If… on the cluster.',
   selectMaintenanceNode: 'Select a node to check for maintenance readiness',
 
   overviewLink: 'Overview',

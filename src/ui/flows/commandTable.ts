@@ -22,8 +22,7 @@ import { editTags } from './drafts/editTags.ts';
 import type { Flow } from './flowContext.ts';
 import { applyPlan, cancelRemainingSteps } from './intent/applyPlan.ts';
 import { changeApprovalRules } from './intent/changeApprovalRules.ts';
-import { exportCluster, exportGuestsAsDocument } from './intent/exportDocument.ts';
-import { intentCommandMessages } from './intent/intentCommandMessages.ts';
+import { exportDocument } from './intent/exportDocument.ts';
 import { changeGuest, newDocument } from './intent/newDocument.ts';
 import { planDocument, showPlan } from './intent/planDocument.ts';
 import { controlRun, openRun, openTaskLog } from './intent/runCommands.ts';
@@ -154,6 +153,7 @@ export const commandTable: Readonly<Record<SharedCommandId, Flow>> = {
   'proxbox.guest.editNotes': onGuest(editMessages.selectGuest(), editNotes),
   'proxbox.guest.rename': edit('name'),
   'proxbox.guest.editStartAtBoot': edit('onboot'),
+  'proxbox.guest.editHardware': edit('cpu'),
   'proxbox.guest.editCpu': edit('cpu'),
   'proxbox.guest.editMemory': edit('memory'),
   'proxbox.guest.resizeDisk': edit('disk'),
@@ -172,8 +172,8 @@ export const commandTable: Readonly<Record<SharedCommandId, Flow>> = {
   'proxbox.rollingUpdate.open': openRollingUpdate,
 
   'proxbox.intent.newDocument': newDocument,
-  'proxbox.cluster.export': exportCluster,
-  'proxbox.guest.export': onGuests(intentCommandMessages.selectGuestsToExport(), exportGuestsAsDocument),
+  'proxbox.cluster.export': exportDocument,
+  'proxbox.guest.export': exportDocument,
   'proxbox.intent.plan': planDocument,
   'proxbox.intent.planAgain': planDocument,
   'proxbox.intent.showPlan': showPlan,

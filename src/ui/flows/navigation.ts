@@ -1,4 +1,5 @@
 import type { CommandId } from '../../contract/commandIds.ts';
+import { navigationInput } from '../../contract/navigationInputs.ts';
 import type { PageHead } from '../../contract/page.ts';
 import { activityMessages } from '../activity/activityMessages.ts';
 import { pendingDecisionCount } from '../approvals/approvalRequestRows.ts';
@@ -6,10 +7,7 @@ import type { PageType } from '../host/pageTypes.ts';
 import { commandMessages as messages } from './commandMessages.ts';
 import type { FlowContext } from './flowContext.ts';
 
-/** The name of the input that the navigation row sends. Its value is a page type. */
-export const navigationInput = 'navigation';
-
-/** A page without a command has no parameters, and is listed only if a server supports changes. */
+/** A page without a command has no parameters, and is listed only while there are approval requests. */
 const destinations: readonly (readonly [type: PageType, label: string, command?: CommandId])[] = [
   ['proxbox.overview', messages.overviewLink(), 'proxbox.showOverview'],
   ['proxbox.alarms', messages.alarmsLink(), 'proxbox.showAlarms'],
@@ -32,12 +30,9 @@ export interface Destination {
 export function navigationDestinations({ model, poller }: FlowContext): Destination[] {
   if (model.connections.length === 0) return [];
   const count = pendingDecisionCount(poller.snapshots);
-  const hasChanges = model.connections.some(
-    ({ id, connection }) =>
-      (poller.snapshot(id)?.supportsChanges ?? connection.capabilities?.fleet) !== false,
-  );
+  const hasRequests = poller.snapshots.some(({ requests }) => requests.length > 0);
   return destinations
-    .filter(([, , command]) => command !== undefined || hasChanges)
+    .filter(([, , command]) => command !== undefined || hasRequests)
     .map(([type, label]) => ({ type, label, count: type === 'proxbox.approvalList' ? count : 0 }));
 }
 

@@ -43,10 +43,7 @@ const pageKinds: Readonly<Record<PageType, PageFactory>> = {
   'proxbox.updates': (key, services, { poller }) => openUpdatesPage(key, services, poller),
   'proxbox.rollingUpdate': (key, services, context) =>
     openRollingUpdatePage(key, services, createRollingUpdateHost(context)),
-  'proxbox.overview': (key, services, context) =>
-    openOverviewPage(key, services, (entry, id, isDismissed) =>
-      setDismissed(context, entry, id, isDismissed),
-    ),
+  'proxbox.overview': openOverviewPage,
   'proxbox.alarms': openAlarmsPage,
   'proxbox.alarm': openAlarmPage,
   'proxbox.approvalList': (_key, services, { poller }) => openApprovalsPage(services, poller),
@@ -62,7 +59,11 @@ const pageKinds: Readonly<Record<PageType, PageFactory>> = {
 export function createPage(context: FlowContext, type: PageType, pageKey: string): PageController | null {
   const { model, clock, host } = context;
   const services: PageServices = {
-    ...{ model, clock, run: host.runCommand, copy: host.copy },
+    model,
+    clock,
+    run: host.runCommand,
+    copy: host.copy,
+    setDismissed: (entry, id, isDismissed) => setDismissed(context, entry, id, isDismissed),
     onDidFinishRun: context.runFinished.event,
     shareSelection: (selectedIds) =>
       context.selections.add({ selectedIds, isPageActive: () => host.activePageKey(type) === page?.pageKey }),

@@ -1,7 +1,8 @@
 import type { Disposable } from '../../base/lifecycle.ts';
 import { DisposableStore } from '../../base/lifecycle.ts';
 import { ToggledSubscription } from '../../base/toggledSubscription.ts';
-import { pageToHostSchema } from '../../contract/page.ts';
+import { editorTabInput, navigationInput } from '../../contract/navigationInputs.ts';
+import { type PageHead, pageToHostSchema } from '../../contract/page.ts';
 import type { PageAction } from '../../contract/pageElements.ts';
 import { hostMessages } from '../host/hostMessages.ts';
 import type { PageController } from '../pages/pageController.ts';
@@ -9,7 +10,7 @@ import { PageDiffer } from '../pages/pageDiffer.ts';
 import type { PageWatcher } from '../pages/pageUpdates.ts';
 import { watchPage } from '../pages/pageUpdates.ts';
 import type { FlowContext } from './flowContext.ts';
-import { navigate, navigationInput, navigationRow } from './navigation.ts';
+import { navigate, navigationRow } from './navigation.ts';
 import { runPageAction } from './pageAction.ts';
 
 /** The place where a host draws a page. */
@@ -21,8 +22,8 @@ export interface PageSurface {
   isVisible(): boolean;
   setTitle(title: string): void;
   post(message: NonNullable<ReturnType<PageDiffer['computeUpdate']>>): void;
-  /** Called when the user uses a control of the page. */
-  onAction?(): void;
+  /** Present if navigation reuses the surface. */
+  readonly editorTab?: { state(): PageHead['editorTab']; handle(control: string): Promise<void> };
 }
 
 /**
@@ -89,7 +90,6 @@ export class PageSession implements Disposable {
         logger.warn('A page failed to render', { viewType, reason: parsed.reason });
         return;
       case 'action':
-        this.#surface.onAction?.();
         void this.#handleAction(parsed.action).catch((error: unknown) => {
           logger.error(`An action of the ${viewType} page failed`, { error });
           void host.notify('error', error instanceof Error ? error.message : hostMessages.unexpectedError());
@@ -105,7 +105,7 @@ export class PageSession implements Disposable {
     if (!this.#surface.isVisible()) return;
     const nowMs = this.#context.clock.now();
     const navigation = this.#surface.hasOwnNavigation ? [] : navigationRow(this.#context, this.#surface.type);
-    const content = { ...this.#page.build(nowMs), navigation };
+    const content = { ...this.#page.build(nowMs), navigation, editorTab: this.#surface.editorTab?.state() };
     this.#surface.setTitle(content.tab);
     const message = this.#differ.computeUpdate(this.#page.pageKey, content, nowMs);
     if (message !== null && this.#isReady) this.#surface.post(message);
@@ -113,6 +113,11 @@ export class PageSession implements Disposable {
 
   async #handleAction(action: PageAction): Promise<void> {
     if (action.kind !== 'input') return runPageAction(this.#context, action);
+    if (action.name === editorTabInput) {
+      await this.#surface.editorTab?.handle(action.value);
+      if (!this.#disposables.isDisposed) this.#watcher.requestUpdate();
+      return;
+    }
     await (action.name === navigationInput
       ? navigate(this.#context, action.value)
       : this.#page.handle(action));

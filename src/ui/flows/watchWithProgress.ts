@@ -11,6 +11,8 @@ export interface WatchedTask {
   /** Identifies the task in the prompt about a long-running task, such as "VM 105 (db-01)". */
   readonly label: string;
   readonly ended: Promise<unknown>;
+  /** Whether a page shows the progress, and offers to cancel. */
+  readonly isOnPage?: boolean;
   /** Returns the current Proxmox task, if known. */
   readonly task: () => TaskReference | null;
   readonly progress: {
@@ -51,7 +53,7 @@ export function watchWithProgress(
           await until;
           changes.dispose();
         },
-        { cancellable: progress.cancel !== undefined },
+        { cancellable: progress.cancel !== undefined, isOnPage: work.isOnPage === true },
       ),
     prompt: (watchedMs) =>
       context.host.notify('warning', stillRunningText(label, formatDuration(watchedMs)), {

@@ -73,7 +73,7 @@ export function headerActions(
     label: messages.more(),
     groups: [
       buttonsFor(actions, 'snapshot', 'backup', ...(guest.template ? [] : ['clone'])),
-      buttonsFor(actions, ...haOperationOrder),
+      buttonsFor(actions, ...haOperationOrder.filter((name) => name !== 'relocate_with_ha')),
       guest.lock === null ? [] : [writeActionButton(actions, 'unlock', messages.unlock())],
       (['name', 'notes'] as const).map((setting) => editButton(setting, [id], actions.readOnlyReason)),
       generalButtons,

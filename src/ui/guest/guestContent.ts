@@ -65,10 +65,10 @@ export function guestPageHeader(
           : messages.hardwareWithPending({ count: config.pending.length }),
       snapshots: withCount(messages.snapshotsTitle(), snapshots.count),
       backups: withCount(messages.backupsTitle(), backups.count),
-      ha: messages.haTab(),
+      ha: guest.offersHa || tab === 'ha' ? messages.haTab() : null,
       tasks: messages.tasksTitle(),
       timeline: messages.timeline(),
-    } satisfies Record<GuestTab, string>),
+    } satisfies Record<GuestTab, string | null>),
     ...(guest.isFound ? { record: guest.id } : {}),
     summary: guest.guest.state.label,
   };

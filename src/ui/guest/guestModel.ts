@@ -15,6 +15,8 @@ import type { BackupAdvice } from './backupAdvice.ts';
 export interface GuestPageModel {
   /** The guest's record ID. */
   readonly id: string;
+  /** Whether its cluster uses HA or could. */
+  readonly offersHa: boolean;
   /** The title of the editor tab. */
   readonly tab: string;
   readonly header: PageStatus;

@@ -3,6 +3,7 @@ import { toFleetError } from '../../client/clientError.ts';
 import type { GuestBackups, GuestFacts } from '../../contract/model/guests/guestFacts.ts';
 import { type LoadTimeframe, loadTimeframes } from '../../contract/model/loadTimeframe.ts';
 import type { PageInput } from '../../contract/page.ts';
+import type { ActionButton } from '../../contract/pageElements.ts';
 import type { Route } from '../../contract/routeDefinition.ts';
 import { routes } from '../../contract/routes.ts';
 import type { ModelConnection } from '../../domain/fleet/fleetModel.ts';
@@ -12,7 +13,7 @@ import type { ChangesPoller } from '../changes/changesPoller.ts';
 import { consoleRejection, consoleTarget } from '../consoles/consoleTarget.ts';
 import { LostGuest } from '../dataLoss/lostGuest.ts';
 import { readOnlyServerReason } from '../operations/availability.ts';
-import { menuTags } from '../operations/hiddenOperations.ts';
+import { fitsTopology, menuTags } from '../operations/hiddenOperations.ts';
 import { guestButtons, guestHaButtons } from '../operations/operationButtons.ts';
 import { BasePage } from '../pages/basePage.ts';
 import { tabInput, text } from '../pages/blocks.ts';
@@ -229,12 +230,13 @@ class GuestPage extends BasePage implements PageController {
     const { guest, location, serverSnapshot } = this.#operationTarget();
     if (guest === undefined || location === undefined) return null;
     const resource = model.resource(model.resourceIdOf(this.pageKey) ?? '');
+    const isOffered = (button: ActionButton): boolean => fitsTopology(model.entryOf(this.pageKey), button);
     return {
       guest,
       consoleUnavailableReason: this.#consoleDisabledReason(),
       readOnlyReason: readOnlyServerReason(model, this.pageKey),
-      operations: guestButtons(this.pageKey, guest, location, serverSnapshot),
-      ha: guestHaButtons(this.pageKey, guest, resource, location, serverSnapshot),
+      operations: guestButtons(this.pageKey, guest, location, serverSnapshot).filter(isOffered),
+      ha: guestHaButtons(this.pageKey, guest, resource, location, serverSnapshot).filter(isOffered),
     };
   }
 

@@ -209,4 +209,5 @@ export const guestPageMessages = defineMessages('guestPage', {
   deleteLink: 'Delete…',
   overwriteLink: 'Overwrite Guest…',
   actionsColumn: 'Actions',
+  diskUsage: 'Disk usage',
 });

@@ -95,6 +95,9 @@ export function guestStatusPart(input: GuestPageInput): GuestPageModel['guest'] 
         label: guestPageMessages.disk(),
         value: disk === null ? commonMessages.notReported() : formatBytes(disk),
       },
+      ...(detail?.diskRatio == null || isLastKnown || guest.status !== 'running'
+        ? []
+        : [{ label: guestPageMessages.diskUsage(), value: formatPercent(detail.diskRatio) }]),
       ...(guest.pool === null ? [] : [{ label: guestPageMessages.pool(), value: nameText(guest.pool) }]),
       ...(isLastKnown || detail?.statusError == null
         ? []

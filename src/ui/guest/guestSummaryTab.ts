@@ -29,7 +29,7 @@ export function summaryTab(page: GuestPageModel, actions: GuestActions | null): 
     chartTiles(page),
     columns(
       'facts',
-      group('ha', messages.haTitle(), ha.keyFacts),
+      page.offersHa ? group('ha', messages.haTitle(), ha.keyFacts) : null,
       group('protection', messages.protectionTitle(), [...page.dataProtection, snapshots.oldest]),
       group('guest', commonMessages.guest(), [
         ...page.network,

@@ -13,6 +13,7 @@ import type { ClusterEntry, FleetModel, ModelChange } from '../../domain/fleet/f
 import { parseFleetId, toFleetId } from '../../domain/model/fleetIds.ts';
 import { failureState } from '../../domain/states/failureStates.ts';
 import { isProblemTone, lastKnownState, notReportedState, withLabel } from '../../domain/states/states.ts';
+import { offersHa } from '../../domain/summary/fleetShape.ts';
 import { nameText } from '../../domain/text/labels.ts';
 import { pageBanners, sortBanners } from '../banners/pageBanners.ts';
 import { formatGuestLabel } from '../changes/planText.ts';
@@ -153,6 +154,7 @@ export class GuestView {
       snapshots: guestSnapshotsPart(input),
       tasks: guestTasksPart(input),
       config: guestConfigPart(input),
+      offersHa: input.entry === undefined || offersHa(input.model, input.entry),
       isFound: guest !== null,
       openInProxmox:
         guest !== null && hasWebInterface(this.#model, this.id)

@@ -26,6 +26,7 @@ import { guestTableMessages as messages } from './guestTableMessages.ts';
 
 /** A guest's CPU usage is highlighted at or above this ratio. */
 const highCpuRatio = 0.9;
+const highDiskRatio = 0.8;
 
 /** More tags than fit into a cell. */
 const maxTags = 8;
@@ -145,6 +146,36 @@ export function memoryCell(row: GuestRow): GridCell {
         line: [used, { meter: bytes / total }],
         hint: commonMessages.usedOfTotal({ used, total: formatBytes(total) }),
       };
+}
+
+/** Returns a value that is read on demand, or `null` if the guest is stopped or the value is not current. */
+export function polledUsageOf(
+  { guest, owner, isCurrent }: GuestRow,
+  field: 'diskRatio' | 'uptimeSeconds',
+): number | null {
+  return isCurrent && guest.status !== 'stopped' ? (owner.usage?.get(guest.vmid)?.[field] ?? null) : null;
+}
+
+function noPolledUsageCell(row: GuestRow, reason: string): GridCell {
+  if (!row.isCurrent || row.guest.status === 'stopped') return noUsageCell(row);
+  return row.owner.usage == null ? missingCell(row.owner.usage) : notApplicableCell(reason);
+}
+
+export function diskCell(row: GuestRow): GridCell {
+  const ratio = polledUsageOf(row, 'diskRatio');
+  if (ratio === null) return noPolledUsageCell(row, messages.noDiskUsage());
+  const percent = formatPercent(ratio);
+  return {
+    line: [percent, { meter: ratio, tone: ratio >= highDiskRatio ? 'warn' : 'busy' }],
+    hint: (row.guest.kind === 'lxc' ? messages.rootDiskUsage : messages.fullestFilesystem)({ percent }),
+  };
+}
+
+export function uptimeCell(row: GuestRow): GridCell {
+  const seconds = polledUsageOf(row, 'uptimeSeconds');
+  if (!seconds) return noPolledUsageCell(row, commonMessages.notReported());
+  const age = formatAge(seconds * 1000);
+  return { line: age, hint: age };
 }
 
 export function addressCell({ addresses, owner }: GuestRow): GridCell {

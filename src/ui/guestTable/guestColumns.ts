@@ -1,7 +1,10 @@
 import type { GridColumn } from '../../contract/grid.ts';
 import type { GridCell } from '../../contract/page.ts';
 import { type StateView, toneRank } from '../../contract/stateView.ts';
+import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
+import type { ClusterEntry } from '../../domain/model/fleetRecordLookup.ts';
 import { hasUsableBackup } from '../../domain/states/backupStates.ts';
+import { isClustered, usesHa } from '../../domain/summary/fleetShape.ts';
 import type { SortKey } from '../table/sortPositions.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { backupOf, lastBackupMsOf } from './backupSummary.ts';
@@ -81,6 +84,23 @@ export const guestColumns: readonly GuestColumn[] = [
     startsDescending: true,
   },
   {
+    id: 'disk',
+    title: messages.disk(),
+    widthEm: 5.4,
+    align: 'end',
+    cell: cells.diskCell,
+    sortKey: (row) => cells.polledUsageOf(row, 'diskRatio'),
+    startsDescending: true,
+  },
+  {
+    id: 'uptime',
+    title: messages.uptime(),
+    widthEm: 5.4,
+    align: 'end',
+    cell: cells.uptimeCell,
+    sortKey: (row) => cells.polledUsageOf(row, 'uptimeSeconds'),
+  },
+  {
     id: 'address',
     title: messages.address(),
     widthEm: 8.4,
@@ -113,3 +133,41 @@ export const guestColumns: readonly GuestColumn[] = [
     requiredDetails: 'backupSummaries',
   },
 ];
+
+const widthsWithBarEm: Readonly<Record<string, number>> = { cpu: 7.3, memory: 9.2, disk: 7.3 };
+
+/** Returns the columns that say something about these clusters. Disk and uptime use the room that the others leave. */
+export function columnsFor(
+  model: FleetModel,
+  clusters: readonly ClusterEntry[],
+  { isOneNode, hasSnapshots }: { readonly isOneNode: boolean; readonly hasSnapshots: boolean },
+): GuestColumn[] {
+  const cluster = clusters.length > 1;
+  const node = !isOneNode && clusters.some(isClustered);
+  const ha = clusters.some((entry) => usesHa(model, entry));
+  const disk = showsUsage(clusters);
+  const isShown: Readonly<Record<string, boolean>> = {
+    cluster,
+    node,
+    ha,
+    disk,
+    uptime: disk && !(node && ha),
+    address: !hasSnapshots,
+    snapshot: hasSnapshots,
+  };
+  return guestColumns
+    .filter(({ id }) => isShown[id] !== false)
+    .map((column) =>
+      !cluster && !node && !ha && Object.hasOwn(widthsWithBarEm, column.id)
+        ? { ...column, hasRoomForBar: true, widthEm: widthsWithBarEm[column.id] ?? column.widthEm }
+        : column,
+    );
+}
+
+/** Whether a table of these clusters has room for the disk usage, and a server that reports it. */
+export function showsUsage(clusters: readonly ClusterEntry[]): boolean {
+  return (
+    (clusters.length === 1 || !clusters.some(isClustered)) &&
+    clusters.some(({ connection }) => connection.connection.capabilities?.fleet !== false)
+  );
+}

@@ -1,6 +1,7 @@
 import { KeyedQueue } from '../../base/keyedQueue.ts';
 import type { Disposable } from '../../base/lifecycle.ts';
 import { waitWithTimeout } from '../../base/waitWithTimeout.ts';
+import type { GuestUsage } from '../../contract/model/guests/guestUsage.ts';
 import { routes } from '../../contract/routes.ts';
 import type { ClusterEntry } from '../../domain/fleet/fleetModel.ts';
 import { explainHiddenData } from '../../ha/checks/missingPrivileges.ts';
@@ -15,6 +16,7 @@ import { type AddressList, toAddressLists } from './guestAddresses.ts';
 /** The polling interval while the server is still reading guests, and afterward. */
 const loadingIntervalMs = 3_000;
 const idleIntervalMs = 60_000;
+const usageIntervalMs = 20_000;
 
 /** Above this number of guests, both intervals grow proportionally. */
 const slowdownThresholdGuests = 10_000;
@@ -26,6 +28,7 @@ const maxStaggerMs = 200;
 export class GuestDetails implements Disposable {
   readonly backupSummaries: ClusterPoller<ReadonlyMap<number, BackupSummary>>;
   readonly addresses: ClusterPoller<ReadonlyMap<number, AddressList>>;
+  readonly usage: ClusterPoller<ReadonlyMap<number, GuestUsage>>;
   readonly #guestCount: (cluster: ClusterEntry) => number;
   #intervalFactor = 1;
 
@@ -59,6 +62,18 @@ export class GuestDetails implements Disposable {
       intervalMs: (value, previous, cluster) =>
         this.#intervalMs(cluster, countLoaded(value), previous === null ? null : countLoaded(previous)),
     });
+    this.usage = new ClusterPoller<ReadonlyMap<number, GuestUsage>>({
+      clock,
+      onDidRead,
+      maxConcurrency: 1,
+      read: async ({ connection, record }) => {
+        const { guests } = await asFleetConnection(connection).read(routes.guestUsage, {
+          params: { cluster: record.key },
+        });
+        return new Map(guests.map((guest) => [guest.vmid, guest]));
+      },
+      intervalMs: () => usageIntervalMs * this.#intervalFactor,
+    });
     this.addresses = new ClusterPoller({
       clock,
       onDidRead,
@@ -85,6 +100,7 @@ export class GuestDetails implements Disposable {
   refresh(): void {
     this.backupSummaries.refresh();
     this.addresses.refresh();
+    this.usage.refresh();
   }
 
   /** Resolves once each of these clusters has current results or errors. */
@@ -95,6 +111,7 @@ export class GuestDetails implements Disposable {
   dispose(): void {
     this.backupSummaries.dispose();
     this.addresses.dispose();
+    this.usage.dispose();
   }
 
   /** Some guests cannot be read, such as those on an offline node, so polling slows down when there is no progress. */

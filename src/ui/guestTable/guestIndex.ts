@@ -130,6 +130,7 @@ export class GuestIndex {
       outages: outagesWithoutQuorum(model, id),
       backupSummaries: this.#details.backupSummaries.get(id)?.value,
       addresses: this.#details.addresses.get(id)?.value,
+      usage: this.#details.usage.get(id)?.value,
       signature: [
         ...clusterTerms(entry),
         model.staleReason(id),
@@ -148,7 +149,8 @@ export class GuestIndex {
     const isOutdated =
       existing?.signature !== next.signature ||
       existing.backupSummaries !== next.backupSummaries ||
-      existing.addresses !== next.addresses;
+      existing.addresses !== next.addresses ||
+      existing.usage !== next.usage;
     for (const guestId of [...cluster.downGuestTones.keys(), ...next.downGuestTones.keys()])
       if (cluster.downGuestTones.get(guestId) !== next.downGuestTones.get(guestId))
         cluster.dirty.add(guestId);

@@ -9,7 +9,7 @@ import { parseAddressQuery } from '../search/addressSearch.ts';
 import { SortedRows } from '../table/sortedRows.ts';
 import type { Steps } from '../table/sortPositions.ts';
 import { WindowedRows } from '../table/windowedRows.ts';
-import { guestColumns } from './guestColumns.ts';
+import { guestColumns, showsUsage } from './guestColumns.ts';
 import { GuestDetails } from './guestDetails.ts';
 import { GuestFilter } from './guestFilter.ts';
 import { GuestIndex, type GuestScope } from './guestIndex.ts';
@@ -265,6 +265,8 @@ export class GuestList implements Disposable {
   }
 
   #poll(): void {
+    const { clusters } = this.index;
+    this.details.usage.setClusters(this.#isVisible && showsUsage(clusters) ? clusters : []);
     if (!this.#isVisible) {
       this.details.setClusters([], []);
       return;

@@ -1,4 +1,5 @@
 import type { Guest } from '../../contract/model/guests/guest.ts';
+import type { GuestUsage } from '../../contract/model/guests/guestUsage.ts';
 import type { StateView, Tone } from '../../contract/stateView.ts';
 import { displayedGuestState, displayedResourceState } from '../../domain/effective/displayedState.ts';
 import type { GuestOutages } from '../../domain/effective/quorumLoss.ts';
@@ -25,6 +26,7 @@ export interface ClusterRowContext {
   /** `undefined` until the server has responded, and `null` if that failed. */
   backupSummaries: ReadonlyMap<number, BackupSummary> | null | undefined;
   addresses: ReadonlyMap<number, AddressList> | null | undefined;
+  usage: ReadonlyMap<number, GuestUsage> | null | undefined;
 }
 
 /**

@@ -11,7 +11,7 @@ import { emptyConnectionBanners } from '../banners/pageBanners.ts';
 import { menuTags } from '../operations/hiddenOperations.ts';
 import type { PageServices } from '../pages/pageController.ts';
 import { commonMessages } from '../text/commonMessages.ts';
-import { guestColumns } from './guestColumns.ts';
+import { columnsFor } from './guestColumns.ts';
 import { GuestExport } from './guestExport.ts';
 import type { GuestScope } from './guestIndex.ts';
 import { GuestList, showUnknownInput } from './guestList.ts';
@@ -83,10 +83,15 @@ export class GuestTable implements Disposable {
     this.#list.details.refresh();
   }
 
-  blocks(nowMs: number): PageBlock[] {
+  /** @param options.isCompact keeps the toolbar on one line, which has the presets or the actions on the selection. */
+  blocks(nowMs: number, { isCompact = false } = {}): PageBlock[] {
     this.#list.prepare();
     return [
-      { id: 'guestToolbar', ...this.#toolbar() },
+      {
+        id: 'guestToolbar',
+        ...this.#toolbar(),
+        ...(isCompact && { only: this.#list.rows.selected.size > 0 ? 'actions' : 'presets' }),
+      },
       { id: 'guestGrid', ...this.#grid(nowMs) },
     ];
   }
@@ -189,17 +194,15 @@ export class GuestTable implements Disposable {
   #grid(nowMs: number): GridBlock {
     const { model } = this.#services;
     const { rows, view, index, details, unknownDataNotices } = this.#list;
-    const { clusterId, node } = this.#scope;
+
     const sort = sortOf(view);
     // Few guests have snapshots, so that column takes the place of the addresses only on request.
     const hasSnapshots =
       view.preset === 'oldSnapshots' || sort?.column === 'snapshot' || /snapshot/i.test(view.query);
-    const hidden = [
-      hasSnapshots ? 'address' : 'snapshot',
-      clusterId !== undefined && 'cluster',
-      node !== undefined && 'node',
-    ];
-    const columns = guestColumns.filter(({ id }) => !hidden.includes(id));
+    const columns = columnsFor(model, index.clusters, {
+      isOneNode: this.#scope.node !== undefined,
+      hasSnapshots,
+    });
     const missingDataNotices = [...unknownDataNotices, ...clusterNotices(model, index.clusters, nowMs)];
     const notices = [...missingDataNotices, ...detailNotices(details, index.clusters)];
     const { first, rows: visibleRows } = rows.window;
@@ -207,15 +210,18 @@ export class GuestTable implements Disposable {
       kind: 'grid',
       name,
       caption: commonMessages.guests(),
-      columns: columns.map(({ id, title, widthEm, align, isPinned = false, truncatesStart = false }) => ({
-        id,
-        title,
-        widthEm,
-        isPinned,
-        truncatesStart,
-        ...(align === undefined ? {} : { align }),
-        order: sort?.column !== id ? null : sort.isDescending ? 'descending' : 'ascending',
-      })),
+      columns: columns.map(
+        ({ id, title, widthEm, hasRoomForBar, align, isPinned = false, truncatesStart = false }) => ({
+          id,
+          title,
+          widthEm,
+          isPinned,
+          truncatesStart,
+          ...(hasRoomForBar && { hasRoomForBar }),
+          ...(align === undefined ? {} : { align }),
+          order: sort?.column !== id ? null : sort.isDescending ? 'descending' : 'ascending',
+        }),
+      ),
       view: JSON.stringify([this.#scope, view]),
       rowCount: rows.all.length,
       firstRow: first,

@@ -60,7 +60,8 @@ export const guestTableMessages = defineMessages('guestTable', {
   downOnNodeLegend:
     'HA guests that are down on a reachable node may be running on the unreachable nodes, if those have quorum.',
   mayBeDownLegend: 'Guests marked "May be down" are on unreachable nodes.',
-  moreNotices: '{count} more {count:notice is|notices are} not shown. Select a cluster to see its notices.',
+  moreNotices:
+    '{count} more {count:message is|messages are} not shown. Select a cluster to see its messages.',
   statesUnknown: '{count} {count:guest is|guests are} not listed because {count:its|their} state is unknown.',
   backupsUnknown: 'Backup information is unavailable for {count} {count:guest|guests}.',
   jobsUnknown: 'Backup job coverage is unknown for {count} {count:guest|guests}.',
@@ -108,4 +109,9 @@ export const guestTableMessages = defineMessages('guestTable', {
   exporting: 'Exporting guests…',
   exported: 'The guest list was exported to {file}.',
   deleteGuests: 'Delete {count:Guest|Guests}…',
+  disk: 'Disk',
+  uptime: 'Uptime',
+  noDiskUsage: 'No disk usage was reported. A VM reports it only through its guest agent.',
+  rootDiskUsage: 'The root disk is {percent} full.',
+  fullestFilesystem: 'The fullest file system is {percent} full.',
 });

@@ -1,5 +1,6 @@
 import type { ActionButton, ActionMenu } from '../../contract/pageElements.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
+import { offersHa } from '../../domain/summary/fleetShape.ts';
 import { operationButton } from '../../domain/text/operationButtons.ts';
 import { operationLabels } from '../../domain/text/operationLabels.ts';
 import { editButton } from '../drafts/editActions.ts';
@@ -7,6 +8,7 @@ import { availabilityOf, readOnlyServerReason } from '../operations/availability
 import {
   type GuestRowOperation,
   inapplicableReason,
+  isHaOperation,
   type OperationRejection,
   rejection,
 } from '../operations/operationChecks.ts';
@@ -69,14 +71,19 @@ export function selectionActions(
           .flatMap(({ backupSummary }) => backupSummary?.snapshotNames ?? [])
           .filter((name) => name.toLowerCase() === snapshot),
   );
+  const allIds = guests.map(({ id }) => id);
+  const hasCluster = model.clusters().some((entry) => offersHa(model, entry));
+  const isOffered = (operation: GuestRowOperation): boolean =>
+    hasCluster || !(operation === 'migrate' || isHaOperation(operation));
   const toButton = (operation: GuestRowOperation): ActionButton => {
     // A rejection with a remedy does not disable the button, because the command offers the remedy.
     const ids = guests.filter(({ check }) => check(operation)?.remedy !== null).map(({ id }) => id);
     const disabledReason =
       ids.length > 0 ? null : (guests[0]?.check(operation)?.text ?? invalidSelectionReason);
-    const button = { ...operationButton(operation, ids, disabledReason), isReasonShownElsewhere: true };
+    // The command receives the whole selection, so that it can name the guests that it skips.
+    const button = { ...operationButton(operation, allIds, disabledReason), isReasonShownElsewhere: true };
     if (operation === 'delete_snapshot' && snapshotNames.size === 1)
-      button.action = { kind: 'operate', operation, ids, snapshot: [...snapshotNames][0] };
+      button.action = { kind: 'operate', operation, ids: allIds, snapshot: [...snapshotNames][0] };
     if (ids.length === 0 || ids.length === guests.length) return button;
     const { title } = operationLabels[operation];
     const partial = messages.partialOperation({ operation: title, count: ids.length, total: guests.length });
@@ -102,7 +109,7 @@ export function selectionActions(
     buttons: [
       ...(shouldShowBackup ? [toButton('backup')] : []),
       ...(snapshot === undefined ? [] : [toButton('delete_snapshot')]),
-      ...buttonOperations.map(toButton),
+      ...buttonOperations.filter(isOffered).map(toButton),
       editButton(
         'tags',
         guests.map(({ id }) => id),
@@ -111,7 +118,11 @@ export function selectionActions(
     ],
     menu: {
       label: messages.more(),
-      groups: [...menuOperations.map((group) => group.map(toButton)), [testButton], [deleteButton]],
+      groups: [
+        ...menuOperations.map((group) => group.filter(isOffered).map(toButton)),
+        [testButton],
+        [deleteButton],
+      ],
     },
   };
 }

@@ -34,6 +34,8 @@ export const haStatusMessages = defineMessages('haStatus', {
   totalWithStates: '{total} ({states})',
   lastKnownCount: '{count} (last known)',
   droppedCount: '{count} could not be parsed',
+  notSetUp: 'HA does not manage any guest yet. To set it up, select guests and choose Add to HA under More.',
+  selectGuests: 'Select Guests',
 });
 
 /** Texts of the Ceph status cards. */

@@ -1,7 +1,8 @@
 import type { FleetModel, ModelChange } from '../../domain/fleet/fleetModel.ts';
 import type { ClusterContext } from '../../domain/model/clusterContext.ts';
 import type { ClusterEntry } from '../../domain/model/fleetRecordLookup.ts';
-import { columns, liveTable } from '../pages/blocks.ts';
+import { usesHa } from '../../domain/summary/fleetShape.ts';
+import { columns, liveTable, text } from '../pages/blocks.ts';
 import type { ContentBlock } from '../pages/pageController.ts';
 import { clusterLabelMessages } from '../text/clusterLabelMessages.ts';
 import { cephCards } from './cephCard.ts';
@@ -32,12 +33,28 @@ export class HaTab {
     // The columns depend on the version, and only a new key sends them again.
     const contentKey = fencing.state === 'unsupported' ? `${entry.id} withoutWatchdog` : entry.id;
     const ceph = cephCards(model, entry.id).map((card) => cardSection(card.title, [card]));
+    const hasHa = usesHa(model, entry);
     const tables = this.#recordTables.filter(
       ({ id }) =>
+        (hasHa || id === 'nodes') &&
         !(id === 'rules' && sections.haRules.state === 'unsupported') &&
         !(id === 'groups' && sections.haGroups.state === 'movedToRules'),
     );
     return [
+      ...(hasHa
+        ? []
+        : [
+            {
+              id: 'setUp',
+              ...text([
+                `${haStatusMessages.notSetUp()} `,
+                {
+                  link: haStatusMessages.selectGuests(),
+                  action: { kind: 'guests', id: entry.id, query: '' },
+                },
+              ]),
+            },
+          ]),
       columns(
         'haState',
         cardSection(clusterLabelMessages.quorum(), quorumCards(model, entry, context)),

@@ -32,11 +32,11 @@ export const haTableMessages = defineMessages('haTable', {
   notLoaded: 'No data has been loaded from {cluster} yet.',
   sectionFailed: '{cluster}: {error} The last known state is shown.',
 
-  findings: 'Findings',
-  finding: 'Finding',
+  findings: 'Needs attention',
+  finding: 'Problem',
   severity: 'Severity',
   explanation: 'Explanation',
   affects: 'Affects',
-  noFindings: 'No findings.',
+  noFindings: 'Nothing in the HA configuration needs attention.',
   notChecked: 'Not checked yet.',
 });

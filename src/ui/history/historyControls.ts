@@ -43,7 +43,7 @@ export function filterControls(input: HistoryInput, entries: readonly ClusterEnt
   const { fromMs, toMs } = timeRangeOf(filter, nowMs);
   const ranges = historyRanges.map((value) => ({ value, label: rangeLabels[value] }));
   return [
-    clusterDropdown(model, filter.cluster),
+    { ...clusterDropdown(model, filter.cluster), isRedundant: false },
     objectDropdown(input, entries),
     personDropdown(input),
     dropdown('result', historyPageMessages.resultColumn(), filter.isFailedOnly ? 'failed' : '', [

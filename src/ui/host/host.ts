@@ -42,11 +42,11 @@ export interface Host {
     buttons?: Buttons<Id>,
     outdated?: Promise<void>,
   ): Promise<Id | undefined>;
-  /** Shows progress while a task runs. `increment` is in percentage points. */
+  /** Shows progress while a task runs. `increment` is in percentage points. With `isOnPage`, it needs no notification. */
   progress<T>(
     title: string,
     task: (report: (message: string, increment?: number) => void, onDidCancel: Event<void>) => Promise<T>,
-    options?: { readonly cancellable?: boolean },
+    options?: { readonly cancellable?: boolean; readonly isOnPage?: boolean },
   ): Promise<T>;
 
   /** Opens a page, or reveals it if it is open. */
@@ -84,8 +84,6 @@ export interface Host {
 export interface OpenPageOptions {
   /** Opens the page next to the active one, which keeps the focus. */
   readonly shouldOpenBeside?: boolean;
-  /** Replaces the previous preview page. */
-  readonly isPreview?: boolean;
 }
 
 /** A Markdown text that the user can edit and apply any number of times. */

@@ -28,3 +28,8 @@ export const formerPageTypes: Readonly<Record<string, PageType>> = {
   'proxbox.activityList': 'proxbox.timeline',
   'proxbox.tasks': 'proxbox.timeline',
 };
+
+/** Whether pages of this type can have input that is not applied yet. They get a tab of their own. */
+export function holdsDraft(type: string): boolean {
+  return type === 'proxbox.plan' || type === 'proxbox.rollingUpdate';
+}

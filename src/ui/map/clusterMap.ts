@@ -15,7 +15,12 @@ import { nodeMemory } from './mapMemory.ts';
 import { mapMessages } from './mapMessages.ts';
 
 /** Builds the map of a cluster: its current state, with some changes drawn on top. */
-export function clusterMap(model: FleetModel, entry: ClusterEntry, changes: MapChanges): MapBlock {
+export function clusterMap(
+  model: FleetModel,
+  entry: ClusterEntry,
+  changes: MapChanges,
+  isCompact = false,
+): MapBlock {
   const nodes = [...model.index(entry.id).ids.node]
     .flatMap((id) => model.node(id) ?? [])
     .sort((a, b) => compareNatural(a.name, b.name));
@@ -32,13 +37,21 @@ export function clusterMap(model: FleetModel, entry: ClusterEntry, changes: MapC
       isPredicted: change?.state !== undefined,
       memory: nodeMemory(model, entry, node, change),
       button: changes.button?.(node.name) ?? null,
-      ...nodeGuests(model, entry.id, node.name, changes, arrivals.get(node.name) ?? [], nodes.length),
+      ...nodeGuests(
+        model,
+        entry.id,
+        node.name,
+        changes,
+        arrivals.get(node.name) ?? [],
+        isCompact ? Number.POSITIVE_INFINITY : nodes.length,
+      ),
     };
   };
   return {
     kind: 'map',
     caption: mapMessages.caption({ cluster: clusterDisplayName(model, entry) }),
     predictionLabel: changes.isPrediction ? mapMessages.prediction() : null,
+    isCompact: isCompact || isCrowded(nodes.length),
     nodes: nodes.map(toMapNode),
   };
 }

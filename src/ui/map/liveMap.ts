@@ -11,7 +11,7 @@ import type { GuestChange } from './mapChanges.ts';
 import { mapMessages as messages } from './mapMessages.ts';
 
 /** Builds the map of the live cluster. During a failover or a migration by HA, it shows where each guest is going. */
-export function liveMap(model: FleetModel, entry: ClusterEntry): MapBlock {
+export function liveMap(model: FleetModel, entry: ClusterEntry, { isCompact = false } = {}): MapBlock {
   const guests = new Map<number, GuestChange>();
   const outcomes = model.recoveryPrediction(entry.id)?.outcomes;
   const isCurrent = model.staleReason(entry.id) === null;
@@ -23,17 +23,22 @@ export function liveMap(model: FleetModel, entry: ClusterEntry): MapBlock {
       : migrationOf(resource);
     if (change !== null) guests.set(resource.vmid, change);
   }
-  return clusterMap(model, entry, {
-    isPrediction: false,
-    guests,
-    button: (node) =>
-      entry.record.mode === 'standalone' || model.isOffline(entry.id, node)
-        ? null
-        : {
-            label: whatIfLabel(model, entry.id),
-            action: { kind: 'whatIf', id: model.nodeId(entry.id, node) },
-          },
-  });
+  return clusterMap(
+    model,
+    entry,
+    {
+      isPrediction: false,
+      guests,
+      button: (node) =>
+        entry.record.mode === 'standalone' || model.isOffline(entry.id, node)
+          ? null
+          : {
+              label: isCompact ? messages.whatIf() : whatIfLabel(model, entry.id),
+              action: { kind: 'whatIf', id: model.nodeId(entry.id, node) },
+            },
+    },
+    isCompact,
+  );
 }
 
 function failoverOf(predicted: ResourceOutcome | undefined): GuestChange | null {

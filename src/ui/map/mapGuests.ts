@@ -3,6 +3,7 @@ import { joinSentences, plainText } from '../../base/text.ts';
 import { isCrowded, type MapGuest, type MapNode } from '../../contract/clusterMap.ts';
 import { guestLabel } from '../../contract/guestName.ts';
 import type { Guest } from '../../contract/model/guests/guest.ts';
+import { mayBeTestCopy } from '../../contract/model/guests/testCopy.ts';
 import type { StateView } from '../../contract/stateView.ts';
 import { displayedState } from '../../domain/effective/displayedState.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
@@ -121,7 +122,7 @@ function toMapGuest(model: FleetModel, placement: Placement): MapGuest {
   return {
     id,
     menuTags: menuTags(model, id),
-    name: guest.name ? plainText(guest.name, 60) : guestLabel(guest),
+    name: nameOf(guest),
     note: noteOf(placement),
     description: joinSentences(
       `${messages.guestState({ guest: guestLabel(guest), state: state.label })}.`,
@@ -134,6 +135,11 @@ function toMapGuest(model: FleetModel, placement: Placement): MapGuest {
   };
 }
 
+function nameOf(guest: Guest): string {
+  const name = guest.name ? plainText(guest.name, 60) : guestLabel(guest);
+  return mayBeTestCopy(guest) ? messages.testCopy({ name }) : name;
+}
+
 function noteOf({ guest, role, state, change }: Placement): string {
   const bytes = expectedMemoryBytes(guest);
   if (role === 'arriving') {
@@ -144,7 +150,10 @@ function noteOf({ guest, role, state, change }: Placement): string {
   }
   if (change !== undefined)
     return change.to === null ? change.state.shortLabel : messages.toNode({ node: nameText(change.to) });
-  return state.tone === 'ok' && bytes !== null ? formatBytes(bytes) : state.shortLabel;
+  // Like the node's bar, a guest that stays shows the memory that it uses.
+  return state.tone === 'ok' && guest.memoryBytes !== null
+    ? formatBytes(guest.memoryBytes)
+    : state.shortLabel;
 }
 
 function newGuests({ count, memoryBytes }: { count: number; memoryBytes: number }): MapGuest {

@@ -23,4 +23,5 @@ export const mapMessages = defineMessages('map', {
   cannotMove: 'Cannot move',
   staysDown: 'Stays down',
   newGuests: '{count} new {count:guest|guests}',
+  testCopy: 'Test copy of {name}',
 });

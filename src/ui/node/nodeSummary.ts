@@ -6,6 +6,7 @@ import type { Block, Line, LineFact, PageBlock } from '../../contract/page.ts';
 import { countGuestStatesOn, outageCountsOn } from '../../domain/effective/effectiveState.ts';
 import { latestReportSeconds } from '../../domain/model/recordHealth.ts';
 import { lrmState } from '../../domain/states/haStackStates.ts';
+import { isClustered } from '../../domain/summary/fleetShape.ts';
 import { explainHiddenData } from '../../ha/checks/missingPrivileges.ts';
 import { isInMaintenance } from '../../ha/prediction/maintenanceState.ts';
 import { alarmDetails } from '../alarms/alarmList.ts';
@@ -30,7 +31,7 @@ export function summaryBlocks(context: NodeContext, timeframe: LoadTimeframe, fa
     ...loadBlocks(context, timeframe),
     columns(
       'facts',
-      section('role', messages.guestsAndHa(), { kind: 'facts', facts: roleFacts(context) }),
+      section('role', roleTitle(context), { kind: 'facts', facts: roleFacts(context) }),
       failure,
       section('system', messages.system(), ...statusNotices, { kind: 'facts', facts: systemFacts(context) }),
       section('usage', messages.resources(), { kind: 'facts', facts: usageFacts(context) }),
@@ -49,7 +50,7 @@ export function offlineSummaryBlocks(context: NodeContext, timeframe: LoadTimefr
     ...loadBlocks(context, timeframe),
     columns(
       'facts',
-      section('role', messages.guestsAndHa(), { kind: 'facts', facts: roleFacts(context) }),
+      section('role', roleTitle(context), { kind: 'facts', facts: roleFacts(context) }),
       section('system', messages.system(), { kind: 'facts', facts: knownFacts }),
     ),
   ];
@@ -121,6 +122,10 @@ function usageFacts({ entry, node, isLoadOutdated, partResult }: NodeContext): L
     ...size(messages.zfsCache(), node.zfsCacheBytes),
     ...size(messages.ksm(), status?.ksmSharedBytes),
   ];
+}
+
+function roleTitle({ entry }: NodeContext): string {
+  return isClustered(entry) ? messages.guestsAndHa() : commonMessages.guests();
 }
 
 function roleFacts(context: NodeContext): LineFact[] {

@@ -3,8 +3,11 @@ import type { ClusterNode } from '../../contract/model/node.ts';
 import { guestOperationNames } from '../../contract/operate/guest/guestOperations.ts';
 import { haResourceOperationNames } from '../../contract/operate/haOperationNames.ts';
 import type { OperationName } from '../../contract/operate/operationNames.ts';
+import type { ActionButton } from '../../contract/pageElements.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
+import type { ClusterEntry } from '../../domain/model/fleetRecordLookup.ts';
 import { isNodeOffline } from '../../domain/states/nodeStates.ts';
+import { isClustered } from '../../domain/summary/fleetShape.ts';
 import { type GuestTarget, guestTargetOf } from './availability.ts';
 import { disabledTags } from './disabledOperations.ts';
 import { GuestMenuCache } from './guestMenuCache.ts';
@@ -18,11 +21,25 @@ import { type GuestOperationState, inapplicableReason } from './operationChecks.
 const pageMenus = new GuestMenuCache();
 const treeMenus = new GuestMenuCache();
 
+const clusterOperations: readonly OperationName[] = [
+  'migrate',
+  'add_to_ha',
+  'migrate_with_ha',
+  'relocate_with_ha',
+];
+
+/** Returns the tags that hide what needs a second node. */
+export function standaloneTags(entry: ClusterEntry | undefined): readonly string[] {
+  return entry === undefined || isClustered(entry) ? [] : ['standalone', ...clusterOperations];
+}
+
+/** Whether a button's operation exists on this cluster or standalone node. */
+export function fitsTopology(entry: ClusterEntry | undefined, { action }: ActionButton): boolean {
+  return action.kind !== 'operate' || !standaloneTags(entry).includes(action.operation);
+}
+
 function hiddenGuestOperations(guest: GuestOperationState): string[] {
-  return [
-    ...guestOperationNames.filter((operation) => inapplicableReason(operation, guest) !== null),
-    ...(guest.kind === 'lxc' ? ['vmHardware'] : []),
-  ];
+  return guestOperationNames.filter((operation) => inapplicableReason(operation, guest) !== null);
 }
 
 /** Returns the operations that do not apply to a node. */
@@ -34,10 +51,18 @@ export function hiddenNodeOperations(node: ClusterNode): OperationName[] {
 
 /** Returns the HA operations that do not apply to a cluster. */
 export function hiddenClusterOperations({
+  mode,
   fencing,
   placementModel,
-}: Pick<Cluster, 'fencing' | 'placementModel'>): OperationName[] {
+}: Pick<Cluster, 'mode' | 'fencing' | 'placementModel'>): OperationName[] {
   const { state } = fencing;
+  if (mode === 'standalone')
+    return [
+      ...(state === 'disarmed' ? [] : ['arm_ha' as const]),
+      'disarm_ha',
+      'create_ha_rule',
+      'create_ha_group',
+    ];
   const isArmed = state === 'armed' || state === 'standby';
   return [
     ...(isArmed || state === 'unsupported' ? ['arm_ha' as const] : []),
@@ -52,7 +77,9 @@ export function hiddenClusterOperations({
 /** Returns the space-separated tags of the hidden and disabled items in a record's context menu on a page. */
 export function menuTags(model: FleetModel, id: string): string {
   const withDisabled = (hidden: string): string =>
-    [hidden, ...disabledTags(model, id)].filter((tag) => tag !== '').join(' ');
+    [hidden, ...standaloneTags(model.entryOf(id)), ...disabledTags(model, id)]
+      .filter((tag) => tag !== '')
+      .join(' ');
   const target = guestTargetOf(model, id);
   if (target !== null)
     return pageMenus.get(model, target, () =>
@@ -66,7 +93,7 @@ export function menuTags(model: FleetModel, id: string): string {
 /** Returns the tags of the hidden and disabled items in the tree's context menu for a guest or HA resource. */
 export function guestTreeTags(model: FleetModel, id: string): string {
   const withDisabled = (hidden: readonly string[]): string =>
-    hiddenTreeTags([...hidden, ...disabledTags(model, id)]);
+    hiddenTreeTags([...hidden, ...standaloneTags(model.entryOf(id)), ...disabledTags(model, id)]);
   const target = guestTargetOf(model, id);
   return target === null
     ? withDisabled(guestOperationNames)

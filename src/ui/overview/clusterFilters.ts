@@ -1,5 +1,6 @@
 import type { Tone } from '../../contract/stateView.ts';
-import { type ClusterRow, healthTone } from './clusterRow.ts';
+import { healthTone } from '../../domain/summary/clusterState.ts';
+import type { ClusterRow } from './clusterRow.ts';
 
 const hasTone = (tone: Tone) => (row: ClusterRow) => healthTone(row) === tone;
 
@@ -9,7 +10,8 @@ const filters = {
   'is:unknown': hasTone('unknown'),
   'is:planned': hasTone('notice'),
   'is:loading': hasTone('busy'),
-  'is:at-risk': ({ isAtRisk }) => isAtRisk,
+
+  'is:attention': ({ health }) => health.health === 'needsAttention',
   'is:unchecked': ({ isFullyChecked }) => !isFullyChecked,
   'node:offline': ({ nodes }) => Boolean(nodes?.offline),
   'node:unreachable': ({ nodes }) => Boolean(nodes?.unreachable),

@@ -8,10 +8,12 @@ import type { Alarm } from '../../domain/alarms/alarm.ts';
 import { alarmKind } from '../../domain/alarms/alarmKinds.ts';
 import { needsAttention } from '../../domain/alarms/alarmProminence.ts';
 import { severityCountsText } from '../../domain/alarms/alarmStatus.ts';
-import { recordedHealthCounts } from '../../domain/backups/backupHealth.ts';
+import { hasCephStorage } from '../../domain/fleet/cephStorage.ts';
 import { cpuText, freeCapacityText, ratioOf, type Usage } from '../../domain/fleet/clusterCapacity.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
-import { isProblemTone } from '../../domain/states/states.ts';
+import { healthTone } from '../../domain/summary/clusterState.ts';
+import type { ClusterStats } from '../../domain/summary/clusterStats.ts';
+import { isClustered } from '../../domain/summary/fleetShape.ts';
 import { nameText } from '../../domain/text/labels.ts';
 import { explainHiddenData } from '../../ha/checks/missingPrivileges.ts';
 import { allClearState } from '../alarms/noAlarmsLine.ts';
@@ -20,9 +22,9 @@ import { linkTo } from '../pages/blocks.ts';
 import { memoryTone, usageBar, usageTone } from '../pages/usageSpans.ts';
 import { clusterLabelMessages } from '../text/clusterLabelMessages.ts';
 import { commonMessages } from '../text/commonMessages.ts';
-import { toneIcons, toneLabels } from '../text/rowFormatting.ts';
-import { type ClusterStats, nodeStatusMarkers } from './clusterStats.ts';
+import { toneIcons } from '../text/rowFormatting.ts';
 import type { ClusterTableRow, SortableCell } from './clusterTable.ts';
+import { nodeStatusMarkers } from './nodeMarkers.ts';
 import { overviewMessages as messages } from './overviewMessages.ts';
 import { backupVerdict, cephVerdict, toleranceVerdict, type Verdict, votesVerdict } from './verdicts.ts';
 
@@ -34,8 +36,6 @@ export interface ClusterRow extends ClusterStats, ClusterTableRow {
   readonly backupTone: Tone;
   /** Whether its failure tolerance, Ceph health and backups are all known. */
   readonly isFullyChecked: boolean;
-  /** Whether a check found a problem or backups are missing, even if that raises no warning. */
-  readonly isAtRisk: boolean;
 }
 
 const dataAge = timedText((age) => messages.dataAge({ age }));
@@ -49,8 +49,7 @@ export function clusterRow(model: FleetModel, stats: ClusterStats, nowMs: number
     ceph: cephVerdict(model, stats),
   };
   const tones = Object.values(verdicts).map(({ tone }) => tone);
-  const { missing = 0, unknown: uncheckedCount = 0 } = recordedHealthCounts(stats.entry.record.backups);
-  const isAtRisk = tones.some(isProblemTone) || missing > 0;
+
   let cells: ClusterRow['cells'] | undefined;
   let tags: string | undefined;
   return {
@@ -58,14 +57,17 @@ export function clusterRow(model: FleetModel, stats: ClusterStats, nowMs: number
     id,
     tone: healthTone(stats),
     backupTone: verdicts.backups.query === undefined ? verdicts.backups.tone : 'notice',
-    isFullyChecked: !tones.includes('unknown') && uncheckedCount === 0,
-    isAtRisk,
+    isFullyChecked: !tones.includes('unknown') && stats.backups.unknown === 0,
+    unusedColumns: [
+      ...(isClustered(stats.entry) ? [] : (['votes', 'tolerance'] as const)),
+      ...(stats.entry.record.ceph === null && !hasCephStorage(model, id) ? (['ceph'] as const) : []),
+    ],
     get menuTags() {
       tags ??= menuTags(model, id);
       return tags;
     },
     get cells() {
-      cells ??= clusterCells(model, stats, verdicts, isAtRisk);
+      cells ??= clusterCells(model, stats, verdicts);
       return cells;
     },
   };
@@ -75,7 +77,6 @@ function clusterCells(
   model: FleetModel,
   stats: ClusterStats,
   { backups, tolerance, ceph }: Readonly<Record<'backups' | 'tolerance' | 'ceph', Verdict>>,
-  isAtRisk: boolean,
 ): ClusterRow['cells'] {
   const { entry, context, cpu, memory, guests } = stats;
   const { id, record } = entry;
@@ -92,7 +93,7 @@ function clusterCells(
   const isStale = context.staleReason === 'stale' || context.staleReason === 'neverLoaded';
   const runningAction: PageAction = { kind: 'guests', id, query: 'is:running' };
   return {
-    cluster: { line: [healthIcon(model, stats, isAtRisk), ' ', linkTo(id, stats.name)], key: 0 },
+    cluster: { line: [healthIcon(model, stats), ' ', linkTo(id, stats.name)], key: 0 },
     nodes: nodesCell(model, stats),
     votes: { ...verdictCell(votesVerdict(stats)), key: isStale ? null : record.quorum.votes },
     tolerance: verdictCell(tolerance, { kind: 'whatIf', id }),
@@ -118,20 +119,12 @@ function clusterCells(
   };
 }
 
-/** Returns the tone of a cluster's health. A healthy standalone node is green, although quorum does not apply to it. */
-export function healthTone({ state, context }: Pick<ClusterStats, 'state' | 'context'>): Tone {
-  if (state.tone !== 'off' && state.tone !== 'neutral') return state.tone;
-  return context.staleReason === null ? 'ok' : 'unknown';
-}
-
-function healthIcon(model: FleetModel, stats: ClusterStats, isAtRisk: boolean): Span {
-  const tone = healthTone(stats);
-  if (tone === 'ok' && isAtRisk) return { icon: 'shield', tone: 'warn', label: messages.atRisk() };
+function healthIcon(model: FleetModel, stats: ClusterStats): Span {
+  const { icon, tone, label, explanation } = stats.health;
   const allClear = tone === 'ok' ? allClearState(model, stats.entry.id, []) : null;
   if (allClear?.tone === 'unknown')
     return { icon: toneIcons.unknown, tone: 'unknown', label: allClear.label };
-  const label = tone === 'ok' ? messages.healthy() : `${toneLabels[tone]}: ${stats.state.explanation}`;
-  return { icon: toneIcons[tone], tone, label };
+  return { icon, tone, label: tone === 'ok' ? label : `${label}: ${explanation}` };
 }
 
 function unknownCell(label: string): SortableCell {

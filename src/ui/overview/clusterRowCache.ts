@@ -1,7 +1,7 @@
 import type { Clock } from '../../base/clock.ts';
 import type { ClusterEntry, FleetModel, ModelChange } from '../../domain/fleet/fleetModel.ts';
+import { clusterStats } from '../../domain/summary/clusterStats.ts';
 import { type ClusterRow, clusterRow } from './clusterRow.ts';
-import { clusterStats } from './clusterStats.ts';
 
 /** Caches the cluster rows of the Overview, and rebuilds only those that changed. */
 

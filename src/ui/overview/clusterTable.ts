@@ -36,6 +36,8 @@ export interface ClusterTableRow {
   readonly id: string;
   readonly name: string;
   readonly tone: Tone;
+  /** The columns that do not apply to it. The table omits those that apply to no row. */
+  readonly unusedColumns: readonly ColumnId[];
   /** Operations to hide from the row's context menu. */
   readonly menuTags: string;
   readonly cells: Readonly<Record<ColumnId, SortableCell>>;
@@ -71,12 +73,13 @@ export function clusterTable(
     if (first === null || second === null) return Number(first === null) - Number(second === null) || byName;
     return sign * (first - second) || byName;
   });
+  const shownIds = columnIds.filter((id) => rows.some(({ unusedColumns }) => !unusedColumns.includes(id)));
   const order = isDescending ? 'descending' : 'ascending';
   return {
     kind: 'list',
     caption: messages.clusters(),
     isDense: true,
-    columns: columnIds.map((id) => ({
+    columns: shownIds.map((id) => ({
       ...columns[id],
       isTitleRequired: id !== 'nodes',
       sort: { order: id === column ? order : null, action: { kind: 'input', name: 'sort', value: id } },
@@ -90,7 +93,7 @@ export function clusterTable(
         return row.menuTags;
       },
       get cells() {
-        return columnIds.map((columnId) => row.cells[columnId].line);
+        return shownIds.map((columnId) => row.cells[columnId].line);
       },
     })),
   };

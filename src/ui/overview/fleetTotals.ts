@@ -1,15 +1,19 @@
 import { formatBytes, formatCount, formatPercent } from '../../base/format.ts';
+import { navigationInput } from '../../contract/navigationInputs.ts';
 import type { Line, Span, Tile } from '../../contract/page.ts';
 import type { PageAction } from '../../contract/pageElements.ts';
 import type { Tone } from '../../contract/stateView.ts';
-import { missingBackupQuery, recordedHealthCounts } from '../../domain/backups/backupHealth.ts';
+import { missingBackupQuery } from '../../domain/backups/backupHealth.ts';
+import { backupHealthMessages } from '../../domain/backups/backupHealthMessages.ts';
 import { displayedStateMessages, quorumLossMessages } from '../../domain/effective/displayedStateMessages.ts';
 import { ratioOf, type Usage } from '../../domain/fleet/clusterCapacity.ts';
 import { allClusters } from '../../domain/fleet/clusterNames.ts';
+import { healthTone } from '../../domain/summary/clusterState.ts';
+import { summaryMessages } from '../../domain/summary/summaryMessages.ts';
 import { usageBar } from '../pages/usageSpans.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { type ClusterFilter, clusterFilters } from './clusterFilters.ts';
-import { type ClusterRow, healthTone } from './clusterRow.ts';
+import type { ClusterRow } from './clusterRow.ts';
 import { overviewMessages as messages } from './overviewMessages.ts';
 
 /** Builds the tiles with the totals of all clusters on the Overview. */
@@ -133,23 +137,28 @@ function clustersTile(rows: readonly ClusterRow[], missingConnections: number): 
     [missingConnections, messages.missingConnections, null, 'warn'],
   );
   const unchecked = rows.filter(({ isFullyChecked }) => !isFullyChecked).length;
-  const atRisk = rows.filter(({ isAtRisk }) => isAtRisk).length;
+
   const details =
     problems.length > 0
       ? problems
       : counts(
-          [atRisk, messages.atRiskCount, clusters('is:at-risk'), 'warn'],
+          [
+            rows.filter(({ health }) => health.health === 'needsAttention').length,
+            messages.attentionCount,
+            clusters('is:attention'),
+            'warn',
+          ],
           [unchecked, messages.uncheckedCount, clusters('is:unchecked')],
         );
   return {
     label: messages.clusters(),
     value: [linked(formatCount(rows.length), clusters(''))],
-    detail:
-      details.length === 0 ? [{ coloredText: messages.allHealthy(), tone: 'ok' }] : joinWithCommas(details),
+    detail: details.length === 0 ? [summaryMessages.ok()] : joinWithCommas(details),
   };
 }
 
-function guestsTile(rows: readonly ClusterRow[], unknownCount: number): Tile {
+/** Counts the running guests, and the others by their state. */
+export function guestsTile(rows: readonly ClusterRow[], unknownCount: number): Tile {
   const outages = counts(
     [
       rows.reduce((sum, { downCount }) => sum + (downCount ?? 0), 0),
@@ -170,6 +179,7 @@ function guestsTile(rows: readonly ClusterRow[], unknownCount: number): Tile {
       'warn',
     ],
   );
+  const unknown = counts([unknownCount, messages.unknownCount, guests('is:unknown'), 'unknown']);
   const tile = totalTile(
     messages.guestsRunning(),
     rows.map((row) => row.guests),
@@ -177,8 +187,8 @@ function guestsTile(rows: readonly ClusterRow[], unknownCount: number): Tile {
       [linked(formatCount(sum('running')), guests('is:running'))],
       [
         ...outages,
+        ...unknown,
         ...counts(
-          [unknownCount, messages.unknownCount, guests('is:unknown'), 'unknown'],
           [sum('stopped'), messages.stoppedCount, guests('is:stopped')],
           [sum('paused'), messages.pausedCount, guests('is:paused')],
         ),
@@ -186,9 +196,8 @@ function guestsTile(rows: readonly ClusterRow[], unknownCount: number): Tile {
     ],
   );
   // Outages are known even if no cluster reports how many guests are running.
-  return tile.detail === undefined && outages.length > 0
-    ? { ...tile, detail: joinWithCommas(outages) }
-    : tile;
+  const known = [...outages, ...unknown];
+  return tile.detail === undefined && known.length > 0 ? { ...tile, detail: joinWithCommas(known) } : tile;
 }
 
 function usageTile(
@@ -207,46 +216,39 @@ function usageTile(
   });
 }
 
-/** Counts the guests that can be restored, rather than those that a job selects. */
-function backupTile(rows: readonly ClusterRow[]): Tile {
-  const coverage = rows.map((row) => {
-    const { withoutBackupCount, uncheckedCount, uncoveredCount } = row.entry.record.backups ?? {};
-    const { missing = 0, atRisk = 0, awaitingFirst = 0 } = recordedHealthCounts(row.entry.record.backups);
-    return row.guests === null || withoutBackupCount === undefined || uncheckedCount === undefined
+/** Counts the guests by their backup result, like the Backups page. */
+export function backupTile(rows: readonly ClusterRow[]): Tile {
+  const coverage = rows.map(({ backups, guests, entry }) =>
+    guests === null && backups.total === 0
       ? null
-      : {
-          total: row.guests.total,
-          uncovered: uncoveredCount ?? 0,
-          missing,
-          atRisk,
-          awaitingFirst,
-          uncheckedCount,
-        };
-  });
-  return totalTile(messages.withBackup(), coverage, (sum) => {
-    const usable = Math.max(0, sum('total') - sum('missing') - sum('awaitingFirst') - sum('uncheckedCount'));
-    const value = messages.onlineOfTotal({ online: formatCount(usable), total: formatCount(sum('total')) });
-    // Clusters without coverage data are counted separately.
-    const count = (tone: Tone): number =>
-      rows.filter(
-        ({ backupTone }, index) => backupTone === tone && (tone === 'warn' || coverage[index] !== null),
-      ).length;
-    return [
-      [linked(value, guests('is:guest -is:template -is:no-backup -is:backup-unknown'))],
-      counts(
-        [
-          sum('missing'),
-          messages.withoutBackupCount,
-          guests(missingBackupQuery(sum('awaitingFirst') > 0)),
-          'warn',
-        ],
-        [sum('atRisk'), messages.backupsAtRisk, guests('is:backup-at-risk'), 'warn'],
-        [count('warn'), messages.backupProblems, clusters('backups:failing'), 'warn'],
-        [sum('uncheckedCount'), messages.backupsNotCheckedCount, guests('is:backup-unknown'), 'unknown'],
-        [count('unknown'), messages.backupsUnknownCount, clusters('backups:unknown'), 'unknown'],
-        [sum('awaitingFirst'), messages.awaitingBackup, guests('is:awaiting-backup')],
-        [sum('uncovered'), messages.withoutJob, guests('is:no-backup-job')],
-      ),
-    ];
-  });
+      : { ...backups, uncovered: entry.record.backups?.uncoveredCount ?? 0 },
+  );
+  const failingCount = rows.filter(({ backupTone }) => backupTone === 'warn').length;
+  return totalTile(backupHealthMessages.ok(), coverage, (sum) => [
+    [
+      linked(messages.onlineOfTotal({ online: formatCount(sum('ok')), total: formatCount(sum('total')) }), {
+        kind: 'input',
+        name: navigationInput,
+        value: 'proxbox.backups',
+      }),
+    ],
+    counts(
+      [
+        sum('missing'),
+        messages.withoutBackupCount,
+        guests(missingBackupQuery(sum('awaitingFirst') > 0)),
+        'warn',
+      ],
+      [sum('atRisk'), messages.attentionCount, guests('is:backup-at-risk'), 'warn'],
+      [
+        failingCount,
+        rows.length > 1 ? messages.backupProblems : () => messages.jobProblems(),
+        rows.length > 1 ? clusters('backups:failing') : null,
+        'warn',
+      ],
+      [sum('unknown'), messages.unknownCount, guests('is:backup-unknown'), 'unknown'],
+      [sum('awaitingFirst'), messages.awaitingBackup, guests('is:awaiting-backup')],
+      [sum('uncovered'), messages.withoutJob, guests('is:no-backup-job')],
+    ),
+  ]);
 }

@@ -18,8 +18,6 @@ export const overviewMessages = defineMessages('overview', {
   connectionWithoutClusters: '{connection} has no clusters.',
 
   clusters: 'Clusters',
-  allHealthy: 'All healthy',
-  atRiskCount: '{count} at risk',
   uncheckedCount: '{count} not fully checked',
   criticalCount: '{count} critical',
   warningCount: '{count} with warnings',
@@ -40,15 +38,13 @@ export const overviewMessages = defineMessages('overview', {
   pausedCount: '{count} paused',
   ofCores: 'of {cores} cores',
   ofTotal: 'of {total}',
-  withBackup: 'Guests with a backup',
   backupProblems: '{count} {count:cluster|clusters} with problems',
-  backupsUnknownCount: '{count} {count:cluster|clusters} unknown',
   withoutJob: '{count} without a job',
   partial: 'Incomplete for {count} {count:cluster|clusters}',
 
   showAll: 'Show All ({count})',
-  notices: 'Notices',
-  noticeCount: '{count} {count:notice|notices} below',
+  notices: 'Connections and data',
+  noticeCount: '{count} {count:needs|need} attention below',
   noticeActions: 'Actions',
 
   votes: 'Votes',
@@ -65,8 +61,6 @@ export const overviewMessages = defineMessages('overview', {
   backupsHint: 'Whether every guest has a backup job that succeeds, and a usable backup',
   noMatch: 'No clusters match the filter.',
 
-  healthy: 'Healthy',
-  atRisk: 'At risk: nothing is down, but a check in this row found a problem.',
   nodeState: '{node}: {state}',
   nodesSummary: '{online} of {total} nodes online',
   dataAge: '{age} old',
@@ -103,12 +97,16 @@ export const overviewMessages = defineMessages('overview', {
   backupsNotChecked:
     'The jobs succeeded, but the backups of {count} {count:guest|guests} could not be listed.',
   withoutBackupCount: '{count} without a backup',
-  backupsNotCheckedCount: '{count} not checked',
-  backupsAtRisk: '{count} at risk',
-  backupsAtRiskHint:
-    'The backups of {count} {count:guest are|guests are} at risk. The Backups page says why.',
+  attentionCount: '{count} {count:needs|need} attention',
+  backupsAtRiskHint: 'The backups of {count} {count:guest|guests} need attention. The Backups page says why.',
   awaitingBackup: '{count} awaiting a first backup',
   backupsOk: 'Every guest is in a backup job, and all jobs are running on schedule.',
   oldestBackup: "The longest time since a guest's last backup is {age}.",
   backupsUnknown: 'The backup jobs have not been loaded.',
+  jobProblems: 'A job has a problem',
+  tutorial: 'Tutorial',
+  nodeDetails: 'Node Details',
+  uptime: 'Up {age}',
+  moreStorages: 'Other storages',
+  openCluster: 'Open Cluster',
 });

@@ -1,80 +1,76 @@
 import * as z from 'zod';
 import { matchesWords } from '../../base/matchesWords.ts';
+import type { MapBlock } from '../../contract/clusterMap.ts';
 import type { CommandId } from '../../contract/commandIds.ts';
 import type { PageBlock, PageInput, Span } from '../../contract/page.ts';
 import type { Banner } from '../../contract/pageElements.ts';
 import { toneRank } from '../../contract/stateView.ts';
-import { allClusters } from '../../domain/fleet/clusterNames.ts';
+import { needsAttention } from '../../domain/alarms/alarmProminence.ts';
+import { singleNodeOf } from '../../domain/summary/fleetShape.ts';
 import { announceAlarms } from '../alarms/alarmAnnouncement.ts';
 import { AlarmList } from '../alarms/alarmList.ts';
+import { AttentionList } from '../attention/attentionList.ts';
 import { emptyConnectionBanners, noticeBanners } from '../banners/pageBanners.ts';
+import { GuestTable } from '../guestTable/guestTable.ts';
+import { liveMap } from '../map/liveMap.ts';
 import { BasePage } from '../pages/basePage.ts';
-import { pageButton, section, text, tiles } from '../pages/blocks.ts';
+import { columns, pageButton, section, text, tiles } from '../pages/blocks.ts';
 import type { PageContent, PageController, PageServices } from '../pages/pageController.ts';
 import { parsePageParams } from '../pages/pageParams.ts';
-import { type RankingOptions, Rankings } from '../rankings/rankings.ts';
 import { rollingBadge } from '../text/rollingProgress.ts';
-import { AttentionList, type SetDismissed } from './attentionList.ts';
 import { clusterFilters } from './clusterFilters.ts';
 import type { ClusterRow } from './clusterRow.ts';
 import { ClusterRowCache } from './clusterRowCache.ts';
-import { nodesOf } from './clusterStats.ts';
 import { type ClusterOrder, clusterTable, columnIds, defaultOrder, nextOrder } from './clusterTable.ts';
 import { fleetTotals } from './fleetTotals.ts';
+import { nodesOf } from './nodeMarkers.ts';
 import { alarmSection, emptyConnectionLine, noticeSection, welcomeSection } from './overviewBlocks.ts';
 import { overviewMessages as messages } from './overviewMessages.ts';
+import { singleNodeHeader, singleNodeTiles } from './singleNode.ts';
 
 /** The Overview page, which summarizes all clusters. */
+
+const maxMaps = 4;
 
 const orderSchema = z.object({ column: z.enum(columnIds), isDescending: z.boolean() });
 
 /** The commands of the page's buttons, by the name of their input. */
 const commands: ReadonlyMap<string, CommandId> = new Map<string, CommandId>([
   ['addConnection', 'proxbox.connection.add'],
+  ['tutorial', 'proxbox.demo.openTutorial'],
+  ['createVm', 'proxbox.guest.createVm'],
+  ['createContainer', 'proxbox.guest.createContainer'],
   ['startDemo', 'proxbox.demo.start'],
   ['stageFailure', 'proxbox.demo.stageFailure'],
 ]);
 
-const topCpu = 'topCpu';
-
-const rankingOptions: RankingOptions = {
-  location: 'cluster',
-  lists: [
-    { name: 'guestCpu', showAll: { kind: 'input', name: topCpu, value: '' } },
-    { name: 'nodeMemory', showAll: { kind: 'capacity', id: allClusters } },
-  ],
-};
-
 /** Opens the Overview. Its key holds the order of the clusters, so that the order survives a reload. */
-export function openOverviewPage(
-  pageKey: string,
-  services: PageServices,
-  setDismissed: SetDismissed = async () => undefined,
-): PageController {
-  return new OverviewPage(parsePageParams(pageKey, orderSchema) ?? defaultOrder, services, setDismissed);
+export function openOverviewPage(pageKey: string, services: PageServices): PageController {
+  return new OverviewPage(parsePageParams(pageKey, orderSchema) ?? defaultOrder, services);
 }
 
-/** The start page: fleet totals, active alarms, what needs attention, and one row per cluster. */
+/** The start page: fleet totals, active alarms, what needs attention, and the clusters or the guests of a single node. */
 class OverviewPage extends BasePage implements PageController {
   readonly #services: PageServices;
   readonly #alarms: AlarmList;
   readonly #attention: AttentionList;
   readonly #rows: ClusterRowCache;
-  readonly #rankings: Rankings;
+  readonly #maps = new WeakMap<ClusterRow, MapBlock>();
+  /** Created when the fleet turns out to be one node. */
+  #guests: GuestTable | null = null;
+  #isVisible = false;
   #order: ClusterOrder;
   #filter = '';
 
-  constructor(order: ClusterOrder, services: PageServices, setDismissed: SetDismissed) {
+  constructor(order: ClusterOrder, services: PageServices) {
     super();
     const { model, clock } = services;
     this.#services = services;
     this.#order = order;
     this.#alarms = new AlarmList(services);
-    this.#attention = this.disposables.add(
-      new AttentionList(services, setDismissed, () => this.changed.fire()),
-    );
+    this.#attention = this.disposables.add(new AttentionList(services, () => this.changed.fire()));
     this.#rows = new ClusterRowCache(model, clock);
-    this.#rankings = new Rankings(model, rankingOptions);
+
     this.disposables.add(model.onDidChangeSync((change) => this.#rows.invalidate(change)));
     this.disposables.add(model.onDidChange(() => this.changed.fire()));
   }
@@ -91,8 +87,10 @@ class OverviewPage extends BasePage implements PageController {
 
   *prepare(): Iterable<void> {
     yield* this.#rows.prepare();
-    const entries = this.#filtered(this.#rows.rows()).map(({ entry }) => entry);
-    yield* this.#rankings.prepare(entries, this.#services.clock.now());
+    for (const row of mappedRows(this.#filtered(this.#rows.rows()))) {
+      this.#compactMap(row);
+      yield;
+    }
   }
 
   build(nowMs: number): PageContent {
@@ -105,6 +103,9 @@ class OverviewPage extends BasePage implements PageController {
     const entries = visibleRows.map(({ entry }) => entry);
     const alarms = model.alarms.all();
     const notices = [...noticeBanners(model, model.clusters(), nowMs), ...emptyConnectionBanners(model)];
+    const [node] = singleNodeOf(model) === undefined ? [] : rows;
+    if (node !== undefined) return this.#singleNodeContent(node, notices, nowMs);
+    this.#guests?.setVisible(false);
     const hasDemo = model.connections.some(({ kind }) => kind === 'demo');
     const missingConnections = model.connections.filter(
       ({ connection }) => connection.state.kind !== 'live' && connection.store.list('clusters').size === 0,
@@ -115,7 +116,10 @@ class OverviewPage extends BasePage implements PageController {
       banners: notices.filter(({ badge }) => badge !== undefined),
       filter: { name: 'filter', label: messages.filter(), value: this.#filter },
       buttons: hasDemo
-        ? [{ ...pageButton('stageFailure', messages.simulateFailure()), isPrimary: true }]
+        ? [
+            pageButton('tutorial', messages.tutorial()),
+            { ...pageButton('stageFailure', messages.simulateFailure()), isPrimary: true },
+          ]
         : [],
       summary: announceAlarms(model, alarms),
       blocks: [
@@ -123,7 +127,7 @@ class OverviewPage extends BasePage implements PageController {
         alarmSection(model, alarms, this.#alarms),
         ...(entries.length === 0 ? [] : [this.#attention.block(entries)]),
         this.#clusterSection(rows, visibleRows, nowMs),
-        ...(entries.length === 0 ? [] : [this.#rankings.block(entries, nowMs)]),
+        ...this.#mapBlocks(visibleRows),
         ...(notices.length === 0 ? [] : [noticeSection(notices)]),
       ],
     };
@@ -134,7 +138,7 @@ class OverviewPage extends BasePage implements PageController {
     const { run } = this.#services;
     const command = commands.get(name);
     if (command !== undefined) return run(command);
-    if (name === topCpu) return run('proxbox.showGuests', { preset: name });
+    if (this.#guests?.handles(input)) return this.#guests.handle(input);
     const column = name === 'sort' ? columnIds.find((id) => id === value) : undefined;
     if (column !== undefined) this.#order = nextOrder(this.#order, column);
     else if (name === 'filter') this.#filter = value;
@@ -143,7 +147,56 @@ class OverviewPage extends BasePage implements PageController {
   }
 
   setVisible(isVisible: boolean): void {
+    this.#isVisible = isVisible;
+    this.#guests?.setVisible(isVisible && singleNodeOf(this.#services.model) !== undefined);
     this.#attention.setVisible(isVisible);
+  }
+
+  #singleNodeContent(row: ClusterRow, notices: readonly Banner[], nowMs: number): PageContent {
+    const { model } = this.#services;
+    const alarms = model.alarms.all();
+    this.#guests ??= this.disposables.add(new GuestTable(this.#services, {}, () => this.changed.fire()));
+    this.#guests.setVisible(this.#isVisible);
+    return {
+      ...singleNodeHeader(model, row),
+      banners: notices,
+      summary: announceAlarms(model, alarms),
+      blocks: [
+        tiles('totals', ...singleNodeTiles(model, row)),
+        ...(alarms.some(needsAttention) ? [alarmSection(model, alarms, this.#alarms)] : []),
+        this.#attention.block([row.entry], { isBrief: true }),
+        ...this.#guests.blocks(nowMs, { isCompact: true }),
+      ],
+    };
+  }
+
+  #mapBlocks(rows: readonly ClusterRow[]): PageBlock[] {
+    const [first] = mappedRows(rows);
+    if (first === undefined) return [];
+    if (rows.length === 1) return [{ id: 'maps', ...liveMap(this.#services.model, first.entry) }];
+    return [
+      columns(
+        'maps',
+        ...mappedRows(rows).map((row) => ({
+          ...section(row.id, '', this.#compactMap(row)),
+          title: [
+            row.name,
+            ' ',
+            {
+              link: messages.openCluster(),
+              accessibleLabel: row.name,
+              action: { kind: 'open', id: row.id } as const,
+            },
+          ],
+        })),
+      ),
+    ];
+  }
+
+  #compactMap(row: ClusterRow): MapBlock {
+    const map = this.#maps.get(row) ?? liveMap(this.#services.model, row.entry, { isCompact: true });
+    this.#maps.set(row, map);
+    return map;
   }
 
   #filtered(rows: readonly ClusterRow[]): ClusterRow[] {
@@ -173,6 +226,11 @@ class OverviewPage extends BasePage implements PageController {
       ...emptyConnections.map((connection) => text(emptyConnectionLine(connection, nowMs))),
     );
   }
+}
+
+/** Returns the most urgent clusters, which get a map. */
+function mappedRows(rows: readonly ClusterRow[]): ClusterRow[] {
+  return rows.filter(({ entry }) => entry.record.mode === 'cluster').slice(0, maxMaps);
 }
 
 function headerState(rows: readonly ClusterRow[], notices: readonly Banner[]): Span[] {

@@ -3,7 +3,8 @@ import { capitalize, joinSentences } from '../../base/text.ts';
 import type { Tone } from '../../contract/stateView.ts';
 import { alarmKind } from '../../domain/alarms/alarmKinds.ts';
 import { staticHeadline } from '../../domain/alarms/alarmText.ts';
-import { missingBackupQuery, recordedHealthCounts } from '../../domain/backups/backupHealth.ts';
+import { missingBackupQuery } from '../../domain/backups/backupHealth.ts';
+import { recordedHealthCounts } from '../../domain/backups/recordedHealthCounts.ts';
 import { isBlockedWithoutQuorum } from '../../domain/effective/cephStorageState.ts';
 import { quorumLossMessages } from '../../domain/effective/displayedStateMessages.ts';
 import { hasLostQuorum } from '../../domain/effective/quorumLoss.ts';
@@ -13,10 +14,10 @@ import { backupStateMessages } from '../../domain/states/backupStateMessages.ts'
 import { cephStateMessages } from '../../domain/states/cephStateMessages.ts';
 import { cephState } from '../../domain/states/cephStates.ts';
 import { failureToleranceMessages } from '../../domain/states/failureToleranceMessages.ts';
+import type { ClusterStats } from '../../domain/summary/clusterStats.ts';
 import { clusterLabelMessages } from '../text/clusterLabelMessages.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { isToleranceUncertain } from '../text/uncertainTolerance.ts';
-import type { ClusterStats } from './clusterStats.ts';
 import { overviewMessages as messages } from './overviewMessages.ts';
 
 /** Summarizes a cluster's quorum, failure tolerance, Ceph and backups for the cells of the Overview. */
@@ -148,7 +149,7 @@ export function backupVerdict(model: FleetModel, stats: ClusterStats, nowMs: num
   // A guest without a job is at risk too, and has a more specific label.
   if (atRisk > count)
     return {
-      label: messages.backupsAtRisk({ count: formatCount(atRisk) }),
+      label: messages.attentionCount({ count: formatCount(atRisk) }),
       tone: 'warn',
       hint: messages.backupsAtRiskHint({ count: atRisk }),
       query: 'is:backup-at-risk',

@@ -17,8 +17,10 @@ export function clusterDropdown(
   const clusters = model
     .clusters()
     .map((entry) => ({ value: entry.id, label: clusterDisplayName(model, entry) }));
-  return dropdown('cluster', legend, selected, [
+  const block = dropdown('cluster', legend, selected, [
     { value: allClusters, label: commonMessages.allClusters() },
     ...clusters,
   ]);
+  const isRedundant = clusters.length === 1 && block.options.some(({ isSelected }) => isSelected);
+  return isRedundant ? { ...block, isRedundant } : block;
 }

@@ -2,6 +2,7 @@ import { hasPermissionAnywhere } from '../../contract/access/grants.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { intentionallyOffMarkOf } from '../../domain/model/intentionallyOff.ts';
 import { isNodeOffline } from '../../domain/states/nodeStates.ts';
+import { isClustered, usesHa } from '../../domain/summary/fleetShape.ts';
 import { isInMaintenance } from '../../ha/prediction/maintenanceState.ts';
 import type { ChangesSnapshot } from '../changes/changesPoller.ts';
 import { hiddenClusterOperations } from '../operations/hiddenOperations.ts';
@@ -28,6 +29,8 @@ function hasUnusualGuest(model: FleetModel, clusterId: string, test: (guestId: s
 
 /** A key is set if any cluster passes its test. The `when` clauses in package.json read it as `proxbox.has.<key>`. */
 const clusterTests = {
+  cluster: (_, entry) => isClustered(entry),
+  ha: usesHa,
   realCluster: (_, { connection }) => connection.kind !== 'demo',
   readOnlyCluster: (model, entry) =>
     model.permissions(entry.connection.id)?.me == null ||
@@ -76,6 +79,7 @@ export function paletteContext(model: FleetModel, nowMs: number): Readonly<Recor
         entries.some((entry) => test(model, entry)),
       ]),
     ),
+
     aggregator: model.connections.some(({ kind }) => kind === 'aggregator'),
     alarm: model.alarms.all().length > 0,
     silence: suppressionRows(model, null, nowMs).length > 0,

@@ -1,7 +1,7 @@
 import { formatBytes, formatPercent } from '../../base/format.ts';
 import { joinSentences } from '../../base/text.ts';
 import { isCrowded, type MapBlock } from '../../contract/clusterMap.ts';
-import type { Block, Line, PageBlock, PageHead, Span, Tile } from '../../contract/page.ts';
+import type { Block, ChoicesBlock, Line, PageBlock, PageHead, Span, Tile } from '../../contract/page.ts';
 import type { ActionButton } from '../../contract/pageElements.ts';
 import type { StateView } from '../../contract/stateView.ts';
 import { notReportedState, withLabel } from '../../domain/states/states.ts';
@@ -31,6 +31,7 @@ import type { GuestOutcome, NodeColumn, PredictionMode, PredictionReport } from 
 /** The parts that a prediction page takes from its cluster. */
 export interface PredictionContext {
   readonly freshness: StateView;
+  readonly scenarios: ChoicesBlock;
   readonly breadcrumb: NonNullable<PageHead['breadcrumb']>;
   readonly buttons: readonly ActionButton[];
   readonly nodeId: (name: string) => string;
@@ -93,6 +94,7 @@ export function predictionContent(
   return {
     tab: `${titles[mode]}: ${subtitle}`,
     breadcrumb: context.breadcrumb,
+    choices: [context.scenarios],
     title: titles[mode],
     subtitle,
     state: [{ state: dataState(context) }],

@@ -31,7 +31,9 @@ import { predictionContent, unknownClusterContent } from './predictionContent.ts
 import { predictionFixes } from './predictionFixes.ts';
 import { predictionMap } from './predictionMap.ts';
 import { predictionPageMessages } from './predictionPageMessages.ts';
-import type { PredictionMode, PredictionReport } from './predictionReport.ts';
+import type { PredictionReport } from './predictionReport.ts';
+import { scenarioDropdown, scenarioInput } from './scenarioDropdown.ts';
+import { type PredictionParams, predictionPageKey } from './scenarioKeys.ts';
 import { managingSteps } from './unmanagedFixes.ts';
 
 /** The What If and Maintenance pages. */
@@ -43,22 +45,10 @@ const outageCheckIntervalMs = 15_000;
 /** A drain plan reads the configuration of every guest on the node. */
 const drainPlanIntervalMs = 120_000;
 
-/** The scenario that a prediction page shows: the failure of some nodes, or maintenance on one. */
-export interface PredictionParams {
-  readonly clusterId: string;
-  readonly nodes: readonly string[];
-  readonly mode: PredictionMode;
-}
-
 const paramsSchema = z.union([
   z.tuple([z.string(), z.array(z.string()), z.enum(['failure', 'maintenance'])]),
   z.tuple([z.string(), z.array(z.string())]),
 ]);
-
-/** Returns the key that identifies the page for a scenario. */
-export function predictionPageKey({ clusterId, nodes, mode }: PredictionParams): string {
-  return JSON.stringify([clusterId, nodes, mode]);
-}
 
 /**
  * Returns the key of What If for the nodes among some records. Without a node, it shows the failure that the cluster
@@ -163,6 +153,7 @@ class PredictionPage extends BasePage implements PageController {
       this.#params,
       { ...report, columns },
       {
+        scenarios: scenarioDropdown(model, clusterId, this.#params),
         freshness,
         breadcrumb: [{ label: name, action: { kind: 'open', id: clusterId } }],
         buttons: mode === 'maintenance' ? [this.#drainButton(nodeId, report.verdict.tone !== 'fail')] : [],
@@ -195,6 +186,7 @@ class PredictionPage extends BasePage implements PageController {
   }
 
   handle({ name, value }: PageInput): void | Promise<void> {
+    if (name === scenarioInput) return this.#services.run('proxbox.cluster.whatIf', { scenario: value });
     if (name === 'copy') return this.#services.copy(pageText(this.build()));
     if (name === 'count' || name === 'memoryGib') {
       this.#addedGuests = { ...this.#addedGuests, [name]: value };

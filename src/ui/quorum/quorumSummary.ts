@@ -24,6 +24,7 @@ import { headlineWithCluster } from '../../domain/notifications/clusterHeadline.
 import { quorumStateMessages } from '../../domain/states/quorumStateMessages.ts';
 import { formatVoteCounts, marginText } from '../../domain/states/quorumStates.ts';
 import { stateText } from '../../domain/states/states.ts';
+import { isClustered } from '../../domain/summary/fleetShape.ts';
 import { nameText } from '../../domain/text/labels.ts';
 import { clusterLabelMessages } from '../text/clusterLabelMessages.ts';
 import { commonMessages } from '../text/commonMessages.ts';
@@ -221,7 +222,7 @@ function healthyLabel(model: FleetModel, nowMs: number): Label {
         : quorum.label
       : isStandalone
         ? statusBarMessages.standaloneNodes({ count: contexts.length })
-        : `${statusBarMessages.clusterCount({ count: contexts.length })} · ${name}: ${marginText(first.context.cluster.quorum.margin)}`;
+        : `${statusBarMessages.clusterCount({ count: contexts.length })} · ${marginRank(first.context) > 0 ? statusBarMessages.allQuorate() : `${name}: ${marginText(first.context.cluster.quorum.margin)}`}`;
   return label(
     isDemo ? 'beaker' : quorum.icon,
     isDemo ? `${statusBarMessages.demo()} · ${text}` : text,
@@ -267,7 +268,9 @@ function tooltip(model: FleetModel, alarms: readonly Alarm[], nowMs: number, lin
     ...(linkedClusterId == null
       ? [link(statusBarMessages.testConnection(), 'proxbox.connection.test', first?.connectionId)]
       : [
-          link(statusBarMessages.haStatus(), 'proxbox.cluster.openHaStatus', linkedClusterId),
+          ...(entries.some(isClustered)
+            ? [link(statusBarMessages.haStatus(), 'proxbox.cluster.openHaStatus', linkedClusterId)]
+            : []),
           link(statusBarMessages.whatIf(), 'proxbox.cluster.whatIf', linkedClusterId),
         ]),
     link(commonMessages.refresh(), 'proxbox.view.refresh'),
@@ -278,7 +281,7 @@ function tooltip(model: FleetModel, alarms: readonly Alarm[], nowMs: number, lin
   ];
   return [
     ...alarmLines(model, alarms, nowMs),
-    ...(entries.length === 0
+    ...(!entries.some(isClustered)
       ? []
       : [
           `| ${tooltipColumns.join(' | ')} |`,

@@ -28,5 +28,5 @@ export const statusBarMessages = defineMessages('statusBar', {
   moreHealthyClusters: '{count} more {count:cluster|clusters} without alarms.',
   alarmCounts: 'Alarms: {counts}',
 
-  incompleteDataNextStep: 'Refresh, or open the cluster page for details.',
+  allQuorate: 'Quorum OK',
 });

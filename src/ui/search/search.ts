@@ -9,10 +9,10 @@ import { explainUnknownFilter, undecidedQueries } from '../../domain/queries/fil
 import { clusterTerms, type GuestProtection, guestFacets } from '../../domain/queries/guestFacets.ts';
 import { queryMessages } from '../../domain/queries/queryMessages.ts';
 import { matchesTerms, parseQuery, type SearchableRecord } from '../../domain/queries/searchTerms.ts';
+import { clusterState } from '../../domain/summary/clusterState.ts';
 import { guestLabel, nameText, resourceLabel, storageLabel } from '../../domain/text/labels.ts';
 import { sidOf } from '../../ha/prediction/guestIds.ts';
 import type { OperationRejection } from '../operations/operationChecks.ts';
-import { clusterState } from '../quorum/clusterState.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { escapeIcons } from '../text/markdown.ts';
 import { searchTextOf } from '../tree/treeFilter.ts';

@@ -45,20 +45,6 @@ export function accessibleText(parts: readonly (string | null)[]): string {
   return parts.filter((part): part is string => part !== null && part !== '').join(', ');
 }
 
-/** Returns the icon for a rolled-up tone, or `null` for tones below `warn`. */
-export function rollUpIcon(tone: Tone): string | null {
-  switch (tone) {
-    case 'fail':
-      return 'error';
-    case 'unknown':
-      return 'question';
-    case 'warn':
-      return 'warning';
-    default:
-      return null;
-  }
-}
-
 /** The icon of each tone, so that tones can be distinguished without color. */
 export const toneIcons: Readonly<Record<Tone, string>> = {
   fail: 'error',

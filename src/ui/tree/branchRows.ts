@@ -3,10 +3,10 @@ import { displayedHealth, displayedTally, displayedTallyOf } from '../../domain/
 import { clusterDisplayName } from '../../domain/fleet/clusterNames.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
 import type { Tally } from '../../domain/model/health.ts';
+import { rollUpIcon } from '../../domain/states/states.ts';
 import { missingPrivilegeFor } from '../../ha/checks/missingPrivileges.ts';
 import { countNodesWithoutQuorum } from '../quorum/nodesWithoutQuorum.ts';
 import { commonMessages } from '../text/commonMessages.ts';
-import { rollUpIcon } from '../text/rowFormatting.ts';
 import { guestGroupIcons, guestGroupLabel } from './guestGrouping.ts';
 import { primaryRecord, rowOf } from './guestPairs.ts';
 import { categoryRow } from './placeholderAndCategoryRows.ts';

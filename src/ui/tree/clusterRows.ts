@@ -15,11 +15,12 @@ import { clusterRejection, connectionStateView } from '../../domain/states/fresh
 import { isNodeOffline } from '../../domain/states/nodeStates.ts';
 import { stateMessages } from '../../domain/states/stateMessages.ts';
 import { timedLabelOf } from '../../domain/states/states.ts';
+import { clusterHealth } from '../../domain/summary/clusterHealth.ts';
+import { clusterState, healthTone } from '../../domain/summary/clusterState.ts';
 import { nameText } from '../../domain/text/labels.ts';
 import { isInMaintenance } from '../../ha/prediction/maintenanceState.ts';
 import { disabledTags } from '../operations/disabledOperations.ts';
-import { hiddenClusterOperations, hiddenTreeTags } from '../operations/hiddenOperations.ts';
-import { clusterState } from '../quorum/clusterState.ts';
+import { hiddenClusterOperations, hiddenTreeTags, standaloneTags } from '../operations/hiddenOperations.ts';
 import { clusterLabelMessages } from '../text/clusterLabelMessages.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { rollingProgressText } from '../text/rollingProgress.ts';
@@ -49,8 +50,9 @@ export function clusterRow(
   const state = clusterState(model, context, entry.id);
   const isStale = context.staleReason === 'stale';
   const hasNoLiveData = isStale || context.staleReason === 'neverLoaded';
-  // Show a healthy standalone node in green, although quorum does not apply to it.
-  const isHealthyStandalone = isStandalone(context) && state.tone === 'off' && context.staleReason === null;
+  const health = clusterHealth(model, entry.id, context, state);
+  // The icon of a problem says more than that of its severity.
+  const { icon, tone } = healthTone({ state, context }) === 'ok' ? health : state;
   const { kind } = entry.connection;
   // Tokens and certificates of clusters behind an aggregator are configured on the server.
   const remedies = kind === 'aggregator' ? '' : remedyTags(clusterRejection(entry.record));
@@ -59,13 +61,16 @@ export function clusterRow(
     row: toRow({
       id: entry.id,
       label,
-      facts: clusterFacts(model, context, entry.id, nowMs),
+      facts: [
+        ...clusterFacts(model, context, entry.id, nowMs),
+        screenReaderFact(health.health === 'needsAttention' ? health.label : null),
+      ],
       alarmCount: model.alarms.forCluster(entry.id).filter((alarm) => !alarm.isPlaceholder).length,
       accessibleFact: accessibleFailureTolerance(model.failureTolerance(entry.id)),
-      icon: isHealthyStandalone ? 'pass' : state.icon,
-      tone: isHealthyStandalone ? 'ok' : state.tone,
+      icon,
+      tone,
       isStale,
-      contextValue: `cluster${hasNoLiveData ? '+stale' : ''}${context.staleReason === 'noQuorum' ? '+noQuorum' : ''}${remedies}${kind === 'demo' ? '+demo' : ''}${hiddenTreeTags([...(context.staleReason === null ? hiddenClusterOperations(entry.record) : []), ...disabledTags(model, entry.id)])}`,
+      contextValue: `cluster${hasNoLiveData ? '+stale' : ''}${context.staleReason === 'noQuorum' ? '+noQuorum' : ''}${remedies}${kind === 'demo' ? '+demo' : ''}${hiddenTreeTags([...(context.staleReason === null ? hiddenClusterOperations(entry.record) : []), ...standaloneTags(entry), ...disabledTags(model, entry.id)])}`,
       collapsible,
       kindLabel: commonMessages.cluster(),
       clusterName: null,

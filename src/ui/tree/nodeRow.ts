@@ -7,7 +7,7 @@ import { isProblemTone } from '../../domain/states/states.ts';
 import { nameText } from '../../domain/text/labels.ts';
 import { isInMaintenance } from '../../ha/prediction/maintenanceState.ts';
 import { disabledTags } from '../operations/disabledOperations.ts';
-import { hiddenTreeTags } from '../operations/hiddenOperations.ts';
+import { hiddenTreeTags, standaloneTags } from '../operations/hiddenOperations.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { badgeLetter } from '../text/rowFormatting.ts';
 import { alarmOfRow, alarmRowFact } from './alarmIcons.ts';
@@ -60,7 +60,7 @@ export function nodeRow(
       count === 0 ? null : commonMessages.guestCount({ count }),
       isMaster && worst === undefined ? treeMessages.master() : null,
     ],
-    contextValue: `node${isOffline ? '+lost' : ''}${maintenanceTag}${intentionallyOffTag(entry, 'node', node.name)}${base.demoTag}${hiddenTreeTags(disabledTags(model, id))}`,
+    contextValue: `node${isOffline ? '+lost' : ''}${maintenanceTag}${intentionallyOffTag(entry, 'node', node.name)}${base.demoTag}${hiddenTreeTags([...standaloneTags(entry), ...disabledTags(model, id)])}`,
     collapsible: children.length === 0 ? 'none' : 'collapsed',
     kindLabel: commonMessages.node(),
     open: { kind: 'command', command: 'proxbox.openNode', argument: id },

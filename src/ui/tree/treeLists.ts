@@ -4,7 +4,8 @@ import { mayBeWrongServer } from '../../contract/model/networkFailure.ts';
 import { toneRank } from '../../contract/stateView.ts';
 import type { ClusterEntry, FleetModel, ModelConnection } from '../../domain/fleet/fleetModel.ts';
 import { memberKinds } from '../../domain/model/health.ts';
-import { clusterState } from '../quorum/clusterState.ts';
+import { clusterState } from '../../domain/summary/clusterState.ts';
+import { usesHa } from '../../domain/summary/fleetShape.ts';
 import { type ClusterOrder, sortClusterEntries } from './clusterOrder.ts';
 import { guestInRow } from './guestPairs.ts';
 import {
@@ -35,6 +36,8 @@ import type { TreeMembers } from './treeMembers.ts';
 export const maxBranchRows = 1_000;
 /** How long a connection must be down before it gets its own row. Shorter outages only show as data age. */
 const reconnectGraceMs = 10_000;
+const haCategories: readonly CategoryName[] = ['groups', 'rules', 'resources'];
+
 /** The id of the only row when nothing matches the filter. */
 export const noMatchId = 'row:filter/none';
 
@@ -116,10 +119,13 @@ export class TreeLists {
         : [];
     }
     const placement = placementCategories(cluster, index);
+    const hasHa = usesHa(this.#model, { id: clusterId, record: cluster });
     return categoryNames
       .filter((name) => {
         // Every node has a storage, so an empty list means that the server does not report storages.
         if (name === 'storages' && index.ids.storage.size === 0 && missingPrivilegeIn(cluster, name) === null)
+          return false;
+        if (!hasHa && haCategories.includes(name) && this.#placeholderKind(clusterId, name) !== 'failed')
           return false;
         if ((name === 'groups' || name === 'rules') && !placement.includes(name)) return false;
         // If guests are listed under their nodes, this category has only a placeholder and guests on unknown nodes.
@@ -133,7 +139,19 @@ export class TreeLists {
           return placeholder === 'failed' || placeholder === 'unrecognizedRows';
         return placeholder !== null;
       })
-      .map((name) => categoryId(clusterId, name));
+      .flatMap((name) =>
+        name === 'nodes' && this.#listsNodeDirectly(clusterId)
+          ? this.#members.members(clusterId, name)
+          : categoryId(clusterId, name),
+      );
+  }
+
+  /** A standalone node needs no folder, unless the folder has an error to report. */
+  #listsNodeDirectly(clusterId: string): boolean {
+    return (
+      this.#model.cluster(clusterId)?.mode === 'standalone' &&
+      this.#placeholderKind(clusterId, 'nodes') === null
+    );
   }
 
   /** Returns a category's placeholder row. A category whose records are all listed elsewhere does not count as empty. */
@@ -210,6 +228,7 @@ export class TreeLists {
     }
     const name = this.#members.categoryOfRow(id);
     if (name === undefined) return null;
+    if (name === 'nodes' && this.#listsNodeDirectly(clusterId)) return clusterId;
     const guestId = name === 'guests' ? guestInRow(this.#model, id) : undefined;
     const group = guestId === undefined ? null : this.#members.groups.groupOf(clusterId, guestId);
     return group === null ? categoryId(clusterId, name) : this.rowOfBranch(group);

@@ -24,6 +24,8 @@ import { formatVoteCounts } from '../../domain/states/quorumStates.ts';
 import { stateMessages } from '../../domain/states/stateMessages.ts';
 import { isProblemTone, stateText } from '../../domain/states/states.ts';
 import { formatFreeSpace } from '../../domain/states/storageStates.ts';
+import { clusterHealth } from '../../domain/summary/clusterHealth.ts';
+import { clusterState } from '../../domain/summary/clusterState.ts';
 import { explainFleetError } from '../../domain/text/errorText.ts';
 import { describeMissingPrivilege } from '../../ha/checks/missingPrivileges.ts';
 import { guestCountCell } from '../haStatus/guestCountCell.ts';
@@ -33,7 +35,6 @@ import { netboxFacts } from '../netbox/netboxFacts.ts';
 import { disabledReasons } from '../operations/disabledOperations.ts';
 import { lockReason } from '../operations/lockReason.ts';
 import { drainStatusText } from '../prediction/drainStatus.ts';
-import { clusterState } from '../quorum/clusterState.ts';
 import { flagCell } from '../table/tableCells.ts';
 import { clusterLabelMessages } from '../text/clusterLabelMessages.ts';
 import { commonMessages } from '../text/commonMessages.ts';
@@ -74,6 +75,7 @@ export function rowTooltip(
       ? clusterState(model, context, clusterId)
       : displayedState(model, primaryRecord(model, recordId));
   if (state === undefined) return { markdown: '' };
+  const health = recordId === clusterId ? clusterHealth(model, clusterId, context, state) : null;
   const lines =
     recordId === clusterId
       ? clusterLines(model, context, clusterId, nowMs)
@@ -82,6 +84,7 @@ export function rowTooltip(
     markdown: [
       heading(row.label, recordId === clusterId ? null : stateText(state, nowMs)),
       explanation(state),
+      health?.health === 'needsAttention' ? explanation(health) : '',
       recordId === clusterId || isProblemTone(state.tone) ? '' : alarmText(alarmOfRow(model, clusterId, id)),
       facts([...lines, ...netboxLines(model, guestInRow(model, recordId) ?? recordId)]),
       ...disabledReasons(model, recordId).map((text) => escapeMarkdown(text, 400)),

@@ -64,4 +64,9 @@ export const updateMessages = defineMessages('updates', {
   newestInCluster: 'Newest in cluster: {version}',
   pendingUpdates: 'Pending updates',
   showUpdates: 'Show Updates',
+  steps: 'Update this node',
+  showSteps: 'Show Steps',
+  upgradeStep: 'Under Updates in Proxmox, click Refresh and then Upgrade.',
+  rebootStep: 'If a reboot is needed, choose a time at which all guests can be down.',
+  openInProxmox: 'Open in Proxmox',
 });

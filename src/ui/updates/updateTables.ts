@@ -7,7 +7,9 @@ import { displayedState } from '../../domain/effective/displayedState.ts';
 import { clusterDisplayName } from '../../domain/fleet/clusterNames.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { lastKnownState } from '../../domain/states/states.ts';
+import { singleNodeOf } from '../../domain/summary/fleetShape.ts';
 import { nameText } from '../../domain/text/labels.ts';
+import { rebootStep } from '../attention/attentionSteps.ts';
 import { linkTo } from '../pages/blocks.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { updateMessages as messages } from './updateMessages.ts';
@@ -172,7 +174,9 @@ export function nodeTable(model: FleetModel, clusters: readonly ClusterView[]): 
     title: commonMessages.nodes(),
     columns: [
       { id: 'node', title: commonMessages.node(), priority: 1 },
-      { id: 'cluster', title: commonMessages.cluster(), priority: 2 },
+      ...(singleNodeOf(model) === undefined
+        ? [{ id: 'cluster', title: commonMessages.cluster(), priority: 2 } as const]
+        : []),
       { id: 'version', title: messages.proxmoxVersion(), priority: 2 },
       { id: 'kernel', title: messages.kernel(), priority: 2 },
       { id: 'updates', title: messages.title(), priority: 1 },
@@ -213,7 +217,11 @@ function nodeRow(
     version: versionCell('manager', status.managerVersion),
     kernel: versionCell('kernel', status.runningKernel),
     updates: { ...stateCell(offlineState ?? pending), sort: status.pending.length },
-    reboot: stateCell(offlineState === undefined ? reboot : lastKnownState(reboot)),
+    reboot: {
+      ...stateCell(offlineState === undefined ? reboot : lastKnownState(reboot)),
+      ...(offlineState === undefined &&
+        status.reboot === 'needed' && { action: rebootStep(model, entry.id, [status.node]).action }),
+    },
     refreshed: refreshCell(status, result.serverTimeMs),
   };
   const tone: Tone =

@@ -1,12 +1,15 @@
 import { compareNatural } from '../../base/text.ts';
-import type { Line, PageInput } from '../../contract/page.ts';
+import type { Line, PageBlock, PageInput } from '../../contract/page.ts';
+import type { ActionButton } from '../../contract/pageElements.ts';
 import { displayedState } from '../../domain/effective/displayedState.ts';
 import { allClusters, selectedClusters } from '../../domain/fleet/clusterNames.ts';
 import type { ClusterEntry } from '../../domain/fleet/fleetModel.ts';
+import { isClustered, singleNodeOf } from '../../domain/summary/fleetShape.ts';
+import { operationButton } from '../../domain/text/operationButtons.ts';
 import { headerBanners, watchBanners } from '../banners/headerBanners.ts';
 import type { ChangesPoller } from '../changes/changesPoller.ts';
 import { BasePage } from '../pages/basePage.ts';
-import { liveTable, pageButton, text, tiles } from '../pages/blocks.ts';
+import { lines, liveTable, pageButton, section, text, tiles } from '../pages/blocks.ts';
 import { clusterDropdown } from '../pages/clusterDropdown.ts';
 import type { PageContent, PageController, PageServices } from '../pages/pageController.ts';
 import { rollingPageMessages } from '../rolling/rollingPageMessages.ts';
@@ -81,6 +84,9 @@ class UpdatesPage extends BasePage implements PageController {
     const { updates, reboots, unknown } = countNodes(clusters);
     const start = { kind: 'input', name: startInput, value: this.#selectedCluster } as const;
     const banners = headerBanners(model, this.#selectedCluster);
+    const [single] =
+      this.#entries().length === 1 ? this.#entries().filter((entry) => !isClustered(entry)) : [];
+    const [nodeId] = single === undefined ? [] : model.index(single.id).ids.node;
     const isOutage = banners.some(({ tone }) => tone === 'fail');
     return {
       tab: messages.title(),
@@ -89,7 +95,9 @@ class UpdatesPage extends BasePage implements PageController {
       state: '',
       choices: [clusterDropdown(model, this.#selectedCluster)],
       buttons: [
-        { label: rollingPageMessages.startCommand(), action: start, isPrimary: !isOutage },
+        ...(this.#entries().some(isClustered)
+          ? [{ label: rollingPageMessages.startCommand(), action: start, isPrimary: !isOutage }]
+          : []),
         pageButton('refresh', commonMessages.refresh()),
       ],
       banners,
@@ -98,8 +106,10 @@ class UpdatesPage extends BasePage implements PageController {
         ...this.#status.notices().map((notice, index) => ({ ...notice, id: `notice.${index}` })),
         tiles('totals', ...updateTiles(clusters)),
         ...notCheckedReasons(clusters).map((reason, index) => ({ ...text(reason), id: `reason.${index}` })),
-        { id: 'clusters', ...clusterList(clusters, (entry) => this.#rollingUpdateLine(entry)) },
-        liveTable('nodes', this.#selectedCluster, this.#nodes),
+        nodeId === undefined
+          ? { id: 'clusters', ...clusterList(clusters, (entry) => this.#rollingUpdateLine(entry)) }
+          : singleNodeSteps(nodeId),
+        liveTable('nodes', singleNodeOf(model) === undefined ? this.#selectedCluster : 'node', this.#nodes),
       ],
     };
   }
@@ -138,11 +148,39 @@ class UpdatesPage extends BasePage implements PageController {
     const run = activeRollingUpdate(this.#changes.snapshot(connection.id), record.key);
     const action = { kind: 'input', name: run === undefined ? startInput : 'progress', value: id } as const;
     return run === undefined
-      ? [{ link: rollingPageMessages.previewLink(), accessibleLabel: record.name, action }]
+      ? [
+          {
+            link: isClustered({ record }) ? rollingPageMessages.previewLink() : messages.showSteps(),
+            accessibleLabel: record.name,
+            action,
+          },
+        ]
       : [
           { state: rollingUpdateState(run) },
           ' ',
           { link: rollingPageMessages.showProgress(), accessibleLabel: record.name, action },
         ];
   }
+}
+
+/** A standalone node cannot be drained, so it has steps instead of a rolling update. */
+function singleNodeSteps(id: string): PageBlock {
+  const step = (sentence: string, { label, action }: ActionButton): Line => [
+    `${sentence} `,
+    { link: label, action },
+  ];
+  return section(
+    'steps',
+    messages.steps(),
+    lines(
+      [
+        step(messages.upgradeStep(), {
+          label: messages.openInProxmox(),
+          action: { kind: 'openInProxmox', id, page: 'updates' },
+        }),
+        step(messages.rebootStep(), operationButton('reboot_node', [id])),
+      ],
+      true,
+    ),
+  );
 }

@@ -50,6 +50,7 @@ export const toasts: Pick<Host, 'notify' | 'progress'> = {
       if (severity === 'info') setTimeout(() => close(undefined), infoLifetimeMs);
     }),
   async progress(title, task, options) {
+    if (options?.isOnPage === true) return task(() => undefined, new Emitter<void>().event);
     const toast = addToast('running');
     const canceled = new Emitter<void>();
     let percent = 0;

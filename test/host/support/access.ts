@@ -55,6 +55,8 @@ export async function withStubbedPrompt<T>(
   answer: (...args: readonly unknown[]) => unknown,
   body: () => Promise<T>,
 ): Promise<T> {
+  // A new notification waits for the previous one, and would miss its stub.
+  if (promptFunction.endsWith('Message')) await vscode.commands.executeCommand('notifications.clearAll');
   const original = Object.getOwnPropertyDescriptor(vscode.window, promptFunction);
   assert.ok(original, promptFunction);
   Object.defineProperty(vscode.window, promptFunction, {

@@ -1,9 +1,9 @@
 import { baseAlarmId } from '../../../src/contract/model/alarms/suppressionScope.ts';
+import { clusterState } from '../../../src/domain/summary/clusterState.ts';
 import { WorldCommandError } from '../../../src/simulator/world/behavior.ts';
 import { startGuest, stopGuest } from '../../../src/simulator/world/guestJobs.ts';
 import { type SimGuest, sidOf } from '../../../src/simulator/world/model.ts';
 import { createRandom } from '../../../src/simulator/world/random.ts';
-import { clusterState } from '../../../src/ui/quorum/clusterState.ts';
 import { summarizeQuorum } from '../../../src/ui/quorum/quorumSummary.ts';
 import { searchFleet } from '../../../src/ui/search/search.ts';
 import { createFleetTree } from '../../../src/ui/tree/fleetTree.ts';

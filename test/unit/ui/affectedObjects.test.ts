@@ -6,7 +6,7 @@ import {
 import { PredictionMonitor } from '../../../src/domain/prediction/predictionMonitor.ts';
 import { storageTable } from '../../../src/ui/capacity/capacityTables.ts';
 import { tableRow } from '../../../src/ui/haStatus/haTables.ts';
-import { nodeStatusMarkers } from '../../../src/ui/overview/clusterStats.ts';
+import { nodeStatusMarkers } from '../../../src/ui/overview/nodeMarkers.ts';
 import { createFleetTree } from '../../../src/ui/tree/fleetTree.ts';
 import { type FakeLayout, httpError, readCeph } from '../../support/fakeCeph.ts';
 import {

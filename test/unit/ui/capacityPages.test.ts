@@ -6,6 +6,7 @@ import { storageLabel } from '../../../src/domain/text/labels.ts';
 import { dataGapMessages } from '../../../src/ha/checks/dataGapMessages.ts';
 import { capacityMessages } from '../../../src/ui/capacity/capacityMessages.ts';
 import { openCapacityPage } from '../../../src/ui/capacity/capacityPage.ts';
+import { spaceMessages } from '../../../src/ui/capacity/spaceMessages.ts';
 import { storageHealthMessages } from '../../../src/ui/capacity/storageHealthMessages.ts';
 import type { PageController } from '../../../src/ui/pages/pageController.ts';
 import { pageText } from '../../../src/ui/pages/pageText.ts';
@@ -210,6 +211,8 @@ describe('the storage page', () => {
     });
     const requests: unknown[] = [];
     onlyConnection(fixture).responder = (path, query) => {
+      if (path.endsWith('/usage'))
+        return { consumers: [{ content: 'images', vmid: 999, count: 2, sizeBytes: gib }], error: null };
       requests.push([path, query]);
       return {
         serverTimeMs: builtAtMs,
@@ -242,6 +245,7 @@ describe('the storage page', () => {
       `${capacityMessages.thinPool()} ${capacityMessages.thinPoolUsage({ pool: 'pve/data', percent: '60%' })}`,
       `${capacityMessages.metadata()} ${capacityMessages.metadataUsage({ percent: '85%' })}`,
       capacityMessages.guestsPending({ count: 2 }),
+      spaceMessages.unlistedGuest({ vmid: 999 }),
       `${vmLabel(101, 'db')} · 32 GiB · pve1`,
     ])
       assert.ok(text.includes(part), `${part}\n${text}`);

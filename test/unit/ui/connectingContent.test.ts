@@ -5,7 +5,8 @@ import { clusterPageKey } from '../../../src/ui/cluster/clusterPageKey.ts';
 import { openGuestPage } from '../../../src/ui/guest/guestPage.ts';
 import { openNodePage } from '../../../src/ui/node/nodePage.ts';
 import type { PageController, PageServices } from '../../../src/ui/pages/pageController.ts';
-import { openPredictionPage, predictionPageKey } from '../../../src/ui/prediction/predictionPage.ts';
+import { openPredictionPage } from '../../../src/ui/prediction/predictionPage.ts';
+import { predictionPageKey } from '../../../src/ui/prediction/scenarioKeys.ts';
 import { buildError, buildFleet, builtAtMs } from '../../support/fleetBuilders.ts';
 import { onlyConnection, openModel } from './support.ts';
 

@@ -59,7 +59,7 @@ const allowedCalls: readonly AllowedCall[] = [
     ['ostemplate', 'restore', 'unprivileged', 'hostname', newVolume, ...restoreSettings],
   ],
   // Marks and disconnects the copy of a test restore, and ejects its images.
-  [guestConfigPath, ['digest', 'delete', 'name', 'tags', 'description', emptyDrive, ...nicKeys]],
+  [guestConfigPath, ['digest', 'delete', 'name', 'tags', 'description', emptyDrive, ...nicKeys, 'ipconfig0']],
   [/^\/nodes\/[^/]+\/status$/, ['command']],
   [/^\/nodes\/[^/]+\/wakeonlan$/, []],
   [

@@ -124,6 +124,11 @@ export class ClusterChecks {
     };
   }
 
+  /** The usage of each guest's fullest file system, by VMID. */
+  get diskRatios(): ReadonlyMap<number, number> {
+    return this.#filesystems.full.usedRatios;
+  }
+
   /** Returns the state for saving. */
   save(): SavedChecks {
     const { boots, restarts } = this.restarts;

@@ -104,7 +104,9 @@ export class FilesystemCheck implements BackgroundCheck {
         // A backup or snapshot needs the agent to freeze the file systems, and the agent runs one command at a time.
         if (guest.lock === null && overdue > 1) this.#due.push({ vmid, overdue });
       }
-      if (skip !== null) gaps.push({ check: 'guestDisks', vmid, cause: skip.cause, reason: skip.reason });
+      if (skip === null) continue;
+      gaps.push({ check: 'guestDisks', vmid, cause: skip.cause, reason: skip.reason });
+      this.full.usedRatios.delete(vmid);
     }
     this.#gaps = gaps;
     this.#removeDeleted(records);
@@ -116,9 +118,10 @@ export class FilesystemCheck implements BackgroundCheck {
   }
 
   #removeDeleted({ guests, clusters: [cluster] }: FleetRecords): void {
-    if (this.full.byVmid.size === 0 && this.#reads.size <= guests.length) return;
+    if (this.full.byVmid.size === 0 && Math.max(this.#reads.size, this.full.usedRatios.size) <= guests.length)
+      return;
     const vmids = new Set([...guests.map(({ vmid }) => vmid), ...unlistedVmids(cluster)]);
-    for (const map of [this.full.byVmid, this.#reads])
+    for (const map of [this.full.byVmid, this.full.usedRatios, this.#reads])
       for (const vmid of map.keys()) if (!vmids.has(vmid)) map.delete(vmid);
   }
 

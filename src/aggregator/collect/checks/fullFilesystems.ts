@@ -19,6 +19,9 @@ export interface FilesystemThresholds {
 export class FullFilesystems {
   readonly byVmid = new Map<number, readonly FullFilesystem[]>();
 
+  /** The usage of each guest's fullest file system in its last report, also below the thresholds. */
+  readonly usedRatios = new Map<number, number>();
+
   get list(): FullFilesystem[] {
     return [...this.byVmid.values()].flat();
   }
@@ -41,8 +44,11 @@ export class FullFilesystems {
     const full = new Map(
       before.filter((entry) => mayBeMounted(entry, report)).map((entry) => [entry.mountPoint, entry]),
     );
+    this.usedRatios.delete(vmid);
     for (const { mountPoint, usedRatio } of report.filesystems) {
       if (usedRatio === null || isIgnored(mountPoint, ignoredMountPoints)) continue;
+      if (!bootPartitionPattern.test(mountPoint))
+        this.usedRatios.set(vmid, Math.max(usedRatio, this.usedRatios.get(vmid) ?? 0));
       const last = full.get(mountPoint);
       const level = usageLevel(usedRatio, withHysteresis(guestDisk, reachedLevel(last)));
       const isCritical = level === 'critical' && !bootPartitionPattern.test(mountPoint);

@@ -3,9 +3,11 @@ import type { Clock } from '../../../base/clock.ts';
 import type { FailedTasks } from '../../../contract/model/failedTasks.ts';
 import type { FleetRecords } from '../../../contract/model/fleet.ts';
 import { isTestCopy } from '../../../contract/model/guests/testCopy.ts';
+import type { ClusterStorage } from '../../../contract/model/storage/storage.ts';
 import { operationRoutes } from '../../../contract/operate/operationRoutes.ts';
 import { routes } from '../../../contract/routes.ts';
 import { worstCoverageFirst } from '../../../domain/queries/backupOrder.ts';
+import { pveApi } from '../../../pve/api/pveApi.ts';
 import type { ClusterApiClient } from '../../collect/clusterApiClient.ts';
 import type { FleetCollector } from '../../collect/collector.ts';
 import type { FleetAddressIndex } from '../../collect/details/fleetAddressIndex.ts';
@@ -17,6 +19,7 @@ import { readNodeTasks, type TaskFilter } from '../../collect/details/nodeTasks.
 import { readGuestSnapshot } from '../../collect/details/snapshotConfig.ts';
 import { readStorageDetail } from '../../collect/details/storageDetail.ts';
 import type { StorageForecastReader } from '../../collect/details/storageForecasts.ts';
+import { readStorageUsage } from '../../collect/details/storageUsage.ts';
 import type { UpdateStatusReader } from '../../collect/updates/updateStatusReader.ts';
 import { ensureVisibleClustersFresh, visibleClusters } from '../access/limitedFleet.ts';
 import { apiErrorMessages } from '../apiErrorMessages.ts';
@@ -134,18 +137,9 @@ export function registerDetailRoutes(registrar: RouteRegistrar, options: DetailR
 
   registrar.route(routes.storageDetail, async ({ params, query }) => {
     const { client, records } = await loadCluster(params.cluster);
-    const storage = records.storages.find(
-      ({ name, node }) => name === params.storage && (node === null || node === query.node),
-    );
+    const storage = requireStorage(records, params, query.node);
     const index = addressIndex.open(params.cluster);
-    if (storage === undefined || index === null)
-      throw ReplyError.application(
-        404,
-        query.node === undefined
-          ? apiErrorMessages.storageNotFound(params)
-          : apiErrorMessages.storageNotFoundOnNode({ ...params, node: query.node }),
-        apiErrorMessages.storageNotFoundHint(),
-      );
+    if (index === null) throw unknownCluster();
     const [detail, forecast] = await Promise.all([
       readStorageDetail(client, records, index, { storage, timeframe: query.timeframe ?? 'week' }, clock),
       options.forecasts.readOne(params.cluster, storage),
@@ -198,8 +192,44 @@ export function registerDetailRoutes(registrar: RouteRegistrar, options: DetailR
     return addressIndex.list(params.cluster);
   });
 
+  registrar.route(routes.guestUsage, async ({ params: { cluster } }) => {
+    const { client, records } = await loadCluster(cluster);
+    // The cluster's record reports why it cannot be read, and the disk usage does not depend on this call.
+    const resources = await pveApi.resources.read(client.get, { type: 'vm' }).catch(() => null);
+    return {
+      guests: records.guests.map(({ vmid }) => ({
+        vmid,
+        uptimeSeconds: resources?.uptimesByVmid.get(vmid) ?? null,
+        diskRatio: collector.diskRatio(cluster, vmid),
+      })),
+    };
+  });
+
+  registrar.route(routes.storageUsage, async ({ params, query }) => {
+    const { client, records } = await loadCluster(params.cluster);
+    return readStorageUsage(client, records, requireStorage(records, params, query.node), clock);
+  });
+
   registrar.route(routes.guestSearch, async ({ query }, request) => {
     const keys = await loadClusterKeys(request, query.cluster);
     return addressIndex.search(query.address, keys);
   });
+}
+
+function requireStorage(
+  { storages }: FleetRecords,
+  params: { readonly cluster: string; readonly storage: string },
+  node: string | undefined,
+): ClusterStorage {
+  const found = storages.find(
+    (storage) => storage.name === params.storage && (storage.node === null || storage.node === node),
+  );
+  if (found !== undefined) return found;
+  throw ReplyError.application(
+    404,
+    node === undefined
+      ? apiErrorMessages.storageNotFound(params)
+      : apiErrorMessages.storageNotFoundOnNode({ ...params, node }),
+    apiErrorMessages.storageNotFoundHint(),
+  );
 }

@@ -122,7 +122,11 @@ export function registerFleetRoutes(registrar: RouteRegistrar, options: FleetRou
     await collector.ensureFresh(maxAgeMs, waitMs, params.cluster);
     const detail = await collector.guestDetail(params.cluster, params.vmid, query.timeframe ?? 'hour');
     if (detail === null) throw unknownCluster();
-    return { ...detail, tasks: await options.addTaskActors(params.cluster, detail.tasks) };
+    return {
+      ...detail,
+      diskRatio: collector.diskRatio(params.cluster, params.vmid),
+      tasks: await options.addTaskActors(params.cluster, detail.tasks),
+    };
   });
 
   registrar.route(routes.clusterAddresses, async ({ params }) => {

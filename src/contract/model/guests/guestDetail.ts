@@ -90,6 +90,11 @@ export const guestDetailSchema = z.object({
   serverTimeMs: z.number(),
   cluster: z.string(),
   vmid: z.number(),
+  diskRatio: z
+    .number()
+    .nullish()
+    .catch(null)
+    .describe('The usage of its fullest file system, if it is reported.'),
   /** `null` if the last known list has no guest with this VMID. */
   guest: guestSchema.nullable().catch(null),
   /** `null` if the guest is not managed by HA, or if `haError` is set. */

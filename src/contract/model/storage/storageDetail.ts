@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { lenientNumber, lenientRows, openEnum } from '../../lenient.ts';
+import { lenientNumber, lenientRows, lenientText, openEnum } from '../../lenient.ts';
 import { wireName } from '../../wireNames.ts';
 import { fleetErrorSchema } from '../fleetError.ts';
 import { loadTimeframes } from '../loadTimeframe.ts';
@@ -58,3 +58,19 @@ export const storageDetailSchema = z.object({
   loadedGuests: wireName('guestsRead', z.number().catch(0)),
 });
 export type StorageDetail = z.infer<typeof storageDetailSchema>;
+
+/** What uses the space of a storage. */
+export const storageUsageSchema = z.object({
+  consumers: lenientRows(
+    z.object({
+      content: lenientText.describe('The content type, such as `images`, `backup` or `iso`.'),
+      vmid: lenientNumber.describe('The owner. ISO images and templates have none.'),
+      count: z.number().describe('The number of volumes.'),
+      sizeBytes: z
+        .number()
+        .describe('Their used space if Proxmox reports it, and otherwise their nominal size.'),
+    }),
+  ).describe('The volumes that the token may see, grouped by type and owner, largest first.'),
+  error: nullableError,
+});
+export type StorageUsage = z.infer<typeof storageUsageSchema>;

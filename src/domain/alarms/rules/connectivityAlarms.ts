@@ -167,7 +167,9 @@ function quorumUnknownAlarm(input: AlarmContext): Alarm {
 function guestsWithUnknownStatus(input: AlarmContext): Pick<AlarmDetails, 'guests' | 'impact'> {
   const guests = expectedGuests(input);
   const { quorum } = input.entry.record;
-  const count = guests.length;
+  const { ids, guestCounts } = input.source.index(input.entry.id);
+  // As in the totals, the status of a stopped guest is unknown too.
+  const count = Math.max(guests.length, ids.guest.size - guestCounts.templates);
   return {
     guests,
     impact: count === 0 ? lastQuorumImpacts[quorum.state] : messages.guestsUnknown.message({ count }),

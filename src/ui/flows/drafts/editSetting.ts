@@ -52,7 +52,7 @@ export async function editSetting(
   }
   if ((setting === 'iso' || setting === 'bootOrder') && context.model.guest(guestId)?.kind === 'lxc')
     throw new UserFacingError(messages.onlyForVms({ title }));
-  if ((await checkEditAccess(context, guestId, title)) !== null)
+  if ((await checkEditAccess(context, guestId, messages.editHardware())) !== null)
     await context.host.form({ kind: 'hardware', subject: guestId, ...formEntries[setting](device) });
 }
 

@@ -4,7 +4,7 @@ import { defineMessages } from '../../../base/messageCatalog.ts';
 export const snapshotMessages = defineMessages('snapshotForm', {
   name: 'Name',
   description: 'Description',
-  removeAfter: 'Remove after',
+  removeAfter: 'Remind to remove after',
   days: 'days',
   never: 'Never',
   includeRam: 'Include RAM',

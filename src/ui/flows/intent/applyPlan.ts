@@ -102,6 +102,7 @@ export async function showRunProgress(
     context,
     intentCommandMessages.applying({ cluster: plainText(follower.snapshot().cluster, 60) }),
     {
+      isOnPage: context.host.activePageKey('proxbox.plan') !== undefined,
       label: documentLabel(intentDocument),
       ended: follower.waitForEnd(),
       task: () => (connectionId === undefined ? null : taskOfRun(connectionId, follower.run)),

@@ -3,6 +3,8 @@ import { compareNatural } from '../../../base/text.ts';
 import type { IntentClient } from '../../../client/intentClient.ts';
 import type { ClusterEntry } from '../../../domain/fleet/fleetModel.ts';
 import { escapeIcons } from '../../text/markdown.ts';
+import { onGuests } from '../chooseGuests.ts';
+import { knownRecordId } from '../commandArguments.ts';
 import { fetchWithProgress } from '../drafts/prompts.ts';
 import type { FlowContext } from '../flowContext.ts';
 import { readAccessTo } from '../operations/clusterAccess.ts';
@@ -12,8 +14,25 @@ import { openNewDocument } from './newDocument.ts';
 
 /** The commands that export existing guests as an intent document. */
 
-/** Exports all guests of a cluster, or those of one of its pools. */
-export async function exportCluster(context: FlowContext, argument: unknown): Promise<void> {
+/** Exports the guests that the command was invoked on or that are selected, or else prompts for a cluster and a pool. */
+export async function exportDocument(
+  context: FlowContext,
+  argument: unknown,
+  selection: unknown,
+): Promise<void> {
+  const id = knownRecordId(context.model, argument);
+  const isForGuests =
+    id === null ? context.selections.active().length > 0 : context.model.cluster(id) === undefined;
+  await (isForGuests
+    ? onGuests(intentCommandMessages.selectGuestsToExport(), exportGuestsAsDocument)(
+        context,
+        argument,
+        selection,
+      )
+    : exportCluster(context, argument));
+}
+
+async function exportCluster(context: FlowContext, argument: unknown): Promise<void> {
   const { model, host } = context;
   const clusterId = await pickClusterId(context, argument, intentCommandMessages.selectClusterForDocument());
   const entry = model.clusterEntry(clusterId ?? '');
@@ -33,10 +52,7 @@ export async function exportCluster(context: FlowContext, argument: unknown): Pr
 }
 
 /** Exports a selection, as one document per cluster. */
-export async function exportGuestsAsDocument(
-  context: FlowContext,
-  guestIds: readonly string[],
-): Promise<void> {
+async function exportGuestsAsDocument(context: FlowContext, guestIds: readonly string[]): Promise<void> {
   const { model } = context;
   for (const [clusterId, ids] of groupBy(guestIds, (id) => model.clusterIdOf(id))) {
     const entry = model.clusterEntry(clusterId ?? '');

@@ -41,7 +41,7 @@ export const intentCommandMessages = defineMessages('intentCommand', {
   openPlanTooltip: 'Open the plan',
 
   selectRun: 'Select a run to open',
-  selectRunInView: 'Select a run in the Activity view.',
+  selectRunInView: 'Select a run on the History page.',
   noRuns: 'The connected servers have no runs yet.',
   runConnectionDisabled: 'The connection for this run is disabled. Enable it first.',
   selectTask: 'Select a task to view its log',

@@ -23,6 +23,7 @@ import { haOptionPrompts } from './haOptionPrompts.ts';
 import { operationCommandMessages } from './operationCommandMessages.ts';
 import { createOptionsPrompt, type UntypedOptionsPrompt } from './optionPrompts.ts';
 import { preflightSteps } from './preflight.ts';
+import { describeSkipped, reasonToSkip, type SkippedGuest } from './skippedGuests.ts';
 import { type RunRequest, startAndTrackRun } from './trackRun.ts';
 
 /** Commands that run an operation, such as start or migrate, on one or more guests. */
@@ -47,39 +48,27 @@ export async function runGuestOperation(
 ): Promise<void> {
   const { model } = context;
   const byCluster = new Map<string, Guest[]>();
-  const rejections: string[] = [];
+  const skipped: SkippedGuest[] = [];
   for (const id of guestIds) {
     // An HA resource can outlive its guest. In that case the resource row represents the guest.
     const resource = model.resource(id);
     const guest = model.guest(id) ?? (resource === undefined ? undefined : placeholderGuest(resource));
     const clusterId = model.clusterIdOf(id);
     if (guest == null || clusterId === undefined) continue;
-    const rejection = inapplicableReason(operation, guest);
-    if (rejection !== null)
-      rejections.push(
-        operationCommandMessages.notPossibleForGuest({
-          operation: operationLabels[operation].title,
-          guest: formatGuestLabel(guest),
-          reason: rejection,
-        }),
-      );
+    const reason =
+      inapplicableReason(operation, guest) ??
+      (guestIds.length > 1 ? reasonToSkip(model, operation, id) : null);
+    if (reason !== null) skipped.push({ guest, reason });
     else byCluster.set(clusterId, [...(byCluster.get(clusterId) ?? []), guest]);
   }
+  const skippedText = describeSkipped(operation, skipped);
   if (byCluster.size === 0)
-    throw new UserFacingError(
-      rejections.length === 0
-        ? operationCommandMessages.guestsNotFound()
-        : [
-            rejections[0],
-            ...(rejections.length > 1
-              ? [operationCommandMessages.moreRejected({ count: rejections.length - 1 })]
-              : []),
-          ].join(' '),
-    );
+    throw new UserFacingError(skippedText || operationCommandMessages.guestsNotFound());
+  if (skippedText !== '') void context.host.notify('warning', skippedText);
   if (operation === 'snapshot' || operation === 'clone')
     return openOperationForm(context, operation, byCluster);
   const batch: Batch = {
-    guestCount: guestIds.length,
+    guestCount: guestIds.length - skipped.length,
     presetOptions,
     prompts: new KeyedQueue(),
     isCanceled: false,

@@ -15,7 +15,7 @@ import {
   undecidedSteps,
 } from '../../operations/drainText.ts';
 import { nodeShutdownLines } from '../../operations/nodeShutdownText.ts';
-import { predictionPageKey } from '../../prediction/predictionPage.ts';
+import { predictionPageKey } from '../../prediction/scenarioKeys.ts';
 import { knownRecordId, rowIdsOf } from '../commandArguments.ts';
 import type { FlowContext } from '../flowContext.ts';
 import { pickBySearch } from '../pickers.ts';

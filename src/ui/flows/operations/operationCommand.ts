@@ -1,4 +1,5 @@
 import { formatBytes } from '../../../base/format.ts';
+import { plainText } from '../../../base/text.ts';
 import { downloadOperations } from '../../../contract/operate/downloads.ts';
 import {
   declarationOf,
@@ -81,8 +82,18 @@ async function deleteSnapshot(
 ): Promise<void> {
   if (name === undefined && ids.length === 1) return runGuestOperation(context, 'delete_snapshot', ids);
   const chosen = name === undefined ? await pickSharedSnapshot(context, ids) : { name, ids };
-  if (chosen !== undefined)
-    await runGuestOperation(context, 'delete_snapshot', chosen.ids, { name: chosen.name });
+  if (chosen === undefined) return;
+  const guests = ids
+    .filter((id) => !chosen.ids.includes(id))
+    .flatMap((id) => context.model.guest(id) ?? [])
+    .map(formatGuestLabel)
+    .join(', ');
+  if (guests !== '')
+    void context.host.notify(
+      'info',
+      operationCommandMessages.withoutSnapshot({ name: plainText(chosen.name, 100), guests }),
+    );
+  await runGuestOperation(context, 'delete_snapshot', chosen.ids, { name: chosen.name });
 }
 
 /** Returns the guests to operate on. Prompts for one of them if the operation handles one guest at a time. */

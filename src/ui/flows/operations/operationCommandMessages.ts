@@ -21,7 +21,6 @@ export const operationCommandMessages = defineMessages('operationCommand', {
   notPossible: '{operation} is not possible. {reason}',
   notPossibleForGuest: '{operation} is not possible for {guest}. {reason}',
   choiceUnavailable: '{operation} was not started because {choice} {problem}.',
-  moreRejected: '{count} other {count:guest is|guests are} also ineligible.',
   rejectedByAggregator: 'The aggregator rejected the operation.',
   guestsNotFound: 'These guests no longer exist. Refresh the view.',
   availableAgain: 'These actions are available again.',
@@ -76,4 +75,5 @@ export const operationCommandMessages = defineMessages('operationCommand', {
   openTerminal: 'Open Terminal',
   dependentStepsUnsupported:
     'Nothing was changed, because {connection} is too old to configure or start a new guest in the same run. Update the aggregator, or create the guest without these options.',
+  withoutSnapshot: 'Guests without a readable snapshot named {name} are skipped: {guests}.',
 });

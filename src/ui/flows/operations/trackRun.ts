@@ -71,6 +71,7 @@ export async function startAndTrackRun(context: FlowContext, request: RunRequest
   try {
     const watchResult = await watchWithProgress(context, `${progressTitle} ${targetLabel}`, {
       label: targetLabel,
+      isOnPage: request.didStart !== undefined,
       ended: follower.waitForEnd(),
       task,
       progress: {

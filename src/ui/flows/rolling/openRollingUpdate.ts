@@ -19,6 +19,8 @@ import { rollingCommandMessages as messages } from './rollingCommandMessages.ts'
 export async function startRollingUpdate(context: FlowContext, argument: unknown): Promise<void> {
   const clusterId = await pickClusterId(context, argument, messages.selectCluster());
   if (clusterId === undefined) return;
+  if (context.model.cluster(clusterId)?.mode === 'standalone')
+    return context.host.runCommand('proxbox.showUpdates', clusterId);
   const running = activePageKey(context, clusterId);
   if (running !== undefined) return void (await context.host.openPage('proxbox.rollingUpdate', running));
   const picked = await context.host.pick(

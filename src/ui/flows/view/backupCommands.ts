@@ -1,7 +1,7 @@
 import { allClusters } from '../../../domain/fleet/clusterNames.ts';
-import { dataLossPageKey } from '../../dataLoss/dataLossPage.ts';
 import { dataLossPageMessages } from '../../dataLoss/dataLossPageMessages.ts';
 import { tabInput } from '../../pages/blocks.ts';
+import { dataLossPageKey } from '../../prediction/scenarioKeys.ts';
 import { knownRecordId } from '../commandArguments.ts';
 import type { FlowContext } from '../flowContext.ts';
 import { pickClusterId } from '../pickCluster.ts';

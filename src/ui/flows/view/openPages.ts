@@ -34,10 +34,10 @@ export async function showCapacity({ model, host }: FlowContext, argument: unkno
 /**
  * Opens the page of a guest.
  *
- * @param option the name of a tab, or `preview` to replace the previous preview page.
+ * @param option the name of a tab.
  */
 export async function showGuest({ host }: FlowContext, guestId: string, option: unknown): Promise<void> {
-  const page = await host.openPage('proxbox.guest', guestId, { isPreview: option === 'preview' });
+  const page = await host.openPage('proxbox.guest', guestId);
   if (typeof option === 'string') await page.handle({ kind: 'input', name: 'tab', value: option });
 }
 
@@ -50,7 +50,7 @@ export async function showNetBox(context: FlowContext, argument: unknown): Promi
 /**
  * Opens the page of a node, or of the node that hosts a guest. Prompts for a node otherwise.
  *
- * @param mode the name of a tab, or `preview` to replace the previous preview page.
+ * @param mode the name of a tab.
  */
 export async function openNode(context: FlowContext, argument: unknown, mode: unknown): Promise<void> {
   const { model } = context;
@@ -62,7 +62,7 @@ export async function openNode(context: FlowContext, argument: unknown, mode: un
     ? commandTarget
     : (hostId ?? (await pickBySearch(context, 'is:node', nodePageMessages.selectNode()))?.id);
   if (id === undefined) return;
-  const page = await context.host.openPage('proxbox.node', id, { isPreview: mode === 'preview' });
+  const page = await context.host.openPage('proxbox.node', id);
   if (typeof mode === 'string') await page.handle({ kind: 'input', name: tabInput, value: mode });
 }
 

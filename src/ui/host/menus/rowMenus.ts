@@ -36,7 +36,7 @@ const trusted = 'isWorkspaceTrusted';
 const anyRecord = rows('cluster|node|group|rule|guest|ha|storage');
 const linkableKinds = 'cluster|node|guest|ha';
 const notTemplate = guests(without('template'), 'snapshot');
-const vms = guests(without('vmHardware'), 'vmHardware');
+const clustered = (kinds: string): Required<Rows> => rows(kinds, without('standalone'), 'standalone');
 const onlineNode = rows('node', without('lost'), 'reboot_node');
 const managed: Rows = {
   tree: { pattern: '^(ha\\b|guest\\+managed)' },
@@ -61,9 +61,9 @@ export const rowMenu: readonly MenuItem[] = [
   item('connection.test', '1_open@1', inTree(rows('connection'))),
   item('row.openConsole', '1_open@2', rows('node')),
   item('row.openConsole', '1_open@2', notTemplate),
-  item('cluster.openHaStatus', '1_open@2', rows('cluster')),
-  item('cluster.whatIf', '1_open@3', rows('cluster|node')),
-  item('cluster.export', '8_export', rows('cluster')),
+  item('cluster.openHaStatus', '1_open@2', clustered('cluster')),
+  item('cluster.whatIf', '1_open@3', rows('cluster|node|storage')),
+  item('guest.export', '8_export', rows('cluster')),
 
   item('off.noQuorum', '2_remedy', disabledBy('noQuorum')),
   item('off.nodeLost', '2_remedy', disabledBy('nodeLost')),
@@ -77,7 +77,7 @@ export const rowMenu: readonly MenuItem[] = [
 
   item('menu.power', '3_operate@1', rows('node|guest|ha')),
   ...guestOperations('top'),
-  item('menu.maintenance', '3_operate@3', rows('node')),
+  item('menu.maintenance', '3_operate@3', clustered('node')),
   item('menu.snapshots', '3_operate@3', notTemplate),
   item('menu.ha', '3_operate@4', rows('cluster|guest|ha|rule|group', without('template')), writes),
   item('guest.restoreBackup', '3_operate@5', rows('storage'), trusted, writes),
@@ -112,7 +112,6 @@ export const submenus: Readonly<
   maintenance: {
     label: menuMessages.maintenance(),
     items: [
-      item('node.maintenanceReadiness', '1_check', rows('node')),
       item('node.drain', '2_guests@1', onlineNode, writes),
       item('node.returnGuests', '2_guests@2', onlineNode, writes),
       item(
@@ -142,11 +141,10 @@ export const submenus: Readonly<
         tree: rows('ha', having('error')).tree,
         page: rows('guest|ha', '', 'recover').page,
       }),
-      item('ha.add', '2_state@1', rows('guest', without('managed|template'), 'add_to_ha')),
+      item('ha.add', '2_state@1', rows('guest', without('managed|template|add_to_ha'), 'add_to_ha')),
       item('ha.setState', '2_state@2', managed),
       item('ha.change', '2_state@3', managed),
-      item('ha.migrate', '3_move@1', managed),
-      item('ha.relocate', '3_move@2', managed),
+
       item('ha.remove', '4_remove', managed),
       item('ha.arm', '5_stack@1', rows('cluster', without('arm_ha'), 'arm_ha')),
       item('ha.disarm', '5_stack@2', rows('cluster', without('disarm_ha'), 'disarm_ha')),
@@ -173,15 +171,7 @@ export const submenus: Readonly<
       item('guest.editNotes', '1_options@2', guests()),
       item('guest.rename', '1_options@3', guests()),
       item('guest.editStartAtBoot', '1_options@4', notTemplate),
-      item('guest.editCpu', '2_hardware@1', guests()),
-      item('guest.editMemory', '2_hardware@2', guests()),
-      item('guest.resizeDisk', '2_hardware@3', notTemplate),
-      item('guest.changeIso', '2_hardware@4', vms),
-      item('guest.editNetworkDevice', '2_hardware@5', guests()),
-      item('guest.editBootOrder', '2_hardware@6', vms),
-      item('guest.addDisk', '2_new@1', notTemplate),
-      item('guest.addNetworkDevice', '2_new@2', guests()),
-      item('guest.change', '3_document', notTemplate),
+      item('guest.editHardware', '2_hardware', guests()),
       item('guest.export', '3_document@2', guests()),
     ],
   },
@@ -202,7 +192,7 @@ export const submenus: Readonly<
       item('guest.testRestore', '3_operate@2', rows('guest'), trusted, writes),
       item('alarm.silence', '4_alarms', guests()),
       item('guest.delete', '5_delete', guests(), trusted, writes),
-      item('rollingUpdate.start', '2_update', rows('cluster'), writes),
+      item('rollingUpdate.start', '2_update', clustered('cluster'), writes),
       item('cluster.setProtection', '3_operate@1', rows('cluster')),
       item(
         'intent.turnOffWrites',
@@ -244,11 +234,12 @@ export const submenus: Readonly<
     items: [
       item('showGuests', '1_pages@1', rows('cluster|node')),
       item('cluster.timeline', '1_pages@2', rows(linkableKinds)),
+
       item('cluster.failedTasks', '1_pages@3', rows('cluster|node')),
       item('cluster.capacity', '1_pages@4', rows('cluster|storage')),
       item('cluster.openHaStatus', '1_pages@5', rows('group|rule|ha')),
       item('showBackups', '1_pages@4', rows('cluster')),
-      item('cluster.whatIfLost', '1_pages@6', rows('cluster|storage')),
+
       item('showUpdates', '1_pages@5', rows('cluster|node')),
       item('guest.explainPlacement', '1_pages@6', managed),
       item('row.revealInTree', '2_tree@1', onPages(anyRecord)),

@@ -59,7 +59,7 @@ describe('the ability to destroy a guest', () => {
       // `delete` removes the guest from the pool.
       '/pools poolid vms allow-move delete',
       'removes {guest}/snapshot/{name}',
-      '{guest}/clone newid name hostname full pool',
+      '{guest}/clone newid name hostname full pool storage',
       '{guest}/config revert',
       '{guest}/migrate target online restart with-local-disks targetstorage target-storage',
       // Deletes the source disk after copying it.

@@ -87,6 +87,7 @@ export class FakeReader implements ClusterReader {
 
 /** A passive collector. Tests set its readers, records and changes. */
 export class FakeCollector implements FleetCollector {
+  readonly diskRatio = () => null;
   readonly readers: readonly FakeReader[];
   readonly calls: string[] = [];
   seq = 0;

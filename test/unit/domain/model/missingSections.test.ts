@@ -137,7 +137,7 @@ describe('a list in which no row could be parsed', () => {
 
   it('is distinguished from a list that really is empty', () => {
     const reported = show({}, empty);
-    assert.equal(reported.page.tables.resources.emptyText, haTableMessages.noResources({ cluster: 'prod' }));
+    assert.equal(reported.page.tables.resources, undefined);
     assert.equal(reported.notes('guests'), treeMessages.noGuests());
   });
 });

@@ -8,6 +8,7 @@ import { scheduleStartupSummary } from '../../../../src/domain/notifications/sta
 import {
   buildCluster,
   buildFleet,
+  buildGuest,
   buildNode,
   buildOfflineNode,
   buildResource,
@@ -16,6 +17,7 @@ import {
 } from '../../../support/fleetBuilders.ts';
 import { openModel } from '../../ui/support.ts';
 import { headline, noQuorumHeadline, offlineHeadline } from '../expectedText.ts';
+import { openNotificationFixture } from './support.ts';
 
 /** Returns the notifications that are shown at startup for one server. */
 async function atStart(
@@ -42,6 +44,24 @@ const noQuorum = { quorum: { state: 'notQuorate', votes: 1, margin: -1 } } as co
 const inError = { resources: [buildResource(101, { cluster: 'lab', state: 'error' })] };
 
 describe('startup summary', () => {
+  it('leaves an alarm that has just started to its own notification', async () => {
+    const fixture = await openNotificationFixture();
+    const { model, clock, monitor } = fixture;
+    const summaries: Notification[] = [];
+    scheduleStartupSummary({
+      model,
+      clock,
+      settings: { isEnabled: () => true },
+      hasReported: (id) => monitor.hasReported(id),
+      notify: (summary) => summaries.push(summary),
+    });
+    await fixture.advance(8_000);
+    fixture.change({}, { guests: [buildGuest(101, { node: 'pve4', status: 'io-error' })] });
+    await fixture.advance(60_000);
+    assert.deepEqual([summaries.length, fixture.texts().length], [0, 1]);
+    fixture.close();
+  });
+
   it('lists the failing clusters once, most severe first', async () => {
     const lab = { ...buildFleet('lab'), ...inError };
     const [reported, ...none] = await atStart(

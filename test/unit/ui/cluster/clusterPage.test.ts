@@ -7,6 +7,7 @@ import { countGuestStates } from '../../../../src/domain/effective/effectiveStat
 import { cephStateMessages } from '../../../../src/domain/states/cephStateMessages.ts';
 import { evaluateFailureTolerance } from '../../../../src/domain/states/failureTolerance.ts';
 import { stateMessages } from '../../../../src/domain/states/stateMessages.ts';
+import { summaryMessages } from '../../../../src/domain/summary/summaryMessages.ts';
 import { openClusterPage } from '../../../../src/ui/cluster/clusterPage.ts';
 import { type ClusterTab, clusterPageKey, clusterTabs } from '../../../../src/ui/cluster/clusterPageKey.ts';
 import { clusterPageMessages as messages } from '../../../../src/ui/cluster/clusterPageMessages.ts';
@@ -64,6 +65,8 @@ function open(records: Partial<FleetRecords>, tab: ClusterTab = 'nodes') {
     strip: () =>
       pageText({ ...build(), banners: [], blocks: [{ id: '', kind: 'tiles', tiles: build().tiles ?? [] }] }),
     table(id: string): TableModel {
+      if (build().blocks.some((block) => block.kind === 'map'))
+        void page.handle({ kind: 'input', name: 'toggleTable', value: '' });
       const block = build().blocks.find((candidate) => candidate.id === id);
       assert.ok(block?.kind === 'liveTable', id);
       return block.source.fullTable();
@@ -274,17 +277,17 @@ describe('the summary strip of the cluster page', () => {
     const storages = [buildStorage('vms', { node: null, type: 'rbd' })];
     const strip = open({ ...buildFleet('prod', { ceph: null }), storages }).strip();
     assertIncludes(strip, cephStateMessages.healthUnknown());
-    assert.ok(!strip.includes(messages.healthy()));
+    assert.ok(!strip.includes(summaryMessages.ok()));
   });
 
   it('shows nothing as current when the data is stale', async () => {
     const { fixture, strip } = open(buildFleet());
-    assertIncludes(strip(), messages.healthy());
+    assertIncludes(strip(), summaryMessages.ok());
     await fixture.clock.advance(120_000);
     for (const label of [messages.nodesOnline(), messages.toleratesFailure(), messages.guestsRunning()])
       assertIncludes(strip(), `${label}: ${unknown}`);
     assertIncludes(strip(), `${commonMessages.cpu()}: 34% (${messages.lastKnown()})`);
-    assert.ok(!strip().includes(messages.healthy()));
+    assert.ok(!strip().includes(summaryMessages.ok()));
   });
 
   it('shows a minimum if the token cannot see all guests', () => {

@@ -194,7 +194,11 @@ describe('the guest table', () => {
     assert.equal(start?.()?.disabledReason, messages.selectGuests());
     await shown.send('selectRange', '0,3');
     await shown.send('selectRange', '0,2');
-    assert.deepEqual(start?.()?.action, { kind: 'operate', operation: 'start', ids: ['guest:c.prod/103'] });
+    assert.deepEqual(start?.()?.action, {
+      kind: 'operate',
+      operation: 'start',
+      ids: [101, 102, 103].map((vmid) => `guest:c.prod/${vmid}`),
+    });
     assert.match(start?.()?.label ?? '', messagePattern(messages.partialOperation, { count: 1, total: 3 }));
     await shown.send('filter', 'web-9');
     await shown.send('filter', '');
@@ -219,7 +223,7 @@ describe('the guest table', () => {
     assert.deepEqual(shown.toolbar.buttons[0]?.action, {
       kind: 'operate',
       operation: 'start',
-      ids: ['guest:c.prod/103'],
+      ids: [101, 102, 103].map((vmid) => `guest:c.prod/${vmid}`),
     });
   });
 

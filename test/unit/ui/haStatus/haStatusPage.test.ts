@@ -327,7 +327,10 @@ describe('the HA tab', () => {
 
   it('omits the tables and columns that the Proxmox version lacks', () => {
     const parts = (overrides: ClusterOverrides) => {
-      const { tables } = page({ clusters: [buildCluster('prod', overrides)] });
+      const { tables } = page({
+        clusters: [buildCluster('prod', overrides)],
+        resources: [buildResource(101)],
+      });
       return [tables.rules, tables.groups, tables.nodes.columns.find(({ id }) => id === 'watchdog')].map(
         Boolean,
       );
@@ -342,9 +345,13 @@ describe('the HA tab', () => {
     );
   });
 
+  it('has no tables of HA records until HA is set up', () => {
+    assert.equal(page({ clusters: [buildCluster('prod')] }).tables.resources, undefined);
+  });
+
   it('explains why a table is empty', () => {
     const empty = (overrides: ClusterOverrides) =>
-      page({ clusters: [buildCluster('prod', overrides)] }).tables;
+      page({ clusters: [buildCluster('prod', overrides)], rules: [buildRule('one')] }).tables;
     const tables = empty({});
     assert.equal(tables.resources.emptyText, haTableMessages.noResources({ cluster: 'prod' }));
     assert.equal(tables.rules.emptyText, haTableMessages.noRules());

@@ -1,8 +1,10 @@
 import assert from 'node:assert/strict';
 import type { FleetRecords } from '../../../../src/contract/model/fleet.ts';
+import { backupHealthMessages } from '../../../../src/domain/backups/backupHealthMessages.ts';
 import { PredictionMonitor } from '../../../../src/domain/prediction/predictionMonitor.ts';
 import { backupStateMessages } from '../../../../src/domain/states/backupStateMessages.ts';
 import { cephStateMessages } from '../../../../src/domain/states/cephStateMessages.ts';
+import { summaryMessages } from '../../../../src/domain/summary/summaryMessages.ts';
 import { alarmViewMessages } from '../../../../src/ui/alarms/alarmViewMessages.ts';
 import { bannerMessages } from '../../../../src/ui/banners/bannerMessages.ts';
 import { overviewMessages as messages } from '../../../../src/ui/overview/overviewMessages.ts';
@@ -230,12 +232,12 @@ describe('the Overview', () => {
     const backups = buildBackups({ withoutBackupCount: 1, uncheckedCount: 2 });
     const view = openOverview(buildSite('a', { cluster: { backups } }));
     const withoutBackup = messages.withoutBackupCount({ count: 1 });
-    assert.deepEqual(view.tile(messages.withBackup()), [
+    assert.deepEqual(view.tile(backupHealthMessages.ok()), [
       messages.onlineOfTotal({ online: 9, total: 12 }),
-      `${withoutBackup}, ${messages.backupsNotCheckedCount({ count: 2 })}`,
+      `${withoutBackup}, ${messages.unknownCount({ count: 2 })}`,
     ]);
     assert.deepEqual(view.verdicts(messages.backups()), [withoutBackup]);
-    assert.ok(view.text().includes(messages.atRisk()));
+    assert.ok(view.text().includes(summaryMessages.backupGaps({ count: 1 })));
     const totals = view.content().blocks.find((block) => block.kind === 'tiles') ?? assert.fail();
     assert.ok(totals.tiles.every(({ value }) => actionsIn(value).length === 1));
     assert.deepEqual(actionsIn(totals.tiles.at(-1)?.detail)[0], {
@@ -312,7 +314,7 @@ describe('the Overview', () => {
       return [list?.kind === 'list' && list.rows.length, blocks.at(-1)?.id, hasMore];
     };
     assert.deepEqual(next(), [firstScreenRows, 'clusters', true]);
-    assert.deepEqual(next(), [40, 'rankings', false]);
+    assert.deepEqual(next(), [40, 'maps', false]);
   });
 
   it('marks a cluster with a node in maintenance mode', () => {
@@ -337,16 +339,18 @@ describe('the Overview', () => {
   });
 
   it('calls the fleet healthy only after every check has a result', async () => {
-    const view = openOverview(buildSite('a'));
+    const view = openOverview(
+      buildSite('a', { cluster: { backups: buildBackups({ withoutBackupCount: 0, uncheckedCount: 0 }) } }),
+    );
     assert.equal(view.tile(messages.clusters())[1], messages.uncheckedCount({ count: 1 }));
     const monitor = new PredictionMonitor(view.model, view.clock);
     await view.clock.advance(10_000);
-    assert.equal(view.tile(messages.clusters())[1], messages.allHealthy());
+    assert.equal(view.tile(messages.clusters())[1], summaryMessages.ok());
     monitor.dispose();
   });
 
   for (const [field, expected] of [
-    ['withoutBackupCount', messages.atRiskCount],
+    ['withoutBackupCount', messages.attentionCount],
     ['uncheckedCount', messages.uncheckedCount],
   ] as const)
     it(`is not healthy if the backup jobs succeeded but ${field} is not zero`, async () => {
@@ -368,10 +372,12 @@ describe('the Overview', () => {
   it('is not healthy while a connection has reported no cluster', () => {
     const fixture = openModel({ c0: buildSite('a'), berlin: null });
     fixture.connections.berlin?.setState({ kind: 'halted', error: buildError({ code: 'unauthorized' }) });
-    const text = openListPage(openOverviewPage, fixture).text();
-    assert.ok(text.includes(messages.missingConnections({ count: 1 })), text);
-    for (const healthy of [messages.allHealthy(), alarmViewMessages.allClear()])
-      assert.ok(!text.includes(healthy));
+    const view = openListPage(openOverviewPage, fixture);
+    const totals = view.content().blocks.find((block) => block.kind === 'tiles');
+    assert.deepEqual(totals?.tiles[0]?.detail, [
+      { coloredText: messages.missingConnections({ count: 1 }), tone: 'warn' },
+    ]);
+    assert.ok(!view.text().includes(alarmViewMessages.allClear()));
   });
 
   it('offers to add a connection or to start the demo if there is none', async () => {
@@ -385,7 +391,7 @@ describe('the Overview', () => {
   it('offers to simulate a failure only with the demo', async () => {
     assert.deepEqual(openOverview(buildSite('a')).content().buttons, []);
     const view = openListPage(openOverviewPage, openModel({ demo: buildSite('a') }, { kind: 'demo' }));
-    await view.click(view.content().buttons[0]?.action);
+    await view.click(view.content().buttons.at(-1)?.action);
     assert.deepEqual(view.commands, [['proxbox.demo.stageFailure']]);
   });
 });

@@ -60,7 +60,7 @@ describe('the Command Palette', () => {
     const commands = [
       'intent.turnOnWrites',
       'guest.start',
-      'guest.moveDisk',
+      'guest.editHardware',
       'ha.createRule',
       'intent.turnOffWrites',
     ];
@@ -75,6 +75,22 @@ describe('the Command Palette', () => {
       commandsInPalette({ isWorkspaceTrusted: true }).sort(),
       ['connection.add', 'demo.start', 'intent.newDocument', 'view.openLog'].map((id) => `proxbox.${id}`),
     );
+  });
+
+  it('lists about 50 commands for one node, and none about clusters or HA', () => {
+    const records = {
+      clusters: [buildCluster('prod', { mode: 'standalone' })],
+      resources: [],
+      rules: [],
+      groups: [],
+    };
+    const commands = palette(records, {
+      'proxbox.has.realConnection': true,
+      'proxbox.has.aggregator': false,
+    });
+
+    assert.ok(commands.length <= 55, commands.join());
+    assert.doesNotMatch(commands.join(), /\.ha\.|HaStatus|migrate|drain|rolling|maintenance/i);
   });
 
   it('lists Apply only for an intent document or its plan', () => {

@@ -2,8 +2,9 @@ import assert from 'node:assert/strict';
 import { snapshotForPrediction } from '../../../../src/domain/prediction/modelSnapshot.ts';
 import { downVmids, predictFailure } from '../../../../src/domain/prediction/predictFailure.ts';
 import { pageText } from '../../../../src/ui/pages/pageText.ts';
-import { openPredictionPage, predictionPageKey } from '../../../../src/ui/prediction/predictionPage.ts';
+import { openPredictionPage } from '../../../../src/ui/prediction/predictionPage.ts';
 import { predictionPageMessages } from '../../../../src/ui/prediction/predictionPageMessages.ts';
+import { predictionPageKey } from '../../../../src/ui/prediction/scenarioKeys.ts';
 import {
   buildFleet,
   buildGuest,

@@ -4,8 +4,9 @@ import { failoverStepMessages } from '../../../../src/ha/prediction/failoverStep
 import type { PageController } from '../../../../src/ui/pages/pageController.ts';
 import { pageText } from '../../../../src/ui/pages/pageText.ts';
 import { maintenanceReport } from '../../../../src/ui/prediction/maintenanceReport.ts';
-import { openPredictionPage, predictionPageKey } from '../../../../src/ui/prediction/predictionPage.ts';
+import { openPredictionPage } from '../../../../src/ui/prediction/predictionPage.ts';
 import { predictionPageMessages } from '../../../../src/ui/prediction/predictionPageMessages.ts';
+import { predictionPageKey } from '../../../../src/ui/prediction/scenarioKeys.ts';
 import {
   buildFleet,
   buildGuest,

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { clusterState } from '../../../../src/ui/quorum/clusterState.ts';
+import { clusterState } from '../../../../src/domain/summary/clusterState.ts';
 import { buildFleet, buildStorage } from '../../../support/fleetBuilders.ts';
 import { assertStartsWith, fullStorageHeadline } from '../expectedTexts.ts';
 import { openModel } from '../support.ts';

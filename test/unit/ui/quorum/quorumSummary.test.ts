@@ -85,7 +85,7 @@ describe('quorum in the status bar', () => {
     [
       'several healthy clusters',
       () => summarize(fleets(['prod'], ['lab', { quorum: { margin: 2 } }])),
-      `$(pass) ${twoClusters('prod', quorumStateMessages.margin({ count: 1 }))}`,
+      `$(pass) ${statusBarMessages.clusterCount({ count: 2 })} · ${statusBarMessages.allQuorate()}`,
       'none',
     ],
     [

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import type { FleetRecords } from '../../../../src/contract/model/fleet.ts';
 import type { FleetModel } from '../../../../src/domain/fleet/fleetModel.ts';
+import { clusterState } from '../../../../src/domain/summary/clusterState.ts';
 import { alarmBanners } from '../../../../src/ui/banners/alarmBanners.ts';
-import { clusterState } from '../../../../src/ui/quorum/clusterState.ts';
 import { summarizeQuorum } from '../../../../src/ui/quorum/quorumSummary.ts';
 import { statusBarMessages } from '../../../../src/ui/quorum/statusBarMessages.ts';
 import { formatSchedule, parseSchedule } from '../../../../src/ui/silences/scheduleText.ts';

@@ -26,11 +26,12 @@ import { nodesText } from '../../../../src/ui/haStatus/haCards.ts';
 import { tableRow } from '../../../../src/ui/haStatus/haTables.ts';
 import { nodePageMessages } from '../../../../src/ui/node/nodePageMessages.ts';
 import { ClusterRowCache } from '../../../../src/ui/overview/clusterRowCache.ts';
-import { nodeStatusMarkers } from '../../../../src/ui/overview/clusterStats.ts';
 import { fleetTotals } from '../../../../src/ui/overview/fleetTotals.ts';
+import { nodeStatusMarkers } from '../../../../src/ui/overview/nodeMarkers.ts';
 import { overviewMessages } from '../../../../src/ui/overview/overviewMessages.ts';
 import type { PageController } from '../../../../src/ui/pages/pageController.ts';
-import { openPredictionPage, predictionPageKey } from '../../../../src/ui/prediction/predictionPage.ts';
+import { openPredictionPage } from '../../../../src/ui/prediction/predictionPage.ts';
+import { predictionPageKey } from '../../../../src/ui/prediction/scenarioKeys.ts';
 import { searchFleet } from '../../../../src/ui/search/search.ts';
 import { commonMessages } from '../../../../src/ui/text/commonMessages.ts';
 import { escapeCopiedMarkdown, escapeMarkdown } from '../../../../src/ui/text/markdown.ts';
@@ -481,7 +482,6 @@ describe('a view', () => {
     'src/ui/guest/guestStatusPart.ts',
     'src/ui/guestTable/',
     'src/ui/haStatus/haTables.ts',
-    'src/ui/overview/clusterStats.ts',
     'src/ui/quorum/nodesWithoutQuorum.ts',
     'src/ui/search/search.ts',
     'src/ui/tree/branchRows.ts',

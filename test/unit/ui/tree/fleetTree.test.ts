@@ -419,8 +419,7 @@ describe('clusters tree', () => {
       });
       return lines(expandAll(tree));
     };
-    assert.ok((await of({})).includes(treeMessages.noHaResources()));
-    assert.ok((await of({})).includes(treeMessages.noHaRules()));
+    assert.doesNotMatch((await of({})).join(), /HA/);
     const old = await of({
       placementModel: 'unknown',
       sections: { haRules: { state: 'unsupported' }, haResources: { state: 'notLoaded' } },

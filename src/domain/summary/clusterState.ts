@@ -1,16 +1,15 @@
 import type { StateView } from '../../contract/stateView.ts';
-import { toneRank } from '../../contract/stateView.ts';
-import { alarmTone, needsAttention } from '../../domain/alarms/alarmProminence.ts';
-import { staticHeadline } from '../../domain/alarms/alarmText.ts';
-import { hasCephStorage } from '../../domain/fleet/cephStorage.ts';
-import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
-import type { ClusterContext } from '../../domain/model/clusterContext.ts';
-import { describeMissingSections } from '../../domain/model/missingSections.ts';
-import { cephStateMessages } from '../../domain/states/cephStateMessages.ts';
-import { cephState } from '../../domain/states/cephStates.ts';
-import { isProblemTone, stateView, worstState } from '../../domain/states/states.ts';
-import { rollUpIcon } from '../text/rowFormatting.ts';
-import { statusBarMessages } from './statusBarMessages.ts';
+import { type Tone, toneRank } from '../../contract/stateView.ts';
+import { alarmTone, needsAttention } from '../alarms/alarmProminence.ts';
+import { staticHeadline } from '../alarms/alarmText.ts';
+import { hasCephStorage } from '../fleet/cephStorage.ts';
+import type { FleetModel } from '../fleet/fleetModel.ts';
+import type { ClusterContext } from '../model/clusterContext.ts';
+import { describeMissingSections } from '../model/missingSections.ts';
+import { cephStateMessages } from '../states/cephStateMessages.ts';
+import { cephState } from '../states/cephStates.ts';
+import { isProblemTone, rollUpIcon, stateView, worstState } from '../states/states.ts';
+import { summaryMessages } from './summaryMessages.ts';
 
 /**
  * Returns the overall state of a cluster: the tone and icon of its most severe alarm, or else its freshness and
@@ -36,7 +35,7 @@ export function clusterState(model: FleetModel, context: ClusterContext, cluster
     tone: 'unknown',
     icon: 'question',
     explanation: `${base.explanation} ${missingDataText}`,
-    nextStep: statusBarMessages.incompleteDataNextStep(),
+    nextStep: summaryMessages.incompleteDataNextStep(),
   };
 }
 
@@ -63,4 +62,16 @@ function unknownCephState(
 
 function freshnessOrQuorumState({ freshness, quorum }: ClusterContext): StateView {
   return isProblemTone(freshness.tone) || freshness.tone === 'unknown' ? freshness : quorum;
+}
+
+/** Returns the tone of a cluster's health. A healthy standalone node is green, although quorum does not apply to it. */
+export function healthTone({
+  state,
+  context,
+}: {
+  readonly state: StateView;
+  readonly context: ClusterContext;
+}): Tone {
+  if (state.tone !== 'off' && state.tone !== 'neutral') return state.tone;
+  return context.staleReason === null ? 'ok' : 'unknown';
 }

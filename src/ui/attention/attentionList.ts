@@ -3,13 +3,11 @@ import type { Disposable } from '../../base/lifecycle.ts';
 import { plainText } from '../../base/text.ts';
 import { type Attention, type AttentionItem, attentionRoutes } from '../../contract/attentionRoutes.ts';
 import type { Block, ListRow, PageBlock, PageInput, Span } from '../../contract/page.ts';
-import type { ActionButton } from '../../contract/pageElements.ts';
 import { compareItems } from '../../domain/attention/attentionItem.ts';
 import { clusterDisplayName } from '../../domain/fleet/clusterNames.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { actorName } from '../../domain/text/actorName.ts';
 import { nameText } from '../../domain/text/labels.ts';
-import { drainButton, operationButton } from '../../domain/text/operationButtons.ts';
 import { lines, linkTo, section, text } from '../pages/blocks.ts';
 import { requestErrorText } from '../pages/dataNotices.ts';
 import type { PageServices } from '../pages/pageController.ts';
@@ -17,13 +15,11 @@ import { ServerReads } from '../pages/serverReads.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { toneIcons, toneLabels } from '../text/rowFormatting.ts';
 import { attentionListMessages as messages } from './attentionListMessages.ts';
+import { attentionStep } from './attentionSteps.ts';
 
-const maxRows = 6;
+const rowLimits = { full: 6, brief: 2 };
 const maxNotChecked = 50;
 const intervalsMs = { loading: 2_000, incomplete: 15_000, complete: 60_000 };
-
-/** Dismisses an item on its server, or restores it. It rejects with a message for the user. */
-export type SetDismissed = (entry: ClusterEntry, itemId: string, isDismissed: boolean) => Promise<void>;
 
 interface Row {
   readonly key: string;
@@ -31,16 +27,16 @@ interface Row {
   readonly item: AttentionItem;
 }
 
-/** The Overview's list of what needs attention, merged from all servers. */
+/** The list of what needs attention, merged from all servers. */
 export class AttentionList implements Disposable {
   readonly #model: FleetModel;
   readonly #reads: ServerReads<Attention>;
-  readonly #setDismissed: SetDismissed;
+  readonly #setDismissed: PageServices['setDismissed'];
   #isExpanded = false;
 
-  constructor(services: PageServices, setDismissed: SetDismissed, onChange: () => void) {
+  constructor(services: PageServices, onChange: () => void) {
     this.#model = services.model;
-    this.#setDismissed = setDismissed;
+    this.#setDismissed = services.setDismissed;
     this.#reads = new ServerReads(services, {
       // A user who returns to the Overview may have just fixed something.
       read: (call, isFirst) =>
@@ -72,23 +68,30 @@ export class AttentionList implements Disposable {
     if (name === 'attention.expand') this.#isExpanded = !this.#isExpanded;
     const row = this.#rows(this.#model.clusters()).find(({ key }) => key === value);
     if (row === undefined) return;
-    await this.#setDismissed(row.entry, row.item.id, name === 'attention.dismiss');
+    await this.#setDismissed?.(row.entry, row.item.id, name === 'attention.dismiss');
     await this.#reads.refresh(row.entry.connection.id);
   }
 
-  /** Returns the section for these clusters. */
-  block(entries: readonly ClusterEntry[]): PageBlock {
+  hasItems(entry: ClusterEntry): boolean {
+    return this.#rows([entry]).length > 0;
+  }
+
+  /** Returns the section for these clusters. A brief one leaves most of the page to other content until it is expanded. */
+  block(entries: readonly ClusterEntry[], { isBrief = false } = {}): PageBlock {
+    const maxRows = isBrief ? rowLimits.brief : rowLimits.full;
     const rows = this.#rows(entries);
     const active = rows.filter(({ item }) => item.dismissed === null);
     const shown = this.#isExpanded ? rows : active.slice(0, maxRows);
     const { notChecked, isLoading } = this.#gaps(entries);
-    const label = this.#isExpanded
-      ? messages.showFewer()
-      : active.length > maxRows
-        ? messages.showAll({ count: active.length })
-        : messages.showDismissed({ count: rows.length - active.length });
+    const hasHiddenGaps = isBrief && !isLoading && notChecked.length > 0;
+    const moreLabel = showMoreLabel(
+      active.length > maxRows ? active.length : 0,
+      rows.length - active.length,
+      hasHiddenGaps ? notChecked.length : 0,
+    );
+    const label = this.#isExpanded ? messages.showFewer() : moreLabel;
     const toggle: Span[] =
-      rows.length > Math.min(active.length, maxRows)
+      moreLabel !== ''
         ? [
             ' ',
             { aside: '' },
@@ -99,10 +102,10 @@ export class AttentionList implements Disposable {
       ...section(
         'attention',
         '',
-        shown.length === 0 ? null : this.#list(shown),
-        isLoading ? text([{ muted: messages.checking() }]) : null,
+        shown.length === 0 ? null : this.#list(shown, entries.length > 1),
+        isLoading && !(isBrief && shown.length > 0) ? text([{ muted: messages.checking() }]) : null,
         active.length > 0 || isLoading ? null : text(emptyLine(notChecked.length > 0, rows.length > 0)),
-        notChecked.length === 0 || isLoading
+        notChecked.length === 0 || isLoading || (isBrief && !this.#isExpanded)
           ? null
           : {
               ...section(
@@ -110,7 +113,7 @@ export class AttentionList implements Disposable {
                 messages.notChecked({ count: notChecked.length }),
                 lines(notChecked.slice(0, maxNotChecked)),
               ),
-              isCollapsed: true,
+              isCollapsed: !isBrief,
             },
       ),
       title: [messages.title(), ...toggle],
@@ -158,21 +161,27 @@ export class AttentionList implements Disposable {
     return { notChecked, isLoading };
   }
 
-  #list(rows: readonly Row[]): Block {
+  #list(rows: readonly Row[], showsCluster: boolean): Block {
     return {
       kind: 'list',
       caption: messages.title(),
       isDense: true,
       isHeaderHidden: true,
       columns: [
-        { title: commonMessages.cluster() },
-        { title: messages.problem(), isWide: true },
+        ...(showsCluster ? [{ title: commonMessages.cluster() }] : []),
+        { title: messages.problem(), isWrapped: true },
         { title: '', align: 'end' },
         { title: '', align: 'end' },
       ],
-      rows: rows.map((row) => listRow(this.#model, row)),
+      rows: rows.map((row) => listRow(this.#model, row, showsCluster)),
     };
   }
+}
+
+function showMoreLabel(activeCount: number, dismissedCount: number, gapCount: number): string {
+  if (activeCount > 0) return messages.showAll({ count: activeCount });
+  if (dismissedCount > 0) return messages.showDismissed({ count: dismissedCount });
+  return gapCount > 0 ? messages.notChecked({ count: gapCount }) : '';
 }
 
 function emptyLine(hasGaps: boolean, hasDismissed: boolean): Span[] {
@@ -185,23 +194,25 @@ function emptyLine(hasGaps: boolean, hasDismissed: boolean): Span[] {
   return [{ icon: toneIcons[tone], tone, label: '' }, ` ${sentence}`];
 }
 
-function listRow(model: FleetModel, { key, entry, item }: Row): ListRow {
+function listRow(model: FleetModel, { key, entry, item }: Row, showsCluster: boolean): ListRow {
   const { severity, dismissed } = item;
   const sentence = plainText(item.text, 300);
+  const { label, action, instruction } = attentionStep(model, entry, item);
   const detail =
     dismissed === null
-      ? item.detail
+      ? [item.detail, instruction].filter(Boolean).join(' · ')
       : messages.dismissedBy({ user: actorName(dismissed.by), day: formatDay(dismissed.untilMs) });
   const icon: Span =
     severity === 'warning' && dismissed === null
       ? { icon: toneIcons.warn, tone: 'warn', label: toneLabels.warn }
       : { icon: 'info', tone: 'off', label: '' };
-  const { label, action } = nextStep(model, entry, item);
+  const problem: Span[] = [sentence, ...(detail === '' ? [] : [' ', { aside: plainText(detail, 300) }])];
   return {
     id: key,
     cells: [
-      [icon, ' ', linkTo(entry.id, clusterDisplayName(model, entry))],
-      [sentence, ...(detail === null ? [] : [' ', { aside: plainText(detail, 300) }])],
+      ...(showsCluster
+        ? [[icon, ' ', linkTo(entry.id, clusterDisplayName(model, entry))], problem]
+        : [[icon, ' ', ...problem]]),
       [{ link: label, accessibleLabel: sentence, action }],
       [
         {
@@ -216,58 +227,4 @@ function listRow(model: FleetModel, { key, entry, item }: Row): ListRow {
       ],
     ],
   };
-}
-
-/** Returns the one action of an item: the place where the user can fix it. */
-function nextStep(model: FleetModel, { id }: ClusterEntry, item: AttentionItem): ActionButton {
-  const { kind, storage, nodes, vmids, query } = item;
-  const open = (label: string, recordId: string, tab: string): ActionButton => ({
-    label,
-    action: { kind: 'open', id: recordId, tab },
-  });
-  const [vmid] = vmids;
-  const guestId = vmid !== undefined && vmids.length === 1 ? model.guestId(id, vmid) : null;
-  if (storage !== null) {
-    const storageId = [...model.index(id).ids.storage].find((candidate) => {
-      const record = model.storage(candidate);
-      return record?.name === storage && record.node === (nodes[0] ?? null);
-    });
-    return open(messages.showStorage(), storageId ?? id, 'storage');
-  }
-  if (kind === 'failureTolerance') return { label: messages.whatIf(), action: { kind: 'whatIf', id } };
-  if (kind === 'rebootPending') return rebootStep(model, id, nodes);
-  if (kind === 'excludedDisks' && guestId !== null)
-    return { label: messages.editHardware(), action: { kind: 'editGuest', setting: 'disk', ids: [guestId] } };
-  if (kind === 'testCopies' && vmid !== undefined)
-    return { label: messages.showRequest(), action: { kind: 'request', id: model.guestId(id, vmid) } };
-  if (
-    [
-      'excludedDisks',
-      'unsavedDisks',
-      'storageFilling',
-      'backupOnSameHardware',
-      'stoppedCopies',
-      'backupLocationUnknown',
-    ].includes(kind) ||
-    (kind === 'noBackup' && guestId !== null)
-  )
-    return open(messages.showBackups(), guestId ?? id, 'backups');
-  if ((kind === 'oldSnapshots' || kind === 'expiredSnapshots') && guestId !== null)
-    return open(messages.showSnapshots(), guestId, 'snapshots');
-  return query === null
-    ? open(messages.showCluster(), id, 'guests')
-    : { label: messages.showGuests(), action: { kind: 'guests', id, query } };
-}
-
-/** Offers to drain the first of these nodes, or to reboot it if it is empty or the only one. */
-function rebootStep(model: FleetModel, clusterId: string, [node = '']: readonly string[]): ActionButton {
-  const { ids } = model.index(clusterId);
-  const id = model.nodeId(clusterId, node);
-  const isInUse = [...ids.guest].some((guestId) => {
-    const guest = model.guest(guestId);
-    return guest?.node === node && guest.status !== 'stopped';
-  });
-  return isInUse && ids.node.size > 1
-    ? { ...drainButton(id), label: messages.drain({ node: nameText(node) }) }
-    : { ...operationButton('reboot_node', [id]), label: messages.reboot({ node: nameText(node) }) };
 }

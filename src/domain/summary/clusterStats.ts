@@ -1,25 +1,22 @@
-import { compareNatural } from '../../base/text.ts';
+import type { BackupCounts } from '../../contract/model/fleetQueries.ts';
 import type { ClusterStorage } from '../../contract/model/storage/storage.ts';
-import type { StatusMarker } from '../../contract/page.ts';
 import type { StateView } from '../../contract/stateView.ts';
-import type { Alarm } from '../../domain/alarms/alarm.ts';
-import { displayedState } from '../../domain/effective/displayedState.ts';
-import { countGuestStates } from '../../domain/effective/effectiveState.ts';
-import { outagesWithoutQuorum } from '../../domain/effective/quorumLoss.ts';
-import { clusterCapacity, type Usage } from '../../domain/fleet/clusterCapacity.ts';
-import { clusterDisplayName } from '../../domain/fleet/clusterNames.ts';
-import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
-import type { ClusterContext } from '../../domain/model/clusterContext.ts';
-import { isIntentionallyOffState } from '../../domain/states/intentionallyOffStates.ts';
-import { isNodeOffline } from '../../domain/states/nodeStates.ts';
-import { notReportedState } from '../../domain/states/states.ts';
-import { nameText } from '../../domain/text/labels.ts';
 import { missingPrivilegeFor } from '../../ha/checks/missingPrivileges.ts';
 import { isInMaintenance } from '../../ha/prediction/maintenanceState.ts';
-import { clusterState } from '../quorum/clusterState.ts';
-import { overviewMessages as messages } from './overviewMessages.ts';
+import type { Alarm } from '../alarms/alarm.ts';
+import { countGuestStates } from '../effective/effectiveState.ts';
+import { outagesWithoutQuorum } from '../effective/quorumLoss.ts';
+import { clusterCapacity, type Usage } from '../fleet/clusterCapacity.ts';
+import { clusterDisplayName } from '../fleet/clusterNames.ts';
+import type { ClusterEntry, FleetModel } from '../fleet/fleetModel.ts';
+import type { ClusterContext } from '../model/clusterContext.ts';
+import { isIntentionallyOffState } from '../states/intentionallyOffStates.ts';
+import { isNodeOffline } from '../states/nodeStates.ts';
+import { clusterHealth, type HealthView } from './clusterHealth.ts';
+import { clusterState } from './clusterState.ts';
+import { countBackups } from './countBackups.ts';
 
-/** Computes the counts and resource usage of one cluster for the Overview. */
+/** Computes the counts and resource usage of one cluster, which the pages show and the aggregator serves. */
 
 /** The statistics of one cluster. A value is `null` if it is not reported, hidden by a privilege, or stale. */
 export interface ClusterStats {
@@ -27,9 +24,13 @@ export interface ClusterStats {
   readonly name: string;
   readonly context: ClusterContext;
   readonly state: StateView;
+
+  readonly health: HealthView;
   readonly alarms: readonly Alarm[];
   readonly nodes: NodeCounts | null;
   readonly guests: GuestCounts | null;
+
+  readonly backups: BackupCounts;
   readonly downCount: number | null;
   readonly frozenCount: number;
   /** The guests that should be running on the unreachable nodes of a cluster without quorum. */
@@ -71,7 +72,7 @@ export interface FullestStorage {
   readonly unknownCount: number;
 }
 
-/** Computes the statistics of a cluster. The cost does not depend on the number of its guests. */
+/** Computes the statistics of a cluster.  */
 export function clusterStats(model: FleetModel, entry: ClusterEntry, context: ClusterContext): ClusterStats {
   const { id, record } = entry;
   const isCurrent = context.staleReason === null;
@@ -94,12 +95,15 @@ export function clusterStats(model: FleetModel, entry: ClusterEntry, context: Cl
     ({ tone }) => tone !== 'fail',
   ).length;
   const index = model.index(id);
+  const state = clusterState(model, context, id);
   const { cpu = null, memory = null } = hasResources ? clusterCapacity(model, id) : {};
   return {
     entry,
     name: clusterDisplayName(model, entry),
     context,
-    state: clusterState(model, context, id),
+    state,
+    health: clusterHealth(model, id, context, state),
+    backups: countBackups(model, entry),
     alarms,
     nodes,
     guests,
@@ -114,27 +118,6 @@ export function clusterStats(model: FleetModel, entry: ClusterEntry, context: Cl
     memory,
     storage:
       hasResources && missingPrivilegeFor(record, 'storages') === null ? fullestStorage(model, id) : null,
-  };
-}
-
-/** Returns one status marker per node, sorted by name. */
-export function nodeStatusMarkers(model: FleetModel, clusterId: string): StatusMarker[] {
-  return nodesOf(model, clusterId)
-    .sort((a, b) => compareNatural(a.name, b.name))
-    .map(({ id, name }) => nodeStatusMarker(model, id, name));
-}
-
-/** Returns the nodes of a cluster, in no particular order. */
-export function nodesOf(model: FleetModel, clusterId: string): { id: string; name: string }[] {
-  return [...model.index(clusterId).ids.node].map((id) => ({ id, name: model.node(id)?.name ?? '' }));
-}
-
-function nodeStatusMarker(model: FleetModel, id: string, name: string): StatusMarker {
-  const { tone, label } = displayedState(model, id) ?? notReportedState();
-  return {
-    tone: tone === 'neutral' ? 'ok' : tone,
-    hint: messages.nodeState({ node: nameText(name), state: label }),
-    action: { kind: 'open', id },
   };
 }
 

@@ -1,0 +1,59 @@
+import { joinSentences } from '../../base/text.ts';
+import type { ClusterHealth } from '../../contract/model/fleetQueries.ts';
+import type { StateView, Tone } from '../../contract/stateView.ts';
+import { recordedHealthCounts } from '../backups/recordedHealthCounts.ts';
+import type { FleetModel } from '../fleet/fleetModel.ts';
+import type { ClusterContext } from '../model/clusterContext.ts';
+import { stateView, withLabel } from '../states/states.ts';
+import { clusterState, healthTone } from './clusterState.ts';
+import { summaryMessages } from './summaryMessages.ts';
+
+/** A cluster's overall state in one word, with its icon and color. Every view and route takes it from here. */
+export interface HealthView extends StateView {
+  readonly health: ClusterHealth;
+}
+
+const icons: Readonly<Record<ClusterHealth, string>> = {
+  critical: 'error',
+  warning: 'warning',
+  unknown: 'question',
+  loading: 'sync',
+  planned: 'debug-pause',
+  needsAttention: 'shield',
+  ok: 'pass',
+};
+
+const healthByTone: Readonly<Partial<Record<Tone, ClusterHealth>>> = {
+  fail: 'critical',
+  warn: 'warning',
+  busy: 'loading',
+  notice: 'planned',
+  ok: 'ok',
+};
+
+/** Returns the health of a cluster: that of its alarms and its data, or else whether its guests are unprotected. */
+export function clusterHealth(
+  model: FleetModel,
+  clusterId: string,
+  context: ClusterContext,
+  state = clusterState(model, context, clusterId),
+): HealthView {
+  const tone = healthTone({ state, context });
+  const health = healthByTone[tone] ?? 'unknown';
+  const gaps = health === 'ok' ? describeGaps(model, clusterId, context) : '';
+  if (gaps !== '')
+    return {
+      ...stateView(summaryMessages.needsAttention, 'warn', icons.needsAttention, gaps),
+      health: 'needsAttention',
+    };
+  return { ...withLabel(state, summaryMessages[health]()), tone, icon: icons[health], sinceMs: null, health };
+}
+
+function describeGaps(model: FleetModel, clusterId: string, { cluster }: ClusterContext): string {
+  const { missing = 0, atRisk = 0 } = recordedHealthCounts(cluster.backups);
+  const count = missing + atRisk;
+  return joinSentences(
+    count === 0 ? null : summaryMessages.backupGaps({ count }),
+    model.failureTolerance(clusterId)?.tone === 'warn' ? summaryMessages.notTolerated() : null,
+  );
+}

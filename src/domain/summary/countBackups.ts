@@ -1,0 +1,27 @@
+import type { BackupCounts } from '../../contract/model/fleetQueries.ts';
+import { needsBackup } from '../../contract/model/guests/testCopy.ts';
+import { recordedHealthCounts } from '../backups/recordedHealthCounts.ts';
+import type { FleetModel } from '../fleet/fleetModel.ts';
+import type { ClusterEntry } from '../model/fleetRecordLookup.ts';
+
+/** Counts a cluster's guests by their backup result. A guest without a current result counts as unknown. */
+export function countBackups(model: FleetModel, { id, record }: ClusterEntry): BackupCounts {
+  const { ids, guestCounts } = model.index(id);
+  const recorded = recordedHealthCounts(record.backups);
+  const { missing = 0, atRisk = 0, awaitingFirst = 0, unknown = 0 } = recorded;
+  const problemCount = missing + atRisk + awaitingFirst;
+  const recordedCount = problemCount + unknown + (recorded.ok ?? 0);
+  // The guests are scanned only if some have no result, such as new ones and the copies from test restores.
+  const total =
+    recordedCount >= ids.guest.size - guestCounts.templates
+      ? recordedCount
+      : Math.max(
+          recordedCount,
+          [...ids.guest].flatMap((guestId) => model.guest(guestId) ?? []).filter(needsBackup).length,
+        );
+  const isCurrent = model.staleReason(id) === null && record.sections.resources.state === 'read';
+  // An older server counts only the guests with a problem.
+  const okCount = recorded.ok ?? (record.backups?.uncheckedCount === undefined ? 0 : total - recordedCount);
+  const ok = isCurrent ? okCount : 0;
+  return { total, ok, missing, atRisk, awaitingFirst, unknown: total - ok - problemCount };
+}

@@ -1,0 +1,15 @@
+import { defineMessages } from '../../base/messageCatalog.ts';
+
+/** Texts of a cluster's overall state. */
+export const summaryMessages = defineMessages('summary', {
+  critical: 'Critical',
+  warning: 'Warning',
+  unknown: 'Unknown',
+  loading: 'Loading',
+  planned: 'Planned outage',
+  ok: 'No alarms',
+  incompleteDataNextStep: 'Refresh, or open the cluster page for details.',
+  needsAttention: 'Needs attention',
+  backupGaps: 'The backups of {count} {count:guest|guests} need attention.',
+  notTolerated: 'A node failure would not be tolerated.',
+});

@@ -1,0 +1,83 @@
+import { formatBytes } from '../../base/format.ts';
+import { joinSentences } from '../../base/text.ts';
+import type { StorageUsage } from '../../contract/model/storage/storageDetail.ts';
+import type { Line, PageBlock } from '../../contract/page.ts';
+import type { ActionButton } from '../../contract/pageElements.ts';
+import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
+import { operationButton } from '../../domain/text/operationButtons.ts';
+import { formatGuestLabel } from '../changes/planText.ts';
+import { linkTo, section, text } from '../pages/blocks.ts';
+import type { ProxmoxPage } from '../proxmoxUrl.ts';
+import { commonMessages } from '../text/commonMessages.ts';
+import { spaceMessages as messages } from './spaceMessages.ts';
+
+const maxRows = 12;
+
+type Consumer = StorageUsage['consumers'][number];
+
+const contentTypes = new Map<
+  string | null,
+  { readonly describe: (params: { count: number }) => string; readonly page: ProxmoxPage }
+>([
+  ['images', { describe: messages.disks, page: 'vmDisks' }],
+  ['rootdir', { describe: messages.disks, page: 'containerVolumes' }],
+  ['backup', { describe: messages.backups, page: 'backupFiles' }],
+  ['iso', { describe: messages.isoImages, page: 'isoImages' }],
+  ['vztmpl', { describe: messages.templates, page: 'containerTemplates' }],
+]);
+
+/** Lists the largest consumers of a storage's space, each with the way to free it. */
+export function spaceBlock(model: FleetModel, storageId: string, consumers: readonly Consumer[]): PageBlock {
+  const largestBytes = consumers[0]?.sizeBytes || 1;
+  const others = consumers.slice(maxRows);
+  const size = formatBytes(others.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0));
+  return section(
+    'space',
+    messages.title(),
+    text(messages.advice()),
+    {
+      kind: 'list',
+      caption: messages.title(),
+      isDense: true,
+      columns: [
+        { title: commonMessages.content() },
+        { title: commonMessages.guest(), isWide: true },
+        { title: messages.size() },
+        { title: '', align: 'end' },
+      ],
+      rows: consumers
+        .slice(0, maxRows)
+        .map((consumer) => ({ cells: consumerCells(model, storageId, consumer, largestBytes) })),
+    },
+    text([
+      {
+        muted: joinSentences(
+          others.length === 0 ? null : messages.others({ count: others.length, size }),
+          messages.limits(),
+        ),
+      },
+    ]),
+  );
+}
+
+function consumerCells(
+  model: FleetModel,
+  storageId: string,
+  { content, vmid, count, sizeBytes }: Consumer,
+  largestBytes: number,
+): Line[] {
+  const { describe = messages.files, page } = contentTypes.get(content) ?? {};
+  const guestId = model.guestId(model.clusterIdOf(storageId) ?? '', vmid ?? 0);
+  const guest = model.guest(guestId);
+  const { label, action }: ActionButton =
+    guest !== undefined && (content === 'images' || content === 'rootdir')
+      ? operationButton('move_disk', [guestId])
+      : { label: messages.openInProxmox(), action: { kind: 'openInProxmox', id: storageId, page } };
+  const unlisted = vmid === null ? '' : messages.unlistedGuest({ vmid });
+  return [
+    describe({ count }),
+    guest === undefined ? unlisted : [linkTo(guestId, formatGuestLabel(guest))],
+    [{ meter: sizeBytes / largestBytes }, formatBytes(sizeBytes)],
+    [{ link: label, action }],
+  ];
+}

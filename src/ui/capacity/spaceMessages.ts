@@ -1,0 +1,19 @@
+import { defineMessages } from '../../base/messageCatalog.ts';
+
+/** Texts about what uses the space of a storage. */
+export const spaceMessages = defineMessages('space', {
+  title: 'What uses the space',
+  size: 'Size',
+  disks: '{count} {count:disk|disks}',
+  backups: '{count} {count:backup|backups}',
+  isoImages: '{count} ISO {count:image|images}',
+  templates: '{count} container {count:template|templates}',
+  files: '{count} {count:file|files}',
+  unlistedGuest: 'VMID {vmid} (not in the guest list)',
+  others: '{count} smaller {count:entry uses|entries use} {size}.',
+  openInProxmox: 'Open in Proxmox',
+  advice:
+    'To free space, move a disk or delete old snapshots. To delete a backup or a file, select it in Proxmox and click Remove.',
+  limits:
+    'Thin disks and deduplicated backups can use less than their size. Snapshots and volumes that the token may not see are not listed.',
+});

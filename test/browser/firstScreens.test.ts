@@ -1,0 +1,77 @@
+import assert from 'node:assert/strict';
+import type { Browser, Page } from 'playwright-core';
+import { launchBrowser } from '../../scripts/lib/browser.ts';
+import type { ClusterSpec } from '../../src/simulator/world/clusterSpec.ts';
+import { withoutFaults } from '../../src/simulator/world/defaultWorld/withoutFaults.ts';
+import { defaultClusterSpecs } from '../../src/simulator/world/defaultWorld.ts';
+import { generateClusterSpecs } from '../../src/simulator/world/generatedClusters.ts';
+import { attentionListMessages } from '../../src/ui/attention/attentionListMessages.ts';
+import { type IntentService, people, startIntentService } from '../service/intentHarness.ts';
+import { homeNodeSpec } from '../support/homeNode.ts';
+import { devices, screenFaults } from './consoleHarness.ts';
+
+describe('the first screen', () => {
+  let browser: Browser;
+  let service: IntentService;
+  beforeEach(async () => {
+    browser = await launchBrowser();
+  });
+  afterEach(async () => {
+    await browser.close();
+    await service.stop();
+  });
+
+  async function open(specs: readonly ClusterSpec[]): Promise<Page> {
+    service = await startIntentService({ specs: specs.map(withoutFaults) });
+    const page = await browser.newPage({ viewport: { width: 1440, height: 900 } });
+    page.setDefaultTimeout(90_000);
+    await page.goto(`${service.urls[0]}/ui/`);
+    await page.locator('input[type=password]').fill(people.mira);
+    await page.keyboard.press('Enter');
+    await page.locator('#attention').waitFor();
+    return page;
+  }
+
+  async function assertUsable(page: Page, name: string): Promise<void> {
+    const faults = await screenFaults(page, name);
+    await page.setViewportSize(devices.phone.viewport);
+    assert.deepEqual([...faults, ...(await screenFaults(page, name))], []);
+  }
+
+  it('of one node lists its guests with their disk usage and uptime, and says nothing about clusters', async () => {
+    const page = await open([homeNodeSpec()]);
+    const row = page.locator('tr[data-id$="/200"]');
+    await row.locator('[data-column=disk]', { hasText: /\d%/ }).waitFor();
+    await row.locator('[data-column=uptime]', { hasText: /\d[smhd]/ }).waitFor();
+    await page.locator('#attention tbody tr').first().waitFor();
+    const box = await page.locator('tr[data-index="17"]').boundingBox();
+    const text = await page.locator('main').innerText();
+    await assertUsable(page, 'one-node');
+    assert.ok(box !== null && box.y + box.height <= 900, `The 18th guest is at ${box?.y} px.`);
+    assert.match(text, /local-zfs/);
+    assert.doesNotMatch(text, /cluster|quorum|vote|ceph|\bHA\b/i);
+  });
+
+  it('of thirty clusters starts with the one in trouble, also in the sidebar', async () => {
+    const clusterNames = Array.from({ length: 30 }, (_, index) => `site-${index + 1}`);
+    const page = await open(
+      generateClusterSpecs({ clusterNames, nodes: 3, guests: 3, ha: 0, releases: ['9.2'] }),
+    );
+    await service.admin(`/nodes/${service.simulator.clusters[27]?.nodes[2]}/power`, { on: false }, 'site-28');
+    await page.locator('#clusters tbody tr:first-child', { hasText: 'site-28' }).waitFor();
+    await page.locator('.nav-heading + a', { hasText: 'site-28' }).waitFor();
+    await assertUsable(page, 'thirty-clusters');
+  });
+
+  it('of three clusters has their maps, and leads to what fills a storage', async () => {
+    const page = await open(defaultClusterSpecs(false));
+    const link = page.getByRole('link', { name: attentionListMessages.showStorage() });
+    await link.waitFor();
+    assert.equal(await page.locator('#maps .map').count(), 2);
+    await assertUsable(page, 'three-clusters');
+    await page.setViewportSize(devices.desktop.viewport);
+    await link.click();
+    await page.locator('#space tbody tr', { hasText: 'db-01' }).waitFor();
+    await assertUsable(page, 'storage-usage');
+  });
+});

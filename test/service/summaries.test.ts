@@ -1,0 +1,120 @@
+import assert from 'node:assert/strict';
+import { runOperatorCommandLine } from '../../src/cli/operator/operatorCommands.ts';
+import { queryRoutes } from '../../src/contract/queryRoutes.ts';
+import { connectivityAlarmMessages } from '../../src/domain/alarms/rules/connectivityAlarmMessages.ts';
+import { summaryMessages } from '../../src/domain/summary/summaryMessages.ts';
+import { queryTools } from '../../src/domain/tools/queryTools.ts';
+import { labSpec } from '../../src/simulator/world/defaultWorld/lab.ts';
+import { withoutFaults } from '../../src/simulator/world/defaultWorld/withoutFaults.ts';
+import { createPage } from '../../src/ui/flows/pageKinds.ts';
+import { overviewMessages } from '../../src/ui/overview/overviewMessages.ts';
+import type { PageController } from '../../src/ui/pages/pageController.ts';
+import { pageText } from '../../src/ui/pages/pageText.ts';
+import { summarizeQuorum } from '../../src/ui/quorum/quorumSummary.ts';
+import { createFleetTree } from '../../src/ui/tree/fleetTree.ts';
+import { type FlowHarness, openFlows } from '../support/flows/flowHarness.ts';
+import { runCommand } from '../support/runCommand.ts';
+import { eventually } from './harness.ts';
+import { type IntentService, people, startIntentService } from './intentHarness.ts';
+
+const clusterId = 'cluster:main.lab';
+
+describe('the summary of a cluster', () => {
+  let service: IntentService;
+  let flows: FlowHarness;
+  let pages: PageController[];
+  let guestCount: number;
+  beforeEach(async () => {
+    const spec = withoutFaults(labSpec());
+    guestCount = spec.guests.filter(({ template }) => template !== true).length;
+    service = await startIntentService({ specs: [spec], pollIntervalMs: 500 });
+    flows = await openFlows(service, 'aggregator');
+    pages = (['proxbox.overview', 'proxbox.backups', 'proxbox.haStatus'] as const).map(
+      (type) => createPage(flows.context, type, clusterId) ?? assert.fail(),
+    );
+  });
+  afterEach(async () => {
+    for (const page of pages) page.dispose();
+    flows.dispose();
+    await service.stop();
+  });
+
+  /** Reads the state and the totals from every place that shows them. */
+  async function read() {
+    const { model, clock } = flows.context;
+    const { connection } = flows.server;
+    const { stdout } = await runCommand(
+      ['clusters', '--json'],
+      { PROXBOX_URL: service.urls[0] ?? '', PROXBOX_API_KEY: people.mira },
+      runOperatorCommandLine,
+    );
+    const tool = await queryTools.list_clusters?.run((route, options) => connection.read(route, options), {});
+    const served = [JSON.parse(stdout), tool?.result].flatMap(
+      (body) => queryRoutes.summary.reply.parse(body).clusters,
+    );
+    const { guests } = await connection.read(queryRoutes.guestStates, { query: { q: '!is:template' } });
+    const [overview = '', backups = '', cluster = ''] = pages.map((page) =>
+      pageText(page.build(clock.now())),
+    );
+    const tree = createFleetTree(model, clock);
+    const treeTone = tree.row(clusterId)?.tone;
+    tree.dispose();
+    const fractionIn = (shown: string) => /Backed up\D+(\d+)\D+(\d+)/.exec(shown)?.slice(1).join('/');
+    return {
+      treeTone,
+      overview,
+      cluster,
+      statusBar: summarizeQuorum(model, clock.now()),
+      healths: served.map(({ health }) => health),
+      unknownCounts: [
+        ...served.map((summary) => summary.guests.unknown),
+        guests.filter(({ state }) => state === 'unknown').length,
+      ],
+      backedUp: [
+        ...served.map((summary) => `${summary.backups?.ok}/${summary.backups?.total}`),
+        fractionIn(overview),
+        fractionIn(backups),
+      ],
+    };
+  }
+
+  function untilBackedUp(count: number) {
+    for (const page of pages) page.setVisible?.(true);
+    return eventually(
+      async () => {
+        await pages[1]?.handle({ kind: 'input', name: 'refresh', value: '' });
+        return read();
+      },
+      ({ backedUp }) => backedUp.every((fraction) => fraction === `${count}/${guestCount}`),
+    );
+  }
+
+  it('counts every guest while backups are loading', async () => {
+    const { backedUp } = await read();
+    assert.deepEqual(
+      backedUp.map((fraction) => fraction?.split('/')[1]),
+      Array(4).fill(String(guestCount)),
+    );
+  });
+
+  it('is the same everywhere while calm, and while the cluster is down', async () => {
+    const calm = await untilBackedUp(guestCount);
+    assert.deepEqual(
+      [calm.healths, calm.treeTone, calm.statusBar.background, calm.unknownCounts],
+      [['ok', 'ok'], 'ok', 'none', [0, 0, 0]],
+    );
+    assert.ok(calm.cluster.includes(summaryMessages.ok()));
+
+    service.simulator.faults.get('lab')?.set({ kind: 'down' });
+    await service.simulator.updateListeners();
+    await eventually(read, ({ treeTone, healths }) => treeTone === 'fail' && healths[0] === 'critical');
+    const down = await untilBackedUp(0);
+    assert.deepEqual(
+      [down.healths, down.statusBar.background, down.unknownCounts],
+      [['critical', 'critical'], 'error', Array(3).fill(guestCount)],
+    );
+    assert.ok(down.cluster.includes(summaryMessages.critical()));
+    assert.ok(down.overview.includes(overviewMessages.unknownCount({ count: guestCount })));
+    assert.ok(down.statusBar.text.includes(connectivityAlarmMessages.guestsUnknown({ count: guestCount })));
+  });
+});
