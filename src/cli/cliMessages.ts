@@ -102,6 +102,9 @@ export const serverConnectionMessages = defineMessages('cliServer', {
   savedExposed:
     'Other users can access the keys in {file}. Run "chmod 600" on it, and consider replacing the keys.',
   saveFailed: 'The servers could not be saved in {file} ({code}). Check the permissions of its folder.',
+  ambiguousRun: 'Several runs start with "{text}". Specify one of these: {ids}',
+  keyIgnored:
+    '{variable} is ignored without PROXBOX_URL. This command uses the key that is saved for {name}.',
   keyRequired:
     'An API key is required. Set {variable}, or use --key-file with a file that contains only the key.',
   unreachable:

@@ -83,6 +83,8 @@ function resolveTarget(options: ServerOptions): ServerTarget {
     const server = findSavedServer(saved, name);
     // The key in the environment belongs to the URL in the environment.
     const key = options.keyFile === undefined ? server.key : readGivenKey(options);
+    if (!['', key].includes(readGivenKey({})) && options.keyFile === undefined)
+      printNotes(messages.keyIgnored({ variable: apiKeyEnvVariable, name }));
     return {
       url: server.url,
       key,

@@ -98,10 +98,13 @@ describe('an aggregator with backup servers', () => {
         text.includes('proxbox_backup_server_up{server="offsite"} 1'),
     );
     const client = await connectMcp(url, headers);
-    const answer = await callTool(client, 'backup_coverage', { cluster: 'lab', vmid: guest.vmid }).finally(
-      () => client.close(),
-    );
+    const answer = await callTool(client, 'backup_coverage', {
+      cluster: 'lab',
+      vmid: guest.vmid,
+      brief: true,
+    }).finally(() => client.close());
     assert.match(answer, /"health":"ok"/);
+    assert.doesNotMatch(answer, /"copies"/);
     const keyFile = path.join(folder, 'key');
     writeFileSync(keyFile, serviceKey, { mode: 0o600 });
     const { stdout } = await captureOutput(() =>

@@ -3,6 +3,8 @@ import { execFileSync } from 'node:child_process';
 import { chmodSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
+import { Readable } from 'node:stream';
+import { mock } from 'node:test';
 import { exitCodes } from '../../src/cli/exitCodes.ts';
 import { runOperatorCommandLine } from '../../src/cli/operator/operatorCommands.ts';
 import { withExecutorLease } from '../../src/cli/rolling/executorLease.ts';
@@ -335,6 +337,31 @@ describe('proxbox', function () {
     assert.equal((await run('logout')).code, ok);
     assert.ok(!readFileSync(file, 'utf8').includes(people.mira));
     assert.equal((await run('clusters')).code, failed);
+  });
+
+  it('reads a piped key, and says which key it uses', async () => {
+    const run = (line: string, env = {}) =>
+      runCommand(line.split(' '), { XDG_CONFIG_HOME: folder, ...env }, runOperatorCommandLine);
+    const pipe = Readable.from([Buffer.from(`${people.mira}\r\n`)]);
+    const stdin = mock.getter(process, 'stdin', () => pipe);
+    const login = await run(`login ${service.urls[0]}`).finally(() => stdin.mock.restore());
+    assert.equal(login.code, ok, login.stderr);
+    assert.equal((await run('whoami')).stderr, '');
+    const { stdout, stderr } = await run('whoami --json', { PROXBOX_API_KEY: people.tom });
+    assert.equal(JSON.parse(stdout).actor, 'mira');
+    assert.match(stderr, /PROXBOX_API_KEY/);
+  });
+
+  it('accepts status, a redundant list and a short run ID', async () => {
+    assert.deepEqual(
+      (await json('status')).clusters.map(({ cluster }: { cluster: string }) => cluster),
+      ['lab', 'rack'],
+    );
+    assert.equal((await json('guests list')).total, (await json('guests')).total);
+    await exits(ok, 'nodes list');
+    await exits(ok, 'snapshot 110 --cluster lab --name short');
+    const [{ run_uuid: id }] = (await json('runs')).runs;
+    assert.equal((await json(`runs ${id.slice(0, 6)}`)).run_uuid, id);
   });
 
   it('completes the names of nodes, guests and clusters', async () => {

@@ -8,6 +8,7 @@ import { acknowledgementRoutes } from '../../contract/acknowledgementRoutes.ts';
 import { limitedKeyReason } from '../../contract/clusterLimit.ts';
 import { sharedAcknowledgementSchema, silenceSchema } from '../../contract/model/alarms/acknowledgement.ts';
 import { type AlarmSeverity, alarmSeverities, isAtLeast } from '../../contract/model/alarms/alarmSeverity.ts';
+import { type FleetAlarm } from '../../contract/model/alarms/fleetAlarm.ts';
 import { dataStatusSchema } from '../../contract/model/fleetQueries.ts';
 import { queryRoutes } from '../../contract/queryRoutes.ts';
 import { toWire } from '../../contract/wireNames.ts';
@@ -43,6 +44,33 @@ export function shortAlarmId(id: string): string {
   return createHash('sha256').update(id).digest('hex').slice(0, 8);
 }
 
+/** Reads the alarms of one cluster or of all, and waits for their first evaluation. */
+export function readCurrentAlarms(server: ServerConnection, cluster: string | undefined) {
+  return readAlarms(server, timeoutMs, cluster);
+}
+
+/** Returns the table of alarms. */
+export function alarmLines(alarms: readonly FleetAlarm[]): string[] {
+  return tableLines(
+    messages.alarmColumns(),
+    alarms.map((alarm) => [
+      alarm.severity,
+      alarm.cluster,
+      formatDuration(Math.max(0, systemClock.now() - alarm.sinceMs)),
+      alarm.summary,
+      alarm.acknowledgement?.by ?? null,
+      terminalWidth() === null ? alarm.id : shortAlarmId(alarm.id),
+    ]),
+  );
+}
+
+/** Returns why a list of alarms may be incomplete. */
+export function alarmGaps(alarms: readonly FleetAlarm[]): (string | false)[] {
+  return alarms.map(
+    (alarm) => (isDataPendingAlarm(alarm) || alarm.kind === 'evaluationFailed') && alarm.summary,
+  );
+}
+
 export const alarmsCommand = defineCommand<{ readonly minSeverity?: AlarmSeverity }>(
   messages.alarms(),
   (command) =>
@@ -51,29 +79,12 @@ export const alarmsCommand = defineCommand<{ readonly minSeverity?: AlarmSeverit
     ),
   async (server, _args, options) => {
     const { cluster, minSeverity = 'info' } = options;
-    const all = await readAlarms(server, timeoutMs, cluster);
+    const all = await readCurrentAlarms(server, cluster);
     const alarms = all.filter(({ severity }) => isAtLeast(severity, minSeverity));
     const summary = await server.call(queryRoutes.summary, { query: { cluster } });
     const clusters = summary.clusters.map((row) => dataStatusSchema.parse(row));
-    printResult(options, { alarms, clusters }, () =>
-      tableLines(
-        messages.alarmColumns(),
-        alarms.map((alarm) => [
-          alarm.severity,
-          alarm.cluster,
-          formatDuration(Math.max(0, systemClock.now() - alarm.sinceMs)),
-          alarm.summary,
-          alarm.acknowledgement?.by ?? null,
-          terminalWidth() === null ? alarm.id : shortAlarmId(alarm.id),
-        ]),
-      ),
-    );
-    const code = reportGaps(
-      clusters,
-      ...all.map(
-        (alarm) => (isDataPendingAlarm(alarm) || alarm.kind === 'evaluationFailed') && alarm.summary,
-      ),
-    );
+    printResult(options, { alarms, clusters }, () => alarmLines(alarms));
+    const code = reportGaps(clusters, ...alarmGaps(all));
     if (code === exitCodes.ok && alarms.length === 0) printNotes(messages.noMatches());
     return code;
   },
@@ -88,7 +99,7 @@ export const acknowledgeCommand = defineCommand<SuppressionOptions>(
   async (server, words, options) => {
     // An ID contains spaces, and is often pasted without quotes.
     const id = words.join(' ');
-    const alarm = (await readAlarms(server, timeoutMs, options.cluster)).find(
+    const alarm = (await readCurrentAlarms(server, options.cluster)).find(
       (candidate) => candidate.id === id || shortAlarmId(candidate.id) === id,
     );
     if (alarm === undefined) throw new CommandError(messages.alarmNotFound({ id }));

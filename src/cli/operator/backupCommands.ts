@@ -25,7 +25,7 @@ import { exitCodes } from '../exitCodes.ts';
 import { defineCommand, withCluster } from './operatorCommand.ts';
 import { operatorMessages as messages } from './operatorMessages.ts';
 import { printResult } from './output.ts';
-import { tableLines } from './table.ts';
+import { guestTableLines, tableLines } from './table.ts';
 import { resolveGuest } from './targets.ts';
 
 /** The commands that report on backups and predict the loss of data. */
@@ -63,8 +63,9 @@ export const backupsCommand = defineCommand<{ readonly csv?: true; readonly html
     else
       printResult(options, result, () => [
         summarizeBackups(totals),
-        ...tableLines(
+        ...guestTableLines(
           messages.backupColumns(),
+          ['COPIES', 'EXCLUDED', 'PROBLEMS'],
           guests.map((guest) => [
             guest.cluster,
             guest.vmid,
@@ -162,8 +163,9 @@ export const whatIfLostCommand = defineCommand<{
       printResult(options, result, () => [
         ...sentences,
         ...result.warnings,
-        ...tableLines(
+        ...guestTableLines(
           messages.lossColumns(),
+          ['NOTES', 'FROM'],
           result.guests.map((guest) => [
             guest.cluster,
             guest.vmid,

@@ -3,6 +3,8 @@ export const examples: Readonly<Record<string, readonly string[]>> = {
   login: ['https://proxbox.example.net', 'proxbox.example.net:8800 --name lab --key-file key.txt'],
   use: ['lab'],
   logout: ['', 'lab'],
+  whoami: [''],
+  status: ['', '--cluster prod'],
   clusters: ['', '--json'],
   nodes: ['', '--cluster prod'],
   attention: ['', '--cluster prod'],

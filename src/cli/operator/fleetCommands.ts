@@ -1,4 +1,4 @@
-import { guestQuerySchema } from '../../contract/model/fleetQueries.ts';
+import { type ClusterSummary, guestQuerySchema } from '../../contract/model/fleetQueries.ts';
 import { queryRoutes } from '../../contract/queryRoutes.ts';
 import { toWire } from '../../contract/wireNames.ts';
 import { queryMessages } from '../../domain/queries/queryMessages.ts';
@@ -7,34 +7,42 @@ import { exitCodes } from '../exitCodes.ts';
 import { defineCommand, withCluster } from './operatorCommand.ts';
 import { operatorMessages as messages } from './operatorMessages.ts';
 import { printResult, reportGaps } from './output.ts';
-import { tableLines } from './table.ts';
+import { guestTableLines, tableLines } from './table.ts';
 import { readGuests } from './targets.ts';
 
 /** The commands that list clusters and guests. */
+
+/** Returns the table of clusters. */
+export function clusterLines(clusters: readonly ClusterSummary[]): string[] {
+  return tableLines(
+    messages.clusterColumns(),
+    clusters.map(({ cluster, health, nodes, guests, backups, headline }) => [
+      cluster,
+      nodes && `${nodes.total - nodes.offline.length}/${nodes.total}`,
+      guests.running,
+      guests.down,
+      guests.frozen,
+      guests.unknown,
+      backups === undefined ? null : `${backups.ok}/${backups.total}`,
+      health ?? null,
+      headline,
+    ]),
+  );
+}
+
+/** Says how many guests are in an unknown state, if any are. */
+export function unknownGuestsGap(clusters: readonly ClusterSummary[]): string | false {
+  const count = clusters.reduce((sum, { guests }) => sum + guests.unknown, 0);
+  return count > 0 && messages.unknownGuests({ count });
+}
 
 export const clustersCommand = defineCommand(
   messages.clusters(),
   withCluster,
   async ({ call }, _args, options) => {
     const { clusters } = await call(queryRoutes.summary, { query: { cluster: options.cluster } });
-    printResult(options, { clusters }, () =>
-      tableLines(
-        messages.clusterColumns(),
-        clusters.map(({ cluster, health, nodes, guests, backups, headline }) => [
-          cluster,
-          nodes && `${nodes.total - nodes.offline.length}/${nodes.total}`,
-          guests.running,
-          guests.down,
-          guests.frozen,
-          guests.unknown,
-          backups === undefined ? null : `${backups.ok}/${backups.total}`,
-          health ?? null,
-          headline,
-        ]),
-      ),
-    );
-    const count = clusters.reduce((sum, { guests }) => sum + guests.unknown, 0);
-    return reportGaps(clusters, count > 0 && messages.unknownGuests({ count }));
+    printResult(options, { clusters }, () => clusterLines(clusters));
+    return reportGaps(clusters, unknownGuestsGap(clusters));
   },
 );
 
@@ -45,8 +53,9 @@ export const guestsCommand = defineCommand(
     const result = await readGuests(server, words.join(' '), options.cluster);
     const { guests, undecided, clusters } = result;
     printResult(options, toWire(guestQuerySchema, result), () =>
-      tableLines(
+      guestTableLines(
         messages.guestColumns(),
+        ['TAGS', 'TYPE', 'DETAIL'],
         guests.map(({ cluster, vmid, name, kind, node, state, label, tags }) => [
           cluster,
           vmid,

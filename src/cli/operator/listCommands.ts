@@ -11,16 +11,18 @@ import { runTitle } from '../../ui/changes/operationText.ts';
 import { runState } from '../../ui/changes/runStates.ts';
 import { printNotes } from '../commandLine.ts';
 import { exitCodes } from '../exitCodes.ts';
+import { expandRunId, shortRunId } from '../runIds.ts';
 import { runLines } from './executeRun.ts';
 import { defineCommand, withCluster } from './operatorCommand.ts';
 import { operatorMessages as messages } from './operatorMessages.ts';
 import { printResult, reportGaps } from './output.ts';
-import { tableLines } from './table.ts';
+import { tableLines, terminalWidth } from './table.ts';
 import { resolveGuest } from './targets.ts';
 
 /** The commands that list nodes, storages, snapshots and runs. */
 
 const runLimit = 30;
+const searchedRuns = 500;
 
 /** Formats a value that may be unknown. */
 function known<T>(value: T | null, format: (value: T) => string): string | null {
@@ -116,8 +118,14 @@ export const snapshotsCommand = defineCommand<{ readonly name?: string }>(
 export const runsCommand = defineCommand(
   messages.runs(),
   (command) => withCluster(command).argument('[RUN]', messages.runArgument()),
-  async ({ call }, [uuid], options) => {
-    if (uuid !== undefined) {
+  async ({ call }, [given], options) => {
+    if (given !== undefined) {
+      const uuid = await expandRunId(given, async () => {
+        const { runs } = await call(intentRoutes.runs, {
+          query: { cluster: options.cluster, limit: searchedRuns },
+        });
+        return runs.map((run) => run.run_uuid);
+      });
       const run = await call(intentRoutes.run, { params: { run_uuid: uuid } });
       printResult(options, toWire(runSchema, run), () => runLines(run));
       return exitCodes.ok;
@@ -127,7 +135,7 @@ export const runsCommand = defineCommand(
       tableLines(
         messages.runListColumns(),
         list.runs.map((run) => [
-          run.run_uuid,
+          terminalWidth() === null ? run.run_uuid : shortRunId(run.run_uuid),
           [
             runTitle(run) ?? messages.applyRun({ count: run.results.length }),
             messages.runOrigin({

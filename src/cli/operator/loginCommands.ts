@@ -1,9 +1,11 @@
 import path from 'node:path';
+import { buffer } from 'node:stream/consumers';
 import type { Command } from 'commander';
 import { toFleetError } from '../../client/clientError.ts';
 import { identityRoutes } from '../../contract/intent/identity.ts';
 import { CommandError, parseOptions, printLines, printNotes, UsageError } from '../commandLine.ts';
 import { confirm } from '../confirm.ts';
+import { decodeConfig } from '../decodeConfig.ts';
 import { exitCodes } from '../exitCodes.ts';
 import { openTerminalPrompter } from '../init/prompter.ts';
 import { findSavedServer, readSavedServers, savedServersFile, writeSavedServers } from '../savedServers.ts';
@@ -67,6 +69,7 @@ export const loginCommand = defineLocalCommand<ServerOptions & { readonly name?:
 );
 
 async function askForKey(): Promise<string> {
+  if (!process.stdin.isTTY) return decodeConfig(await buffer(process.stdin)).trim();
   if (!isInteractive()) return '';
   const prompter = openTerminalPrompter();
   return prompter.askSecret(messages.askKey()).finally(prompter.close);

@@ -47,6 +47,7 @@ import { operatorMessages as messages } from './operatorMessages.ts';
 import { applyCommand, planCommand } from './planCommands.ts';
 import { okToStopCommand, readinessCommand, whatIfCommand } from './predictionCommands.ts';
 import { showCommand } from './showCommand.ts';
+import { statusCommand, whoamiCommand } from './statusCommands.ts';
 import { suggestion } from './targets.ts';
 import { testRestoreCommand } from './testRestoreCommand.ts';
 
@@ -56,6 +57,8 @@ export const operatorCommands: ReadonlyMap<string, OperatorCommand> = new Map<st
   ['servers', serversCommand],
   ['use', useCommand],
   ['logout', logoutCommand],
+  ['whoami', whoamiCommand],
+  ['status', statusCommand],
   ['clusters', clustersCommand],
   ['nodes', nodesCommand],
   ['storages', storagesCommand],
@@ -100,6 +103,23 @@ export const operatorCommands: ReadonlyMap<string, OperatorCommand> = new Map<st
   ['completion', createCompletionCommand(() => operatorCommands)],
 ]);
 
+/** The commands that accept a redundant `list`, as users of other tools expect. */
+const listNames: ReadonlySet<string> = new Set([
+  'servers',
+  'clusters',
+  'nodes',
+  'storages',
+  'guests',
+  'snapshots',
+  'backups',
+  'backup-servers',
+  'runs',
+  'alarms',
+  'attention',
+  'silences',
+  'approvals',
+]);
+
 /** Runs a command of `proxbox`, reports its errors, and returns the exit code. */
 export async function runOperatorCommandLine(args: readonly string[]): Promise<number> {
   // The options that the commands share may precede the command's name.
@@ -117,7 +137,8 @@ export async function runOperatorCommandLine(args: readonly string[]): Promise<n
       throw new UsageError(
         joinSentences(messages.unknownCommand({ name }), suggestion(name, operatorCommands.keys())),
       );
-    return await command.run(args.toSpliced(position, 1), name);
+    const hasListVerb = listNames.has(name) && args[position + 1] === 'list';
+    return await command.run(args.toSpliced(position, hasListVerb ? 2 : 1), name);
   } catch (error) {
     const isExpected =
       error instanceof UsageError || error instanceof CommandError || error instanceof UserFacingError;

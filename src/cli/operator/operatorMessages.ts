@@ -6,7 +6,7 @@ export const operatorMessages = defineMessages('cliOperator', {
   commandsHeading: 'Commands:',
   examplesHeading: 'Examples:',
   overviewExamples:
-    'Examples:\n  proxbox login https://proxbox.example.net\n  proxbox guests is:down\n  proxbox what-if px-04\n  proxbox help drain',
+    'Examples:\n  proxbox login https://proxbox.example.net\n  proxbox status\n  proxbox guests is:down\n  proxbox what-if px-04\n  proxbox help drain',
   exitCodes:
     'Exit codes:\n  0  success, safe, or no changes\n  1  unexpected error\n  2  invalid arguments or document, or the request failed\n  3  blocked, or not safe\n  4  a change failed or is incomplete\n  5  the answer or the result is unknown\n  6  the plan has changes',
 
@@ -14,6 +14,8 @@ export const operatorMessages = defineMessages('cliOperator', {
   servers: 'list the saved servers',
   use: 'make a saved server the default',
   logout: 'remove a saved server and its key',
+  whoami: 'show the server, and the identity and permissions of the key',
+  status: 'show each cluster and the current alarms',
   nodes: 'list nodes with their state and usage',
   attention: 'list what needs attention before it becomes an alarm',
   storages: 'list storages, fullest first',
@@ -63,7 +65,7 @@ export const operatorMessages = defineMessages('cliOperator', {
   lostServerOption: 'lose this backup server instead of a cluster',
   oneFormat: 'Specify only one of --csv, --html and --json.',
   oneLossTarget: 'Specify either --cluster or --backup-server.',
-  runArgument: 'an ID from "proxbox runs"',
+  runArgument: 'an ID from "proxbox runs", or its first characters',
   queryArgument: 'words, addresses and filters, such as is:down tag:web',
   alarmArgument: 'an ID from "proxbox alarms"',
   guestArgument: 'a VMID or an exact name',
@@ -119,6 +121,10 @@ export const operatorMessages = defineMessages('cliOperator', {
   trustTitle: "The server's certificate is not trusted.",
   trustDetail: 'Continue only if its fingerprint is the one that the administrator gave you:\n{fingerprint}',
   loggedIn: 'Signed in to {name} as {actor}. The key is saved in {file}.',
+  signedIn: 'Signed in to {server} as {actor}.',
+  permissionsOn: 'Permissions on {clusters}: {permissions}',
+  allClusters: 'all clusters',
+  tableShortened: 'Some details do not fit. To see them, add "| less -S" or --json.',
   loggedOut: 'Removed {name}. Its key stays valid until it is revoked.',
   noServers: 'No server is saved as the default. Run "proxbox login URL".',
   noStorages: 'No storage is visible. Check that the Proxmox token has Datastore.Audit.',

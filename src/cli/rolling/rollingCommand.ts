@@ -9,6 +9,7 @@ import { confirm } from '../confirm.ts';
 import { exitCodes } from '../exitCodes.ts';
 import { printInfo } from '../init/prompter.ts';
 import { isTransient } from '../retryDuringOutage.ts';
+import { expandRunId } from '../runIds.ts';
 import { type ServerConnection, withServer } from '../serverConnection.ts';
 import { withExecutorLease } from './executorLease.ts';
 import { type FollowOptions, followRun } from './followRun.ts';
@@ -110,7 +111,11 @@ async function previewAndStart(server: ServerConnection, options: RollingArgumen
 
 /** Returns the given run, or else the cluster's latest one. A cluster has at most one run that has not ended. */
 async function findRun(server: ServerConnection, { run, cluster }: RollingArguments): Promise<string> {
-  if (run !== undefined && cluster === undefined) return run;
+  if (run !== undefined && cluster === undefined)
+    return expandRunId(run, async () => {
+      const reply = await server.call(rollingRoutes.list, { query: { limit: '100' } });
+      return reply.rolling_updates.map((update) => update.run_uuid);
+    });
   if (run !== undefined || cluster === undefined) throw new UsageError(messages.runRequired());
   const [latest] = (await server.call(rollingRoutes.list, { query: { cluster, limit: '1' } }))
     .rolling_updates;

@@ -10,6 +10,7 @@ import { sidPattern } from '../../contract/model/placement.ts';
 import { queryRoutes } from '../../contract/queryRoutes.ts';
 import { routes } from '../../contract/routes.ts';
 import { lossVerdict } from '../backups/lossStates.ts';
+import { briefCoverage, briefLimit, consistentCoverage } from './coverageRows.ts';
 import { defineTool, type QueryTool } from './queryTool.ts';
 import { toolMessages as messages } from './toolMessages.ts';
 
@@ -122,8 +123,12 @@ export const queryTools: Readonly<Record<string, QueryTool>> = {
   backup_coverage: defineTool(
     'Check Backup Coverage',
     messages.backups(),
-    anyCluster.extend({ vmid, offset }),
-    (call, query) => call(routes.fleetBackups, { query: { ...query, order: 'problems', limit }, timeoutMs }),
+    anyCluster.extend({ vmid, offset, brief: z.boolean().optional().describe(messages.briefBackups()) }),
+    async (call, { brief: isBrief, ...selection }) => {
+      const query = { ...selection, order: 'problems', limit: isBrief ? briefLimit : limit } as const;
+      const report = await call(routes.fleetBackups, { query, timeoutMs });
+      return { ...report, guests: report.guests.map(isBrief ? briefCoverage : consistentCoverage) };
+    },
   ),
   list_backup_servers: defineTool(
     'List Backup Servers',

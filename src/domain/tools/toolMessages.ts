@@ -50,7 +50,8 @@ export const toolMessages = defineMessages('tool', {
   placement:
     'Explains why a Proxmox HA resource runs on its node, which rules apply, and whether it will move.',
   backups:
-    'Reports the backup jobs and last backups of Proxmox guests, 50 at a time. Guests with a problem come first. health is the overall result, and problems explains it. backup.state says whether a guest can be restored, copies from where; state describes only its jobs.',
+    'Reports whether each Proxmox guest is backed up, problems first. health is the one verdict, and problems explains it. Set brief to true, unless you need the jobs and copies of a guest.',
+  briefBackups: 'Returns only the verdict of each guest, for 200 guests at a time instead of 50.',
   backupServers:
     'Lists the Proxmox Backup Servers with their datastores and their sync, verify, prune and garbage collection jobs.',
   dataLoss:

@@ -3,7 +3,8 @@ import { closestName } from '../../../src/base/closestName.ts';
 import { parseOptions } from '../../../src/cli/commandLine.ts';
 import { examples } from '../../../src/cli/operator/examples.ts';
 import { operatorCommands } from '../../../src/cli/operator/operatorCommands.ts';
-import { tableLines } from '../../../src/cli/operator/table.ts';
+import { guestTableLines, tableLines } from '../../../src/cli/operator/table.ts';
+import { expandRunId } from '../../../src/cli/runIds.ts';
 
 describe('the help of proxbox', () => {
   it('has only examples that its commands accept', () => {
@@ -36,5 +37,36 @@ describe('a table of proxbox', () => {
   it('has every column and one line per row in a pipe', () => {
     const [, row, ...rest] = tableLines('NAME,TARGET,REASON', [['a', null, 'two\nlines 👩‍💻']], null);
     assert.deepEqual([row?.split(/ {2,}/), rest], [['a', '-', 'two ↵ lines 👩‍💻'], []]);
+  });
+});
+
+describe('a table of guests', () => {
+  const rows = [100, 101].map((vmid) => [
+    vmid,
+    `guest-${vmid}`,
+    'pbs, '.repeat(20),
+    'It failed. '.repeat(20),
+  ]);
+  const format = (width: number | null) =>
+    guestTableLines('VMID,NAME,COPIES,PROBLEMS', ['COPIES', 'PROBLEMS'], rows, width);
+
+  it('has one line per guest at 80 columns, and keeps the most important details', () => {
+    const lines = format(80);
+    assert.ok(lines.every(({ length }) => length <= 80));
+    assert.match(lines[1] ?? '', /^100 +guest-100 +It failed/);
+    assert.match(lines[2] ?? '', /^101 /);
+  });
+
+  it('is complete in a pipe', () => {
+    assert.deepEqual(format(null), tableLines('VMID,NAME,COPIES,PROBLEMS', rows, null));
+  });
+});
+
+describe('a short run ID', () => {
+  const ids = ['abcd1', 'abcd2'].map((start) => `${start}000-0000-4000-8000-000000000000`);
+
+  it('is refused if it is ambiguous, unless a run has exactly that ID', async () => {
+    await assert.rejects(expandRunId('abcd', async () => ids));
+    assert.equal(await expandRunId('abcd', async () => [...ids, 'abcd']), 'abcd');
   });
 });

@@ -1,0 +1,38 @@
+import { identityRoutes } from '../../contract/intent/identity.ts';
+import { queryRoutes } from '../../contract/queryRoutes.ts';
+import { exitCodes } from '../exitCodes.ts';
+import { alarmGaps, alarmLines, readCurrentAlarms } from './alarmCommands.ts';
+import { clusterLines, unknownGuestsGap } from './fleetCommands.ts';
+import { defineCommand, withCluster } from './operatorCommand.ts';
+import { operatorMessages as messages } from './operatorMessages.ts';
+import { printResult, reportGaps } from './output.ts';
+
+/** The commands that say how the fleet is, and who the user is. */
+
+export const statusCommand = defineCommand(messages.status(), withCluster, async (server, _args, options) => {
+  const alarms = await readCurrentAlarms(server, options.cluster);
+  const { clusters } = await server.call(queryRoutes.summary, { query: { cluster: options.cluster } });
+  printResult(options, { clusters, alarms }, () => [
+    ...clusterLines(clusters),
+    ...(alarms.length === 0 ? [] : ['', ...alarmLines(alarms)]),
+  ]);
+  return reportGaps(clusters, unknownGuestsGap(clusters), ...alarmGaps(alarms));
+});
+
+export const whoamiCommand = defineCommand(
+  messages.whoami(),
+  (command) => command,
+  async ({ call, origin }, _args, options) => {
+    const me = await call(identityRoutes.me);
+    printResult(options, { server: origin, ...me }, () => [
+      messages.signedIn({ server: origin, actor: me.actor ?? me.label ?? '?' }),
+      ...(me.grants ?? [me]).map(({ permissions, clusters }) =>
+        messages.permissionsOn({
+          clusters: clusters?.join(', ') ?? messages.allClusters(),
+          permissions: permissions.join(', '),
+        }),
+      ),
+    ]);
+    return exitCodes.ok;
+  },
+);
