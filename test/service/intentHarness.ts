@@ -74,6 +74,8 @@ export interface IntentServiceOptions {
   /** The NetBox that the aggregators sync to. */
   readonly netbox?: AggregatorConfigInput['netbox'];
   readonly config?: Partial<AggregatorConfigInput>;
+  /** Returns a token for some guests, which the aggregator then uses with `onlyMyGuests`. */
+  readonly prepareLimitedToken?: (simulator: Simulator) => Promise<string>;
   /** The port of the first aggregator. */
   readonly port?: number;
   readonly pollIntervalMs?: number;
@@ -107,6 +109,8 @@ export async function startIntentService(options: IntentServiceOptions = {}): Pr
     past: options.hasPast ?? false,
     speed: 200,
   });
+  const token = await options.prepareLimitedToken?.(simulator);
+ const limited = token && configFor(simulator.clusters.map((cluster) => ({ ...cluster, token }))).clusters;
   const config = {
     ...resolveConfig(
       parseConfig(
@@ -120,6 +124,7 @@ export async function startIntentService(options: IntentServiceOptions = {}): Pr
           rateLimitPerMinute: 100_000,
           netbox: options.netbox,
           store: { sqlite: 'replaced below' },
+...(limited && { clusters: limited.map((cluster) => ({ ...cluster, onlyMyGuests: true })) }),
           ...options.config,
           ...(options.pollIntervalMs === undefined ? {} : { pollIntervalMs: options.pollIntervalMs }),
         }),

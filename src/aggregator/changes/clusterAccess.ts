@@ -33,6 +33,8 @@ export interface ClusterApi {
   readStorageConditions?(): Promise<GuestConditions>;
   /** Returns the last known VMIDs of the other clusters that are unreachable. Their guests may be restored here. */
   readLostVmids?(): Promise<readonly number[]>;
+  /** Whether the token is deliberately limited to some guests, so that it cannot read quorum, HA or others' tasks. */
+  readonly onlyMyGuests?: boolean;
   /** `null` without a store. */
   readonly storedEvidence?: StoredEvidence | null;
 }

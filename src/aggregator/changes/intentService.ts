@@ -241,7 +241,7 @@ export class IntentService {
       expires_at: expiresMs / 1000,
       actor: actor.actor,
       blockers: [...plan.blockers],
-      quorum: { quorate: plan.quorate },
+      quorum: { quorate: plan.quorate, ...(cluster.api.onlyMyGuests && { required: false }) },
     };
   }
 

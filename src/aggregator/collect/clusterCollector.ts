@@ -1,3 +1,4 @@
+import { onlyGuests } from './model/ownGuestRecords.ts';
 import type { Clock } from '../../base/clock.ts';
 import { deepEqual } from '../../base/deepEqual.ts';
 import type { Disposable } from '../../base/lifecycle.ts';
@@ -462,7 +463,7 @@ export class ClusterCollector {
     if (this.#isReadable) void this.metadata.testCopies.readDue();
     if (!this.#areBackgroundReadsEnabled || !this.#isReadable) return;
     void this.disks.readDue(this.#records);
-    void this.metadata.backups.readAll();
+    if (!this.reader.onlyMyGuests) void this.metadata.backups.readAll();
     this.checks.update(this.#checkInput(this.#records)).catch(this.#events.internalError);
   }
 
@@ -543,17 +544,16 @@ export class ClusterCollector {
   }
 
   #build(): FleetRecords {
-    const { endpoints } = this.reader;
+    const { endpoints, onlyMyGuests } = this.reader;
+ const lists = onlyMyGuests ? onlyGuests(this.#rounds.parts) : this.#rounds.parts;
     const conflictingViews = this.#rounds.conflictingViews;
-    this.#inventory.observe(this.#rounds.parts, hiddenRetentionMs(this.#thresholds));
-    const parts = this.#backupProcesses.apply(
-      this.checks.storageStatuses.apply(this.#rounds.parts),
-      this.#records.guests,
-    );
+    this.#inventory.observe(lists, hiddenRetentionMs(this.#thresholds));
+    const parts = this.#backupProcesses.apply(this.checks.storageStatuses.apply(lists), this.#records.guests);
     const records = buildRecords(
       this.#confirmedStatuses.apply(parts, this.#clock.now()),
       {
         key: this.reader.key,
+ onlyMyGuests,
         nowMs: this.#clock.now(),
         pveVersion: this.#rounds.pveVersion,
         views: [
@@ -579,7 +579,8 @@ export class ClusterCollector {
       },
       this.#records,
     );
-    this.metadata.stops.observe(
+    // Without the tasks of other users, a crash cannot be distinguished from a shutdown.
+    if (!onlyMyGuests) this.metadata.stops.observe(
       records.guests,
       this.#clock.now(),
       this.#rounds.parts.sections.resources.readAtMs,

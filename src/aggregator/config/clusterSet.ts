@@ -120,7 +120,7 @@ export class ClusterSet {
     }
   }
 
-  #toIntentCluster({ key, addresses, users, endpoints }: PveClusterReader): IntentCluster {
+  #toIntentCluster({ key, addresses, users, endpoints, onlyMyGuests }: PveClusterReader): IntentCluster {
     const backedUpVmids = new BackedUpVmids(endpoints.changeClient.getWithoutFailover, this.#clock);
     return {
       key,
@@ -128,6 +128,7 @@ export class ClusterSet {
       users,
       api: {
         ...endpoints.changeClient,
+        onlyMyGuests,
         localMacAddresses: async () => readLocalMacAddresses(),
         readBackedUpVmids: (locations) => backedUpVmids.read(locations),
         ...this.#storeAccess(key),
@@ -147,7 +148,7 @@ export class ClusterSet {
 }
 
 /** Serializes everything that a cluster's connections depend on, including the contents of its CA files. */
-function serializeConnectionSettings({ endpoints }: ResolvedCluster): string {
+function serializeConnectionSettings({ endpoints, onlyMyGuests }: ResolvedCluster): string {
   const contentsOf = (file: string): string | null => {
     try {
       return readFileSync(file, 'base64');
@@ -155,5 +156,5 @@ function serializeConnectionSettings({ endpoints }: ResolvedCluster): string {
       return null;
     }
   };
-  return JSON.stringify([endpoints, endpoints.map(({ caFile }) => caFile && contentsOf(caFile))]);
+  return JSON.stringify([onlyMyGuests, endpoints, endpoints.map(({ caFile }) => caFile && contentsOf(caFile))]);
 }

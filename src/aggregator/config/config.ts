@@ -55,6 +55,7 @@ export interface ResolvedEndpoint {
 export interface ResolvedCluster {
   readonly name: string;
   readonly endpoints: readonly ResolvedEndpoint[];
+  readonly onlyMyGuests?: boolean;
   readonly intentionallyOff?: IntentionallyOffConfig;
 }
 
@@ -239,6 +240,7 @@ export function resolveConfig(
 
   const clusters = config.clusters.map((cluster, clusterIndex) => ({
     name: cluster.name,
+    ...(cluster.onlyMyGuests === true && { onlyMyGuests: true }),
     ...(cluster.intentionallyOff === undefined ? {} : { intentionallyOff: cluster.intentionallyOff }),
     endpoints: cluster.endpoints.map((endpoint, index) => ({
       url: endpoint.url,

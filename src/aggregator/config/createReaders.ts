@@ -58,6 +58,7 @@ export function createReaders(
         port,
         url: origin,
         tls,
+        onlyMyGuests: cluster.onlyMyGuests === true,
         canLockAccount: endpoint.credential.kind === 'password',
         reader: new LazyEndpoint(`${url.hostname}:${port}`, () => {
           const { credential } = endpoint;
@@ -76,6 +77,7 @@ export function createReaders(
     });
     return new PveClusterReader({
       key: cluster.name,
+ onlyMyGuests: cluster.onlyMyGuests === true,
       addresses: addressConfigs.map(({ endpointId: id, host, port }) => ({ endpointId: id, host, port })),
       users: cluster.endpoints.flatMap(credentialUserIds),
       endpoints: new EndpointSet(addressConfigs, clock),

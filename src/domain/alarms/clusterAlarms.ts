@@ -63,12 +63,13 @@ export function clusterAlarms(source: AlarmSource, clusterId: string, nowMs: num
   const entry = source.clusterEntry(clusterId);
   if (entry === undefined) return [];
   const input = ruleInput(source, entry, nowMs);
-  const rules = [
+  const isCurrent = input?.context.staleReason === null;
+  const rules = entry.record.onlyMyGuests ? [connectivityAlarms, ...(isCurrent ? [guestAlarms, missingDataAlarms] : [])] : [
     quorumAlarms,
     connectivityAlarms,
     flappingAlarms,
     rollingUpdateAlarms,
-    ...(input?.context.staleReason === null ? currentDataRules : []),
+    ...(isCurrent ? currentDataRules : []),
   ];
   const alarms =
     input === undefined

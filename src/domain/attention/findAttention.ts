@@ -44,6 +44,7 @@ export function findAttention(
   const guests = [...model.index(entry.id).ids.guest]
     .flatMap((id) => model.guest(id) ?? [])
     .sort((a, b) => a.vmid - b.vmid);
+  if (entry.record.onlyMyGuests) return checkGuestDetails(guests, coverage, nowMs);
   const hidden = (['guests', 'storages'] as const).flatMap(
     (part) => explainHiddenData(entry.record, part) ?? [],
   );

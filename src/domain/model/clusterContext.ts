@@ -59,7 +59,7 @@ export function clusterContext(cluster: Cluster, inputs: ContextInputs): Cluster
       ? lastKnownState(quorumDeviceState(cluster.quorum))
       : quorumDeviceState(cluster.quorum),
     readAtMs: lastReadMs(cluster, connection),
-    isHaInUse: cluster.master.state !== 'neverUsed',
+    isHaInUse: !cluster.onlyMyGuests && cluster.master.state !== 'neverUsed',
   };
 }
 
@@ -79,7 +79,7 @@ function staleReasonOf(cluster: Cluster, connection: ConnectionStatus, nowMs: nu
     case 'notQuorate':
       return 'noQuorum';
     case 'unknown':
-      return 'quorumUnknown';
+      return cluster.onlyMyGuests ? null : 'quorumUnknown';
   }
 }
 

@@ -20,7 +20,8 @@ export function describeMissingSections(
   cluster: Cluster,
   sectionNames: readonly SectionName[] = requiredSections,
 ): string[] {
-  return sectionNames.flatMap((name) => [
+  const expected = sectionNames.filter((name) => !cluster.onlyMyGuests || name === 'resources');
+  return expected.flatMap((name) => [
     ...toList(explainMissingSection(name, cluster.sections[name])),
     ...toList(name === 'resources' ? explainHiddenData(cluster, 'guests') : null),
   ]);

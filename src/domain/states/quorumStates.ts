@@ -8,7 +8,7 @@ import { lastKnownState, stateView } from './states.ts';
 /** Maps a cluster's quorum and its quorum device to display states, and formats vote counts. */
 
 /** The part of a cluster that shows whether it has ever been loaded. */
-interface ClusterWithFreshness {
+interface ClusterWithFreshness extends Pick<Cluster, 'onlyMyGuests'> {
   readonly freshness: Pick<Cluster['freshness'], 'lastSuccessMs' | 'consecutiveFailures'>;
 }
 
@@ -45,7 +45,8 @@ export function formatVoteCounts({ votes, expectedVotes, neededVotes }: Quorum):
  * Returns the quorum state of a cluster. Only the flag that Proxmox reports decides whether the cluster is quorate. The
  * calculated votes can add a warning to a quorate cluster, but never make a cluster count as quorate.
  */
-export function quorumState(quorum: Quorum, { freshness }: ClusterWithFreshness): StateView {
+export function quorumState(quorum: Quorum, { freshness, onlyMyGuests }: ClusterWithFreshness): StateView {
+  if (onlyMyGuests) return stateView(messages.onlyMyGuests, 'off', 'vm', messages.onlyMyGuestsExplanation());
   switch (quorum.state) {
     case 'quorate': {
       const state = withVotes(quorateState(quorum), quorum);

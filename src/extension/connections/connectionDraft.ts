@@ -23,6 +23,7 @@ export interface ConnectionDraft {
   caFile: string | undefined;
   /** The cluster's key in IDs and routes, for a direct connection to Proxmox. */
   clusterName: string;
+  onlyMyGuests?: boolean;
   /** The nodes of one cluster. Each has its own certificate and TLS settings. */
   nodes: DraftNode[];
   /** The cluster's CA certificate in PEM format. */
@@ -117,6 +118,7 @@ export function draftToSetting(draft: ConnectionDraft, id: string): ConnectionSe
           {
             name: draft.clusterName,
             endpoints: draft.nodes.map((node) => ({ ...node })),
+...(draft.onlyMyGuests && { onlyMyGuests: true }),
             ...(draft.ca === undefined ? {} : { ca: draft.ca }),
           },
         ],
@@ -153,6 +155,7 @@ export function settingToDraft(setting: ConnectionSetting): ConnectionDraft {
   if (setting.kind === 'proxmox') {
     const cluster = setting.clusters[0];
     draft.clusterName = cluster?.name ?? '';
+    draft.onlyMyGuests = cluster?.onlyMyGuests === true;
     draft.ca = cluster?.ca;
     draft.callDeadlineSeconds = setting.callDeadlineSeconds;
     draft.nodes = cluster?.endpoints.map((endpoint) => ({ ...endpoint })) ?? [];

@@ -1,3 +1,5 @@
+import { clusterNamePattern } from '../settings/connectionSettings.ts';
+import { askForGuestScope, clusterNameStep } from './guestScopeStep.ts';
 import * as vscode from 'vscode';
 import { joinSentences, plainText } from '../../base/text.ts';
 import { toFleetError } from '../../client/clientError.ts';
@@ -121,7 +123,8 @@ export async function runConnectionWizard(
       ...addressSteps(current, scope).map(withDraft),
       ...(scope.includeSecretSteps ? secretSteps(current, options).map(withDraft) : []),
       probe,
-      ...(current.kind === 'proxmox' ? [nodes] : []),
+      ...(current.kind === 'proxmox' && !current.onlyMyGuests ? [nodes] : []),
+ ...(current.onlyMyGuests && scope.includeKindStep ? [withDraft(clusterNameStep)] : []),
       ...(current.kind === 'proxmox' && !scope.includeKindStep ? [withDraft(timeoutStep)] : []),
       withDraft(nameStep(state, scope)),
     ],
@@ -191,9 +194,17 @@ async function probeStep(
   options: WizardOptions,
 ): Promise<'next' | 'back' | 'cancelled'> {
   if (position.isGoingBack && isSuccessful(state.probe)) return 'back';
+  let hasAskedForScope = false;
   for (;;) {
     const probe = await probeDraft(state.draft, options);
     state.probe = probe;
+    const scope = hasAskedForScope ? null : await askForGuestScope(state.draft, probe, position);
+    if (typeof scope === 'string') return scope;
+    if (scope !== null) hasAskedForScope = true;
+    if (scope !== null && scope.value !== (state.draft.onlyMyGuests ?? false)) {
+      state.draft.onlyMyGuests = scope.value;
+      continue;
+    }
     if (isSuccessful(probe)) {
       suggestNames(state.draft, probe);
       return 'next';
@@ -314,7 +325,7 @@ function filterByFailingEndpoint(
 async function probeDraft(draft: ConnectionDraft, options: WizardOptions): Promise<ProbeResult> {
   // Regenerate the cluster key for a new connection, because its nodes may have changed since the last test. An edited
   // connection has no secret in its draft, and keeps the key that its token is stored under.
-  if (draft.kind === 'proxmox' && draft.secret !== '') draft.clusterName = clusterNameFrom(draft);
+  if (draft.kind === 'proxmox' && draft.secret !== '' && !draft.onlyMyGuests) draft.clusterName = clusterNameFrom(draft);
   const setting = draftToSetting({ ...draft, name: draft.name || 'test' }, 'test');
   const secret = draft.secret === '' ? null : draftToSecret(draft);
   if (secret !== null) options.registerSecret(secret);
@@ -421,7 +432,7 @@ function suggestNames(draft: ConnectionDraft, probe: ProbeResult): void {
   if (
     draft.kind === 'proxmox' &&
     reportedName !== undefined &&
-    /^[A-Za-z0-9][A-Za-z0-9._-]{0,62}$/.test(reportedName)
+    clusterNamePattern.test(reportedName)
   )
     draft.clusterName = reportedName;
   const suggestion =
@@ -438,7 +449,7 @@ function nameStep(state: WizardState, { usedNames = [] }: WizardScope): WizardSt
     if (state.isGuided && draft.kind === 'proxmox' && isSuccessful(state.probe) && hasUniqueName)
       return 'next';
     const answer = await showInputStep(position, {
-      prompt: [...describeProbe(state.probe), connectionSetupMessages.namePrompt()].join(' '),
+      prompt: [...(draft.onlyMyGuests ? [] : describeProbe(state.probe)), connectionSetupMessages.namePrompt()].join(' '),
       value: draft.name,
       check: (text) =>
         text.length === 0

@@ -376,6 +376,7 @@ export async function proxmoxConfig(
       const token = Object.hasOwn(tokens, cluster.name) ? tokens[cluster.name] : undefined;
       return {
         name: cluster.name,
+        ...(cluster.onlyMyGuests && { onlyMyGuests: true }),
         ...(cluster.ca === undefined ? {} : { ca: cluster.ca }),
         endpoints: cluster.endpoints.map((endpoint) => ({
           url: connectionUrl({ host: endpoint.host, port: endpoint.port, useHttps: true }),

@@ -1,3 +1,4 @@
+import { type Cluster } from '../../contract/model/cluster.ts';
 import { systemClock } from '../../base/clock.ts';
 import { DisposableStore } from '../../base/lifecycle.ts';
 import type { ClusterAddresses } from '../../contract/model/clusterAddresses.ts';
@@ -12,6 +13,8 @@ export interface ProbedCluster {
   /** The cluster's key in routes. */
   readonly key: string;
   readonly name: string;
+  /** Whether the token sees some guests, but not all of them or not the cluster. */
+  readonly isLimitedToGuests?: boolean;
   readonly nodeCount: number;
   readonly error: FleetError | null;
   readonly endpoints: readonly ProbedEndpoint[];
@@ -91,6 +94,7 @@ export async function probeConnection(
             key: cluster.key,
             name: cluster.name,
             nodeCount: connection.store.idsOf(cluster.key, 'nodes').size,
+isLimitedToGuests: isLimitedToGuests(cluster),
             error: cluster.freshness.error,
             endpoints: cluster.endpoints.map(({ url, node, error }) => ({
               address: addressOf(url),
@@ -106,7 +110,8 @@ export async function probeConnection(
             freshness.error === null &&
             endpoints.some(({ state: endpointState }) => endpointState === 'pending'),
         );
-        if (setting.kind !== 'proxmox' || !hasPendingEndpoints) resolve(partialResult);
+        const awaitsPrivileges = clusters.some(({ freshness, missingReadPrivileges }) => freshness.error?.code === 'forbidden' && missingReadPrivileges === null);
+        if (setting.kind !== 'proxmox' || !(hasPendingEndpoints || awaitsPrivileges)) resolve(partialResult);
       };
       disposables.add(connection.onDidChangeState(check));
       disposables.add(connection.store.onDidChange(check));
@@ -123,6 +128,11 @@ export async function probeConnection(
   } finally {
     disposables.dispose();
   }
+}
+
+function isLimitedToGuests({ freshness, missingReadPrivileges }: Cluster): boolean {
+  const hidden = missingReadPrivileges?.find(({ part }) => part === 'guests');
+  return hidden === undefined ? freshness.error?.code === 'forbidden' : hidden.extent === 'some' && hidden.path === '/vms';
 }
 
 /** Returns the `host:port` of a URL. */

@@ -36,8 +36,13 @@ const proxmoxEndpointSchema = z.strictObject({
 });
 export type ProxmoxEndpointSetting = z.infer<typeof proxmoxEndpointSchema>;
 
+/** Matches the names that a cluster can be saved under. */
+export const clusterNamePattern = /^[A-Za-z0-9][A-Za-z0-9._-]{0,62}$/;
+
 const clusterSettingSchema = z.strictObject({
-  name: z.string().regex(/^[A-Za-z0-9][A-Za-z0-9._-]{0,62}$/, settingMessages.invalidClusterName()),
+  name: z.string().regex(clusterNamePattern, settingMessages.invalidClusterName()),
+  /** Whether the token is deliberately limited to a pool or to some guests. */
+  onlyMyGuests: z.boolean().optional(),
   /** Addresses of the cluster's nodes. The first one that responds is used. */
   endpoints: z.array(proxmoxEndpointSchema).min(1),
   /** The CA that signs the nodes' certificates, in PEM format. */

@@ -82,7 +82,7 @@ function planFacts(plan: PlanReply): string {
   const hash = shortId(plan.plan_hash);
   return [
     hash === null ? null : planPageMessages.planId({ id: hash }),
-    quorum,
+    plan.quorum.required === false ? null : quorum,
     plan.actor === null ? null : planPageMessages.createdBy({ user: plainText(plan.actor, 60) }),
   ]
     .filter((part) => part !== null)

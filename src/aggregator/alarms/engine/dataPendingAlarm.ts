@@ -23,11 +23,11 @@ type Part = keyof typeof texts;
  * @param isStarting whether polling has just started, in which case the cached Ceph status can be arbitrarily old.
  */
 export function pendingPart(
-  { backups, ceph, freshness, sections }: Cluster,
+  { backups, ceph, freshness, sections, onlyMyGuests }: Cluster,
   nodes: readonly ClusterNode[],
   isStarting: boolean,
 ): Part | null {
-  if (freshness.error !== null || sections.resources.readAtMs === null) return null;
+  if (onlyMyGuests || freshness.error !== null || sections.resources.readAtMs === null) return null;
   if (backups === null) return 'backups';
   if (ceph !== null && isCephPending(ceph, isStarting)) return 'ceph';
   return nodes.some(areDisksPending) ? 'disks' : null;

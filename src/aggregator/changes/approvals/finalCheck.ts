@@ -1,3 +1,4 @@
+import { hasQuorumForChanges } from '../probe/membership.ts';
 import { joinSentences } from '../../../base/text.ts';
 import { guestLabel } from '../../../contract/guestName.ts';
 import { volumeUseUnknown } from '../../../contract/intent/approvalRequest.ts';
@@ -45,7 +46,7 @@ export async function checkBeforeExecution(
   const action = actionOf(record);
   const notPerformed = action.notPerformedText;
   const guest = { guest: guestLabel(record), cluster: record.cluster };
-  if (live.quorate !== true)
+  if (!hasQuorumForChanges(live.quorate, cluster.api))
     throw new ChangeRejectedError(
       409,
       'not_quorate',

@@ -16,6 +16,9 @@ const startTypes = ['qmstart', 'vzstart', 'qmreboot', 'vzreboot', 'qmresume'];
 const migrationTypes = ['qmigrate', 'vzmigrate'];
 const maxTasks = 1_000;
 
+/** A token for some guests cannot see whether another user has started and stopped one, so its approvals must be recent. */
+const maxUnauditedSeconds = 120;
+
 /** What has happened to a guest since its approval. */
 export interface NewActivity {
   readonly snapshots: readonly string[];
@@ -121,7 +124,8 @@ export class ActivityReader {
       pveApi.nodeTasks.readAll(this.#api, { node, vmid: this.#record.vmid, source: 'all', limit: maxTasks }),
       this.#canAudit(node),
     ]);
-    if (!canAudit) throw unreadable(node, messages.tasksHidden({ node }));
+    const isJustApproved = this.#record.approved_at_ms === null || this.#approvalAgeSeconds() < maxUnauditedSeconds;
+    if (!canAudit && !(this.#api.onlyMyGuests && isJustApproved)) throw unreadable(node, messages.tasksHidden({ node }));
 
     return {
       // Other failed starts count, because a guest can come up after its task has timed out.

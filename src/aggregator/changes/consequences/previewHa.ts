@@ -38,7 +38,7 @@ export async function previewHa(
   const relevant = requested.filter(
     (guest) => isGrowing(guest) || isMoving(guest) || (mayBeManaged(guest) && changesRequirements(guest)),
   );
-  const hasFailover = nodes.length > 1 && ha.resources?.length !== 0;
+  const hasFailover = !probe.api.onlyMyGuests && nodes.length > 1 && ha.resources?.length !== 0;
   const unchanged = { consequences: [], effects: [], moves: [], transitions: requested };
   if (!changesHa && (!hasFailover || relevant.length === 0)) return unchanged;
   const unread = relevant.flatMap(({ vmid, after }) => (after.config === null ? vmid : []));

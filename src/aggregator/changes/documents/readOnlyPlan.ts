@@ -1,3 +1,4 @@
+import { hasQuorumForChanges } from '../probe/membership.ts';
 import { forEachBounded } from '../../../base/forEachBounded.ts';
 import { guestLabel } from '../../../contract/guestName.ts';
 import type { IntentDiff, ParsedDiff } from '../../../contract/intent/diff.ts';
@@ -77,7 +78,7 @@ export async function makeReadOnlyPlan(
     actor: actor.actor,
     // A node without quorum may serve old configurations.
     blockers:
-      facts.quorate === true
+      hasQuorumForChanges(facts.quorate, cluster.api)
         ? []
         : [{ code: 'not_quorate', message: planFindingMessages.quorumUnknown({ cluster: cluster.key }) }],
     quorum: { quorate: facts.quorate },

@@ -1,3 +1,4 @@
+import { hasQuorumForChanges } from '../probe/membership.ts';
 import { forEachBounded } from '../../../base/forEachBounded.ts';
 import type { IntentOp } from '../../../contract/intent/diff.ts';
 import {
@@ -93,7 +94,7 @@ export async function makePlan(
   try {
     const facts = await probe.facts();
     quorate = facts.quorate;
-    if (quorate !== true)
+    if (!hasQuorumForChanges(quorate, cluster.api))
       blockers.push({
         code: 'not_quorate',
         message:

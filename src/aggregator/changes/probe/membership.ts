@@ -38,3 +38,8 @@ export async function readMembership(api: ClusterApi): Promise<Membership> {
     throw error;
   }
 }
+
+/** Returns whether a change may rely on the quorum. A limited token cannot read it, so Proxmox's own refusal must do. */
+export function hasQuorumForChanges(isQuorate: boolean | null, { onlyMyGuests }: ClusterApi): boolean {
+  return isQuorate ?? onlyMyGuests === true;
+}

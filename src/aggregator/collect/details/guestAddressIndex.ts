@@ -1,3 +1,4 @@
+import { onlineNodesOf } from '../model/onlineNodes.ts';
 import { isIP } from 'node:net';
 import type { Disposable } from '../../../base/lifecycle.ts';
 import type { FleetRecords } from '../../../contract/model/fleet.ts';
@@ -77,7 +78,8 @@ export class GuestAddressIndex implements Disposable {
     this.#view.dispose();
   }
 
-  #update({ clusters, nodes, guests }: FleetRecords): void {
+  #update(records: FleetRecords): void {
+ const { clusters, guests } = records;
     this.#lastGuests = guests;
     const locatedGuests = guests.filter(
       (guest): guest is Guest & GuestLocation => guest.kind !== 'unknown' && guest.node !== null,
@@ -89,7 +91,7 @@ export class GuestAddressIndex implements Disposable {
       if (this.entries.has(vmid)) changed.push(vmid);
     }
     this.#view.setGuests(locatedGuests, {
-      onlineNodes: new Set(nodes.flatMap(({ name, online }) => (online === true ? [name] : []))),
+      onlineNodes: onlineNodesOf(records),
       isReadable: clusters[0]?.freshness.error === null,
     });
     this.#view.invalidate(changed);

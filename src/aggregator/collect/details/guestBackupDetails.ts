@@ -1,3 +1,4 @@
+import { onlineNodesOf } from '../model/onlineNodes.ts';
 import type { Disposable } from '../../../base/lifecycle.ts';
 import type { FleetRecords } from '../../../contract/model/fleet.ts';
 import type { Guest } from '../../../contract/model/guests/guest.ts';
@@ -58,7 +59,7 @@ export class GuestBackupDetails implements Disposable {
 
   /** Reads one guest now, or all guests that are due. Reading continues in the background after the timeout. */
   async read(
-    { clusters, nodes, guests }: FleetRecords,
+    { clusters, guests }: FleetRecords,
     vmid: number | undefined,
     timeoutMs: number,
   ): Promise<void> {
@@ -68,7 +69,7 @@ export class GuestBackupDetails implements Disposable {
         (guest): guest is Guest & GuestLocation => guest.kind !== 'unknown' && guest.node !== null,
       ),
       {
-        onlineNodes: new Set(nodes.flatMap(({ name, online }) => (online === true ? [name] : []))),
+        onlineNodes: onlineNodesOf(records),
         isReadable: clusters[0]?.freshness.error === null,
       },
     );

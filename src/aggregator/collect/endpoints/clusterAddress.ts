@@ -1,3 +1,4 @@
+import { readStatusFromNodes } from '../../../pve/statusFromNodes.ts';
 import type { Clock } from '../../../base/clock.ts';
 import type { ClusterEndpoint, QuorumView } from '../../../contract/model/cluster.ts';
 import type { FleetError } from '../../../contract/model/fleetError.ts';
@@ -25,6 +26,8 @@ export interface AddressConfig<Reader extends PveReader> {
   readonly tls: ClusterEndpoint['tls'];
   /** Whether failed logins can lock the account, as they can with a password. */
   readonly canLockAccount: boolean;
+  /** Whether the token is not expected to read the cluster status. */
+  readonly onlyMyGuests?: boolean;
   readonly reader: Reader;
 }
 
@@ -121,7 +124,7 @@ export class ClusterAddress<Reader extends PveReader> {
   getStatus(timeoutMs?: number): Promise<StatusResponse> {
     const { reader } = this.config;
     const request = async (): Promise<StatusResponse> => {
-      const data = await reader.get(statusPath, timeoutMs);
+      const data = this.config.onlyMyGuests ? await readStatusFromNodes((path) => reader.get(path, timeoutMs)) : await reader.get(statusPath, timeoutMs);
       const list = readPveList('status', data);
       if (list === null || list.parsed.rows.length === 0)
         throw new HttpFailure(

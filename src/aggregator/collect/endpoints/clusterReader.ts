@@ -43,6 +43,7 @@ const queueWaitMs = 200;
 
 export interface PveClusterReaderOptions {
   readonly key: string;
+  readonly onlyMyGuests?: boolean;
   readonly addresses: readonly EndpointAddress[];
   /** The Proxmox users and token IDs of the endpoints. */
   readonly users?: readonly string[];
@@ -66,6 +67,7 @@ export type ListReadEvent = {
 export class PveClusterReader implements ClusterReader {
   readonly key: string;
   readonly addresses: readonly EndpointAddress[];
+  readonly onlyMyGuests: boolean;
   readonly users: readonly string[];
   readonly endpoints: EndpointSet;
   /** Periodic requests take turns in this queue, because opening another connection costs more than a request. */
@@ -87,6 +89,7 @@ export class PveClusterReader implements ClusterReader {
   readonly onDidRead = this.#readEvents.event;
 
   constructor(options: PveClusterReaderOptions) {
+    this.onlyMyGuests = options.onlyMyGuests ?? false;
     this.key = options.key;
     this.addresses = options.addresses;
     this.users = options.users ?? [];

@@ -38,7 +38,7 @@ export function computeCompleteness(cluster: Cluster): Completeness {
   return {
     isQuorate,
     nodes: isQuorate === null || hasManagerFailed ? 'none' : combine('status', nodeStates),
-    guests: ifQuorate(combine('resources')),
+    guests: cluster.onlyMyGuests ? combine('resources') : ifQuorate(combine('resources')),
     // States come from the status rows, but only the configuration proves that a missing resource was removed.
     services: ifQuorate(downgradeIfConfigIncomplete(combine('haStatus'), combine('haResources'))),
     rules: ifQuorate(combine('haRules')),

@@ -34,6 +34,9 @@ export function buildRecords(
   const { state, droppedRows } = parts.sections.resources;
   if (state === 'read' && droppedRows === 0)
     cluster.missingReadPrivileges = combineMissingPrivileges(records, previous);
+  // The guests of other users are hidden on purpose. The inventory still reports those that vanish.
+  if (context.onlyMyGuests === true)
+ cluster.missingReadPrivileges = cluster.missingReadPrivileges?.filter(({ part, extent }) => part !== 'guests' || extent === 'all') ?? null;
   for (const missing of context.inventory?.missingPrivileges ?? [])
     if (!cluster.missingReadPrivileges?.some(({ part }) => part === missing.part))
       cluster.missingReadPrivileges = [...(cluster.missingReadPrivileges ?? []), missing];

@@ -53,6 +53,7 @@ export function buildCluster(
     caFingerprint: context.metadata.certificates?.caFingerprint ?? null,
     missingReadPrivileges:
       context.metadata.missingReadPrivileges === null ? null : [...context.metadata.missingReadPrivileges],
+    ...(context.onlyMyGuests && { onlyMyGuests: true }),
     ...(unlisted && { unlisted }),
     failedBackups: context.metadata.failedBackups === null ? null : [...context.metadata.failedBackups],
     backups: context.metadata.backups,

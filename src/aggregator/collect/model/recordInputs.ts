@@ -68,6 +68,7 @@ export interface KnownNodeDisks {
 /** The inputs for building a cluster's records, in addition to its Proxmox lists. */
 export interface RecordInputs {
   readonly key: string;
+  readonly onlyMyGuests?: boolean;
   readonly nowMs: number;
   readonly pveVersion: string | null;
   readonly views: readonly QuorumView[];

@@ -185,6 +185,7 @@ export class ClusterRounds {
       lateSections: this.#lateSections,
       pveVersion: this.#pveVersion,
       isFullRound,
+      onlyMyGuests: this.#reader.onlyMyGuests,
       hasEndpointChanged,
     });
     if (!due.includes('managerStatus')) this.#parts = clearManagerStatus(this.#parts);

@@ -10,6 +10,7 @@ export interface RoundContext {
   readonly records: FleetRecords;
   /** Lists from earlier rounds that are still in flight. */
   readonly lateSections: ReadonlySet<SectionName>;
+  readonly onlyMyGuests?: boolean;
   readonly pveVersion: string | null;
   /** Whether this round also reads the lists that rarely change. */
   readonly isFullRound: boolean;
@@ -19,6 +20,7 @@ export interface RoundContext {
 
 /** Returns the Proxmox lists to read in a polling round, in request order. */
 export function dueSections(context: RoundContext): SectionName[] {
+  if (context.onlyMyGuests === true) return ['status', 'resources'];
   const { parts, records, isFullRound } = context;
   const { sections } = parts;
   // The quorum lists come first, followed by the slowest list.

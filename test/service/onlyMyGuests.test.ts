@@ -1,0 +1,114 @@
+import assert from 'node:assert/strict';
+import { randomUUID } from 'node:crypto';
+import { parse } from 'yaml';
+import { attentionRoutes } from '../../src/contract/attentionRoutes.ts';
+import { documentToDiffs, intentDocumentSchema } from '../../src/contract/intent/intentDocument.ts';
+import { queryRoutes } from '../../src/contract/queryRoutes.ts';
+import { createPage } from '../../src/ui/flows/pageKinds.ts';
+import { type FlowHarness, openFlows } from '../support/flows/flowHarness.ts';
+import { putGuest } from '../support/putGuest.ts';
+import { eventually } from './harness.ts';
+import { enableWrites, type IntentService, startIntentService } from './intentHarness.ts';
+import { approvedRequest, type ChangeRequest, runRequest, worldOf } from './proxmoxCallCases.ts';
+
+const clusterId = 'cluster:main.lab';
+const privileges = ['VM.Audit', 'VM.Console', 'VM.PowerMgmt', 'VM.Snapshot', 'VM.Config.Options', 'VM.Config.Memory'];
+
+describe('a connection for only my guests', () => {
+  let service: IntentService;
+  let flows: FlowHarness;
+  before(async () => {
+    service = await startIntentService({
+      async prepareLimitedToken(simulator) {
+        const { world } = simulator.world.cluster('lab');
+        putGuest(world, { vmid: 700, node: 'pve1', pool: 'dev' });
+        putGuest(world, { vmid: 701, node: 'pve1', pool: 'dev', status: 'stopped' });
+        putGuest(world, { vmid: 702, node: 'pve3', pool: 'dev' });
+        const token = { id: 'dev@pve!editor', secret: randomUUID() };
+await fetch(`${simulator.admin.url}/clusters/lab/tokens`, { method: 'POST', headers: { authorization: `Bearer ${simulator.admin.token}` }, body: JSON.stringify({ action: 'set', ...token, permissions: [{ path: '/pool/dev', privileges }] }) });
+return `${token.id}=${token.secret}`;
+      },
+    });
+    await enableWrites(service);
+    flows = await openFlows(service, 'proxmox');
+    await flows.until(() => flows.context.model.guest('guest:main.lab/700')?.status === 'running');
+  });
+  after(async () => {
+    flows.dispose();
+    await service.stop();
+  });
+
+  const alarmKinds = () => flows.context.model.alarms.forCluster(clusterId).map(({ kind }) => kind);
+  const states = async () => {
+    const { guests } = await flows.server.intent.call(queryRoutes.guestStates, { query: {} });
+    return Object.fromEntries(guests.map(({ vmid, state }) => [vmid, state]));
+  };
+  async function complete({ person, route, body, results }: ChangeRequest): Promise<void> {
+    const { status, text } = await service.request(person, 'POST', route, body);
+    assert.ok(status < 300, text);
+    for (const { outcome, message } of (await eventually(results, Boolean)) ?? [])
+      assert.equal(outcome, 'done', message ?? '');
+  }
+
+  it('shows the guests without a warning, and nothing of the cluster', async () => {
+    const { call } = flows.server.intent;
+    assert.deepEqual(await states(), { 700: 'running', 701: 'stopped', 702: 'running' });
+    const [summary] = (await call(queryRoutes.summary, { query: {} })).clusters;
+    assert.partialDeepStrictEqual(summary, { error: null, nodes: null });
+    assert.deepEqual(alarmKinds(), []);
+    const { items, notChecked } = await eventually(
+      () => call(attentionRoutes.attention, { query: {} }),
+      ({ isLoading }) => !isLoading,
+    );
+    assert.deepEqual([...items, ...notChecked], []);
+    const pages = [
+      createPage(flows.context, 'proxbox.overview', ''),
+      createPage(flows.context, 'proxbox.guest', 'guest:main.lab/700'),
+    ];
+    for (const page of pages) {
+      const content = JSON.stringify(page?.build(Date.now()));
+      page?.dispose();
+      assert.doesNotMatch(content, /"tone":"(?:warn|fail)"|quorum|Sys\.Audit/i);
+    }
+  });
+
+  it('starts a guest without a question, takes a snapshot and rolls back', async () => {
+    assert.deepEqual(await flows.run('guest.start', 'guest:main.lab/701'), []);
+    assert.equal(service.guest(701)?.status, 'running');
+    await complete(runRequest(service, [{ operation: 'snapshot', vmid: 701, options: { name: 'before' } }]));
+    await complete(
+      await approvedRequest(service, { action: 'rollback', vmid: 701, kind: 'qemu', node: 'pve1', snapshot: 'before' }),
+    );
+  });
+
+  it('opens a console', async () => {
+    const session = await flows.server.consoles.open({ cluster: 'lab', vmid: 700 });
+    const bytes = await new Promise<Uint8Array>((onBytes, onEnd) => session.listen({ onBytes, onEnd }));
+    session.close();
+    assert.ok(bytes.length > 0);
+  });
+
+  it('exports and applies a document', async () => {
+    const { intent } = flows.server;
+    const document = parse(await intent.exportDocument('lab', {}));
+    document.guests[0].name = 'renamed';
+    const diffs = documentToDiffs(intentDocumentSchema.parse(document));
+    const plan = await intent.plan('lab', diffs);
+    assert.deepEqual(plan.blockers, []);
+    assert.deepEqual(plan.verdicts.filter(({ verdict }) => verdict !== 'permitted'), []);
+    await intent.apply('lab', { runUuid: 'rename', planHash: plan.plan_hash ?? '', diffs });
+    await flows.until(() => worldOf(service, 'lab').guests.get(700)?.name === 'renamed');
+  });
+
+  it('does not show a guest on an offline node as running', async () => {
+    await service.admin('/nodes/pve3/power', { on: false });
+    await eventually(states, (found) => found[702] === 'unknown');
+  });
+
+  it('raises an alarm when the token loses a guest', async () => {
+    const world = worldOf(service, 'lab');
+    Object.assign(world.guests.get(700) ?? {}, { pool: null });
+    world.revision += 1;
+    await flows.until(() => alarmKinds().includes('accessReduced'));
+  });
+});
