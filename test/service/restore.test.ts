@@ -51,11 +51,7 @@ describe('restoring backups', () => {
     complete(runRequest(service, [{ operation: 'restore', vmid, node, options }]));
   const sendPreview = (body: object) =>
     service.request('mira', 'POST', '/operate/restore-preview', { cluster: 'lab', ...body });
-  const preview = async (body: object) => {
-    const reply = parseResponse(restorePreviewSchema, (await sendPreview(body)).body);
-    // This note depends on whether the guests that a test has just added were polled yet.
-    return { ...reply, findings: reply.findings.filter(({ code }) => code !== 'addresses_unchecked') };
-  };
+  const preview = async (body: object) => parseResponse(restorePreviewSchema, (await sendPreview(body)).body);
   const codesOf = async (body: object) => (await preview(body)).findings.map(({ code }) => code);
   const list = async (query: string) =>
     parseResponse(

@@ -1,3 +1,4 @@
+import { forEachBounded } from '../../../base/forEachBounded.ts';
 import { groupBy } from '../../../base/groupBy.ts';
 import { parsePropertyString } from '../../../base/propertyString.ts';
 import { guestLabel } from '../../../contract/guestName.ts';
@@ -8,11 +9,15 @@ import { note, warning } from '../preflight/findings.ts';
 import type { GuestFacts } from '../probe/clusterFacts.ts';
 import type { ClusterProbe } from '../probe/clusterProbe.ts';
 import { consequenceMessages as messages } from './consequenceMessages.ts';
-import type { GuestTransition } from './guestTransitions.ts';
+import { type GuestTransition, readUnchanged } from './guestTransitions.ts';
 import { type GuestValues, type PreviewSources, toConsequence } from './proposal.ts';
 import { addressField, staticAddresses } from './staticAddresses.ts';
 
 /** Finds the MAC and static IP addresses that two guests will share. */
+
+/** How many guests a preview reads itself, because the index does not have them yet. */
+const maxLiveReads = 50;
+const maxConcurrentReads = 8;
 
 interface Address {
   /** In the notation of the address index. */
@@ -31,13 +36,14 @@ export async function compareAddresses(
   if (claims.length === 0) return inherited;
   const { guests } = await probe.facts();
   const seesAllGuests = await probe.holdsPrivilege('/vms', 'VM.Audit');
-  const known = new Map((await sources.readAddresses()).map(({ vmid, addresses }) => [vmid, addresses]));
+  const hasNewAddress = claims.some(({ isNew }) => isNew);
+  const existing = [...guests.values()].filter(({ template, status }) => !template && (hasNewAddress || status !== 'stopped'));
+  const known = await readKnownAddresses(existing, probe, sources);
   for (const { vmid, before, after } of transitions) {
     const released = difference(before?.config, after.config).map(({ value }) => value);
     const kept = known.get(vmid)?.filter((value) => !released.includes(value));
     if (kept !== undefined) known.set(vmid, kept);
   }
-  const existing = [...guests.values()].filter(({ template }) => !template);
   const count = existing.filter(({ vmid }) => !known.has(vmid)).length;
   const owners = groupBy(
     existing.flatMap((guest) => (known.get(guest.vmid) ?? []).map((value) => ({ value, guest }))),
@@ -63,14 +69,24 @@ export async function compareAddresses(
       return report(
         warning(code, messages.addressRepeated({ guest: guestLabel(first.guest), address }), field),
       );
-    if (!isNew) return [];
-    if (!seesAllGuests)
+    if (isNew && !seesAllGuests)
       return report(note('addresses_unchecked', messages.addressesHidden({ address }), field));
     return count === 0
       ? []
       : report(note('addresses_unchecked', messages.addressesUnchecked({ address, count }), field));
   });
   return [...inherited, ...conflicts];
+}
+
+/** Returns the addresses by VMID. The newest guests are the likeliest duplicates, and the last to be indexed. */
+async function readKnownAddresses(guests: readonly GuestFacts[], probe: ClusterProbe, sources: PreviewSources): Promise<Map<number, readonly string[]>> {
+  const known = new Map((await sources.readAddresses()).map(({ vmid, addresses }) => [vmid, addresses]));
+  const missing = guests.filter(({ vmid }) => !known.has(vmid)).slice(-maxLiveReads);
+  await forEachBounded(missing, maxConcurrentReads, async (guest) => {
+    const config = (await readUnchanged(guest, probe, true))?.after.config;
+    if (config != null) known.set(guest.vmid, addressesOf(config).map(({ value }) => value));
+  });
+  return known;
 }
 
 /** Returns the addresses that a guest gets, and those that it begins to use because it starts. */
