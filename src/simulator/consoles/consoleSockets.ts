@@ -1,7 +1,7 @@
 import type { IncomingMessage } from 'node:http';
 import type { Duplex } from 'node:stream';
 import { type WebSocket, WebSocketServer } from 'ws';
-import type { AccessControl, Identity } from '../auth.ts';
+import { type AccessControl, type Identity, withPoolMembers } from '../auth.ts';
 import { checkParams, integer, type Rules, required, text } from '../parameters.ts';
 import { PveError } from '../pveError.ts';
 import { findRoute, prepareRoutes } from '../routes/routeTable.ts';
@@ -88,7 +88,7 @@ export class ConsoleSockets {
     const { access, cluster, node, now } = this.#options;
     const match = findRoute(websocketRoutes, 'GET', path);
     if (match === null) throw new PveError(501, `Method 'GET ${path}' not implemented`);
-    const identity = access.authenticate(request.headers, 'GET', now());
+    const identity = withPoolMembers(access.authenticate(request.headers, 'GET', now()), cluster.world.guests);
     const requiredAccess =
       match.parameters.vmid === undefined
         ? { path: `/nodes/${match.parameters.node}`, privilege: 'Sys.Console' }

@@ -21,10 +21,12 @@ export async function bridgeFindings(
   { payload }: Pick<ParsedDiff, 'payload'>,
   node: string,
   probe: ClusterProbe,
+  current: Readonly<Record<string, string>> = {},
 ): Promise<PlanFinding[]> {
   const desired = desiredNics(payload).flatMap(({ key, value }) => {
     const bridge = parsePropertyString(value).pairs.get('bridge');
-    return bridge === undefined ? [] : [{ key, bridge }];
+    const isUnchanged = bridge === parsePropertyString(current[key] ?? '').pairs.get('bridge');
+    return bridge === undefined || isUnchanged ? [] : [{ key, bridge }];
   });
   if (desired.length === 0) return [];
   const target = await readNetworks(node, probe);

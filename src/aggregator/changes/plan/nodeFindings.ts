@@ -70,6 +70,7 @@ export class MemoryBudget {
   readonly #reserved = new Reservations();
 
   async add(probe: ClusterProbe, node: string, memoryMib: number): Promise<PlanFinding[]> {
+    if (probe.api.onlyMyGuests) return [];
     const target = toPlacementNode(await probe.facts(), node, await probe.zfsCacheBytes(node));
     const memoryBytes = memoryMib * 1_048_576;
     const query = plannedPlacementQuery(

@@ -120,7 +120,7 @@ export async function prepareUpdate(
     payload: { ...netBoxResolved.diff.payload, disk_gb: undefined },
   };
   findings.push(
-    ...(await bridgeFindings(resolvedDiff, node, probe)),
+    ...(await bridgeFindings(resolvedDiff, node, probe, state.next)),
     ...(await snippetFindings(resolvedDiff, node, probe)),
   );
   const update = await checkUpdate(resolvedDiff, state, { owner: guestLabel(guest), node, probe, budgets });

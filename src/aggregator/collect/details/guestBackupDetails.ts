@@ -59,10 +59,11 @@ export class GuestBackupDetails implements Disposable {
 
   /** Reads one guest now, or all guests that are due. Reading continues in the background after the timeout. */
   async read(
-    { clusters, guests }: FleetRecords,
+    records: FleetRecords,
     vmid: number | undefined,
     timeoutMs: number,
   ): Promise<void> {
+    const { clusters, guests } = records;
     this.#guestCount = guests.length;
     this.#view.setGuests(
       guests.filter(
