@@ -1,3 +1,4 @@
+import { requireIntactStore } from './serve/access/requireIntactStore.ts';
 import { Server as TlsServer } from 'node:tls';
 import fastifyCookie from '@fastify/cookie';
 import Fastify, {
@@ -384,6 +385,7 @@ export function createAggregator(options: AggregatorOptions): Aggregator {
     configuredKeys: writeServices?.configuredKeys ?? null,
     keys,
     clusters: collector.readers,
+    withdrawVoidApprovals: async () => writeServices?.intent.approvers.withdrawAllVoid(),
     bootstrapSecret: writeServices?.bootstrapSecret ?? null,
   });
   if (writeServices !== null && runStreams !== null) {
@@ -394,6 +396,7 @@ export function createAggregator(options: AggregatorOptions): Aggregator {
     });
     registerGuidedChangeRoutes(registrar, intent);
     const actorOf: ActorOf = (request, cluster) => {
+      requireIntactStore(request, writeServices.storeHealth);
       const identity = identityOf(request);
       const verifyKey = () => keys.verify(presentedKey(request.headers) ?? '', true);
       return toActor(identity, cluster, identity.owner?.find ?? verifyKey);

@@ -39,7 +39,9 @@ export async function readEmbeddedConfig(): Promise<ResolvedConfig> {
   const { apiKey, actor, permissions, proxy } = input.data;
   if (proxy !== undefined) Object.assign(process.env, proxy, { https_proxy: '', no_proxy: '' });
   const parentKey = { key: apiKey, label: 'parent process', actor, permissions };
-  return { ...config, apiKeys: [...config.apiKeys, parentKey] };
+  // Each window generates its own keys for the same users, whose approvals must hold in all windows.
+  const apiKeys = [...config.apiKeys, parentKey].map((key) => ({ ...key, fingerprint: `editor:${key.actor}` }));
+  return { ...config, apiKeys };
 }
 
 function firstInputLine(): Promise<string> {

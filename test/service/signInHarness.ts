@@ -29,6 +29,9 @@ export async function startSignInService(overrides: Partial<AggregatorConfigInpu
   const service = await startTwoClusters({ publicUrl, oidc, ...overrides }, { clock, port });
   return {
     ...service,
+    get opened() {
+      return service.opened;
+    },
     provider,
     oidc,
     clock,

@@ -23,6 +23,7 @@ export function toActor(
   return {
     actor,
     keyId,
+    keyFingerprint: identity.fingerprint,
     keyIssuer: issuedBy,
     keyIssuers: issuers,
     has: (permission) => authorize(identity, permission, { cluster }),
@@ -65,11 +66,13 @@ export function createPermissionCheck(
   provider: IdentityProvider,
   clock: Clock,
 ): PermissionCheck {
-  return async (actor, permissions, cluster) => {
-    const usable = (await keys.list()).filter((key) => isUsable(key, clock.now()));
-    return [...configured.identities, ...usable, ...(await provider.identities())].some(
+  return async (actor, permissions, cluster, credential) => {
+ const usedAtMs = credential?.usedAtMs ?? Number.POSITIVE_INFINITY;
+    const usable = (await keys.list()).filter((key) => isUsable(key, clock.now()) && (key.rotatedAtMs ?? 0) <= usedAtMs);
+ const candidates = [...configured.identities.map((key) => ({ ...key, id: key.fingerprint })), ...usable, ...(await provider.identities())];
+    return candidates.some(
       (key) =>
-        isSameActor(key.actor, actor) &&
+(credential === undefined ? isSameActor(key.actor, actor) : key.id === credential.id) &&
         permissions.some((permission) => authorize(key, permission, { cluster })),
     );
   };

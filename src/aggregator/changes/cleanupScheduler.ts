@@ -1,3 +1,4 @@
+import { type ApproverCheck } from './approvals/approverCheck.ts';
 import type { Clock } from '../../base/clock.ts';
 import { groupBy } from '../../base/groupBy.ts';
 import type { Disposable } from '../../base/lifecycle.ts';
@@ -18,6 +19,7 @@ export interface CleanupSchedulerOptions {
   readonly clock: Clock;
   readonly logger: Logger;
   readonly requests: ApprovalService;
+  readonly approvers: ApproverCheck;
   readonly executor: RequestExecutor;
   readonly recovery: RecoverRunOptions;
   readonly syncClock: () => Promise<void>;
@@ -60,6 +62,7 @@ export class CleanupScheduler implements Disposable {
       ({ id }) => `request ${id}`,
       (record) => requests.expiry.expire(record),
     );
+    await this.#options.approvers.withdrawAllVoid().catch((error: unknown) => logger.error('could not check the approvers of open requests', { error }));
     await this.#processAll(
       'requests for test copies',
       async () => [...groupBy(await store.approvalRequests.listOpenTestCopies(), ({ cluster }) => cluster)],

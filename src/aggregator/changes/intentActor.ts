@@ -6,6 +6,8 @@ export interface IntentActor {
   readonly actor: string;
   /** The ID of the key or of the signed-in person, never that of a session. */
   readonly keyId: string;
+  /** Identifies a configured key across restarts, unlike its ID. */
+  readonly keyFingerprint?: string | undefined;
   /** The actor who created or last rotated the key, and could therefore use it; `null` when no other key was involved. */
   readonly keyIssuer: string | null;
   /** All actors who could know the key, through any chain of issued keys. */
@@ -51,6 +53,8 @@ export type PermissionCheck = (
   actor: string,
   permissions: readonly string[],
   cluster: string,
+  /** Limits the check to one key or person, by fingerprint or ID. A key that was rotated since its use fails. */
+  credential?: { readonly id: string; readonly usedAtMs: number },
 ) => Promise<boolean>;
 
 /** Returns the current actor of a key; `null` when the key is no longer valid for this cluster or belongs to another person. */

@@ -1,3 +1,4 @@
+import { ApproverCheck } from './approvals/approverCheck.ts';
 import type { Clock } from '../../base/clock.ts';
 import { Emitter, type Event } from '../../base/event.ts';
 import type { Logger } from '../../base/logger.ts';
@@ -71,6 +72,7 @@ export class IntentService {
   readonly apply: ApplyService;
   readonly operate: OperationService;
   readonly approvals: ApprovalService;
+  readonly approvers: ApproverCheck;
   readonly executor: RequestExecutor;
   readonly cleanup: CleanupScheduler;
   readonly store: IntentStore;
@@ -127,7 +129,9 @@ export class IntentService {
         (await options.conflictBlocker?.(cluster, step)) ??
         null,
     });
+    this.approvers = new ApproverCheck({ ...shared, store: store.approvalRequests, hasAnyPermission: options.hasAnyPermission });
     this.executor = new RequestExecutor({
+ approvers: this.approvers,
       ...shared,
       ...tasks,
       store: store.approvalRequests,
@@ -141,6 +145,7 @@ export class IntentService {
       clock,
       logger,
       requests: this.approvals,
+      approvers: this.approvers,
       executor: this.executor,
       recovery: {
         ...shared,

@@ -14,6 +14,8 @@ export interface KeyIdentity extends Access {
   readonly label: string | null;
   /** The person or service that uses the key. */
   readonly actor: string;
+  /** Identifies a configured key across restarts, which can change its ID. */
+  readonly fingerprint?: string;
   /** Set for a session. */
   readonly owner?: SessionOwner;
   /** Who created or last rotated the key, and therefore saw it. `null` for a configured key. */
@@ -60,6 +62,8 @@ export interface ApiKeyVerifier {
 
 export interface ConfiguredKey extends Partial<ClusterLimit> {
   readonly key: string;
+  /** Default: derived from the key. */
+  readonly fingerprint?: string;
   readonly label: string | null;
   readonly actor: string;
   readonly permissions: readonly Permission[];
@@ -93,7 +97,8 @@ export function createConfiguredKeys(keys: readonly ConfiguredKey[]): Configured
       if (known === undefined) count += 1;
       else unclaimed.delete(known);
       const id = known?.identity.id ?? `key-${count}`;
-      return { identity: { id, issuedBy: null, issuers: [], clusters, ...rest }, digest };
+      const fingerprint = sha256(digest.toString('hex')).toString('hex').slice(0, 16);
+      return { identity: { id, fingerprint, issuedBy: null, issuers: [], clusters, ...rest }, digest };
     });
     for (const { identity } of before)
       if (!stored.some((current) => hasSameAccess(current.identity, identity))) revoked.fire(identity.id);

@@ -71,6 +71,14 @@ export class BufferedSessionStore implements SessionStore, Disposable {
     return this.#enqueue(row.id, row, [...before, insert]);
   }
 
+  /** Changes a session that has not ended, and stores its latest state when that is possible. Never rejects. */
+  async updateEventually(known: SessionRow, change: Partial<SessionRow>): Promise<boolean> {
+    if (this.#buffered.has(known.id)) return this.update(known, change);
+    const write = () => this.#store.update(known, this.#buffered.get(known.id) ?? change);
+    await this.#enqueue(known.id, { ...known, ...change }, [write]);
+    return true;
+  }
+
   /** Ends a session, and deletes it before the other writes. Never rejects. */
   deleteEventually(id: string, after: readonly Write[]): Promise<void> {
     return this.#enqueue(id, null, [() => this.#store.delete([id]), ...after]);

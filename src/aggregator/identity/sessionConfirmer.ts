@@ -1,3 +1,4 @@
+import { isStoreFailure } from '../store/storeFailure.ts';
 import { randomUUID } from 'node:crypto';
 import { type Clock, delay } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
@@ -58,26 +59,41 @@ export class SessionConfirmer {
    * Updates or ends the stored session, and logs failures. It holds a lease, because a provider may end the session if
    * two aggregators send the same refresh token.
    */
-  async confirm(id: string, token: string): Promise<void> {
-    const { leases, clock, logger } = this.#options;
+  async confirm(known: SessionRow, token: string): Promise<void> {
+    const { logger } = this.#options;
+    try {
+      await this.#confirmWithLease(known, token);
+    } catch (error) {
+      logger.warn('could not confirm a session with the identity provider', { session: known.id, error });
+    }
+  }
+
+  async #confirmWithLease(known: SessionRow, token: string): Promise<void> {
+    const { leases, sessions, clock } = this.#options;
     if (leases === null) return;
-    const [name, owner] = [`session:${id}`, randomUUID()];
+    const name = `session:${known.id}`;
+    const owner = randomUUID();
     const deadlineMs = clock.monotonicMs() + leaseWaitMs;
     try {
       while (!(await leases.claim(name, owner, leaseMs))) {
         if (clock.monotonicMs() >= deadlineMs) return;
         await delay(clock, leaseRetryMs);
       }
-      await this.#askProvider(token).finally(() => leases.release(name, owner));
     } catch (error) {
-      logger.warn('could not confirm a session with the identity provider', { session: id, error });
+      if (!isStoreFailure(error)) throw error;
+      // Asking without the lease is worth its risk only once the session would be unusable anyway.
+      return this.isOverdue(known) ? this.#askProvider(known, token, 'updateEventually') : undefined;
+    }
+    try {
+      await this.#askProvider(await sessions.find(token), token, 'update');
+    } finally {
+      await leases.release(name, owner);
     }
   }
 
-  async #askProvider(token: string): Promise<void> {
+  async #askProvider(row: SessionRow | null, token: string, save: 'update' | 'updateEventually'): Promise<void> {
     const { sessions, clock, logger } = this.#options;
     const { provider, store } = sessions;
-    const row = await sessions.find(token);
     if (row === null || provider === null || !this.isDue(row)) return;
     const tokens = provider.unseal(row.sealed_tokens, token);
     if (tokens === null) return;
@@ -85,11 +101,11 @@ export class SessionConfirmer {
     const askedAtMs = clock.now();
     try {
       const account = await client.confirm(tokens, askedAtMs, (next) =>
-        store.update(row, { sealed_tokens: provider.seal(next, token) }),
+        store[save](row, { sealed_tokens: provider.seal(next, token) }),
       );
       await provider.requireRole(account);
       const change = { groups_json: JSON.stringify(account.groups), confirmed_at_ms: askedAtMs };
-      if (await store.update(row, change)) await provider.people.update(account);
+      if (await store[save](row, change)) await provider.people.update(account);
     } catch (error) {
       if (!(error instanceof SignInError && refusals.includes(error.code))) throw error;
       logger.info('the identity provider ended a session', {

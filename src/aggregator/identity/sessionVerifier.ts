@@ -22,7 +22,6 @@ interface ActiveSession {
   isEnded: boolean;
   /** The access with which its streams were opened, serialized. */
   access: string | null;
-  usedAtMs: number;
   confirmation: Promise<void> | null;
   retryAtMs: number;
 }
@@ -30,9 +29,6 @@ interface ActiveSession {
 const checkIntervalMs = 2_000;
 const usageIntervalMs = 60_000;
 const retryIntervalMs = 10_000;
-
-/** How long an unused session stays in memory. It stays longer while the store is down and could not return it. */
-const cacheMs = 2 * 60_000;
 
 /**
  * Authenticates session tokens, and keeps checking the sessions that are in use. As with keys, reads use a cache that
@@ -46,7 +42,6 @@ export class SessionVerifier implements Disposable {
   /** Separate pollers, so that a store that hangs cannot delay an expiry. */
   readonly #pollers: readonly Poller[];
   readonly #endSubscription: Disposable;
-  #reloadedAtMs = Number.NEGATIVE_INFINITY;
 
   /** Fires with the ID of a session that has ended or whose access has changed. */
   readonly onDidRevoke = this.#revoked.event;
@@ -55,7 +50,7 @@ export class SessionVerifier implements Disposable {
     this.#options = options;
     this.#confirmer = new SessionConfirmer(options);
     this.#endSubscription = options.sessions.onDidEnd((id) => this.#markEnded(id));
-    this.#pollers = [() => this.#reloadAll(), () => this.#checkAll()].map(
+    this.#pollers = [() => this.#reload([...this.#byDigest.values()]), () => this.#checkAll()].map(
       (poll) =>
         new Poller(options.clock, async () => {
           await poll().catch((error: unknown) =>
@@ -72,7 +67,6 @@ export class SessionVerifier implements Disposable {
     if (cached !== undefined && bypassCache) await this.#reload([cached]);
     const session = cached ?? (await this.#load(token));
     if (session?.row.client !== client) return null;
-    session.usedAtMs = this.#options.clock.monotonicMs();
     const verdict = await this.#evaluate(session, bypassCache);
     if (verdict === null) return null;
     this.#recordUse(session);
@@ -107,11 +101,6 @@ export class SessionVerifier implements Disposable {
     }
   }
 
-  async #reloadAll(): Promise<void> {
-    await this.#reload([...this.#byDigest.values()]);
-    this.#reloadedAtMs = this.#options.clock.monotonicMs();
-  }
-
   async #load(token: string): Promise<ActiveSession | null> {
     const row = await this.#options.sessions.find(token);
     if (row === null) return null;
@@ -121,7 +110,6 @@ export class SessionVerifier implements Disposable {
       row,
       isEnded: false,
       access: null,
-      usedAtMs: nowMs,
       confirmation: null,
       retryAtMs: nowMs,
     };
@@ -143,13 +131,13 @@ export class SessionVerifier implements Disposable {
   }
 
   async #checkAll(): Promise<void> {
-    const { isConnected } = this.#options;
+    const { isConnected, sessions, clock } = this.#options;
     await Promise.all(
       [...this.#byDigest].map(async ([digest, session]) => {
         const verdict = await this.#evaluate(session, false).catch(() => this.#publish(session, null));
-        if (isConnected(session.row.id)) {
-          if (verdict !== null) this.#recordUse(session);
-        } else if (this.#reloadedAtMs - session.usedAtMs >= cacheMs) this.#byDigest.delete(digest);
+        // An idle session stays in memory, because a store that fails could not return it.
+ if (verdict !== null && isConnected(session.row.id)) this.#recordUse(session);
+ if (session.isEnded || sessions.expiryOf(session.row) <= clock.now()) this.#byDigest.delete(digest);
       }),
     );
   }
@@ -187,7 +175,7 @@ export class SessionVerifier implements Disposable {
     }
     if (!this.#confirmer.isDue(row) || clock.monotonicMs() < session.retryAtMs) return;
     session.confirmation ??= this.#confirmer
-      .confirm(row.id, token)
+      .confirm(session.row, token)
       .then(() => this.#reload([session]))
       .catch(logFailure)
       .finally(() => {

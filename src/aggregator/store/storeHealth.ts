@@ -38,6 +38,10 @@ export class StoreHealth {
     this.#clock = clock;
   }
 
+  get isDamaged(): boolean {
+    return this.#integrity.isDamaged;
+  }
+
   /** Records that a request failed because of the store. The state stays unhealthy until a probe succeeds. */
   recordFailure(error: unknown): void {
     this.#state =

@@ -18,6 +18,8 @@ export type GuestActivity = z.infer<typeof activitySchema>;
 const stateSchema = z.object({
   fingerprint: z.string(),
   activity: activitySchema,
+  /** The key or person that approved. Releases before 0.6.0 stored only the name. */
+  credential: z.string().optional(),
   /** What could not be checked for shared volumes. Releases before 0.5.0 did not check. */
   volumeGaps: z.array(z.string()).optional(),
 });
@@ -31,6 +33,7 @@ export function serializeApprovedState(state: z.infer<typeof stateSchema>): stri
 export function approvedStateOf({ approved_material: stored }: ApprovalRequestRecord): {
   readonly fingerprint: string | null;
   readonly activity: GuestActivity | null;
+  readonly credential?: string | undefined;
   readonly volumeGaps?: readonly string[] | undefined;
 } {
   return stateSchema.safeParse(parseJson(stored)).data ?? { fingerprint: stored, activity: null };

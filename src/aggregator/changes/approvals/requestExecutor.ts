@@ -1,3 +1,4 @@
+import { type ApproverCheck } from './approverCheck.ts';
 import { randomUUID } from 'node:crypto';
 import type { Clock } from '../../../base/clock.ts';
 import type { Logger } from '../../../base/logger.ts';
@@ -34,6 +35,7 @@ export interface RequestExecutorOptions {
   readonly journal: AuditJournal;
   readonly settings: ReadIntentSettings;
   readonly requests: ApprovalService;
+  readonly approvers: ApproverCheck;
   readonly hasAnyPermission: PermissionCheck;
   readonly clock: Clock;
   readonly logger: Logger;
@@ -339,6 +341,7 @@ export class RequestExecutor {
     // The final check comes after the claim, when no other process can work on this request.
     const live = await checkBeforeExecution(claimed, cluster, requests.guests);
     requireWrites(await this.#options.settings(), cluster);
+    await this.#options.approvers.requireValid(claimed);
     const nowMs = clock.now();
     const sent = await this.#options.store.change(claimed, {
       destroy_sent_at_ms: nowMs,

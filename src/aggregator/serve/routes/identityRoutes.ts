@@ -43,6 +43,8 @@ export interface IdentityRoutesOptions {
   readonly keys: Pick<ApiKeyVerifier, 'isConfigured'>;
   /** The current clusters. */
   readonly clusters: readonly { readonly key: string }[];
+  /** Called when a stored key is no longer valid. */
+  readonly withdrawVoidApprovals: () => Promise<void>;
   readonly bootstrapSecret: BootstrapSecret | null;
 }
 
@@ -129,7 +131,7 @@ function registerKeyRoutes(
   registrar: RouteRegistrar,
   { keys, clock }: Store,
   keyRing: KeyRing,
-  { bootstrapSecret, keys: allKeys, clusters }: IdentityRoutesOptions,
+  { bootstrapSecret, keys: allKeys, clusters, withdrawVoidApprovals }: IdentityRoutesOptions,
 ): void {
   /** Reports a key as not found if it can access clusters that the caller cannot. A key's clusters never change. */
   const requireManageable = async (id: string, request: FastifyRequest): Promise<void> => {
@@ -202,6 +204,7 @@ function registerKeyRoutes(
     await translateErrors(() => requireManageable(params.id, request));
     const { key, stored } = await translateErrors(() => keys.rotate(params.id, auditActorOf(request)));
     await keyRing.refresh();
+ await withdrawVoidApprovals();
     return { ...toRow(stored, clock.now()), raw_key: key, note: permissionWarning(stored.permissions) };
   });
 
@@ -209,6 +212,7 @@ function registerKeyRoutes(
     await translateErrors(() => requireManageable(params.id, request));
     await translateErrors(() => keys.revoke(params.id, auditActorOf(request), true));
     await keyRing.refresh();
+    await withdrawVoidApprovals();
     await reply.code(204).send();
   });
 }
