@@ -1,8 +1,9 @@
+import { runRenewCertificateCommand } from './renewCertificateCommand.ts';
 import { runBackupCommand } from './backupCommand.ts';
 import { runCheckCommand } from './check/checkCommand.ts';
 import { checkMessages } from './check/checkMessages.ts';
 import { cliHelpMessages } from './cliHelpMessages.ts';
-import { backupMessages, peopleMessages, testNotificationMessages, writesMessages } from './cliMessages.ts';
+import { backupMessages, peopleMessages, renewMessages, testNotificationMessages, writesMessages } from './cliMessages.ts';
 import { addBackupServer, addChannel, addCluster } from './init/addCommands.ts';
 import { initialize } from './init/initCommand.ts';
 import { initMessages } from './init/initMessages.ts';
@@ -45,6 +46,7 @@ export const subcommands: ReadonlyMap<string, Subcommand> = new Map<string, Subc
   ['writes', { summary: writesMessages.summary, run: runWritesCommand }],
   ['rolling-update', { summary: rollingCliMessages.summary, run: runRollingUpdateCommand }],
   ['backup', { summary: backupMessages.summary, run: runBackupCommand }],
+  ['renew-certificate', { summary: renewMessages.summary, run: runRenewCertificateCommand }],
   ['sync', { summary: cliHelpMessages.syncSummary, run: runSyncCommand }],
   ['test-notification', { summary: testNotificationMessages.summary, run: runTestNotificationCommand }],
 ]);

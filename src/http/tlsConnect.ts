@@ -81,7 +81,7 @@ export function createConnector(
       );
       return;
     }
-    const handshake = (context: tls.SecureContext, done: HandshakeCallback): void => {
+    const handshake = (trusted: Pick<tls.ConnectionOptions, 'secureContext' | 'ca'>, done: HandshakeCallback): void => {
       const connectOver = (tunnel: net.Socket | null): void => {
         const socket = tls.connect({
           host,
@@ -91,7 +91,7 @@ export function createConnector(
           ALPNProtocols: ['http/1.1'],
           // The certificate is verified below, because a failed handshake would not expose it.
           rejectUnauthorized: false,
-          secureContext: context,
+          ...trusted,
         });
         whenOpen(socket, 'secureConnect', connectTimeoutMs, (error) =>
           error === null ? done(null, socket) : done(error, null),
@@ -119,7 +119,7 @@ export function createConnector(
         attempt(attemptCount + 1, rejection);
         return;
       }
-      handshake(context, (...[error, socket]) => {
+      handshake({ secureContext: context, ca: verifier.caPem }, (...[error, socket]) => {
         if (error !== null) {
           callback(error, null);
           return;
@@ -152,6 +152,8 @@ type HandshakeCallback = (
 interface Verifier {
   /** Returns the CAs for the handshake, or `null` if there are none of this kind. */
   readonly context: () => tls.SecureContext | null;
+  /** The only CA. Unless it is also passed as `ca`, the editor can add the system's CAs to the context. */
+  readonly caPem?: string;
   readonly verify: (socket: tls.TLSSocket) => CertificateRejectedError | null;
 }
 
@@ -168,9 +170,9 @@ function verifiersOf(trust: TlsTrust): readonly Verifier[] {
     case 'pinned':
       return [{ context: nodeContext, verify: (socket) => verifyPin(socket, trust.fingerprint) }];
     case 'customCa':
-      return [{ context: lazyCaContext(trust.caPem), verify: verifyAuthorized }];
+      return [{ context: lazyCaContext(trust.caPem), caPem: trust.caPem, verify: verifyAuthorized }];
     case 'clusterCa':
-      return [{ context: lazyCaContext(trust.caPem), verify: verifyClusterNode }, ...defaultVerifiers];
+      return [{ context: lazyCaContext(trust.caPem), caPem: trust.caPem, verify: verifyClusterNode }, ...defaultVerifiers];
     case 'verified':
       return defaultVerifiers;
   }

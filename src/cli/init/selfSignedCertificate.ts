@@ -1,19 +1,28 @@
 import 'reflect-metadata';
-import { KeyObject, webcrypto } from 'node:crypto';
+import { KeyObject, X509Certificate as NodeCertificate, webcrypto } from 'node:crypto';
 import { isIP } from 'node:net';
 import {
   BasicConstraintsExtension,
   ExtendedKeyUsage,
   ExtendedKeyUsageExtension,
   SubjectAlternativeNameExtension,
+  X509Certificate,
   X509CertificateGenerator,
 } from '@peculiar/x509';
 import type { ServerCertificate } from '../../aggregator/identity/serverCertificate.ts';
 
 const dayMs = 86_400_000;
 
-/** Nothing renews the certificate, and every client would have to trust a new one. */
-const validDays = 3_650;
+/** Apple's systems reject a server certificate that is valid for more than 825 days. */
+const validDays = 820;
+
+/** Returns the host names and addresses of a certificate in PEM format. */
+export function hostsOf(pem: string): string[] {
+  const certificate = new X509Certificate(new NodeCertificate(pem).toString());
+  const names = certificate.getExtension(SubjectAlternativeNameExtension)?.names.items ?? [];
+  const hosts = names.flatMap(({ type, value }) => (type === 'dns' || type === 'ip' ? value : []));
+  return hosts.length > 0 ? hosts : certificate.subjectName.getField('CN');
+}
 
 /** Creates a certificate for these host names and addresses. It cannot sign others, so trusting it grants nothing more. */
 export async function createSelfSignedCertificate(hosts: readonly string[]): Promise<ServerCertificate> {
