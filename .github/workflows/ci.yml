@@ -14,6 +14,12 @@ concurrency:
 
 jobs:
   all:
+    strategy:
+      fail-fast: false
+      matrix:
+        suites:
+          - unit contract simulator store service released pve-simulated netbox
+          - webview browser host oldest e2e
     runs-on: ubuntu-latest
     # Setup installs Debian's packages as root.
     container:
@@ -21,18 +27,18 @@ jobs:
       options: --init --shm-size=4g
     timeout-minutes: 120
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v6
         with:
           persist-credentials: false
-      - uses: mamba-org/setup-micromamba@v2
+      - uses: mamba-org/setup-micromamba@v3
         with:
           init-shell: none
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
-      - run: .ci/run
+      - run: .ci/run ${{ matrix.suites }}
       - if: failure()
-        uses: actions/upload-artifact@v4
+        uses: actions/upload-artifact@v6
         with:
-          name: test-results
+          name: test-results-${{ strategy.job-index }}
           path: test-results
 
   desktop:
@@ -46,10 +52,10 @@ jobs:
       run:
         shell: bash
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v6
         with:
           persist-credentials: false
-      - uses: actions/setup-node@v4
+      - uses: actions/setup-node@v6
         with:
           node-version: 24
           cache: npm

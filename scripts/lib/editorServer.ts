@@ -32,7 +32,7 @@ export const editorNodeOption = '--v8-pool-size=0';
 
 export type SettingsScope = 'User' | 'Machine';
 
-function settingsFile(dataDir: string, scope: SettingsScope): string {
+export function settingsFile(dataDir: string, scope: SettingsScope): string {
   return path.join(dataDir, 'data', scope, 'settings.json');
 }
 

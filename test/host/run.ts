@@ -2,6 +2,7 @@
 // workbench in a browser, which loads this extension and the bundled tests from their folders.
 // Usage: node test/host/run.ts [--oldest] [--grep TEXT]
 
+import { prepareRun } from './prepareRun.ts';
 import { existsSync, mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
@@ -17,16 +18,10 @@ import {
 import { notificationKinds } from '../../src/domain/alarms/alarmKinds.ts';
 import { notificationSettingKey } from '../../src/extension/notifications/notificationSettingKey.ts';
 
-/** Keeps notifications from consuming the stubbed answers of other tests. The notification test enables its own kind. */
-const notificationsOff = Object.fromEntries(
-  notificationKinds.map((kind) => [`proxbox.${notificationSettingKey(kind)}`, false]),
-);
-
 const deadlineMs = Number(process.env.PROXBOX_HOST_DEADLINE_MS) || 15 * 60_000;
 
 const workDir = mkdtempSync(path.join(tmpdir(), 'proxbox-host-'));
-const grepAt = process.argv.indexOf('--grep');
-const grep = grepAt > 0 ? process.argv[grepAt + 1] : process.env.PROXBOX_TEST_GREP;
+const { workspace, dataDir, testsPath, env } = prepareRun(workDir, 'Machine');
 
 /** The editor version to test: the newest, or the oldest that the extension supports. */
 const host = process.argv.includes('--oldest') ? 'oldest' : 'newest';
@@ -74,11 +69,11 @@ async function runInPage(page: Page, origin: string): Promise<number> {
   const authority = `vscode-remote://${new URL(origin).host}`;
   const payload = [
     ['extensionDevelopmentPath', `${authority}${rootDir}`],
-    ['extensionTestsPath', `${authority}${path.join(rootDir, 'dist', 'test', 'host', 'index.cjs')}`],
+    ['extensionTestsPath', `${authority}${testsPath}`],
     ['skipWelcome', 'true'],
   ];
   const query = new URLSearchParams({
-    folder: path.join(workDir, 'workspace'),
+    folder: workspace,
     payload: JSON.stringify(payload),
   });
   await page.goto(`${origin}/?${query}`, { timeout: 60_000 });
@@ -117,22 +112,15 @@ async function runInPage(page: Page, origin: string): Promise<number> {
 }
 
 async function main(): Promise<number> {
-  if (!existsSync(path.join(rootDir, 'dist', 'test', 'host', 'index.cjs'))) {
+  if (!existsSync(testsPath)) {
     throw new Error('The host tests are not bundled yet. Run: npm run test:host');
   }
-  mkdirSync(path.join(workDir, 'workspace'));
-  const dataDir = path.join(workDir, 'data');
-  writeSettings(dataDir, 'User', { ...quietSettings, 'workbench.reduceMotion': 'on' });
-  writeSettings(dataDir, 'Machine', notificationsOff);
   server = await startEditorServer({
     host,
     dataDir,
     smokeTestDriver: true,
     isMinimal: true,
-    env: {
-      PROXBOX_TEST_REPORT: process.env.PROXBOX_TEST_REPORT ?? path.join(workDir, 'report.jsonl'),
-      PROXBOX_TEST_GREP: grep,
-    },
+    env,
   });
   browser = await launchBrowser();
   const page = await browser.newPage({ viewport: { width: 1280, height: 800 } });

@@ -2,7 +2,9 @@
 // It fails if there is none, because nothing would be tested.
 // Usage: node test/host/runDesktop.ts
 import { spawnSync } from 'node:child_process';
-import { mkdtempSync, rmSync } from 'node:fs';
+import { existsSync, readFileSync, mkdtempSync, rmSync } from 'node:fs';
+import { settingsFile } from '../../scripts/lib/editorServer.ts';
+import { prepareRun } from './prepareRun.ts';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { runTests } from '@vscode/test-electron';
@@ -26,15 +28,27 @@ if (executable === null) {
 const built = spawnSync(process.execPath, ['esbuild.mjs', '--tests'], { cwd: rootDir, stdio: 'inherit' });
 if (built.status !== 0) process.exit(built.status ?? 1);
 
-const dataDir = mkdtempSync(path.join(tmpdir(), 'proxbox-desktop-'));
+/** Prints each failure and the totals. */
+function printResults(file: string): void {
+  const lines = existsSync(file) ? readFileSync(file, 'utf8').trim().split('\n') : [];
+  const events: { kind: string; title?: string; message?: string }[] = lines.map((line) => JSON.parse(line));
+  const ofKind = (kind: string) => events.filter((event) => event.kind === kind);
+  for (const { title, message } of ofKind('fail')) announce(`✘ ${title}\n${message}`);
+  announce(`${ofKind('pass').length} passed, ${ofKind('fail').length} failed, ${ofKind('pending').length} skipped`);
+}
+
+const workDir = mkdtempSync(path.join(tmpdir(), 'proxbox-'));
+const { workspace, dataDir, testsPath, env } = prepareRun(workDir, 'User');
+const userDataDir = path.resolve(settingsFile(dataDir, 'User'), '..', '..');
 try {
   await runTests({
     vscodeExecutablePath: executable,
     extensionDevelopmentPath: rootDir,
-    extensionTestsPath: path.join(rootDir, 'dist', 'test', 'host', 'index.cjs'),
-    extensionTestsEnv: { PROXBOX_TEST_REPORT: path.join(dataDir, 'report.jsonl') },
-    launchArgs: ['--disable-extensions', `--user-data-dir=${dataDir}`],
+    extensionTestsPath: testsPath,
+    extensionTestsEnv: env,
+    launchArgs: [workspace, '--disable-extensions', '--use-inmemory-secretstorage', `--user-data-dir=${userDataDir}`],
   });
 } finally {
-  rmSync(dataDir, { recursive: true, force: true });
+  printResults(env.PROXBOX_TEST_REPORT);
+  rmSync(workDir, { recursive: true, force: true, maxRetries: 5 });
 }

@@ -1,0 +1,37 @@
+import { mkdirSync } from 'node:fs';
+import path from 'node:path';
+import { rootDir } from '../../scripts/lib/base.mjs';
+import { quietSettings, writeSettings } from '../../scripts/lib/editorServer.ts';
+import { notificationKinds } from '../../src/domain/alarms/alarmKinds.ts';
+import { notificationSettingKey } from '../../src/extension/notifications/notificationSettingKey.ts';
+
+/** The set-up that the host suite needs, in the browser-based and in the desktop editor. */
+
+/** Keeps notifications from consuming the stubbed answers of other tests. The notification test enables its own kind. */
+const notificationsOff = Object.fromEntries(
+  notificationKinds.map((kind) => [`proxbox.${notificationSettingKey(kind)}`, false]),
+);
+
+/**
+ * Creates the workspace and the settings in an empty folder.
+ *
+ * @param scope where the extension's settings go. The desktop editor has no machine settings.
+ */
+export function prepareRun(workDir: string, scope: 'Machine' | 'User') {
+  const workspace = path.join(workDir, 'workspace');
+  const dataDir = path.join(workDir, 'data');
+  const grepAt = process.argv.indexOf('--grep');
+  const editorSettings = { ...quietSettings, 'workbench.reduceMotion': 'on' };
+  mkdirSync(workspace);
+  writeSettings(dataDir, 'User', { ...editorSettings, ...(scope === 'User' && notificationsOff) });
+  if (scope === 'Machine') writeSettings(dataDir, scope, notificationsOff);
+  return {
+    workspace,
+    dataDir,
+    testsPath: path.join(rootDir, 'dist', 'test', 'host', 'index.cjs'),
+    env: {
+      PROXBOX_TEST_REPORT: process.env.PROXBOX_TEST_REPORT ?? path.join(workDir, 'report.jsonl'),
+      PROXBOX_TEST_GREP: grepAt > 0 ? process.argv[grepAt + 1] : process.env.PROXBOX_TEST_GREP,
+    },
+  };
+}
