@@ -40,6 +40,7 @@ export function clusterHealth(
 ): HealthView {
   const tone = healthTone({ state, context });
   const health = healthByTone[tone] ?? 'unknown';
+  if (health === 'ok' && context.cluster.onlyMyGuests) return { ...state, health };
   const gaps = health === 'ok' ? describeGaps(model, clusterId, context) : '';
   if (gaps !== '')
     return {

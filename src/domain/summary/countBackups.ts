@@ -6,6 +6,7 @@ import type { ClusterEntry } from '../model/fleetRecordLookup.ts';
 
 /** Counts a cluster's guests by their backup result. A guest without a current result counts as unknown. */
 export function countBackups(model: FleetModel, { id, record }: ClusterEntry): BackupCounts {
+  if (record.onlyMyGuests) return { total: 0, ok: 0, missing: 0, atRisk: 0, awaitingFirst: 0, unknown: 0 };
   const { ids, guestCounts } = model.index(id);
   const recorded = recordedHealthCounts(record.backups);
   const { missing = 0, atRisk = 0, awaitingFirst = 0, unknown = 0 } = recorded;

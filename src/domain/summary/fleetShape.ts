@@ -3,9 +3,9 @@ import type { ClusterEntry } from '../model/fleetRecordLookup.ts';
 
 /** Determines what a fleet has, so that views can omit the rest. A feature is absent only if that is known. */
 
-/** Whether an entry is, or may be, a cluster rather than a standalone node. */
+/** Whether an entry is, or may be, a cluster rather than a standalone node or one user's guests. */
 export function isClustered({ record }: Pick<ClusterEntry, 'record'>): boolean {
-  return record.mode !== 'standalone';
+  return record.mode !== 'standalone' && !record.onlyMyGuests;
 }
 
 /** Whether a cluster has, or may have, HA resources, rules or groups. */
@@ -21,7 +21,7 @@ export function offersHa(model: FleetModel, entry: ClusterEntry): boolean {
   return isClustered(entry) || usesHa(model, entry);
 }
 
-/** Returns the only entry of a fleet that consists of one standalone node. */
+/** Returns the only entry of a fleet that consists of one standalone node, or of one user's guests. */
 export function singleNodeOf(model: FleetModel): ClusterEntry | undefined {
   const [only, other] = model.clusters();
   return only !== undefined && other === undefined && model.connections.length === 1 && !isClustered(only)

@@ -98,7 +98,7 @@ export function clusterHeader(
     tiles: clusterTiles(model, view),
     tabs: tabs(
       tab,
-      { ...tabLabels, ha: tab === 'ha' || offersHa(model, entry) ? tabLabels.ha : null },
+entry.record.onlyMyGuests ? { guests: tabLabels.guests } : { ...tabLabels, ha: tab === 'ha' || offersHa(model, entry) ? tabLabels.ha : null },
       clusterTabTones(model, view),
     ),
     record: id,

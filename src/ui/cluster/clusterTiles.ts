@@ -37,6 +37,7 @@ export function clusterTiles(model: FleetModel, view: ClusterView): Tile[] {
       usageTone(ratio, record.thresholds.storage),
     ),
   };
+  if (record.onlyMyGuests) return [guestsTile(model, view, isCurrent)];
   const [ceph] = cephCards(model, id).map(({ state }) => state);
   return [
     ...(isClustered(view.entry) ? [nodesTile(model, view), quorumTile(view)] : []),

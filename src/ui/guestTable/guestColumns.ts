@@ -152,6 +152,7 @@ export function columnsFor(
     ha,
     disk,
     uptime: disk && !(node && ha),
+    backup: clusters.length === 0 || clusters.some(({ record }) => !record.onlyMyGuests),
     address: !hasSnapshots,
     snapshot: hasSnapshots,
   };

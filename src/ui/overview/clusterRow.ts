@@ -1,3 +1,4 @@
+import { notMonitored } from './verdicts.ts';
 import { formatCount, formatPercent } from '../../base/format.ts';
 import { joinSentences } from '../../base/text.ts';
 import type { Span } from '../../contract/page.ts';
@@ -81,7 +82,7 @@ function clusterCells(
   const { entry, context, cpu, memory, guests } = stats;
   const { id, record } = entry;
   const unknown = (part: 'guests' | 'load' | 'storages'): SortableCell =>
-    unknownCell(
+ record.onlyMyGuests && part !== 'guests' ? verdictCell(notMonitored) : unknownCell(
       context.staleReason === null
         ? (explainHiddenData(record, part) ?? messages.valueUnknown())
         : messages.valueStale(),
@@ -94,7 +95,7 @@ function clusterCells(
   const runningAction: PageAction = { kind: 'guests', id, query: 'is:running' };
   return {
     cluster: { line: [healthIcon(model, stats), ' ', linkTo(id, stats.name)], key: 0 },
-    nodes: nodesCell(model, stats),
+    nodes: record.onlyMyGuests ? verdictCell(notMonitored) : nodesCell(model, stats),
     votes: { ...verdictCell(votesVerdict(stats)), key: isStale ? null : record.quorum.votes },
     tolerance: verdictCell(tolerance, { kind: 'whatIf', id }),
     running:

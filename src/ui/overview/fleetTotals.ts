@@ -53,11 +53,13 @@ function linked(text: string, action: PageAction, tone: Tone = 'neutral'): Span 
 export function fleetTotals(rows: readonly ClusterRow[], missingConnections: number): Tile[] {
   const uncounted = (kind: 'nodes' | 'guests'): number =>
     rows.reduce((count, row) => count + row.uncounted[kind], 0);
+  const whole = rows.filter(({ entry }) => !entry.record.onlyMyGuests);
+  if (whole.length === 0) return [guestsTile(rows, uncounted('guests'))];
   return [
     clustersTile(rows, missingConnections),
     totalTile(
       messages.nodesOnline(),
-      rows.map(({ nodes }) => nodes),
+      whole.map(({ nodes }) => nodes),
       (sum) => [
         [
           linked(
@@ -81,15 +83,15 @@ export function fleetTotals(rows: readonly ClusterRow[], missingConnections: num
     guestsTile(rows, uncounted('guests')),
     usageTile(
       commonMessages.cpu(),
-      rows.map(({ cpu }) => cpu),
+      whole.map(({ cpu }) => cpu),
       (cores) => messages.ofCores({ cores: formatCount(cores) }),
     ),
     usageTile(
       commonMessages.memory(),
-      rows.map(({ memory }) => memory),
+      whole.map(({ memory }) => memory),
       (bytes) => messages.ofTotal({ total: formatBytes(bytes) }),
     ),
-    backupTile(rows),
+    backupTile(whole),
   ];
 }
 

@@ -39,7 +39,7 @@ export function singleNodeHeader(
       ' ',
       ...readOnlyState(model, entry.id),
     ],
-    buttons: [{ label: overviewMessages.nodeDetails(), action: { kind: 'open', id } }],
+    buttons: entry.record.onlyMyGuests ? [] : [{ label: overviewMessages.nodeDetails(), action: { kind: 'open', id } }],
     menus: createMenus(entry),
     record: id,
     menuTags: menuTags(model, id),
@@ -48,6 +48,7 @@ export function singleNodeHeader(
 
 /** Returns the node's guests, load, storages and backups. */
 export function singleNodeTiles(model: FleetModel, row: ClusterRow): Tile[] {
+  if (row.entry.record.onlyMyGuests) return [guestsTile([row], row.uncounted.guests)];
   return [
     guestsTile([row], row.uncounted.guests),
     ...loadTiles(model, row),

@@ -1,3 +1,4 @@
+import { quorumStateMessages } from '../../domain/states/quorumStateMessages.ts';
 import { formatAge, formatCount } from '../../base/format.ts';
 import { capitalize, joinSentences } from '../../base/text.ts';
 import type { Tone } from '../../contract/stateView.ts';
@@ -37,6 +38,8 @@ export interface Verdict {
 const unknown = (hint: string): Verdict => ({ label: null, tone: 'unknown', hint });
 const checkingVerdict = (hint: string): Verdict => ({ label: messages.checking(), tone: 'unknown', hint });
 const notApplicable = (hint: string): Verdict => ({ label: '–', tone: 'off', hint });
+/** The verdict on anything but guests, for a connection that has only those. */
+export const notMonitored = notApplicable(quorumStateMessages.onlyMyGuestsExplanation());
 const stale: Verdict = { ...unknown(messages.valueStale()), isStale: true };
 
 /** Returns the present and expected votes of a cluster. */
@@ -44,6 +47,7 @@ export function votesVerdict({ context }: ClusterStats): Verdict {
   const { quorum, staleReason, cluster } = context;
   const { votes, expectedVotes: expected, state } = cluster.quorum;
   if (staleReason === 'stale' || staleReason === 'neverLoaded') return stale;
+  if (cluster.onlyMyGuests) return notMonitored;
   if (state === 'standalone') return notApplicable(messages.standalone());
   if (quorum.tone === 'unknown') return unknown(quorum.explanation);
   const hasVotes = votes !== null && expected !== null;
@@ -72,6 +76,7 @@ export function toleranceVerdict(model: FleetModel, { entry, context }: ClusterS
   if (hasLostQuorum(model, entry.id))
     return { label: commonMessages.no(), tone: 'fail', hint: quorumLossMessages.explanation() };
   if (context.staleReason !== null) return stale;
+  if (entry.record.onlyMyGuests) return notMonitored;
   if (entry.record.mode === 'standalone') return notApplicable(messages.standalone());
   const tolerance = model.failureTolerance(entry.id);
   if (tolerance === undefined) return checkingVerdict(messages.calculating());
@@ -89,6 +94,7 @@ export function toleranceVerdict(model: FleetModel, { entry, context }: ClusterS
 
 /** Returns the health of a cluster's Ceph. */
 export function cephVerdict(model: FleetModel, { entry, context, storage }: ClusterStats): Verdict {
+  if (entry.record.onlyMyGuests) return notMonitored;
   const { ceph } = entry.record;
   const state = ceph && cephState(ceph, model.offlineNodes(entry.id));
   if (context.staleReason !== null && !(state && isBlockedWithoutQuorum(model, entry.id, state)))
@@ -112,6 +118,7 @@ export function cephVerdict(model: FleetModel, { entry, context, storage }: Clus
 export function backupVerdict(model: FleetModel, stats: ClusterStats, nowMs: number): Verdict {
   const { entry, context, alarms, guests } = stats;
   if (context.staleReason !== null) return stale;
+  if (entry.record.onlyMyGuests) return notMonitored;
   for (const alarm of alarms) {
     const { area, name, isInformational } = alarmKind(alarm.kind);
     if (area === 'backups' && isInformational !== true)

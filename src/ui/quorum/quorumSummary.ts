@@ -215,14 +215,15 @@ function healthyLabel(model: FleetModel, nowMs: number): Label {
   const { quorum } = first.context;
   const name = clusterDisplayName(model, first.entry);
   const isStandalone = first.context.cluster.quorum.state === 'standalone';
+  const count = contexts.filter(({ context }) => !context.cluster.onlyMyGuests).length;
   const text =
-    contexts.length === 1
-      ? isStandalone
+    count <= 1
+      ? isStandalone || count < contexts.length
         ? `${name}: ${quorum.label}`
         : quorum.label
       : isStandalone
-        ? statusBarMessages.standaloneNodes({ count: contexts.length })
-        : `${statusBarMessages.clusterCount({ count: contexts.length })} · ${marginRank(first.context) > 0 ? statusBarMessages.allQuorate() : `${name}: ${marginText(first.context.cluster.quorum.margin)}`}`;
+        ? statusBarMessages.standaloneNodes({ count })
+        : `${statusBarMessages.clusterCount({ count })} · ${marginRank(first.context) > 0 ? statusBarMessages.allQuorate() : `${name}: ${marginText(first.context.cluster.quorum.margin)}`}`;
   return label(
     isDemo ? 'beaker' : quorum.icon,
     isDemo ? `${statusBarMessages.demo()} · ${text}` : text,
@@ -234,7 +235,8 @@ function healthyLabel(model: FleetModel, nowMs: number): Label {
 /** Sorts clusters by spare votes. An unknown margin comes first, and standalone nodes come last. */
 function marginRank({ cluster }: ClusterContext): number {
   const { state, margin } = cluster.quorum;
-  return state === 'standalone' ? Number.POSITIVE_INFINITY : (margin ?? -1);
+  if (cluster.onlyMyGuests) return Number.POSITIVE_INFINITY;
+  return state === 'standalone' ? Number.MAX_VALUE : (margin ?? -1);
 }
 
 /** Returns the name of a cluster or server that is still loading for the first time. */

@@ -122,6 +122,7 @@ export class TreeLists {
     const hasHa = usesHa(this.#model, { id: clusterId, record: cluster });
     return categoryNames
       .filter((name) => {
+        if (cluster.onlyMyGuests) return name === 'guests';
         // Every node has a storage, so an empty list means that the server does not report storages.
         if (name === 'storages' && index.ids.storage.size === 0 && missingPrivilegeIn(cluster, name) === null)
           return false;
