@@ -1,4 +1,3 @@
-import { requireIntactStore } from './serve/access/requireIntactStore.ts';
 import { Server as TlsServer } from 'node:tls';
 import fastifyCookie from '@fastify/cookie';
 import Fastify, {
@@ -40,6 +39,7 @@ import { AccessCheck, isReadOnly } from './serve/access/accessCheck.ts';
 import { requireAccess, requireRouteScope } from './serve/access/clusterScope.ts';
 import { presentedKey } from './serve/access/presentedKey.ts';
 import type { ActorOf } from './serve/access/requestActor.ts';
+import { requireIntactStore } from './serve/access/requireIntactStore.ts';
 import { type HostPolicy, rejectCrossSiteRequests } from './serve/access/sameSite.ts';
 import { useSecurityHeaders } from './serve/access/securityHeaders.ts';
 import { SessionCookies } from './serve/access/sessionCookies.ts';

@@ -169,10 +169,14 @@ export const peopleMessages = defineMessages('peopleCommand', {
 /** Help and output of `renew-certificate`. */
 export const renewMessages = defineMessages('cliRenew', {
   summary: 'replace the self-signed certificate with a new one',
-  description: 'Replaces the self-signed certificate with a new one for the same names. The old files are kept with the suffix ".previous".',
+  description:
+    'Replaces the self-signed certificate with a new one for the same names. The old files are kept with the suffix ".previous".',
   noCertificate: 'The configuration has no "tls" section, so there is no certificate to renew.',
-  notSelfSigned: '{file} was issued by a certificate authority, so it was not replaced. Renew it there, and reload the aggregator.',
-  cannotWrite: 'Cannot write {file} ({code}). Correct that, put back any files that end in ".previous", and try again.',
+  notSelfSigned:
+    '{file} was issued by a certificate authority, so it was not replaced. Renew it there, and reload the aggregator.',
+  cannotWrite:
+    'Cannot write {file} ({code}). Correct that, put back any files that end in ".previous", and try again.',
   renewed: 'The new certificate is valid until {date}. Its fingerprint is {fingerprint}',
-  nextSteps: 'Give the fingerprint to your users, and then run "systemctl reload proxbox-aggregator". Clients that have pinned the old certificate will ask them to confirm the new one.',
+  nextSteps:
+    'Give the fingerprint to your users, and then run "systemctl reload proxbox-aggregator". Clients that have pinned the old certificate will ask them to confirm the new one.',
 });

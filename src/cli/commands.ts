@@ -1,15 +1,21 @@
-import { runRenewCertificateCommand } from './renewCertificateCommand.ts';
 import { runBackupCommand } from './backupCommand.ts';
 import { runCheckCommand } from './check/checkCommand.ts';
 import { checkMessages } from './check/checkMessages.ts';
 import { cliHelpMessages } from './cliHelpMessages.ts';
-import { backupMessages, peopleMessages, renewMessages, testNotificationMessages, writesMessages } from './cliMessages.ts';
+import {
+  backupMessages,
+  peopleMessages,
+  renewMessages,
+  testNotificationMessages,
+  writesMessages,
+} from './cliMessages.ts';
 import { addBackupServer, addChannel, addCluster } from './init/addCommands.ts';
 import { initialize } from './init/initCommand.ts';
 import { initMessages } from './init/initMessages.ts';
 import { setupCommand } from './init/setupCommand.ts';
 import { runKeysCommand } from './keysCommand.ts';
 import { runPeopleCommand } from './peopleCommand.ts';
+import { runRenewCertificateCommand } from './renewCertificateCommand.ts';
 import { rollingCliMessages } from './rolling/rollingCliMessages.ts';
 import { runRollingUpdateCommand } from './rolling/rollingCommand.ts';
 import { serviceMessages } from './service/serviceMessages.ts';

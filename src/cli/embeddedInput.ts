@@ -40,7 +40,10 @@ export async function readEmbeddedConfig(): Promise<ResolvedConfig> {
   if (proxy !== undefined) Object.assign(process.env, proxy, { https_proxy: '', no_proxy: '' });
   const parentKey = { key: apiKey, label: 'parent process', actor, permissions };
   // Each window generates its own keys for the same users, whose approvals must hold in all windows.
-  const apiKeys = [...config.apiKeys, parentKey].map((key) => ({ ...key, fingerprint: `editor:${key.actor}` }));
+  const apiKeys = [...config.apiKeys, parentKey].map((key) => ({
+    ...key,
+    fingerprint: `editor:${key.actor}`,
+  }));
   return { ...config, apiKeys };
 }
 

@@ -81,7 +81,10 @@ export function createConnector(
       );
       return;
     }
-    const handshake = (trusted: Pick<tls.ConnectionOptions, 'secureContext' | 'ca'>, done: HandshakeCallback): void => {
+    const handshake = (
+      trusted: Pick<tls.ConnectionOptions, 'secureContext' | 'ca'>,
+      done: HandshakeCallback,
+    ): void => {
       const connectOver = (tunnel: net.Socket | null): void => {
         const socket = tls.connect({
           host,
@@ -172,7 +175,10 @@ function verifiersOf(trust: TlsTrust): readonly Verifier[] {
     case 'customCa':
       return [{ context: lazyCaContext(trust.caPem), caPem: trust.caPem, verify: verifyAuthorized }];
     case 'clusterCa':
-      return [{ context: lazyCaContext(trust.caPem), caPem: trust.caPem, verify: verifyClusterNode }, ...defaultVerifiers];
+      return [
+        { context: lazyCaContext(trust.caPem), caPem: trust.caPem, verify: verifyClusterNode },
+        ...defaultVerifiers,
+      ];
     case 'verified':
       return defaultVerifiers;
   }

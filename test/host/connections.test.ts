@@ -16,8 +16,12 @@ import { connectSimulator, type SimulatorConnection, showSimulator } from './sup
 
 /** Returns the PIDs of a process's children that run a script. */
 function childrenOf(parent: number, script: string): number[] {
-  const windowsQuery = "Get-CimInstance Win32_Process | % { $_.ProcessId, $_.ParentProcessId, $_.CommandLine -join ' ' }";
-  const { stdout } = process.platform === 'win32' ? spawnSync('powershell', ['-NoProfile', '-Command', windowsQuery], { encoding: 'utf8' }) : spawnSync('ps', ['-Aww', '-o', 'pid=', '-o', 'ppid=', '-o', 'args='], { encoding: 'utf8' });
+  const windowsQuery =
+    "Get-CimInstance Win32_Process | % { $_.ProcessId, $_.ParentProcessId, $_.CommandLine -join ' ' }";
+  const { stdout } =
+    process.platform === 'win32'
+      ? spawnSync('powershell', ['-NoProfile', '-Command', windowsQuery], { encoding: 'utf8' })
+      : spawnSync('ps', ['-Aww', '-o', 'pid=', '-o', 'ppid=', '-o', 'args='], { encoding: 'utf8' });
   return stdout.split('\n').flatMap((line) => {
     const [pid = 0, ppid] = line.trim().split(/\s+/).map(Number);
     return ppid === parent && line.includes(path.normalize(script)) ? pid : [];

@@ -2,21 +2,14 @@
 // workbench in a browser, which loads this extension and the bundled tests from their folders.
 // Usage: node test/host/run.ts [--oldest] [--grep TEXT]
 
-import { prepareRun } from './prepareRun.ts';
 import { existsSync, mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import type { Browser, Page } from 'playwright-core';
 import { announce, resultsDir, rootDir } from '../../scripts/lib/base.mjs';
 import { launchBrowser, stopAnimations } from '../../scripts/lib/browser.ts';
-import {
-  type EditorServer,
-  quietSettings,
-  startEditorServer,
-  writeSettings,
-} from '../../scripts/lib/editorServer.ts';
-import { notificationKinds } from '../../src/domain/alarms/alarmKinds.ts';
-import { notificationSettingKey } from '../../src/extension/notifications/notificationSettingKey.ts';
+import { type EditorServer, startEditorServer } from '../../scripts/lib/editorServer.ts';
+import { prepareRun } from './prepareRun.ts';
 
 const deadlineMs = Number(process.env.PROXBOX_HOST_DEADLINE_MS) || 15 * 60_000;
 

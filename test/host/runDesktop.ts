@@ -2,13 +2,13 @@
 // It fails if there is none, because nothing would be tested.
 // Usage: node test/host/runDesktop.ts
 import { spawnSync } from 'node:child_process';
-import { existsSync, readFileSync, mkdtempSync, rmSync } from 'node:fs';
-import { settingsFile } from '../../scripts/lib/editorServer.ts';
-import { prepareRun } from './prepareRun.ts';
+import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { runTests } from '@vscode/test-electron';
 import { announce, rootDir } from '../../scripts/lib/base.mjs';
+import { settingsFile } from '../../scripts/lib/editorServer.ts';
+import { prepareRun } from './prepareRun.ts';
 
 /** Returns the path of the `code` command, or `null`. */
 function findDesktop(): string | null {
@@ -34,7 +34,9 @@ function printResults(file: string): void {
   const events: { kind: string; title?: string; message?: string }[] = lines.map((line) => JSON.parse(line));
   const ofKind = (kind: string) => events.filter((event) => event.kind === kind);
   for (const { title, message } of ofKind('fail')) announce(`✘ ${title}\n${message}`);
-  announce(`${ofKind('pass').length} passed, ${ofKind('fail').length} failed, ${ofKind('pending').length} skipped`);
+  announce(
+    `${ofKind('pass').length} passed, ${ofKind('fail').length} failed, ${ofKind('pending').length} skipped`,
+  );
 }
 
 const workDir = mkdtempSync(path.join(tmpdir(), 'proxbox-'));
@@ -46,7 +48,12 @@ try {
     extensionDevelopmentPath: rootDir,
     extensionTestsPath: testsPath,
     extensionTestsEnv: env,
-    launchArgs: [workspace, '--disable-extensions', '--use-inmemory-secretstorage', `--user-data-dir=${userDataDir}`],
+    launchArgs: [
+      workspace,
+      '--disable-extensions',
+      '--use-inmemory-secretstorage',
+      `--user-data-dir=${userDataDir}`,
+    ],
   });
 } finally {
   printResults(env.PROXBOX_TEST_REPORT);

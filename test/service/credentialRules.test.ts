@@ -1,8 +1,8 @@
-import { readKeysCommand } from '../../src/cli/keysCommand.ts';
 import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
 import { mock } from 'node:test';
 import { StoreUnreachableError } from '../../src/aggregator/store/storeUnreachableError.ts';
+import { readKeysCommand } from '../../src/cli/keysCommand.ts';
 import type { CookieClient } from '../support/signIn/cookieClient.ts';
 import { type SignInService, startSignInService } from './signInHarness.ts';
 
@@ -62,12 +62,14 @@ describe('the access rules', function () {
   async function file(send: CookieClient['request'] | SignInService['asRoot'] = service.asRoot) {
     path = `${requests}/${(await send('POST', requests, { cluster: 'ours', ...target })).json().id}`;
   }
-  const approve = async (browser: CookieClient) => (await browser.request('POST', `${path}/approve`, target)).status;
+  const approve = async (browser: CookieClient) =>
+    (await browser.request('POST', `${path}/approve`, target)).status;
   const state = async () => (await service.asRoot('GET', path)).json().state;
 
   for (const [kind, issue] of Object.entries(kinds))
     describe(`for ${kind}`, () => {
-      const create = (role: Role = 'administrator', cluster = 'ours') => issue(`user${count++}`, role, cluster);
+      const create = (role: Role = 'administrator', cluster = 'ours') =>
+        issue(`user${count++}`, role, cluster);
 
       it('void its approval and end its session once it is revoked', async () => {
         const { browser, revoke } = await create();
@@ -76,7 +78,8 @@ describe('the access rules', function () {
         await service.opened.writeServices?.intent.approvers.withdrawAllVoid();
         assert.equal(await state(), 'approved');
         await revoke();
-        assert.ok((await service.asRoot('POST', `${path}/execute`, target)).status >= 400);
+        const { text } = await service.asRoot('POST', `${path}/execute`, target);
+        assert.match(text, /approver_revoked|wrong_state/);
         assert.equal(await state(), 'pending');
         assert.ok(guests().has(target.vmid));
         assert.equal((await browser.request('GET', '/me')).status, 401);
@@ -112,7 +115,11 @@ describe('the access rules', function () {
     assert.equal(await status(), 200);
     const { sessions, leases } = service.opened.writeServices?.store ?? assert.fail();
     const fail = () => Promise.reject(new StoreUnreachableError(null));
-    const stubs = [mock.method(sessions, 'list', fail), mock.method(sessions, 'update', fail), mock.method(leases, 'claim', fail)];
+    const stubs = [
+      mock.method(sessions, 'list', fail),
+      mock.method(sessions, 'update', fail),
+      mock.method(leases, 'claim', fail),
+    ];
     try {
       service.skipMinutes(30);
       assert.equal(await status(), 200);

@@ -110,7 +110,7 @@ export async function startIntentService(options: IntentServiceOptions = {}): Pr
     speed: 200,
   });
   const token = await options.prepareLimitedToken?.(simulator);
- const limited = token && configFor(simulator.clusters.map((cluster) => ({ ...cluster, token }))).clusters;
+  const limited = token && configFor(simulator.clusters.map((cluster) => ({ ...cluster, token }))).clusters;
   const config = {
     ...resolveConfig(
       parseConfig(
@@ -124,7 +124,7 @@ export async function startIntentService(options: IntentServiceOptions = {}): Pr
           rateLimitPerMinute: 100_000,
           netbox: options.netbox,
           store: { sqlite: 'replaced below' },
-...(limited && { clusters: limited.map((cluster) => ({ ...cluster, onlyMyGuests: true })) }),
+          ...(limited && { clusters: limited.map((cluster) => ({ ...cluster, onlyMyGuests: true })) }),
           ...options.config,
           ...(options.pollIntervalMs === undefined ? {} : { pollIntervalMs: options.pollIntervalMs }),
         }),

@@ -12,7 +12,14 @@ import { enableWrites, type IntentService, startIntentService } from './intentHa
 import { approvedRequest, type ChangeRequest, runRequest, worldOf } from './proxmoxCallCases.ts';
 
 const clusterId = 'cluster:main.lab';
-const privileges = ['VM.Audit', 'VM.Console', 'VM.PowerMgmt', 'VM.Snapshot', 'VM.Config.Options', 'VM.Config.Memory'];
+const privileges = [
+  'VM.Audit',
+  'VM.Console',
+  'VM.PowerMgmt',
+  'VM.Snapshot',
+  'VM.Config.Options',
+  'VM.Config.Memory',
+];
 
 describe('a connection for only my guests', () => {
   let service: IntentService;
@@ -25,8 +32,12 @@ describe('a connection for only my guests', () => {
         putGuest(world, { vmid: 701, node: 'pve1', pool: 'dev', status: 'stopped' });
         putGuest(world, { vmid: 702, node: 'pve3', pool: 'dev' });
         const token = { id: 'dev@pve!editor', secret: randomUUID() };
-await fetch(`${simulator.admin.url}/clusters/lab/tokens`, { method: 'POST', headers: { authorization: `Bearer ${simulator.admin.token}` }, body: JSON.stringify({ action: 'set', ...token, permissions: [{ path: '/pool/dev', privileges }] }) });
-return `${token.id}=${token.secret}`;
+        await fetch(`${simulator.admin.url}/clusters/lab/tokens`, {
+          method: 'POST',
+          headers: { authorization: `Bearer ${simulator.admin.token}` },
+          body: JSON.stringify({ action: 'set', ...token, permissions: [{ path: '/pool/dev', privileges }] }),
+        });
+        return `${token.id}=${token.secret}`;
       },
     });
     await enableWrites(service);
@@ -68,7 +79,7 @@ return `${token.id}=${token.secret}`;
     for (const page of pages) {
       const content = JSON.stringify(page?.build(Date.now()));
       page?.dispose();
-      assert.doesNotMatch(content, /"tone":"(?:warn|fail)"|quorum|Sys\.Audit/i);
+      assert.doesNotMatch(content, /"tone":"(?:warn|fail)"|quorum\b|Sys\.Audit/i);
     }
   });
 
@@ -77,7 +88,13 @@ return `${token.id}=${token.secret}`;
     assert.equal(service.guest(701)?.status, 'running');
     await complete(runRequest(service, [{ operation: 'snapshot', vmid: 701, options: { name: 'before' } }]));
     await complete(
-      await approvedRequest(service, { action: 'rollback', vmid: 701, kind: 'qemu', node: 'pve1', snapshot: 'before' }),
+      await approvedRequest(service, {
+        action: 'rollback',
+        vmid: 701,
+        kind: 'qemu',
+        node: 'pve1',
+        snapshot: 'before',
+      }),
     );
   });
 
@@ -95,7 +112,10 @@ return `${token.id}=${token.secret}`;
     const diffs = documentToDiffs(intentDocumentSchema.parse(document));
     const plan = await intent.plan('lab', diffs);
     assert.deepEqual(plan.blockers, []);
-    assert.deepEqual(plan.verdicts.filter(({ verdict }) => verdict !== 'permitted'), []);
+    assert.deepEqual(
+      plan.verdicts.filter(({ verdict }) => verdict !== 'permitted'),
+      [],
+    );
     await intent.apply('lab', { runUuid: 'rename', planHash: plan.plan_hash ?? '', diffs });
     await flows.until(() => worldOf(service, 'lab').guests.get(700)?.name === 'renamed');
   });

@@ -160,7 +160,10 @@ describe('restoring backups', () => {
     it('names a missing hookscript, and does not take an unrelated guest for the original', async () => {
       const { guest, backup } = backedUp({}, { hookscript: 'lost:snippets/hook.sh' });
       guest.config.set('name', 'unrelated').set('smbios1', 'uuid=00000000-0000-4000-a000-000000000002');
-      assert.deepEqual(await codesOf({ backup, keep_mac_addresses: true }), ['hookscript_missing', 'mac_in_use']);
+      assert.deepEqual(await codesOf({ backup, keep_mac_addresses: true }), [
+        'hookscript_missing',
+        'mac_in_use',
+      ]);
       assert.ok((await codesOf({ backup, overwrite: true })).includes('unrelated_guest'));
     });
 

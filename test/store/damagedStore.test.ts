@@ -68,7 +68,11 @@ describe('a corrupt SQLite store', () => {
     await sql`pragma shrink_memory`.execute(db);
     await assert.rejects(sql`select * from intent_plans`.execute(db));
     assert.equal(await health(), 'damaged');
- const run = { cluster: server.opened.collector.readers[0]?.key, run_uuid: 'stop', steps: [{ verb: 'stop', vmid: 100 }] };
- assert.equal((await server.request(miraKey, 'POST', '/operate', run)).status, 503);
+    const run = {
+      cluster: server.opened.collector.readers[0]?.key,
+      run_uuid: 'stop',
+      steps: [{ verb: 'stop', vmid: 100 }],
+    };
+    assert.equal((await server.request(miraKey, 'POST', '/operate', run)).status, 503);
   });
 });

@@ -67,12 +67,18 @@ export function createPermissionCheck(
   clock: Clock,
 ): PermissionCheck {
   return async (actor, permissions, cluster, credential) => {
- const usedAtMs = credential?.usedAtMs ?? Number.POSITIVE_INFINITY;
-    const usable = (await keys.list()).filter((key) => isUsable(key, clock.now()) && (key.rotatedAtMs ?? 0) <= usedAtMs);
- const candidates = [...configured.identities.map((key) => ({ ...key, id: key.fingerprint })), ...usable, ...(await provider.identities())];
+    const usedAtMs = credential?.usedAtMs ?? Number.POSITIVE_INFINITY;
+    const usable = (await keys.list()).filter(
+      (key) => isUsable(key, clock.now()) && (key.rotatedAtMs ?? 0) <= usedAtMs,
+    );
+    const candidates = [
+      ...configured.identities.map((key) => ({ ...key, id: key.fingerprint })),
+      ...usable,
+      ...(await provider.identities()),
+    ];
     return candidates.some(
       (key) =>
-(credential === undefined ? isSameActor(key.actor, actor) : key.id === credential.id) &&
+        (credential === undefined ? isSameActor(key.actor, actor) : key.id === credential.id) &&
         permissions.some((permission) => authorize(key, permission, { cluster })),
     );
   };

@@ -1,4 +1,3 @@
-import { type ApproverCheck } from './approvals/approverCheck.ts';
 import type { Clock } from '../../base/clock.ts';
 import { groupBy } from '../../base/groupBy.ts';
 import type { Disposable } from '../../base/lifecycle.ts';
@@ -8,6 +7,7 @@ import type { AuditRow } from '../store/database/schema.ts';
 import type { IntentStore } from '../store/repositories/intentStore.ts';
 import { type RecoverRunOptions, recoverRun } from './apply/recoverRun.ts';
 import type { ApprovalService } from './approvals/approvalService.ts';
+import { type ApproverCheck } from './approvals/approverCheck.ts';
 import type { RequestExecutor } from './approvals/requestExecutor.ts';
 import { orphanedAfterMs, orphanedEntryResult } from './orphanedAuditEntries.ts';
 
@@ -62,7 +62,9 @@ export class CleanupScheduler implements Disposable {
       ({ id }) => `request ${id}`,
       (record) => requests.expiry.expire(record),
     );
-    await this.#options.approvers.withdrawAllVoid().catch((error: unknown) => logger.error('could not check the approvers of open requests', { error }));
+    await this.#options.approvers
+      .withdrawAllVoid()
+      .catch((error: unknown) => logger.error('could not check the approvers of open requests', { error }));
     await this.#processAll(
       'requests for test copies',
       async () => [...groupBy(await store.approvalRequests.listOpenTestCopies(), ({ cluster }) => cluster)],

@@ -1,4 +1,3 @@
-import { ApproverCheck } from './approvals/approverCheck.ts';
 import type { Clock } from '../../base/clock.ts';
 import { Emitter, type Event } from '../../base/event.ts';
 import type { Logger } from '../../base/logger.ts';
@@ -11,6 +10,7 @@ import type { AuditJournal } from '../store/audit/auditJournal.ts';
 import type { IntentStore } from '../store/repositories/intentStore.ts';
 import { ApplyService } from './apply/applyService.ts';
 import { ApprovalService } from './approvals/approvalService.ts';
+import { ApproverCheck } from './approvals/approverCheck.ts';
 import { RequestExecutor } from './approvals/requestExecutor.ts';
 import { ChangeRejectedError } from './changeRejectedError.ts';
 import { changeServiceMessages } from './changeServiceMessages.ts';
@@ -129,9 +129,13 @@ export class IntentService {
         (await options.conflictBlocker?.(cluster, step)) ??
         null,
     });
-    this.approvers = new ApproverCheck({ ...shared, store: store.approvalRequests, hasAnyPermission: options.hasAnyPermission });
+    this.approvers = new ApproverCheck({
+      ...shared,
+      store: store.approvalRequests,
+      hasAnyPermission: options.hasAnyPermission,
+    });
     this.executor = new RequestExecutor({
- approvers: this.approvers,
+      approvers: this.approvers,
       ...shared,
       ...tasks,
       store: store.approvalRequests,

@@ -1,4 +1,3 @@
-import { onlyGuests } from './model/ownGuestRecords.ts';
 import type { Clock } from '../../base/clock.ts';
 import { deepEqual } from '../../base/deepEqual.ts';
 import type { Disposable } from '../../base/lifecycle.ts';
@@ -37,6 +36,7 @@ import { BackupProcesses } from './model/backupProcesses.ts';
 import { buildRecords } from './model/buildRecords.ts';
 import { ConfirmedStatuses } from './model/confirmedStatuses.ts';
 import { sharedStorages, withLocalResources } from './model/localResourceRecords.ts';
+import { onlyGuests } from './model/ownGuestRecords.ts';
 import { shiftBy, shiftRecords } from './model/shiftTimestamps.ts';
 import type { LastSync } from './replicationPoller.ts';
 import type { RoundOutcome } from './rounds/clusterLoop.ts';
@@ -545,7 +545,7 @@ export class ClusterCollector {
 
   #build(): FleetRecords {
     const { endpoints, onlyMyGuests } = this.reader;
- const lists = onlyMyGuests ? onlyGuests(this.#rounds.parts) : this.#rounds.parts;
+    const lists = onlyMyGuests ? onlyGuests(this.#rounds.parts) : this.#rounds.parts;
     const conflictingViews = this.#rounds.conflictingViews;
     this.#inventory.observe(lists, hiddenRetentionMs(this.#thresholds));
     const parts = this.#backupProcesses.apply(this.checks.storageStatuses.apply(lists), this.#records.guests);
@@ -553,7 +553,7 @@ export class ClusterCollector {
       this.#confirmedStatuses.apply(parts, this.#clock.now()),
       {
         key: this.reader.key,
- onlyMyGuests,
+        onlyMyGuests,
         nowMs: this.#clock.now(),
         pveVersion: this.#rounds.pveVersion,
         views: [
@@ -580,13 +580,14 @@ export class ClusterCollector {
       this.#records,
     );
     // Without the tasks of other users, a crash cannot be distinguished from a shutdown.
-    if (!onlyMyGuests) this.metadata.stops.observe(
-      records.guests,
-      this.#clock.now(),
-      this.#rounds.parts.sections.resources.readAtMs,
-      records.nodes,
-      unlistedVmids(records.clusters[0]),
-    );
+    if (!onlyMyGuests)
+      this.metadata.stops.observe(
+        records.guests,
+        this.#clock.now(),
+        this.#rounds.parts.sections.resources.readAtMs,
+        records.nodes,
+        unlistedVmids(records.clusters[0]),
+      );
     const checks = this.checks.results(this.#checkInput(records));
     const clusters = records.clusters.map((cluster) => ({ ...cluster, checks }));
     return this.#levels.apply({ ...records, clusters }, this.#thresholds, this.#clock.now());

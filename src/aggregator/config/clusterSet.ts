@@ -156,5 +156,9 @@ function serializeConnectionSettings({ endpoints, onlyMyGuests }: ResolvedCluste
       return null;
     }
   };
-  return JSON.stringify([onlyMyGuests, endpoints, endpoints.map(({ caFile }) => caFile && contentsOf(caFile))]);
+  return JSON.stringify([
+    onlyMyGuests,
+    endpoints,
+    endpoints.map(({ caFile }) => caFile && contentsOf(caFile)),
+  ]);
 }

@@ -77,7 +77,7 @@ export function createReaders(
     });
     return new PveClusterReader({
       key: cluster.name,
- onlyMyGuests: cluster.onlyMyGuests === true,
+      onlyMyGuests: cluster.onlyMyGuests === true,
       addresses: addressConfigs.map(({ endpointId: id, host, port }) => ({ endpointId: id, host, port })),
       users: cluster.endpoints.flatMap(credentialUserIds),
       endpoints: new EndpointSet(addressConfigs, clock),

@@ -5,7 +5,8 @@ export const expiryMessages = defineMessages('expiry', {
   certificateExpires: "The aggregator's certificate expires on {date}",
   certificateExpired: "The aggregator's certificate expired on {date}",
   certificateExplanation: 'Clients that verify the certificate cannot connect once it has expired.',
-  certificateNextStep: 'Run "proxbox-aggregator renew-certificate", or replace the files in the setting "tls". Then reload the configuration.',
+  certificateNextStep:
+    'Run "proxbox-aggregator renew-certificate", or replace the files in the setting "tls". Then reload the configuration.',
 
   keyExpires: 'An API key of {actor} expires on {date}',
   keyExpired: 'An API key of {actor} expired on {date}',

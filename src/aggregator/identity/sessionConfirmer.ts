@@ -1,9 +1,9 @@
-import { isStoreFailure } from '../store/storeFailure.ts';
 import { randomUUID } from 'node:crypto';
 import { type Clock, delay } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import type { SignInErrorCode } from '../../contract/access/signInErrorMessages.ts';
 import type { SessionRow } from '../store/database/schema.ts';
+import { isStoreFailure } from '../store/storeFailure.ts';
 import type { Sessions } from './sessions.ts';
 import { SignInError } from './signInError.ts';
 
@@ -91,7 +91,11 @@ export class SessionConfirmer {
     }
   }
 
-  async #askProvider(row: SessionRow | null, token: string, save: 'update' | 'updateEventually'): Promise<void> {
+  async #askProvider(
+    row: SessionRow | null,
+    token: string,
+    save: 'update' | 'updateEventually',
+  ): Promise<void> {
     const { sessions, clock, logger } = this.#options;
     const { provider, store } = sessions;
     if (row === null || provider === null || !this.isDue(row)) return;

@@ -136,8 +136,8 @@ export class SessionVerifier implements Disposable {
       [...this.#byDigest].map(async ([digest, session]) => {
         const verdict = await this.#evaluate(session, false).catch(() => this.#publish(session, null));
         // An idle session stays in memory, because a store that fails could not return it.
- if (verdict !== null && isConnected(session.row.id)) this.#recordUse(session);
- if (session.isEnded || sessions.expiryOf(session.row) <= clock.now()) this.#byDigest.delete(digest);
+        if (verdict !== null && isConnected(session.row.id)) this.#recordUse(session);
+        if (session.isEnded || sessions.expiryOf(session.row) <= clock.now()) this.#byDigest.delete(digest);
       }),
     );
   }

@@ -19,7 +19,8 @@ export const apiErrorMessages = defineMessages('apiError', {
   mayHaveStarted: 'The change may already have started. Check the run or approval request before you retry.',
 
   unknownCluster: 'No cluster with this name is configured',
-  changesNeedIntactStore: "The aggregator's store is damaged, so nothing was changed. Restore the store from a backup, and try again.",
+  changesNeedIntactStore:
+    "The aggregator's store is damaged, so nothing was changed. Restore the store from a backup, and try again.",
   unknownClusterInSettings: 'Unknown cluster {cluster}. Configured clusters: {clusters}',
   clusterNotPolled: 'This cluster has not been polled yet',
   tryAgainShortly: 'Try again in a moment.',

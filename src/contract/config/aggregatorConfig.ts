@@ -109,7 +109,12 @@ export const clusterConfigSchema = z.strictObject({
     .describe(
       'The cluster CA as PEM text (`/etc/pve/pve-root-ca.pem`). Endpoints without their own TLS settings are trusted under any host name if this CA signed their certificate.',
     ),
-  onlyMyGuests: z.boolean().optional().describe('Shows only the guests that the token can see, for a token that is limited to a pool. Nodes, quorum, HA, storages and backup jobs are not monitored.'),
+  onlyMyGuests: z
+    .boolean()
+    .optional()
+    .describe(
+      'Shows only the guests that the token can see, for a token that is limited to a pool. Nodes, quorum, HA, storages and backup jobs are not monitored.',
+    ),
   intentionallyOff: intentionallyOffConfigSchema
     .optional()
     .describe('Nodes and storages that may be off without raising an alarm.'),

@@ -149,8 +149,13 @@ export const planReplySchema = z.object({
   actor: lenientText.describe('The actor of the requesting key.'),
   blockers: lenientRows(planBlockerSchema).describe('Why the plan as a whole cannot be applied now.'),
   quorum: z
-    .object({ required: z.boolean().optional().describe('`false` if the token is limited to some guests, and cannot read the quorum.'),
- quorate: lenientFlag.describe('Whether the cluster had quorum.') })
+    .object({
+      required: z
+        .boolean()
+        .optional()
+        .describe('`false` if the token is limited to some guests, and cannot read the quorum.'),
+      quorate: lenientFlag.describe('Whether the cluster had quorum.'),
+    })
     .catch({ quorate: null })
     .default({ quorate: null })
     .describe('Quorum at the time of planning; `null` when the cluster did not report it.'),

@@ -225,7 +225,13 @@ export const clusterSchema = z.object({
   ).describe(
     'The read privileges that the credential lacks, and the data that each one hides. `null` if unknown.',
   ),
-  onlyMyGuests: z.boolean().optional().catch(undefined).describe('Whether only the guests of a limited token are monitored. The cluster then has no other records, and its quorum is unknown.'),
+  onlyMyGuests: z
+    .boolean()
+    .optional()
+    .catch(undefined)
+    .describe(
+      'Whether only the guests of a limited token are monitored. The cluster then has no other records, and its quorum is unknown.',
+    ),
   unlisted: unlistedObjectsSchema
     .optional()
     .catch(undefined)

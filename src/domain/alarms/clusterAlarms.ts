@@ -64,13 +64,15 @@ export function clusterAlarms(source: AlarmSource, clusterId: string, nowMs: num
   if (entry === undefined) return [];
   const input = ruleInput(source, entry, nowMs);
   const isCurrent = input?.context.staleReason === null;
-  const rules = entry.record.onlyMyGuests ? [connectivityAlarms, ...(isCurrent ? [guestAlarms, missingDataAlarms] : [])] : [
-    quorumAlarms,
-    connectivityAlarms,
-    flappingAlarms,
-    rollingUpdateAlarms,
-    ...(isCurrent ? currentDataRules : []),
-  ];
+  const rules = entry.record.onlyMyGuests
+    ? [connectivityAlarms, ...(isCurrent ? [guestAlarms, missingDataAlarms] : [])]
+    : [
+        quorumAlarms,
+        connectivityAlarms,
+        flappingAlarms,
+        rollingUpdateAlarms,
+        ...(isCurrent ? currentDataRules : []),
+      ];
   const alarms =
     input === undefined
       ? []

@@ -90,7 +90,10 @@ export function summarizeCluster(model: FleetModel, entry: ClusterEntry, nowMs: 
     health: context === undefined ? 'unknown' : clusterHealth(model, id, context).health,
     guests: countGuestStates(model, id),
     backups: countBackups(model, entry),
-    nodes: isResponding && !entry.record.onlyMyGuests ? { total: model.index(id).ids.node.size, offline: model.offlineNodes(id) } : null,
+    nodes:
+      isResponding && !entry.record.onlyMyGuests
+        ? { total: model.index(id).ids.node.size, offline: model.offlineNodes(id) }
+        : null,
     nodeNames: [...model.index(id).ids.node].flatMap((nodeId) => model.node(nodeId)?.name ?? []),
     headline: worst && staticHeadline(worst.alarm),
     failureTolerance:

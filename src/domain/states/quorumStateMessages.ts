@@ -35,7 +35,8 @@ export const quorumStateMessages = defineMessages('quorumState', {
     'The nodes disagree about quorum, so the network is probably partitioned. The quorate partition is shown.',
   splitNextStep: 'Compare the status reported by each node, and check the cluster network.',
   onlyMyGuests: 'Only my guests',
-  onlyMyGuestsExplanation: 'This connection shows the guests that its token can see. It does not monitor the cluster or its backups.',
+  onlyMyGuestsExplanation:
+    'This connection shows the guests that its token can see. It does not monitor the cluster or its backups.',
   standalone: 'Standalone',
   standaloneExplanation: 'Quorum does not apply to a single node.',
   unknown: 'Quorum unknown',

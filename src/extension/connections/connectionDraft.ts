@@ -118,7 +118,7 @@ export function draftToSetting(draft: ConnectionDraft, id: string): ConnectionSe
           {
             name: draft.clusterName,
             endpoints: draft.nodes.map((node) => ({ ...node })),
-...(draft.onlyMyGuests && { onlyMyGuests: true }),
+            ...(draft.onlyMyGuests && { onlyMyGuests: true }),
             ...(draft.ca === undefined ? {} : { ca: draft.ca }),
           },
         ],

@@ -91,7 +91,8 @@ export const connectionSetupMessages = defineMessages('connectionSetup', {
   onlyMyGuestsDetail: 'State, console, power, snapshots and documents for the guests that the token can see.',
   wholeCluster: 'Whole Cluster',
   wholeClusterDetail: 'Also nodes, storages, HA and backups. The token needs the role PVEAuditor on /.',
-  clusterNamePrompt: "Enter the cluster's name, as intent documents will refer to it. This token cannot read it.",
+  clusterNamePrompt:
+    "Enter the cluster's name, as intent documents will refer to it. This token cannot read it.",
   saveAnyway: 'Save Anyway',
   saveAnywayDescription: 'Save the connection despite the error',
   namePrompt: 'Enter a name for this connection.',

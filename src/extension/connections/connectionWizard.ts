@@ -1,5 +1,3 @@
-import { clusterNamePattern } from '../settings/connectionSettings.ts';
-import { askForGuestScope, clusterNameStep } from './guestScopeStep.ts';
 import * as vscode from 'vscode';
 import { joinSentences, plainText } from '../../base/text.ts';
 import { toFleetError } from '../../client/clientError.ts';
@@ -9,6 +7,7 @@ import { explainFleetError } from '../../domain/text/errorText.ts';
 import { hostMessages } from '../../ui/host/hostMessages.ts';
 import { showModal, withProgressNotification } from '../dialogs.ts';
 import { localHomeUri } from '../localHomeUri.ts';
+import { clusterNamePattern } from '../settings/connectionSettings.ts';
 import type { ConnectionSecret, SecretReadResult } from '../storage/connectionSecrets.ts';
 import {
   aggregatorAddressStep,
@@ -32,6 +31,7 @@ import {
 } from './connectionDraft.ts';
 import { connectionSetupMessages } from './connectionSetupMessages.ts';
 import { isEndpoint } from './endpointAddress.ts';
+import { askForGuestScope, clusterNameStep } from './guestScopeStep.ts';
 import { networkHints } from './networkHints.ts';
 import { nodeTrustStep, trustReportedNodes } from './nodeTrustStep.ts';
 import type { OpenConnectionOptions } from './openConnection.ts';
@@ -124,7 +124,7 @@ export async function runConnectionWizard(
       ...(scope.includeSecretSteps ? secretSteps(current, options).map(withDraft) : []),
       probe,
       ...(current.kind === 'proxmox' && !current.onlyMyGuests ? [nodes] : []),
- ...(current.onlyMyGuests && scope.includeKindStep ? [withDraft(clusterNameStep)] : []),
+      ...(current.onlyMyGuests && scope.includeKindStep ? [withDraft(clusterNameStep)] : []),
       ...(current.kind === 'proxmox' && !scope.includeKindStep ? [withDraft(timeoutStep)] : []),
       withDraft(nameStep(state, scope)),
     ],
@@ -325,7 +325,8 @@ function filterByFailingEndpoint(
 async function probeDraft(draft: ConnectionDraft, options: WizardOptions): Promise<ProbeResult> {
   // Regenerate the cluster key for a new connection, because its nodes may have changed since the last test. An edited
   // connection has no secret in its draft, and keeps the key that its token is stored under.
-  if (draft.kind === 'proxmox' && draft.secret !== '' && !draft.onlyMyGuests) draft.clusterName = clusterNameFrom(draft);
+  if (draft.kind === 'proxmox' && draft.secret !== '' && !draft.onlyMyGuests)
+    draft.clusterName = clusterNameFrom(draft);
   const setting = draftToSetting({ ...draft, name: draft.name || 'test' }, 'test');
   const secret = draft.secret === '' ? null : draftToSecret(draft);
   if (secret !== null) options.registerSecret(secret);
@@ -429,11 +430,7 @@ function certificateText(certificate: Certificate): string {
 function suggestNames(draft: ConnectionDraft, probe: ProbeResult): void {
   if (probe.state !== 'connected') return;
   const reportedName = probe.clusters[0]?.name;
-  if (
-    draft.kind === 'proxmox' &&
-    reportedName !== undefined &&
-    clusterNamePattern.test(reportedName)
-  )
+  if (draft.kind === 'proxmox' && reportedName !== undefined && clusterNamePattern.test(reportedName))
     draft.clusterName = reportedName;
   const suggestion =
     draft.kind === 'demo'
@@ -449,7 +446,10 @@ function nameStep(state: WizardState, { usedNames = [] }: WizardScope): WizardSt
     if (state.isGuided && draft.kind === 'proxmox' && isSuccessful(state.probe) && hasUniqueName)
       return 'next';
     const answer = await showInputStep(position, {
-      prompt: [...(draft.onlyMyGuests ? [] : describeProbe(state.probe)), connectionSetupMessages.namePrompt()].join(' '),
+      prompt: [
+        ...(draft.onlyMyGuests ? [] : describeProbe(state.probe)),
+        connectionSetupMessages.namePrompt(),
+      ].join(' '),
       value: draft.name,
       check: (text) =>
         text.length === 0

@@ -3,7 +3,13 @@ import { settingMessages } from '../settings/settingMessages.ts';
 import type { ConnectionDraft } from './connectionDraft.ts';
 import { connectionSetupMessages as messages } from './connectionSetupMessages.ts';
 import type { ProbeResult } from './probeConnection.ts';
-import { type StepAnswer, type StepPosition, showInputStep, showPickStep, type WizardStep } from './wizardSteps.ts';
+import {
+  type StepAnswer,
+  type StepPosition,
+  showInputStep,
+  showPickStep,
+  type WizardStep,
+} from './wizardSteps.ts';
 
 /** The wizard steps for a token that is limited to a pool or to some guests. */
 

@@ -1,6 +1,6 @@
-import { type Cluster } from '../../contract/model/cluster.ts';
 import { systemClock } from '../../base/clock.ts';
 import { DisposableStore } from '../../base/lifecycle.ts';
+import { type Cluster } from '../../contract/model/cluster.ts';
 import type { ClusterAddresses } from '../../contract/model/clusterAddresses.ts';
 import type { FleetError } from '../../contract/model/fleetError.ts';
 import type { ConnectionSetting } from '../settings/connectionSettings.ts';
@@ -94,7 +94,7 @@ export async function probeConnection(
             key: cluster.key,
             name: cluster.name,
             nodeCount: connection.store.idsOf(cluster.key, 'nodes').size,
-isLimitedToGuests: isLimitedToGuests(cluster),
+            isLimitedToGuests: isLimitedToGuests(cluster),
             error: cluster.freshness.error,
             endpoints: cluster.endpoints.map(({ url, node, error }) => ({
               address: addressOf(url),
@@ -110,7 +110,10 @@ isLimitedToGuests: isLimitedToGuests(cluster),
             freshness.error === null &&
             endpoints.some(({ state: endpointState }) => endpointState === 'pending'),
         );
-        const awaitsPrivileges = clusters.some(({ freshness, missingReadPrivileges }) => freshness.error?.code === 'forbidden' && missingReadPrivileges === null);
+        const awaitsPrivileges = clusters.some(
+          ({ freshness, missingReadPrivileges }) =>
+            freshness.error?.code === 'forbidden' && missingReadPrivileges === null,
+        );
         if (setting.kind !== 'proxmox' || !(hasPendingEndpoints || awaitsPrivileges)) resolve(partialResult);
       };
       disposables.add(connection.onDidChangeState(check));
@@ -132,7 +135,9 @@ isLimitedToGuests: isLimitedToGuests(cluster),
 
 function isLimitedToGuests({ freshness, missingReadPrivileges }: Cluster): boolean {
   const hidden = missingReadPrivileges?.find(({ part }) => part === 'guests');
-  return hidden === undefined ? freshness.error?.code === 'forbidden' : hidden.extent === 'some' && hidden.path === '/vms';
+  return hidden === undefined
+    ? freshness.error?.code === 'forbidden'
+    : hidden.extent === 'some' && hidden.path === '/vms';
 }
 
 /** Returns the `host:port` of a URL. */

@@ -88,7 +88,10 @@ export class ConsoleSockets {
     const { access, cluster, node, now } = this.#options;
     const match = findRoute(websocketRoutes, 'GET', path);
     if (match === null) throw new PveError(501, `Method 'GET ${path}' not implemented`);
-    const identity = withPoolMembers(access.authenticate(request.headers, 'GET', now()), cluster.world.guests);
+    const identity = withPoolMembers(
+      access.authenticate(request.headers, 'GET', now()),
+      cluster.world.guests,
+    );
     const requiredAccess =
       match.parameters.vmid === undefined
         ? { path: `/nodes/${match.parameters.node}`, privilege: 'Sys.Console' }

@@ -150,7 +150,9 @@ const essentialParts: ReadonlySet<MissingPrivilege['part']> = new Set([
 
 /** Returns a banner that lists the privileges that a cluster's token lacks. */
 export function missingPrivilegeBanners(entry: ClusterEntry): Banner[] {
-  const missing = (entry.record.missingReadPrivileges ?? []).filter(({ part }) => entry.record.onlyMyGuests ? part === 'guests' : essentialParts.has(part));
+  const missing = (entry.record.missingReadPrivileges ?? []).filter(({ part }) =>
+    entry.record.onlyMyGuests ? part === 'guests' : essentialParts.has(part),
+  );
   const [first, ...otherPrivileges] = missing;
   if (first === undefined) return [];
   const privileges = [

@@ -98,7 +98,9 @@ export function clusterHeader(
     tiles: clusterTiles(model, view),
     tabs: tabs(
       tab,
-entry.record.onlyMyGuests ? { guests: tabLabels.guests } : { ...tabLabels, ha: tab === 'ha' || offersHa(model, entry) ? tabLabels.ha : null },
+      entry.record.onlyMyGuests
+        ? { guests: tabLabels.guests }
+        : { ...tabLabels, ha: tab === 'ha' || offersHa(model, entry) ? tabLabels.ha : null },
       clusterTabTones(model, view),
     ),
     record: id,

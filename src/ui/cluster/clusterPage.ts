@@ -106,7 +106,8 @@ class ClusterPage extends BasePage implements PageController {
 
   build(nowMs: number): PageContent {
     const { model } = this.#services;
-    if (model.cluster(this.#params.clusterId)?.onlyMyGuests) this.#params = { ...this.#params, tab: 'guests' };
+    if (model.cluster(this.#params.clusterId)?.onlyMyGuests)
+      this.#params = { ...this.#params, tab: 'guests' };
     const { clusterId, tab } = this.#params;
     const entry = model.clusterEntry(clusterId);
     const context = model.context(clusterId, nowMs);

@@ -143,7 +143,7 @@ export class GuestView {
       guest: status,
       network: withFreshness(networkFacts(extraFacts), extraFacts.facts.error),
       dataProtection: withFreshness(
-input.entry?.record.onlyMyGuests ? [] : dataProtectionFacts(extraFacts, nowMs, clockOffsetMs),
+        input.entry?.record.onlyMyGuests ? [] : dataProtectionFacts(extraFacts, nowMs, clockOffsetMs),
         extraFacts.backups.error ?? extraFacts.facts.error,
       ),
       backupAdvice: backupAdvice(input, extraFacts.backups.value),

@@ -1,4 +1,3 @@
-import { notMonitored } from './verdicts.ts';
 import { formatCount, formatPercent } from '../../base/format.ts';
 import { joinSentences } from '../../base/text.ts';
 import type { Span } from '../../contract/page.ts';
@@ -27,7 +26,14 @@ import { toneIcons } from '../text/rowFormatting.ts';
 import type { ClusterTableRow, SortableCell } from './clusterTable.ts';
 import { nodeStatusMarkers } from './nodeMarkers.ts';
 import { overviewMessages as messages } from './overviewMessages.ts';
-import { backupVerdict, cephVerdict, toleranceVerdict, type Verdict, votesVerdict } from './verdicts.ts';
+import {
+  backupVerdict,
+  cephVerdict,
+  notMonitored,
+  toleranceVerdict,
+  type Verdict,
+  votesVerdict,
+} from './verdicts.ts';
 
 /** Builds the row of one cluster on the Overview. */
 
@@ -82,11 +88,13 @@ function clusterCells(
   const { entry, context, cpu, memory, guests } = stats;
   const { id, record } = entry;
   const unknown = (part: 'guests' | 'load' | 'storages'): SortableCell =>
- record.onlyMyGuests && part !== 'guests' ? verdictCell(notMonitored) : unknownCell(
-      context.staleReason === null
-        ? (explainHiddenData(record, part) ?? messages.valueUnknown())
-        : messages.valueStale(),
-    );
+    record.onlyMyGuests && part !== 'guests'
+      ? verdictCell(notMonitored)
+      : unknownCell(
+          context.staleReason === null
+            ? (explainHiddenData(record, part) ?? messages.valueUnknown())
+            : messages.valueStale(),
+        );
   const usage = (value: Usage | null, toneOf: (ratio: number) => Tone | null, hint: string | null) => {
     const ratio = value === null ? null : ratioOf(value);
     return ratio === null ? unknown('load') : usageCell(ratio, toneOf(ratio), { hint: hint ?? '' });

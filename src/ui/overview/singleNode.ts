@@ -39,7 +39,9 @@ export function singleNodeHeader(
       ' ',
       ...readOnlyState(model, entry.id),
     ],
-    buttons: entry.record.onlyMyGuests ? [] : [{ label: overviewMessages.nodeDetails(), action: { kind: 'open', id } }],
+    buttons: entry.record.onlyMyGuests
+      ? []
+      : [{ label: overviewMessages.nodeDetails(), action: { kind: 'open', id } }],
     menus: createMenus(entry),
     record: id,
     menuTags: menuTags(model, id),

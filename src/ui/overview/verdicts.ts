@@ -1,4 +1,3 @@
-import { quorumStateMessages } from '../../domain/states/quorumStateMessages.ts';
 import { formatAge, formatCount } from '../../base/format.ts';
 import { capitalize, joinSentences } from '../../base/text.ts';
 import type { Tone } from '../../contract/stateView.ts';
@@ -15,6 +14,7 @@ import { backupStateMessages } from '../../domain/states/backupStateMessages.ts'
 import { cephStateMessages } from '../../domain/states/cephStateMessages.ts';
 import { cephState } from '../../domain/states/cephStates.ts';
 import { failureToleranceMessages } from '../../domain/states/failureToleranceMessages.ts';
+import { quorumStateMessages } from '../../domain/states/quorumStateMessages.ts';
 import type { ClusterStats } from '../../domain/summary/clusterStats.ts';
 import { clusterLabelMessages } from '../text/clusterLabelMessages.ts';
 import { commonMessages } from '../text/commonMessages.ts';

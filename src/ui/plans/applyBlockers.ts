@@ -145,7 +145,11 @@ function clusterBlockers(
   else if (staleReason === 'stale' || staleReason === 'neverLoaded')
     blockers.push(createBlocker('stale', applyBlockerMessages.stale(), applyBlockerMessages.staleText()));
   else if (staleReason === 'quorumUnknown') blockers.push(quorumUnknown);
-  if (plan.quorum.quorate === null && plan.quorum.required !== false && blockers.every(({ code }) => code !== 'noQuorum'))
+  if (
+    plan.quorum.quorate === null &&
+    plan.quorum.required !== false &&
+    blockers.every(({ code }) => code !== 'noQuorum')
+  )
     blockers.push(quorumUnknown);
   return blockers;
 }

@@ -200,7 +200,10 @@ function clusterFacts(
     lastUpdate,
     ...(persistentAlarm !== undefined
       ? [alarmFact(persistentAlarm, 1, alarms.length, null), acknowledgedCountText(alarms)]
-      : staleReason === null && cluster.sections.status.state === 'read' && !isStandalone(context) && !cluster.onlyMyGuests
+      : staleReason === null &&
+          cluster.sections.status.state === 'read' &&
+          !isStandalone(context) &&
+          !cluster.onlyMyGuests
         ? nodeFacts(model, clusterId)
         : []),
   ];

@@ -97,7 +97,8 @@ export const approvalRequestMessages = defineMessages('approvalRequest', {
   snapshotInUse:
     'Snapshot {snapshot} is required by rollback request {id} from {requester}. Wait for the rollback to finish.',
   choiceRequiredByRollback: 'is required by an open rollback request',
-  approvalVoid: 'The approval by {actor} is void, because that access was revoked or replaced. Nothing was changed. Request {id} needs a new approval.',
+  approvalVoid:
+    'The approval by {actor} is void, because that access was revoked or replaced. Nothing was changed. Request {id} needs a new approval.',
   otherEffectsUnknown: 'The other side effects could not be read.',
   notApprovedNow: 'The request was not approved.',
 });

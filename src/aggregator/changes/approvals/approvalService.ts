@@ -150,7 +150,7 @@ export class ApprovalService {
         approved_material: serializeApprovedState({
           fingerprint: approvalFingerprint(live.snapshot),
           activity,
- credential: actor.keyFingerprint ?? actor.keyId,
+          credential: actor.keyFingerprint ?? actor.keyId,
           volumeGaps: volumeGaps(volumeUse),
         }),
       },

@@ -1,7 +1,10 @@
 import type { Clock } from '../../../base/clock.ts';
 import { keyActorOf } from '../../../contract/intent/delegatedActor.ts';
 import type { AuditJournal } from '../../store/audit/auditJournal.ts';
-import type { ApprovalRequestRecord, ApprovalRequestStore } from '../../store/repositories/approvalRequestRepository.ts';
+import type {
+  ApprovalRequestRecord,
+  ApprovalRequestStore,
+} from '../../store/repositories/approvalRequestRepository.ts';
 import { storeMessages } from '../../store/storeMessages.ts';
 import { withdrawApproval } from '../../store/withdrawApproval.ts';
 import { ChangeRejectedError } from '../changeRejectedError.ts';

@@ -1,4 +1,3 @@
-import { hasQuorumForChanges } from '../probe/membership.ts';
 import { joinSentences } from '../../../base/text.ts';
 import { guestLabel } from '../../../contract/guestName.ts';
 import { volumeUseUnknown } from '../../../contract/intent/approvalRequest.ts';
@@ -8,6 +7,7 @@ import { ChangeRejectedError } from '../changeRejectedError.ts';
 import type { IntentCluster } from '../clusterAccess.ts';
 import { volumeWarnings } from '../preflight/volumeFindings.ts';
 import { volumeUseMessages } from '../preflight/volumeUseMessages.ts';
+import { hasQuorumForChanges } from '../probe/membership.ts';
 import type { ApprovalBlocker } from './actions/guardedAction.ts';
 import { actionOf } from './actions/guardedActions.ts';
 import { approvalRequestMessages } from './approvalRequestMessages.ts';

@@ -124,8 +124,10 @@ export class ActivityReader {
       pveApi.nodeTasks.readAll(this.#api, { node, vmid: this.#record.vmid, source: 'all', limit: maxTasks }),
       this.#canAudit(node),
     ]);
-    const isJustApproved = this.#record.approved_at_ms === null || this.#approvalAgeSeconds() < maxUnauditedSeconds;
-    if (!canAudit && !(this.#api.onlyMyGuests && isJustApproved)) throw unreadable(node, messages.tasksHidden({ node }));
+    const isJustApproved =
+      this.#record.approved_at_ms === null || this.#approvalAgeSeconds() < maxUnauditedSeconds;
+    if (!canAudit && !(this.#api.onlyMyGuests && isJustApproved))
+      throw unreadable(node, messages.tasksHidden({ node }));
 
     return {
       // Other failed starts count, because a guest can come up after its task has timed out.

@@ -37,7 +37,9 @@ export async function compareAddresses(
   const { guests } = await probe.facts();
   const seesAllGuests = await probe.holdsPrivilege('/vms', 'VM.Audit');
   const hasNewAddress = claims.some(({ isNew }) => isNew);
-  const existing = [...guests.values()].filter(({ template, status }) => !template && (hasNewAddress || status !== 'stopped'));
+  const existing = [...guests.values()].filter(
+    ({ template, status }) => !template && (hasNewAddress || status !== 'stopped'),
+  );
   const known = await readKnownAddresses(existing, probe, sources);
   for (const { vmid, before, after } of transitions) {
     const released = difference(before?.config, after.config).map(({ value }) => value);
@@ -79,12 +81,20 @@ export async function compareAddresses(
 }
 
 /** Returns the addresses by VMID. The newest guests are the likeliest duplicates, and the last to be indexed. */
-async function readKnownAddresses(guests: readonly GuestFacts[], probe: ClusterProbe, sources: PreviewSources): Promise<Map<number, readonly string[]>> {
+async function readKnownAddresses(
+  guests: readonly GuestFacts[],
+  probe: ClusterProbe,
+  sources: PreviewSources,
+): Promise<Map<number, readonly string[]>> {
   const known = new Map((await sources.readAddresses()).map(({ vmid, addresses }) => [vmid, addresses]));
   const missing = guests.filter(({ vmid }) => !known.has(vmid)).slice(-maxLiveReads);
   await forEachBounded(missing, maxConcurrentReads, async (guest) => {
     const config = (await readUnchanged(guest, probe, true))?.after.config;
-    if (config != null) known.set(guest.vmid, addressesOf(config).map(({ value }) => value));
+    if (config != null)
+      known.set(
+        guest.vmid,
+        addressesOf(config).map(({ value }) => value),
+      );
   });
   return known;
 }

@@ -1,4 +1,3 @@
-import { hasQuorumForChanges } from '../probe/membership.ts';
 import { forEachBounded } from '../../../base/forEachBounded.ts';
 import { guestLabel } from '../../../contract/guestName.ts';
 import type { IntentDiff, ParsedDiff } from '../../../contract/intent/diff.ts';
@@ -31,6 +30,7 @@ import { isInLine, maxConcurrentEntries, resolveEntry } from '../plan/resolveEnt
 import { blocked } from '../preflight/findings.ts';
 import type { ClusterFacts } from '../probe/clusterFacts.ts';
 import { ClusterProbe } from '../probe/clusterProbe.ts';
+import { hasQuorumForChanges } from '../probe/membership.ts';
 import { withConsequences } from './documentConsequences.ts';
 import { documentMessages } from './documentMessages.ts';
 import { addOperations, guestDiffsOf } from './documentOperations.ts';
@@ -77,10 +77,9 @@ export async function makeReadOnlyPlan(
     expires_at: null,
     actor: actor.actor,
     // A node without quorum may serve old configurations.
-    blockers:
-      hasQuorumForChanges(facts.quorate, cluster.api)
-        ? []
-        : [{ code: 'not_quorate', message: planFindingMessages.quorumUnknown({ cluster: cluster.key }) }],
+    blockers: hasQuorumForChanges(facts.quorate, cluster.api)
+      ? []
+      : [{ code: 'not_quorate', message: planFindingMessages.quorumUnknown({ cluster: cluster.key }) }],
     quorum: { quorate: facts.quorate },
   };
 }

@@ -1,4 +1,3 @@
-import { hasQuorumForChanges } from '../probe/membership.ts';
 import { forEachBounded } from '../../../base/forEachBounded.ts';
 import type { IntentOp } from '../../../contract/intent/diff.ts';
 import {
@@ -28,6 +27,7 @@ import { nicFindings } from '../preflight/nicFindings.ts';
 import { privilegeFindings } from '../preflight/privilegeFindings.ts';
 import type { ClusterFacts } from '../probe/clusterFacts.ts';
 import { ClusterProbe } from '../probe/clusterProbe.ts';
+import { hasQuorumForChanges } from '../probe/membership.ts';
 import { createBudgets, type PlanBudgets } from './budgets.ts';
 import { fieldFindings } from './fieldFindings.ts';
 import { harmfulValueFindings } from './harmfulValues.ts';

@@ -113,7 +113,10 @@ export async function prepareDelete(
       warning('guest_locked', planFindingMessages.lockedBeforeDeletion({ guest: guestLabel(guest), lock })),
     );
   const ha = await haConsequencesOfDeletion({ kind: diff.kind, vmid, node }, facts.ha, probe);
-  if (ha === null) findings.push((probe.api.onlyMyGuests ? warning : blocked)('ha_unknown', planFindingMessages.haEffectUnknown()));
+  if (ha === null)
+    findings.push(
+      (probe.api.onlyMyGuests ? warning : blocked)('ha_unknown', planFindingMessages.haEffectUnknown()),
+    );
   // Prefer the name in the configuration. The resource list lags by up to 10s after a creation or rename.
   const name = config.values.name ?? config.values.hostname ?? null;
   const displayName = name ?? guest.name;

@@ -176,7 +176,8 @@ export async function prepareUpdate(
   );
   findings.push(...(await sideEffectFindings({ kind, state, params, cleared, readStatus })));
   const ha = haConsequencesOfUpdate(kind, payload.vmid, facts.ha);
-  if (ha === null && !probe.api.onlyMyGuests) findings.push(warning('ha_unknown', planFindingMessages.haMembershipUnknown()));
+  if (ha === null && !probe.api.onlyMyGuests)
+    findings.push(warning('ha_unknown', planFindingMessages.haMembershipUnknown()));
   return {
     findings,
     changes: changes.map((change) => withPending(change, state)),

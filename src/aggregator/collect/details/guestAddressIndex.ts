@@ -1,4 +1,3 @@
-import { onlineNodesOf } from '../model/onlineNodes.ts';
 import { isIP } from 'node:net';
 import type { Disposable } from '../../../base/lifecycle.ts';
 import type { FleetRecords } from '../../../contract/model/fleet.ts';
@@ -8,6 +7,7 @@ import type { GuestConfigCache } from '../guestConfigs/guestConfigCache.ts';
 import type { GuestConfigView } from '../guestConfigs/guestConfigView.ts';
 import type { GuestLocation } from '../guestConfigs/guestQueue.ts';
 import type { GuestReadThrottle } from '../guestConfigs/guestReadThrottle.ts';
+import { onlineNodesOf } from '../model/onlineNodes.ts';
 import { allInterfaces, readGuestRuntimeInfo } from './guestRuntimeInfo.ts';
 
 /** Indexes the network addresses and disks of one cluster's guests. */
@@ -79,7 +79,7 @@ export class GuestAddressIndex implements Disposable {
   }
 
   #update(records: FleetRecords): void {
- const { clusters, guests } = records;
+    const { clusters, guests } = records;
     this.#lastGuests = guests;
     const locatedGuests = guests.filter(
       (guest): guest is Guest & GuestLocation => guest.kind !== 'unknown' && guest.node !== null,

@@ -1,4 +1,3 @@
-import { onlineNodesOf } from '../model/onlineNodes.ts';
 import type { Disposable } from '../../../base/lifecycle.ts';
 import type { FleetRecords } from '../../../contract/model/fleet.ts';
 import type { Guest } from '../../../contract/model/guests/guest.ts';
@@ -10,6 +9,7 @@ import type { GuestConfigCache } from '../guestConfigs/guestConfigCache.ts';
 import type { GuestConfigView } from '../guestConfigs/guestConfigView.ts';
 import type { GuestLocation } from '../guestConfigs/guestQueue.ts';
 import type { GuestReadThrottle } from '../guestConfigs/guestReadThrottle.ts';
+import { onlineNodesOf } from '../model/onlineNodes.ts';
 import { toFleetError } from '../toFleetError.ts';
 
 /** Reads the snapshots of a cluster's guests. Reading their configurations also refreshes their profiles. */
@@ -58,11 +58,7 @@ export class GuestBackupDetails implements Disposable {
   }
 
   /** Reads one guest now, or all guests that are due. Reading continues in the background after the timeout. */
-  async read(
-    records: FleetRecords,
-    vmid: number | undefined,
-    timeoutMs: number,
-  ): Promise<void> {
+  async read(records: FleetRecords, vmid: number | undefined, timeoutMs: number): Promise<void> {
     const { clusters, guests } = records;
     this.#guestCount = guests.length;
     this.#view.setGuests(

@@ -1,4 +1,3 @@
-import { readStatusFromNodes } from '../../../pve/statusFromNodes.ts';
 import type { Clock } from '../../../base/clock.ts';
 import type { ClusterEndpoint, QuorumView } from '../../../contract/model/cluster.ts';
 import type { FleetError } from '../../../contract/model/fleetError.ts';
@@ -7,6 +6,7 @@ import { pveApi } from '../../../pve/api/pveApi.ts';
 import { type PveList, readPveList } from '../../../pve/clusterLists.ts';
 import type { PveClusterStatusRow } from '../../../pve/clusterStatus.ts';
 import type { PveReader, ResponseScanner } from '../../../pve/pveClient.ts';
+import { readStatusFromNodes } from '../../../pve/statusFromNodes.ts';
 import { collectMessages } from '../collectMessages.ts';
 import { toFleetError } from '../toFleetError.ts';
 import {
@@ -124,7 +124,9 @@ export class ClusterAddress<Reader extends PveReader> {
   getStatus(timeoutMs?: number): Promise<StatusResponse> {
     const { reader } = this.config;
     const request = async (): Promise<StatusResponse> => {
-      const data = this.config.onlyMyGuests ? await readStatusFromNodes((path) => reader.get(path, timeoutMs)) : await reader.get(statusPath, timeoutMs);
+      const data = this.config.onlyMyGuests
+        ? await readStatusFromNodes((path) => reader.get(path, timeoutMs))
+        : await reader.get(statusPath, timeoutMs);
       const list = readPveList('status', data);
       if (list === null || list.parsed.rows.length === 0)
         throw new HttpFailure(

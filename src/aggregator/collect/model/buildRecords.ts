@@ -36,7 +36,9 @@ export function buildRecords(
     cluster.missingReadPrivileges = combineMissingPrivileges(records, previous);
   // The guests of other users are hidden on purpose. The inventory still reports those that vanish.
   if (context.onlyMyGuests === true)
- cluster.missingReadPrivileges = cluster.missingReadPrivileges?.filter(({ part, extent }) => part !== 'guests' || extent === 'all') ?? null;
+    cluster.missingReadPrivileges =
+      cluster.missingReadPrivileges?.filter(({ part, extent }) => part !== 'guests' || extent === 'all') ??
+      null;
   for (const missing of context.inventory?.missingPrivileges ?? [])
     if (!cluster.missingReadPrivileges?.some(({ part }) => part === missing.part))
       cluster.missingReadPrivileges = [...(cluster.missingReadPrivileges ?? []), missing];

@@ -178,7 +178,8 @@ export function buildGuests(
   // A dropped row could be the HA resource of any guest.
   const { haResources } = parts.sections;
   // A limited token has only the HA state in a guest's own row.
-  const isHaConfigComplete = context.onlyMyGuests === true || (haResources.state === 'read' && haResources.droppedRows === 0);
+  const isHaConfigComplete =
+    context.onlyMyGuests === true || (haResources.state === 'read' && haResources.droppedRows === 0);
   const guests: Guest[] = [];
   const rows = parts.guests ?? [];
   const sources = {

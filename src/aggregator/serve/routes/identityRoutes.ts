@@ -204,7 +204,7 @@ function registerKeyRoutes(
     await translateErrors(() => requireManageable(params.id, request));
     const { key, stored } = await translateErrors(() => keys.rotate(params.id, auditActorOf(request)));
     await keyRing.refresh();
- await withdrawVoidApprovals();
+    await withdrawVoidApprovals();
     return { ...toRow(stored, clock.now()), raw_key: key, note: permissionWarning(stored.permissions) };
   });
 

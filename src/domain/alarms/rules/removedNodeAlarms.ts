@@ -12,7 +12,7 @@ export function isOnRemovedNode({ source, entry }: AlarmContext, { node }: Guest
   const { state, droppedRows } = entry.record.sections.status;
   return (
     node !== null &&
- !entry.record.onlyMyGuests &&
+    !entry.record.onlyMyGuests &&
     state === 'read' &&
     droppedRows === 0 &&
     source.node(source.nodeId(entry.id, node)) === undefined
