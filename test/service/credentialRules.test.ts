@@ -3,6 +3,7 @@ import { randomBytes } from 'node:crypto';
 import { mock } from 'node:test';
 import { StoreUnreachableError } from '../../src/aggregator/store/storeUnreachableError.ts';
 import { readKeysCommand } from '../../src/cli/keysCommand.ts';
+import { putGuest } from '../support/putGuest.ts';
 import type { CookieClient } from '../support/signIn/cookieClient.ts';
 import { type SignInService, startSignInService } from './signInHarness.ts';
 
@@ -18,15 +19,17 @@ interface Credential {
 describe('the access rules', function () {
   this.timeout(60_000);
   let service: SignInService;
-  let target: { vmid: number; node: string; kind: 'qemu' };
+  const target = { vmid: 700, node: 'ours-n01', kind: 'qemu' };
   let path: string;
   let count = 0;
   const guests = () => service.simulator.world.cluster('ours').world.guests;
   before(async () => {
     service = await startSignInService();
-    const { vmid, node } = service.unmanagedVms('ours')[0] ?? assert.fail();
-    target = { vmid, node: String(node), kind: 'qemu' };
-    Object.assign(guests().get(vmid) ?? {}, { status: 'stopped' });
+    putGuest(service.simulator.world.cluster('ours').world, {
+      ...target,
+      status: 'stopped',
+      storage: 'local-zfs',
+    });
   });
   afterEach(() => service.asRoot('POST', `${path}/reject`, { reason: 'end of the test' }));
   after(() => service.stop());
