@@ -76,6 +76,11 @@ describe('the work for a request', function () {
     assert.equal(text.match(/dataAgeMs/g)?.length, 20);
   });
 
+  it('refuses an MCP batch of more than 100 calls', async () => {
+    const body = batchOf(101, 'list_clusters');
+    assert.equal((await fetch(`${service.url}/mcp`, { method: 'POST', headers, body })).status, 400);
+  });
+
   it('does not wait for the requests to another cluster', async () => {
     await setFault({ kind: 'hang', path: '/nodes' });
     const controller = new AbortController();

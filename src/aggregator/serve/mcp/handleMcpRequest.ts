@@ -1,3 +1,4 @@
+import { setImmediate as yieldToEventLoop } from 'node:timers/promises';
 import type { McpServer } from '@modelcontextprotocol/server';
 import type { FastifyReply, FastifyRequest } from 'fastify';
 import { KeyedQueue } from '../../../base/keyedQueue.ts';
@@ -67,6 +68,8 @@ function callerFor({ server, headers, ip }: FastifyRequest, signal: AbortSignal)
     ['host', 'cookie', sessionRequestHeader].includes(name),
   );
   return async (route, options = {}) => {
+    // A cached answer involves no I/O, so a batch would otherwise keep polls and other requests waiting.
+    await yieldToEventLoop();
     signal.throwIfAborted();
     const { statusCode, body } = await server.inject({
       ...toRouteRequest(route, options),
