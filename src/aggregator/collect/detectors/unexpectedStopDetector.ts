@@ -143,7 +143,7 @@ export class UnexpectedStopDetector {
           ? stop.runningSinceMs > startMs - backupMarginMs &&
             startMs < stop.sinceMs &&
             !this.#isContainer(stop)
-          : !restartTaskPattern.test(type),
+          : !restartTaskPattern.test(type) && !wasStartedAfter(startMs, stop, tasks),
       );
       const dueMs =
         stopTasks.length === 0
@@ -257,6 +257,23 @@ export class UnexpectedStopDetector {
       this.#stops.delete(vmid);
     } else if (lastMs === null) this.#running.set(vmid, this.#previousReadMs);
   }
+}
+
+/**
+ * Whether a guest was started after a task began, and before a gap in which it stopped. After a restart of the
+ * aggregator, only this order of the tasks shows that the earlier one did not cause the stop.
+ */
+function wasStartedAfter(taskStartMs: number, stop: TrackedStop, tasks: readonly ClusterTask[]): boolean {
+  const { afterMs, sinceMs } = stop;
+  if (afterMs === null || (sinceMs - afterMs < statusLagMs && !stop.isAfterRestart)) return false;
+  return tasks.some(
+    ({ vmid, type, status, startMs }) =>
+      vmid === stop.vmid &&
+      /^(?:qm|vz)start$/.test(type) &&
+      /^(?:OK$|WARNINGS)/.test(status ?? '') &&
+      startMs > taskStartMs &&
+      startMs < afterMs,
+  );
 }
 
 /** Whether a task from the time of the stop may have dropped out of the task list. */

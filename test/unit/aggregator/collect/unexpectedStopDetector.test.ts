@@ -43,6 +43,23 @@ describe('unexpected stops', () => {
       assert.deepEqual(stops.list, [{ vmid: 101, sinceMs: stopMs }]);
     });
 
+  for (const [types, count] of [
+    [['vzmigrate', 'vzstart'], 1],
+    [['vzcreate', 'vzstart'], 1],
+    [['vzstart', 'vzstop'], 0],
+  ] as const)
+    it(`${count === 0 ? 'exclude' : 'include'} a guest that had ${types.join(' and then ')} shortly before a restart of the aggregator`, () => {
+      const stops = new UnexpectedStopDetector();
+      const tasks = types.map((type, index) => {
+        const startMs = stopMs - 400_000 + index * 60_000;
+        return task(type, 101, { startMs, endMs: startMs + 5_000 });
+      });
+      stops.restore({ running: [101], stops: [] }, stopMs - 200_000);
+      stops.observe([buildGuest(101, { kind: 'lxc', status: 'stopped' })], stopMs, stopMs);
+      for (const elapsedMs of [0, 70_000]) stops.evaluate(tasks, stopMs + elapsedMs);
+      assert.equal(stops.list.length, count);
+    });
+
   it('are reported once a stop task would have been listed', () => {
     const stops = stopped();
     assert.deepEqual(stops.list, []);
