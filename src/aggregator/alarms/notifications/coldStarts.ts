@@ -37,7 +37,7 @@ export class ColdStarts {
       if (nowMs - atMs > maxStartMs || !this.#hasBootedSince(cluster, lostAtEpochMs)) continue;
       const isOpen = outages.some((outage) => outage.cluster === cluster);
       for (const alarm of active.filter((other) => other.cluster === cluster)) {
-        if (alarm.kind === 'nodeRestarted' && alarm.sinceMs > lostAtEpochMs) this.#restartIds.add(alarm.id);
+        if (alarm.kind === 'nodeRestarted') this.#restartIds.add(alarm.id);
         if (isOpen && isStartEffect(alarm) && alarm.severity !== 'info') this.#starting.add(cluster);
       }
     }
