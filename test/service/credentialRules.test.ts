@@ -25,11 +25,8 @@ describe('the access rules', function () {
   const guests = () => service.simulator.world.cluster('ours').world.guests;
   before(async () => {
     service = await startSignInService();
-    putGuest(service.simulator.world.cluster('ours').world, {
-      ...target,
-      status: 'stopped',
-      storage: 'local-zfs',
-    });
+    const { world } = service.simulator.world.cluster('ours');
+    putGuest(world, { ...target, status: 'stopped', storage: 'ceph-vm' });
   });
   afterEach(() => service.asRoot('POST', `${path}/reject`, { reason: 'end of the test' }));
   after(() => service.stop());
