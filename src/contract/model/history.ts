@@ -34,6 +34,10 @@ export const settingChangeSchema = z.object({
     .boolean()
     .optional()
     .describe('Set if Proxmox saved the change for the next start of the guest.'),
+  isReverted: z
+    .boolean()
+    .optional()
+    .describe('Set if `before` was a pending value that was discarded. `after` was in effect throughout.'),
 });
 export type SettingChange = z.infer<typeof settingChangeSchema>;
 

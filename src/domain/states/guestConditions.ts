@@ -20,10 +20,14 @@ export interface GuestConditions {
   readonly failedStorages: readonly Pick<ClusterStorage, 'name' | 'node' | 'zfsPool'>[];
   /** The storages with guest disks that a node cannot reach, although it reaches others. */
   readonly unavailableStorages: readonly Pick<ClusterStorage, 'name' | 'node'>[];
+  /** The thin pools that have no space left for data or metadata. */
+  readonly fullThinPools: readonly Pick<ClusterStorage, 'name' | 'node'>[];
   /** The online nodes whose guest statuses are old. */
   readonly staleNodes: readonly string[];
   /** The VMs whose QEMU process is not responding. */
   readonly hungVms: readonly number[];
+  /** The containers that a backup keeps frozen. */
+  readonly frozenContainers: readonly number[];
 }
 
 export const normalConditions: GuestConditions = {
@@ -31,13 +35,15 @@ export const normalConditions: GuestConditions = {
   unresponsiveStorages: [],
   failedStorages: [],
   unavailableStorages: [],
+  fullThinPools: [],
   staleNodes: [],
   hungVms: [],
+  frozenContainers: [],
 };
 
 /** Returns the current conditions of a cluster. */
 export function guestConditions(
-  cluster: Pick<Cluster, 'ceph' | 'checks'> | undefined,
+  cluster: Pick<Cluster, 'ceph' | 'checks' | 'backups'> | undefined,
   nodes: readonly ClusterNode[],
   clusterStorages: readonly ClusterStorage[],
 ): GuestConditions {
@@ -61,11 +67,18 @@ export function guestConditions(
       .flatMap(({ name, unresponsiveNodes }) =>
         unresponsiveNodes.filter((node) => reporting.has(node)).map((node) => ({ name, node })),
       ),
+    fullThinPools: clusterStorages
+      .filter(
+        ({ type, usedRatio, metadataRatio }) =>
+          type === 'lvmthin' && Math.max(usedRatio ?? 0, metadataRatio ?? 0) >= 1,
+      )
+      .map(({ name, node }) => ({ name, node })),
     staleNodes: nodes
       .filter(isNotReporting)
       .map(({ name }) => name)
       .sort(),
     hungVms: cluster?.checks?.hungVms ?? [],
+    frozenContainers: cluster?.backups?.stalled.flatMap(({ frozenVmid }) => frozenVmid ?? []) ?? [],
   };
 }
 
@@ -85,9 +98,18 @@ export function hasHungStorage({
   );
 }
 
-/** Returns the state that a guest has while it runs, or `null` if its storages serve I/O. */
+/** Returns the state that a guest has while it runs, or `null` if neither a backup nor a storage blocks it. */
 export function frozenState(guest: Guest | undefined, conditions: GuestConditions): StateView | null {
-  if (guest === undefined || !hasHungStorage(conditions)) return null;
+  if (guest === undefined) return null;
+  if (conditions.frozenContainers.includes(guest.vmid))
+    return stateView(
+      messages.frozen,
+      'fail',
+      'error',
+      messages.backupFreezeExplanation(),
+      messages.backupFreezeNextStep(),
+    );
+  if (!hasHungStorage(conditions)) return null;
   return (
     failedPoolState(guest, conditions) ??
     cephOutageState(guest, conditions) ??

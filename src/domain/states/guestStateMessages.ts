@@ -7,6 +7,8 @@ export const guestStateMessages = defineMessages('guestState', {
   frozen: 'I/O blocked',
   frozenExplanation: 'The guest is frozen because Ceph is not serving I/O for {storages}.',
   frozenNextStep: 'Repair Ceph. Do not restart the guest. It will recover once I/O resumes.',
+  backupFreezeExplanation: 'A backup has frozen the container, and has not resumed it.',
+  backupFreezeNextStep: 'Check the log of the backup task.',
   poolFailedExplanation: 'The guest cannot use its disks on {storages}, because the pool is not working.',
   poolUseUnknownExplanation:
     "A pool on the guest's node is not working, and it is not known whether the guest has disks on it.",

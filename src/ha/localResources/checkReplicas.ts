@@ -108,13 +108,16 @@ function checkStorageReplica(
     : null;
 }
 
-/** Proxmox retries a failed job after at most 30 minutes, and its state is read every five. */
-const maxRetrySeconds = 35 * 60;
+/** Proxmox retries a failed job after five minutes, and its state is read every five. After that, an alarm reports it. */
+const maxRetrySeconds = 10 * 60;
+/** Proxmox does not retry while the target is offline, so a restart explains only the attempts at its start and end. */
+const maxRestartFailures = 2;
 
 /** Returns whether a job's last attempt failed, unless it only could not connect to a target that has just restarted. */
 export function isJobFailing({ failCount, error = '' }: Replica, { uptimeSeconds }: PlacementNode): boolean {
+  if (!failCount) return false;
   const hasRestarted = uptimeSeconds != null && uptimeSeconds < maxRetrySeconds;
-  return Boolean(failCount) && !(hasRestarted && /exit code 255|ssh: connect/.test(error));
+  return failCount > maxRestartFailures || !(hasRestarted && /exit code 255|ssh: connect/.test(error));
 }
 
 /** Proxmox migrates a running VM that has any replication job, even a disabled one, only to the target of a job. */

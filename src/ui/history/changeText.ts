@@ -59,6 +59,7 @@ export function changeResult({
   to,
   atMs,
   endMs,
+  settings,
   result = 'unknown',
 }: HistoryEntry): StateView {
   if (kind === 'task') {
@@ -71,12 +72,15 @@ export function changeResult({
     return stateView(messages.pending, 'notice', 'clock', messages.pendingExplanation());
   if (subject.startsWith(activationPrefix))
     return stateView(messages.activated, 'neutral', 'pass', messages.activatedExplanation());
+  if (settings?.length && settings.every(({ isReverted }) => isReverted))
+    return stateView(messages.reverted, 'neutral', 'pass', messages.revertedExplanation());
   if (kind === 'config' && result === 'succeeded')
     return stateView(messages.applied, 'neutral', 'pass', messages.appliedExplanation());
   return journalState({ result, outcome: null });
 }
 
-function describeSetting({ key, before, after }: SettingChange): string {
+function describeSetting({ key, before, after, isReverted }: SettingChange): string {
+  if (isReverted) return messages.revertedSetting({ key: plainText(key, 60) });
   if (isFreeTextKey(key) && after !== null) return messages.textChanged({ key });
   if (before !== undefined) return settingText({ key, before, after });
   const value = withMemoryUnits({ key, before: null, after }).after;

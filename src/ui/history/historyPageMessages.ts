@@ -113,6 +113,9 @@ export const historyPageMessages = defineMessages('historyPage', {
   pendingExplanation:
     'Proxmox saved the change for the next start of the guest. Another entry follows when it takes effect.',
   pendingSetting: '{change} (pending)',
+  reverted: 'Reverted',
+  revertedExplanation: 'The pending change was discarded before it took effect.',
+  revertedSetting: 'pending change to {key} discarded',
   activated: 'Took effect',
   activatedExplanation: 'This change was pending, and is now in effect.',
   textChanged: '{key} changed',

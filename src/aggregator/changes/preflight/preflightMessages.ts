@@ -31,6 +31,8 @@ export const preflightMessages = defineMessages('preflight', {
     '{key} is on the storage {storage}, which is not enabled for {node}. Add the node to the storage first.',
   poolFailed:
     '{key} is on the storage {storage}, whose pool on {node} is not working. Repair the pool first.',
+  thinPoolFull:
+    '{key} is on the thin pool {storage}, which is full on {node}, so writes can fail. Extend the pool first.',
   storageInactive:
     '{key} is on the storage {storage}, which is not active on {node}. Check the storage first.',
   storageLacksContent:

@@ -29,7 +29,8 @@ export async function startFindings(
       attached.map(
         async (disk) =>
           (await storageAccessFinding(probe, node, disk)) ??
-          (kind === 'qemu' ? contentFinding(probe, node, disk) : null),
+          (kind === 'qemu' ? await contentFinding(probe, node, disk) : null) ??
+          fullPoolFinding(probe, node, disk),
       ),
     ),
     Promise.all([
@@ -51,6 +52,16 @@ export async function startFindings(
       ? findings
       : findings.map(({ code, message }) => warning(code, message))),
   ];
+}
+
+async function fullPoolFinding(
+  probe: ClusterProbe,
+  node: string,
+  { key, storage }: GuestVolume,
+): Promise<PlanFinding | null> {
+  return (await probe.isThinPoolFull(node, storage))
+    ? warning('storage_unavailable', preflightMessages.thinPoolFull({ key, storage, node }))
+    : null;
 }
 
 async function cephFindings(probe: ClusterProbe, disks: readonly GuestVolume[]): Promise<PlanFinding[]> {

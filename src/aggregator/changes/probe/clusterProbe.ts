@@ -366,6 +366,13 @@ export class ClusterProbe {
     return unresponsiveStorages.includes(storage) ? 'unresponsive' : null;
   }
 
+  /** Returns whether a thin pool is known to have no space left for data or metadata. */
+  async isThinPoolFull(node: string, storage: string): Promise<boolean> {
+    return (await this.#storageConditions()).fullThinPools.some(
+      (row) => row.name === storage && row.node === node,
+    );
+  }
+
   /** Returns whether an alarm reports that a VM's QEMU process is not responding. */
   async isHung(vmid: number): Promise<boolean> {
     return (await this.#storageConditions()).hungVms.includes(vmid);

@@ -9,6 +9,7 @@ import type { IntentCluster } from '../clusterAccess.ts';
 import type { IntentActor } from '../intentActor.ts';
 import type { RunControl } from './runEngine.ts';
 import { runEngineMessages } from './runEngineMessages.ts';
+import { parseSentRecord } from './sentRecord.ts';
 
 /** Executes a run item, and records its start and result in the audit log. */
 
@@ -56,11 +57,12 @@ const journalResults: Readonly<Partial<Record<RunItemRecord['status'], AuditComp
 };
 
 /** Returns the audit log completion for a finished item. */
-export function completionOf({ status, upid, outcome, message }: RunItemRecord): AuditCompletion {
+export function completionOf({ status, upid, outcome, message, sent_json }: RunItemRecord): AuditCompletion {
+  const newVmid = parseSentRecord(sent_json)?.newVmid;
   return {
     result: journalResults[status] ?? 'outcome_unknown',
     message,
-    outcome: { upid, outcome, message },
+    outcome: { upid, outcome, message, ...(newVmid != null && { new_vmid: newVmid }) },
   };
 }
 

@@ -126,15 +126,34 @@ export function compareSettings(
   });
 
   const keys = before === null || after === null ? [] : Object.keys({ ...before, ...after }).sort();
-  const unexplained = keys.flatMap((key): SettingChange[] => {
+  const unlogged = keys.flatMap((key): SettingChange[] => {
     const [from, to] = [before?.[key] ?? null, after?.[key] ?? null];
     return from === to || applied.has(key) || internalKeyPattern.test(key) || isOwn(key, to, null)
       ? []
       : [toSettingChange(key, from, to)];
   });
+  const unexplained: SettingChange[] = [];
+  for (const change of unlogged) {
+    const cause = logged.findLast(
+      ({ settings, isApplied }) => isApplied && settings.some((other) => isSideEffect(change, other)),
+    );
+    (cause?.settings ?? unexplained).push(change);
+  }
   const lastRequests = new Map(requests.map((request) => [request.key, request]));
   const isSettled = [...lastRequests.values()].every((request) => request.isAmbiguous || isVisible(request));
   return { logged, unexplained, ownIds, isSettled };
+}
+
+/** Whether Proxmox updated the boot order or an unused disk because a device was attached or detached. */
+function isSideEffect({ key, before, after }: SettingChange, device: SettingChange): boolean {
+  if (key === 'boot') {
+    const isListed = (order: SettingChange['before']) => order?.split(/[=;,]/).includes(device.key) === true;
+    return isListed(before)
+      ? !isListed(after) && device.after === null
+      : isListed(after) && device.before === null;
+  }
+  const volume = (after === null ? device.after : device.before)?.split(',')[0];
+  return /^unused\d+$/.test(key) && volume === (after ?? before);
 }
 
 /** Whether a stored value is the result of a request. Proxmox sorts options, and adds MAC addresses and volume names. */

@@ -73,6 +73,25 @@ export function toHistoryEntry(entry: AuditEntry): HistoryEntry | null {
   };
 }
 
+/** The journal files this action under the source, not under the guest that it creates. */
+export const cloneAction = 'operate_clone';
+
+const cloneSchema = z.object({
+  action: z.literal(cloneAction),
+  details: z.object({ options: z.object({ name: lenientText }) }),
+  outcome: z.object({ new_vmid: z.number(), upid: z.string() }),
+});
+
+/** Converts a journal entry for the history of some guests. Returns `null` if it is about none of them. */
+export function toGuestHistoryEntry(row: AuditEntry, vmids: readonly number[]): HistoryEntry | null {
+  const entry = toHistoryEntry(row);
+  if (entry?.vmid == null) return entry;
+  const clone = cloneSchema.safeParse(row).data;
+  if (clone !== undefined && vmids.includes(clone.outcome.new_vmid))
+    return { ...entry, vmid: clone.outcome.new_vmid, name: clone.details.options.name };
+  return vmids.includes(entry.vmid) ? entry : null;
+}
+
 /** Returns the settings of a guest that the aggregators may have changed since a time, oldest first. */
 export async function readOwnChanges(
   journal: AuditJournal,

@@ -31,6 +31,16 @@ export function findActivated(before: TrackedSettings, after: TrackedSettings): 
     .map(([key, value]) => toSettingChange(key, value || null, after.settings[key] ?? null));
 }
 
+/** Returns the keys whose pending change was discarded. */
+export function findReverted(before: TrackedSettings, after: TrackedSettings): string[] {
+  return Object.keys(before.active).filter(
+    (key) =>
+      !(key in after.active) &&
+      before.active[key] === (after.settings[key] ?? '') &&
+      before.settings[key] !== after.settings[key],
+  );
+}
+
 /** Converts settings to the flat record of a stored baseline. */
 export function toStoredSettings({ settings, active }: TrackedSettings): Settings {
   return {

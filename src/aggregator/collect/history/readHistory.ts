@@ -11,7 +11,7 @@ import {
 import { parseUpid } from '../../../pve/upid.ts';
 import type { AuditJournal } from '../../store/audit/auditJournal.ts';
 import type { HistoryPosition, HistoryStore } from '../../store/records/historyStore.ts';
-import { guestTargets, toHistoryEntry, upidOf } from './journalEntries.ts';
+import { cloneAction, guestTargets, toGuestHistoryEntry, toHistoryEntry, upidOf } from './journalEntries.ts';
 
 /** Merges the timeline and the audit journal into one list. */
 
@@ -129,7 +129,14 @@ async function readActions({ journal, store }: HistorySources, query: Query): Pr
   // The journal takes seconds, and rounds them down to milliseconds.
   const toSeconds = (ms: number | undefined) => (ms === undefined ? undefined : (ms + 0.5) / 1000);
   const targets = vmid?.length ? vmid.flatMap(guestTargets) : undefined;
-  const filter = { clusters, cluster, targets, from: toSeconds(since), to: toSeconds(until) };
+  const filter = {
+    clusters,
+    cluster,
+    targets,
+    anyTargetAction: cloneAction,
+    from: toSeconds(since),
+    to: toSeconds(until),
+  };
   const { rows, olderMs } = await readPages<AuditEntry, number>(
     async (before) => {
       const page = await journal.list({ ...filter, before: before ?? undefined, limit: batchSize });
@@ -139,7 +146,7 @@ async function readActions({ journal, store }: HistorySources, query: Query): Pr
   );
   const tasks = kind?.length && !kind.includes('task') ? new Map() : await readTasksOf(store, rows);
   const entries = rows.flatMap((row) => {
-    const entry = toHistoryEntry(row);
+    const entry = vmid?.length ? toGuestHistoryEntry(row, vmid) : toHistoryEntry(row);
     const task = tasks.get(`${row.cluster} task:${upidOf(row)}`);
     // A clone's task names the template, and the task of a creation or an HA change can be the start that followed it.
     const isRedundant =

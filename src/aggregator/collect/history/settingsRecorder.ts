@@ -21,6 +21,7 @@ import { readOwnChanges } from './journalEntries.ts';
 import {
   activeValues,
   findActivated,
+  findReverted,
   fromStoredSettings,
   type TrackedSettings,
   toStoredSettings,
@@ -58,6 +59,7 @@ interface ObservedChanges extends SettingsComparison {
   readonly active?: TrackedSettings['active'];
   /** The earlier changes that have taken effect. */
   readonly activated?: SettingChange[];
+  readonly revertedKeys?: readonly string[];
 }
 
 interface ReadGuest {
@@ -248,6 +250,7 @@ export class SettingsRecorder implements Disposable {
           ...comparison,
           active: current.active,
           activated: known === null ? [] : findActivated(known, current),
+          revertedKeys: known === null ? [] : findReverted(known, current),
         },
         readAtMs,
         afterMs,
@@ -281,7 +284,7 @@ export class SettingsRecorder implements Disposable {
 
   #toEvents(
     vmid: number,
-    { logged, unexplained, active = {}, activated = [] }: ObservedChanges,
+    { logged, unexplained, active = {}, activated = [], revertedKeys = [] }: ObservedChanges,
     atMs: number,
     afterMs: number | null,
   ): HistoryEntry[] {
@@ -292,8 +295,12 @@ export class SettingsRecorder implements Disposable {
       ...{ atMs, afterMs: null, endMs: null, from: null, fromNode: null, to: null, detail: null, user: null },
       ...fields,
     });
+    const withState = (change: SettingChange): SettingChange => {
+      if (change.key in active) return { ...change, isPending: true };
+      return revertedKeys.includes(change.key) ? { ...change, isReverted: true } : change;
+    };
     const confirmed = (changes: readonly SettingChange[]): Partial<HistoryEntry> => ({
-      settings: changes.map((change) => (change.key in active ? { ...change, isPending: true } : change)),
+      settings: changes.map(withState),
       result: changes.some(({ key }) => key in active) ? 'pending' : 'succeeded',
     });
     return [

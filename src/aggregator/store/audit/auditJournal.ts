@@ -50,6 +50,8 @@ export type AuditFilter = Omit<AuditQuery, 'before' | 'limit'> &
   Partial<ClusterLimit> & {
     /** Matches any of these targets. It must not be empty. */
     readonly targets?: readonly string[] | undefined;
+    /** An action that matches regardless of `targets`. */
+    readonly anyTargetAction?: string;
   };
 
 export interface AuditJournalOptions {
@@ -234,13 +236,19 @@ export class AuditJournal {
   }
 
   /** Selects the rows of the entries that match a filter, including their end rows. */
-  #selectMatching({ result, from, to, clusters = null, targets, ...filters }: AuditFilter) {
+  #selectMatching({ result, from, to, clusters = null, targets, anyTargetAction, ...filters }: AuditFilter) {
     let select = this.#options.db.selectFrom('audit as a');
     for (const column of ['actor', 'action', 'target', 'cluster'] as const) {
       const expected = filters[column];
       if (expected !== undefined) select = select.where(`a.${column}`, '=', expected);
     }
-    if (targets !== undefined) select = select.where('a.target', 'in', targets);
+    if (targets !== undefined)
+      select = select.where((eb) => {
+        const isTarget = eb('a.target', 'in', targets);
+        return anyTargetAction === undefined
+          ? isTarget
+          : eb.or([isTarget, eb('a.action', '=', anyTargetAction)]);
+      });
     if (clusters !== null) select = select.where('a.cluster', 'in', clusters);
     if (from !== undefined) select = select.where('a.at_ms', '>=', Math.floor(from * 1000));
     if (to !== undefined) select = select.where('a.at_ms', '<=', Math.floor(to * 1000));

@@ -41,7 +41,18 @@ export const backupKinds = {
     area: 'backups',
     order: 330,
     outageRole: 'independent',
-    inputs: { sections: [], isKnown: areBackupsKnown },
+    inputs: {
+      sections: [],
+      // A locked container may still be frozen: its task was killed, or the log has not been read since a restart.
+      isKnown: (context, _nodeId, topic, vmids = []) => {
+        const { source, clusterId } = context;
+        const isLocked = vmids.some((vmid) => {
+          const guest = source.guest(source.guestId(clusterId, vmid));
+          return guest?.lock != null && guest.status !== 'stopped';
+        });
+        return areBackupsKnown(context) && !(topic === 'frozen' && isLocked);
+      },
+    },
     ...dataProtectionProblem,
   },
   backupMissed: {

@@ -1,9 +1,21 @@
+import { isRestarting } from '../rules/failedNodes.ts';
 import { areAllNodesOnline, dataProtectionProblem, guestSections } from './commonProperties.ts';
-import type { AlarmInputs, AlarmKindDefinitions } from './kindDefinition.ts';
+import type { AlarmInputs, AlarmKindDefinitions, InputContext } from './kindDefinition.ts';
+
+/** Whether the rules cover a target's jobs. They skip a target that is restarting, although its jobs may still have problems. */
+function isTargetEvaluated(context: InputContext, target = ''): boolean {
+  const { source, cluster, clusterId } = context;
+  const problems = [cluster.failedReplications, cluster.delayedReplications, cluster.disabledReplications];
+  const isSkipped =
+    isRestarting(source, source.nodeId(clusterId, target)) &&
+    problems.some((jobs) => jobs?.some((job) => job.target === target));
+  return !isSkipped && areAllNodesOnline(context);
+}
 
 const delayedReplicationInputs: AlarmInputs = {
   sections: ['status'],
-  isKnown: (context) => context.cluster.delayedReplications !== null && areAllNodesOnline(context),
+  isKnown: (context, _recordId, target) =>
+    context.cluster.delayedReplications !== null && isTargetEvaluated(context, target),
 };
 
 /** The kinds of alarms about storage replication. */
@@ -17,7 +29,8 @@ export const replicationKinds = {
     outageRole: 'sideEffect',
     inputs: {
       sections: ['status'],
-      isKnown: (context) => context.cluster.failedReplications !== null && areAllNodesOnline(context),
+      isKnown: (context, _recordId, target) =>
+        context.cluster.failedReplications !== null && isTargetEvaluated(context, target),
     },
     isUrgentWarning: true,
     notification: { kind: 'backup', settleMs: 5_000 },

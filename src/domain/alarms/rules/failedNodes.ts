@@ -23,3 +23,8 @@ export function shouldReportFailureTolerance(source: AlarmSource, clusterId: str
     return hasSpareVote && isEmpty && node !== undefined && !isOutageStartKnown(node);
   });
 }
+
+/** Whether a node is rebooting or has just returned. */
+export function isRestarting(source: AlarmSource, nodeId: string): boolean {
+  return source.nodeShutdown(nodeId) !== undefined || source.recentRejoin(nodeId) !== undefined;
+}

@@ -10,6 +10,7 @@ import { alarmIdOf } from '../alarmIds.ts';
 import type { AlarmKind } from '../alarmKinds.ts';
 import { guestsWithVmids } from '../guestNames.ts';
 import { dataProtectionAlarmMessages as messages } from './dataProtectionAlarmMessages.ts';
+import { isRestarting } from './failedNodes.ts';
 
 /** The alarm rules for storage replication jobs. */
 
@@ -28,7 +29,7 @@ interface Description {
 
 /**
  * Returns one alarm per target node and problem of replication jobs. Targets that are offline or have just returned are
- * skipped, because the outage has its own alarm.
+ * skipped, because the outage has its own alarm, and Proxmox retries a job only after several minutes.
  */
 export function replicationAlarms(input: AlarmContext): Alarm[] {
   const { source, entry } = input;
@@ -103,7 +104,10 @@ function alarmsByTarget<T extends Job>(
   const { source, entry } = input;
   const targets = new Set(allJobs.map(({ target }) => target));
   return [...targets]
-    .filter((target) => !source.isOffline(entry.id, target) && !isRecovering(input, target))
+    .filter(
+      (target) =>
+        !source.isOffline(entry.id, target) && !isRestarting(source, source.nodeId(entry.id, target)),
+    )
     .map((target) => {
       const jobs = allJobs.filter((job) => job.target === target);
       const { kind, condition, risk, cause, nextStep } = describe(jobs);
@@ -124,15 +128,6 @@ function alarmsByTarget<T extends Job>(
         ),
       });
     });
-}
-
-/**
- * Whether a target node is rebooting or has just returned. Jobs fail meanwhile, and Proxmox retries them only after
- * several minutes.
- */
-function isRecovering({ source, entry }: AlarmContext, target: string): boolean {
-  const nodeId = source.nodeId(entry.id, target);
-  return source.nodeShutdown(nodeId) !== undefined || source.recentRejoin(nodeId) !== undefined;
 }
 
 function describeRisk({ source, entry, nowMs }: AlarmContext, jobs: readonly SyncedJob[]): string[] {

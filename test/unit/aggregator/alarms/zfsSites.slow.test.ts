@@ -1,10 +1,20 @@
 import assert from 'node:assert/strict';
 import { guestDetailSchema } from '../../../../src/contract/model/guests/guestDetail.ts';
 import { slownessMessages as messages } from '../../../../src/domain/states/slownessMessages.ts';
+import { runBackupJob } from '../../../../src/simulator/world/backupJobs.ts';
+import { attemptSync } from '../../../../src/simulator/world/replication.ts';
 import { findPromises } from '../../../support/alarmLifecycle/contradictions.ts';
 import { perform, type Step } from '../../../support/alarmLifecycle/scenario.ts';
 import { Site } from '../../../support/alarmLifecycle/site.ts';
-import { editRows, minuteMs, setGuest, setNode, wait } from '../../../support/alarmLifecycle/steps.ts';
+import {
+  editRows,
+  minuteMs,
+  reboot,
+  restartAggregator,
+  setGuest,
+  setNode,
+  wait,
+} from '../../../support/alarmLifecycle/steps.ts';
 import { parseResponse } from '../../../support/parseResponse.ts';
 
 describe('two ZFS nodes with replication', () => {
@@ -36,6 +46,50 @@ describe('two ZFS nodes with replication', () => {
     (scan: string): Step =>
     () =>
       site.responseEdits.set('zfsPool', (pool) => Object.assign({}, pool, { scan }));
+
+  const changesOf = (kind: string) =>
+    site.sent.filter(({ incident }) => incident.alarm.kind === kind).map(({ change }) => change);
+  const failSync: Step = ({ actualState, clock }) => {
+    const job = actualState.replications[0] ?? assert.fail('no job');
+    job.fault = "command 'ssh' failed: exit code 255";
+    attemptSync(actualState, job, clock.now());
+  };
+
+  it('does not take a reboot of the target for the repair of a failing job', async () => {
+    await apply([failSync, failSync, failSync]);
+    await apply([wait(minuteMs), reboot(1), wait(4 * minuteMs)]);
+    assert.deepEqual(changesOf('replicationFailed'), ['started']);
+    assert.deepEqual(await promisedMoves(), []);
+  });
+
+  it('excuses a failed connection after a reboot only until the alarm reports it', async () => {
+    await apply([reboot(1), failSync, wait(minuteMs)]);
+    assert.notDeepEqual(await promisedMoves(), []);
+    await apply(wait(10 * minuteMs));
+    assert.deepEqual(changesOf('replicationFailed'), ['started']);
+    assert.deepEqual(await promisedMoves(), []);
+  });
+
+  it('reports a container that a backup froze in every answer, and across a restart', async () => {
+    const nowMs = site.clock.now();
+    const task =
+      runBackupJob(
+        site.actualState,
+        'sim-n02',
+        { startMs: nowMs, endMs: nowMs },
+        { hangs: true, skippedVmids: [101] },
+      ) ?? assert.fail('no task');
+    task.log.push('INFO: suspending guest');
+    await site.run(12 * minuteMs);
+    const { guests } = await site.request<{ guests: { state: string }[] }>('GET', '/fleet/guest-states');
+    assert.equal(guests.filter(({ state }) => state === 'frozen').length, 1);
+    assert.equal(await performanceOf(103), messages.frozenByBackup.code);
+    await perform(site, [restartAggregator, wait(7 * minuteMs)]);
+    assert.deepEqual(changesOf('backupStalled'), ['started']);
+    site.actualState.tasks.finish(task, site.clock.now(), 'OK');
+    await apply([setGuest(103, { lock: null }), wait(3 * minuteMs)]);
+    assert.deepEqual(changesOf('backupStalled'), ['started', 'resolved']);
+  });
 
   it('promises no migration to a replica on a full pool', async () => {
     assert.notDeepEqual(await promisedMoves(), []);

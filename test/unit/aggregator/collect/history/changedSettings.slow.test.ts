@@ -1,5 +1,9 @@
 import assert from 'node:assert/strict';
+import { enableWritesPhrase } from '../../../../../src/contract/intent/settings.ts';
 import { historySchema } from '../../../../../src/contract/model/history.ts';
+import { operationRoutes } from '../../../../../src/contract/operate/operationRoutes.ts';
+import { changeResult, describeChange } from '../../../../../src/ui/history/changeText.ts';
+import { historyPageMessages } from '../../../../../src/ui/history/historyPageMessages.ts';
 import { perform } from '../../../../support/alarmLifecycle/scenario.ts';
 import { Site } from '../../../../support/alarmLifecycle/site.ts';
 import {
@@ -23,10 +27,10 @@ describe('the history of a site', () => {
   });
   afterEach(() => site.dispose());
 
-  const read = async (kind = 'config', sinceMs = startMs - 1_000) =>
+  const read = async (kind = 'config', sinceMs = startMs - 1_000, vmid = 100) =>
     parseResponse(
       historySchema,
-      await site.request('GET', `/fleet/history?vmid=100&kind=${kind}&since=${sinceMs}`),
+      await site.request('GET', `/fleet/history?vmid=${vmid}&kind=${kind}&since=${sinceMs}`),
     );
   const results = async () => (await read()).events.map(({ result }) => result);
   const restartAfter = (durationMs: number) =>
@@ -46,6 +50,42 @@ describe('the history of a site', () => {
     assert.deepEqual((await read()).events[0]?.settings, [
       { key: 'cores', before: pending?.[0]?.before, after: '7' },
     ]);
+  });
+
+  it('lists a discarded pending change as reverted', async () => {
+    for (const undo of [{ revert: 'cores' }, { cores: 1 }]) {
+      await perform(site, [operate(100, 'config', { cores: 7 }), () => read(), operate(100, 'config', undo)]);
+      const entry = (await read()).events[0] ?? assert.fail('no entry');
+      assert.equal(describeChange(entry), historyPageMessages.revertedSetting({ key: 'cores' }));
+      assert.equal(changeResult(entry).label, historyPageMessages.reverted());
+    }
+  });
+
+  it('attributes the side effects of a detached disk to the same user', async () => {
+    await perform(site, [operate(100, 'status/stop'), operate(100, 'config', { delete: 'scsi0' })]);
+    assert.deepEqual(
+      (await read()).events.map(({ user, settings }) => [user, settings?.map(({ key }) => key)]),
+      [['root@pam!operator', ['scsi0', 'boot', 'unused0']]],
+    );
+  });
+
+  it('lists a clone operation for its source and the new guest only', async () => {
+    await site.request('PATCH', '/intent/settings', {
+      netbox_to_proxmox_enabled: true,
+      netbox_to_proxmox_typed_confirmation: enableWritesPhrase,
+      endpoints: [{ cluster: 'sim', allow_writes: true }],
+    });
+    await site.request('POST', operationRoutes.operate.path, {
+      run_uuid: 'clone',
+      cluster: 'sim',
+      steps: [{ verb: 'clone', vmid: 100, options: { name: 'copy' } }],
+    });
+    await site.run(2 * minuteMs);
+    const actionsOf = async (vmid: number) =>
+      (await read('action', startMs, vmid)).events.map(({ detail, name }) => [detail, name]);
+    assert.deepEqual(await actionsOf(102), [['operate_clone', 'copy']]);
+    assert.deepEqual(await actionsOf(100), [['operate_clone', site.guest(100).name]]);
+    assert.deepEqual(await actionsOf(101), []);
   });
 
   it('keeps changed settings as long as runs, and reports expired tasks', async () => {

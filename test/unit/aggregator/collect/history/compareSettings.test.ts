@@ -41,16 +41,13 @@ describe('changed settings', () => {
       ]),
       [
         ['dba@pve', 'memory,net1,onboot', true],
-        ['root@pam', 'cipassword,ide0,description,scsi1,tags', true],
+        // Proxmox removed the drive from the boot order as part of this request.
+        ['root@pam', 'cipassword,ide0,description,scsi1,tags,boot', true],
         ['dba@pve', 'scsi2', false],
       ],
     );
     assert.deepEqual(logged[0]?.settings[0], { key: 'memory', before: '64', after: '96' });
-    // Proxmox removed the drive from the boot order by itself.
-    assert.deepEqual(
-      unexplained.map(({ key }) => key),
-      ['boot'],
-    );
+    assert.deepEqual(unexplained, []);
     assert.doesNotMatch(JSON.stringify(logged.map(({ settings }) => settings)), /hunter2x/);
   });
 
