@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { guestLabel } from '../../../src/contract/guestName.ts';
 import { guestAlarmMessages } from '../../../src/domain/alarms/rules/guestAlarmMessages.ts';
 import { describeLocks } from '../../../src/domain/alarms/rules/guestLocks.ts';
 import { buildGuest } from '../../support/fleetBuilders.ts';
@@ -8,7 +9,10 @@ describe('the advice for the lock of a migration', () => {
     describeLocks({ guest: () => buildGuest(101, { lock: 'migrate', status }) }, [''])?.nextStep ?? '';
 
   it('is to keep it on a stopped guest, which may have moved to another cluster', () => {
-    assert.equal(adviceFor('stopped'), guestAlarmMessages.checkMigration({ vmid: 101 }));
+    assert.equal(
+      adviceFor('stopped'),
+      guestAlarmMessages.checkMigration({ guest: guestLabel(buildGuest(101)) }),
+    );
   });
 
   it('is to remove it from a guest that still runs', () => {

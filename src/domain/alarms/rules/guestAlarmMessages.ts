@@ -21,6 +21,6 @@ export const guestAlarmMessages = defineMessages('guestAlarm', {
   paused: 'paused',
   lockBlocks: '{guest} is locked ({lock}), so it cannot be started, backed up or migrated.',
   checkMigration:
-    'Read the log of the last migration of guest {vmid}. If it moved to another cluster, the lock keeps it from running twice, so keep the lock until you delete this copy.',
+    'Read the log of the last migration of {guest}. If it moved to another cluster, the lock keeps it from running twice, so keep the lock until you delete this copy.',
   unlock: 'If no task is using the guest, run "{command}" on {node}.',
 });

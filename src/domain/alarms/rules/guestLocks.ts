@@ -23,13 +23,13 @@ export function describeLocks(
       )
       .join(' '),
     nextStep: locked
-      .map(({ vmid, kind, node, lock, status }) =>
+      .map((guest) =>
         // A migration to another cluster leaves its source stopped and locked on purpose.
-        lock === 'migrate' && status !== 'running'
-          ? guestAlarmMessages.checkMigration({ vmid })
+        guest.lock === 'migrate' && guest.status !== 'running'
+          ? guestAlarmMessages.checkMigration({ guest: guestLabel(guest) })
           : guestAlarmMessages.unlock({
-              command: `${kind === 'lxc' ? 'pct' : 'qm'} ${lock === 'mounted' ? 'unmount' : 'unlock'} ${vmid}`,
-              node: nameText(node ?? ''),
+              command: `${guest.kind === 'lxc' ? 'pct' : 'qm'} ${guest.lock === 'mounted' ? 'unmount' : 'unlock'} ${guest.vmid}`,
+              node: nameText(guest.node ?? ''),
             }),
       )
       .join(' '),
