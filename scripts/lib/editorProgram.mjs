@@ -63,7 +63,8 @@ function isAuthenticated({ headers }) {
   if (headers.origin !== undefined && headers.origin !== `http://${headers.host}`) return false;
   if (token === null) return true;
   const cookie = /(?:^|;\s*)vscode-tkn=([^;]*)/.exec(headers.cookie ?? '')?.[1] ?? '';
-  const [given, expected] = [Buffer.from(cookie), Buffer.from(token)];
+  const given = Buffer.from(cookie);
+  const expected = Buffer.from(token);
   return given.length === expected.length && timingSafeEqual(given, expected);
 }
 

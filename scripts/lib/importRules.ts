@@ -67,7 +67,8 @@ function layerOf(file: string): string | null {
 }
 
 function violationOf({ file, target }: Import): string[] {
-  const [from, to] = [layerOf(file), layerOf(target)];
+  const from = layerOf(file);
+  const to = layerOf(target);
   if (to === null) {
     const owners = packageOwners[target.split('/')[0] ?? ''];
     const isAllowed = owners === undefined || owners.some((folder) => file.startsWith(folder));
@@ -84,7 +85,8 @@ function cyclesIn(folder: string, imports: readonly Import[]): string[] {
   const edges = new Map<string, Map<string, Import>>();
   for (const statement of imports) {
     if (!statement.file.startsWith(folder) || !statement.target.startsWith(folder)) continue;
-    const [from, to] = [partOf(statement.file), partOf(statement.target)];
+    const from = partOf(statement.file);
+    const to = partOf(statement.target);
     if (from !== to) edges.set(from, (edges.get(from) ?? new Map<string, Import>()).set(to, statement));
   }
   const cycles: string[] = [];

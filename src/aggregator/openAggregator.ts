@@ -387,7 +387,11 @@ function createRollingService(
     journal: store.audit,
     findActorByKey: createActorLookup(configuredKeys, store.keys, provider, clock),
     clusterOf: createClusterLookup({
-      ...{ intent, kernels: store.kernels, collector, alarms, clock },
+      intent,
+      kernels: store.kernels,
+      collector,
+      alarms,
+      clock,
       readSnapshot: (key, node) =>
         readPredictionSnapshot(
           { collector, maxAgeMs: config.pollIntervalMs, waitMs: input.fleetTimeoutMs ?? 2_000 },
@@ -397,7 +401,9 @@ function createRollingService(
     }),
     owner: store.processId,
     pollMs: Math.min(config.pollIntervalMs / 2, 2 * (input.taskPollIntervalMs ?? 1_000)),
-    ...{ collector, clock, logger },
+    collector,
+    clock,
+    logger,
   });
 }
 

@@ -58,7 +58,8 @@ export function restoreRedacted(editedText: string, stored: string | null | unde
   const redacted = redactFreeText(stored);
   if (redacted === stored) return editedText;
   if (editedText.trim() === redacted.trim()) return stored;
-  const [storedLines, redactedLines] = [stored.split('\n'), redacted.split('\n')];
+  const storedLines = stored.split('\n');
+  const redactedLines = redacted.split('\n');
   // If a secret spans several lines, the lines cannot be matched up.
   if (storedLines.length !== redactedLines.length) return null;
   const lines = editedText.split('\n').map((line) => {

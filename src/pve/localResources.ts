@@ -98,7 +98,8 @@ export function parseLocalResources(
 }
 
 function parseCpu(config: RawRow): Pick<ConfiguredLocalResources, 'vcpus' | 'cpuType' | 'cpuFlags'> | null {
-  const [sockets, cores] = [readNumber(config.sockets ?? config.smp ?? 1), readNumber(config.cores ?? 1)];
+  const sockets = readNumber(config.sockets ?? config.smp ?? 1);
+  const cores = readNumber(config.cores ?? 1);
   const text = readText(config.cpu ?? '');
   if (sockets === null || cores === null || text === null) return null;
   const { head, pairs } = parsePropertyString(text);

@@ -336,7 +336,8 @@ function isRedirectToTls(reply: RawReply, origin: string): boolean {
   const { location } = reply.headers;
   if (reply.status < 300 || reply.status >= 400 || location === undefined || !URL.canParse(location))
     return false;
-  const [from, to] = [new URL(origin), new URL(location)];
+  const from = new URL(origin);
+  const to = new URL(location);
   return from.protocol === 'http:' && to.protocol === 'https:' && to.port === from.port;
 }
 

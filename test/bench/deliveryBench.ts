@@ -79,7 +79,8 @@ export async function measureDelivery(): Promise<Figure[]> {
       await waitUntil(node, () => countOf(node, 'resolved') > 0, lossTimeoutMs, 500).catch(() => undefined);
     }
   };
-  let [killCount, isRunning] = [0, true];
+  let killCount = 0;
+  let isRunning = true;
   const killAggregators = async (): Promise<void> => {
     const timing = random.fork('kills');
     for (; isRunning; killCount++) {
@@ -106,7 +107,8 @@ export async function measureDelivery(): Promise<Figure[]> {
   const seen = nodes.filter((node) => recorded.has(node) || countOf(node, 'firing') > 0);
   const counts = seen.flatMap((node) => [countOf(node, 'firing'), countOf(node, 'resolved')]);
   for (const node of nodes) {
-    const [firing, resolved] = [countOf(node, 'firing'), countOf(node, 'resolved')];
+    const firing = countOf(node, 'firing');
+    const resolved = countOf(node, 'resolved');
     if (firing !== 1 || resolved !== 1)
       console.error(`${node}: ${firing} firing, ${resolved} resolved, in the history: ${recorded.has(node)}`);
   }

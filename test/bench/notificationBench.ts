@@ -10,7 +10,8 @@ const sampleCount = 8;
 
 /** Measures how long a webhook takes to arrive at the default poll interval. Each figure is the worst of its samples. */
 export async function measureNotifications(): Promise<Figure[]> {
-  const [receiver, flaky] = [await startWebhookReceiver(), await startWebhookReceiver()];
+  const receiver = await startWebhookReceiver();
+  const flaky = await startWebhookReceiver();
   const attemptsOf = (text: string) => flaky.requests.filter((request) => request.text === text);
   flaky.respond = (response, { text }) => response.writeHead(attemptsOf(text).length === 1 ? 503 : 200).end();
   const channels = [receiver, flaky].map(({ origin }, index) => ({

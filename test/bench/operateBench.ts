@@ -18,7 +18,8 @@ export async function measureOperate(): Promise<Figure[]> {
   const proxmox = clusterClient(cluster);
   try {
     await enableWrites(service);
-    const [aggregatorTimes, directTimes]: [number[], number[]] = [[], []];
+    const aggregatorTimes: number[] = [];
+    const directTimes: number[] = [];
     for (let round = 0; round < rounds; round += 1) {
       const verb = guest.verbs[round % 2];
       const startedMs = performance.now();

@@ -16,7 +16,8 @@ describe('the browser console while PostgreSQL is down', function () {
     const browser = await launchBrowser();
     try {
       service.provider.users.set('mira', { groups: ['operator'] });
-      const [person, keyHolder] = [await browser.newPage(), await browser.newPage()];
+      const person = await browser.newPage();
+      const keyHolder = await browser.newPage();
       for (const page of [person, keyHolder]) page.setDefaultTimeout(60_000);
       await person.goto(`${service.url}/ui/`);
       await person.getByRole('link', { name: service.provider.config.name }).click();

@@ -44,7 +44,10 @@ describe('everyday jobs, started from a row of the tree', function () {
 
   before(async () => {
     simulator = await startSimulator({
-      ...{ clusters: ['lab', 'edge'], noActivity: true, perNodeAddresses: true, speed: 10 },
+      clusters: ['lab', 'edge'],
+      noActivity: true,
+      perNodeAddresses: true,
+      speed: 10,
     });
     workbench = await launchWorkbench({
       settings: { 'proxbox.notifications.guests': false },

@@ -47,7 +47,8 @@ describe('Proxmox nodes on an address other than loopback', () => {
     );
     // Counted from here, because the previous aggregator kept polling until it was replaced.
     const received = () => simulated.simulator.requests.get('lab')?.counts.total;
-    const [before, attemptMs] = [received(), cluster()?.freshness.lastAttemptMs];
+    const before = received();
+    const attemptMs = cluster()?.freshness.lastAttemptMs;
     await vscode.commands.executeCommand('proxbox.view.refresh');
     await eventually(
       'another attempt',

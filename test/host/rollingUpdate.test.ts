@@ -79,7 +79,8 @@ describe('rolling updates in a real extension host', function () {
         status,
         world().store.guestNodes.get(vmid),
       ]);
-    const [placedBefore, bootedBefore] = [placement(), bootTimes()];
+    const placedBefore = placement();
+    const bootedBefore = bootTimes();
     const title = rollingLabelMessages.rebootTitle({ cluster: 'trio' });
     const page = await openPreview('reboot', title);
     await page.start();

@@ -76,8 +76,13 @@ describe("an operator's day", function () {
       await parts.services.secrets.store(actor, { kind: 'aggregator', apiKey });
     await setConnections(
       people.map((id) => ({
-        ...{ id, name: id, kind: 'aggregator', enabled: true },
-        ...{ host: hostname, port: Number(port), useHttps: false },
+        id,
+        name: id,
+        kind: 'aggregator',
+        enabled: true,
+        host: hostname,
+        port: Number(port),
+        useHttps: false,
       })),
     );
     await eventually(
@@ -281,7 +286,8 @@ describe("an operator's day", function () {
     const reported = await readJournal();
     // Two guests migrate in parallel, so their order varies.
     for (const at of [0, 4]) reported.splice(at, 2, ...reported.slice(at, at + 2).sort());
-    const [succeeded, rejected] = [activityMessages.succeeded(), activityMessages.rejected()];
+    const succeeded = activityMessages.succeeded();
+    const rejected = activityMessages.rejected();
     const toSnapshot = (action: string): string =>
       activityMessages.actionWithSnapshot({ action, snapshot: 'before-upgrade' });
     assert.deepEqual(reported, [

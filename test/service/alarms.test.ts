@@ -85,7 +85,8 @@ describe('the alarms of an aggregator', () => {
       config: (clusters) =>
         configFor(clusters, { apiKeys: [{ key: serviceKey }, { key: labKey, clusters: ['lab'] }] }),
     });
-    const [all, lab] = [openClient(service, serviceKey), openClient(service, labKey)];
+    const all = openClient(service, serviceKey);
+    const lab = openClient(service, labKey);
     try {
       const own = {
         id: 'diskFull self',

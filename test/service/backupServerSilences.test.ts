@@ -36,8 +36,14 @@ describe('a silence of a backup server', function () {
           kind: 'datastoreFull',
           severity: 'warning',
         } as const),
-        ...{ subject: 'pbs', summary: 'full', explanation: '', nextStep: '', sinceMs: 1 },
-        ...{ cluster: null, guests: [], acknowledgement: null },
+        subject: 'pbs',
+        summary: 'full',
+        explanation: '',
+        nextStep: '',
+        sinceMs: 1,
+        cluster: null,
+        guests: [],
+        acknowledgement: null,
       },
     ]);
     await mira.until(() => alarm() !== undefined);

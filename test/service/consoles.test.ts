@@ -24,7 +24,10 @@ import {
 } from './intentHarness.ts';
 
 /** A container, a VM with a graphical console, a stopped VM, and a VM that gets a serial port. */
-const [container, machine, stopped, serial] = [201, 101, 150, 110];
+const container = 201;
+const machine = 101;
+const stopped = 150;
+const serial = 110;
 
 describe('consoles of guests and nodes', () => {
   const logged: string[] = [];

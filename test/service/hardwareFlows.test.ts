@@ -135,7 +135,8 @@ describe('everyday hardware', function () {
     });
 
     it('adds a qcow2 disk to a VM, and a mount point with backups to a container', async () => {
-      const [vm, container] = [put({}), put({}, { type: 'lxc' })];
+      const vm = put({});
+      const container = put({}, { type: 'lxc' });
       await edit('addDisk', vm, { newStorage: 'nas', newDisk: '3' });
       await edit('addDisk', container, { newStorage: 'nas', newDisk: '2', mountPath: '/srv/' });
       assert.match(vm.config.get('scsi1') ?? '', /\.qcow2,.*size=3G/);
@@ -143,7 +144,8 @@ describe('everyday hardware', function () {
     });
 
     it('does not resize a disk that another user has added at the same key', async () => {
-      const [vm, theirs] = [put({}), 'nas:1/vm-1-disk-1.qcow2,iothread=1,size=1G'];
+      const vm = put({});
+      const theirs = 'nas:1/vm-1-disk-1.qcow2,iothread=1,size=1G';
       const form = await open('addDisk', vm);
       vm.config.set('scsi1', theirs);
       await form.fill({ newStorage: 'nas', newDisk: '3' });

@@ -11,7 +11,8 @@ import { enableWrites, type IntentService, people, startIntentService } from './
 describe('GET /fleet/history', () => {
   let service: IntentService;
   const lab = () => service.simulator.world.cluster('lab').world;
-  const [vm, container] = [150, 251];
+  const vm = 150;
+  const container = 251;
 
   const read = async (query: string, process = 0): Promise<History> => {
     const reply = await service.request('tom', 'GET', `/fleet/history?${query}`, undefined, process);

@@ -386,7 +386,9 @@ describe('plans, applies and approvals over real sockets', () => {
     const [id = '', secret = ''] = (service.simulator.clusters[0]?.token ?? '').split('=');
     const privileges = ['Sys.Audit', 'VM.Audit', 'VM.Allocate', 'VM.Config.Options', 'Datastore.Audit'];
     await service.admin('/tokens', {
-      ...{ action: 'set', id, secret },
+      action: 'set',
+      id,
+      secret,
       permissions: [
         { path: '/', privileges: privileges.filter((name) => name !== 'VM.Audit') },
         { path: '/vms/900', privileges },

@@ -32,13 +32,14 @@ describe('a key that is limited to one cluster', function () {
   /** Inputs that refer to the other cluster, and the same inputs for a cluster that does not exist. */
   let hidden: Inputs;
   const missing = {
-    ...{ cluster: 'ghost', name: 'ghost', endpoint_id: 99, proxmox_endpoint_ids: 99 },
-    ...{
-      run_uuid: 'run-8',
-      upid: 'UPID:n1:00000001:00000002:00000003:qmsnapshot:1:root@pam:',
-      requestId: 8,
-      keyId: 'abcdefabcdef',
-    },
+    cluster: 'ghost',
+    name: 'ghost',
+    endpoint_id: 99,
+    proxmox_endpoint_ids: 99,
+    run_uuid: 'run-8',
+    upid: 'UPID:n1:00000001:00000002:00000003:qmsnapshot:1:root@pam:',
+    requestId: 8,
+    keyId: 'abcdefabcdef',
   };
 
   const asRoot = async (method: string, route: string, body?: object): Promise<ApiResponse> => {
@@ -79,9 +80,14 @@ describe('a key that is limited to one cluster', function () {
     );
     const endpointId = service.opened.collector.records('zebra')?.clusters[0]?.endpoints[0]?.endpointId;
     hidden = {
-      ...{ cluster: 'zebra', name: 'zebra', endpoint_id: endpointId, proxmox_endpoint_ids: endpointId },
-      ...{ run_uuid: 'run-7', upid: run?.items[0]?.upid ?? assert.fail() },
-      ...{ requestId: request.json().id, keyId: key.json().id },
+      cluster: 'zebra',
+      name: 'zebra',
+      endpoint_id: endpointId,
+      proxmox_endpoint_ids: endpointId,
+      run_uuid: 'run-7',
+      upid: run?.items[0]?.upid ?? assert.fail(),
+      requestId: request.json().id,
+      keyId: key.json().id,
     };
   });
   after(async () => {

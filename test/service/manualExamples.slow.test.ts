@@ -42,9 +42,13 @@ describe('the examples in the manual', function () {
   async function shell(line: string): Promise<{ readonly code: number; readonly output: string }> {
     const env = {
       ...process.env,
-      ...{ PATH: `${folder}${path.delimiter}${process.env.PATH}`, LC_ALL: 'C.UTF-8' },
-      ...{ PROXBOX_URL: service.urls[0], PROXBOX_API_KEY: people.mira },
-      ...{ ANSIBLE_HOME: folder, ANSIBLE_REMOTE_TMP: folder, ANSIBLE_PIPELINING: '1' },
+      PATH: `${folder}${path.delimiter}${process.env.PATH}`,
+      LC_ALL: 'C.UTF-8',
+      PROXBOX_URL: service.urls[0],
+      PROXBOX_API_KEY: people.mira,
+      ANSIBLE_HOME: folder,
+      ANSIBLE_REMOTE_TMP: folder,
+      ANSIBLE_PIPELINING: '1',
     };
     // Ansible refuses the non-blocking pipes that Node would give it.
     const child = spawn('sh', ['-c', `(${line}) > output.txt 2>&1`], { cwd: folder, env, stdio: 'ignore' });

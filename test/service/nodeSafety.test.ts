@@ -6,7 +6,8 @@ import { eventually } from './harness.ts';
 import { enableWrites, type IntentService, startIntentService } from './intentHarness.ts';
 
 describe('a node whose outage would block Ceph', () => {
-  const [cluster, node] = ['rack', 'rack-n02'];
+  const cluster = 'rack';
+  const node = 'rack-n02';
   let service: IntentService;
   let risk: string;
   const request = (method: 'GET' | 'POST', route: string, body?: object) =>

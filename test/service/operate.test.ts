@@ -172,7 +172,8 @@ describe('guest and node operations on a simulated cluster', () => {
 
   it('reverts only the selected pending changes', async () => {
     const { vmid, config, pending } = plainGuest();
-    const [memory, cores] = [config.get('memory'), config.get('cores')];
+    const memory = config.get('memory');
+    const cores = config.get('cores');
     pending.set('memory', '9999');
     pending.set('cores', '7');
     const path = `/fleet/clusters/lab/guests/${vmid}?timeframe=hour`;

@@ -206,7 +206,8 @@ describe('the result of an operation', () => {
   });
 
   it('can be checked before its options are chosen', async () => {
-    const [free, locked] = [guest(), guest()];
+    const free = guest();
+    const locked = guest();
     locked.lock = 'backup';
     const steps = [free, locked].map(({ vmid }) => ({ verb: 'migrate', vmid }));
     const { body } = await service.request('mira', 'POST', '/operate/check', { cluster: 'prod', steps });
@@ -241,7 +242,8 @@ describe('the result of an operation', () => {
     });
 
     it("for a disk move that would delete another guest's volume", async () => {
-      const [owner, user] = [guest(), guest()];
+      const owner = guest();
+      const user = guest();
       user.config.set('scsi1', owner.config.get('scsi0') ?? '');
       const step = { verb: 'move_disk', vmid: user.vmid, options: { disk: 'scsi1', storage: 'local-zfs' } };
       assert.equal(await rejectionOf(step), 'disk_shared');

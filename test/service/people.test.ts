@@ -92,7 +92,8 @@ describe('people who sign in', function () {
     assertBothWays(mira, await keyFromServer('mira'), 'self_approval_not_allowed'));
 
   it('count as one with their linked keys, until the link is removed on the server', async () => {
-    const [laptop, script] = [await keyFromServer('laptop'), await keyFromServer('script')];
+    const laptop = await keyFromServer('laptop');
+    const script = await keyFromServer('script');
     for (const name of ['laptop', 'script']) await link(mira, 'key', name);
     await link(await service.signIn('decoy', ['viewer']), 'key', 'laptop');
     await assertBothWays(mira, laptop, 'self_approval_not_allowed');
@@ -151,10 +152,8 @@ describe('people who sign in', function () {
   });
 
   it('cannot become a second person through a key that has their user name', async () => {
-    const [session, key] = [
-      await service.signIn('boss', ['administrator']),
-      await keyFromServer('boss', 'administrator'),
-    ];
+    const session = await service.signIn('boss', ['administrator']);
+    const key = await keyFromServer('boss', 'administrator');
     await assertBothWays(await keyFrom(session, 'ci'), key, 'key_made_by_requester');
     await assertBothWays(await keyFrom(key, 'pipeline'), session, 'key_made_by_requester');
   });
@@ -176,8 +175,11 @@ describe('people who sign in', function () {
 
   it('lose their keys and approvals when they are revoked, and the keys that they issued are listed', async () => {
     const rev = await service.signIn('rev', ['administrator']);
-    const [own, issued] = [await keyFrom(rev, 'rev'), await keyFrom(rev, 'rev-cli')];
-    const [person, ownId, issuedId] = [await idOf(rev), await idOf(own), await idOf(issued)];
+    const own = await keyFrom(rev, 'rev');
+    const issued = await keyFrom(rev, 'rev-cli');
+    const person = await idOf(rev);
+    const ownId = await idOf(own);
+    const issuedId = await idOf(issued);
     const revoke = async () => (await mira.request('POST', `/auth/people/${person}/revoke`)).json();
     const id = await file(tom);
     await own.request('POST', `${requests}/${id}/approve`, target);
@@ -201,7 +203,8 @@ describe('people who sign in', function () {
 
   it('do not take the key of a namesake with them', async () => {
     await service.signIn('ann-1', ['viewer'], 'ann');
-    const [namesake, key] = [await service.signIn('ann-2', ['viewer'], 'ann'), await keyFromServer('ann')];
+    const namesake = await service.signIn('ann-2', ['viewer'], 'ann');
+    const key = await keyFromServer('ann');
     const { json } = await mira.request('POST', `/auth/people/${await idOf(namesake)}/revoke`);
     assert.deepEqual([json().revokedKeys, json().remainingKeys], [[], [await idOf(key)]]);
   });
@@ -242,11 +245,10 @@ describe('people who sign in', function () {
   });
 
   it('are linked and revoked on the Access page, after a confirmation', async () => {
-    const [phone, desk] = [
-      await service.signIn('leaver', ['operator@ours']),
-      await service.signIn('leaver', ['operator@ours']),
-    ];
-    const [linked, other] = [await keyFromServer('cron'), await keyFromServer('backup')];
+    const phone = await service.signIn('leaver', ['operator@ours']);
+    const desk = await service.signIn('leaver', ['operator@ours']);
+    const linked = await keyFromServer('cron');
+    const other = await keyFromServer('backup');
     const flows = await openFlows({ urls: [service.url] }, 'aggregator', 'mira', 'ours');
     const page = createPage(flows.context, 'proxbox.access', 'main') ?? assert.fail();
     const click = async (name: string, value: string, ...answers: (string | null)[]) => {
@@ -297,10 +299,8 @@ describe('approvals.peopleOnly', function () {
     try {
       const { vmid, node } = service.unmanagedVms('ours')[0] ?? assert.fail();
       const target = { vmid, node, kind: 'qemu' };
-      const [mira, tom] = [
-        await service.signIn('mira', ['administrator']),
-        await service.signIn('tom', ['approver']),
-      ];
+      const mira = await service.signIn('mira', ['administrator']);
+      const tom = await service.signIn('tom', ['approver']);
       const { people, unownedApproverKeys } = (await mira.request('GET', '/auth/people')).json();
       assert.deepEqual(unownedApproverKeys, []);
       await mira.request('POST', `/auth/people/${people[1].id}/links`, { type: 'key', name: 'laptop' });

@@ -91,7 +91,8 @@ describe('the target guest of a change from NetBox', () => {
   });
 
   it('must be the only possible match if NetBox cannot be read', async () => {
-    const [lookalike, single] = [edit(web, 'twin'), edit(await world.vm('ci-runner-1'), 'single')];
+    const lookalike = edit(web, 'twin');
+    const single = edit(await world.vm('ci-runner-1'), 'single');
     const before = both();
     world.branch.forbidden.add('/');
     assert.deepEqual(rejectionOf(await world.send(lookalike)), [409, 'guest_ambiguous']);

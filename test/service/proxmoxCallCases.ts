@@ -242,7 +242,10 @@ export function guestCallCases(service: ServiceClient): Readonly<Record<string, 
   const addDisk = (vmid: number): void => {
     const { type, config } = requireGuest(vmid);
     const { volid } = cluster.volumes.allocate(from, 'nas', {
-      ...{ vmid, type, sizeBytes: 1024 ** 3, nowMs: Date.now() },
+      vmid,
+      type,
+      sizeBytes: 1024 ** 3,
+      nowMs: Date.now(),
     });
     const [key, rest] = type === 'lxc' ? ['mp0', ',mp=/srv'] : ['scsi1', ''];
     config.set(key, `${volid}${rest},size=1G`);

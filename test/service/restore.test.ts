@@ -242,7 +242,11 @@ describe('restoring backups', () => {
 
   describe('over an existing guest', () => {
     const targetOf = ({ guest, vmid, backup }: ReturnType<typeof backedUp>) => ({
-      ...{ action: 'restore', backup, vmid, node, kind: guest.type },
+      action: 'restore',
+      backup,
+      vmid,
+      node,
+      kind: guest.type,
     });
     const send = (person: 'mira' | 'tom', route: string, body: object) =>
       service.request(person, 'POST', `/intent/deletion-requests${route}`, body);
@@ -266,7 +270,8 @@ describe('restoring backups', () => {
           snapshots: [{ name: 'earlier', description: '', hoursAgo: 5 }],
         });
         const { guest } = saved;
-        const [mac, key] = [macOf(guest), type === 'qemu' ? 'scsi1' : 'mp0'];
+        const mac = macOf(guest);
+        const key = type === 'qemu' ? 'scsi1' : 'mp0';
         guest.config.set('cores', '7');
         const volume = addDisk(guest, key);
         const target = targetOf(saved);

@@ -130,7 +130,8 @@ describe('drains on two aggregators that share a store', () => {
   });
 
   it('pauses after a long interruption until a colleague with its permissions resumes it', async () => {
-    const [operator, viewer] = [await newKey('ann', ['operate_guests']), await newKey('vera', ['manage_ha'])];
+    const operator = await newKey('ann', ['operate_guests']);
+    const viewer = await newKey('vera', ['manage_ha']);
     const uuid = await interruptedDrain();
     const { store } = writeSideOf(1);
     await store.runs.setControlFlags(uuid, { active_at_ms: store.clock.now() - 6 * 60_000 });

@@ -85,10 +85,8 @@ describe('a session', function () {
   });
 
   it('is suspended after four minutes without the provider, and resumes with it', async () => {
-    const [browser, withKey] = [
-      await service.signIn('mira', ['operator']),
-      await service.signInWithKey(serviceKey),
-    ];
+    const browser = await service.signIn('mira', ['operator']);
+    const withKey = await service.signInWithKey(serviceKey);
     service.provider.isDown = true;
     service.skipMinutes(3);
     await assertDisconnects(browser, () => service.skipMinutes(1));
@@ -99,7 +97,8 @@ describe('a session', function () {
   });
 
   it('expires when it is idle, and at its maximum age', async () => {
-    const [idle, busy] = [await service.signInWithKey(serviceKey), await service.signInWithKey(serviceKey)];
+    const idle = await service.signInWithKey(serviceKey);
+    const busy = await service.signInWithKey(serviceKey);
     service.skipMinutes(50);
     await me(busy);
     service.skipMinutes(50);

@@ -27,8 +27,13 @@ describe('setting up an aggregator', () => {
   let file: string;
   before(async () => {
     simulator = await startSimulator({
-      ...{ clusters: ['north', 'south'], nodes: 3, guests: 4, ha: 1 },
-      ...{ noActivity: true, unauthorizedDelayMs: 0, perNodeAddresses: process.platform === 'linux' },
+      clusters: ['north', 'south'],
+      nodes: 3,
+      guests: 4,
+      ha: 1,
+      noActivity: true,
+      unauthorizedDelayMs: 0,
+      perNodeAddresses: process.platform === 'linux',
     });
     [first = assert.fail(), second = assert.fail()] = simulator.clusters;
   });

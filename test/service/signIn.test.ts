@@ -130,10 +130,8 @@ describe('signing in', function () {
   it('gives an editor its token once, and only for its own verifier', async () => {
     const verifier = 'v'.repeat(43);
     const start = `/auth/oidc/start?challenge=${hash('sha256', verifier, 'base64url')}`;
-    const [code, lateCode] = [
-      await browser.editorCode('mira', start),
-      await browser.editorCode('mira', start),
-    ];
+    const code = await browser.editorCode('mira', start);
+    const lateCode = await browser.editorCode('mira', start);
     const redeem = (body: object) => browser.request('POST', '/auth/oidc/token', { code, verifier, ...body });
     assert.equal((await service.request(code, 'GET', '/me')).status, 401);
     assert.equal((await redeem({ verifier: 'w'.repeat(43) })).status, 400);

@@ -43,7 +43,8 @@ describe('the flows of a direct connection', function () {
     return [me.writes_enabled, me.self_approval_allowed];
   };
   const enable = (...answers: Answer[]) => flows.run('intent.turnOnWrites', undefined, ...answers);
-  const [allow, keep] = [intentCommandMessages.allowSelfApproval(), intentCommandMessages.keepApprovals()];
+  const allow = intentCommandMessages.allowSelfApproval();
+  const keep = intentCommandMessages.keepApprovals();
 
   describe('enabling write access', () => {
     const grant = (...privileges: readonly string[]) =>

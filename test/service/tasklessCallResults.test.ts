@@ -55,7 +55,8 @@ describe('the result of every operation on nodes, HA groups, HA rules and the HA
 });
 
 function tasklessCases(service: IntentService): Readonly<Record<string, TasklessCase>> {
-  const [lab, prod] = [worldOf(service, 'lab'), worldOf(service, 'prod')];
+  const lab = worldOf(service, 'lab');
+  const prod = worldOf(service, 'prod');
   const node = lab.nodes.get('pve3');
   assert.ok(node);
   Object.assign(node, { wakeOnLanMac: '02:00:00:00:00:03' });

@@ -237,7 +237,8 @@ describe('test restores', function () {
   });
 
   it('plans the newest usable backup, with a VMID of its own for each copy', async () => {
-    const [first, second] = [backedUp(), backedUp({ type: 'lxc' })];
+    const first = backedUp();
+    const second = backedUp({ type: 'lxc' });
     putBackup(world, first.vmid, { hoursAgo: 30 });
     const bare = putGuest(world, { vmid: nextVmid++, node }).vmid;
     const tests = await plan([first.vmid, second.vmid, bare]);

@@ -46,7 +46,12 @@ export async function startTwoClusters(
   const folder = mkdtempSync(path.join(tmpdir(), 'proxbox-two-clusters-'));
   const simulator = await startSimulator({
     clusters: ['ours', 'zebra'],
-    ...{ nodes: 3, guests: 6, ha: 2, noActivity: true, speed: 200, unauthorizedDelayMs: 0 },
+    nodes: 3,
+    guests: 6,
+    ha: 2,
+    noActivity: true,
+    speed: 200,
+    unauthorizedDelayMs: 0,
   });
   const config = configFor(simulator.clusters, {
     store: { sqlite: path.join(folder, 'store.db') },

@@ -101,7 +101,8 @@ describe('the two-person rule over HTTP', () => {
 
   it('trusts exactly the plugin keys that the configuration names', async () => {
     await open({ trustedNetBoxActors: ['cmdb'] });
-    const [netbox, cmdb] = [await issue('netbox', trustedPlugin), await issue('cmdb', trustedPlugin)];
+    const netbox = await issue('netbox', trustedPlugin);
+    const cmdb = await issue('cmdb', trustedPlugin);
     assert.equal(await getsApproved(netbox, netbox, destroy), false);
     assert.equal((await call(cmdb, 'POST', `${requests}/31/execute`, destroy)).status, 200);
     assert.equal(guests().has(destroy.vmid), false);
@@ -109,7 +110,8 @@ describe('the two-person rule over HTTP', () => {
 
   it("lets a person who also has the plugin's permission execute what a colleague requested", async () => {
     await open();
-    const [mira, tom] = [await issue('mira', allButAdmin), await issue('tom', allButAdmin)];
+    const mira = await issue('mira', allButAdmin);
+    const tom = await issue('tom', allButAdmin);
     const { id } = (await file(mira, destroy)).body;
     await call(tom, 'POST', `${requests}/${id}/approve`, destroy);
     assert.equal((await call(tom, 'POST', `${requests}/${id}/execute`, destroy)).status, 200);
@@ -119,7 +121,8 @@ describe('the two-person rule over HTTP', () => {
 
   it('keeps the snapshot of an open rollback request, and only that one', async () => {
     await open();
-    const [mira, tom] = [await issue('mira', allButAdmin), await issue('tom', allButAdmin)];
+    const mira = await issue('mira', allButAdmin);
+    const tom = await issue('tom', allButAdmin);
     const otto = await issue('otto', ['view', 'operate_guests']);
     const remove = async (name: string) => {
       const uuid = randomUUID();

@@ -100,7 +100,9 @@ class WriteExerciser {
   }
 
   #downloads(): Promise<void> {
-    const [node, storage, url] = ['pve1', 'local', 'https://images.example/a.iso'];
+    const node = 'pve1';
+    const storage = 'local';
+    const url = 'https://images.example/a.iso';
     const checksum = createHash('sha512').update(url).digest('hex');
     return this.#operate('lab', [
       { operation: 'download_iso', node, options: { storage, filename: 'a.iso', url, checksum } },

@@ -65,7 +65,8 @@ describe('options of simulated guests', () => {
       const differences: string[] = [];
       for (const { result, changes, ...call } of recording.filter((step) => step.sequence === sequence)) {
         pve.headers = call.isAdmin ? null : limited;
-        const [real, simulated] = [{ result, changes }, await effectOf(call)];
+        const real = { result, changes };
+        const simulated = await effectOf(call);
         if (!isDeepStrictEqual(simulated, real))
           differences.push(JSON.stringify({ path: call.path, params: call.params, real, simulated }));
       }

@@ -100,7 +100,8 @@ describe('injected faults of simulated writes', () => {
     const path = '/nodes/pve1/qemu/150/config';
     const [status] = await pve.rejection('PUT', path, { cores: 7, scsi3: 'local-zfs:4', name: 'other' });
     assert.equal(status, 500);
-    const [now, next] = [await pve.row(`${path}?current=1`), await pve.row(path)];
+    const now = await pve.row(`${path}?current=1`);
+    const next = await pve.row(path);
     assert.notEqual(now.cores, 7);
     assert.deepEqual([next.cores, next.scsi3, next.name], [7, undefined, now.name]);
   });

@@ -87,7 +87,8 @@ describeOnEngines('identity', (stores) => {
 
   it('is valid from creation until revocation, across all processes', async () => {
     const location = await stores.next();
-    const [one, two] = [await start(location), await start(location)];
+    const one = await start(location);
+    const two = await start(location);
     const created = await one.request(miraKey, 'POST', '/auth/keys', {
       actor: 'anna',
       permissions: ['view', 'intent_create_vm'],

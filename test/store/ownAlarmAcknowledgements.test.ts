@@ -11,8 +11,13 @@ const route = '/fleet/acknowledgements';
 const limitedKey = 'limited-key-of-at-least-thirty-two-characters';
 const alarm = channelAlarmId('chat');
 const failing = parseResponse(fleetAlarmSchema, {
-  ...{ id: alarm, kind: 'channelFailing', severity: 'warning', cluster: null },
-  ...{ subject: 'chat', summary: 'chat is failing', sinceMs: 1 },
+  id: alarm,
+  kind: 'channelFailing',
+  severity: 'warning',
+  cluster: null,
+  subject: 'chat',
+  summary: 'chat is failing',
+  sinceMs: 1,
 });
 
 describeOnEngines('the acknowledgement of an alarm about the aggregator', (stores) => {

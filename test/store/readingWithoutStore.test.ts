@@ -76,13 +76,13 @@ describe('while PostgreSQL is down', function () {
   it('a revoked key or an ended session never comes back', async () => {
     const { id: keyId, raw_key: revokedKey } = await createKey();
     const ofRevokedKey = await service.signInWithKey(revokedKey);
-    const [revoked, signedOut] = [
-      await service.signInWithKey(serviceKey),
-      await service.signInWithKey(serviceKey),
-    ];
+    const revoked = await service.signInWithKey(serviceKey);
+    const signedOut = await service.signInWithKey(serviceKey);
     const idOf = async (browser: CookieClient): Promise<string> =>
       (await browser.request('GET', '/me')).json().session_id;
-    const [, revokedId, signedOutId] = [await idOf(ofRevokedKey), await idOf(revoked), await idOf(signedOut)];
+    await idOf(ofRevokedKey);
+    const revokedId = await idOf(revoked);
+    const signedOutId = await idOf(signedOut);
     await service.asRoot('DELETE', `/auth/keys/${keyId}`);
     await service.asRoot('DELETE', `/auth/sessions/${revokedId}`);
     const signOut = async (browser: CookieClient): Promise<CookieClient> => {

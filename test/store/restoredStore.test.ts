@@ -34,7 +34,8 @@ describeOnEngines('a restored backup', (stores) => {
 
   /** Runs `backup`, and returns the configuration of a store that was restored from the copy. */
   async function copyStore() {
-    const [config, output] = [path.join(folder, 'config.json'), path.join(folder, 'copy')];
+    const config = path.join(folder, 'config.json');
+    const output = path.join(folder, 'copy');
     const env = { PATH: `${findPostgres()}:${process.env.PATH}` };
     writeFileSync(config, JSON.stringify({ clusters: [], store: service.config.store }));
     const { code, stderr } = await runCommand(['backup', '--config', config, '--output', output], env);

@@ -74,7 +74,8 @@ describe('aggregators that share a store', () => {
   });
 
   it('send each message once, and take over without repeating it', async () => {
-    const [first] = [await start(), await start()];
+    const first = await start();
+    await start();
     await show(10, nodeAlarm('pve3'));
     first.kill();
     await clock.advance(20_000);
@@ -94,7 +95,8 @@ describe('aggregators that share a store', () => {
   });
 
   it('repeat an unconfirmed message with the same id and content', async () => {
-    const [first] = [await start(), await start()];
+    const first = await start();
+    await start();
     channel.response = 'hang';
     await show(1, nodeAlarm('pve3'));
     first.kill();
@@ -105,7 +107,8 @@ describe('aggregators that share a store', () => {
   });
 
   it('report an outage that ends before the takeover', async () => {
-    const [first] = [await start(), await start()];
+    const first = await start();
+    await start();
     first.kill();
     await show(2, nodeAlarm('pve3'));
     await show(20);
@@ -114,7 +117,8 @@ describe('aggregators that share a store', () => {
 
   for (const victim of ['neither', 'the sender', 'the standby'])
     it(`report an outage that only the standby has seen, if ${victim} is then killed`, async () => {
-      const [first, second] = [await start(), await start()];
+      const first = await start();
+      const second = await start();
       const stall = first.stallPolling();
       await show(10, nodeAlarm('pve3'));
       await show(3);
@@ -130,7 +134,8 @@ describe('aggregators that share a store', () => {
     });
 
   it('report an outage that the standby has last read before the sender stopped', async () => {
-    const [first, second] = [await start(), await start()];
+    const first = await start();
+    const second = await start();
     first.stallPolling();
     await show(2, nodeAlarm('pve3'));
     const stall = second.stallPolling();
@@ -182,7 +187,8 @@ describe('aggregators that share a store', () => {
   });
 
   it('do not report an outage again that the standby has seen from the isolated node', async () => {
-    const [first] = [await start(), await start()];
+    const first = await start();
+    await start();
     await show(2, nodeAlarm('pve3'));
     const stall = first.stallPolling();
     await show(10, clusterWideAlarm('quorumLost'));
@@ -195,7 +201,8 @@ describe('aggregators that share a store', () => {
   });
 
   it('do not report a silenced outage that only the standby has seen', async () => {
-    const [first] = [await start(), await start()];
+    const first = await start();
+    await start();
     const stall = first.stallPolling();
     const acknowledgement = { by: 'alice', atMs: clock.now(), comment: null, expiresAtMs: null };
     await show(10, nodeAlarm('pve3', { acknowledgement }));
@@ -208,7 +215,8 @@ describe('aggregators that share a store', () => {
   it('keep the departures of a flapping node in one incident across takeovers and a restart', async () => {
     const flapping = nodeAlarm('pve3', { kind: 'nodeFlapping', severity: 'warning' });
     const lost = (): FleetAlarm => nodeAlarm('pve3', { sinceMs: clock.now() });
-    const [first, second] = [await start(), await start()];
+    const first = await start();
+    const second = await start();
     await show(10, flapping);
     const beforeTakeover = lost();
     await show(50, flapping, beforeTakeover);
@@ -236,7 +244,8 @@ describe('aggregators that share a store', () => {
     ['after', 20],
   ] as const)
     it(`do not repeat a resolved outage if the standby's polling catches up only ${when} the takeover`, async () => {
-      const [first, second] = [await start(), await start()];
+      const first = await start();
+      const second = await start();
       await show(10, nodeAlarm('pve3'));
       const stall = second.stallPolling();
       await show(10);
@@ -248,7 +257,8 @@ describe('aggregators that share a store', () => {
     });
 
   it('keep sending while the store is down, and repeat nothing when it returns', async () => {
-    const [first] = [await start(), await start()];
+    const first = await start();
+    await start();
     isStoreDown = true;
     await show(0, nodeAlarm('pve3'));
     assert.equal(channel.lines.length, 1);
@@ -262,7 +272,8 @@ describe('aggregators that share a store', () => {
   });
 
   it('send without the lease and withhold the heartbeat while the store is read-only', async () => {
-    const [first, second] = [await start(), await start()];
+    const first = await start();
+    const second = await start();
     await show(10, nodeAlarm('pve3'));
     assert.ok(second.hasHeartbeat());
     await sql`pragma query_only = on`.execute(store.db);
@@ -283,7 +294,8 @@ describe('aggregators that share a store', () => {
   });
 
   it('take over from a sender that has failed together with the store', async () => {
-    const [first] = [await start(), await start()];
+    const first = await start();
+    await start();
     await show(10, nodeAlarm('pve3'));
     await show(10);
     first.kill();
@@ -310,7 +322,8 @@ describe('aggregators that share a store', () => {
 
   it('resolve what only a cut-off sender has announced, and then have one sender again', async () => {
     let isCutOff = false;
-    const [first, second] = [await start(channel, ['prod'], () => isCutOff), await start()];
+    const first = await start(channel, ['prod'], () => isCutOff);
+    const second = await start();
     const stall = second.stallPolling();
     isCutOff = true;
     await show(30, storeAlarm('unreachable', clock.now()));

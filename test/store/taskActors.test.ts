@@ -12,14 +12,32 @@ describeOnEngines('task actors', (stores) => {
     const { runs, approvalRequests, audit, db, clock, taskActors } = await stores.fresh();
     const nowMs = Math.round(clock.now());
     const step = queuedItem({
-      ...{ run_uuid: 'r-1', item_index: 0, op: 'update', vmid: 105, name: 'db', node: 'pve1' },
-      ...{ upid: upidOf('resize'), started_at_ms: nowMs, ended_at_ms: nowMs },
+      run_uuid: 'r-1',
+      item_index: 0,
+      op: 'update',
+      vmid: 105,
+      name: 'db',
+      node: 'pve1',
+      upid: upidOf('resize'),
+      started_at_ms: nowMs,
+      ended_at_ms: nowMs,
     });
     await runs.create(
       {
-        ...{ run_uuid: 'r-1', request_hash: 'x', cluster: 'prod', actor: 'anna', plan_hash: null },
-        ...{ state: 'done', overall: 'succeeded', cancel_requested: 0, is_paused: 0, ...emptyResumeColumns },
-        ...{ created_at_ms: nowMs, ended_at_ms: nowMs, lease_owner: 'one', lease_expires_at_ms: null },
+        run_uuid: 'r-1',
+        request_hash: 'x',
+        cluster: 'prod',
+        actor: 'anna',
+        plan_hash: null,
+        state: 'done',
+        overall: 'succeeded',
+        cancel_requested: 0,
+        is_paused: 0,
+        ...emptyResumeColumns,
+        created_at_ms: nowMs,
+        ended_at_ms: nowMs,
+        lease_owner: 'one',
+        lease_expires_at_ms: null,
         audit_entry_id: null,
       },
       [step],

@@ -12,7 +12,8 @@ import { nullLogger } from '../../src/base/logger.ts';
  */
 
 const [file = '', factor = 1, since = 0] = process.argv.slice(2);
-const [speedFactor, sinceMs] = [Number(factor), Number(since)];
+const speedFactor = Number(factor);
+const sinceMs = Number(since);
 const clock: Clock = {
   now: () => Math.round(sinceMs + (systemClock.now() - sinceMs) * speedFactor),
   monotonicMs: () => systemClock.monotonicMs() * speedFactor,

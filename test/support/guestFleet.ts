@@ -96,7 +96,11 @@ export function serveGuestDetails(
       serverTimeMs: builtAtMs,
       clusters: [{ cluster, jobs: [], unknown: [] }],
       guests: guests.map(({ vmid }) => ({
-        ...{ cluster, vmid, state: 'ok', lastSuccessMs, snapshots: [] },
+        cluster,
+        vmid,
+        state: 'ok',
+        lastSuccessMs,
+        snapshots: [],
         storages: [buildBackupStorage(3, lastSuccessMs)],
         ...coverageOf(vmid),
       })),

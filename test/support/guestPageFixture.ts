@@ -31,8 +31,14 @@ const load = Array.from({ length: 60 }, (_unused, index) => {
 });
 
 const task = (type: string, ageSeconds: number, actor?: string) => ({
-  ...{ upid: `UPID:${type}`, node: 'pve1', type, user: 'root@pam', actor, status: 'OK' },
-  ...{ startSeconds: nowSeconds - ageSeconds, endSeconds: nowSeconds - ageSeconds + 4 },
+  upid: `UPID:${type}`,
+  node: 'pve1',
+  type,
+  user: 'root@pam',
+  actor,
+  status: 'OK',
+  startSeconds: nowSeconds - ageSeconds,
+  endSeconds: nowSeconds - ageSeconds + 4,
 });
 
 const fullDetail: Partial<GuestDetail> = {
@@ -60,12 +66,18 @@ const fullDetail: Partial<GuestDetail> = {
 
 const replies: Readonly<Record<string, object>> = {
   facts: {
-    ...{ serverTimeMs: builtAtMs, cluster: 'prod', vmid: 101, agent: 'responding', replications: [] },
+    serverTimeMs: builtAtMs,
+    cluster: 'prod',
+    vmid: 101,
+    agent: 'responding',
+    replications: [],
     nics: [{ name: 'net0', mac: 'BC:24:11:00:00:01', addresses: ['192.0.2.21/24', '2001:db8::21/64'] }],
     osName: 'Debian 13',
   },
   backups: {
-    ...{ serverTimeMs: builtAtMs, hasAllBackups: true, count: 1 },
+    serverTimeMs: builtAtMs,
+    hasAllBackups: true,
+    count: 1,
     backups: [
       { storage: 'pbs', takenAtSeconds: nowSeconds - 21_600, sizeBytes: 12_288 * mib, verification: 'ok' },
     ],
@@ -104,8 +116,15 @@ export async function openGuestFixture(setup: GuestPageSetup = {}) {
     return { ...replies[name], ...(name === 'backups' ? backups : {}) };
   };
   const snapshot: ChangesSnapshot = {
-    ...{ connectionId: 'demo', connectionName: 'Office', clusterNameOf: (key: string) => key },
-    ...{ supportsChanges, readAtMs: 0, failure: null, requests: [], runs: [], entries: [] },
+    connectionId: 'demo',
+    connectionName: 'Office',
+    clusterNameOf: (key: string) => key,
+    supportsChanges,
+    readAtMs: 0,
+    failure: null,
+    requests: [],
+    runs: [],
+    entries: [],
     me: meSchema.parse({
       permissions: ['view', 'operate_guests', 'manage_ha', 'open_console'],
       writes_enabled: true,

@@ -92,7 +92,8 @@ export class HaStatusHarness {
     const model = this.#model;
     const { title, state, banners, summary } = this.page.build(nowMs);
     const [first] = state;
-    const [entry, context] = [model.clusterEntry(this.page.pageKey), model.context(this.page.pageKey, nowMs)];
+    const entry = model.clusterEntry(this.page.pageKey);
+    const context = model.context(this.page.pageKey, nowMs);
     return {
       title,
       health: typeof first === 'object' && 'state' in first ? first.state : undefined,

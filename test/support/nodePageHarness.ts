@@ -34,25 +34,25 @@ const disk = { type: 'nvme', model: 'Datacenter SSD 1.92TB', serial: 'S1234567',
 /** The data of each part of a node's details. */
 const partData: Readonly<Record<string, unknown>> = {
   status: {
-    ...{
-      managerVersion: '9.1.4',
-      kernel: '6.17.2-1-pve',
-      bootMode: 'efi',
-      cpuModel: 'AMD EPYC 7313P',
-      sockets: 1,
-    },
-    ...{ loadAverage: [5.4, 5.1, 4.9], swapBytes: 0, maxSwapBytes: 8 * gib },
+    managerVersion: '9.1.4',
+    kernel: '6.17.2-1-pve',
+    bootMode: 'efi',
+    cpuModel: 'AMD EPYC 7313P',
+    sockets: 1,
+    loadAverage: [5.4, 5.1, 4.9],
+    swapBytes: 0,
+    maxSwapBytes: 8 * gib,
   },
   load: Array.from({ length: 60 }, (_, index) => {
     const wave = 1 + Math.sin(index / 4) / 4;
     return {
-      ...{ timeSeconds: nowSeconds - (59 - index) * 60, cpuRatio: 0.3 * wave, ioWaitRatio: 0.03 * wave },
-      ...{
-        memoryBytes: 61 * gib,
-        maxMemoryBytes: 100 * gib,
-        netInBytesPerSecond: 4e6 * wave,
-        netOutBytesPerSecond: 1e6,
-      },
+      timeSeconds: nowSeconds - (59 - index) * 60,
+      cpuRatio: 0.3 * wave,
+      ioWaitRatio: 0.03 * wave,
+      memoryBytes: 61 * gib,
+      maxMemoryBytes: 100 * gib,
+      netInBytesPerSecond: 4e6 * wave,
+      netOutBytesPerSecond: 1e6,
     };
   }),
   disks: [
@@ -78,15 +78,14 @@ const partData: Readonly<Record<string, unknown>> = {
       bondMode: '802.3ad',
     },
     {
-      ...{
-        name: 'vmbr0',
-        type: 'bridge',
-        isActive: true,
-        isVlanAware: true,
-        ports: ['eno1'],
-        comment: oddName,
-      },
-      ...{ addresses: ['192.0.2.11/24', '2001:db8::11/64'], gateways: ['192.0.2.1'] },
+      name: 'vmbr0',
+      type: 'bridge',
+      isActive: true,
+      isVlanAware: true,
+      ports: ['eno1'],
+      comment: oddName,
+      addresses: ['192.0.2.11/24', '2001:db8::11/64'],
+      gateways: ['192.0.2.1'],
     },
   ],
   services: [
@@ -115,20 +114,16 @@ const updates = {
 };
 
 const tasks = ['mira', undefined].map((actor, index) => ({
-  ...{
-    cluster: 'prod',
-    upid: `UPID:${index}`,
-    node: 'pve1',
-    type: 'qmstop',
-    vmid: 103,
-    user: 'root@pam',
-    actor,
-  },
-  ...{
-    startSeconds: nowSeconds - 600 * (index + 1),
-    endSeconds: nowSeconds - 600 * (index + 1) + 4,
-    status: index === 0 ? 'OK' : 'timeout',
-  },
+  cluster: 'prod',
+  upid: `UPID:${index}`,
+  node: 'pve1',
+  type: 'qmstop',
+  vmid: 103,
+  user: 'root@pam',
+  actor,
+  startSeconds: nowSeconds - 600 * (index + 1),
+  endSeconds: nowSeconds - 600 * (index + 1) + 4,
+  status: index === 0 ? 'OK' : 'timeout',
 }));
 
 /** A cluster whose first node has a degraded ZFS pool and two storages. */
@@ -176,7 +171,13 @@ export async function showNodePage(records: Partial<FleetRecords> | null = nodeP
   page.setVisible?.(true);
   await settle();
   return {
-    ...{ page, clock, model, connection, overrides, requests, commands },
+    page,
+    clock,
+    model,
+    connection,
+    overrides,
+    requests,
+    commands,
     content: () => page.build(clock.now()),
     text: () => pageText(page.build(clock.now())),
     async input(name: string, value = ''): Promise<void> {

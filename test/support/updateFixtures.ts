@@ -10,17 +10,21 @@ const nowSeconds = builtAtMs / 1000;
 /** Builds the status of a node that is up to date. */
 export function buildNodeUpdates(node: string, fields: Partial<NodeUpdates> = {}): NodeUpdates {
   return {
-    ...{
-      node,
-      readAtMs: builtAtMs,
-      error: null,
-      managerVersion: '9.1.4',
-      systemDiskFreeBytes: null,
-      bootedAtMs: builtAtMs - 864e5,
-    },
-    ...{ runningKernel: '6.17.2-1-pve', newestKernel: '6.17.2-1-pve', reboot: 'notNeeded' },
-    ...{ pendingScope: 'all', pending: [], pendingError: null, incompletePackages: [] },
-    ...{ refreshedAtMs: builtAtMs - 7_200_000, hasRefreshFailed: false },
+    node,
+    readAtMs: builtAtMs,
+    error: null,
+    managerVersion: '9.1.4',
+    systemDiskFreeBytes: null,
+    bootedAtMs: builtAtMs - 864e5,
+    runningKernel: '6.17.2-1-pve',
+    newestKernel: '6.17.2-1-pve',
+    reboot: 'notNeeded',
+    pendingScope: 'all',
+    pending: [],
+    pendingError: null,
+    incompletePackages: [],
+    refreshedAtMs: builtAtMs - 7_200_000,
+    hasRefreshFailed: false,
     ...fields,
   };
 }
@@ -69,24 +73,21 @@ const guestsByNode = {
 
 export function buildPreview(fields: Record<string, unknown> = {}): RollingPreview {
   return rollingPreviewSchema.parse({
-    ...{
-      preview_id: 'p1',
-      cluster: 'prod',
-      mode: 'update',
-      always_reboot: false,
-      shutdown_policy: 'conditional',
-    },
-    ...{ can_start: true, shutdown_vmids: [103] },
+    preview_id: 'p1',
+    cluster: 'prod',
+    mode: 'update',
+    always_reboot: false,
+    shutdown_policy: 'conditional',
+    can_start: true,
+    shutdown_vmids: [103],
     nodes: Object.entries(guestsByNode).map(([node, guests]) => ({
-      ...{
-        node,
-        steps,
-        guests,
-        stopped_guests: 1,
-        ceph: 'available',
-        pending_updates: 6,
-        needs_reboot: node === 'pve3',
-      },
+      node,
+      steps,
+      guests,
+      stopped_guests: 1,
+      ceph: 'available',
+      pending_updates: 6,
+      needs_reboot: node === 'pve3',
       quorum: { remains_quorate: true, votes_after: 2, needed_votes: 2 },
     })),
     ...fields,
@@ -98,22 +99,18 @@ export function buildRollingUpdate(fields: Record<string, unknown> = {}): Rollin
   const stateAt = (position: number, current: number) =>
     position < current ? 'done' : position === current ? 'active' : 'pending';
   return rollingUpdateSchema.parse({
-    ...{
-      run_uuid: 'r1',
-      cluster: 'prod',
-      actor: 'tom',
-      mode: 'update',
-      state: 'waiting_for_user',
-      created_at: nowSeconds - 700,
-    },
+    run_uuid: 'r1',
+    cluster: 'prod',
+    actor: 'tom',
+    mode: 'update',
+    state: 'waiting_for_user',
+    created_at: nowSeconds - 700,
     current: { node: 'pve3', step: 'update', can_skip: true },
     manual_step: {
-      ...{
-        node: 'pve3',
-        step: 'update',
-        command: 'apt update && apt dist-upgrade',
-        needs_confirmation: true,
-      },
+      node: 'pve3',
+      step: 'update',
+      command: 'apt update && apt dist-upgrade',
+      needs_confirmation: true,
       instruction: serverMessage('Install the updates on pve3.'),
     },
     nodes: Object.entries(guestsByNode).map(([node, guests], index) => ({
@@ -125,7 +122,8 @@ export function buildRollingUpdate(fields: Record<string, unknown> = {}): Rollin
       })),
       steps: steps.map((step, offset) => {
         const position = index * steps.length + offset;
-        const [state, startSeconds] = [stateAt(position, 11), nowSeconds - 700 + position * 60];
+        const state = stateAt(position, 11);
+        const startSeconds = nowSeconds - 700 + position * 60;
         return {
           ...step,
           state,
@@ -140,7 +138,10 @@ export function buildRollingUpdate(fields: Record<string, unknown> = {}): Rollin
 
 /** The fields of a run that was canceled with a flag set and a guest moved. */
 export const canceledFields = {
-  ...{ state: 'cancelled', current: null, manual_step: null, ended_at: nowSeconds },
+  state: 'cancelled',
+  current: null,
+  manual_step: null,
+  ended_at: nowSeconds,
   leftovers: [
     {
       kind: 'ceph_flag',

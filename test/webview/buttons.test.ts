@@ -16,11 +16,19 @@ describe('buttons and links on a page', () => {
     disabledReason: string | null = null,
     isReasonShownElsewhere = false,
   ): ActionButton => ({
-    ...{ label, disabledReason, isReasonShownElsewhere: isReasonShownElsewhere },
+    label,
+    disabledReason,
+    isReasonShownElsewhere: isReasonShownElsewhere,
     action: { kind: 'input', name: label, value: '' },
   });
   const page = (buttons: readonly ActionButton[]): PageContent => ({
-    ...{ tab: 'x', title: 'x', subtitle: '', state: '', summary: '', buttons: [], banners: [] },
+    tab: 'x',
+    title: 'x',
+    subtitle: '',
+    state: '',
+    summary: '',
+    buttons: [],
+    banners: [],
     blocks: [{ id: 'buttons', kind: 'buttons', buttons }],
   });
 

@@ -34,14 +34,12 @@ const row = (id: string, isExpanded: boolean): ListRow => ({
   ],
 });
 const content = (filter = ''): PageContent => ({
-  ...{
-    tab: 'x',
-    title: 'VM 100 (db)',
-    subtitle: '',
-    state: [{ badge: 'tag', tone: 'neutral' }],
-    summary: '',
-    banners: [],
-  },
+  tab: 'x',
+  title: 'VM 100 (db)',
+  subtitle: '',
+  state: [{ badge: 'tag', tone: 'neutral' }],
+  summary: '',
+  banners: [],
   breadcrumb: ['prod', 'px-01'].map((label) => ({ label, action: input(label) })),
   filter: { name: 'filter', label: 'Filter', value: filter },
   buttons: [{ label: 'Console', isPrimary: true, action: input('console') }],

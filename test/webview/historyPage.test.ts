@@ -147,7 +147,8 @@ describe('timeline page in a browser', () => {
     const row = await shown.page.locator('tbody tr').first().boundingBox();
     assert.ok(row !== null && row.y + row.height < 800, `the first row is at ${row?.y}`);
     const strips = shown.page.locator('.strips li');
-    const [collapsed, link] = [await strips.count(), shown.page.locator('strip-chart > a')];
+    const collapsed = await strips.count();
+    const link = shown.page.locator('strip-chart > a');
     const label = await link.innerText();
     await link.click();
     assert.ok((await strips.count()) > 50);

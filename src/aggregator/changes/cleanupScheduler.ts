@@ -7,7 +7,7 @@ import type { AuditRow } from '../store/database/schema.ts';
 import type { IntentStore } from '../store/repositories/intentStore.ts';
 import { type RecoverRunOptions, recoverRun } from './apply/recoverRun.ts';
 import type { ApprovalService } from './approvals/approvalService.ts';
-import { type ApproverCheck } from './approvals/approverCheck.ts';
+import type { ApproverCheck } from './approvals/approverCheck.ts';
 import type { RequestExecutor } from './approvals/requestExecutor.ts';
 import { orphanedAfterMs, orphanedEntryResult } from './orphanedAuditEntries.ts';
 

@@ -114,7 +114,8 @@ export class LocalResourceTracker implements Disposable {
 
   /** How many HA guests have been read, or `undefined` if none is waiting for its first read. */
   get progress(): KnownLocalResources['progress'] {
-    const [waiting, total] = [this.#configs.urgentCount, this.#haGuests.length];
+    const waiting = this.#configs.urgentCount;
+    const total = this.#haGuests.length;
     return waiting === 0 || !this.#isEnabled ? undefined : { loaded: total - waiting, total };
   }
 

@@ -8,7 +8,7 @@ import { acknowledgementRoutes } from '../../contract/acknowledgementRoutes.ts';
 import { limitedKeyReason } from '../../contract/clusterLimit.ts';
 import { sharedAcknowledgementSchema, silenceSchema } from '../../contract/model/alarms/acknowledgement.ts';
 import { type AlarmSeverity, alarmSeverities, isAtLeast } from '../../contract/model/alarms/alarmSeverity.ts';
-import { type FleetAlarm } from '../../contract/model/alarms/fleetAlarm.ts';
+import type { FleetAlarm } from '../../contract/model/alarms/fleetAlarm.ts';
 import { dataStatusSchema } from '../../contract/model/fleetQueries.ts';
 import { queryRoutes } from '../../contract/queryRoutes.ts';
 import { toWire } from '../../contract/wireNames.ts';

@@ -53,7 +53,11 @@ export const historyCommand = defineCommand<Options>(
         : await resolveGuest(server, given, options.cluster);
     const cluster = guest?.cluster ?? options.cluster;
     const query = {
-      ...{ cluster, since, until, node: options.node, person: options.person },
+      cluster,
+      since,
+      until,
+      node: options.node,
+      person: options.person,
       vmid: given === undefined ? undefined : String(guest?.vmid ?? parseId(given)),
       kind: options.states ? undefined : 'config,task,action',
       failed: options.failed && ('true' as const),

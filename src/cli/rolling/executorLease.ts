@@ -23,7 +23,8 @@ export async function withExecutorLease<T>(
   clock: Clock,
   work: (claimStep: ClaimStep) => Promise<T>,
 ): Promise<T> {
-  const [params, body] = [{ run_uuid: runUuid }, { executor_id: randomUUID() }];
+  const params = { run_uuid: runUuid };
+  const body = { executor_id: randomUUID() };
   const claim = (step?: RollingStepRequest) =>
     call(rollingRoutes.claim, { params, body: { ...body, manual_step: step } });
   try {

@@ -25,7 +25,8 @@ export async function followRun(first: RollingUpdate, options: FollowOptions): P
     const lines: string[] = [];
     for (const node of run.nodes)
       for (const step of node.steps) {
-        const [key, line] = [`${node.node} ${step.kind}`, stepLine(node, step)];
+        const key = `${node.node} ${step.kind}`;
+        const line = stepLine(node, step);
         if (step.state !== 'pending' && step.state !== 'cancelled' && shownSteps.get(key) !== line)
           lines.push(line);
         shownSteps.set(key, line);

@@ -35,7 +35,9 @@ export async function readDirectly(config: ResolvedConfig, timeoutMs: number): P
     config: {
       ...config,
       clusters,
-      ...{ store: null, netbox: null, pluginEncryptionKey: null },
+      store: null,
+      netbox: null,
+      pluginEncryptionKey: null,
       notifications: { channels: [], heartbeat: null },
     },
     clock: systemClock,

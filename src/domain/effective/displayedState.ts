@@ -25,7 +25,8 @@ export function withRelatedProblems(model: FleetModel, id: string, baseState: St
   if (id.startsWith('node:')) return withNodeProblems(model, id, baseState);
   if (id.startsWith('storage:')) return withCephHealth(model, id, baseState);
   const clusterId = model.clusterIdOf(id) ?? '';
-  const [outages, down] = [outagesWithoutQuorum(model, clusterId), downGuests(model, clusterId)];
+  const outages = outagesWithoutQuorum(model, clusterId);
+  const down = downGuests(model, clusterId);
   if (down.size + outages.size === 0) return baseState;
   const resource = model.resource(id);
   const guestId = resource?.vmid == null ? id : model.guestId(clusterId, resource.vmid);

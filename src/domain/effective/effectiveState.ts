@@ -24,7 +24,8 @@ function fromRecords(state: EffectiveState = 'unknown', isStale = false): Effect
  * resource that is down counts even if the token cannot see its guest.
  */
 export function countGuestStates(model: FleetModel, clusterId: string): GuestStateCounts {
-  const [index, cluster] = [model.index(clusterId), model.cluster(clusterId)];
+  const index = model.index(clusterId);
+  const cluster = model.cluster(clusterId);
   const isStale =
     cluster === undefined ||
     model.staleReason(clusterId) !== null ||

@@ -12,7 +12,8 @@ import { displayedStateMessages } from './displayedStateMessages.ts';
 
 /** Returns the warnings and critical alarms about a node itself and its local storages. */
 function nodeProblems(model: FleetModel, nodeId: string): Alarm[] {
-  const [clusterId, node] = [model.clusterIdOf(nodeId), model.node(nodeId)];
+  const clusterId = model.clusterIdOf(nodeId);
+  const node = model.node(nodeId);
   if (clusterId === undefined || node === undefined) return [];
   return model.alarms
     .forCluster(clusterId)

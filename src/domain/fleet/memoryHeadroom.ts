@@ -34,7 +34,8 @@ export function allocatedMemoryBytes(model: FleetModel, clusterId: string, node:
 
 /** Returns the allocated and the physical memory of the online nodes, or `null` if a value is missing. */
 export function memoryAllocation(model: FleetModel, clusterId: string): Usage | null {
-  let [used, max] = [0, 0];
+  let used = 0;
+  let max = 0;
   for (const { name, maxMemoryBytes } of onlineNodes(model, clusterId)) {
     const allocated = allocatedMemoryBytes(model, clusterId, name);
     if (allocated === null || maxMemoryBytes === null) return null;

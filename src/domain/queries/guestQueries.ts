@@ -153,11 +153,21 @@ function toGuestState(model: FleetModel, { id, guest, protection }: QueriedGuest
   const { cluster, vmid, kind, name, node, tags, pool, haManaged } = guest;
   const { code, label, explanation, nextStep } = displayedState(model, id) ?? notReportedState();
   return {
-    ...{ cluster, vmid, kind, name, node, tags, pool, haManaged },
+    cluster,
+    vmid,
+    kind,
+    name,
+    node,
+    tags,
+    pool,
+    haManaged,
     ...(guest.isCopyInUse === true && { isCopyInUse: true }),
     state: effectiveState(model, id),
     reportedStatus: guest.status,
-    ...{ code, label, explanation, nextStep },
+    code,
+    label,
+    explanation,
+    nextStep,
     backup: guest.backup ?? protection?.backup ?? { state: 'unknown', reason: null },
   };
 }

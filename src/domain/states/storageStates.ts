@@ -149,7 +149,8 @@ function fullExplanation(storage: ClusterStorage, isFull: boolean): string {
 /** Formats the free space as "312 GiB free of 1.8 TiB". Returns `null` if the size was not reported. */
 export function formatFreeSpace(storage: StorageSpace): string | null {
   if (storage.maxBytes === null) return null;
-  const [total, freeBytes] = [formatBytes(storage.maxBytes), freeBytesOf(storage)];
+  const total = formatBytes(storage.maxBytes);
+  const freeBytes = freeBytesOf(storage);
   return freeBytes === null
     ? messages.totalSpace({ total })
     : messages.freeSpace({ free: formatBytes(freeBytes), total });

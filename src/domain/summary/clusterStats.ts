@@ -138,7 +138,8 @@ function nodeCounts(
     withoutQuorum: 0,
   };
   for (const id of model.index(clusterId).ids.node) {
-    const [node, state] = [model.node(id), model.state(id)];
+    const node = model.node(id);
+    const state = model.state(id);
     if (node === undefined || state === undefined) continue;
     counts.total += 1;
     const isOnline = staleReason === null ? isNodeOffline(node) === false : node.online === true;

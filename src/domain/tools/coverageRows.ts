@@ -1,4 +1,4 @@
-import { type GuestCoverage } from '../../contract/model/storage/backupCoverage.ts';
+import type { GuestCoverage } from '../../contract/model/storage/backupCoverage.ts';
 
 /** The rows of the backup report for assistants. */
 

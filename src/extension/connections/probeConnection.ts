@@ -1,6 +1,6 @@
 import { systemClock } from '../../base/clock.ts';
 import { DisposableStore } from '../../base/lifecycle.ts';
-import { type Cluster } from '../../contract/model/cluster.ts';
+import type { Cluster } from '../../contract/model/cluster.ts';
 import type { ClusterAddresses } from '../../contract/model/clusterAddresses.ts';
 import type { FleetError } from '../../contract/model/fleetError.ts';
 import type { ConnectionSetting } from '../settings/connectionSettings.ts';

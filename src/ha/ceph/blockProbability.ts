@@ -47,13 +47,15 @@ function survivorDistribution(
   const rest = copies % perBucket;
   // Both lists are indexed by the number of full buckets chosen so far. The second also includes the bucket that gets
   // the remaining copies.
-  let [fullBucketsOnly, withPartialBucket]: [Distribution[], Distribution[]] = [[[1]], []];
+  let fullBucketsOnly: Distribution[] = [[1]];
+  let withPartialBucket: Distribution[] = [];
   const fullBucketCount = (copies - rest) / perBucket;
   for (const members of buckets) {
     const weight = sum(members.map(({ alive, dead }) => alive + dead));
     const weightedDistribution = (count: number): Distribution =>
       survivorDistribution(remainingSteps, count, members).map((chance) => chance * weight);
-    const [fullBucket, partialBucket] = [weightedDistribution(perBucket), weightedDistribution(rest)];
+    const fullBucket = weightedDistribution(perBucket);
+    const partialBucket = weightedDistribution(rest);
     const extend = (chosen: readonly Distribution[]): Distribution[] =>
       Array.from({ length: fullBucketCount + 1 }, (_, count) =>
         add(chosen[count] ?? [], combine(chosen[count - 1] ?? [], fullBucket)),

@@ -141,7 +141,8 @@ export class CephIo {
     storage: CephStorage,
     evaluatePool: (pools: PoolIo, pool: CephPool) => IoVerdict,
   ): IoVerdict {
-    const [ceph, pools] = [this.#ceph, this.#pools];
+    const ceph = this.#ceph;
+    const pools = this.#pools;
     if (pools === null) return unknownVerdict(cephMessages.notLoaded());
     if (storage.type === 'cephfs' && this.#isFilesystemDown(storage))
       return blockingVerdict(cephMessages.filesystemDown());

@@ -46,7 +46,8 @@ export function survivingCopies(
   size: number,
   osds: readonly OsdTally[],
 ): number | null {
-  let [placed, surviving] = [0, 0];
+  let placed = 0;
+  let surviving = 0;
   for (const selection of rule) {
     const selected = osds.filter(({ group }) => isSelected(selection, group));
     const fits = selection.steps.every(

@@ -109,7 +109,10 @@ function cephRisk({ ceph }: OutageInputs, name: string, lost: ReadonlySet<string
 /** Pools that no Proxmox storage uses count too, because they may serve other clients. */
 function ioWithout(ceph: Ceph, lost: ReadonlySet<string>): IoVerdict {
   const allPools: CephStorage = {
-    ...{ name: '', type: 'rbd', isExternal: false, holdsDisks: true },
+    name: '',
+    type: 'rbd',
+    isExternal: false,
+    holdsDisks: true,
     pools: (ceph.pools ?? []).flatMap(({ name, applications }) => (applications.includes('mgr') ? [] : name)),
   };
   const storages = ceph.status === null ? ceph.storages : [...ceph.storages, allPools];

@@ -32,11 +32,9 @@ function parseChildren(children: unknown, buckets: readonly CrushBucket[]): PveO
   const osds: PveOsd[] = [];
   for (const child of children) {
     if (!isJsonObject(child)) return null;
-    const [id, name, type] = [
-      readNumber(child.id),
-      readNonEmptyText(child.name),
-      readNonEmptyText(child.type),
-    ];
+    const id = readNumber(child.id);
+    const name = readNonEmptyText(child.name);
+    const type = readNonEmptyText(child.type);
     if (id === null || name === null || type === null) return null;
     if (type === 'osd') {
       const status = readNonEmptyText(child.status);
@@ -130,7 +128,8 @@ export function parseOsdHosts(data: unknown): ReadonlyMap<number, string> | null
   if (!isJsonObject(data) || !Array.isArray(data.osd)) return null;
   return new Map(
     data.osd.filter(isJsonObject).flatMap((row) => {
-      const [id, host] = [readNumber(row.id), readNonEmptyText(row.hostname)];
+      const id = readNumber(row.id);
+      const host = readNonEmptyText(row.hostname);
       return id === null || host === null ? [] : [[id, host] as const];
     }),
   );

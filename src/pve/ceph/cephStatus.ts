@@ -92,7 +92,8 @@ function parsePgStates(pgmap: RawRow): PveCephStatus['pgs'] {
   // Ceph omits the list if there are no pools.
   if (readNumber(pgmap.num_pgs) === 0) return [];
   const states = parseEveryRow(pgmap.pgs_by_state, (row) => {
-    const [state, count] = [readNonEmptyText(row.state_name), readNumber(row.count)];
+    const state = readNonEmptyText(row.state_name);
+    const count = readNumber(row.count);
     return state === null || count === null ? null : { state: plainText(state, 200), count };
   });
   return states?.length === 0 ? null : states;

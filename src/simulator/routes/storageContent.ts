@@ -82,7 +82,8 @@ export const storageRoutes: readonly Route[] = [
   }),
   get('/nodes/{node}/vzdump/extractconfig', null, (context) => {
     const { cluster } = context.view;
-    const [node, volid] = [nodeFromPath(context).name, context.query.get('volume') ?? ''];
+    const node = nodeFromPath(context).name;
+    const volid = context.query.get('volume') ?? '';
     const volume = cluster.volumes.find(node, volid);
     if (
       volume !== undefined &&

@@ -12,7 +12,8 @@ export interface PastChange {
 /** Writes the lines for past changes to the cluster log. */
 export function logPastChanges(cluster: SimCluster, changes: readonly PastChange[], nowMs: number): void {
   for (const { vmid, user, ageHours, keys } of changes) {
-    const [guest, node] = [cluster.guests.get(vmid), cluster.store.guestNodes.get(vmid)];
+    const guest = cluster.guests.get(vmid);
+    const node = cluster.store.guestNodes.get(vmid);
     if (guest === undefined || node === undefined) continue;
     const parameters = keys.toSorted().map((key) => `-${key} ${guest.config.get(key)}`);
     cluster.tasks.writeLog(

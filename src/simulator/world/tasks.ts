@@ -33,7 +33,8 @@ export interface LogLine {
   readonly msg: string;
 }
 
-const [errorPriority, infoPriority] = [3, 6];
+const errorPriority = 3;
+const infoPriority = 6;
 /** About as many lines as fit into Proxmox's ring buffer. */
 const maxLogLines = 800;
 const maxTasksPerNode = 1000;

@@ -77,7 +77,8 @@ function backUp(context: WriteContext): string {
   const totalMs = backups.reduce((sum, { durationMs }) => sum + durationMs, 0);
   let offsetMs = 0;
   const stages = backups.flatMap((backup) => {
-    const [from, length] = [offsetMs / totalMs, backup.durationMs / totalMs];
+    const from = offsetMs / totalMs;
+    const length = backup.durationMs / totalMs;
     offsetMs += backup.durationMs;
     return backup
       .stages()

@@ -264,7 +264,8 @@ function storedValue(
   const current = config.get(key);
   if (current === undefined || volumeOf(type, current) !== volumeOf(type, value))
     return createDisks(context, type, vmid, node, nowMs, [[key, value]], config).entries.get(key) ?? value;
-  const [before, options] = [parseDisk(type, current), parseDisk(type, value)];
+  const before = parseDisk(type, current);
+  const options = parseDisk(type, value);
   if (key === 'tpmstate0' && (before.get('version') ?? 'v1.2') !== (options.get('version') ?? 'v1.2'))
     throw new PveError(500, 'cannot change TPM state version after creation\n');
   // A container's root disk and pending mount points are stored as they were sent, even without a size.

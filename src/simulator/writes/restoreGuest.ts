@@ -206,7 +206,10 @@ class Restore {
     if (type === 'qemu') this.#clearGuest(new Set(disks.map(({ key }) => key)));
     for (const { key, volid, sizeBytes, options } of disks) {
       const volume = volumes.allocate(this.#node, this.#storage ?? storageOf(volid), {
-        ...{ vmid, type, sizeBytes, nowMs },
+        vmid,
+        type,
+        sizeBytes,
+        nowMs,
         ...(isCloudInit(volid) ? { suffix: 'cloudinit' } : {}),
       });
       this.#allocated.push(volume);

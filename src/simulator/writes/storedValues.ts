@@ -19,7 +19,8 @@ export function storedOption(type: GuestType, key: string, value: string, random
 
 /** Returns the options in which two property strings differ. An absent option differs from its explicit default. */
 export function changedOptions(before: string, after: string, defaultKey: string): string[] {
-  const [left, right] = [parseOptions(before, defaultKey), parseOptions(after, defaultKey)];
+  const left = parseOptions(before, defaultKey);
+  const right = parseOptions(after, defaultKey);
   const normalized = (value = ''): string => flagValue(value) ?? value;
   return [...new Set([...left.keys(), ...right.keys()])].filter(
     (option) => normalized(left.get(option)) !== normalized(right.get(option)),

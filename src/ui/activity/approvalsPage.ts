@@ -28,7 +28,13 @@ class ApprovalsPage extends BasePage implements PageController {
     const title = messages.approvalsTitle();
     const block = this.#list.isLoaded ? this.#list.build(title) : text(messages.waitingForServer());
     return {
-      ...{ tab: title, title, subtitle: '', state: '', summary: title, buttons: [], banners: [] },
+      tab: title,
+      title,
+      subtitle: '',
+      state: '',
+      summary: title,
+      buttons: [],
+      banners: [],
       blocks: [{ id: 'change-list', ...block }],
     };
   }

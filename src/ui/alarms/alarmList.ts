@@ -141,7 +141,8 @@ export function alarmDetails(model: FleetModel, alarm: Alarm): Block[] {
     });
   if (acknowledged !== null)
     facts.push({ label: messages.acknowledgment(), line: acknowledgementText(acknowledged) });
-  const [list, count] = [alarmButtons(model, alarm), alarm.actions.length];
+  const list = alarmButtons(model, alarm);
+  const count = alarm.actions.length;
   return [
     { kind: 'facts', facts },
     buttons(...list.slice(0, count), recentChangesButton(alarm), ...list.slice(count)),

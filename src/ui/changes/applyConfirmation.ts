@@ -88,7 +88,8 @@ export function enableWritesConfirmation(
   cluster: string,
   displayName: string,
 ): Confirmation {
-  const [name, expected] = [plainText(displayName, 60), plainText(cluster, 60)];
+  const name = plainText(displayName, 60);
+  const expected = plainText(cluster, 60);
   return {
     kind: 'typed',
     title: changeTextMessages.enableWritesTitle({ cluster: name }),

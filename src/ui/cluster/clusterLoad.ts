@@ -106,7 +106,8 @@ export function clusterLoadTiles(nodes: readonly NodeHistory[], clockOffsetMs: n
     const busiest = series(messages.busiestNode(), (at) =>
       Math.max(...at.map(({ used, max }) => used / max)),
     );
-    const [count, total] = [reporting.length, nodes.length];
+    const count = reporting.length;
+    const total = nodes.length;
     return [
       {
         label:

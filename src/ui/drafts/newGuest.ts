@@ -220,11 +220,9 @@ function vmHardware(
     guest: { system, diskGib = defaultDiskGib.qemu },
     node,
   } = placed;
-  const [isArm, isLinux, firmware] = [
-    node.architecture === 'aarch64',
-    system === 'linux',
-    firmwareOf(placed.guest, node.architecture),
-  ];
+  const isArm = node.architecture === 'aarch64';
+  const isLinux = system === 'linux';
+  const firmware = firmwareOf(placed.guest, node.architecture);
   const isWindows = system === 'windows' && !isArm;
   const format = formatOption(node.disk_format);
   // Only Linux installers have VirtIO drivers, but Arm VMs can boot from no other bus.

@@ -60,7 +60,8 @@ export function creationSummary(placed: PlacedGuest): Block[] {
   const [onlyDisk] = template?.disks.length === 1 ? template.disks : [];
   const cores = guest.cores ?? template?.cores;
   const memoryMib = guest.memoryMib ?? template?.memory_mib;
-  const [diskGib, storage] = [guest.diskGib ?? onlyDisk?.size_gib, node.storage ?? onlyDisk?.storage];
+  const diskGib = guest.diskGib ?? onlyDisk?.size_gib;
+  const storage = node.storage ?? onlyDisk?.storage;
   const hasNic = template === null || firstNicOf(template).size > 0;
   return [
     planHeading(

@@ -48,7 +48,10 @@ export function openFormPage(
   const { title, load } = forms[address.kind];
   const { model, clock, host, runFinished } = context;
   return new FormPage({
-    ...{ pageKey, model, clock, openRun },
+    pageKey,
+    model,
+    clock,
+    openRun,
     title: title(address.subject),
     load: (presets) => load(context, address.subject, presets),
     drafts: host.drafts,

@@ -216,7 +216,9 @@ export function backupCell(row: GuestRow, nowMs: number): GridCell {
   if (backupSummary === undefined) return missingCell(owner.backupSummaries);
   const { jobState } = backupSummary;
   const result = backupOf(row);
-  const [state, isUsable, lastMs] = [guestBackupState(result), hasUsableBackup(result), lastBackupMsOf(row)];
+  const state = guestBackupState(result);
+  const isUsable = hasUsableBackup(result);
+  const lastMs = lastBackupMsOf(row);
   const problem = guest.template && jobState === 'noJob' ? null : backupSummary.warning;
   const taken =
     lastMs === null ? null : messages.lastBackupAt({ time: `${formatDay(lastMs)} ${formatTime(lastMs)}` });

@@ -261,7 +261,8 @@ export class GuestTable implements Disposable {
 
 /** Templates are counted separately, because the totals of the other pages leave them out. */
 function countText(shownCount: number, total: number, templateCount: number): string {
-  const [shown, count] = [formatCount(shownCount), formatCount(total - templateCount)];
+  const shown = formatCount(shownCount);
+  const count = formatCount(total - templateCount);
   if (templateCount === 0)
     return shownCount === total ? messages.count({ count }) : messages.countOfTotal({ shown, count });
   const templates = formatCount(templateCount);

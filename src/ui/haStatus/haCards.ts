@@ -57,7 +57,8 @@ function displayedTolerance(model: FleetModel, clusterId: string): FailureTolera
 
 /** Returns the cards for a cluster's HA stack and HA manager. */
 export function haCards(model: FleetModel, entry: ClusterEntry, context: ClusterContext): ClusterCard[] {
-  const [stack, manager] = [haStackCard(model, entry, context), managerCard(context)];
+  const stack = haStackCard(model, entry, context);
+  const manager = managerCard(context);
   // A version that cannot disarm HA has no state to show for the stack.
   return stack.state.code === haStackStateMessages.armStateUnsupported.code
     ? [{ ...manager, facts: [...stack.facts, ...manager.facts] }]

@@ -112,7 +112,8 @@ export function tableRow(
 }
 
 function rowState(model: FleetModel, id: string, entry: ClusterEntry): StateView | undefined {
-  const [recordState, resource] = [model.state(id), model.resource(id)];
+  const recordState = model.state(id);
+  const resource = model.resource(id);
   return recordState === undefined || resource === undefined
     ? displayedState(model, id)
     : displayedResourceState(model, entry.id, resource, recordState);

@@ -105,7 +105,8 @@ export function eventTable(input: HistoryInput): TableModel {
       clusterName: entry === undefined ? event.cluster : clusterDisplayName(model, entry),
       nowMs,
       guestOf: (vmid) => {
-        const [name, guest] = [formerName(item), entry && model.guest(model.guestId(entry.id, vmid))];
+        const name = formerName(item);
+        const guest = entry && model.guest(model.guestId(entry.id, vmid));
         return name == null || name === guest?.name ? guest : { vmid, name };
       },
       open: entry === undefined ? null : openActionOf(model, entry, item),

@@ -181,7 +181,8 @@ function visibleSpan(
   entries: readonly ClusterEntry[],
 ): { readonly window: TimeSpan; readonly recordedFromMs: number | null } {
   const range = timeRangeOf(filter, nowMs);
-  const [fromMs, toMs] = [range.fromMs, range.toMs ?? nowMs];
+  const fromMs = range.fromMs;
+  const toMs = range.toMs ?? nowMs;
   const firstMs = Math.min(
     ...entries.flatMap(
       ({ connection, record }) => snapshot.recordedFromMs.get(`${connection.id}.${record.key}`) ?? [],

@@ -201,7 +201,8 @@ class NodePage extends BasePage implements PageController {
 
   #context(): NodeContext | null {
     const { model } = this.#services;
-    const [entry, node] = [model.entryOf(this.pageKey), model.node(this.pageKey)];
+    const entry = model.entryOf(this.pageKey);
+    const node = model.node(this.pageKey);
     if (entry === undefined || node === undefined) return null;
     const isOffline = isNodeOffline(node) === true;
     const staleReason = model.staleReason(entry.id);

@@ -18,7 +18,8 @@ export function versionBlocks(
   { entry, node, isOutdated, partResult }: NodeContext,
   updates: UpdateStatusPoller,
 ): Block[] {
-  const [status, packages] = [partResult('status'), partResult('packages')];
+  const status = partResult('status');
+  const packages = partResult('packages');
   const cluster = updates.resultOf(entry);
   const nodeUpdates = cluster?.status.nodes.find(({ node: name }) => name === node.name);
   const view = cluster === null || nodeUpdates === undefined ? null : toNodeView(nodeUpdates, cluster);

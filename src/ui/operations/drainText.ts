@@ -110,7 +110,8 @@ function remainingGuests({ steps }: DrainPlan, { results, remaining_guests: repo
 
 /** Returns the headline of a drain that left guests on the node, or that could not list them afterward. */
 export function drainSummary(nodeName: string, plan: DrainPlan, run: DrainRun): string {
-  const [node, count] = [plainText(nodeName, 63), remainingGuests(plan, run).length];
+  const node = plainText(nodeName, 63);
+  const count = remainingGuests(plan, run).length;
   return count === 0
     ? nodeImpactMessages.unconfirmed({ node })
     : nodeImpactMessages.incomplete({ node, count });

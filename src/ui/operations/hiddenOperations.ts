@@ -85,7 +85,8 @@ export function menuTags(model: FleetModel, id: string): string {
     return pageMenus.get(model, target, () =>
       withDisabled(hiddenGuestMenuTags(target.guest, target.resource)),
     );
-  const [cluster, node] = [model.cluster(id), model.node(id)];
+  const cluster = model.cluster(id);
+  const node = model.node(id);
   if (cluster !== undefined) return withDisabled(hiddenClusterOperations(cluster).join(' '));
   return withDisabled(node === undefined ? '' : hiddenNodeOperations(node).join(' '));
 }

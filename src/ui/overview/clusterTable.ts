@@ -69,7 +69,8 @@ export function clusterTable(
     if (column === 'cluster') return sign * byName;
     // The rows arrive with the most urgent cluster first.
     if (column === 'alarms') return isDescending ? 0 : rows.indexOf(b) - rows.indexOf(a);
-    const [first, second] = [a.cells[column].key, b.cells[column].key];
+    const first = a.cells[column].key;
+    const second = b.cells[column].key;
     if (first === null || second === null) return Number(first === null) - Number(second === null) || byName;
     return sign * (first - second) || byName;
   });

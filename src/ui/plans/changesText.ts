@@ -60,7 +60,8 @@ function hardwareText({ key, before, after }: PlanChange): string | null {
       .filter((option) => !shared.includes(option) && !option.startsWith('size='));
     return [row.value, ...options, ...(row.warning === undefined ? [] : [row.warning])].join(', ');
   };
-  const [from, to] = [old && side(old, next), side(next, old ?? next)];
+  const from = old && side(old, next);
+  const to = side(next, old ?? next);
   // Rounding can hide a change, and a pending value comes with an explanation that cannot be parsed.
   return from === to || before?.includes(' (') === true
     ? null

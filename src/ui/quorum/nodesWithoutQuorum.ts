@@ -14,7 +14,8 @@ export function countNodesWithoutQuorum(model: FleetModel, clusterId: string): T
   if (model.cluster(clusterId)?.sections.status.state !== 'read') return null;
   const tally = new Tally();
   for (const id of model.index(clusterId).ids.node) {
-    const [state, online] = [model.state(id), model.node(id)?.online];
+    const state = model.state(id);
+    const online = model.node(id)?.online;
     if (state === undefined) continue;
     tally.add({
       state,

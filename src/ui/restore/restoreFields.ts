@@ -72,7 +72,10 @@ export function restoreFields(
   const storage = storageField(fields, preview);
   fields.section(messages.options());
   return {
-    ...{ backup, vmid, storage, shouldOverwrite: false },
+    backup,
+    vmid,
+    storage,
+    shouldOverwrite: false,
     node: backup.node ?? ((fields.chosen('node') && node) || undefined),
     shouldKeepMacs: fields.checkbox('keepMacs', {
       label: messages.keepMacs(),

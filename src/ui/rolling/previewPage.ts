@@ -75,7 +75,8 @@ export class PreviewPage extends BasePage implements PageController {
 
   build(): PageContent {
     const { model } = this.#services;
-    const [entry, preview] = [this.#entry, this.#preview];
+    const entry = this.#entry;
+    const preview = this.#preview;
     const cluster = entry === undefined ? null : clusterDisplayName(model, entry);
     const title =
       cluster === null ? messages.title() : rollingTitle(rollingChoices[this.#choice].request.mode, cluster);
@@ -107,7 +108,8 @@ export class PreviewPage extends BasePage implements PageController {
   }
 
   async handle({ name, value }: PageInput): Promise<void> {
-    const [entry, preview] = [this.#entry, this.#preview];
+    const entry = this.#entry;
+    const preview = this.#preview;
     if (name === expandInput) {
       this.#expanded.set(value.slice(1), value.startsWith('+'));
       return this.changed.fire();

@@ -63,7 +63,8 @@ export class AddressSearch implements Disposable {
     const responses = [...this.#responses.values()];
     const sum = (part: 'loadedGuests' | 'totalGuests'): number =>
       responses.reduce((subtotal, response) => subtotal + response[part], 0);
-    const [scannedCount, total] = [sum('loadedGuests'), sum('totalGuests')];
+    const scannedCount = sum('loadedGuests');
+    const total = sum('totalGuests');
     if (this.#target === null) return null;
     if (!this.#hasResponded) return searchMessages.searchingAddress();
     if (scannedCount >= total) return null;

@@ -98,7 +98,8 @@ function tallyOfResources(model: FleetModel, clusterId: string): Tally {
   for (const guestId of model.index(clusterId).abnormalGuests) {
     const rowId = rowOf(model, guestId);
     if (primaryRecord(model, rowId, guestId) === rowId) continue;
-    const [resourceHealth, guestHealth] = [displayedHealth(model, rowId), displayedHealth(model, guestId)];
+    const resourceHealth = displayedHealth(model, rowId);
+    const guestHealth = displayedHealth(model, guestId);
     if (resourceHealth === undefined || guestHealth === undefined) continue;
     tally.remove(resourceHealth);
     tally.add(guestHealth);

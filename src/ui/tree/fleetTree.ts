@@ -201,7 +201,8 @@ class ModelTree implements FleetTree {
     for (const id of changed) if (id.startsWith('cluster:')) clusterIds.add(id);
     return [...clusterIds]
       .flatMap((clusterId) => {
-        const [before, after] = [this.#outages.get(clusterId), outagesWithoutQuorum(model, clusterId)];
+        const before = this.#outages.get(clusterId);
+        const after = outagesWithoutQuorum(model, clusterId);
         if (hasLostQuorum(model, clusterId)) this.#outages.set(clusterId, after);
         else this.#outages.delete(clusterId);
         return changedOutages(before, after);
@@ -230,7 +231,8 @@ class ModelTree implements FleetTree {
 
   /** Invalidates the guests that alarms have started or stopped to report as down. Thousands may remain down. */
   #invalidateDownGuests(clusterId: string, rows: Set<string>): void {
-    const [before, after] = [this.#downGuests.get(clusterId), downGuests(this.#model, clusterId)];
+    const before = this.#downGuests.get(clusterId);
+    const after = downGuests(this.#model, clusterId);
     if (this.#members.isTracked(clusterId))
       for (const id of [...(before?.keys() ?? []), ...after.keys()])
         if (before?.get(id) !== after.get(id)) for (const rowId of [id, ...pairedIds(id)]) rows.add(rowId);

@@ -55,7 +55,8 @@ export function additionalGuestState(
   guestId: string,
 ): StateView | undefined {
   if (model.isStale(guestId)) return undefined;
-  const [ha, guestState] = [model.state(resourceId), model.state(guestId)];
+  const ha = model.state(resourceId);
+  const guestState = model.state(guestId);
   // The guest list lags behind while HA is moving or starting a guest.
   if (ha === undefined || guestState === undefined || ha.tone === 'busy') return undefined;
   if (guestState.code === ha.code && deepEqual(guestState.params, ha.params)) return undefined;

@@ -182,7 +182,8 @@ export class TreeLists {
   }
 
   #nodeChildren(nodeId: string): readonly string[] {
-    const [clusterId, node] = [this.#model.clusterIdOf(nodeId), this.#model.node(nodeId)];
+    const clusterId = this.#model.clusterIdOf(nodeId);
+    const node = this.#model.node(nodeId);
     if (clusterId === undefined || node === undefined) return [];
     const guests = this.#members.guestsUnder(clusterId, nodeId);
     return this.#truncate(guests, guestGroupId(clusterId, 'node', node.name));

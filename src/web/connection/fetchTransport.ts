@@ -57,7 +57,8 @@ export function createFetchTransport(listeners: TransportListeners = {}): HttpCl
     if (response.body === null || !response.headers.get('content-type')?.startsWith('text/event-stream'))
       throw new ClientError(fleetError('unexpectedShape', clientMessages.notAnEventStream(), { endpoint }));
     onOpen();
-    const [reader, decode] = [response.body.getReader(), createUtf8Decoder()];
+    const reader = response.body.getReader();
+    const decode = createUtf8Decoder();
     for (let chunk = await reader.read(); !chunk.done; chunk = await reader.read()) {
       listeners.beforeChunk?.();
       signal.throwIfAborted();

@@ -10,7 +10,10 @@ export type SimulatorConnection = Awaited<ReturnType<typeof connectSimulator>>;
  */
 export async function connectSimulator(id: string, options: SimulatorOptions = {}) {
   const simulator = await startSimulator({
-    ...{ noActivity: true, clusters: ['lab'], speed: 5, unauthorizedDelayMs: 0 },
+    noActivity: true,
+    clusters: ['lab'],
+    speed: 5,
+    unauthorizedDelayMs: 0,
     ...options,
   });
   const { services } = await access();

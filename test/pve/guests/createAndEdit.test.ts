@@ -151,10 +151,8 @@ function defineTests(lab: Lab): void {
   });
 
   it('edits the tags of two guests, and keeps a tag that was added meanwhile', async () => {
-    const [vm, container] = [
-      track(await lab.createVm(layout.nodeA)),
-      track(await lab.createContainer(layout.nodeB)),
-    ];
+    const vm = track(await lab.createVm(layout.nodeA));
+    const container = track(await lab.createContainer(layout.nodeB));
     await vm.write('PUT', '/config', { tags: `${lab.tag};old;theirs` });
     const edit = { add_tags: ['new'], remove_tags: ['old'] };
     assertSucceeded(await apply(update(vm, edit), update(container, edit)));
@@ -197,7 +195,8 @@ function defineTests(lab: Lab): void {
   it('saves the cores and memory of a running VM as pending changes only when asked', async () => {
     const vm = track(await lab.createVm(layout.nodeA, { cores: 1 }));
     await vm.ensure('running');
-    const [pid, before] = [await vm.pid(), await settingsOf(vm)];
+    const pid = await vm.pid();
+    const before = await settingsOf(vm);
     const fields = { cores: 2, memory_mib: before.memory_mib + 32 };
     assert.equal((await plan(update(vm, fields))).verdicts[0]?.reason, 'update_requires_vm_stop');
     const [item] = await apply(update(vm, { ...fields, allow_pending: true }));

@@ -21,7 +21,8 @@ function defineTests(lab: Lab): void {
         'change_ha_group',
         'delete_ha_group',
       ]);
-    const [a, b] = [{ name: layout.nodeA }, { name: layout.nodeB, priority: 2 }];
+    const a = { name: layout.nodeA };
+    const b = { name: layout.nodeB, priority: 2 };
     await aggregator.expectSuccess({ operation: 'create_ha_group', name, options: { nodes: [a] } });
     assert.equal((await readGroup())?.nodes, a.name);
     await aggregator.expectSuccess({

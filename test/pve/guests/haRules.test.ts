@@ -27,7 +27,8 @@ function defineTests(lab: Lab): void {
   it('creates, changes and deletes a node affinity rule', async function () {
     const rule = { type: 'node-affinity', resources: (await resources(this)).slice(0, 1) };
     const name = `${lab.tag}-nodes`;
-    const [a, b] = [{ name: layout.nodeA }, { name: layout.nodeB }];
+    const a = { name: layout.nodeA };
+    const b = { name: layout.nodeB };
     await aggregator.expectSuccess({ operation: 'create_ha_rule', name, options: { ...rule, nodes: [a] } });
     const created = await readRule(name);
     assert.deepEqual([created?.nodes, created?.resources], [a.name, rule.resources[0]]);

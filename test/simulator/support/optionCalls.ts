@@ -32,7 +32,8 @@ export function formatRejection(status: number, { message, errors }: Row): strin
 
 /** Compares two responses of a guest's `pending` route, ignoring generated values. */
 export function changesBetween(before: readonly Row[], after: readonly Row[]): OptionEffect['changes'] {
-  const [left, right] = [toValues(before), toValues(after)];
+  const left = toValues(before);
+  const right = toValues(after);
   const keys = [...left.keys(), ...right.keys()].filter((key) => left.get(key) !== right.get(key));
   return Object.fromEntries(keys.sort().map((key) => [key, right.get(key) ?? null]));
 }

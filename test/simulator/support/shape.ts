@@ -50,7 +50,8 @@ export function shapeDifferences(expected: Shape, found: Shape, parentPath = 'da
       ? []
       : [`${parentPath}: ${describeShape(found)} in place of ${describeShape(expected)}`];
   return [...new Set([...Object.keys(expected), ...Object.keys(found)])].flatMap((key) => {
-    const [inExpected, inFound] = [expected[key], found[key]];
+    const inExpected = expected[key];
+    const inFound = found[key];
     const fieldPath = `${parentPath}${key.startsWith('[') ? '' : '.'}${key}`;
     if (inFound === undefined) return [`${fieldPath}: missing`];
     if (inExpected === undefined) return [`${fieldPath}: not in the real answer`];

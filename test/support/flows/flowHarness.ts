@@ -33,7 +33,9 @@ export async function openFlows(
   person: Person = 'mira',
   cluster = 'lab',
 ) {
-  const [clock, logger, disposables] = [systemClock, nullLogger, new DisposableStore()];
+  const clock = systemClock;
+  const logger = nullLogger;
+  const disposables = new DisposableStore();
   const transport = disposables.add(
     await createHttpTransport({
       baseUrl: service.urls[0] ?? '',

@@ -77,12 +77,10 @@ export class RollingRig {
         release,
         standalone: nodes === 1,
         nodes: Array.from({ length: nodes }, (_, index) => ({
-          ...{
-            name: `n${index + 1}`,
-            ip: `192.0.2.${index + 1}`,
-            memoryGib: 256,
-            updates: 'kernel' as const,
-          },
+          name: `n${index + 1}`,
+          ip: `192.0.2.${index + 1}`,
+          memoryGib: 256,
+          updates: 'kernel' as const,
         })),
         storages: [local, shared],
         guests: guests.map((guest) => ({
@@ -156,7 +154,9 @@ export class RollingRig {
       },
     };
     const shared = {
-      ...{ clock, logger, owner: `process-${this.#processCount}` },
+      clock,
+      logger,
+      owner: `process-${this.#processCount}`,
       journal: killSwitch.wrap<AuditJournal>(this.journal),
       findActorByKey: async (_keyId: string, name: string) =>
         this.revokedActors.has(name) ? null : actorNamed(name),
@@ -178,9 +178,16 @@ export class RollingRig {
     });
     this.service = new RollingService({
       ...shared,
-      ...{ intent, collector, pollMs: gatePollMs, store: killSwitch.wrap(store.rolling) },
+      intent,
+      collector,
+      pollMs: gatePollMs,
+      store: killSwitch.wrap(store.rolling),
       clusterOf: createClusterLookup({
-        ...{ intent, collector, clock, alarms: cluster.engine, kernels: this.#kernels },
+        intent,
+        collector,
+        clock,
+        alarms: cluster.engine,
+        kernels: this.#kernels,
         readSnapshot: (key, node) =>
           readPredictionSnapshot({ collector, maxAgeMs: 5_000, waitMs: 2_000 }, key, [node]),
       }),

@@ -44,7 +44,13 @@ export class SecondAggregator {
       },
     };
     this.intent = new IntentService({
-      ...{ clock, logger, store, journal, owner: 'second', clusters: [this.cluster], taskPollMs: 2_000 },
+      clock,
+      logger,
+      store,
+      journal,
+      owner: 'second',
+      clusters: [this.cluster],
+      taskPollMs: 2_000,
       settings: async () => settingsWith({ enforcesNodeSafety: this.enforcesNodeSafety }),
       hasAnyPermission: async () => true,
       conflictBlocker: createRollingUpdateBlocker(store.rolling),

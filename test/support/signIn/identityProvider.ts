@@ -46,7 +46,8 @@ export async function startIdentityProvider(
   const server = http.createServer();
   await once(server.listen(port, '127.0.0.1'), 'listening');
   const issuer = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
-  const [clientId, clientSecret] = ['proxbox', 'client-secret-for-tests'];
+  const clientId = 'proxbox';
+  const clientSecret = 'client-secret-for-tests';
   const state: TestProvider = {
     config: { name: 'Test SSO', issuer, clientId, clientSecret },
     users: new Map(Object.entries(users)),

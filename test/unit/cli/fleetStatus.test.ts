@@ -12,8 +12,18 @@ import {
 
 function alarm(severity: FleetAlarm['severity'], change: Partial<FleetAlarm> = {}): FleetAlarm {
   return {
-    ...{ id: 'any', kind: 'any', severity, cluster: 'east', subject: 'east', summary: 'summary' },
-    ...{ explanation: '', nextStep: '', guests: [], sinceMs: 0, acknowledgement: null, ...change },
+    id: 'any',
+    kind: 'any',
+    severity,
+    cluster: 'east',
+    subject: 'east',
+    summary: 'summary',
+    explanation: '',
+    nextStep: '',
+    guests: [],
+    sinceMs: 0,
+    acknowledgement: null,
+    ...change,
   };
 }
 

@@ -12,7 +12,8 @@ describe('following a rolling update on the command line', () => {
   /** Follows a run with these replies. The last one repeats. */
   async function follow(...replies: (RollingUpdate | Error)[]) {
     const clock = new FakeClock();
-    const [changes, outages]: [string[], string[]] = [[], []];
+    const changes: string[] = [];
+    const outages: string[] = [];
     const result = followRun(buildRollingUpdate(), {
       clock,
       read: () =>

@@ -90,7 +90,8 @@ describe('connection to an aggregator', () => {
     await settle();
     h.last().handlers.onOpen();
     assert.equal(h.last().headers['x-proxbox-snapshot'], 'parts');
-    const [a, b] = [buildCluster('a'), buildCluster('b')];
+    const a = buildCluster('a');
+    const b = buildCluster('b');
     const part = (cluster: typeof a) => ({
       epoch: 'run',
       seq: 5,

@@ -11,10 +11,14 @@ const guest = (vmid: number, cpuRatio: number, maxCpu: number) =>
   ({ ...buildGuest(vmid), status: 'running', cpuRatio, maxCpu }) as const;
 const node = (cpuRatio: number | null, memoryGib = 50) => ({
   ...buildNode('pve1'),
-  ...{ cpuRatio, memoryBytes: memoryGib * gib, maxMemoryBytes: 100 * gib },
+  cpuRatio,
+  memoryBytes: memoryGib * gib,
+  maxMemoryBytes: 100 * gib,
 });
 const calm: SlownessEvidence = {
-  ...{ cpuPressure: 0, ioPressure: 0.05, memoryPressure: 0 },
+  cpuPressure: 0,
+  ioPressure: 0.05,
+  memoryPressure: 0,
   nodeIoDelay: 0.01,
   nodeSwapBytes: 0,
   conditions: normalConditions,

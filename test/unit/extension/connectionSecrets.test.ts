@@ -36,7 +36,8 @@ describe('connection secrets in several browser tabs', () => {
   const key = (apiKey: string) => ({ kind: 'aggregator', apiKey }) as const;
 
   it('are not overwritten by a tab that was opened before they were stored', async () => {
-    const [first, second] = [openTab(), openTab()];
+    const first = openTab();
+    const second = openTab();
     await second.store('office', key('one'));
     await second.store('lab', key('two'));
     const expectedError = { message: hostMessages.secretsChangedElsewhere() };

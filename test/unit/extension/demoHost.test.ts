@@ -87,7 +87,8 @@ describe('DemoHost', () => {
 
   it('runs while a window is connected and cleans up after the last one leaves', async () => {
     const host = await open();
-    const [first, second] = [await join(), await join()];
+    const first = await join();
+    const second = await join();
     first.dispose();
     await first.exited;
     await clock.advance(10 * lingerMs);

@@ -48,7 +48,8 @@ describe('DocumentRunStore', () => {
   });
 
   it('keeps the runs of other windows, and removes a run when a new plan replaces it', async () => {
-    const [first, second] = [openWindow(), openWindow()];
+    const first = openWindow();
+    const second = openWindow();
     first.record(document('a.yaml', 'run-a').open);
     second.record(document('b.yaml', 'run-b').open);
     first.record(document('a.yaml').open);

@@ -3,7 +3,8 @@ import { findPveToken } from '../../../src/contract/config/pveToken.ts';
 import { createTokenCommands } from '../../../src/contract/config/pveumCommands.ts';
 import { parseAddressList } from '../../../src/extension/connections/connectionDraft.ts';
 
-const [id, secret] = ['proxbox@pve!editor-1', '00000000-1111-4222-8333-444444444444'];
+const id = 'proxbox@pve!editor-1';
+const secret = '00000000-1111-4222-8333-444444444444';
 const table = `┌──┬──┐\n│ full-tokenid │ ${id} │\n│ info │ {"privsep":"1"} │\n│ value │ ${secret} │\n└──┴──┘`;
 
 describe('a pasted token', () => {

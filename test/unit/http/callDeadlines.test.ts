@@ -6,7 +6,8 @@ describe('a request deadline', () => {
   it('expires on time and leaves no timer behind', async () => {
     const clock = new FakeClock();
     const deadlines = new CallDeadlines(clock);
-    const [first, second] = [deadlines.start(1_000), deadlines.start(5_000)];
+    const first = deadlines.start(1_000);
+    const second = deadlines.start(5_000);
     await clock.advance(999);
     assert.equal(first.signal.aborted, false);
     await clock.advance(1);

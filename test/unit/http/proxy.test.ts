@@ -194,8 +194,13 @@ describe('a server behind a proxy', () => {
     const { env } = process;
     process.env = { HTTPS_PROXY: proxyAddress };
     const opening = openWebSocket({
-      ...{ origin: `https://pve.test:${port}`, trust, path: '/', headers: {}, protocol: 'binary' },
-      ...{ timeoutMs: 8_000, maxMessageBytes: 100 },
+      origin: `https://pve.test:${port}`,
+      trust,
+      path: '/',
+      headers: {},
+      protocol: 'binary',
+      timeoutMs: 8_000,
+      maxMessageBytes: 100,
     });
     process.env = env;
     const socket = await opening;

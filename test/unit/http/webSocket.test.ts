@@ -9,8 +9,12 @@ describe('opening a WebSocket', () => {
     await once(server.listen(0, '127.0.0.1'), 'listening');
     const opening = openWebSocket({
       origin: `http://127.0.0.1:${(server.address() as AddressInfo).port}`,
-      ...{ trust: { mode: 'verified' }, path: '/', headers: {}, protocol: 'binary' },
-      ...{ timeoutMs: 100, maxMessageBytes: 100 },
+      trust: { mode: 'verified' },
+      path: '/',
+      headers: {},
+      protocol: 'binary',
+      timeoutMs: 100,
+      maxMessageBytes: 100,
     });
     await assert.rejects(opening, { code: 'timeout' });
     // The server closes only after its connections have ended.

@@ -71,8 +71,13 @@ describe("a guest's local resources", () => {
 
   it('include bridges, the CPU, and disks that are excluded from replication', () => {
     const resources = resourcesOf('qemu', {
-      ...{ sockets: 2, cores: '6', vcpus: 4, cpu: 'cputype=host,flags=+aes' },
-      ...{ net0: 'virtio=BC:24:11:00:00:01,bridge=vmbr0', net3: 'e1000,bridge=dmz,tag=7', net4: 'virtio' },
+      sockets: 2,
+      cores: '6',
+      vcpus: 4,
+      cpu: 'cputype=host,flags=+aes',
+      net0: 'virtio=BC:24:11:00:00:01,bridge=vmbr0',
+      net3: 'e1000,bridge=dmz,tag=7',
+      net4: 'virtio',
       scsi0: 'tank:vm-1-disk-0,size=1G',
       scsi1: 'tank:vm-1-disk-1,replicate=0,size=512M',
     });

@@ -147,7 +147,10 @@ describe('an open timeline page', () => {
     void choose('from', 'yesterday');
     await settle();
     assert.deepEqual(queries.at(-1), {
-      ...{ cluster: 'prod', node: 'pve2', person: 'mira', limit: 1_000 },
+      cluster: 'prod',
+      node: 'pve2',
+      person: 'mira',
+      limit: 1_000,
       sinceMs: new Date(2020, 2, 1).getTime(),
       untilMs: new Date(2020, 2, 3).getTime() - 1,
     });
@@ -164,8 +167,12 @@ describe('an open timeline page', () => {
 
   it('accepts the keys of the pages that it replaced', () => {
     assert.deepEqual(parsePageKey('["node:demo.prod/pve2","week"]'), {
-      ...{ cluster: 'cluster:demo.prod', node: 'pve2', guest: null, kinds: historyKinds },
-      ...{ range: 'week', isFailedOnly: true },
+      cluster: 'cluster:demo.prod',
+      node: 'pve2',
+      guest: null,
+      kinds: historyKinds,
+      range: 'week',
+      isFailedOnly: true,
     });
     const timelineKey = { cluster: 'all', guest: null, kinds: historyKinds.slice(0, 10), range: 'hour' };
     assert.deepEqual(parsePageKey(JSON.stringify(timelineKey))?.kinds, historyKinds);

@@ -105,8 +105,15 @@ const timestamp = /.*\d\d:\d\d:\d\d/;
 describe('a guest that was destroyed', () => {
   const ofGuest = (vmid: number, minutes: number, overrides: Partial<HistoryEntry>): HistoryEntry =>
     buildEvent({
-      ...{ id: `${vmid}/${minutes}`, kind: 'guest', subject: `guest:${vmid}`, vmid, name: null },
-      ...{ atMs: ago(minutes), from: 'stopped', to: 'removed', ...overrides },
+      id: `${vmid}/${minutes}`,
+      kind: 'guest',
+      subject: `guest:${vmid}`,
+      vmid,
+      name: null,
+      atMs: ago(minutes),
+      from: 'stopped',
+      to: 'removed',
+      ...overrides,
     });
 
   it('keeps its name in rows and strips, even if its VMID has been reused', async () => {

@@ -98,7 +98,8 @@ export class ChannelLedger {
 
   /** Passes the unsaved changes to `write`. Unless it returns `true`, they are included in the next call. */
   async save(write: (changes: ChannelChanges) => Promise<boolean>): Promise<boolean> {
-    const [keys, seqs] = [[...this.#changedIncidents], [...this.#changedEntries]];
+    const keys = [...this.#changedIncidents];
+    const seqs = [...this.#changedEntries];
     this.#changedIncidents = new Set();
     this.#changedEntries = new Set();
     let isSaved = false;

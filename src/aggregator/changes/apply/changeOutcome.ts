@@ -32,7 +32,8 @@ export function classifySettings(
 ): SettingsState {
   const differingKeys = (values: GuestState['live']): ReadonlySet<string> =>
     keysOf(guestChanges(diff, values), part);
-  const [differsFromLive, differsFromPending] = [differingKeys(state.live), differingKeys(state.next)];
+  const differsFromLive = differingKeys(state.live);
+  const differsFromPending = differingKeys(state.next);
   return {
     applied: keys.filter((key) => !differsFromLive.has(key) && !differsFromPending.has(key)),
     pending: keys.filter((key) => differsFromLive.has(key) && !differsFromPending.has(key)),

@@ -20,7 +20,8 @@ export function replacementReason(
 ): string | null {
   const reusedText = approvalRequestMessages.vmidReused({ vmid: record.vmid, cluster: record.cluster });
   if (live.snapshot.kind !== record.kind) return reusedText;
-  const [recordedIdentity, currentIdentity] = [record.snapshot.identity, live.snapshot.identity];
+  const recordedIdentity = record.snapshot.identity;
+  const currentIdentity = live.snapshot.identity;
   if (recordedIdentity !== null && currentIdentity !== null && recordedIdentity !== currentIdentity) {
     const isSameMachine =
       withoutGenerationId(recordedIdentity) !== '' &&

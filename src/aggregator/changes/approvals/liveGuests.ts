@@ -119,8 +119,13 @@ export class LiveGuests {
   /** Compares the guest with its state at the time of the request. */
   async compare(record: ApprovalRequestRecord, cluster: IntentCluster): Promise<RequestComparison> {
     const emptyDetails = {
-      ...{ changes: [], isSignificant: null, status: null, node: null, ha: [] },
-      ...{ sideEffects: null, last_backup: null },
+      changes: [],
+      isSignificant: null,
+      status: null,
+      node: null,
+      ha: [],
+      sideEffects: null,
+      last_backup: null,
     };
     // Shared, so that an unreachable cluster is queried only once.
     const probe = new ClusterProbe(cluster.api);
@@ -155,7 +160,11 @@ export class LiveGuests {
       readLastBackup(cluster.api, { ...record, node: live.node }, live.snapshot.config, live.facts),
     ]);
     const details = {
-      ...{ changes, isSignificant, status: live.status, node: live.node, ha: live.snapshot.ha },
+      changes,
+      isSignificant,
+      status: live.status,
+      node: live.node,
+      ha: live.snapshot.ha,
       sideEffects: withVolumeEffects(volumes, sideEffects),
       last_backup: backup,
     };
@@ -214,10 +223,8 @@ export class LiveGuests {
 
   /** Returns the names of the changed properties that invalidate the request. Of notes and tags, only its own tag counts. */
   significantChanges(record: ApprovalRequestRecord, live: LiveGuest): string[] {
-    const [requested, current] = [
-      significantProperties(record.snapshot),
-      significantProperties(live.snapshot),
-    ];
+    const requested = significantProperties(record.snapshot);
+    const current = significantProperties(live.snapshot);
     return [...new Set([...requested.keys(), ...current.keys()])]
       .filter((part) => requested.get(part) !== current.get(part))
       .concat(hasLostTag(record, live) ? ['tags'] : [])

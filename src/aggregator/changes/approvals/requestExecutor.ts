@@ -20,7 +20,7 @@ import { actionOf } from './actions/guardedActions.ts';
 import { approvalRequestMessages } from './approvalRequestMessages.ts';
 import { canExecute, decidePermission, hasApproval } from './approvalRules.ts';
 import type { ApprovalService, JournalActor } from './approvalService.ts';
-import { type ApproverCheck } from './approverCheck.ts';
+import type { ApproverCheck } from './approverCheck.ts';
 import { checkBeforeExecution, isTemporary } from './finalCheck.ts';
 import type { LiveGuest } from './guestSnapshot.ts';
 import { actorEntry, systemEntry } from './historyEntries.ts';

@@ -70,7 +70,10 @@ export function decisionNotice(
     id: `approvalUpdated request:${request.id}/${request.state}`,
     kind: 'approvalUpdated',
     explanation: joinSentences(messages.requester({ actor: request.requested_by }), ...details),
-    ...{ severity, summary, nextStep, sinceMs: step.at_ms },
+    severity,
+    summary,
+    nextStep,
+    sinceMs: step.at_ms,
   };
 }
 

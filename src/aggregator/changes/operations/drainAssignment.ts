@@ -107,7 +107,9 @@ export class DrainAssignment {
     const { partners, findings } = this.#checkPartners(sid, query);
     const isReported = ownFindings.some(({ topic }) => topic === 'haPartner');
     return {
-      ...{ node, query, partners },
+      node,
+      query,
+      partners,
       findings: isReported ? ownFindings : [...ownFindings, ...findings],
       freeMemoryBytes: freeMemoryAfter(query),
     };

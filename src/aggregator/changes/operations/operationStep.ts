@@ -88,7 +88,9 @@ export async function executeOperationStep(
     const { cluster, isStopped, isCancelled } = options;
     let upid: string | null = null;
     const context: TaskContext = {
-      ...{ cluster, isStopped, isCancelled },
+      cluster,
+      isStopped,
+      isCancelled,
       onTask(task, progress) {
         upid = task;
         return onTask(task, progress);
@@ -179,7 +181,11 @@ async function send(
       );
     }
     const job = new OperationJob({
-      ...{ operation, options, subject, clock, context },
+      operation,
+      options,
+      subject,
+      clock,
+      context,
       record: () => record,
       isRecovery: false,
     });
@@ -223,7 +229,10 @@ export async function recoverStep(
   const { sentMs, earlierTasks } = record;
   if (sentMs === null) return notSentResult();
   const job = new OperationJob({
-    ...{ operation, options, clock, context },
+    operation,
+    options,
+    clock,
+    context,
     subject: { vmid, node, name },
     record: () => record,
     isRecovery: true,

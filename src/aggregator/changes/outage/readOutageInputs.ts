@@ -97,7 +97,11 @@ async function readVotes(cluster: ReadableCluster): Promise<VoteSnapshot> {
     online: nodes.find((node) => node.name === name)?.online ?? null,
   }));
   const quorum = computeQuorum({
-    ...{ mode, statusQuorate: quorate, haQuorate: null, respondingNode: null, views: [] },
+    mode,
+    statusQuorate: quorate,
+    haQuorate: null,
+    respondingNode: null,
+    views: [],
     // A device whose daemon has stopped gives no votes, but still raises the number that is needed.
     device: hasDeviceVanished ? { present: true, state: 'stopped', algorithm, host: null } : device,
     members: dropped > 0 ? null : members,

@@ -78,7 +78,8 @@ export class MemoryBudget {
       { kind: 'unknown', memoryBytes, requirements: {} },
       this.#reserved,
     );
-    const [problem, freeBytes] = [firstPlacementProblem(query), freeMemoryAfter(query)];
+    const problem = firstPlacementProblem(query);
+    const freeBytes = freeMemoryAfter(query);
     this.#reserved.addMemory(node, memoryBytes);
     if (freeBytes === null)
       return [warning('memory_unknown', planFindingMessages.memoryUnknown({ node }), 'memory_mib')];

@@ -111,7 +111,8 @@ async function replugFindings(update: ConfigUpdate): Promise<PlanFinding[]> {
 
 /** Whether the change alters one of these options of an existing network device. */
 function differs({ state, params }: ConfigUpdate, key: string, options: readonly string[]): boolean {
-  const [before, after] = [state.live[key], params[key]];
+  const before = state.live[key];
+  const after = params[key];
   if (!isNicKey(key) || before === undefined || after === undefined) return false;
   const old = normalizeNic(parsePropertyString(before)).pairs;
   const next = normalizeNic(parsePropertyString(String(after))).pairs;

@@ -149,7 +149,8 @@ function requirementsOf(
 /** Since Proxmox VE 8, an interface needs SDN.Use on its bridge or on its VLAN of that bridge. */
 export function bridgeRequirements(purpose: string, nic: string): PrivilegeRequirement[] {
   const { pairs } = parsePropertyString(nic);
-  const [bridge, tag] = [pairs.get('bridge'), pairs.get('tag')];
+  const bridge = pairs.get('bridge');
+  const tag = pairs.get('tag');
   if (bridge === undefined) return [];
   const path = `/sdn/zones/localnetwork/${bridge}`;
   const paths: PrivilegeRequirement['paths'] = tag === undefined ? [path] : [path, `${path}/${tag}`];

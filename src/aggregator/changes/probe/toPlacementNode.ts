@@ -27,7 +27,11 @@ export function toPlacementNode(
     storages: facts.storages
       .filter((storage) => storage.node === name)
       .map(({ storage, available, sparse, shared, type, freeBytes, content }) => ({
-        ...{ name: storage, shared, type, freeBytes, content },
+        name: storage,
+        shared,
+        type,
+        freeBytes,
+        content,
         available: available ? true : null,
         isSparse: sparse,
       })),

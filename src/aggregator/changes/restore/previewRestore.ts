@@ -68,7 +68,10 @@ export async function previewRestore(
   const toPreview = (vmid: number, storage: string | null, findings: PlanFinding[]) => ({
     backup,
     name: config.values.name ?? config.values.hostname ?? null,
-    ...{ vmid, node, storage, findings },
+    vmid,
+    node,
+    storage,
+    findings,
     nodes: listEntry.node === null ? nodesWithAccess : [node],
     storages: diskStorages(measuredFacts, node, listEntry.kind).map((row) => ({
       name: row.storage,

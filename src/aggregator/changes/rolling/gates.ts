@@ -55,7 +55,8 @@ export async function outageWaitReason(input: GateInput): Promise<WaitReason | n
   if (healthReason !== undefined) return healthReason;
   const inputs = await readRunOutageInputs(input.cluster, input.plan);
   // A run never has two nodes down, even if the cluster could tolerate that.
-  const [[shuttingDown], [unconfirmed]] = [inputs.shuttingDownNodes, inputs.unconfirmedNodes];
+  const [shuttingDown] = inputs.shuttingDownNodes;
+  const [unconfirmed] = inputs.unconfirmedNodes;
   const offline = inputs.nodes.find(
     ({ name, online }) => online === false && !input.plan.offNodes.includes(name),
   );

@@ -49,7 +49,8 @@ export async function findGuestChanges(
     for (const vmid of vmids) {
       const report = (kind: Leftover['kind'], message: Message) =>
         changes.push({ kind, node, vmid, message, command: null });
-      const [guest, now] = [live.facts.guests.get(vmid), groupOf.get(vmid)];
+      const guest = live.facts.guests.get(vmid);
+      const now = groupOf.get(vmid);
       if (guest === undefined || now === undefined) {
         report('guest_removed', messages.guestRemoved.message({ vmid, node }));
         continue;

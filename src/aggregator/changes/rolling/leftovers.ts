@@ -130,7 +130,11 @@ async function guestLeftovers(
   const active =
     cluster === null || live === null ? null : await orNull(readActiveVmids(cluster.api, node.name));
   const toLeftover = ({ vmid }: GuestState, kind: Leftover['kind'], message: Message): Leftover => ({
-    ...{ kind, node: node.name, vmid, message, command: null },
+    kind,
+    node: node.name,
+    vmid,
+    message,
+    command: null,
   });
   return guests.flatMap((guest) => {
     const params = { ...guestParams(guest), node: node.name };

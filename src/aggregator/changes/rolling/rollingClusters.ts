@@ -23,7 +23,8 @@ export interface RollingClusterSources {
 export function createClusterLookup(sources: RollingClusterSources): (key: string) => RollingCluster | null {
   const { intent, collector, alarms, clock } = sources;
   return (key) => {
-    const [cluster, client] = [intent.clusterOf(key), collector.apiClient(key)];
+    const cluster = intent.clusterOf(key);
+    const client = collector.apiClient(key);
     if (cluster === null || client === null) return null;
     return {
       ...cluster,

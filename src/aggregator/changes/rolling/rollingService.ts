@@ -83,7 +83,8 @@ export class RollingService {
     ];
     // A plan that was made during another run shows guests on the wrong nodes.
     const stored: StoredPreview = { plan, blockers: active === null ? planned.blockers : blockers };
-    const [id, createdMs] = [randomUUID(), clock.now()];
+    const id = randomUUID();
+    const createdMs = clock.now();
     await intent.store.plans.save({
       plan_hash: id,
       diffs_hash: previewKind,
@@ -268,9 +269,17 @@ function initialState(plan: RollingPlan, { actor, keyId }: IntentActor, uuid: st
     key: { id: keyId, actor },
     allowedShutdowns: shutdownVmids(plan),
     operationPrefix: `${operationPrefixOf(uuid)}${randomUUID().slice(0, 8)}`,
-    ...{ operationCount: 0, operation: null, retries: 0, noout: null },
-    ...{ wait: null, pause: null, request: null, isCancelRequested: false },
-    ...{ result: null, warnings: [], leftovers: [] },
+    operationCount: 0,
+    operation: null,
+    retries: 0,
+    noout: null,
+    wait: null,
+    pause: null,
+    request: null,
+    isCancelRequested: false,
+    result: null,
+    warnings: [],
+    leftovers: [],
   };
 }
 

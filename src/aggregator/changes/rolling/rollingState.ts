@@ -116,7 +116,8 @@ export function currentStep({ nodes }: RollingPlan): { node: NodeState; step: St
 
 /** Returns the mode of a run and the number of its current node. */
 export function progressOf(plan: RollingPlan): { mode: string; position: number; total: number } {
-  const [current, total] = [currentStep(plan), plan.nodes.length];
+  const current = currentStep(plan);
+  const total = plan.nodes.length;
   return {
     mode: plan.mode,
     position: current === null ? total : plan.nodes.indexOf(current.node) + 1,

@@ -95,7 +95,8 @@ export class BackupContent {
       maxRetryMs: 60_000,
       read: async (key) => {
         const [node = '', storage = ''] = key.split('/');
-        const [startedMs, requestedAtMs] = [clock.monotonicMs(), clock.now()];
+        const startedMs = clock.monotonicMs();
+        const requestedAtMs = clock.now();
         const { rows, dropped, vmids } = await this.#list(get, key);
         const durationMs = clock.monotonicMs() - startedMs;
         const hasAllRows = dropped === 0;

@@ -96,7 +96,14 @@ export class JobEvaluator {
     const presence = this.#presence(guest.vmid);
     const isMissing = presence === 'missing' && ['ok', 'running', 'unknown'].includes(verdict.state);
     return {
-      ...{ id, schedule, storage, lastRunMs, lastSuccessMs, presence, reason: null, missedAtMs: null },
+      id,
+      schedule,
+      storage,
+      lastRunMs,
+      lastSuccessMs,
+      presence,
+      reason: null,
+      missedAtMs: null,
       ...(isMissing ? { state: 'missing' } : verdict),
     };
   }

@@ -107,7 +107,8 @@ export class RestartCheck implements BackgroundCheck {
       source: 'all',
       limit: 10,
     });
-    const [last, boot] = [this.#unexplained.get(node), this.boots.get(node)];
+    const last = this.#unexplained.get(node);
+    const boot = this.boots.get(node);
     this.#unexplained.delete(node);
     if (last === undefined || boot === undefined) return true;
     // By the node's own clock, this is the same boot, so the aggregator's clock has changed.

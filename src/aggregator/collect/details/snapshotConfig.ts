@@ -18,8 +18,12 @@ export async function readGuestSnapshot(
   clock: Clock,
 ): Promise<GuestSnapshot> {
   const reply = (config: GuestSnapshot['config'], error: FleetError | null): GuestSnapshot => ({
-    ...{ serverTimeMs: clock.now(), cluster: key, vmid, snapshot },
-    ...{ config, error },
+    serverTimeMs: clock.now(),
+    cluster: key,
+    vmid,
+    snapshot,
+    config,
+    error,
   });
   const guest = records.guests.find((candidate) => candidate.vmid === vmid);
   if (guest === undefined || guest.node === null)

@@ -127,7 +127,8 @@ export function compareSettings(
 
   const keys = before === null || after === null ? [] : Object.keys({ ...before, ...after }).sort();
   const unlogged = keys.flatMap((key): SettingChange[] => {
-    const [from, to] = [before?.[key] ?? null, after?.[key] ?? null];
+    const from = before?.[key] ?? null;
+    const to = after?.[key] ?? null;
     return from === to || applied.has(key) || internalKeyPattern.test(key) || isOwn(key, to, null)
       ? []
       : [toSettingChange(key, from, to)];

@@ -77,7 +77,8 @@ export class HistoryGaps {
     cluster: string,
     read: (client: NonNullable<ReturnType<FleetCollector['apiClient']>>) => Promise<T>,
   ): Promise<T | null> {
-    const [key, atMs] = [`${name} ${cluster}`, this.#clock.monotonicMs()];
+    const key = `${name} ${cluster}`;
+    const atMs = this.#clock.monotonicMs();
     const cached = this.#reads.get(key);
     if (cached !== undefined && atMs - cached.atMs < maxAgeMs) return cached.result as Promise<T>;
     const client = this.#collector.apiClient(cluster);

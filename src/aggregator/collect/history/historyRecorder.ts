@@ -62,7 +62,8 @@ export function recordHistory(options: HistoryRecorderOptions): HistoryRecorder 
   const settingsRecorders = new Map<string, SettingsRecorder>();
   const updateSettings = (key: string, { records, removed }: ClusterDelta): void => {
     const { settings } = options;
-    const [cache, all] = [settings?.guestConfigCache(key), settings?.records(key)];
+    const cache = settings?.guestConfigCache(key);
+    const all = settings?.records(key);
     if (settings === undefined || cache == null || all == null) return;
     const known = settingsRecorders.get(key);
     if (known?.cache === cache) {

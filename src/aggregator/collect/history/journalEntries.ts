@@ -57,7 +57,11 @@ export function toHistoryEntry(entry: AuditEntry): HistoryEntry | null {
     name: isGuest ? details.name : null,
     node: kind === 'node' ? name : details.node,
     atMs: Math.round((entry.at ?? 0) * 1000),
-    ...{ afterMs: null, endMs: null, from: null, fromNode: null, to: null },
+    afterMs: null,
+    endMs: null,
+    from: null,
+    fromNode: null,
+    to: null,
     // The journal records every approval request as `deletion_request_*`.
     detail:
       details.action === null || details.action === 'destroy'

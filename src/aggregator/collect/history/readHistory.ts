@@ -68,7 +68,8 @@ function isMatch(entry: HistoryEntry, { node, person, failed }: Query): boolean 
 }
 
 async function readBatch(sources: HistorySources, query: Query): Promise<Batch<HistoryEntry>> {
-  const [events, actions] = [await readEvents(sources, query), await readActions(sources, query)];
+  const events = await readEvents(sources, query);
+  const actions = await readActions(sources, query);
   const limits = [events, actions].flatMap(({ olderMs }) => olderMs ?? []);
   const olderMs = limits.length === 0 ? null : Math.max(...limits);
   const rows = [...events.rows, ...actions.rows].filter(({ atMs }) => olderMs === null || atMs > olderMs);
@@ -82,7 +83,8 @@ async function readPages<Row, Position>(
 ): Promise<Batch<Row>> {
   let [rows, next] = await readPage(null);
   for (;;) {
-    const [first, last] = [rows[0], rows.at(-1)];
+    const first = rows[0];
+    const last = rows.at(-1);
     if (next === null || first === undefined || last === undefined) return { rows, olderMs: null };
     if (timeOf(last) < timeOf(first)) return { rows, olderMs: timeOf(last) };
     const page = await readPage(next);

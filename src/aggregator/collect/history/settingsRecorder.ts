@@ -291,8 +291,21 @@ export class SettingsRecorder implements Disposable {
     const { key: cluster } = this.#options;
     const { name = null, node = null } = this.#guests.get(vmid) ?? {};
     const toEvent = (subject: string, fields: Partial<HistoryEntry>): HistoryEntry => ({
-      ...{ id: eventId(cluster, subject, 1), cluster, kind: 'config', subject, vmid, name, node },
-      ...{ atMs, afterMs: null, endMs: null, from: null, fromNode: null, to: null, detail: null, user: null },
+      id: eventId(cluster, subject, 1),
+      cluster,
+      kind: 'config',
+      subject,
+      vmid,
+      name,
+      node,
+      atMs,
+      afterMs: null,
+      endMs: null,
+      from: null,
+      fromNode: null,
+      to: null,
+      detail: null,
+      user: null,
       ...fields,
     });
     const withState = (change: SettingChange): SettingChange => {

@@ -1,5 +1,5 @@
 import type { PveGuestRow } from '../../../pve/clusterResources.ts';
-import { type ClusterParts } from './clusterParts.ts';
+import type { ClusterParts } from './clusterParts.ts';
 
 /** Reduces a cluster's lists to its guests, for a token that is deliberately limited to some of them. */
 

@@ -5,7 +5,8 @@ import { clusterRecordMessages } from './clusterRecordMessages.ts';
 
 /** Returns the settings that will change when a guest next starts. The values of secrets are hidden. */
 export function pendingSettings({ live, next }: Pick<PendingConfig, 'live' | 'next'>): PendingSetting[] {
-  const [redactedLive, redactedNext] = [redactedConfig(live), redactedConfig(next)];
+  const redactedLive = redactedConfig(live);
+  const redactedNext = redactedConfig(next);
   const displayValue = (value: string | undefined, redactedValue: string | undefined): string | null =>
     value === undefined ? null : (redactedValue ?? clusterRecordMessages.hiddenValue());
   return pendingKeys({ live, next }).map((key) => ({

@@ -64,7 +64,8 @@ export class UpdateStatusReader {
 
   async #readDueNodes(key: string, cached: ClusterCache['nodes'], maxAgeMs: number): Promise<void> {
     const { collector, kernels, clock, logger } = this.#options;
-    const [client, records] = [collector.apiClient(key), collector.records(key)];
+    const client = collector.apiClient(key);
+    const records = collector.records(key);
     if (client === null || records === null || clusterError(records) !== null) return;
     // pveproxy would wait 30 seconds for an offline node.
     const due = records.nodes.filter(
@@ -83,7 +84,8 @@ export class UpdateStatusReader {
   }
 
   #getClusterStatus(key: string): ClusterUpdates | null {
-    const [records, cache] = [this.#options.collector.records(key), this.#clusters.get(key)];
+    const records = this.#options.collector.records(key);
+    const cache = this.#clusters.get(key);
     if (records === null || cache === undefined) return null;
     const error = clusterError(records);
     const nodes = records.nodes

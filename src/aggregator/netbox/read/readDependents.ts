@@ -71,7 +71,8 @@ export async function readDependents(
 ): Promise<void> {
   await Promise.all(
     dependentKinds.map(async ({ path, noun, relation, owners }) => {
-      const [type, id] = [`${relation}_type`, `${relation}_id`];
+      const type = `${relation}_type`;
+      const id = `${relation}_id`;
       const ids = [...new Set(owners.flatMap((kind) => candidates[kind]))];
       try {
         const pages = await Promise.all(

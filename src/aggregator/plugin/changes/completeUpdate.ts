@@ -87,7 +87,8 @@ function overwrittenValues({ vm, kind, live }: UpdateContext, changes: BranchCha
     memory: Number(/\d+/.exec(live.memory ?? '')?.[0]) || null,
   };
   return Object.entries(liveValues).flatMap(([field, actual]) => {
-    const [expected, desired] = [Number(before[field]), Number(after[field])];
+    const expected = Number(before[field]);
+    const desired = Number(after[field]);
     return !actual || !expected || !desired || new Set([actual, expected, desired]).size < 3
       ? []
       : warning('changed_in_proxmox', branchChangeMessages.valueOverwritten({ field, actual, expected }));

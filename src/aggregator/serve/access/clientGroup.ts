@@ -10,7 +10,8 @@ export function clientGroup(address: string): string {
   const [ipAddress = '', zone] = address.split('%');
   if (!isIPv6(ipAddress)) return address;
   const groups = expandIpv6(ipAddress);
-  const [last = 0, secondLast = 0] = [groups[7], groups[6]];
+  const last = groups[7] ?? 0;
+  const secondLast = groups[6] ?? 0;
   const isMapped = groups.slice(0, 5).every((group) => group === 0) && groups[5] === 0xffff;
   if (isMapped) return [secondLast >> 8, secondLast & 0xff, last >> 8, last & 0xff].join('.');
   const prefix = groups

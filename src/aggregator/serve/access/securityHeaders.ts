@@ -3,7 +3,8 @@ import type { FastifyInstance } from 'fastify';
 
 /** Adds the security headers to every response. Call it before adding hooks that can reject a request. */
 export function useSecurityHeaders(app: FastifyInstance, servesTls: boolean): void {
-  const [none, self] = [["'none'"], ["'self'"]];
+  const none = ["'none'"];
+  const self = ["'self'"];
   void app.register(helmet, {
     contentSecurityPolicy: {
       useDefaults: false,

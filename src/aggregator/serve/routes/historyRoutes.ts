@@ -49,8 +49,13 @@ export function registerHistoryRoutes(registrar: RouteRegistrar, options: Histor
     journal,
     async findActors(cluster, entries) {
       const tasks = entries.map(({ subject, detail, node, user, atMs }) => ({
-        ...{ upid: subject.slice('task:'.length), type: detail ?? '', node, user },
-        ...{ startSeconds: atMs / 1000, endSeconds: null, status: null },
+        upid: subject.slice('task:'.length),
+        type: detail ?? '',
+        node,
+        user,
+        startSeconds: atMs / 1000,
+        endSeconds: null,
+        status: null,
       }));
       const annotated: readonly GuestTask[] = await addTaskActors(cluster, tasks);
       return new Map(annotated.flatMap(({ upid, actor }) => (actor == null ? [] : [[upid, actor]])));

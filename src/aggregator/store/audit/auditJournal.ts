@@ -188,7 +188,8 @@ export class AuditJournal {
             };
         return {
           ...pick(row, 'seq', 'entry_id', 'actor', 'key_id', 'action', 'target', 'cluster', 'hash'),
-          ...{ details, outcome },
+          details,
+          outcome,
           result: (row.result ?? row.end_result ?? 'open') as AuditEntry['result'],
           message: row.message ?? row.end_message,
           at: row.at_ms / 1000,
@@ -221,8 +222,12 @@ export class AuditJournal {
   async verify(): Promise<AuditVerification> {
     let head: Pick<AuditRow, 'seq' | 'hash'> = { seq: 0, hash: genesisHash };
     const toVerification = (brokenAt: number | null, message: string | null): AuditVerification => ({
-      ...{ intact: brokenAt === null, broken_at: brokenAt, message },
-      ...{ rows: head.seq, head_seq: head.seq, head_hash: head.hash },
+      intact: brokenAt === null,
+      broken_at: brokenAt,
+      message,
+      rows: head.seq,
+      head_seq: head.seq,
+      head_hash: head.hash,
     });
     for await (const rows of this.pages()) {
       for (const row of rows) {

@@ -99,10 +99,8 @@ export function alarmRepository(db: Kysely<StoreSchema>): AlarmStore {
     },
 
     async prune(beforeMs, maxRows) {
-      const [lastExpirable, lastOverLimit] = [
-        await findRowAtOffset(minRetained),
-        await findRowAtOffset(maxRows),
-      ];
+      const lastExpirable = await findRowAtOffset(minRetained);
+      const lastOverLimit = await findRowAtOffset(maxRows);
       const obsolete = db
         .selectFrom('alarm_occurrences')
         .select('id')

@@ -89,8 +89,12 @@ export function approvalRequestRepository(db: Kysely<StoreSchema>, scrub: (text:
     await tx
       .insertInto('deletion_history')
       .values({
-        ...{ ...step, note: scrubOptional(step.note) },
-        ...{ request_id: id, at_ms: updated_at_ms, from_state: from, to_state: state },
+        ...step,
+        note: scrubOptional(step.note),
+        request_id: id,
+        at_ms: updated_at_ms,
+        from_state: from,
+        to_state: state,
         seq: steps.select((eb) => eb(eb.fn.coalesce(eb.fn.max('seq'), eb.lit(0)), '+', 1).as('seq')),
       })
       .execute();

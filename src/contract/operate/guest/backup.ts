@@ -37,7 +37,10 @@ export const backup = declareGuestOperation({
     parameters: ['vmid', 'storage', 'mode', 'remove', 'protected', 'compress'],
     // Without `remove=0`, Proxmox prunes the guest's older backups according to the storage's retention settings.
     buildParams: ({ storage, mode = 'snapshot', protected: isProtected }, { vmid }) => ({
-      ...{ vmid, storage, mode, remove: 0 },
+      vmid,
+      storage,
+      mode,
+      remove: 0,
       ...(isProtected === true ? { protected: 1 } : {}),
     }),
     taskTypes: ['vzdump'],

@@ -27,7 +27,8 @@ export function wasChecked(
   name: CheckName,
   recordId: string | null,
 ): boolean {
-  const [node, guest] = [source.node(recordId ?? ''), source.guest(recordId ?? '')];
+  const node = source.node(recordId ?? '');
+  const guest = source.guest(recordId ?? '');
   return (
     cluster.checks?.notChecked.every(({ check, cause, nodes, vmids }) => {
       if (check !== name || cause === 'off') return true;

@@ -131,7 +131,8 @@ function hasEndpoint({ entry }: AlarmContext, { name }: ClusterNode): boolean {
 export function flappingAlarms(input: AlarmContext): Alarm[] {
   const { source, entry } = input;
   return [...source.index(entry.id).ids.node].flatMap((id) => {
-    const [node, departures] = [source.node(id), source.departuresOf(id)];
+    const node = source.node(id);
+    const departures = source.departuresOf(id);
     if (node === undefined || departures === undefined || departures.count < flappingThreshold) return [];
     const { count, firstMs, lastMs } = departures;
     const guests = expectedGuests(input, [node.name]);

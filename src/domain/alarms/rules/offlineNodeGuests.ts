@@ -45,7 +45,8 @@ export function offlineNodeGuests(
 ): OfflineNodeGuests {
   const nodes = names.flatMap((name) => {
     const id = source.nodeId(entry.id, name);
-    const [node, outage] = [source.node(id), source.outageOf(id)];
+    const node = source.node(id);
+    const outage = source.outageOf(id);
     if (node === undefined || outage === undefined) return [];
     const resources = resourcesOn(source, entry, node, outage);
     const unmoved = unmovedGuests(source, entry, node);

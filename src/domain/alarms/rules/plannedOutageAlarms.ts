@@ -70,7 +70,8 @@ export function plannedOutageAlarms(input: AlarmContext): Alarm[] {
 
 function phaseDetails(input: AlarmContext, id: string, node: ClusterNode): PhaseDetails | null {
   const { source, nowMs } = input;
-  const [outage, shutdown] = [source.outageOf(id), source.nodeShutdown(id)];
+  const outage = source.outageOf(id);
+  const shutdown = source.nodeShutdown(id);
   if (outage !== undefined && isIntentionalOutage(input, node.name))
     return intentionallyOffDetails(input, node);
   if (outage !== undefined && node.isJoining) return isOutagePlanned(outage, nowMs) ? joiningDetails : null;
@@ -96,7 +97,8 @@ function shuttingDownDetails(
 ): PhaseDetails | null {
   const { source, entry, nowMs } = input;
   const managed = [...source.index(entry.id).resourcesOn(node.name)].flatMap((id) => {
-    const [resource, guest] = [source.resource(id), source.guestOf(id)];
+    const resource = source.resource(id);
+    const guest = source.guestOf(id);
     const isDown = resource !== undefined && guest?.status === 'stopped' && shouldBeRunning(resource);
     return isDown ? source.guestId(entry.id, guest.vmid) : [];
   });

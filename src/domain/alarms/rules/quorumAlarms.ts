@@ -39,7 +39,8 @@ function partitionAlarm(input: AlarmContext): Alarm {
         .map(({ node, endpoint }) => node ?? endpoint),
     ),
   ];
-  const [minority, majority] = [partition(false), partition(true)];
+  const minority = partition(false);
+  const majority = partition(true);
   // Only nodes with a configured address are queried. The quorate partition reports which other nodes are missing.
   const missing =
     context.staleReason === null
@@ -238,11 +239,9 @@ function describeSelfFencing(input: AlarmContext, nodes: readonly string[]): str
   if (input.entry.record.fencing.state === 'disarmed') return [];
   const nodesInPhase = (phase: ReturnType<typeof fencingPhase>): string[] =>
     selfFencingNodes(input, nodes).filter((node) => fencingPhase(input, node) === phase);
-  const [booted, overdue, pending] = [
-    nodesInPhase('booted'),
-    nodesInPhase('overdue'),
-    nodesInPhase('pending'),
-  ];
+  const booted = nodesInPhase('booted');
+  const overdue = nodesInPhase('overdue');
+  const pending = nodesInPhase('pending');
   const count = expectedGuests(input, pending).length;
   const down = stoppedSinceBoot(input, nodes);
   const sentences = [

@@ -27,7 +27,8 @@ const staleStatusMs = 60_000;
 export function rejoinedNodeAlarms(input: AlarmContext): Alarm[] {
   const { source, entry } = input;
   return [...source.index(entry.id).ids.node].flatMap((id) => {
-    const [node, rejoin] = [source.node(id), source.recentRejoin(id)];
+    const node = source.node(id);
+    const rejoin = source.recentRejoin(id);
     if (node === undefined || rejoin === undefined || source.nodeShutdown(id) !== undefined) return [];
     const guests = toAlarmGuests(source, guestsAwaitingStart(input, id));
     const count = guests.length;

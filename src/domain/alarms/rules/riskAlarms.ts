@@ -109,7 +109,8 @@ function fixButtons(
     const id = `${kind}:${entry.id.slice('cluster:'.length)}/${name}`;
     return (kind === 'rule' ? source.rule(id) : source.group(id)) === undefined ? null : id;
   };
-  const [rule, group] = [existingId('rule', rules), existingId('group', groups)];
+  const rule = existingId('rule', rules);
+  const group = existingId('group', groups);
   if (placementFindings.has(code) && guest !== undefined)
     return [
       {

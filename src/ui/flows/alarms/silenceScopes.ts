@@ -7,7 +7,8 @@ import { escapeIcons } from '../../text/markdown.ts';
 
 /** Returns the criteria that select the node, storage or guest of a record; `null` for any other record. */
 export function criteriaOfRecord(model: FleetModel, id: string): SilenceCriteria | null {
-  const [node, storage] = [model.node(id), model.storage(id)];
+  const node = model.node(id);
+  const storage = model.storage(id);
   if (node !== undefined) return { node: node.name };
   if (storage !== undefined) return { storage: storage.name, node: storage.node };
   const vmid = model.guest(id)?.vmid ?? model.resource(id)?.vmid ?? null;

@@ -9,7 +9,8 @@ import { submitRequest } from './submitRequest.ts';
 export async function deleteGuests(context: FlowContext, guestIds: readonly string[]): Promise<void> {
   const { model } = context;
   for (const id of guestIds) {
-    const [guest, clusterId] = [model.guest(id), model.clusterIdOf(id)];
+    const guest = model.guest(id);
+    const clusterId = model.clusterIdOf(id);
     if (guest?.node == null || guest.kind === 'unknown' || clusterId === undefined)
       throw new UserFacingError(messages.guestUnknown());
     const { vmid, node, kind } = guest;

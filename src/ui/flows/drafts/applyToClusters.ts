@@ -41,10 +41,8 @@ export async function applyToClusters(
   const runOf = ({ draft }: PlannedDraft) => draft.document.session.follower?.run ?? null;
   const items = () => planned.flatMap((entry) => runOf(entry)?.results ?? []);
   const read = () => {
-    const [done, total] = [
-      items().filter(isItemFinished).length,
-      planned.flatMap(({ plan }) => plan.verdicts).length,
-    ];
+    const done = items().filter(isItemFinished).length;
+    const total = planned.flatMap(({ plan }) => plan.verdicts).length;
     return { message: hostMessages.progressCount({ done, total }), percent: (100 * done) / total };
   };
   await watchWithProgress(context, messages.applyingToClusters({ count: planned.length }), {

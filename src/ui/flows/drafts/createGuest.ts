@@ -24,7 +24,8 @@ export async function createGuest(context: FlowContext, kind: GuestKind, argumen
   )
     return;
   const id = knownRecordId(model, argument) ?? '';
-  const [node, guest] = [model.node(id), model.guest(id)];
+  const node = model.node(id);
+  const guest = model.guest(id);
   await host.form({
     kind: isVm ? 'create-vm' : 'create-container',
     subject: clusterId,

@@ -32,7 +32,8 @@ async function editMultipleGuests(context: FlowContext, guestIds: readonly strin
   if (guestIds.length > maxDiffs) throw new UserFacingError(messages.tooManyGuests({ max: maxDiffs }));
   const clusters = new Map<string, { readonly entry: ClusterEntry; readonly guests: Guest[] }>();
   for (const id of guestIds) {
-    const [guest, entry] = [model.guest(id), model.entryOf(id)];
+    const guest = model.guest(id);
+    const entry = model.entryOf(id);
     if (guest === undefined || entry === undefined) continue;
     const group = clusters.get(entry.id) ?? { entry, guests: [] };
     group.guests.push(guest);

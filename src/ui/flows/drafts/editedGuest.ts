@@ -55,7 +55,8 @@ export async function beginEdit(
   title: string,
 ): Promise<EditedGuest | null> {
   const { model } = context;
-  const [guest, entry] = [model.guest(guestId), model.entryOf(guestId)];
+  const guest = model.guest(guestId);
+  const entry = model.entryOf(guestId);
   if (guest === undefined || entry === undefined) return null;
   const access = await checkEditAccess(context, guestId, title);
   if (access === null) return null;

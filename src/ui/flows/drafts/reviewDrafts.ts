@@ -34,7 +34,9 @@ export async function reviewDrafts(
   const blocked: { readonly draft: Draft; readonly cluster: string; readonly reason: string }[] = [];
   for (const draft of drafts) {
     const { session } = draft.document;
-    const [reason, cluster, { plan }] = [draftProblem(session), session.plannedClusterName() ?? '', session];
+    const reason = draftProblem(session);
+    const cluster = session.plannedClusterName() ?? '';
+    const { plan } = session;
     if (reason !== null) blocked.push({ draft, cluster, reason });
     else if (plan !== null && effectiveChanges(plan).length > 0) ready.push({ draft, cluster, plan });
   }

@@ -36,7 +36,8 @@ interface Clone extends Membership {
 }
 
 export const loadCloneForm: FormLoader = async (context, id) => {
-  const [target, guest] = [formTarget(context, id), context.model.guest(id)];
+  const target = formTarget(context, id);
+  const guest = context.model.guest(id);
   if (target === null || guest === undefined) return null;
   // The clone itself needs neither, and older servers lack them.
   const [settings, resources, choices] = await Promise.all([

@@ -41,15 +41,22 @@ export function loadCreationForm(kind: GuestKind): FormLoader {
 
 /** The form's field for each code or payload field of a finding. */
 const fieldNames: Readonly<Record<string, string>> = {
-  ...{
-    address_in_use: 'address',
-    address_not_usable: 'address',
-    address_inherited: 'address',
-    network_invalid: 'address',
-  },
-  ...{ gateway_missing: 'gateway', gateway_not_usable: 'gateway' },
-  ...{ template_vmid: 'source', iso: 'source', ostemplate: 'source', full_clone: 'mode', hostname: 'name' },
-  ...{ memory_mib: 'memory', disk_gb: 'disk', disks: 'disk', nics: 'bridge', bios: 'firmware' },
+  address_in_use: 'address',
+  address_not_usable: 'address',
+  address_inherited: 'address',
+  network_invalid: 'address',
+  gateway_missing: 'gateway',
+  gateway_not_usable: 'gateway',
+  template_vmid: 'source',
+  iso: 'source',
+  ostemplate: 'source',
+  full_clone: 'mode',
+  hostname: 'name',
+  memory_mib: 'memory',
+  disk_gb: 'disk',
+  disks: 'disk',
+  nics: 'bridge',
+  bios: 'firmware',
 };
 
 function fieldOf({ code, field }: PlanFinding): string | undefined {

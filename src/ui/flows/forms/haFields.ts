@@ -43,7 +43,9 @@ export function ruleFields(fields: FormFields, section: HaSection<RuleDraft>): N
   const options = resourceOptions(section, current?.resources ?? []);
   fields.section(messages.members());
   const resources = fields.checklist('resources', {
-    ...{ label: messages.guests(), options, minCount },
+    label: messages.guests(),
+    options,
+    minCount,
     initial: current?.resources ?? [],
     hint: options.length < minCount ? messages.tooFewResources() : undefined,
   });

@@ -46,7 +46,8 @@ interface Proposal {
 
 export const loadHaRuleForm: FormLoader = async (context, id) => {
   const { model } = context;
-  const [target, rule] = [formTarget(context, id), model.rule(id)];
+  const target = formTarget(context, id);
+  const rule = model.rule(id);
   if (target === null) return null;
   const clusterId = target.entry.id;
   const rules = [...model.index(clusterId).ids.rule].flatMap((ruleId) => model.rule(ruleId) ?? []);
@@ -86,7 +87,8 @@ export const loadHaRuleForm: FormLoader = async (context, id) => {
 
 export const loadHaGroupForm: FormLoader = async (context, id) => {
   const { model } = context;
-  const [target, group] = [formTarget(context, id), model.group(id)];
+  const target = formTarget(context, id);
+  const group = model.group(id);
   if (target === null) return null;
   const clusterId = target.entry.id;
   const groups = [...model.index(clusterId).ids.group].flatMap((groupId) => model.group(groupId) ?? []);
@@ -166,7 +168,9 @@ async function planSection(
     async submit(didStart) {
       if (!(await confirmIfProtected(context, entry.id, title))) return;
       await startAndTrackRun(context, {
-        ...{ connection: access.connection, cluster: access.cluster, didStart },
+        connection: access.connection,
+        cluster: access.cluster,
+        didStart,
         steps: [step],
         progressTitle: operationLabels[step.operation].progressTitle,
         targetLabel: label,

@@ -25,7 +25,8 @@ import { planIntent } from './intentPlan.ts';
 
 export const loadHardwareForm: FormLoader = async (context, id) => {
   const { model } = context;
-  const [target, guest] = [formTarget(context, id), model.guest(id)];
+  const target = formTarget(context, id);
+  const guest = model.guest(id);
   if (target === null || guest === undefined) return null;
   const node = guest.node ?? '';
   const [settings, resources, images] = await Promise.all([

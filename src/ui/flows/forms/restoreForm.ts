@@ -133,7 +133,9 @@ function runRestore(
   const { host, model } = context;
   const guest = { kind: restore.backup.kind, vmid, name };
   return startAndTrackRun(context, {
-    ...{ connection: access.connection, cluster: access.cluster, didStart },
+    connection: access.connection,
+    cluster: access.cluster,
+    didStart,
     steps: [
       {
         operation: 'restore',

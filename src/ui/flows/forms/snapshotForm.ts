@@ -163,7 +163,9 @@ async function planSnapshot(
       await Promise.all(
         batches.map(({ target: { context, access }, guests: members }) =>
           startAndTrackRun(context, {
-            ...{ connection: access.connection, cluster: access.cluster, didStart },
+            connection: access.connection,
+            cluster: access.cluster,
+            didStart,
             steps: stepsFor(members, snapshot),
             progressTitle: declaration.progressTitle,
             targetLabel: labelOf(members),

@@ -85,7 +85,9 @@ export async function runHaConfigOperation(
   if ((await confirmOnCluster(context, entry.id, dialog, { confirm: messages.deleteButton() })) === undefined)
     return;
   await startAndTrackRun(context, {
-    ...{ connection: access.connection, cluster: access.cluster, progressTitle },
+    connection: access.connection,
+    cluster: access.cluster,
+    progressTitle,
     steps,
     targetLabel: target,
     isCancellable: false,

@@ -61,7 +61,8 @@ export async function runOperationCommand(
 function cloneGuest(context: FlowContext, ids: readonly string[]): Promise<void> {
   const { model, poller } = context;
   const [id = ''] = ids;
-  const [guest, entry] = [model.guest(id), model.entryOf(id)];
+  const guest = model.guest(id);
+  const entry = model.entryOf(id);
   const isVm = guest?.kind !== 'lxc';
   const mayCreate =
     entry !== undefined &&

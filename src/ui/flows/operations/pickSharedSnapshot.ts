@@ -21,7 +21,8 @@ export async function pickSharedSnapshot(
   const failures: string[] = [];
   await host.progress(messages.listingSnapshots(), () =>
     forEachBounded(guestIds, maxConcurrentReads, async (id) => {
-      const [guest, entry] = [model.guest(id), model.entryOf(id)];
+      const guest = model.guest(id);
+      const entry = model.entryOf(id);
       if (guest === undefined || entry === undefined) return;
       try {
         const { intent } = readAccessTo(context, entry).active;

@@ -5,7 +5,9 @@ import { operationCommandMessages } from '../operations/operationCommandMessages
 /** Names what the menu of a row acts on: its record, or the selection that the row belongs to. */
 export function menuSubject({ model, selections }: FlowContext, id: string): string {
   const selected = selections.active();
-  const [guest, resource, storage] = [model.guest(id), model.resource(id), model.storage(id)];
+  const guest = model.guest(id);
+  const resource = model.resource(id);
+  const storage = model.storage(id);
   if (guest !== undefined && selected.length > 1 && selected.includes(id))
     return operationCommandMessages.guestWithSelection({
       guest: guestLabel(guest),

@@ -179,7 +179,8 @@ describe('alarm engine', () => {
     await report(92, 92, 92);
     assert.equal(aggregator.find('storageUnavailable'), undefined);
     await report(92, 92, null);
-    const [away, full] = [aggregator.find('storageUnavailable'), aggregator.find('storageFull')];
+    const away = aggregator.find('storageUnavailable');
+    const full = aggregator.find('storageFull');
     assert.ok(away !== undefined && full !== undefined);
     assert.equal(aggregator.engine.canConfirmEnd(away), false);
     await report(null, null, null);

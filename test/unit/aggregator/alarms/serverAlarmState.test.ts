@@ -17,7 +17,8 @@ describe('an alarm about the aggregator', () => {
     const state = new ServerAlarmState();
     const alarmOf = (kind: string, server: string) => ({
       ...channelAlarm(server, { sinceMs: 0, reason: 'down' }),
-      ...{ kind, id: `${kind} backupServer:${server}` },
+      kind,
+      id: `${kind} backupServer:${server}`,
     });
     const note = { by: 'mira', comment: null, atMs: 0, startsAtMs: 100, expiresAtMs: 200 };
     const silence = { id: 'a', node: null, vmid: null, storage: null, ...note };

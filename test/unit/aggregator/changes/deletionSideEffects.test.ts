@@ -87,7 +87,12 @@ describe('the side effects of a destroy', () => {
       const { cluster } = harness;
       const rows = cluster.responses.get('/cluster/resources') as object[];
       const storage = (name: string, node: string, shared: number) => ({
-        ...{ type: 'storage', storage: name, node, shared, status: 'available', content: 'backup' },
+        type: 'storage',
+        storage: name,
+        node,
+        shared,
+        status: 'available',
+        content: 'backup',
       });
       cluster.set('/cluster/resources', [
         ...rows,

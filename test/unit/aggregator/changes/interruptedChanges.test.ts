@@ -192,7 +192,9 @@ describe('an operation interrupted by a crash', () => {
     const first = startProcess('first', world, killSwitch);
     const steps = [{ operation: 'start', vmid: 105 }] as const;
     await first.operate.start(first.resolveCluster({ cluster: 'lab' }), actorNamed('mira'), {
-      ...{ runUuid: 'run-1', steps, concurrency: 1 },
+      runUuid: 'run-1',
+      steps,
+      concurrency: 1,
     });
     await clock.advance(31_000);
     void startProcess('second', world).cleanup.runOnce();

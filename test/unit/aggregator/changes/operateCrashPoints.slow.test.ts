@@ -117,7 +117,9 @@ describe('an operation in progress when the aggregator is killed', () => {
       return new Promise(() => undefined);
     };
     void first.operate.start(first.resolveCluster({ cluster: 'lab' }), mira, {
-      ...{ runUuid: 'run-1', steps: [step], concurrency: 1 },
+      runUuid: 'run-1',
+      steps: [step],
+      concurrency: 1,
     });
     await settle();
     await clock.advance(45_000);
@@ -183,10 +185,13 @@ describe('a paused run', () => {
     const clock = new FakeClock();
     const world = createWorld(clock);
     const service = startProcess('one', world);
-    const [mira, run] = [actorNamed('mira'), 'run-1'];
+    const mira = actorNamed('mira');
+    const run = 'run-1';
     const statuses = async () => (await world.store.runs.find(run))?.items.map(({ status }) => status);
     await service.operate.start(service.resolveCluster({ cluster: 'lab' }), mira, {
-      ...{ runUuid: run, steps, concurrency: 1 },
+      runUuid: run,
+      steps,
+      concurrency: 1,
     });
     await settle();
     await service.runs.pause(run, mira);

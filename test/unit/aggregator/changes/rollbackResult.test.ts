@@ -27,7 +27,10 @@ describe('the result of a rollback', () => {
     assert.ok(!('isDeleted' in live));
     const { snapshot, node } = live;
     return {
-      ...{ kind, vmid, node, snapshot },
+      kind,
+      vmid,
+      node,
+      snapshot,
       was_running: 1,
       target: { name: 's' },
     } as ApprovalRequestRecord;

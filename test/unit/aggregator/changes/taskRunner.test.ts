@@ -20,7 +20,9 @@ describe('the task runner', () => {
     cluster.set('/nodes/pve1/tasks', tasks);
     claimed = new Set();
     runner = new TaskRunner({
-      ...{ clock, pollMs: 1_000, timeoutMs: 60_000 },
+      clock,
+      pollMs: 1_000,
+      timeoutMs: 60_000,
       isClaimed: async (upid) => claimed.has(upid),
     });
   });

@@ -10,7 +10,10 @@ import { FakeCluster } from './fakeCluster.ts';
 import { MemoryJournal, MemoryStore } from './memoryStore.ts';
 
 const actor: IntentActor = {
-  ...{ actor: 'mira', keyId: 'key-1', keyIssuer: null, keyIssuers: [] },
+  actor: 'mira',
+  keyId: 'key-1',
+  keyIssuer: null,
+  keyIssuers: [],
   has: () => true,
   refresh: () => Promise.resolve(actor),
 };
@@ -18,11 +21,17 @@ const actor: IntentActor = {
 describe('a bulk run whose preconditions do not hold', () => {
   /** Starts a run of two steps, which fail with `world.reason` as long as that is set. */
   const start = async (reason: string | null, { wasInterrupted = true, isReachable = true } = {}) => {
-    const [clock, store, cluster] = [new FakeClock(), new MemoryStore(), new FakeCluster()];
+    const clock = new FakeClock();
+    const store = new MemoryStore();
+    const cluster = new FakeCluster();
     if (!isReachable) cluster.set('/cluster/status', new HttpFailure('httpError', 'pve1', 'no answer'));
     const world = { reason, done: [] as number[] };
     const engine = new RunEngine({
-      ...{ store, clock, journal: new MemoryJournal(clock), logger: nullLogger, owner: 'one' },
+      store,
+      clock,
+      journal: new MemoryJournal(clock),
+      logger: nullLogger,
+      owner: 'one',
       isStoreUnavailable: () => false,
       onDidChangeRun: () => undefined,
     });
@@ -42,7 +51,12 @@ describe('a bulk run whose preconditions do not hold', () => {
         canContinue: true,
       },
       createOperationWork({
-        ...{ cluster, clock, claims: store.runs, drainNode: null, canContinue: true, wasInterrupted },
+        cluster,
+        clock,
+        claims: store.runs,
+        drainNode: null,
+        canContinue: true,
+        wasInterrupted,
         async executeStep(item) {
           if (world.reason === null) world.done.push(item.item_index);
           const status = world.reason === null ? 'succeeded' : 'failed';

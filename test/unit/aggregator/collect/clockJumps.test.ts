@@ -52,7 +52,8 @@ describe('after the system clock is set back by an hour, the collector', () => {
 
   it('probes a failed endpoint after the normal backoff', async () => {
     const clock = new FakeClock();
-    const [first, second] = [new FakeProxmox(), new FakeProxmox()];
+    const first = new FakeProxmox();
+    const second = new FakeProxmox();
     const { endpoints } = createReader([first, second], clock);
     second.forcedError = failure('hostNotFound');
     await endpoints.probeOthers(true, 'n1');

@@ -78,8 +78,12 @@ describe('guest details', () => {
       [nodeLoad]: [{ time: 60, iowait: 0.1 }, { time: 120, iowait: 0.3, swapused: 512 }, { time: 180 }],
     });
     assert.deepEqual(detail.contention, {
-      ...{ cpuPressure: 0.25, ioPressure: 0.5, memoryPressure: null },
-      ...{ nodeIoDelay: 0.3, nodeSwapBytes: 512, isNodeBackingUp: null },
+      cpuPressure: 0.25,
+      ioPressure: 0.5,
+      memoryPressure: null,
+      nodeIoDelay: 0.3,
+      nodeSwapBytes: 512,
+      isNodeBackingUp: null,
     });
   });
 

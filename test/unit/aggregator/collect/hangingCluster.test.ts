@@ -7,7 +7,8 @@ import { createReader, FakeProxmox, failure, never } from './harness.ts';
 /** Creates a healthy cluster and one that stops responding when `hang` is called. */
 function fleet() {
   const clock = new FakeClock();
-  const [good, bad] = [new FakeProxmox(), new FakeProxmox()];
+  const good = new FakeProxmox();
+  const bad = new FakeProxmox();
   const collector = createFleetCollector({
     readers: [createReader([good], clock, 'good'), createReader([bad], clock, 'bad')],
     clock,
@@ -185,7 +186,8 @@ describe('list timing', () => {
 
   it('ignores the time of a failover', async () => {
     const clock = new FakeClock();
-    const [first, second] = [new FakeProxmox(), new FakeProxmox()];
+    const first = new FakeProxmox();
+    const second = new FakeProxmox();
     const reader = createReader([first, second], clock);
     await reader.read('version');
     await reader.read('haRules');

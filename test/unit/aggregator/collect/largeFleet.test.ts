@@ -68,7 +68,8 @@ async function startFleet(size: number, load: number, settleMs = 60_000) {
 
 describe('polling a large fleet', () => {
   it('sends one request at a time to each cluster, unlike in a small fleet', async () => {
-    const [large, small] = [await startFleet(11, 0, 10_000), await startFleet(10, 0, 10_000)];
+    const large = await startFleet(11, 0, 10_000);
+    const small = await startFleet(10, 0, 10_000);
     assert.deepEqual(new Set(large.first.calls), new Set(small.first.calls));
     assert.ok(small.first.peak > 3, `${small.first.peak}`);
     // The first round requests the version alongside the lists.

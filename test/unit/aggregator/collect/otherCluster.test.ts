@@ -59,7 +59,8 @@ describe('an address of another cluster', () => {
   });
 
   it('is not assumed when a cluster grows, is renamed or sends a partial status', async () => {
-    const [first, second] = [new FakeProxmox(), new FakeProxmox()];
+    const first = new FakeProxmox();
+    const second = new FakeProxmox();
     const cluster = new CollectedCluster(first, second);
     await cluster.round();
     for (const proxmox of [first, second]) proxmox.lists = healthyLists('renamed', ['n1', 'n2', 'n3', 'n4']);
@@ -202,7 +203,8 @@ describe('an address of an identically configured cluster', () => {
   });
 
   it('is not assumed when the CA is replaced or not reported', async () => {
-    const [first, second] = [withAuthority(new FakeProxmox(), 'AA:01'), new FakeProxmox()];
+    const first = withAuthority(new FakeProxmox(), 'AA:01');
+    const second = new FakeProxmox();
     second.forcedError = failure('connectionRefused');
     const cluster = new CollectedCluster(first, second);
     await cluster.round();

@@ -42,7 +42,8 @@ describe('a cluster whose guest list cannot be read', () => {
 
 describe('a rolling upgrade', () => {
   it('keeps the rules while an older node responds, and drops them when they are deleted', async () => {
-    const [newer, older] = [new FakeProxmox(), new FakeProxmox(healthyLists(), 'n2:8006')];
+    const newer = new FakeProxmox();
+    const older = new FakeProxmox(healthyLists(), 'n2:8006');
     older.lists['/version'] = { version: '8.4.14' };
     older.lists['/cluster/ha/rules'] = failure('httpError', 'not implemented', 501);
     older.lists['/cluster/ha/groups'] = [{ group: 'web', nodes: 'n1:2,n2' }];

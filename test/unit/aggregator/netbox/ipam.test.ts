@@ -56,10 +56,8 @@ describeOnNetBox('IP addresses', (use, isReal) => {
 
   it('uses the configured VRF, else that of the prefix, and remarks on an unclear one', async () => {
     const netbox = use();
-    const [alpha, beta] = [
-      await netbox.put('/ipam/vrfs/', { name: 'Alpha' }),
-      await netbox.put('/ipam/vrfs/', { name: 'Beta' }),
-    ];
+    const alpha = await netbox.put('/ipam/vrfs/', { name: 'Alpha' });
+    const beta = await netbox.put('/ipam/vrfs/', { name: 'Beta' });
     await netbox.put('/ipam/prefixes/', { prefix: '172.16.0.0/12', status: 'container' });
     for (const [prefix, vrf] of [
       ['172.16.0.0/24', alpha],

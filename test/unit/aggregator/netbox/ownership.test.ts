@@ -130,7 +130,8 @@ describeOnNetBox('ownership per field', (use, isReal) => {
         },
       });
     await update(netbox, guest('Shop\nfirst', 'ceph'));
-    const [vm, disk] = [Number((await netbox.all(vms))[0]?.id), Number((await netbox.all(disks))[0]?.id)];
+    const vm = Number((await netbox.all(vms))[0]?.id);
+    const disk = Number((await netbox.all(disks))[0]?.id);
     const texts = async () => [
       ...(await valuesOf(netbox, vms, vm, 'comments')),
       ...(await valuesOf(netbox, disks, disk, 'description')),
@@ -208,7 +209,8 @@ describeOnNetBox('ownership per field', (use, isReal) => {
       type: 'integer',
       object_types: ['virtualization.vminterface'],
     });
-    const [vm, nic] = [Number((await netbox.all(vms))[0]?.id), Number((await netbox.all(interfaces))[0]?.id)];
+    const vm = Number((await netbox.all(vms))[0]?.id);
+    const nic = Number((await netbox.all(interfaces))[0]?.id);
     await netbox.change(interfaces, nic, { custom_fields: { proxbox_vlan: 20 } });
     await netbox.change(vms, vm, {
       custom_fields: { proxbox: { id: 'prod/101', name: 'guest-101', tags: ['old'], comments: true } },

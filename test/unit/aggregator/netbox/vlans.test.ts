@@ -52,7 +52,8 @@ for (const [target, start] of netboxTargets())
     afterEach(() => netbox.stop());
 
     it('are created once per site, for the guests and nodes of all its clusters', async () => {
-      const [prod, lab] = [tagged({ 101: 20, 102: null }), tagged({ 103: 20 }, 'lab')];
+      const prod = tagged({ 101: 20, 102: null });
+      const lab = tagged({ 103: 20 }, 'lab');
       const own = [{ name: 'vmbr0.40', type: 'vlan', active: true, vlan: 40, addresses: [] }];
       const fleet: FleetSource = {
         ...prod,

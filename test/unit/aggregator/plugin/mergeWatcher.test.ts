@@ -10,7 +10,12 @@ const lost = {
   message: 'Deleted VM ChangeDiff does not contain a Proxmox VMID.',
 };
 const job = (id: number, state: string, results: ApplyJob['per_vm_results']): ApplyJob => ({
-  ...{ id, state, run_uuid: `run-${id}`, user: null, branch_id: 7, branch_name: 'cleanup' },
+  id,
+  state,
+  run_uuid: `run-${id}`,
+  user: null,
+  branch_id: 7,
+  branch_name: 'cleanup',
   per_vm_results: results,
 });
 

@@ -253,10 +253,8 @@ describe('GET /proxmox/cluster/resources', () => {
   });
 
   it('keeps two clusters with the same Proxmox name separate', async () => {
-    const [a, b] = [
-      new FakeReader('a', { resources: read({ id: 'qemu/1' }) }),
-      new FakeReader('b', { resources: read({ id: 'qemu/1' }) }),
-    ];
+    const a = new FakeReader('a', { resources: read({ id: 'qemu/1' }) });
+    const b = new FakeReader('b', { resources: read({ id: 'qemu/1' }) });
     a.pveName = 'pve';
     b.pveName = 'pve';
     const { body } = await startTestServer([a, b]).request('/proxmox/cluster/resources');

@@ -5,7 +5,8 @@ import { FakeClock } from '../../../support/fakeClock.ts';
 
 describe('watching a run', () => {
   it('checks immediately after a local change, and every second while another process runs it', async () => {
-    const [clock, changed] = [new FakeClock(), new Emitter<string>()];
+    const clock = new FakeClock();
+    const changed = new Emitter<string>();
     let isOurs = true;
     let checks = 0;
     const runs = { isWorkingOn: () => isOurs } as unknown as Parameters<typeof watchRun>[0]['runs'];

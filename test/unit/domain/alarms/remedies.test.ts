@@ -103,7 +103,13 @@ describe('actions of an alarm', () => {
     const fixture = await openAlarmFixture();
     await fixture.change({}, { rules: [buildNodeRule('dongle', ['pve3', 'pve9'], ['vm:102'])] });
     const found = (code: FindingCode, subjects: Partial<Finding['subjects']>): Finding => ({
-      ...{ id: code, code, params: {}, severity: 'warning', title: code, explanation: '', nextStep: '' },
+      id: code,
+      code,
+      params: {},
+      severity: 'warning',
+      title: code,
+      explanation: '',
+      nextStep: '',
       subjects: { sids: [], nodes: [], rules: [], groups: [], ...subjects },
     });
     fixture.model.setFindings(fixture.clusterId, [

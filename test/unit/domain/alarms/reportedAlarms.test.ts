@@ -52,7 +52,13 @@ describe('alarms that a server reports', () => {
       guests,
       actions,
     }: Alarm): unknown => ({
-      ...{ id, recordId, subject, condition, impact, sinceMs, guests },
+      id,
+      recordId,
+      subject,
+      condition,
+      impact,
+      sinceMs,
+      guests,
       actions: actions.map(({ label, action }) => [label, action]),
     });
     assert.equal(fixture.alarms()[0]?.reportedSeverity, 'critical');

@@ -131,8 +131,13 @@ describe('the active alarms on the Alarms page', () => {
 
 describe('the history on the Alarms page', () => {
   const pastAlarm = (summary: string, minutesAgo: number) => ({
-    ...{ id: 'nodeLost node:prod/pve2', kind: 'nodeLost', severity: 'critical', cluster: 'prod' },
-    ...{ subject: 'pve2', summary, guests: [] },
+    id: 'nodeLost node:prod/pve2',
+    kind: 'nodeLost',
+    severity: 'critical',
+    cluster: 'prod',
+    subject: 'pve2',
+    summary,
+    guests: [],
     sinceMs: builtAtMs - minutesAgo * 60_000,
     endedMs: minutesAgo === 0 ? null : builtAtMs - (minutesAgo - 7) * 60_000,
   });

@@ -64,7 +64,11 @@ describe('a new intent document', () => {
     const nodes = [buildNode('pve1', { storages: [storage('local'), storage('local-zfs')] })];
     assert.equal(defaultsFor({ nodes }).storage, 'local-zfs');
     assert.deepEqual(newIntentDefaults('lab', undefined), {
-      ...{ cluster: 'lab', node: 'pve1', vmid: 100, storage: 'local-lvm', examples: [] },
+      cluster: 'lab',
+      node: 'pve1',
+      vmid: 100,
+      storage: 'local-lvm',
+      examples: [],
     });
   });
 });

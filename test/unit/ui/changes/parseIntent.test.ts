@@ -146,7 +146,11 @@ ${Array.from({ length: 300 }, (_, index) => guest(300 + index)).join('')}`;
     const { findings, document } = parseIntent(text, 'yaml');
     assert.deepEqual(findings, []);
     assert.deepEqual(document?.guests.at(-1), {
-      ...{ op: 'create', kind: 'qemu', node: 'pve1', vmid: 599, name: 'web-599' },
+      op: 'create',
+      kind: 'qemu',
+      node: 'pve1',
+      vmid: 599,
+      name: 'web-599',
       tags: ['shop', 'web'],
     });
   });

@@ -104,7 +104,8 @@ describe('the log of a task', () => {
   });
 
   it("is chosen from a run's running task, or else its latest", () => {
-    const [first, second] = [upid('69200000'), upid('69200010')];
+    const first = upid('69200000');
+    const second = upid('69200010');
     assert.equal(taskOfRun('c', run(['running', first], ['queued', null]))?.upid, first);
     assert.equal(taskOfRun('c', run(['succeeded', first], ['failed', second]))?.upid, second);
     assert.equal(taskOfRun('c', run(['queued', null])), null);

@@ -16,8 +16,12 @@ describe('the filter of the guest table', () => {
       const listOf = <Item>(create: () => Item): Item[] =>
         Array.from({ length: random.pick([0, 1, 2, 3, 6]) }, create);
       const createFacets = (): Facets => ({
-        ...{ states: listOf(word), cluster: listOf(word), tags: listOf(word) },
-        ...{ node: word(), pool: word(), flags: new Set(listOf(word)) },
+        states: listOf(word),
+        cluster: listOf(word),
+        tags: listOf(word),
+        node: word(),
+        pool: word(),
+        flags: new Set(listOf(word)),
       });
       const facets = [createFacets(), createFacets(), createFacets()];
       const clusters = listOf(() =>

@@ -42,8 +42,14 @@ describe('the NetBox drift report', () => {
 
 describe('the NetBox facts on a page', () => {
   const objectOf = (subject: string, name: string, role: string | null) => ({
-    ...{ subject, name, role, netboxId: 9, url: objectUrl },
-    ...{ status: 'Active', site: 'Berlin', tenant: 'Shop' },
+    subject,
+    name,
+    role,
+    netboxId: 9,
+    url: objectUrl,
+    status: 'Active',
+    site: 'Berlin',
+    tenant: 'Shop',
   });
   const snapshot: NetBoxSnapshot = {
     connectionId: 'api',
@@ -77,7 +83,8 @@ describe('the NetBox facts on a page', () => {
 
   it('show the site, tenant, role and a link for clusters, nodes and guests', () => {
     const common = [`${netboxFactMessages.site()}: Berlin`, `${netboxFactMessages.tenant()}: Shop`];
-    const [role, inNetBox] = [netboxFactMessages.role(), netboxFactMessages.inNetBox()];
+    const role = netboxFactMessages.role();
+    const inNetBox = netboxFactMessages.inNetBox();
     assert.deepEqual(factsOf('cluster:api.prod'), [...common, `${inNetBox}: Production ↗`]);
     assert.deepEqual(factsOf('node:api.prod/pve1'), [
       ...common,

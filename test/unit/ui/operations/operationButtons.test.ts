@@ -18,21 +18,19 @@ import { messagePattern } from '../../../support/messagePattern.ts';
 import { openModel } from '../support.ts';
 
 const snapshot = (fields: object = {}): ChangesSnapshot => ({
-  ...{
-    connectionId: 'demo',
-    connectionName: 'Office',
-    clusterNameOf: (key: string) => key,
-    supportsChanges: true,
-    readAtMs: 0,
-    failure: null,
-  },
-  ...{ requests: [], runs: [], entries: [] },
+  connectionId: 'demo',
+  connectionName: 'Office',
+  clusterNameOf: (key: string) => key,
+  supportsChanges: true,
+  readAtMs: 0,
+  failure: null,
+  requests: [],
+  runs: [],
+  entries: [],
   me: meSchema.parse({
-    ...{
-      permissions: ['view', 'operate_guests', 'manage_ha'],
-      writes_enabled: true,
-      writable_clusters: ['prod'],
-    },
+    permissions: ['view', 'operate_guests', 'manage_ha'],
+    writes_enabled: true,
+    writable_clusters: ['prod'],
     ...fields,
   }),
 });

@@ -14,7 +14,12 @@ import { vmLabel } from '../../../support/guestLabels.ts';
 import { messagePattern } from '../../../support/messagePattern.ts';
 
 const guest = guestSchema.parse({
-  ...{ id: 'guest:lab/105', cluster: 'lab', vmid: 105, kind: 'qemu', name: 'db-01', status: 'running' },
+  id: 'guest:lab/105',
+  cluster: 'lab',
+  vmid: 105,
+  kind: 'qemu',
+  name: 'db-01',
+  status: 'running',
   haManaged: 'managed',
 });
 
@@ -24,7 +29,9 @@ describe('the checks before an operation', () => {
     clusterNameOf: (key: string) => key,
     supportsChanges: true,
     me: meSchema.parse({
-      ...{ permissions: ['view', 'operate_guests'], writes_enabled: true, writable_clusters: ['lab'] },
+      permissions: ['view', 'operate_guests'],
+      writes_enabled: true,
+      writable_clusters: ['lab'],
       ...fields,
     }),
   });

@@ -9,13 +9,20 @@ import { vmLabel } from '../../../support/guestLabels.ts';
 /** Returns the title and the result text of a run with the given items. */
 const summarize = (...results: readonly object[]): (string | null)[] => {
   const run = runSchema.parse({
-    ...{ run_uuid: 'r', state: 'done', cluster: 'lab' },
+    run_uuid: 'r',
+    state: 'done',
+    cluster: 'lab',
     results: results.map((item, index) => ({ index, status: 'succeeded', outcome: 'done', ...item })),
   });
   return [runTitle(run), operationResultText(run, 'Doing it')];
 };
 const guest = (vmid: number, rest: object = {}) => ({
-  ...{ op: 'shutdown', kind: 'qemu', vmid, name: `g${vmid}`, node: 'pve1', message: 'Shut down.' },
+  op: 'shutdown',
+  kind: 'qemu',
+  vmid,
+  name: `g${vmid}`,
+  node: 'pve1',
+  message: 'Shut down.',
   ...rest,
 });
 const node = (name: string) => ({ op: 'wake_node', node: name, name, message: 'Awake.' });
@@ -25,7 +32,8 @@ const wake = runStateMessages.wake();
 
 describe('a run of operations', () => {
   it('is described by the result for its guest or node', () => {
-    const [vm, pve3] = [vmLabel(105, 'g105'), changeTextMessages.node({ name: 'pve3' })];
+    const vm = vmLabel(105, 'g105');
+    const pve3 = changeTextMessages.node({ name: 'pve3' });
     assert.deepEqual(summarize(guest(105)), [`${shutDown} ${vm}`, `${vm}: Shut down.`]);
     assert.deepEqual(summarize(node('pve3')), [`${wake} ${pve3}`, `${pve3}: Awake.`]);
   });

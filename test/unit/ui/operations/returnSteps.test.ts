@@ -16,14 +16,23 @@ import {
 import { openModel } from '../support.ts';
 
 const step = (op: string, vmid: number, overrides: object = {}) => ({
-  ...{ op, vmid, name: `g${vmid}`, kind: 'qemu', status: 'succeeded', node: 'pve1', ended_at: 100 },
+  op,
+  vmid,
+  name: `g${vmid}`,
+  kind: 'qemu',
+  status: 'succeeded',
+  node: 'pve1',
+  ended_at: 100,
   ...overrides,
 });
 const move = (vmid: number, node = 'pve1', target_node = 'pve2') =>
   step('migrate', vmid, { node, target_node });
 const run = (drain_node: string | null, ...steps: object[]): IntentRun =>
   runSchema.parse({
-    ...{ run_uuid: 'r', state: 'done', cluster: 'lab', drain_node },
+    run_uuid: 'r',
+    state: 'done',
+    cluster: 'lab',
+    drain_node,
     results: steps.map((one, index) => ({ ...one, index })),
   });
 /** @param runs oldest first */

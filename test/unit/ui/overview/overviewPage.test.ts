@@ -292,7 +292,8 @@ describe('the Overview', () => {
   it('shows a rolling update, as do the tree and the status bar', () => {
     const rollingUpdate = { mode: 'reboot', position: 2, total: 3 };
     const view = openOverview(buildSite('a'), buildSite('b', { cluster: { rollingUpdate } }));
-    const [id, progress] = ['cluster:c0.b', clusterLabelMessages.rollingReboot(rollingUpdate)];
+    const id = 'cluster:c0.b';
+    const progress = clusterLabelMessages.rollingReboot(rollingUpdate);
     assert.deepEqual(actionsIn(view.content().state), [{ kind: 'rollingUpdate', id }]);
     assert.equal(createFleetTree(view.model, view.clock).row(id)?.description, progress);
     assert.ok(summarizeQuorum(view.model, builtAtMs).text.includes(progress));

@@ -339,7 +339,8 @@ describe('quorum in the status bar', () => {
   });
 
   it('keeps its accessible label while only the elapsed time changes', async () => {
-    const [first, later] = [await summarize(lost), await summarize(lost, { atMs: 3_000 })];
+    const first = await summarize(lost);
+    const later = await summarize(lost, { atMs: 3_000 });
     assert.notEqual(later.text, first.text);
     assert.equal(later.accessibleLabel, first.accessibleLabel);
   });

@@ -12,7 +12,8 @@ function sortInSteps(keys: readonly SortKey[], isDescending: boolean) {
 
 function sortByComparison(keys: readonly SortKey[], isDescending: boolean): number[] {
   return [...keys.keys()].sort((first, second) => {
-    const [a = null, b = null] = [keys[first], keys[second]];
+    const a = keys[first] ?? null;
+    const b = keys[second] ?? null;
     if (a === b) return 0;
     if (a === null || b === null) return a === null ? 1 : -1;
     return a < b === isDescending ? 1 : -1;

@@ -76,7 +76,8 @@ describe('a guest with HA in the tree', () => {
       guests: vmids.map((vmid) => buildGuest(vmid)),
       resources: vmids.map((vmid) => buildResource(vmid)),
     });
-    const [branch, last] = ['cat:demo.prod/resources', 'ha:demo.prod/vm:2199'];
+    const branch = 'cat:demo.prod/resources';
+    const last = 'ha:demo.prod/vm:2199';
     const more = () => tree.row(tree.children(branch).at(-1) ?? '');
     assert.equal(more()?.label, moreRows);
     assert.deepEqual(more()?.open, { kind: 'command', command: 'proxbox.view.filter', argument: '' });
@@ -165,7 +166,8 @@ describe('a guest with HA in the tree', () => {
       for (let step = 0; step < 200; step += 1) {
         if (step === 100) fixture.tree.filter = { ...emptyFilter, text: 'pve2' };
         everything(fixture.tree);
-        const [vmid, node] = [oneOf(101, 102, 103), oneOf('pve1', 'pve2')];
+        const vmid = oneOf(101, 102, 103);
+        const node = oneOf('pve1', 'pve2');
         const guest = buildGuest(vmid, {
           node,
           status: oneOf('running', 'paused'),

@@ -98,7 +98,8 @@ function withoutPassword(response: string, { login }: MailTarget): string {
 function toMailError(error: unknown, target: MailTarget): DeliveryError {
   const field = (name: string): string =>
     error instanceof Error && name in error ? String(Reflect.get(error, name)) : '';
-  const [code, reason] = [field('code'), plainText(field('message'), 200)];
+  const code = field('code');
+  const reason = plainText(field('message'), 200);
   const status = Number(field('responseCode'));
   if (code === 'EAUTH') {
     const response = withoutPassword(field('response') || field('message'), target).replace(/\s+/g, ' ');

@@ -10,7 +10,8 @@ export function hasComment(
   desired: string,
   sent: SentOperation | null,
 ): boolean {
-  const [actual, requested] = [(stored ?? '').trim(), desired.trim()];
+  const actual = (stored ?? '').trim();
+  const requested = desired.trim();
   if (sent === null) return actual === requested;
   return sent.isConfirmed || keepVisibleAscii(actual) === keepVisibleAscii(requested);
 }

@@ -31,7 +31,11 @@ const newGuests: SubjectKind<NewGuestSubject> = {
     if ((await isOffline?.(node)) === true) throw new NodeOfflineError(node);
     const exists = !(await isVmidFree(api, vmid));
     return {
-      ...{ vmid, node, kind, exists, name: null },
+      vmid,
+      node,
+      kind,
+      exists,
+      name: null,
       state: exists ? 'present' : 'absent',
       statusText: (exists ? restoreMessages.vmidInUse : restoreMessages.vmidFree)({ vmid }),
       target: `${kind ?? 'guest'}/${vmid}`,

@@ -199,7 +199,8 @@ describe('the messages about an incident', () => {
 
   it('treat a partition and the node that it cuts off as one incident, in either order', async () => {
     await start();
-    const [split, lost] = [clusterWideAlarm('partitioned'), nodeAlarm('pve3')];
+    const split = clusterWideAlarm('partitioned');
+    const lost = nodeAlarm('pve3');
     for (const first of [split, lost]) {
       await show(18, first);
       await show(60, split, lost);

@@ -518,7 +518,8 @@ describe('the timeline of two aggregators with one store', () => {
   it('records each change once', async () => {
     const store = createMemoryHistory(1_000);
     const clock = new FakeClock();
-    const [one, two] = [new RecordedFleet(store, clock), new RecordedFleet(store, clock)];
+    const one = new RecordedFleet(store, clock);
+    const two = new RecordedFleet(store, clock);
     for (const fleet of [one, two]) await fleet.simulatePoll(fleetWith(), 1_000);
     for (const fleet of [one, two]) await fleet.simulatePoll(withPve3(buildOfflineNode('pve3', 0)), 1_000);
     // The second aggregator misses the period in which the node was online.
@@ -536,7 +537,8 @@ describe('the timeline of two aggregators with one store', () => {
   it('records no lost connection while the other aggregator can read', async () => {
     const store = createMemoryHistory(1_000);
     const clock = new FakeClock();
-    const [one, two] = [new RecordedFleet(store, clock), new RecordedFleet(store, clock)];
+    const one = new RecordedFleet(store, clock);
+    const two = new RecordedFleet(store, clock);
     for (const fleet of [one, two]) await fleet.simulatePoll(fleetWith(), 1_000);
     for (let round = 0; round < 20; round += 1) {
       await one.fail(undefined, 4_000);

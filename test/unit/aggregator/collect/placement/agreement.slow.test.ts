@@ -155,12 +155,10 @@ describe('What If, maintenance readiness and the drain plan', () => {
       const cluster = randomCluster(createRandom(seed));
       const { snapshot, plan } = await readSnapshotAndDrainPlan(cluster);
       const answers: Answers = {
-        ...{
-          cluster,
-          plan,
-          failure: whatIf(snapshot, ['n1']),
-          readiness: maintenanceReadiness(snapshot, 'n1'),
-        },
+        cluster,
+        plan,
+        failure: whatIf(snapshot, ['n1']),
+        readiness: maintenanceReadiness(snapshot, 'n1'),
         expect(rule, isTrue) {
           if (!isTrue) contradictions.push(`seed ${seed}: ${rule}`);
         },

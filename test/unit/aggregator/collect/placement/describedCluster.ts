@@ -96,13 +96,11 @@ function nodeRows(node: NodeDescription): object[] {
       maxmem: 64 * gib,
     },
     ...storages.map((storage) => ({
-      ...{
-        type: 'storage',
-        node: name,
-        storage,
-        plugintype: storageTypes[storage],
-        content: 'images,rootdir',
-      },
+      type: 'storage',
+      node: name,
+      storage,
+      plugintype: storageTypes[storage],
+      content: 'images,rootdir',
       shared: Number(storage === 'nas' || storage === 'ceph'),
       ...(node.unreachable?.includes(storage)
         ? { status: 'unknown' }
@@ -150,13 +148,18 @@ export function describedProxmox(cluster: ClusterDescription): FakeProxmox {
   const managed = guests.filter(({ isHa }) => isHa === true);
   const jobs = guests.flatMap(({ vmid, replicas = {} }) =>
     Object.entries(replicas).map(([target, ageSeconds], index) => ({
-      ...{ id: `${vmid}-${index}`, guest: vmid, target, fail_count: 0 },
+      id: `${vmid}-${index}`,
+      guest: vmid,
+      target,
+      fail_count: 0,
       last_sync: ageSeconds === null ? 0 : nowSeconds - ageSeconds,
     })),
   );
   const service = { type: 'service', state: 'started', crm_state: 'started', request_state: 'started' };
   const resourceOf = (guest: GuestDescription): object => ({
-    ...{ sid: sidOf(guest), max_restart: 1, max_relocate: 1 },
+    sid: sidOf(guest),
+    max_restart: 1,
+    max_relocate: 1,
     failback: Number(guest.hasFailback ?? true),
   });
   const responses: Record<string, unknown> = {
@@ -165,8 +168,16 @@ export function describedProxmox(cluster: ClusterDescription): FakeProxmox {
     '/cluster/resources': [
       ...nodes.flatMap(nodeRows),
       ...guests.map(({ vmid, kind = 'qemu', isHa, memoryGib = 2, node: host = node }) => ({
-        ...{ type: kind, vmid, node: host, name: `guest-${vmid}`, status: 'running', cpu: 0, maxcpu: 1 },
-        ...{ mem: gib, maxmem: memoryGib * gib, ...(isHa === true ? { hastate: 'started' } : {}) },
+        type: kind,
+        vmid,
+        node: host,
+        name: `guest-${vmid}`,
+        status: 'running',
+        cpu: 0,
+        maxcpu: 1,
+        mem: gib,
+        maxmem: memoryGib * gib,
+        ...(isHa === true ? { hastate: 'started' } : {}),
       })),
     ],
     '/cluster/ha/status/current': [

@@ -70,14 +70,21 @@ function randomGuest(
   };
   const targets = others.filter(() => storage === 'tank' && random.next() < 0.6);
   return {
-    ...{ vmid, kind, storage, bridge, vcpus, extra },
+    vmid,
+    kind,
+    storage,
+    bridge,
+    vcpus,
+    extra,
     isHa: random.next() < 0.75,
     hasFailback: random.next() < 0.6,
     memoryGib: random.pick([2, 8]),
     replicas: Object.fromEntries(targets.map(({ name }) => [name, random.pick([600, 600, null])])),
     config: {
       [kind === 'lxc' ? 'rootfs' : 'scsi0']: `${storage}:vm-${vmid}-disk-0,size=${random.pick([8, 80])}G`,
-      ...{ net0: `name=eth0,bridge=${bridge}`, cores: vcpus, ...settings[extra] },
+      net0: `name=eth0,bridge=${bridge}`,
+      cores: vcpus,
+      ...settings[extra],
     },
   };
 }
@@ -99,7 +106,8 @@ export interface RandomCluster extends ClusterDescription {
 
 function randomCeph(random: Random, names: readonly string[]): RandomCeph {
   const pickThree = (): readonly string[] => random.pick([names.slice(0, 3), names.slice(-3)]);
-  const [hosts, monitors] = [random.pick([names, pickThree()]), pickThree()];
+  const hosts = random.pick([names, pickThree()]);
+  const monitors = pickThree();
   const [size, minSize] = random.pick([
     [3, 2],
     [3, 2],
@@ -108,7 +116,10 @@ function randomCeph(random: Random, names: readonly string[]): RandomCeph {
     [2, 1],
   ] as const);
   return {
-    ...{ hosts, monitors, size, minSize },
+    hosts,
+    monitors,
+    size,
+    minSize,
     stoppedOsds: size > minSize && random.next() < 0.25 ? [random.pick(hosts)] : [],
     stoppedMonitors: random.next() < 0.15 ? [random.pick(monitors)] : [],
   };
@@ -117,7 +128,9 @@ function randomCeph(random: Random, names: readonly string[]): RandomCeph {
 function layoutOf({ hosts, monitors, size, minSize, stoppedOsds, stoppedMonitors }: RandomCeph): FakeLayout {
   const pgCount = 256;
   return {
-    ...{ nodes: hosts, monitors, pools: [{ name: 'vms', size, minSize, pgCount }] },
+    nodes: hosts,
+    monitors,
+    pools: [{ name: 'vms', size, minSize, pgCount }],
     quorum: monitors.filter((name) => !stoppedMonitors.includes(name)),
     down: stoppedOsds.map((name) => hosts.indexOf(name)),
     pgs: { [stoppedOsds.length === 0 ? 'active+clean' : 'active+undersized+degraded']: pgCount },
@@ -153,7 +166,10 @@ function randomRules(
     .map((sid) => {
       const isAlone = !together.includes(sid) && !apart.includes(sid);
       return {
-        ...{ rule: `r${sid.slice(3)}`, type: 'node-affinity', resources: sid, strict: random.between(0, 1) },
+        rule: `r${sid.slice(3)}`,
+        type: 'node-affinity',
+        resources: sid,
+        strict: random.between(0, 1),
         ...random.pick<Readonly<Record<string, string>>>([
           { nodes: 'n1,n3' },
           { nodes: 'n1' },
@@ -177,7 +193,13 @@ export function randomCluster(random: Random): RandomCluster {
   const guests: RandomGuest[] = [
     ...[100, 101, 102].map((vmid) => randomGuest(random, vmid, nodes.slice(1), hasCeph)),
     {
-      ...{ vmid: 103, node: host.name, isHa: true, storage, bridge: 'vmbr0', vcpus: 1, extra: 'none' },
+      vmid: 103,
+      node: host.name,
+      isHa: true,
+      storage,
+      bridge: 'vmbr0',
+      vcpus: 1,
+      extra: 'none',
       config: { scsi0: `${storage}:vm-103-disk-0,size=8G` },
     },
   ];
@@ -188,7 +210,10 @@ export function randomCluster(random: Random): RandomCluster {
       )
     : null;
   return {
-    ...{ nodes, guests, rules: randomRules(random, guests), cephFacts },
+    nodes,
+    guests,
+    rules: randomRules(random, guests),
+    cephFacts,
     ...(cephFacts === null ? {} : { ceph: layoutOf(cephFacts) }),
   };
 }

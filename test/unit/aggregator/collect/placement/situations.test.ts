@@ -29,8 +29,11 @@ async function outcomesOf(
     { nodes, rules, guests: [{ vmid: 100, isHa: true, ...guest }] },
     forbidden,
   );
-  const [failure, readiness] = [whatIf(snapshot, ['n1']), maintenanceReadiness(snapshot, 'n1')];
-  const [[recovery], [move], [step]] = [failure.resources, readiness.resources, plan.steps];
+  const failure = whatIf(snapshot, ['n1']);
+  const readiness = maintenanceReadiness(snapshot, 'n1');
+  const [recovery] = failure.resources;
+  const [move] = readiness.resources;
+  const [step] = plan.steps;
   const summary = [
     `${recovery?.outcome} ${recovery?.to}`,
     `${move?.outcome} ${move?.to}`,
