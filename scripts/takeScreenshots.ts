@@ -131,7 +131,8 @@ async function recordFailure(): Promise<void> {
 
   const alarms = (await showOverview()).locator('#alarms');
   await tree.chooseInContextMenu('px-04', 'Demo > Pull the Plug');
-  await alarms.locator('[aria-expanded="false"]').first().click();
+  const outage = alarms.locator('tbody tr', { hasText: 'px-04 offline' });
+  await outage.locator('[aria-expanded="false"]').first().click();
   await waitForText(alarms, messagePattern(recoveryMessages.willRestartAt));
   await workbench.waitForNotification(/px-04/);
   await save('node-lost');
