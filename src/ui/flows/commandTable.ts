@@ -22,7 +22,7 @@ import { editTags } from './drafts/editTags.ts';
 import type { Flow } from './flowContext.ts';
 import { applyPlan, cancelRemainingSteps } from './intent/applyPlan.ts';
 import { changeApprovalRules } from './intent/changeApprovalRules.ts';
-import { exportDocument } from './intent/exportDocument.ts';
+import { exportCluster, exportDocument } from './intent/exportDocument.ts';
 import { changeGuest, newDocument } from './intent/newDocument.ts';
 import { planDocument, showPlan } from './intent/planDocument.ts';
 import { controlRun, openRun, openTaskLog } from './intent/runCommands.ts';
@@ -172,7 +172,7 @@ export const commandTable: Readonly<Record<SharedCommandId, Flow>> = {
   'proxbox.rollingUpdate.open': openRollingUpdate,
 
   'proxbox.intent.newDocument': newDocument,
-  'proxbox.cluster.export': exportDocument,
+  'proxbox.cluster.export': exportCluster,
   'proxbox.guest.export': exportDocument,
   'proxbox.intent.plan': planDocument,
   'proxbox.intent.planAgain': planDocument,

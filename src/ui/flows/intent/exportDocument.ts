@@ -32,7 +32,8 @@ export async function exportDocument(
     : exportCluster(context, argument));
 }
 
-async function exportCluster(context: FlowContext, argument: unknown): Promise<void> {
+/** Exports all guests of a cluster, or those of one of its pools. */
+export async function exportCluster(context: FlowContext, argument: unknown): Promise<void> {
   const { model, host } = context;
   const clusterId = await pickClusterId(context, argument, intentCommandMessages.selectClusterForDocument());
   const entry = model.clusterEntry(clusterId ?? '');
