@@ -33,9 +33,9 @@ describe('predicted refusals', () => {
     ];
     cluster.set('/storage', [
       ...storages,
-      { storage: 'off', disable: 1 },
-      { storage: 'far', nodes: 'pve2' },
-      { storage: 'local', content: 'iso' },
+      { storage: 'off', type: 'dir', disable: 1 },
+      { storage: 'far', type: 'dir', nodes: 'pve2' },
+      { storage: 'local', type: 'dir', content: 'iso' },
     ]);
     cluster.set('/cluster/resources', [
       ...(cluster.responses.get('/cluster/resources') as object[]),
