@@ -27,7 +27,7 @@ export class ApprovalHarness {
   clock = new FakeClock();
   settings: IntentSettings = settingsWith();
   /** Whether the keys of the actors who started an execution are still valid. */
-  areKeysValid = true;
+  isExecutorKeyValid = true;
   readonly service: IntentService;
 
   constructor() {
@@ -52,7 +52,8 @@ export class ApprovalHarness {
       store: this.store,
       journal: this.journal,
       settings: () => Promise.resolve(this.settings),
-      hasAnyPermission: () => Promise.resolve(this.areKeysValid),
+      hasAnyPermission: async (_actor, _permissions, _cluster, approver) =>
+        approver !== undefined || this.isExecutorKeyValid,
       clock: this.clock,
       syncClock,
       logger: nullLogger,

@@ -569,10 +569,10 @@ describe('the outcome of a destroy', () => {
         'the key of the executing user was revoked',
         messagePattern(approvalRequestMessages.executorKeyRevoked, { actor: 'tom' }),
         () => {
-          harness.areKeysValid = false;
+          harness.isExecutorKeyValid = false;
         },
         () => {
-          harness.areKeysValid = true;
+          harness.isExecutorKeyValid = true;
         },
       ],
       [

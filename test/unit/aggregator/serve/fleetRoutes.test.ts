@@ -47,7 +47,10 @@ describe('fleet routes', () => {
   it('refresh the cluster before returning guest details for the requested timeframe', async () => {
     const { request: ask, collector } = startTestServer([new FakeReader('lab')]);
     collector.detail = detail;
-    assert.deepEqual((await ask('/fleet/clusters/lab/guests/100?timeframe=day')).body, detail);
+    assert.deepEqual((await ask('/fleet/clusters/lab/guests/100?timeframe=day')).body, {
+      ...detail,
+      diskRatio: null,
+    });
     await ask('/fleet/clusters/lab/guests/100');
     assert.deepEqual(collector.calls, [
       'ensureFresh lab 5000 2000',

@@ -75,7 +75,7 @@ async function judge({
     ...savedDisks.map((name) => `#qmdump#map:${name}:drive:local:raw:`),
   ];
   const responses: Record<string, unknown> = {
-    '/storage': [{ storage: 'pbs', 'encryption-key': key }],
+    '/storage': [{ storage: 'pbs', type: 'pbs', 'encryption-key': key }],
     '/cluster/status': [{ type: 'node', name: 'pve1', online: 1 }],
     '/cluster/resources': [
       { type: 'storage', storage: 'pbs', node: 'pve1', status: 'available', content: 'backup' },
