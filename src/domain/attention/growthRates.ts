@@ -43,7 +43,9 @@ export function monthlyGrowth(lows: DailyLows, hasBackups: boolean): number | nu
 /** Returns the growth of the last days if it is sustained, and is not the rising part of a cycle. Otherwise zero. */
 export function recentGrowth(lows: DailyLows, hasBackups: boolean): number {
   const ages = Array.from({ length: week }, (_, age) => age);
-  const rate = sustainedRate(ages.map((age) => lossAt(lows, age)));
+  const losses = ages.map((age) => lossAt(lows, age));
+  // Growth on every second day can need an eighth day to show four times.
+  const rate = sustainedRate(losses) || sustainedRate([...losses, lossAt(lows, week)]);
   const cleanups = findCleanups(lows, rate);
   const isNewLow = lowestOf(lows, 0, 1) < lowestOf(lows, Math.min(...cleanups)) - 2 * rate;
   const isCycle = cleanups.length > 1 || (cleanups.length === 1 && hasBackups && !isNewLow);
@@ -63,14 +65,14 @@ function findCleanups(lows: DailyLows, rate: number): number[] {
   return [...lows.keys()].filter((age) => isCleanup(age) && !isCleanup(age + 1));
 }
 
-/** Returns steady growth of which a single cleanup has freed only a part, or zero. Regular pruning frees all of it. */
+/** Returns steady growth of which one or two cleanups have freed only a part, or zero. Regular pruning frees all of it. */
 function growthDespiteCleanup(lows: DailyLows): number {
   const ages = [...lows.keys()].filter((age) => Number.isFinite(lossAt(lows, age))).sort((a, b) => a - b);
   const losses = ages.map((age) => lossAt(lows, age));
   const rate = median(losses);
-  const [cleanupAge, ...others] = findCleanups(lows, rate);
-  if (rate <= 0 || cleanupAge === undefined || others.length > 0) return 0;
-  const grownBytes = rate * ages.filter((age) => age > cleanupAge).length;
+  const cleanups = findCleanups(lows, rate);
+  if (rate <= 0 || cleanups.length === 0 || cleanups.length > 2) return 0;
+  const grownBytes = rate * ages.filter((age) => age > Math.min(...cleanups)).length;
   const freedBytes = -sum(losses.filter((loss) => loss < 0));
   if (grownBytes <= 1.5 * freedBytes) return 0;
   return sustainedRate(losses.slice(0, week).filter((loss) => loss >= -2 * rate));

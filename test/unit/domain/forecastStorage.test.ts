@@ -83,6 +83,17 @@ describe('the forecast of a storage', () => {
     }
   });
 
+  it('keeps warning after a second cleanup', () => {
+    assert.equal(forecast((day) => 480 + 20 * day - (day > 20 ? 100 : 0) - (day > 26 ? 100 : 0)).daysLeft, 6);
+  });
+
+  it('notices growth on every second day, also on the days between', () => {
+    for (const start of [19, 20]) {
+      const { daysLeft } = forecast((day) => 460 + 60 * Math.max(0, Math.floor((day - start) / 2)));
+      assert.ok(daysLeft !== null && daysLeft <= 8, `day ${start}: ${daysLeft}`);
+    }
+  });
+
   it('is stable for backups that are pruned once a month', () => {
     assert.equal(forecast((day) => 450 + 15 * ((day + 8) % 30), { hasBackups: true }).daysLeft, null);
   });
