@@ -5,6 +5,7 @@ import { planFindingMessages } from '../../src/aggregator/changes/plan/planFindi
 import { redactUrls } from '../../src/base/redactUrls.ts';
 import type { GuestPayload } from '../../src/contract/intent/guestPayload.ts';
 import { reasonCodes } from '../../src/contract/intent/reasonCodes.ts';
+import { guestAlarmMessages } from '../../src/domain/alarms/rules/guestAlarmMessages.ts';
 import type { GuestSpec } from '../../src/simulator/world/guestSpec.ts';
 import type { SimGuest } from '../../src/simulator/world/model.ts';
 import { editMessages } from '../../src/ui/drafts/editMessages.ts';
@@ -52,6 +53,14 @@ describe('everyday hardware', function () {
     const { verdicts } = await flows.server.intent.plan('lab', [{ op, kind: 'qemu', payload }]);
     return verdicts[0]?.findings.filter(({ verdict }) => verdict === 'blocked').map(({ code }) => code);
   }
+
+  it('warns before unlocking the stopped source of a migration', async () => {
+    const vm = put({}, { status: 'stopped' });
+    vm.lock = 'migrate';
+    await flows.until(() => flows.context.model.guest(id(vm.vmid))?.lock === 'migrate');
+    const [prompt] = await flows.run('guest.unlock', id(vm.vmid), null);
+    assert.match(prompt?.text ?? '', messagePattern(guestAlarmMessages.checkMigration));
+  });
 
   describe('advanced options', () => {
     it('sets and resets options, and includes a disk of a running VM in backups', async () => {

@@ -23,17 +23,23 @@ export function describeLocks(
       )
       .join(' '),
     nextStep: locked
-      .map((guest) =>
-        // A migration to another cluster leaves its source stopped and locked on purpose.
-        guest.lock === 'migrate' && guest.status !== 'running'
-          ? guestAlarmMessages.checkMigration({ guest: guestLabel(guest) })
-          : guestAlarmMessages.unlock({
-              command: `${guest.kind === 'lxc' ? 'pct' : 'qm'} ${guest.lock === 'mounted' ? 'unmount' : 'unlock'} ${guest.vmid}`,
-              node: nameText(guest.node ?? ''),
-            }),
+      .map(
+        (guest) =>
+          unlockWarning(guest) ??
+          guestAlarmMessages.unlock({
+            command: `${guest.kind === 'lxc' ? 'pct' : 'qm'} ${guest.lock === 'mounted' ? 'unmount' : 'unlock'} ${guest.vmid}`,
+            node: nameText(guest.node ?? ''),
+          }),
       )
       .join(' '),
   };
+}
+
+/** Returns why a lock may have to stay, or `null`. A migration to another cluster leaves its source locked on purpose. */
+export function unlockWarning(guest: Guest): string | null {
+  return guest.lock === 'migrate' && guest.status !== 'running'
+    ? guestAlarmMessages.checkMigration({ guest: guestLabel(guest) })
+    : null;
 }
 
 /** Whether a guest has a lock that prevents its start. A hibernated VM is locked too, but a start resumes it. */

@@ -1,4 +1,5 @@
 import { plainText } from '../../../base/text.ts';
+import { unlockWarning } from '../../../domain/alarms/rules/guestLocks.ts';
 import { formatGuestLabel } from '../../changes/planText.ts';
 import { UserFacingError } from '../../host/userFacingError.ts';
 import { lockReason } from '../../operations/lockReason.ts';
@@ -21,7 +22,7 @@ export async function unlockGuest(context: FlowContext, guestId: string): Promis
 
   const chosen = await context.host.ask(
     operationCommandMessages.locked({ guest: formatGuestLabel(guest), lock: plainText(lock, 40) }),
-    `${lockReason(lock)} ${operationCommandMessages.unlockAdvice()}`,
+    `${unlockWarning(guest) ?? lockReason(lock)} ${operationCommandMessages.unlockAdvice()}`,
     { terminal: operationCommandMessages.openTerminal() },
   );
   if (chosen === undefined) return;
