@@ -19,11 +19,17 @@ export interface BackupLog {
   readonly warnings: readonly string[];
   /** The last error that belongs to no guest, such as a timeout while waiting for another backup. */
   readonly jobError?: string;
-  /** The container that the task has frozen for a snapshot of several volumes or a final sync, and has not resumed yet. */
+  /** The guest that the task has suspended, or whose file systems it has frozen, and that it has not resumed yet. */
   readonly frozenVmid?: number;
+  /** Set if a guest agent did not confirm a thaw. Proxmox still ends the task with `OK`. */
+  readonly hasFailedThaw?: boolean;
 }
 
 const jobStartPrefix = 'INFO: starting new backup job: vzdump ';
+const freezePattern =
+  /^INFO: (?:suspend vm to make snapshot|suspending guest|issuing guest-agent 'fs-freeze')/;
+const resumePattern =
+  /^INFO: (?:\w+ is online again|issuing guest-agent 'fs-thaw'|started backup task|resuming VM|(?:Starting|Finished) Backup)/;
 
 /** The page size for reading the log. Each guest produces about a hundred lines. */
 const linesPerCall = 5_000;
@@ -48,7 +54,8 @@ export async function readBackupLog(
   let command: BackupCommand | null = null;
   let causeLine: string | undefined;
   let jobError: string | undefined;
-  let containerVmid: number | undefined;
+  let hasFailedThaw = false;
+  let currentVmid: number | undefined;
   let frozenVmid: number | undefined;
   for (let start = 0; start < maxLines; start += linesPerCall) {
     const { rows, dropped, isTruncated } = await pveApi.taskLog.read(get, {
@@ -72,13 +79,13 @@ export async function readBackupLog(
       if (failedVmid !== undefined || succeededVmid !== undefined || line.startsWith('INFO: Starting Backup'))
         [causeLine, jobError] = [undefined, undefined];
       else if (isCauseLine(line) && !line.includes(' Name: ')) causeLine = line;
-      const [, startedVmid, type] = /^INFO: Starting Backup of VM (\d+) \((\w+)\)/.exec(line) ?? [];
-      // A suspended VM resumes as soon as its backup has started, without the line that a container gets.
-      if (type !== undefined) containerVmid = type === 'lxc' ? Number(startedVmid) : undefined;
-      if (/^INFO: (?:suspend vm to make snapshot|suspending guest)/.test(line)) frozenVmid = containerVmid;
-      else if (/^INFO: (?:\w+ is online again|Starting Backup|Finished Backup)/.test(line))
-        frozenVmid = undefined;
-      const [, warning] = /^(?:INFO: )?WARN: (.+)/.exec(line) ?? [];
+      const [, startedVmid] = /^INFO: Starting Backup of VM (\d+)/.exec(line) ?? [];
+      if (startedVmid !== undefined) currentVmid = Number(startedVmid);
+      if (freezePattern.test(line)) frozenVmid = currentVmid;
+      else if (resumePattern.test(line)) frozenVmid = undefined;
+      const [, thawError] = /^ERROR: (.*(?:guest-fsfreeze-thaw|unable to thaw).*)/.exec(line) ?? [];
+      hasFailedThaw ||= thawError !== undefined;
+      const [, warning = thawError] = /^(?:INFO: )?WARN: (.+)/.exec(line) ?? [];
       if (warning !== undefined && warnings.size < maxWarnings) warnings.add(toDisplayText(warning));
     }
     if (!isTruncated)
@@ -89,6 +96,7 @@ export async function readBackupLog(
         warnings: [...warnings],
         ...(jobError !== undefined && { jobError }),
         ...(frozenVmid !== undefined && { frozenVmid }),
+        ...(hasFailedThaw && { hasFailedThaw }),
       };
   }
   return null;

@@ -111,6 +111,7 @@ export class DiskHealthTracker {
           node,
           smartIntervalHours(node) === 0,
           this.flaggedDisks.get(node) ?? [],
+          clock.now(),
         );
         this.flaggedDisks.set(node, summary.flagged);
         return summary;

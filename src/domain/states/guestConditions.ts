@@ -26,8 +26,8 @@ export interface GuestConditions {
   readonly staleNodes: readonly string[];
   /** The VMs whose QEMU process is not responding. */
   readonly hungVms: readonly number[];
-  /** The containers that a backup keeps frozen. */
-  readonly frozenContainers: readonly number[];
+  /** The guests that a backup keeps frozen. */
+  readonly frozenByBackup: readonly number[];
 }
 
 export const normalConditions: GuestConditions = {
@@ -38,7 +38,7 @@ export const normalConditions: GuestConditions = {
   fullThinPools: [],
   staleNodes: [],
   hungVms: [],
-  frozenContainers: [],
+  frozenByBackup: [],
 };
 
 /** Returns the current conditions of a cluster. */
@@ -78,7 +78,7 @@ export function guestConditions(
       .map(({ name }) => name)
       .sort(),
     hungVms: cluster?.checks?.hungVms ?? [],
-    frozenContainers: cluster?.backups?.stalled.flatMap(({ frozenVmid }) => frozenVmid ?? []) ?? [],
+    frozenByBackup: cluster?.backups?.stalled.flatMap(({ frozenVmid }) => frozenVmid ?? []) ?? [],
   };
 }
 
@@ -101,7 +101,7 @@ export function hasHungStorage({
 /** Returns the state that a guest has while it runs, or `null` if neither a backup nor a storage blocks it. */
 export function frozenState(guest: Guest | undefined, conditions: GuestConditions): StateView | null {
   if (guest === undefined) return null;
-  if (conditions.frozenContainers.includes(guest.vmid))
+  if (conditions.frozenByBackup.includes(guest.vmid))
     return stateView(
       messages.frozen,
       'fail',

@@ -7,7 +7,7 @@ export const guestStateMessages = defineMessages('guestState', {
   frozen: 'I/O blocked',
   frozenExplanation: 'The guest is frozen because Ceph is not serving I/O for {storages}.',
   frozenNextStep: 'Repair Ceph. Do not restart the guest. It will recover once I/O resumes.',
-  backupFreezeExplanation: 'A backup has frozen the container, and has not resumed it.',
+  backupFreezeExplanation: 'A backup has frozen the guest, and has not resumed it.',
   backupFreezeNextStep: 'Check the log of the backup task.',
   poolFailedExplanation: 'The guest cannot use its disks on {storages}, because the pool is not working.',
   poolUseUnknownExplanation:

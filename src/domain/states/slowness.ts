@@ -65,7 +65,7 @@ function explainWithoutSymptom(evidence: SlownessEvidence): Finding {
 }
 
 function findHang({ guest, conditions }: SlownessEvidence): Finding | null {
-  if (conditions.frozenContainers.includes(guest.vmid))
+  if (conditions.frozenByBackup.includes(guest.vmid))
     return { message: messages.frozenByBackup.message(), tone: 'fail' };
   return conditions.hungVms.includes(guest.vmid) ? { message: messages.hung.message(), tone: 'fail' } : null;
 }

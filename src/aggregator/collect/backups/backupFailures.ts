@@ -19,7 +19,7 @@ type FailedGuests = NonNullable<FailedBackup['guests']>;
 /** Returns a node's latest tasks that failed or had warnings, newest first. Newer problems displace no known failure. */
 export function problemRuns(runs: readonly BackupRun[]): BackupRun[] {
   return runs
-    .filter(({ endMs, status }) => endMs !== null && status !== 'OK')
+    .filter(({ endMs, status, log }) => endMs !== null && (status !== 'OK' || log?.hasFailedThaw))
     .filter(
       (run, position) =>
         position < maxProblemsPerNode || (!hasSucceeded(run) && (run.log !== null || run.vmid !== null)),

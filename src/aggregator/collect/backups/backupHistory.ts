@@ -27,7 +27,7 @@ export interface BackupRun {
   readonly status: string;
   /** `null` until the log has been read. The guests that were backed up are stored in {@link BackupSeries}. */
   readonly log: Omit<BackupLog, 'succeeded'> | null;
-  /** Set if two reads of the log in a row have found the same container frozen. */
+  /** Set if two reads of the log in a row have found the same guest frozen. */
   readonly isFrozen?: boolean;
 }
 

@@ -16,7 +16,7 @@ import { maxSearchedRuns, possibleRuns, selectsGuest, startedOnSchedule } from '
 const retryDelaysMs = [30_000, 120_000];
 const newestRetryMs = 3_600_000;
 
-/** How often the log of a running task is read while it may have frozen a container. A freeze normally takes seconds. */
+/** How often the log of a running task is read while it may have frozen a guest. A freeze normally takes seconds. */
 const runningLogIntervalMs = 5 * 60_000;
 
 /** How long an unresponsive node is skipped. */
@@ -86,7 +86,7 @@ export class BackupLogReader {
     this.#runningLogDueMs.set(node, nowMs + runningLogIntervalMs);
     const mayBeFrozen =
       run.log?.frozenVmid !== undefined ||
-      sources.guests.some((guest) => guest.node === node && guest.kind === 'lxc' && guest.lock != null);
+      sources.guests.some((guest) => guest.node === node && guest.lock != null);
     return dueMs !== undefined && mayBeFrozen ? run : undefined;
   }
 

@@ -16,6 +16,8 @@ import { collectMessages } from '../collectMessages.ts';
 const listTimeoutMs = 30_000;
 /** Proxmox gives `smartctl` ten seconds. */
 const smartTimeoutMs = 15_000;
+/** How long a failed disk that has vanished is reported. Nothing shows whether it died or was removed on purpose. */
+const maxMissingMs = 7 * 86_400_000;
 
 type Row = Awaited<ReturnType<typeof pveApi.disks.readAll>>[number];
 
@@ -28,6 +30,7 @@ export async function readDisks(
   node: string,
   isSmartOff: boolean,
   previous: readonly FlaggedDisk[],
+  nowMs: number,
 ): Promise<NonNullable<DiskHealth['disks']>> {
   const rows = await pveApi.disks.readAll(
     get,
@@ -56,15 +59,25 @@ export async function readDisks(
     const isPathTaken = previous.some((other) => alarmKeyOf(other) === path);
     const newKey = isPathTaken ? `${path}#${row.serial?.replace(/\W/g, '')}` : path;
     const alarmKey = last === undefined ? newKey : alarmKeyOf(last);
+    if (smartFailure !== null) disk.diskCount = last?.diskCount ?? rows.length;
     flagged.push(alarmKey === path ? disk : { ...disk, alarmKey });
   }
+  const missing = findMissing(previous, rows, nowMs);
   return {
-    count: rows.length,
+    count: rows.length + missing.length,
     unknownCount,
     minLifeLeftPercent: percents.length === 0 ? null : Math.min(...percents),
     ...(Object.keys(correctedLife).length > 0 && { correctedLife }),
-    flagged,
+    flagged: [...flagged, ...missing],
   };
+}
+
+/** Returns the failed disks that have left the list without a replacement. */
+function findMissing(previous: readonly FlaggedDisk[], rows: readonly Row[], nowMs: number): FlaggedDisk[] {
+  return previous
+    .filter((disk) => rows.length < (disk.diskCount ?? 0) && !rows.some((row) => isSameDisk(disk, row, rows)))
+    .map((disk) => ({ ...disk, missingSinceMs: disk.missingSinceMs ?? nowMs }))
+    .filter(({ missingSinceMs }) => nowMs - missingSinceMs < maxMissingMs);
 }
 
 /** Paths can change with a reboot. Some USB enclosures report one serial number for all of their disks. */

@@ -66,7 +66,7 @@ export const stalledBackupSchema = z.object({
   node: z.string(),
   startMs: z.number().describe('When the task started, in epoch milliseconds.'),
   vmids: vmids.describe('The guests on the node that are in the task or in an enabled job.'),
-  frozenVmid: z.number().optional().catch(undefined).describe('The container that the task keeps frozen.'),
+  frozenVmid: z.number().optional().catch(undefined).describe('The guest that the task keeps frozen.'),
 });
 export type StalledBackup = z.infer<typeof stalledBackupSchema>;
 

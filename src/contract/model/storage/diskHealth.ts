@@ -88,6 +88,16 @@ export const flaggedDiskSchema = z.object({
     "SMART's verdict if the disk failed the check, such as `FAILED!`, or its number of bad sectors or media errors. Otherwise `null`.",
   ),
   lifeLeftPercent: lenientNumber.describe('The remaining write endurance of an SSD, from 0 to 100.'),
+  diskCount: z
+    .number()
+    .optional()
+    .catch(undefined)
+    .describe('How many disks the node listed when this one first failed.'),
+  missingSinceMs: z
+    .number()
+    .optional()
+    .catch(undefined)
+    .describe('Since when the node has not listed this failed disk.'),
 });
 export type FlaggedDisk = z.infer<typeof flaggedDiskSchema>;
 

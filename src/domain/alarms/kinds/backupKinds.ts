@@ -36,14 +36,14 @@ export const backupKinds = {
   backupStalled: {
     name: 'Backup stalled',
     description:
-      "A task has run for at least 12 hours and twice as long as the node's longest successful backup, or for 24 hours if the node has none. It is critical if the task has kept a container frozen for five minutes.",
+      "A task has run for at least 12 hours and twice as long as the node's longest successful backup, or for 24 hours if the node has none. It is critical if the task has kept a guest frozen for five minutes.",
     severities: ['warning', 'critical'],
     area: 'backups',
     order: 330,
     outageRole: 'independent',
     inputs: {
       sections: [],
-      // A locked container may still be frozen: its task was killed, or the log has not been read since a restart.
+      // A locked guest may still be frozen: its task was killed, or the log has not been read since a restart.
       isKnown: (context, _nodeId, topic, vmids = []) => {
         const { source, clusterId } = context;
         const isLocked = vmids.some((vmid) => {
@@ -107,7 +107,8 @@ export const backupKinds = {
   },
   backupWarning: {
     name: 'Backup warning',
-    description: 'A backup completed with warnings. The alarm quotes them.',
+    description:
+      'A backup completed with warnings, or could not thaw the file systems of a VM. The alarm quotes them.',
     severities: ['info'],
     area: 'backups',
     order: 520,

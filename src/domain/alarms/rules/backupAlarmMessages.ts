@@ -26,8 +26,9 @@ export const backupAlarmMessages = defineMessages('backupAlarm', {
     'The backup started at {time} and is still running. No other backup can run on this node until it ends.',
   frozenImpact: '{guest} frozen',
   frozenExplanation:
-    'The backup froze {guest} to take a snapshot, and has not resumed it for at least five minutes. Proxmox still lists it as running.',
-  frozenNextStep: 'Check the task log and stop the task. If the container stays frozen, restart it.',
+    'The backup froze {guest} to take a snapshot, and has not resumed it for at least five minutes. Proxmox may still list it as running.',
+  frozenNextStep:
+    'Check the task log and stop the task. The guest can stay frozen after the task has ended. If it does, restart it.',
   stalledNextStep: 'Check the task log. If the backup is not making progress, stop the task.',
 
   backups: 'Backups',

@@ -42,6 +42,8 @@ export const diskAlarmMessages = defineMessages('diskAlarm', {
   smartFailed: 'failed its SMART check',
   smartFailedExplanation: 'The disk reports "{result}" and is likely to fail soon.',
   smartFailedNextStep: 'Check that its data is redundant or backed up, and replace the disk.',
+  diskMissingExplanation: 'The node no longer lists the disk, so it may have failed completely.',
+  diskMissingNextStep: 'Replace the disk. If you removed it on purpose, acknowledge this alarm.',
   wornOut: 'worn out ({percent} life left)',
   wornOutExplanation: 'The SSD is at or near its rated write endurance and may fail or become read-only.',
   wornOutNextStep: 'Plan to replace the SSD.',

@@ -232,5 +232,9 @@ function diskAlarm({ entry }: AlarmContext, nodeId: string, node: ClusterNode, d
         : messages.smartFailed,
     explanation: [explanation, ...identity].join(' '),
     nextStep: smartFailure === null ? messages.wornOutNextStep() : messages.smartFailedNextStep(),
+    ...(disk.missingSinceMs !== undefined && {
+      explanation: joinSentences(messages.diskMissingExplanation(), ...identity),
+      nextStep: messages.diskMissingNextStep(),
+    }),
   });
 }

@@ -7,12 +7,14 @@ import { findPromises } from '../../../support/alarmLifecycle/contradictions.ts'
 import { perform, type Step } from '../../../support/alarmLifecycle/scenario.ts';
 import { Site } from '../../../support/alarmLifecycle/site.ts';
 import {
+  dayMs,
   editRows,
   minuteMs,
   reboot,
   restartAggregator,
   setGuest,
   setNode,
+  skipTime,
   wait,
 } from '../../../support/alarmLifecycle/steps.ts';
 import { parseResponse } from '../../../support/parseResponse.ts';
@@ -90,6 +92,75 @@ describe('two ZFS nodes with replication', () => {
     await apply([setGuest(103, { lock: null }), wait(3 * minuteMs)]);
     assert.deepEqual(changesOf('backupStalled'), ['started', 'resolved']);
   });
+
+  const startBackup = () => {
+    const nowMs = site.clock.now();
+    return (
+      runBackupJob(site.actualState, 'sim-n01', { startMs: nowMs, endMs: nowMs }, { hangs: true }) ??
+      assert.fail('no task')
+    );
+  };
+  const freeze = "INFO: issuing guest-agent 'fs-freeze' command";
+  const thaw = "INFO: issuing guest-agent 'fs-thaw' command";
+
+  for (const [title, lines, changes] of [
+    ['reports a VM whose backup hangs in the freeze', [freeze], ['started']],
+    ['reports a VM whose backup keeps it suspended', ['INFO: suspending guest'], ['started']],
+    ['ignores a VM whose backup has thawed it', [freeze, thaw], []],
+    [
+      'ignores a VM whose backup has resumed it',
+      ['INFO: suspending guest', 'INFO: resuming VM again after 1 seconds'],
+      [],
+    ],
+  ] as const)
+    it(title, async () => {
+      const { log } = startBackup();
+      await site.run(minuteMs);
+      log.push(...lines);
+      await site.run(12 * minuteMs);
+      assert.deepEqual(changesOf('backupStalled'), changes);
+    });
+
+  it('warns about a VM whose backup succeeded without thawing it', async () => {
+    const task = startBackup();
+    task.log.push(
+      freeze,
+      thaw,
+      "ERROR: VM 100 qmp command 'guest-fsfreeze-thaw' failed - got timeout",
+      'INFO: Finished Backup of VM 100 (00:04:00)',
+    );
+    site.actualState.tasks.finish(task, site.clock.now(), 'OK');
+    await apply([setGuest(100, { lock: null }), wait(minuteMs)]);
+    const alarm = site.aggregator.alarms.all().find(({ kind }) => kind === 'backupWarning');
+    assert.match(alarm?.explanation ?? '', /VM 100 .*thaw/);
+  });
+
+  const listDisks =
+    (...serials: string[]): Step =>
+    () =>
+      site.responseEdits.set('disks', (rows, path) =>
+        path.includes('sim-n01')
+          ? serials.map((serial, index) => ({
+              devpath: `/dev/nvme${index}n1`,
+              serial,
+              health: serial === 'bad' ? 'FAILED!' : 'PASSED',
+            }))
+          : rows,
+      );
+
+  for (const [title, end] of [
+    ['until it is replaced', listDisks('new', 'good')],
+    ['for seven days', skipTime(7 * dayMs)],
+  ] as const)
+    it(`reports a failing disk that has vanished ${title}`, async () => {
+      await apply(listDisks('bad', 'good'));
+      await apply(listDisks('good'));
+      await apply([restartAggregator, wait(3 * minuteMs)]);
+      assert.deepEqual(changesOf('diskFailing'), ['started']);
+      await apply(end);
+      await site.run(3 * minuteMs);
+      assert.deepEqual(changesOf('diskFailing'), ['started', 'resolved']);
+    });
 
   it('promises no migration to a replica on a full pool', async () => {
     assert.notDeepEqual(await promisedMoves(), []);
