@@ -279,6 +279,18 @@ describe('the preview of consequences', () => {
     assert.match(prompt?.text ?? '', messagePattern(messages.addressInUse));
   });
 
+  it('uses the address that a clone is given', async () => {
+    for (const vmid of [vmids.template, vmids.twin]) {
+      const cloneWith = (ip: string) =>
+        preview(
+          { operation: 'clone', vmid, options: { name: 'copy' } },
+          { operation: 'configure', guest_from: 0, options: { nics: [{ key: 'net0' }], address: { ip } } },
+        );
+      assert.deepEqual(await cloneWith('203.0.113.77/24'), []);
+      assert.deepEqual(await cloneWith('203.0.113.5/24'), ['address_in_use']);
+    }
+  });
+
   it('covers a restore, and the steps that follow it', async () => {
     const restore = (vmid: number, options = {}): OperationStep => ({
       operation: 'restore',

@@ -73,7 +73,7 @@ export async function readTransitions(
     transitions.set(vmid, {
       ...guest,
       powerChange: powerChangeAfter(guest, step),
-      after: afterStep(guest.after, step, facts),
+      after: afterStep(guest, step, facts),
     });
   }
   return transitions;
@@ -149,7 +149,7 @@ export function newGuest({ node, config, ...identity }: ProposedGuest): GuestTra
 }
 
 function afterStep(
-  setup: GuestSetup,
+  { kind, after: setup }: GuestTransition,
   { operation, options = {} }: OperationStep,
   { storages }: ClusterFacts,
 ): GuestSetup {
@@ -157,7 +157,11 @@ function afterStep(
     case 'configure': {
       if (setup.config === null) return setup;
       const config = { ...setup.config };
-      for (const { key, bridge } of configureOperations.configure.parse(options).nics)
+      const { nics, address } = configureOperations.configure.parse(options);
+      if (address !== undefined && kind === 'qemu') config.ipconfig0 = `ip=${address.ip}`;
+      if (address !== undefined && kind === 'lxc')
+        config.net0 = mergeNic(config.net0 ?? '', `ip=${address.ip}`);
+      for (const { key, bridge } of nics)
         if (bridge !== undefined) config[key] = mergeNic(config[key] ?? '', `bridge=${bridge}`);
       return { ...setup, config };
     }

@@ -3,7 +3,7 @@ import type { OperationStep } from '../../../contract/operate/operationRoutes.ts
 import { restoreOperations } from '../../../contract/operate/restore.ts';
 import type { ClusterProbe } from '../probe/clusterProbe.ts';
 import { inspectBackup } from '../restore/inspectBackup.ts';
-import { readUnchanged } from './guestTransitions.ts';
+import { readUnchanged, withDisksOn } from './guestTransitions.ts';
 import type { Proposal, ProposedGuest } from './proposal.ts';
 import { restoredGuest } from './restoredGuest.ts';
 
@@ -44,11 +44,8 @@ async function predictClone(
   const { newid, storage } = step.options ?? {};
   const vmid = newid === undefined ? await probe.nextVmid(takenVmids) : Number(newid);
   if (guests.has(vmid)) return null;
-  const copy = config && { ...config };
-  if (copy && typeof storage === 'string')
-    for (const disk of volumesOf(copy))
-      if (disk.role !== 'cdrom')
-        copy[disk.key] = String(copy[disk.key]).replace(`${disk.storage}:`, `${storage}:`);
+  const keys = volumesOf(config ?? {}).flatMap(({ key, role }) => (role === 'cdrom' ? [] : key));
+  const copy = config && typeof storage === 'string' ? withDisksOn(config, keys, storage) : config;
   const name = String(step.options?.name);
   return { vmid, kind: source.kind, name, node, config: copy, sourceConfig: config ?? {} };
 }
