@@ -36,10 +36,8 @@ export async function pruneHistory(
   beforeMs: number,
   maxRows: number,
 ): Promise<void> {
-  if ((await readMarker(db, 'settings')) === undefined) {
-    await eraseFreeText(db);
+  if ((await readMarker(db, 'settings')) === undefined)
     await saveMarker(db, 'settings', await readPruneCutoff(db));
-  }
   const events = db.selectFrom('timeline_events').where('kind', part === 'settings' ? '=' : '!=', 'config');
   const overflow = await events
     .select('at_ms')
@@ -63,20 +61,6 @@ export async function pruneHistory(
       .where('state', '=', 'removed')
       .where('at_ms', '<', untilMs)
       .execute();
-}
-
-async function eraseFreeText(db: Kysely<StoreSchema>): Promise<void> {
-  const rows = await db
-    .selectFrom('timeline_events')
-    .select(['id', 'detail'])
-    .where('kind', '=', 'config')
-    .execute();
-  for (const row of rows) {
-    const detail = JSON.stringify(parseStoredChanges(row.detail));
-    if (detail === row.detail) continue;
-    await db.updateTable('timeline_events').set({ detail }).where('id', '=', row.id).execute();
-    await yieldToEventLoop();
-  }
 }
 
 async function readMarker(db: Kysely<StoreSchema>, part: HistoryPart): Promise<number | undefined> {
