@@ -1,5 +1,6 @@
 import { storageNameOf, unlistedVmids } from '../../contract/model/unlistedObjects.ts';
 import { mayBeTransient } from '../model/guestTransitions.ts';
+import { monitoredSections } from '../model/missingSections.ts';
 import { isNotReporting } from '../states/nodeStates.ts';
 import { alarmKind, isAlarmKind } from './alarmKinds.ts';
 import type { AlarmSource } from './alarmSource.ts';
@@ -31,7 +32,8 @@ export function hasRuleInputs(
 ): boolean {
   const { source, clusterId, cluster } = context;
   const inputs = isAlarmKind(kind) ? alarmKind(kind).inputs : guestInputs;
-  const { sections, worksWithoutQuorum, coversOfflineNodes, isKnown } = inputs;
+  const sections = monitoredSections(cluster, inputs.sections);
+  const { worksWithoutQuorum, coversOfflineNodes, isKnown } = inputs;
   if (source.errors.firstErrorMessage(clusterId) !== null) return false;
   const staleReason = source.staleReason(clusterId);
   if (staleReason !== null && !(staleReason === 'noQuorum' && worksWithoutQuorum === true)) return false;

@@ -15,13 +15,17 @@ export const requiredSections = [
   'resources',
 ] as const satisfies SectionName[];
 
+/** Leaves out the sections that a connection for only some guests never reads. */
+export function monitoredSections(cluster: Cluster, names: readonly SectionName[]): readonly SectionName[] {
+  return cluster.onlyMyGuests ? names.filter((name) => name === 'resources') : names;
+}
+
 /** Returns one sentence for each section of a cluster that is missing or incomplete. */
 export function describeMissingSections(
   cluster: Cluster,
   sectionNames: readonly SectionName[] = requiredSections,
 ): string[] {
-  const expected = sectionNames.filter((name) => !cluster.onlyMyGuests || name === 'resources');
-  return expected.flatMap((name) => [
+  return monitoredSections(cluster, sectionNames).flatMap((name) => [
     ...toList(explainMissingSection(name, cluster.sections[name])),
     ...toList(name === 'resources' ? explainHiddenData(cluster, 'guests') : null),
   ]);
