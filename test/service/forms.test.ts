@@ -252,8 +252,8 @@ describe('forms', function () {
     assert.equal(form.field('mode')?.value, 'new');
     await form.fill({ vmid: '101' });
     assert.equal(form.block?.planState.tone, 'fail');
-    await form.submit({ vmid: '777', start: 'true' });
-    assert.equal(world().guests.get(777)?.status, 'running');
+    await form.submit({ vmid: '778', start: 'true' });
+    assert.equal(world().guests.get(778)?.status, 'running');
   });
 
   describe('for HA', () => {
