@@ -10,7 +10,7 @@ import { RollingEventDetector } from '../ui/rolling/rollingEvents.ts';
 import { createBrowserHost } from './browserHost.ts';
 import { showRowMenu } from './commandMenus.ts';
 import { connect } from './connection/connect.ts';
-import { mountToasts } from './dialogs/toasts.ts';
+import { mountToasts, wantsEventNotifications } from './dialogs/toasts.ts';
 import { createMemoryLog } from './memoryLog.ts';
 import { leaveIfSignedOut, requireSession } from './signIn.ts';
 import { followTheme } from './theme.ts';
@@ -44,11 +44,14 @@ function startConsole(): void {
   const rollingEvents = new RollingEventDetector();
   const requestNotifier = new RequestNotifier({ isEnabled: () => true });
   context.poller.onDidChange(() => {
-    for (const notification of requestNotifier.check(context.poller.snapshots))
+    const requests = requestNotifier.check(context.poller.snapshots);
+    const events = rollingEvents.check(context.poller.snapshots);
+    if (!wantsEventNotifications()) return;
+    for (const notification of requests)
       notifyOfRequest(context, notification).catch((error: unknown) =>
         log.error('Failed to show a notification about a request', { error }),
       );
-    for (const event of rollingEvents.check(context.poller.snapshots))
+    for (const event of events)
       notifyOfRollingEvent(context, event).catch((error: unknown) =>
         log.error('Failed to show a rolling update notification', { error }),
       );

@@ -10,6 +10,7 @@ import { showCommands } from './commandMenus.ts';
 import type { CatchUpMonitor } from './connection/catchUpMonitor.ts';
 import { button, iconButton } from './dialogs/dialog.ts';
 import { icon, iconText } from './dialogs/iconText.ts';
+import { toggleEventNotifications, wantsEventNotifications } from './dialogs/toasts.ts';
 import { signOut } from './signIn.ts';
 import { chooseTheme, chosenTheme, themes } from './theme.ts';
 import { webMessages } from './webMessages.ts';
@@ -81,6 +82,12 @@ async function showAccountMenu({ host, poller }: FlowContext): Promise<void> {
         run: () => chooseTheme(theme),
       })),
       { label: webMessages.account(), isSeparator: true },
+      {
+        label: wantsEventNotifications()
+          ? `$(bell-slash) ${webMessages.turnNotificationsOff()}`
+          : `$(bell) ${webMessages.turnNotificationsOn()}`,
+        run: toggleEventNotifications,
+      },
       ...(me?.intent_available && hasPermissionAnywhere(me, 'admin')
         ? [
             {

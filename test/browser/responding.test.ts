@@ -121,6 +121,19 @@ describe('the browser console', () => {
     assert.equal(await site.linkOf('approvalUpdated'), site.url('request?id=1'));
   });
 
+  it('remembers that notifications are off, and still shows what went wrong', async () => {
+    const page = await site.visitAs('operator', 'guest?id=lab/110');
+    const openMenu = () => page.getByRole('button', { name: webMessages.account() }).click();
+    await openMenu();
+    await page.getByText(webMessages.turnNotificationsOff()).click();
+    await page.locator('dialog').waitFor({ state: 'detached' });
+    await page.goto(site.url('missing'));
+    await page.locator('.toast.warning').getByRole('button', { name: webMessages.close() }).click();
+    assert.equal(await page.locator('.toast').count(), 0);
+    await openMenu();
+    await page.getByText(webMessages.turnNotificationsOn()).click();
+  });
+
   it('runs an operation only after its confirmation', async () => {
     const page = await site.visitAs('operator', 'guest?id=lab/110');
     await runFromMenu(page, /^Stop/);

@@ -7,27 +7,30 @@ export const minDisplayMs = 6_000;
 
 const ranks = { info: 0, warning: 1, critical: 2, off: 3 };
 
-const rankOf = ({ severity }: Notification): number => ranks[severity ?? 'info'];
+/** What the queue reads of a notification. */
+export type QueuedNotification = Pick<Notification, 'severity' | 'isRelevant'>;
 
-export interface NotificationQueueOptions {
+const rankOf = ({ severity }: QueuedNotification): number => ranks[severity ?? 'info'];
+
+export interface NotificationQueueOptions<T = Notification> {
   readonly clock: Clock;
   readonly minSeverity: () => keyof typeof ranks;
   /** Shows a notification in place of the previous one, and resolves when the user closes it. Must not reject. */
-  readonly show: (notification: Notification) => Promise<void>;
+  readonly show: (notification: T) => Promise<void>;
 }
 
 /** Shows notifications one at a time, the most severe first. One that stops applying while it waits is dropped. */
-export class NotificationQueue implements Disposable {
-  readonly #options: NotificationQueueOptions;
-  #waiting: Notification[] = [];
-  #current: Notification | undefined;
+export class NotificationQueue<T extends QueuedNotification = Notification> implements Disposable {
+  readonly #options: NotificationQueueOptions<T>;
+  #waiting: T[] = [];
+  #current: T | undefined;
   #timer: Disposable | undefined;
 
-  constructor(options: NotificationQueueOptions) {
+  constructor(options: NotificationQueueOptions<T>) {
     this.#options = options;
   }
 
-  add(notification: Notification): void {
+  add(notification: T): void {
     if (rankOf(notification) < ranks[this.#options.minSeverity()]) return;
     if (this.#current === undefined || rankOf(notification) > rankOf(this.#current)) this.#show(notification);
     else this.#waiting.push(notification);
@@ -38,7 +41,7 @@ export class NotificationQueue implements Disposable {
     this.#timer?.dispose();
   }
 
-  #show(notification: Notification | undefined): void {
+  #show(notification: T | undefined): void {
     this.#timer?.dispose();
     this.#current = notification;
     if (notification === undefined) return;

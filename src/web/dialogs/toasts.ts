@@ -1,13 +1,18 @@
 import { html, nothing, render, type TemplateResult } from 'lit';
+import { keyed } from 'lit/directives/keyed.js';
+import { systemClock } from '../../base/clock.ts';
 import { Emitter } from '../../base/event.ts';
 import type { Host } from '../../ui/host/host.ts';
+import { NotificationSlot, type SlotNotification } from '../../ui/host/notificationSlot.ts';
 import { visibleButtons } from '../../ui/host/prompts.ts';
+import { loadPreference, savePreference } from '../preferences.ts';
 import { webMessages } from '../webMessages.ts';
 import { button, iconButton } from './dialog.ts';
 import { icon } from './iconText.ts';
 
-/** How long information is shown. Warnings and errors stay until they are closed. */
-const infoLifetimeMs = 12_000;
+interface Toast extends SlotNotification {
+  readonly actions: readonly TemplateResult[] | undefined;
+}
 
 const region = document.createElement('section');
 region.className = 'toasts';
@@ -25,33 +30,50 @@ export function mountToasts(): void {
   place();
 }
 
-function addToast(kind: string): HTMLElement {
-  const toast = region.appendChild(document.createElement('div'));
-  toast.className = `toast ${kind}`;
-  return toast;
+/** Returns whether the user wants notifications that are not the result of their own action. */
+export function wantsEventNotifications(): boolean {
+  return loadPreference('eventNotifications') !== false;
+}
+
+/** Turns those notifications on or off in this browser. */
+export function toggleEventNotifications(): void {
+  savePreference('eventNotifications', !wantsEventNotifications());
+}
+
+const slot = new NotificationSlot<Toast>(systemClock, (toast, otherCount) => {
+  // With a key, a focused button never turns into a button of the next notification.
+  render(toast === undefined ? nothing : keyed(toast, toastContent(toast, otherCount)), region);
+});
+
+function toastContent(toast: Toast, count: number): TemplateResult {
+  const { severity, text, actions } = toast;
+  const others =
+    count === 0
+      ? nothing
+      : html` <span class="description">${webMessages.moreNotifications({ count })}</span>`;
+  return html`<div class="toast ${severity}">${icon(severity)}<p>${text}${others}</p>${iconButton('close', webMessages.close(), () => slot.close(toast))}<div class="dialog-buttons">${actions}</div></div>`;
 }
 
 /** The notifications and progress reports of {@link Host}. */
 export const toasts: Pick<Host, 'notify' | 'progress'> = {
   notify: (severity, text, buttons, outdated) =>
     new Promise((resolve) => {
-      const toast = addToast(severity);
       const close: typeof resolve = (id) => {
-        toast.remove();
         resolve(id);
+        slot.close(toast);
       };
       const actions =
         buttons && visibleButtons(buttons).map(({ id, label }) => button(label, () => close(id)));
-      render(
-        html`${icon(severity)}<p>${text}</p>${iconButton('close', webMessages.close(), () => close(undefined))}<div class="dialog-buttons">${actions}</div>`,
-        toast,
-      );
+      const toast: Toast = { severity, text, actions, onClose: () => resolve(undefined) };
+      slot.add(toast);
       void outdated?.then(() => close(undefined));
-      if (severity === 'info') setTimeout(() => close(undefined), infoLifetimeMs);
     }),
   async progress(title, task, options) {
     if (options?.isOnPage === true) return task(() => undefined, new Emitter<void>().event);
-    const toast = addToast('running');
+    const toast = document.createElement('div');
+    toast.className = 'toast running';
+    // Lit owns the end of the region.
+    region.prepend(toast);
     const canceled = new Emitter<void>();
     let percent = 0;
     const content = (
