@@ -21,6 +21,7 @@ import type { ConsoleService } from './changes/consoleProxy/consoleService.ts';
 import type { IntentService } from './changes/intentService.ts';
 import type { RollingService } from './changes/rolling/rollingService.ts';
 import type { FleetCollector } from './collect/collector.ts';
+import { FillingStorages } from './collect/details/fillingStorages.ts';
 import { FleetAddressIndex } from './collect/details/fleetAddressIndex.ts';
 import { type BackupSources, FleetBackupReader } from './collect/details/fleetBackups.ts';
 import { StorageForecastReader } from './collect/details/storageForecasts.ts';
@@ -323,6 +324,11 @@ export function createAggregator(options: AggregatorOptions): Aggregator {
     registrar.route(notificationRoutes.test, async () => ({ channels: await notifications.sendTest() }));
   const addressIndex = new FleetAddressIndex(collector);
   const backups = new FleetBackupReader(collector, options.backupSources ?? null, clock);
+  const forecasts = new StorageForecastReader(collector, clock);
+  const fillingStorages = new FillingStorages({ collector, forecasts, backupServers, clock });
+  const forecastUpdates = collector.onDidChange(() => {
+    if (views.hasStreams) fillingStorages.updateInBackground();
+  });
   const snapshotSource = {
     collector,
     maxAgeMs: options.maxAgeMs ?? 5_000,
@@ -334,6 +340,7 @@ export function createAggregator(options: AggregatorOptions): Aggregator {
       alarms,
       clock,
       addressIndex,
+      fillingStorages,
       readBackups: (keys) => backups.read(keys, {}),
     });
     registerNodeMaintenanceRoutes(registrar, {
@@ -347,12 +354,12 @@ export function createAggregator(options: AggregatorOptions): Aggregator {
   }
   const kernels = writeServices?.store.kernels ?? createInMemoryKernelObservationStore();
   const updates = new UpdateStatusReader({ collector, kernels, clock, logger });
-  const readers = { backups, updates, forecasts: new StorageForecastReader(collector, clock), clock };
+  const readers = { backups, updates, forecasts, clock };
   if (alarms !== undefined)
     registerAttentionRoutes(registrar, {
       ...readers,
       alarms,
-      backupServers,
+      fillingStorages,
       store: writeServices?.store ?? null,
     });
   registerDetailRoutes(registrar, {
@@ -454,6 +461,7 @@ export function createAggregator(options: AggregatorOptions): Aggregator {
   const close = async (): Promise<void> => {
     revocations.dispose();
     verifier.dispose();
+    forecastUpdates.dispose();
     views.dispose();
     addressIndex.dispose();
     backups.dispose();

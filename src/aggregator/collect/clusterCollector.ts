@@ -260,6 +260,13 @@ export class ClusterCollector {
       this.#updateCluster(suppressions);
   }
 
+  /** Sets the storages that will be full soon. They persist across rounds. Returns whether they have changed. */
+  setFillingStorages(fillingStorages: string[]): boolean {
+    if (deepEqual(this.#records.clusters[0]?.fillingStorages ?? [], fillingStorages)) return false;
+    this.#updateCluster({ fillingStorages });
+    return true;
+  }
+
   /** Sets the state of the rolling update. It persists across rounds. Returns whether it has changed. */
   setRollingUpdate(run: Pick<Cluster, 'blockedRollingUpdate' | 'updatingNode' | 'rollingUpdate'>): boolean {
     const { blockedRollingUpdate, updatingNode, rollingUpdate } = this.#records.clusters[0] ?? {};

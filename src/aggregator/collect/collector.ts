@@ -112,6 +112,8 @@ export interface FleetCollector extends Disposable {
   recordTasks(clusterKey: string, result: ListResult): void;
   /** Stores acknowledgements, silences and intentionally-off marks in a cluster's record. */
   setSuppressions(clusterKey: string, suppressions: Suppressions): void;
+  /** Stores the storages that will be full soon in a cluster's record. */
+  setFillingStorages(clusterKey: string, itemIds: string[]): void;
   /** Stores the state of a cluster's rolling update in its record. */
   setRollingUpdate(
     clusterKey: string,

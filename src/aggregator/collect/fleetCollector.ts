@@ -272,6 +272,10 @@ export function createFleetCollector(options: FleetCollectorOptions): MutableFle
       entry.collector.setSuppressions(suppressions);
       publish(entry);
     },
+    setFillingStorages(clusterKey, itemIds) {
+      const entry = findEntry(clusterKey);
+      if (entry?.collector.setFillingStorages(itemIds) === true) publish(entry);
+    },
     setRollingUpdate(clusterKey, run) {
       const entry = findEntry(clusterKey);
       if (entry?.collector.setRollingUpdate(run) === true) publish(entry);

@@ -324,6 +324,11 @@ export const clusterSchema = z.object({
       'How many configurations of HA guests have been read. Present only while some are waiting for their first read.',
     ),
   ceph: cephSchema.nullable().catch(null).default(null).describe('`null` if the cluster does not use Ceph.'),
+  fillingStorages: z
+    .array(z.string())
+    .optional()
+    .catch(undefined)
+    .describe('The IDs of the items of `/fleet/attention` for storages that will be full within 30 days.'),
   rollingUpdate: z
     .object({
       mode: z.string().describe('`update` or `reboot`.'),

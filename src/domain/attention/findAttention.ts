@@ -66,10 +66,21 @@ export function findAttention(
   };
 }
 
-function fillingItem(key: string, storage: string, days: number): FoundItem {
+/** Returns the ID of the item about a filling storage. */
+export function fillingItemId({
+  name,
+  node,
+}: {
+  readonly name: string;
+  readonly node: string | null;
+}): string {
+  return `storageFilling:${name}${node === null ? '' : `@${node}`}`;
+}
+
+function fillingItem(id: string, storage: string, days: number): FoundItem {
   return foundItem({
     kind: 'storageFilling',
-    id: `storageFilling:${key}`,
+    id,
     severity: 'warning',
     text: days === 0 ? messages.storageFullToday({ storage }) : messages.storageFull({ storage, days }),
     subjects: days <= urgentDays ? ['urgent'] : [],
@@ -77,7 +88,8 @@ function fillingItem(key: string, storage: string, days: number): FoundItem {
   });
 }
 
-function checkStorages(
+/** Lists the storages and datastores that will be full soon. */
+export function checkStorages(
   forecasts: AttentionEvidence['forecasts'],
   datastores: readonly FillingDatastore[],
   nowMs: number,
@@ -86,7 +98,7 @@ function checkStorages(
     const { name, node, daysLeft: days, bytesPerDay } = forecast;
     if (days === null || days > fillingWarningDays) return [];
     return {
-      ...fillingItem(`${name}${node === null ? '' : `@${node}`}`, storageLabel(forecast), days),
+      ...fillingItem(fillingItemId(forecast), storageLabel(forecast), days),
       detail: messages.storageGrowth({ size: formatBytes(bytesPerDay ?? 0) }),
       storage: name,
       nodes: node === null ? [] : [node],
@@ -96,7 +108,7 @@ function checkStorages(
     const days = Math.max(0, Math.round((fullAtMs - nowMs) / 86_400_000));
     if (days > fillingWarningDays || items.some(({ storage }) => storages.includes(storage ?? ''))) continue;
     const label = messages.datastore({ datastore: nameText(name), server: nameText(server) });
-    items.push(fillingItem(`${server}/${name}`, label, days));
+    items.push(fillingItem(fillingItemId({ name: `${server}/${name}`, node: null }), label, days));
   }
   const unknown = forecasts.filter(({ trend }) => trend === 'unknown' || trend === 'tooLittleHistory');
   const names = formatNameList(unknown.map(storageLabel), maxNames);

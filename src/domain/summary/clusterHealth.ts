@@ -1,6 +1,7 @@
 import { joinSentences } from '../../base/text.ts';
 import type { ClusterHealth } from '../../contract/model/fleetQueries.ts';
 import type { StateView, Tone } from '../../contract/stateView.ts';
+import { fillingWarningDays } from '../attention/forecastStorage.ts';
 import { recordedHealthCounts } from '../backups/recordedHealthCounts.ts';
 import type { FleetModel } from '../fleet/fleetModel.ts';
 import type { ClusterContext } from '../model/clusterContext.ts';
@@ -31,7 +32,7 @@ const healthByTone: Readonly<Partial<Record<Tone, ClusterHealth>>> = {
   ok: 'ok',
 };
 
-/** Returns the health of a cluster: that of its alarms and its data, or else whether its guests are unprotected. */
+/** Returns the health of a cluster: that of its alarms and its data, or else whether it needs attention. */
 export function clusterHealth(
   model: FleetModel,
   clusterId: string,
@@ -53,7 +54,11 @@ export function clusterHealth(
 function describeGaps(model: FleetModel, clusterId: string, { cluster }: ClusterContext): string {
   const { missing = 0, atRisk = 0 } = recordedHealthCounts(cluster.backups);
   const count = missing + atRisk;
+  const fillingCount = cluster.fillingStorages?.length ?? 0;
   return joinSentences(
+    fillingCount === 0
+      ? null
+      : summaryMessages.fillingStorages({ count: fillingCount, days: fillingWarningDays }),
     count === 0 ? null : summaryMessages.backupGaps({ count }),
     model.failureTolerance(clusterId)?.tone === 'warn' ? summaryMessages.notTolerated() : null,
   );

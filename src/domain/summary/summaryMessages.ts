@@ -11,5 +11,6 @@ export const summaryMessages = defineMessages('summary', {
   incompleteDataNextStep: 'Refresh, or open the cluster page for details.',
   needsAttention: 'Needs attention',
   backupGaps: 'The backups of {count} {count:guest|guests} need attention.',
+  fillingStorages: '{count} {count:storage|storages} will be full within {days} days.',
   notTolerated: 'A node failure would not be tolerated.',
 });

@@ -1,10 +1,9 @@
 import type { Clock } from '../../../base/clock.ts';
 import type { GuestCoverage } from '../../../contract/model/storage/backupCoverage.ts';
-import type { AttentionEvidence, FillingDatastore } from '../../../domain/attention/findAttention.ts';
-import type { BackupServers } from '../backupServers/backupServers.ts';
+import type { AttentionEvidence } from '../../../domain/attention/findAttention.ts';
 import type { UpdateStatusReader } from '../updates/updateStatusReader.ts';
+import type { FillingStorages } from './fillingStorages.ts';
 import type { FleetBackupReader } from './fleetBackups.ts';
-import type { StorageForecastReader } from './storageForecasts.ts';
 
 /** Listing a node's packages is expensive, and kernels change rarely. */
 const minUpdatesAgeMs = 600_000;
@@ -12,8 +11,7 @@ const minUpdatesAgeMs = 600_000;
 export interface EvidenceSources {
   readonly backups: Pick<FleetBackupReader, 'read'>;
   readonly updates: Pick<UpdateStatusReader, 'read'>;
-  readonly forecasts: Pick<StorageForecastReader, 'read'>;
-  readonly backupServers?: Pick<BackupServers, 'limitedTo' | 'usesOf'> | undefined;
+  readonly fillingStorages: Pick<FillingStorages, 'read'>;
   readonly clock: Clock;
 }
 
@@ -39,33 +37,18 @@ export class AttentionEvidenceReader {
 
   /** Never rejects, and returns within a few seconds. */
   async read(key: string, maxAgeMs: number): Promise<AttentionEvidence & { readonly isLoading: boolean }> {
-    const [forecasts, updates, coverage] = await Promise.all([
-      this.#sources.forecasts.read([key]),
+    const [storages, updates, coverage] = await Promise.all([
+      this.#sources.fillingStorages.read(key),
       this.#sources.updates.read([key], Math.max(maxAgeMs, minUpdatesAgeMs)),
       this.#readCoverage(key, maxAgeMs),
     ]);
     const [status] = updates.clusters;
     return {
-      forecasts: forecasts.storages,
-      datastores: this.#fillingDatastores(key),
+      ...storages,
       coverage: coverage.guests,
       updates: status,
-      isLoading: forecasts.isLoading || coverage.isLoading || status?.isLoading === true,
+      isLoading: storages.isLoading || coverage.isLoading || status?.isLoading === true,
     };
-  }
-
-  #fillingDatastores(key: string): FillingDatastore[] {
-    const { backupServers } = this.#sources;
-    if (backupServers === undefined) return [];
-    return backupServers.limitedTo([key]).flatMap(({ name: server, datastores }) =>
-      datastores.flatMap(({ name, state, fullAtMs }) => {
-        if (fullAtMs === null || state === 'unplugged') return [];
-        const uses = backupServers
-          .usesOf(server)
-          .filter(({ cluster, place }) => cluster === key && place.store === name);
-        return { server, name, fullAtMs, storages: uses.map(({ config }) => config.name) };
-      }),
-    );
   }
 
   async #readCoverage(key: string, maxAgeMs: number): Promise<CachedCoverage> {

@@ -76,6 +76,7 @@ export function buildCluster(
     certificateExpiryMs: context.metadata.certificates?.earliestExpiryMs ?? null,
     certificateNode: context.metadata.certificates?.earliestExpiryNode ?? null,
     ...(previous?.blockedRollingUpdate && { blockedRollingUpdate: previous.blockedRollingUpdate }),
+    ...(previous?.fillingStorages && { fillingStorages: previous.fillingStorages }),
     ...(previous?.rollingUpdate && { rollingUpdate: previous.rollingUpdate }),
     ...(previous?.updatingNode !== undefined && { updatingNode: previous.updatingNode }),
     thresholds: previous?.thresholds ?? defaultThresholds,

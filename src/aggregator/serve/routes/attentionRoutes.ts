@@ -5,6 +5,7 @@ import { attentionMessages } from '../../../domain/attention/attentionMessages.t
 import { findAttention } from '../../../domain/attention/findAttention.ts';
 import type { AlarmEngine } from '../../alarms/engine/alarmEngine.ts';
 import { AttentionEvidenceReader, type EvidenceSources } from '../../collect/details/attentionEvidence.ts';
+import type { StorageForecastReader } from '../../collect/details/storageForecasts.ts';
 import type { Store } from '../../store/store.ts';
 import { ReplyError } from '../replyError.ts';
 import type { RouteRegistrar } from '../routeRegistrar.ts';
@@ -13,6 +14,7 @@ import { loadClusterEntries } from './loadClusterEntries.ts';
 
 export interface AttentionRoutesOptions extends EvidenceSources {
   readonly alarms: AlarmEngine;
+  readonly forecasts: Pick<StorageForecastReader, 'read'>;
   /** Without a store, items cannot be dismissed. */
   readonly store: Pick<Store, 'dismissals' | 'audit'> | null;
 }

@@ -10,6 +10,7 @@ import { explainImpossibleFilter, queryGuests } from '../../../domain/queries/gu
 import { queryMessages } from '../../../domain/queries/queryMessages.ts';
 import { isAddressTerm, parseQuery } from '../../../domain/queries/searchTerms.ts';
 import type { AlarmEngine } from '../../alarms/engine/alarmEngine.ts';
+import type { FillingStorages } from '../../collect/details/fillingStorages.ts';
 import type { FleetAddressIndex } from '../../collect/details/fleetAddressIndex.ts';
 import { normalizeAddress } from '../../collect/details/guestAddressIndex.ts';
 import { ReplyError } from '../replyError.ts';
@@ -20,6 +21,7 @@ export interface QueryRoutesOptions {
   readonly alarms: AlarmEngine;
   readonly clock: Clock;
   readonly addressIndex: FleetAddressIndex;
+  readonly fillingStorages: Pick<FillingStorages, 'ensureCurrent'>;
   readonly readBackups: (clusterKeys: string[]) => Promise<FleetBackups>;
 }
 
@@ -30,7 +32,7 @@ const addressTimeoutMs = 5_000;
 /** Registers the routes that return the effective state of guests and clusters. */
 export function registerQueryRoutes(
   registrar: RouteRegistrar,
-  { alarms, clock, addressIndex, readBackups }: QueryRoutesOptions,
+  { alarms, clock, addressIndex, fillingStorages, readBackups }: QueryRoutesOptions,
 ): void {
   const loadClusters = (request: FastifyRequest, key: string | undefined) =>
     loadClusterEntries(alarms, request, key);
@@ -76,9 +78,14 @@ export function registerQueryRoutes(
     queryStorages(alarms.model, await loadClusters(request, query.cluster), clock.now()),
   );
 
-  registrar.route(queryRoutes.summary, async ({ query }, request) => ({
-    clusters: (await loadClusters(request, query.cluster)).map((entry) =>
-      summarizeCluster(alarms.model, entry, clock.now()),
-    ),
-  }));
+  registrar.route(queryRoutes.summary, async ({ query }, request) => {
+    const entries = await loadClusters(request, query.cluster);
+    await Promise.all(entries.map(({ record }) => fillingStorages.ensureCurrent(record.key)));
+    const { model } = alarms;
+    return {
+      clusters: entries.map((entry) =>
+        summarizeCluster(model, model.clusterEntry(entry.id) ?? entry, clock.now()),
+      ),
+    };
+  });
 }

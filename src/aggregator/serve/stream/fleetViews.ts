@@ -40,6 +40,11 @@ export class FleetViews implements Disposable {
     return count >= (this.#options.limits?.maxStreams ?? defaultStreamLimits.maxStreams);
   }
 
+  /** Whether any client is connected. */
+  get hasStreams(): boolean {
+    return this.#hubs().some((hub) => hub.streamCount > 0);
+  }
+
   /** Returns the view for a key. */
   viewFor({ clusters }: ClusterLimit): FleetView {
     if (clusters === null) return this.#unlimited;

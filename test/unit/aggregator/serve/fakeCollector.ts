@@ -123,6 +123,10 @@ export class FakeCollector implements FleetCollector {
     return this.recordsByCluster.get(clusterKey) ?? null;
   }
 
+  setFillingStorages(): void {
+    // Tests set the records themselves.
+  }
+
   setRollingUpdate(): void {
     // No test of the routes runs a rolling update.
   }
