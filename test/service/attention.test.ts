@@ -1,11 +1,15 @@
 import assert from 'node:assert/strict';
 import { attentionRoutes } from '../../src/contract/attentionRoutes.ts';
+import { queryRoutes } from '../../src/contract/queryRoutes.ts';
 import { routes } from '../../src/contract/routes.ts';
+import { clusterHealth } from '../../src/domain/summary/clusterHealth.ts';
+import { summaryMessages } from '../../src/domain/summary/summaryMessages.ts';
 import { installUpdates, publishUpdates } from '../../src/simulator/world/packages.ts';
 import { attentionListMessages } from '../../src/ui/attention/attentionListMessages.ts';
 import { runPageAction } from '../../src/ui/flows/pageAction.ts';
 import { createPage } from '../../src/ui/flows/pageKinds.ts';
 import { pageText } from '../../src/ui/pages/pageText.ts';
+import { createFleetTree } from '../../src/ui/tree/fleetTree.ts';
 import { openFlows } from '../support/flows/flowHarness.ts';
 import { eventually } from './harness.ts';
 import { enableWrites, type IntentService, startIntentService } from './intentHarness.ts';
@@ -31,6 +35,24 @@ describe('what needs attention, through the aggregator', () => {
       ({ isLoading, items }) => !isLoading && items.some(({ kind }) => kind === 'storageFilling'),
     );
 
+  it('counts a filling storage in the summary, before the list has been requested', async () => {
+    const { model, clock } = mira.context;
+    const id = 'cluster:main.prod';
+    await eventually(
+      () => mira.server.intent.call(queryRoutes.summary, { query: { cluster: 'prod' } }),
+      ({ clusters }) => clusters[0]?.health === 'needsAttention',
+    );
+    await mira.until(
+      () =>
+        clusterHealth(model, id, model.context(id) ?? assert.fail()).explanation ===
+        summaryMessages.fillingStorages({ count: 1, days: 30 }),
+    );
+    const tree = createFleetTree(model, clock);
+    const tone = tree.row(id)?.tone;
+    tree.dispose();
+    assert.equal(tone, 'warn');
+  });
+
   it('gives the same forecast in the list, for the Capacity page and for the storage', async () => {
     const { call } = mira.server.intent;
     const [first] = (await read()).items;
@@ -43,6 +65,27 @@ describe('what needs attention, through the aggregator', () => {
       (await call(routes.storageDetail, { params, query: { timeframe: 'hour' } })).forecast?.daysLeft,
       days,
     );
+  });
+
+  it('shows only their own rows on the pages of a guest and a node', async () => {
+    const { items } = await read();
+    const ofGuest = items.find(({ vmids }) => vmids.length > 0) ?? assert.fail();
+    const ofNode =
+      items.find(({ kind, cluster }) => kind === 'rebootPending' && cluster === 'lab') ?? assert.fail();
+    for (const [type, id, own, other] of [
+      ['proxbox.guest', `guest:main.${ofGuest.cluster}/${ofGuest.vmids[0]}`, ofGuest, ofNode],
+      ['proxbox.node', 'node:main.lab/pve2', ofNode, ofGuest],
+    ] as const) {
+      const page = createPage(mira.context, type, id) ?? assert.fail();
+      const shown = () => pageText(page.build(Date.now()));
+      try {
+        page.setVisible?.(true);
+        await mira.until(() => shown().includes(own.text));
+        assert.ok(!shown().includes(other.text));
+      } finally {
+        page.dispose();
+      }
+    }
   });
 
   it('leads from a guest to its open request, or else to the guest', async () => {

@@ -6,10 +6,14 @@ import type { RunItem } from '../../src/contract/intent/run.ts';
 import { testCopyTag } from '../../src/contract/model/guests/testCopy.ts';
 import { fleetBackupsSchema } from '../../src/contract/model/storage/backupCoverage.ts';
 import { testRestoreRoutes } from '../../src/contract/operate/testRestore.ts';
+import { restoreTestState } from '../../src/domain/backups/restoreTestState.ts';
 import { limitedPermissions } from '../../src/simulator/limitedToken.ts';
 import type { GuestSpec } from '../../src/simulator/world/guestSpec.ts';
 import type { SimCluster, SimGuest } from '../../src/simulator/world/model.ts';
 import type { ReceivedWrite } from '../../src/simulator/world/world.ts';
+import { createPage } from '../../src/ui/flows/pageKinds.ts';
+import { tabInput } from '../../src/ui/pages/blocks.ts';
+import { pageText } from '../../src/ui/pages/pageText.ts';
 import { openFlows } from '../support/flows/flowHarness.ts';
 import { messagePattern } from '../support/messagePattern.ts';
 import { parseResponse } from '../support/parseResponse.ts';
@@ -121,6 +125,25 @@ describe('test restores', function () {
       assert.equal(parseResponse(fleetBackupsSchema, body).guests[0]?.lastTest?.stage, stage);
       await eventually(served, ({ leftovers }) => leftovers.some((leftover) => leftover.vmid === copyVmid));
     });
+
+  it('shows the result on the open Backups tab of the guest', async () => {
+    const { vmid, backup } = backedUp();
+    const flows = await openFlows(service, 'aggregator');
+    const id = `guest:main.lab/${vmid}`;
+    await flows.until(() => flows.context.model.guest(id) !== undefined);
+    const page = createPage(flows.context, 'proxbox.guest', id) ?? assert.fail();
+    try {
+      page.setVisible?.(true);
+      await page.handle({ kind: 'input', name: tabInput, value: 'backups' });
+      await run(nextVmid++, { backup });
+      const { label } = restoreTestState(await resultOf(vmid));
+      await flows.context.poller.refresh();
+      await flows.until(() => pageText(page.build(Date.now())).includes(label));
+    } finally {
+      page.dispose();
+      flows.dispose();
+    }
+  });
 
   for (const [key, value] of [
     ['hookscript', 'nas:snippets/hook.sh'],

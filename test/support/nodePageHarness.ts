@@ -153,6 +153,7 @@ export async function showNodePage(records: Partial<FleetRecords> | null = nodeP
   const requests: Record<string, string>[] = [];
   const commands: unknown[][] = [];
   connection.responder = (path, query) => {
+    if (path.endsWith('attention')) return { items: [], notChecked: [], isLoading: false };
     requests.push({ path, ...query });
     if (path.endsWith('tasks')) return { serverTimeMs: builtAtMs, tasks, ...overrides };
     if (path.endsWith('updates')) return { serverTimeMs: builtAtMs, clusters: [updates] };

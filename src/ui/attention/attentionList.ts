@@ -16,6 +16,7 @@ import { commonMessages } from '../text/commonMessages.ts';
 import { toneIcons, toneLabels } from '../text/rowFormatting.ts';
 import { attentionListMessages as messages } from './attentionListMessages.ts';
 import { attentionStep } from './attentionSteps.ts';
+import { itemsAbout } from './objectItems.ts';
 
 const rowLimits = { full: 6, brief: 2 };
 const maxNotChecked = 50;
@@ -32,18 +33,27 @@ export class AttentionList implements Disposable {
   readonly #model: FleetModel;
   readonly #reads: ServerReads<Attention>;
   readonly #setDismissed: PageServices['setDismissed'];
+  readonly #objectId: string | undefined;
   #isExpanded = false;
+  #isOutdated = false;
 
-  constructor(services: PageServices, onChange: () => void) {
+  /** @param objectId limits the list to one guest or node. */
+  constructor(services: PageServices, onChange: () => void, objectId?: string) {
+    this.#objectId = objectId;
     this.#model = services.model;
     this.#setDismissed = services.setDismissed;
     this.#reads = new ServerReads(services, {
-      // A user who returns to the Overview may have just fixed something.
-      read: (call, isFirst) =>
-        call(attentionRoutes.attention, {
-          query: { maxAgeSeconds: isFirst ? '0' : '3600' },
+      includes: (id) => objectId === undefined || this.#objectCluster?.connection.id === id,
+      read: (call, isFirst) => {
+        // A user who returns to the Overview may have just fixed something. Opening one guest must not reread all.
+        const needsNewData = this.#isOutdated || (isFirst && objectId === undefined);
+        const cluster = this.#objectCluster?.record.key;
+        this.#isOutdated = false;
+        return call(attentionRoutes.attention, {
+          query: { maxAgeSeconds: needsNewData ? '0' : '3600', ...(cluster !== undefined && { cluster }) },
           timeoutMs: 30_000,
-        }),
+        });
+      },
       intervalMs: (value) =>
         intervalsMs[
           value?.isLoading ? 'loading' : value?.notChecked.length === 0 ? 'complete' : 'incomplete'
@@ -70,6 +80,18 @@ export class AttentionList implements Disposable {
     if (row === undefined) return;
     await this.#setDismissed?.(row.entry, row.item.id, name === 'attention.dismiss');
     await this.#reads.refresh(row.entry.connection.id);
+  }
+
+  /** Makes the next read check the object's rows again, because they may have been fixed. */
+  invalidate(): void {
+    this.#isOutdated = this.objectBlocks().length > 0;
+  }
+
+  /** Returns the section for the page of the guest or node, or nothing if it has no rows. */
+  objectBlocks(): PageBlock[] {
+    const entry = this.#objectCluster;
+    const rows = entry === undefined ? [] : this.#rows([entry]);
+    return rows.length === 0 ? [] : [section('attention', messages.title(), this.#list(rows, false))];
   }
 
   hasItems(entry: ClusterEntry): boolean {
@@ -120,11 +142,20 @@ export class AttentionList implements Disposable {
     };
   }
 
+  get #objectCluster(): ClusterEntry | undefined {
+    return this.#objectId === undefined ? undefined : this.#model.entryOf(this.#objectId);
+  }
+
+  #itemsOf(connectionId: string): readonly AttentionItem[] {
+    const items = this.#reads.resultOf(connectionId).value?.items ?? [];
+    return this.#objectId === undefined ? items : itemsAbout(this.#model, this.#objectId, items);
+  }
+
   #rows(entries: readonly ClusterEntry[]): Row[] {
     const byKey = new Map(entries.map((entry) => [`${entry.connection.id} ${entry.record.key}`, entry]));
     return this.#model.connections
       .flatMap(({ id }) =>
-        (this.#reads.resultOf(id).value?.items ?? []).flatMap((item) => {
+        this.#itemsOf(id).flatMap((item) => {
           const entry = byKey.get(`${id} ${item.cluster}`);
           return entry === undefined ? [] : { key: `${entry.id} ${item.id}`, entry, item };
         }),

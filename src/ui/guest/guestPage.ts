@@ -8,6 +8,7 @@ import type { Route } from '../../contract/routeDefinition.ts';
 import { routes } from '../../contract/routes.ts';
 import type { ModelConnection } from '../../domain/fleet/fleetModel.ts';
 import { asFleetConnection } from '../asFleetConnection.ts';
+import { AttentionList } from '../attention/attentionList.ts';
 import { connectingContent } from '../banners/connectingContent.ts';
 import type { ChangesPoller } from '../changes/changesPoller.ts';
 import { consoleRejection, consoleTarget } from '../consoles/consoleTarget.ts';
@@ -49,6 +50,7 @@ class GuestPage extends BasePage implements PageController {
   readonly #services: PageServices;
   readonly #poller: Pick<ChangesPoller, 'snapshot'>;
   readonly #view: GuestView;
+  readonly #attention: AttentionList;
   readonly #lost: LostGuest;
   readonly #detailCache = new GuestDetailCache();
   readonly #detail: PagePoller<GuestDetailResult>;
@@ -92,6 +94,7 @@ class GuestPage extends BasePage implements PageController {
       }),
     );
     this.#view = new GuestView(services.model, guestId);
+    this.#attention = this.disposables.add(new AttentionList(services, () => this.changed.fire(), guestId));
     this.#lost = this.disposables.add(
       new LostGuest(services, guestId, this.#view.clusterId ?? '', () => this.changed.fire()),
     );
@@ -134,13 +137,17 @@ class GuestPage extends BasePage implements PageController {
       blocks:
         this.#tab === 'timeline'
           ? (this.#timeline?.blocks(nowMs) ?? [])
-          : tabBlocks(this.#tab, view, actions),
+          : [
+              ...(this.#tab === 'summary' ? this.#attention.objectBlocks() : []),
+              ...tabBlocks(this.#tab, view, actions),
+            ],
       menuTags: menuTags(this.#services.model, this.pageKey),
     };
   }
 
   handle(input: PageInput): void | Promise<void> {
     const { name, value } = input;
+    if (this.#attention.handles(input)) return this.#attention.handle(input);
     if (this.#timeline?.handles(input)) return this.#timeline.handle(input);
     if (name === tabInput) this.#selectTab(guestTabs.find((tab) => tab === value) ?? this.#tab);
     if (name === 'timeframe') {
@@ -163,6 +170,7 @@ class GuestPage extends BasePage implements PageController {
     if (name === 'delete') return this.#services.run('proxbox.guest.delete', this.pageKey);
     if (name === 'unlock') return this.#services.run('proxbox.guest.unlock', this.pageKey);
     if (name !== 'refresh') return;
+    this.#attention.invalidate();
     for (const pagePoller of [this.#detail, this.#facts, this.#backups]) void pagePoller.readNow();
     return this.#services.run('proxbox.view.refresh');
   }
@@ -171,12 +179,14 @@ class GuestPage extends BasePage implements PageController {
     for (const pagePoller of [this.#detail, this.#facts, this.#backups]) pagePoller.setVisible(isVisible);
     this.#isVisible = isVisible;
     this.#lost.update(isVisible);
+    this.#attention.setVisible(isVisible && this.#tab === 'summary');
     this.#timeline?.setVisible(isVisible && this.#tab === 'timeline');
   }
 
   #selectTab(tab: GuestTab): void {
     const { address, clusterId } = this.#view;
     this.#tab = tab;
+    this.#attention.setVisible(this.#isVisible && tab === 'summary');
     if (tab === 'timeline' && address !== null && clusterId !== null)
       this.#timeline ??= this.disposables.add(
         new GuestHistory(this.#services, clusterId, address.vmid, () => this.changed.fire()),
@@ -211,7 +221,10 @@ class GuestPage extends BasePage implements PageController {
     const run = `${newest?.run_uuid} ${newest?.state}`;
     if (run === this.#lastRun) return;
     this.#lastRun = run;
-    if (newest !== undefined && this.#detail.value !== null) this.#detail.refreshIfVisible();
+    if (newest === undefined || this.#detail.value === null) return;
+    this.#detail.refreshIfVisible();
+    this.#attention.invalidate();
+    if (this.#tab === 'backups') this.#backups.refreshIfVisible();
   }
 
   /** Reloads the details after the guest starts, stops or moves, or its node comes back online. */

@@ -10,6 +10,7 @@ import { notReportedState, stateView } from '../../domain/states/states.ts';
 import { nameText } from '../../domain/text/labels.ts';
 import { explainHiddenData } from '../../ha/checks/missingPrivileges.ts';
 import { alarmsOfRecord } from '../alarms/alarmScope.ts';
+import { AttentionList } from '../attention/attentionList.ts';
 import { connectingContent } from '../banners/connectingContent.ts';
 import { pageBanners } from '../banners/pageBanners.ts';
 import type { ChangesPoller } from '../changes/changesPoller.ts';
@@ -54,6 +55,7 @@ class NodePage extends BasePage implements PageController {
   readonly #services: PageServices;
   readonly #poller: Pick<ChangesPoller, 'snapshot'>;
   readonly #reader: NodeReader;
+  readonly #attention: AttentionList;
   readonly #tasks: RecentTasks;
   readonly #updates: UpdateStatusPoller;
   /** Created when its tab is first shown. */
@@ -71,6 +73,7 @@ class NodePage extends BasePage implements PageController {
     this.#services = services;
     this.#poller = poller;
     this.#reader = this.disposables.add(new NodeReader(services, nodeId, () => this.changed.fire()));
+    this.#attention = this.disposables.add(new AttentionList(services, () => this.changed.fire(), nodeId));
     this.#tasks = this.disposables.add(new RecentTasks(services, nodeId, () => this.changed.fire()));
     const clusters = () => [services.model.entryOf(nodeId) ?? []].flat();
     this.#updates = this.disposables.add(
@@ -120,12 +123,16 @@ class NodePage extends BasePage implements PageController {
       record: id,
       menuTags: menuTags(model, id),
       summary: messages.summary({ node: name, state: state.label }),
-      blocks: this.#blocks(context, nowMs),
+      blocks: [
+        ...(this.#tab === 'summary' ? this.#attention.objectBlocks() : []),
+        ...this.#blocks(context, nowMs),
+      ],
     };
   }
 
   handle(input: PageInput): void | Promise<void> {
     const { name, value } = input;
+    if (this.#attention.handles(input)) return this.#attention.handle(input);
     const command = nodeCommands.get(name);
     if (command !== undefined) return this.#services.run(command, this.pageKey);
     switch (name) {
@@ -248,6 +255,7 @@ class NodePage extends BasePage implements PageController {
   #updateVisibility(): void {
     const tab = this.#isVisible ? this.#tab : null;
     this.#reader.setVisibleTab(tab);
+    this.#attention.setVisible(tab === 'summary');
     this.#tasks.setVisible(tab === 'tasks');
     this.#updates.setVisible(tab === 'versions');
     this.#guests?.setVisible(tab === 'guests');
@@ -255,6 +263,7 @@ class NodePage extends BasePage implements PageController {
 
   #refresh(): void {
     this.#reader.refresh();
+    this.#attention.invalidate();
     this.#tasks.refresh();
     this.#updates.refresh();
     if (this.#tab === 'guests') this.#guests?.refresh();

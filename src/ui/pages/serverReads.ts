@@ -11,6 +11,8 @@ export interface ServerReadOptions<T> {
   read(call: RouteCaller, isFirst: boolean): Promise<T>;
   readonly intervalMs: (value: T | null) => number;
   readonly onChange: () => void;
+  /** Selects the servers to read. Default: all. */
+  readonly includes?: (connectionId: string) => boolean;
 }
 
 /** The last response of one server. It is kept if a later request fails. */
@@ -62,7 +64,7 @@ export class ServerReads<T> implements Disposable {
   #update(): void {
     const ids = new Set(
       this.#model.connections.flatMap(({ id, connection }) =>
-        connection.store.list('clusters').size === 0 ? [] : id,
+        connection.store.list('clusters').size === 0 || this.#options.includes?.(id) === false ? [] : id,
       ),
     );
     for (const [id, poller] of this.#pollers) {

@@ -5,6 +5,7 @@ import {
   type GuestTransition,
   newGuest,
 } from '../../../../src/aggregator/changes/consequences/guestTransitions.ts';
+import { haEffectMessages } from '../../../../src/aggregator/changes/consequences/haEffectMessages.ts';
 import type { ClusterSnapshot } from '../../../../src/ha/prediction/clusterSnapshot.ts';
 import {
   buildCluster,
@@ -103,6 +104,15 @@ describe('the failover capacity of a plan', () => {
       await messageFor(snapshotWith(), sized(101, 'pve1', 20, 16)),
       messagePattern(consequenceMessages.cannotFailOver, { failed: 'pve1' }),
     );
+  });
+
+  it('reports a changed tolerance together with the warning about a stopped HA guest', async () => {
+    const snapshot = snapshotWith({ isStopped: true });
+    const { consequences, summary } = await compareFailover(snapshot, snapshot, [
+      { ...sized(101, 'pve1', 4096), isRunning: false },
+    ]);
+    assert.notDeepEqual(consequences, []);
+    assert.equal(summary?.code, haEffectMessages.toleranceChanges.code);
   });
 
   it('distinguishes a shortage that already exists, and ignores a change that adds nothing to it', async () => {
