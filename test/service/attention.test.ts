@@ -45,7 +45,7 @@ describe('what needs attention, through the aggregator', () => {
     await mira.until(
       () =>
         clusterHealth(model, id, model.context(id) ?? assert.fail()).explanation ===
-        summaryMessages.fillingStorages({ count: 1, days: 30 }),
+        summaryMessages.fillingStorages({ count: 1 }),
     );
     const tree = createFleetTree(model, clock);
     const tone = tree.row(id)?.tone;

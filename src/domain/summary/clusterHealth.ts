@@ -1,7 +1,6 @@
 import { joinSentences } from '../../base/text.ts';
 import type { ClusterHealth } from '../../contract/model/fleetQueries.ts';
 import type { StateView, Tone } from '../../contract/stateView.ts';
-import { fillingWarningDays } from '../attention/forecastStorage.ts';
 import { recordedHealthCounts } from '../backups/recordedHealthCounts.ts';
 import type { FleetModel } from '../fleet/fleetModel.ts';
 import type { ClusterContext } from '../model/clusterContext.ts';
@@ -56,9 +55,7 @@ function describeGaps(model: FleetModel, clusterId: string, { cluster }: Cluster
   const count = missing + atRisk;
   const fillingCount = cluster.fillingStorages?.length ?? 0;
   return joinSentences(
-    fillingCount === 0
-      ? null
-      : summaryMessages.fillingStorages({ count: fillingCount, days: fillingWarningDays }),
+    fillingCount === 0 ? null : summaryMessages.fillingStorages({ count: fillingCount }),
     count === 0 ? null : summaryMessages.backupGaps({ count }),
     model.failureTolerance(clusterId)?.tone === 'warn' ? summaryMessages.notTolerated() : null,
   );

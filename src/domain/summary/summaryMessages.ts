@@ -11,6 +11,6 @@ export const summaryMessages = defineMessages('summary', {
   incompleteDataNextStep: 'Refresh, or open the cluster page for details.',
   needsAttention: 'Needs attention',
   backupGaps: 'The backups of {count} {count:guest|guests} need attention.',
-  fillingStorages: '{count} {count:storage|storages} will be full within {days} days.',
+  fillingStorages: '{count} {count:storage|storages} will be full soon.',
   notTolerated: 'A node failure would not be tolerated.',
 });
