@@ -2,9 +2,8 @@ import { guestLabel } from '../../../contract/guestName.ts';
 import { guestPermission } from '../../../contract/operate/guest/guestOperationDeclaration.ts';
 import { changeServiceMessages } from '../changeServiceMessages.ts';
 import type { ClusterApi } from '../clusterAccess.ts';
-import { haSid } from '../preflight/haConsequences.ts';
 import { locateGuest, readGuestStatus } from '../probe/guestState.ts';
-import { disarmStateOf, readHaStatusSnapshot } from './haStatusSnapshot.ts';
+import { disarmStateOf, readGuestHaStatus } from './haStatusSnapshot.ts';
 import { operationStepMessages } from './operationStepMessages.ts';
 import type { Subject, SubjectKind } from './subject.ts';
 
@@ -75,8 +74,8 @@ export const guests: SubjectKind<GuestSubject> = {
   label: ({ kind, vmid, name }) => (vmid === null ? null : guestLabel({ kind, vmid, name })),
   read: async (api, { vmid }, isOffline) => (vmid === null ? null : readGuestSubject(api, vmid, isOffline)),
   async conditions({ kind, vmid, lock, isManaged }, api) {
-    const ha = isManaged === true ? await readHaStatusSnapshot(api) : null;
-    const haState = ha?.services.get(haSid(kind, vmid))?.state ?? null;
+    const ha = isManaged === true ? await readGuestHaStatus(api, kind, vmid) : null;
+    const haState = ha?.state ?? null;
     return {
       disarmed: ha === null ? null : disarmStateOf(ha),
       guest: { offlineNode: null, lock, isHaManaged: isManaged, haState },

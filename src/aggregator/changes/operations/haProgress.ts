@@ -2,7 +2,7 @@ import type { ClusterApi } from '../clusterAccess.ts';
 import type { OperationFailure } from '../tasks/haTasks.ts';
 import { findFailedHaTask, haWorkerTaskTypes } from '../tasks/haTasks.ts';
 import type { GuestSubject } from './guestSubject.ts';
-import { readHaStatusSnapshot } from './haStatusSnapshot.ts';
+import { readGuestHaStatus } from './haStatusSnapshot.ts';
 import { haStepMessages } from './haStepMessages.ts';
 import type { Progress, SentOperation } from './operation.ts';
 
@@ -34,10 +34,8 @@ export async function readHaState(
   api: ClusterApi,
 ): Promise<string | null> {
   if (isManaged !== true) return null;
-  const { services, disarmMode } = await readHaStatusSnapshot(api);
-  return disarmMode === 'ignore'
-    ? null
-    : (services.get(`${kind === 'lxc' ? 'ct' : 'vm'}:${vmid}`)?.state ?? null);
+  const { state, disarmMode } = await readGuestHaStatus(api, kind, vmid);
+  return disarmMode === 'ignore' ? null : state;
 }
 
 /** Returns why HA put a resource into the error state, or `null` if it has not. Rejects with `HttpFailure`. */

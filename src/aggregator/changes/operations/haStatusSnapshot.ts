@@ -2,6 +2,8 @@ import type { OperationConditions } from '../../../contract/operate/precondition
 import { pveApi } from '../../../pve/api/pveApi.ts';
 import type { PveHaStatusRow } from '../../../pve/haStatus.ts';
 import type { ClusterApi } from '../clusterAccess.ts';
+import { haSid } from '../preflight/haConsequences.ts';
+import { findGuest } from '../probe/guestState.ts';
 
 /** The current status of the HA stack and its resources. */
 export interface HaStatusSnapshot {
@@ -13,6 +15,12 @@ export interface HaStatusSnapshot {
   readonly services: ReadonlyMap<string, PveHaStatusRow>;
   /** When the LRM of each node last finished a round, by its own clock. */
   readonly lrmTimes: ReadonlyMap<string | null, number | null>;
+}
+
+type HaArming = Pick<HaStatusSnapshot, 'armedState' | 'disarmMode'>;
+
+interface GuestHaStatus extends HaArming {
+  readonly state: string | null;
 }
 
 /** Reads the current HA status. Rejects with `HttpFailure`. */
@@ -29,11 +37,26 @@ export async function readHaStatusSnapshot(api: ClusterApi): Promise<HaStatusSna
   };
 }
 
+/**
+ * Reads the HA state of a guest, and how HA is disarmed. A token for some guests cannot read the HA status, but the
+ * resource list has the manager's state of each guest. Rejects with `HttpFailure`.
+ */
+export async function readGuestHaStatus(
+  api: ClusterApi,
+  kind: 'qemu' | 'lxc',
+  vmid: number,
+): Promise<GuestHaStatus> {
+  if (api.onlyMyGuests)
+    return { state: (await findGuest(api, vmid))?.hastate ?? null, armedState: null, disarmMode: null };
+  const { services, armedState, disarmMode } = await readHaStatusSnapshot(api);
+  return { state: services.get(haSid(kind, vmid))?.state ?? null, armedState, disarmMode };
+}
+
 /** Returns how HA is disarmed, or `null` if it is armed. */
 export function disarmStateOf({
   armedState,
   disarmMode,
-}: HaStatusSnapshot): NonNullable<OperationConditions['disarmed']> | null {
+}: HaArming): NonNullable<OperationConditions['disarmed']> | null {
   return armedState === 'disarmed' || armedState === 'disarming'
     ? { state: armedState, mode: disarmMode }
     : null;

@@ -40,6 +40,9 @@ function isShuttingDown(guest: GuestSubject, api: ClusterApi): Promise<boolean> 
 /** Returns whether the requested HA state of the guest is `stopped` or `disabled`. */
 async function isStopRequested(guest: GuestSubject, api: ClusterApi): Promise<boolean> {
   if (guest.isManaged !== true) return false;
+  // Such a token cannot read the requested state, which the manager's state follows.
+  if (api.onlyMyGuests)
+    return /^(?:request_stop|stopped|disabled)$/.test((await readHaState(guest, api)) ?? '');
   const resource = await pveApi.haResource.read(api, { sid: haSid(guest.kind, guest.vmid) });
   return /^(?:stopped|disabled)$/.test(requestedStateOf(resource) ?? '');
 }
