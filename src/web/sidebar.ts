@@ -4,7 +4,6 @@ import { needsAttention } from '../domain/alarms/alarmProminence.ts';
 import { clusterDisplayName } from '../domain/fleet/clusterNames.ts';
 import { notReportedState } from '../domain/states/states.ts';
 import { clusterHealth } from '../domain/summary/clusterHealth.ts';
-import { isClustered } from '../domain/summary/fleetShape.ts';
 import { clusterPageKey, parseClusterPageKey } from '../ui/cluster/clusterPageKey.ts';
 import type { FlowContext } from '../ui/flows/flowContext.ts';
 import { navigationDestinations } from '../ui/flows/navigation.ts';
@@ -84,7 +83,7 @@ export function mountNavigation(
       html`<p class="product">${logo}${webMessages.product()}</p>
         ${pages.map(renderLink)}
         <button type="button" @click=${openCommands}>${icon('terminal')}<span class="label">${webMessages.commands()}</span></button>
-        <p class="nav-heading">${context.model.clusters().some(isClustered) ? webMessages.clusters() : commonMessages.nodes()}</p>
+        <p class="nav-heading">${context.model.clusters().some(({ record }) => record.mode !== 'standalone') ? webMessages.clusters() : commonMessages.nodes()}</p>
         ${clusterLinks(context, router.address).map(renderLink)}`,
       sidebar,
     );

@@ -4,8 +4,12 @@ import { parse } from 'yaml';
 import { attentionRoutes } from '../../src/contract/attentionRoutes.ts';
 import { documentToDiffs, intentDocumentSchema } from '../../src/contract/intent/intentDocument.ts';
 import { queryRoutes } from '../../src/contract/queryRoutes.ts';
+import { reviewToken } from '../../src/ui/flows/intent/reviewToken.ts';
+import { navigationDestinations } from '../../src/ui/flows/navigation.ts';
 import { createPage } from '../../src/ui/flows/pageKinds.ts';
+import { paletteContext } from '../../src/ui/palette/paletteContext.ts';
 import { type FlowHarness, openFlows } from '../support/flows/flowHarness.ts';
+import { commandsInPalette } from '../support/manifestMenus.ts';
 import { putGuest } from '../support/putGuest.ts';
 import { eventually } from './harness.ts';
 import { enableWrites, type IntentService, startIntentService } from './intentHarness.ts';
@@ -31,6 +35,7 @@ describe('a connection for only my guests', () => {
         putGuest(world, { vmid: 700, node: 'pve1', pool: 'dev' });
         putGuest(world, { vmid: 701, node: 'pve1', pool: 'dev', status: 'stopped' });
         putGuest(world, { vmid: 702, node: 'pve3', pool: 'dev' });
+        putGuest(world, { vmid: 703, node: 'pve2', pool: 'dev', ha: { state: 'started' } });
         const token = { id: 'dev@pve!editor', secret: randomUUID() };
         await fetch(`${simulator.admin.url}/clusters/lab/tokens`, {
           method: 'POST',
@@ -63,7 +68,7 @@ describe('a connection for only my guests', () => {
 
   it('shows the guests without a warning, and nothing of the cluster', async () => {
     const { call } = flows.server.intent;
-    assert.deepEqual(await states(), { 700: 'running', 701: 'stopped', 702: 'running' });
+    assert.deepEqual(await states(), { 700: 'running', 701: 'stopped', 702: 'running', 703: 'running' });
     const [summary] = (await call(queryRoutes.summary, { query: {} })).clusters;
     assert.partialDeepStrictEqual(summary, { error: null, nodes: null });
     assert.deepEqual(alarmKinds(), []);
@@ -79,7 +84,7 @@ describe('a connection for only my guests', () => {
     for (const page of pages) {
       const content = JSON.stringify(page?.build(Date.now()));
       page?.dispose();
-      assert.doesNotMatch(content, /"tone":"(?:warn|fail)"|quorum\b|Sys\.Audit/i);
+      assert.doesNotMatch(content, /"tone":"(?:warn|fail)"|quorum\b|Sys\.Audit|noBackup|node:main/i);
     }
   });
 
@@ -96,6 +101,46 @@ describe('a connection for only my guests', () => {
         snapshot: 'before',
       }),
     );
+  });
+
+  for (const [operation, status] of [
+    ['shutdown', 'stopped'],
+    ['start', 'running'],
+    ['snapshot', 'running'],
+    ['stop', 'stopped'],
+  ] as const)
+    it(`completes a ${operation} of a guest that HA manages`, async () => {
+      const options = operation === 'snapshot' ? { name: 'before' } : {};
+      await complete(runRequest(service, [{ operation, vmid: 703, options }]));
+      assert.equal(service.guest(703)?.status, status);
+    });
+
+  it('offers no pages or commands about nodes, storages and backups', () => {
+    const types = navigationDestinations(flows.context).map(({ type }) => type);
+    for (const type of ['proxbox.backups', 'proxbox.capacity', 'proxbox.updates'] as const) {
+      assert.ok(!types.includes(type));
+      const page = createPage(flows.context, type, '');
+      const content = page?.build(Date.now());
+      page?.dispose();
+      assert.equal(content?.summary, '');
+      assert.deepEqual(
+        content?.blocks.map(({ id }) => id),
+        [`notMonitored.${clusterId}`],
+      );
+    }
+    const commands = commandsInPalette({
+      'proxbox.hasConnections': true,
+      'proxbox.supportsChanges': true,
+      ...paletteContext(flows.context.model, Date.now()),
+    });
+    assert.ok(commands.includes('proxbox.guest.start'));
+    assert.doesNotMatch(commands.join(), /node|whatIf|showBackups|showUpdates|capacity/i);
+  });
+
+  it('enables write access without asking for privileges on the cluster', async () => {
+    const entry = flows.context.model.clusterEntry(clusterId);
+    assert.ok(entry);
+    assert.equal(await reviewToken(flows.context, entry), 'accepted');
   });
 
   it('opens a console', async () => {
@@ -130,5 +175,7 @@ describe('a connection for only my guests', () => {
     Object.assign(world.guests.get(700) ?? {}, { pool: null });
     world.revision += 1;
     await flows.until(() => alarmKinds().includes('accessReduced'));
+    const attention = await flows.server.intent.call(attentionRoutes.attention, { query: {} });
+    assert.match(JSON.stringify(attention.notChecked), /VM\.Audit/);
   });
 });

@@ -44,7 +44,11 @@ export function findAttention(
   const guests = [...model.index(entry.id).ids.guest]
     .flatMap((id) => model.guest(id) ?? [])
     .sort((a, b) => a.vmid - b.vmid);
-  if (entry.record.onlyMyGuests) return checkGuestDetails(guests, coverage, nowMs);
+  if (entry.record.onlyMyGuests) {
+    const { items, notChecked } = checkGuestDetails(guests, coverage, nowMs);
+    const lostAccess = explainHiddenData(entry.record, 'guests');
+    return { items, notChecked: lostAccess === null ? notChecked : [lostAccess, ...notChecked] };
+  }
   const hidden = (['guests', 'storages'] as const).flatMap(
     (part) => explainHiddenData(entry.record, part) ?? [],
   );

@@ -8,6 +8,16 @@ export function isClustered({ record }: Pick<ClusterEntry, 'record'>): boolean {
   return record.mode !== 'standalone' && !record.onlyMyGuests;
 }
 
+/** Whether the nodes, storages and backups of an entry are monitored, and not only one user's guests. */
+export function monitorsNodes({ record }: Pick<ClusterEntry, 'record'>): boolean {
+  return !record.onlyMyGuests;
+}
+
+/** Whether there are entries, and each shows only one user's guests. */
+export function showsOnlyGuests(entries: readonly ClusterEntry[]): boolean {
+  return entries.length > 0 && !entries.some(monitorsNodes);
+}
+
 /** Whether a cluster has, or may have, HA resources, rules or groups. */
 export function usesHa(model: FleetModel, { id, record }: Pick<ClusterEntry, 'id' | 'record'>): boolean {
   const { ha, rule, group } = model.index(id).ids;

@@ -8,12 +8,14 @@ import { backupServerState } from '../../domain/backups/backupServerStates.ts';
 import { allClusters, selectedClusters } from '../../domain/fleet/clusterNames.ts';
 import type { ClusterEntry } from '../../domain/fleet/fleetModel.ts';
 import { isProblemTone } from '../../domain/states/states.ts';
+import { monitorsNodes } from '../../domain/summary/fleetShape.ts';
 import { headerBanners, watchBanners } from '../banners/headerBanners.ts';
 import type { Host } from '../host/host.ts';
 import { BasePage } from '../pages/basePage.ts';
 import { pageButton, tabInput, tabs, text, tiles } from '../pages/blocks.ts';
 import { clusterDropdown } from '../pages/clusterDropdown.ts';
 import { tableNotice, warningNotice } from '../pages/dataNotices.ts';
+import { withUnmonitoredClusters } from '../pages/notMonitored.ts';
 import type { PageContent, PageController, PageServices } from '../pages/pageController.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import {
@@ -86,7 +88,7 @@ class BackupsPage extends BasePage implements PageController {
     const servers = this.#serverRows();
     const tab = servers.length === 0 ? 'guests' : this.#tab;
     const hasServerProblem = servers.some(({ server }) => isProblemTone(backupServerState(server).tone));
-    return {
+    return withUnmonitoredClusters(model, this.#selected, {
       tab: messages.title(),
       title: messages.title(),
       subtitle: '',
@@ -110,7 +112,7 @@ class BackupsPage extends BasePage implements PageController {
         ),
       }),
       blocks: tab === 'servers' ? backupServerBlocks(servers) : this.#guestBlocks(view, totals),
-    };
+    });
   }
 
   handle({ name, value }: PageInput): void | Promise<void> {
@@ -125,7 +127,7 @@ class BackupsPage extends BasePage implements PageController {
   }
 
   #entries(): readonly ClusterEntry[] {
-    return selectedClusters(this.#services.model, this.#selected);
+    return selectedClusters(this.#services.model, this.#selected).filter(monitorsNodes);
   }
 
   #poll(): void {

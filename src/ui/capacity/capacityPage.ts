@@ -1,10 +1,11 @@
 import type { PageInput } from '../../contract/page.ts';
 import { allClusters, selectedClusters } from '../../domain/fleet/clusterNames.ts';
-import { singleNodeOf } from '../../domain/summary/fleetShape.ts';
+import { monitorsNodes, singleNodeOf } from '../../domain/summary/fleetShape.ts';
 import { headerBanners } from '../banners/headerBanners.ts';
 import { BasePage } from '../pages/basePage.ts';
 import { liveTable, text } from '../pages/blocks.ts';
 import { clusterDropdown } from '../pages/clusterDropdown.ts';
+import { withUnmonitoredClusters } from '../pages/notMonitored.ts';
 import type { PageContent, PageController, PageServices } from '../pages/pageController.ts';
 import { DiffedTable } from '../table/diffedTable.ts';
 import { commonMessages } from '../text/commonMessages.ts';
@@ -38,7 +39,7 @@ class CapacityPage extends BasePage implements PageController {
     this.#services = services;
     this.#selected = selected;
     const showsCluster = () => this.#selected === allClusters && singleNodeOf(model) === undefined;
-    const entries = () => selectedClusters(model, this.#selected);
+    const entries = () => selectedClusters(model, this.#selected).filter(monitorsNodes);
     const allocations = new AllocationCache(model);
     this.#clusters = new DiffedTable(() => clusterTable(model, entries(), allocations, clock.now()));
     this.#forecasts = this.disposables.add(new ForecastReads(services, () => this.changed.fire()));
@@ -63,7 +64,7 @@ class CapacityPage extends BasePage implements PageController {
     const { model } = this.#services;
     // A single node has fewer columns, and only a new key sends them again.
     const contentKey = singleNodeOf(model) === undefined ? this.#selected : 'node';
-    return {
+    return withUnmonitoredClusters(model, this.#selected, {
       tab: capacityMessages.title(),
       title: capacityMessages.title(),
       subtitle: capacityMessages.subtitle(),
@@ -79,7 +80,7 @@ class CapacityPage extends BasePage implements PageController {
         liveTable('backupJobs', contentKey, this.#backupJobs),
         liveTable('disks', contentKey, this.#disks),
       ],
-    };
+    });
   }
 
   setVisible(isVisible: boolean): void {

@@ -1,6 +1,7 @@
 import type { CommandId } from '../../contract/commandIds.ts';
 import { navigationInput } from '../../contract/navigationInputs.ts';
 import type { PageHead } from '../../contract/page.ts';
+import { showsOnlyGuests } from '../../domain/summary/fleetShape.ts';
 import { activityMessages } from '../activity/activityMessages.ts';
 import { pendingDecisionCount } from '../approvals/approvalRequestRows.ts';
 import type { PageType } from '../host/pageTypes.ts';
@@ -19,6 +20,8 @@ const destinations: readonly (readonly [type: PageType, label: string, command?:
   ['proxbox.timeline', messages.historyLink(), 'proxbox.cluster.timeline'],
 ];
 
+const pagesAboutNodes: readonly PageType[] = ['proxbox.backups', 'proxbox.capacity', 'proxbox.updates'];
+
 /** A page about the whole fleet. `count` is the number of things on it that wait for the user. */
 export interface Destination {
   readonly type: PageType;
@@ -31,8 +34,10 @@ export function navigationDestinations({ model, poller }: FlowContext): Destinat
   if (model.connections.length === 0) return [];
   const count = pendingDecisionCount(poller.snapshots);
   const hasRequests = poller.snapshots.some(({ requests }) => requests.length > 0);
+  const hasNodes = !showsOnlyGuests(model.clusters());
   return destinations
     .filter(([, , command]) => command !== undefined || hasRequests)
+    .filter(([type]) => hasNodes || !pagesAboutNodes.includes(type))
     .map(([type, label]) => ({ type, label, count: type === 'proxbox.approvalList' ? count : 0 }));
 }
 

@@ -107,7 +107,11 @@ export function guestTasksPart(input: GuestPageInput): GuestPageModel['tasks'] {
   const { detail, result, entry, model, nowMs } = input;
   const tasks = detail?.tasks ?? [];
   // Without Sys.Audit on the nodes, Proxmox lists only the token's own tasks.
-  const hiddenReason = entry === undefined ? null : explainHiddenData(entry.record, 'load');
+  const missingPrivilege = entry === undefined ? null : explainHiddenData(entry.record, 'load');
+  const hiddenReason =
+    missingPrivilege !== null && entry?.record.onlyMyGuests
+      ? guestPageMessages.onlyOwnTasks()
+      : missingPrivilege;
   const notice =
     hiddenReason === null
       ? partNotice(input, 'tasks', tasks.length === 0 ? guestPageMessages.noTasks() : null)

@@ -193,6 +193,7 @@ export const guestPageMessages = defineMessages('guestPage', {
   recentTasks: 'Recent tasks',
   taskByUser: '{task} by {user}',
   taskWithResult: '{task} ({result})',
+  onlyOwnTasks: 'Proxmox lists only your own tasks.',
   noTasks: 'No recent tasks.',
 
   configNotReported: 'The configuration was not reported.',

@@ -195,7 +195,9 @@ export class GuestView {
     });
     return [
       link(entry.id, clusterDisplayName(this.#model, entry)),
-      ...(guest?.node == null ? [] : [link(this.#model.nodeId(entry.id, guest.node), guest.node)]),
+      ...(guest?.node == null || entry.record.onlyMyGuests
+        ? []
+        : [link(this.#model.nodeId(entry.id, guest.node), guest.node)]),
     ];
   }
 

@@ -4,7 +4,7 @@ import { type StateView, toneRank } from '../../contract/stateView.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import type { ClusterEntry } from '../../domain/model/fleetRecordLookup.ts';
 import { hasUsableBackup } from '../../domain/states/backupStates.ts';
-import { isClustered, usesHa } from '../../domain/summary/fleetShape.ts';
+import { isClustered, showsOnlyGuests, usesHa } from '../../domain/summary/fleetShape.ts';
 import type { SortKey } from '../table/sortPositions.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { backupOf, lastBackupMsOf } from './backupSummary.ts';
@@ -152,7 +152,7 @@ export function columnsFor(
     ha,
     disk,
     uptime: disk && !(node && ha),
-    backup: clusters.length === 0 || clusters.some(({ record }) => !record.onlyMyGuests),
+    backup: !showsOnlyGuests(clusters),
     address: !hasSnapshots,
     snapshot: hasSnapshots,
   };

@@ -7,6 +7,7 @@ import type { GridBlock, Line, PageBlock, PageInput, Span, ToolbarBlock } from '
 import type { PageAction } from '../../contract/pageElements.ts';
 import { explainUnknownFilter } from '../../domain/queries/filters.ts';
 import { isProblemTone, worstState } from '../../domain/states/states.ts';
+import { showsOnlyGuests } from '../../domain/summary/fleetShape.ts';
 import { emptyConnectionBanners } from '../banners/pageBanners.ts';
 import { menuTags } from '../operations/hiddenOperations.ts';
 import type { PageServices } from '../pages/pageController.ts';
@@ -39,6 +40,9 @@ type TableInput = GridInput | 'preset' | 'filter' | 'resort' | 'export';
 function input(control: TableInput, value = ''): PageAction {
   return { kind: 'input', name: `${name}.${control}`, value };
 }
+
+const isAboutBackups = (preset: GuestView['preset']): boolean =>
+  preset === 'noBackup' || preset === 'noBackupJob';
 
 /** The table of guests with its presets, filter and operations. A page adds its blocks and forwards its inputs. */
 export class GuestTable implements Disposable {
@@ -146,7 +150,7 @@ export class GuestTable implements Disposable {
     const { buttons, menu } = selectionActions(
       this.#services.model,
       rows.selected,
-      view.preset === 'noBackup' || view.preset === 'noBackupJob',
+      isAboutBackups(view.preset),
       termsOf(view).find(({ key, negated }) => key === 'snapshot' && !negated)?.value,
     );
     const links: Span[] = [
@@ -155,9 +159,12 @@ export class GuestTable implements Disposable {
         : []),
       ...(rows.isOutdated ? [{ link: messages.sortAgain(), action: input('resort') }] : []),
     ];
+    const presets = showsOnlyGuests(this.#list.index.clusters)
+      ? guestPresetNames.filter((preset) => preset === view.preset || !isAboutBackups(preset))
+      : guestPresetNames;
     return {
       kind: 'toolbar',
-      presets: guestPresetNames.map((preset) => ({
+      presets: presets.map((preset) => ({
         label: presetLabel(preset, counts.byFlag),
         hint: guestPresets[preset].hint,
         isSelected: preset === view.preset,

@@ -8,6 +8,7 @@ import type { StateView } from '../../contract/stateView.ts';
 import { allClusters, clusterDisplayName } from '../../domain/fleet/clusterNames.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { notReportedState, stateView } from '../../domain/states/states.ts';
+import { monitorsNodes, showsOnlyGuests } from '../../domain/summary/fleetShape.ts';
 import { explainFleetError } from '../../domain/text/errorText.ts';
 import { nameText } from '../../domain/text/labels.ts';
 import { explainHiddenData } from '../../ha/checks/missingPrivileges.ts';
@@ -73,12 +74,13 @@ export function historyContent(input: HistoryInput, events: TableSource): PageCo
       ...(input.runs == null ? [] : [section('runs', historyPageMessages.runsTitle(), input.runs)]),
       ...stateSection(input, entries),
       liveTable('events', JSON.stringify(filter), events),
-      ...['period', 'users']
-        .flatMap((reason) => gapNotes(input, entries, reason))
-        .map((note, index) => ({
-          id: `gap${index}`,
-          ...text([{ muted: note }]),
-        })),
+      ...[
+        ...gapNotes(input, entries, 'period'),
+        ...gapNotes(input, entries.filter(monitorsNodes), 'users'),
+      ].map((note, index) => ({
+        id: `gap${index}`,
+        ...text([{ muted: note }]),
+      })),
       ...(snapshot.hasMore
         ? [
             {
@@ -122,7 +124,7 @@ function stateSection(input: HistoryInput, entries: readonly ClusterEntry[]): Pa
     isPast,
     nameOf,
   });
-  if (isPast && strips.length === 0) return [];
+  if ((isPast || showsOnlyGuests(entries)) && strips.length === 0) return [];
   const time = recordedFromMs === null ? null : formatTimestamp(recordedFromMs, nowMs);
   return [
     section(

@@ -182,6 +182,7 @@ function clusterSubjects(
   entry: ClusterEntry,
   events: EventsBySubject,
 ): string[] {
+  if (entry.record.onlyMyGuests) return [];
   if (vmid !== null) return ['quorum'];
   const isSingleCluster = entries.length === 1;
   const clusterWide = ['quorum', 'quorumDevice', 'master', 'arming'].filter(

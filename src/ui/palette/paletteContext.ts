@@ -2,7 +2,7 @@ import { hasPermissionAnywhere } from '../../contract/access/grants.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { intentionallyOffMarkOf } from '../../domain/model/intentionallyOff.ts';
 import { isNodeOffline } from '../../domain/states/nodeStates.ts';
-import { isClustered, usesHa } from '../../domain/summary/fleetShape.ts';
+import { isClustered, showsOnlyGuests, usesHa } from '../../domain/summary/fleetShape.ts';
 import { isInMaintenance } from '../../ha/prediction/maintenanceState.ts';
 import type { ChangesSnapshot } from '../changes/changesPoller.ts';
 import { hiddenClusterOperations } from '../operations/hiddenOperations.ts';
@@ -80,6 +80,7 @@ export function paletteContext(model: FleetModel, nowMs: number): Readonly<Recor
       ]),
     ),
 
+    node: !showsOnlyGuests(entries),
     aggregator: model.connections.some(({ kind }) => kind === 'aggregator'),
     alarm: model.alarms.all().length > 0,
     silence: suppressionRows(model, null, nowMs).length > 0,

@@ -74,7 +74,7 @@ export function branchRow(
     [...facts, templates === 0 ? null : treeMessages.templateCount({ count: templates })],
     icon === null ? 'neutral' : tone,
     icon ?? categories[name].icon,
-    name === 'nodes' ? 'expanded' : 'collapsed',
+    name === 'nodes' || entry.record.onlyMyGuests ? 'expanded' : 'collapsed',
     isStale,
     clusterName,
   );

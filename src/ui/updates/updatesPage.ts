@@ -4,13 +4,14 @@ import type { ActionButton } from '../../contract/pageElements.ts';
 import { displayedState } from '../../domain/effective/displayedState.ts';
 import { allClusters, selectedClusters } from '../../domain/fleet/clusterNames.ts';
 import type { ClusterEntry } from '../../domain/fleet/fleetModel.ts';
-import { isClustered, singleNodeOf } from '../../domain/summary/fleetShape.ts';
+import { isClustered, monitorsNodes, singleNodeOf } from '../../domain/summary/fleetShape.ts';
 import { operationButton } from '../../domain/text/operationButtons.ts';
 import { headerBanners, watchBanners } from '../banners/headerBanners.ts';
 import type { ChangesPoller } from '../changes/changesPoller.ts';
 import { BasePage } from '../pages/basePage.ts';
 import { lines, liveTable, pageButton, section, text, tiles } from '../pages/blocks.ts';
 import { clusterDropdown } from '../pages/clusterDropdown.ts';
+import { withUnmonitoredClusters } from '../pages/notMonitored.ts';
 import type { PageContent, PageController, PageServices } from '../pages/pageController.ts';
 import { rollingPageMessages } from '../rolling/rollingPageMessages.ts';
 import { activeRollingUpdate, rollingUpdateState } from '../rolling/rollingStates.ts';
@@ -88,7 +89,7 @@ class UpdatesPage extends BasePage implements PageController {
       this.#entries().length === 1 ? this.#entries().filter((entry) => !isClustered(entry)) : [];
     const [nodeId] = single === undefined ? [] : model.index(single.id).ids.node;
     const isOutage = banners.some(({ tone }) => tone === 'fail');
-    return {
+    return withUnmonitoredClusters(model, this.#selectedCluster, {
       tab: messages.title(),
       title: messages.title(),
       subtitle: '',
@@ -111,7 +112,7 @@ class UpdatesPage extends BasePage implements PageController {
           : singleNodeSteps(nodeId),
         liveTable('nodes', singleNodeOf(model) === undefined ? this.#selectedCluster : 'node', this.#nodes),
       ],
-    };
+    });
   }
 
   handle({ name, value }: PageInput): void | Promise<void> {
@@ -126,7 +127,7 @@ class UpdatesPage extends BasePage implements PageController {
   }
 
   #entries(): readonly ClusterEntry[] {
-    return selectedClusters(this.#services.model, this.#selectedCluster);
+    return selectedClusters(this.#services.model, this.#selectedCluster).filter(monitorsNodes);
   }
 
   /** Returns a key that changes whenever the displayed state of an offline node changes. */

@@ -34,6 +34,8 @@ export async function reviewToken(
     const { credentials, missing } = check;
     if (missing.length === 0) return 'accepted';
     const isReadOnly = operatorPrivileges.every((privilege) => missing.includes(privilege));
+    // Such a token is limited on purpose, and its user is not root.
+    if (entry.record.onlyMyGuests && !isReadOnly) return 'accepted';
     const grants = grantCommands(credentials, missing);
     const canPaste = grants === null && kind === 'proxmox';
     const copy = { copy: messages.copyCommands() };

@@ -1,6 +1,6 @@
 import { compareNatural } from '../../../base/text.ts';
 import { clusterDisplayName } from '../../../domain/fleet/clusterNames.ts';
-import { isClustered } from '../../../domain/summary/fleetShape.ts';
+import { isClustered, monitorsNodes } from '../../../domain/summary/fleetShape.ts';
 import { nameText, storageLabel } from '../../../domain/text/labels.ts';
 import { whatIfPageKey } from '../../prediction/predictionPage.ts';
 import { isLossKey, predictionPageKey } from '../../prediction/scenarioKeys.ts';
@@ -45,19 +45,22 @@ export async function openWhatIf(context: FlowContext, argument: unknown, select
 }
 
 async function pickSubject({ model, host }: FlowContext): Promise<string | undefined> {
-  const items = model.clusters().flatMap((entry) => {
-    const { node, storage } = model.index(entry.id).ids;
-    const cluster = escapeIcons(clusterDisplayName(model, entry));
-    const members = [...(isClustered(entry) ? node : []), ...storage].sort(compareNatural).map((id) => {
-      const record = model.storage(id);
-      const label =
-        record === undefined
-          ? `$(server) ${escapeIcons(nameText(model.node(id)?.name ?? ''))}`
-          : `$(database) ${escapeIcons(storageLabel(record))}`;
-      return { id, label, description: cluster };
+  const items = model
+    .clusters()
+    .filter(monitorsNodes)
+    .flatMap((entry) => {
+      const { node, storage } = model.index(entry.id).ids;
+      const cluster = escapeIcons(clusterDisplayName(model, entry));
+      const members = [...(isClustered(entry) ? node : []), ...storage].sort(compareNatural).map((id) => {
+        const record = model.storage(id);
+        const label =
+          record === undefined
+            ? `$(server) ${escapeIcons(nameText(model.node(id)?.name ?? ''))}`
+            : `$(database) ${escapeIcons(storageLabel(record))}`;
+        return { id, label, description: cluster };
+      });
+      return [{ id: entry.id, label: `$(server-environment) ${cluster}` }, ...members];
     });
-    return [{ id: entry.id, label: `$(server-environment) ${cluster}` }, ...members];
-  });
   if (items.length === 0) return void (await host.runCommand('proxbox.showOverview'));
   return (await host.pick(items, { placeHolder: scenarioMessages.select() }))?.id;
 }
