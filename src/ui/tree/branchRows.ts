@@ -43,7 +43,7 @@ export function branchRow(
       [commonMessages.guestCount({ count })],
       'neutral',
       guestGroupIcons[group.kind],
-      'collapsed',
+      entry.record.onlyMyGuests ? 'expanded' : 'collapsed',
       isStale,
       clusterName,
     );
