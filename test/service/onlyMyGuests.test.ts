@@ -4,6 +4,7 @@ import { parse } from 'yaml';
 import { attentionRoutes } from '../../src/contract/attentionRoutes.ts';
 import { documentToDiffs, intentDocumentSchema } from '../../src/contract/intent/intentDocument.ts';
 import { queryRoutes } from '../../src/contract/queryRoutes.ts';
+import { attentionListMessages } from '../../src/ui/attention/attentionListMessages.ts';
 import { reviewToken } from '../../src/ui/flows/intent/reviewToken.ts';
 import { navigationDestinations } from '../../src/ui/flows/navigation.ts';
 import { createPage } from '../../src/ui/flows/pageKinds.ts';
@@ -11,6 +12,7 @@ import { paletteContext } from '../../src/ui/palette/paletteContext.ts';
 import { type FlowHarness, openFlows } from '../support/flows/flowHarness.ts';
 import { commandsInPalette } from '../support/manifestMenus.ts';
 import { putGuest } from '../support/putGuest.ts';
+import { onlyConnection, openModel } from '../unit/ui/support.ts';
 import { eventually } from './harness.ts';
 import { enableWrites, type IntentService, startIntentService } from './intentHarness.ts';
 import { approvedRequest, type ChangeRequest, runRequest, worldOf } from './proxmoxCallCases.ts';
@@ -106,6 +108,7 @@ describe('a connection for only my guests', () => {
   for (const [operation, status] of [
     ['shutdown', 'stopped'],
     ['start', 'running'],
+    ['reboot', 'running'],
     ['snapshot', 'running'],
     ['stop', 'stopped'],
   ] as const)
@@ -114,6 +117,18 @@ describe('a connection for only my guests', () => {
       await complete(runRequest(service, [{ operation, vmid: 703, options }]));
       assert.equal(service.guest(703)?.status, status);
     });
+
+  it('rolls back a guest that HA manages', async () => {
+    await complete(
+      await approvedRequest(service, {
+        action: 'rollback',
+        vmid: 703,
+        kind: 'qemu',
+        node: 'pve2',
+        snapshot: 'before',
+      }),
+    );
+  });
 
   it('offers no pages or commands about nodes, storages and backups', () => {
     const types = navigationDestinations(flows.context).map(({ type }) => type);
@@ -135,6 +150,24 @@ describe('a connection for only my guests', () => {
     });
     assert.ok(commands.includes('proxbox.guest.start'));
     assert.doesNotMatch(commands.join(), /node|whatIf|showBackups|showUpdates|capacity/i);
+  });
+
+  it('gives no all-clear while another server has not responded', async () => {
+    const { model } = flows.context;
+    const { connections } = model;
+    const page = createPage(flows.context, 'proxbox.overview', '');
+    const shows = (sentence: string) => JSON.stringify(page?.build(Date.now())).includes(sentence);
+    try {
+      page?.setVisible?.(true);
+      await flows.until(() => shows(attentionListMessages.nothing()));
+      const other = openModel({ office: null });
+      onlyConnection(other).setState({ kind: 'connecting', sinceMs: Date.now() });
+      model.setConnections([...connections, ...other.model.connections]);
+      assert.ok(shows(attentionListMessages.nothingFound()));
+    } finally {
+      page?.dispose();
+      model.setConnections(connections);
+    }
   });
 
   it('enables write access without asking for privileges on the cluster', async () => {

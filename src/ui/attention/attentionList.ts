@@ -28,6 +28,12 @@ interface Row {
   readonly item: AttentionItem;
 }
 
+interface BlockOptions {
+  readonly isBrief?: boolean;
+  /** The connections whose clusters are not known, which rule out an all-clear. */
+  readonly missingConnections?: readonly { readonly name: string }[];
+}
+
 /** The list of what needs attention, merged from all servers. */
 export class AttentionList implements Disposable {
   readonly #model: FleetModel;
@@ -99,12 +105,17 @@ export class AttentionList implements Disposable {
   }
 
   /** Returns the section for these clusters. A brief one leaves most of the page to other content until it is expanded. */
-  block(entries: readonly ClusterEntry[], { isBrief = false } = {}): PageBlock {
+  block(
+    entries: readonly ClusterEntry[],
+    { isBrief = false, missingConnections = [] }: BlockOptions = {},
+  ): PageBlock {
     const maxRows = isBrief ? rowLimits.brief : rowLimits.full;
     const rows = this.#rows(entries);
     const active = rows.filter(({ item }) => item.dismissed === null);
     const shown = this.#isExpanded ? rows : active.slice(0, maxRows);
     const { notChecked, isLoading } = this.#gaps(entries);
+    for (const { name } of missingConnections)
+      notChecked.push(messages.notConnected({ connection: nameText(name) }));
     const hasHiddenGaps = isBrief && !isLoading && notChecked.length > 0;
     const moreLabel = showMoreLabel(
       active.length > maxRows ? active.length : 0,

@@ -10,6 +10,7 @@ export const attentionListMessages = defineMessages('attentionList', {
   nothingFound: 'Nothing was found, but some checks are incomplete.',
   notChecked: 'Not checked ({count})',
   notCheckedLine: '{subject}: {reason}',
+  notConnected: 'The clusters of {connection} have not been loaded.',
   olderServer: 'This list needs an aggregator of version 0.5.0 or later.',
   showAll: 'Show All ({count})',
   showDismissed: 'Show Silenced ({count})',

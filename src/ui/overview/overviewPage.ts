@@ -125,7 +125,7 @@ class OverviewPage extends BasePage implements PageController {
       blocks: [
         ...(rows.length === 0 ? [] : [tiles('totals', ...fleetTotals(rows, missingConnections.length))]),
         alarmSection(model, alarms, this.#alarms),
-        ...(entries.length === 0 ? [] : [this.#attention.block(entries)]),
+        ...(entries.length === 0 ? [] : [this.#attention.block(entries, { missingConnections })]),
         this.#clusterSection(rows, visibleRows, nowMs),
         ...this.#mapBlocks(visibleRows),
         ...(notices.length === 0 ? [] : [noticeSection(notices)]),
