@@ -1,6 +1,6 @@
 import { groupBy } from '../../../base/groupBy.ts';
 import type { Message } from '../../../base/messageCatalog.ts';
-import type { Preview } from '../../../contract/operate/consequences.ts';
+import { failoverCodes, type Preview } from '../../../contract/operate/consequences.ts';
 import type { OperationStep } from '../../../contract/operate/operationRoutes.ts';
 import type { PlannedNode } from '../../../contract/rolling/rollingPreview.ts';
 import type { Proposal } from '../consequences/proposal.ts';
@@ -17,7 +17,10 @@ export async function moveWarnings(
       target === null ? [] : [{ operation: 'migrate', vmid, options: { target } }],
     );
     const { consequences } = await preview({ guests: [], steps, failedNodes: [node] });
-    const serious = consequences.filter(({ verdict }) => verdict !== 'permitted');
+    // The drain has assigned the guests by free memory, so it does not matter if What If cannot name their targets.
+    const serious = consequences.filter(
+      ({ verdict, code }) => verdict !== 'permitted' && code !== failoverCodes.unknown,
+    );
     for (const [first, ...others] of groupBy(serious, ({ code }) => code).values()) {
       const describe = others.length === 0 ? messages.whileMoved : messages.whileSeveralMoved;
       warnings.push(describe.message({ node, consequence: first?.message ?? '', count: others.length }));
