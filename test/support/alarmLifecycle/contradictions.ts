@@ -113,7 +113,7 @@ export async function findContradictions(site: Site): Promise<string[]> {
 
 /** Returns the names of the answers that promise a guest an ability without a warning. */
 export async function findPromises(site: Site, guest: Subject, ability: Ability): Promise<string[]> {
-  await enableWrites(site);
+  if (ability === 'start' || ability === 'move') await enableWrites(site);
   const names: string[] = [];
   for (const [name, promises] of Object.entries(answers[ability]))
     if (await promises(site, guest)) names.push(name);

@@ -53,7 +53,8 @@ describe('the history of a site', () => {
   });
 
   it('lists a discarded pending change as reverted', async () => {
-    for (const undo of [{ revert: 'cores' }, { cores: 1 }]) {
+    const undoRequests: Record<string, string | number>[] = [{ revert: 'cores' }, { cores: 1 }];
+    for (const undo of undoRequests) {
       await perform(site, [operate(100, 'config', { cores: 7 }), () => read(), operate(100, 'config', undo)]);
       const entry = (await read()).events[0] ?? assert.fail('no entry');
       assert.equal(describeChange(entry), historyPageMessages.revertedSetting({ key: 'cores' }));
