@@ -48,7 +48,7 @@ export function apiKeyAlarms(
   if (expiresAtMs === null || revokedAtMs !== null || expiresAtMs - createdAtMs <= expiryWarningMs) return [];
   const sinceMs = warningStartMs(createdAtMs, expiresAtMs);
   const isInUse = lastUsedAtMs !== null && lastUsedAtMs > sinceMs - expiryWarningMs;
-  if (!isInUse || nowMs < sinceMs || nowMs > expiresAtMs + expiryWarningMs) return [];
+  if (!isInUse || nowMs < sinceMs) return [];
   return [
     {
       id: `apiKeyExpiry key:${id}`,

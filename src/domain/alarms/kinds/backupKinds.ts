@@ -44,13 +44,17 @@ export const backupKinds = {
     inputs: {
       sections: [],
       // A locked guest may still be frozen: its task was killed, or the log has not been read since a restart.
-      isKnown: (context, _nodeId, topic, vmids = []) => {
+      // After a failed thaw, Proxmox unlocks the guest all the same.
+      isKnown: (context, nodeId, topic, vmids = []) => {
         const { source, clusterId } = context;
         const isLocked = vmids.some((vmid) => {
           const guest = source.guest(source.guestId(clusterId, vmid));
           return guest?.lock != null && guest.status !== 'stopped';
         });
-        return areBackupsKnown(context) && !(topic === 'frozen' && isLocked);
+        const hasFailedThaw = context.cluster.failedBackups?.some(
+          (backup) => backup.hasFailedThaw && source.nodeId(clusterId, backup.node) === nodeId,
+        );
+        return areBackupsKnown(context) && !(topic === 'frozen' && (isLocked || hasFailedThaw));
       },
     },
     ...dataProtectionProblem,
@@ -108,8 +112,9 @@ export const backupKinds = {
   backupWarning: {
     name: 'Backup warning',
     description:
-      'A backup completed with warnings, or could not thaw the file systems of a VM. The alarm quotes them.',
-    severities: ['info'],
+      'A backup completed with warnings, which the alarm quotes. It is critical if the backup could not thaw the file systems of a VM.',
+    severities: ['info', 'critical'],
+    escalates: true,
     area: 'backups',
     order: 520,
     outageRole: 'independent',

@@ -27,7 +27,7 @@ export const serverKinds = {
   apiKeyExpiry: {
     name: 'API key expiry',
     description:
-      'A key that is in use expires within 14 days, and is in the last quarter of its validity. Keys for 14 days or less are exempt. The alarm ends when the key is revoked, or 14 days after it has expired.',
+      'A key that is in use expires within 14 days, and is in the last quarter of its validity. Keys for 14 days or less are exempt. The alarm ends when the key is revoked.',
     severities: ['warning'],
   },
   clusterRenamed: {

@@ -21,7 +21,7 @@ export const expiryWarningMs = 14 * 24 * 3_600_000;
 
 /**
  * Returns alarms for backups that failed or completed with warnings. Warnings are only informational, because the
- * backup was still written.
+ * backup was still written. A failed thaw is the exception, because the VM may be unable to write.
  */
 export function backupAlarms(input: AlarmContext): Alarm[] {
   const { source, entry } = input;
@@ -55,6 +55,12 @@ export function backupAlarms(input: AlarmContext): Alarm[] {
         explanation: `${ended} ${messages.pruneFailedExplanation()}`,
         nextStep: messages.pruneNextStep(),
       }),
+      ...(!hasFailed &&
+        backup.hasFailedThaw && {
+          tone: 'fail',
+          condition: messages.thawFailed,
+          nextStep: messages.thawNextStep(),
+        }),
       guests: hasFailed ? guests : [],
       headlineIncludesGuest: vmid !== null,
       textIncludesAllGuests: vmid !== null,

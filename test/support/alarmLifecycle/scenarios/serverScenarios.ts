@@ -135,7 +135,11 @@ export const serverScenarios: ScenariosOf<typeof serverKinds> = {
     harmless: [createKey(90), skipTime(77 * dayMs), createKey(7), useNewestKey, skipTime(6 * dayMs)],
     fault: [createKey(90), skipTime(77 * dayMs), useNewestKey],
     move: 'A key cannot be renamed.',
-    worse: { 'it expires': skipTime(14 * dayMs), ...aboutAggregator.worse },
+    worse: {
+      'it expires': skipTime(14 * dayMs),
+      'it is not replaced': skipTime(30 * dayMs),
+      ...aboutAggregator.worse,
+    },
     recovery: async (site) => site.request('DELETE', `/auth/keys/${await newestKeyId(site)}`),
     removal: 'Revoking the key is the recovery.',
   },

@@ -123,8 +123,9 @@ describe('two ZFS nodes with replication', () => {
 
   it('warns about a VM whose backup succeeded without thawing it', async () => {
     const task = startBackup();
+    task.log.push(freeze);
+    await site.run(12 * minuteMs);
     task.log.push(
-      freeze,
       thaw,
       "ERROR: VM 100 qmp command 'guest-fsfreeze-thaw' failed - got timeout",
       'INFO: Finished Backup of VM 100 (00:04:00)',
@@ -133,6 +134,10 @@ describe('two ZFS nodes with replication', () => {
     await apply([setGuest(100, { lock: null }), wait(minuteMs)]);
     const alarm = site.aggregator.alarms.all().find(({ kind }) => kind === 'backupWarning');
     assert.match(alarm?.explanation ?? '', /VM 100 .*thaw/);
+    assert.equal(alarm?.severity, 'critical');
+    await site.run(12 * minuteMs);
+    assert.equal(changesOf('backupWarning').length, 1);
+    assert.equal(changesOf('backupStalled').length, 1);
   });
 
   const listDisks =
