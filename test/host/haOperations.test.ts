@@ -71,6 +71,10 @@ describe('HA operations in a real extension host', () => {
       ),
     );
     assert.equal(removed[1], `${vmLabel(150, 'scratch')}: ${haStepMessages.removed()}\n`);
+    await eventually(
+      'the resource to be removed',
+      () => parts.services.model.resource('ha:ha.lab/vm:150') === undefined || undefined,
+    );
   });
 
   it('create a group after showing its effect', async () => {

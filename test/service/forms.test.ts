@@ -272,6 +272,17 @@ describe('forms', function () {
       );
     });
 
+    it('submit a group after a change to HA that leaves its preview as it was', async () => {
+      const form = await (await open('ha.createGroup', cluster)).fill({ kind: 'only', nodes: '+pve1' });
+      await flows.server.intent.operate('lab', {
+        runUuid: 'unrelated',
+        steps: [{ operation: 'add_to_ha', vmid: 150, options: { state: 'ignored' } }],
+      });
+      await flows.until(() => flows.context.model.resource('ha:main.lab/vm:150') !== undefined);
+      await form.submit();
+      assert.ok(world().store.groups.has('on-pve1'), form.text);
+    });
+
     it("create a rule, and do not overwrite another user's later change", async () => {
       const { model } = flows.context;
       const prod = 'cluster:main.prod';

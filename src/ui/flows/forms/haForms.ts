@@ -1,6 +1,7 @@
 import { deepEqual } from '../../../base/deepEqual.ts';
 import { formatNameList } from '../../../base/format.ts';
 import { plainText } from '../../../base/text.ts';
+import type { Preview } from '../../../contract/operate/consequences.ts';
 import type { OperationStep } from '../../../contract/operate/operationRoutes.ts';
 import { clusterSnapshotOf } from '../../../domain/prediction/modelSnapshot.ts';
 import { resourceLabel } from '../../../domain/text/labels.ts';
@@ -151,8 +152,7 @@ async function planSection(
   title: string,
 ): Promise<FormPlan> {
   const { context, entry, access } = target;
-  const placement = placementOf(target);
-  const preview = await fetchPreview(access.active.intent, access.cluster, [step]);
+  const { preview, isOutdated, isStillValid } = await watchPreview(target, step);
   const notices = await checkSteps(target, [step], {}, preview);
   const { ha, moves = [] } = preview;
   if (moves.length > 0) notices.push({ tone: 'warn', text: messages.hasImpact() });
@@ -164,8 +164,9 @@ async function planSection(
   const picture = haChangeMap(context.model, entry, moves);
   return {
     view: () => ({ blocks, notices, picture }),
-    isOutdated: () => !deepEqual(placementOf(target), placement),
+    isOutdated,
     async submit(didStart) {
+      if (!(await isStillValid())) return;
       if (!(await confirmIfProtected(context, entry.id, title))) return;
       await startAndTrackRun(context, {
         connection: access.connection,
@@ -178,6 +179,27 @@ async function planSection(
       });
     },
   };
+}
+
+/** Fetches a preview, and again after HA has changed. Only a different result outdates it. */
+async function watchPreview(target: FormTarget, step: OperationStep) {
+  const read = () => fetchPreview(target.access.active.intent, target.access.cluster, [step]);
+  let placement = placementOf(target);
+  const preview = await read();
+  let latest = Promise.resolve<Preview | null>(preview);
+  let isValid = true;
+  const isStillValid = async (): Promise<boolean> => {
+    const current = placementOf(target);
+    if (!deepEqual(current, placement)) latest = read().catch(() => null);
+    placement = current;
+    if (!deepEqual(await latest, preview)) isValid = false;
+    return isValid;
+  };
+  const isOutdated = (): boolean => {
+    void isStillValid();
+    return !isValid;
+  };
+  return { preview, isOutdated, isStillValid };
 }
 
 /** Returns what a preview of HA's moves depends on, apart from the load. */
