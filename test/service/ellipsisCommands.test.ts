@@ -79,7 +79,9 @@ describe('a label that ends in an ellipsis', () => {
     return unasked;
   }
 
-  it('asks before its command changes anything', async () => {
+  it('asks before its command changes anything', async function () {
+    // It runs several hundred commands, which takes minutes on a busy machine.
+    this.timeout(600_000);
     const manifest = JSON.parse(readFileSync(new URL('../../package.json', import.meta.url), 'utf8'));
     const commands: { command: SharedCommandId; title: string }[] = manifest.contributes.commands;
     const actions = commands

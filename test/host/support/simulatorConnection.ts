@@ -50,7 +50,7 @@ export async function showSimulator(simulated: SimulatorConnection): Promise<voi
         services.model.cluster(id)?.quorum.state === 'quorate' &&
         services.model.cluster(id)?.sections.resources.state !== 'notLoaded' &&
         services.tree.children(null).includes(id) &&
-        services.tree.children(id).length > 2
+        services.tree.children(id).length > (services.model.index(id).ids.ha.size > 0 ? 2 : 1)
           ? true
           : undefined,
       () => ({
