@@ -28,6 +28,8 @@ export interface GuestConditions {
   readonly hungVms: readonly number[];
   /** The guests that a backup keeps frozen. */
   readonly frozenByBackup: readonly number[];
+  /** The guests that a failed backup froze and did not resume. They may be frozen for as long as they are locked. */
+  readonly notResumed: readonly number[];
 }
 
 export const normalConditions: GuestConditions = {
@@ -39,11 +41,12 @@ export const normalConditions: GuestConditions = {
   staleNodes: [],
   hungVms: [],
   frozenByBackup: [],
+  notResumed: [],
 };
 
 /** Returns the current conditions of a cluster. */
 export function guestConditions(
-  cluster: Pick<Cluster, 'ceph' | 'checks' | 'backups'> | undefined,
+  cluster: Pick<Cluster, 'ceph' | 'checks' | 'backups' | 'failedBackups'> | undefined,
   nodes: readonly ClusterNode[],
   clusterStorages: readonly ClusterStorage[],
 ): GuestConditions {
@@ -79,6 +82,7 @@ export function guestConditions(
       .sort(),
     hungVms: cluster?.checks?.hungVms ?? [],
     frozenByBackup: cluster?.backups?.stalled.flatMap(({ frozenVmid }) => frozenVmid ?? []) ?? [],
+    notResumed: cluster?.failedBackups?.flatMap(({ frozenVmid }) => frozenVmid ?? []) ?? [],
   };
 }
 
@@ -106,6 +110,14 @@ export function frozenState(guest: Guest | undefined, conditions: GuestCondition
       messages.frozen,
       'fail',
       'error',
+      messages.backupFreezeExplanation(),
+      messages.backupFreezeNextStep(),
+    );
+  if (guest.lock != null && conditions.notResumed.includes(guest.vmid))
+    return stateView(
+      messages.mayBeFrozen,
+      'warn',
+      'warning',
       messages.backupFreezeExplanation(),
       messages.backupFreezeNextStep(),
     );

@@ -51,6 +51,7 @@ export function unresolvedFailures(index: BackupIndex): FailedBackup[] {
       hasFailed,
       storage,
       warnings,
+      ...(log?.frozenVmid !== undefined && { frozenVmid: log.frozenVmid }),
       ...(log?.hasFailedThaw && { hasFailedThaw: true }),
     };
     const failed = hasFailed ? failedGuests(index, run) : null;

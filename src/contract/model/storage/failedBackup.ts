@@ -37,6 +37,11 @@ export const failedBackupSchema = z.object({
     .optional()
     .catch(undefined)
     .describe('Present if a guest agent did not confirm that it thawed the file systems.'),
+  frozenVmid: z
+    .number()
+    .optional()
+    .catch(undefined)
+    .describe('The guest that the task froze and did not resume.'),
   isUpperBound: wireName('mayBeFewer', z.boolean().catch(false).default(false)).describe(
     'True if the job aborted before it logged its guests. `guests` then includes the guests of every ' +
       'matching backup job, so fewer may be affected.',

@@ -121,6 +121,18 @@ describe('two ZFS nodes with replication', () => {
       assert.deepEqual(changesOf('backupStalled'), changes);
     });
 
+  it('does not show a guest as running while a killed backup may have left it frozen', async () => {
+    const promisedRuns = () => findPromises(site, { vmid: 100, node: 'sim-n01', targets: [] }, 'run');
+    const task = startBackup();
+    task.log.push(freeze);
+    await site.run(12 * minuteMs);
+    site.actualState.tasks.finish(task, site.clock.now(), 'unexpected status');
+    await apply(wait(minuteMs));
+    assert.deepEqual([changesOf('backupStalled'), await promisedRuns()], [['started'], []]);
+    await apply([setGuest(100, { lock: null }), wait(minuteMs)]);
+    assert.notDeepEqual(await promisedRuns(), []);
+  });
+
   it('warns about a VM whose backup succeeded without thawing it', async () => {
     const task = startBackup();
     task.log.push(freeze);
