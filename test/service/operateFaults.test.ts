@@ -104,7 +104,7 @@ describe('guest operations under adverse conditions', () => {
   it('reports the result for every guest when quorum is lost during a drain', async () => {
     const vmids = [4_000, 4_001, 4_002];
     for (const vmid of vmids) putGuest(cluster(), { vmid, node: 'pve1' });
-    await service.admin('/tasks/fault', { kind: 'slow', type: 'qmigrate', vmid: 4_001, factor: 20 });
+    await service.admin('/tasks/fault', { kind: 'slow', type: 'qmigrate', vmid: 4_001, factor: 10_000 });
     const steps = vmids.map((vmid) => ({ verb: 'migrate', vmid, options: { target: 'pve2' } }));
     const { uuid, results } = await begin(steps);
     await eventually(results, (items) => items[1]?.status === 'running' && items[1].proxmox_upid !== null);
