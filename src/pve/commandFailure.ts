@@ -10,8 +10,21 @@ const consequencePattern =
   /^(?:TASK ERROR|WARN)|command '|not recoverable|previous errors|Child returned status|Broken pipe|Failed at |rsync error:|Removing |cleanup|state is NOT cleaned up/i;
 
 /** Errors of vma, tar, the decompressors and the backup client that only wrong or missing data can cause. */
-const wrongDataPattern =
-  /wrong vma (?:extent|header|blob)|not a vma file|vma extent error|Failed to parse chunk|wrong (?:CRC|digest|checksum|signature)|blob too small|Unable to open (?:fixed|dynamic) index .* - (?:index too small|got (?:unknown|unexpected|non-power)|invalid index|No such file|Input\/output error|Bad message|Structure needs cleaning)|cannot find chunk|\.chunks\/.*(?:No such file|Input\/output error|Bad message|Structure needs cleaning|Invalid exchange)|match checksum|crc error|checksum error|corruption detected|corrupted block|invalid compressed data|compressed data violation|Skipping to next header/i;
+const wrongDataPatterns = [
+  // vma
+  /wrong vma (?:extent|header|blob)|not a vma file|vma extent error/i,
+  // The chunks and blobs of a backup server
+  /Failed to parse chunk|cannot find chunk|chunk with wrong length|wrong (?:CRC|digest|checksum|signature)/i,
+  /blob too small|Invalid blob magic|unable to parse raw blob/i,
+  /\.chunks\/.*(?:No such file|Input\/output error|Bad message|Structure needs cleaning|Invalid exchange)/i,
+  // Its indexes, which the server opens and the client reads, and its manifest
+  /unable to (?:open|read) (?:fixed|dynamic) index .* - (?:index too small|got (?:unknown|unexpected|non-power)|invalid index)/i,
+  /unable to open (?:fixed|dynamic) index .* - (?:No such file|Input\/output error|Bad message|Structure needs cleaning)/i,
+  /wrong size for file|unable to parse backup manifest json/i,
+  // tar and the decompressors
+  /match checksum|crc error|checksum error|corruption detected|corrupted block|Skipping to next header/i,
+  /invalid compressed data|compressed data violation/i,
+];
 
 /** A lost connection or a killed process also ends the data early. */
 const earlyEndPattern =
@@ -44,13 +57,13 @@ export function replaceCommand(error: string, causeLine: string | undefined): st
 
 /** Whether a line from a restore shows that the archive is truncated or corrupt. */
 export function indicatesDamagedArchive(line: string): boolean {
-  return (wrongDataPattern.test(line) || earlyEndPattern.test(line)) && !line.includes("command '");
+  return (showsWrongData(line) || earlyEndPattern.test(line)) && !line.includes("command '");
 }
 
 /** Returns the line in the log of a failed restore that shows damage to the archive, if there is one. */
 export function findDamageLine(log: readonly string[]): string | undefined {
   const lines = log.filter(indicatesDamagedArchive);
-  return hasOtherCause(log) ? lines.find((line) => wrongDataPattern.test(line)) : lines[0];
+  return hasOtherCause(log) ? lines.find(showsWrongData) : lines[0];
 }
 
 /**
@@ -60,6 +73,10 @@ export function findDamageLine(log: readonly string[]): string | undefined {
 export function judgeFailedRestore(log: readonly string[]): 'damaged' | 'doubtful' | null {
   if (findDamageLine(log) !== undefined) return 'damaged';
   return !hasOtherCause(log) && log.some((line) => extractionPattern.test(line)) ? 'doubtful' : null;
+}
+
+function showsWrongData(line: string): boolean {
+  return wrongDataPatterns.some((pattern) => pattern.test(line));
 }
 
 function hasOtherCause(log: readonly string[]): boolean {
