@@ -32,16 +32,30 @@ export function hasPrivilege(permissions: PvePermissions, path: string, privileg
  * Proxmox silently omits the backups that the caller is not allowed to restore.
  */
 export function canSeeBackups(permissions: PvePermissions, storage: string, vmid: number | null): boolean {
-  const has = (privilege: string): boolean => hasPrivilege(permissions, `/storage/${storage}`, privilege);
+  const access = backupAccess(permissions, storage);
+  if (access !== 'byGuest') return access === 'all';
   const guestPaths =
     vmid === null
       ? ['/vms/*', ...[...permissions.keys()].filter((path) => path.startsWith('/vms/'))]
       : [`/vms/${vmid}`];
-  return (
-    has('Datastore.Allocate') ||
-    (has('Datastore.AllocateSpace') &&
-      guestPaths.every((path) => hasPrivilege(permissions, path, 'VM.Backup')))
-  );
+  return guestPaths.every((path) => hasPrivilege(permissions, path, 'VM.Backup'));
+}
+
+type BackupAccess = 'all' | 'byGuest' | 'none';
+
+/** An evaluation of backups asks about each storage several times for every guest and node. */
+const backupAccessCache = new WeakMap<PvePermissions, Map<string, BackupAccess>>();
+
+function backupAccess(permissions: PvePermissions, storage: string): BackupAccess {
+  const known = backupAccessCache.get(permissions) ?? new Map<string, BackupAccess>();
+  const cached = known.get(storage);
+  if (cached !== undefined) return cached;
+  const has = (privilege: string): boolean => hasPrivilege(permissions, `/storage/${storage}`, privilege);
+  let access: BackupAccess = 'none';
+  if (has('Datastore.Allocate')) access = 'all';
+  else if (has('Datastore.AllocateSpace')) access = 'byGuest';
+  backupAccessCache.set(permissions, known.set(storage, access));
+  return access;
 }
 
 function isSet(flag: unknown): boolean {

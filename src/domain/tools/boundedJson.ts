@@ -26,11 +26,13 @@ const epochRange = { minMs: 1e12, maxMs: 1e13 };
 /** Adds a date beside each epoch time, such as `sinceDate` for `sinceMs`, because models convert them unreliably. */
 function withDates(value: unknown): unknown {
   if (typeof value !== 'object' || value === null) return value;
-  const dates = Object.entries(value).flatMap(([key, time]) => {
+  let dated = value;
+  for (const [key, time] of Object.entries(value)) {
+    if (typeof time !== 'number') continue;
     const [, name, unit] = /^(.+)(Ms|Seconds)$/.exec(key) ?? [];
-    const epochMs = typeof time === 'number' && name !== undefined ? time * (unit === 'Ms' ? 1 : 1000) : 0;
-    if (epochMs < epochRange.minMs || epochMs >= epochRange.maxMs) return [];
-    return [[`${name}Date`, new Date(epochMs).toISOString().replace(/\.\d+/, '')]];
-  });
-  return dates.length === 0 ? value : { ...value, ...Object.fromEntries(dates) };
+    const epochMs = unit === 'Seconds' ? time * 1000 : time;
+    if (name !== undefined && epochMs >= epochRange.minMs && epochMs < epochRange.maxMs)
+      dated = { ...dated, [`${name}Date`]: new Date(epochMs).toISOString().replace(/\.\d+/, '') };
+  }
+  return dated;
 }

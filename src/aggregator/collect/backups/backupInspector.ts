@@ -383,12 +383,9 @@ function signatureOf(
   listings: readonly BackupListing[],
   tests: BackupEvidence['tests'],
 ): string {
-  const sum = listings
-    .flatMap(({ volumes }) => volumes)
-    .reduce(
-      (total, { ctime, size, verification }) =>
-        total + (ctime ?? 0) + (size ?? 0) + Number(verification?.state === 'failed'),
-      0,
-    );
+  let sum = 0;
+  for (const { volumes } of listings)
+    for (const { ctime, size, verification } of volumes)
+      sum += (ctime ?? 0) + (size ?? 0) + Number(verification?.state === 'failed');
   return `${kind} ${name} ${sum} ${tests?.at(-1)?.atMs}`;
 }

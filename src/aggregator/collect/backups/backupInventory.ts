@@ -50,13 +50,16 @@ export class BackupInventory {
     return row && parseSaved(row);
   }
 
-  save(
+  async save(
     cluster: string,
     { guests, ...rest }: SavedBackups,
     readAtMs: number,
     timeoutMs: number,
   ): Promise<void> {
-    const json = JSON.stringify({ ...rest, hosts: [], guests: guests.map(toSavedGuest) });
+    // Serializing thousands of guests at once would block the process.
+    const rows = await mapInSlices(guests, (guest) => JSON.stringify(toSavedGuest(guest)));
+    const otherFields = JSON.stringify({ ...rest, hosts: [] }).slice(1, -1);
+    const json = `{${otherFields},"guests":[${rows.join()}]}`;
     const hash = createHash('sha256').update(json).digest('base64');
     if (this.#hashes.get(cluster) === hash) return this.confirm(cluster, readAtMs, timeoutMs);
     const saved = this.#repository.save(`cluster:${cluster}`, readAtMs, json);

@@ -21,12 +21,7 @@ export function listGuestSetups({ guests, resources, rules, groups }: FleetRecor
         stoppedAtMs: null,
         isHaManaged: haManaged === 'unknown' ? null : haManaged === 'managed',
         haState: resource?.requestState ?? null,
-        haOptions:
-          formatOptions({
-            max_restart: resource?.maxRestart,
-            max_relocate: resource?.maxRelocate,
-            failback: resource?.group === null && resource.failback === false ? 0 : null,
-          }) || null,
+        haOptions: resource === undefined ? null : describeHaOptions(resource),
         haGroup: describeGroup(resource?.group ?? null, groups),
         haRules: rulesBySid.get(resource?.sid ?? '') ?? [],
       };
@@ -54,6 +49,20 @@ export function withSavedSetup(
     haRules,
     stoppedAtMs: setup.wasRunning ? null : stoppedAtMs,
   };
+}
+
+function describeHaOptions({
+  maxRestart,
+  maxRelocate,
+  group,
+  failback,
+}: FleetRecords['resources'][number]): string | null {
+  const options = {
+    max_restart: maxRestart,
+    max_relocate: maxRelocate,
+    failback: group === null && failback === false ? 0 : null,
+  };
+  return formatOptions(options) || null;
 }
 
 /** The members of a node affinity rule are left out, because it can have thousands, and each of them lists the rule. */

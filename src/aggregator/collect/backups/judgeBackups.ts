@@ -98,7 +98,7 @@ export function judgeBackups(listing: BackupListing, evidence: BackupEvidence): 
     const kind = backupKindOf(volume);
     const saved = evidence.saved?.get(volume.volid);
     const content = judgeContent(volume, evidence, hasInspectedNewer);
-    const check = lastCheckOf(backupNameOf(volume.volid), checks);
+    const check = checks.length === 0 ? undefined : lastCheckOf(backupNameOf(volume.volid), checks);
     const problem =
       findDamage(volume, saved, damageFoundAt.get(kind), check) ??
       findSharedDamage(volume, checks, evidence.subject) ??
