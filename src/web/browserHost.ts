@@ -1,8 +1,7 @@
 import { redactText } from '../base/redact.ts';
-import type { CommandId } from '../contract/commandIds.ts';
+import type { CommandId, HostCommandId } from '../contract/commandIds.ts';
 import { chosenProtectionSchema } from '../contract/intent/protection.ts';
 import { rowIdOf } from '../ui/flows/commandArguments.ts';
-import { commandTable } from '../ui/flows/commandTable.ts';
 import { createFlowContext, type Flow, type FlowContext } from '../ui/flows/flowContext.ts';
 import { runPageAction } from '../ui/flows/pageAction.ts';
 import { readText, textName } from '../ui/flows/readText.ts';
@@ -15,6 +14,7 @@ import { prompts, showSearch } from './dialogs/prompts.ts';
 import { editText, saveFile, showDifference, showText } from './dialogs/textDialogs.ts';
 import { toasts } from './dialogs/toasts.ts';
 import { draftStorage } from './draftStorage.ts';
+import { loadDeferredCode } from './loadDeferredCode.ts';
 import type { MemoryLog } from './memoryLog.ts';
 import { loadPreference, savePreference } from './preferences.ts';
 import { Router } from './router.ts';
@@ -26,8 +26,7 @@ export function createBrowserHost(
   connection: Connection,
   log: MemoryLog,
 ): { readonly context: FlowContext; readonly router: Router } {
-  const commands: Readonly<Record<CommandId, Flow>> = {
-    ...commandTable,
+  const hostCommands: Readonly<Record<HostCommandId, Flow>> = {
     'proxbox.view.openLog': async () => showText(webMessages.log(), log.text()),
     'proxbox.connection.test': () => host.runCommand('proxbox.view.refresh'),
     'proxbox.row.revealInTree': openRecord,
@@ -50,7 +49,7 @@ export function createBrowserHost(
     ...prompts,
     ...toasts,
     search: (options) => showSearch(connection.model, options),
-    openPage: async (type, pageKey) => router.open({ type, pageKey }),
+    openPage: (type, pageKey) => router.open({ type, pageKey }),
     activePageKey: (type) => (router.address?.type === type ? router.address.pageKey : undefined),
     isPageVisible: (type, pageKey) => !document.hidden && host.activePageKey(type) === pageKey,
     showConsole(opener, session, options) {
@@ -79,6 +78,8 @@ export function createBrowserHost(
     },
     async runCommand(id, argument, selection) {
       try {
+        const { commandTable } = await loadDeferredCode();
+        const commands: Readonly<Record<CommandId, Flow>> = { ...commandTable, ...hostCommands };
         await commands[id](context, argument, selection);
       } catch (error) {
         showError(error);

@@ -1,13 +1,13 @@
 import * as z from 'zod';
 import { parseJson } from '../base/parseJson.ts';
 import type { SharedCommandId } from '../contract/commandIds.ts';
-import { commandTable } from '../ui/flows/commandTable.ts';
-import type { FlowContext } from '../ui/flows/flowContext.ts';
+import type { Flow, FlowContext } from '../ui/flows/flowContext.ts';
 import { menuSubject } from '../ui/flows/row/menuSubject.ts';
 import type { MenuFlag } from '../ui/host/menus/menuConditions.ts';
 import { type MenuEntry, pageMenu } from '../ui/host/menus/pageMenu.ts';
 import type { PickItem } from '../ui/host/prompts.ts';
 import { changesContext, paletteContext } from '../ui/palette/paletteContext.ts';
+import { loadDeferredCode } from './loadDeferredCode.ts';
 import { webMessages } from './webMessages.ts';
 
 /** The command list and the menus of rows, from the same declarations as the editor's. */
@@ -15,6 +15,7 @@ import { webMessages } from './webMessages.ts';
 /** The build fills this in from the extension's manifest. `when` is the condition of the Command Palette. */
 declare const manifestCommands: Readonly<Record<string, { readonly title: string; readonly when: string }>>;
 
+type CommandTable = Readonly<Record<SharedCommandId, Flow>>;
 type CommandItem = PickItem & { readonly command?: SharedCommandId };
 
 /** These commands open an intent document for editing. */
@@ -31,10 +32,10 @@ const rowSchema = z.object({
 
 /** Lists the commands that have something to act on, and runs the chosen one. */
 export async function showCommands(context: FlowContext): Promise<void> {
-  const keys = await contextKeys(context);
+  const [keys, { commandTable }] = await Promise.all([contextKeys(context), loadDeferredCode()]);
   const items = Object.entries(manifestCommands)
     .filter(([, { when }]) => when === '' || when.split(' && ').every((key) => keys[key]))
-    .flatMap(([command]) => commandItem(command))
+    .flatMap(([command]) => commandItem(commandTable, command))
     .sort((a, b) => a.label.localeCompare(b.label));
   await pickCommand(context, webMessages.commands(), items);
 }
@@ -46,13 +47,13 @@ export async function showRowMenu(context: FlowContext, event: MouseEvent): Prom
   const row = rowSchema.safeParse(parseJson(element?.dataset.vscodeContext ?? '')).data;
   if (row === undefined || getSelection()?.isCollapsed === false) return;
   event.preventDefault();
-  const keys = await contextKeys(context);
+  const [keys, { commandTable }] = await Promise.all([contextKeys(context), loadDeferredCode()]);
   const entries = pageMenu(
     { ...row, isSimulated: false },
     menuFlags.filter((flag) => keys[flag]),
   );
   const subject = menuSubject(context, row.rowId);
-  await pickCommand(context, webMessages.actions({ subject }), flatten(entries), row);
+  await pickCommand(context, webMessages.actions({ subject }), flatten(commandTable, entries), row);
 }
 
 async function pickCommand(
@@ -81,23 +82,23 @@ async function contextKeys({
   };
 }
 
-function isSharedCommand(command: string): command is SharedCommandId {
-  return Object.hasOwn(commandTable, command);
+function isSharedCommand(table: CommandTable, command: string): command is SharedCommandId {
+  return Object.hasOwn(table, command);
 }
 
-function commandItem(command: string): CommandItem | [] {
+function commandItem(table: CommandTable, command: string): CommandItem | [] {
   const label = manifestCommands[command]?.title;
-  return label === undefined || !isSharedCommand(command) || documentCommands.includes(command)
+  return label === undefined || !isSharedCommand(table, command) || documentCommands.includes(command)
     ? []
     : { label, command };
 }
 
 /** Lists each submenu under a heading, after the top-level commands. One list is easier to filter and to touch. */
-function flatten(entries: readonly MenuEntry[]): CommandItem[] {
+function flatten(table: CommandTable, entries: readonly MenuEntry[]): CommandItem[] {
   return [
-    ...entries.flatMap((entry) => ('command' in entry ? commandItem(entry.command) : [])),
+    ...entries.flatMap((entry) => ('command' in entry ? commandItem(table, entry.command) : [])),
     ...entries.flatMap((entry) =>
-      'entries' in entry ? [{ label: entry.label, isSeparator: true }, ...flatten(entry.entries)] : [],
+      'entries' in entry ? [{ label: entry.label, isSeparator: true }, ...flatten(table, entry.entries)] : [],
     ),
   ];
 }

@@ -1,4 +1,3 @@
-import { clusterIdAt } from './pageAddress.ts';
 // Entry point of the browser console, which the aggregator serves at /ui/.
 
 import { RequestNotifier } from '../ui/approvals/requestNotifier.ts';
@@ -7,12 +6,15 @@ import { mountNavigation } from './sidebar.ts';
 import './disableCodeGeneration.ts';
 import '@vscode/codicons/dist/codicon.css';
 import { notifyOfRollingEvent } from '../ui/flows/rolling/rollingNotifications.ts';
+import { UserFacingError } from '../ui/host/userFacingError.ts';
 import { RollingEventDetector } from '../ui/rolling/rollingEvents.ts';
 import { createBrowserHost } from './browserHost.ts';
 import { showRowMenu } from './commandMenus.ts';
 import { connect } from './connection/connect.ts';
-import { mountToasts, wantsEventNotifications } from './dialogs/toasts.ts';
+import { mountToasts, toasts, wantsEventNotifications } from './dialogs/toasts.ts';
+import { loadDeferredCode } from './loadDeferredCode.ts';
 import { createMemoryLog } from './memoryLog.ts';
+import { clusterIdAt } from './pageAddress.ts';
 import { leaveIfSignedOut, requireSession } from './signIn.ts';
 import { followTheme } from './theme.ts';
 import { mountTopBar } from './topBar.ts';
@@ -21,6 +23,9 @@ import './styles/frame.css';
 import './styles/sidebar.css';
 import './styles/dialogs.css';
 import './styles/phone.css';
+
+/** The rest of the code is loaded after the first data, so that pages also open during a later outage of the server. */
+const deferredCodeDelayMs = 3_000;
 
 function createElement(tag: string, className: string): HTMLElement {
   return Object.assign(document.createElement(tag), { className });
@@ -35,6 +40,12 @@ function startConsole(): void {
   pageRoot.tabIndex = -1;
   document.body.replaceChildren(sidebar, header, pageRoot, tabBar);
   mountToasts();
+  // Links and menus have no caller that could report that their code failed to load.
+  window.addEventListener('unhandledrejection', (event) => {
+    if (!(event.reason instanceof UserFacingError)) return;
+    event.preventDefault();
+    void toasts.notify('error', event.reason.message);
+  });
   const log = createMemoryLog();
   const connection = connect(log, leaveIfSignedOut);
   const { context, router } = createBrowserHost(pageRoot, connection, log);
@@ -57,7 +68,9 @@ function startConsole(): void {
         log.error('Failed to show a rolling update notification', { error }),
       );
   });
-  router.openLocation();
+  void router.openLocation();
+  // A failure is reported when the user needs the code.
+  setTimeout(() => loadDeferredCode().catch(() => undefined), deferredCodeDelayMs);
 }
 
 followTheme();

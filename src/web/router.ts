@@ -2,16 +2,22 @@ import { mountPage } from '../../webview/pageView.ts';
 import { Emitter } from '../base/event.ts';
 import type { PageHead } from '../contract/page.ts';
 import type { PageAction } from '../contract/pageElements.ts';
+import { buildPage } from '../ui/flows/buildPage.ts';
 import type { FlowContext } from '../ui/flows/flowContext.ts';
-import { createPage } from '../ui/flows/pageKinds.ts';
 import { PageSession } from '../ui/flows/pageSession.ts';
 import { UserFacingError } from '../ui/host/userFacingError.ts';
+import { openOverviewPage } from '../ui/overview/overviewPage.ts';
 import { tabInput } from '../ui/pages/blocks.ts';
 import type { PageController } from '../ui/pages/pageController.ts';
 import { addressOfAction } from './actionAddress.ts';
+import { loadDeferredCode } from './loadDeferredCode.ts';
 import { formatAddress, type PageAddress, parseAddress } from './pageAddress.ts';
 import { loadPreference, savePreference } from './preferences.ts';
 import { webMessages } from './webMessages.ts';
+
+type CreatePage = (context: FlowContext, type: PageAddress['type'], pageKey: string) => PageController | null;
+
+const createOverview: CreatePage = (...args) => buildPage(openOverviewPage, ...args);
 
 /** Shows one page at a time, and keeps the address bar and the browser's history in step with it. */
 export class Router {
@@ -25,7 +31,7 @@ export class Router {
   constructor(root: HTMLElement, context: FlowContext) {
     this.#root = root;
     this.#context = context;
-    window.addEventListener('popstate', () => this.openLocation());
+    window.addEventListener('popstate', () => void this.openLocation());
     // A hidden tab closes its stream, which saves a phone's battery and one of the browser's six connections.
     document.addEventListener('visibilitychange', () => this.redraw());
   }
@@ -35,21 +41,22 @@ export class Router {
   }
 
   /** Shows the page that the address bar names, or else the Overview. */
-  openLocation(): void {
+  async openLocation(): Promise<void> {
     const address = parseAddress(new URL(location.href));
-    if (address !== null && this.#show(address, 'replaceState') !== null) return;
-    this.#show({ type: 'proxbox.overview', pageKey: '' }, 'replaceState');
+    if (address !== null && this.#show(await loadCreator(address), address, 'replaceState') !== null) return;
+    this.#show(createOverview, { type: 'proxbox.overview', pageKey: '' }, 'replaceState');
     void this.#context.host.notify('warning', webMessages.pageNotFound());
   }
 
   /** Opens a page as a new entry of the history, unless it is already shown. */
-  open(address: PageAddress): PageController {
+  async open(address: PageAddress): Promise<PageController> {
+    const createPage = await loadCreator(address);
     const current = this.#current;
     if (current?.type === address.type && current.page.pageKey === address.pageKey) {
       current.page.navigateTo?.(address.pageKey);
       return current.page;
     }
-    const page = this.#show(address, 'pushState');
+    const page = this.#show(createPage, address, 'pushState');
     if (page === null) throw new UserFacingError(webMessages.pageNotFound());
     window.scrollTo(0, 0);
     this.#root.focus({ preventScroll: true });
@@ -61,7 +68,11 @@ export class Router {
     this.#current?.session.receive({ type: 'ready' });
   }
 
-  #show({ type, pageKey, tab }: PageAddress, method: 'pushState' | 'replaceState'): PageController | null {
+  #show(
+    createPage: CreatePage,
+    { type, pageKey, tab }: PageAddress,
+    method: 'pushState' | 'replaceState',
+  ): PageController | null {
     const page = createPage(this.#context, type, pageKey);
     if (page === null) return null;
     this.#current?.session.dispose();
@@ -108,6 +119,10 @@ export class Router {
     this.#changed.fire();
     return page;
   }
+}
+
+async function loadCreator({ type }: PageAddress): Promise<CreatePage> {
+  return type === 'proxbox.overview' ? createOverview : (await loadDeferredCode()).createPage;
 }
 
 /** The cluster page has its tab in its key. */

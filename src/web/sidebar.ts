@@ -66,7 +66,7 @@ export function mountNavigation(
     const open = (event: MouseEvent): void => {
       if (event.ctrlKey || event.metaKey || event.shiftKey) return;
       event.preventDefault();
-      router.open(address);
+      void router.open(address);
       setOpen(false);
     };
     return html`<a href=${formatAddress(address)} aria-current=${isCurrent ? 'page' : nothing} @click=${open}>${symbol}<span class="label">${label}</span>${

@@ -41,7 +41,7 @@ export const webMessages = defineMessages('web', {
   pageNotFound: 'This address does not lead to a page. A draft exists only in the tab that created it.',
   editorOnly: 'This command is available only in the Proxbox extension for VS Code.',
   loadFailed:
-    'A part of the console could not be loaded. The aggregator may have been updated, so reload the page.',
+    'A part of the console could not be loaded. The aggregator may be unreachable or may have been updated, so reload the page.',
   notApplied: 'Your changes to {name} were not applied.',
   continueEditing: 'Continue Editing',
 

@@ -1,55 +1,78 @@
-import type { Page } from 'playwright-core';
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { Browser, Page } from 'playwright-core';
 import { launchBrowser } from '../../scripts/lib/browser.ts';
 import type { Figure } from './figure.ts';
 import { benchKey, startFleet, startServer } from './size/fleet.ts';
 
+const clusterCount = 5;
+/** After its start, the aggregator reads the configuration and the snapshots of every guest. */
+const warmUpMs = 120_000;
+const backgroundLoadMs = 6_000;
+
 const filesScript = `performance.getEntriesByType('resource').filter(({ name }) => name.includes('/ui/'))
-  .reduce((sum, { transferSize }) => sum + transferSize, 0)`;
+  .map(({ name, startTime, transferSize }) => ({ name, startTime, transferSize }))`;
+
+interface LoadedFile {
+  readonly name: string;
+  readonly startTime: number;
+  readonly transferSize: number;
+}
 
 /** Measures the first load of the packaged browser console, with an empty cache and an existing session. */
 export async function measureBrowserConsole(): Promise<Figure[]> {
-  const fleet = await startFleet({ clusters: 5, nodes: 8, guests: 1_000, ha: 200, latencyMs: 0 });
+  const fleet = await startFleet({ clusters: clusterCount, nodes: 8, guests: 1_000, ha: 200, latencyMs: 0 });
   const service = await startServer(fleet.clusters);
   const browser = await launchBrowser();
   try {
-    const load = async (page: Page): Promise<void> => {
-      await page
-        .locator('#clusters tbody tr')
-        .nth(fleet.clusters.length - 1)
-        .waitFor();
-      await page
-        .locator('#totals')
-        .getByText(/[45],\d{3}/)
-        .first()
-        .waitFor();
-    };
     const first = await browser.newPage();
     await first.goto(`${service.url}/ui/`);
     await first.locator('input').fill(benchKey);
     await first.keyboard.press('Enter');
-    await load(first);
-    const page = await browser.newPage({ storageState: await first.context().storageState() });
-    await first.close();
-    const startMs = performance.now();
-    await page.goto(`${service.url}/ui/`);
-    await load(page);
+    await waitForOverview(first);
+    const cold = await loadAgain(browser, first);
+    await sleep(warmUpMs);
+    const { page, durationMs } = await loadAgain(browser, cold.page);
+    await sleep(backgroundLoadMs);
+    const files = await page.evaluate<LoadedFile[]>(filesScript);
+    const deferredAt = files.find(({ name }) => name.includes('deferredCode'))?.startTime ?? Infinity;
+    const sizeOf = (list: LoadedFile[]) => list.reduce((sum, file) => sum + file.transferSize, 0) / 1_000;
     return [
+      { name: 'browser console: Overview of 5,000 guests', value: durationMs, unit: 'ms', goal: 2_000 },
+      { name: '  right after the start of the aggregator', value: cold.durationMs, unit: 'ms' },
       {
-        name: 'browser console: Overview of 5,000 guests',
-        value: performance.now() - startMs,
-        unit: 'ms',
-        goal: 2_000,
-      },
-      {
-        name: '  compressed files',
-        value: Number(await page.evaluate(filesScript)) / 1_000,
+        name: '  compressed files that the Overview needs',
+        value: sizeOf(files.filter(({ startTime }) => startTime < deferredAt)),
         unit: 'kB',
         goal: 600,
       },
+      { name: '  with those that are loaded in the background', value: sizeOf(files), unit: 'kB' },
     ];
   } finally {
     await browser.close();
     await service.stop();
     await fleet.stop();
   }
+}
+
+/** Closes a page, and opens its address with the same session and an empty cache. */
+async function loadAgain(browser: Browser, previous: Page): Promise<{ page: Page; durationMs: number }> {
+  const url = previous.url();
+  const page = await browser.newPage({ storageState: await previous.context().storageState() });
+  await previous.close();
+  const startMs = performance.now();
+  await page.goto(url);
+  await waitForOverview(page);
+  return { page, durationMs: performance.now() - startMs };
+}
+
+async function waitForOverview(page: Page): Promise<void> {
+  await page
+    .locator('#clusters tbody tr')
+    .nth(clusterCount - 1)
+    .waitFor();
+  await page
+    .locator('#totals')
+    .getByText(/[45],\d{3}/)
+    .first()
+    .waitFor();
 }

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { webMessages } from '../../src/web/webMessages.ts';
+import { eventually } from '../service/harness.ts';
 import { devices, type Site, startSite } from './consoleHarness.ts';
 
 describe("the browser console's frame", () => {
@@ -45,6 +46,26 @@ describe("the browser console's frame", () => {
       .getByRole('link', { name: 'lab' })
       .tap();
     await page.locator('.map-node').first().waitFor();
+  });
+
+  it('loads the code of other pages before the user opens one', async () => {
+    const page = await site.visitAs('administrator', '');
+    const findFile = `performance.getEntriesByType('resource').find(({ name }) => name.includes('deferredCode'))?.name`;
+    const url = await eventually(() => page.evaluate(findFile), Boolean);
+    // This waits for the files that it imports.
+    await page.evaluate(`import(${JSON.stringify(url)}).then(() => null)`);
+    await page.route('**/ui/**', (route) => route.abort());
+    await page.locator('.sidebar a[href$="guests"]').click();
+    await page.getByRole('link', { name: 'VM 101 (web-1)' }).waitFor();
+  });
+
+  it('keeps the Overview, and says why, if the code of other pages cannot be loaded', async () => {
+    const page = await site.visitAs('administrator', '');
+    await page.route(/deferredCode/, (route) => route.abort());
+    await page.reload();
+    await page.locator('.sidebar a[href$="guests"]').click();
+    await page.getByText(webMessages.loadFailed()).waitFor();
+    await page.locator('#clusters tbody tr').first().waitFor();
   });
 
   it('resizes a console, and asks before a reload closes it', async () => {

@@ -14,18 +14,16 @@ import type { PageType } from '../host/pageTypes.ts';
 import { openNetBoxPage } from '../netbox/netboxPage.ts';
 import { openNodePage } from '../node/nodePage.ts';
 import { openOverviewPage } from '../overview/overviewPage.ts';
-import type { PageController, PageServices } from '../pages/pageController.ts';
+import type { PageController } from '../pages/pageController.ts';
 import { openPlanPage } from '../plans/planPage.ts';
 import { openPredictionPage } from '../prediction/predictionPage.ts';
 import { openRollingUpdatePage } from '../rolling/rollingUpdatePage.ts';
 import { openUpdatesPage } from '../updates/updatesPage.ts';
 import { createAccessSource } from './access/manageAccess.ts';
-import { setDismissed } from './alarms/dismissAttention.ts';
+import { buildPage, type PageFactory } from './buildPage.ts';
 import type { FlowContext } from './flowContext.ts';
 import { openFormPage } from './openFormPage.ts';
 import { createRollingUpdateHost } from './rolling/rollingActions.ts';
-
-type PageFactory = (pageKey: string, services: PageServices, context: FlowContext) => PageController | null;
 
 const pageKinds: Readonly<Record<PageType, PageFactory>> = {
   // The cluster page keeps the type of the former HA status page, so that saved tabs are restored.
@@ -57,17 +55,5 @@ const pageKinds: Readonly<Record<PageType, PageFactory>> = {
 
 /** Creates the controller of a page. Returns `null` if the key is invalid. */
 export function createPage(context: FlowContext, type: PageType, pageKey: string): PageController | null {
-  const { model, clock, host } = context;
-  const services: PageServices = {
-    model,
-    clock,
-    run: host.runCommand,
-    copy: host.copy,
-    setDismissed: (entry, id, isDismissed) => setDismissed(context, entry, id, isDismissed),
-    onDidFinishRun: context.runFinished.event,
-    shareSelection: (selectedIds) =>
-      context.selections.add({ selectedIds, isPageActive: () => host.activePageKey(type) === page?.pageKey }),
-  };
-  const page = pageKinds[type](pageKey, services, context);
-  return page;
+  return buildPage(pageKinds[type], context, type, pageKey);
 }

@@ -1,0 +1,3 @@
+// The code that the Overview does not need. Only `loadDeferredCode` may import it.
+export { commandTable } from '../ui/flows/commandTable.ts';
+export { createPage } from '../ui/flows/pageKinds.ts';
