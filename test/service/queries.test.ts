@@ -32,7 +32,7 @@ describe('the query routes', () => {
   });
 
   it('reject an unknown filter or cluster instead of returning nothing', async () => {
-    for (const q of ['is:dwon', '!is:dwon', 'status:down', 'is:'])
+    for (const q of ['is:dwon', '!is:dwon', 'status:down', 'is:', 'mem>4', 'is:node'])
       assert.equal((await get(`/fleet/guest-states?q=${q}`)).status, 422, q);
     for (const q of ['vm:101', 'bc:24:11', '"status:down"', 'IS:Down'])
       assert.equal((await get(`/fleet/guest-states?q=${q}`)).status, 200, q);
