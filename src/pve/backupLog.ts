@@ -23,7 +23,9 @@ export interface BackupLog {
   readonly frozenVmid?: number;
   /** The VMs whose guest agent did not confirm a thaw. Proxmox still ends the task with `OK`. */
   readonly unthawedVmids?: readonly number[];
-  /** The VMs that were neither frozen nor thawed, because their guest agent did not respond. */
+  /** When the backup of each of those VMs started, as the node's local time represented as if it were UTC. */
+  readonly unthawedLocalStartsMs?: ReadonlyMap<number, number>;
+  /** The VMs that were not thawed, because they were already frozen, their agent did not respond or freezing is off. */
   readonly skippedThawVmids?: readonly number[];
 }
 
@@ -32,6 +34,8 @@ const freezePattern =
   /^INFO: (?:suspend vm to make snapshot|suspending guest|issuing guest-agent 'fs-freeze')/;
 const resumePattern =
   /^INFO: (?:\w+ is online again|issuing guest-agent 'fs-thaw'|started backup task|resuming VM|(?:Starting|Finished) Backup)/;
+/** The wording changed during version 9. */
+const skipPattern = /^INFO: skipping guest(?:-agent 'fs-freeze'| filesystem freeze)/;
 const refusalPattern = /^ERROR: .*guest-fsfreeze-(freeze|thaw) has (?:been disabled|not been found)/;
 
 /** The page size for reading the log. Each guest produces about a hundred lines. */
@@ -58,6 +62,7 @@ export async function readBackupLog(
   let causeLine: string | undefined;
   let jobError: string | undefined;
   const unthawedVmids = new Set<number>();
+  const localStartsMs = new Map<number, number>();
   const skippedThawVmids: number[] = [];
   let currentVmid: number | undefined;
   let frozenVmid: number | undefined;
@@ -86,10 +91,12 @@ export async function readBackupLog(
       else if (isCauseLine(line) && !line.includes(' Name: ')) causeLine = line;
       const [, startedVmid] = /^INFO: Starting Backup of VM (\d+)/.exec(line) ?? [];
       if (startedVmid !== undefined) currentVmid = Number(startedVmid);
+      const [, day, time] = /^INFO: Backup started at (\d{4}-\d\d-\d\d) (\d\d:\d\d:\d\d)/.exec(line) ?? [];
+      if (day !== undefined && currentVmid !== undefined)
+        localStartsMs.set(currentVmid, Date.parse(`${day}T${time}Z`));
       if (freezePattern.test(line)) frozenVmid = currentVmid;
       else if (resumePattern.test(line)) frozenVmid = undefined;
-      if (line.includes('agent configured but not running') && currentVmid !== undefined)
-        skippedThawVmids.push(currentVmid);
+      if (skipPattern.test(line) && currentVmid !== undefined) skippedThawVmids.push(currentVmid);
       // An agent that is already frozen also refuses the freeze, so only the refusal of both commands is harmless.
       const [, refusedCommand] = refusalPattern.exec(line) ?? [];
       if (refusedCommand === 'freeze') neverFrozenVmid = currentVmid;
@@ -107,7 +114,10 @@ export async function readBackupLog(
         warnings: [...warnings],
         ...(jobError !== undefined && { jobError }),
         ...(frozenVmid !== undefined && { frozenVmid }),
-        ...(unthawedVmids.size > 0 && { unthawedVmids: [...unthawedVmids] }),
+        ...(unthawedVmids.size > 0 && {
+          unthawedVmids: [...unthawedVmids],
+          unthawedLocalStartsMs: new Map([...localStartsMs].filter(([vmid]) => unthawedVmids.has(vmid))),
+        }),
         ...(skippedThawVmids.length > 0 && { skippedThawVmids }),
       };
   }

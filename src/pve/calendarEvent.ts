@@ -136,6 +136,13 @@ export function utcOffsetMs(timeZone: string, atMs: number): number {
   return offsetOn(day) === offsetOn(day + 1) ? offsetOn(day) : lookUpOffsetMs(timeZone, atMs);
 }
 
+/** Converts a local time, represented as if it were UTC. Of a time that occurs twice, it returns the later one. */
+export function fromLocalTime(timeZone: string, localMs: number): number {
+  const laterMs = localMs - utcOffsetMs(timeZone, localMs + dayMs);
+  const isValid = laterMs + utcOffsetMs(timeZone, laterMs) === localMs;
+  return isValid ? laterMs : localMs - utcOffsetMs(timeZone, localMs - dayMs);
+}
+
 function lookUpOffsetMs(timeZone: string, atMs: number): number {
   const [, sign, hours = 0, minutes = 0] =
     /GMT([+-])(\d+):(\d+)/.exec(formatFor(timeZone)?.format(atMs) ?? '') ?? [];

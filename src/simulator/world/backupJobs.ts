@@ -2,7 +2,7 @@ import { backedUpDisks, storeBackup } from './backups.ts';
 import { disksOf, isCloudInit } from './guestDisks.ts';
 import type { SimBackupJob, SimCluster, SimGuest } from './model.ts';
 import { backupsOf, parseRetention, prunedBackups } from './retention.ts';
-import { type Task, warn } from './tasks.ts';
+import { logTimestamp, type Task, warn } from './tasks.ts';
 
 /** Simulates scheduled backup jobs. */
 
@@ -85,7 +85,11 @@ export function runBackupJob(
   );
   for (const guest of guests) {
     const error = errors?.get(guest.vmid);
-    task.log.push(`INFO: Starting Backup of VM ${guest.vmid} (${guest.type})`, ...diskLines(guest));
+    task.log.push(
+      `INFO: Starting Backup of VM ${guest.vmid} (${guest.type})`,
+      `INFO: Backup started at ${logTimestamp(startMs)}`,
+      ...diskLines(guest),
+    );
     if (hangs) {
       guest.lock = 'backup';
       return task;

@@ -1,5 +1,10 @@
 import assert from 'node:assert/strict';
-import { nextOccurrence, parseCalendarEvent, previousOccurrence } from '../../../src/pve/calendarEvent.ts';
+import {
+  fromLocalTime,
+  nextOccurrence,
+  parseCalendarEvent,
+  previousOccurrence,
+} from '../../../src/pve/calendarEvent.ts';
 
 /** A Wednesday. */
 const now = '2026-06-10T12:07';
@@ -72,4 +77,17 @@ describe('calendar events', () => {
     ])
       assert.equal(parseCalendarEvent(text), null, text);
   });
+});
+
+describe('a local time', () => {
+  for (const [timeZone, local, utc] of [
+    ['Europe/Vienna', '2026-10-25T01:30', '2026-10-24T23:30'],
+    ['Europe/Vienna', '2026-10-25T02:30', '2026-10-25T01:30'],
+    ['Europe/Vienna', '2026-03-29T01:30', '2026-03-29T00:30'],
+    ['Europe/Vienna', '2026-03-29T03:30', '2026-03-29T01:30'],
+    ['America/New_York', '2026-06-10T22:00', '2026-06-11T02:00'],
+  ] as const)
+    it(`is ${utc} in UTC for ${local} in ${timeZone}`, () => {
+      assert.equal(fromLocalTime(timeZone, Date.parse(`${local}Z`)), Date.parse(`${utc}Z`));
+    });
 });

@@ -2,6 +2,7 @@ import { mayBeTestCopy } from '../../../contract/model/guests/testCopy.ts';
 import type { FailedBackup } from '../../../contract/model/storage/failedBackup.ts';
 import { isPruneError } from '../../../pve/backupLog.ts';
 import { isSelected } from '../../../pve/backupSelection.ts';
+import { fromLocalTime } from '../../../pve/calendarEvent.ts';
 import { type BackupRun, hasSucceeded } from './backupHistory.ts';
 import type { BackupIndex } from './backupIndex.ts';
 import { mayBeSameStorage, storageOfRun } from './scheduledJob.ts';
@@ -81,15 +82,21 @@ export function unresolvedFailures(index: BackupIndex): FailedBackup[] {
 /** A later backup of a VM thaws it again and reports its own result, but only if the guest agent responds. */
 function mayStillBeFrozen(index: BackupIndex, run: BackupRun, vmid: number): boolean {
   const { history } = index.sources;
-  if (history.wasStoppedAfter(vmid, run) || history.wasThawedAfter(vmid, run)) return false;
-  // The log of a single-guest task may be too old to be read.
-  const hasUnreadBackup = index
-    .ownBackups(vmid)
-    .some(({ run: later }) => later.log === null && later.startMs > run.startMs);
-  if (hasUnreadBackup || index.isNewerThan(vmid, run)) return false;
+  if (wasStoppedSince(index, run, vmid) || history.wasThawedAfter(vmid, run)) return false;
+  if (index.isNewerThan(vmid, run)) return false;
   if (index.guest(vmid) === undefined && index.sources.deletedGuests.includes(vmid, run.startMs))
     return false;
   return index.isScheduled(vmid, null) || !isExpired(index, run);
+}
+
+/** A VM is locked during its backup, so a stop after that has started comes after the freeze, even if the job goes on. */
+function wasStoppedSince({ sources }: BackupIndex, run: BackupRun, vmid: number): boolean {
+  const stoppedAtMs = sources.history.stoppedAtMs(run.node, vmid);
+  if (run.endMs !== null && stoppedAtMs > run.endMs) return true;
+  const localMs = run.log?.unthawedLocalStartsMs?.get(vmid);
+  const timeZone = sources.timeZoneOf(run.node);
+  if (localMs === undefined || Number.isNaN(localMs) || timeZone === null) return false;
+  return stoppedAtMs > Math.max(run.startMs, fromLocalTime(timeZone, localMs));
 }
 
 /** Returns the guests that a failed task did not back up, or `null` if none can be identified. */

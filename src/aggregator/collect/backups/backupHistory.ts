@@ -59,10 +59,8 @@ export class BackupHistory {
   readonly #replacedAtMs = new Map<number, number>();
   /** When each VM was last stopped or reset, by `node/vmid`. A failed migration stops its copy on another node. */
   readonly #stoppedAtMs = new Map<string, number>();
-  /** When each guest's last backup started, without those that could not reach its guest agent. */
+  /** When each guest's last backup started, without those that skipped the thaw. */
   readonly #thawedAtMs = new Map<number, number>();
-  /** The failed thaws, as `upid/vmid`, whose VM was stopped after the log had been read. */
-  readonly #endedFreezes = new Set<string>();
 
   get nodes(): string[] {
     return [...this.#byNode.keys()];
@@ -88,10 +86,9 @@ export class BackupHistory {
     return this.#replacedAtMs.get(vmid) ?? 0;
   }
 
-  /** Whether a VM was stopped or reset on the node of a backup task after that task had ended or failed to thaw it. */
-  wasStoppedAfter(vmid: number, { upid, node, endMs }: BackupRun): boolean {
-    if (this.#endedFreezes.has(`${upid}/${vmid}`)) return true;
-    return endMs !== null && (this.#stoppedAtMs.get(`${node}/${vmid}`) ?? 0) > endMs;
+  /** Returns when a VM was last stopped or reset on a node, or 0. */
+  stoppedAtMs(node: string, vmid: number): number {
+    return this.#stoppedAtMs.get(`${node}/${vmid}`) ?? 0;
   }
 
   /** Whether the log of a later task shows a backup of a VM that did not skip the thaw. */
@@ -141,14 +138,9 @@ export class BackupHistory {
   }
 
   #recordStop(node: string, vmid: number, atMs: number): void {
-    const key = `${node}/${vmid}`;
-    if (atMs <= (this.#stoppedAtMs.get(key) ?? 0)) return;
-    this.#stoppedAtMs.set(key, atMs);
-    for (const { upid, startMs, endMs, log } of this.runsOn(node)) {
-      if (!log?.unthawedVmids?.includes(vmid)) continue;
-      if (endMs === null && atMs > startMs) this.#endedFreezes.add(`${upid}/${vmid}`);
-      this.version += 1;
-    }
+    if (atMs <= this.stoppedAtMs(node, vmid)) return;
+    this.#stoppedAtMs.set(`${node}/${vmid}`, atMs);
+    if (this.runsOn(node).some(({ log }) => log?.unthawedVmids?.includes(vmid))) this.version += 1;
   }
 
   #set(run: BackupRun): void {

@@ -1,5 +1,6 @@
 import type { Clock } from '../../../base/clock.ts';
 import { forEachBounded } from '../../../base/forEachBounded.ts';
+import type { FailedBackup } from '../../../contract/model/storage/failedBackup.ts';
 import { HttpFailure } from '../../../http/httpFailure.ts';
 import { orNull } from '../../../http/orNull.ts';
 import { pveApi } from '../../../pve/api/pveApi.ts';
@@ -105,7 +106,7 @@ export class BackupLogReader {
   /** Returns the next task of each node whose log is needed. */
   #nextRuns(index: BackupIndex, nodes: readonly string[]): BackupRun[] {
     const nowMs = this.#clock.monotonicMs();
-    const failedSinceMs = Math.min(...unresolvedFailures(index).map(({ endMs }) => endMs));
+    const failures = unresolvedFailures(index);
     return nodes.flatMap((node) => {
       if (nowMs < (this.#pausedUntilMs.get(node) ?? nowMs)) return [];
       const runs = index.sources.history.runsOn(node);
@@ -118,14 +119,18 @@ export class BackupLogReader {
           retryDelaysMs[failure.count - 1] ?? (run === runs[0] ? newestRetryMs : Number.POSITIVE_INFINITY);
         return nowMs - failure.atMs >= delayMs;
       };
-      for (const run of neededRuns(index, node, failedSinceMs)) if (isAvailable(run)) return [run];
+      for (const run of neededRuns(index, node, failures)) if (isAvailable(run)) return [run];
       return runs.find((run) => this.#requiredUpids().includes(run.upid) && isAvailable(run)) ?? [];
     });
   }
 }
 
 /** Returns the tasks of a node whose logs matter, most informative first. */
-function* neededRuns(index: BackupIndex, node: string, failedSinceMs: number): Generator<BackupRun> {
+function* neededRuns(
+  index: BackupIndex,
+  node: string,
+  failures: readonly FailedBackup[],
+): Generator<BackupRun> {
   const { history, guests, timeZoneOf } = index.sources;
   const runs = history.runsOn(node);
   const jobs = index.enabledJobs.map((job) => ({
@@ -134,13 +139,18 @@ function* neededRuns(index: BackupIndex, node: string, failedSinceMs: number): G
     success: runs.find((run) => hasSucceeded(run) && index.jobsOf(run).includes(job)),
   }));
   const sinceMs = Math.min(
-    failedSinceMs,
+    ...failures.map(({ endMs }) => endMs),
     ...jobs.flatMap(({ hasGuests, success }) => (hasGuests ? [success?.startMs ?? 0] : [])),
   );
   const searched = runs.slice(0, maxSearchedRuns);
   yield* runs.filter(({ endMs }) => endMs === null);
   yield* problemRuns(runs);
   yield* searched.filter(({ startMs, endMs }) => (endMs ?? startMs) >= sinceMs);
+  // Only its log shows whether a backup of one VM has thawed it.
+  for (const { endMs, unthawedVmids = [] } of failures)
+    yield* runs.filter(
+      ({ vmid, startMs }) => vmid !== null && unthawedVmids.includes(vmid) && startMs >= endMs,
+    );
   for (const { job, hasGuests } of jobs.filter(({ success }) => success === undefined)) {
     if (hasGuests) yield* possibleRuns(job, runs, timeZoneOf(node));
     // The node may have backed up the job's guests before they were migrated.

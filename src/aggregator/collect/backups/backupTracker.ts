@@ -389,8 +389,9 @@ export class BackupTracker implements Disposable {
 
   async #readSchedules(nodes: readonly string[]): Promise<void> {
     await this.#jobs.readDue([clusterKey]);
-    if (this.#jobs.value(clusterKey)?.some(({ isEnabled }) => isEnabled))
-      await this.#nodeClocks.readDue(nodes);
+    const hasJob = this.#jobs.value(clusterKey)?.some(({ isEnabled }) => isEnabled) === true;
+    // Both schedules and the times in a log are local.
+    if (hasJob || this.failedThawTasks.length > 0) await this.#nodeClocks.readDue(nodes);
   }
 
   #needsEvaluation(): boolean {

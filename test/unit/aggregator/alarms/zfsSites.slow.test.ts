@@ -3,6 +3,7 @@ import { guestDetailSchema } from '../../../../src/contract/model/guests/guestDe
 import { slownessMessages as messages } from '../../../../src/domain/states/slownessMessages.ts';
 import { runBackupJob } from '../../../../src/simulator/world/backupJobs.ts';
 import { attemptSync } from '../../../../src/simulator/world/replication.ts';
+import { logTimestamp } from '../../../../src/simulator/world/tasks.ts';
 import { findContradictions, findPromises } from '../../../support/alarmLifecycle/contradictions.ts';
 import { perform, type Step } from '../../../support/alarmLifecycle/scenario.ts';
 import { Site } from '../../../support/alarmLifecycle/site.ts';
@@ -198,21 +199,68 @@ describe('two ZFS nodes with replication', () => {
     assert.equal(changesOf('backupWarning').length, 2);
   });
 
-  it('keeps the alarm for a failed thaw while later backups cannot reach the guest agent', async () => {
-    const skipped = "INFO: skipping guest-agent 'fs-freeze', agent configured but not running?";
-    const backUp = (...lines: string[]) => {
-      const task = startBackup();
-      task.log.push(...lines, 'INFO: Finished Backup of VM 100 (00:04:00)');
+  const backUp = (...lines: string[]) => {
+    const task = startBackup();
+    task.log.push(...lines, 'INFO: Finished Backup of VM 100 (00:04:00)');
+    site.actualState.tasks.finish(task, site.clock.now(), 'OK');
+    return apply(setGuest(100, { lock: null }));
+  };
+  const alreadyFrozen = 'INFO: skipping guest filesystem freeze - already frozen';
+
+  for (const skipped of [
+    "INFO: skipping guest-agent 'fs-freeze', agent configured but not running?",
+    "INFO: skipping guest-agent 'fs-freeze', disabled in VM options",
+    alreadyFrozen,
+  ])
+    it(`keeps the alarm for a failed thaw while later backups log "${skipped}"`, async () => {
+      await apply(backUpWithErrors('got timeout', 'got timeout'));
+      await backUp(skipped);
+      assert.equal(await performanceOf(100), messages.leftFrozen.code);
+      await backUp(freeze, thaw);
+      await backUp(skipped);
+      assert.notEqual(await performanceOf(100), messages.leftFrozen.code);
+    });
+
+  for (const [lines, changes] of [
+    [[alreadyFrozen], ['started']],
+    [
+      [freeze, thaw],
+      ['started', 'resolved'],
+    ],
+  ] as const)
+    it(`knows after a restart that an old manual backup logged "${lines.at(-1)}"`, async () => {
+      await apply(backUpWithErrors('got timeout', 'got timeout'));
+      const task = site.actualState.tasks.start('sim-n01', 'vzdump', '100', site.clock.now());
+      task.log.push('INFO: Starting Backup of VM 100 (qemu)', ...lines, 'INFO: Finished Backup of VM 100');
       site.actualState.tasks.finish(task, site.clock.now(), 'OK');
-      return apply(setGuest(100, { lock: null }));
-    };
-    await apply(backUpWithErrors('got timeout', 'got timeout'));
-    await backUp(skipped);
-    assert.equal(await performanceOf(100), messages.leftFrozen.code);
-    await backUp(freeze, thaw);
-    await backUp(skipped);
-    assert.notEqual(await performanceOf(100), messages.leftFrozen.code);
-  });
+      await apply(wait(minuteMs));
+      for (let count = 0; count < 3; count++) await backUp(alreadyFrozen);
+      await apply([restartAggregator, wait(3 * minuteMs)]);
+      assert.deepEqual(changesOf('backupWarning'), changes);
+    });
+
+  for (const [title, startsAfterReset, changes] of [
+    ['stays quiet if a VM was reset after its failed thaw, before the job ended', false, []],
+    ['reports a failed thaw of a VM that was reset before the job reached it', true, ['started']],
+  ] as const)
+    it(title, async () => {
+      const task = startBackup();
+      await apply([
+        wait(minuteMs),
+        setGuest(100, { lock: null }),
+        operate(100, 'status/reset'),
+        wait(minuteMs),
+      ]);
+      if (startsAfterReset)
+        task.log.push(
+          'INFO: Starting Backup of VM 100 (qemu)',
+          `INFO: Backup started at ${logTimestamp(site.clock.now())}`,
+        );
+      task.log.push(freeze, thaw, 'ERROR: unable to thaw guest fs - got timeout');
+      site.actualState.tasks.finish(task, site.clock.now(), 'OK');
+      await apply([wait(minuteMs), restartAggregator, wait(3 * minuteMs)]);
+      assert.deepEqual(changesOf('backupWarning'), changes);
+    });
 
   it('reports a failed thaw while the job is still running, until the VM is reset', async () => {
     const task = startBackup();
