@@ -10,7 +10,7 @@ import { inspectBackups, readBackupSubject, readSavedContent } from './backupEvi
 import type { BackupListing } from './backupListing.ts';
 import type { GuestProfiles } from './guestProfiles.ts';
 import type { BackupEvidence } from './judgeBackups.ts';
-import { judgeListings } from './judgeBackups.ts';
+import { judgeBackups, judgeListings } from './judgeBackups.ts';
 import { hashProfile, type SavedInspection } from './savedInspections.ts';
 import type { StoredEvidenceCache } from './storedEvidenceCache.ts';
 
@@ -188,7 +188,7 @@ export class BackupInspector {
           kind,
           origin === 'unreadable' ? subject : { ...subject, origin },
           listings,
-          evidence,
+          { ...evidence, saved: known ?? this.#restoredDamage(vmid) },
         );
         evidence = {
           ...evidence,
@@ -233,11 +233,7 @@ export class BackupInspector {
     const { evidence, hasFailed = false } = inspection;
     const keepsFinding = hasFailed && this.#inspectionOf(vmid)?.hasFinding === true;
     const hasFinding =
-      kind !== 'unknown' &&
-      judgeListings(listings, { ...evidence, kind }).some(({ volume, verdict }) => {
-        const content = evidence.saved?.get(volume.volid);
-        return content === 'damaged' || (content !== undefined && verdict === 'noData');
-      });
+      kind !== 'unknown' && listings.some((listing) => hasBadNewestBackup(listing, { ...evidence, kind }));
     this.#inspections.set(vmid, { ...inspection, hasFinding: hasFinding || keepsFinding });
     this.#restored.delete(vmid);
     this.version += 1;
@@ -306,6 +302,11 @@ export class BackupInspector {
     return true;
   }
 
+  /** Damage belongs to the backup, so it also holds if the rest of an inspection from before a restart is outdated. */
+  #restoredDamage(vmid: number): NonNullable<BackupEvidence['saved']> {
+    return new Map(this.#restored.get(vmid)?.contents.filter(([, content]) => content === 'damaged'));
+  }
+
   /** A synced copy can lag behind, and so hold other disks than the newest backup. Only its original can be read. */
   async #withCopies(
     { vmid, kind }: { readonly vmid: number; readonly kind: 'qemu' | 'lxc' },
@@ -371,6 +372,16 @@ export class BackupInspector {
       .filter((guest) => this.#isDue(guest, listingsOf(guest.vmid)))
       .sort((a, b) => Number(this.#isUrgent(b)) - Number(this.#isUrgent(a)) || dueAtMs(a) - dueAtMs(b));
   }
+}
+
+/** Whether an inspection found a damaged or empty backup that no newer, usable one replaces. */
+function hasBadNewestBackup(listing: BackupListing, evidence: BackupEvidence): boolean {
+  for (const { volume, verdict } of judgeBackups(listing, evidence)) {
+    const content = evidence.saved?.get(volume.volid);
+    if (content === 'damaged' || (content !== undefined && verdict === 'noData')) return true;
+    if (typeof content === 'object' && verdict === 'usable') return false;
+  }
+  return false;
 }
 
 function isComplete(evidence: BackupEvidence | undefined): boolean {

@@ -17,6 +17,7 @@ import {
   setApiFault,
   setDiskBackup,
   setGuest,
+  skipTime,
   wait,
 } from '../../../../support/alarmLifecycle/steps.ts';
 import { clusterKey } from '../../../../support/alarmSimulation/simulatedCluster.ts';
@@ -112,13 +113,44 @@ describe('the report on backups', () => {
       );
     });
 
-  it('does not presume that older backups are usable if all inspected ones are damaged', async () => {
+  const failReads = (httpStatus: number) =>
+    site.responseEdits.set('savedConfig', () =>
+      Promise.reject(new HttpFailure('httpError', 'pve', 'failed', { httpStatus })),
+    );
+
+  it('remembers a damaged backup after a newer one was made and removed', async () => {
     await start(6, { damagedVmid: 101 });
-    for (let count = 0; count < 4; count++) await perform(site, [runBackups(), wait(20_000)]);
-    await perform(site, [() => site.refresh(), wait(3 * minuteMs)]);
-    assert.equal((await predict()).guests.find(({ vmid }) => vmid === 101)?.outcome, 'unknown');
-    assert.ok(site.aggregator.alarms.all().some(({ kind }) => kind === 'backupCorrupt'));
+    await perform(site, [deleteBackups(101, 1), () => site.refresh(), wait(2 * minuteMs)]);
+    site.responseEdits.clear();
+    await perform(site, [runBackups(), () => site.refresh(), wait(2 * minuteMs)]);
+    assert.equal((await vm()).health, 'ok');
+    failReads(500);
+    const { volumes } = site.actualState;
+    const backups = [...volumes.listByGuest(101)].filter(({ content }) => content === 'backup');
+    volumes.free(backups.sort((a, b) => b.ctime - a.ctime)[0] ?? assert.fail('no backup'));
+    await perform(site, [() => site.refresh(), wait(2 * minuteMs)]);
+    assert.equal((await vm()).copies?.[0]?.verdict, 'damaged');
   });
+
+  it('remembers a damaged backup across a restart if backups can no longer be read', async () => {
+    await start(6, { damagedVmid: 101 });
+    await perform(site, [deleteBackups(101, 1), () => site.refresh(), wait(2 * minuteMs)]);
+    failReads(501);
+    await perform(site, [skipTime(31 * minuteMs), restartAggregator, wait(3 * minuteMs)]);
+    assert.equal((await vm()).copies?.[0]?.verdict, 'damaged');
+  });
+
+  for (const [title, pause, outcome] of [
+    ['does not presume that older backups are usable if all inspected ones are damaged', skipTime, 'unknown'],
+    ['knows that a guest has no backup if each one was found damaged when it was made', wait, 'lost'],
+  ] as const)
+    it(title, async () => {
+      await start(6, { damagedVmid: 101 });
+      for (let count = 0; count < 4; count++) await perform(site, [runBackups(), pause(20_000)]);
+      await perform(site, [() => site.refresh(), wait(3 * minuteMs)]);
+      assert.equal((await predict()).guests.find(({ vmid }) => vmid === 101)?.outcome, outcome);
+      assert.ok(site.aggregator.alarms.all().some(({ kind }) => kind === 'backupCorrupt'));
+    });
 
   it('lets the first list of what needs attention say that it is incomplete', async () => {
     await start(120);
