@@ -62,6 +62,8 @@ async function pickCommand(
   items: readonly CommandItem[],
   argument?: unknown,
 ): Promise<void> {
+  // The user may have asked again while the commands were loading.
+  if (document.querySelector('dialog[open]') !== null) return;
   const command = (await host.pick(items, { title }))?.command;
   if (command !== undefined) await host.runCommand(command, argument);
 }

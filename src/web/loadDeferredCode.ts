@@ -5,7 +5,7 @@ type DeferredCode = typeof import('./deferredCode.ts');
 
 let loading: Promise<DeferredCode> | null = null;
 
-/** Loads the commands and all pages except the Overview. Callers continue in the order of their calls. */
+/** Loads the commands and all pages except the Overview. Firefox repeats a failed load only after a reload. */
 export function loadDeferredCode(): Promise<DeferredCode> {
   loading ??= import('./deferredCode.ts').catch(() => {
     loading = null;

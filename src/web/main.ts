@@ -24,7 +24,7 @@ import './styles/sidebar.css';
 import './styles/dialogs.css';
 import './styles/phone.css';
 
-/** The rest of the code is loaded after the first data, so that pages also open during a later outage of the server. */
+/** The rest of the code is loaded early, so that pages also open during a later outage. The delay lets the first data pass. */
 const deferredCodeDelayMs = 3_000;
 
 function createElement(tag: string, className: string): HTMLElement {

@@ -27,6 +27,7 @@ export class Router {
   /** Fires when the address has changed. */
   readonly onDidChange = this.#changed.event;
   #current: { type: PageAddress['type']; page: PageController; session: PageSession } | null = null;
+  #navigationCount = 0;
 
   constructor(root: HTMLElement, context: FlowContext) {
     this.#root = root;
@@ -43,14 +44,17 @@ export class Router {
   /** Shows the page that the address bar names, or else the Overview. */
   async openLocation(): Promise<void> {
     const address = parseAddress(new URL(location.href));
-    if (address !== null && this.#show(await loadCreator(address), address, 'replaceState') !== null) return;
+    const createPage = await this.#prepare(address?.type ?? 'proxbox.overview');
+    if (createPage === null) return;
+    if (address !== null && this.#show(createPage, address, 'replaceState') !== null) return;
     this.#show(createOverview, { type: 'proxbox.overview', pageKey: '' }, 'replaceState');
     void this.#context.host.notify('warning', webMessages.pageNotFound());
   }
 
   /** Opens a page as a new entry of the history, unless it is already shown. */
-  async open(address: PageAddress): Promise<PageController> {
-    const createPage = await loadCreator(address);
+  async open(address: PageAddress): Promise<Pick<PageController, 'handle'>> {
+    const createPage = await this.#prepare(address.type);
+    if (createPage === null) return { handle: () => undefined };
     const current = this.#current;
     if (current?.type === address.type && current.page.pageKey === address.pageKey) {
       current.page.navigateTo?.(address.pageKey);
@@ -66,6 +70,13 @@ export class Router {
   redraw(): void {
     this.#current?.session.updateVisibility();
     this.#current?.session.receive({ type: 'ready' });
+  }
+
+  /** Loads the code of a page. Returns `null` if the user has gone elsewhere in the meantime. */
+  async #prepare(type: PageAddress['type']): Promise<CreatePage | null> {
+    const navigation = ++this.#navigationCount;
+    const createPage = type === 'proxbox.overview' ? createOverview : (await loadDeferredCode()).createPage;
+    return navigation === this.#navigationCount ? createPage : null;
   }
 
   #show(
@@ -119,10 +130,6 @@ export class Router {
     this.#changed.fire();
     return page;
   }
-}
-
-async function loadCreator({ type }: PageAddress): Promise<CreatePage> {
-  return type === 'proxbox.overview' ? createOverview : (await loadDeferredCode()).createPage;
 }
 
 /** The cluster page has its tab in its key. */

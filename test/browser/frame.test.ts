@@ -68,6 +68,20 @@ describe("the browser console's frame", () => {
     await page.locator('#clusters tbody tr').first().waitFor();
   });
 
+  it('stays on the page that was chosen last while the code of other pages is loading', async () => {
+    const page = await site.visitAs('administrator', '');
+    const { promise: released, resolve: release } = Promise.withResolvers<void>();
+    await page.route(/deferredCode/, (route) => released.then(() => route.continue()));
+    await page.reload();
+    await page.locator('.sidebar a[href$="guests"]').click();
+    await page.locator('.sidebar a').first().click();
+    await page.keyboard.press('F1');
+    await page.keyboard.press('F1');
+    release();
+    await page.getByRole('dialog').getByRole('option').first().waitFor();
+    assert.deepEqual([page.url(), await page.locator('dialog').count()], [site.url(''), 1]);
+  });
+
   it('resizes a console, and asks before a reload closes it', async () => {
     const page = await site.visitAs('administrator', 'guest?id=lab/101');
     await page
