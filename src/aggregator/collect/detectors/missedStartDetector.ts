@@ -16,6 +16,9 @@ import type { GuestLocation } from '../guestConfigs/guestQueue.ts';
 /** How long a node may take to start its guests after booting, including their start delays. */
 const bootGraceSeconds = 10 * 60;
 
+/** Proxmox lists the uptime and the guests from before an outage until the returning node has reported again. */
+const staleUptimeMs = 60_000;
+
 /**
  * How often a guest is rechecked, depending on whether it missed its start. One that did is rechecked often, because
  * its `onboot` setting may have been changed. Any other guest can miss a start only after it runs or its node
@@ -48,6 +51,8 @@ export class MissedStartDetector {
   #restored: readonly number[] = [];
   /** When each stopped guest last had a lock that explains why it is stopped, on the monotonic clock. */
   readonly #lockedAtMs = new Map<number, number>();
+  /** When each node was last seen offline, on the monotonic clock. */
+  readonly #offlineAtMs = new Map<string, number>();
 
   constructor(cache: GuestConfigCache) {
     this.#cache = cache;
@@ -82,7 +87,9 @@ export class MissedStartDetector {
   update({ clusters, nodes, guests }: FleetRecords): void {
     const nowMs = this.#cache.clock.now();
     const before = this.#bootTimes;
-    this.#bootTimes = new Map(nodes.flatMap((node) => toBootTimeEntry(node, nowMs)));
+    this.#recordOutages(nodes);
+    const settled = nodes.filter(({ name }) => !this.#offlineAtMs.has(name));
+    this.#bootTimes = new Map(settled.flatMap((node) => toBootTimeEntry(node, nowMs)));
     this.#recordLocks(guests, clusters[0]?.checks?.staleLocks ?? []);
     // Without this privilege, nodes list only the token's own tasks, so deliberate stops cannot be seen.
     const canSeeTasks = clusters[0]?.missingReadPrivileges?.some(({ part }) => part === 'load') !== true;
@@ -106,6 +113,13 @@ export class MissedStartDetector {
       bootGraceSeconds * 500;
     const toRecheck = stopped.filter(({ node }) => hasRestarted(node));
     if (toRecheck.length > 0) this.#view.invalidate(toRecheck.map(({ vmid }) => vmid));
+  }
+
+  #recordOutages(nodes: readonly ClusterNode[]): void {
+    const nowMs = this.#cache.clock.monotonicMs();
+    for (const [name, atMs] of this.#offlineAtMs)
+      if (nowMs - atMs >= staleUptimeMs) this.#offlineAtMs.delete(name);
+    for (const { name, online } of nodes) if (online === false) this.#offlineAtMs.set(name, nowMs);
   }
 
   /** A stale lock explains nothing, and neither does a backup of a guest that had already missed its start. */

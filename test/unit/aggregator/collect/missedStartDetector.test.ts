@@ -165,6 +165,37 @@ describe('missed start detection', () => {
     cache.dispose();
   });
 
+  it('does not trust the uptime of a node in the first minute after its return', async () => {
+    const clock = new FakeClock();
+    const start = {
+      upid: 'UPID:pve1:1:1:1:qmstart:101:root@pam:',
+      node: 'pve1',
+      type: 'qmstart',
+      starttime: 1,
+    };
+    const cache = new GuestConfigCache({
+      clock,
+      random: () => 0.5,
+      get: async (path) => (path.endsWith('/config') ? { digest: 'x', onboot: 1 } : [start]),
+    });
+    const starts = new MissedStartDetector(cache);
+    cache.setEnabled(true);
+    const observe = async (online: boolean, durationMs: number) => {
+      starts.update({
+        ...emptyRecords(),
+        clusters: [buildCluster('prod')],
+        nodes: [buildNode('pve1', { online, uptimeSeconds: 3_600 })],
+        guests: [buildGuest(101, off)],
+      });
+      await clock.advance(durationMs);
+      return starts.list;
+    };
+    assert.deepEqual(await observe(false, 5_000), []);
+    assert.deepEqual(await observe(true, 60_000), []);
+    assert.deepEqual(await observe(true, 5_000), [101]);
+    cache.dispose();
+  });
+
   it('ignores a guest that was stopped on another node and then migrated', async () => {
     assert.deepEqual(
       (
