@@ -43,6 +43,9 @@ const storages: readonly StorageSpec[] = [
   },
 ];
 
+/** The VM that uses a local volume of another owner, which Proxmox does not migrate. */
+export const foreignLocalDiskVmid = 8003;
+
 const guests: readonly Omit<GuestSpec, 'node'>[] = [
   { vmid: diskOwnerVmid, name: 'data-disks', storage: 'old-nas', status: 'stopped' },
   {
@@ -53,7 +56,7 @@ const guests: readonly Omit<GuestSpec, 'node'>[] = [
     foreignDisk: { storage: 'old-nas', owner: diskOwnerVmid, suffix: 'disk-0' },
   },
   {
-    vmid: 8003,
+    vmid: foreignLocalDiskVmid,
     name: 'kube-worker',
     storage: 'thick',
     bridge: 'tenants',

@@ -1,4 +1,5 @@
 import { type SimGuest, sidOf } from '../../../src/simulator/world/model.ts';
+import { foreignLocalDiskVmid } from '../../../src/simulator/world/withPast.ts';
 import { WatchedCluster, type WatchedClusterOptions } from './watchedCluster.ts';
 
 /** The routine work of a healthy cluster, none of which may cause a notification. */
@@ -13,6 +14,7 @@ const isManaged = ({ actualState: truth }: WatchedCluster, guest: SimGuest): boo
 
 function migrateAway(cluster: WatchedCluster, node: string, guests: readonly SimGuest[]): void {
   for (const { vmid } of guests) {
+    if (vmid === foreignLocalDiskVmid) continue;
     const target = cluster.random.pick(cluster.nodes.filter((name) => name !== node));
     cluster.command((world, now) => world.migrateGuest(vmid, target, now));
   }
