@@ -5,6 +5,7 @@ import { rowIdOf } from '../ui/flows/commandArguments.ts';
 import { createFlowContext, type Flow, type FlowContext } from '../ui/flows/flowContext.ts';
 import { runPageAction } from '../ui/flows/pageAction.ts';
 import { readText, textName } from '../ui/flows/readText.ts';
+import { searchEverything } from '../ui/flows/view/openPages.ts';
 import { openForm } from '../ui/forms/openForm.ts';
 import type { Host } from '../ui/host/host.ts';
 import { hostMessages } from '../ui/host/hostMessages.ts';
@@ -78,6 +79,8 @@ export function createBrowserHost(
     },
     async runCommand(id, argument, selection) {
       try {
+        // The search must not wait for other code, because the user starts typing at once.
+        if (id === 'proxbox.view.search') return await searchEverything(context);
         const { commandTable } = await loadDeferredCode();
         const commands: Readonly<Record<CommandId, Flow>> = { ...commandTable, ...hostCommands };
         await commands[id](context, argument, selection);

@@ -70,7 +70,10 @@ describe("the browser console's frame", () => {
 
   it('stays on the page that was chosen last while the code of other pages is loading', async () => {
     const page = await site.visitAs('administrator', '');
-    const { promise: released, resolve: release } = Promise.withResolvers<void>();
+    let release = (): void => undefined;
+    const released = new Promise<void>((resolve) => {
+      release = resolve;
+    });
     await page.route(/deferredCode/, (route) => released.then(() => route.continue()));
     await page.reload();
     await page.locator('.sidebar a[href$="guests"]').click();
