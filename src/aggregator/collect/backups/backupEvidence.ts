@@ -127,7 +127,7 @@ export async function inspectBackups(
     }
   };
   await Promise.all(listings.map(inspect));
-  // An older backup stays damaged, and counts again if the newer ones are removed.
+  // The damage of an older backup matters again if the newer ones are removed.
   for (const { volumes } of listings)
     for (const { volid } of volumes)
       if (!saved.has(volid) && known.saved?.get(volid) === 'damaged') saved.set(volid, 'damaged');

@@ -79,7 +79,7 @@ export function unresolvedFailures(index: BackupIndex): FailedBackup[] {
   return failures.reverse();
 }
 
-/** A later backup of a VM thaws it again and reports its own result, but only if the guest agent responds. */
+/** A later backup of a VM thaws it again and reports its own result, unless it skips the freeze. */
 function mayStillBeFrozen(index: BackupIndex, run: BackupRun, vmid: number): boolean {
   const { history } = index.sources;
   if (wasStoppedSince(index, run, vmid) || history.wasThawedAfter(vmid, run)) return false;
