@@ -3,6 +3,7 @@ import { randomUUID } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { runOperatorCommandLine } from '../../src/cli/operator/operatorCommands.ts';
 import { documentToDiffs, intentDocumentSchema } from '../../src/contract/intent/intentDocument.ts';
+import { pollingEventName } from '../../src/contract/model/fleetEvent.ts';
 import { type History, type HistoryEntry, historySchema } from '../../src/contract/model/history.ts';
 import { parseResponse } from '../support/parseResponse.ts';
 import { runCommand } from '../support/runCommand.ts';
@@ -177,7 +178,37 @@ describe('GET /fleet/history', () => {
     assert.match(stdout, /lab\.allow_writes false → true/);
     assert.match(stdout, /cores . → 3 +Saved as pending/);
     assert.match(stderr, /records begin/);
-    assert.equal(code, 5);
+    assert.equal(code, 0);
+  });
+
+  it('reports a pause in any range, but exits with 5 only for a range that the user names', async () => {
+    const history = async (...flags: string[]) => {
+      const { code, stdout } = await runCommand(
+        ['history', '--json', '--url', service.urls[0] ?? '', ...flags],
+        { PROXBOX_API_KEY: people.tom },
+        runOperatorCommandLine,
+      );
+      return { code, gaps: JSON.parse(stdout).gaps.length };
+    };
+    assert.deepEqual(await history(), { code: 0, gaps: 0 });
+    assert.deepEqual(await history('--to', '2020-01-01'), { code: 5, gaps: 1 });
+    const atMs = Date.now();
+    const change = {
+      kind: pollingEventName,
+      subject: pollingEventName,
+      node: null,
+      vmid: null,
+      name: null,
+      detail: null,
+      isSilent: false,
+      afterMs: atMs - 3_600_000,
+    } as const;
+    await service.opened[0]?.history.store.apply('lab', [
+      { ...change, state: 'paused', atMs },
+      { ...change, state: 'read', atMs: atMs + 1 },
+    ]);
+    assert.deepEqual(await history(), { code: 0, gaps: 1 });
+    assert.deepEqual(await history('--from', '2020-01-01'), { code: 5, gaps: 2 });
   });
 
   it('rejects invalid filters and unknown clusters', async () => {

@@ -82,7 +82,13 @@ export const historyCommand = defineCommand<Options>(
       ),
     );
     const isTruncated = before !== undefined;
-    const json = { events: events.map((event) => toWire(historyEntrySchema, event)), isTruncated, gaps };
+    const isDefaultRange = options.from === undefined && options.to === undefined;
+    const json = {
+      events: events.map((event) => toWire(historyEntrySchema, event)),
+      isTruncated,
+      // The default range starts at each cluster's first record, if that is less than a week old.
+      gaps: gaps.filter(({ isBeforeRecords }) => !(isDefaultRange && isBeforeRecords)),
+    };
     printResult(options, json, () =>
       tableLines(
         messages.historyColumns(),
@@ -93,9 +99,9 @@ export const historyCommand = defineCommand<Options>(
       gaps.flatMap((gap) => (gap.reason === reason ? `${gap.cluster}: ${gap.message}` : []));
     if (events.length === 0) printNotes(messages.noMatches());
     if (isTruncated) printNotes(messages.historyTruncated());
-    printNotes(...notes('users'));
+    printNotes(...notes('users'), ...(isDefaultRange ? notes('period') : []));
     const { clusters } = await server.call(queryRoutes.summary, { query: { cluster } });
-    return reportGaps(clusters, ...notes('tasks'), ...notes('period'));
+    return reportGaps(clusters, ...notes('tasks'), ...(isDefaultRange ? [] : notes('period')));
   },
 );
 

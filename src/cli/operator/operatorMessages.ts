@@ -168,7 +168,7 @@ export const operatorMessages = defineMessages('cliOperator', {
   history: 'list who changed what, newest first',
   historyNodeOption: 'list only the entries of this node and its guests',
   personOption: 'list only the changes of this person, key or Proxmox user',
-  fromOption: 'the first day, as YYYY-MM-DD (default: 7 days before the end)',
+  fromOption: 'the first day, as YYYY-MM-DD (default: 7 days before the end, or the first record)',
   toOption: 'the last day, as YYYY-MM-DD (default: today)',
   failedOption: 'list only tasks and actions that failed or had warnings',
   statesOption: 'also list state changes, such as a node that went offline',

@@ -123,7 +123,15 @@ export const historyExportQuerySchema = z.strictObject({ ...filters, format: z.e
 export const historySchema = fleetEventsSchema.extend({
   events: lenientRows(historyEntrySchema),
   gaps: lenientRows(
-    z.object({ cluster: z.string(), reason: openEnum(['tasks', 'users', 'period']), message: z.string() }),
+    z.object({
+      cluster: z.string(),
+      reason: openEnum(['tasks', 'users', 'period']),
+      message: z.string(),
+      isBeforeRecords: z
+        .boolean()
+        .optional()
+        .describe('Whether the period is the time before the first record.'),
+    }),
   )
     .optional()
     .describe(

@@ -29,7 +29,10 @@ export async function findUnrecordedPeriods(
     const timelineMs = timelineStarts.get(cluster);
     if (settingsMs === undefined || timelineMs === undefined) add(messages.neverRecorded());
     else if (since !== undefined) {
-      if (since < settingsMs) add(messages.notRecordedBefore({ time: formatUtc(settingsMs) }));
+      if (since < settingsMs) {
+        const message = messages.notRecordedBefore({ time: formatUtc(settingsMs) });
+        gaps.push({ cluster, reason: 'period', message, isBeforeRecords: true });
+      }
       if (Math.max(since, settingsMs) < timelineMs && kinds?.some((kind) => kind !== 'config') !== false)
         add(messages.timelineExpired({ time: formatUtc(timelineMs) }));
     }
