@@ -18,6 +18,7 @@ import type { IntentCluster } from './changes/clusterAccess.ts';
 import { readClusterTime } from './changes/clusterTime.ts';
 import { listNotices } from './changes/notices/listNotices.ts';
 import { readOutageInputs } from './changes/outage/readOutageInputs.ts';
+import { readClaimedMacs, readFleetMacs } from './changes/restore/fleetMacs.ts';
 import { createClusterLookup } from './changes/rolling/rollingClusters.ts';
 import { RollingService } from './changes/rolling/rollingService.ts';
 import { readWorkInProgress } from './changes/rolling/workInProgress.ts';
@@ -132,13 +133,15 @@ export async function openAggregator(input: OpenAggregatorOptions): Promise<Open
   // Clients compare stored timestamps with the server time, so both must come from the same clock.
   const clock = store?.clock ?? options.clock;
   const storedEvidence = (key: string) => store && storedEvidenceOf(store, key);
-  const clusters = new ClusterSet(
+  const clusters: ClusterSet = new ClusterSet(
     config,
     clock,
     (key) => ({
       readWorkInProgress: async () => store && readWorkInProgress(store, key),
       storedEvidence: storedEvidence(key),
       readStorageConditions: (): Promise<GuestConditions> => readStorageConditions(collector, key),
+      readFleetMacs: () => readFleetMacs(clusters.intentClusters, store?.runs, key, clock),
+      readClaimedMacs: () => readClaimedMacs(store?.runs, key),
       readLostVmids: (): Promise<number[]> => readLostVmids(collector, backups.sources.inventory, key),
     }),
     input.clients,

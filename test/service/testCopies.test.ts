@@ -155,7 +155,7 @@ describe('the copies of a test restore', () => {
       (kinds) => kinds.includes('testCopyRunning'),
     );
     await eventually(
-      () => services().store.runs.listUnfinishedTests(),
+      () => services().store.runs.listUnfinishedSteps(['test_restore']),
       ([step]) => messagePattern(testRestoreMessages.waitingToStop).test(step?.message ?? ''),
     );
     await enableWrites(service);

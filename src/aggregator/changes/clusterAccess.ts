@@ -14,6 +14,22 @@ export interface WorkInProgress {
   readonly migrations: readonly ActiveMigration[];
 }
 
+/** The MAC addresses of a guest, in uppercase. */
+export interface MacOwner {
+  /** `null` for a guest of another cluster, which the caller may not be allowed to view. */
+  readonly vmid: number | null;
+  readonly macs: readonly string[];
+  /** The backup of an unfinished restore that asks to keep its addresses, and may not have read them yet. */
+  readonly backup?: string | undefined;
+}
+
+/** The MAC addresses in all monitored clusters. */
+export interface FleetMacs {
+  readonly owners: readonly MacOwner[];
+  /** Whether every guest was read. */
+  readonly isComplete: boolean;
+}
+
 /** Reads and changes one cluster through any reachable endpoint. Methods reject with `HttpFailure`. */
 export interface ClusterApi {
   /** @param timeoutMs overrides the timeout for slow requests */
@@ -33,6 +49,10 @@ export interface ClusterApi {
   readStorageConditions?(): Promise<GuestConditions>;
   /** Returns the last known VMIDs of the other clusters that are unreachable. Their guests may be restored here. */
   readLostVmids?(): Promise<readonly number[]>;
+  /** Reads the MAC addresses of the guests of all clusters now. */
+  readFleetMacs?(): Promise<FleetMacs>;
+  /** Returns the MAC addresses that the unfinished restores of all clusters keep. Rejects if the store fails. */
+  readClaimedMacs?(): Promise<readonly MacOwner[]>;
   /** Whether the token is deliberately limited to some guests, so that it cannot read quorum, HA or others' tasks. */
   readonly onlyMyGuests?: boolean;
   /** `null` without a store. */

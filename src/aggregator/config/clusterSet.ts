@@ -10,7 +10,15 @@ import { type ClientFactory, createReaders } from './createReaders.ts';
 
 type StoreAccess = (
   key: string,
-) => Pick<ClusterApi, 'readWorkInProgress' | 'storedEvidence' | 'readLostVmids' | 'readStorageConditions'>;
+) => Pick<
+  ClusterApi,
+  | 'readWorkInProgress'
+  | 'storedEvidence'
+  | 'readLostVmids'
+  | 'readFleetMacs'
+  | 'readClaimedMacs'
+  | 'readStorageConditions'
+>;
 
 /**
  * The clusters of an aggregator: first the configured ones, then those added at runtime. The arrays are modified in

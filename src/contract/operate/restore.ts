@@ -23,7 +23,7 @@ const restoreOptionsSchema = z.strictObject({
   backup: backupVolumeSchema,
   /** Storage for all disks. Default: the storages that the guest used when it was backed up. */
   storage: storageNameSchema.optional(),
-  /** Keeps the MAC addresses and the SMBIOS UUID. Default: only if the guest gets its own VMID back. */
+  /** Keeps the MAC addresses and the SMBIOS UUID. Default: only if the guest gets its own VMID back, and no other guest has one of them. */
   keep_mac_addresses: z.boolean().optional(),
   /** Disconnects all network devices, so that the guest can run beside the original. */
   disconnect_network: z.boolean().optional(),

@@ -1,7 +1,10 @@
 import { volumesOf } from '../../../base/guestDisk.ts';
 import type { OperationStep } from '../../../contract/operate/operationRoutes.ts';
 import { restoreOperations } from '../../../contract/operate/restore.ts';
+import type { MacOwner } from '../clusterAccess.ts';
 import type { ClusterProbe } from '../probe/clusterProbe.ts';
+import { chooseMacs } from '../restore/chooseMacs.ts';
+import { macsIn } from '../restore/fleetMacs.ts';
 import { inspectBackup } from '../restore/inspectBackup.ts';
 import { readUnchanged, withDisksOn } from './guestTransitions.ts';
 import type { Proposal, ProposedGuest } from './proposal.ts';
@@ -13,6 +16,7 @@ import { restoredGuest } from './restoredGuest.ts';
  */
 export async function resolveNewGuests(proposal: Proposal, probe: ClusterProbe): Promise<Proposal> {
   const guests = [...proposal.guests];
+  const restored: MacOwner[] = [];
   const steps: OperationStep[] = [];
   const createdVmids = new Map<number | undefined, number>();
   for (const [index, requested] of proposal.steps.entries()) {
@@ -24,10 +28,11 @@ export async function resolveNewGuests(proposal: Proposal, probe: ClusterProbe):
     const guest =
       step.operation === 'clone'
         ? await predictClone(step, probe, new Set(createdVmids.values()))
-        : await predictRestore(step, probe);
+        : await predictRestore(step, probe, restored);
     if (guest === null) continue;
     createdVmids.set(index, guest.vmid);
     guests.push(guest);
+    if (step.operation === 'restore') restored.push({ vmid: guest.vmid, macs: macsIn(guest.config ?? {}) });
   }
   return { ...proposal, guests, steps };
 }
@@ -50,12 +55,25 @@ async function predictClone(
   return { vmid, kind: source.kind, name, node, config: copy, sourceConfig: config ?? {} };
 }
 
-async function predictRestore(step: OperationStep, probe: ClusterProbe): Promise<ProposedGuest | null> {
+async function predictRestore(
+  step: OperationStep,
+  probe: ClusterProbe,
+  restored: readonly MacOwner[],
+): Promise<ProposedGuest | null> {
   const { vmid, node } = step;
   const { guests } = await probe.facts();
   if (vmid === undefined || node === undefined || guests.has(vmid)) return null;
   const options = restoreOperations.restore.parse(step.options);
   const backup = await inspectBackup(probe.api, probe, node, options.backup);
   if ('code' in backup) return null;
-  return restoredGuest(backup, { vmid, node, storage: options.storage ?? null }, options);
+  const { shouldKeep } = await chooseMacs(
+    { backup, vmid, requested: options.keep_mac_addresses },
+    probe,
+    restored,
+  );
+  return restoredGuest(
+    backup,
+    { vmid, node, storage: options.storage ?? null },
+    { ...options, keep_mac_addresses: shouldKeep },
+  );
 }

@@ -16,10 +16,13 @@ export async function previewRestoreWithConsequences(
   request: RestorePreviewRequest,
   preview: Previewer,
 ): Promise<RestorePreview> {
-  const { backup, ...checked } = await previewRestore(cluster, request);
+  const { backup, shouldKeepMacs, ...checked } = await previewRestore(cluster, request);
   const { findings } = checked;
   if (findings.some(({ verdict }) => verdict === 'blocked')) return checked;
-  const guest = restoredGuest(backup, checked, request.overwrite === true ? {} : request);
+  const guest = restoredGuest(backup, checked, {
+    ...(request.overwrite === true ? {} : request),
+    keep_mac_addresses: shouldKeepMacs,
+  });
   const { consequences } = await preview(cluster, { guests: [guest], steps: [] });
   const added = consequences
     .filter(({ code }) => !findings.some((finding) => finding.code === equivalentCodes[code]))

@@ -2,7 +2,6 @@ import { isNicKey } from '../../../base/deviceKeys.ts';
 import type { InspectedBackup } from '../restore/inspectBackup.ts';
 import {
   bindMountsOf,
-  keepsMacs,
   type NewGuestOptions,
   type RestoreTarget,
   restoredNic,
@@ -15,13 +14,13 @@ import type { GuestValues, ProposedGuest } from './proposal.ts';
 export function restoredGuest(
   backup: InspectedBackup,
   target: RestoreTarget,
-  options: NewGuestOptions = {},
+  options: NewGuestOptions & { readonly keep_mac_addresses: boolean },
 ): ProposedGuest {
   const { kind } = backup.listEntry;
   const { values, disks } = backup.config;
   const unsavedKeys = kind === 'qemu' ? disks.flatMap(({ key, hasData }) => (hasData ? [] : key)) : [];
   const omittedKeys = [...unsavedKeys, ...(options.skip_bind_mounts === true ? bindMountsOf(backup) : [])];
-  const shouldKeepMacs = keepsMacs(backup, target, options);
+  const shouldKeepMacs = options.keep_mac_addresses;
   const isDisconnected = options.disconnect_network === true;
   let config: GuestValues = Object.fromEntries(
     Object.entries(values)

@@ -168,11 +168,12 @@ const maxConcurrentChecks = 4;
 /** Checks steps independently of each other, and returns the results in their order. */
 export async function checkSteps(steps: readonly ParsedStep[], options: CheckOptions): Promise<StepCheck[]> {
   const results: StepCheck[] = [];
+  const probe = new ClusterProbe(options.cluster.api);
   await forEachBounded(steps.entries(), maxConcurrentChecks, async ([index, step]) => {
     const checkResult = await checkStep(step, options);
     results[index] =
       'subject' in checkResult
-        ? await checkEffects(step, checkResult.subject, options)
+        ? await checkEffects(step, checkResult.subject, options, probe)
         : {
             verdict: checkResult.status === 'failed' ? 'refused' : 'skipped',
             reason: checkResult.reason,
@@ -187,9 +188,9 @@ async function checkEffects(
   { operation, options }: ParsedStep,
   subject: Subject,
   checkOptions: CheckOptions,
+  probe: ClusterProbe,
 ): Promise<StepCheck> {
-  const notes =
-    operation.notes && (await orNull(operation.notes(subject, checkOptions.cluster.api, options)));
+  const notes = operation.notes && (await orNull(operation.notes(subject, probe.api, options, probe)));
   const ready: StepCheck = {
     verdict: 'ready',
     reason: null,

@@ -8,6 +8,8 @@ import type { ChangeResult } from '../changeResult.ts';
 import type { ClusterApi } from '../clusterAccess.ts';
 import type { ReadIntentSettings } from '../intentSettings.ts';
 import type { OutageRequest } from '../outage/outageGuard.ts';
+import type { ClusterProbe } from '../probe/clusterProbe.ts';
+import type { SentRecord } from '../runs/sentRecord.ts';
 import type { OperationFailure } from '../tasks/haTasks.ts';
 import type { TaskContext } from '../tasks/taskJob.ts';
 import type { TaskRunner } from '../tasks/taskRunner.ts';
@@ -49,6 +51,8 @@ export interface CallContext {
   readonly stepId: string;
   /** Reserves a free VMID until the step ends. */
   reserveVmid(requested?: number): Promise<number>;
+  /** Stores what was decided for the call, where other steps and a recovery can read it. */
+  saveChoice(choice: Pick<SentRecord, 'claimedMacs' | 'remark'>): Promise<void>;
 }
 
 /** The services available for the further calls of a step. */
@@ -117,8 +121,13 @@ export interface Operation<Target extends Subject, Options> {
   stopsGuest?(options: Options): boolean;
   /** For an operation that powers off a node: returns what the outage check must allow just before the call. */
   outage?(subject: Target, options: Options): OutageRequest;
-  /** Returns the side effects that a user should know before confirming the operation, as sentences. */
-  notes?(subject: Target, api: ClusterApi, options: Options | undefined): Promise<string[]>;
+  /** Returns the side effects that a user should know before confirming the operation, as sentences. All steps of a check share `probe`. */
+  notes?(
+    subject: Target,
+    api: ClusterApi,
+    options: Options | undefined,
+    probe: ClusterProbe,
+  ): Promise<string[]>;
   /** Returns the options without their secrets, for the store and the journal. Default: all options. */
   redactOptions?(options: Options): Options;
   /** Builds the call. */

@@ -20,7 +20,7 @@ import type { Dispatch, TaskContext } from '../tasks/taskJob.ts';
 import type { TaskRunner } from '../tasks/taskRunner.ts';
 import { taskRunnerMessages } from '../tasks/taskRunnerMessages.ts';
 import { type CheckOptions, checkStep, describeRefusal, type ParsedStep } from './checkStep.ts';
-import type { FollowUpContext } from './operation.ts';
+import type { CallContext, FollowUpContext } from './operation.ts';
 import { OperationJob } from './operationJob.ts';
 import { notSentResult, rejectedResult } from './operationResults.ts';
 import { formatProxmoxError } from './proxmoxErrorText.ts';
@@ -146,8 +146,10 @@ function initialRecord(decision: OutageDecision | undefined): SentRecord {
   return { ...unsentRecord, outage: decision && { risks: decision.risks, isEnforced: decision.isEnforced } };
 }
 
-/** Adds the risks with which a call was sent to its result. */
-function withRisks(result: ChangeResult, { outage }: SentRecord): ChangeResult {
+/** Adds the choices or risks with which a call was sent to its result. */
+function withSentDetails(result: ChangeResult, { outage, remark }: SentRecord): ChangeResult {
+  if (remark !== undefined && result.status === 'succeeded')
+    return { ...result, message: `${result.message} ${remark}` };
   if (outage === undefined || outage.risks.length === 0) return result;
   const format = outage.isEnforced ? outageMessages.accepted : outageMessages.notAccepted;
   return { ...result, message: `${result.message} ${format({ risks: describeRisks(outage.risks) })}` };
@@ -170,10 +172,14 @@ async function send(
     record = { ...record, newVmid: reservation.vmid };
     return reservation.vmid;
   };
+  const saveChoice: CallContext['saveChoice'] = (choice) => {
+    record = { ...record, ...choice };
+    return saveRecord(record);
+  };
   try {
     let call: OperationCall;
     try {
-      call = await operation.call(subject, options, { api: cluster.api, stepId, reserveVmid });
+      call = await operation.call(subject, options, { api: cluster.api, stepId, reserveVmid, saveChoice });
     } catch (error) {
       if (!(error instanceof HttpFailure)) throw error;
       return rejectedResult(
@@ -200,7 +206,7 @@ async function send(
         return saveRecord(record);
       },
     });
-    return withRisks(result, record);
+    return withSentDetails(result, record);
   } catch (error) {
     if (!(error instanceof OutdatedCheckError)) throw error;
     return { ...notSentResult(), message: outageMessages.checkOutdated() };
@@ -252,7 +258,7 @@ export async function recoverStep(
     lastUpid = task;
     return context.onTask(task, progress);
   };
-  const result = withRisks(await taskRunner.finish(job, dispatch, { ...context, onTask }), record);
+  const result = withSentDetails(await taskRunner.finish(job, dispatch, { ...context, onTask }), record);
   const services = { clock, taskRunner, store, settings, stepId: stepIdOf(item), live: null };
   return (
     operation.followUp?.(result, options, { ...context, ...services, item: { ...item, upid: lastUpid } }) ??

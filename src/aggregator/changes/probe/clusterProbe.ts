@@ -26,7 +26,7 @@ import {
   readRunningVersions,
   readStorageStatus,
 } from '../../collect/placement/nodeReads.ts';
-import type { ClusterApi } from '../clusterAccess.ts';
+import type { ClusterApi, FleetMacs } from '../clusterAccess.ts';
 import { readUnconfirmedVmids } from './backedUpVmids.ts';
 import { type ClusterFacts, type StorageFacts, toClusterFacts } from './clusterFacts.ts';
 import {
@@ -134,6 +134,11 @@ export class ClusterProbe {
   /** Returns whether a VMID is free, also considering guests that the token cannot see. Rejects with `HttpFailure`. */
   isVmidFree(vmid: number): Promise<boolean> {
     return this.#memoize(`vmid-free ${vmid}`, () => isVmidFree(this.api, vmid));
+  }
+
+  /** Reads the MAC addresses of the guests of all clusters. */
+  fleetMacs(): Promise<FleetMacs> {
+    return this.#memoize('MACs', async () => this.api.readFleetMacs?.() ?? { owners: [], isComplete: false });
   }
 
   /** Returns the VMIDs that have backups, each with one of their storages. Rejects with `HttpFailure`. */

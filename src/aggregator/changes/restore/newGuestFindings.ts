@@ -57,8 +57,6 @@ export async function newGuestFindings(
   if (isPrivileged(backup)) findings.push(warning('privileged_container', restoreMessages.privileged()));
 
   const original = await findOriginal(probe, backup);
-  if (isFree && vmid === listEntry.vmid && options.keep_mac_addresses !== false)
-    findings.push(note('identity_kept', restoreMessages.identityKept()));
   if (original !== undefined && options.disconnect_network !== true) {
     const addresses = staticAddresses(config.values).join(', ');
     if (addresses !== '')

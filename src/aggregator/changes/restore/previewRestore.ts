@@ -14,6 +14,7 @@ import { readVolumeUse } from '../preflight/volumeUse.ts';
 import type { ClusterFacts } from '../probe/clusterFacts.ts';
 import { ClusterProbe } from '../probe/clusterProbe.ts';
 import { readLocationBackups, usableLocations } from './backupList.ts';
+import { chooseMacs, chooseOverwriteMacs, type MacChoice } from './chooseMacs.ts';
 import {
   backupStorageOf,
   damageFindings,
@@ -36,7 +37,7 @@ import { restoreMessages } from './restoreMessages.ts';
 export async function previewRestore(
   { api, users, key }: IntentCluster,
   request: RestorePreviewRequest,
-): Promise<RestorePreview & { readonly backup: InspectedBackup }> {
+): Promise<RestorePreview & { readonly backup: InspectedBackup; readonly shouldKeepMacs: boolean }> {
   const probe = new ClusterProbe(api);
   const facts = await probe.facts();
   const backupStorage = backupStorageOf(request.backup);
@@ -65,13 +66,19 @@ export async function previewRestore(
   const { listEntry, config } = backup;
   const damage = await damageFindings(api, backup);
   const measuredFacts = await readRestoreFacts(probe, node);
-  const toPreview = (vmid: number, storage: string | null, findings: PlanFinding[]) => ({
+  const toPreview = (
+    vmid: number,
+    storage: string | null,
+    macs: MacChoice | null,
+    findings: PlanFinding[],
+  ) => ({
+    shouldKeepMacs: macs?.shouldKeep === true,
     backup,
     name: config.values.name ?? config.values.hostname ?? null,
     vmid,
     node,
     storage,
-    findings,
+    findings: [...findings, ...(macs?.findings ?? [])],
     nodes: listEntry.node === null ? nodesWithAccess : [node],
     storages: diskStorages(measuredFacts, node, listEntry.kind).map((row) => ({
       name: row.storage,
@@ -85,7 +92,7 @@ export async function previewRestore(
     const check = { backup, target: { vmid, node, storage }, probe, users };
     const use = await readVolumeUse(probe, { node, kind, vmid }, overwrittenVolumes(backup, vmid));
     const isUnrelated = (await findOriginal(probe, backup)) === undefined;
-    return toPreview(vmid, storage, [
+    return toPreview(vmid, storage, await chooseOverwriteMacs(backup, vmid, values, probe), [
       ...(isUnrelated
         ? [warning('unrelated_guest', restoreMessages.unrelatedGuest({ guest: guestLabel(original) }))]
         : []),
@@ -108,7 +115,10 @@ export async function previewRestore(
   findings.push(...damage.map(({ code, message }) => warning(code, message)));
   if (vmid !== listEntry.vmid && !facts.guests.has(vmid))
     findings.push(...reusedVmidFindings(vmid, backedUp));
-  return toPreview(vmid, storage, findings);
+  const macs = (await probe.isVmidFree(vmid))
+    ? await chooseMacs({ backup, vmid, requested: request.keep_mac_addresses }, probe)
+    : null;
+  return toPreview(vmid, storage, macs, findings);
 }
 
 /** Prefers the node of the original guest, which has its storages and bridges, and then the most free memory. */

@@ -36,8 +36,12 @@ export function targetStorageOf(
   return config.disks.find(({ key }) => key === 'rootfs')?.storage ?? null;
 }
 
-/** Returns the call that restores a guest as it was saved, apart from the pending-deletion tag. */
-export function restoreCall(backup: InspectedBackup, target: RestoreTarget): RestoreCall {
+/**
+ * Returns the call that restores a guest as it was saved, apart from the pending-deletion tag.
+ *
+ * @param isUnique whether Proxmox generates new MAC addresses and a new UUID
+ */
+export function restoreCall(backup: InspectedBackup, target: RestoreTarget, isUnique = false): RestoreCall {
   const { kind, volume } = backup.listEntry;
   const { values } = backup.config;
   const storage = targetStorageOf(backup, target.storage);
@@ -49,6 +53,7 @@ export function restoreCall(backup: InspectedBackup, target: RestoreTarget): Res
       ...(kind === 'qemu'
         ? { archive: volume }
         : { ostemplate: volume, restore: 1, unprivileged: values.unprivileged === '1' ? 1 : 0 }),
+      ...(isUnique ? { unique: 1 } : {}),
       ...(storage === null ? {} : { storage }),
       ...(tags.includes(pendingTag) ? { tags: tags.filter((tag) => tag !== pendingTag).join(';') } : {}),
     },
@@ -61,9 +66,8 @@ export function newGuestCall(
   target: RestoreTarget,
   options: NewGuestOptions,
 ): RestoreCall {
-  const { path, params } = restoreCall(backup, target);
   const { values } = backup.config;
-  const shouldKeepMacs = keepsMacs(backup, target, options);
+  const shouldKeepMacs = options.keep_mac_addresses === true;
   const disconnected =
     options.disconnect_network === true
       ? Object.entries(values).flatMap(([key, nic]) =>
@@ -72,11 +76,11 @@ export function newGuestCall(
       : [];
   // With `unique`, Proxmox discards a container's network parameters in favor of the saved ones.
   const isUnique = !shouldKeepMacs && (backup.listEntry.kind === 'qemu' || disconnected.length === 0);
+  const { path, params } = restoreCall(backup, target, isUnique);
   return {
     path,
     params: {
       ...params,
-      ...(isUnique ? { unique: 1 } : {}),
       ...(values.onboot === '1' ? { onboot: 0 } : {}),
       ...Object.fromEntries(disconnected),
       ...(options.skip_bind_mounts === true && bindMountsOf(backup).length > 0
@@ -84,11 +88,6 @@ export function newGuestCall(
         : {}),
     },
   };
-}
-
-/** Returns whether a restored guest keeps its MAC addresses, which by default it does only with its own VMID. */
-export function keepsMacs(backup: InspectedBackup, target: RestoreTarget, options: NewGuestOptions): boolean {
-  return options.keep_mac_addresses ?? target.vmid === backup.listEntry.vmid;
 }
 
 /** Returns the keys of a container's mount points that are paths or devices of its node. */

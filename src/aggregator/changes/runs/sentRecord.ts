@@ -12,6 +12,10 @@ const sentRecordSchema = z.object({
   statusBefore: z.string().nullable().default(null),
   /** The VMID that a clone creates. */
   newVmid: z.number().nullable().default(null),
+  /** The MAC addresses that a restore keeps. Proxmox shows them only when the restore ends. */
+  claimedMacs: z.array(z.string()).readonly().optional(),
+  /** A sentence about a choice that was made for the call, which is added to a successful result. */
+  remark: z.string().optional(),
   /** The result of the outage check. If it was enforced and the call was sent, the caller had accepted the risks. */
   outage: z.object({ risks: z.array(outageRiskSchema), isEnforced: z.boolean() }).optional(),
 });

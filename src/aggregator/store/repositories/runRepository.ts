@@ -166,8 +166,10 @@ export function runRepository(db: Kysely<StoreSchema>, redact: RedactText) {
       });
     },
 
-    /** Returns the test restores of all clusters that are queued or in progress. */
-    listUnfinishedTests(): Promise<(RunItemRecord & { readonly cluster: string })[]> {
+    /** Returns the steps of all clusters with one of these operations that are queued or in progress. */
+    listUnfinishedSteps(
+      ops: readonly RunItemRecord['op'][],
+    ): Promise<(RunItemRecord & { readonly cluster: string })[]> {
       return db
         .selectFrom('intent_run_items as item')
         .innerJoin('intent_runs as run', 'run.run_uuid', 'item.run_uuid')
@@ -178,7 +180,7 @@ export function runRepository(db: Kysely<StoreSchema>, redact: RedactText) {
           'in',
           db.selectFrom('intent_runs').select('run_uuid').where('state', '!=', 'done'),
         )
-        .where('item.op', '=', 'test_restore')
+        .where('item.op', 'in', ops)
         .where('item.ended_at_ms', 'is', null)
         .execute();
     },

@@ -16,6 +16,7 @@ import { blocked } from '../../preflight/findings.ts';
 import { destroyedVolumes } from '../../preflight/volumeFindings.ts';
 import { ClusterProbe } from '../../probe/clusterProbe.ts';
 import { readSnapshots } from '../../probe/guestSnapshots.ts';
+import { chooseOverwriteMacs } from '../../restore/chooseMacs.ts';
 import { earlierFailureFindings } from '../../restore/earlierFailureFindings.ts';
 import {
   damageFindings,
@@ -140,12 +141,13 @@ export const overwriteGuest: GuardedAction = {
       };
     const { backup, findings } = await inspect(subject, live, cluster);
     const blocker = firstBlocker(findings);
-    if (blocker === null && backup !== null)
-      checkedCalls.set(
-        live,
-        restoreCall(backup, { vmid, node, storage: target?.backup?.target_storage ?? null }),
-      );
-    return blocker;
+    if (blocker !== null || backup === null) return blocker;
+    const macs = await chooseOverwriteMacs(backup, vmid, live.snapshot.config, new ClusterProbe(cluster.api));
+    checkedCalls.set(
+      live,
+      restoreCall(backup, { vmid, node, storage: target?.backup?.target_storage ?? null }, !macs.shouldKeep),
+    );
+    return null;
   },
 
   async predict(subject, live, cluster) {
@@ -158,15 +160,32 @@ export const overwriteGuest: GuardedAction = {
       const storage = subject.target?.backup?.target_storage ?? null;
       const failures =
         backup === null ? [] : await earlierFailureFindings(cluster.api, live.node, backup.listEntry);
+      const macs =
+        backup &&
+        (await chooseOverwriteMacs(
+          backup,
+          subject.vmid,
+          live.snapshot.config,
+          new ClusterProbe(cluster.api),
+        ));
       const effects = [
-        ...[...failures, ...findings].map(({ code, message }) => ({
+        ...[...failures, ...findings, ...(macs?.findings ?? [])].map(({ code, message }) => ({
           subject: 'state' as const,
           id: code,
           message,
         })),
         ...(backup === null ? [] : overwriteLosses(backup, live, snapshots, storage)),
       ];
-      const guests = backup === null ? [] : [restoredGuest(backup, { ...currentSubject, storage })];
+      const guests =
+        backup === null
+          ? []
+          : [
+              restoredGuest(
+                backup,
+                { ...currentSubject, storage },
+                { keep_mac_addresses: macs?.shouldKeep === true },
+              ),
+            ];
       return { effects, proposal: { guests, steps: [] } };
     } catch (error) {
       if (error instanceof HttpFailure) return null;

@@ -82,9 +82,9 @@ export const clone = guestOperation(declaration, {
     return missingPrivilege;
   },
 
-  async notes(_guest, api, options) {
+  async notes(_guest, _api, options, probe) {
     if (options?.newid === undefined) return [];
-    return reusedVmidFindings(Number(options.newid), await new ClusterProbe(api).backedUpVmids()).map(
+    return reusedVmidFindings(Number(options.newid), await probe.backedUpVmids()).map(
       ({ message }) => message,
     );
   },

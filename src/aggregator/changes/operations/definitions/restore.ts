@@ -1,9 +1,12 @@
+import { joinSentences } from '../../../../base/text.ts';
 import { guestPermission } from '../../../../contract/operate/guest/guestOperationDeclaration.ts';
 import type { RestoreOptions } from '../../../../contract/operate/restore.ts';
 import { HttpFailure } from '../../../../http/httpFailure.ts';
 import { parseBackupName } from '../../../collect/backups/backupListing.ts';
 import { ClusterProbe } from '../../probe/clusterProbe.ts';
 import { isVmidFree } from '../../probe/vmidAvailability.ts';
+import { chooseMacs, claimMacs } from '../../restore/chooseMacs.ts';
+import { macsIn } from '../../restore/fleetMacs.ts';
 import { inspectBackup } from '../../restore/inspectBackup.ts';
 import { newGuestFindings } from '../../restore/newGuestFindings.ts';
 import { newGuestCall } from '../../restore/restoreCall.ts';
@@ -65,10 +68,34 @@ export const restore: Operation<NewGuestSubject, RestoreOptions> = {
     return firstBlocker(await newGuestFindings({ backup, target, probe, users }, options));
   },
 
-  async call({ vmid, node }, options, { api }) {
-    const backup = await inspectBackup(api, new ClusterProbe(api), node, options.backup);
+  async notes({ vmid, node }, api, options, probe) {
+    if (options === undefined || options.keep_mac_addresses !== undefined) return [];
+    const backup = await inspectBackup(api, probe, node, options.backup);
+    if ('code' in backup) return [];
+    const { findings } = await chooseMacs({ backup, vmid, requested: undefined }, probe);
+    return findings.map(({ message }) => message);
+  },
+
+  async call({ vmid, node }, options, { api, saveChoice }) {
+    const probe = new ClusterProbe(api);
+    const backup = await inspectBackup(api, probe, node, options.backup);
     if ('code' in backup) throw new HttpFailure('unexpectedShape', node, backup.message);
-    return newGuestCall(backup, { vmid, node, storage: options.storage ?? null }, options);
+    const { shouldKeep, reason = null } = await claimMacs(
+      { backup, vmid, requested: options.keep_mac_addresses },
+      probe,
+      (claimedMacs) => saveChoice({ claimedMacs }),
+    );
+    if (options.keep_mac_addresses === undefined && macsIn(backup.config.values).length > 0)
+      await saveChoice({
+        remark: shouldKeep
+          ? restoreMessages.macsKept()
+          : joinSentences(restoreMessages.macsRenewed(), reason),
+      });
+    return newGuestCall(
+      backup,
+      { vmid, node, storage: options.storage ?? null },
+      { ...options, keep_mac_addresses: shouldKeep },
+    );
   },
 
   async followUp(result, { backup }, context) {

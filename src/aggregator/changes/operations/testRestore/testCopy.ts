@@ -110,8 +110,13 @@ export class TestCopy {
     options: Options,
   ): Promise<ChangeResult> {
     const { cluster, clock, taskRunner, stepId, isStopped, onTask } = this.#context;
-    const reserveVmid = () => Promise.reject(new Error('A power operation creates no guest'));
-    const call = await operation.call(guest, options, { api: cluster.api, stepId, reserveVmid });
+    const unsupported = () => Promise.reject(new Error('A power operation creates no guest'));
+    const call = await operation.call(guest, options, {
+      api: cluster.api,
+      stepId,
+      reserveVmid: unsupported,
+      saveChoice: unsupported,
+    });
     await this.#requireWrites();
     let record = { ...unsentRecord, statusBefore: guest.status };
     const context = { cluster, isStopped, onTask };
