@@ -1,3 +1,4 @@
+import * as z from 'zod';
 import type { ParsedGuestConfig } from './guestConfig.ts';
 
 /** Tells guests apart that had the same VMID at different times or in different clusters. */
@@ -6,6 +7,14 @@ import type { ParsedGuestConfig } from './guestConfig.ts';
 export interface GuestIdentity extends Pick<ParsedGuestConfig, 'name' | 'uuid' | 'createdAtSeconds'> {
   readonly macs: readonly string[];
 }
+
+/** Parses a stored identity. */
+export const guestIdentitySchema = z.object({
+  name: z.string().nullable(),
+  uuid: z.string().nullable(),
+  createdAtSeconds: z.number().nullable(),
+  macs: z.array(z.string()).readonly(),
+});
 
 /** Extracts the identity from a configuration. */
 export function toGuestIdentity({ name, uuid, createdAtSeconds, nics }: ParsedGuestConfig): GuestIdentity {

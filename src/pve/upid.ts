@@ -24,6 +24,12 @@ export function parseUpid(upid: string): Upid {
   return { node, startSeconds: Number.parseInt(start, 16), type, id, user };
 }
 
+/** Whether a task started after another on the same node. Within a second, the start times of their processes decide. */
+export function isLaterTask(upid: string, other: string): boolean {
+  const ticks = (text: string): number => Number.parseInt(text.split(':')[3] ?? '', 16);
+  return (parseUpid(upid).startSeconds - parseUpid(other).startSeconds || ticks(upid) - ticks(other)) > 0;
+}
+
 /** Returns the parameters that select a task in the API. */
 export function taskAddress(upid: string): { readonly node: string; readonly upid: string } {
   return { node: nodeOfUpid(upid) ?? '', upid };

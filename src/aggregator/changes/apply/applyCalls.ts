@@ -1,5 +1,6 @@
 import type { ParsedDiff } from '../../../contract/intent/diff.ts';
 import { HttpFailure } from '../../../http/httpFailure.ts';
+import { orNull } from '../../../http/orNull.ts';
 import { type ChangeResult, changeResult } from '../changeResult.ts';
 import type { ClusterApi } from '../clusterAccess.ts';
 import { importedImage } from '../guest/devices.ts';
@@ -9,6 +10,7 @@ import { changedKeysOf, createsGuest, type PreparedCall } from '../guest/prepare
 import { ForbiddenChangeError, sendChange } from '../guest/sendChange.ts';
 import { updateCalls } from '../guest/updateCalls.ts';
 import { readGuestState } from '../probe/guestState.ts';
+import { wasReplacedAfter } from '../tasks/replacingTasks.ts';
 import type { TaskContext, TaskJob } from '../tasks/taskJob.ts';
 import type { TaskRunner } from '../tasks/taskRunner.ts';
 import { applyResultMessages } from './applyResultMessages.ts';
@@ -22,9 +24,14 @@ export async function sendCalls(
   context: TaskContext,
 ): Promise<ChangeResult> {
   const { api } = context.cluster;
+  let firstUpid: string | null = null;
+  const onTask: TaskContext['onTask'] = (upid, progress) => {
+    firstUpid ??= upid;
+    return context.onTask(upid, progress);
+  };
   const run = async (job: TaskJob<ChangeResult>, call: PreparedCall): Promise<ChangeResult> => {
     try {
-      return await taskRunner.run(job, () => sendChange(api, call), context);
+      return await taskRunner.run(job, () => sendChange(api, call), { ...context, onTask });
     } catch (error) {
       if (!(error instanceof ForbiddenChangeError)) throw error;
       return changeResult('none', 'error', `${error.message}.`, 'change_forbidden');
@@ -33,6 +40,13 @@ export async function sendCalls(
   let creationResult: ChangeResult | null = null;
   let updateResult: ChangeResult | null = null;
   for (const planned of calls) {
+    if (firstUpid !== null && (await isReplaced(api, diff, calls, firstUpid)))
+      return changeResult(
+        'partial',
+        'error',
+        applyResultMessages.replacedMeanwhile({ vmid: diff.payload.vmid }),
+        'guest_replaced',
+      );
     const call =
       creationResult === null && updateResult === null ? planned : await forCurrentGuest(api, diff, planned);
     if (call === null) continue;
@@ -56,6 +70,24 @@ export async function sendCalls(
     return updateResult === null ? creationResult : mergeCreationResult(creationResult, updateResult);
   if (updateResult === null) throw new Error('A change must have at least one call');
   return updateResult;
+}
+
+/**
+ * The end of a task can be noticed long afterward, as when the cluster was unreachable. The calls may themselves change
+ * the guest's MAC addresses, so its tasks and the name with which it was created decide.
+ */
+async function isReplaced(
+  api: ClusterApi,
+  { kind, payload }: ParsedDiff,
+  calls: readonly PreparedCall[],
+  upid: string,
+): Promise<boolean> {
+  if ((await orNull(wasReplacedAfter(api, upid, payload))) === true) return true;
+  const key = kind === 'qemu' ? 'name' : 'hostname';
+  const name = calls.find(createsGuest)?.params[key];
+  if (name === undefined) return false;
+  const state = await orNull(readGuestState(api, payload.node, kind, payload.vmid));
+  return state !== null && state.next[key] !== name;
 }
 
 /**

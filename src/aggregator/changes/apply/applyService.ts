@@ -111,6 +111,7 @@ export class ApplyService {
         concurrency: 1,
       },
       {
+        api: cluster.api,
         executeItem: async (item, control) => {
           const step = plan.steps[item.item_index - plan.changes.length];
           if (step !== undefined) {

@@ -49,6 +49,7 @@ const perNodeReasons = new Set(['cluster_unreachable', 'node_offline']);
 export function createOperationWork(options: OperationWorkOptions): RunWork {
   const { cluster, drainNode, canContinue, wasInterrupted } = options;
   return {
+    api: cluster.api,
     executeItem: withMigrationLock(
       drainNode === null ? options.executeStep : skipIfAlreadyMigrated(drainNode, options),
       options,

@@ -1,7 +1,7 @@
 import type { RunItemRecord } from '../../store/repositories/runRepository.ts';
-import { dependenciesOf } from './dependencies.ts';
+import { createdVmidOf } from './createdGuest.ts';
+import { dependenciesOf, usedVmidsOf } from './dependencies.ts';
 import { runEngineMessages } from './runEngineMessages.ts';
-import { parseSentRecord } from './sentRecord.ts';
 
 /** Decides from the results of earlier steps whether a step may run, and on which guest. */
 
@@ -16,6 +16,8 @@ export interface StartedStep {
 export interface ResolvedItem {
   readonly item: RunItemRecord;
   readonly refusal: string | null;
+  /** The earlier steps that created the item's guests, by VMID. */
+  readonly creators: ReadonlyMap<number, RunItemRecord>;
 }
 
 /**
@@ -28,24 +30,30 @@ export async function resolveDependencies(
   earlier: readonly StartedStep[],
 ): Promise<ResolvedItem> {
   const { steps, guestFrom, clonedVmids } = dependenciesOf(item);
+  const refuse = (refusal: string): ResolvedItem => ({ item: resolved, refusal, creators: new Map() });
+  const finished: RunItemRecord[] = [];
   let resolved = item;
   for (const index of steps) {
     const result = await earlier[index]?.result;
     if (result === undefined) throw new Error('A step can depend only on earlier steps');
-    if (result.status !== 'succeeded' && result.status !== 'skipped')
-      return { item: resolved, refusal: describeFailure(result) };
+    if (result.status !== 'succeeded' && result.status !== 'skipped') return refuse(describeFailure(result));
     if (index === guestFrom) resolved = { ...item, vmid: createdVmidOf(result), kind: result.kind };
+    finished.push(result);
   }
-  if (clonedVmids.length === 0) return { item: resolved, refusal: null };
-  const clones = await Promise.all(earlier.filter(({ op }) => op === 'clone').map(({ result }) => result));
-  const created = new Set(clones.map(createdVmidOf));
-  const vmid = clonedVmids.find((candidate) => !created.has(candidate));
-  return { item: resolved, refusal: vmid === undefined ? null : runEngineMessages.vmidNotCloned({ vmid }) };
-}
-
-function createdVmidOf({ op, status, vmid, sent_json: json }: RunItemRecord): number | null {
-  if (status !== 'succeeded') return null;
-  return op === 'clone' ? (parseSentRecord(json)?.newVmid ?? null) : vmid;
+  if (clonedVmids.length > 0) {
+    const clones = await Promise.all(earlier.filter(({ op }) => op === 'clone').map(({ result }) => result));
+    const created = new Set(clones.map(createdVmidOf));
+    const vmid = clonedVmids.find((candidate) => !created.has(candidate));
+    if (vmid !== undefined) return refuse(runEngineMessages.vmidNotCloned({ vmid }));
+    finished.push(...clones);
+  }
+  const used = usedVmidsOf(resolved);
+  const creators = new Map<number, RunItemRecord>();
+  for (const step of finished) {
+    const vmid = guestFrom === undefined || step.item_index === guestFrom ? createdVmidOf(step) : null;
+    if (vmid !== null && used.includes(vmid)) creators.set(vmid, step);
+  }
+  return { item: resolved, refusal: null, creators };
 }
 
 function describeFailure({ status, item_index: index }: RunItemRecord): string {

@@ -5,8 +5,10 @@ import type { IntentStore } from '../../store/repositories/intentStore.ts';
 import type { RunItemRecord, RunRecord, RunWithItems } from '../../store/repositories/runRepository.ts';
 import { isStoreFailure } from '../../store/storeFailure.ts';
 import { changeResult } from '../changeResult.ts';
+import type { ClusterApi } from '../clusterAccess.ts';
 import { RunInterruptedError, RunOwnershipLostError, RunStoreError } from '../runErrors.ts';
-import { resolveDependencies, type StartedStep } from './resolveDependencies.ts';
+import { findGuestMismatch, withCreatedGuest } from './createdGuest.ts';
+import { type ResolvedItem, resolveDependencies, type StartedStep } from './resolveDependencies.ts';
 import { runEngineMessages } from './runEngineMessages.ts';
 import { keepLeaseAlive, maxInterruptionMs, renewLease } from './runLease.ts';
 import { doneEvent, overallResultOf, progressEvent, runCompletion } from './runView.ts';
@@ -36,6 +38,8 @@ export type ItemExecutor = (item: RunItemRecord, control: RunControl) => Promise
 /** How the items of one run are executed. */
 export interface RunWork {
   readonly executeItem: ItemExecutor;
+  /** The cluster in which new guests are identified. Only a run that sends no dependent step may omit it. */
+  readonly api?: ClusterApi;
   /** For a run that was taken over: returns the finished item, or the item as queued when it is safe to run. */
   readonly recoverItem?: ItemExecutor;
   /** Why no item can be run or recovered at the moment; `null` when nothing prevents it. */
@@ -146,7 +150,12 @@ export class RunWorker {
 
   async #finishAndSave(item: RunItemRecord, earlier: readonly StartedStep[]): Promise<RunItemRecord> {
     if (item.ended_at_ms !== null) return item;
-    const result = await this.#finishItem(item, earlier);
+    const finished = await this.#finishItem(item, earlier);
+    const { api } = this.#work;
+    const mayHaveDependents = this.#items.some(
+      (other) => other.item_index > item.item_index && other.dependencies_json !== null,
+    );
+    const result = api !== undefined && mayHaveDependents ? await withCreatedGuest(finished, api) : finished;
     await this.#control.save(result);
     return result;
   }
@@ -155,7 +164,7 @@ export class RunWorker {
     const { blocker, shouldRetry } = this.#work;
     const recovered = await this.#recover(storedItem);
     if (recovered.ended_at_ms !== null) return recovered;
-    const { item, refusal } = await resolveDependencies(recovered, earlier);
+    const { item, refusal, creators } = await resolveDependencies(recovered, earlier);
     const wait = this.#createWaiter(item);
     while (await this.#waitUntilStartable(item)) {
       if (refusal !== null)
@@ -171,7 +180,7 @@ export class RunWorker {
         await wait(reason);
         continue;
       }
-      const result = await this.#attempt(item);
+      const result = await this.#attempt(item, creators);
       const isUnsent = result.status === 'failed' && result.audit_entry_id === null;
       if (!isUnsent || shouldRetry?.(result, this.#hasTimedOut) !== true) return result;
       await wait(result.message ?? '');
@@ -249,7 +258,7 @@ export class RunWorker {
     this.#waitMessages.set(item.item_index, message);
   }
 
-  async #attempt(item: RunItemRecord): Promise<RunItemRecord> {
+  async #attempt(item: RunItemRecord, creators: ResolvedItem['creators']): Promise<RunItemRecord> {
     const { clock, logger } = this.#options;
     const { run_uuid: uuid } = this.#run;
     // Tracks the last saved state, so that an internal error does not lose the item's task and audit log entry.
@@ -259,6 +268,9 @@ export class RunWorker {
       saved = updated;
     };
     try {
+      const { api } = this.#work;
+      const mismatch = api === undefined ? null : await findGuestMismatch(creators, api);
+      if (mismatch !== null) return { ...item, ...mismatch, status: 'failed', ended_at_ms: clock.now() };
       return await this.#work.executeItem(item, { ...this.#control, save });
     } catch (error) {
       if (error instanceof RunOwnershipLostError || error instanceof RunInterruptedError) throw error;

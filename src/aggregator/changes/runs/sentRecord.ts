@@ -1,6 +1,7 @@
 import * as z from 'zod';
 import { parseJson } from '../../../base/parseJson.ts';
 import { outageRiskSchema } from '../../../contract/model/nodeOutage.ts';
+import { guestIdentitySchema } from '../../../pve/guestIdentity.ts';
 
 /** Defines the details that a run step saves about its Proxmox call, for crash recovery. */
 
@@ -16,6 +17,8 @@ const sentRecordSchema = z.object({
   claimedMacs: z.array(z.string()).readonly().optional(),
   /** A sentence about a choice that was made for the call, which is added to a successful result. */
   remark: z.string().optional(),
+  /** The guest that the step created, for the steps that depend on it. `lost`: it was gone when the step ended. */
+  createdGuest: guestIdentitySchema.or(z.literal('lost')).optional(),
   /** The result of the outage check. If it was enforced and the call was sent, the caller had accepted the risks. */
   outage: z.object({ risks: z.array(outageRiskSchema), isEnforced: z.boolean() }).optional(),
 });

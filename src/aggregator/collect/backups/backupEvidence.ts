@@ -46,7 +46,8 @@ export async function readBackupSubject(
   };
 }
 
-function replacesGuest({ type, status }: PveTask): boolean {
+/** Whether a task has put another guest, or none, under its VMID. */
+export function replacesGuest({ type, status }: PveTask): boolean {
   return /^(?:qm|vz)(?:create|restore|destroy)$/.test(type) && /^(?:OK|WARNINGS)/.test(status ?? 'OK');
 }
 

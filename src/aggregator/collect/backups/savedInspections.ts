@@ -2,15 +2,10 @@ import { createHash } from 'node:crypto';
 import * as z from 'zod';
 import { lenientRows } from '../../../contract/lenient.ts';
 import type { GuestProfile } from '../../../contract/model/guests/guestProfile.ts';
+import { guestIdentitySchema } from '../../../pve/guestIdentity.ts';
 
 /** The stored form of the inspections of backups. It holds IDs and disks, but no other part of a configuration. */
 
-const identitySchema = z.object({
-  name: z.string().nullable(),
-  uuid: z.string().nullable(),
-  createdAtSeconds: z.number().nullable(),
-  macs: z.array(z.string()).readonly(),
-});
 const diskSchema = z.object({
   key: z.string(),
   volume: z.string().nullable(),
@@ -18,7 +13,7 @@ const diskSchema = z.object({
 });
 
 const subjectSchema = z.object({
-  identity: identitySchema,
+  identity: guestIdentitySchema,
   formerIds: z.array(z.string()).readonly().optional(),
   disks: z
     .array(
@@ -35,7 +30,7 @@ const subjectSchema = z.object({
   ]),
 });
 const contentSchema = z.union([
-  z.object({ identity: identitySchema, disks: z.array(diskSchema).readonly() }),
+  z.object({ identity: guestIdentitySchema, disks: z.array(diskSchema).readonly() }),
   z.enum(['damaged', 'unreadable', 'unsupported']),
 ]);
 

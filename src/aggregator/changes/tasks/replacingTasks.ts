@@ -1,0 +1,34 @@
+import { pveApi } from '../../../pve/api/pveApi.ts';
+import { isLaterTask, parseUpid } from '../../../pve/upid.ts';
+import { replacesGuest } from '../../collect/backups/backupEvidence.ts';
+import type { ClusterApi } from '../clusterAccess.ts';
+
+/** How far the clocks of two nodes may differ. */
+const clockToleranceSeconds = 30;
+const maxTasks = 1_000;
+
+/**
+ * Returns whether a guest was deleted or overwritten after a task, according to the node of that task or of the guest.
+ * Rejects with `HttpFailure`.
+ */
+export async function wasReplacedAfter(
+  api: ClusterApi,
+  upid: string,
+  guest: { readonly node: string; readonly vmid: number },
+): Promise<boolean> {
+  const own = parseUpid(upid);
+  for (const node of new Set([guest.node, own.node])) {
+    const tasks = await pveApi.nodeTasks.readAll(api, {
+      node,
+      vmid: guest.vmid,
+      source: 'all',
+      limit: maxTasks,
+    });
+    const isLater = (other: string): boolean =>
+      node === own.node
+        ? isLaterTask(other, upid)
+        : parseUpid(other).startSeconds > own.startSeconds + clockToleranceSeconds;
+    if (tasks.some((task) => task.endtime !== null && replacesGuest(task) && isLater(task.upid))) return true;
+  }
+  return false;
+}
