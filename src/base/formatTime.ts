@@ -39,3 +39,8 @@ export function formatUtcOffset(minutes: number): string {
   if (size === 0) return 'UTC';
   return `UTC${minutes < 0 ? '-' : '+'}${twoDigits(Math.floor(size / 60))}:${twoDigits(size % 60)}`;
 }
+
+/** Formats a time for a reader whose time zone is unknown: "2026-11-21 12:03 UTC". */
+export function formatUtc(epochMs: number): string {
+  return `${new Date(epochMs).toISOString().slice(0, 16).replace('T', ' ')} UTC`;
+}

@@ -123,6 +123,19 @@ describe('steps that depend on earlier ones', () => {
       );
     });
 
+    it('keep the run from starting if the key may not run them, unlike independent steps', async () => {
+      const send = async (steps: unknown[]) =>
+        (await service.request('tom', 'POST', '/operate', { run_uuid: randomUUID(), cluster: 'lab', steps }))
+          .body;
+      const byVmid = (vmid: number) => ({ ...configure({ tag: 20 }), guest_from: undefined, vmid });
+      const [restore] = restoreAndStart(4_100);
+      for (const first of [clone, restore])
+        for (const later of [configure({ tag: 20 }), byVmid(4_100), { verb: 'add_to_ha', guest_from: 0 }])
+          assert.equal((await send([first, later])).reason, 'permission_missing');
+      const { run_uuid: uuid } = await send([{ verb: 'stop', vmid: 4_000 }, byVmid(4_000)]);
+      assert.deepEqual(outcomes(await finished(uuid)), ['skipped', 'failed']);
+    });
+
     it('are rejected with an invalid reference', async () => {
       for (const steps of [
         [clone, start],

@@ -65,5 +65,6 @@ export const applyResultMessages = defineMessages('applyResult', {
   changeNotRecorded: 'No details were recorded for this change.',
   stepNotStarted: 'The run was interrupted before this step started. Try again.',
   changeNotStarted: 'The run was interrupted before this change started. Create a new plan.',
+  searchingUntil: 'Proxmox may still carry out the request, so the step waits until {time}.',
   recovering: 'The run was interrupted during this step. Checking the result.',
 });

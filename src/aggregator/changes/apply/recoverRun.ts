@@ -1,4 +1,6 @@
 import type { Clock } from '../../../base/clock.ts';
+import { formatUtc } from '../../../base/formatTime.ts';
+import { joinSentences } from '../../../base/text.ts';
 import { isOperationName } from '../../../contract/operate/operationNames.ts';
 import type { AuditJournal } from '../../store/audit/auditJournal.ts';
 import type { ApprovalRequestRecord } from '../../store/repositories/approvalRequestRepository.ts';
@@ -32,7 +34,7 @@ export interface RecoverRunOptions {
   readonly recoverOperation: (
     item: RunItemRecord,
     cluster: IntentCluster,
-    context: Pick<TaskContext, 'isStopped' | 'onTask' | 'isCancelled'>,
+    context: Pick<TaskContext, 'isStopped' | 'onTask' | 'onSearch' | 'isCancelled'>,
   ) => Promise<ChangeResult | null>;
   /** Returns the executor for the remaining steps of a run, or `null` if the run cannot be resumed. */
   readonly continuationOf: (run: RunRecord, cluster: IntentCluster) => RunWork | null;
@@ -147,14 +149,24 @@ async function interruptedItemResult(
     current = { ...current, upid, progress };
     await save(current);
   };
+  const onSearch = async (untilMs: number | null): Promise<void> => {
+    // Only whole minutes are shown, so the time is rounded up.
+    const message = joinSentences(
+      applyResultMessages.recovering(),
+      untilMs === null ? null : applyResultMessages.searchingUntil({ time: formatUtc(untilMs + 59_999) }),
+    );
+    if (current.message === message) return;
+    current = { ...current, message };
+    await save(current);
+  };
   const { taskRunner } = options;
   // For a run started by an earlier release, recovery sends nothing, not even a request to stop a task.
   const cancellation = keyId === null ? {} : { isCancelled };
   const recorded = parseRecordedChange(item);
   const result =
     recorded === null
-      ? await options.recoverOperation(item, cluster, { isStopped, onTask, ...cancellation })
-      : await interruptedChangeResult(recorded, item, taskRunner, { cluster, isStopped, onTask });
+      ? await options.recoverOperation(item, cluster, { isStopped, onTask, onSearch, ...cancellation })
+      : await interruptedChangeResult(recorded, item, taskRunner, { cluster, isStopped, onTask, onSearch });
   if (result === null) return unknown(applyResultMessages.changeNotRecorded());
   return toFinishedItem(result);
 }

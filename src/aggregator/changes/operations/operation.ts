@@ -88,7 +88,7 @@ export interface Progress {
 export interface Operation<Target extends Subject, Options> {
   readonly subjectKind: SubjectKind<Target>;
   /** Returns a permission that the caller needs in addition to that of the subject's kind. */
-  extraPermission?(subject: Target): string;
+  extraPermission?(subject: Pick<Target, 'kind'>): string;
   /** Returns the type of the guest that the operation creates as its subject; `null` if it is unknown. */
   newGuestKind?(options: Options): 'qemu' | 'lxc' | null;
   /** The message for success: "Started." */

@@ -33,17 +33,19 @@ import type { Previewer } from '../consequences/proposal.ts';
 import { previewRestoreWithConsequences } from '../consequences/restoreConsequences.ts';
 import type { ActorLookup, IntentActor } from '../intentActor.ts';
 import { type ReadIntentSettings, requireWrites } from '../intentSettings.ts';
+import { ClusterProbe } from '../probe/clusterProbe.ts';
 import { listBackups } from '../restore/backupList.ts';
 import { PlannedVmids } from '../restore/plannedVmids.ts';
 import { planTestRestores } from '../restore/planTestRestores.ts';
 import { finishItem } from '../runs/auditedItem.ts';
-import { dependenciesOf } from '../runs/dependencies.ts';
+import { dependenciesOf, withImplicitDependencies } from '../runs/dependencies.ts';
 import type { RunEngine } from '../runs/runEngine.ts';
 import type { ItemExecutor, RunControl, RunWork } from '../runs/runWorker.ts';
 import type { TaskContext } from '../tasks/taskJob.ts';
 import type { TaskRunner } from '../tasks/taskRunner.ts';
 import { checkFutureStep } from './checkFutureStep.ts';
 import { type CheckOptions, type ConflictBlocker, checkSteps, type ParsedStep } from './checkStep.ts';
+import { requireDependentPermissions } from './dependentPermissions.ts';
 import { planDrain } from './drainPlan.ts';
 import { readGuestSubject } from './guestSubject.ts';
 import { operationByName } from './operationRegistry.ts';
@@ -99,7 +101,8 @@ export class OperationService {
 
   /**
    * Starts a run, or returns the run that the same request started earlier. Rejects with {@link ChangeRejectedError} before
-   * any change: 403 when the key may run none of the steps or write access is disabled, 409 when the run ID was used
+   * any change: 403 when the key may run none of the steps, or not a dependent one, or write access is disabled,
+   * 409 when the run ID was used
    * for another request, 422 for invalid options or references, and 502 when the VMIDs after a clone cannot be checked.
    */
   async start(cluster: IntentCluster, actor: IntentActor, command: OperationCommand): Promise<RunWithItems> {
@@ -120,6 +123,16 @@ export class OperationService {
     requireWrites(await settings(), cluster);
     requireValidReferences(command.steps);
     const steps = command.steps.map(parseStep);
+    const items = await mapReadErrors(cluster, queueOperations(runUuid, command.steps, cluster.api));
+    await mapReadErrors(
+      cluster,
+      requireDependentPermissions(
+        actor,
+        withImplicitDependencies(items),
+        steps,
+        new ClusterProbe(cluster.api),
+      ),
+    );
     // A single operation is not resumed after an interruption, because the user may no longer expect it to run.
     const canContinue = steps.length > 1 || drainNode !== null;
     return runs.begin(
@@ -129,7 +142,7 @@ export class OperationService {
         actor,
         requestHash,
         planHash: null,
-        items: await mapReadErrors(cluster, queueOperations(runUuid, command.steps, cluster.api)),
+        items,
         action: 'operate',
         concurrency,
         canContinue,
@@ -316,7 +329,7 @@ export class OperationService {
   async recoverItem(
     item: RunItemRecord,
     cluster: IntentCluster,
-    options: Pick<TaskContext, 'isStopped' | 'onTask' | 'isCancelled'>,
+    options: Pick<TaskContext, 'isStopped' | 'onTask' | 'onSearch' | 'isCancelled'>,
   ): Promise<ChangeResult | null> {
     if (!isOperationName(item.op) || item.started_at_ms === null) return null;
     const { clock, taskRunner, store, settings } = this.#options;

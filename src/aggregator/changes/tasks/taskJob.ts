@@ -72,6 +72,8 @@ export interface TaskContext {
   readonly onSending?: (sent: SentCall) => Promise<void>;
   /** Records the task as soon as it is known, and its progress afterward. */
   readonly onTask: (upid: string, progress: number | null) => Promise<void>;
+  /** Reports until when the runner will look for the task of an unconfirmed call, and `null` once the search has ended. */
+  readonly onSearch?: (untilMs: number | null) => Promise<void>;
   /** Called before each wait, for example to renew a lease. */
   readonly onPoll?: () => Promise<void>;
 }

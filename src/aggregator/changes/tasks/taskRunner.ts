@@ -100,6 +100,7 @@ export class TaskRunner {
     let current = dispatch;
     for (;;) {
       const next = 'sent' in current ? await this.#search(job, current, context) : current;
+      if ('sent' in current) await context.onSearch?.(null);
       if (next.state === 'accepted') current = next;
       const result = await this.#verify(job, await this.#resultOf(job, next, context), context);
       if (result !== 'retry') return result;
@@ -177,6 +178,8 @@ export class TaskRunner {
             message: taskRunnerMessages.tasksUnreadable({ reason, error: error.message }),
           };
       }
+      if (poll === 0 && elapsedMs < taskSearchTimeoutMs)
+        await context.onSearch?.(clock.now() + taskSearchTimeoutMs - elapsedMs);
       await this.pause(context, isInterrupted ? slowPollFactor : 1);
     }
   }

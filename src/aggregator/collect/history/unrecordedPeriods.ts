@@ -1,4 +1,5 @@
 import { formatDuration } from '../../../base/format.ts';
+import { formatUtc } from '../../../base/formatTime.ts';
 import { pollingEventName } from '../../../contract/model/fleetEvent.ts';
 import type { HistoryGap, HistoryQuery } from '../../../contract/model/history.ts';
 import type { HistoryPart, HistoryStore } from '../../store/records/historyStore.ts';
@@ -63,9 +64,4 @@ async function describePauses(
   return pauses.length === 1
     ? messages.paused(params)
     : messages.pausedRepeatedly({ ...params, count: pauses.length });
-}
-
-/** The reader's time zone is unknown. */
-function formatUtc(epochMs: number): string {
-  return `${new Date(epochMs).toISOString().slice(0, 16).replace('T', ' ')} UTC`;
 }

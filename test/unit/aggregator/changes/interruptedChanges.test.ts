@@ -87,7 +87,7 @@ describe('an intent change interrupted by a crash', () => {
 
   it('is partly done and lists the missing settings when only some are applied', async () => {
     const itemAfter = await killedAtCall(update, () => setGuestConfig({ name: 'web-9' }));
-    assert.match((await itemAfter(60_000)).message ?? '', messagePattern(applyResultMessages.recovering));
+    assert.match((await itemAfter(60_000)).message ?? '', messagePattern(applyResultMessages.searchingUntil));
     const item = await itemAfter(10 * 60_000);
     assert.deepEqual([item.status, item.outcome], ['failed', 'partly_done']);
     assert.equal(
