@@ -155,10 +155,11 @@ export interface IntentClient {
   suggestPlacement(cluster: string, request: PlacementRequest): Promise<PlacementSuggestion>;
   /** Reads the editable settings of a guest from its node. */
   guestSettings(cluster: string, vmid: number): Promise<GuestSettings>;
-  /** Exports guests as an intent document in YAML. `vmids` is comma-separated. */
+  /** Exports guests as an intent document in YAML. `vmids` is comma-separated. Omitting a field resets it only with `isComplete`. */
   exportDocument(
     cluster: string,
     selection: { readonly vmids?: string | undefined; readonly pool?: string | undefined },
+    options?: { readonly isComplete?: boolean | undefined },
   ): Promise<string>;
   /** Lists the privileges for operating that the cluster's token lacks. */
   tokenCheck(cluster: string): Promise<TokenCheck>;
@@ -293,17 +294,18 @@ export function createIntentClient(client: () => Promise<HttpClient>): IntentCli
       call(guidedChangeRoutes.nodeResources, { params: { cluster, node }, timeoutMs: longTimeoutMs }),
     templateCatalog: (cluster, node) =>
       call(guidedChangeRoutes.templateCatalog, { params: { cluster, node }, timeoutMs: longTimeoutMs }),
-    async exportDocument(cluster, selection) {
-      const request = (complete?: 'true') =>
+    async exportDocument(cluster, selection, { isComplete } = {}) {
+      const request = (format?: { complete: 'true' } | { baseline: 'true' }) =>
         call(guidedChangeRoutes.exportDocument, {
           params: { cluster },
-          query: { ...selection, complete },
+          query: { ...selection, ...format },
           timeoutMs: longTimeoutMs,
         });
+      if (isComplete) return (await request({ complete: 'true' })).text;
       try {
-        return (await request('true')).text;
+        return (await request({ baseline: 'true' })).text;
       } catch (error) {
-        // A server before 0.6.0 rejects the parameter.
+        // A server before 0.7.0 rejects the parameter.
         if (!(error instanceof ServerRejectionError) || error.status !== 422) throw error;
         return (await request()).text;
       }

@@ -9,12 +9,13 @@ import { printResult } from './output.ts';
 import { resolveGuest } from './targets.ts';
 
 /** The command that writes existing guests as an intent document. */
-export const exportCommand = defineCommand<{ readonly pool?: string }>(
+export const exportCommand = defineCommand<{ readonly pool?: string; readonly complete?: true }>(
   messages.export(),
   (command) =>
     withCluster(command)
       .argument('[GUEST...]', messages.exportArgument())
-      .option('--pool <POOL>', messages.poolOption()),
+      .option('--pool <POOL>', messages.poolOption())
+      .option('--complete', messages.completeOption()),
   async (server, names, options) => {
     const guests: GuestState[] = [];
     for (const name of names) guests.push(await resolveGuest(server, name, options.cluster));
@@ -27,7 +28,7 @@ export const exportCommand = defineCommand<{ readonly pool?: string }>(
     if (cluster === undefined || clusters.length > 1)
       throw new CommandError(messages.exportOneCluster({ clusters: clusters.join(', ') }));
     const query = { pool: options.pool, vmids: guests.map(({ vmid }) => vmid).join() || undefined };
-    const text = await server.exportDocument(cluster, query);
+    const text = await server.exportDocument(cluster, query, { isComplete: options.complete });
     printResult(options, parseSource(text, 'yaml').value, () => text.trimEnd().split('\n'));
     return exitCodes.ok;
   },

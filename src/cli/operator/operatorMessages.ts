@@ -42,6 +42,8 @@ export const operatorMessages = defineMessages('cliOperator', {
   export: 'print guests as an intent document',
   exportArgument: 'names or VMIDs (default: all guests of the cluster)',
   poolOption: 'export the guests of this pool',
+  completeOption:
+    'write complete entries: applying them resets omitted options and removes omitted network devices',
   exportOneCluster: 'A document describes one cluster. Select one of {clusters} with --cluster.',
   readOnlyOption: 'only compare with the cluster, which needs no write access',
   apply: 'plan and apply an intent document',

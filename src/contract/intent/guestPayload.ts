@@ -205,7 +205,14 @@ export const guestPayloadSchema = z.strictObject({
     ),
   unmanaged: settingNames
     .optional()
-    .describe('Settings that a complete entry leaves alone, such as `[description, hostpci0, pool, ha]`.'),
+    .describe(
+      'Omitted settings that are neither reset nor reported, such as `[description, hostpci0, pool, ha]`.',
+    ),
+  baseline: settingNames
+    .optional()
+    .describe(
+      'Settings that the guest had when it was exported. A plan names those that were added since, and keeps them. A complete entry ignores this list.',
+    ),
   allow_pending: z
     .boolean()
     .optional()

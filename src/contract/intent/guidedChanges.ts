@@ -214,6 +214,12 @@ export const guidedChangeRoutes = {
         .enum(['true', 'false'])
         .optional()
         .describe('Write complete entries with all options. Clients before 0.6.0 cannot read them.'),
+      baseline: z
+        .enum(['true', 'false'])
+        .optional()
+        .describe(
+          'Write all options and a `baseline`, so that a plan names later additions without removing them. Ignored with `complete`. Clients before 0.7.0 cannot read it.',
+        ),
     }),
     reply: z.object({ text: z.string().describe('The document, in YAML.') }),
   }),

@@ -58,6 +58,7 @@ export const documentGuestSchema = z.discriminatedUnion('op', [
       reset: true,
       complete: true,
       unmanaged: true,
+      baseline: true,
       disks: true,
       nics: true,
       add_tags: true,

@@ -25,11 +25,13 @@ import { planFindingMessages } from '../plan/planFindingMessages.ts';
 import { blocked, mostSevere, warning } from '../preflight/findings.ts';
 import { haSid } from '../preflight/haConsequences.ts';
 import { ClusterProbe } from '../probe/clusterProbe.ts';
+import { addedMembershipFindings } from './addedMembership.ts';
 import { completeMembership } from './completeMembership.ts';
 import { documentMessages } from './documentMessages.ts';
 import { orderRuleWrites } from './orderRuleWrites.ts';
 import type { EntryOperations, OperationScope } from './planOperations.ts';
 import {
+  noOperations,
   planHaResource,
   planPool,
   planRelocation,
@@ -73,7 +75,10 @@ function isSection({ op, kind }: IntentDiff): boolean {
 }
 
 function hasMembership({ op, payload }: IntentDiff): boolean {
-  return op !== 'delete' && (payload?.ha ?? payload?.pool ?? payload?.start ?? payload?.complete) != null;
+  return (
+    op !== 'delete' &&
+    (payload?.ha ?? payload?.pool ?? payload?.start ?? payload?.complete ?? payload?.baseline) != null
+  );
 }
 
 /** Returns the changes to the guests' own configurations. They keep their indexes, because groups and rules come last. */
@@ -244,6 +249,7 @@ async function planEntry(
     await planPool(vmid, pool, scope),
     planHaResource(vmid, sidOfVerdict(own), ha, scope),
     planStart(vmid, diff.payload?.start, data.ha, scope),
+    { ...noOperations, findings: addedMembershipFindings(data, diff.payload, vmid, scope.facts) },
   ];
 }
 

@@ -9,10 +9,12 @@ import type { GuestAddress } from '../../../pve/api/paths.ts';
 import { hasCopySettings } from '../../collect/testCopies/copyMark.ts';
 import { ChangeRejectedError } from '../changeRejectedError.ts';
 import type { ClusterApi } from '../clusterAccess.ts';
+import { configSettings, toBaseline } from '../guest/baseline.ts';
 import { maxConcurrentEntries } from '../plan/resolveEntry.ts';
 import type { ClusterFacts } from '../probe/clusterFacts.ts';
 import { ClusterProbe } from '../probe/clusterProbe.ts';
 import type { GuestState } from '../probe/guestState.ts';
+import { membershipSettings } from './addedMembership.ts';
 import { documentMessages } from './documentMessages.ts';
 import { exportGuest } from './exportGuest.ts';
 import { exportMembership, exportSections, unexportedHaSettings } from './exportHa.ts';
@@ -25,6 +27,8 @@ export interface ExportSelection {
   readonly pool?: string | undefined;
   /** Whether to write complete entries, which clients before 0.6.0 cannot read. */
   readonly isComplete?: boolean;
+  /** Whether entries that are not complete get all options and a `baseline`, which clients before 0.7.0 cannot read. */
+  readonly hasBaseline?: boolean;
 }
 
 /** Returns the document in YAML, with test copies only if they are named. Rejects with `HttpFailure` or `ChangeRejectedError` rather than omit a guest. */
@@ -45,18 +49,28 @@ export async function exportDocument(
   });
   const guests = selected.filter((guest) => settings.has(guest));
   const { isComplete = false } = selection;
-  const seesPools = isComplete && (await probe.holdsPrivilege('/pool', 'Pool.Audit'));
+  const hasAllOptions = isComplete || selection.hasBaseline === true;
+  const seesPools = hasAllOptions && (await probe.holdsPrivilege('/pool', 'Pool.Audit'));
   const exported = guests.map((guest) => {
     const { kind, vmid } = guest;
-    const { fields, unmanaged } = exportGuest(guest, settings.get(guest) ?? {}, isComplete);
+    const config = settings.get(guest) ?? {};
+    const { fields, unmanaged } = exportGuest(guest, config, hasAllOptions);
     const entry = { op: 'ensure', kind, vmid, ...fields, ...exportMembership(facts, guest) };
     const raw = rawKeys.get(guest) ?? [];
-    if (!isComplete) return { entry, omitted: [...unmanaged, ...raw] };
+    if (!hasAllOptions) return { entry, omitted: [...unmanaged, ...raw] };
     unmanaged.push(
       ...unexportedHaSettings(facts, guest),
       ...(seesPools || entry.pool !== undefined ? [] : ['pool']),
     );
-    return { entry: { ...entry, complete: true, ...(unmanaged.length > 0 && { unmanaged }) }, omitted: raw };
+    const scope = isComplete
+      ? { complete: true }
+      : {
+          baseline: toBaseline(
+            [...configSettings(kind, config), ...membershipSettings(facts, guest)],
+            unmanaged,
+          ),
+        };
+    return { entry: { ...entry, ...scope, ...(unmanaged.length > 0 && { unmanaged }) }, omitted: raw };
   });
   const isWholeCluster = selection.vmids === undefined && selection.pool === undefined;
   const { sections, note } = exportSections(facts, isWholeCluster ? null : guests);

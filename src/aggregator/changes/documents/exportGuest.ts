@@ -31,7 +31,7 @@ const releasedKeys: Readonly<Record<GuestKind, RegExp>> = {
 export function exportGuest(
   guest: GuestAddress,
   settings: GuestConfigValues,
-  isComplete: boolean,
+  hasAllOptions: boolean,
 ): { fields: Partial<GuestPayload>; unmanaged: string[] } {
   const { kind } = guest;
   const visible = redactedConfig(settings) ?? {};
@@ -43,10 +43,10 @@ export function exportGuest(
   const add = (name: string, key: string, fields: Partial<GuestPayload> | null): void => {
     if (fields !== null && visible[key] === settings[key] && survivesPlanning(guest, fields, settings))
       parts.push(fields);
-    else unmanaged.push(isComplete ? name : key);
+    else unmanaged.push(hasAllOptions ? name : key);
   };
   for (const option of guestOptions[kind]) {
-    const isExported = option.exported !== 'never' && (isComplete || releasedKeys[kind].test(option.key));
+    const isExported = option.exported !== 'never' && (hasAllOptions || releasedKeys[kind].test(option.key));
     const value = isExported ? documentValue(option, settings) : null;
     if (optionText(option, settings) !== '' || (option.exported === 'always' && value !== null))
       add(option.field, option.key, value === null ? null : fieldsOfOption(option, value));
@@ -58,9 +58,7 @@ export function exportGuest(
     // The entry of a CD/DVD or cloud-init drive has only its medium.
     if ((device?.iso ?? device?.value) !== undefined)
       unmanaged.push(
-        ...removedOptions({ vmid: guest.vmid, complete: true }, key, value, '').map(
-          (option) => `${key}.${option}`,
-        ),
+        ...removedOptions({ complete: true }, key, value, '').map((option) => `${key}.${option}`),
       );
   }
   const { name, disks, nics, cloud_init: cloudInit, ...options } = mergeFields(parts);

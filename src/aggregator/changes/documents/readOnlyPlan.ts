@@ -18,6 +18,7 @@ import { blockedChange } from '../guest/preparedChange.ts';
 import { resolveTagEdits } from '../guest/tags.ts';
 import { fieldFindings } from '../plan/fieldFindings.ts';
 import { withoutHiddenValues } from '../plan/hiddenValues.ts';
+import { identityFindings } from '../plan/identityFindings.ts';
 import type { PlanContext } from '../plan/makePlan.ts';
 import { invalidChange, planSummary, toVerdict, withResolvedNode } from '../plan/makePlan.ts';
 import { nodeFindings } from '../plan/nodeFindings.ts';
@@ -155,9 +156,10 @@ async function compare(
       isNoOp: true,
     };
   }
-  const { changes, findings } = guestChanges(update, settings);
+  const { changes, findings, config } = guestChanges(update, settings);
   return {
     ...withFindings(
+      ...identityFindings(update, settings, config),
       ...[...findings, ...replacedDiskFindings(update, settings)].map((finding) => ({
         ...finding,
         verdict: 'warning' as const,

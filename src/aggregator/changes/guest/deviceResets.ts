@@ -31,7 +31,7 @@ export function isRemovableOption(key: string, option: string): boolean {
 
 /** Returns the options to remove from a device. `desired` holds those that the entry lists, if it lists the device. */
 export function removedOptions(
-  { complete, reset = [], unmanaged = [] }: GuestPayload,
+  { complete, reset = [], unmanaged = [] }: Pick<GuestPayload, 'complete' | 'reset' | 'unmanaged'>,
   key: string,
   live: string,
   desired: string | undefined,

@@ -39,9 +39,10 @@ export function toUpdate(creation: ParsedDiff, node: string, settings: GuestConf
   return { ...creation, op: 'update', payload: { ...payload, ...unmanagedField(creation), node, disks } };
 }
 
-/** A complete entry that can create its guest must accept what the creation adds by itself. */
+/** An entry that can create its guest must neither reset nor report what the creation adds by itself. */
 function unmanagedField({ kind, payload }: ParsedDiff): Pick<GuestPayload, 'unmanaged'> {
-  if (payload.complete !== true || payload.identity !== undefined) return {};
+  if ((payload.complete !== true && payload.baseline === undefined) || payload.identity !== undefined)
+    return {};
   const unmanaged = guestOptions[kind].flatMap(({ isGenerated, field }) =>
     isGenerated === true ? field : [],
   );

@@ -30,6 +30,7 @@ const scopes: Readonly<Record<Exclude<Field, keyof typeof optionRows>, FieldScop
   reset: {},
   complete: {},
   unmanaged: {},
+  baseline: {},
   pool: { modes: ['create', 'clone'] },
   template: { modes: ['clone'] },
   template_vmid: { modes: ['clone'] },

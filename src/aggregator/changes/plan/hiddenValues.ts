@@ -21,7 +21,7 @@ export function withoutHiddenValues(diff: ParsedDiff, actor: IntentActor): Visib
   if (diff.kind === 'qemu' && namesKeys && !actor.has(permission)) {
     payload.cloud_init = { ...payload.cloud_init, ssh_keys: undefined };
     payload.reset = payload.reset?.filter((name) => name !== field);
-    if (payload.complete === true) payload.unmanaged = [...(payload.unmanaged ?? []), field];
+    payload.unmanaged = [...(payload.unmanaged ?? []), field];
     findings.push(warning('not_compared', optionFindingMessages.keysNotCompared({ permission }), field));
   }
   return { diff: { ...diff, payload }, findings };

@@ -10,6 +10,10 @@ export const optionFindingMessages = defineMessages('optionFinding', {
   largerThanListed: '{key} is {size}, and Proxmox cannot shrink disks. Correct size_gib.',
   firmwareDiskDiffers:
     '{key} has other options than this entry, and they apply only to a new disk. Replace the disk in Proxmox, or correct the entry.',
+  addedSinceExport:
+    '{setting} was added since the export, and an apply will keep it. Export the guest again, or add {name} to "unmanaged".',
+  identityLost:
+    'This change removes the MAC address in "identity" ({identity}), so the entry would no longer match its guest. Keep that network device and its address, or change "identity" to {replacement}.',
   unlistedDisk:
     'The guest has {name}, which this entry does not list. A document never detaches a disk or drive. Detach it in Proxmox, or add it to "disks" or "unmanaged".',
   unlistedOption:

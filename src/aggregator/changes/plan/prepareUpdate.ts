@@ -28,6 +28,7 @@ import { checkUpdate } from './checkSettings.ts';
 import { cloudInitFindings, snippetFindings } from './cloudInitFindings.ts';
 import type { DiskContext } from './diskFindings.ts';
 import { expectationFindings } from './expectationFindings.ts';
+import { identityFindings } from './identityFindings.ts';
 import { nodeFindings } from './nodeFindings.ts';
 import { optionFindingMessages } from './optionFindingMessages.ts';
 import { planFindingMessages } from './planFindingMessages.ts';
@@ -139,6 +140,7 @@ export async function prepareUpdate(
   findings.push(...cloudInitFindings(kind, payload, warnPlaintextPassword));
   findings.push(
     ...expectationFindings(requested, state.next, changes),
+    ...identityFindings(resolvedDiff, state.next, config),
     ...update.findings,
     ...replacedDiskFindings(resolvedDiff, state.next),
   );

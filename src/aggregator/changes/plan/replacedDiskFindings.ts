@@ -14,22 +14,23 @@ export function replacedDiskFindings(
   config: GuestConfigValues,
 ): PlanFinding[] {
   const { complete = false, unmanaged = [] } = payload;
-  if (isEnsure !== true && !complete) return [];
+  const baseline = complete ? [] : (payload.baseline ?? []);
   const listed = desiredDisks(kind, payload);
-  const known = new Set(['rootfs', ...unmanaged, ...listed.map(({ key }) => key)]);
-  // Without an identity, the entry may have inherited the disks that it does not list.
-  const listsAllDisks = complete && payload.identity !== undefined;
-  const candidates = volumesOf(config).filter(
-    ({ key, role }) => !known.has(key) && (role === 'unused' || listsAllDisks),
-  );
-  // Proxmox reuses the keys of detached volumes, so even one under `unmanaged` may be the missing disk.
-  const named =
-    candidates.length > 0 ? candidates : volumesOf(config).filter(({ role }) => role === 'unused');
-  const volumes = named.map(({ key, volume }) => `${key} (${volume})`).join(', ');
+  const known = new Set(['rootfs', ...unmanaged, ...baseline, ...listed.map(({ key }) => key)]);
   return listed.flatMap(({ key, source }) => {
-    if (key in config || source?.kind !== 'new') return [];
+    const isExpected = complete || baseline.includes(key);
+    if (key in config || source?.kind !== 'new' || (isEnsure !== true && !isExpected)) return [];
+    // Without an identity, the entry may have inherited the disks that it does not list.
+    const listsAllDisks = isExpected && payload.identity !== undefined;
+    const candidates = volumesOf(config).filter(
+      (volume) => !known.has(volume.key) && (volume.role === 'unused' || listsAllDisks),
+    );
+    // Proxmox reuses the keys of detached volumes, so even one under `unmanaged` may be the missing disk.
+    const named =
+      candidates.length > 0 ? candidates : volumesOf(config).filter(({ role }) => role === 'unused');
+    const volumes = named.map((disk) => `${disk.key} (${disk.volume})`).join(', ');
     if (candidates.length > 0)
-      return (complete ? blocked : warning)(
+      return (isExpected ? blocked : warning)(
         'disk_detached',
         optionFindingMessages.diskDetached({ key, volumes }),
         'disks',

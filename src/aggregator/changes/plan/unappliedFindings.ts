@@ -3,6 +3,7 @@
 import { busOf, isDiskKey } from '../../../base/deviceKeys.ts';
 import { formatBytes } from '../../../base/format.ts';
 import { parseDisk, sizeGibOf } from '../../../base/guestDisk.ts';
+import { plainText } from '../../../base/text.ts';
 import type { ParsedDiff } from '../../../contract/intent/diff.ts';
 import {
   type GuestConfigValues,
@@ -12,6 +13,7 @@ import {
 } from '../../../contract/intent/options/guestOptions.ts';
 import type { PlanFinding } from '../../../contract/intent/plan.ts';
 import { reasonCodes } from '../../../contract/intent/reasonCodes.ts';
+import { addedSettings, configSettings, listedSettings, type NamedSetting } from '../guest/baseline.ts';
 import { bootDiskOf } from '../guest/bootDisk.ts';
 import { importedImage, isFirmwareDisk } from '../guest/devices.ts';
 import { changeableOptions, hasSize } from '../guest/existingDisk.ts';
@@ -36,7 +38,16 @@ export function unappliedFindings(
     ...uncomparedFindings(entry, settings),
     ...diskDifferences(entry, settings),
     ...unlistedFindings(update, settings),
+    ...addedSettings(update.payload, configSettings(update.kind, settings), listedSettings(update)).map(
+      addedFinding,
+    ),
   ];
+}
+
+/** Returns the warning about a setting that was added since the export, and that an apply keeps. */
+export function addedFinding({ name, value }: NamedSetting): PlanFinding {
+  const setting = value === null ? name : `${name} (${plainText(value, 100)})`;
+  return warning(reasonCodes.driftRemains, messages.addedSinceExport({ setting, name }), 'baseline');
 }
 
 function uncomparedFindings({ op, kind, payload }: ParsedDiff, settings: GuestConfigValues): PlanFinding[] {

@@ -56,6 +56,7 @@ export function registerGuidedChangeRoutes(registrar: RouteRegistrar, intent: In
       text: await exportDocument(api, params.cluster, {
         pool: query.pool,
         isComplete: query.complete === 'true',
+        hasBaseline: query.baseline === 'true',
         vmids: query.vmids?.split(',').map(Number),
       }),
     })),
