@@ -33,6 +33,8 @@ export const intentEditorMessages = defineMessages('intentEditor', {
   expectedNumber: '{field} must be a number.',
   expectedInteger: '{field} must be an integer.',
   expectedBoolean: '{field} must be true or false.',
+  quotedNumber: '{field} must be a number. Remove the quotes around it.',
+  quotedBoolean: '{field} must be true or false. Remove the quotes around it.',
   expectedList: '{field} must be a list.',
   expectedMapping: '{field} must be a mapping of keys to values.',
   expectedType: '{field} must be of type {type}.',

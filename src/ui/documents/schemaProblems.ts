@@ -32,6 +32,8 @@ function problemsOf(issue: z.core.$ZodIssue, parentPath: SourcePath, value: unkn
   ];
   if (valueAt(value, path) === 'default' && isOption(field))
     return toProblems(intentEditorMessages.useReset({ field }));
+  const quoted = quotedValueError(issue, valueAt(value, path));
+  if (quoted !== null) return toProblems(quoted({ field }));
   switch (issue.code) {
     case 'unrecognized_keys':
       return issue.keys.map((key) => ({
@@ -85,6 +87,17 @@ function problemsOf(issue: z.core.$ZodIssue, parentPath: SourcePath, value: unkn
     default:
       return toProblems(intentEditorMessages.invalidWithReason({ field, reason: issue.message }));
   }
+}
+
+/** Returns the message for a number or a boolean that was written as a string. */
+function quotedValueError(issue: z.core.$ZodIssue, value: unknown): MessageFormat<'field'> | null {
+  if (typeof value !== 'string') return null;
+  const expected =
+    issue.code === 'invalid_value'
+      ? typeof issue.values.find((choice) => String(choice) === value)
+      : issue.code === 'invalid_type' && issue.expected;
+  if (expected === 'number' && /^-?\d+(?:\.\d+)?$/.test(value)) return intentEditorMessages.quotedNumber;
+  return expected === 'boolean' && /^(?:true|false)$/.test(value) ? intentEditorMessages.quotedBoolean : null;
 }
 
 const typeErrors: Readonly<Record<string, MessageFormat<'field'>>> = {

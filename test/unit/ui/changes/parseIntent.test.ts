@@ -35,6 +35,19 @@ describe('parsing an intent document', () => {
     assert.deepEqual(json.document, yaml.document);
   });
 
+  it('says to remove the quotes only around a number or a boolean', () => {
+    const { quotedNumber, quotedBoolean, expectedNumber } = intentEditorMessages;
+    for (const [line, field, value, message] of [
+      ['vmid: 140', 'vmid', '140', quotedNumber],
+      ['version: 1', 'version', '1', quotedNumber],
+      ['name: web-4', 'onboot', 'true', quotedBoolean],
+      ['name: web-4', 'cores', 'two', expectedNumber],
+    ] as const)
+      assert.deepEqual(diagnostics(good.replace(line, `${field}: "${value}"`)), [
+        `"${value}" → ${message({ field })}`,
+      ]);
+  });
+
   it('marks unknown keys', () => {
     assert.deepEqual(diagnostics(good.replace('name: web-4', 'nmae: web-4')), [
       `nmae → ${intentEditorMessages.unknownKeyForOperation({ key: 'nmae', op: 'create' })}`,
@@ -68,7 +81,7 @@ describe('parsing an intent document', () => {
     const oneOf = (values: string, last: string) => intentEditorMessages.alternatives({ values, last });
     const cases: readonly (readonly [from: string, to: string, marked: string, message: string])[] = [
       ['vmid: 140', 'vmid: 7', '7', intentEditorMessages.tooSmall({ field: 'vmid', limit: 100 })],
-      ['vmid: 140', 'vmid: "140"', '"140"', intentEditorMessages.expectedNumber({ field: 'vmid' })],
+      ['vmid: 140', 'vmid: "140"', '"140"', intentEditorMessages.quotedNumber({ field: 'vmid' })],
       ['    node: pve2\n', '', 'op: create', intentEditorMessages.missing({ field: 'node' })],
       [
         'kind: qemu',
