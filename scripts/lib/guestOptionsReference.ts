@@ -1,11 +1,12 @@
 import { type GuestOption, guestOptions } from '../../src/contract/intent/options/guestOptions.ts';
+import { optionRisks } from '../../src/contract/intent/options/optionRisks.ts';
 import { table } from './markdownTable.ts';
 
 const takesEffect = { running: 'at once', restart: 'at the next start', creation: 'only for a new guest' };
 
 /** Returns the reference page of the option table. */
 export function guestOptionsPage(): string[] {
-  const head = ['Field', 'Meaning', 'In Proxmox', 'Default', 'Takes effect', 'Privilege'];
+  const head = ['Field', 'Meaning', 'In Proxmox', 'Default', 'Takes effect', 'A plan warns if', 'Privilege'];
   return [
     '# Guest options',
     'An entry of an [intent document](../guide/documents.md) accepts these options when it creates, clones or updates a guest. The default is the value that Proxmox uses if the option is not set. Cloud-init settings are saved at once, and the VM reads them at its next start.',
@@ -26,6 +27,7 @@ function toRow(option: GuestOption): string[] {
     part === undefined || isMainPart === true ? code(key) : `${code(part)} in ${code(key)}`,
     code(String(option.default ?? '')),
     takesEffect[option.applies],
+    option.risks.map((risk) => optionRisks[risk]).join(', or '),
     rootPrivilege === undefined ? privileges : `${privileges}, and ${code(rootPrivilege)} on \`/\``,
   ];
 }

@@ -173,6 +173,7 @@ export class RandomGuests {
       ],
       complete: [0.03, () => true],
       unmanaged: [0.03, () => ['net0', 'ha', 'pool']],
+      baseline: [0.03, () => ['net0', 'scsi0', 'pool']],
       description: [0.2, () => this.#value(['notes', 'two\nlines', 'ümläut: 100 %', ''], ['x'.repeat(8193)])],
       cores: [0.3, () => this.#value([1, 2, 8, 64], [0, 2.5, '2', 10_000])],
       memory_mib: [0.3, () => this.#value([16, 512, 2048, 65_536], [4, 4_294_967_296, '2G'])],

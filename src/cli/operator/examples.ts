@@ -33,7 +33,7 @@ export const examples: Readonly<Record<string, readonly string[]>> = {
   'delete-snapshot': ['web-1 web-2 --name before-upgrade'],
   export: ['--cluster lab --pool shop'],
   plan: ['shop.proxbox-intent.yaml', 'shop.proxbox-intent.yaml --read-only --markdown'],
-  apply: ['shop.proxbox-intent.yaml --yes'],
+  apply: ['shop.proxbox-intent.yaml --yes --fail-on-warning'],
   approvals: ['', '12'],
   approve: ['12'],
   reject: ['12 --reason needed'],

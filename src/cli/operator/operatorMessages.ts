@@ -45,6 +45,9 @@ export const operatorMessages = defineMessages('cliOperator', {
   completeOption:
     'write complete entries: applying them resets omitted options and removes omitted network devices',
   exportOneCluster: 'A document describes one cluster. Select one of {clusters} with --cluster.',
+  failOnWarningOption: 'change nothing and exit with 3 if the plan has a warning',
+  failedOnWarning:
+    'Nothing was changed, because the plan has {count} {count:warning|warnings}. Correct the document, or review the plan and run the command without --fail-on-warning.',
   readOnlyOption: 'only compare with the cluster, which needs no write access',
   apply: 'plan and apply an intent document',
   approvals: 'list the open approval requests, or show one',

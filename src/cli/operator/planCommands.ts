@@ -7,7 +7,7 @@ import { toWire } from '../../contract/wireNames.ts';
 import { applyConfirmation } from '../../ui/changes/applyConfirmation.ts';
 import { countChanges, countVerdicts, hasOnlyRemainingDrift } from '../../ui/changes/planText.ts';
 import { type IntentDiagnostic, parseIntent } from '../../ui/documents/parseIntent.ts';
-import { planDiagnostics } from '../../ui/plans/planDiagnostics.ts';
+import { planDiagnostics, planWarnings } from '../../ui/plans/planDiagnostics.ts';
 import { serverConnectionMessages } from '../cliMessages.ts';
 import { CommandError, codeOf, printLines, printNotes } from '../commandLine.ts';
 import { confirm } from '../confirm.ts';
@@ -22,15 +22,21 @@ import { comparedVerdicts, formatDiagnostic, isBlocked, planLines, planMarkdown 
 
 /** The commands that plan and apply an intent document. */
 
-export const planCommand = defineCommand<{ readonly markdown?: true; readonly readOnly?: true }>(
+interface PlanOptions {
+  readonly readOnly?: true;
+  readonly failOnWarning?: true;
+}
+
+export const planCommand = defineCommand<PlanOptions & { readonly markdown?: true }>(
   messages.plan(),
   (command) =>
     command
       .argument('<FILE>', messages.fileArgument())
       .option('--read-only', messages.readOnlyOption())
+      .option('--fail-on-warning', messages.failOnWarningOption())
       .addOption(new Option('--markdown', messages.markdownOption()).conflicts('json')),
   async (server, [file = ''], options) => {
-    const report = await planFile(server, file, options.readOnly);
+    const report = await planFile(server, file, options);
     if (options.markdown) printLines(planMarkdown(report));
     else printPlan(options, report.plan);
     const differs = report.code === exitCodes.ok && report.plan?.verdicts.some(hasOnlyRemainingDrift);
@@ -38,11 +44,14 @@ export const planCommand = defineCommand<{ readonly markdown?: true; readonly re
   },
 );
 
-export const applyCommand = defineCommand(
+export const applyCommand = defineCommand<Pick<PlanOptions, 'failOnWarning'>>(
   messages.apply(),
-  (command) => withYes(command).argument('<FILE>', messages.fileArgument()),
+  (command) =>
+    withYes(command)
+      .option('--fail-on-warning', messages.failOnWarningOption())
+      .argument('<FILE>', messages.fileArgument()),
   async (server, [file = ''], options) => {
-    const report = await planFile(server, file);
+    const report = await planFile(server, file, options);
     if (report.plan === null || report.code !== exitCodes.changes) {
       printPlan(options, report.plan);
       return report.code;
@@ -58,7 +67,7 @@ export const applyCommand = defineCommand(
 );
 
 /** Validates and plans a document, and prints its problems. */
-async function planFile(server: ServerConnection, file: string, isReadOnly = false) {
+async function planFile(server: ServerConnection, file: string, { readOnly, failOnWarning }: PlanOptions) {
   const text = readDocument(file);
   const { document, findings, source } = parseIntent(text, /\.json$/i.test(file) ? 'json' : 'yaml');
   const report = (others: readonly IntentDiagnostic[]) => {
@@ -70,14 +79,14 @@ async function planFile(server: ServerConnection, file: string, isReadOnly = fal
   const { cluster } = document;
   const diffs = documentToDiffs(document);
   try {
-    const plan = await server.plan(cluster, diffs, isReadOnly);
-    return {
-      ...report(planDiagnostics({ plan, ...document }, source)),
-      plan,
-      cluster,
-      diffs,
-      code: exitCodeOf(plan, diffs.length),
-    };
+    const plan = await server.plan(cluster, diffs, readOnly);
+    const result = { ...report(planDiagnostics({ plan, ...document }, source)), plan, cluster, diffs };
+    const code = exitCodeOf(plan, diffs.length);
+    const count = failOnWarning ? planWarnings(plan).length : 0;
+    if (count === 0 || code === exitCodes.blocked || code === exitCodes.unknown) return { ...result, code };
+    const refusal = messages.failedOnWarning({ count });
+    printNotes(refusal);
+    return { ...result, problems: [...result.problems, refusal], code: exitCodes.blocked };
   } catch (error) {
     if (!(error instanceof ServerRejectionError)) throw error;
     const path = ['cluster'];
@@ -106,6 +115,8 @@ function exitCodeOf(plan: PlanReply, diffCount: number): number {
   return countChanges(counts) === 0 ? exitCodes.ok : exitCodes.changes;
 }
 
-function printPlan(options: CommonOptions, plan: PlanReply | null): void {
-  if (plan !== null) printResult(options, toWire(planReplySchema, plan), () => planLines(plan));
+function printPlan(options: CommonOptions & PlanOptions, plan: PlanReply | null): void {
+  if (plan === null) return;
+  const warnings = options.failOnWarning && { warnings: planWarnings(plan) };
+  printResult(options, Object.assign({}, toWire(planReplySchema, plan), warnings), () => planLines(plan));
 }

@@ -55,7 +55,7 @@ export function planDiagnostics(
         : isJsonEqual(planned.entry, Reflect.get(Object(source.value), list)?.[position]);
     if (isUnchanged !== true) continue;
     for (const finding of findingsOf(verdict)) {
-      const severity = severityOf(verdict, finding);
+      const severity = severityOf(finding);
       if (severity === null) continue;
       const path: SourcePath = [list, location?.index ?? position, ...fieldPath(finding.field)];
       findings.push({
@@ -84,6 +84,15 @@ export function planDiagnostics(
   return findings;
 }
 
+/** Returns the findings of a plan that are shown as warnings, each with the index and the VMID of its entry. */
+export function planWarnings({ verdicts }: PlanReply): (PlanFinding & Pick<PlanVerdict, 'index' | 'vmid'>)[] {
+  return verdicts.flatMap((verdict) =>
+    findingsOf(verdict)
+      .filter((finding) => severityOf(finding) === 'warning')
+      .map((finding) => ({ index: verdict.index, vmid: verdict.vmid, ...finding })),
+  );
+}
+
 function createQuickFix(field: string, text: string): NonNullable<IntentDiagnostic['fix']> {
   return { title: planPageMessages.quickFix({ field, value: text }), text };
 }
@@ -101,15 +110,19 @@ function findingsOf(verdict: PlanVerdict): PlanFinding[] {
   ];
 }
 
-function severityOf(verdict: PlanVerdict, finding: PlanFinding): IntentDiagnostic['severity'] | null {
+/** Every deletion requires approval, and a value that cannot be compared is reported whether or not it has changed. */
+const routineCodes: ReadonlySet<string> = new Set([
+  'delete_routed_to_deletion_request',
+  'deletion_already_requested',
+  'not_compared',
+]);
+
+function severityOf(finding: PlanFinding): IntentDiagnostic['severity'] | null {
   switch (finding.verdict) {
     case 'blocked':
       return 'error';
     case 'warning':
-      // Every deletion requires approval, so this finding is informational.
-      return verdict.op === 'delete' && finding.code === 'delete_routed_to_deletion_request'
-        ? 'information'
-        : 'warning';
+      return routineCodes.has(finding.code) ? 'information' : 'warning';
     case 'unknown':
       return 'warning';
     case 'permitted':

@@ -12,7 +12,7 @@ import type { DocumentOperations } from './documentOperations.ts';
 /**
  * Shows each consequence with the entry of its guest, or else with the last entry that can have caused it.
  *
- * @param prepared the changes to the guests, by index. A read-only plan has none.
+ * @param prepared the changes to the guests, by index. In a read-only plan, a new guest has no configuration.
  */
 export async function withConsequences(
   { verdicts, steps }: DocumentOperations,

@@ -11,7 +11,8 @@ import type { PreparedChange } from '../guest/preparedChange.ts';
 import { resourceCommentBlocker } from '../operations/definitions/haComment.ts';
 import { haStepMessages } from '../operations/haStepMessages.ts';
 import { operationStepMessages } from '../operations/operationStepMessages.ts';
-import { blocked, note } from '../preflight/findings.ts';
+import { riskMessages } from '../plan/riskMessages.ts';
+import { blocked, note, warning } from '../preflight/findings.ts';
 import type { ClusterFacts } from '../probe/clusterFacts.ts';
 import type { ClusterProbe } from '../probe/clusterProbe.ts';
 import { documentMessages } from './documentMessages.ts';
@@ -150,7 +151,13 @@ export function planHaResource(
   const { state, ...settings } = desired;
   const found = differences(desired, live, ['ha']);
   const hasChanged = (key: string): boolean => found.drift.some(({ path }) => path[1] === key);
-  const planned = (...steps: OperationStep[]): EntryOperations => ({ ...found, findings: [], steps });
+  const isStopping = hasChanged('state') && (state === 'stopped' || state === 'disabled');
+  // The guest list can miss a recent start, so the requested state counts too.
+  const findings =
+    isStopping && guest !== undefined && (guest.status !== 'stopped' || live.state === 'started')
+      ? [warning('may_cut_off', riskMessages.haStops({ state }), 'ha.state')]
+      : [];
+  const planned = (...steps: OperationStep[]): EntryOperations => ({ ...found, findings, steps });
   if (state === 'unmanaged')
     return resource === undefined
       ? noOperations

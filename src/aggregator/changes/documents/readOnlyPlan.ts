@@ -16,7 +16,10 @@ import { desiredName } from '../guest/optionChanges.ts';
 import type { PreparedChange } from '../guest/preparedChange.ts';
 import { blockedChange } from '../guest/preparedChange.ts';
 import { resolveTagEdits } from '../guest/tags.ts';
+import { bootFindings } from '../plan/bootFindings.ts';
+import { existingSettingFindings } from '../plan/existingSettingFindings.ts';
 import { fieldFindings } from '../plan/fieldFindings.ts';
+import { harmfulValueFindings } from '../plan/harmfulValues.ts';
 import { withoutHiddenValues } from '../plan/hiddenValues.ts';
 import { identityFindings } from '../plan/identityFindings.ts';
 import type { PlanContext } from '../plan/makePlan.ts';
@@ -28,6 +31,8 @@ import { findTemplate } from '../plan/readTemplate.ts';
 import { replacedDiskFindings } from '../plan/replacedDiskFindings.ts';
 import type { ResolvedEntry } from '../plan/resolveEntry.ts';
 import { isInLine, maxConcurrentEntries, resolveEntry } from '../plan/resolveEntry.ts';
+import { riskFindings } from '../plan/riskFindings.ts';
+import { sideEffectFindings } from '../plan/sideEffectFindings.ts';
 import { blocked } from '../preflight/findings.ts';
 import type { ClusterFacts } from '../probe/clusterFacts.ts';
 import { ClusterProbe } from '../probe/clusterProbe.ts';
@@ -57,15 +62,20 @@ export async function makeReadOnlyPlan(
     throw clusterUnreadable(cluster.key, error);
   });
   const guestVerdicts: PlanVerdict[] = [];
+  const results: PreparedChange[] = [];
   await forEachBounded(guestDiffsOf(diffs).entries(), maxConcurrentEntries, async ([index, requested]) => {
     const diff = withResolvedNode(parseDiff(requested, index), facts);
-    guestVerdicts[index] =
-      'problem' in diff ? toVerdict(diff, invalidChange(diff)) : await compareEntry(diff, probe, context);
+    const { verdict, result } =
+      'problem' in diff
+        ? { verdict: toVerdict(diff, invalidChange(diff)), result: invalidChange(diff) }
+        : await compareEntry(diff, probe, context);
+    guestVerdicts[index] = verdict;
+    results[index] = result;
   });
   const operations = await addOperations(diffs, guestVerdicts, { ...context, isReadOnly: true });
   const sources = context.previewSources;
   const verdicts = sources
-    ? await withConsequences(operations, [], { probe, sources, nowMs })
+    ? await withConsequences(operations, results, { probe, sources, nowMs })
     : operations.verdicts;
   return {
     permitted: false,
@@ -89,7 +99,7 @@ async function compareEntry(
   requested: ParsedDiff,
   probe: ClusterProbe,
   context: Context,
-): Promise<PlanVerdict> {
+): Promise<{ verdict: PlanVerdict; result: PreparedChange }> {
   const { diff: visibleDiff, findings: notes } = withoutHiddenValues(requested, context.actor);
   const {
     diff,
@@ -109,15 +119,22 @@ async function compareEntry(
   const verdict = toVerdict(diff, {
     ...result,
     isNoOp,
-    findings: [...problems, ...result.findings, ...unapplied, ...notes],
+    findings: [
+      ...problems,
+      ...result.findings,
+      ...harmfulValueFindings({ kind: diff.kind, changes: [...result.changes] }),
+      ...unapplied,
+      ...notes,
+    ],
   });
   if (verdict.reason === 'default_permit') verdict.message = documentMessages.differs();
-  if (settings === undefined || isNoOp) return verdict;
+  if (settings === undefined || isNoOp) return { verdict, result };
   const { sshkeys } = settings;
-  return {
-    ...verdict,
-    drift: findDrift(visibleDiff, { ...redactedConfig(settings), ...(sshkeys !== undefined && { sshkeys }) }),
-  };
+  const drift = findDrift(visibleDiff, {
+    ...redactedConfig(settings),
+    ...(sshkeys !== undefined && { sshkeys }),
+  });
+  return { verdict: { ...verdict, drift }, result };
 }
 
 async function compare(
@@ -149,23 +166,34 @@ async function compare(
       blocked('guest_unreadable', documentMessages.notCompared({ guest: guestLabel(found.guest) })),
     );
   const update = resolveTagEdits(diff, settings.tags ?? '');
-  if (isInLine(update, settings)) {
-    const state = await orNull(probe.guestState(node, diff.kind, vmid));
-    return {
-      ...withFindings(...(state === null ? [] : alreadyPendingFindings(update, state))),
-      isNoOp: true,
-    };
-  }
-  const { changes, findings, config } = guestChanges(update, settings);
+  const state = (await orNull(probe.guestState(node, diff.kind, vmid))) ?? {
+    live: settings,
+    next: settings,
+    digest: null,
+  };
+  if (isInLine(update, settings))
+    return { ...withFindings(...alreadyPendingFindings(update, state)), isNoOp: true };
+  const { kind } = update;
+  const { changes, findings, config, params, cleared } = guestChanges(update, settings);
+  const transition = { kind, before: settings, after: config };
+  const written = new Set([...Object.keys(params), ...cleared]);
+  const readStatus = () => orNull(probe.guestStatus(node, kind, vmid));
+  // Whether the change can be applied is left to the full plan.
+  const obstacles = [
+    ...findings,
+    ...replacedDiskFindings(update, settings),
+    ...existingSettingFindings(kind, guestLabel(found.guest), { ...transition, written }),
+  ];
   return {
     ...withFindings(
       ...identityFindings(update, settings, config),
-      ...[...findings, ...replacedDiskFindings(update, settings)].map((finding) => ({
-        ...finding,
-        verdict: 'warning' as const,
-      })),
+      ...obstacles.map((finding) => ({ ...finding, verdict: 'warning' as const })),
+      ...bootFindings(kind, settings, config),
+      ...(await sideEffectFindings({ kind, state, params, cleared, readStatus })),
+      ...riskFindings(transition),
     ),
     changes,
+    plannedConfig: config,
   };
 }
 

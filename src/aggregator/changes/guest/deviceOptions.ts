@@ -13,7 +13,37 @@ export interface OptionFormat {
   /** Describes the valid values, such as "0 or 1". */
   readonly expected: string;
 }
-type OptionFormats = Readonly<Record<string, OptionFormat>>;
+
+/** The name of a rule by which a plan warns about a changed option of a device. */
+export type DeviceRisk =
+  | 'network'
+  | 'networkOptionRemoved'
+  | 'mtu'
+  | 'nicIdentity'
+  | 'firewallOff'
+  | 'firewallOn'
+  | 'linkDown'
+  | 'linkUp'
+  | 'readOnly'
+  | 'writable'
+  | 'diskIdentity'
+  | 'mountPath'
+  | 'filePermissions'
+  | 'mountRestrictions'
+  | 'quota'
+  | 'shared'
+  | 'nativeIo'
+  | 'unsafeIo';
+
+/** An option of a device. */
+export interface DeviceOption extends OptionFormat {
+  /** How a change can cut the guest off, expose it or keep it from booting. */
+  readonly risks: readonly DeviceRisk[];
+}
+type OptionFormats = Readonly<Record<string, DeviceOption>>;
+
+const harmless = (format: OptionFormat): DeviceOption => ({ ...format, risks: [] });
+const risky = (format: OptionFormat, ...risks: DeviceRisk[]): DeviceOption => ({ ...format, risks });
 
 const pattern = (format: RegExp, expected: string): OptionFormat => ({
   accepts: (value) => format.test(value),
@@ -49,22 +79,23 @@ const decimal = (min?: number): OptionFormat =>
 const unchecked: OptionFormat = { accepts: () => true, expected: '' };
 
 const throttle: OptionFormats = Object.fromEntries(
-  ['', '_rd', '_wr'].flatMap((direction): [string, OptionFormat][] => [
-    [`bps${direction}`, integer()],
-    [`iops${direction}`, integer()],
-    [`mbps${direction}`, decimal()],
-    [`iops${direction}_max`, integer()],
-    [`mbps${direction}_max`, decimal()],
-    [`bps${direction}_max_length`, integer(1)],
-    [`iops${direction}_max_length`, integer(1)],
+  ['', '_rd', '_wr'].flatMap((direction): [string, DeviceOption][] => [
+    [`bps${direction}`, harmless(integer())],
+    [`iops${direction}`, harmless(integer())],
+    [`mbps${direction}`, harmless(decimal())],
+    [`iops${direction}_max`, harmless(integer())],
+    [`mbps${direction}_max`, harmless(decimal())],
+    [`bps${direction}_max_length`, harmless(integer(1))],
+    [`iops${direction}_max_length`, harmless(integer(1))],
   ]),
 );
 
+/** A plan refuses to change the volume, format or type of an existing disk. */
 const volume: OptionFormats = {
-  file: unchecked,
-  volume: unchecked,
-  size: unchecked,
-  format: oneOf('raw', 'qcow2', 'vmdk', 'qcow', 'qed', 'cloop'),
+  file: harmless(unchecked),
+  volume: harmless(unchecked),
+  size: harmless(unchecked),
+  format: harmless(oneOf('raw', 'qcow2', 'vmdk', 'qcow', 'qed', 'cloop')),
 };
 
 /**
@@ -73,42 +104,52 @@ const volume: OptionFormats = {
  */
 const drive: OptionFormats = {
   ...volume,
-  aio: oneOf('native', 'threads', 'io_uring'),
-  backup: flag,
-  cache: oneOf('none', 'writethrough', 'writeback', 'unsafe', 'directsync'),
-  detect_zeroes: flag,
-  discard: oneOf('ignore', 'on'),
-  media: oneOf('cdrom', 'disk'),
-  replicate: flag,
-  rerror: oneOf('ignore', 'report', 'stop'),
-  serial: pattern(/^[-%\w.!~*'()]{0,60}$/, deviceOptionMessages.serial()),
-  shared: flag,
-  werror: oneOf('enospc', 'ignore', 'report', 'stop'),
+  aio: risky(oneOf('native', 'threads', 'io_uring'), 'nativeIo'),
+  backup: harmless(flag),
+  cache: risky(oneOf('none', 'writethrough', 'writeback', 'unsafe', 'directsync'), 'nativeIo', 'unsafeIo'),
+  detect_zeroes: harmless(flag),
+  discard: harmless(oneOf('ignore', 'on')),
+  media: harmless(oneOf('cdrom', 'disk')),
+  replicate: harmless(flag),
+  rerror: risky(oneOf('ignore', 'report', 'stop'), 'unsafeIo'),
+  serial: risky(pattern(/^[-%\w.!~*'()]{0,60}$/, deviceOptionMessages.serial()), 'diskIdentity'),
+  shared: risky(flag, 'shared'),
+  werror: risky(oneOf('enospc', 'ignore', 'report', 'stop'), 'unsafeIo'),
   ...throttle,
 };
-const ssd = { ssd: flag };
-const wwn = { wwn: pattern(/^0x[0-9a-fA-F]{16}$/, deviceOptionMessages.wwn()) };
-const ioOptions = { iothread: flag, ro: flag };
+const ssd = { ssd: harmless(flag) };
+const wwn = { wwn: risky(pattern(/^0x[0-9a-fA-F]{16}$/, deviceOptionMessages.wwn()), 'diskIdentity') };
+const ro = risky(flag, 'readOnly', 'writable');
+const ioOptions = { iothread: harmless(flag), ro };
 
 const mountPath = pattern(/^(?!\.\.\/)(?!.*\/\.\.?(?:\/|$))./, deviceOptionMessages.mountPath());
 const rootfs: OptionFormats = {
-  volume: unchecked,
-  size: unchecked,
-  acl: flag,
-  mountoptions: pattern(
-    /^(?:discard|lazytime|noatime|nodev|noexec|nosuid)(?:;(?:discard|lazytime|noatime|nodev|noexec|nosuid))*$/,
-    deviceOptionMessages.list({ example: 'noatime;nodev' }),
+  volume: harmless(unchecked),
+  size: harmless(unchecked),
+  acl: risky(flag, 'filePermissions'),
+  mountoptions: risky(
+    pattern(
+      /^(?:discard|lazytime|noatime|nodev|noexec|nosuid)(?:;(?:discard|lazytime|noatime|nodev|noexec|nosuid))*$/,
+      deviceOptionMessages.list({ example: 'noatime;nodev' }),
+    ),
+    'mountRestrictions',
   ),
-  quota: flag,
-  replicate: flag,
-  ro: flag,
-  shared: flag,
+  quota: risky(flag, 'quota'),
+  replicate: harmless(flag),
+  ro,
+  shared: risky(flag, 'shared'),
 };
 
-const mac = pattern(/^[0-9a-f][02468ace](?::[0-9a-f]{2}){5}$/i, deviceOptionMessages.macAddress());
-const bridge = pattern(/^[-.\w]+$/, deviceOptionMessages.bridge());
+const mac = risky(
+  pattern(/^[0-9a-f][02468ace](?::[0-9a-f]{2}){5}$/i, deviceOptionMessages.macAddress()),
+  'nicIdentity',
+);
+const link = (format: OptionFormat): DeviceOption => risky(format, 'network', 'networkOptionRemoved');
+const firewall = risky(flag, 'firewallOff', 'firewallOn');
+const linkDown = risky(flag, 'linkDown', 'linkUp');
+const bridge = link(pattern(/^[-.\w]+$/, deviceOptionMessages.bridge()));
 const vlanId = integer(1, 4094);
-const tag: OptionFormat = { ...vlanId, accepts: (value) => value === noVlan || vlanId.accepts(value) };
+const tag = link({ ...vlanId, accepts: (value) => value === noVlan || vlanId.accepts(value) });
 
 const diskOptionsByBus: Readonly<Record<string, OptionFormats>> = {
   scsi: {
@@ -116,60 +157,65 @@ const diskOptionsByBus: Readonly<Record<string, OptionFormats>> = {
     ...ioOptions,
     ...ssd,
     ...wwn,
-    product: pattern(/^[\w -]{1,16}$/, deviceOptionMessages.alphanumeric({ max: 16 })),
-    queues: integer(2),
-    vendor: pattern(/^[\w -]{1,8}$/, deviceOptionMessages.alphanumeric({ max: 8 })),
+    product: risky(pattern(/^[\w -]{1,16}$/, deviceOptionMessages.alphanumeric({ max: 16 })), 'diskIdentity'),
+    queues: harmless(integer(2)),
+    vendor: risky(pattern(/^[\w -]{1,8}$/, deviceOptionMessages.alphanumeric({ max: 8 })), 'diskIdentity'),
   },
   virtio: { ...drive, ...ioOptions },
   sata: { ...drive, ...ssd, ...wwn },
   ide: { ...drive, ...ssd, ...wwn },
   efidisk: {
     ...volume,
-    efitype: oneOf('2m', '4m'),
-    'ms-cert': oneOf('2011', '2023', '2023w', '2023k'),
-    'pre-enrolled-keys': flag,
+    efitype: harmless(oneOf('2m', '4m')),
+    'ms-cert': harmless(oneOf('2011', '2023', '2023w', '2023k')),
+    'pre-enrolled-keys': harmless(flag),
   },
-  tpmstate: { ...volume, version: oneOf('v1.2', 'v2.0') },
+  tpmstate: { ...volume, version: harmless(oneOf('v1.2', 'v2.0')) },
   rootfs,
-  mp: { ...rootfs, backup: flag, mp: mountPath },
+  mp: { ...rootfs, backup: harmless(flag), mp: risky(mountPath, 'mountPath') },
 };
 
 const nicOptions: Readonly<Record<'qemu' | 'lxc', OptionFormats>> = {
   qemu: {
-    model: oneOf(...nicModels),
+    model: risky(oneOf(...nicModels), 'nicIdentity'),
     ...Object.fromEntries(nicModels.map((model) => [model, mac])),
     macaddr: mac,
     bridge,
-    firewall: flag,
-    link_down: flag,
+    firewall,
+    link_down: linkDown,
     // The VM does not start with an MTU below the IPv4 minimum. 1 means the bridge's MTU.
-    mtu: {
-      accepts: (value) => value === '1' || integer(576, 65_520).accepts(value),
-      expected: deviceOptionMessages.vmMtu(),
-    },
-    queues: integer(0, 64),
-    rate: decimal(0),
+    mtu: risky(
+      {
+        accepts: (value) => value === '1' || integer(576, 65_520).accepts(value),
+        expected: deviceOptionMessages.vmMtu(),
+      },
+      'mtu',
+    ),
+    queues: harmless(integer(0, 64)),
+    rate: harmless(decimal(0)),
     tag,
-    trunks: pattern(/^\d+(?:-\d+)?(?:;\d+(?:-\d+)?)*$/, deviceOptionMessages.list({ example: '2;10-20' })),
+    trunks: link(
+      pattern(/^\d+(?:-\d+)?(?:;\d+(?:-\d+)?)*$/, deviceOptionMessages.list({ example: '2;10-20' })),
+    ),
   },
   lxc: {
     // The kernel limits interface names to 15 characters.
-    name: pattern(/^[-.\w]{1,15}$/, deviceOptionMessages.interfaceName()),
+    name: risky(pattern(/^[-.\w]{1,15}$/, deviceOptionMessages.interfaceName()), 'nicIdentity'),
     bridge,
-    firewall: flag,
+    firewall,
     // Addresses and gateways are validated together.
-    gw: unchecked,
-    gw6: unchecked,
-    ip: unchecked,
-    ip6: unchecked,
-    'host-managed': flag,
+    gw: link(unchecked),
+    gw6: link(unchecked),
+    ip: link(unchecked),
+    ip6: link(unchecked),
+    'host-managed': link(flag),
     hwaddr: mac,
-    link_down: flag,
-    mtu: integer(64, 65_535),
-    rate: decimal(),
+    link_down: linkDown,
+    mtu: risky(integer(64, 65_535), 'mtu'),
+    rate: harmless(decimal()),
     tag,
-    trunks: pattern(/^\d+(?:;\d+)*$/, deviceOptionMessages.list({ example: '2;10' })),
-    type: oneOf('veth'),
+    trunks: link(pattern(/^\d+(?:;\d+)*$/, deviceOptionMessages.list({ example: '2;10' }))),
+    type: harmless(oneOf('veth')),
   },
 };
 

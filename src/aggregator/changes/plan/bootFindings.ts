@@ -2,7 +2,7 @@
 
 import { cdMedium } from '../../../base/cdDrive.ts';
 import { busOf } from '../../../base/deviceKeys.ts';
-import { hasCloudInitDrive, parseDisk, parseDisks } from '../../../base/guestDisk.ts';
+import { parseDisk, parseDisks } from '../../../base/guestDisk.ts';
 import { parseFlag } from '../../../base/propertyString.ts';
 import type { GuestKind } from '../../../contract/intent/guestPayload.ts';
 import { fieldValue, type GuestConfigValues } from '../../../contract/intent/options/guestOptions.ts';
@@ -24,7 +24,7 @@ export function bootFindings(
   const hasSystem = parseDisks(before).some(({ role }) => role === 'data');
   return [
     ...conflicts(kind, after).filter(({ message }) => !known.has(message)),
-    ...(hasSystem ? riskyChanges(kind, before, after) : []),
+    ...(hasSystem ? installedSystemFindings(kind, before, after) : []),
   ];
 }
 
@@ -49,35 +49,15 @@ function conflicts(kind: GuestKind, config: GuestConfigValues): PlanFinding[] {
   return findings;
 }
 
-function riskyChanges(kind: GuestKind, before: GuestConfigValues, after: GuestConfigValues): PlanFinding[] {
+function installedSystemFindings(
+  kind: GuestKind,
+  before: GuestConfigValues,
+  after: GuestConfigValues,
+): PlanFinding[] {
   const findings: PlanFinding[] = [];
   const old = (field: Field): string => String(fieldValue(kind, field, before));
   const next = (field: Field): string => String(fieldValue(kind, field, after));
-  const check = (field: Field, isRisky: boolean, message: string): void => {
-    if (isRisky && old(field) !== next(field)) findings.push(mayNotBoot(message, field));
-  };
   const key = bootDiskOf(kind, before);
-  const controller = next('scsi_controller');
-  const hasSameDriver = [old('scsi_controller'), controller].every((name) => name.startsWith('virtio'));
-  const hasScsiDisk = parseDisks(before).some((disk) => disk.role === 'data' && busOf(disk.key) === 'scsi');
-  const wasWindows = old('os_type').startsWith('w');
-  check('bios', true, messages.firmwareChanged());
-  check(
-    'machine',
-    wasWindows || old('machine').includes('q35') !== next('machine').includes('q35'),
-    messages.machineChanged(),
-  );
-  check('scsi_controller', hasScsiDisk && !hasSameDriver, messages.controllerChanged({ controller }));
-  check(
-    'cpu_type',
-    !isCpuUpgrade(old('cpu_type'), next('cpu_type')),
-    messages.cpuChanged({ type: next('cpu_type') }),
-  );
-  check(
-    'os_type',
-    kind === 'lxc' || wasWindows !== next('os_type').startsWith('w'),
-    messages.systemChanged(),
-  );
   if (
     next('os_type').startsWith('w') &&
     old('os_type') !== next('os_type') &&
@@ -85,19 +65,9 @@ function riskyChanges(kind: GuestKind, before: GuestConfigValues, after: GuestCo
     before.machine === after.machine
   )
     findings.push(note('machine_pinned', messages.machinePinned(), 'os_type'));
-  check('nesting', next('nesting') === 'false', messages.nestingOff());
-  check('serial_socket', after.serial0 === undefined && hasCloudInitDrive(after), messages.serialRemoved());
   const drive = imageDriveBefore(key, after);
   if (key !== undefined && drive !== undefined && imageDriveBefore(key, before) === undefined)
     findings.push(mayNotBoot(messages.bootsFromImage({ drive, key }), 'disks'));
-  if (key !== undefined)
-    check(
-      'boot_order',
-      bootOrderOf(before)?.includes(key) !== false &&
-        bootOrderOf(after)?.includes(key) !== true &&
-        after.bootdisk !== key,
-      messages.bootDiskDropped({ key }),
-    );
   return findings;
 }
 
@@ -107,12 +77,4 @@ function imageDriveBefore(disk: string | undefined, config: GuestConfigValues): 
   return order
     .slice(0, Math.max(0, order.indexOf(disk ?? '')))
     .find((key) => (cdMedium(config[key]) ?? 'none') !== 'none');
-}
-
-/** Each of these has the features of those before it. */
-const cpuLevels = ['kvm64', 'qemu64', 'x86-64-v2', 'x86-64-v2-AES', 'x86-64-v3', 'x86-64-v4'];
-
-function isCpuUpgrade(before: string, after: string): boolean {
-  if (after === 'host' || after === 'max') return true;
-  return cpuLevels.includes(before) && cpuLevels.indexOf(after) > cpuLevels.indexOf(before);
 }

@@ -1,11 +1,11 @@
-import { isNicKey } from '../../../base/deviceKeys.ts';
 import { parseDisk, sizeGibOf } from '../../../base/guestDisk.ts';
 import type { ParsedDiff } from '../../../contract/intent/diff.ts';
 import type { GuestConfigValues } from '../../../contract/intent/options/guestOptions.ts';
+import { cloudInitRows } from '../../../contract/intent/options/optionTable.ts';
 import type { PlanFinding } from '../../../contract/intent/plan.ts';
 import { type GuestChanges, guestChanges } from '../guest/guestChanges.ts';
 import { desiredDisks } from '../guest/guestParams.ts';
-import { blocked, warning } from '../preflight/findings.ts';
+import { blocked } from '../preflight/findings.ts';
 import { machineFindings } from '../preflight/machineFindings.ts';
 import { tagFindings } from '../preflight/tagFindings.ts';
 import type { ClusterProbe } from '../probe/clusterProbe.ts';
@@ -73,19 +73,17 @@ export async function configFindings(
 ): Promise<PlanFinding[]> {
   const { kind, payload } = diff;
   const written = new Set([...Object.keys(params), ...cleared]);
+  const writesCloudInit = Object.values(cloudInitRows).some(({ key }) => written.has(key));
   const isCpuCountChanged = kind === 'qemu' && (written.has('cores') || written.has('sockets'));
   return [
     ...bootOrderFindings(payload, config),
     ...(await tagFindings(before.tags ?? '', written.has('tags') ? (config.tags ?? '') : undefined, probe)),
-    ...driveFindings(diff, config),
+    ...(writesCloudInit ? driveFindings(diff, config) : []),
     ...(isCpuCountChanged ? cpuFindings(await probe.facts(), node, config) : []),
     ...(written.has('cpu') ? await cpuTypeFindings(payload.cpu_type, node, probe) : []),
     ...(written.has('machine') ? await machineFindings(probe, node, config.machine) : []),
     ...existingSettingFindings(kind, owner, { before, after: config, written }),
     ...bootFindings(kind, before, config),
-    ...cleared
-      .filter(isNicKey)
-      .map((key) => warning('network_device_removed', optionFindingMessages.nicRemoved({ key }), 'nics')),
   ];
 }
 

@@ -7,7 +7,7 @@ import { harmfulValueMessages as messages } from './harmfulValueMessages.ts';
 
 /** Warns about values that Proxmox accepts, but that break the guest or another one. */
 
-type Change = Pick<PlanVerdict, 'kind' | 'vmid' | 'name' | 'changes'>;
+type Change = Pick<PlanVerdict, 'kind' | 'changes'>;
 
 /** Below this, the installers and kernels of current systems do not boot. */
 const minMemoryMib = { qemu: 128, lxc: 32, unknown: 0 } as const;

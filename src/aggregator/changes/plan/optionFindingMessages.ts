@@ -75,5 +75,6 @@ export const optionFindingMessages = defineMessages('optionFinding', {
   nestingOff: 'Recent versions of systemd may not start their services without nesting.',
   displayWithoutSerial:
     'The display is serial0, but the VM has no serial port, so it will have no console. Set serial_socket to true.',
-  serialRemoved: 'Some cloud images do not boot without a serial port.',
+  serialRemoved:
+    'The VM will lose its serial console, and some cloud images do not boot without a serial port.',
 });

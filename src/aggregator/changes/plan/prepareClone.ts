@@ -42,6 +42,7 @@ import { cpuFindings } from './nodeFindings.ts';
 import { optionFindingMessages } from './optionFindingMessages.ts';
 import { planFindingMessages } from './planFindingMessages.ts';
 import { readTemplate, type Template } from './readTemplate.ts';
+import { riskFindings } from './riskFindings.ts';
 import { diskContent } from './storageFindings.ts';
 import { unlistedFindings } from './unappliedFindings.ts';
 
@@ -129,6 +130,7 @@ export async function prepareClone(
   findings.push(
     ...(await inheritedFindings(diff, checked, probe)),
     ...droppedOptionFindings(update, config),
+    ...riskFindings({ kind, before: config, after: checked.config }, true),
     ...unlistedFindings(update, config),
   );
   const finalStorage = copy.relocation?.storage;

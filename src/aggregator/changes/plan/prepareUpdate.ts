@@ -4,13 +4,12 @@ import type { ParsedDiff } from '../../../contract/intent/diff.ts';
 import type { PlanChange, PlanFinding } from '../../../contract/intent/plan.ts';
 import { reasonCodes } from '../../../contract/intent/reasonCodes.ts';
 import { HttpFailure } from '../../../http/httpFailure.ts';
-import type { PveGuestStatus } from '../../../pve/guestDetail.ts';
+import { orNull } from '../../../http/orNull.ts';
 import { changeServiceMessages } from '../changeServiceMessages.ts';
 import { withBootDisk } from '../guest/bootDisk.ts';
-import { removedOptions } from '../guest/deviceResets.ts';
 import type { DesiredDevice } from '../guest/devices.ts';
 import { displayValue, guestChanges, guestSize } from '../guest/guestChanges.ts';
-import { desiredDisks, desiredNics } from '../guest/guestParams.ts';
+import { desiredDisks } from '../guest/guestParams.ts';
 import { resolveNetBoxFields } from '../guest/netBoxFields.ts';
 import { blockedChange, type PreparedChange } from '../guest/preparedChange.ts';
 import { requiresStop } from '../guest/requiresStop.ts';
@@ -33,6 +32,7 @@ import { nodeFindings } from './nodeFindings.ts';
 import { optionFindingMessages } from './optionFindingMessages.ts';
 import { planFindingMessages } from './planFindingMessages.ts';
 import { replacedDiskFindings } from './replacedDiskFindings.ts';
+import { riskFindings } from './riskFindings.ts';
 import { sideEffectFindings } from './sideEffectFindings.ts';
 import { stopFindings } from './stopFindings.ts';
 
@@ -120,23 +120,26 @@ export async function prepareUpdate(
     ...netBoxResolved.diff,
     payload: { ...netBoxResolved.diff.payload, disk_gb: undefined },
   };
-  findings.push(
-    ...(await bridgeFindings(resolvedDiff, node, probe, state.next)),
-    ...(await snippetFindings(resolvedDiff, node, probe)),
-  );
+  findings.push(...(await bridgeFindings(resolvedDiff, node, probe, state.next)));
+  const snippetIssues = await snippetFindings(resolvedDiff, node, probe);
   const update = await checkUpdate(resolvedDiff, state, { owner: guestLabel(guest), node, probe, budgets });
   const { changes, params, cleared, resized, config } = update;
+  // A snippet that the guest already uses needs no warning that it could not be checked.
+  findings.push(...snippetIssues.filter(({ verdict }) => verdict === 'blocked' || 'cicustom' in params));
   // A lock prevents only changes, but a guest that is still being built is not finished.
   const lock = changes.length > 0 || isBeingBuilt(state.live) ? (state.live.lock ?? guest.lock) : null;
   if (lock !== null)
     findings.push(
       blocked('guest_locked', planFindingMessages.guestLocked({ guest: guestLabel(guest), lock })),
     );
-  if (guest.template && changes.length > 0) budgets.templateUpdates.set(payload.vmid, resolvedDiff);
-  if (guest.template)
+  // The guest list can miss a recent conversion.
+  const isTemplate = guest.template || state.live.template === '1';
+  if (isTemplate && changes.length > 0) {
+    budgets.templateUpdates.set(payload.vmid, resolvedDiff);
     findings.push(
       warning('guest_is_template', planFindingMessages.updatesTemplate({ guest: guestLabel(guest) })),
     );
+  }
   findings.push(...cloudInitFindings(kind, payload, warnPlaintextPassword));
   findings.push(
     ...expectationFindings(requested, state.next, changes),
@@ -151,7 +154,7 @@ export async function prepareUpdate(
       findings.push(
         blocked('disk_change_pending', optionFindingMessages.resizeWhilePending({ key }), 'disks'),
       );
-  if (resized.size > 0 && guest.template)
+  if (resized.size > 0 && isTemplate)
     findings.push(
       blocked(reasonCodes.templateDiskNotResizable, planFindingMessages.templateDiskNotResizable(), 'disks'),
     );
@@ -160,7 +163,7 @@ export async function prepareUpdate(
   );
   // The resource list can be 10s old and miss a recent start, so read the status from the guest itself.
   const needsStatus = offlineKeys.length > 0 || changes.some(({ key }) => key === 'memory');
-  const readStatus = () => readCurrentStatus(probe, node, kind, payload.vmid);
+  const readStatus = () => orNull(probe.guestStatus(node, kind, payload.vmid));
   const status = needsStatus ? ((await readStatus())?.status ?? null) : null;
   const isStopped = status === 'stopped';
   // A running guest's current memory is already counted in the node's usage, and a container's is only a limit.
@@ -169,14 +172,11 @@ export async function prepareUpdate(
   if (addedMib > 0 && (isStopped || payload.allow_pending === true))
     findings.push(...(await budgets.memory.add(probe, node, addedMib)));
   const size = guestSize(kind, config);
-  const isResized =
-    !guest.template && changes.some(({ key }) => ['memory', 'cores', 'sockets'].includes(key));
+  const isResized = !isTemplate && changes.some(({ key }) => ['memory', 'cores', 'sockets'].includes(key));
   findings.push(...stopFindings(requested, offlineKeys, status, state.live, resized));
-  findings.push(
-    ...alreadyPendingFindings(resolvedDiff, state),
-    ...linkLossFindings(resolvedDiff, state.next),
-  );
+  findings.push(...alreadyPendingFindings(resolvedDiff, state));
   findings.push(...(await sideEffectFindings({ kind, state, params, cleared, readStatus })));
+  findings.push(...riskFindings({ kind, before: state.next, after: config }));
   const ha = haConsequencesOfUpdate(kind, payload.vmid, facts.ha);
   if (ha === null && !probe.api.onlyMyGuests)
     findings.push(warning('ha_unknown', planFindingMessages.haMembershipUnknown()));
@@ -215,22 +215,6 @@ export function alreadyPendingFindings(diff: ParsedDiff, { live, next }: GuestSt
   ];
 }
 
-/** Warns if a listed network device loses its address, gateway or VLAN, which is easy to miss in its long value. */
-function linkLossFindings({ payload }: ParsedDiff, config: GuestState['next']): PlanFinding[] {
-  return desiredNics(payload).flatMap(({ key, options: listed }) => {
-    const options = removedOptions(payload, key, config[key] ?? '', listed)
-      .filter((option) => /^(?:ip6?|gw6?|tag|trunks)$/.test(option))
-      .join(', ');
-    return options === ''
-      ? []
-      : warning(
-          'network_options_removed',
-          optionFindingMessages.linkOptionsRemoved({ key, options }),
-          'nics',
-        );
-  });
-}
-
 /** Adds the active value to a change's `before` text when the value being replaced was still pending. */
 function withPending(change: PlanChange, { live, next }: GuestState): PlanChange {
   const { key, before } = change;
@@ -243,21 +227,6 @@ function withPending(change: PlanChange, { live, next }: GuestState): PlanChange
       pending: before ?? changeServiceMessages.notSet(),
     }),
   };
-}
-
-/** Reads a guest's status; `null` when the request fails. */
-async function readCurrentStatus(
-  probe: ClusterProbe,
-  node: string,
-  kind: 'qemu' | 'lxc',
-  vmid: number,
-): Promise<PveGuestStatus | null> {
-  try {
-    return await probe.guestStatus(node, kind, vmid);
-  } catch (error) {
-    if (error instanceof HttpFailure) return null;
-    throw error;
-  }
 }
 
 /**

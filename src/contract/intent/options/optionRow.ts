@@ -1,5 +1,6 @@
 import type * as z from 'zod';
 import type { OptionCodec, OptionValue } from './optionCodecs.ts';
+import type { OptionRisk } from './optionRisks.ts';
 
 /** What an option is in Proxmox, and how documents treat it. */
 export interface OptionTraits {
@@ -20,6 +21,8 @@ export interface OptionTraits {
   readonly rootPrivilege?: string;
   /** When a change takes effect: on a running guest, at its next start, or only for a new guest. */
   readonly applies: 'running' | 'restart' | 'creation';
+  /** How a change can cut the guest off, expose it or keep it from booting. An empty list declares it harmless. */
+  readonly risks: readonly OptionRisk[];
   /**
    * How the option is reset. By default, it is deleted. `setDefault` writes the default instead, and `explicit` protects a value
    * that no export holds from `complete: true`.

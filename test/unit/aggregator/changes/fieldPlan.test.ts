@@ -16,6 +16,7 @@ const desired: Readonly<Record<string, unknown>> = {
   reset: ['name'],
   complete: false,
   unmanaged: ['tags'],
+  baseline: ['tags'],
   name: 'other-name',
   hostname: 'other-name',
   description: 'new notes',
@@ -114,7 +115,7 @@ describe('the fields of a plan', () => {
             continue;
           // These are conditions for other fields.
           if (mode === 'update' && (field === 'expect' || field === 'allow_pending')) continue;
-          if (field === 'complete' || field === 'unmanaged') continue;
+          if (field === 'complete' || field === 'unmanaged' || field === 'baseline') continue;
           const verdict = await planned(kind, mode, { [field]: value });
           if (verdict.verdict === 'blocked') {
             assert.match(verdict.message ?? '', /\w/);

@@ -235,7 +235,7 @@ describe('a plan', () => {
           nics: [{ model: 'virtio', bridge: 'vmbr1' }],
         }),
       );
-      assert.equal(verdict.verdict, 'permitted');
+      assert.deepEqual(codes(verdict), ['may_cut_off']);
       assert.deepEqual(verdict.changes, [
         { key: 'cores', before: '2', after: '4' },
         {
@@ -277,7 +277,7 @@ describe('a plan', () => {
 
     it("counts the guest's new memory, and warns about maintenance on its node", async () => {
       assert.ok(codes(await verdictOf(update({ memory_mib: 1024 * 1024 }))).includes('memory_short'));
-      assert.deepEqual(codes(await verdictOf(update({ memory_mib: 1024 }))), []);
+      assert.deepEqual(codes(await verdictOf(update({ memory_mib: 1536 }))), []);
       cluster.set('/cluster/ha/status/manager_status', {
         manager_status: { node_status: { pve1: 'maintenance' } },
       });

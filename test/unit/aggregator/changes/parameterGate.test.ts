@@ -18,6 +18,7 @@ const samples: Readonly<Record<string, unknown>> = {
   reset: ['name'],
   complete: false,
   unmanaged: ['tags'],
+  baseline: ['tags'],
   vmid: 140,
   node: 'pve1',
   name: 'web-4',

@@ -128,8 +128,8 @@ describe('the plan check', () => {
         disks: [{ key: 'mp0', value: 'local-lvm:8,mp=/srv' }],
       });
       assert.deepEqual(
-        [verdict.verdict, verdict.changes.map(({ key }) => key)],
-        ['permitted', ['cores', 'memory', 'swap', 'tags', 'net0', 'mp0']],
+        [verdict.verdict, verdict.reason, verdict.changes.map(({ key }) => key)],
+        ['warning', 'may_cut_off', ['cores', 'memory', 'swap', 'tags', 'net0', 'mp0']],
       );
     });
   });

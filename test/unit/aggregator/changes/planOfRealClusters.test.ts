@@ -201,15 +201,23 @@ describe('a plan', () => {
             node: 'pve1',
           }),
         );
-        assert.deepEqual(await codesOf(nic(kind, { bridge: 'vmbr0', mtu: 1500 })), []);
-        assert.deepEqual(await codesOf(nic(kind, { bridge: 'vmbr1', mtu: 9000 })), []);
-        assert.deepEqual(await codesOf(nic(kind, { bridge: 'vmbr2', mtu: 1500 })), ['mtu_too_large']);
-        assert.deepEqual(await codesOf(nic(kind, { bridge: 'vnet7', mtu: 1400 })), ['mtu_unknown']);
+        assert.deepEqual(await codesOf(nic(kind, { bridge: 'vmbr0', mtu: 1500 })), ['may_expose']);
+        assert.deepEqual(await codesOf(nic(kind, { bridge: 'vmbr1', mtu: 9000 })), ['may_expose']);
+        assert.deepEqual(await codesOf(nic(kind, { bridge: 'vmbr2', mtu: 1500 })), [
+          'may_expose',
+          'mtu_too_large',
+        ]);
+        assert.deepEqual(await codesOf(nic(kind, { bridge: 'vnet7', mtu: 1400 })), [
+          'may_expose',
+          'mtu_unknown',
+        ]);
       }
-      assert.deepEqual(await codesOf(nic('qemu', { bridge: 'vmbr0', mtu: 1 })), []);
-      assert.deepEqual(await codesOf(nic('qemu', { bridge: 'vmbr0', model: 'e1000', mtu: 9000 })), []);
+      assert.deepEqual(await codesOf(nic('qemu', { bridge: 'vmbr0', mtu: 1 })), ['may_expose']);
+      assert.deepEqual(await codesOf(nic('qemu', { bridge: 'vmbr0', model: 'e1000', mtu: 9000 })), [
+        'may_expose',
+      ]);
       const moved = nic('lxc', { key: 'net0', bridge: 'vmbr0' });
-      assert.deepEqual(await codesOf(moved), ['mtu_too_large'], 'the interface keeps its MTU');
+      assert.deepEqual(await codesOf(moved), ['may_cut_off', 'mtu_too_large'], 'the interface keeps its MTU');
     });
 
     it('blocks a VLAN tag out of range and a bridge that the node does not have', async () => {
@@ -217,7 +225,10 @@ describe('a plan', () => {
         'device_option_invalid',
       ]);
       for (const diff of [clone({ nics: [{ bridge: 'vmbr7' }] }), update({ nics: [{ bridge: 'vmbr7' }] })])
-        assert.deepEqual(await codesOf(diff), ['bridge_unknown']);
+        assert.deepEqual(await codesOf(diff), [
+          'bridge_unknown',
+          ...(diff.op === 'update' ? ['may_cut_off'] : []),
+        ]);
     });
 
     it('warns when bridges could not be checked', async () => {
@@ -407,10 +418,10 @@ describe('a plan', () => {
     it('warns about settings that Proxmox accepts but the guest cannot use', async () => {
       const cloud_init = { user: 'ops' };
       assert.deepEqual(await codesOf(clone({ cloud_init })), ['no_cloud_init_drive']);
-      assert.deepEqual(await codesOf(update({ cloud_init })), ['no_cloud_init_drive']);
+      assert.deepEqual(await codesOf(update({ cloud_init })), ['no_cloud_init_drive', 'may_cut_off']);
       const drive = [{ key: 'ide0', value: 'ceph:cloudinit' }];
       for (const diff of [clone({ cloud_init, disks: drive }), update({ cloud_init, disks: drive })])
-        assert.deepEqual(await codesOf(diff), []);
+        assert.deepEqual(await codesOf(diff), diff.op === 'update' ? ['may_cut_off', 'may_cut_off'] : []);
       const rows = cluster.responses.get('/cluster/resources') as { id?: string }[];
       cluster.set(
         '/cluster/resources',

@@ -27,14 +27,19 @@ describe('side effects in a plan', () => {
   it('warns when a change makes cloud-init run again', async () => {
     const config = { name: 'db-01', ide2: 'ceph:vm-105-cloudinit,media=cdrom', net0, ipconfig0: 'ip=dhcp' };
     cluster.setConfig('pve1', 'qemu', 105, config);
-    for (const payload of [
-      { name: 'db-02' },
-      { cloud_init: { user: 'ops' } },
-      { nics: [{ macaddr: 'BC:24:11:00:00:06' }] },
-    ])
-      assert.deepEqual(await updateVm(105, payload), ['cloud_init_reruns']);
-    assert.deepEqual(await updateVm(105, { name: 'db-01', tags: ['db'], nics: [{ bridge: 'vmbr1' }] }), []);
+    assert.deepEqual(await updateVm(105, { name: 'db-02' }), ['cloud_init_reruns']);
+    for (const payload of [{ cloud_init: { user: 'ops' } }, { nics: [{ macaddr: 'BC:24:11:00:00:06' }] }])
+      assert.deepEqual(await updateVm(105, payload), ['cloud_init_reruns', 'may_cut_off']);
+    assert.deepEqual(await updateVm(105, { name: 'db-01', tags: ['db'], nics: [{ bridge: 'vmbr1' }] }), [
+      'may_cut_off',
+    ]);
     assert.deepEqual(await updateVm(106, { name: 'web-02' }), [], 'no cloud-init drive');
+  });
+
+  it('warns about a template only if it changes, even before the guest list shows it as one', async () => {
+    cluster.setConfig('pve1', 'qemu', 105, { template: '1', tags: 'base' });
+    assert.deepEqual(await updateVm(105, { tags: ['base'] }), []);
+    assert.deepEqual(await updateVm(105, { tags: ['old'] }), ['guest_is_template']);
   });
 
   it('warns when a change to a stopped VM applies its other pending changes', async () => {
@@ -46,16 +51,22 @@ describe('side effects in a plan', () => {
 
   it("warns when a running container's memory falls below its usage", async () => {
     cluster.set('/nodes/pve2/lxc/201/status/current', { status: 'running', mem: 300 * 1024 ** 2 });
-    assert.deepEqual(await updateContainer({ memory_mib: 256 }), ['memory_below_usage']);
+    assert.deepEqual(await updateContainer({ memory_mib: 256 }), ['memory_below_usage', 'may_not_boot']);
     assert.deepEqual(await updateContainer({ memory_mib: 384 }), []);
   });
 
   it("warns when a running guest's network device is replaced", async () => {
     cluster.setConfig('pve1', 'qemu', 106, { net0 });
-    assert.deepEqual(await updateVm(106, { nics: [{ model: 'e1000' }] }), ['network_device_replaced']);
-    assert.deepEqual(await updateContainer({ nics: [{ name: 'lan0' }] }), ['network_device_replaced']);
-    assert.deepEqual(await updateVm(106, { nics: [{ tag: 42 }] }), []);
-    assert.deepEqual(await updateVm(105, { nics: [{ model: 'e1000' }] }), [], 'stopped');
+    assert.deepEqual(await updateVm(106, { nics: [{ model: 'e1000' }] }), [
+      'network_device_replaced',
+      'may_cut_off',
+    ]);
+    assert.deepEqual(await updateContainer({ nics: [{ name: 'lan0' }] }), [
+      'network_device_replaced',
+      'may_cut_off',
+    ]);
+    assert.deepEqual(await updateVm(106, { nics: [{ tag: 42 }] }), ['may_cut_off']);
+    assert.deepEqual(await updateVm(105, { nics: [{ model: 'e1000' }] }), ['may_cut_off'], 'stopped');
   });
 
   it('notes that a new mount point is not backed up unless the document sets its backup option', async () => {
@@ -93,7 +104,10 @@ describe('side effects in a plan', () => {
         '/sdn': {},
         '/sdn/zones/localnetwork/vmbr1': grant('SDN.Use'),
       });
-      assert.deepEqual(await updateVm(105, { nics: [{ bridge: 'vmbr1' }] }), ['token_lacks_privilege']);
+      assert.deepEqual(await updateVm(105, { nics: [{ bridge: 'vmbr1' }] }), [
+        'may_cut_off',
+        'token_lacks_privilege',
+      ]);
     });
   });
 });
