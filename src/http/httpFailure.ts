@@ -1,33 +1,35 @@
 /** The error class for failed HTTP requests, with its codes and details. */
 
 /** Kinds of request failure. The values match the fleet error codes of the contract. */
-export type HttpFailureCode =
-  | 'timeout'
-  | 'connectionRefused'
-  | 'connectionReset'
-  | 'hostNotFound'
-  | 'unreachable'
-  | 'tlsUntrusted'
-  | 'tlsFingerprintMismatch'
-  | 'tlsToPlainPort'
-  | 'plainToTlsPort'
-  | 'tlsTooOld'
-  | 'tlsHandshake'
-  | 'unauthorized'
-  | 'forbidden'
-  | 'secretUnavailable'
-  | 'rateLimited'
-  | 'lockedOut'
-  | 'unsupported'
-  | 'nodeUnreachable'
-  | 'httpError'
-  | 'redirected'
-  | 'htmlInsteadOfJson'
-  | 'invalidJson'
-  | 'unexpectedShape'
-  | 'bodyTooLarge'
-  | 'cancelled'
-  | 'internal';
+export const httpFailureCodes = [
+  'timeout',
+  'connectionRefused',
+  'connectionReset',
+  'hostNotFound',
+  'unreachable',
+  'tlsUntrusted',
+  'tlsFingerprintMismatch',
+  'tlsToPlainPort',
+  'plainToTlsPort',
+  'tlsTooOld',
+  'tlsHandshake',
+  'unauthorized',
+  'forbidden',
+  'secretUnavailable',
+  'rateLimited',
+  'lockedOut',
+  'unsupported',
+  'nodeUnreachable',
+  'httpError',
+  'redirected',
+  'htmlInsteadOfJson',
+  'invalidJson',
+  'unexpectedShape',
+  'bodyTooLarge',
+  'cancelled',
+  'internal',
+] as const;
+export type HttpFailureCode = (typeof httpFailureCodes)[number];
 
 /** The certificate that a server presented. */
 export interface PresentedCertificate {

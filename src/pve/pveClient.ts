@@ -357,3 +357,16 @@ export function isMigratedToRules(failure: HttpFailure): boolean {
 export function isNotImplemented(failure: HttpFailure): boolean {
   return failure.httpStatus === 501;
 }
+
+/** Returns an endpoint that rejects everything but a GET, and returns each reply unscanned. */
+export function toReadOnlyEndpoint(reader: PveReader): PveEndpoint {
+  const refuse = (): Promise<never> => Promise.reject(new Error('the endpoint is read-only'));
+  return {
+    endpoint: reader.endpoint,
+    get: (path, timeoutMs) => reader.get(path, timeoutMs),
+    write: refuse,
+    [sendDestroy]: refuse,
+    openConsole: refuse,
+    dispose: () => reader.dispose(),
+  };
+}

@@ -30,7 +30,8 @@ export interface ClientFactory {
   pbs(options: ConstructorParameters<typeof PbsClient>[0]): ReturnType<BackupServerAccess['connect']>;
 }
 
-const networkClients: ClientFactory = {
+/** The clients that use the network. */
+export const networkClients: ClientFactory = {
   pve: (options) => new PveClient(options),
   pbs: (options) => new PbsClient(options),
 };
@@ -45,36 +46,11 @@ export function createReaders(
 ): PveClusterReader[] {
   let count = 0;
   return config.clusters.map((cluster) => {
-    const addressConfigs = cluster.endpoints.map((endpoint) => {
-      const endpointId = endpointIdAt(count);
-      count += 1;
-      const url = new URL(endpoint.url);
-      const port = resolvePort(endpoint.url, 8006);
-      const { tls, trust } = resolveTlsTrust(endpoint, url, `${url.hostname}:${port}`);
-      const origin = `${url.protocol}//${url.hostname}:${port}`;
-      return {
-        endpointId,
-        host: url.hostname.replace(/^\[|\]$/g, ''),
-        port,
-        url: origin,
-        tls,
-        onlyMyGuests: cluster.onlyMyGuests === true,
-        canLockAccount: endpoint.credential.kind === 'password',
-        reader: new LazyEndpoint(`${url.hostname}:${port}`, () => {
-          const { credential } = endpoint;
-          const { callDeadlineMs: timeoutMs } = config;
-          if (credential.kind === 'missing')
-            throw new HttpFailure('secretUnavailable', `${url.hostname}:${port}`, collectMessages.noToken());
-          return clients.pve({
-            origin,
-            trust: trust(readCaFile),
-            credential,
-            clock,
-            timeoutMs,
-          });
-        }),
-      };
-    });
+    const addressConfigs = cluster.endpoints.map((endpoint) => ({
+      ...createEndpoint(endpoint, { timeoutMs: config.callDeadlineMs, readCaFile, clock }, clients),
+      endpointId: endpointIdAt(count++),
+      onlyMyGuests: cluster.onlyMyGuests === true,
+    }));
     return new PveClusterReader({
       key: cluster.name,
       onlyMyGuests: cluster.onlyMyGuests === true,
@@ -87,7 +63,41 @@ export function createReaders(
   });
 }
 
-function credentialUserIds({ credential }: ResolvedEndpoint): string[] {
+interface EndpointOptions {
+  readonly timeoutMs: number;
+  readonly readCaFile: (path: string) => Uint8Array;
+  readonly clock: Clock;
+}
+
+/** Resolves the address of one endpoint, and creates its client. */
+export function createEndpoint(
+  endpoint: ResolvedEndpoint,
+  { timeoutMs, readCaFile, clock }: EndpointOptions,
+  clients: ClientFactory,
+) {
+  const { credential } = endpoint;
+  const url = new URL(endpoint.url);
+  const port = resolvePort(endpoint.url, 8006);
+  const address = `${url.hostname}:${port}`;
+  const { tls, trust } = resolveTlsTrust(endpoint, url, address);
+  const origin = `${url.protocol}//${address}`;
+  const reader: PveEndpoint = new LazyEndpoint(address, () => {
+    if (credential.kind === 'missing')
+      throw new HttpFailure('secretUnavailable', address, collectMessages.noToken());
+    return clients.pve({ origin, trust: trust(readCaFile), credential, clock, timeoutMs });
+  });
+  return {
+    host: url.hostname.replace(/^\[|\]$/g, ''),
+    port,
+    url: origin,
+    tls,
+    canLockAccount: credential.kind === 'password',
+    reader,
+  };
+}
+
+/** Returns the ID of an endpoint's user or token, if it has a credential. */
+export function credentialUserIds({ credential }: ResolvedEndpoint): string[] {
   if (credential.kind === 'password') return [credential.username];
   const token = credential.kind === 'token' ? parsePveToken(credential.token) : null;
   return token === null ? [] : [token.id];
