@@ -15,6 +15,7 @@ import { initMessages } from './init/initMessages.ts';
 import { setupCommand } from './init/setupCommand.ts';
 import { runKeysCommand } from './keysCommand.ts';
 import { runPeopleCommand } from './peopleCommand.ts';
+import { recordMessages } from './record/recordMessages.ts';
 import { runRenewCertificateCommand } from './renewCertificateCommand.ts';
 import { rollingCliMessages } from './rolling/rollingCliMessages.ts';
 import { runRollingUpdateCommand } from './rolling/rollingCommand.ts';
@@ -55,4 +56,11 @@ export const subcommands: ReadonlyMap<string, Subcommand> = new Map<string, Subc
   ['renew-certificate', { summary: renewMessages.summary, run: runRenewCertificateCommand }],
   ['sync', { summary: cliHelpMessages.syncSummary, run: runSyncCommand }],
   ['test-notification', { summary: testNotificationMessages.summary, run: runTestNotificationCommand }],
+  [
+    'record',
+    {
+      summary: recordMessages.summary,
+      run: async (args) => (await import('./record/recordCommand.ts')).runRecordCommand(args),
+    },
+  ],
 ]);

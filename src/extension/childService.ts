@@ -29,6 +29,8 @@ export interface ChildServiceOptions {
   readonly shutdownGraceMs?: number;
   /** Set for a process that decides for itself when to exit, such as after finishing its runs. */
   readonly outlivesParent?: boolean;
+  /** Closes the input of a process whose ready line is its result, so that it finishes early. */
+  readonly finishSignal?: AbortSignal;
 }
 
 const defaultShutdownGraceMs = 2_000;
@@ -61,6 +63,7 @@ export async function startChildService(options: ChildServiceOptions): Promise<C
   });
   child.stdin.on('error', () => undefined);
   if (options.input !== undefined) child.stdin.write(`${JSON.stringify(options.input)}\n`);
+  options.finishSignal?.addEventListener('abort', () => child.stdin.end());
   try {
     const ready = await waitForReadyLine(child, errors, options);
     return { ready, exited, dispose: () => stopChild(child, options) };

@@ -86,6 +86,8 @@ export function editorCommands(
     'proxbox.connection.updateKey': (argument) => updateKey(services, argument),
     'proxbox.connection.reviewCertificate': (argument) => reviewCertificate(services, argument),
     'proxbox.connection.select': () => selectConnections(services),
+    'proxbox.cluster.record': async () =>
+      (await import('./recording/recordCluster.ts')).recordCluster(services),
     'proxbox.backupServer.add': (argument) => editBackupServers(services, context.host, argument),
     'proxbox.notifications.setUp': (argument) => editChannels(services, context.host, argument),
     'proxbox.netbox.connect': () => connectNetBox(services),

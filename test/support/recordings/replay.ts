@@ -1,0 +1,101 @@
+import assert from 'node:assert/strict';
+import { isIPv6 } from 'node:net';
+import { fileURLToPath } from 'node:url';
+import { parseConfig, type ResolvedConfig, resolveConfig } from '../../../src/aggregator/config/config.ts';
+import { type OpenedAggregator, openAggregator } from '../../../src/aggregator/openAggregator.ts';
+import { withoutJitter } from '../../../src/aggregator/recording/recordCluster.ts';
+import type { Recording } from '../../../src/aggregator/recording/recording.ts';
+import { readRecordingFile } from '../../../src/aggregator/recording/recordingFile.ts';
+import type { IncidentEvent } from '../../../src/aggregator/store/records/incident.ts';
+import { nullLogger } from '../../../src/base/logger.ts';
+import type { FleetAlarm } from '../../../src/contract/model/alarms/fleetAlarm.ts';
+import type { FleetSnapshot } from '../../../src/contract/model/fleet.ts';
+import { toReadOnlyEndpoint } from '../../../src/pve/pveClient.ts';
+import { FakeClock } from '../fakeClock.ts';
+import { RecordedCluster } from './recordedCluster.ts';
+
+/** What the aggregator reports at the end of a replay. */
+export interface ReplayResult {
+  readonly alarms: readonly FleetAlarm[];
+  readonly fleet: FleetSnapshot;
+  /** What a channel for every severity has received. */
+  readonly sent: readonly IncidentEvent[];
+  /** The requested paths that the recording lacks. */
+  readonly missingPaths: readonly string[];
+}
+
+const stepMs = 5_000;
+/** Each endpoint gets its own port, because several can share a host. */
+const firstPort = 8006;
+
+/**
+ * Runs a whole aggregator against a recording or its file, on a fake clock. It fails if the aggregator logs an error.
+ *
+ * @param onStep is called after every five recorded seconds.
+ */
+export async function replay(
+  source: Recording | URL,
+  onStep?: (aggregator: OpenedAggregator, elapsedMs: number) => void,
+): Promise<ReplayResult> {
+  const recording = source instanceof URL ? readRecordingFile(fileURLToPath(source)) : source;
+  const clock = new FakeClock(Date.parse(recording.startedAt));
+  const cluster = new RecordedCluster(recording, clock);
+  const sent: IncidentEvent[] = [];
+  const errors: unknown[] = [];
+  const dispose = () => undefined;
+  const aggregator = await openAggregator({
+    config: toConfig(recording),
+    clock,
+    logger: { ...nullLogger, error: (...entry) => errors.push(entry) },
+    random: withoutJitter,
+    allowedHosts: null,
+    clients: {
+      pve({ origin }) {
+        const { host, port } = new URL(origin);
+        return toReadOnlyEndpoint({
+          endpoint: host,
+          get: (path) => cluster.get(Number(port) - firstPort, host, path),
+          dispose,
+        });
+      },
+      pbs: () => assert.fail('a recording has no backup servers'),
+    },
+    receivers: { openChannel: () => ({ send: async ({ events }) => void sent.push(...events), dispose }) },
+  });
+  try {
+    while (cluster.elapsedMs < recording.durationMs) {
+      await clock.advance(Math.min(stepMs, recording.durationMs - cluster.elapsedMs));
+      onStep?.(aggregator, cluster.elapsedMs);
+    }
+    assert.deepEqual(errors, []);
+    return {
+      alarms: aggregator.alarms.all(),
+      fleet: aggregator.collector.snapshot(),
+      sent: [...sent],
+      missingPaths: [...cluster.missingPaths],
+    };
+  } finally {
+    await Promise.all([aggregator.dispose(), clock.advance(60_000)]);
+  }
+}
+
+function toConfig({ cluster: name, endpoints, settings }: Recording): ResolvedConfig {
+  const { onlyMyGuests, thresholds, ...timing } = settings;
+  const addresses = endpoints.map(({ host, user }, index) => ({
+    url: `https://${isIPv6(host) ? `[${host}]` : host}:${firstPort + index}`,
+    ...credentialOf(user),
+  }));
+  const channel = { name: 'replay', type: 'webhook', url: 'https://receiver.invalid', minSeverity: 'info' };
+  const config = parseConfig({
+    ...timing,
+    clusters: [{ name, onlyMyGuests, endpoints: addresses }],
+    notifications: { channels: [channel] },
+  });
+  return { ...resolveConfig(config, {}), thresholds: { global: thresholds, byCluster: new Map() } };
+}
+
+function credentialOf(user: string | null): object {
+  const secret = '11111111-1111-4111-8111-111111111111';
+  if (user === null) return { noCredential: true };
+  return user.includes('!') ? { token: `${user}=${secret}` } : { username: user, password: secret };
+}
