@@ -53,6 +53,15 @@ describeOnEngines('timeline', (stores) => {
     ]);
   });
 
+  it("finds a cluster's settings by the prefix of a key", async () => {
+    const { history } = await stores.fresh();
+    const baseline = { seq: 1, readAtMs: baseMs, sources: [], settings: { 'created:nas:a': '1' } };
+    await history.saveSettings('prod', 100, baseline, []);
+    await history.saveSettings('prod', 101, { ...baseline, settings: { cores: '1' } }, []);
+    await history.saveSettings('lab', 102, baseline, []);
+    assert.deepEqual([...(await history.findSettings('prod', 'created:'))], [[100, baseline.settings]]);
+  });
+
   it('keeps events and last states when it is reopened', async () => {
     const location = await stores.next();
     const first = await stores.open(location);

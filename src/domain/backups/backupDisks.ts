@@ -40,10 +40,11 @@ function mayBeMovedDisk(disk: ProfileDisk, saved: readonly BackupDisk[]): boolea
 
 /** Whether the newest usable backup in a place holds a disk, or `null` if its content is not known. */
 export function holdsDisk(
-  { disks: saved }: BackupCopy,
+  { disks: saved, newerVolumes }: BackupCopy,
   disk: ProfileDisk,
   all: readonly ProfileDisk[],
 ): boolean | null {
+  if (newerVolumes?.includes(disk.volume)) return false;
   if (saved !== null) return isSavedDisk(disk, all, saved) || (mayBeMovedDisk(disk, saved) ? null : false);
   if (!disk.isBackedUp) return false;
   const isOnlyDisk = all.every((other) => other.key === disk.key || !other.isBackedUp);

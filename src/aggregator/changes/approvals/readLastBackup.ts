@@ -60,7 +60,8 @@ export async function readLastBackup(
           listings,
           { tests },
         );
-  const backups = judgeListings(listings, evidence);
+  const newVolumes = (await api.storedEvidence?.newVolumes())?.get(guest.vmid);
+  const backups = judgeListings(listings, { ...evidence, newVolumes });
   const usable = backups.find(({ verdict }) => verdict === 'usable');
   const reason = explainVerdict(backups.find(isOwnBackup) ?? backups[0]);
   const isCertain = isComplete && backups.every(({ verdict }) => verdict !== 'unknown');

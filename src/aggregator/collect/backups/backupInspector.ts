@@ -85,6 +85,7 @@ export class BackupInspector {
       ...this.#inspectionOf(vmid)?.evidence,
       kind: kind === 'unknown' ? undefined : kind,
       tests: this.#options.stored.testsOf(vmid),
+      newVolumes: this.#options.stored.newVolumesOf(vmid),
     };
   }
 

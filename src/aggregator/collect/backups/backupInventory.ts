@@ -216,7 +216,14 @@ export function withListedCopies(
   return [
     ...listed
       .filter((copy) => !kept.some((other) => isSameLocation(other, copy)))
-      .map((copy) => withSavedDisks(copy, saved)),
+      .map((copy) => withNewerVolumes(withSavedDisks(copy, saved), saved)),
     ...kept.map((copy) => ({ ...copy, staleReason })),
   ];
+}
+
+/** A volume that is newer than one backup is also newer than all earlier ones. */
+function withNewerVolumes(copy: BackupCopy, saved: readonly BackupCopy[]): BackupCopy {
+  const timeOf = ({ usableMs, newestMs }: BackupCopy): number => usableMs ?? newestMs ?? 0;
+  const volumes = saved.flatMap((other) => (timeOf(other) >= timeOf(copy) ? (other.newerVolumes ?? []) : []));
+  return volumes.length === 0 ? copy : { ...copy, newerVolumes: [...new Set(volumes)] };
 }

@@ -56,6 +56,7 @@ export function judgePlace(
       backup: source === undefined ? null : backupNameOf(source.volume.volid),
       sizeBytes: source?.volume.size ?? null,
       disks: source?.disks?.slice() ?? null,
+      ...(source?.newerVolumes.length ? { newerVolumes: [...source.newerVolumes] } : {}),
       lastFailure: null,
       lastTest: test === undefined ? null : { backup: test.name, atMs: test.atMs, result: test.result },
       oldestUsableMs: timeOf(usable.at(-1)),

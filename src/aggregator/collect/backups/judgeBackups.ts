@@ -13,6 +13,7 @@ import type { TestedBackup } from '../../store/repositories/restoreTestRepositor
 import type { BackupListing, ListedBackup } from './backupListing.ts';
 import { backupKindOf } from './backupListing.ts';
 import { shortKey } from './storageSites.ts';
+import type { NewVolumes } from './storedEvidence.ts';
 import { backupNameOf, checksOf, lastCheckOf, mayShareDamage, parseSnapshotName } from './testedBackups.ts';
 
 /** The one verdict on a backup, which alarms, pages, approvals and restores share. */
@@ -42,6 +43,7 @@ export interface BackupEvidence {
   readonly saved?: ReadonlyMap<string, SavedContent>;
   /** The results of test restores of backups with this VMID, on any storage. */
   readonly tests?: readonly TestedBackup[] | undefined;
+  readonly newVolumes?: NewVolumes | undefined;
   /** Whether a backup counts until it has been inspected, as when a task log shows that this guest was backed up. */
   readonly isPresumedOwn?: boolean;
 }
@@ -53,6 +55,8 @@ export interface JudgedBackup {
   readonly verdict: BackupVerdict;
   /** The disks that it contains; `null` if they are not known. */
   readonly disks: readonly BackupDisk[] | null;
+  /** The guest's volumes that were created after it, whatever their names. */
+  readonly newerVolumes: readonly string[];
   /** The guest's current disks that it lacks; `null` if it has not been inspected. */
   readonly missingDisks: readonly string[] | null;
 }
@@ -111,6 +115,7 @@ export function judgeBackups(listing: BackupListing, evidence: BackupEvidence): 
     if (content === 'noData') emptyBytes = volume.size ?? emptyBytes;
     const predatesExclusion = inherited === 'noData' && (volume.size ?? 0) > emptyBytes + maxFirmwareBytes;
     const disks = disksIn(volume, saved);
+    const newerVolumes = findNewerVolumes(volume, evidence);
     return {
       volume,
       storage: listing.storage,
@@ -119,7 +124,8 @@ export function judgeBackups(listing: BackupListing, evidence: BackupEvidence): 
           ? content
           : (problem ?? content ?? (predatesExclusion ? presumed : inherited)),
       disks,
-      missingDisks: findMissingDisks(evidence.subject, disks),
+      newerVolumes,
+      missingDisks: findMissingDisks(evidence.subject, disks, newerVolumes),
     };
   });
 }
@@ -146,12 +152,28 @@ function disksIn({ diskKeys }: ListedBackup, saved: SavedContent | undefined): J
   return diskKeys?.map((key) => ({ key, volume: null, sizeBytes: null })) ?? null;
 }
 
-function findMissingDisks(subject: BackupSubject | undefined, saved: JudgedBackup['disks']): string[] | null {
+function findNewerVolumes({ ctime }: PveVolume, { newVolumes, subject }: BackupEvidence): string[] {
+  if (newVolumes === undefined || ctime === null) return [];
+  // A later restore has filled the volumes from a backup.
+  const originSeconds = typeof subject?.origin === 'object' ? subject.origin.at : 0;
+  const sinceSeconds = Math.max(ctime, originSeconds);
+  return Object.entries(newVolumes).flatMap(([volume, atMs]) =>
+    Math.floor(atMs / 1000) > sinceSeconds ? volume : [],
+  );
+}
+
+function findMissingDisks(
+  subject: BackupSubject | undefined,
+  saved: JudgedBackup['disks'],
+  newerVolumes: readonly string[],
+): string[] | null {
   if (subject === undefined || saved === null) return null;
   const isSaved = (disk: BackupSubject['disks'][number]): boolean =>
     // The size of an EFI disk depends on its storage.
     disk.role === 'efi' ? saved.some(({ key }) => key === disk.key) : isSavedDisk(disk, subject.disks, saved);
-  return subject.disks.flatMap((disk) => (isSaved(disk) ? [] : disk.key));
+  return subject.disks.flatMap((disk) =>
+    isSaved(disk) && !newerVolumes.includes(disk.volume) ? [] : disk.key,
+  );
 }
 
 function byNewest(a: PveVolume, b: PveVolume): number {

@@ -1,5 +1,6 @@
 import type { StoredRestoreTest, TestedBackup } from '../../store/repositories/restoreTestRepository.ts';
 import type { Store } from '../../store/store.ts';
+import { fromStoredSettings, newVolumePrefix, type TrackedSettings } from '../history/pendingChanges.ts';
 import { type SavedInspection, savedInspectionsSchema } from './savedInspections.ts';
 
 /** A recorded change of a guest's MAC addresses or UUID. The IDs are in lowercase. */
@@ -11,6 +12,9 @@ export interface IdChange {
   readonly seenAtMs: number;
 }
 
+/** The earliest time at which each of a guest's newer volumes can have been created, in epoch milliseconds. */
+export type NewVolumes = TrackedSettings['newVolumes'];
+
 /** What the store knows about one cluster's backups, and Proxmox does not. Methods reject if the store fails. */
 export interface StoredEvidence {
   lastTests(): Promise<StoredRestoreTest[]>;
@@ -20,6 +24,8 @@ export interface StoredEvidence {
   saveInspections(inspections: readonly SavedInspection[], nowMs: number): Promise<void>;
   /** Newest first. */
   idChanges(vmid: number): Promise<IdChange[]>;
+  /** By VMID. */
+  newVolumes(): Promise<Map<number, NewVolumes>>;
 }
 
 const maxEvents = 200;
@@ -40,6 +46,10 @@ export function storedEvidenceOf(
     },
     saveInspections: (inspections, nowMs) =>
       backupInventories.save(`inspections:${cluster}`, nowMs, JSON.stringify(inspections)),
+    async newVolumes() {
+      const guests = await history.findSettings(cluster, newVolumePrefix);
+      return new Map([...guests].map(([vmid, settings]) => [vmid, fromStoredSettings(settings).newVolumes]));
+    },
     async idChanges(vmid) {
       const baseline = await history.baseline(cluster, vmid);
       if (baseline === null) return [];

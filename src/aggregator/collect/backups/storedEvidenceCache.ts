@@ -8,7 +8,7 @@ import type { StoredRestoreTest, TestedBackup } from '../../store/repositories/r
 import type { BackupListing } from './backupListing.ts';
 import { type BackupEvidence, isSameGuest } from './judgeBackups.ts';
 import type { SavedInspection } from './savedInspections.ts';
-import type { IdChange, StoredEvidence } from './storedEvidence.ts';
+import type { IdChange, NewVolumes, StoredEvidence } from './storedEvidence.ts';
 import { findClearingVerifications } from './testedBackups.ts';
 
 /** The backups matter most in an outage, so a failing store must not delay them for longer. */
@@ -21,13 +21,14 @@ export interface StoredEvidenceCacheOptions {
   readonly changed: () => void;
 }
 
-/** Keeps a cluster's test results in memory. A failed read keeps the previous ones, and only `add` rejects. */
+/** Keeps a cluster's test results and new volumes in memory. A failed read keeps the previous ones, and only `add` rejects. */
 export class StoredEvidenceCache {
   /** `null` without a store. */
   source: StoredEvidence | null = null;
   readonly #options: StoredEvidenceCacheOptions;
   #lastTests = new Map<number, StoredRestoreTest>();
   #backups = new Map<number, TestedBackup[]>();
+  #newVolumes = new Map<number, NewVolumes>();
   #reading: Promise<void> | null = null;
   #nextPollMs = Number.NEGATIVE_INFINITY;
 
@@ -37,6 +38,10 @@ export class StoredEvidenceCache {
 
   testsOf(vmid: number): readonly TestedBackup[] | undefined {
     return this.#backups.get(vmid);
+  }
+
+  newVolumesOf(vmid: number): NewVolumes | undefined {
+    return this.#newVolumes.get(vmid);
   }
 
   /** When the oldest known damage was found; infinite if there is none. */
@@ -117,10 +122,14 @@ export class StoredEvidenceCache {
   async #read(source: StoredEvidence): Promise<void> {
     const lastTests = await source.lastTests();
     const backups = groupBy(await source.testedBackups(), ({ vmid }) => vmid);
+    const newVolumes = await source.newVolumes();
     const hasChanged =
-      !deepEqual([...backups], [...this.#backups]) || !deepEqual(lastTests, [...this.#lastTests.values()]);
+      !deepEqual([...newVolumes], [...this.#newVolumes]) ||
+      !deepEqual([...backups], [...this.#backups]) ||
+      !deepEqual(lastTests, [...this.#lastTests.values()]);
     this.#lastTests = new Map(lastTests.map((test) => [test.vmid, test]));
     this.#backups = backups;
+    this.#newVolumes = newVolumes;
     if (hasChanged) this.#options.changed();
     for (const [vmid, tests] of backups) {
       if (!tests.some(({ result }) => result === 'damaged')) continue;

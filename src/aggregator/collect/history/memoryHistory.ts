@@ -108,6 +108,10 @@ export function createMemoryHistory(maxRows: number, clock: Pick<Clock, 'now'> =
     },
 
     baseline: (cluster, vmid) => Promise.resolve(baselines.get(`${cluster}/${vmid}`) ?? null),
+    async findSettings(cluster) {
+      const own = [...baselines].filter(([key]) => key.startsWith(`${cluster}/`));
+      return new Map(own.map(([key, { settings }]) => [Number(key.slice(cluster.length + 1)), settings]));
+    },
     saveSettings(cluster, vmid, baseline, events) {
       const key = `${cluster}/${vmid}`;
       const storedSeq = baselines.get(key)?.seq;

@@ -12,10 +12,14 @@ export interface TrackedSettings {
   readonly settings: Settings;
   /** The value in effect of each setting that has a pending change. It is empty if the setting is unset. */
   readonly active: Settings;
+  /** For each volume whose creation was noticed, the earliest time at which it can have been created, in epoch milliseconds. */
+  readonly newVolumes: Readonly<Record<string, number>>;
 }
 
 /** No key of Proxmox contains a colon. */
 const activePrefix = 'active:';
+/** Begins the stored keys of {@link TrackedSettings.newVolumes}. */
+export const newVolumePrefix = 'created:';
 
 /** Returns {@link TrackedSettings.active} for a guest. */
 export function activeValues(config: PendingConfig): Settings {
@@ -42,10 +46,13 @@ export function findReverted(before: TrackedSettings, after: TrackedSettings): s
 }
 
 /** Converts settings to the flat record of a stored baseline. */
-export function toStoredSettings({ settings, active }: TrackedSettings): Settings {
+export function toStoredSettings({ settings, active, newVolumes }: TrackedSettings): Settings {
   return {
     ...settings,
     ...Object.fromEntries(Object.entries(active).map(([key, value]) => [activePrefix + key, value])),
+    ...Object.fromEntries(
+      Object.entries(newVolumes).map(([volume, atMs]) => [newVolumePrefix + volume, String(atMs)]),
+    ),
   };
 }
 
@@ -53,8 +60,10 @@ export function toStoredSettings({ settings, active }: TrackedSettings): Setting
 export function fromStoredSettings(stored: Settings): TrackedSettings {
   const settings: Record<string, string> = {};
   const active: Record<string, string> = {};
+  const newVolumes: Record<string, number> = {};
   for (const [key, value] of Object.entries(stored))
     if (key.startsWith(activePrefix)) active[key.slice(activePrefix.length)] = value;
+    else if (key.startsWith(newVolumePrefix)) newVolumes[key.slice(newVolumePrefix.length)] = Number(value);
     else settings[key] = toComparable(key, value);
-  return { settings, active };
+  return { settings, active, newVolumes };
 }

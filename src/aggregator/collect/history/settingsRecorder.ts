@@ -18,6 +18,7 @@ import type { GuestLocation } from '../guestConfigs/guestQueue.ts';
 import { compareSettings, redactSetting, type SettingsComparison } from './compareSettings.ts';
 import { ConfigLogReader } from './configLogReader.ts';
 import { readOwnChanges } from './journalEntries.ts';
+import { findNewVolumes } from './newVolumes.ts';
 import {
   activeValues,
   findActivated,
@@ -221,7 +222,10 @@ export class SettingsRecorder implements Disposable {
         : null;
     const before = known?.settings ?? null;
     // This also holds while a change is pending, because the baseline then has its active value.
-    const mayHaveChanged = !deepEqual(baseline?.settings, settings);
+    const mayHaveChanged = !deepEqual(
+      baseline?.settings,
+      toStoredSettings({ settings, active: {}, newVolumes: known?.newVolumes ?? {} }),
+    );
     if (mayHaveChanged && before !== null) await this.#readLog();
 
     const read = [...(this.#pending.get(vmid)?.keys() ?? [])];
@@ -236,8 +240,9 @@ export class SettingsRecorder implements Disposable {
       if (!comparison.isSettled && this.#hasRecentLines(vmid)) return postponed;
       const pending = isFirstRead ? null : await pveApi.guestPending.read(cache.get, { node, kind, vmid });
       if ((pending?.digest ?? digest) !== digest) return postponed;
-      const current = { settings, active: pending === null ? {} : activeValues(pending) };
+      const observed = { settings, active: pending === null ? {} : activeValues(pending) };
       const afterMs = (previous?.value.digest == null ? baseline : previous)?.readAtMs ?? null;
+      const current = { ...observed, newVolumes: findNewVolumes(known, observed, lines, afterMs) };
       const next = {
         seq: (baseline?.seq ?? 0) + 1,
         readAtMs,

@@ -104,6 +104,8 @@ export interface HistoryStore {
   recordPoll(cluster: string, atMs: number): Promise<LastState | null>;
   saveTasks(cluster: string, tasks: readonly ClusterTask[]): Promise<void>;
   baseline(cluster: string, vmid: number): Promise<SettingsBaseline | null>;
+  /** Returns the stored settings by VMID, of at least the guests that have a key with this prefix. */
+  findSettings(cluster: string, keyPrefix: string): Promise<Map<number, SettingsBaseline['settings']>>;
   /**
    * Stores a guest's settings together with the `config` events that led to them. Stores nothing and returns false if
    * another aggregator has stored this `seq`.

@@ -118,9 +118,20 @@ export function historyRepository(db: Kysely<StoreSchema>, clock: Pick<Clock, 'n
       return {
         seq: row.seq,
         readAtMs: row.read_at_ms,
-        settings: z.record(z.string(), z.string()).parse(JSON.parse(row.settings_json)),
+        settings: parseSettings(row.settings_json),
         sources: z.array(z.string()).parse(JSON.parse(row.sources_json)),
       };
+    },
+
+    async findSettings(cluster, keyPrefix) {
+      const rows = await db
+        .selectFrom('guest_settings')
+        .select(['vmid', 'settings_json'])
+        .where('cluster', '=', cluster)
+        .where('settings_json', 'like', `%"${keyPrefix}%`)
+        .orderBy('vmid')
+        .execute();
+      return new Map(rows.map((row) => [row.vmid, parseSettings(row.settings_json)]));
     },
 
     async saveSettings(cluster, vmid, baseline, events) {
@@ -436,4 +447,10 @@ function chunks<T>(list: readonly T[], size: number): T[][] {
   return Array.from({ length: Math.ceil(list.length / size) }, (_, index) =>
     list.slice(index * size, (index + 1) * size),
   );
+}
+
+const settingsSchema = z.record(z.string(), z.string());
+
+function parseSettings(json: string): Record<string, string> {
+  return settingsSchema.parse(JSON.parse(json));
 }

@@ -33,6 +33,13 @@ export const backupCopySchema = z.object({
     .catch(null)
     .default(null)
     .describe('The disks that it contains. `null` if they are not known.'),
+  newerVolumes: z
+    .array(z.string())
+    .optional()
+    .catch(undefined)
+    .describe(
+      "The guest's volumes that were created after it. It lacks them, even if `disks` has their names.",
+    ),
   lastFailure: z
     .object({ atMs: z.number(), reason: z.string() })
     .nullable()

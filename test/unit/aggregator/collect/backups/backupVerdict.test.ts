@@ -111,6 +111,7 @@ async function judge({
     saveTestedBackup: async (backup) => void tests.push(backup),
     inspections: async () => [],
     saveInspections: async () => undefined,
+    newVolumes: async () => new Map(),
     idChanges: async () => idChanges,
   };
   cluster.tracker.stored.source = storedEvidence;

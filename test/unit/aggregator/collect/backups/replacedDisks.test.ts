@@ -1,0 +1,98 @@
+import assert from 'node:assert/strict';
+import { perform, type Step } from '../../../../support/alarmLifecycle/scenario.ts';
+import { Site } from '../../../../support/alarmLifecycle/site.ts';
+import {
+  minuteMs,
+  operate,
+  restartAggregator,
+  runBackups,
+  wait,
+} from '../../../../support/alarmLifecycle/steps.ts';
+
+describe('a disk that changed after its backup', () => {
+  let site: Site;
+  const configure = (params: Record<string, string>) => operate(100, 'config', params);
+  const write = (params: Record<string, string>) => () =>
+    site.operatorApi.write('PUT', '/nodes/sim-n01/qemu/100/config', params);
+  const detach = configure({ delete: 'scsi1' });
+  const free = configure({ delete: 'unused0' });
+  const move = operate(100, 'move_disk', { disk: 'scsi1', storage: 'nas', format: 'qcow2', delete: 1 });
+  const volume = () => site.guest(100).config.get('scsi1')?.split(',')[0] ?? assert.fail();
+  beforeEach(async () => {
+    site = new Site({ nodes: 1, guests: 1 });
+    await site.start();
+    await perform(site, [
+      operate(100, 'status/stop'),
+      configure({ scsi1: 'nas:1' }),
+      wait(minuteMs),
+      runBackups(),
+      wait(minuteMs),
+    ]);
+  });
+  afterEach(() => site.dispose());
+
+  /** Returns whether the report and What If say that no backup has the disk. */
+  async function isUnsavedAfter(steps: Step[]): Promise<boolean> {
+    await perform(site, [...steps, wait(2 * minuteMs)]);
+    const report = JSON.stringify(await site.request('GET', '/fleet/backups'));
+    const loss = JSON.stringify(await site.request('GET', '/fleet/clusters/sim/data-loss?storage=nas'));
+    const isUnsaved = report.includes('"unsavedDisks"');
+    assert.equal(loss.includes('"lostDisks":[{"key":"scsi1"'), isUnsaved);
+    return isUnsaved;
+  }
+
+  for (const gib of [1, 5])
+    it(`is in no backup after its replacement with ${gib} GiB, until the next backup`, async () => {
+      const old = volume();
+      assert.equal(await isUnsavedAfter([detach, free, configure({ scsi1: `nas:${gib}` })]), true);
+      assert.equal(volume(), old);
+      assert.equal(await isUnsavedAfter([restartAggregator]), true);
+      assert.equal(await isUnsavedAfter([move]), true);
+      assert.equal(await isUnsavedAfter([runBackups()]), false);
+    });
+
+  it('is in no backup after a replacement between two reads', async () => {
+    assert.equal(
+      await isUnsavedAfter([
+        write({ delete: 'scsi1' }),
+        write({ delete: 'unused0' }),
+        write({ scsi1: 'nas:5' }),
+        restartAggregator,
+      ]),
+      true,
+    );
+  });
+
+  it('is in no backup if the old one was kept as an unused disk', async () => {
+    assert.equal(await isUnsavedAfter([configure({ scsi1: 'nas:1' })]), true);
+  });
+
+  it('is in no backup if it was seen to be gone, although nothing was logged', async () => {
+    site.responseEdits.set('clusterLog', () => []);
+    const look = () => site.request('GET', '/fleet/history?vmid=100');
+    assert.equal(
+      await isUnsavedAfter([
+        detach,
+        free,
+        wait(minuteMs),
+        look,
+        configure({ scsi1: 'nas:5' }),
+        wait(minuteMs),
+        look,
+      ]),
+      true,
+    );
+  });
+
+  it('stays backed up when it is reattached, moved or enlarged', async () => {
+    const attach = configure({ scsi1: volume() });
+    for (const steps of [
+      [detach, attach],
+      [detach, wait(2 * minuteMs), attach],
+      [move],
+      [operate(100, 'move_disk', { disk: 'scsi1', storage: 'nas', format: 'raw', delete: 1 })],
+      [() => site.operatorApi.write('PUT', '/nodes/sim-n01/qemu/100/resize', { disk: 'scsi1', size: '5G' })],
+    ])
+      assert.equal(await isUnsavedAfter(steps), false);
+  });
+});
