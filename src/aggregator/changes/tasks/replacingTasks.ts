@@ -1,4 +1,5 @@
 import { pveApi } from '../../../pve/api/pveApi.ts';
+import type { PveTask } from '../../../pve/tasks.ts';
 import { isLaterTask, parseUpid } from '../../../pve/upid.ts';
 import { replacesGuest } from '../../collect/backups/backupEvidence.ts';
 import type { ClusterApi } from '../clusterAccess.ts';
@@ -28,7 +29,12 @@ export async function wasReplacedAfter(
       node === own.node
         ? isLaterTask(other, upid)
         : parseUpid(other).startSeconds > own.startSeconds + clockToleranceSeconds;
-    if (tasks.some((task) => task.endtime !== null && replacesGuest(task) && isLater(task.upid))) return true;
+    if (tasks.some((task) => hasRemovedGuest(task) && isLater(task.upid))) return true;
   }
   return false;
+}
+
+/** The creation of a container can overwrite one, but that of a VM needs a free VMID. */
+function hasRemovedGuest(task: PveTask): boolean {
+  return task.endtime !== null && task.type !== 'qmcreate' && replacesGuest(task);
 }
