@@ -37,6 +37,19 @@ describe('the message catalogs', () => {
     );
   });
 
+  it('never advise deleting the configuration file of a guest', () => {
+    const offenders = messages().filter(
+      ({ template }) =>
+        /\/etc\/pve\/(?:nodes|qemu-server|lxc)|guest.*configuration file|configuration file.*guest/i.test(
+          template,
+        ) && /\b(?:delete|remove|rm)\b/i.test(template),
+    );
+    assert.deepEqual(
+      offenders.map(({ code }) => code),
+      [],
+    );
+  });
+
   it('contain no malformed placeholder', () => {
     const malformed = messages().filter(({ template }) =>
       parseTemplate(template).some((part) => typeof part === 'string' && /[{}]/.test(part)),

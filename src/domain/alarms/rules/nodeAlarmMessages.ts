@@ -27,7 +27,7 @@ export const nodeAlarmMessages = defineMessages('nodeAlarm', {
   removedExplanation:
     'The configurations of {names} are still assigned to this node, so the cluster cannot run or monitor them.',
   removedNextStep:
-    'Make sure that the guests are not running there. Then move their configuration files from /etc/pve/nodes/{node} to another node, or delete the files.',
+    'Run "pvecm status" on the other nodes first, because a Corosync failure can look the same while the guests keep running. Only if {node} was removed and is powered off, move the configuration files of its guests from /etc/pve/nodes/{node} to another node.',
   flapping: 'flapping',
   flappingExplanation:
     'The node left the cluster {count} times in {duration}. HA will fence it if it stays offline for 60s. This warning will clear once the node has been stable for {minutes} minutes.',
