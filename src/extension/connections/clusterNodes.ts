@@ -69,6 +69,30 @@ export function withPinnedCertificate({ host, port }: DraftNode, fingerprint: st
   return { ...draftNode(host, port), fingerprint };
 }
 
+/**
+ * Removes the discovered addresses that do not lead to their node from here: those at which another certificate
+ * answered, and those that failed although the node is online. Both are usual for a private cluster network.
+ */
+export function removeUnusableNodes(
+  draft: TrustedNodes,
+  endpoints: readonly ProbedEndpoint[],
+  nodes: readonly ClusterNode[],
+): void {
+  const unusable = nodes.filter(({ node, address, isUserEntered }) => {
+    const error = endpoints.find((probed) => isEndpoint(address, probed.address))?.error;
+    if (isUserEntered || error == null) return false;
+    return error.certificate === null
+      ? node.online === true
+      : error.certificate.fingerprint256 !== node.fingerprint256;
+  });
+  draft.nodes = draft.nodes.filter((saved) => !unusable.some(({ address }) => isSameAddress(address, saved)));
+}
+
+/** Returns whether two entries have the same host and port. */
+export function isSameAddress(node: DraftNode, other: DraftNode): boolean {
+  return node.host === other.host && node.port === other.port;
+}
+
 function mergeNodes(
   entered: readonly DraftNode[],
   nodes: readonly ClusterNode[],

@@ -3,14 +3,16 @@ import type { ClusterAddresses, ClusterCa } from '../../contract/model/clusterAd
 import {
   type ClusterNode,
   hasCaSignedNodes,
+  isSameAddress,
   matchClusterNodes,
+  removeUnusableNodes,
   trustClusterCa,
   trustEachNode,
   withPinnedCertificate,
 } from './clusterNodes.ts';
-import type { ConnectionDraft, DraftNode } from './connectionDraft.ts';
+import type { ConnectionDraft } from './connectionDraft.ts';
 import { isEndpoint } from './endpointAddress.ts';
-import type { ProbedCluster, ProbedEndpoint, ProbeResult } from './probeConnection.ts';
+import type { ProbedCluster, ProbeResult } from './probeConnection.ts';
 import { tlsPromptMessages } from './tlsPromptMessages.ts';
 import { confirmClusterCa, confirmFingerprints } from './trustCertificate.ts';
 import { type PickItem, type StepPosition, showPickStep } from './wizardSteps.ts';
@@ -50,8 +52,8 @@ export async function nodeTrustStep(
     const outcome = await probe();
     const probed = outcome.state === 'connected' ? outcome.clusters[0] : undefined;
     if (probed !== undefined) {
+      removeUnusableNodes(draft, probed.endpoints, nodes);
       await promptForRejectedCertificates(draft, probed, nodes);
-      removeUnreachable(draft, probed, nodes);
       return 'next';
     }
     Object.assign(draft, original);
@@ -60,7 +62,7 @@ export async function nodeTrustStep(
 
 /**
  * Adds the other nodes without prompts. The list and the CA came over a verified connection, so they are as trustworthy
- * as the first node. A node that presents a certificate that the cluster did not report remains untrusted.
+ * as the first node.
  */
 export async function trustReportedNodes(
   draft: ConnectionDraft,
@@ -89,7 +91,7 @@ export async function trustReportedNodes(
       ? withPinnedCertificate(address, rejected)
       : (original.nodes.find((entered) => isSameAddress(entered, address)) ?? address);
   });
-  removeUnreachable(draft, probed, nodes);
+  removeUnusableNodes(draft, probed.endpoints, nodes);
 }
 
 function promptText({ name }: ProbedCluster, { nodes, error }: ClusterAddresses): string {
@@ -164,7 +166,9 @@ async function promptForRejectedCertificates(
   nodes: readonly ClusterNode[],
 ): Promise<void> {
   const rejected = endpoints.flatMap(({ address, error }) =>
-    error?.certificate ? [{ address, fingerprint: error.certificate.fingerprint256 }] : [],
+    error?.certificate && draft.nodes.some((node) => isEndpoint(node, address))
+      ? [{ address, fingerprint: error.certificate.fingerprint256 }]
+      : [],
   );
   if (rejected.length === 0) return;
   const rows = rejected.map(({ address, fingerprint }): [string, string] => {
@@ -179,29 +183,4 @@ async function promptForRejectedCertificates(
     const presented = rejected.find(({ address }) => isEndpoint(node, address));
     return presented === undefined ? node : withPinnedCertificate(node, presented.fingerprint);
   });
-}
-
-/**
- * Removes discovered nodes that are online but unreachable from here. Their addresses are on a private cluster
- * network.
- */
-function removeUnreachable(
-  draft: ConnectionDraft,
-  { endpoints }: ProbedCluster,
-  nodes: readonly ClusterNode[],
-): void {
-  const isUnreachable = (address: DraftNode): boolean => {
-    const endpoint: ProbedEndpoint | undefined = endpoints.find((probed) =>
-      isEndpoint(address, probed.address),
-    );
-    return endpoint?.error != null && endpoint.error.certificate === null;
-  };
-  const discovered = nodes.filter(({ isUserEntered, node }) => !isUserEntered && node.online === true);
-  draft.nodes = draft.nodes.filter(
-    (address) => !(isUnreachable(address) && discovered.some((node) => isSameAddress(node.address, address))),
-  );
-}
-
-function isSameAddress(node: DraftNode, other: DraftNode): boolean {
-  return node.host === other.host && node.port === other.port;
 }

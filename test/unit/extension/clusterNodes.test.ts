@@ -1,8 +1,10 @@
 import assert from 'node:assert/strict';
 import type { ClusterAddresses, NodeAddress } from '../../../src/contract/model/clusterAddresses.ts';
+import { fleetErrorSchema } from '../../../src/contract/model/fleetError.ts';
 import {
   hasCaSignedNodes,
   matchClusterNodes,
+  removeUnusableNodes,
   type TrustedNodes,
   trustClusterCa,
   trustEachNode,
@@ -56,6 +58,32 @@ describe('cluster node discovery', () => {
       [draftNode('pve2.example.net', 18006)],
     );
   });
+
+  const outcomes = [
+    ['drops an address at which another certificate answered', {}, 'FP-other', false],
+    ['drops such an address of an offline node', { online: false }, 'FP-other', false],
+    ['drops an address whose certificate cannot be compared', { fingerprint256: null }, 'FP-other', false],
+    ['drops the unreachable address of an online node', {}, null, false],
+    ['keeps the unreachable address of an offline node', { online: false }, null, true],
+    ['keeps an address with the custom certificate that the cluster reports', {}, 'FP-pve2', true],
+  ] as const;
+  for (const [title, reported, fingerprint256, isKept] of outcomes)
+    it(title, () => {
+      const nodes = matchClusterNodes([first], endpoints, cluster(node('pve1'), node('pve2', reported)));
+      const error = fleetErrorSchema.parse({
+        code: fingerprint256 === null ? 'timeout' : 'tlsUntrusted',
+        message: 'failed',
+        atMs: 0,
+        certificate: fingerprint256 && { ...authority.certificate, fingerprint256 },
+      });
+      const probed = nodes.map(({ address }) => ({ address: `${address.host}:8006`, node: null, error }));
+      const draft: TrustedNodes = { nodes: nodes.map(({ address }) => address), ca: undefined };
+      removeUnusableNodes(draft, probed, nodes);
+      assert.deepEqual(
+        draft.nodes.map(({ host }) => host),
+        isKept ? [first.host, '10.0.0.2'] : [first.host],
+      );
+    });
 
   it('removes the pins of nodes that the trusted CA signed', () => {
     const own = { ...draftNode('10.0.0.9', 8006), fingerprint: 'FP-pve9' };
