@@ -4,6 +4,7 @@ import * as z from 'zod';
 import { busOf, isDiskKey } from '../base/deviceKeys.ts';
 import { type GuestDisk, holdsGuestData, parseDisks } from '../base/guestDisk.ts';
 import { parseFlag, parsePropertyString } from '../base/propertyString.ts';
+import { isSelfAddress } from '../base/selfAddress.ts';
 import { type GuestNic, type ParsedGuestConfig, parseGuestConfig } from './guestConfig.ts';
 import type { PveInterface } from './nodeDetail.ts';
 import { isJsonObject, pveNumber, pveText } from './values.ts';
@@ -157,7 +158,7 @@ function hostAddress(text: string | null | undefined): string | null {
   const version = isIP(rawAddress);
   if (version === 0) return null;
   const host = version === 4 ? rawAddress : new URL(`http://[${rawAddress}]`).hostname.slice(1, -1);
-  return /^(?:127\.|169\.254\.|::1$|fe[89ab])/.test(host) ? null : `${host}/${prefix}`;
+  return isSelfAddress(host) || /^(?:169\.254\.|fe[89ab])/.test(host) ? null : `${host}/${prefix}`;
 }
 
 /** Returns the routable addresses, normalized by {@link hostAddress}. */

@@ -11,7 +11,7 @@ export const simulatorCliMessages = defineMessages('simulatorCli', {
   ha: 'HA resources per cluster (implies generated clusters)',
   releases: 'Proxmox VE releases to assign to generated clusters in round-robin order, such as 9.2,8.4',
   listenersPerCluster: 'API listeners per cluster, each acting as a different node (default: 1)',
-  perNodeAddresses: 'give each node its own loopback address (Linux only)',
+  perNodeAddresses: 'let each node listen on its own address (Linux only)',
   latencyMs: 'delay for every response',
   unauthorizedDelayMs: 'delay for 401 responses (default: 3000, like a real node)',
   seed: 'random seed; the same seed produces the same clusters (default: 1)',

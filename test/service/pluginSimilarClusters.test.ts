@@ -43,7 +43,7 @@ describe("a plugin endpoint with a node's private address", () => {
     assert.equal(status, 422);
     assert.match(
       JSON.stringify(body),
-      messagePattern(pluginBackendMessages.clusterNotConfigured, { address: /192\.0\.2\.12:\d+/ }),
+      messagePattern(pluginBackendMessages.clusterNotConfigured, { address: /127\.200\.0\.12:\d+/ }),
     );
     assert.equal((await plugin.call('POST', '/proxmox/endpoints', fixture.endpoint('lab', 1))).status, 200);
   });

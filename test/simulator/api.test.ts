@@ -299,7 +299,7 @@ describe('simulated API over HTTPS', () => {
         id: 'node/edge-01',
         name: 'edge-01',
         nodeid: 0,
-        ip: '203.0.113.5',
+        ip: '127.200.2.5',
         local: 1,
         online: 1,
         level: '',
@@ -322,7 +322,7 @@ describe('simulated API over HTTPS', () => {
         name: 'pve1',
         nodeid: '1',
         quorum_votes: '1',
-        ring0_addr: '192.0.2.11',
+        ring0_addr: '127.200.0.11',
       },
     );
     assert.deepEqual((await get('lab', '/cluster/config/qdevice')).json().data, {});

@@ -1,3 +1,4 @@
+import { isSelfAddress } from '../../base/selfAddress.ts';
 import { fillsDevice, type NodeEvidence, type Site, type SiteGuest, type Space } from './siteEvidence.ts';
 import { type StorageHost, sharedSpaceOf } from './storageHosts.ts';
 
@@ -42,7 +43,7 @@ export function identifyHost(host: StorageHost, site: Site): HostIdentity {
 }
 
 function matchNode(host: StorageHost, node: NodeEvidence): Match {
-  if (host.addresses.some((address) => isLoopback(address) || node.addresses.includes(address)))
+  if (host.addresses.some((address) => isSelfAddress(address) || node.addresses.includes(address)))
     return 'certain';
   const machine = host.server?.machine;
   if (machine?.cpuModel != null && node.cpuModel !== null && machine.cpuModel !== node.cpuModel)
@@ -159,7 +160,7 @@ function spacesOf({ storages, server }: StorageHost, site: Site): Space[] {
 function serverAddresses({ server }: StorageHost): string[] {
   return server === undefined
     ? []
-    : [server.address, ...server.addresses].filter((text) => !isLoopback(text));
+    : [server.address, ...server.addresses].filter((text) => !isSelfAddress(text));
 }
 
 function namesOf(host: StorageHost): string[] {
@@ -183,8 +184,4 @@ export function withoutPrefix(address: string): string {
 
 function isIpv4(address: string): boolean {
   return /^[\d.]+$/.test(address);
-}
-
-function isLoopback(address: string): boolean {
-  return /^(?:localhost$|127\.|::1$)/.test(address);
 }

@@ -19,7 +19,7 @@ export async function startBackupServers(
 ): Promise<BackupServerListener[]> {
   const main = new SimBackupServer('pbs', clock);
   const offsite = new SimBackupServer('offsite', clock);
-  offsite.host = '198.51.100.7';
+  offsite.host = '127.200.3.7';
   const listeners = await Promise.all(
     [main, offsite].map((server) => listenAsBackupServer(server, usesHttps)),
   );

@@ -103,7 +103,7 @@ export class SimBackupServer {
   node: string;
   version = '4.2';
   fingerprint: string;
-  host = '192.0.2.61';
+  host = '127.200.0.61';
   /** What differs from a separate physical machine whose only address is `host`. */
   machine: Partial<SimMachine> = {};
   role: SimRole = 'monitor';

@@ -33,7 +33,7 @@ function generateClusterSpec(
 ): ClusterSpec {
   const nodes = Array.from({ length: size.nodes }, (_, position) => ({
     name: `${name}-n${String(position + 1).padStart(2, '0')}`,
-    ip: `10.${index % 256}.${Math.floor(position / 250)}.${(position % 250) + 1}`,
+    ip: `127.201.${index % 256}.${position + 1}`,
     cores: 64,
     memoryGib: 512,
   }));

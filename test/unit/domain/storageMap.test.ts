@@ -155,6 +155,8 @@ describe('a backup server, when the node is lost', () => {
 
   const cases: Record<string, readonly [Case, fate: string]> = {
     'nothing points to the cluster': [{}, 'survives'],
+    'the node reaches it over loopback': [{ address: '127.0.1.1' }, 'unknown'],
+    'it has the loopback address of a simulated machine': [{ address: '127.200.0.61' }, 'survives'],
     'a guest reports its address': [{ seen: { addresses: ['10.0.0.9'] } }, 'lost'],
     'a guest has its name and start time': [{ name: 'vault', server: {} }, 'lost'],
     'its guest has no disk that is large enough': [

@@ -1,4 +1,5 @@
 import { groupBy } from '../../../base/groupBy.ts';
+import { isSelfAddress } from '../../../base/selfAddress.ts';
 import type { StorageConfig } from '../backups/storageSites.ts';
 import { backupServerMessages as messages } from './backupServerMessages.ts';
 import { findBestMatches, isSameServer, rateMatch, type ServerAddress } from './matchServer.ts';
@@ -256,8 +257,7 @@ export class BackupTopology {
     const remote = remotes.find(({ name }) => name === settings.remote);
     const address = { host: null, port: null, fingerprint: null, instanceId: null, ...remote };
     const isLocal =
-      settings.remote === null ||
-      (address.fingerprint === null && /^(?:localhost|127\.|::1$)/.test(address.host ?? ''));
+      settings.remote === null || (address.fingerprint === null && isSelfAddress(address.host ?? ''));
     const server = isLocal
       ? owner
       : (this.#findServer(address) ??

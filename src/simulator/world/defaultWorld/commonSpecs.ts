@@ -58,5 +58,5 @@ export const backupServer: StorageSpec = {
   content: 'backup',
   shared: true,
   totalGib: 21_000,
-  configuration: { server: '192.0.2.61', datastore: 'main', username: 'backup@pbs' },
+  configuration: { server: '127.200.0.61', datastore: 'main', username: 'backup@pbs' },
 };

@@ -10,7 +10,7 @@ export function edgeSpec(): ClusterSpec {
     nodes: [
       {
         name: 'edge-01',
-        ip: '203.0.113.5',
+        ip: '127.200.2.5',
         cores: 8,
         memoryGib: 32,
         cpuModel: 'Intel(R) N305',

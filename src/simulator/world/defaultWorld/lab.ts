@@ -10,9 +10,9 @@ export function labSpec(): ClusterSpec {
     utcOffsetMinutes: 120,
     master: 'pve2',
     nodes: [
-      { name: 'pve1', ip: '192.0.2.11', cores: 16, memoryGib: 64, cpuModel: epyc, wakeOnLan: true },
-      { name: 'pve2', ip: '192.0.2.12', cores: 16, memoryGib: 64, cpuModel: epyc },
-      { name: 'pve3', ip: '192.0.2.13', cores: 8, memoryGib: 32, cpuModel: xeon },
+      { name: 'pve1', ip: '127.200.0.11', cores: 16, memoryGib: 64, cpuModel: epyc, wakeOnLan: true },
+      { name: 'pve2', ip: '127.200.0.12', cores: 16, memoryGib: 64, cpuModel: epyc },
+      { name: 'pve3', ip: '127.200.0.13', cores: 8, memoryGib: 32, cpuModel: xeon },
     ],
     storages: [local, localZfs, nfs],
     pools: { staging: 'Staging systems', tools: '' },

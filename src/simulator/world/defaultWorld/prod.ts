@@ -33,7 +33,7 @@ export function prodSpec(): ClusterSpec {
     master: 'px-02',
     nodes: [1, 2, 3, 4, 5].map((index) => ({
       name: `px-0${index}`,
-      ip: `198.51.100.${10 + index}`,
+      ip: `127.200.1.${10 + index}`,
       cores: 32,
       memoryGib: 256,
       wakeOnLan: index !== 5,
