@@ -91,15 +91,19 @@ describe('while PostgreSQL is down', () => {
       return copy;
     };
     const ended = [ofRevokedKey, revoked];
-    const assertEnded = async (): Promise<void> => {
-      for (const browser of ended) assert.equal(await statusOf(browser), 401);
+    const assertEnded = async (refusals: readonly number[]): Promise<void> => {
+      for (const browser of ended) {
+        const status = await statusOf(browser);
+        assert.ok(refusals.includes(status), `status ${status}`);
+      }
       assert.equal((await revoked.request('POST', '/auth/session', { key: revokedKey })).status, 401);
     };
     await whileDown(async () => {
       ended.push(await signOut(signedOut), await signOut(await service.signInWithKey(serviceKey)));
-      await assertEnded();
+      // Within two seconds, an ended session leaves the cache. Only the store could then identify its token.
+      await assertEnded([401, 503]);
     });
     await eventually(storedSessionIds, (ids) => !ids.includes(signedOutId));
-    await assertEnded();
+    await assertEnded([401]);
   });
 });
