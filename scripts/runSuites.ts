@@ -1,12 +1,15 @@
-// Runs the named test suites and prints the totals. Usage: node runSuites.ts [--quick] SUITES… -- [MOCHA OPTIONS]
+// Runs the selected tests, and prints the time of each phase and the totals. It takes the arguments of `npm test`.
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import path from 'node:path';
 import { announce, resultsDir, rootDir } from './lib/base.mjs';
 import { CpuBudget } from './lib/cpuBudget.ts';
+import { PhaseTimes } from './lib/phaseTimes.ts';
 import { startOwned } from './lib/processes.ts';
 import { type Counts, runSuite } from './lib/runSuite.ts';
 import { slowComponents, suiteComponents, suitesDuringSetUp } from './lib/suites.mjs';
+import { findSlowedFiles, saveDurations } from './lib/testDurations.ts';
+import { selectTests, testRuns } from './lib/testRuns.mjs';
 import { ensureVsix } from './lib/vsix.ts';
 
 /** The suites that require the aggregator's bundle, all bundles, or the VSIX. */
@@ -15,11 +18,10 @@ const needsAllBundles = new Set(['browser', 'host', 'oldest']);
 const needsVsix = new Set(['smoke', 'e2e']);
 const needsBuild = new Set([...needsAggregator, ...needsAllBundles, ...needsVsix]);
 
-const separator = process.argv.indexOf('--', 2);
-const isQuick = process.argv[2] === '--quick';
-const names = process.argv.slice(isQuick ? 3 : 2, separator);
-const mochaArgs = process.argv.slice(separator + 1);
+const { run, suites: names, mochaArgs } = selectTests(process.argv.slice(2));
 
+const phases = new PhaseTimes();
+const durations: Record<string, number> = {};
 const interruption = new AbortController();
 const totals: Counts = { passed: 0, failed: 0, skipped: 0 };
 const failures: string[] = [];
@@ -89,7 +91,7 @@ async function runWhenReady(name: string): Promise<void> {
   // Finish the setup first, so that suites with servers and browsers do not compete with an installation for CPU.
   const isSetUp = suitesDuringSetUp.includes(name) || (await finishedSetUp);
   if (isSetUp && name === 'netbox' && names.length > 1)
-    await budget.run({ cores: 1, rank: 0 }, createNetBoxTables);
+    await budget.run({ cores: 1, rank: 0 }, () => phases.measure('NetBox tables', createNetBoxTables));
   let counts: Counts = { passed: 0, failed: 1, skipped: 0 };
   if (!isSetUp && slowComponentsOf(name).length > 0) {
     print(`${name}: setup failed, see above`);
@@ -98,7 +100,9 @@ async function runWhenReady(name: string): Promise<void> {
   } else {
     counts = await runSuite(name, {
       budget,
-      isQuick,
+      phases,
+      run,
+      onDurations: (measured) => Object.assign(durations, measured),
       mochaArgs,
       isVerbose: names.length === 1,
       print,
@@ -111,6 +115,19 @@ async function runWhenReady(name: string): Promise<void> {
   totals.skipped += counts.skipped;
 }
 
+function timeWarnings(): string[] {
+  const warnings = findSlowedFiles(durations).map(
+    ({ file, ms }) =>
+      `${file} is in the quick run, but took ${Math.round(ms / 1000)}s. Speed it up, or record its time in test/durations.json.`,
+  );
+  const { goalMinutes } = testRuns[run];
+  if (goalMinutes !== null && phases.elapsedMs > goalMinutes * 60_000)
+    warnings.push(
+      `The ${run} run should take at most ${goalMinutes} minutes on two idle cores, after setup.`,
+    );
+  return warnings;
+}
+
 for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP', 'disconnect'] as const) {
   process.on(signal, () => {
     if (interruption.signal.aborted) return;
@@ -120,11 +137,14 @@ for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP', 'disconnect'] as const) {
   });
 }
 
-const preparationProblem = await prepare();
-const finishedSetUp = interruption.signal.aborted || finishSetUp();
+const preparationProblem = await phases.measure('build', prepare);
+const finishedSetUp = interruption.signal.aborted || phases.measure('setup', finishSetUp);
 await Promise.all(names.map(runWhenReady));
 mkdirSync(resultsDir, { recursive: true });
 writeFileSync(path.join(resultsDir, 'summary.json'), `${JSON.stringify({ suites: names, ...totals })}\n`);
+saveDurations(durations);
+if (names.length > 1) process.stdout.write(`${phases.toTable()}\n`);
+for (const warning of timeWarnings()) process.stdout.write(`Warning: ${warning}\n`);
 // Repeated at the end, because a long run's output is often truncated.
 if (names.length > 1 && failures.length > 0) process.stdout.write(`Failed tests:\n${failures.join('\n')}\n`);
 process.stdout.write(`${totals.passed} passed, ${totals.failed} failed, ${totals.skipped} skipped\n`);

@@ -4,12 +4,16 @@ import '../bin/nodeVersion.cjs';
 const { announce, runMain } = await import('./lib/base.mjs');
 const { runTypeScript } = await import('./lib/runTypeScript.mjs');
 const { setUp } = await import('./lib/setUp.mjs');
-const { allSuiteNames, suiteNames, suiteComponents, defaultSuiteNames } = await import('./lib/suites.mjs');
+const { suiteNames } = await import('./lib/suites.mjs');
+const { selectTests } = await import('./lib/testRuns.mjs');
 
-const usage = `Usage: npm test -- [suites…] [mocha options or test files]
-Runs the named suites: ${suiteNames.join(', ')}.
-Without a name it runs ${defaultSuiteNames.join(', ')}, and skips files named *.slow.test.ts.
-\`all\` runs every suite but \`pve\`. \`smoke\` is one test of \`e2e\`, in the real editor and browser.
+const usage = `Usage: npm test -- [run] [suites…] [mocha options or test files]
+Runs:
+  quick     the quick test files, and one smoke test in the real editor (default)
+  landing   everything that guards data, access, stored formats and "OK"
+  all       every test of every suite but \`pve\`
+Suites: ${suiteNames.join(', ')}.
+A suite runs whole, unless it follows \`quick\` or \`landing\`.
 \`oldest\` is the host suite in the oldest supported editor, and \`netbox\` uses a real NetBox. Both are installed when
 they are first needed, which takes minutes.
 \`pve\` is the acceptance suite for a disposable Proxmox VE cluster and runs only when it is named; see CONTRIBUTING.md.
@@ -17,30 +21,20 @@ they are first needed, which takes minutes.
 Ends with one line: N passed, N failed, N skipped.
 
   npm test -- unit --grep quorum
-  npm test -- unit test/unit/ha/quorum.test.ts`;
+  npm test -- unit test/unit/ha/quorum.test.ts
+  npm test -- landing released`;
 
-const given = process.argv.slice(2);
-const args = given[0] === 'all' ? [...allSuiteNames, ...given.slice(1)] : given;
-const firstOther = args.findIndex((arg) => !suiteNames.includes(arg));
-const named = firstOther === -1 ? args : args.slice(0, firstOther);
-const rest = firstOther === -1 ? [] : args.slice(firstOther);
+const args = process.argv.slice(2);
+const { suites, components, mochaArgs } = selectTests(args);
 
-if (rest.includes('--help')) {
+if (mochaArgs.includes('--help')) {
   process.stdout.write(`${usage}\n`);
-} else if (rest[0] !== undefined && (named.length === 0 || !/^-|\.ts$/.test(rest[0]))) {
-  announce(`Unknown suite: ${rest[0]}\n\n${usage}`);
+} else if (mochaArgs[0] !== undefined && (suites.length === 0 || !/^-|\.ts$/.test(mochaArgs[0]))) {
+  announce(`Unknown suite: ${mochaArgs[0]}\n\n${usage}`);
   process.exitCode = 2;
 } else {
   await runMain(async () => {
-    const names = named.length > 0 ? suiteNames.filter((name) => named.includes(name)) : defaultSuiteNames;
-    await setUp([...new Set(['dependencies', ...names.flatMap((name) => suiteComponents[name] ?? [])])], {
-      skipSlow: true,
-    });
-    runTypeScript('scripts/runSuites.ts', [
-      ...(named.length > 0 ? [] : ['--quick']),
-      ...names,
-      '--',
-      ...rest,
-    ]);
+    await setUp(['dependencies', ...components], { skipSlow: true });
+    runTypeScript('scripts/runSuites.ts', args);
   });
 }

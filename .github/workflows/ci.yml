@@ -4,28 +4,25 @@ on:
   push:
     branches: [main]
   pull_request:
+  schedule:
+    - cron: '17 2 * * 1'
+  workflow_dispatch:
 
 permissions:
   contents: read
 
 concurrency:
-  group: ${{ github.workflow }}-${{ github.ref }}
+  group: ${{ github.workflow }}-${{ github.event_name }}-${{ github.ref }}
   cancel-in-progress: true
 
 jobs:
-  all:
-    strategy:
-      fail-fast: false
-      matrix:
-        suites:
-          - unit contract simulator store service released pve-simulated netbox
-          - webview browser host oldest e2e
+  linux:
     runs-on: ubuntu-latest
     # Setup installs Debian's packages as root.
     container:
       image: node:20-bookworm
       options: --init --shm-size=4g
-    timeout-minutes: 120
+    timeout-minutes: 150
     steps:
       - uses: actions/checkout@v6
         with:
@@ -34,11 +31,14 @@ jobs:
         with:
           init-shell: none
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
-      - run: .ci/run ${{ matrix.suites }}
+      - if: github.event_name == 'push' || github.event_name == 'pull_request'
+        run: .ci/run
+      - if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
+        run: .ci/run all
       - if: failure()
         uses: actions/upload-artifact@v6
         with:
-          name: test-results-${{ strategy.job-index }}
+          name: test-results
           path: test-results
 
   desktop:

@@ -1,12 +1,15 @@
-import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { cacheDir, rootDir, secondsSince, testV8Options } from './base.mjs';
 import type { CpuBudget } from './cpuBudget.ts';
 import { fastTempDir } from './fastTempDir.ts';
+import type { PhaseTimes } from './phaseTimes.ts';
 import { startOwned } from './processes.ts';
-import { saveDurations, splitByDuration } from './testDurations.ts';
+import { type Durations, splitByDuration } from './testDurations.ts';
+import { selectFiles } from './testFiles.ts';
+import type { RunName } from './testRuns.mjs';
 
 /** Defines the test suites, runs one of them, and collects its results. */
 
@@ -66,6 +69,7 @@ const suites: Readonly<Record<string, Suite>> = {
     deadlineMs: 20 * minuteMs,
     isVerbose: true,
   },
+  smoke: { run: { files: 'test/e2e/start.test.ts' }, cores: 0.5, deadlineMs: 10 * minuteMs, isVerbose: true },
   service: {
     run: { files: 'test/service', processes: 4 },
     cores: 0.5,
@@ -82,7 +86,6 @@ const suites: Readonly<Record<string, Suite>> = {
     cores: 1,
     deadlineMs: 15 * minuteMs,
   },
-  smoke: { run: { files: 'test/e2e/start.test.ts' }, cores: 1, deadlineMs: 10 * minuteMs, isVerbose: true },
   store: {
     run: { files: 'test/store', processes: 2 },
     cores: 0.75,
@@ -96,8 +99,11 @@ const suites: Readonly<Record<string, Suite>> = {
 export interface SuiteOptions {
   /** Decides when each process starts. */
   readonly budget: CpuBudget;
-  /** Skips the files that are named `*.slow.test.ts`. */
-  readonly isQuick: boolean;
+  readonly phases: PhaseTimes;
+  /** Decides which files and samples are used. */
+  readonly run: RunName;
+  /** Receives the durations of the files that ran whole and passed. */
+  readonly onDurations: (durations: Durations) => void;
   /** Options for mocha and names of test files. */
   readonly mochaArgs: readonly string[];
   /** Prints each test, even in suites that normally print only failures. */
@@ -119,28 +125,13 @@ export interface Counts {
   skipped: number;
 }
 
-function listTestFiles(folder: string): string[] {
-  if (folder.endsWith('.test.ts')) return [folder];
-  try {
-    return readdirSync(path.join(rootDir, folder), { recursive: true, encoding: 'utf8' })
-      .filter((name) => name.endsWith('.test.ts'))
-      .map((name) => path.join(folder, name))
-      .sort();
-  } catch {
-    return [];
-  }
-}
-
 /** Returns the commands that run a suite in parallel; none if it has no tests. */
-function commandsOf(suite: Suite, { mochaArgs, isQuick }: SuiteOptions): string[][] {
+function commandsOf(suite: Suite, { mochaArgs, run }: SuiteOptions): string[][] {
   if ('program' in suite.run) {
     return [[path.join(rootDir, suite.run.program), ...(suite.run.args ?? []), ...mochaArgs]];
   }
   const namedFiles = mochaArgs.filter((arg) => arg.endsWith('.ts'));
-  const files =
-    namedFiles.length > 0
-      ? []
-      : listTestFiles(suite.run.files).filter((file) => !(isQuick && file.endsWith('.slow.test.ts')));
+  const files = namedFiles.length > 0 ? [] : selectFiles(suite.run.files, run);
   if (files.length + namedFiles.length === 0) {
     return [];
   }
@@ -229,7 +220,7 @@ export async function runSuite(name: string, options: SuiteOptions): Promise<Cou
     if (options.signal.aborted) return { passed: 0, failed: 0, skipped: 0 };
     if (startedAt === undefined) print(`${name} …`);
     startedAt ??= performance.now();
-    return runCommand(name, suite, command, options);
+    return options.phases.measure(name, () => runCommand(name, suite, command, options));
   };
   const parts = await Promise.all(
     commands.map((command) => options.budget.run(demand, () => runPart(command))),
@@ -296,6 +287,7 @@ async function runCommand(
     env: {
       PROXBOX_TEST_REPORT: reportFile,
       PROXBOX_SUITE: name,
+      PROXBOX_TEST_RUN: options.run,
       // Tests start many Node processes, which would each strip the types of the same files.
       // The cache makes coverage imprecise.
       NODE_COMPILE_CACHE: process.env.NODE_V8_COVERAGE ? undefined : path.join(cacheDir, 'compile'),
@@ -338,7 +330,7 @@ async function runCommand(
   }
   // Record durations only for complete runs: options such as --grep skip tests, and a failure may be a timeout.
   const isComplete = !problem && counts.failed === 0 && options.mochaArgs.every((arg) => arg.endsWith('.ts'));
-  if (isComplete && 'files' in suite.run) saveDurations(durations);
+  if (isComplete && 'files' in suite.run) options.onDurations(durations);
   if (problem) {
     counts.failed++;
     print(`  ✖ ${name} ${problem}`);

@@ -20,17 +20,6 @@ export const suiteComponents = {
 
 export const suiteNames = Object.keys(suiteComponents);
 
-/**
- * The suites that `all` runs. `pve` modifies a real cluster, so it must be named explicitly. `smoke` is part of
- * `e2e`.
- */
-export const allSuiteNames = suiteNames.filter((name) => name !== 'pve' && name !== 'smoke');
-
-const slowSuites = ['released', 'webview', 'browser', 'pve-simulated', 'host', 'oldest', 'e2e', 'netbox'];
-
-/** The suites that run by default. */
-export const defaultSuiteNames = suiteNames.filter((name) => name !== 'pve' && !slowSuites.includes(name));
-
 /** The suites that run while the slow components are installed, because they hardly depend on real time. */
 export const suitesDuringSetUp = ['unit', 'simulator', 'contract'];
 

@@ -1,7 +1,8 @@
-// How long each test file takes, for splitting a suite evenly over several processes.
+// How long each test file takes, for selecting the quick files and splitting a suite evenly over several processes.
 import { existsSync, mkdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { resultsDir, rootDir } from './base.mjs';
+import { testRuns } from './testRuns.mjs';
 
 /** Durations in milliseconds, keyed by the relative path of the test file. */
 export type Durations = Readonly<Record<string, number>>;
@@ -13,9 +14,35 @@ function read(file: string): Durations {
   return existsSync(file) ? JSON.parse(readFileSync(file, 'utf8')) : {};
 }
 
+const recordedDurations = read(recordedFile);
+const quickLimitMs = 5_000;
+
+/** Returns whether a file belongs to the quick run. A new file does, unless it is named `*.slow.test.ts`. */
+export function isQuickFile(file: string, recorded: Durations = recordedDurations): boolean {
+  return (
+    testRuns.quick.suites.some((suite) => file.startsWith(`test/${suite}/`)) &&
+    !file.endsWith('.slow.test.ts') &&
+    (recorded[file] ?? 0) < quickLimitMs
+  );
+}
+
+/** Returns the quick files that took over twice the limit, after allowing for how slowly the other files ran. */
+export function findSlowedFiles(
+  measured: Durations,
+  recorded: Durations = recordedDurations,
+): { file: string; ms: number }[] {
+  const files = Object.entries(measured).map(([file, ms]) => ({ file, ms }));
+  return files.filter(({ file, ms }) => {
+    if (ms <= 2 * quickLimitMs || !isQuickFile(file, recorded)) return false;
+    const others = files.filter((other) => other.file !== file && recorded[other.file] !== undefined);
+    const total = (of: Durations): number => others.reduce((sum, other) => sum + (of[other.file] ?? 0), 1);
+    return ms > (2 * quickLimitMs * total(measured)) / total(recorded);
+  });
+}
+
 /** Adds measurements to `test-results/durations.json`, which can be copied over `test/durations.json`. */
 export function saveDurations(measured: Durations): void {
-  const rows = Object.entries({ ...read(recordedFile), ...read(measuredFile), ...measured })
+  const rows = Object.entries({ ...recordedDurations, ...read(measuredFile), ...measured })
     .filter(([file]) => existsSync(path.join(rootDir, file)))
     .sort(([a], [b]) => (a < b ? -1 : 1));
   mkdirSync(resultsDir, { recursive: true });
@@ -29,7 +56,7 @@ export function saveDurations(measured: Durations): void {
 export function splitByDuration(
   files: readonly string[],
   count: number,
-  durations: Durations = read(recordedFile),
+  durations: Durations = recordedDurations,
   sizeOf: (file: string) => number = (file) => statSync(path.join(rootDir, file)).size,
 ): string[][] {
   const recorded = files.filter((file) => durations[file] !== undefined);

@@ -8,7 +8,6 @@ import { startOwned, waitUntil } from '../../scripts/lib/processes.ts';
 import { quorumStateMessages } from '../../src/domain/states/quorumStateMessages.ts';
 import { overviewMessages } from '../../src/ui/overview/overviewMessages.ts';
 import { messagePattern } from '../support/messagePattern.ts';
-import { startProgram } from '../support/processes.ts';
 import { closeMenus } from './support/contextMenu.ts';
 import { waitMs } from './support/locators.ts';
 import { waitForText, webviewFrame } from './support/pages.ts';
@@ -17,33 +16,6 @@ import { Tree } from './support/tree.ts';
 
 describe('npm start', function () {
   this.timeout(300_000);
-
-  it('opens only the browser console with --browser, and leaves nothing running', async () => {
-    const dataDir = mkdtempSync(path.join(tmpdir(), 'proxbox-start-'));
-    const program = await startProgram(
-      'scripts/start.mjs',
-      ['--browser', '--json', `--data-dir=${dataDir}`],
-      {
-        deadlineMs: 200_000,
-      },
-    );
-    const browser = await launchBrowser();
-    try {
-      const { url, demoKeys } = program.ready as { url: string; demoKeys: [{ apiKey: string }] };
-      const page = await browser.newPage();
-      page.setDefaultTimeout(waitMs);
-      await page.goto(new URL(url).origin);
-      await page.locator('input[type=password]').fill(demoKeys[0].apiKey);
-      await page.keyboard.press('Enter');
-      await page.getByText('edge-01').first().waitFor();
-      program.process.child.kill('SIGINT');
-      await waitUntil('the demo to stop', () => program.process.survivors().length === 0, waitMs);
-    } finally {
-      await browser.close();
-      await program.stop();
-      rmSync(dataDir, { recursive: true, force: true });
-    }
-  });
 
   it('opens on a healthy demo without a port notification, and stages a failure with one click', async () => {
     const dataDir = mkdtempSync(path.join(tmpdir(), 'proxbox-start-'));

@@ -6,9 +6,9 @@ import { clientGuarantees } from './clientGuarantees.ts';
 import {
   assertPromisesKept,
   extendRequests,
+  openedVersions,
   restoreApprovedGuest,
   useStoreCopies,
-  versions,
 } from './recordedRelease.ts';
 import { findMissingValues, type RunningStore } from './runningStore.ts';
 
@@ -18,7 +18,7 @@ function renewSessions(): string {
   return `update sessions set created_at_ms = ${nowMs}, last_used_at_ms = ${nowMs}, confirmed_at_ms = ${nowMs}`;
 }
 
-for (const version of versions) {
+for (const version of openedVersions) {
   const folder = path.join(import.meta.dirname, version, 'access');
   if (!existsSync(folder)) continue;
 

@@ -8,7 +8,7 @@ import {
   startBackups,
   testedVmids,
 } from './backupStore.ts';
-import { assertPromisesKept, extendRequests, useStoreCopies, versions } from './recordedRelease.ts';
+import { assertPromisesKept, extendRequests, openedVersions, useStoreCopies } from './recordedRelease.ts';
 import {
   createCheckedClient,
   findMissingValues,
@@ -19,7 +19,7 @@ import {
 const tomorrowMs = Date.now() + 86_400_000;
 const renew = `${extendRequests}; update silences set expires_at_ms = ${tomorrowMs}; update attention_dismissals set until_ms = ${tomorrowMs}`;
 
-for (const version of versions) {
+for (const version of openedVersions) {
   const folder = path.join(import.meta.dirname, version, 'backups');
   if (!existsSync(folder)) continue;
 

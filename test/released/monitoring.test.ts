@@ -16,9 +16,9 @@ import {
   assertPromisesKept,
   executeRequest,
   extendRequests,
+  openedVersions,
   restoreApprovedGuest,
   useStoreCopies,
-  versions,
 } from './recordedRelease.ts';
 import { controlSimulator, createCheckedClient, findMissingValues } from './runningStore.ts';
 
@@ -49,7 +49,7 @@ async function repeatDrain({ clusters: [lab] }: Simulator, guests: readonly Drai
   await Promise.all(guests.map(migrate));
 }
 
-for (const version of versions) {
+for (const version of openedVersions) {
   const folder = path.join(import.meta.dirname, version, 'monitoring');
   if (!existsSync(folder)) continue;
 

@@ -1,18 +1,27 @@
 // Opens the recorded stores of a release, and checks its promises.
+
 import assert from 'node:assert/strict';
 import { copyFileSync, existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
 import pg from 'pg';
+import { compareNatural } from '../../src/base/text.ts';
 import { approvalRequestSchema } from '../../src/contract/intent/approvalRequest.ts';
 import type { Simulator } from '../../src/simulator/simulator.ts';
 import { type PostgresServer, startPostgres } from '../support/postgresServer.ts';
 import { waitUntil } from '../support/processes.ts';
+import { isFullRun } from '../support/testRun.ts';
 import { breakingChanges } from './breakingChanges.ts';
 import type { RunningStore, StoreLocation } from './runningStore.ts';
 
-export const versions = readdirSync(import.meta.dirname).filter((name) => /^\d+\.\d+\.\d+$/.test(name));
+export const versions = readdirSync(import.meta.dirname)
+  .filter((name) => /^\d+\.\d+\.\d+$/.test(name))
+  .sort(compareNatural);
+/** The releases whose stores are opened. The oldest goes through every migration, and the newest has every kind of data. */
+export const openedVersions = versions.filter(
+  (version) => isFullRun || version === versions[0] || version === versions.at(-1),
+);
 const dayMs = 86_400_000;
 
 /** Requests expire after a year at most, so those in recorded stores are extended from today. */

@@ -11,6 +11,7 @@ import {
   assertPromisesKept,
   executeRequest,
   extendRequests,
+  openedVersions,
   restoreApprovedGuest,
   useStoreCopies,
   versions,
@@ -28,7 +29,8 @@ for (const version of versions) {
   const read = (name: string): string => readFileSync(path.join(folder, name), 'utf8');
 
   describe(`compatibility with release ${version}`, () => {
-    for (const [kind, locate] of Object.entries(useStoreCopies(folder))) {
+    const stores = openedVersions.includes(version) ? useStoreCopies(folder) : {};
+    for (const [kind, locate] of Object.entries(stores)) {
       describe(`its ${kind} store`, () => {
         const { keys, requests, operations, killedDrain, contents }: Recording = JSON.parse(
           read(`${kind}.json`),

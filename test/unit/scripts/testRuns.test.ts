@@ -1,0 +1,52 @@
+import assert from 'node:assert/strict';
+import { selectFiles } from '../../../scripts/lib/testFiles.ts';
+import { selectTests, testRuns } from '../../../scripts/lib/testRuns.mjs';
+
+describe('the test runs', () => {
+  it('never change a real cluster unless its suite is named', () => {
+    for (const args of [[], ['quick'], ['landing'], ['all']])
+      assert.ok(!selectTests(args).suites.includes('pve'));
+    assert.deepEqual(selectTests(['pve']).suites, ['pve']);
+  });
+
+  it('run a named suite whole, unless it follows a shorter run', () => {
+    assert.deepEqual(selectTests(['browser', '--grep', 'unit']), {
+      run: 'all',
+      suites: ['browser'],
+      components: ['browser', 'other-browsers'],
+      mochaArgs: ['--grep', 'unit'],
+    });
+    assert.deepEqual(selectTests(['landing', 'browser']), {
+      run: 'landing',
+      suites: ['browser'],
+      components: ['browser'],
+      mochaArgs: [],
+    });
+  });
+
+  it('omit only files that exist', () => {
+    const files = selectFiles('test', 'all');
+    assert.deepEqual(
+      testRuns.landing.omittedFiles.filter((file) => !files.includes(file)),
+      [],
+    );
+  });
+
+  const guards = {
+    'the alarm scenarios': /alarms\/lifecycle/,
+    'the crash points': /crashPoints/i,
+    'the write audit': /writeAudit/,
+    'the loss test': /hardwareLoss/,
+    'the migrations': /^test\/store\/|released\.test/,
+    'the main features in the editor': /^test\/host\/|e2e\/(?:extension|intent|connections)\./,
+  };
+  for (const [name, pattern] of Object.entries(guards))
+    it(`keep ${name} in every landing`, () => {
+      const matching = (files: string[]): string[] => files.filter((file) => pattern.test(file)).sort();
+      const landing = matching(
+        testRuns.landing.suites.flatMap((suite) => selectFiles(`test/${suite}`, 'landing')),
+      );
+      assert.notDeepEqual(landing, []);
+      assert.deepEqual(landing, matching(selectFiles('test', 'all')));
+    });
+});
