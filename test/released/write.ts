@@ -15,6 +15,7 @@ import { currentGuarantees } from './currentGuarantees.ts';
 import { monitoringGuarantees } from './monitoringGuarantees.ts';
 import { recordMonitoringStore, startMonitoring } from './monitoringStore.ts';
 import { recordStore } from './recordStore.ts';
+import { recordRecoveryStore } from './recoveryStore.ts';
 import { type RunningStore, type StoreLocation, startWithStore } from './runningStore.ts';
 
 const target = path.join(process.argv[2] ?? import.meta.dirname, productVersion);
@@ -34,14 +35,16 @@ const draft = path.join(scratch, productVersion);
 interface Sample<Recorded, Running extends RunningStore> {
   readonly folder: string;
   record(location: StoreLocation): Promise<Recorded>;
-  start(location: StoreLocation): Promise<Running>;
-  guarantees(running: Running, recording: Recorded): Promise<string[]>;
+  /** Absent if the other samples measure all guarantees of its features. */
+  readonly guarantees?: {
+    start(location: StoreLocation): Promise<Running>;
+    list(running: Running, recording: Recorded): Promise<string[]>;
+  };
 }
 
 async function recordSample<Recorded, Running extends RunningStore>({
   folder,
   record,
-  start,
   guarantees,
 }: Sample<Recorded, Running>): Promise<void> {
   const save = (name: string, text: string): void => writeFileSync(path.join(folder, name), text);
@@ -55,11 +58,13 @@ async function recordSample<Recorded, Running extends RunningStore>({
   database.prepare('vacuum into ?').run(path.join(folder, 'store.sqlite'));
   database.close();
 
-  const running = await start({ sqlite });
-  try {
-    save('promises.txt', `${(await guarantees(running, recording)).join('\n')}\n`);
-  } finally {
-    await running.stop();
+  if (guarantees !== undefined) {
+    const running = await guarantees.start({ sqlite });
+    try {
+      save('promises.txt', `${(await guarantees.list(running, recording)).join('\n')}\n`);
+    } finally {
+      await running.stop();
+    }
   }
 
   const server = await startPostgres();
@@ -78,29 +83,32 @@ async function recordSample<Recorded, Running extends RunningStore>({
 }
 
 try {
+  await recordSample({ folder: path.join(draft, 'recovery'), record: recordRecoveryStore });
   await recordSample({
     folder: path.join(draft, 'backups'),
     record: recordBackupStore,
-    start: startBackups,
-    guarantees: (running, { keys }) => backupGuarantees(running, keys.asker ?? ''),
+    guarantees: {
+      start: startBackups,
+      list: (running, { keys }) => backupGuarantees(running, keys.asker ?? ''),
+    },
   });
   await recordSample({
     folder: path.join(draft, 'access'),
     record: recordAccessStore,
-    start: startAccess,
-    guarantees: (running, { keys }) => clientGuarantees(running, keys),
+    guarantees: { start: startAccess, list: (running, { keys }) => clientGuarantees(running, keys) },
   });
   await recordSample({
     folder: path.join(draft, 'monitoring'),
     record: recordMonitoringStore,
-    start: startMonitoring,
-    guarantees: (running, { keys }) => monitoringGuarantees(running, keys.asker ?? ''),
+    guarantees: {
+      start: startMonitoring,
+      list: (running, { keys }) => monitoringGuarantees(running, keys.asker ?? ''),
+    },
   });
   await recordSample({
     folder: draft,
     record: recordStore,
-    start: startWithStore,
-    guarantees: currentGuarantees,
+    guarantees: { start: startWithStore, list: currentGuarantees },
   });
   cpSync(draft, target, { recursive: true });
 } finally {
