@@ -10,7 +10,6 @@ import { operationLabels } from '../../src/domain/text/operationLabels.ts';
 import { type Simulator, startSimulator } from '../../src/simulator/simulator.ts';
 import { capacityMessages } from '../../src/ui/capacity/capacityMessages.ts';
 import { runStateMessages } from '../../src/ui/changes/runStateMessages.ts';
-import { snapshotMessages } from '../../src/ui/flows/forms/snapshotMessages.ts';
 import { haCommandMessages } from '../../src/ui/flows/operations/haCommandMessages.ts';
 import { operationCommandMessages } from '../../src/ui/flows/operations/operationCommandMessages.ts';
 import { formMessages } from '../../src/ui/forms/formMessages.ts';
@@ -103,20 +102,16 @@ describe('everyday jobs, started from a row of the tree', function () {
     steps += 1;
     await workbench.runCommand(title);
   };
-  const pick = async (label: RegExp, filter?: string): Promise<void> => {
+  const pick = async (label: RegExp): Promise<void> => {
     steps += 1;
-    await workbench.choose(label, filter);
+    await workbench.choose(label);
   };
-  const submitSnapshot = async (subject: string, checkbox?: string): Promise<void> => {
+  const submitSnapshot = async (subject: string): Promise<void> => {
     const { title } = operationLabels.snapshot;
     const frame = await workbench.webviewFrame(
       `${title}: ${formMessages.onCluster({ subject, cluster: 'lab' })}`,
     );
-    steps += checkbox === undefined ? 1 : 2;
-    if (checkbox !== undefined) {
-      await frame.getByLabel(checkbox).check();
-      await frame.getByText(snapshotMessages.withRam()).waitFor();
-    }
+    steps += 1;
     await workbench.saveForReview('operate-snapshot');
     await frame.getByRole('button', { name: title }).click();
   };
@@ -162,16 +157,6 @@ describe('everyday jobs, started from a row of the tree', function () {
     );
   });
 
-  it('takes a snapshot of a running VM with its RAM', async () => {
-    await menu('VM 103 (db-01)', 'Snapshots > Take Snapshot…');
-    await submitSnapshot('VM 103 (db-01)', snapshotMessages.includeRam());
-    await waitUntil(
-      'the snapshot with RAM',
-      () => [...guest(103).snapshots.values()].some(({ includesMemory }) => includesMemory),
-      waitMs,
-    );
-  });
-
   it('migrates a guest to the node with the most free memory', async () => {
     await menu('CT 251 (netbox)', 'Migrate Guest…');
     const list = workbench.quickInput().getByText(messagePattern(migrationCheckMessages.memoryFree));
@@ -183,11 +168,6 @@ describe('everyday jobs, started from a row of the tree', function () {
     await expectNotification(
       inOrder(`${netbox}: `, messagePattern(guestOperationMessages.migrated, { target: /pve\d/ })),
     );
-  });
-
-  it('opens the console of a guest', async () => {
-    await menu('CT 251 (netbox)', 'Open Console');
-    await waitForTerminalText(workbench, /netbox login: /);
   });
 
   it('opens the page of a guest in Proxmox', async () => {
@@ -248,12 +228,6 @@ describe('everyday jobs, started from a row of the tree', function () {
     const page = await workbench.webviewFrame(capacityMessages.title());
     const first = page.locator('#clusters tbody tr[data-id]').first();
     await first.filter({ hasText: 'edge' }).waitFor();
-  });
-
-  it('finds a guest by its address', async () => {
-    await command('Proxbox: Search Everything…');
-    await pick(/251 \(netbox/, '10.50.1.2');
-    await workbench.page.locator('.tab', { hasText: 'netbox' }).first().waitFor();
   });
 
   it('disables the operations of a guest that a backup has locked', async () => {

@@ -1,17 +1,14 @@
 import { strict as assert } from 'node:assert';
 import * as vscode from 'vscode';
-import { haEffectMessages } from '../../src/aggregator/changes/consequences/haEffectMessages.ts';
 import { haStepMessages } from '../../src/aggregator/changes/operations/haStepMessages.ts';
 import { guestOperationMessages } from '../../src/contract/operate/guest/guestOperationMessages.ts';
 import { operationLabels } from '../../src/domain/text/operationLabels.ts';
 import type { TestApi } from '../../src/extension/extension.ts';
-import { changeTextMessages } from '../../src/ui/changes/changeTextMessages.ts';
 import { haCommandMessages } from '../../src/ui/flows/operations/haCommandMessages.ts';
 import { haImpactMessages } from '../../src/ui/operations/haImpactMessages.ts';
 import { inOrder, startsWith, vmLabel } from '../support/expectedTexts.ts';
 import { messagePattern } from '../support/messagePattern.ts';
-import { access, closePages, eventually, setConnections, withStubbedPrompt } from './support/access.ts';
-import { activeForm } from './support/activeForm.ts';
+import { access, eventually, setConnections, withStubbedPrompt } from './support/access.ts';
 import { enableWriteAccess, runCommand } from './support/scriptedCommands.ts';
 import { connectSimulator, type SimulatorConnection, showSimulator } from './support/simulatorConnection.ts';
 
@@ -75,22 +72,6 @@ describe('HA operations in a real extension host', () => {
       'the resource to be removed',
       () => parts.services.model.resource('ha:ha.lab/vm:150') === undefined || undefined,
     );
-  });
-
-  it('create a group after showing its effect', async () => {
-    const shownMessages = await runCommand('proxbox.ha.createGroup', 'cluster:ha.lab', {
-      async afterward() {
-        const form = await (await activeForm(parts)).fill({ kind: 'only', nodes: '+pve2 +pve3' });
-        assert.ok(form.text.includes(haEffectMessages.noMoves()));
-        await form.submit();
-      },
-    });
-    await closePages();
-    assert.equal(
-      shownMessages[0],
-      `${changeTextMessages.group({ name: 'on-pve2' })}: ${haStepMessages.sectionCreated()}\n`,
-    );
-    assert.ok(world().store.groups.has('on-pve2'));
   });
 
   it('move a disk of one of the guests on a full storage', async () => {

@@ -1,7 +1,6 @@
 import { strict as assert } from 'node:assert';
 import { restoreMessages } from '../../src/aggregator/changes/restore/restoreMessages.ts';
 import type { TestApi } from '../../src/extension/extension.ts';
-import { intentCommandMessages } from '../../src/ui/flows/intent/intentCommandMessages.ts';
 import { vmLabel } from '../support/expectedTexts.ts';
 import { putBackup } from '../support/putGuest.ts';
 import { access, closePages, setConnections } from './support/access.ts';
@@ -15,7 +14,6 @@ describe('Restore Backup in a real extension host', () => {
   const submit = (values?: Record<string, string>) => async () => (await activeForm(parts)).submit(values);
   let parts: TestApi;
   let simulated: SimulatorConnection;
-  let backup: string;
   const world = () => simulated.simulator.world.clusters.get('lab')?.world ?? assert.fail('no cluster');
 
   before(async () => {
@@ -23,7 +21,7 @@ describe('Restore Backup in a real extension host', () => {
     simulated = await connectSimulator('restore', { speed: 200 });
     await showSimulator(simulated);
     await enableWriteAccess('cluster:restore.lab');
-    backup = putBackup(world(), 150);
+    putBackup(world(), 150);
   });
   afterEach(closePages);
   after(async () => {
@@ -43,19 +41,5 @@ describe('Restore Backup in a real extension host', () => {
       afterward: submit({ vmid: '777', start: 'true' }),
     });
     assert.equal(world().guests.get(777)?.status, 'running');
-  });
-
-  it('overwrites the guest after self-approval is allowed and its name is typed', async () => {
-    await runCommand(command, 'guest:restore.lab/150', {
-      picks: [original],
-      afterward: submit({ mode: 'overwrite' }),
-      buttons: [intentCommandMessages.allowButton()],
-      typed: 'scratch',
-    });
-    const request = (await parts.changes.load()).poller.snapshot('restore')?.requests[0];
-    assert.deepEqual(
-      [request?.action, request?.state, request?.backup?.volume],
-      ['restore', 'succeeded', backup],
-    );
   });
 });

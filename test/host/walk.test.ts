@@ -148,8 +148,9 @@ describe("an operator's day", function () {
   const shell = async (name: string): Promise<void> => {
     const [text = ''] = await typedInTerminals(() => runCommand(name, node));
     const [, action, host] =
-      /^ssh root@127\.200\.0\.\d+ ha-manager crm-command node-maintenance (enable|disable) (\S+)$/.exec(text) ??
-      [];
+      /^ssh root@127\.200\.0\.\d+ ha-manager crm-command node-maintenance (enable|disable) (\S+)$/.exec(
+        text,
+      ) ?? [];
     assert.ok(host, text);
     await admin(`/nodes/${host}/maintenance`, { enabled: action === 'enable' });
   };
