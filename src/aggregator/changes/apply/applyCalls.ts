@@ -1,3 +1,4 @@
+import { guestLabel } from '../../../contract/guestName.ts';
 import type { ParsedDiff } from '../../../contract/intent/diff.ts';
 import { HttpFailure } from '../../../http/httpFailure.ts';
 import { orNull } from '../../../http/orNull.ts';
@@ -44,7 +45,9 @@ export async function sendCalls(
       return changeResult(
         'partial',
         'error',
-        applyResultMessages.replacedMeanwhile({ vmid: diff.payload.vmid }),
+        applyResultMessages.replacedMeanwhile({
+          guest: guestLabel({ kind: diff.kind, vmid: diff.payload.vmid }),
+        }),
         'guest_replaced',
       );
     const call =

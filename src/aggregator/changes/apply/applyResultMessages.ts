@@ -18,7 +18,7 @@ export const applyResultMessages = defineMessages('applyResult', {
   createdWithWarnings: 'Created with {count} {count:warning|warnings}. See the task log.',
   createdWithoutSettings: 'The guest was created, but its settings were not applied.',
   replacedMeanwhile:
-    'Guest {vmid} was deleted or overwritten during this change, so its remaining settings were not sent. Check its tasks, and plan again.',
+    '{guest} was deleted or overwritten during this change, so its remaining settings were not sent. Check its tasks, and plan again.',
   guestCreated: 'The guest was created.',
   creationFailed: 'Proxmox reported: {error}. No guest was created.',
   vmidTakenByOtherGuest: 'Proxmox reported: {error}. VMID {vmid} belongs to another guest ({name}).',

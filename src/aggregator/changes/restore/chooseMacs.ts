@@ -1,5 +1,6 @@
 import { KeyedQueue } from '../../../base/keyedQueue.ts';
 import { joinSentences } from '../../../base/text.ts';
+import { guestLabel } from '../../../contract/guestName.ts';
 import type { PlanFinding } from '../../../contract/intent/plan.ts';
 import type { MacOwner } from '../clusterAccess.ts';
 import { note, warning } from '../preflight/findings.ts';
@@ -116,7 +117,11 @@ function findConflict(macs: readonly string[], vmid: number, owners: readonly Ma
   );
   if (others.length === 0) return null;
   const [local] = others.flatMap((owner) => owner.vmid ?? []);
-  return renewed(local === undefined ? messages.macTakenElsewhere() : messages.macTaken({ vmid: local }));
+  return renewed(
+    local === undefined
+      ? messages.macTakenElsewhere()
+      : messages.macTaken({ guest: guestLabel({ vmid: local }) }),
+  );
 }
 
 function renewed(reason: string): MacChoice {

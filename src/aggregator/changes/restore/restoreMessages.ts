@@ -54,7 +54,7 @@ export const restoreMessages = defineMessages('restore', {
   identityRenewed: 'The guest will get new MAC addresses.',
   macsKept: 'It has kept its MAC addresses.',
   macsRenewed: 'It has new MAC addresses.',
-  macTaken: 'Guest {vmid} has one of those in the backup.',
+  macTaken: '{guest} has one of those in the backup.',
   macTakenElsewhere: 'Another guest has one of those in the backup.',
   macsUnchecked:
     'Not all monitored guests could be read, so those in the backup may be in use. To keep them anyway, restore with keep_mac_addresses.',

@@ -1,6 +1,7 @@
 import * as z from 'zod';
 import { parseJson } from '../../../base/parseJson.ts';
 import { redactText } from '../../../base/redact.ts';
+import { guestLabel } from '../../../contract/guestName.ts';
 import { reasonCodes } from '../../../contract/intent/reasonCodes.ts';
 import { HttpFailure } from '../../../http/httpFailure.ts';
 import { orNull } from '../../../http/orNull.ts';
@@ -54,7 +55,7 @@ export async function findGuestMismatch(
   api: ClusterApi,
 ): Promise<GuestMismatch | null> {
   for (const [vmid, step] of creators) {
-    const params = { vmid, position: step.item_index + 1 };
+    const params = { vmid, guest: guestLabel({ kind: step.kind, vmid }), position: step.item_index + 1 };
     try {
       const found = await findCreatedGuest(step, vmid, api);
       if (found === 'deleted')

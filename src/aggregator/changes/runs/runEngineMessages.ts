@@ -24,11 +24,11 @@ export const runEngineMessages = defineMessages('runEngine', {
   dependencyUnknown:
     'Not run, because it depends on step {position}, whose outcome is unknown. Check the guest and its tasks before you try again.',
   guestDeleted:
-    'Not run, because guest {vmid}, which step {position} created, has been deleted. Start a new run to create it again.',
+    'Not run, because {guest}, which step {position} created, has been deleted. Start a new run to create it again.',
   guestReplaced:
     'Not run, because VMID {vmid} no longer belongs to the guest that step {position} created. Check the guest and its tasks before you try again.',
   guestUnconfirmed:
-    'Guest {vmid} could not be compared with the one that step {position} created: {error}. This step changed nothing. Check the connection and the privileges of the API token.',
+    '{guest} could not be compared with the one that step {position} created: {error}. This step changed nothing. Check the connection and the privileges of the API token.',
   vmidNotCloned:
     'Not run, because VMID {vmid} was free when the run began, and no clone of this run has received it. Use guest_from to refer to a clone.',
 });
