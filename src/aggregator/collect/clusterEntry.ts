@@ -5,17 +5,17 @@ import { waitWithTimeout } from '../../base/waitWithTimeout.ts';
 import type { FleetRecords } from '../../contract/model/fleet.ts';
 import type { PlacementRepository } from '../store/records/placementRepository.ts';
 import type { StoredEvidence } from './backups/storedEvidence.ts';
-import type { FleetIdentities } from './checks/fleetIdentities.ts';
 import type { ClusterApiClient } from './clusterApiClient.ts';
 import { ClusterCollector } from './clusterCollector.ts';
-import { ConfigChangeDetector } from './detectors/configChangeDetector.ts';
 import { CachedReader } from './endpoints/cachedReader.ts';
 import type { PveClusterReader } from './endpoints/clusterReader.ts';
 import { type FleetThresholds, thresholdsOf } from './fleetThresholds.ts';
 import type { GuestReadThrottle } from './guestConfigs/guestReadThrottle.ts';
+import type { FleetIdentities } from './guests/fleetIdentities.ts';
 import { PlacementArchive } from './placement/placementArchive.ts';
 import type { AdaptivePollInterval } from './rounds/adaptivePollInterval.ts';
 import { ClusterLoop } from './rounds/clusterLoop.ts';
+import { ConfigChangeDetector } from './tasks/configChangeDetector.ts';
 
 /** Schedules the rounds of a fleet's clusters, and waits for them on behalf of requests. */
 

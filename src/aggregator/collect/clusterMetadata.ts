@@ -5,10 +5,10 @@ import { fingerprintsByNode, type NodeCertificates } from '../../pve/nodeCertifi
 import type { PvePermissions } from '../../pve/permissions.ts';
 import type { ClusterTask } from '../store/records/historyStore.ts';
 import { BackupTracker, type BackupTrackerOptions } from './backups/backupTracker.ts';
-import { UnexpectedStopDetector } from './detectors/unexpectedStopDetector.ts';
+import { UnexpectedStopDetector } from './guests/unexpectedStopDetector.ts';
 import { missingOperationPrivileges, missingReadPrivileges } from './model/missingPrivileges.ts';
 import type { KnownMetadata } from './model/recordInputs.ts';
-import { SlowPoller } from './slowPoller.ts';
+import { SlowPoller } from './polling/slowPoller.ts';
 import { CopyUsePoller } from './testCopies/copyUsePoller.ts';
 
 /** Polls the cluster data that changes slowly, such as the token's privileges and the node certificates. */

@@ -12,8 +12,6 @@ import { fleetListNames } from '../../contract/model/fleetLists.ts';
 import { fleetSchemaVersion } from '../../contract/version.ts';
 import { toClusterTasks } from '../store/records/taskEvents.ts';
 import type { BackupTracker } from './backups/backupTracker.ts';
-import { FleetIdentities } from './checks/fleetIdentities.ts';
-import type { OutageLookup } from './checks/restartCheck.ts';
 import type { SavedGuestState } from './clusterCollector.ts';
 import {
   type ClusterEntry,
@@ -24,15 +22,17 @@ import {
   refreshEntry,
 } from './clusterEntry.ts';
 import type { FleetCollector } from './collector.ts';
-import { DelayedRefCount } from './delayedRefCount.ts';
 import { readClusterAddresses } from './endpoints/clusterAddresses.ts';
 import type { PveClusterReader } from './endpoints/clusterReader.ts';
 import { type FleetThresholds, thresholdsOf } from './fleetThresholds.ts';
 import { GuestReadThrottle } from './guestConfigs/guestReadThrottle.ts';
 import { readGuestDetail } from './guestDetail.ts';
+import { FleetIdentities } from './guests/fleetIdentities.ts';
 import { diffRecords } from './model/diff.ts';
 import { duplicateCheckKey, findDuplicates, fingerprintCluster } from './model/duplicates.ts';
-import type { ReplicationPoller } from './replicationPoller.ts';
+import type { OutageLookup } from './nodes/restartCheck.ts';
+import { DelayedRefCount } from './polling/delayedRefCount.ts';
+import type { ReplicationPoller } from './replication/replicationPoller.ts';
 import { AdaptivePollInterval, type AdaptivePollIntervalOptions } from './rounds/adaptivePollInterval.ts';
 
 /** Polls all clusters, and emits the changes to their records as deltas. */

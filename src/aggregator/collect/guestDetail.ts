@@ -18,7 +18,7 @@ import type { PveTask } from '../../pve/tasks.ts';
 import type { PveRows } from '../../pve/values.ts';
 import type { ClusterCollector } from './clusterCollector.ts';
 import { collectMessages } from './collectMessages.ts';
-import { readGuestPerformance } from './details/guestPerformance.ts';
+import { readGuestPerformance } from './guests/guestPerformance.ts';
 import { pendingSettings } from './model/pendingSettings.ts';
 import { toFleetError } from './toFleetError.ts';
 

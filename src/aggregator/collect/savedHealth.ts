@@ -1,8 +1,8 @@
 import * as z from 'zod';
 import { flaggedDiskSchema } from '../../contract/model/storage/diskHealth.ts';
-import { savedChecksSchema } from './checks/clusterChecks.ts';
-import { savedPoolsSchema } from './disks/zfsPoolReader.ts';
+import { savedChecksSchema } from './clusterChecks.ts';
 import { reachedLevelsSchema } from './levelTracker.ts';
+import { savedPoolsSchema } from './storage/zfsPoolReader.ts';
 
 /** The saved observations without which an alarm would end when the aggregator restarts. */
 export const savedHealthSchema = z.object({

@@ -1,4 +1,4 @@
-import { readStorageConfigs } from '../../aggregator/collect/backups/storageSites.ts';
+import { readStorageConfigs } from '../../aggregator/collect/storage/storageSites.ts';
 import type { ResolvedCluster } from '../../aggregator/config/config.ts';
 import { type SuggestedServer, suggestBackupServers } from '../../contract/config/backupServerSetup.ts';
 import { withEndpoint } from '../check/probeEndpoint.ts';

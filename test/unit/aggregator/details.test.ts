@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { judgeListings } from '../../../src/aggregator/collect/backups/judgeBackups.ts';
 import { collectMessages } from '../../../src/aggregator/collect/collectMessages.ts';
-import { detailReadMessages } from '../../../src/aggregator/collect/details/detailReadMessages.ts';
+import { detailReadMessages } from '../../../src/aggregator/collect/detailReadMessages.ts';
 import { readGuestBackups } from '../../../src/aggregator/collect/details/guestBackups.ts';
 import { readGuestFacts } from '../../../src/aggregator/collect/details/guestFacts.ts';
-import { readNodeTasks } from '../../../src/aggregator/collect/details/nodeTasks.ts';
+import { readNodeTasks } from '../../../src/aggregator/collect/tasks/nodeTasks.ts';
 import { emptyRecords } from '../../../src/contract/model/fleet.ts';
 import type { Guest } from '../../../src/contract/model/guests/guest.ts';
 import { guestBackupsSchema, guestFactsSchema } from '../../../src/contract/model/guests/guestFacts.ts';

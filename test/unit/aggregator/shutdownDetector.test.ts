@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import { ShutdownDetector } from '../../../src/aggregator/collect/detectors/shutdownDetector.ts';
 import type { ClusterParts } from '../../../src/aggregator/collect/model/clusterParts.ts';
+import { ShutdownDetector } from '../../../src/aggregator/collect/nodes/shutdownDetector.ts';
 
 describe('ShutdownDetector', () => {
   const requestedAtMs = 100_000_000;

@@ -1,6 +1,6 @@
 import { groupBy } from '../../../base/groupBy.ts';
 import { isSelfAddress } from '../../../base/selfAddress.ts';
-import type { StorageConfig } from '../backups/storageSites.ts';
+import type { StorageConfig } from '../storage/storageSites.ts';
 import { backupServerMessages as messages } from './backupServerMessages.ts';
 import { findBestMatches, isSameServer, rateMatch, type ServerAddress } from './matchServer.ts';
 import {

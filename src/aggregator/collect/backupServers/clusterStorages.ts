@@ -1,8 +1,8 @@
 import type { Clock } from '../../../base/clock.ts';
 import { deepEqual } from '../../../base/deepEqual.ts';
-import { readStorageConfigs, type StorageConfig } from '../backups/storageSites.ts';
 import type { FleetCollector } from '../collector.ts';
-import { KeyedPoller } from '../keyedPoller.ts';
+import { KeyedPoller } from '../polling/keyedPoller.ts';
+import { readStorageConfigs, type StorageConfig } from '../storage/storageSites.ts';
 
 export interface ClusterStoragesOptions {
   readonly collector: Pick<FleetCollector, 'records' | 'apiClient'>;

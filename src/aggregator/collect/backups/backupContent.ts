@@ -11,7 +11,7 @@ import type { PveVolume } from '../../../pve/storageRecords.ts';
 import type { PveRows } from '../../../pve/values.ts';
 import type { ClusterApiClient } from '../clusterApiClient.ts';
 import { collectMessages } from '../collectMessages.ts';
-import { KeyedPoller } from '../keyedPoller.ts';
+import { KeyedPoller } from '../polling/keyedPoller.ts';
 import type { BackupListing } from './backupListing.ts';
 import { listingsByVmid, withStorageSettings } from './backupListing.ts';
 import { backupMessages } from './backupMessages.ts';

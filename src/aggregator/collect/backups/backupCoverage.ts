@@ -22,7 +22,7 @@ import {
   hasUsableBackup,
 } from '../../../domain/states/backupStates.ts';
 import { isSelected } from '../../../pve/backupSelection.ts';
-import { mapInSlices } from '../mapInSlices.ts';
+import { mapInSlices } from '../polling/mapInSlices.ts';
 import { hasSucceeded } from './backupHistory.ts';
 import { type BackupIndex, latest } from './backupIndex.ts';
 import { backupMessages } from './backupMessages.ts';

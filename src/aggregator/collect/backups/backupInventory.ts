@@ -8,12 +8,12 @@ import { type GuestCoverage, guestCoverageSchema } from '../../../contract/model
 import { type SiteEvidence, siteEvidenceSchema, unreadNode } from '../../../domain/hardware/siteEvidence.ts';
 import { addressOf } from '../../../domain/hardware/storageHosts.ts';
 import type { BackupInventoryRepository } from '../../store/repositories/backupInventoryRepository.ts';
-import { mapInSlices } from '../mapInSlices.ts';
+import { mapInSlices } from '../polling/mapInSlices.ts';
+import { storageConfigSchema } from '../storage/storageSites.ts';
 import { backupMessages } from './backupMessages.ts';
 import { type JudgedPlace, judgePlace, judgeSyncedPlace } from './backupPlaces.ts';
 import type { BackupEvidence } from './judgeBackups.ts';
 import type { ServerBackups, ServerListing } from './serverBackups.ts';
-import { storageConfigSchema } from './storageSites.ts';
 
 /** Saves the guests of each cluster with their backups, and fills in what cannot be read now. */
 

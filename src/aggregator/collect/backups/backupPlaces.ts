@@ -1,10 +1,10 @@
 import { type BackupCopy, backupCopySchema } from '../../../contract/model/storage/backupCopy.ts';
 import type { GuestBackupJob } from '../../../contract/model/storage/backupCoverage.ts';
 import { isOwnBackup } from '../../../domain/states/backupStates.ts';
+import { shortKey } from '../storage/storageSites.ts';
 import type { BackupListing } from './backupListing.ts';
 import { type BackupEvidence, type JudgedBackup, judgeBackups, verificationTimeOf } from './judgeBackups.ts';
 import type { SyncedListing } from './serverBackups.ts';
-import { shortKey } from './storageSites.ts';
 import { backupNameOf } from './testedBackups.ts';
 
 /** Summarizes the judged backups of a guest by place and by day. */

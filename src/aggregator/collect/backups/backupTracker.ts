@@ -20,7 +20,7 @@ import type { ClusterTask } from '../../store/records/historyStore.ts';
 import { describeTasks } from '../../store/records/taskEvents.ts';
 import type { ClusterThresholds } from '../fleetThresholds.ts';
 import { guestThresholds } from '../fleetThresholds.ts';
-import { KeyedPoller } from '../keyedPoller.ts';
+import { KeyedPoller } from '../polling/keyedPoller.ts';
 import { BackupContent, type BackupPresence } from './backupContent.ts';
 import { BackupCoverage } from './backupCoverage.ts';
 import { unresolvedFailures } from './backupFailures.ts';

@@ -7,7 +7,7 @@ import { findRestoredVolume, storageAliases } from '../../../pve/restoreLog.ts';
 import { taskAddress } from '../../../pve/upid.ts';
 import type { ClusterTask } from '../../store/records/historyStore.ts';
 import { describeTasks } from '../../store/records/taskEvents.ts';
-import { KeyedPoller } from '../keyedPoller.ts';
+import { KeyedPoller } from '../polling/keyedPoller.ts';
 import { parseBackupName } from './backupListing.ts';
 import type { StoredEvidenceCache } from './storedEvidenceCache.ts';
 import { backupNameOf } from './testedBackups.ts';

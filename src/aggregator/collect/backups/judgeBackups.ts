@@ -10,9 +10,9 @@ import type { GuestIdentity } from '../../../pve/guestIdentity.ts';
 import { compareIdentities, generatedIdsOf } from '../../../pve/guestIdentity.ts';
 import type { PveVolume } from '../../../pve/storageRecords.ts';
 import type { TestedBackup } from '../../store/repositories/restoreTestRepository.ts';
+import { shortKey } from '../storage/storageSites.ts';
 import type { BackupListing, ListedBackup } from './backupListing.ts';
 import { backupKindOf } from './backupListing.ts';
-import { shortKey } from './storageSites.ts';
 import type { NewVolumes } from './storedEvidence.ts';
 import { backupNameOf, checksOf, lastCheckOf, mayShareDamage, parseSnapshotName } from './testedBackups.ts';
 

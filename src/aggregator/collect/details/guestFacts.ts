@@ -10,9 +10,9 @@ import type { ReplicationState } from '../../../pve/clusterRecords.ts';
 import { parseGuestHardware } from '../../../pve/guestHardware.ts';
 import type { ClusterApiClient } from '../clusterApiClient.ts';
 import { collectMessages } from '../collectMessages.ts';
-import { detectReplicationDelay } from '../replicationState.ts';
+import { detailReadMessages } from '../detailReadMessages.ts';
+import { detectReplicationDelay } from '../replication/replicationState.ts';
 import { toFleetError } from '../toFleetError.ts';
-import { detailReadMessages } from './detailReadMessages.ts';
 import { allInterfaces, readGuestRuntimeInfo, readHostName } from './guestRuntimeInfo.ts';
 
 /** Reads the runtime details of one guest on demand: addresses, guest agent data and replication state. */

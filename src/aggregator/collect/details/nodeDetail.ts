@@ -5,9 +5,9 @@ import type { ClusterNode } from '../../../contract/model/node.ts';
 import type { NodeDetail, NodePartName } from '../../../contract/model/nodeDetail.ts';
 import type { ClusterApiClient } from '../clusterApiClient.ts';
 import { collectMessages } from '../collectMessages.ts';
+import { detailReadMessages } from '../detailReadMessages.ts';
+import { type NodePart, type NodePartOptions, nodeParts } from '../nodes/nodeParts.ts';
 import { toFleetError } from '../toFleetError.ts';
-import { detailReadMessages } from './detailReadMessages.ts';
-import { type NodePart, type NodePartOptions, nodeParts } from './nodeParts.ts';
 
 /** Reads the details of a node from Proxmox on demand. */
 

@@ -7,8 +7,8 @@ import { pveApi } from '../../../pve/api/pveApi.ts';
 import { redactedConfig } from '../../../pve/guestDetail.ts';
 import type { ClusterApiClient } from '../clusterApiClient.ts';
 import { collectMessages } from '../collectMessages.ts';
+import { detailReadMessages } from '../detailReadMessages.ts';
 import { toFleetError } from '../toFleetError.ts';
-import { detailReadMessages } from './detailReadMessages.ts';
 
 /** Reads the guest configuration stored in a Proxmox snapshot. Proxmox errors are returned in the result. */
 export async function readGuestSnapshot(

@@ -8,8 +8,8 @@ import type { StorageDetail, StoragePoint, ThinPool } from '../../../contract/mo
 import { pveApi } from '../../../pve/api/pveApi.ts';
 import type { PveGet } from '../../../pve/api/reader.ts';
 import type { ClusterApiClient } from '../clusterApiClient.ts';
+import { detailReadMessages } from '../detailReadMessages.ts';
 import { toFleetError } from '../toFleetError.ts';
-import { detailReadMessages } from './detailReadMessages.ts';
 import type { GuestAddressIndex } from './guestAddressIndex.ts';
 
 /** Reads the usage, history and guests of one storage on demand. */

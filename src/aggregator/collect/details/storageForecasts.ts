@@ -9,8 +9,8 @@ import { attentionMessages } from '../../../domain/attention/attentionMessages.t
 import { forecastStorage, unknownForecast } from '../../../domain/attention/forecastStorage.ts';
 import type { ClusterApiClient } from '../clusterApiClient.ts';
 import type { FleetCollector } from '../collector.ts';
+import { detailReadMessages } from '../detailReadMessages.ts';
 import { toFleetError } from '../toFleetError.ts';
-import { detailReadMessages } from './detailReadMessages.ts';
 import { nodeForStorage, readStorageHistory } from './storageDetail.ts';
 
 /** How long a request waits for Proxmox. Data that arrives later is included in the next response. */

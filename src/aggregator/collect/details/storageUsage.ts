@@ -6,8 +6,8 @@ import type { ClusterStorage } from '../../../contract/model/storage/storage.ts'
 import type { StorageUsage } from '../../../contract/model/storage/storageDetail.ts';
 import { pveApi } from '../../../pve/api/pveApi.ts';
 import type { ClusterApiClient } from '../clusterApiClient.ts';
+import { detailReadMessages } from '../detailReadMessages.ts';
 import { toFleetError } from '../toFleetError.ts';
-import { detailReadMessages } from './detailReadMessages.ts';
 import { nodeForStorage } from './storageDetail.ts';
 
 /** Lists the volumes of a storage, and adds up their sizes by content type and owner. */

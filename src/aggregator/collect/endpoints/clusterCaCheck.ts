@@ -2,7 +2,7 @@ import type { Clock } from '../../../base/clock.ts';
 import { waitWithTimeout } from '../../../base/waitWithTimeout.ts';
 import { pveApi } from '../../../pve/api/pveApi.ts';
 import type { PveReader } from '../../../pve/pveClient.ts';
-import { SlowPoller } from '../slowPoller.ts';
+import { SlowPoller } from '../polling/slowPoller.ts';
 
 /** Distinguishes identically configured clusters by their certificate authority. */
 

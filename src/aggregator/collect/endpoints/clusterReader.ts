@@ -16,9 +16,9 @@ import { isMigratedToRules, isNotImplemented } from '../../../pve/pveClient.ts';
 import { pveMessages } from '../../../pve/pveMessages.ts';
 import { collectMessages } from '../collectMessages.ts';
 import type { ClusterReader, EndpointAddress, ListResult, ListTiming } from '../collector.ts';
-import { ListTimings } from '../rounds/listTimings.ts';
 import { toFleetError } from '../toFleetError.ts';
 import type { EndpointSet } from './endpointSet.ts';
+import { ListTimings } from './listTimings.ts';
 import { SerialQueue } from './serialQueue.ts';
 
 /** Reads and parses the cluster-wide Proxmox lists, and distinguishes a failing list from a failing cluster. */

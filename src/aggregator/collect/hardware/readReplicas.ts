@@ -2,7 +2,7 @@ import type { Clock } from '../../../base/clock.ts';
 import { waitWithTimeout } from '../../../base/waitWithTimeout.ts';
 import type { ReplicaEvidence } from '../../../domain/backups/restoreSources.ts';
 import type { MutableFleetCollector } from '../fleetCollector.ts';
-import { isReplicaStorage } from '../replicaVolumes.ts';
+import { isReplicaStorage } from '../replication/replicaVolumes.ts';
 
 const maxAgeMs = 30_000;
 const timeoutMs = 3_000;

@@ -11,7 +11,7 @@ import type { BackupServers } from '../backupServers/backupServers.ts';
 import type { Server } from '../backupServers/backupTopology.ts';
 import type { BackupTracker } from '../backups/backupTracker.ts';
 import type { MutableFleetCollector } from '../fleetCollector.ts';
-import { KeyedPoller } from '../keyedPoller.ts';
+import { KeyedPoller } from '../polling/keyedPoller.ts';
 import { readSiteEvidence, toSpace } from './readSiteEvidence.ts';
 
 export interface StorageMapsOptions {

@@ -9,8 +9,8 @@ import {
   type LastState,
   type StateChange,
 } from '../../store/records/historyStore.ts';
+import { computeCompleteness } from '../model/completeness.ts';
 import { compareCluster, type LastReported } from './compareSnapshots.ts';
-import { computeCompleteness } from './completeness.ts';
 import { KnownStates } from './knownStates.ts';
 import { pollingEvents } from './pollingEvents.ts';
 import { TaskRecorder, type TaskRecorderOptions } from './taskRecorder.ts';

@@ -5,7 +5,7 @@ import { pollingEventName } from '../../../contract/model/fleetEvent.ts';
 import type { Guest } from '../../../contract/model/guests/guest.ts';
 import { unlistedVmids } from '../../../contract/model/unlistedObjects.ts';
 import { isSameState, type StateChange } from '../../store/records/historyStore.ts';
-import { type Completeness, computeCompleteness, type WatchedList } from './completeness.ts';
+import { type Completeness, computeCompleteness, type WatchedList } from '../model/completeness.ts';
 import type { KnownStates } from './knownStates.ts';
 import {
   type Observation,

@@ -7,7 +7,7 @@ import { pveApi } from '../../../pve/api/pveApi.ts';
 import { hasPrivilege } from '../../../pve/permissions.ts';
 import type { ClusterTask, HistoryStore } from '../../store/records/historyStore.ts';
 import type { FleetCollector } from '../collector.ts';
-import { readNodeTasks } from '../details/nodeTasks.ts';
+import { readNodeTasks } from '../tasks/nodeTasks.ts';
 import { historyEventMessages as messages } from './historyEventMessages.ts';
 
 /** Fills the gaps in a cluster's history on demand, and reports those that remain. */

@@ -9,7 +9,7 @@ import type { ClusterNode } from '../../../contract/model/node.ts';
 import { lrmSchema } from '../../../contract/model/node.ts';
 import type { HaGroup, HaResource, HaRule, PrioritizedNode } from '../../../contract/model/placement.ts';
 import { wireValue } from '../../../contract/wireNames.ts';
-import type { Completeness } from './completeness.ts';
+import type { Completeness } from '../model/completeness.ts';
 import { historyEventMessages } from './historyEventMessages.ts';
 import type { KnownStates } from './knownStates.ts';
 

@@ -5,8 +5,8 @@ import type { FleetRecords } from '../../../contract/model/fleet.ts';
 import type { MissingPrivilege } from '../../../contract/model/missingPrivilege.ts';
 import type { UnlistedObjects } from '../../../contract/model/unlistedObjects.ts';
 import type { ClusterApiClient } from '../clusterApiClient.ts';
-import { computeCompleteness } from '../history/completeness.ts';
 import type { ClusterParts } from '../model/clusterParts.ts';
+import { computeCompleteness } from '../model/completeness.ts';
 import { explainMissingGuest, explainMissingStorage } from './explainAbsence.ts';
 import { KnownObjects } from './knownObjects.ts';
 

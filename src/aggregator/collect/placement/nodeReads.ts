@@ -12,7 +12,7 @@ import { orNull } from '../../../http/orNull.ts';
 import { pveApi } from '../../../pve/api/pveApi.ts';
 import type { PveSource } from '../../../pve/api/reader.ts';
 import type { PveNodeStorage } from '../../../pve/storageRecords.ts';
-import { toReplica } from '../replicationState.ts';
+import { toReplica } from '../replication/replicationState.ts';
 
 /**
  * Reads the bridges, CPUs, QEMU versions, storages and device mappings of nodes, for the background cache and for live checks. Each

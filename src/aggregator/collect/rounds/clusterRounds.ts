@@ -5,9 +5,6 @@ import { fleetError } from '../../../contract/model/createFleetError.ts';
 import type { FleetRecords } from '../../../contract/model/fleet.ts';
 import { collectMessages } from '../collectMessages.ts';
 import type { ListResult } from '../collector.ts';
-import { ClockJumpDetector } from '../detectors/clockJumpDetector.ts';
-import { ShutdownDetector } from '../detectors/shutdownDetector.ts';
-import { StaleStatisticsDetector } from '../detectors/staleStatisticsDetector.ts';
 import type { PveClusterReader } from '../endpoints/clusterReader.ts';
 import { LoadBalancerDetector } from '../endpoints/loadBalancerDetector.ts';
 import { PartitionFilter } from '../endpoints/partitionFilter.ts';
@@ -21,7 +18,10 @@ import {
   type SectionResult,
 } from '../model/clusterParts.ts';
 import { shiftBy, shiftSections } from '../model/shiftTimestamps.ts';
+import { ShutdownDetector } from '../nodes/shutdownDetector.ts';
+import { StaleStatisticsDetector } from '../nodes/staleStatisticsDetector.ts';
 import type { SavedHealth } from '../savedHealth.ts';
+import { ClockJumpDetector } from './clockJumpDetector.ts';
 import type { RoundOutcome } from './clusterLoop.ts';
 import { dueSections } from './dueSections.ts';
 import { FreshnessTracker } from './freshnessTracker.ts';

@@ -6,7 +6,7 @@ import { maxAgentTimeoutSeconds } from '../../../contract/operate/testRestore.ts
 import { pveApi } from '../../../pve/api/pveApi.ts';
 import type { PveGet } from '../../../pve/api/reader.ts';
 import { parseGuestConfig } from '../../../pve/guestConfig.ts';
-import { KeyedPoller } from '../keyedPoller.ts';
+import { KeyedPoller } from '../polling/keyedPoller.ts';
 import { hasCopySettings } from './copyMark.ts';
 
 /** No test runs its copy for longer. */

@@ -9,7 +9,7 @@ import type { PveNodeStatus } from '../../../pve/nodeDetail.ts';
 import { kernelOfPackage } from '../../../pve/nodeDetail.ts';
 import type { PveTask } from '../../../pve/tasks.ts';
 import type { ClusterApiClient } from '../clusterApiClient.ts';
-import { toNodePackage } from '../details/nodeParts.ts';
+import { toNodePackage } from '../nodes/nodeParts.ts';
 import { toFleetError } from '../toFleetError.ts';
 
 /** Reads a node's package versions, pending updates and reboot state. */

@@ -11,7 +11,7 @@ import type { ClusterUpdates, FleetUpdates, NodeUpdates } from '../../../contrac
 import { type KernelObservationStore, withPinnedKernel } from '../../store/records/pinnedKernel.ts';
 import { collectMessages } from '../collectMessages.ts';
 import type { FleetCollector } from '../collector.ts';
-import { detailReadMessages } from '../details/detailReadMessages.ts';
+import { detailReadMessages } from '../detailReadMessages.ts';
 import { readNodeUpdates, unknownNodeUpdates } from './nodeUpdates.ts';
 
 /** Reads and caches the update status of a cluster's nodes. */

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { createMemoryAlarmStore } from '../../../../src/aggregator/alarms/engine/memoryAlarmStore.ts';
 import { shareRecordedOutages } from '../../../../src/aggregator/alarms/engine/recordedOutages.ts';
-import { RestartCheck } from '../../../../src/aggregator/collect/checks/restartCheck.ts';
 import { shiftBy, shiftRecords } from '../../../../src/aggregator/collect/model/shiftTimestamps.ts';
+import { RestartCheck } from '../../../../src/aggregator/collect/nodes/restartCheck.ts';
 import { defaultThresholds } from '../../../../src/contract/model/usageLevel.ts';
 import { removeGuest } from '../../../../src/simulator/world/guestLifecycle.ts';
 import { type AlarmScenario, useAlarmScenarios } from '../../../support/alarmSimulation/alarmScenario.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { checkMessages } from '../../../../src/aggregator/collect/checks/checkMessages.ts';
-import { FilesystemCheck } from '../../../../src/aggregator/collect/checks/filesystemCheck.ts';
+import { FilesystemCheck } from '../../../../src/aggregator/collect/guests/filesystemCheck.ts';
 import { intentionallyOffMarkSchema } from '../../../../src/contract/model/alarms/acknowledgement.ts';
 import { defaultThresholds } from '../../../../src/contract/model/usageLevel.ts';
 import { type AlarmScenario, useAlarmScenarios } from '../../../support/alarmSimulation/alarmScenario.ts';

@@ -1,0 +1,55 @@
+import type { FleetRecords } from '../../../contract/model/fleet.ts';
+import type { CheckName } from '../../../contract/model/healthChecks.ts';
+import type { ClusterNode } from '../../../contract/model/node.ts';
+import type { BackupStatus } from '../../../contract/model/storage/backupStatus.ts';
+import { hasUsableBackup } from '../../../domain/states/backupStates.ts';
+import type { CheckGap } from '../checks/check.ts';
+import { readGaps } from '../checks/check.ts';
+import { checkMessages } from '../checks/checkMessages.ts';
+
+/** The gaps of the disk and backup checks, whose results are in the records of nodes and guests. */
+
+/** The tracker publishes a new status whenever the result of a guest changes. */
+const gapsByStatus = new WeakMap<BackupStatus, CheckGap[]>();
+
+/** Returns the guests whose backups could not be listed. */
+export function backupGaps({ guests, clusters }: FleetRecords): CheckGap[] {
+  const status = clusters[0]?.backups;
+  if (!status?.uncheckedCount) return [];
+  const gaps =
+    gapsByStatus.get(status) ??
+    guests.flatMap(({ vmid, backup, template }) =>
+      template || hasUsableBackup({ backup }) !== null
+        ? []
+        : readGaps('backups', backup?.reason ?? undefined, { vmid }),
+    );
+  gapsByStatus.set(status, gaps);
+  return gaps;
+}
+
+/** Returns the disks and pools of online nodes that could not be checked. */
+export function diskGaps({ nodes }: FleetRecords): CheckGap[] {
+  return nodes.filter(({ online }) => online === true).flatMap(nodeGaps);
+}
+
+const checksByPart: Readonly<Record<string, CheckName>> = {
+  zfsPools: 'zfsPools',
+  disks: 'smart',
+  thinPools: 'thinPools',
+};
+
+function nodeGaps({ name: node, diskHealth, diskBytes, maxDiskBytes }: ClusterNode): CheckGap[] {
+  const gaps = readGaps('systemDisk', diskBytes && maxDiskBytes ? null : checkMessages.noUsage(), { node });
+  if (diskHealth === null) return gaps;
+  const { readErrors, zfsPools, disks, isSmartOff } = diskHealth;
+  for (const { part, reason } of readErrors) {
+    const check = checksByPart[part];
+    if (check !== undefined) gaps.push(...readGaps(check, reason, { node }));
+  }
+  for (const { detailsError = null } of zfsPools ?? [])
+    gaps.push(...readGaps('zfsErrors', detailsError, { node }));
+  if (isSmartOff) gaps.push({ check: 'smart', node, cause: 'off', reason: checkMessages.turnedOff() });
+  else if (disks?.unknownCount)
+    gaps.push(...readGaps('smart', checkMessages.noSmart({ count: disks.unknownCount }), { node }));
+  return gaps;
+}

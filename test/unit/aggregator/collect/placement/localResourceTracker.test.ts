@@ -1,0 +1,535 @@
+import assert from 'node:assert/strict';
+import { GuestConfigCache } from '../../../../../src/aggregator/collect/guestConfigs/guestConfigCache.ts';
+import { GuestReadThrottle } from '../../../../../src/aggregator/collect/guestConfigs/guestReadThrottle.ts';
+import { LocalResourceTracker } from '../../../../../src/aggregator/collect/placement/localResourceTracker.ts';
+import type { FleetRecords } from '../../../../../src/contract/model/fleet.ts';
+import { emptyRecords } from '../../../../../src/contract/model/fleet.ts';
+import type { Guest } from '../../../../../src/contract/model/guests/guest.ts';
+import { FakeClock, settle } from '../../../../support/fakeClock.ts';
+import {
+  buildCluster,
+  buildError,
+  buildGuest,
+  buildNode,
+  buildStorage,
+} from '../../../../support/fleetBuilders.ts';
+import { failure, never } from '../harness.ts';
+
+const minute = 60_000;
+
+function snapshot(guests: readonly Guest[], change: Partial<FleetRecords> = {}): FleetRecords {
+  return {
+    ...emptyRecords(),
+    clusters: [buildCluster()],
+    nodes: ['pve1', 'pve2'].map((name) => buildNode(name)),
+    guests: [...guests],
+    ...change,
+  };
+}
+
+/** Twenty HA guests, alternating between pve1 and pve2. */
+const many = Array.from({ length: 20 }, (_, index) =>
+  buildGuest(101 + index, { node: index % 2 === 0 ? 'pve1' : 'pve2' }),
+);
+
+/** A tracker over a fake Proxmox whose responses the test defines. */
+class Fixture {
+  readonly clock = new FakeClock();
+  readonly calls: string[] = [];
+  changes = 0;
+  running = 0;
+  maxRunning = 0;
+  answer: (path: string) => unknown = (path) =>
+    path === '/cluster/replication'
+      ? []
+      : { digest: 'd', scsi0: 'local-lvm:vm-1-disk-0', rootfs: 'local-zfs:subvol-1' };
+  readonly #cache: GuestConfigCache;
+  readonly tracker: LocalResourceTracker;
+
+  constructor(throttle = new GuestReadThrottle()) {
+    this.#cache = new GuestConfigCache({
+      get: (path) => this.#get(path),
+      clock: this.clock,
+      random: () => 0.5,
+      throttle,
+    });
+    this.tracker = new LocalResourceTracker(this.#cache, {
+      onGuestsChanged: () => {
+        this.changes += 1;
+      },
+      onRecordsChanged: () => undefined,
+    });
+  }
+
+  enable(): void {
+    this.tracker.setEnabled(true);
+    this.#cache.setEnabled(true);
+  }
+
+  dispose(): void {
+    this.#cache.dispose();
+    this.tracker.dispose();
+  }
+
+  async #get(path: string): Promise<unknown> {
+    this.calls.push(path);
+    // The nodes' capabilities have their own limits and tests.
+    if (!/\/(?:config|replication)$/.test(path)) return null;
+    this.running += 1;
+    this.maxRunning = Math.max(this.maxRunning, this.running);
+    try {
+      const answer = await this.answer(path);
+      if (answer instanceof Error) throw answer;
+      return answer;
+    } finally {
+      this.running -= 1;
+    }
+  }
+
+  get configs(): string[] {
+    return this.calls.filter((path) => path.endsWith('/config'));
+  }
+
+  get known(): number[] {
+    return [...this.tracker.known.entries.keys()].sort();
+  }
+
+  /** Advances the clock and returns the configurations requested since the last call. */
+  async readIn(ms: number): Promise<string[]> {
+    await this.clock.advance(ms);
+    const { configs } = this;
+    this.calls.length = 0;
+    return configs;
+  }
+}
+
+describe('local resource tracking', () => {
+  let fixture: Fixture;
+  beforeEach(() => {
+    fixture = new Fixture();
+  });
+  afterEach(() => fixture.dispose());
+
+  it('reads each HA guest once, after it is enabled', async () => {
+    fixture.tracker.update(
+      snapshot([
+        buildGuest(101),
+        buildGuest(102, { kind: 'lxc', node: 'pve2' }),
+        buildGuest(103, { haManaged: 'notManaged' }),
+        buildGuest(104, { haManaged: 'unknown' }),
+        buildGuest(105, { node: null }),
+      ]),
+    );
+    assert.deepEqual(await fixture.readIn(minute), []);
+    fixture.enable();
+    assert.deepEqual(await fixture.readIn(minute), [
+      '/nodes/pve1/qemu/101/config',
+      '/nodes/pve2/lxc/102/config',
+    ]);
+    assert.deepEqual(fixture.known, [101, 102]);
+  });
+
+  it('also reads other guests while a storage problem may affect them', async () => {
+    const guests = [
+      buildGuest(101, { haManaged: 'notManaged' }),
+      buildGuest(102, { haManaged: 'notManaged', status: 'stopped' }),
+      buildGuest(103, { haManaged: 'notManaged', node: 'pve2' }),
+      buildGuest(104, { haManaged: 'notManaged', node: 'pve2', status: 'io-error' }),
+    ];
+    const backups = buildStorage('pbs', { node: null, content: ['backup'], usedRatio: 1 });
+    fixture.enable();
+    fixture.tracker.update(
+      snapshot(guests, { storages: [backups, buildStorage('local-lvm', { usedRatio: 0.9 })] }),
+    );
+    await fixture.readIn(minute);
+    assert.deepEqual(fixture.known, [101, 104]);
+    fixture.tracker.update(snapshot(guests, { storages: [backups, buildStorage('local-lvm')] }));
+    assert.deepEqual(fixture.known, [104]);
+  });
+
+  it('reads running HA guests first and without pauses, and reports its progress', async () => {
+    const answers: ((config: object) => void)[] = [];
+    fixture.answer = (path) =>
+      path.endsWith('/config') ? new Promise((resolve) => answers.push(resolve)) : [];
+    fixture.enable();
+    fixture.tracker.update(snapshot([buildGuest(100, { status: 'stopped' }), ...many]));
+    assert.deepEqual([fixture.configs.length, fixture.tracker.progress], [2, { loaded: 0, total: 21 }]);
+    answers.shift()?.({ digest: '' });
+    await settle();
+    assert.deepEqual([fixture.configs.length, fixture.tracker.progress], [3, { loaded: 1, total: 21 }]);
+    while (answers.length > 0) {
+      answers.shift()?.({ digest: '' });
+      await settle();
+    }
+    assert.deepEqual(
+      [fixture.configs.at(-1), fixture.tracker.progress],
+      ['/nodes/pve1/qemu/100/config', undefined],
+    );
+  });
+
+  it('reads a requested guest again once its configuration is 30s old', async () => {
+    fixture.tracker.update(snapshot(many));
+    await fixture.tracker.ensure([101], 1_500);
+    await fixture.readIn(31_000);
+    await fixture.tracker.ensure([101], 1_500);
+    assert.deepEqual(fixture.configs, ['/nodes/pve1/qemu/101/config']);
+  });
+
+  it('limits concurrency and request rate after the first read', async () => {
+    fixture.enable();
+    fixture.tracker.update(snapshot(many));
+    await fixture.readIn(minute);
+    let release: () => void = () => undefined;
+    const held = new Promise<void>((resolve) => {
+      release = resolve;
+    });
+    fixture.answer = async () => {
+      await held;
+      return { digest: '' };
+    };
+    fixture.tracker.invalidate(many.map(({ vmid }) => vmid));
+    await fixture.clock.advance(minute);
+    assert.equal(fixture.configs.length, 4);
+    release();
+    await fixture.clock.advance(200);
+    assert.ok(fixture.configs.length <= 4 + 6, String(fixture.configs.length));
+    await fixture.clock.advance(2_000);
+    assert.equal(fixture.configs.length, 20);
+    assert.equal(fixture.known.length, 20);
+  });
+
+  it('reads a guest again after 30 minutes, a migration or a configuration change', async () => {
+    fixture.enable();
+    fixture.tracker.update(snapshot([buildGuest(101), buildGuest(102)]));
+    assert.equal((await fixture.readIn(26 * minute)).length, 2);
+    assert.equal((await fixture.readIn(8 * minute)).length, 2);
+    fixture.tracker.update(snapshot([buildGuest(101, { node: 'pve2' }), buildGuest(102)]));
+    assert.deepEqual(await fixture.readIn(minute), ['/nodes/pve2/qemu/101/config']);
+    fixture.tracker.invalidate([102, 999]);
+    assert.deepEqual(await fixture.readIn(minute), ['/nodes/pve1/qemu/102/config']);
+  });
+
+  it('discards a response for a guest that migrated during the request', async () => {
+    let answered: (config: object) => void = () => undefined;
+    fixture.answer = (path) =>
+      path.startsWith('/nodes/pve1/')
+        ? new Promise<object>((resolve) => {
+            answered = resolve;
+          })
+        : { digest: '', scsi0: 'new:1' };
+    fixture.enable();
+    fixture.tracker.update(snapshot([buildGuest(101)]));
+    await settle();
+    fixture.tracker.update(snapshot([buildGuest(101, { node: 'pve2' })]));
+    await fixture.clock.advance(1_000);
+    answered({ digest: '', scsi0: 'old:1' });
+    await fixture.clock.advance(1_000);
+    assert.deepEqual(
+      fixture.tracker.known.entries.get(101)?.value.storages.map(({ name }) => name),
+      ['new'],
+    );
+  });
+
+  it('drops a guest that was removed, left HA or changed its type', async () => {
+    fixture.enable();
+    fixture.tracker.update(snapshot([buildGuest(101), buildGuest(102), buildGuest(103)]));
+    await fixture.clock.advance(minute);
+    assert.deepEqual(fixture.known, [101, 102, 103]);
+    fixture.answer = () => never;
+    fixture.tracker.update(
+      snapshot([buildGuest(102, { haManaged: 'notManaged' }), buildGuest(103, { kind: 'lxc' })]),
+    );
+    assert.deepEqual(fixture.known, []);
+  });
+
+  it('keeps the cached value of a guest whose configuration fails or is malformed', async () => {
+    fixture.enable();
+    fixture.tracker.update(snapshot([buildGuest(101), buildGuest(102), buildGuest(103), buildGuest(104)]));
+    await fixture.readIn(minute);
+    const before = fixture.tracker.known.entries.get(102);
+    fixture.answer = (path) => {
+      if (path.includes('/102/')) return failure('forbidden', 'Permission check failed', 403);
+      if (path.includes('/103/')) return { digest: '', scsi0: 7 };
+      return { digest: '', scsi0: 'ceph:1' };
+    };
+    fixture.tracker.invalidate([101, 102, 103, 104]);
+    assert.equal((await fixture.readIn(10_000)).length, 4);
+    const storages = (vmid: number) => fixture.tracker.known.entries.get(vmid)?.value.storages[0]?.name;
+    assert.deepEqual([101, 102, 103, 104].map(storages), ['ceph', 'local-lvm', 'local-lvm', 'ceph']);
+    assert.equal(fixture.tracker.known.entries.get(102), before);
+  });
+
+  it('backs off from a failing guest', async () => {
+    fixture.answer = () => failure('httpError', 'no', 500);
+    fixture.enable();
+    fixture.tracker.update(snapshot([buildGuest(101)]));
+    const tries = [
+      await fixture.readIn(5 * minute),
+      await fixture.readIn(60 * minute),
+      await fixture.readIn(60 * minute),
+    ];
+    assert.ok((tries[0]?.length ?? 0) >= 3);
+    assert.ok((tries[2]?.length ?? 0) <= 3, String(tries[2]?.length));
+    assert.deepEqual(fixture.known, []);
+  });
+
+  it('backs off from an unresponsive node and continues with the others', async () => {
+    fixture.answer = (path) => (path.startsWith('/nodes/pve2/') ? failure('timeout') : { digest: '' });
+    fixture.enable();
+    fixture.tracker.update(snapshot(many));
+    const requested = await fixture.readIn(10_000);
+    assert.equal(requested.filter((path) => path.startsWith('/nodes/pve1/')).length, 10);
+    assert.ok(requested.filter((path) => path.startsWith('/nodes/pve2/')).length <= 4);
+    fixture.answer = () => ({ digest: '' });
+    await fixture.clock.advance(3 * minute);
+    assert.equal(fixture.known.length, 20);
+  });
+
+  it('skips offline nodes, unreachable clusters and clusters that reject the credential', async () => {
+    fixture.enable();
+    const nodes = [buildNode('pve1'), buildNode('pve2', { online: false })];
+    fixture.tracker.update(snapshot([buildGuest(101, { node: 'pve2' })], { nodes }));
+    assert.deepEqual(await fixture.readIn(10 * minute), []);
+    const broken = buildCluster('prod', { freshness: { error: buildError() } });
+    fixture.tracker.update(snapshot([buildGuest(101)], { clusters: [broken] }));
+    assert.deepEqual(await fixture.readIn(10 * minute), []);
+    fixture.answer = () => failure('unauthorized', 'no', 401);
+    fixture.tracker.update(snapshot(many));
+    assert.ok((await fixture.readIn(5_000)).length <= 4);
+  });
+
+  it('reads requested guests while disabled, and waits for them', async () => {
+    fixture.tracker.update(snapshot(many));
+    const requested = fixture.tracker.ensure([101, 103, 999], 1_500);
+    await settle();
+    await requested;
+    assert.deepEqual(await fixture.readIn(0), ['/nodes/pve1/qemu/101/config', '/nodes/pve1/qemu/103/config']);
+    assert.deepEqual(fixture.known, [101, 103]);
+    await fixture.tracker.ensure([101, 103], 1_500);
+    assert.deepEqual(await fixture.readIn(minute), []);
+    assert.ok(fixture.maxRunning <= 5);
+  });
+
+  it('does not wait past the timeout, or for guests that cannot be read', async () => {
+    fixture.answer = () => never;
+    fixture.tracker.update(snapshot(many));
+    let isOver = false;
+    const requested = fixture.tracker.ensure([101], 1_500).then(() => {
+      isOver = true;
+    });
+    await fixture.clock.advance(1_400);
+    assert.equal(isOver, false);
+    await fixture.clock.advance(200);
+    await requested;
+    const off = new Fixture();
+    off.tracker.update(snapshot([buildGuest(101)], { nodes: [buildNode('pve1', { online: false })] }));
+    await off.tracker.ensure([101], 1_500);
+    assert.deepEqual(off.configs, []);
+  });
+
+  it('notifies once per batch, and not after disposal', async () => {
+    fixture.enable();
+    fixture.tracker.update(snapshot(many));
+    await fixture.clock.advance(minute);
+    // One notification when all are read. Until then, the polling rounds pick up partial results.
+    assert.equal(fixture.changes, 1);
+    const before = fixture.changes;
+    fixture.tracker.invalidate([101]);
+    fixture.dispose();
+    await fixture.clock.advance(60 * minute);
+    assert.equal(fixture.changes, before);
+    assert.equal(fixture.clock.pendingTimers, 0);
+  });
+});
+
+describe('local resource tracking across many clusters', () => {
+  it('reads at most one guest every 10ms in total, and fewer under load', async () => {
+    for (const [load, perSecond] of [
+      [0.1, 100],
+      [0.3, 50],
+    ] as const) {
+      const pace = new GuestReadThrottle(() => load);
+      const all = Array.from({ length: 20 }, () => new Fixture(pace));
+      for (const fixture of all) {
+        fixture.tracker.update(snapshot(many));
+        fixture.enable();
+      }
+      for (const fixture of all) await fixture.readIn(1_000);
+      let read = 0;
+      for (const fixture of all) read += (await fixture.readIn(1_000)).length;
+      assert.ok(Math.abs(read - perSecond) <= 20, `${read} in a second`);
+      for (const fixture of all) fixture.dispose();
+    }
+  });
+});
+
+describe('replication polling', () => {
+  it('runs every few minutes while enabled, and ignores disabled or removed jobs', async () => {
+    const fixture = new Fixture();
+    fixture.answer = (path) =>
+      path === '/cluster/replication'
+        ? [
+            { id: '101-0', guest: '101', target: 'pve3', schedule: '*/15', type: 'local' },
+            { id: '101-1', guest: 101, target: 'pve2', type: 'local' },
+            { id: '102-0', guest: 102, target: 'pve2', disable: 1 },
+            { id: '103-0', guest: 103, target: 'pve2', remove_job: 'full' },
+            { id: 'odd', guest: 'x', target: 'pve2' },
+          ]
+        : path.endsWith('/replication')
+          ? []
+          : { digest: '' };
+    fixture.tracker.update(snapshot([buildGuest(101)]));
+    assert.equal(fixture.tracker.known.replicas, null);
+    fixture.enable();
+    await fixture.clock.advance(11 * minute);
+    assert.equal(fixture.calls.filter((path) => path === '/cluster/replication').length, 3);
+    const jobs = () =>
+      [...(fixture.tracker.known.replicas?.values() ?? [])]
+        .flat()
+        .map(({ jobId, isEnabled }) => [jobId, isEnabled]);
+    const expected = [
+      ['101-0', true],
+      ['101-1', true],
+      ['102-0', false],
+    ];
+    assert.deepEqual(jobs(), expected);
+    fixture.answer = () => failure('httpError', 'no', 500);
+    await fixture.clock.advance(11 * minute);
+    assert.deepEqual(jobs(), expected);
+    fixture.dispose();
+  });
+
+  it('reports failing jobs, and keeps the last state of an unresponsive node', async () => {
+    const fixture = new Fixture();
+    const state = (vmid: number, fail_count: number) => ({
+      id: `${vmid}-0`,
+      guest: vmid,
+      target: 'pve3',
+      fail_count,
+      last_sync: 0,
+      error: 'no route',
+    });
+    const answers: Record<string, unknown> = {
+      '/cluster/replication': [101, 102, 103].map((guest) => ({ id: `${guest}-0`, guest, target: 'pve3' })),
+      '/nodes/pve1/replication': [state(101, 2), state(102, 0)],
+      '/nodes/pve2/replication': [state(103, 1)],
+    };
+    fixture.answer = (path) => answers[path] ?? { digest: '' };
+    fixture.enable();
+    fixture.tracker.update(snapshot([buildGuest(101), buildGuest(102), buildGuest(103, { node: 'pve2' })]));
+    const failing = async () => {
+      await fixture.clock.advance(6 * minute);
+      return fixture.tracker.known.failed?.map(({ id, lastSyncMs }) => [id, lastSyncMs]);
+    };
+    assert.deepEqual(await failing(), [
+      ['101-0', null],
+      ['103-0', null],
+    ]);
+    answers['/nodes/pve1/replication'] = [state(101, 0)];
+    answers['/nodes/pve2/replication'] = failure('timeout', 'no answer');
+    assert.deepEqual(await failing(), [['103-0', null]]);
+    const guests = [buildGuest(101), buildGuest(102), buildGuest(103, { node: 'pve2' })];
+    const nodes = [buildNode('pve1'), buildNode('pve2', { online: false })];
+    fixture.tracker.update(snapshot(guests, { nodes }));
+    assert.deepEqual(await failing(), [['103-0', null]], 'the node is offline, so the failure is kept');
+    fixture.tracker.update(snapshot(guests));
+    answers['/nodes/pve2/replication'] = [];
+    assert.deepEqual(await failing(), [['103-0', null]], 'a job without a result has not recovered');
+    answers['/nodes/pve2/replication'] = [state(103, 0)];
+    assert.deepEqual(await failing(), []);
+    fixture.dispose();
+  });
+
+  it('reports no failures only after every node has responded', async () => {
+    const fixture = new Fixture();
+    const answers: Record<string, unknown> = {
+      '/cluster/replication': [101, 103].map((guest) => ({ id: `${guest}-0`, guest, target: 'pve3' })),
+      '/nodes/pve1/replication': [],
+      '/nodes/pve2/replication': failure('timeout', 'no answer'),
+    };
+    fixture.answer = (path) => answers[path] ?? { digest: '' };
+    const guests = [buildGuest(101), buildGuest(103, { node: 'pve2' })];
+    fixture.enable();
+    fixture.tracker.update(snapshot(guests, { nodes: [buildNode('pve1', { online: false })] }));
+    fixture.tracker.update(snapshot(guests));
+    await fixture.clock.advance(minute);
+    assert.equal(fixture.tracker.known.failed, null);
+    answers['/nodes/pve2/replication'] = [];
+    await fixture.clock.advance(6 * minute);
+    assert.deepEqual(fixture.tracker.known.failed, []);
+    fixture.dispose();
+  });
+
+  describe('of one job', () => {
+    const job = { id: '101-0', guest: 101, target: 'pve3' };
+    let fixture: Fixture;
+    let states: unknown;
+    const lastSyncMs = () => fixture.tracker.known.replicas?.get(101)?.[0]?.lastSyncMs;
+    async function predict(): Promise<void> {
+      await Promise.all([fixture.tracker.ensure([], 1_500), fixture.clock.advance(1_500)]);
+    }
+    beforeEach(() => {
+      fixture = new Fixture();
+      states = [{ ...job, last_sync: 7 }];
+      fixture.answer = (path) =>
+        path === '/cluster/replication' ? [job] : path.endsWith('/replication') ? states : { digest: '' };
+    });
+    afterEach(() => fixture.dispose());
+
+    it('retries soon after a node has failed to report', async () => {
+      states = failure('timeout', 'no answer');
+      fixture.tracker.update(snapshot([buildGuest(101)]));
+      fixture.enable();
+      await fixture.clock.advance(1_000);
+      states = [{ ...job, last_sync: 7 }];
+      await fixture.clock.advance(20_000);
+      assert.equal(lastSyncMs(), 7_000);
+    });
+
+    it('reads an old state again for a prediction', async () => {
+      fixture.tracker.update(snapshot([buildGuest(101)]));
+      await predict();
+      states = [{ ...job, last_sync: 9 }];
+      await predict();
+      assert.equal(lastSyncMs(), 7_000);
+      await fixture.clock.advance(minute);
+      await predict();
+      assert.equal(lastSyncMs(), 9_000);
+    });
+
+    it('reads the state for a prediction once its guest is listed', async () => {
+      fixture.tracker.update(snapshot([]));
+      await predict();
+      fixture.tracker.update(snapshot([buildGuest(101)]));
+      await predict();
+      assert.equal(lastSyncMs(), 7_000);
+    });
+  });
+
+  it('reports the jobs before their states, which it reads a few nodes at a time', async () => {
+    const fixture = new Fixture();
+    const names = Array.from({ length: 12 }, (_, index) => `pve${index + 1}`);
+    fixture.answer = (path) =>
+      path === '/cluster/replication'
+        ? names.map((_, index) => ({ id: `${101 + index}-0`, guest: 101 + index, target: 'pve1' }))
+        : never;
+    const guests = names.map((node, index) => buildGuest(101 + index, { node }));
+    fixture.tracker.update(snapshot(guests, { nodes: names.map((name) => buildNode(name)) }));
+    const requested = fixture.tracker.ensure([], 1_500);
+    await fixture.clock.advance(1_500);
+    await requested;
+    assert.equal(fixture.tracker.known.replicas?.size, 12);
+    assert.equal(fixture.calls.filter((path) => /^\/nodes\/.*\/replication$/.test(path)).length, 4);
+    fixture.dispose();
+  });
+
+  it('leaves the jobs unknown if they cannot be read', async () => {
+    const fixture = new Fixture();
+    fixture.answer = (path) => (path === '/cluster/replication' ? { wrong: 1 } : { digest: '' });
+    fixture.tracker.update(snapshot([buildGuest(101)]));
+    await fixture.tracker.ensure([101], 1_000);
+    assert.equal(fixture.tracker.known.replicas, null);
+    assert.equal(fixture.calls.filter((path) => path === '/cluster/replication').length, 1);
+    fixture.dispose();
+  });
+});
