@@ -41,8 +41,28 @@ const acyclicFolders = [
   'src/aggregator/',
   'src/aggregator/alarms/',
   'src/aggregator/changes/',
+  'src/aggregator/collect/',
   'src/domain/',
   'src/ui/',
+];
+
+/** The folders of `collect` by level: mechanisms, subjects, and what is derived from them. None imports a later level. */
+const collectLevels: readonly (readonly string[])[] = [
+  ['checks', 'endpoints', 'guestConfigs', 'model', 'polling', 'rounds'],
+  [
+    'access',
+    'backups',
+    'ceph',
+    'guests',
+    'inventory',
+    'nodes',
+    'placement',
+    'replication',
+    'storage',
+    'tasks',
+    'testCopies',
+  ],
+  ['backupServers', 'details', 'hardware', 'history', 'updates'],
 ];
 
 /** Returns the static and dynamic imports of a source file. */
@@ -57,7 +77,11 @@ export function importsOf(file: string, source: string): Import[] {
 
 /** Returns one message for each import that points the wrong way, and for each cycle between folders. */
 export function importViolations(imports: readonly Import[]): string[] {
-  return [...imports.flatMap(violationOf), ...acyclicFolders.flatMap((folder) => cyclesIn(folder, imports))];
+  return [
+    ...imports.flatMap(violationOf),
+    ...imports.flatMap(levelViolationOf),
+    ...acyclicFolders.flatMap((folder) => cyclesIn(folder, imports)),
+  ];
 }
 
 function layerOf(file: string): string | null {
@@ -78,6 +102,17 @@ function violationOf({ file, target }: Import): string[] {
   return from === to || allowed.includes(to)
     ? []
     : [`${file} imports ${target}, but ${from} may import only: ${allowed.join(', ') || 'its own files'}.`];
+}
+
+function levelViolationOf({ file, target }: Import): string[] {
+  const [from, to] = [file, target].map((name) => {
+    const folder = /^src\/aggregator\/collect\/([^/]+)\//.exec(name)?.[1];
+    return folder === undefined ? undefined : collectLevels.findIndex((level) => level.includes(folder));
+  });
+  if (to === -1) return [`The folder of ${target} has no level. Add it to collectLevels.`];
+  return from !== undefined && to !== undefined && to > from
+    ? [`${file} imports ${target}, which is on a higher level of collect.`]
+    : [];
 }
 
 function cyclesIn(folder: string, imports: readonly Import[]): string[] {

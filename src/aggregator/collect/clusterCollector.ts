@@ -4,55 +4,48 @@ import type { Disposable } from '../../base/lifecycle.ts';
 import { waitWithTimeout } from '../../base/waitWithTimeout.ts';
 import type { Suppressions } from '../../contract/model/alarms/acknowledgement.ts';
 import type { Cluster } from '../../contract/model/cluster.ts';
-import { emptyRecords, type FleetRecords } from '../../contract/model/fleet.ts';
-import { unlistedVmids } from '../../contract/model/unlistedObjects.ts';
+import type { FleetRecords } from '../../contract/model/fleet.ts';
+import { emptyRecords } from '../../contract/model/fleet.ts';
+import { healthChecksSchema } from '../../contract/model/healthChecks.ts';
 import { defaultThresholds } from '../../contract/model/usageLevel.ts';
 import { cephIoOf } from '../../ha/ceph/cephIo.ts';
-import { hasPrivilege } from '../../pve/permissions.ts';
-import { toClusterTasks } from '../store/records/taskEvents.ts';
-import type { SavedFindings } from './backups/earlierFindings.ts';
-import type { JobObservation } from './backups/jobChanges.ts';
-import type { JobMembership } from './backups/jobMembership.ts';
+import { AccessSubject } from './access/accessSubject.ts';
+import { BackupSubject } from './backups/backupSubject.ts';
 import { CephPoller } from './ceph/cephPoller.ts';
-import type { CheckInput } from './checks/check.ts';
-import { ClusterChecks } from './clusterChecks.ts';
-import { ClusterMetadata } from './clusterMetadata.ts';
+import type { BackgroundCheck, CheckInput } from './checks/check.ts';
+import { canRunChecks, groupGaps } from './checks/check.ts';
+import { LevelTracker } from './checks/levelTracker.ts';
 import type { PveClusterReader } from './endpoints/clusterReader.ts';
 import type { ClusterThresholds } from './fleetThresholds.ts';
-import { hiddenRetentionMs, nodeThresholds } from './fleetThresholds.ts';
 import { GuestConfigCache } from './guestConfigs/guestConfigCache.ts';
 import { GuestReadThrottle } from './guestConfigs/guestReadThrottle.ts';
 import { FleetIdentities } from './guests/fleetIdentities.ts';
-import { MissedStartDetector } from './guests/missedStartDetector.ts';
-import { StopCauses } from './guests/stopCauses.ts';
-import type { UnexpectedStopDetector } from './guests/unexpectedStopDetector.ts';
-import { Inventory, type SavedInventory } from './inventory/inventory.ts';
-import { LevelTracker } from './levelTracker.ts';
-import { BackupProcesses } from './model/backupProcesses.ts';
+import { GuestSubject } from './guests/guestSubject.ts';
+import { Inventory } from './inventory/inventory.ts';
 import { buildRecords } from './model/buildRecords.ts';
-import { ConfirmedStatuses } from './model/confirmedStatuses.ts';
-import { sharedStorages, withLocalResources } from './model/localResourceRecords.ts';
+import { noLocalResources, sharedStorages, withLocalResources } from './model/localResourceRecords.ts';
 import { onlineNodesOf } from './model/onlineNodes.ts';
 import { onlyGuests } from './model/ownGuestRecords.ts';
+import type { RecordInputs } from './model/recordInputs.ts';
+import { emptyMetadata } from './model/recordInputs.ts';
 import { shiftBy, shiftRecords } from './model/shiftTimestamps.ts';
-import { readClockOffset } from './nodes/clockCheck.ts';
+import { NodeSubject } from './nodes/nodeSubject.ts';
 import type { OutageLookup } from './nodes/restartCheck.ts';
 import { LocalResourceTracker } from './placement/localResourceTracker.ts';
-import type { LastSync } from './replication/replicationPoller.ts';
+import { replicationSubject } from './replication/replicationSubject.ts';
 import type { RoundOutcome } from './rounds/clusterLoop.ts';
 import { ClusterRounds, taskListTimeoutMs } from './rounds/clusterRounds.ts';
 import type { FreshnessTracker } from './rounds/freshnessTracker.ts';
-import type { SavedHealth } from './savedHealth.ts';
-import { DiskHealthTracker } from './storage/diskHealthTracker.ts';
+import type { SavedState } from './savedState.ts';
+import { StorageSubject } from './storage/storageSubject.ts';
+import type { Subject, SubjectContext } from './subject.ts';
+import { TaskHistory } from './tasks/taskHistory.ts';
 import { toFleetError } from './toFleetError.ts';
 
 /** Maintains the fleet records of one cluster from its polling rounds and background reads. */
 
 /** How long the results of background reads are collected before they are published together. */
 const rebuildDelayMs = 250;
-
-/** The call that reboots or shuts down a node. */
-const nodePowerPath = /^\/nodes\/([^/]+)\/status$/;
 
 export interface CollectorEvents {
   /** The records changed during a round, or afterward when a late list arrived. */
@@ -61,22 +54,9 @@ export interface CollectorEvents {
   readonly internalError: (error: unknown) => void;
 }
 
-const noEvents: CollectorEvents = { changed: () => undefined, internalError: () => undefined };
+const noFindings = healthChecksSchema.parse({});
 
-/** Serializable guest state that the aggregator has observed and cannot fetch from Proxmox again. */
-export interface SavedGuestState extends ReturnType<UnexpectedStopDetector['save']> {
-  readonly missedStarts: readonly number[];
-  /** Versions before 0.5.0 did not save it. */
-  readonly inventory?: SavedInventory | undefined;
-  readonly health?: SavedHealth | undefined;
-  readonly lastSyncs: readonly LastSync[];
-  /** `null` if the backup jobs have never been read. */
-  readonly backupJobs: readonly JobObservation[] | null;
-  /** Versions before 0.6.0 did not save it. */
-  readonly jobMembership?: JobMembership | undefined;
-  readonly backupFindings?: SavedFindings | undefined;
-  readonly failedThawTasks?: readonly string[] | undefined;
-}
+const noEvents: CollectorEvents = { changed: () => undefined, internalError: () => undefined };
 
 export interface RoundResult {
   readonly outcome: RoundOutcome;
@@ -88,20 +68,21 @@ export class ClusterCollector {
   readonly reader: PveClusterReader;
   readonly guestConfigs: GuestConfigCache;
   readonly localResources: LocalResourceTracker;
-  readonly metadata: ClusterMetadata;
-  readonly disks: DiskHealthTracker;
+  readonly access: AccessSubject;
+  readonly tasks: TaskHistory;
+  readonly guests: GuestSubject;
+  readonly backups: BackupSubject;
   readonly ceph: CephPoller;
   readonly freshness: FreshnessTracker;
-  readonly #missedStarts: MissedStartDetector;
-  readonly #stopCauses: StopCauses;
+  readonly #nodes: NodeSubject;
+  readonly #storage: StorageSubject;
+  readonly #subjects: readonly Subject[];
+  readonly #checks: readonly BackgroundCheck[];
   readonly #rounds: ClusterRounds;
   readonly #clock: Clock;
   readonly #intervalMs: () => number;
   readonly #events: CollectorEvents;
-  readonly checks: ClusterChecks;
   readonly #inventory: Inventory;
-  readonly #backupProcesses = new BackupProcesses();
-  readonly #confirmedStatuses = new ConfirmedStatuses();
   readonly #levels = new LevelTracker();
   #thresholds: ClusterThresholds = defaultThresholds;
   #records: FleetRecords;
@@ -133,11 +114,9 @@ export class ClusterCollector {
     this.#events = events;
     this.#rounds = new ClusterRounds(reader, clock, intervalMs, {
       records: () => this.#records,
-      readMetadata: () => this.metadata.readDue(),
-      onClockSetBack: (jumpMs) => {
-        this.#records = shiftRecords(this.#records, shiftBy(-jumpMs));
-        this.metadata.stops.shift(-jumpMs);
-      },
+      readMetadata: () => this.access.readDue(),
+      isShuttingDown: (node) => this.#nodes.shutdowns.sinceMs(node) !== null,
+      merged: (results, nowMs) => this.#nodes.recordResults(results, nowMs),
       listsChanged: () => this.#applyLists(),
       lateListApplied: () => {
         this.localResources.update(this.#records);
@@ -147,34 +126,19 @@ export class ClusterCollector {
       internalError: (error) => this.#recordInternalError(error),
     });
     this.freshness = this.#rounds.freshness;
-    const getImmediately = (path: string, timeoutMs?: number): Promise<unknown> =>
-      reader.endpoints.getWithoutFailover(path, timeoutMs);
-    const inBackground = <T>(read: () => Promise<T>): Promise<T> =>
-      isLargeFleet() && this.#waitingPredictions === 0
-        ? reader.endpoints.backgroundReads.track(reader.queue.runInBackground(read))
-        : read();
-    const get: typeof getImmediately = (path, timeoutMs) =>
-      inBackground(() => getImmediately(path, timeoutMs));
-    this.checks = new ClusterChecks(
-      { get, clock, changed: () => this.#scheduleRebuild() },
-      reader.users,
-      (node) => inBackground(() => readClockOffset(getImmediately, clock, node)),
-      identities,
-    );
-    this.#inventory = new Inventory({
-      get,
-      clock,
-      changed: () => this.#scheduleRebuild(),
-      accessChanged: () => void this.metadata.readPrivilegesNow().then(() => this.#scheduleRebuild()),
+    this.#rounds.onDidSetClockBack((jumpMs) => {
+      this.#records = shiftRecords(this.#records, shiftBy(-jumpMs));
     });
+    const context = this.#createContext(isLargeFleet);
+    const { get } = context;
     this.guestConfigs = new GuestConfigCache({
       get,
-      getImmediately,
+      getImmediately: (path) => reader.endpoints.getWithoutFailover(path),
       clock,
       random,
       throttle,
       onDidRead: (guest, config) => {
-        this.metadata.backups.profiles.record(guest, config);
+        this.backups.tracker.profiles.record(guest, config);
         identities.record({ cluster: reader.key, vmid: guest.vmid }, config, clock.monotonicMs());
       },
     });
@@ -184,12 +148,6 @@ export class ClusterCollector {
         events.changed();
       },
       onRecordsChanged: () => this.#scheduleRebuild(),
-    });
-    this.disks = new DiskHealthTracker({
-      get,
-      clock,
-      smartIntervalHours: (node) => nodeThresholds(this.#thresholds, node).smartIntervalHours,
-      changed: () => this.#scheduleRebuild(),
     });
     this.ceph = new CephPoller({
       get,
@@ -205,41 +163,32 @@ export class ClusterCollector {
         events.changed();
       },
     });
-    this.#missedStarts = new MissedStartDetector(this.guestConfigs);
-    this.#stopCauses = new StopCauses(this.guestConfigs);
-    reader.onDidRead(({ list, result }) => {
-      if (list !== 'tasks') return;
-      if (result.state === 'read') this.#stopCauses.recordTasks(toClusterTasks(result.rows));
-      this.metadata.recordTaskListError(result.state === 'failed' ? result.error : null, clock.now());
-      if (result.state === 'failed') this.checks.locks.recordTasks(result.error.message);
-      if (result.state !== 'read') return;
-      const tasks = toClusterTasks(result.rows);
-      this.#rounds.shutdowns.recordTasks(tasks, clock.now());
-      this.checks.locks.recordTasks(tasks);
-      this.checks.crashes.recordTasks(tasks);
+    reader.endpoints.onDidWrite((path) => this.guestConfigs.recordWrite(path));
+    this.access = new AccessSubject(context);
+    this.#inventory = new Inventory({
+      ...context,
+      accessChanged: () => void this.access.readPrivilegesNow().then(context.changed),
     });
-    reader.endpoints.onDidConfirmStatus(({ vmid, status }) => {
-      if (this.#confirmedStatuses.record(this.#rounds.parts, vmid, status, clock.now()))
-        this.#scheduleRebuild();
-    });
-    reader.endpoints.onDidWrite((path) => {
-      this.guestConfigs.recordWrite(path);
-      const node = nodePowerPath.exec(path)?.[1];
-      if (node === undefined) return;
-      this.#rounds.shutdowns.recordRequest(decodeURIComponent(node), clock.now());
-      // This node may be the only endpoint, and may go down before the next round.
-      this.#records = this.#build();
-      events.changed();
-    });
-    this.metadata = new ClusterMetadata({
-      get,
-      clock,
-      thresholds: () => this.#thresholds,
-      records: () => this.#records,
-      changed: () => this.#scheduleRebuild(),
-      internalError: (error) => events.internalError(error),
-      localNode: () => this.#records.nodes.find(({ local }) => local === true)?.name ?? null,
-    });
+    this.tasks = new TaskHistory(context, this.access);
+    this.backups = new BackupSubject(context, this.tasks, this.access);
+    this.#storage = new StorageSubject(context);
+    this.guests = new GuestSubject(context, this.tasks, this.guestConfigs, identities);
+    this.#nodes = new NodeSubject(context, this.tasks);
+    // The inventory comes first, because it needs the lists as Proxmox returned them.
+    this.#subjects = [
+      this.#inventory,
+      this.tasks,
+      this.localResources,
+      replicationSubject(this.localResources.replication),
+      this.backups,
+      this.#storage,
+      this.guests,
+      this.#nodes,
+      this.access,
+      this.ceph,
+      this.#levels,
+    ];
+    this.#checks = this.#subjects.flatMap(({ checks = [] }) => checks);
     this.#records = emptyRecords();
     this.#records = this.#build();
   }
@@ -279,15 +228,15 @@ export class ClusterCollector {
 
   /** Sets where to look up whether a restart was already reported as an outage. */
   setOutageLookup(lookup: OutageLookup): void {
-    this.checks.restarts.wasOutageRecorded = lookup;
+    this.#nodes.restarts.wasOutageRecorded = lookup;
   }
 
   /** Sets the alarm thresholds. They persist across rounds. */
   setThresholds(next: ClusterThresholds): void {
     if (deepEqual(this.#thresholds, next)) return;
     if (!deepEqual(this.#thresholds.layers, next.layers)) {
-      this.disks.invalidate();
-      this.metadata.backups.invalidate();
+      this.#storage.invalidate();
+      this.backups.invalidate();
     }
     this.#thresholds = next;
     const { layers: _, ...thresholds } = next;
@@ -302,11 +251,8 @@ export class ClusterCollector {
   async round(): Promise<RoundResult> {
     try {
       const outcome = await this.#rounds.run();
-      this.localResources.update(this.#records);
-      this.#stopCauses.update(this.#records);
-      this.#missedStarts.update(this.#records);
-      void this.ceph.poll();
-      this.#readStorageHealth();
+      for (const subject of this.#subjects) subject.afterRound?.(this.#records);
+      this.#readInBackground();
       return { outcome, records: this.#records };
     } catch (error) {
       this.#recordInternalError(error);
@@ -330,7 +276,7 @@ export class ClusterCollector {
   /** Starts or stops reading guest configurations, replication, disks and backups in the background. */
   setBackgroundReadsEnabled(isEnabled: boolean): void {
     this.#areBackgroundReadsEnabled = isEnabled;
-    this.#readStorageHealth();
+    this.#readInBackground();
     this.localResources.setEnabled(isEnabled);
     this.guestConfigs.setEnabled(isEnabled);
   }
@@ -368,7 +314,7 @@ export class ClusterCollector {
       this.localResources.ensure(needed, timeoutMs),
       waitWithTimeout(readCeph(), this.#clock, timeoutMs),
       this.#isReadable
-        ? waitWithTimeout(this.disks.readZfsCache(this.#records), this.#clock, timeoutMs)
+        ? waitWithTimeout(this.#storage.disks.readZfsCache(this.#records), this.#clock, timeoutMs)
         : null,
     ]).finally(() => {
       this.#waitingPredictions -= 1;
@@ -383,112 +329,99 @@ export class ClusterCollector {
    * @param includesGuests whether to also read the guest configurations that alarms depend on, without throttling.
    */
   async loadBackgroundData(includesGuests: boolean, timeoutMs: number): Promise<void> {
-    if (this.#isReadable && (await this.#rounds.waitForFirstLists(timeoutMs))) this.#readStorageHealth();
+    if (this.#isReadable && (await this.#rounds.waitForFirstLists(timeoutMs))) this.#readInBackground();
     const guests = includesGuests ? this.#records.guests : [];
     const vmids = guests.map(({ vmid }) => vmid);
     const load = async (): Promise<void> => {
       await Promise.all([
-        this.metadata.readDue(),
+        this.access.readDue(),
         this.localResources.ensure(vmids, timeoutMs),
         // If Ceph puts guests at risk, they are tracked from now on and must be loaded too.
         this.ceph.poll().then(() => this.localResources.ensure(vmids, timeoutMs)),
-        this.#missedStarts.ensure(guests, timeoutMs),
-        this.reader.read('tasks').then((result) => {
-          if (result.state === 'read')
-            this.metadata.recordTasks(toClusterTasks(result.rows), this.#clock.now());
-        }),
+        this.guests.missedStarts.ensure(guests, timeoutMs),
+        this.reader.read('tasks').then((result) => this.tasks.recordPoll(result)),
       ]);
       // Tasks that arrive during an evaluation would otherwise wait for the next round.
-      await this.metadata.backups.whenEvaluated();
+      await this.backups.tracker.whenEvaluated();
       await this.reader.endpoints.backgroundReads.whenIdle(this.#clock);
     };
     await waitWithTimeout(load(), this.#clock, timeoutMs);
     if (!this.#isDisposed) this.#rebuildNow();
   }
 
-  /** Returns the state of the guests for saving. */
-  saveGuestState(): SavedGuestState {
-    const { qdevice, qdeviceVersion: version } = this.#rounds.parts;
-    return {
-      health: {
-        checks: this.checks.save(),
-        levels: this.#levels.reached,
-        zfsPools: this.disks.pools.saved,
-        flaggedDisks: Object.fromEntries(this.disks.flaggedDisks),
-        quorumDevice: qdevice?.present ? { algorithm: qdevice.algorithm, host: qdevice.host, version } : null,
-      },
-      inventory: this.#inventory.save(),
-      ...this.metadata.stops.save(),
-      missedStarts: this.#missedStarts.list,
-      lastSyncs: this.localResources.replication.lastSyncs,
-      backupJobs: this.metadata.backups.observations,
-      jobMembership: this.metadata.backups.membership,
-      backupFindings: this.metadata.backups.earlierFindings.save(
-        this.metadata.backups.availability,
-        this.metadata.backups.inspector.vmidsWithFinding,
-      ),
-      failedThawTasks: this.metadata.backups.failedThawTasks,
-    };
+  /** Returns the state of all subjects for saving. */
+  saveState(): SavedState {
+    return Object.assign({}, ...this.#subjects.map((subject) => subject.save?.()));
   }
 
   /** Restores a saved state. Call it before the first round. */
-  restoreGuestState(state: SavedGuestState, savedAtMs: number): void {
-    this.#inventory.restore(state.inventory ?? inferInventory(state));
-    this.metadata.stops.restore(state, savedAtMs);
-    this.#missedStarts.restore(state.missedStarts);
-    this.localResources.replication.restore(state.lastSyncs);
-    if (state.backupJobs !== null) this.metadata.backups.restore(state.backupJobs);
-    if (state.jobMembership !== undefined) this.metadata.backups.membership = state.jobMembership;
-    this.metadata.backups.failedThawTasks = state.failedThawTasks ?? [];
-    if (state.backupFindings !== undefined)
-      this.metadata.backups.earlierFindings.restore(state.backupFindings);
-    if (state.health === undefined) return;
-    const { checks, levels, flaggedDisks, quorumDevice } = state.health;
-    this.checks.restore(checks);
-    this.#levels.reached = levels;
-    this.disks.pools.saved = state.health.zfsPools ?? {};
-    this.disks.flaggedDisks = new Map(Object.entries(flaggedDisks));
-    if (quorumDevice !== null) this.#rounds.restoreQuorumDevice(quorumDevice);
+  restoreState(state: SavedState, savedAtMs: number): void {
+    for (const subject of this.#subjects) subject.restore?.(state, savedAtMs);
+  }
+
+  /** Reads privileges, certificates and test copies now, because the user may have just changed them. */
+  async readMetadataNow(): Promise<void> {
+    await Promise.all([this.access.readNow(), this.backups.testCopies.readNow()]);
   }
 
   /** Reads replication, disks and backups again with the next round, because the user may have just repaired them. */
   invalidateStorageHealth(): void {
-    this.ceph.invalidate();
-    this.disks.invalidate();
-    this.metadata.backups.invalidate();
-    this.localResources.replication.refresh();
+    for (const subject of this.#subjects) subject.invalidate?.();
   }
 
   dispose(): void {
     this.#isDisposed = true;
     this.#rebuildTimer?.dispose();
-    this.ceph.dispose();
     this.guestConfigs.dispose();
-    this.localResources.dispose();
-    this.metadata.backups.dispose();
+    for (const subject of this.#subjects) subject.dispose?.();
     this.reader.endpoints.dispose();
+  }
+
+  #createContext(isLargeFleet: () => boolean): SubjectContext {
+    const { reader } = this;
+    const getImmediately: SubjectContext['get'] = (path, timeoutMs) =>
+      reader.endpoints.getWithoutFailover(path, timeoutMs);
+    const inBackground: SubjectContext['inBackground'] = (read) =>
+      isLargeFleet() && this.#waitingPredictions === 0
+        ? reader.endpoints.backgroundReads.track(reader.queue.runInBackground(() => read(getImmediately)))
+        : read(getImmediately);
+    return {
+      reader,
+      rounds: this.#rounds,
+      clock: this.#clock,
+      inBackground,
+      get: (path, timeoutMs) => inBackground((get) => get(path, timeoutMs)),
+      records: () => this.#records,
+      thresholds: () => this.#thresholds,
+      changed: () => this.#scheduleRebuild(),
+      publishNow: () => {
+        this.#records = this.#build();
+        this.#events.changed();
+      },
+      internalError: this.#events.internalError,
+    };
   }
 
   get #isReadable(): boolean {
     return this.freshness.error === null && !this.#isDisposed;
   }
 
-  #readStorageHealth(): void {
-    if (this.#isReadable) void this.metadata.testCopies.readDue();
+  #readInBackground(): void {
+    if (this.#isReadable) void this.backups.testCopies.readDue();
     if (!this.#areBackgroundReadsEnabled || !this.#isReadable) return;
-    void this.disks.readDue(this.#records);
-    if (!this.reader.onlyMyGuests) void this.metadata.backups.readAll();
-    this.checks.update(this.#checkInput(this.#records)).catch(this.#events.internalError);
+    for (const subject of this.#subjects) subject.readInBackground?.(this.#records);
+    if (!canRunChecks(this.#records)) return;
+    const input = this.#checkInput(this.#records);
+    Promise.all(this.#checks.map(async (check) => check.update?.(input))).catch(this.#events.internalError);
   }
 
   #checkInput(records: FleetRecords): CheckInput {
-    const { permissions } = this.metadata.backups;
     return {
       records,
       guestRows: this.#rounds.parts.guests ?? [],
       thresholds: this.#thresholds,
       onlineNodes: [...onlineNodesOf(records)].sort(),
-      mayHave: (path, privilege) => permissions === null || hasPrivilege(permissions, path, privilege),
+      mayHave: (path, privilege) => this.access.mayHave(path, privilege),
     };
   }
 
@@ -561,58 +494,36 @@ export class ClusterCollector {
     const { endpoints, onlyMyGuests } = this.reader;
     const lists = onlyMyGuests ? onlyGuests(this.#rounds.parts) : this.#rounds.parts;
     const conflictingViews = this.#rounds.conflictingViews;
-    this.#inventory.observe(lists, hiddenRetentionMs(this.#thresholds));
-    const parts = this.#backupProcesses.apply(this.checks.storageStatuses.apply(lists), this.#records.guests);
-    const records = buildRecords(
-      this.#confirmedStatuses.apply(parts, this.#clock.now()),
-      {
-        key: this.reader.key,
-        onlyMyGuests,
-        nowMs: this.#clock.now(),
-        pveVersion: this.#rounds.pveVersion,
-        views: [
-          ...endpoints.views.filter(({ node }) => !conflictingViews.some((view) => view.node === node)),
-          ...conflictingViews,
-        ],
-        shutdownSinceMs: (node) => this.#rounds.shutdowns.sinceMs(node),
-        statistics: (node) => this.#rounds.statistics.of(node),
-        endpoints: endpoints.describe(),
-        freshness: this.freshness.toRecord(this.#intervalMs()),
-        duplicateOf: this.#duplicateOf,
-        inventory: this.#inventory,
-        ceph: this.ceph.record,
-        localResources: this.localResources.known,
-        disks: this.disks.disksByNode,
-        guestBackups: this.metadata.backups.availability,
-        copiesInUse: this.metadata.testCopies.inUse,
-        metadata: {
-          ...this.metadata.known,
-          ...this.#stopCauses.describe(this.metadata.stops.list),
-          missedStarts: this.#missedStarts.list,
-        },
-      },
-      this.#records,
+    const parts = this.#subjects.reduce(
+      (current, subject) => subject.applyToLists?.(current) ?? current,
+      lists,
     );
-    // Without the tasks of other users, a crash cannot be distinguished from a shutdown.
-    if (!onlyMyGuests)
-      this.metadata.stops.observe(
-        records.guests,
-        this.#clock.now(),
-        this.#rounds.parts.sections.resources.readAtMs,
-        records.nodes,
-        unlistedVmids(records.clusters[0]),
-      );
-    const checks = this.checks.results(this.#checkInput(records));
+    const common: RecordInputs = {
+      key: this.reader.key,
+      onlyMyGuests,
+      nowMs: this.#clock.now(),
+      pveVersion: this.#rounds.pveVersion,
+      views: [
+        ...endpoints.views.filter(({ node }) => !conflictingViews.some((view) => view.node === node)),
+        ...conflictingViews,
+      ],
+      endpoints: endpoints.describe(),
+      freshness: this.freshness.toRecord(this.#intervalMs()),
+      duplicateOf: this.#duplicateOf,
+      localResources: noLocalResources,
+      metadata: emptyMetadata,
+    };
+    const records = buildRecords(parts, this.#subjects.reduce(addInputs, common), this.#records);
+    const input = this.#checkInput(records);
+    const checks = { ...noFindings };
+    for (const subject of this.#subjects) Object.assign(checks, subject.evaluate?.(input));
+    checks.notChecked = this.#checks.flatMap((check) => groupGaps(check.gaps(input)));
     const clusters = records.clusters.map((cluster) => ({ ...cluster, checks }));
     return this.#levels.apply({ ...records, clusters }, this.#thresholds, this.#clock.now());
   }
 }
 
-/** Returns the guests that a state without an inventory mentions. */
-function inferInventory({ running, stops, missedStarts, health }: SavedGuestState): SavedInventory {
-  const withProblems = [...stops, ...(health?.checks.fullFilesystems ?? [])].map(({ vmid }) => vmid);
-  return {
-    guests: { listed: [...running, ...missedStarts, ...withProblems], unlisted: [] },
-    storages: { listed: [], unlisted: [] },
-  };
+function addInputs(inputs: RecordInputs, subject: Subject): RecordInputs {
+  const added = subject.inputs?.();
+  return { ...inputs, ...added, metadata: { ...inputs.metadata, ...added?.metadata } };
 }

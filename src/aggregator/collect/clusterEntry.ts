@@ -95,7 +95,7 @@ export function createClusterEntry(
     options.identities,
   );
   if (thresholds !== undefined) collector.setThresholds(thresholdsOf(thresholds, reader.key));
-  collector.metadata.backups.stored.source = options.storedEvidence?.(reader.key) ?? null;
+  collector.backups.tracker.stored.source = options.storedEvidence?.(reader.key) ?? null;
   const { placementRepository: repository } = options;
   if (repository !== undefined)
     collector.localResources.useArchive(
@@ -160,7 +160,7 @@ export async function refreshEntry(
   const hasRequestInFlight = entry.collector.reader.isBusy;
   entry.collector.localResources.capabilities.invalidate();
   // The user may have just changed privileges, which affect what this round reads.
-  await waitWithTimeout(entry.collector.metadata.readNow(), clock, metadataTimeoutMs);
+  await waitWithTimeout(entry.collector.readMetadataNow(), clock, metadataTimeoutMs);
   if (includesStorageHealth) entry.collector.invalidateStorageHealth();
   await entry.loop.runNow();
   await waitWithTimeout(entry.collector.ceph.poll(), clock, metadataTimeoutMs);

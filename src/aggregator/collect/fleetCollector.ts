@@ -10,9 +10,7 @@ import {
 } from '../../contract/model/fleet.ts';
 import { fleetListNames } from '../../contract/model/fleetLists.ts';
 import { fleetSchemaVersion } from '../../contract/version.ts';
-import { toClusterTasks } from '../store/records/taskEvents.ts';
 import type { BackupTracker } from './backups/backupTracker.ts';
-import type { SavedGuestState } from './clusterCollector.ts';
 import {
   type ClusterEntry,
   createClusterEntry,
@@ -34,6 +32,7 @@ import type { OutageLookup } from './nodes/restartCheck.ts';
 import { DelayedRefCount } from './polling/delayedRefCount.ts';
 import type { ReplicationPoller } from './replication/replicationPoller.ts';
 import { AdaptivePollInterval, type AdaptivePollIntervalOptions } from './rounds/adaptivePollInterval.ts';
+import type { SavedState } from './savedState.ts';
 
 /** Polls all clusters, and emits the changes to their records as deltas. */
 
@@ -68,10 +67,10 @@ export interface MutableFleetCollector extends FleetCollector {
   remove(clusterKey: string): void;
   /** Loads a cluster's backups, certificates and similar data now, and waits for up to `waitMs`. */
   loadBackgroundData(clusterKey: string, waitMs: number): Promise<void>;
-  /** Returns the observed state of a cluster's guests, or `null` for an unknown key. */
-  saveGuestState(clusterKey: string): SavedGuestState | null;
+  /** Returns the observed state of a cluster, or `null` for an unknown key. */
+  saveState(clusterKey: string): SavedState | null;
   /** Restores a saved state. Call it before the cluster's first round. */
-  restoreGuestState(clusterKey: string, state: SavedGuestState, savedAtMs: number): void;
+  restoreState(clusterKey: string, state: SavedState, savedAtMs: number): void;
   /** Sets where to look up whether a restart in a cluster was already reported as an outage. */
   setOutageLookup(clusterKey: string, lookup: OutageLookup): void;
   /** Whether the clusters are polled continuously, because a handle from `watch` is held. */
@@ -250,9 +249,9 @@ export function createFleetCollector(options: FleetCollectorOptions): MutableFle
       publish(entry);
     },
     setOutageLookup: (clusterKey, lookup) => findEntry(clusterKey)?.collector.setOutageLookup(lookup),
-    saveGuestState: (clusterKey) => findEntry(clusterKey)?.collector.saveGuestState() ?? null,
-    restoreGuestState: (clusterKey, state, savedAtMs) =>
-      findEntry(clusterKey)?.collector.restoreGuestState(state, savedAtMs),
+    saveState: (clusterKey) => findEntry(clusterKey)?.collector.saveState() ?? null,
+    restoreState: (clusterKey, state, savedAtMs) =>
+      findEntry(clusterKey)?.collector.restoreState(state, savedAtMs),
     async loadBackgroundData(clusterKey, waitMs) {
       const entry = findEntry(clusterKey);
       if (entry === undefined || disposed) return;
@@ -263,8 +262,8 @@ export function createFleetCollector(options: FleetCollectorOptions): MutableFle
     recordTasks(clusterKey, result) {
       const entry = findEntry(clusterKey);
       if (entry === undefined || result.state !== 'read') return;
-      entry.collector.localResources.invalidate(entry.configChanges.detect(result.rows));
-      entry.collector.metadata.recordTasks(toClusterTasks(result.rows), clock.now());
+      entry.collector.localResources.invalidateGuests(entry.configChanges.detect(result.rows));
+      entry.collector.tasks.recordPoll(result);
     },
     setSuppressions(clusterKey, suppressions) {
       const entry = findEntry(clusterKey);
@@ -285,9 +284,9 @@ export function createFleetCollector(options: FleetCollectorOptions): MutableFle
       return entry === undefined ? null : readGuestDetail(entry.collector, vmid, timeframe, clock);
     },
     apiClient: (clusterKey) => findEntry(clusterKey)?.apiClient ?? null,
-    diskRatio: (clusterKey, vmid) => findEntry(clusterKey)?.collector.checks.diskRatios.get(vmid) ?? null,
+    diskRatio: (clusterKey, vmid) => findEntry(clusterKey)?.collector.guests.diskRatios.get(vmid) ?? null,
     replication: (clusterKey) => findEntry(clusterKey)?.collector.localResources.replication ?? null,
-    backups: (clusterKey) => findEntry(clusterKey)?.collector.metadata.backups ?? null,
+    backups: (clusterKey) => findEntry(clusterKey)?.collector.backups.tracker ?? null,
     guestConfigCache: (clusterKey) => findEntry(clusterKey)?.collector.guestConfigs ?? null,
     async addresses(clusterKey) {
       const entry = findEntry(clusterKey);

@@ -1,5 +1,6 @@
 import { parseSavedInventory } from '../../aggregator/alarms/engine/ruleStates.ts';
 import { storeAlarm } from '../../aggregator/alarms/engine/storeAlarm.ts';
+import { savedStateSchema } from '../../aggregator/collect/savedState.ts';
 import type { ResolvedConfig } from '../../aggregator/config/config.ts';
 import { type OpenedAggregator, openAggregator } from '../../aggregator/openAggregator.ts';
 import { isStoreDamage, isStoreOutage } from '../../aggregator/store/storeFailure.ts';
@@ -17,8 +18,6 @@ import { readStoredState } from './storedState.ts';
 const pauseMs = 500;
 /** Polling stops after this many rounds without an increase in the number of alarm rules that can be evaluated. */
 const stableRounds = 2;
-/** Only the inventory is restored, which shows whether the token has lost access. */
-const noHistory = { running: [], stops: [], missedStarts: [], lastSyncs: [], backupJobs: null };
 
 /**
  * Reads the clusters of a configuration and evaluates their alarms in this process. It sends no notification and does
@@ -47,8 +46,9 @@ export async function readDirectly(config: ResolvedConfig, timeoutMs: number): P
   });
   try {
     for (const { name } of clusters) {
+      // Only the inventory is restored, which shows whether the token has lost access.
       const inventory = parseSavedInventory(ruleStates.get(name));
-      aggregator.collector.restoreGuestState(name, { ...noHistory, inventory }, systemClock.now());
+      aggregator.collector.restoreState(name, savedStateSchema.parse({ inventory }), systemClock.now());
     }
     aggregator.alarms.setServerAlarms('store', storeAlarms);
     await readUntilStable(aggregator, systemClock.monotonicMs() + timeoutMs / 2);

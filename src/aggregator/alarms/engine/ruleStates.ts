@@ -2,19 +2,15 @@ import * as z from 'zod';
 import type { Clock } from '../../../base/clock.ts';
 import type { Disposable } from '../../../base/lifecycle.ts';
 import type { SavedNodeState } from '../../../domain/model/savedNodeState.ts';
-import { savedFindingsSchema } from '../../collect/backups/earlierFindings.ts';
-import { jobMembershipSchema } from '../../collect/backups/jobMembership.ts';
-import type { SavedGuestState } from '../../collect/clusterCollector.ts';
 import type { MutableFleetCollector } from '../../collect/fleetCollector.ts';
-import { type SavedInventory, savedInventorySchema } from '../../collect/inventory/inventory.ts';
-import { savedHealthSchema } from '../../collect/savedHealth.ts';
+import type { SavedInventory } from '../../collect/inventory/inventory.ts';
+import { savedStateSchema } from '../../collect/savedState.ts';
 import type { AlarmStore } from '../../store/records/alarmStore.ts';
 import type { AlarmEngine } from './alarmEngine.ts';
 
 /** Saves and restores the state of the alarm rules across restarts. */
 
 const ids = z.array(z.string());
-const vmids = z.array(z.number());
 const optionalTime = z.number().nullable();
 
 const nodeStateSchema: z.ZodType<SavedNodeState> = z.object({
@@ -35,42 +31,15 @@ const nodeStateSchema: z.ZodType<SavedNodeState> = z.object({
     .nullable(),
 });
 
-const guestStateSchema: z.ZodType<SavedGuestState> = z.object({
-  running: vmids,
-  stops: z.array(
-    z.object({
-      vmid: z.number(),
-      node: z.string().nullable(),
-      sinceMs: z.number(),
-      afterMs: optionalTime,
-      runningSinceMs: z.number(),
-      unlockedSinceMs: optionalTime,
-      isConfirmed: z.boolean(),
-      isAfterRestart: z.boolean().optional(),
-    }),
-  ),
-  missedStarts: vmids,
-  inventory: savedInventorySchema.optional().catch(undefined),
-  health: savedHealthSchema.optional().catch(undefined),
-  lastSyncs: z.array(z.object({ vmid: z.number(), target: z.string(), lastSyncMs: z.number() })).catch([]),
-  jobMembership: jobMembershipSchema.optional().catch(undefined),
-  backupFindings: savedFindingsSchema.optional().catch(undefined),
-  failedThawTasks: z.array(z.string()).optional().catch(undefined),
-  backupJobs: z
-    .array(z.object({ id: z.string(), settings: z.string(), sinceMs: z.number(), isChange: z.boolean() }))
-    .nullable()
-    .catch(null),
-});
-
 const ruleStateSchema = z.object({
   savedAtMs: z.number(),
-  guests: guestStateSchema,
+  guests: savedStateSchema,
   /** The state of each node, by fleet ID. */
   nodes: z.record(z.string(), nodeStateSchema),
 });
 type RuleState = z.infer<typeof ruleStateSchema>;
 
-/** Returns the guests and storages that a stored rule state knows of, or `undefined` if it has no inventory. */
+/** Returns the guests and storages that a stored rule state knows of, or `undefined` if it cannot be parsed. */
 export function parseSavedInventory(stored: unknown): SavedInventory | undefined {
   return ruleStateSchema.safeParse(stored).data?.guests.inventory;
 }
@@ -88,7 +57,7 @@ const runningGuestsMaxAgeMs = 24 * 3_600_000;
 export interface RuleStatesOptions {
   readonly collector: Pick<
     MutableFleetCollector,
-    'readers' | 'records' | 'onDidChange' | 'saveGuestState' | 'restoreGuestState'
+    'readers' | 'records' | 'onDidChange' | 'saveState' | 'restoreState'
   >;
   readonly engine: Pick<AlarmEngine, 'model' | 'clusterId' | 'observedAtMs'>;
   readonly store: AlarmStore;
@@ -144,7 +113,7 @@ export class RuleStates implements Disposable {
       const atMs = collector.records(key)?.clusters[0]?.sections.resources.readAtMs ?? null;
       if (atMs === null || engine.observedAtMs(key) === null) continue;
       const state = {
-        guests: collector.saveGuestState(key),
+        guests: collector.saveState(key),
         nodes: engine.model.saveNodeStates(engine.clusterId(key)),
       };
       const json = JSON.stringify(state);
@@ -166,7 +135,7 @@ export class RuleStates implements Disposable {
     const { collector, engine, clock } = this.#options;
     const { savedAtMs, guests, nodes } = state;
     const running = Math.abs(clock.now() - savedAtMs) < runningGuestsMaxAgeMs ? guests.running : [];
-    collector.restoreGuestState(key, { ...guests, running }, savedAtMs);
+    collector.restoreState(key, { ...guests, running }, savedAtMs);
     const runningVmids = new Set(running);
     for (const [id, node] of Object.entries(nodes))
       engine.model.restoreNodeState(id, { ...node, savedAtMs, runningVmids });

@@ -2,7 +2,7 @@ import type { HaConsequence } from '../../../contract/intent/plan.ts';
 import { type Consequence, changesHaConfig, type HaMove } from '../../../contract/operate/consequences.ts';
 import type { PredictedMove } from '../../../ha/checks/predictChange.ts';
 import type { ClusterSnapshot } from '../../../ha/prediction/clusterSnapshot.ts';
-import { unknownCapabilities } from '../../collect/placement/capabilityTracker.ts';
+import { unknownCapabilities } from '../../collect/model/knownCapabilities.ts';
 import { warning } from '../preflight/findings.ts';
 import type { ClusterProbe } from '../probe/clusterProbe.ts';
 import { unknownCapacity } from './compareCapacity.ts';

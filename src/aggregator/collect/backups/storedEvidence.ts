@@ -1,6 +1,6 @@
 import type { StoredRestoreTest, TestedBackup } from '../../store/repositories/restoreTestRepository.ts';
 import type { Store } from '../../store/store.ts';
-import { fromStoredSettings, newVolumePrefix, type TrackedSettings } from '../history/pendingChanges.ts';
+import { fromStoredSettings, newVolumePrefix, type TrackedSettings } from '../guestConfigs/pendingChanges.ts';
 import { type SavedInspection, savedInspectionsSchema } from './savedInspections.ts';
 
 /** A recorded change of a guest's MAC addresses or UUID. The IDs are in lowercase. */

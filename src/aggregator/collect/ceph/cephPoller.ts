@@ -13,6 +13,7 @@ import {
   findNodeByHost,
   isCephStorage,
 } from '../model/cephRecord.ts';
+import type { Subject, SubjectInputs } from '../subject.ts';
 import { CephReads } from './cephReads.ts';
 import { type CephGet, CephRequests } from './cephRequests.ts';
 
@@ -47,7 +48,7 @@ export interface CephPollerOptions {
  * Reads the state of Ceph in parallel with the polling rounds, which never wait for it. No requests are sent for a
  * cluster without Ceph storage, unless the credential may lack the privilege to see that storage.
  */
-export class CephPoller implements Disposable {
+export class CephPoller implements Subject {
   readonly #clock: Clock;
   readonly #changed: () => void;
   readonly #willDegrade: CephPollerOptions['willDegrade'];
@@ -169,6 +170,14 @@ export class CephPoller implements Disposable {
       if (!reads.isDue('status')) reads.invalidate('status');
     }
     return this.poll();
+  }
+
+  afterRound(): void {
+    void this.poll();
+  }
+
+  inputs(): SubjectInputs {
+    return { ceph: this.record };
   }
 
   dispose(): void {

@@ -35,8 +35,13 @@ export interface CheckGap extends Pick<SkippedCheck, 'cause' | 'reason'> {
 
 export interface BackgroundCheck {
   /** Processes a round's data, and reads what is due. A failed read becomes a gap. */
-  update(input: CheckInput): Promise<void> | void;
+  update?(input: CheckInput): Promise<void> | void;
   gaps(input: CheckInput): readonly CheckGap[];
+}
+
+/** Whether the records list the nodes and guests that checks depend on. */
+export function canRunChecks({ clusters: [cluster], nodes }: FleetRecords): boolean {
+  return cluster?.sections.resources.state === 'read' && (nodes.length > 0 || cluster.onlyMyGuests === true);
 }
 
 /** Returns the gap for a read. `error` is `undefined` before the first read, and `null` after a successful one. */

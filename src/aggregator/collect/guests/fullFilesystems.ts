@@ -2,7 +2,7 @@ import type { FullFilesystem } from '../../../contract/model/healthChecks.ts';
 import type { UsageLevels } from '../../../contract/model/thresholds.ts';
 import { usageLevel } from '../../../contract/model/usageLevel.ts';
 import type { GuestFilesystems } from '../../../pve/guestFilesystems.ts';
-import { withHysteresis } from '../levelTracker.ts';
+import { withHysteresis } from '../checks/levelTracker.ts';
 
 /** A full boot partition blocks only kernel updates, and some distributions fill it by design. */
 const bootPartitionPattern = /^\/(?:boot(?:\/efi|\/firmware)?|efi)$/i;

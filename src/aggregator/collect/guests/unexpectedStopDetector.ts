@@ -159,7 +159,7 @@ export class UnexpectedStopDetector {
   }
 
   /** Returns the guests that were last seen running, and the stops. */
-  save(): { readonly running: readonly number[]; readonly stops: readonly TrackedStop[] } {
+  save(): { readonly running: number[]; readonly stops: TrackedStop[] } {
     return { running: [...this.#running.keys()], stops: [...this.#stops.values()] };
   }
 

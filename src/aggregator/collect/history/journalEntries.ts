@@ -4,8 +4,8 @@ import { lenientRows, lenientText } from '../../../contract/lenient.ts';
 import { type HistoryEntry, settingChangeSchema, withoutFreeText } from '../../../contract/model/history.ts';
 import { parseUpid } from '../../../pve/upid.ts';
 import type { AuditJournal } from '../../store/audit/auditJournal.ts';
+import type { OwnChange } from '../guestConfigs/compareSettings.ts';
 import { actionSettings } from './actionSettings.ts';
-import type { OwnChange } from './compareSettings.ts';
 
 /** Converts entries of the audit journal to entries of the history. */
 

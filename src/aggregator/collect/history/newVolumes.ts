@@ -1,6 +1,6 @@
 import { type GuestDisk, holdsGuestData, parseDisk, volumesOf } from '../../../base/guestDisk.ts';
 import type { ConfigLogLine } from '../../../pve/configLog.ts';
-import type { TrackedSettings } from './pendingChanges.ts';
+import type { TrackedSettings } from '../guestConfigs/pendingChanges.ts';
 
 /** Notices new disks. Proxmox reuses the name of a deleted volume, so a replaced disk looks like the old one. */
 

@@ -12,13 +12,10 @@ import { parseGuestConfig } from '../../../pve/guestConfig.ts';
 import { isJsonObject } from '../../../pve/values.ts';
 import type { AuditJournal } from '../../store/audit/auditJournal.ts';
 import { clockSkewMs, eventId, type HistoryStore } from '../../store/records/historyStore.ts';
+import { compareSettings, redactSetting, type SettingsComparison } from '../guestConfigs/compareSettings.ts';
 import type { GuestConfigCache } from '../guestConfigs/guestConfigCache.ts';
 import type { GuestConfigView } from '../guestConfigs/guestConfigView.ts';
 import type { GuestLocation } from '../guestConfigs/guestQueue.ts';
-import { compareSettings, redactSetting, type SettingsComparison } from './compareSettings.ts';
-import { ConfigLogReader } from './configLogReader.ts';
-import { readOwnChanges } from './journalEntries.ts';
-import { findNewVolumes } from './newVolumes.ts';
 import {
   activeValues,
   findActivated,
@@ -26,7 +23,10 @@ import {
   fromStoredSettings,
   type TrackedSettings,
   toStoredSettings,
-} from './pendingChanges.ts';
+} from '../guestConfigs/pendingChanges.ts';
+import { ConfigLogReader } from './configLogReader.ts';
+import { readOwnChanges } from './journalEntries.ts';
+import { findNewVolumes } from './newVolumes.ts';
 
 /** Adds the changed settings of a cluster's guests to its history. */
 

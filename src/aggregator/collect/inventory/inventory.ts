@@ -5,8 +5,11 @@ import type { FleetRecords } from '../../../contract/model/fleet.ts';
 import type { MissingPrivilege } from '../../../contract/model/missingPrivilege.ts';
 import type { UnlistedObjects } from '../../../contract/model/unlistedObjects.ts';
 import type { ClusterApiClient } from '../clusterApiClient.ts';
+import type { ClusterThresholds } from '../fleetThresholds.ts';
+import { hiddenRetentionMs } from '../fleetThresholds.ts';
 import type { ClusterParts } from '../model/clusterParts.ts';
 import { computeCompleteness } from '../model/completeness.ts';
+import type { Subject, SubjectInputs } from '../subject.ts';
 import { explainMissingGuest, explainMissingStorage } from './explainAbsence.ts';
 import { KnownObjects } from './knownObjects.ts';
 
@@ -25,6 +28,7 @@ export type SavedInventory = z.infer<typeof savedInventorySchema>;
 export interface InventoryOptions {
   readonly get: ClusterApiClient['get'];
   readonly clock: Clock;
+  readonly thresholds: () => ClusterThresholds;
   /** Publishes a changed result. */
   readonly changed: () => void;
   /** Called when objects have become hidden or visible, so cached privileges are outdated. */
@@ -35,7 +39,7 @@ export interface InventoryOptions {
  * Distinguishes deleted guests and storages from hidden ones. Proxmox silently omits what the caller may not see, and
  * cached privileges can be older or newer than a list, so every object that vanishes is checked on its own.
  */
-export class Inventory {
+export class Inventory implements Subject<{ inventory: SavedInventory }> {
   readonly #options: InventoryOptions;
   readonly #guests: KnownObjects<number>;
   readonly #storages: KnownObjects<string>;
@@ -85,8 +89,16 @@ export class Inventory {
     return missing;
   }
 
-  /** Processes the latest lists. Call it before building records from them. */
-  observe(parts: ClusterParts, retentionMs: number): void {
+  applyToLists(lists: ClusterParts): ClusterParts {
+    this.#observe(lists, hiddenRetentionMs(this.#options.thresholds()));
+    return lists;
+  }
+
+  inputs(): SubjectInputs {
+    return { inventory: this };
+  }
+
+  #observe(parts: ClusterParts, retentionMs: number): void {
     const { guests, storages } = parts;
     if (guests !== null && guests !== this.#observed?.guests) {
       this.#guests.observe(guests.map(({ vmid }) => vmid));
@@ -123,15 +135,17 @@ export class Inventory {
     if (results.includes(true)) changed();
   }
 
-  save(): SavedInventory {
+  save(): { inventory: SavedInventory } {
     return {
-      guests: this.#guests.save(),
-      storages: this.#storages.save(),
-      templateVmids: [...this.#templateVmids],
+      inventory: {
+        guests: this.#guests.save(),
+        storages: this.#storages.save(),
+        templateVmids: [...this.#templateVmids],
+      },
     };
   }
 
-  restore({ guests, storages, templateVmids }: SavedInventory): void {
+  restore({ inventory: { guests, storages, templateVmids } }: { inventory: SavedInventory }): void {
     this.#templateVmids = new Set(templateVmids);
     this.#guests.restore(guests);
     this.#storages.restore(storages);

@@ -16,7 +16,7 @@ import type {
 } from '../../../contract/model/storage/replication.ts';
 import type { PveStorageRow } from '../../../pve/clusterResources.ts';
 import type { ConfiguredLocalResources } from '../../../pve/localResources.ts';
-import type { KnownCapabilities } from '../placement/capabilityTracker.ts';
+import type { KnownCapabilities } from './knownCapabilities.ts';
 
 /** Builds the records of the storages, devices and host paths that bind guests to their nodes. */
 

@@ -4,8 +4,8 @@ import type { NodeStorage } from '../../../contract/model/guests/guestLocalResou
 import type { ClusterNode, Lrm } from '../../../contract/model/node.ts';
 import type { PveNodeRow } from '../../../pve/clusterResources.ts';
 import { lrmState, parseHaStatusText } from '../../../pve/haStatus.ts';
-import { type KnownCapabilities, unknownCapabilities } from '../placement/capabilityTracker.ts';
 import type { ClusterParts } from './clusterParts.ts';
+import { type KnownCapabilities, unknownCapabilities } from './knownCapabilities.ts';
 import { storagesByNode } from './localResourceRecords.ts';
 import { isConfigCurrent } from './quorumInput.ts';
 import type { RecordInputs } from './recordInputs.ts';

@@ -5,6 +5,8 @@ import type { FleetRecords } from '../../../contract/model/fleet.ts';
 import type { MappingKind, NodeCapabilities } from '../../../contract/model/nodeCapabilities.ts';
 import { mayHoldDisks } from '../../../contract/model/storage/storageRisk.ts';
 import type { PveGet } from '../../../pve/api/reader.ts';
+import type { KnownCapabilities } from '../model/knownCapabilities.ts';
+import { unknownCapabilities } from '../model/knownCapabilities.ts';
 import {
   readBridges,
   readCpu,
@@ -22,23 +24,6 @@ const qemuIntervalMs = 15 * 60_000;
 /** The delay after the first failure. It doubles up to the interval. */
 const retryMs = 15_000;
 const maxConcurrency = 4;
-
-/** The last known capabilities of a cluster's nodes. */
-export interface KnownCapabilities {
-  /** By node name. A node that was never read is absent. */
-  readonly byNode: ReadonlyMap<string, NodeCapabilities>;
-  /** The storages that a node reports as inactive, as `<node>/<storage>`. */
-  readonly inactiveStorages: ReadonlySet<string>;
-}
-
-/** The capabilities of a node that has not been read. */
-export const unknownCapabilities: NodeCapabilities = {
-  bridges: null,
-  inactiveBridges: [],
-  cpu: null,
-  newestMachineVersion: null,
-  mappings: null,
-};
 
 interface ScheduledRead {
   readonly key: string;

@@ -16,6 +16,7 @@ import { reuseIfEqual } from '../model/diff.ts';
 import type { KnownLocalResources } from '../model/localResourceRecords.ts';
 import { ReplicationPoller } from '../replication/replicationPoller.ts';
 import { isReplicaStorage } from '../replication/replicaVolumes.ts';
+import type { Subject, SubjectInputs } from '../subject.ts';
 import { CapabilityTracker } from './capabilityTracker.ts';
 import type { PlacementArchive } from './placementArchive.ts';
 
@@ -46,7 +47,7 @@ export interface LocalResourceEvents {
  * Tracks the inputs of the placement check: the requirements of guests, their replicas, and the capabilities of nodes.
  * It covers HA guests, and other guests while a storage alarm may affect them.
  */
-export class LocalResourceTracker implements Disposable {
+export class LocalResourceTracker implements Subject {
   readonly replication: ReplicationPoller;
   readonly capabilities: CapabilityTracker;
   readonly #configs: GuestConfigView<ConfiguredLocalResources>;
@@ -179,7 +180,7 @@ export class LocalResourceTracker implements Disposable {
   }
 
   /** Schedules these guests to be read again, because their configurations may have changed. */
-  invalidate(vmids: Iterable<number>): void {
+  invalidateGuests(vmids: Iterable<number>): void {
     this.#configs.invalidate(vmids);
   }
 
@@ -202,6 +203,14 @@ export class LocalResourceTracker implements Disposable {
       this.replication.ensure(requestMaxAgeMs),
     ];
     await waitWithTimeout(Promise.all([...reads, this.#archiveLoad]), this.#clock, timeoutMs);
+  }
+
+  afterRound(records: FleetRecords): void {
+    this.update(records);
+  }
+
+  inputs(): SubjectInputs {
+    return { localResources: this.known };
   }
 
   dispose(): void {

@@ -1,4 +1,5 @@
 import type { Clock } from '../../../base/clock.ts';
+import { Emitter } from '../../../base/event.ts';
 import { waitWithTimeout } from '../../../base/waitWithTimeout.ts';
 import type { SectionName } from '../../../contract/model/cluster.ts';
 import { fleetError } from '../../../contract/model/createFleetError.ts';
@@ -18,9 +19,6 @@ import {
   type SectionResult,
 } from '../model/clusterParts.ts';
 import { shiftBy, shiftSections } from '../model/shiftTimestamps.ts';
-import { ShutdownDetector } from '../nodes/shutdownDetector.ts';
-import { StaleStatisticsDetector } from '../nodes/staleStatisticsDetector.ts';
-import type { SavedHealth } from '../savedHealth.ts';
 import { ClockJumpDetector } from './clockJumpDetector.ts';
 import type { RoundOutcome } from './clusterLoop.ts';
 import { dueSections } from './dueSections.ts';
@@ -67,8 +65,10 @@ export interface ClusterRoundsDelegate {
   records(): FleetRecords;
   /** Reads the metadata that is due, and resolves when the privileges are known. */
   readMetadata(): Promise<void>;
-  /** The system clock was set back by this many milliseconds. */
-  onClockSetBack(jumpMs: number): void;
+  /** Whether a node is known to be shutting down cleanly. */
+  isShuttingDown(node: string): boolean;
+  /** These responses have been merged into the lists. */
+  merged(results: RoundResults, nowMs: number): void;
   /** The lists or their freshness have changed, so the records must be rebuilt. */
   listsChanged(): void;
   /** A list has arrived after its round had ended. */
@@ -81,8 +81,9 @@ export interface ClusterRoundsDelegate {
 /** Reads the cluster-wide lists of one cluster in rounds, and keeps their last known rows and their freshness. */
 export class ClusterRounds {
   readonly freshness: FreshnessTracker;
-  readonly shutdowns = new ShutdownDetector();
-  readonly statistics = new StaleStatisticsDetector();
+  readonly #clockSetBack = new Emitter<number>();
+  /** Fires with the milliseconds by which the system clock was set back. */
+  readonly onDidSetClockBack = this.#clockSetBack.event;
   readonly #reader: PveClusterReader;
   readonly #clock: Clock;
   readonly #delegate: ClusterRoundsDelegate;
@@ -122,7 +123,14 @@ export class ClusterRounds {
   }
 
   /** Restores a quorum device, which Proxmox omits while its service is stopped. Call it before the first round. */
-  restoreQuorumDevice({ version, ...device }: NonNullable<SavedHealth['quorumDevice']>): void {
+  restoreQuorumDevice({
+    version,
+    ...device
+  }: {
+    algorithm: string | null;
+    host: string | null;
+    version: number | null;
+  }): void {
     this.#parts = {
       ...this.#parts,
       qdevice: { ...device, present: true, state: null, model: null },
@@ -274,7 +282,7 @@ export class ClusterRounds {
     )
       return false;
     await waitWithTimeout(this.#reader.read('tasks'), this.#clock, taskListTimeoutMs);
-    if (this.#departedNodes({ status }).some((node) => this.shutdowns.sinceMs(node) !== null)) return false;
+    if (this.#departedNodes({ status }).some((node) => this.#delegate.isShuttingDown(node))) return false;
     this.#merge({ status });
     this.#delegate.listsChanged();
     this.#delegate.publish();
@@ -308,7 +316,7 @@ export class ClusterRounds {
 
   /** Whether the status shows a node as offline that was online, with no sign of a shutdown so far. */
   #hasNodeLeftUnexpectedly(results: RoundResults): boolean {
-    return this.#departedNodes(results).some((node) => this.shutdowns.sinceMs(node) === null);
+    return this.#departedNodes(results).some((node) => !this.#delegate.isShuttingDown(node));
   }
 
   #departedNodes({ status }: RoundResults): string[] {
@@ -349,8 +357,7 @@ export class ClusterRounds {
     this.#compensateClockJump();
     const nowMs = this.#clock.now();
     this.#parts = applyRound(this.#parts, results, nowMs);
-    if (results.status?.state === 'read') this.shutdowns.recordMembers(this.#parts, nowMs);
-    this.statistics.observe(this.#parts);
+    this.#delegate.merged(results, nowMs);
     return nowMs;
   }
 
@@ -361,8 +368,7 @@ export class ClusterRounds {
     const shift = shiftBy(-jumpMs);
     this.#parts = { ...this.#parts, sections: shiftSections(this.#parts.sections, shift) };
     this.freshness.shift(-jumpMs);
-    this.statistics.shift(-jumpMs);
-    this.#delegate.onClockSetBack(jumpMs);
+    this.#clockSetBack.fire(jumpMs);
   }
 
   #applyLateResult(reads: RoundReads, name: SectionName): void {

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
-import type { SavedGuestState } from '../../../../src/aggregator/collect/clusterCollector.ts';
 import { resolveThresholds } from '../../../../src/aggregator/collect/fleetThresholds.ts';
-import { savedHealthSchema } from '../../../../src/aggregator/collect/savedHealth.ts';
+import type { SavedState } from '../../../../src/aggregator/collect/savedState.ts';
+import { savedStateSchema } from '../../../../src/aggregator/collect/savedState.ts';
 import type { ThresholdsConfig } from '../../../../src/contract/config/thresholdsConfig.ts';
 import { intentionallyOffMarkSchema } from '../../../../src/contract/model/alarms/acknowledgement.ts';
 import { measureIdleRequests } from '../../../support/alarmSimulation/idleRequests.ts';
@@ -17,7 +17,7 @@ describe('everyday failures', () => {
   async function start(
     options: WatchedClusterOptions = {},
     thresholds: ThresholdsConfig = {},
-    saved?: SavedGuestState,
+    saved?: SavedState,
   ) {
     cluster = new WatchedCluster({
       ha: 0,
@@ -27,7 +27,7 @@ describe('everyday failures', () => {
       ...options,
     });
     cluster.collector.setThresholds(resolveThresholds({ thresholds, clusters: [] }));
-    if (saved) cluster.collector.restoreGuestState('sim', saved, cluster.clock.now());
+    if (saved) cluster.collector.restoreState('sim', saved, cluster.clock.now());
     const world = cluster.actualState;
     const running = [...world.guests.values()].filter(({ status }) => status === 'running');
     const [vm, container] = ['qemu', 'lxc'].map((kind) => running.find(({ type }) => type === kind));
@@ -39,14 +39,10 @@ describe('everyday failures', () => {
   }
   /** Replaces the aggregator with one that has only the saved state. */
   async function restart(options: WatchedClusterOptions = {}) {
-    const saved = cluster.collector.saveGuestState('sim');
+    const saved = cluster.collector.saveState('sim');
     assert.ok(saved);
     await cluster.dispose();
-    return start(
-      options,
-      {},
-      { ...saved, health: savedHealthSchema.parse(JSON.parse(JSON.stringify(saved.health))) },
-    );
+    return start(options, {}, savedStateSchema.parse(JSON.parse(JSON.stringify(saved))));
   }
   afterEach(async () => {
     await cluster.dispose();

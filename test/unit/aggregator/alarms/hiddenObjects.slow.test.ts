@@ -62,11 +62,11 @@ describe('guests and storages that vanish from the list', () => {
     const first = await startWithProblems();
     first.setPermissions(limitedTo(100));
     await first.run(30_000);
-    const saved = first.collector.saveGuestState('sim') ?? assert.fail();
+    const saved = first.collector.saveState('sim') ?? assert.fail();
     const inventory = savedInventorySchema.parse(JSON.parse(JSON.stringify(saved.inventory)));
     const second = await start({ permissions: limitedTo(100) }, (cluster) => {
       breakGuests(cluster);
-      cluster.collector.restoreGuestState('sim', { ...saved, inventory }, cluster.clock.now());
+      cluster.collector.restoreState('sim', { ...saved, inventory }, cluster.clock.now());
     });
     await second.expectAfter(0, 'accessReduced warning');
     second.setPermissions(null);

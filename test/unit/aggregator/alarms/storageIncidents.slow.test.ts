@@ -153,13 +153,13 @@ describe('storage incidents', () => {
 
   it('keep the last sync of a replica when its source fails, also across a restart', async () => {
     await cluster.run(5_000);
-    const saved = cluster.collector.saveGuestState('sim');
+    const saved = cluster.collector.saveState('sim');
     assert.ok(saved);
     await cluster.dispose();
     cluster = createCluster();
     cluster.command((behavior, nowMs) => behavior.setNodePower(node, false, nowMs));
     cluster.faults.set({ kind: 'hang', path: `/nodes/${node}/replication` });
-    cluster.collector.restoreGuestState('sim', saved, cluster.clock.now());
+    cluster.collector.restoreState('sim', saved, cluster.clock.now());
     await cluster.run(minuteMs);
     const target = cluster.collector
       .snapshot()

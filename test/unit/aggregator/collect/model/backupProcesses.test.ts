@@ -14,14 +14,14 @@ type Step = readonly [report: keyof typeof reports, lock?: 'backup'];
 describe('a VM during its backup', () => {
   let cluster: CollectedCluster;
   const status = () => cluster.records.guests.find(({ vmid }) => vmid === 101)?.status;
-  const isDown = () => cluster.collector.metadata.stops.list.some(({ vmid }) => vmid === 101);
+  const isDown = () => cluster.collector.guests.stops.list.some(({ vmid }) => vmid === 101);
 
   async function report([name, lock]: Step, rounds = 5): Promise<void> {
     const row = rowsOf(cluster.lists['/cluster/resources']).find(({ vmid }) => vmid === 101);
     Object.assign(row ?? assert.fail(), reports[name], { lock });
     for (let count = 0; count < rounds; count++) {
       await cluster.round();
-      cluster.collector.metadata.stops.evaluate([], cluster.clock.now());
+      cluster.collector.guests.stops.evaluate([], cluster.clock.now());
     }
   }
 

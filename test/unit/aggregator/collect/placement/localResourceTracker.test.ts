@@ -187,7 +187,7 @@ describe('local resource tracking', () => {
       await held;
       return { digest: '' };
     };
-    fixture.tracker.invalidate(many.map(({ vmid }) => vmid));
+    fixture.tracker.invalidateGuests(many.map(({ vmid }) => vmid));
     await fixture.clock.advance(minute);
     assert.equal(fixture.configs.length, 4);
     release();
@@ -205,7 +205,7 @@ describe('local resource tracking', () => {
     assert.equal((await fixture.readIn(8 * minute)).length, 2);
     fixture.tracker.update(snapshot([buildGuest(101, { node: 'pve2' }), buildGuest(102)]));
     assert.deepEqual(await fixture.readIn(minute), ['/nodes/pve2/qemu/101/config']);
-    fixture.tracker.invalidate([102, 999]);
+    fixture.tracker.invalidateGuests([102, 999]);
     assert.deepEqual(await fixture.readIn(minute), ['/nodes/pve1/qemu/102/config']);
   });
 
@@ -252,7 +252,7 @@ describe('local resource tracking', () => {
       if (path.includes('/103/')) return { digest: '', scsi0: 7 };
       return { digest: '', scsi0: 'ceph:1' };
     };
-    fixture.tracker.invalidate([101, 102, 103, 104]);
+    fixture.tracker.invalidateGuests([101, 102, 103, 104]);
     assert.equal((await fixture.readIn(10_000)).length, 4);
     const storages = (vmid: number) => fixture.tracker.known.entries.get(vmid)?.value.storages[0]?.name;
     assert.deepEqual([101, 102, 103, 104].map(storages), ['ceph', 'local-lvm', 'local-lvm', 'ceph']);
@@ -334,7 +334,7 @@ describe('local resource tracking', () => {
     // One notification when all are read. Until then, the polling rounds pick up partial results.
     assert.equal(fixture.changes, 1);
     const before = fixture.changes;
-    fixture.tracker.invalidate([101]);
+    fixture.tracker.invalidateGuests([101]);
     fixture.dispose();
     await fixture.clock.advance(60 * minute);
     assert.equal(fixture.changes, before);

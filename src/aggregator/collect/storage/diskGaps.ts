@@ -1,31 +1,9 @@
 import type { FleetRecords } from '../../../contract/model/fleet.ts';
 import type { CheckName } from '../../../contract/model/healthChecks.ts';
 import type { ClusterNode } from '../../../contract/model/node.ts';
-import type { BackupStatus } from '../../../contract/model/storage/backupStatus.ts';
-import { hasUsableBackup } from '../../../domain/states/backupStates.ts';
 import type { CheckGap } from '../checks/check.ts';
 import { readGaps } from '../checks/check.ts';
 import { checkMessages } from '../checks/checkMessages.ts';
-
-/** The gaps of the disk and backup checks, whose results are in the records of nodes and guests. */
-
-/** The tracker publishes a new status whenever the result of a guest changes. */
-const gapsByStatus = new WeakMap<BackupStatus, CheckGap[]>();
-
-/** Returns the guests whose backups could not be listed. */
-export function backupGaps({ guests, clusters }: FleetRecords): CheckGap[] {
-  const status = clusters[0]?.backups;
-  if (!status?.uncheckedCount) return [];
-  const gaps =
-    gapsByStatus.get(status) ??
-    guests.flatMap(({ vmid, backup, template }) =>
-      template || hasUsableBackup({ backup }) !== null
-        ? []
-        : readGaps('backups', backup?.reason ?? undefined, { vmid }),
-    );
-  gapsByStatus.set(status, gaps);
-  return gaps;
-}
 
 /** Returns the disks and pools of online nodes that could not be checked. */
 export function diskGaps({ nodes }: FleetRecords): CheckGap[] {

@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import {
   compareSettings,
   redactSetting,
-} from '../../../../../src/aggregator/collect/history/compareSettings.ts';
+} from '../../../../../src/aggregator/collect/guestConfigs/compareSettings.ts';
 import { parseConfigLogLine } from '../../../../../src/pve/configLog.ts';
 import { parseGuestConfig } from '../../../../../src/pve/guestConfig.ts';
 import { pveClusterLogRow } from '../../../../../src/pve/tasks.ts';

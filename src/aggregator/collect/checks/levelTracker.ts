@@ -1,17 +1,17 @@
 import * as z from 'zod';
-import { deepEqual } from '../../base/deepEqual.ts';
-import type { FleetRecords } from '../../contract/model/fleet.ts';
-import type { ClusterNode } from '../../contract/model/node.ts';
-import { usedMemoryBytes } from '../../contract/model/nodeMemory.ts';
-import { arePoolsPending } from '../../contract/model/storage/diskCondition.ts';
-import type { ClusterStorage } from '../../contract/model/storage/storage.ts';
-import { fullnessOf } from '../../contract/model/storage/storageRisk.ts';
-import type { EffectiveLevels, UsageLevels } from '../../contract/model/thresholds.ts';
-import { storageNameOf } from '../../contract/model/unlistedObjects.ts';
-import { diskUsageRatio, levelsOf, usageLevel } from '../../contract/model/usageLevel.ts';
-import { minOverloadMs } from '../../domain/alarms/rules/capacityAlarms.ts';
-import type { ClusterThresholds } from './fleetThresholds.ts';
-import { nodeThresholds, storageThresholds } from './fleetThresholds.ts';
+import { deepEqual } from '../../../base/deepEqual.ts';
+import type { FleetRecords } from '../../../contract/model/fleet.ts';
+import type { ClusterNode } from '../../../contract/model/node.ts';
+import { usedMemoryBytes } from '../../../contract/model/nodeMemory.ts';
+import { arePoolsPending } from '../../../contract/model/storage/diskCondition.ts';
+import type { ClusterStorage } from '../../../contract/model/storage/storage.ts';
+import { fullnessOf } from '../../../contract/model/storage/storageRisk.ts';
+import type { EffectiveLevels, UsageLevels } from '../../../contract/model/thresholds.ts';
+import { storageNameOf } from '../../../contract/model/unlistedObjects.ts';
+import { diskUsageRatio, levelsOf, usageLevel } from '../../../contract/model/usageLevel.ts';
+import { minOverloadMs } from '../../../domain/alarms/rules/capacityAlarms.ts';
+import type { ClusterThresholds } from '../fleetThresholds.ts';
+import { nodeThresholds, storageThresholds } from '../fleetThresholds.ts';
 
 /** Applies overrides and hysteresis to the usage levels of nodes and storages. */
 
@@ -50,15 +50,23 @@ type Usage = readonly [
 
 /** Adds the effective levels to records, so that the rules stay stateless and all clients agree. */
 export class LevelTracker {
-  reached: ReachedLevels = {};
+  #reached: ReachedLevels = {};
+
+  save(): { levels: ReachedLevels } {
+    return { levels: this.#reached };
+  }
+
+  restore({ levels }: { levels: ReachedLevels }): void {
+    this.#reached = levels;
+  }
 
   /** Returns the records with their levels. A level is kept while its usage is unknown. */
   apply(records: FleetRecords, thresholds: ClusterThresholds, nowMs: number): FleetRecords {
     if (records.clusters[0]?.sections.resources.readAtMs == null || records.nodes.length === 0)
       return records;
-    const before = this.reached;
+    const before = this.#reached;
     const unlisted = records.clusters[0].unlisted?.storages ?? [];
-    this.reached = Object.fromEntries(
+    this.#reached = Object.fromEntries(
       Object.entries(before).filter(([key]) => unlisted.some((name) => name === storageNameOf(key))),
     );
     const withLevels = <T extends ClusterNode | ClusterStorage>(record: T, usages: readonly Usage[]): T => {
@@ -68,13 +76,13 @@ export class LevelTracker {
         const key = `${record.id} ${name} ${configured.warning} ${configured.critical}`;
         const last = before[key];
         const level = usageLevel(ratio, withHysteresis(configured, last?.held ?? null));
-        if (ratio === null && last !== undefined) this.reached[key] = last;
+        if (ratio === null && last !== undefined) this.#reached[key] = last;
         if (level !== null) {
           const sinceMs = last?.level === level ? last.sinceMs : nowMs;
           const isHeld = Math.abs(nowMs - sinceMs) >= delayMs || last?.held === 'critical';
-          this.reached[key] = { level, sinceMs, held: isHeld ? level : (last?.held ?? null) };
+          this.#reached[key] = { level, sinceMs, held: isHeld ? level : (last?.held ?? null) };
         }
-        const effective = withHysteresis(configured, this.reached[key]?.held ?? null);
+        const effective = withHysteresis(configured, this.#reached[key]?.held ?? null);
         if (!deepEqual(effective, levelsOf({}, name, thresholds))) levels[name] = effective;
       }
       return Object.keys(levels).length === 0 ? record : { ...record, levels };

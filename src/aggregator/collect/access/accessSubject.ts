@@ -1,17 +1,14 @@
-import type { FleetError } from '../../contract/model/fleetError.ts';
-import { orNull } from '../../http/orNull.ts';
-import { pveApi } from '../../pve/api/pveApi.ts';
-import { fingerprintsByNode, type NodeCertificates } from '../../pve/nodeCertificates.ts';
-import type { PvePermissions } from '../../pve/permissions.ts';
-import type { ClusterTask } from '../store/records/historyStore.ts';
-import { BackupTracker, type BackupTrackerOptions } from './backups/backupTracker.ts';
-import { UnexpectedStopDetector } from './guests/unexpectedStopDetector.ts';
-import { missingOperationPrivileges, missingReadPrivileges } from './model/missingPrivileges.ts';
-import type { KnownMetadata } from './model/recordInputs.ts';
-import { SlowPoller } from './polling/slowPoller.ts';
-import { CopyUsePoller } from './testCopies/copyUsePoller.ts';
-
-/** Polls the cluster data that changes slowly, such as the token's privileges and the node certificates. */
+import type { HealthChecks } from '../../../contract/model/healthChecks.ts';
+import { orNull } from '../../../http/orNull.ts';
+import { pveApi } from '../../../pve/api/pveApi.ts';
+import { fingerprintsByNode, type NodeCertificates } from '../../../pve/nodeCertificates.ts';
+import type { PvePermissions } from '../../../pve/permissions.ts';
+import { hasPrivilege } from '../../../pve/permissions.ts';
+import { missingOperationPrivileges, missingReadPrivileges } from '../model/missingPrivileges.ts';
+import type { KnownMetadata } from '../model/recordInputs.ts';
+import { SlowPoller } from '../polling/slowPoller.ts';
+import type { Subject, SubjectContext, SubjectInputs } from '../subject.ts';
+import { CredentialCheck } from './credentialCheck.ts';
 
 /** How often the credential's privileges are read. */
 const privilegesIntervalMs = 3 * 60_000;
@@ -30,35 +27,18 @@ interface Privileges {
   readonly missingPrivileges: readonly string[];
 }
 
-export interface ClusterMetadataOptions extends Omit<BackupTrackerOptions, 'permissions'> {
-  /** Returns the responding node, or `null` if it is not known yet. */
-  readonly localNode: () => string | null;
-}
-
-/**
- * Tracks slowly changing cluster data: the credential's privileges, node certificates, backups and unexpected
- * stops. It is read in the background, and the next round adds it to the records.
- */
-export class ClusterMetadata {
-  readonly stops = new UnexpectedStopDetector();
-  readonly backups: BackupTracker;
-  readonly testCopies: CopyUsePoller;
+/** Tracks what access to a cluster depends on: the credential, its privileges, and the nodes' certificates. */
+export class AccessSubject implements Subject {
+  readonly checks: readonly [CredentialCheck];
   readonly #privileges: SlowPoller<Privileges>;
   readonly #certificates: SlowPoller<NonNullable<KnownMetadata['certificates']>>;
+  /** Returns the responding node, or `null` if it is not known yet. */
+  readonly #localNode: () => string | null;
 
-  #taskListError: FleetError | null = null;
-  readonly #changed: () => void;
-  readonly #localNode: ClusterMetadataOptions['localNode'];
-
-  constructor({ localNode, ...options }: ClusterMetadataOptions) {
-    const { get, clock } = options;
-    this.backups = new BackupTracker({
-      ...options,
-      permissions: () => this.#privileges.value?.permissions ?? null,
-    });
-    this.testCopies = new CopyUsePoller(options);
-    this.#localNode = localNode;
-    this.#changed = options.changed;
+  constructor(context: SubjectContext) {
+    const { get, clock, records, reader } = context;
+    this.checks = [new CredentialCheck(context, reader.users)];
+    this.#localNode = () => records().nodes.find(({ local }) => local === true)?.name ?? null;
     this.#privileges = new SlowPoller<Privileges>({
       clock,
       intervalMs: () => privilegesIntervalMs,
@@ -83,7 +63,7 @@ export class ClusterMetadata {
         const known: (NodeCertificates & { readonly node: string })[] = [];
         // Sequential, so that rounds are not delayed. The responding node comes first because it is the most likely
         // to return the CA.
-        for (const node of new Set([localNode() ?? '', ...onlineNodes])) {
+        for (const node of new Set([this.#localNode() ?? '', ...onlineNodes])) {
           const info = await orNull(pveApi.certificates.read(get, { node }));
           if (info !== null) known.push({ node, ...info });
         }
@@ -116,36 +96,33 @@ export class ClusterMetadata {
     });
   }
 
-  get known(): Omit<KnownMetadata, 'missedStarts'> {
+  /** The credential's privileges, or `null` if they are not known. */
+  get permissions(): PvePermissions | null {
+    return this.#privileges.value?.permissions ?? null;
+  }
+
+  /** Whether the credential is known to see only its own tasks in the cluster's list. */
+  get areTasksHidden(): boolean {
+    return this.#privileges.value?.missingReadPrivileges.some(({ part }) => part === 'tasks') === true;
+  }
+
+  /** Returns `false` only if the credential is known to lack a privilege. */
+  mayHave(path: string, privilege: string): boolean {
+    return this.permissions === null || hasPrivilege(this.permissions, path, privilege);
+  }
+
+  inputs(): SubjectInputs {
     return {
-      missingReadPrivileges: this.#privileges.value?.missingReadPrivileges ?? null,
-      missingPrivileges: this.#privileges.value?.missingPrivileges ?? [],
-      certificates: this.#certificates.value,
-      failedBackups: this.backups.summary.failed,
-      backups: this.backups.summary.status,
-      unexpectedStops: this.stops.list,
-      unexplainedStops: this.stops.pending,
-      taskListError: this.#taskListError,
+      metadata: {
+        missingReadPrivileges: this.#privileges.value?.missingReadPrivileges ?? null,
+        missingPrivileges: this.#privileges.value?.missingPrivileges ?? [],
+        certificates: this.#certificates.value,
+      },
     };
   }
 
-  /**
-   * Processes the task list that the timeline has read. The list is ignored if the credential cannot see other users'
-   * tasks, because failed backups and deliberate stops would be missing.
-   */
-  recordTasks(tasks: readonly ClusterTask[], nowMs: number): void {
-    if (this.#privileges.value?.missingReadPrivileges.some(({ part }) => part === 'tasks') === true) return;
-    void this.backups.recordTasks(tasks);
-    const pendingCount = this.stops.pending.length;
-    this.stops.evaluate(tasks, nowMs);
-    if (this.stops.pending.length !== pendingCount) this.#changed();
-  }
-
-  /** Records why the task list cannot be read, or with `null` that it can. */
-  recordTaskListError(error: FleetError | null, nowMs: number): void {
-    // A server that does not implement the list, such as a filtering proxy, is not failing.
-    const isFailure = error !== null && error.httpStatus !== 501 && error.httpStatus !== 404;
-    this.#taskListError = isFailure ? { ...error, sinceMs: this.#taskListError?.sinceMs ?? nowMs } : null;
+  evaluate(): Partial<HealthChecks> {
+    return { credentials: this.checks[0].credentials };
   }
 
   /** Reads whatever is due. Resolves when the privileges are read, because they determine what an empty list means. */
@@ -159,11 +136,10 @@ export class ClusterMetadata {
     return this.#privileges.readNow();
   }
 
-  /** Reads privileges, certificates and test copies now, because the user may have just changed them. */
+  /** Reads privileges and certificates now, because the user may have just changed them. */
   async readNow(): Promise<void> {
     await Promise.all([
       this.#privileges.readNow(),
-      this.testCopies.readNow(),
       this.#localNode() === null ? null : this.#certificates.readNow(),
     ]);
   }

@@ -1,0 +1,76 @@
+import * as z from 'zod';
+import type { AccessSubject } from '../access/accessSubject.ts';
+import type { BackgroundCheck } from '../checks/check.ts';
+import type { Subject, SubjectContext, SubjectInputs } from '../subject.ts';
+import type { TaskHistory } from '../tasks/taskHistory.ts';
+import { CopyUsePoller } from '../testCopies/copyUsePoller.ts';
+import { backupGaps } from './backupGaps.ts';
+import { BackupTracker } from './backupTracker.ts';
+import { savedFindingsSchema } from './earlierFindings.ts';
+import { jobMembershipSchema } from './jobMembership.ts';
+
+export const savedBackupsSchema = z.object({
+  /** `null` if the backup jobs have never been read. */
+  backupJobs: z
+    .array(z.object({ id: z.string(), settings: z.string(), sinceMs: z.number(), isChange: z.boolean() }))
+    .readonly()
+    .nullable()
+    .catch(null),
+  jobMembership: jobMembershipSchema.optional().catch(undefined),
+  backupFindings: savedFindingsSchema.optional().catch(undefined),
+  failedThawTasks: z.array(z.string()).readonly().catch([]),
+});
+type SavedBackups = z.infer<typeof savedBackupsSchema>;
+
+/** Tracks a cluster's backups, and the copies that test restores have left. */
+export class BackupSubject implements Subject<SavedBackups> {
+  readonly checks: readonly BackgroundCheck[] = [{ gaps: ({ records }) => backupGaps(records) }];
+  readonly tracker: BackupTracker;
+  readonly testCopies: CopyUsePoller;
+  readonly #context: SubjectContext;
+
+  constructor(context: SubjectContext, tasks: TaskHistory, access: AccessSubject) {
+    this.#context = context;
+    this.tracker = new BackupTracker({ ...context, permissions: () => access.permissions });
+    this.testCopies = new CopyUsePoller(context);
+    tasks.onDidPoll((list) => void this.tracker.recordTasks(list));
+  }
+
+  readInBackground(): void {
+    if (!this.#context.reader.onlyMyGuests) void this.tracker.readAll();
+  }
+
+  invalidate(): void {
+    this.tracker.invalidate();
+  }
+
+  inputs(): SubjectInputs {
+    const { availability, summary } = this.tracker;
+    return {
+      guestBackups: availability,
+      copiesInUse: this.testCopies.inUse,
+      metadata: { failedBackups: summary.failed, backups: summary.status },
+    };
+  }
+
+  save(): SavedBackups {
+    const { tracker } = this;
+    return {
+      backupJobs: tracker.observations,
+      jobMembership: tracker.membership,
+      backupFindings: tracker.earlierFindings.save(tracker.availability, tracker.inspector.vmidsWithFinding),
+      failedThawTasks: tracker.failedThawTasks,
+    };
+  }
+
+  restore({ backupJobs, jobMembership, backupFindings, failedThawTasks }: SavedBackups): void {
+    if (backupJobs !== null) this.tracker.restore(backupJobs);
+    if (jobMembership !== undefined) this.tracker.membership = jobMembership;
+    if (backupFindings !== undefined) this.tracker.earlierFindings.restore(backupFindings);
+    this.tracker.failedThawTasks = failedThawTasks;
+  }
+
+  dispose(): void {
+    this.tracker.dispose();
+  }
+}

@@ -1,0 +1,160 @@
+import * as z from 'zod';
+import type { FleetRecords } from '../../../contract/model/fleet.ts';
+import type { HealthChecks } from '../../../contract/model/healthChecks.ts';
+import { fullFilesystemSchema, guestCrashSchema } from '../../../contract/model/healthChecks.ts';
+import { unlistedVmids } from '../../../contract/model/unlistedObjects.ts';
+import type { BackgroundCheck, CheckInput } from '../checks/check.ts';
+import type { GuestConfigCache } from '../guestConfigs/guestConfigCache.ts';
+import { BackupProcesses } from '../model/backupProcesses.ts';
+import type { ClusterParts } from '../model/clusterParts.ts';
+import { ConfirmedStatuses } from '../model/confirmedStatuses.ts';
+import type { Subject, SubjectContext, SubjectInputs } from '../subject.ts';
+import type { TaskHistory } from '../tasks/taskHistory.ts';
+import { CrashCheck } from './crashCheck.ts';
+import { DuplicateGuestCheck, duplicateGuestSchema } from './duplicateGuestCheck.ts';
+import { FilesystemCheck } from './filesystemCheck.ts';
+import type { FleetIdentities } from './fleetIdentities.ts';
+import { HangCheck } from './hangCheck.ts';
+import { LockCheck } from './lockCheck.ts';
+import { MissedStartDetector } from './missedStartDetector.ts';
+import { StopCauses } from './stopCauses.ts';
+import { UnexpectedStopDetector } from './unexpectedStopDetector.ts';
+
+const vmidsSchema = z.array(z.number()).catch([]);
+
+export const savedGuestsSchema = z.object({
+  running: vmidsSchema,
+  stops: z
+    .array(
+      z.object({
+        vmid: z.number(),
+        node: z.string().nullable(),
+        sinceMs: z.number(),
+        afterMs: z.number().nullable(),
+        runningSinceMs: z.number(),
+        unlockedSinceMs: z.number().nullable(),
+        isConfirmed: z.boolean(),
+        isAfterRestart: z.boolean().optional(),
+      }),
+    )
+    .catch([]),
+  missedStarts: vmidsSchema,
+  fullFilesystems: z.array(fullFilesystemSchema).catch([]),
+  crashes: z.array(guestCrashSchema).catch([]),
+  hungVms: vmidsSchema,
+  duplicateGuests: z.array(duplicateGuestSchema).catch([]),
+});
+type SavedGuests = z.infer<typeof savedGuestsSchema>;
+
+/** Tracks the guests that have stopped, crashed, hung, filled up or stayed locked. */
+export class GuestSubject implements Subject<SavedGuests> {
+  readonly checks: readonly BackgroundCheck[];
+  readonly missedStarts: MissedStartDetector;
+  readonly #context: SubjectContext;
+  readonly stops = new UnexpectedStopDetector();
+  readonly #stopCauses: StopCauses;
+  readonly #backupProcesses = new BackupProcesses();
+  readonly #confirmedStatuses = new ConfirmedStatuses();
+  readonly #locks: LockCheck;
+  readonly #crashes: CrashCheck;
+  readonly #filesystems: FilesystemCheck;
+  readonly #hangs: HangCheck;
+  readonly #duplicates: DuplicateGuestCheck;
+
+  constructor(
+    context: SubjectContext,
+    tasks: TaskHistory,
+    configs: GuestConfigCache,
+    identities: FleetIdentities,
+  ) {
+    const { reader, rounds, clock, changed } = context;
+    this.#context = context;
+    this.missedStarts = new MissedStartDetector(configs);
+    this.#stopCauses = new StopCauses(configs);
+    this.#locks = new LockCheck(clock);
+    this.#crashes = new CrashCheck(clock);
+    this.#filesystems = new FilesystemCheck(context);
+    this.#hangs = new HangCheck(context);
+    this.#duplicates = new DuplicateGuestCheck(context, identities);
+    // A token for some guests does not see the start tasks that reveal a crash.
+    const crashChecks = reader.onlyMyGuests ? [] : [this.#crashes];
+    this.checks = [this.#locks, ...crashChecks, this.#filesystems, this.#hangs, this.#duplicates];
+    tasks.onDidFail(({ message }) => this.#locks.recordTasks(message));
+    tasks.onDidRead((list) => {
+      this.#stopCauses.recordTasks(list);
+      this.#locks.recordTasks(list);
+      this.#crashes.recordTasks(list);
+    });
+    tasks.onDidPoll((list) => {
+      const pendingCount = this.stops.pending.length;
+      this.stops.evaluate(list, clock.now());
+      if (this.stops.pending.length !== pendingCount) changed();
+    });
+    rounds.onDidSetClockBack((jumpMs) => this.stops.shift(-jumpMs));
+    reader.endpoints.onDidConfirmStatus(({ vmid, status }) => {
+      if (this.#confirmedStatuses.record(rounds.parts, vmid, status, clock.now())) changed();
+    });
+  }
+
+  /** The usage of each guest's fullest file system, by VMID. */
+  get diskRatios(): ReadonlyMap<number, number> {
+    return this.#filesystems.full.usedRatios;
+  }
+
+  afterRound(records: FleetRecords): void {
+    this.#stopCauses.update(records);
+    this.missedStarts.update(records);
+  }
+
+  applyToLists(lists: ClusterParts): ClusterParts {
+    const { records, clock } = this.#context;
+    return this.#confirmedStatuses.apply(this.#backupProcesses.apply(lists, records().guests), clock.now());
+  }
+
+  inputs(): SubjectInputs {
+    return {
+      metadata: {
+        ...this.#stopCauses.describe(this.stops.list),
+        unexplainedStops: this.stops.pending,
+        missedStarts: this.missedStarts.list,
+      },
+    };
+  }
+
+  evaluate({ records: { guests, nodes, clusters } }: CheckInput): Partial<HealthChecks> {
+    const { reader, rounds, clock } = this.#context;
+    const { readAtMs } = rounds.parts.sections.resources;
+    // Without the tasks of other users, a crash cannot be distinguished from a shutdown.
+    if (!reader.onlyMyGuests)
+      this.stops.observe(guests, clock.now(), readAtMs, nodes, unlistedVmids(clusters[0]));
+    return {
+      fullFilesystems: this.#filesystems.full.list,
+      staleLocks: this.#locks.stale,
+      stalledSnapshots: this.#locks.stalled,
+      crashes: this.#crashes.crashes,
+      hungVms: [...this.#hangs.hung],
+      // A key that is limited to this cluster must not learn the name of the other one.
+      duplicateGuests: this.#duplicates.duplicates.map(({ vmid, mac }) => ({ vmid, mac })),
+    };
+  }
+
+  save(): SavedGuests {
+    return {
+      ...this.stops.save(),
+      missedStarts: [...this.missedStarts.list],
+      fullFilesystems: this.#filesystems.full.list,
+      crashes: this.#crashes.crashes,
+      hungVms: [...this.#hangs.hung],
+      duplicateGuests: this.#duplicates.duplicates,
+    };
+  }
+
+  restore(saved: SavedGuests, savedAtMs: number): void {
+    this.stops.restore(saved, savedAtMs);
+    this.missedStarts.restore(saved.missedStarts);
+    this.#filesystems.full.restore(saved.fullFilesystems);
+    this.#crashes.crashes = saved.crashes;
+    this.#hangs.hung = new Set(saved.hungVms);
+    this.#duplicates.duplicates = saved.duplicateGuests;
+  }
+}

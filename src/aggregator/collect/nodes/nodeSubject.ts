@@ -1,0 +1,122 @@
+import * as z from 'zod';
+import type { FleetRecords } from '../../../contract/model/fleet.ts';
+import type { HealthChecks } from '../../../contract/model/healthChecks.ts';
+import { uncleanRestartSchema } from '../../../contract/model/healthChecks.ts';
+import type { BackgroundCheck, CheckInput } from '../checks/check.ts';
+import { canRunChecks } from '../checks/check.ts';
+import type { RoundResults } from '../model/clusterParts.ts';
+import type { ClusterRounds } from '../rounds/clusterRounds.ts';
+import type { Subject, SubjectContext, SubjectInputs } from '../subject.ts';
+import type { TaskHistory } from '../tasks/taskHistory.ts';
+import { ClockCheck, readClockOffset } from './clockCheck.ts';
+import { nodeBootSchema, RestartCheck } from './restartCheck.ts';
+import { ServiceCheck } from './serviceCheck.ts';
+import { ShutdownDetector } from './shutdownDetector.ts';
+import { StaleStatisticsDetector } from './staleStatisticsDetector.ts';
+
+export const savedNodesSchema = z.object({
+  restarts: z.array(uncleanRestartSchema).catch([]),
+  boots: z.record(z.string(), nodeBootSchema).catch({}),
+  idleHost: z.string().nullable().catch(null),
+  /** The quorum device, and the version of the Corosync configuration that has it. */
+  quorumDevice: z
+    .object({ algorithm: z.string().nullable(), host: z.string().nullable(), version: z.number().nullable() })
+    .nullable()
+    .catch(null),
+});
+type SavedNodes = z.infer<typeof savedNodesSchema>;
+
+/** Boot times change with every round, and every change of the saved state is a write. */
+const bootSaveIntervalMs = 4 * 60_000;
+
+/** The call that reboots or shuts down a node. */
+const nodePowerPath = /^\/nodes\/([^/]+)\/status$/;
+
+/** Tracks the shutdowns, restarts, clocks and services of a cluster's nodes. */
+export class NodeSubject implements Subject<SavedNodes> {
+  readonly checks: readonly BackgroundCheck[];
+  readonly restarts: RestartCheck;
+  readonly shutdowns = new ShutdownDetector();
+  readonly #statistics = new StaleStatisticsDetector();
+  readonly #clocks: ClockCheck;
+  readonly #services: ServiceCheck;
+  readonly #rounds: ClusterRounds;
+  #idleHost: string | null = null;
+  #savedBoots: SavedNodes['boots'] = {};
+
+  constructor(context: SubjectContext, tasks: TaskHistory) {
+    const { reader, rounds, clock } = context;
+    const readOffset = (node: string): Promise<number> =>
+      context.inBackground((get) => readClockOffset(get, clock, node));
+    this.#rounds = rounds;
+    this.#clocks = new ClockCheck(context, readOffset);
+    this.#services = new ServiceCheck(context);
+    this.restarts = new RestartCheck(context, readOffset);
+    this.checks = reader.onlyMyGuests ? [] : [this.#clocks, this.#services, this.restarts];
+    tasks.onDidRead((list) => this.shutdowns.recordTasks(list, clock.now()));
+    rounds.onDidSetClockBack((jumpMs) => this.#statistics.shift(-jumpMs));
+    reader.endpoints.onDidWrite((path) => {
+      const node = nodePowerPath.exec(path)?.[1];
+      if (node === undefined) return;
+      this.shutdowns.recordRequest(decodeURIComponent(node), clock.now());
+      // This node may be the only endpoint, and may go down before the next round.
+      context.publishNow();
+    });
+  }
+
+  /** Processes the responses that a round has just merged into its lists. */
+  recordResults(results: RoundResults, nowMs: number): void {
+    if (results.status?.state === 'read') this.shutdowns.recordMembers(this.#rounds.parts, nowMs);
+    this.#statistics.observe(this.#rounds.parts);
+  }
+
+  readInBackground(records: FleetRecords): void {
+    if (!canRunChecks(records)) return;
+    const { nodes, guests } = records;
+    const host = nodes.length === 1 ? nodes[0] : undefined;
+    // Guests that the shutdown itself stops count as running.
+    if (host?.shutdownSinceMs == null)
+      this.#idleHost = guests.every(({ status }) => status === 'stopped') ? (host?.name ?? null) : null;
+  }
+
+  inputs(): SubjectInputs {
+    return {
+      shutdownSinceMs: (node) => this.shutdowns.sinceMs(node),
+      statistics: (node) => this.#statistics.of(node),
+    };
+  }
+
+  evaluate(input: CheckInput): Partial<HealthChecks> {
+    return {
+      clockOffsets: this.#clocks.offsets,
+      stoppedServices: this.#services.stopped(input),
+      restarts: this.restarts.restarts,
+      idleHost: this.#idleHost,
+    };
+  }
+
+  save(): SavedNodes {
+    const { boots, restarts } = this.restarts;
+    const { qdevice, qdeviceVersion: version } = this.#rounds.parts;
+    const isCurrent =
+      boots.size === Object.keys(this.#savedBoots).length &&
+      [...boots].every(([node, { seenMs, bootMs }]) => {
+        const savedMs = this.#savedBoots[node]?.seenMs ?? 0;
+        return bootMs < savedMs && seenMs - savedMs < bootSaveIntervalMs;
+      });
+    if (!isCurrent) this.#savedBoots = Object.fromEntries(boots);
+    return {
+      restarts,
+      boots: this.#savedBoots,
+      idleHost: this.#idleHost,
+      quorumDevice: qdevice?.present ? { algorithm: qdevice.algorithm, host: qdevice.host, version } : null,
+    };
+  }
+
+  restore({ restarts, boots, idleHost, quorumDevice }: SavedNodes): void {
+    this.restarts.restarts = restarts;
+    this.restarts.boots = new Map(Object.entries(boots));
+    this.#idleHost = idleHost;
+    if (quorumDevice !== null) this.#rounds.restoreQuorumDevice(quorumDevice);
+  }
+}
