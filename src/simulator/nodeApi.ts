@@ -12,6 +12,7 @@ import { queryRules } from './routes/queryRules.ts';
 import type { RouteReply } from './routes/route.ts';
 import { matchRoute } from './routes/routeTable.ts';
 import { ClusterView } from './world/clusterView.ts';
+import { isServiceStopped } from './world/connectivity.ts';
 import type { SimNode } from './world/model.ts';
 import type { LiveCluster } from './world/world.ts';
 import { runWrite } from './writes/runWrite.ts';
@@ -109,6 +110,7 @@ export class NodeApi {
         throw new PveError(403, `Permission check failed (${privilegePath}, ${route.privilege[1]})\n`);
       }
     }
+    if (isDaemonPath(route.template) && isServiceStopped(view.node, 'pvedaemon')) throw connectionRefused();
     const isProxied = view.node !== this.node || isDaemonPath(route.template);
     const query = new URLSearchParams(
       checkParamsWithVmid(
@@ -154,6 +156,7 @@ export class NodeApi {
         : readFields(request.headers['content-type'], body);
     const { cluster } = this.#services;
     const view = match.route.isHandledLocally === true ? this.#view() : this.#viewFor(match.parameters.node);
+    if (isServiceStopped(view.node, 'pvedaemon')) throw connectionRefused();
     return runWrite({ match, view, live: cluster, identity, rawParams: provided });
   }
 
@@ -166,14 +169,16 @@ export class NodeApi {
     const view = this.#view();
     if (name === undefined || name === this.node.name || name === 'localhost') return view;
     const node = view.cluster.nodes.get(name);
-    if (node === undefined) {
+    // Without the address that a member broadcasts, Proxmox resolves its name, and the simulated site has no DNS.
+    if (node === undefined || view.hasBootedAlone) {
       throw new PveError(
         500,
         `hostname lookup '${name}' failed - failed to get address info for: ${name}: Temporary failure in name resolution\n`,
       );
     }
-    const isPartitioned = node.isolated || this.node.isolated;
+    const isPartitioned = node.isolated || this.node.isolated || node.isManagementLinkDown;
     if (node.power !== 'on' || isPartitioned) throw this.#unreachable(node, view);
+    if (isServiceStopped(node, 'pveproxy')) throw connectionRefused();
     return view.fromNode(node);
   }
 
@@ -224,6 +229,10 @@ function json(status: number, body: unknown, isProxied: boolean): ApiResponse {
     delayMs: 0,
     isProxied,
   };
+}
+
+function connectionRefused(): PveError {
+  return new PveError(595, 'Connection refused', { body: 'none' });
 }
 
 function isGuestOrHaPath(path: string): boolean {

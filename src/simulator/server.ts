@@ -15,6 +15,7 @@ import type { Fault, FaultRegistry } from './faults/fault.ts';
 import { type ApiResponse, type ApiServices, NodeApi } from './nodeApi.ts';
 import type { RequestLog } from './requestLog.ts';
 import { matchRoute } from './routes/routeTable.ts';
+import { acceptsConnections } from './world/connectivity.ts';
 import type { SimNode } from './world/model.ts';
 import { matchWrite } from './writes/writeRoutes.ts';
 
@@ -96,7 +97,7 @@ export class NodeListener {
   /** Opens or closes the listener according to the node's power and the active faults. */
   update(): Promise<void> {
     this.#consoles.step();
-    const shouldListen = this.node.power === 'on' && !this.#services.faults.isDown(this.index);
+    const shouldListen = acceptsConnections(this.node) && !this.#services.faults.isDown(this.index);
     if (shouldListen !== this.#shouldListen) {
       this.#shouldListen = shouldListen;
       this.#transition = this.#transition

@@ -12,6 +12,8 @@ const nodeSchema = z
   .strictObject({
     clockOffsetSeconds: z.int(),
     stoppedServices: z.array(z.string()),
+    isCorosyncLinkDown: z.boolean(),
+    isManagementLinkDown: z.boolean(),
     diskFaults: z
       .strictObject({
         poolHealth: z.string(),

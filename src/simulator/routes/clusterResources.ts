@@ -56,7 +56,7 @@ export function guestRow(view: ClusterView, guest: SimGuest): GuestRow {
     node: view.nodeOf(guest),
     type: guest.type,
     status: 'unknown',
-    ...(hasGuestStats(view, guest) ? guest.broadcast : null),
+    ...(hasGuestStats(view, guest) ? view.lastBroadcastOf(guest) : null),
   };
   if (guest.pool !== null) row.pool = guest.pool;
   if (guest.lock !== null) row.lock = guest.lock;

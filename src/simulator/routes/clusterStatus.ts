@@ -1,5 +1,6 @@
 import { PveError } from '../pveError.ts';
 import type { ClusterView } from '../world/clusterView.ts';
+import { isServiceStopped } from '../world/connectivity.ts';
 import { managerVersion } from '../world/packages.ts';
 import { qdeviceVotes } from '../world/quorum.ts';
 import { get, type Route, reply } from './route.ts';
@@ -15,7 +16,7 @@ export const clusterStatusRoutes: readonly Route[] = [
   get('/cluster/status', audit, ({ view, random }) => reply(random.shuffle(statusRows(view)))),
   get('/cluster/config/nodes', audit, ({ view, random }) => {
     if (view.cluster.standalone) return reply([]);
-    return reply(random.shuffle(view.nodes.map((node) => corosyncNode(node))));
+    return reply(random.shuffle([...view.cluster.nodes.values()].map((node) => corosyncNode(node))));
   }),
   get('/cluster/config/qdevice', audit, ({ view }) => reply(qdevice(view))),
   get('/cluster/config/totem', audit, ({ view }) => reply(view.cluster.standalone ? null : totem(view))),
@@ -25,7 +26,7 @@ export const clusterStatusRoutes: readonly Route[] = [
       config_digest: '2f6d4a1e0c9b8a7768594a3b2c1d0e0f11223344',
       preferred_node: query.get('node') ?? view.node.name,
       totem: totem(view),
-      nodelist: view.nodes.map((node) => {
+      nodelist: [...view.cluster.nodes.values()].map((node) => {
         const { node: _, ...section } = corosyncNode(node);
         return { ...section, pve_addr: node.ip, pve_fp: node.fingerprint };
       }),
@@ -39,13 +40,13 @@ function statusRows(view: ClusterView): Record<string, unknown>[] {
     type: 'node',
     id: `node/${node.name}`,
     name: node.name,
-    nodeid: node.nodeId,
-    ip: node.ip,
+    nodeid: view.hasMemberList ? node.nodeId : 0,
+    ...((node === view.node || !view.hasBootedAlone) && { ip: node.ip }),
     local: node === view.node ? 1 : 0,
     online: view.isOnline(node) ? 1 : 0,
     level: '',
   }));
-  if (!cluster.standalone) {
+  if (view.hasMemberList) {
     rows.unshift({
       type: 'cluster',
       id: 'cluster',
@@ -88,7 +89,8 @@ function totem(view: ClusterView): Record<string, unknown> {
 
 function qdevice(view: ClusterView): Record<string, string> {
   const { cluster } = view;
-  if (cluster.qdevice === 'none' || cluster.isQdeviceHidden) return {};
+  if (cluster.qdevice === 'none' || cluster.isQdeviceHidden || isServiceStopped(view.node, 'corosync'))
+    return {};
   const isConnected = cluster.qdevice === 'connected' && view.node.member;
   const timestamp = new Date(Math.floor(view.nowMs / 10_000) * 10_000).toISOString().slice(0, 19);
   return {

@@ -94,7 +94,7 @@ export const guestRoutes: readonly Route[] = (['qemu', 'lxc'] as const).flatMap(
     get(
       `${path}/status/current`,
       audit,
-      withGuestType((context) => guestStatus(guestFromPath(context), context.view)),
+      withGuestType((context) => guestStatus(context.view.localGuest(guestFromPath(context)), context.view)),
     ),
     get(
       `${path}/rrddata`,
@@ -135,7 +135,7 @@ function guestList(context: RouteContext, type: GuestType): Row[] {
   for (const guest of all) {
     if (guest.type !== type || view.nodeOf(guest) !== node) continue;
     if (!context.hasPrivilege(`/vms/${guest.vmid}`, 'VM.Audit')) continue;
-    rows.push(guestSummary(guest, view));
+    rows.push(guestSummary(view.localGuest(guest), view));
   }
   return context.random.shuffle(rows);
 }

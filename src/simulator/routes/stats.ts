@@ -10,10 +10,11 @@ export function nodeUptime(view: ClusterView, node: SimNode): number {
   return Math.max(0, Math.floor((view.nowMs - node.bootedAtMs) / 1000));
 }
 
-/** Returns a guest's uptime in seconds. It stops increasing when the guest's node goes offline. */
+/** Returns a guest's uptime in seconds. For other nodes, it stops increasing when the guest's node goes offline. */
 export function guestUptime(view: ClusterView, guest: SimGuest): number {
   if (guest.startedAtMs === null) return 0;
-  const endMs = view.cluster.nodes.get(view.nodeOf(guest))?.lostAtMs ?? view.nowMs;
+  const node = view.cluster.nodes.get(view.nodeOf(guest));
+  const endMs = (node === view.node ? null : node?.lostAtMs) ?? view.nowMs;
   return Math.max(0, Math.floor((endMs - guest.startedAtMs) / 1000));
 }
 
@@ -38,7 +39,9 @@ export function nodeStats(view: ClusterView, node: SimNode, canAudit: boolean): 
   row.cpu = node.cpu;
   row.mem = node.usedMemoryBytes;
   row.disk = node.usedRootBytes;
-  row.uptime = node.report?.uptimeSeconds ?? nodeUptime(view, node);
+  row.uptime = view.isInContact(node)
+    ? (node.report?.uptimeSeconds ?? nodeUptime(view, node))
+    : nodeUptime(view.atTime(view.node.lostAtMs ?? view.nowMs), node);
   return row;
 }
 

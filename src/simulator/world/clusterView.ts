@@ -1,4 +1,5 @@
 import type { ServiceRecord } from '../../ha/haRecords.ts';
+import { broadcastOf } from './broadcast.ts';
 import type { ClusterStore, SimCluster, SimGuest, SimNode } from './model.ts';
 
 /**
@@ -29,8 +30,23 @@ export class ClusterView {
     return this.node.frozenStore ?? this.cluster.store;
   }
 
-  /** Whether this node sees the other as a member. */
+  /** Whether this node has a member list. Without one, it describes itself as a standalone host does. */
+  get hasMemberList(): boolean {
+    return !this.cluster.standalone && this.node.frozenMembers !== null;
+  }
+
+  /** Whether this node has been alone since it booted. Members exchange addresses and statistics only in memory. */
+  get hasBootedAlone(): boolean {
+    return !this.node.member && this.node.bootedAtMs >= (this.node.lostAtMs ?? Number.POSITIVE_INFINITY);
+  }
+
+  /** Whether this node lists the other as a member. */
   isOnline(node: SimNode): boolean {
+    return this.isInContact(node) || this.node.frozenMembers?.has(node.name) === true;
+  }
+
+  /** Whether this node receives what the other broadcasts. */
+  isInContact(node: SimNode): boolean {
     return node === this.node || (this.#isInMainPartition && node.member);
   }
 
@@ -46,7 +62,8 @@ export class ClusterView {
 
   /** Whether this node still has the statistics that `node` last broadcast. */
   hasStatsFor(node: SimNode): boolean {
-    if (this.isOnline(node)) return true;
+    if (this.isInContact(node)) return true;
+    if (this.hasBootedAlone) return false;
     const contactLostAtMs = Math.min(
       node.lostAtMs ?? Number.POSITIVE_INFINITY,
       this.node.lostAtMs ?? Number.POSITIVE_INFINITY,
@@ -56,6 +73,7 @@ export class ClusterView {
 
   /** Whether the cluster's lists still have usage data of `node`. It expires if pvestatd stops reporting. */
   hasReportOf(node: SimNode): boolean {
+    if (this.hasBootedAlone && (node.report?.atMs ?? 0) <= this.node.bootedAtMs) return false;
     const ageMs = this.nowMs - (node.report?.atMs ?? this.nowMs);
     return this.hasStatsFor(node) && !(node.isPvestatdStopped && ageMs >= this.cluster.timings.statsExpiryMs);
   }
@@ -64,12 +82,31 @@ export class ClusterView {
     return this.store.guestNodes.get(guest.vmid) ?? '';
   }
 
+  /** Returns a guest as its node in this view has it. One that HA has recovered elsewhere no longer runs there. */
+  localGuest(guest: SimGuest): SimGuest {
+    return this.nodeOf(guest) === this.cluster.store.guestNodes.get(guest.vmid)
+      ? guest
+      : { ...guest, status: 'stopped', startedAtMs: null, cpu: 0, usedMemoryBytes: 0 };
+  }
+
+  /** Returns the last status of a guest that has reached this node. */
+  lastBroadcastOf(guest: SimGuest): SimGuest['broadcast'] {
+    const host = this.cluster.nodes.get(this.nodeOf(guest)) ?? this.node;
+    if (this.isInContact(host)) {
+      const local = this.localGuest(guest);
+      return local === guest ? guest.broadcast : broadcastOf(local, this.cluster.release, this.nowMs);
+    }
+    const firstToLeave =
+      (host.lostAtMs ?? this.nowMs) < (this.node.lostAtMs ?? this.nowMs) ? host : this.node;
+    return firstToLeave.frozenBroadcasts?.get(guest.vmid) ?? guest.broadcast;
+  }
+
   serviceOf(sid: string): ServiceRecord | undefined {
     return this.store.managerStatus?.service_status[sid];
   }
 
-  /** All nodes in order of their node id. */
+  /** The nodes of the member list, in order of their node id. */
   get nodes(): SimNode[] {
-    return [...this.cluster.nodes.values()];
+    return this.hasMemberList ? [...this.cluster.nodes.values()] : [this.node];
   }
 }

@@ -5,6 +5,7 @@ import { stepBackupJobs } from './backupJobs.ts';
 import { type WorldBehavior, WorldCommandError } from './behavior.ts';
 import { broadcastOf } from './broadcast.ts';
 import { stepCeph } from './ceph.ts';
+import { hasCorosyncLink, isServiceStopped } from './connectivity.ts';
 import { GuestJobs, startGuest, stopGuest } from './guestJobs.ts';
 import { HaStack } from './ha/haStack.ts';
 import { newUid } from './ha/uid.ts';
@@ -304,6 +305,7 @@ class LiveBehavior implements WorldBehavior {
     // The node joins its cluster before pvestatd reports, so the status from before the outage appears current.
     node.nextStatsAtMs = nowMs + (this.#cluster.standalone ? 0 : 9 * this.#cluster.timings.secondMs);
     node.isPvestatdStopped = false;
+    node.frozenMembers = isServiceStopped(node, 'corosync') ? null : undefined;
     bootKernel(node.packages);
     for (const guest of this.#guestsOn(node)) stopGuest(guest);
     this.#updateMembership(node, nowMs);
@@ -326,16 +328,24 @@ class LiveBehavior implements WorldBehavior {
   }
 
   #updateMembership(node: SimNode, nowMs: number): void {
-    const reachable = node.power === 'on' && (!node.isolated || this.#cluster.standalone);
+    const { nodes, guests } = this.#cluster;
+    if (!isServiceStopped(node, 'corosync')) node.frozenMembers = undefined;
+    else if (node.frozenMembers === undefined)
+      node.frozenMembers = new Set(
+        [...nodes.values()].flatMap(({ name, member }) => (node.member && member ? name : [])),
+      );
+    const reachable = node.power === 'on' && (hasCorosyncLink(node) || this.#cluster.standalone);
     if (reachable) {
       node.lostAtMs = null;
       node.member = true;
       node.frozenStore = null;
+      node.frozenBroadcasts = undefined;
       return;
     }
     node.lostAtMs ??= nowMs;
     if (node.member && nowMs - node.lostAtMs >= this.#cluster.timings.membershipMs) {
       node.member = false;
+      node.frozenBroadcasts = new Map([...guests].map(([vmid, { broadcast }]) => [vmid, broadcast]));
       if (!this.#cluster.standalone) node.frozenStore = copyStore(this.#cluster.store);
     }
   }

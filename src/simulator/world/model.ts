@@ -126,6 +126,17 @@ export interface SimNode {
   power: NodePower;
   /** Isolated from the other nodes, whether or not it is running. */
   isolated: boolean;
+  /** Whether only Corosync's network has failed, so that other nodes can still forward requests to it. */
+  isCorosyncLinkDown?: boolean;
+  /** Whether only the network of its API has failed. It stays a member. */
+  isManagementLinkDown?: boolean;
+  /**
+   * The nodes that it lists as online while Corosync is stopped, because nothing updates that list. `null` if Corosync
+   * has not run since the boot, which leaves the node without a member list.
+   */
+  frozenMembers?: ReadonlySet<string> | null | undefined;
+  /** The status of all guests when it left the main partition. Later reports do not cross the partition. */
+  frozenBroadcasts?: ReadonlyMap<number, SimGuest['broadcast']> | undefined;
   /** Whether Corosync counts it as a member of the main partition. */
   member: boolean;
   /** When contact with the main partition was lost; null while there is contact. */

@@ -7,6 +7,7 @@ import { limitedPermissions } from '../../../src/simulator/limitedToken.ts';
 import { NodeApi } from '../../../src/simulator/nodeApi.ts';
 import type { WorldBehavior } from '../../../src/simulator/world/behavior.ts';
 import type { ClusterSpec } from '../../../src/simulator/world/clusterSpec.ts';
+import { acceptsConnections } from '../../../src/simulator/world/connectivity.ts';
 import { generateClusterSpecs } from '../../../src/simulator/world/generatedClusters.ts';
 import type { SimCluster, SimGuest, SimNode } from '../../../src/simulator/world/model.ts';
 import { createRandom, type Random } from '../../../src/simulator/world/random.ts';
@@ -73,7 +74,7 @@ export class SimulatedCluster {
   /** An operator's own access to the cluster, which the aggregator does not see. */
   readonly operatorApi: InProcessEndpoint;
   /** The addresses for the aggregator. */
-  protected readonly endpoints: readonly InProcessEndpoint[];
+  readonly endpoints: readonly InProcessEndpoint[];
 
   constructor(options: SimulatedClusterOptions) {
     const { seed = 1, nodes = 3, guests = 9, ha = 3, release = '9.2', addressing = 'everyNode' } = options;
@@ -114,7 +115,7 @@ export class SimulatedCluster {
     const endpointFor = (backends: readonly NodeApi[], faults: FaultRegistry, index = 0): InProcessEndpoint =>
       new InProcessEndpoint({
         endpoint: `host${index}:8006`,
-        route: () => routing.shuffle(backends).find(({ node }) => node.power === 'on'),
+        route: () => routing.shuffle(backends).find(({ node }) => acceptsConnections(node)),
         token: faults === this.faults ? token : operatorToken,
         faults,
         wait: (delayMs) => delay(clock, delayMs),
