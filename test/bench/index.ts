@@ -29,6 +29,7 @@ const benchmarks = {
   delivery: async () => (await import('./deliveryBench.ts')).measureDelivery(),
   documents: async () => (await import('./documentBench.ts')).measureDocuments(),
   quiet: async () => (await import('./alarmAccuracyBench.ts')).measureAlarmAccuracy(),
+  failures: async () => (await import('./clusterFailureBench.ts')).measureClusterFailures(),
   loss: async () => (await import('./hardwareLossBench.ts')).measureHardwareLoss(),
   forecast: async () => (await import('./forecastBench.ts')).measureForecasts(),
   storage: async () => (await import('./storageRequestBench.ts')).measureStorageRequestRate(),
