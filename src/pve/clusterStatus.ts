@@ -25,6 +25,8 @@ export interface PveClusterStatusRow {
   readonly local: boolean | null;
   readonly online: boolean | null;
   readonly level: string | null;
+  /** Not from Proxmox: the aggregator sets it on the cluster row of a status that it has corrected. */
+  readonly isCorosyncStopped?: true;
 }
 
 /** Parses a row of `/cluster/status`. */
@@ -45,6 +47,7 @@ export function pveClusterStatusRow(row: RawRow): PveClusterStatusRow | null {
     local: readFlag(row.local),
     online: readFlag(row.online),
     level: readText(row.level),
+    ...(row.isCorosyncStopped === true && { isCorosyncStopped: true }),
   };
 }
 
@@ -55,7 +58,8 @@ export function parseClusterStatus(data: unknown): PveRows<PveClusterStatusRow> 
 
 /**
  * Returns whether `/cluster/status` describes a standalone node: exactly one row, for the local node, with node ID 0.
- * The check is strict, because a standalone node counts as quorate and a cluster's rows may be incomplete.
+ * The check is strict, because a standalone node counts as quorate and a cluster's rows may be incomplete. A member that
+ * has booted without Corosync sends the same row, which the aggregator corrects as it reads the status.
  *
  * @param dropped the number of rows that could not be parsed.
  */

@@ -65,6 +65,13 @@ export const quorumSchema = z.object({
     })
     .catch({ state: 'unknown', votes: null, algorithm: null, host: null, rawState: null })
     .describe('The quorum device (QDevice).'),
+  isCorosyncStopped: z
+    .boolean()
+    .optional()
+    .catch(undefined)
+    .describe(
+      'Set if Corosync is not running on the responding node, which then has no information about the other members.',
+    ),
   respondingNode: wireName('answeringNode', lenientText).describe('The node that reported this state.'),
   provenance: z
     .object({

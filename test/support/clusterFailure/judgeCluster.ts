@@ -80,7 +80,10 @@ function judgeAlarm(cluster: WatchedCluster, { nodes, guests }: ClusterTruth, al
   const moved = guests.filter(({ node }, index) => node !== nodes[index % nodes.length]?.name);
   const responding = nodes.filter(({ state, isReadable }) => state !== 'dead' && isReadable);
   const asksForPower = messagePattern(quorumAlarmMessages.restoreNodes).test(nextStep);
-  const warnsOfOthers = messagePattern(quorumAlarmMessages.checkOthersFirst).test(nextStep);
+  const warnsOfOthers = [
+    messagePattern(quorumAlarmMessages.checkOthersFirst),
+    messagePattern(quorumAlarmMessages.startCorosync),
+  ].some((pattern) => pattern.test(nextStep));
   return [
     ...wrongIf(
       downCount > guests.filter(({ isRunning, isReadable }) => !isRunning || !isReadable).length,

@@ -16,6 +16,7 @@ import {
 } from './clusterCaCheck.ts';
 import type { ClusterIdentity } from './clusterIdentity.ts';
 import { classifyFailure } from './failureCategory.ts';
+import { MemberListCheck } from './memberListCheck.ts';
 
 /** Tracks the health of one address of a cluster, and the quorum that it reports. */
 
@@ -68,6 +69,7 @@ export class ClusterAddress<Reader extends PveReader> {
   #failingPath: string | null = null;
   readonly #caCheck: ClusterCaCheck | null;
   readonly #caFingerprint: CaFingerprintPoller;
+  readonly #memberList: MemberListCheck;
   #localNode: string | null = null;
 
   /** @param caCheck `null` if this is the cluster's only address. */
@@ -81,6 +83,7 @@ export class ClusterAddress<Reader extends PveReader> {
     this.#identity = identity;
     this.#caCheck = caCheck;
     this.#caFingerprint = createCaFingerprintPoller(config.reader, () => this.#localNode, clock);
+    this.#memberList = new MemberListCheck((path, timeoutMs) => config.reader.get(path, timeoutMs), clock);
     this.#clock = clock;
   }
 
@@ -134,11 +137,17 @@ export class ClusterAddress<Reader extends PveReader> {
           reader.endpoint,
           collectMessages.malformedResponse({ path: statusPath }),
         );
-      const mismatch = this.#identity.verify(this, list.parsed) ?? (await this.#checkCa(list.parsed.rows));
+      const corrected = await this.#memberList.correct(list.parsed, this.#identity.lastStatus, timeoutMs);
+      const mismatch =
+        (corrected === null
+          ? this.#identity.verify(this, list.parsed)
+          : this.#identity.verifyMember(this, list.parsed)) ?? (await this.#checkCa(list.parsed.rows));
       this.#wrongClusterFailure =
         mismatch === null ? null : new HttpFailure('unexpectedShape', reader.endpoint, mismatch);
       if (this.#wrongClusterFailure !== null) throw this.#wrongClusterFailure;
-      return { data, list };
+      return corrected === null
+        ? { data, list }
+        : { data: corrected, list: readPveList('status', corrected) ?? list };
     };
     return this.track(statusPath, request());
   }

@@ -18,6 +18,8 @@ interface Identity {
  * change. Any other address must match exactly.
  */
 export class ClusterIdentity<Address> {
+  /** The last complete status that matched. */
+  lastStatus: readonly PveClusterStatusRow[] = [];
   #known: Identity | null = null;
   readonly #trusted = new Set<Address>();
   /** Addresses that matched before and have reported another cluster since. */
@@ -49,7 +51,20 @@ export class ClusterIdentity<Address> {
       });
     this.#trusted.add(address);
     this.#known = reported;
+    this.lastStatus = status.rows;
     return null;
+  }
+
+  /** Like {@link verify}, for a node without Corosync. Its status may lack the cluster, so it never defines the identity. */
+  verifyMember(address: Address, status: PveRows<PveClusterStatusRow>): string | null {
+    const reported = identityOf(status);
+    const known = this.#known;
+    return reported === null || known === null || sharesMember(known, reported, !this.#trusted.has(address))
+      ? null
+      : collectMessages.wrongCluster({
+          actual: describeIdentity(reported),
+          expected: describeIdentity(known),
+        });
   }
 
   /** Whether the last known status lists this node. */

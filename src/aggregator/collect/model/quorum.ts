@@ -10,6 +10,7 @@ export interface QuorumInput {
   readonly statusQuorate: boolean | null;
   /** The flag in the quorum row of `/cluster/ha/status/current`. */
   readonly haQuorate: boolean | null;
+  readonly isCorosyncStopped?: boolean;
   readonly respondingNode: string | null;
   /** The members with their corosync votes. `null` if the configuration could not be read. */
   readonly members:
@@ -38,6 +39,7 @@ export function computeQuorum(input: QuorumInput): Quorum {
     ...votes,
     approximate: true,
     device,
+    ...(input.isCorosyncStopped && { isCorosyncStopped: true }),
     respondingNode: input.respondingNode,
     provenance: {
       quorate:
@@ -56,7 +58,8 @@ export function computeQuorum(input: QuorumInput): Quorum {
 
 function computeQuorumState(input: QuorumInput): Quorum['state'] {
   if (input.mode === null) return 'unknown';
-  if (input.mode === 'standalone') return 'standalone';
+  // A real standalone host always reports quorum.
+  if (input.mode === 'standalone') return input.haQuorate === false ? 'notQuorate' : 'standalone';
   const reportedFlags = new Set(
     input.views.map((view) => view.quorate).filter((quorate) => quorate !== null),
   );

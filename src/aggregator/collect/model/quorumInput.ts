@@ -17,14 +17,24 @@ function isStale(parts: ClusterParts, part: 'status' | 'haStatus', other: 'statu
 }
 
 /** Returns the quorum flags of both lists. A stale flag is ignored if the other one is current. */
-export function quorumFlags(parts: ClusterParts): Pick<QuorumInput, 'statusQuorate' | 'haQuorate'> {
+export function quorumFlags(
+  parts: ClusterParts,
+): Pick<QuorumInput, 'statusQuorate' | 'haQuorate' | 'isCorosyncStopped'> {
   const statusQuorate = parts.status?.find((row) => row.type === 'cluster')?.quorate ?? null;
   const row = haRow(parts, 'quorum');
   // Without a flag, use the status text only to detect a loss of quorum, never to confirm quorum.
   const haQuorate = row?.quorate ?? (/^no quorum/i.test(row?.status ?? '') ? false : null);
   const isStatusStale = haQuorate !== null && isStale(parts, 'status', 'haStatus');
   const isHaStale = statusQuorate !== null && isStale(parts, 'haStatus', 'status');
-  return { statusQuorate: isStatusStale ? null : statusQuorate, haQuorate: isHaStale ? null : haQuorate };
+  return {
+    statusQuorate: isStatusStale ? null : statusQuorate,
+    haQuorate: isHaStale ? null : haQuorate,
+    isCorosyncStopped: isCorosyncStopped(parts),
+  };
+}
+
+function isCorosyncStopped({ status }: ClusterParts): boolean {
+  return status?.some((row) => row.isCorosyncStopped) === true;
 }
 
 /** Whether the votes were read at the current corosync configuration version. */
@@ -54,6 +64,8 @@ export function quorumMembers(parts: ClusterParts): QuorumInput['members'] {
  * readable, because the device may have lost its vote since.
  */
 export function quorumDevice(parts: ClusterParts): QuorumInput['device'] {
+  // The device's service stops with Corosync, and Proxmox then reports that there is no device.
+  if (isCorosyncStopped(parts) && parts.qdevice?.present !== true) return null;
   const { qdevice, status } = parts.sections;
   return qdevice.state === 'failed' && status.state === 'read' ? null : parts.qdevice;
 }

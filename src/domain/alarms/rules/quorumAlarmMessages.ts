@@ -17,6 +17,9 @@ export const quorumAlarmMessages = defineMessages('quorumAlarm', {
   othersMayHaveQuorum: 'If the network is partitioned, {nodes} may still have quorum.',
   checkOthersFirst:
     'Check power and network connectivity on {nodes}. Do not force quorum or move guests unless {count:that node is|those nodes are} powered off.',
+  corosyncStopped: 'Corosync is not running on {node}.',
+  startCorosync:
+    'Run "systemctl status corosync" on {node}, and start the service. Do not force quorum or move guests, because they may be running on other nodes.',
   selfFencing: 'Nodes with HA guests self-fence after about 60s without quorum.',
   watchdogReset: 'After about 60s, the watchdog will reset {nodes}, stopping {count} {count:guest|guests}.',
   watchdogOverdue: 'The watchdog has probably reset {nodes} by now.',

@@ -120,6 +120,7 @@ function noQuorumAlarm(input: AlarmContext): Alarm {
       : messages.unreachableGuests({ nodes: nodesText(offline), count: unreachableGuestCount });
   const isCephBlocked = ceph !== null && online.length > 0 && blockedState(ceph, offline) !== null;
   const node = quorum.respondingNode;
+  const withoutCorosync = quorum.isCorosyncStopped && node !== null ? { node: nameText(node) } : null;
   const rejected = describeRejectedNodes(quorum);
   const others = rejected === null ? possibleMajority(input, offline, online) : [];
   const majority = others.length === 0 ? null : { nodes: nodesText(others), count: others.length };
@@ -127,6 +128,7 @@ function noQuorumAlarm(input: AlarmContext): Alarm {
     ...fieldsFromState(context.quorum),
     ...(offline.length === 0 ? {} : { nextStep: messages.restoreNodes({ nodes: nodesText(offline) }) }),
     ...(majority === null ? {} : { nextStep: messages.checkOthersFirst(majority) }),
+    ...(withoutCorosync && { nextStep: messages.startCorosync(withoutCorosync) }),
     ...(rejected === null ? {} : { nextStep: rejected.nextStep }),
     kind: 'quorumLost',
     ...noQuorumCondition(quorum),
@@ -135,6 +137,7 @@ function noQuorumAlarm(input: AlarmContext): Alarm {
       node === null
         ? messages.noQuorumUnnamedExplanation()
         : messages.noQuorumExplanation({ node: nameText(node) }),
+      ...(withoutCorosync === null ? [] : [messages.corosyncStopped(withoutCorosync)]),
       ...describeSelfFencing(input, online),
       ...(offline.length === 0 ? [] : [unreachable]),
       ...(majority === null ? [] : [messages.othersMayHaveQuorum(majority)]),

@@ -9,6 +9,7 @@ describe('a standalone node', () => {
   it('is recognized by a single local row with node ID 0', async () => {
     const cluster = new CollectedCluster();
     cluster.lists['/cluster/status'] = [lone];
+    cluster.lists['/cluster/config/nodes'] = [];
     await cluster.round();
     assert.deepEqual(
       [cluster.cluster.mode, cluster.cluster.quorum.state, cluster.cluster.name],
@@ -55,6 +56,7 @@ describe('a standalone node', () => {
     await cluster.round();
     const whole = cluster.lists['/cluster/status'];
     cluster.lists['/cluster/status'] = [lone];
+    cluster.lists['/cluster/config/nodes'] = [];
     await cluster.round();
     assert.deepEqual([cluster.cluster.mode, cluster.records.nodes.length], ['cluster', 3]);
     assert.equal(cluster.section('status').state, 'failed');
@@ -68,6 +70,7 @@ describe('a standalone node', () => {
     const cluster = new CollectedCluster();
     await cluster.round();
     cluster.lists['/cluster/status'] = [lone];
+    cluster.lists['/cluster/config/nodes'] = [];
     await cluster.round();
     await cluster.round();
     assert.equal(cluster.cluster.mode, 'cluster');
@@ -83,6 +86,41 @@ describe('a standalone node', () => {
     assert.deepEqual([cluster.cluster.mode, cluster.records.nodes.length], ['cluster', 3]);
     assert.equal(cluster.section('status').state, 'failed');
   });
+});
+
+describe('a member that has booted without Corosync', () => {
+  for (const isColdStart of [false, true]) {
+    async function collect(lists: object = {}): Promise<CollectedCluster> {
+      const cluster = new CollectedCluster();
+      if (!isColdStart) await cluster.round();
+      const haStatus = [{ id: 'quorum', type: 'quorum', node: 'n1', quorate: 0 }];
+      Object.assign(
+        cluster.lists,
+        { '/cluster/status': [lone], '/cluster/ha/status/current': haStatus },
+        lists,
+      );
+      for (let round = 0; round < 5; round += 1) await cluster.round();
+      return cluster;
+    }
+    const when = isColdStart ? 'before the first round' : 'while it is watched';
+
+    it(`keeps its peers if that happened ${when}`, async () => {
+      const { cluster, records } = await collect();
+      assert.deepEqual(
+        [cluster.mode, cluster.quorum.state, cluster.quorum.isCorosyncStopped],
+        ['cluster', 'notQuorate', true],
+      );
+      assert.deepEqual(
+        records.nodes.map(({ online }) => online),
+        [true, false, false],
+      );
+    });
+
+    it(`has no quorum if that happened ${when} and its configuration is unreadable`, async () => {
+      const { cluster } = await collect({ '/cluster/config/nodes': failure('timeout') });
+      assert.equal(cluster.quorum.state, 'notQuorate');
+    });
+  }
 });
 
 describe('the mode badge', () => {
