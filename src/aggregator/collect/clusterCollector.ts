@@ -115,7 +115,7 @@ export class ClusterCollector {
     this.#rounds = new ClusterRounds(reader, clock, intervalMs, {
       records: () => this.#records,
       readMetadata: () => this.access.readDue(),
-      isShuttingDown: (node) => this.#nodes.shutdowns.sinceMs(node) !== null,
+      isShuttingDown: (node) => this.#nodes.histories.of(node).shutdown.sinceMs !== null,
       merged: (results, nowMs) => this.#nodes.recordResults(results, nowMs),
       listsChanged: () => this.#applyLists(),
       lateListApplied: () => {

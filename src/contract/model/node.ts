@@ -65,6 +65,18 @@ export const clusterNodeSchema = z.object({
     .catch(undefined)
     .describe("Absent while the cluster's thresholds apply unchanged."),
   uptimeSeconds: wireName('uptimeS', lenientNumber).describe('The time since it booted.'),
+  bootedAtMs: z
+    .number()
+    .optional()
+    .catch(undefined)
+    .describe(
+      'Its last known boot, in epoch milliseconds. It is accurate to about 30s, and does not drift between rounds.',
+    ),
+  returnedAtMs: z
+    .number()
+    .optional()
+    .catch(undefined)
+    .describe('When the aggregator last saw it rejoin after it was offline, in epoch milliseconds.'),
   statistics: z
     .object({
       state: openEnum(['stale', 'unconfirmed']).describe('The current condition.'),

@@ -45,7 +45,7 @@ export function buildNodes(
       known === undefined
         ? wereMembersKnown && !parts.guests?.some(({ node }) => node === name)
         : known.isJoining;
-    const statistics = member.online === false ? undefined : context.statistics?.(name);
+    const { statistics, ...history } = context.nodeHistory?.(name) ?? { shutdownSinceMs: null };
     return {
       id: `node:${context.key}/${name}`,
       cluster: context.key,
@@ -66,14 +66,14 @@ export function buildNodes(
       diskBytes: row?.disk ?? null,
       maxDiskBytes: row?.maxdisk ?? null,
       uptimeSeconds: row?.uptime ?? null,
-      ...(statistics && { statistics }),
+      ...(statistics && member.online !== false && { statistics }),
       votes: votes.get(name) ?? null,
       level: member.level ?? row?.level ?? null,
       sslFingerprint: row?.ssl_fingerprint ?? context.metadata.certificates?.byNode.get(name) ?? null,
       offlineSinceMs: member.online === false ? (known?.offlineSinceMs ?? context.nowMs) : null,
       lastOnlineMs: member.online === false ? lastOnlineMs(known, previous) : null,
       ...(isNew && member.online === false && { isJoining: true }),
-      shutdownSinceMs: context.shutdownSinceMs?.(name) ?? null,
+      ...history,
       storages: storages === null ? null : withKnownAvailability(storages.get(name) ?? [], row, capabilities),
       ...(capabilities && { capabilities: capabilities.byNode.get(name) ?? unknownCapabilities }),
       diskHealth: disks?.health ?? null,

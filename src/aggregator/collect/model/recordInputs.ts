@@ -72,9 +72,10 @@ export interface RecordInputs {
   readonly nowMs: number;
   readonly pveVersion: string | null;
   readonly views: readonly QuorumView[];
-  /** Returns when a node started to shut down cleanly, or `null`. */
-  readonly shutdownSinceMs?: (node: string) => number | null;
-  readonly statistics?: (node: string) => ClusterNode['statistics'];
+  /** Returns the fields of a node's record that come from its history. */
+  readonly nodeHistory?: (
+    node: string,
+  ) => Pick<ClusterNode, 'shutdownSinceMs' | 'statistics' | 'bootedAtMs' | 'returnedAtMs'>;
   readonly endpoints: readonly ClusterEndpoint[];
   readonly freshness: {
     readonly lastSuccessMs: number | null;

@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import type { Clock } from '../../../base/clock.ts';
 import type { FleetRecords } from '../../../contract/model/fleet.ts';
 import type { HealthChecks } from '../../../contract/model/healthChecks.ts';
 import { uncleanRestartSchema } from '../../../contract/model/healthChecks.ts';
@@ -9,10 +10,10 @@ import type { ClusterRounds } from '../rounds/clusterRounds.ts';
 import type { Subject, SubjectContext, SubjectInputs } from '../subject.ts';
 import type { TaskHistory } from '../tasks/taskHistory.ts';
 import { ClockCheck, readClockOffset } from './clockCheck.ts';
-import { nodeBootSchema, RestartCheck } from './restartCheck.ts';
+import { nodeBootSchema } from './nodeBoots.ts';
+import { NodeHistories } from './nodeHistories.ts';
+import { RestartCheck } from './restartCheck.ts';
 import { ServiceCheck } from './serviceCheck.ts';
-import { ShutdownDetector } from './shutdownDetector.ts';
-import { StaleStatisticsDetector } from './staleStatisticsDetector.ts';
 
 export const savedNodesSchema = z.object({
   restarts: z.array(uncleanRestartSchema).catch([]),
@@ -36,8 +37,8 @@ const nodePowerPath = /^\/nodes\/([^/]+)\/status$/;
 export class NodeSubject implements Subject<SavedNodes> {
   readonly checks: readonly BackgroundCheck[];
   readonly restarts: RestartCheck;
-  readonly shutdowns = new ShutdownDetector();
-  readonly #statistics = new StaleStatisticsDetector();
+  readonly histories = new NodeHistories();
+  readonly #clock: Clock;
   readonly #clocks: ClockCheck;
   readonly #services: ServiceCheck;
   readonly #rounds: ClusterRounds;
@@ -49,16 +50,19 @@ export class NodeSubject implements Subject<SavedNodes> {
     const readOffset = (node: string): Promise<number> =>
       context.inBackground((get) => readClockOffset(get, clock, node));
     this.#rounds = rounds;
+    this.#clock = clock;
     this.#clocks = new ClockCheck(context, readOffset);
     this.#services = new ServiceCheck(context);
-    this.restarts = new RestartCheck(context, readOffset);
+    this.restarts = new RestartCheck(context, this.histories, readOffset);
     this.checks = reader.onlyMyGuests ? [] : [this.#clocks, this.#services, this.restarts];
-    tasks.onDidRead((list) => this.shutdowns.recordTasks(list, clock.now()));
-    rounds.onDidSetClockBack((jumpMs) => this.#statistics.shift(-jumpMs));
+    tasks.onDidRead((list) => this.histories.recordTasks(list, clock.now()));
+    rounds.onDidSetClockBack((jumpMs) => {
+      for (const history of this.histories.byName.values()) history.shift(-jumpMs);
+    });
     reader.endpoints.onDidWrite((path) => {
       const node = nodePowerPath.exec(path)?.[1];
       if (node === undefined) return;
-      this.shutdowns.recordRequest(decodeURIComponent(node), clock.now());
+      this.histories.of(decodeURIComponent(node)).shutdown.recordRequest(clock.now());
       // This node may be the only endpoint, and may go down before the next round.
       context.publishNow();
     });
@@ -66,8 +70,8 @@ export class NodeSubject implements Subject<SavedNodes> {
 
   /** Processes the responses that a round has just merged into its lists. */
   recordResults(results: RoundResults, nowMs: number): void {
-    if (results.status?.state === 'read') this.shutdowns.recordMembers(this.#rounds.parts, nowMs);
-    this.#statistics.observe(this.#rounds.parts);
+    if (results.status !== undefined) this.histories.recordMembers(this.#rounds.parts, nowMs);
+    this.histories.recordUptimes(this.#rounds.parts, nowMs, this.#clock.monotonicMs());
   }
 
   readInBackground(records: FleetRecords): void {
@@ -81,8 +85,15 @@ export class NodeSubject implements Subject<SavedNodes> {
 
   inputs(): SubjectInputs {
     return {
-      shutdownSinceMs: (node) => this.shutdowns.sinceMs(node),
-      statistics: (node) => this.#statistics.of(node),
+      nodeHistory: (node) => {
+        const { shutdown, statistics, bootedAtMs, returnedAtMs } = this.histories.of(node);
+        return {
+          shutdownSinceMs: shutdown.sinceMs,
+          statistics: statistics.record,
+          ...(bootedAtMs !== null && { bootedAtMs }),
+          ...(returnedAtMs !== null && { returnedAtMs }),
+        };
+      },
     };
   }
 
@@ -96,7 +107,12 @@ export class NodeSubject implements Subject<SavedNodes> {
   }
 
   save(): SavedNodes {
-    const { boots, restarts } = this.restarts;
+    const { restarts } = this.restarts;
+    const boots = new Map(
+      [...this.histories.byName].flatMap(([node, { boot }]) =>
+        boot === null ? [] : [[node, boot] as const],
+      ),
+    );
     const { qdevice, qdeviceVersion: version } = this.#rounds.parts;
     const isCurrent =
       boots.size === Object.keys(this.#savedBoots).length &&
@@ -115,7 +131,7 @@ export class NodeSubject implements Subject<SavedNodes> {
 
   restore({ restarts, boots, idleHost, quorumDevice }: SavedNodes): void {
     this.restarts.restarts = restarts;
-    this.restarts.boots = new Map(Object.entries(boots));
+    for (const [node, boot] of Object.entries(boots)) this.histories.of(node).restore(boot);
     this.#idleHost = idleHost;
     if (quorumDevice !== null) this.#rounds.restoreQuorumDevice(quorumDevice);
   }

@@ -1,4 +1,3 @@
-import * as z from 'zod';
 import type { UncleanRestart } from '../../../contract/model/healthChecks.ts';
 import { pveApi } from '../../../pve/api/pveApi.ts';
 import { describeTasks } from '../../store/records/taskEvents.ts';
@@ -6,14 +5,14 @@ import type { BackgroundCheck, CheckGap, CheckInput, CheckOptions } from '../che
 import { readGaps } from '../checks/check.ts';
 import { checkMessages } from '../checks/checkMessages.ts';
 import { KeyedPoller } from '../polling/keyedPoller.ts';
+import { uptimeMarginMs } from './nodeBoots.ts';
+import type { NodeHistories } from './nodeHistories.ts';
 
 const minuteMs = 60_000;
 /** How long a restart is reported. */
 const reportMs = 30 * minuteMs;
 /** A node may still respond for this long after it has stopped its guests. */
 const shutdownMarginMs = 5 * minuteMs;
-/** Uptimes are up to this old. */
-const uptimeMarginMs = 30_000;
 
 /** A node that resets can be seen offline this long after its boot began. */
 const outageMarginMs = 2 * minuteMs;
@@ -21,30 +20,21 @@ const outageMarginMs = 2 * minuteMs;
 /** Resolves to whether an outage of a node was recorded during a period. Times are epoch milliseconds. */
 export type OutageLookup = (node: string, sinceMs: number, untilMs: number) => Promise<boolean>;
 
-/** When a node booted, and when its uptime last advanced. */
-export const nodeBootSchema = z.object({ bootMs: z.number(), seenMs: z.number() });
-type NodeBoot = z.infer<typeof nodeBootSchema>;
-
 /**
- * Finds nodes that restarted without a shutdown while no other node reported them offline, as a single host does. A
- * node runs a `stopall` task on its way down, even if it has no guests.
+ * Finds nodes that restarted without a shutdown while no other node saw them leave, as a single host does, or a whole
+ * cluster in a power cut. A node runs a `stopall` task on its way down, even if it has no guests.
  */
 export class RestartCheck implements BackgroundCheck {
   restarts: UncleanRestart[] = [];
-  boots = new Map<string, NodeBoot>();
   /** Another aggregator may have reported an outage that this one did not see. */
   wasOutageRecorded: OutageLookup = async () => false;
-  /** When each node booted on the monotonic clock, which a jump of the system clock does not move. */
-  readonly #monotonicBoots = new Map<string, number>();
-  /** The previous boot of each restarted node whose tasks have not been read yet. */
-  readonly #unexplained = new Map<string, NodeBoot>();
-  /** When each node was last seen offline. */
-  readonly #returning = new Map<string, number>();
+  readonly #nodes: NodeHistories;
   readonly #poller: KeyedPoller<true>;
   readonly #options: CheckOptions;
 
-  constructor(options: CheckOptions, readOffset: (node: string) => Promise<number>) {
+  constructor(options: CheckOptions, nodes: NodeHistories, readOffset: (node: string) => Promise<number>) {
     this.#options = options;
+    this.#nodes = nodes;
     this.#poller = new KeyedPoller<true>({
       ...options,
       intervalMs: () => 0,
@@ -52,33 +42,13 @@ export class RestartCheck implements BackgroundCheck {
     });
   }
 
-  update({ records: { nodes, clusters }, mayHave }: CheckInput): Promise<void> {
+  update({ records: { clusters }, onlineNodes, mayHave }: CheckInput): Promise<void> {
     const seenMs = clusters[0]?.sections.resources.readAtMs ?? 0;
     this.restarts = this.restarts.filter(({ detectedMs }) => Math.abs(seenMs - detectedMs) < reportMs);
-    for (const { name, online, uptimeSeconds, statistics } of nodes) {
-      // These outages have their own alarms.
-      if (online !== true || clusters[0]?.quorum.state === 'notQuorate') {
-        this.boots.delete(name);
-        this.#unexplained.delete(name);
-        this.#returning.set(name, seenMs);
-      }
-      // Proxmox briefly repeats the old uptime of a node that has returned.
-      if (!uptimeSeconds || Math.abs(seenMs - (this.#returning.get(name) ?? 0)) < shutdownMarginMs) continue;
-      if (statistics?.state === 'stale') continue;
-      const last = this.boots.get(name);
-      const uptimeMs = uptimeSeconds * 1000;
-      const lastUptimeMs = last === undefined ? 0 : last.seenMs - last.bootMs;
-      if (uptimeMs === lastUptimeMs) continue;
-      const bootMs = seenMs - uptimeMs;
-      this.boots.set(name, { bootMs, seenMs });
-      if (this.#hasUptimeKeptPace(name, uptimeMs) && uptimeMs > lastUptimeMs) continue;
-      // A lower uptime that reaches back to before the last report is only stale data.
-      if (last === undefined || bootMs < last.seenMs - shutdownMarginMs) continue;
-      if (uptimeMs < lastUptimeMs - uptimeMarginMs || bootMs > last.seenMs + uptimeMarginMs)
-        this.#unexplained.set(name, last);
-    }
     return this.#poller.readDue(
-      [...this.#unexplained.keys()].filter((node) => mayHave(`/nodes/${node}`, 'Sys.Audit')),
+      onlineNodes.filter(
+        (node) => this.#nodes.of(node).unreportedBoot !== null && mayHave(`/nodes/${node}`, 'Sys.Audit'),
+      ),
     );
   }
 
@@ -86,17 +56,10 @@ export class RestartCheck implements BackgroundCheck {
     return onlineNodes.flatMap((node) => {
       if (!mayHave(`/nodes/${node}`, 'Sys.Audit'))
         return readGaps('restarts', checkMessages.missingPrivilege({ privilege: 'Sys.Audit' }), { node });
-      return this.#unexplained.has(node)
+      return this.#nodes.of(node).unreportedBoot !== null
         ? readGaps('restarts', this.#poller.resultOf(node)?.error, { node })
         : [];
     });
-  }
-
-  #hasUptimeKeptPace(node: string, uptimeMs: number): boolean {
-    const bootMs = this.#options.clock.monotonicMs() - uptimeMs;
-    const lastBootMs = this.#monotonicBoots.get(node) ?? Number.NEGATIVE_INFINITY;
-    this.#monotonicBoots.set(node, bootMs);
-    return Math.abs(bootMs - lastBootMs) <= uptimeMarginMs;
   }
 
   async #explain(node: string, offsetMs: number): Promise<true | null> {
@@ -107,10 +70,11 @@ export class RestartCheck implements BackgroundCheck {
       source: 'all',
       limit: 10,
     });
-    const last = this.#unexplained.get(node);
-    const boot = this.boots.get(node);
-    this.#unexplained.delete(node);
-    if (last === undefined || boot === undefined) return true;
+    const history = this.#nodes.of(node);
+    const { boot, unreportedBoot } = history;
+    history.unreportedBoot = null;
+    if (unreportedBoot === null || boot === null) return true;
+    const { previous: last, isAfterClusterOutage } = unreportedBoot;
     // By the node's own clock, this is the same boot, so the aggregator's clock has changed.
     if (Math.abs(boot.bootMs + offsetMs - last.bootMs) <= uptimeMarginMs) return true;
     const sinceMs = Math.max(last.bootMs, last.seenMs - shutdownMarginMs) + offsetMs;
@@ -121,7 +85,10 @@ export class RestartCheck implements BackgroundCheck {
     )
       return true;
     // An outage lasts until after the boot that ends it. If the store fails, the restart is reported.
-    if (await this.wasOutageRecorded(node, boot.bootMs, boot.bootMs + outageMarginMs).catch(() => false))
+    if (
+      !isAfterClusterOutage &&
+      (await this.wasOutageRecorded(node, boot.bootMs, boot.bootMs + outageMarginMs).catch(() => false))
+    )
       return true;
     const count = (this.restarts.find((restart) => restart.node === node)?.count ?? 0) + 1;
     this.restarts = [

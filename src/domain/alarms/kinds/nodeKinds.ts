@@ -171,7 +171,7 @@ export const nodeKinds = {
   nodeRestarted: {
     name: 'Node restarted',
     description:
-      'A node restarted without a shutdown, and no other node reported it offline. The alarm lasts 30 minutes.',
+      'A node restarted without a shutdown, and no other node saw it leave, as in a power cut. The alarm lasts 30 minutes.',
     severities: ['warning'],
     area: 'nodes',
     order: 145,

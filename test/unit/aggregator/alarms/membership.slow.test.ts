@@ -1,9 +1,6 @@
 import assert from 'node:assert/strict';
 import { createMemoryAlarmStore } from '../../../../src/aggregator/alarms/engine/memoryAlarmStore.ts';
 import { shareRecordedOutages } from '../../../../src/aggregator/alarms/engine/recordedOutages.ts';
-import { shiftBy, shiftRecords } from '../../../../src/aggregator/collect/model/shiftTimestamps.ts';
-import { RestartCheck } from '../../../../src/aggregator/collect/nodes/restartCheck.ts';
-import { defaultThresholds } from '../../../../src/contract/model/usageLevel.ts';
 import { removeGuest } from '../../../../src/simulator/world/guestLifecycle.ts';
 import { type AlarmScenario, useAlarmScenarios } from '../../../support/alarmSimulation/alarmScenario.ts';
 
@@ -113,21 +110,20 @@ describe('changes of membership', () => {
     assert.deepEqual(cluster.alarms('nodeWarning'), []);
   });
 
-  it("do not include a jump of the aggregator's clock", async () => {
-    const { clock, collector } = await start();
-    const check = new RestartCheck({ clock, get: async () => [], changed: () => undefined }, async () => 0);
-    for (const jumpMs of [0, 400 * 86_400_000]) {
-      await clock.advance(20_000);
-      const records = shiftRecords(collector.records('sim') ?? assert.fail(), shiftBy(jumpMs));
-      await check.update({
-        records,
-        guestRows: [],
-        onlineNodes: [],
-        thresholds: defaultThresholds,
-        mayHave: () => true,
-      });
+  it('include the restarts of nodes that return one by one after a power cut', async () => {
+    const cluster = await start({ ha: 0 });
+    for (const index of [0, 1, 2]) setPower(cluster, index, false);
+    for (const index of [0, 1, 2]) {
+      await cluster.run(30_000);
+      setPower(cluster, index, true);
     }
-    assert.ok([...check.boots.values()].some(({ bootMs }) => bootMs > clock.now()));
-    assert.deepEqual(check.restarts, []);
+    await cluster.run(2 * 60_000);
+    assert.deepEqual(
+      cluster
+        .alarms('nodeRestarted')
+        .map(({ subject }) => subject)
+        .sort(),
+      cluster.nodes,
+    );
   });
 });
