@@ -1,6 +1,6 @@
 import type { StoragePoint } from '../../contract/model/storage/storageDetail.ts';
 import type { StorageForecast } from '../../contract/model/storage/storageForecast.ts';
-import { lowestOf, monthlyGrowth, recentGrowth } from './growthRates.ts';
+import { growthSinceCleanup, lowestOf, monthlyGrowth, recentGrowth } from './growthRates.ts';
 
 /*
  * The forecast follows each day's lowest free space, because the total of a ZFS or Ceph storage shrinks as the rest of
@@ -13,6 +13,8 @@ const maxDaysLeft = 365;
 const stableRatio = 1 / 10_000;
 /** The same for the last days alone, which are noisier. */
 const minRecentRatio = 1 / 500;
+/** A month of history cannot tell one cleanup from monthly pruning. With this little time left, no pruning is assumed. */
+const urgentDays = 15;
 
 /** A storage that will be full within this many days needs attention. */
 export const fillingWarningDays = 30;
@@ -47,7 +49,9 @@ export function forecastStorage(points: readonly StoragePoint[], options: Foreca
   }
   const threshold = latest.totalBytes * stableRatio;
   const monthly = monthlyGrowth(lows, options.hasBackups);
-  const recent = recentGrowth(lows, options.hasBackups);
+  const regrowth = growthSinceCleanup(lows);
+  const isUrgent = regrowth > 0 && latest.freeBytes - options.reservedBytes <= regrowth * urgentDays;
+  const recent = isUrgent ? regrowth : recentGrowth(lows, options.hasBackups);
   const isFaster = recent > Math.max(latest.totalBytes * minRecentRatio, 1.25 * (monthly ?? 0));
   const rate = isFaster ? recent : monthly;
   if (rate === null) return { ...noFigures, trend: 'tooLittleHistory' };

@@ -59,6 +59,17 @@ export function recentGrowth(lows: DailyLows, hasBackups: boolean): number {
   return Math.max(lossAt(lows, 0, week) >= 3 * excess ? excess : 0, growthDespiteCleanup(lows));
 }
 
+/**
+ * Returns the growth since the last cleanup, or zero. It must have lasted for a week, and for longer than the time
+ * between the last two cleanups, so that it is not part of a weekly or fortnightly cycle.
+ */
+export function growthSinceCleanup(lows: DailyLows): number {
+  const rate = sustainedRate(Array.from({ length: week }, (_, age) => lossAt(lows, age)));
+  const [last = 0, previous] = findCleanups(lows, rate).sort((a, b) => a - b);
+  const isCycle = previous !== undefined && last <= previous - last + 1;
+  return last >= week && !isCycle ? rate : 0;
+}
+
 /** Returns the age of the first day of each cleanup that freed more than two days of growth. */
 function findCleanups(lows: DailyLows, rate: number): number[] {
   const isCleanup = (age: number): boolean => lossAt(lows, age) < -2 * rate;

@@ -83,6 +83,16 @@ describe('the forecast of a storage', () => {
     }
   });
 
+  it('extends the growth since a cleanup that was weeks ago, however much it freed', () => {
+    for (const hasBackups of [true, false])
+      for (const rate of [5, 20])
+        for (let cleanupDay = 2; cleanupDay <= 21; cleanupDay += 1) {
+          const used = (day: number) => (day > cleanupDay ? 1_000 - rate * (40 - day) : 990);
+          const { daysLeft } = forecast(used, { hasBackups });
+          assert.equal(daysLeft, 10, JSON.stringify({ hasBackups, rate, cleanupDay }));
+        }
+  });
+
   it('keeps warning after a second cleanup', () => {
     assert.equal(forecast((day) => 480 + 20 * day - (day > 20 ? 100 : 0) - (day > 26 ? 100 : 0)).daysLeft, 6);
   });
