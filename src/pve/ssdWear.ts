@@ -50,9 +50,7 @@ function readLifeLeft(attribute: SmartAttribute, cycles: number | null): number 
   // In this format, the first byte is the percentage used, whichever way the normalized value counts.
   if (name === 'Media_Wearout_Indicator' && /^0x[\da-f]{12}$/.test(attribute.raw ?? ''))
     return 100 - Math.floor(raw / 2 ** 40);
-  // Beyond the rated endurance, 100 minus the percentage used wraps around in one byte.
-  if (lifePattern.test(name) && raw > 100 && raw < 1_000 && value !== 100 && (value + raw) % 256 === 100)
-    return 0;
+  if (hasWrapped(name, value, raw)) return 0;
   if (value > 100 || (value === 0 && !threshold && indicatorPattern.test(name))) return null;
   if (value === 0 && raw === 0 && !threshold && cycles !== null && !isPlausible(0)) return null;
   if (name === 'Remaining_Lifetime_Perc' && value === 100 && raw <= 100) return isPlausible(raw) ? raw : null;
@@ -60,4 +58,15 @@ function readLifeLeft(attribute: SmartAttribute, cycles: number | null): number 
   const isAmbiguous = !threshold && value < raw && Math.abs(value + raw - 100) <= 1;
   if (!isAmbiguous || isPlausible(value)) return value;
   return cycles === null ? null : Math.min(100, raw);
+}
+
+/** Beyond the rated endurance, the life left is negative, and wraps around in its one byte. The raw value confirms that. */
+function hasWrapped(name: string, value: number, raw: number): boolean {
+  const isRawUsed = lifePattern.test(name) && raw > 100 && raw < 1_000 && (value + raw) % 256 === 100;
+  // A field that is not implemented can have all bits set, so -1 needs a name that is certain.
+  const isRawLeft =
+    value > 100 &&
+    (value < 255 || lifePattern.test(name)) &&
+    [16, 32, 48].some((bits) => raw - 2 ** bits === value - 256);
+  return (isRawUsed && value !== 100) || isRawLeft;
 }
