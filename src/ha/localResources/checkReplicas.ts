@@ -7,7 +7,7 @@ import { finding, type PlacementFinding, type PlacementNode, type PlacementQuery
 /** Checks that a target node has replicas of a guest's local disks, and estimates the data loss. */
 
 /** The storage types that Proxmox can replicate. */
-export const replicableTypes: ReadonlySet<string> = new Set(['zfspool', 'btrfs']);
+export const replicableTypes: ReadonlySet<string> = new Set(['zfspool']);
 
 /**
  * For a recovery after a node failure, checks that the target has a complete replica of every local disk, and reports
