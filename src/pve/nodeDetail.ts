@@ -58,6 +58,7 @@ export const pveDiskLayout = z.object({
   /** The disk of a partition. */
   parent: pveText,
   by_id_link: pveText,
+  wwn: pveText,
   mounted: pveFlag,
   'osdid-list': numberList,
   /** -1 without an OSD. */

@@ -1,7 +1,7 @@
 import type { ProfileDisk } from '../../contract/model/guests/guestProfile.ts';
 import type { BackupCopy } from '../../contract/model/storage/backupCopy.ts';
 import type { LossTarget } from '../../contract/model/storage/dataLoss.ts';
-import { nodeOfPart, type Places, part } from './parts.ts';
+import { isPool, nodeOfPart, type Places, part } from './parts.ts';
 import type { CopyLocation, StorageMap } from './storageMap.ts';
 
 /** What happens to something, from worst to best. */
@@ -95,8 +95,7 @@ export class LostHardware {
     if (id === part.elsewhere || known === 'lost' || known === fate) return;
     this.#destroyed.set(id, fate);
     const places = new Set(this.map.storedOn.get(id));
-    const isPool = nodeOfPart(id) !== null;
-    for (const place of places) this.#destroy(place, isPool || places.size === 1 ? fate : 'unknown');
+    for (const place of places) this.#destroy(place, isPool(id) || places.size === 1 ? fate : 'unknown');
     // The pools inside another machine are not visible, so all of its storages count as one.
     const host = this.map.servedBy.get(id);
     if (host !== undefined && !host.identity.isCertain) this.#destroy(part.host(host.name), fate);

@@ -1,4 +1,5 @@
 import type { StorageSite } from '../../contract/model/storage/backupCopy.ts';
+import { findDisk, possibleDisks } from './findDisk.ts';
 import { type Places, part } from './parts.ts';
 import {
   fillsDevice,
@@ -37,13 +38,21 @@ export class NodePools {
     this.root = this.#findRoot();
   }
 
-  /** Returns the physical disks of each pool, as far as they are known. */
+  /** Returns the physical disks of each pool, and the possible disks of each device that matches none. */
   disksByPool(): Map<string, Places> {
     const { zfsPools, volumeGroups, devices } = this.#node;
     const disksOf = (names: readonly string[]): Places => [
       ...new Set(names.map((name) => this.diskOf(name))),
     ];
+    const unmatched = [...zfsPools, ...volumeGroups]
+      .flatMap((pool) => pool.devices)
+      .filter((name) => findDisk(name, devices) === null);
+    const possible = unmatched.length === 0 ? [] : possibleDisks(this.#node);
+    // It may also be a disk that Proxmox does not list, such as an iSCSI LUN.
+    const placesOf = (name: string): Places =>
+      [...possible, name].map((disk) => part.disk(this.#node.name, disk));
     return new Map([
+      ...unmatched.map((name) => [this.diskOf(name), placesOf(name)] as const),
       ...zfsPools.map((pool) => [this.#pool('zfs', pool.name), disksOf(pool.devices)] as const),
       ...volumeGroups.map((group) => [this.#pool('lvm', group.name), disksOf(group.devices)] as const),
       ...devices
@@ -52,11 +61,11 @@ export class NodePools {
     ]);
   }
 
-  /** Returns the physical disk that contains a device. */
+  /** Returns the physical disk that contains a device, or the device itself if that is not known. */
   diskOf(name: string): string {
-    const wholeDisk = name.replace(/-part\d+$/, '');
-    const device = this.#node.devices.find(({ path, link }) => path === name || link === wholeDisk);
-    return part.disk(this.#node.name, device?.disk ?? wholeDisk);
+    const { name: node, devices } = this.#node;
+    const disk = findDisk(name, devices);
+    return disk === null ? part.device(node, name.replace(/-part\d+$/, '')) : part.disk(node, disk);
   }
 
   /** Locates a local storage. */

@@ -25,6 +25,8 @@ const deviceSchema = z.object({
   path: z.string(),
   disk: z.string(),
   link: text,
+  wwn: text.optional(),
+  serial: text.optional(),
   sizeBytes: number,
   isMounted: z.boolean(),
 });

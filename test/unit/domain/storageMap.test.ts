@@ -58,6 +58,28 @@ describe('a backup directory, when the pool of the guests is lost', () => {
   ] as const)
     it(`has the fate "${fate}" if it ${name}`, () => assert.equal(fateOfDumps(mapOf(path, size)), fate));
 
+  for (const [name, sameDisk] of [
+    ['/dev/disk/by-id/nvme-Model_S4EW-part3', 'lost'],
+    ['/dev/disk/by-id/nvme-Model_S4EW_1-part3', 'lost'],
+    ['/dev/disk/by-id/nvme-eui.0025385b-part3', 'lost'],
+    ['/dev/disk/by-id/usb-Enclosure_S4EW-0:0-part3', 'lost'],
+    ['/dev/disk/by-partuuid/0b1c', 'unknown'],
+    ['/dev/mapper/encrypted', 'unknown'],
+  ] as const)
+    it(`has the fate "${sameDisk}" beside ${name}, and survives on a disk of its own`, () => {
+      const names = { link: '/dev/disk/by-id/nvme-Model_S4EW', wwn: 'eui.0025385b', serial: 'S4EW' };
+      const devices = [
+        { ...device('/dev/sda', 1232), ...names },
+        device('/dev/sdb', 2000),
+        ...node({}).devices,
+      ];
+      const zfsPools = [{ name: 'rpool', space: space(930, 530), devices: [name] }];
+      const fates = [space(295, 100), space(1968, 100)].map((dumps) =>
+        fateOfDumps(mapOf('/mnt/dumps', null, { nodes: [node({ devices, zfsPools, storages: { dumps } })] })),
+      );
+      assert.deepEqual(fates, [sameDisk, 'survives']);
+    });
+
   it('stays in its pool after it has stopped reporting a size', () => {
     const lastPlaces = mapOf('/backups', space(600, 500)).measuredPlaces;
     assert.equal(fateOfDumps(mapOf('/backups', null, { lastPlaces })), 'lost');

@@ -108,6 +108,8 @@ async function readNode(get: PveGet, before: NodeEvidence): Promise<NodeEvidence
         path: disk.devpath,
         disk: disk.parent ?? disk.devpath,
         link: disk.by_id_link,
+        wwn: disk.wwn,
+        serial: disk.serial,
         sizeBytes: disk.size,
         isMounted: disk.mounted === true,
       })) ?? before.devices,

@@ -162,7 +162,7 @@ export const allowedFields: Readonly<Record<keyof typeof pveApi, AllowedFields |
   templateCatalog: null,
   replicationStates: replication,
   disks: {
-    plain: 'devpath health wearout type size used parent by_id_link mounted osdid osdid-list',
+    plain: 'devpath health wearout type size used parent by_id_link wwn mounted osdid osdid-list',
     opaque: 'model serial',
   },
   smart: { plain: 'type health attributes name value threshold raw text' },
