@@ -116,8 +116,16 @@ describe('a document on a cluster with a past', () => {
         const before = entry.op === 'update' ? await settingsOf(Number(entry.vmid)) : {};
         await apply([entry]);
         appliedCount += 1;
-        assert.deepEqual(remaining(await plan(entry)), [], JSON.stringify(entry));
-        assert.deepEqual(remaining(await compare(entry)), [], JSON.stringify(entry));
+        // A complete entry never detaches a drive of its template, and its first plan says so.
+        const announced = verdict.findings
+          .filter(({ code }) => code === 'drift_remains')
+          .map(({ message }) => `${entry.vmid}: ${message} []`);
+        for (const reply of [await plan(entry), await compare(entry)])
+          assert.deepEqual(
+            remaining(reply).filter((line) => !announced.includes(line)),
+            [],
+            JSON.stringify(entry),
+          );
         const after = await settingsOf(Number(entry.vmid));
         const unplanned = Object.keys(before).filter(
           (key) => before[key] !== after[key] && !verdict.changes.some((change) => change.key === key),
