@@ -2,6 +2,7 @@ import { type ClusterSummary, guestQuerySchema } from '../../contract/model/flee
 import { queryRoutes } from '../../contract/queryRoutes.ts';
 import { toWire } from '../../contract/wireNames.ts';
 import { queryMessages } from '../../domain/queries/queryMessages.ts';
+import { summaryMessages } from '../../domain/summary/summaryMessages.ts';
 import { printNotes } from '../commandLine.ts';
 import { exitCodes } from '../exitCodes.ts';
 import { defineCommand, withCluster } from './operatorCommand.ts';
@@ -25,25 +26,43 @@ export function clusterLines(clusters: readonly ClusterSummary[]): string[] {
     messages.clusterColumns(),
     clusters
       .toSorted((a, b) => troubleOrder.indexOf(b.health) - troubleOrder.indexOf(a.health))
-      .map(({ cluster, ageMs, health, nodes, guests, backups, headline, attention, onlyMyGuests }) => [
-        cluster,
-        nodes && `${nodes.total - nodes.offline.length}/${nodes.total}`,
-        ...[guests.running, guests.down, guests.frozen, guests.unknown].map((count) =>
-          ageMs === null && count === 0 ? null : count,
-        ),
-        backups === undefined || onlyMyGuests || (ageMs === null && backups.total === 0)
-          ? null
-          : `${backups.ok}/${backups.total}`,
-        health ?? null,
-        headline ?? attention ?? null,
-      ]),
+      .map(
+        ({
+          cluster,
+          ageMs,
+          health,
+          nodes,
+          guests,
+          backups,
+          headline,
+          attention,
+          partlyChecked,
+          onlyMyGuests,
+        }) => [
+          cluster,
+          nodes && `${nodes.total - nodes.offline.length}/${nodes.total}`,
+          ...[guests.running, guests.down, guests.frozen, guests.unknown].map((count) =>
+            ageMs === null && count === 0 ? null : count,
+          ),
+          backups === undefined || onlyMyGuests || (ageMs === null && backups.total === 0)
+            ? null
+            : `${backups.ok}/${backups.total}`,
+          health ?? null,
+          headline ?? attention ?? (partlyChecked === undefined ? null : summaryMessages.partlyChecked()),
+        ],
+      ),
   );
 }
 
-/** Says how many guests are in an unknown state, if any are. */
-export function unknownGuestsGap(clusters: readonly ClusterSummary[]): string | false {
+/** Says how many guests are in an unknown state, and which clusters are only partly checked. */
+export function summaryGaps(clusters: readonly ClusterSummary[]): (string | false)[] {
   const count = clusters.reduce((sum, { guests }) => sum + guests.unknown, 0);
-  return count > 0 && messages.unknownGuests({ count });
+  return [
+    count > 0 && messages.unknownGuests({ count }),
+    ...clusters.map(
+      ({ cluster, partlyChecked }) => partlyChecked !== undefined && `${cluster}: ${partlyChecked}`,
+    ),
+  ];
 }
 
 export const clustersCommand = defineCommand(
@@ -52,7 +71,7 @@ export const clustersCommand = defineCommand(
   async ({ call }, _args, options) => {
     const { clusters } = await call(queryRoutes.summary, { query: { cluster: options.cluster } });
     printResult(options, { clusters }, () => clusterLines(clusters));
-    return reportGaps(clusters, unknownGuestsGap(clusters));
+    return reportGaps(clusters, ...summaryGaps(clusters));
   },
 );
 

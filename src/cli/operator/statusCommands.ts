@@ -2,7 +2,7 @@ import { identityRoutes } from '../../contract/intent/identity.ts';
 import { queryRoutes } from '../../contract/queryRoutes.ts';
 import { exitCodes } from '../exitCodes.ts';
 import { alarmGaps, alarmLines, readCurrentAlarms } from './alarmCommands.ts';
-import { clusterLines, unknownGuestsGap } from './fleetCommands.ts';
+import { clusterLines, summaryGaps } from './fleetCommands.ts';
 import { defineCommand, withCluster } from './operatorCommand.ts';
 import { operatorMessages as messages } from './operatorMessages.ts';
 import { printResult, reportGaps } from './output.ts';
@@ -16,7 +16,7 @@ export const statusCommand = defineCommand(messages.status(), withCluster, async
     ...clusterLines(clusters),
     ...(alarms.length === 0 ? [] : ['', ...alarmLines(alarms)]),
   ]);
-  return reportGaps(clusters, unknownGuestsGap(clusters), ...alarmGaps(alarms));
+  return reportGaps(clusters, ...summaryGaps(clusters), ...alarmGaps(alarms));
 });
 
 export const whoamiCommand = defineCommand(

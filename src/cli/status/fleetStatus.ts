@@ -23,7 +23,7 @@ export interface FleetData extends Pick<FleetRecords, 'clusters' | 'nodes' | 'gu
 export interface ClusterStatus {
   readonly cluster: string;
   readonly state: MonitoringState;
-  /** Why the cluster's data is missing or incomplete. The values below are then `unknown` or `null`. */
+  /** Why the cluster's data is missing or incomplete. Unless only checks have failed, the values below are then `unknown` or `null`. */
   readonly error: string | null;
   readonly quorum: Cluster['quorum']['state'];
   readonly nodes: { readonly online: number; readonly total: number } | null;
@@ -81,9 +81,11 @@ function toClusterStatus(cluster: Cluster, fleet: FleetData): ClusterStatus {
   const filterByCluster = <Row extends { readonly cluster: string | null }>(rows: readonly Row[]): Row[] =>
     rows.filter((row) => row.cluster === cluster.key);
   const alarms = filterByCluster(fleet.alarms);
-  const error = errorOf(cluster, alarms);
+  const [summary] = filterByCluster(fleet.summaries ?? []);
+  const readError = errorOf(cluster, alarms);
+  const error = readError ?? summary?.partlyChecked ?? null;
   const commonFields = { cluster: cluster.key, state: stateOf(alarms, error !== null), error };
-  if (error !== null) return { ...commonFields, quorum: 'unknown', nodes: null, guests: null };
+  if (readError !== null) return { ...commonFields, quorum: 'unknown', nodes: null, guests: null };
   const nodes = filterByCluster(fleet.nodes);
   const guests = filterByCluster(fleet.guests).filter(({ template }) => !template);
   // Proxmox reports the last known state of a guest for a while after its node has failed.
@@ -94,7 +96,7 @@ function toClusterStatus(cluster: Cluster, fleet: FleetData): ClusterStatus {
     quorum: cluster.quorum.state,
     nodes: { online: online.size, total: nodes.length },
     guests: {
-      running: filterByCluster(fleet.summaries ?? [])[0]?.guests.running ?? running.length,
+      running: summary?.guests.running ?? running.length,
       total: guests.length,
     },
   };

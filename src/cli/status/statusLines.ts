@@ -35,7 +35,7 @@ export function statusLines(status: FleetStatus): string[] {
 }
 
 function describeCluster({ error, quorum, nodes, guests }: ClusterStatus): string {
-  if (nodes === null || guests === null || quorum === 'unknown')
+  if (error !== null || nodes === null || guests === null || quorum === 'unknown')
     return error ?? statusMessages.quorumUnknown();
   const counts = { online: nodes.online, nodes: nodes.total, running: guests.running, guests: guests.total };
   return statusMessages.cluster({ quorum: statusMessages[quorum](), ...counts });

@@ -153,6 +153,11 @@ export const clusterSummarySchema = dataStatusSchema.extend({
     .nullable()
     .describe('The nodes; `null` while the data is old.'),
   nodeNames: z.array(z.string()).catch([]).describe('The names of its nodes, as they were last reported.'),
+  partlyChecked: z
+    .string()
+    .optional()
+    .catch(undefined)
+    .describe('Which checks have failed and why, if `health` is `unknown` for that reason.'),
   attention: z.string().optional().catch(undefined).describe('Why `health` is `needsAttention`.'),
   headline: lenientText.describe('The summary of the most urgent alarm that needs attention.'),
   failureTolerance: z

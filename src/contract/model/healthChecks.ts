@@ -28,6 +28,10 @@ const skippedCheckSchema = z.object({
     "`pending`: it has not run yet. `off`: a setting or the guest's configuration rules it out.",
   ),
   reason: z.string().describe('Why it has no result.'),
+  isFailing: z
+    .boolean()
+    .optional()
+    .describe('Set if the check should work, and keeps failing. A missing privilege does not count.'),
   nodes: z.array(z.string()).describe('The nodes that were not checked.'),
   vmids: z.array(z.number()).describe('The first 100 of `guestCount` guests.'),
   guestCount: z.number().describe('The number of guests that were not checked.'),

@@ -17,6 +17,7 @@ import { describeMissingSections } from '../model/missingSections.ts';
 import { isProblemTone, notReportedState } from '../states/states.ts';
 import { clusterHealth } from '../summary/clusterHealth.ts';
 import { countBackups } from '../summary/countBackups.ts';
+import { describeFailedChecks } from '../summary/failedChecks.ts';
 
 /** Answers queries about the fleet as plain data. Every result states the age of its data and what could not be read. */
 
@@ -86,8 +87,11 @@ export function summarizeCluster(model: FleetModel, entry: ClusterEntry, nowMs: 
   const context = model.context(id, nowMs);
   const state = context && clusterHealth(model, id, context);
   const isResponding = (model.staleReason(id) ?? 'noQuorum') === 'noQuorum';
+  const partlyChecked =
+    state?.health === 'unknown' && isResponding ? describeFailedChecks(entry.record) : null;
   return {
     ...dataStatus(model, entry, nowMs),
+    ...(partlyChecked !== null && { partlyChecked }),
     health: state?.health ?? 'unknown',
     ...(state?.health === 'needsAttention' && { attention: state.explanation }),
     guests: countGuestStates(model, id),

@@ -6,6 +6,7 @@ import type { FleetModel } from '../fleet/fleetModel.ts';
 import type { ClusterContext } from '../model/clusterContext.ts';
 import { stateView, withLabel } from '../states/states.ts';
 import { clusterState, healthTone } from './clusterState.ts';
+import { describeFailedChecks } from './failedChecks.ts';
 import { summaryMessages } from './summaryMessages.ts';
 
 /** A cluster's overall state in one word, with its icon and color. Every view and route takes it from here. */
@@ -42,6 +43,18 @@ export function clusterHealth(
   const health = healthByTone[tone] ?? 'unknown';
   if (health === 'ok' && context.cluster.onlyMyGuests) return ownGuestsHealth(model, clusterId, state);
   const gaps = health === 'ok' ? describeGaps(model, clusterId, context) : '';
+  const failure = health === 'ok' ? describeFailedChecks(context.cluster) : null;
+  if (failure !== null)
+    return {
+      ...stateView(
+        summaryMessages.partlyChecked,
+        'unknown',
+        icons.unknown,
+        joinSentences(failure, gaps),
+        summaryMessages.incompleteDataNextStep(),
+      ),
+      health: 'unknown',
+    };
   if (gaps !== '')
     return {
       ...stateView(summaryMessages.needsAttention, 'warn', icons.needsAttention, gaps),

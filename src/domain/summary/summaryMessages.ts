@@ -8,6 +8,8 @@ export const summaryMessages = defineMessages('summary', {
   loading: 'Loading',
   guestsWithoutStatus: 'Proxmox is not reporting the status of {count} {count:guest|guests}.',
   beingChecked: 'No alarms so far. Storage growth, backups or failure tolerance are still being checked.',
+  partlyChecked: 'Partly checked',
+  failedChecks: 'Partly checked: {checks} could not be read ({reason}).',
   planned: 'Planned outage',
   ok: 'No alarms',
   incompleteDataNextStep: 'Refresh, or open the cluster page for details.',

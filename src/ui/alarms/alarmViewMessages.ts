@@ -38,6 +38,7 @@ export const alarmViewMessages = defineMessages('alarmView', {
   firstSeen: 'First seen',
   silence: 'Silence…',
 
+  failedChecks: 'Problems in {clusters} may go unnoticed. {cause}',
   allClear: 'No active alarms.',
   onlyInfoAlarms: 'No critical alarms or warnings.',
   storageNotMonitored: '{summary} The server does not report the storage health of {clusters}.',

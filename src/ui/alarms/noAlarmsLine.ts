@@ -6,6 +6,7 @@ import { hasCephStorage } from '../../domain/fleet/cephStorage.ts';
 import { clusterDisplayName, selectedClusters } from '../../domain/fleet/clusterNames.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { type StateLabel, stateView } from '../../domain/states/states.ts';
+import { describeFailedChecks } from '../../domain/summary/failedChecks.ts';
 import { incompleteClusters, isFullyLoaded } from './alarmScope.ts';
 import { alarmViewMessages as messages } from './alarmViewMessages.ts';
 
@@ -26,7 +27,19 @@ export function noAlarmsLine(model: FleetModel, scope: string, infoAlarms: reado
 /** Returns the all-clear for a scope whose data is complete. It is not green if a server cannot detect some problems. */
 export function allClearState(model: FleetModel, scope: string, infoAlarms: readonly Alarm[]): StateView {
   const label = infoAlarms.length === 0 ? messages.allClear : messages.onlyInfoAlarms;
-  const names = selectedClusters(model, model.clusterIdOf(scope) ?? scope)
+  const clusters = selectedClusters(model, model.clusterIdOf(scope) ?? scope);
+  const partlyChecked = clusters.filter(({ record }) => describeFailedChecks(record) !== null);
+  if (partlyChecked[0] !== undefined) {
+    const text = messages.failedChecks.message({
+      clusters: formatNameList(
+        partlyChecked.map((entry) => clusterDisplayName(model, entry)),
+        3,
+      ),
+      cause: describeFailedChecks(partlyChecked[0].record) ?? '',
+    });
+    return stateView(text, 'unknown', 'question', '');
+  }
+  const names = clusters
     .filter(
       ({ id, record, connection }) =>
         connection.connection.capabilities?.fleet === false ||

@@ -64,7 +64,8 @@ export function clusterRow(model: FleetModel, stats: ClusterStats, nowMs: number
     id,
     tone: healthTone(stats),
     backupTone: verdicts.backups.query === undefined ? verdicts.backups.tone : 'notice',
-    isFullyChecked: !tones.includes('unknown') && stats.backups.unknown === 0,
+    isFullyChecked:
+      !tones.includes('unknown') && stats.backups.unknown === 0 && stats.health.health !== 'unknown',
     unusedColumns: [
       ...(isClustered(stats.entry) ? [] : (['votes', 'tolerance'] as const)),
       ...(stats.entry.record.ceph === null && !hasCephStorage(model, id) ? (['ceph'] as const) : []),

@@ -26,6 +26,7 @@ import { formatVoteCounts, marginText } from '../../domain/states/quorumStates.t
 import { stateText } from '../../domain/states/states.ts';
 import { clusterHealth } from '../../domain/summary/clusterHealth.ts';
 import { isClustered } from '../../domain/summary/fleetShape.ts';
+import { summaryMessages } from '../../domain/summary/summaryMessages.ts';
 import { nameText } from '../../domain/text/labels.ts';
 import { clusterLabelMessages } from '../text/clusterLabelMessages.ts';
 import { commonMessages } from '../text/commonMessages.ts';
@@ -228,6 +229,7 @@ function healthyLabel(model: FleetModel, nowMs: number): Label {
   const healths = contexts.map(({ entry, context }) => clusterHealth(model, entry.id, context));
   const unknown = healths.find(({ health }) => health === 'unknown');
   const gap =
+    healths.find(({ code }) => code === summaryMessages.partlyChecked.code) ??
     healths.find(({ health }) => health === 'needsAttention') ??
     (unknown && { icon: unknown.icon, label: statusBarMessages.incomplete() });
   const status = gap === undefined ? text : `${text} · ${gap.label}`;

@@ -1,3 +1,4 @@
+import { summaryMessages } from '../../domain/summary/summaryMessages.ts';
 import { formatCoarseDuration } from '../../base/format.ts';
 import { formatTime } from '../../base/formatTime.ts';
 import type { FleetError } from '../../contract/model/fleetError.ts';
@@ -63,7 +64,11 @@ export function clusterRow(
       label,
       facts: [
         ...clusterFacts(model, context, entry.id, nowMs),
-        screenReaderFact(health.health === 'needsAttention' ? health.label : null),
+        screenReaderFact(
+          health.health === 'needsAttention' || health.code === summaryMessages.partlyChecked.code
+            ? health.label
+            : null,
+        ),
       ],
       alarmCount: model.alarms.forCluster(entry.id).filter((alarm) => !alarm.isPlaceholder).length,
       accessibleFact: accessibleFailureTolerance(model.failureTolerance(entry.id)),

@@ -132,6 +132,16 @@ export class BackupContent {
     return [...this.#keys.keys()];
   }
 
+  /** The error of a list that keeps failing although its storage is available; `null` if there is none. */
+  get failure(): string | null {
+    const failing = [...this.#keys].flatMap(([storage, keys]) =>
+      keys
+        .map((key) => this.#lists.resultOf(key ?? ''))
+        .filter((result) => result?.isFailing && this.#needsOwnList(storage)),
+    );
+    return failing[0]?.error ?? null;
+  }
+
   /** Reads the lists that are not current. Never rejects. */
   read(records: FleetRecords): Promise<void> {
     this.selectNodes(records);

@@ -55,6 +55,9 @@ export interface CoverageInputs extends Omit<JobStateInputs, 'stalledNodes'>, St
   readonly maxAgeHoursOf: (guest: BackupCandidate) => number | null;
   /** Why the jobs are unknown or not current. */
   readonly jobsProblem: string | null;
+  /** The errors of reads that should work and keep failing. */
+  readonly jobsFailure: string | null;
+  readonly listFailure: string | null;
   readonly isPoolVisible: (pool: string) => boolean;
   /** The monitored backup servers that keep the cluster's backups. */
   readonly servers: readonly string[];
@@ -283,6 +286,8 @@ export class BackupCoverage {
     const tooOld = covered.filter(({ guest, coverage }) => this.#isTooOld(guest, coverage.lastSuccessMs));
     const formerMembers = new Set(membership.lost.map(({ vmid }) => vmid));
     const lostJobVmids = recentlyLostVmids(membership, index.sources.nowMs);
+    const readFailure =
+      this.#inputs.jobsFailure ?? (results.includes(null) ? this.#inputs.listFailure : null);
     const problems = [
       jobsProblem,
       this.#selectionProblem,
@@ -304,6 +309,7 @@ export class BackupCoverage {
         findUnusableJobStorage(coverage) === undefined ? [] : guest.vmid,
       ),
       withoutBackupCount: results.filter((isUsable) => isUsable === false).length,
+      ...(readFailure !== null && { readFailure }),
       uncheckedCount: results.filter((isUsable) => isUsable === null).length,
       healthCounts: countHealths(
         guests.flatMap(({ guest, coverage }) =>

@@ -519,6 +519,8 @@ export class BackupTracker implements Disposable {
       disabledStorages: cluster?.checks?.disabledStorages ?? [],
       observations: this.#observations ?? [],
       maxAgeHoursOf: (guest) => guestThresholds(this.thresholds, guest).backupAgeHours,
+      jobsFailure: jobs?.isFailing ? jobs.error : null,
+      listFailure: this.content.failure,
       jobsProblem:
         jobs === undefined
           ? backupMessages.jobsNotLoaded()

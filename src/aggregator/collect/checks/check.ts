@@ -5,6 +5,7 @@ import type { CheckName, SkippedCheck } from '../../../contract/model/healthChec
 import type { PveGuestRow } from '../../../pve/clusterResources.ts';
 import type { ClusterApiClient } from '../clusterApiClient.ts';
 import type { ClusterThresholds } from '../fleetThresholds.ts';
+import type { KeyReadResult } from '../polling/keyedPoller.ts';
 import { checkMessages } from './checkMessages.ts';
 
 /** The interface that all background checks share, and how they report a missing result. */
@@ -27,7 +28,7 @@ export interface CheckInput {
 }
 
 /** Why a check has no current result for a node, a guest, or else the cluster. */
-export interface CheckGap extends Pick<SkippedCheck, 'cause' | 'reason'> {
+export interface CheckGap extends Pick<SkippedCheck, 'cause' | 'reason' | 'isFailing'> {
   readonly check: CheckName;
   readonly node?: string;
   readonly vmid?: number;
@@ -48,17 +49,26 @@ export function canRunChecks({ clusters: [cluster], nodes }: FleetRecords): bool
 export function readGaps(
   check: CheckName,
   error: string | null | undefined,
-  subject: Pick<CheckGap, 'node' | 'vmid'> = {},
+  details: Pick<CheckGap, 'node' | 'vmid' | 'isFailing'> = {},
 ): CheckGap[] {
   if (error === null) return [];
   return [
     {
       check,
-      ...subject,
+      ...details,
       cause: error === undefined ? 'pending' : 'failed',
       reason: error ?? checkMessages.pending(),
     },
   ];
+}
+
+/** Like {@link readGaps}, for the result of a poller. */
+export function polledGaps(
+  check: CheckName,
+  result: KeyReadResult<unknown> | undefined,
+  subject: Pick<CheckGap, 'node'> = {},
+): CheckGap[] {
+  return readGaps(check, result?.error, { ...subject, isFailing: result?.isFailing });
 }
 
 /** Returns the cause of a gap for a missing privilege. A token for only some guests is limited on purpose. */
@@ -76,13 +86,14 @@ export function groupGaps(gaps: readonly CheckGap[]): SkippedCheck[] {
   const cached = groupsByList.get(gaps);
   if (cached !== undefined) return cached;
   const byReason = new Map<string, SkippedCheck[]>();
-  for (const { check, cause, reason, node, vmid } of gaps) {
+  for (const { check, cause, reason, node, vmid, isFailing } of gaps) {
     const groups = byReason.get(reason) ?? [];
     let group = groups.find((other) => other.check === check);
     if (group === undefined) {
       group = { check, cause, reason, nodes: [], vmids: [], guestCount: 0 };
       byReason.set(reason, [...groups, group]);
     }
+    if (isFailing) group.isFailing = true;
     if (node !== undefined && !group.nodes.includes(node)) group.nodes.push(node);
     if (vmid !== undefined && group.guestCount++ < maxVmids) group.vmids.push(vmid);
   }

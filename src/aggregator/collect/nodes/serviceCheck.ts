@@ -2,7 +2,7 @@ import type { HealthChecks } from '../../../contract/model/healthChecks.ts';
 import { pveApi } from '../../../pve/api/pveApi.ts';
 import type { PveService } from '../../../pve/nodeDetail.ts';
 import type { BackgroundCheck, CheckGap, CheckInput, CheckOptions } from '../checks/check.ts';
-import { readGaps } from '../checks/check.ts';
+import { polledGaps } from '../checks/check.ts';
 import { KeyedPoller } from '../polling/keyedPoller.ts';
 
 /** The services whose failure no other alarm reports in time. */
@@ -49,7 +49,7 @@ export class ServiceCheck implements BackgroundCheck {
   gaps(input: CheckInput): CheckGap[] {
     const booted = bootedNodes(input);
     return input.onlineNodes.flatMap((node) =>
-      readGaps('services', booted.includes(node) ? this.#poller.resultOf(node)?.error : undefined, { node }),
+      polledGaps('services', booted.includes(node) ? this.#poller.resultOf(node) : undefined, { node }),
     );
   }
 }

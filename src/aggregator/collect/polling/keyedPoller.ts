@@ -11,6 +11,8 @@ export interface KeyReadResult<T> {
   readonly value: T | null;
   /** Why the last read failed, or `null` if it succeeded. */
   readonly error: string | null;
+  /** Set if a read that should work has never succeeded, or has failed twice in a row. */
+  readonly isFailing?: true;
 }
 
 export interface KeyedPollerOptions<T> {
@@ -27,6 +29,8 @@ export interface KeyedPollerOptions<T> {
 /** The delay after the first failure. It doubles with each further one. */
 const firstRetryMs = 30_000;
 const maxConcurrency = 3;
+/** The token lacks the privilege, or this version of Proxmox lacks the route. */
+const unavailableStatuses = [403, 404, 501];
 
 interface Schedule {
   readonly attemptedAtMs: number;
@@ -92,11 +96,16 @@ export class KeyedPoller<T> {
     const { clock, read } = this.#options;
     const attempt = { attemptedAtMs: clock.monotonicMs(), failures: this.#schedules.get(key)?.failures ?? 0 };
     this.#schedules.set(key, attempt);
-    const { value, error } = await read(key).then(
-      (parsed) => ({ value: parsed, error: parsed === null ? collectMessages.unexpectedFormat() : null }),
-      (cause: unknown) => ({ value: null, error: toFleetError(cause, clock.now(), null).message }),
+    const { value, failure } = await read(key).then(
+      (parsed) => ({ value: parsed, failure: null }),
+      (cause: unknown) => ({ value: null, failure: toFleetError(cause, clock.now(), null) }),
     );
-    this.#results.set(key, { value: value ?? this.value(key), error });
+    const error = value === null ? (failure?.message ?? collectMessages.unexpectedFormat()) : null;
+    const isFailing =
+      error !== null &&
+      !unavailableStatuses.includes(failure?.httpStatus ?? 0) &&
+      this.resultOf(key)?.error !== null;
+    this.#results.set(key, { value: value ?? this.value(key), error, ...(isFailing && { isFailing }) });
     // A key that was invalidated during the read stays due.
     if (this.#schedules.get(key) === attempt)
       this.#schedules.set(key, { ...attempt, failures: error === null ? 0 : attempt.failures + 1 });

@@ -10,7 +10,7 @@ import {
   type CheckGap,
   type CheckInput,
   type CheckOptions,
-  readGaps,
+  polledGaps,
 } from '../checks/check.ts';
 import { explainMissingStorage } from '../inventory/explainAbsence.ts';
 import { KeyedPoller } from '../polling/keyedPoller.ts';
@@ -48,7 +48,7 @@ export class DisabledStorageCheck implements BackgroundCheck {
   }
 
   gaps(): CheckGap[] {
-    return readGaps('storageConfig', this.#poller.resultOf(clusterKey)?.error);
+    return polledGaps('storageConfig', this.#poller.resultOf(clusterKey));
   }
 
   async #read(): Promise<DisabledStorage[]> {

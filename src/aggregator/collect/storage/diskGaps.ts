@@ -20,9 +20,9 @@ function nodeGaps({ name: node, diskHealth, diskBytes, maxDiskBytes }: ClusterNo
   const gaps = readGaps('systemDisk', diskBytes && maxDiskBytes ? null : checkMessages.noUsage(), { node });
   if (diskHealth === null) return gaps;
   const { readErrors, zfsPools, disks, isSmartOff } = diskHealth;
-  for (const { part, reason } of readErrors) {
+  for (const { part, reason, isFailing } of readErrors) {
     const check = checksByPart[part];
-    if (check !== undefined) gaps.push(...readGaps(check, reason, { node }));
+    if (check !== undefined) gaps.push(...readGaps(check, reason, { node, isFailing }));
   }
   for (const { detailsError = null } of zfsPools ?? [])
     gaps.push(...readGaps('zfsErrors', detailsError, { node }));

@@ -199,11 +199,11 @@ export class DiskHealthTracker {
   #describe(node: string): KnownNodeDisks {
     const locations = this.#locations.value(clusterKey);
     const thinPools = this.#thinPools.resultOf(node);
-    const errors = [
-      ['zfsPools', this.#zfsPools.resultOf(node)?.error],
-      ['disks', this.#disks.resultOf(node)?.error],
-      ['thinPools', thinPools && (thinPools.error ?? this.#locations.resultOf(clusterKey)?.error)],
-      ['zfsCache', this.#zfsCache.resultOf(node)?.error],
+    const results = [
+      ['zfsPools', this.#zfsPools.resultOf(node)],
+      ['disks', this.#disks.resultOf(node)],
+      ['thinPools', thinPools?.error === null ? this.#locations.resultOf(clusterKey) : thinPools],
+      ['zfsCache', this.#zfsCache.resultOf(node)],
     ] as const;
     // The pools from before a restart apply only if the node does not list them now.
     const saved = this.#zfsPools.resultOf(node) && this.pools.saved[node]?.map(({ pool }) => pool);
@@ -221,7 +221,11 @@ export class DiskHealthTracker {
         zfsPools: this.#zfsPools.value(node) ?? saved ?? null,
         disks: this.#disks.value(node),
         ...(this.#smartIntervalHours(node) === 0 && { isSmartOff: true }),
-        readErrors: errors.flatMap(([part, reason]) => (reason == null ? [] : [{ part, reason }])),
+        readErrors: results.flatMap(([part, result]) =>
+          result?.error == null
+            ? []
+            : { part, reason: result.error, ...(result.isFailing && { isFailing: true }) },
+        ),
       },
     };
   }

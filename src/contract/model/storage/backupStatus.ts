@@ -103,6 +103,11 @@ export const backupStatusSchema = z.object({
     .optional()
     .catch(undefined)
     .describe('The number of guests that have no usable backup, without templates.'),
+  readFailure: z
+    .string()
+    .optional()
+    .catch(undefined)
+    .describe('Why the jobs or the backups cannot be listed, although that should work.'),
   uncheckedCount: z
     .number()
     .optional()

@@ -141,6 +141,7 @@ export const diskHealthSchema = z.object({
         'The data that could not be read.',
       ),
       reason: z.string().describe('Why it could not be read.'),
+      isFailing: z.boolean().optional().describe('Set if the read should work, and keeps failing.'),
     }),
   ).describe('The parts whose last read failed, with the reason. Their previous values are kept.'),
 });
