@@ -7,11 +7,12 @@ import { isInMaintenance } from '../../ha/prediction/maintenanceState.ts';
 import { blockedStorageNames } from '../states/cephStates.ts';
 import { frozenState } from '../states/guestConditions.ts';
 import { inactiveStatusOf, unexpectedStopReason, unexpectedStopStates } from '../states/guestStates.ts';
+import { isHaltedStatus } from '../states/haltedStates.ts';
 import { isDownState } from '../states/haResourceStates.ts';
 import { isIntentionallyOffState } from '../states/intentionallyOffStates.ts';
 import { withStopCause } from '../states/stopCauses.ts';
 import { parseFleetId } from './fleetIds.ts';
-import { mayBeTransient } from './guestTransitions.ts';
+import { type GuestTransition, mayBeTransient } from './guestTransitions.ts';
 import {
   evaluateGroup,
   evaluateGuest,
@@ -78,6 +79,15 @@ export function latestReportSeconds(
   return times.length === 0 ? null : times.reduce((newest, time) => Math.max(newest, time));
 }
 
+/** A lock that no task holds has its own alarm. */
+function isHeldByTask(
+  guest: Guest | undefined,
+  transition: GuestTransition | undefined,
+  nowMs: number,
+): boolean {
+  return isHaltedStatus(guest?.status) && (guest.lock !== null || mayBeTransient(transition, nowMs));
+}
+
 /** The uptime after which a node that has not reported a storage is considered unable to reach it. */
 const storageGraceSeconds = 10 * 60;
 
@@ -102,18 +112,23 @@ export function recordHealth(
     const outcome = isNodeOffline
       ? model.recoveryPrediction(clusterId)?.outcomes.get(resource.sid)
       : undefined;
-    return withCause(
-      evaluateResource(resource, {
-        nowMs,
-        clockOffsetMs: clockOffsetOf(model, id),
-        isNodeOffline,
-        nodeShutdown: model.shutdownMode(clusterId, resource.node),
-        inactiveStatus: inactiveStatusOf(guest),
-        frozen: frozenState(guest, conditions),
-        wasDown: isDownState(model.index(clusterId).health(id)?.state),
-        noNodeReason: outcome?.outcome === 'stuck' ? outcome.reason : null,
-      }),
+    const isHeld = isHeldByTask(
+      guest,
+      model.transitionOf(model.guestId(clusterId, resource.vmid ?? 0)),
+      nowMs,
     );
+    const health = evaluateResource(resource, {
+      isHeld,
+      nowMs,
+      clockOffsetMs: clockOffsetOf(model, id),
+      isNodeOffline,
+      nodeShutdown: model.shutdownMode(clusterId, resource.node),
+      inactiveStatus: inactiveStatusOf(guest),
+      frozen: frozenState(guest, conditions),
+      wasDown: isDownState(model.index(clusterId).health(id)?.state),
+      noNodeReason: outcome?.outcome === 'stuck' ? outcome.reason : null,
+    });
+    return withCause(isHeld ? { ...health, isTimeDependent: true } : health);
   }
   if (id.startsWith('guest:')) {
     const guest = record as Guest;
@@ -123,7 +138,9 @@ export function recordHealth(
     const isUnconfirmed =
       (stopReason === 'notStarted' || stopReason === 'haRecovery') &&
       mayBeTransient(model.transitionOf(id), nowMs);
+    const isHeld = isHeldByTask(guest, model.transitionOf(id), nowMs);
     const health = evaluateGuest(guest, {
+      isHeld,
       isNodeOffline: model.isOffline(clusterId, guest.node),
       isStatusStale: conditions.staleNodes.includes(guest.node ?? ''),
       frozen: frozenState(guest, conditions),
@@ -132,7 +149,7 @@ export function recordHealth(
     // After a failed stop, the guest still runs, but HA no longer protects it.
     if (cluster?.onlyMyGuests && guest.haState === 'error' && guest.status === 'running')
       return { ...health, state: unexpectedStopStates.haError };
-    return withCause(isUnconfirmed ? { ...health, isTimeDependent: true } : health);
+    return withCause(isUnconfirmed || isHeld ? { ...health, isTimeDependent: true } : health);
   }
   if (id.startsWith('storage:')) {
     const storage = record as ClusterStorage;

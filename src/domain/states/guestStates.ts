@@ -4,6 +4,7 @@ import type { EffectiveState } from '../../contract/model/guests/effectiveState.
 import type { Guest } from '../../contract/model/guests/guest.ts';
 import type { StateView } from '../../contract/stateView.ts';
 import { guestStateMessages } from './guestStateMessages.ts';
+import { type HaltedStatus, haltedState, isHaltedStatus } from './haltedStates.ts';
 import { haResourceStateMessages } from './haResourceStateMessages.ts';
 import { labelAfterCount } from './labelAfterCount.ts';
 import { nodeStateMessages } from './nodeStateMessages.ts';
@@ -21,6 +22,8 @@ export interface GuestContext {
   readonly isStatusStale?: boolean;
   /** Its state while it runs, if its storage hangs. */
   readonly frozen?: StateView | null;
+  /** Whether a task may be working on it. */
+  readonly isHeld?: boolean;
   /** The reason why a stopped guest should be running, if there is one. */
   readonly stopReason?: keyof typeof unexpectedStopStates | null;
 }
@@ -109,8 +112,8 @@ function runState(guest: GuestRunFields, context: GuestContext): StateView {
       stateMessages.nodeOfflineExplanation(),
       stateMessages.checkNode(),
     );
-  if (context.isNodeOffline) return lastSeenState(reportedState(status, null).label);
-  return (status === 'running' ? context.frozen : null) ?? reportedState(status, context.stopReason);
+  if (context.isNodeOffline) return lastSeenState(reportedState(status, {}).label);
+  return (status === 'running' ? context.frozen : null) ?? reportedState(status, context);
 }
 
 const effectiveStatesByCode = new Map<string, EffectiveState>([
@@ -120,6 +123,7 @@ const effectiveStatesByCode = new Map<string, EffectiveState>([
   [guestStateMessages.paused.code, 'paused'],
   [guestStateMessages.suspended.code, 'paused'],
   [guestStateMessages.prelaunch.code, 'paused'],
+  [guestStateMessages.heldByTask.code, 'paused'],
   [guestStateMessages.template.code, 'template'],
   [guestStateMessages.stoppedUnexpectedly.code, 'down'],
 ]);
@@ -129,7 +133,7 @@ export function effectiveStateOf({ code, tone }: StateView): EffectiveState {
   return effectiveStatesByCode.get(code) ?? (tone === 'fail' ? 'down' : 'unknown');
 }
 
-function reportedState(status: string, stopReason: GuestContext['stopReason']): StateView {
+function reportedState(status: string, { stopReason, isHeld = false }: Partial<GuestContext>): StateView {
   switch (status) {
     case 'running':
       return running;
@@ -174,7 +178,7 @@ function reportedState(status: string, stopReason: GuestContext['stopReason']): 
         guestStateMessages.internalErrorNextStep(),
       );
     default:
-      return unrecognizedState(status);
+      return isHaltedStatus(status) ? haltedState(status, isHeld) : unrecognizedState(status);
   }
 }
 
@@ -208,10 +212,11 @@ export function unexpectedStopReason(
 const inactiveStatuses = ['stopped', 'paused', 'io-error', 'internal-error'] as const;
 
 /** A status in which a guest is not executing, even though HA may report its resource as started. */
-export type InactiveStatus = (typeof inactiveStatuses)[number];
+export type InactiveStatus = (typeof inactiveStatuses)[number] | HaltedStatus;
 
 /** Returns the guest's status if it is not executing, and `null` if it is or if the status was not reported. */
 export function inactiveStatusOf(guest: Pick<Guest, 'status'> | null | undefined): InactiveStatus | null {
+  if (isHaltedStatus(guest?.status)) return guest.status;
   return inactiveStatuses.find((status) => status === guest?.status) ?? null;
 }
 

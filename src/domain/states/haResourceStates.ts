@@ -20,6 +20,8 @@ export interface ResourceContext {
   readonly nodeShutdown?: ShutdownMode | null;
   /** The status of its guest, if the guest is not executing. Omitted if the guest list was not loaded. */
   readonly inactiveStatus?: InactiveStatus | null;
+  /** Whether a task may be working on its guest. */
+  readonly isHeld?: boolean;
   /** The state of its guest, if that runs while its storage hangs. */
   readonly frozen?: StateView | null;
   /** The predicted reason why no node can recover it while its node is offline; `null` or omitted if one can. */
@@ -73,7 +75,10 @@ export function haResourceState(resource: HaResource, context: ResourceContext):
     );
   // HA only checks the process, which keeps running while the guest is paused or its disk has failed.
   if (resource.state === 'started' && !context.isNodeOffline && context.inactiveStatus != null)
-    return guestState({ status: context.inactiveStatus, template: false }, { isNodeOffline: false });
+    return guestState(
+      { status: context.inactiveStatus, template: false },
+      { isNodeOffline: false, isHeld: context.isHeld === true },
+    );
   if (resource.state === 'started' && !context.isNodeOffline && context.frozen != null) return context.frozen;
   return context.isNodeOffline && nodeReportedStates.has(resource.state)
     ? lastSeenState(reported.label)

@@ -218,6 +218,7 @@ function resourceFacts(
       isNodeOffline,
       nodeShutdown,
       inactiveStatus,
+      isHeld: input.guest?.lock != null,
     }),
   );
   const state = entry === undefined ? reported : displayedResourceState(model, entry.id, resource, reported);

@@ -30,7 +30,10 @@ export function formatRecordedState({ kind, subject, state, node }: RecordedStat
       return withNode(resourceStateByName(state, node), state === 'recovery' ? null : node);
     case 'guest':
       if (state === 'nodeLost') return nodeOfflineState(node);
-      return withNode(guestState({ status: state, template: false }, { isNodeOffline: false }), node);
+      return withNode(
+        guestState({ status: state, template: false }, { isNodeOffline: false, isHeld: true }),
+        node,
+      );
     case 'node':
     case 'fencing':
       if (subject.startsWith('restart:'))

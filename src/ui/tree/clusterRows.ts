@@ -1,4 +1,3 @@
-import { summaryMessages } from '../../domain/summary/summaryMessages.ts';
 import { formatCoarseDuration } from '../../base/format.ts';
 import { formatTime } from '../../base/formatTime.ts';
 import type { FleetError } from '../../contract/model/fleetError.ts';
@@ -18,6 +17,7 @@ import { stateMessages } from '../../domain/states/stateMessages.ts';
 import { timedLabelOf } from '../../domain/states/states.ts';
 import { clusterHealth } from '../../domain/summary/clusterHealth.ts';
 import { clusterState, healthTone } from '../../domain/summary/clusterState.ts';
+import { summaryMessages } from '../../domain/summary/summaryMessages.ts';
 import { nameText } from '../../domain/text/labels.ts';
 import { isInMaintenance } from '../../ha/prediction/maintenanceState.ts';
 import { disabledTags } from '../operations/disabledOperations.ts';

@@ -6,7 +6,8 @@ import type { AlarmKindDefinitions } from './kindDefinition.ts';
 export const guestKinds = {
   guestHalted: {
     name: 'Guest halted',
-    description: 'A guest is paused by a storage error or an internal error.',
+    description:
+      'A guest is paused by a storage error or an internal error, has crashed, or has not continued after a task.',
     severities: ['critical'],
     area: 'guests',
     order: 100,

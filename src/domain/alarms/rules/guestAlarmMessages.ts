@@ -18,6 +18,7 @@ export const guestAlarmMessages = defineMessages('guestAlarm', {
   ioErrorConsequence: 'The {count:guest|guests} will stay paused until resumed. HA will not intervene.',
   internalError: 'paused by an internal error',
   causeOfGuests: '{names}: {cause}',
+  halted: 'halted',
   paused: 'paused',
   lockBlocks: '{guest} is locked ({lock}), so it cannot be started, backed up or migrated.',
   checkMigration:

@@ -6,6 +6,7 @@ import type { ActionButton } from '../../../contract/pageElements.ts';
 import type { StateView } from '../../../contract/stateView.ts';
 import { timedText } from '../../../contract/timedText.ts';
 import { mayBeTransient } from '../../model/guestTransitions.ts';
+import { guestStateMessages } from '../../states/guestStateMessages.ts';
 import { unexpectedStopReason } from '../../states/guestStates.ts';
 import { requestedStateOf, shouldBeRunning } from '../../states/haResourceStates.ts';
 import { operationButton, recoverButton } from '../../text/operationButtons.ts';
@@ -93,6 +94,13 @@ const internalError: GuestProblem = {
   condition: messages.internalError,
   impact: 'down',
 };
+const halted: GuestProblem = {
+  kind: 'guestHalted',
+  key: 'halted',
+  tone: 'fail',
+  condition: messages.halted,
+  impact: 'down',
+};
 const paused: GuestProblem = {
   kind: 'guestPaused',
   key: 'paused',
@@ -168,7 +176,7 @@ function problemOf(
     case 'paused':
       return mayBeTransient(source.transitionOf(id), nowMs) ? null : paused;
     default:
-      return null;
+      return source.health(id)?.state.code === guestStateMessages.halted.code ? halted : null;
   }
 }
 
@@ -204,7 +212,7 @@ function remediationButtons(
   if (kind === 'resourceError') return input.entry.record.onlyMyGuests ? [] : [recoverButton(ids)];
   if (problem === stoppedUnexpectedly || problem === notStarted) return [operationButton('start', ids)];
   // A reset would leave the VM paused.
-  if (problem === internalError) return [operationButton('stop', ids)];
+  if (problem === internalError || problem === halted) return [operationButton('stop', ids)];
   return kind === 'guestHalted' || kind === 'guestPaused' ? [operationButton('resume', ids)] : [];
 }
 

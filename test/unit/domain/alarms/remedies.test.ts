@@ -17,6 +17,7 @@ describe('actions of a guest alarm', () => {
     ['paused', 'resume'],
     ['io-error', 'resume'],
     ['internal-error', 'stop'],
+    ['guest-panicked', 'stop'],
     ['stopped', 'start'],
   ])
     it(`offer an operation that is allowed for a guest with status ${status}`, async () => {
