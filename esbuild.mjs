@@ -178,6 +178,18 @@ const separateMcpSdk = {
   },
 };
 
+/**
+ * The server finds the browser console and the MCP SDK next to its own file. If a lazily loaded module imports the
+ * server, esbuild moves the server into the folder of the chunks, where it finds neither.
+ * @param {esbuild.Metafile} metafile
+ */
+function rejectServerInChunk({ outputs }) {
+  const main = Object.values(outputs).find(({ entryPoint }) => entryPoint === programEntries.aggregator);
+  const loadsSdk = main?.imports.some(({ path: imported }) => imported === './mcpSdk.js');
+  if (!loadsSdk || main?.inputs['src/aggregator/serve/browserConsole.ts'] === undefined)
+    throw new Error('A lazily loaded module imports the HTTP server. Import that module statically.');
+}
+
 /** Packages that the programs never load. They are left out, because Node parses the whole bundle at every start. */
 const unusedPackages = [
   // Optional native addons of ssh2, which falls back to Node's own crypto without them.
@@ -431,6 +443,7 @@ export async function build(options = {}) {
       written.add(path.resolve(rootDir, file));
       files.push({ file: path.relative(outdir, path.resolve(rootDir, file)), bytes: output.bytes });
     }
+    if (list[index]?.name === 'aggregator') rejectServerInChunk(metafile);
     if (list[index]?.name === 'extension') {
       if (settings.production) rejectLibrariesAtActivation(metafile);
       activationBytes = activationFiles(metafile).reduce(

@@ -15,6 +15,7 @@ import { initMessages } from './init/initMessages.ts';
 import { setupCommand } from './init/setupCommand.ts';
 import { runKeysCommand } from './keysCommand.ts';
 import { runPeopleCommand } from './peopleCommand.ts';
+import { runRecordCommand } from './record/recordCommand.ts';
 import { recordMessages } from './record/recordMessages.ts';
 import { runRenewCertificateCommand } from './renewCertificateCommand.ts';
 import { rollingCliMessages } from './rolling/rollingCliMessages.ts';
@@ -56,11 +57,5 @@ export const subcommands: ReadonlyMap<string, Subcommand> = new Map<string, Subc
   ['renew-certificate', { summary: renewMessages.summary, run: runRenewCertificateCommand }],
   ['sync', { summary: cliHelpMessages.syncSummary, run: runSyncCommand }],
   ['test-notification', { summary: testNotificationMessages.summary, run: runTestNotificationCommand }],
-  [
-    'record',
-    {
-      summary: recordMessages.summary,
-      run: async (args) => (await import('./record/recordCommand.ts')).runRecordCommand(args),
-    },
-  ],
+  ['record', { summary: recordMessages.summary, run: runRecordCommand }],
 ]);

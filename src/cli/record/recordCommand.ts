@@ -14,7 +14,6 @@ import {
   readRecordingFile,
   shortenToFit,
 } from '../../aggregator/recording/recordingFile.ts';
-import { redactRecording } from '../../aggregator/recording/redaction/redactRecording.ts';
 import { systemClock } from '../../base/clock.ts';
 import { formatBytes, formatDuration, formatNameList } from '../../base/format.ts';
 import { cliHelpMessages } from '../cliHelpMessages.ts';
@@ -133,6 +132,7 @@ async function record(
     signal: stop.signal,
     clock: systemClock,
   });
+  const { redactRecording } = await import('../../aggregator/recording/redaction/redactRecording.ts');
   const recording = shortenToFit(redactRecording(original, secretsOf(config)));
   if (recording.replies.length === 0) throw new CommandError(recordMessages.empty());
   const text = formatRecording(recording);
