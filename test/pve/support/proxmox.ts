@@ -96,10 +96,11 @@ export class Proxmox {
         method,
         headers,
         ca,
-        agent: this.#agent,
+        // A stalled process can reuse a connection that the server has closed, and a write must not be repeated.
+        agent: method === 'GET' && this.#agent,
         signal: AbortSignal.any(signal ? [signal, timeout] : [timeout]),
       };
-      request(target, options, (reply) => {
+      const sent = request(target, options, (reply) => {
         text(reply)
           .then((body) => {
             if (reply.statusCode === 200) return (JSON.parse(body) as { data: T }).data;
@@ -109,7 +110,10 @@ export class Proxmox {
           })
           .then(resolve, reject);
       })
-        .on('error', (error) => reject(new Error(`${method} ${path}: ${error.message}`)))
+        .on('error', (error: NodeJS.ErrnoException) => {
+          if (sent.reusedSocket && error.code === 'ECONNRESET') resolve(this.#call(method, path, params));
+          else reject(new Error(`${method} ${path}: ${error.message}`));
+        })
         .end(hasBody ? form : undefined);
     });
   }
