@@ -18,12 +18,13 @@ import type { IntentCluster } from './changes/clusterAccess.ts';
 import { readClusterTime } from './changes/clusterTime.ts';
 import { listNotices } from './changes/notices/listNotices.ts';
 import { readOutageInputs } from './changes/outage/readOutageInputs.ts';
-import { readClaimedMacs, readFleetMacs } from './changes/restore/fleetMacs.ts';
+import { FleetMacReader, readClaimedMacs } from './changes/restore/fleetMacs.ts';
 import { createClusterLookup } from './changes/rolling/rollingClusters.ts';
 import { RollingService } from './changes/rolling/rollingService.ts';
 import { readWorkInProgress } from './changes/rolling/workInProgress.ts';
 import { startRunRetention } from './changes/runs/runRetention.ts';
 import { storedEvidenceOf } from './collect/backups/storedEvidence.ts';
+import { readLastKnownMacs } from './collect/details/lastKnownMacs.ts';
 import { readLostVmids } from './collect/details/lostVmids.ts';
 import { readStorageConditions } from './collect/details/storageConditions.ts';
 import { createFleetCollector, type MutableFleetCollector } from './collect/fleetCollector.ts';
@@ -133,6 +134,12 @@ export async function openAggregator(input: OpenAggregatorOptions): Promise<Open
   // Clients compare stored timestamps with the server time, so both must come from the same clock.
   const clock = store?.clock ?? options.clock;
   const storedEvidence = (key: string) => store && storedEvidenceOf(store, key);
+  const macs: FleetMacReader = new FleetMacReader({
+    runs: store?.runs,
+    clock,
+    isUnreachable: (key) => collector.records(key)?.clusters[0]?.freshness.error != null,
+    readLastKnown: (key) => readLastKnownMacs(collector, backups.sources.inventory, store?.history, key),
+  });
   const clusters: ClusterSet = new ClusterSet(
     config,
     clock,
@@ -140,7 +147,7 @@ export async function openAggregator(input: OpenAggregatorOptions): Promise<Open
       readWorkInProgress: async () => store && readWorkInProgress(store, key),
       storedEvidence: storedEvidence(key),
       readStorageConditions: (): Promise<GuestConditions> => readStorageConditions(collector, key),
-      readFleetMacs: () => readFleetMacs(clusters.intentClusters, store?.runs, key, clock),
+      readFleetMacs: () => macs.read(clusters.intentClusters, key),
       readClaimedMacs: () => readClaimedMacs(store?.runs, key),
       readLostVmids: (): Promise<number[]> => readLostVmids(collector, backups.sources.inventory, key),
     }),

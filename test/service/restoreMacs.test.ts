@@ -130,7 +130,29 @@ describe('the MAC addresses of a restore without keep_mac_addresses', () => {
     assert.notEqual(macOf(lost.vmid), lost.mac);
   });
 
-  it('are new while a guest cannot be read', async () => {
+  for (const [title, route, fault, repair] of [
+    ['a cluster is unreachable', '/fault', { kind: 'refuse' }, { kind: 'none' }],
+    ['a node is offline', '/nodes/pve3/power', { on: false }, { on: true }],
+  ] as const)
+    it(`depend on the last known addresses while ${title}`, async () => {
+      const [free, taken] = [lostGuest('qemu'), lostGuest('qemu')];
+      const world = worldOf(service, 'drill');
+      putGuest(world, { vmid: nextVmid++, node: 'pve3', status: 'stopped' }).config.set(
+        'net0',
+        `virtio=${taken.mac},bridge=vmbr0`,
+      );
+      const { collector } = service.opened[0] ?? assert.fail();
+      await collector.refresh('drill');
+      for (const vmid of world.guests.keys())
+        await service.request('mira', 'GET', `/fleet/history?cluster=drill&vmid=${vmid}`);
+      await service.admin(route, fault, 'drill');
+      await run([step(free), step(taken)]);
+      await service.admin(route, repair, 'drill');
+      assert.equal(macOf(free.vmid), free.mac);
+      assert.notEqual(macOf(taken.vmid), taken.mac);
+    });
+
+  it('are new while a guest has never been read', async () => {
     const lost = lostGuest('qemu');
     await service.admin('/nodes/pve3/power', { on: false }, 'drill');
     putGuest(worldOf(service, 'drill'), { vmid: nextVmid++, node: 'pve3', status: 'stopped' });

@@ -26,8 +26,8 @@ export interface MacOwner {
 /** The MAC addresses in all monitored clusters. */
 export interface FleetMacs {
   readonly owners: readonly MacOwner[];
-  /** Whether every guest was read. */
-  readonly isComplete: boolean;
+  /** The guests whose addresses are not known at all, as in {@link MacOwner.vmid}. */
+  readonly unknownVmids: readonly (number | null)[];
 }
 
 /** Reads and changes one cluster through any reachable endpoint. Methods reject with `HttpFailure`. */
@@ -49,7 +49,7 @@ export interface ClusterApi {
   readStorageConditions?(): Promise<GuestConditions>;
   /** Returns the last known VMIDs of the other clusters that are unreachable. Their guests may be restored here. */
   readLostVmids?(): Promise<readonly number[]>;
-  /** Reads the MAC addresses of the guests of all clusters now. */
+  /** Reads the MAC addresses of the guests of all clusters, or else uses their last known ones. */
   readFleetMacs?(): Promise<FleetMacs>;
   /** Returns the MAC addresses that the unfinished restores of all clusters keep. Rejects if the store fails. */
   readClaimedMacs?(): Promise<readonly MacOwner[]>;

@@ -138,7 +138,10 @@ export class ClusterProbe {
 
   /** Reads the MAC addresses of the guests of all clusters. */
   fleetMacs(): Promise<FleetMacs> {
-    return this.#memoize('MACs', async () => this.api.readFleetMacs?.() ?? { owners: [], isComplete: false });
+    return this.#memoize(
+      'MACs',
+      async () => this.api.readFleetMacs?.() ?? { owners: [], unknownVmids: [null] },
+    );
   }
 
   /** Returns the VMIDs that have backups, each with one of their storages. Rejects with `HttpFailure`. */

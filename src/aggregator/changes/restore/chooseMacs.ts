@@ -75,11 +75,13 @@ export async function chooseOverwriteMacs(
   const added = macsIn(backup.config.values).filter((mac) => !current.includes(mac));
   if (added.length === 0) return { shouldKeep: true, findings: [] };
   const claims = (await probe.api.readClaimedMacs?.()) ?? [];
-  const { owners, isComplete } = await probe.fleetMacs();
+  const { owners, unknownVmids } = await probe.fleetMacs();
   return (
     findConflict(added, vmid, [...claims, ...owners]) ?? {
       shouldKeep: true,
-      findings: isComplete ? [] : [warning('macs_unchecked', messages.overwriteMacsUnchecked())],
+      findings: unknownVmids.every((other) => other === vmid)
+        ? []
+        : [warning('macs_unchecked', messages.overwriteMacsUnchecked())],
     }
   );
 }
@@ -97,13 +99,13 @@ async function chooseAmong(
   if (!mayKeep(request)) return { shouldKeep: false, findings: [] };
   const macs = macsIn(backup.config.values);
   if (requested === undefined && macs.length > 0) {
-    const { owners, isComplete } = await probe.fleetMacs();
+    const { owners, unknownVmids } = await probe.fleetMacs();
     const claimed = claims.map((claim) =>
       claim.backup === backup.listEntry.volume ? { ...claim, macs } : claim,
     );
     const conflict = findConflict(macs, vmid, [...claimed, ...owners]);
     if (conflict !== null) return conflict;
-    if (!isComplete) return renewed(messages.macsUnchecked());
+    if (unknownVmids.some((other) => other !== vmid)) return renewed(messages.macsUnchecked());
   }
   return {
     shouldKeep: true,

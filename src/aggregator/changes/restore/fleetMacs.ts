@@ -8,17 +8,22 @@ import { holdsPrivilege } from '../../../pve/api/holdsPrivilege.ts';
 import { pveApi } from '../../../pve/api/pveApi.ts';
 import type { PveGuestRow } from '../../../pve/clusterResources.ts';
 import { parseNics } from '../../../pve/guestConfig.ts';
+import type { KnownMacs } from '../../collect/details/lastKnownMacs.ts';
 import type { RunStore } from '../../store/repositories/runRepository.ts';
 import type { ClusterApi, FleetMacs, IntentCluster, MacOwner } from '../clusterAccess.ts';
 import { locateGuest } from '../probe/guestState.ts';
 import { readMembership } from '../probe/membership.ts';
 import { parseSentRecord } from '../runs/sentRecord.ts';
 
-/** Reads which MAC addresses are in use. It uses no cache, because the newest guests are the likeliest duplicates. */
+/** Reads which MAC addresses are in use. A guest that cannot be read counts with its last known addresses. */
 
 type Runs = Pick<RunStore, 'listUnfinishedSteps'> | undefined;
 
-const timeoutMs = 30_000;
+const listTimeoutMs = { reachable: 10_000, unreachable: 2_000 };
+const readTimeoutMs = 20_000;
+/** In a larger fleet, a preview and the restores that follow it share their reads of running guests. */
+const maxGuestsWithoutReuse = 500;
+const reuseMs = 60_000;
 const maxConcurrentClusters = 16;
 const maxConcurrentReads = 4;
 
@@ -39,37 +44,130 @@ export async function readClaimedMacs(runs: Runs, ownKey: string): Promise<MacOw
   }));
 }
 
-/** Implements `ClusterApi.readFleetMacs` for the cluster `ownKey`. Rejects if the store fails. */
-export async function readFleetMacs(
-  clusters: readonly IntentCluster[],
-  runs: Runs,
-  ownKey: string,
-  clock: Clock,
-): Promise<FleetMacs> {
-  const owners: MacOwner[] = [];
-  const unread = new Set(clusters);
-  let hasEnded = false;
-  const readCluster = async (cluster: IntentCluster): Promise<void> => {
+export interface FleetMacReaderOptions {
+  readonly runs: Runs;
+  readonly clock: Clock;
+  /** Whether the last poll of a cluster failed. */
+  readonly isUnreachable: (key: string) => boolean;
+  readonly readLastKnown: (key: string) => Promise<KnownMacs | null>;
+}
+
+/** What one search has found in a cluster so far. */
+interface ClusterScan {
+  readonly cluster: IntentCluster;
+  readonly guests: readonly PveGuestRow[];
+  readonly offlineNodes?: ReadonlySet<string> | undefined;
+  readonly listsAllGuests: boolean;
+  readonly hasMalformedRows: boolean;
+  readonly macs: Map<number, readonly string[] | null>;
+}
+
+/** Implements `ClusterApi.readFleetMacs`. */
+export class FleetMacReader {
+  readonly #options: FleetMacReaderOptions;
+  /** By cluster and VMID. */
+  readonly #recent = new Map<string, { readonly macs: readonly string[]; readonly atMs: number }>();
+
+  constructor(options: FleetMacReaderOptions) {
+    this.#options = options;
+  }
+
+  /** Returns the addresses as the cluster `ownKey` may see them. Rejects if the store fails. */
+  async read(clusters: readonly IntentCluster[], ownKey: string): Promise<FleetMacs> {
+    const scans = await Promise.all(clusters.map((cluster) => this.#list(cluster)));
+    await this.#readGuests(scans);
+    const owners: MacOwner[] = [];
+    const unknownVmids: (number | null)[] = [];
+    for (const { cluster, guests, listsAllGuests, hasMalformedRows, macs } of scans) {
+      const isRead = listsAllGuests && macs.size === guests.length;
+      const known = isRead ? macs : await this.#options.readLastKnown(cluster.key);
+      if (known === null || hasMalformedRows) unknownVmids.push(null);
+      const unlisted = listsAllGuests ? [] : (known?.keys() ?? []);
+      for (const id of new Set([...guests.map(({ vmid }) => vmid), ...unlisted])) {
+        const vmid = cluster.key === ownKey ? id : null;
+        const found = macs.has(id) ? macs.get(id) : known?.get(id);
+        if (found == null) unknownVmids.push(vmid);
+        else owners.push({ vmid, macs: found });
+      }
+    }
+    return { owners, unknownVmids };
+  }
+
+  async #list(cluster: IntentCluster): Promise<ClusterScan> {
     const { api, key } = cluster;
-    const resources = hasEnded ? null : await orNull(pveApi.resources.read(api));
-    if (resources === null) return;
-    const offlineNodes = (await orNull(readMembership(api)))?.offlineNodes;
-    let isComplete =
-      resources.dropped === 0 &&
-      (api.onlyMyGuests === true || (await holdsPrivilege(api, '/vms', 'VM.Audit')));
-    await forEachBounded(resources.guests.rows, maxConcurrentReads, async (guest) => {
-      const macs =
-        hasEnded || offlineNodes?.has(guest.node ?? '')
-          ? null
-          : await orNull(followGuest(cluster, guest, runs));
-      if (macs === null) isComplete = false;
-      else owners.push({ vmid: key === ownKey ? guest.vmid : null, macs });
+    const { clock, isUnreachable } = this.#options;
+    let scan: ClusterScan = {
+      cluster,
+      guests: [],
+      listsAllGuests: false,
+      hasMalformedRows: false,
+      macs: new Map(),
+    };
+    const list = async (): Promise<void> => {
+      const { guests, dropped } = await pveApi.resources.read(api);
+      scan = { ...scan, guests: guests.rows, hasMalformedRows: dropped > 0 };
+      const offlineNodes = (await orNull(readMembership(api)))?.offlineNodes;
+      const listsAllGuests = api.onlyMyGuests === true || (await holdsPrivilege(api, '/vms', 'VM.Audit'));
+      scan = { ...scan, offlineNodes, listsAllGuests };
+    };
+    await waitWithTimeout(
+      orNull(list()),
+      clock,
+      listTimeoutMs[isUnreachable(key) ? 'unreachable' : 'reachable'],
+    );
+    return scan;
+  }
+
+  async #readGuests(scans: readonly ClusterScan[]): Promise<void> {
+    const { clock, readLastKnown } = this.#options;
+    for (const [id, { atMs }] of this.#recent)
+      if (clock.monotonicMs() - atMs > reuseMs) this.#recent.delete(id);
+    const isLarge = scans.reduce((sum, { guests }) => sum + guests.length, 0) > maxGuestsWithoutReuse;
+    let hasEnded = false;
+    const readAll = (select: (scan: ClusterScan) => Promise<readonly PveGuestRow[]>) =>
+      forEachBounded(scans, maxConcurrentClusters, async (scan) => {
+        await forEachBounded(hasEnded ? [] : await select(scan), maxConcurrentReads, async (guest) => {
+          if (!hasEnded) await orNull(this.#readGuest(scan, guest));
+        });
+      });
+    const read = async (): Promise<void> => {
+      // The time may not suffice for all guests, so those without known addresses come first.
+      if (isLarge)
+        await readAll(async (scan) => {
+          this.#reuseReads(scan);
+          const known = await readLastKnown(scan.cluster.key);
+          return scan.guests.filter(({ vmid }) => known?.get(vmid) == null);
+        });
+      await readAll(async ({ guests }) =>
+        guests.toSorted((a, b) => Number(isRunning(a)) - Number(isRunning(b))),
+      );
+    };
+    await waitWithTimeout(read(), clock, readTimeoutMs).finally(() => {
+      hasEnded = true;
     });
-    if (isComplete) unread.delete(cluster);
-  };
-  await waitWithTimeout(forEachBounded([...clusters], maxConcurrentClusters, readCluster), clock, timeoutMs);
-  hasEnded = true;
-  return { owners: [...owners], isComplete: unread.size === 0 };
+  }
+
+  /** A restore needs a stopped guest, so only a guest that was running and still is can be skipped. */
+  #reuseReads({ cluster, guests, macs }: ClusterScan): void {
+    for (const { vmid } of guests.filter(isRunning)) {
+      const recent = this.#recent.get(`${cluster.key}/${vmid}`);
+      if (recent !== undefined) macs.set(vmid, recent.macs);
+    }
+  }
+
+  async #readGuest(scan: ClusterScan, guest: PveGuestRow): Promise<void> {
+    if (scan.macs.has(guest.vmid) || scan.offlineNodes?.has(guest.node ?? '')) return;
+    const atMs = this.#options.clock.monotonicMs();
+    const macs = await followGuest(scan.cluster, guest, this.#options.runs);
+    scan.macs.set(guest.vmid, macs);
+    const id = `${scan.cluster.key}/${guest.vmid}`;
+    if (macs !== null && isRunning(guest)) this.#recent.set(id, { macs, atMs });
+    else this.#recent.delete(id);
+  }
+}
+
+function isRunning({ status }: PveGuestRow): boolean {
+  return status === 'running';
 }
 
 /** Since it was listed, a guest may have been migrated or deleted, or its restore may have ended. */

@@ -55,11 +55,11 @@ export const restoreMessages = defineMessages('restore', {
   macsKept: 'It has kept its MAC addresses.',
   macsRenewed: 'It has new MAC addresses.',
   macTaken: '{guest} has one of those in the backup.',
-  macTakenElsewhere: 'Another guest has one of those in the backup.',
+  macTakenElsewhere: 'Another guest has, or last had, one of those in the backup.',
   macsUnchecked:
-    'Not all monitored guests could be read, so those in the backup may be in use. To keep them anyway, restore with keep_mac_addresses.',
+    'The addresses of some monitored guests are unknown, so those in the backup may be in use. To keep them anyway, restore with keep_mac_addresses.',
   overwriteMacsUnchecked:
-    'The guest will get the MAC addresses in the backup, but not all monitored guests could be read. Check that no other guest uses them before you start it.',
+    'The guest will get the MAC addresses in the backup, but those of some monitored guests are unknown. Check that no other guest uses them before you start it.',
   unrelatedGuest: '{guest} is not the guest in this backup. It only has the same VMID.',
   idMapRootOnly:
     'The backup has custom ID mappings (lxc.idmap), which only root@pam can restore. Without them, its files would get the wrong owners. Restore it in Proxmox as root@pam.',
