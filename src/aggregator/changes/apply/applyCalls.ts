@@ -1,7 +1,6 @@
 import { guestLabel } from '../../../contract/guestName.ts';
 import type { ParsedDiff } from '../../../contract/intent/diff.ts';
 import { HttpFailure } from '../../../http/httpFailure.ts';
-import { orNull } from '../../../http/orNull.ts';
 import { type ChangeResult, changeResult } from '../changeResult.ts';
 import type { ClusterApi } from '../clusterAccess.ts';
 import { importedImage } from '../guest/devices.ts';
@@ -41,7 +40,9 @@ export async function sendCalls(
   let creationResult: ChangeResult | null = null;
   let updateResult: ChangeResult | null = null;
   for (const planned of calls) {
-    if (firstUpid !== null && (await isReplaced(api, diff, calls, firstUpid)))
+    const replacement =
+      firstUpid !== null && (await isReplaced(api, diff, calls, firstUpid).catch(toReadFailure));
+    if (replacement === true)
       return changeResult(
         'partial',
         'error',
@@ -51,7 +52,10 @@ export async function sendCalls(
         'guest_replaced',
       );
     const call =
-      creationResult === null && updateResult === null ? planned : await forCurrentGuest(api, diff, planned);
+      replacement ||
+      (creationResult === null && updateResult === null
+        ? planned
+        : await forCurrentGuest(api, diff, planned));
     if (call === null) continue;
     if ('outcome' in call) {
       updateResult = updateResult === null ? call : mergeResults(updateResult, call);
@@ -77,7 +81,7 @@ export async function sendCalls(
 
 /**
  * The end of a task can be noticed long afterward, as when the cluster was unreachable. The calls may themselves change
- * the guest's MAC addresses, so its tasks and the name with which it was created decide.
+ * the guest's MAC addresses, so its tasks and the name with which it was created decide. Rejects with `HttpFailure`.
  */
 async function isReplaced(
   api: ClusterApi,
@@ -85,12 +89,12 @@ async function isReplaced(
   calls: readonly PreparedCall[],
   upid: string,
 ): Promise<boolean> {
-  if ((await orNull(wasReplacedAfter(api, upid, payload))) === true) return true;
+  if (await wasReplacedAfter(api, upid, payload)) return true;
   const key = kind === 'qemu' ? 'name' : 'hostname';
   const name = calls.find(createsGuest)?.params[key];
   if (name === undefined) return false;
-  const state = await orNull(readGuestState(api, payload.node, kind, payload.vmid));
-  return state !== null && state.next[key] !== name;
+  const state = await readGuestState(api, payload.node, kind, payload.vmid);
+  return state.next[key] !== name;
 }
 
 /**
@@ -119,9 +123,13 @@ async function forCurrentGuest(
       calls.find((call) => call.path === planned.path && call.params.disk === planned.params.disk) ?? null
     );
   } catch (error) {
-    if (!(error instanceof HttpFailure)) throw error;
-    return changeResult('none', 'error', applyResultMessages.updateFailed({ error: error.message }));
+    return toReadFailure(error);
   }
+}
+
+function toReadFailure(error: unknown): ChangeResult {
+  if (!(error instanceof HttpFailure)) throw error;
+  return changeResult('none', 'error', applyResultMessages.updateFailed({ error: error.message }));
 }
 
 /** Combines the results of a settings change and a subsequent disk resize. */

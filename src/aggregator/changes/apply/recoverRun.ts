@@ -56,6 +56,7 @@ export async function recoverRun(uuid: string, options: RecoverRunOptions): Prom
   const finishInterruptedItem: ItemExecutor = (item, control) =>
     finishInterrupted(item, run, control, options);
   return options.runs.takeOver(uuid, {
+    api: null,
     recoverItem: finishInterruptedItem,
     executeItem: finishInterruptedItem,
   });

@@ -148,11 +148,13 @@ function initialRecord(decision: OutageDecision | undefined): SentRecord {
 
 /** Adds the choices or risks with which a call was sent to its result. */
 function withSentDetails(result: ChangeResult, { outage, remark }: SentRecord): ChangeResult {
-  if (remark !== undefined && result.status === 'succeeded')
-    return { ...result, message: `${result.message} ${remark}` };
-  if (outage === undefined || outage.risks.length === 0) return result;
-  const format = outage.isEnforced ? outageMessages.accepted : outageMessages.notAccepted;
-  return { ...result, message: `${result.message} ${format({ risks: describeRisks(outage.risks) })}` };
+  const sentences = [result.message];
+  if (remark !== undefined && result.status === 'succeeded') sentences.push(remark);
+  if (outage !== undefined && outage.risks.length > 0) {
+    const format = outage.isEnforced ? outageMessages.accepted : outageMessages.notAccepted;
+    sentences.push(format({ risks: describeRisks(outage.risks) }));
+  }
+  return { ...result, message: sentences.join(' ') };
 }
 
 async function send(

@@ -38,8 +38,8 @@ export type ItemExecutor = (item: RunItemRecord, control: RunControl) => Promise
 /** How the items of one run are executed. */
 export interface RunWork {
   readonly executeItem: ItemExecutor;
-  /** The cluster in which new guests are identified. Only a run that sends no dependent step may omit it. */
-  readonly api?: ClusterApi;
+  /** The cluster in which new guests are identified. It is `null` only for a run that sends no dependent step. */
+  readonly api: ClusterApi | null;
   /** For a run that was taken over: returns the finished item, or the item as queued when it is safe to run. */
   readonly recoverItem?: ItemExecutor;
   /** Why no item can be run or recovered at the moment; `null` when nothing prevents it. */
@@ -155,7 +155,7 @@ export class RunWorker {
     const mayHaveDependents = this.#items.some(
       (other) => other.item_index > item.item_index && other.dependencies_json !== null,
     );
-    const result = api !== undefined && mayHaveDependents ? await withCreatedGuest(finished, api) : finished;
+    const result = api !== null && mayHaveDependents ? await withCreatedGuest(finished, api) : finished;
     await this.#control.save(result);
     return result;
   }
@@ -269,7 +269,7 @@ export class RunWorker {
     };
     try {
       const { api } = this.#work;
-      const mismatch = api === undefined ? null : await findGuestMismatch(creators, api);
+      const mismatch = api === null ? null : await findGuestMismatch(creators, api);
       if (mismatch !== null) return { ...item, ...mismatch, status: 'failed', ended_at_ms: clock.now() };
       return await this.#work.executeItem(item, { ...this.#control, save });
     } catch (error) {
