@@ -1,5 +1,8 @@
 import assert from 'node:assert/strict';
+import { once } from 'node:events';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { exitCodes } from '../../src/cli/exitCodes.ts';
@@ -150,15 +153,11 @@ describe('scripts that export, plan and apply', () => {
     await exits(blocked, 'apply --yes', exported);
   });
 
-  it("cannot remove or change the MAC address in a container's identity", async () => {
+  it("cannot remove the network device in a container's identity", async () => {
     const vmid = await create('lxc');
     const before = await documents.config(vmid);
     const entry = { ...(await exportGuest(vmid)), nics: undefined };
-    for (const fields of [
-      { complete: true },
-      { reset: ['net0'] },
-      { nics: [{ key: 'net0', hwaddr: 'BC:24:11:00:00:02' }] },
-    ])
+    for (const fields of [{ complete: true }, { reset: ['net0'] }])
       for (const command of [...plans, 'apply --yes']) {
         const { stdout } = await exits(blocked, `${command} --json`, { ...entry, ...fields });
         assert.equal(JSON.parse(stdout).verdicts[0].reason, 'identity_lost');
@@ -167,7 +166,118 @@ describe('scripts that export, plan and apply', () => {
     await exits(ok, 'apply --yes', { ...entry, reset: ['net0'], identity: `name=${before.hostname}` });
   });
 
+  it("can change the MAC address in a container's identity", async () => {
+    const hwaddr = 'BC:24:11:00:00:02';
+    const entry = { ...(await exportGuest(await create('lxc'))), nics: [{ key: 'net0', hwaddr }] };
+    await stops(['identity_changed', 'may_cut_off'], entry);
+    assert.ok((await exits(ok, 'apply --yes', entry)).stderr.includes(`mac=${hwaddr}`));
+    await exits(ok, 'plan', { ...entry, identity: `mac=${hwaddr}` });
+  });
+
   describe('with --fail-on-warning', () => {
+    const apply = 'apply --yes --fail-on-warning';
+    const update = (vmid: number, fields: Entry): Entry => ({ op: 'update', kind: 'qemu', vmid, ...fields });
+
+    it('pass an allowed pending change, later changes, and a request to delete a running guest', async () => {
+      const vmid = await create('qemu', { start: true });
+      await exits(blocked, 'plan --read-only --fail-on-warning', update(vmid, { cores: 4 }));
+      const pending = update(vmid, { cores: 4, allow_pending: true });
+      for (const entry of [
+        pending,
+        pending,
+        { ...pending, tags: ['a'] },
+        update(vmid, { op: 'delete', reason: 'unused' }),
+      ])
+        assert.match((await exits(ok, apply, entry)).stderr, /warning: .*--fail-on-warning/);
+    });
+
+    it('apply nothing through a server that does not classify risks', async () => {
+      const { stdout: plan } = await exits(changes, 'plan --json', update(101, { tags: ['a'] }));
+      const server = createServer((_request, response) => {
+        response.writeHead(200, { 'content-type': 'application/json', connection: 'close' });
+        response.end(JSON.stringify({ ...JSON.parse(plan), risks_classified: undefined }));
+      }).listen(0, '127.0.0.1');
+      await once(server, 'listening');
+      const { code, stderr } = await runCommand(
+        [...apply.split(' '), path.join(folder, 'lab.json')],
+        {
+          PROXBOX_URL: `http://127.0.0.1:${(server.address() as AddressInfo).port}`,
+          PROXBOX_API_KEY: people.mira,
+        },
+        runOperatorCommandLine,
+      ).finally(() => server.close());
+      assert.equal(code, exitCodes.unknown, stderr);
+      assert.match(stderr, /--fail-on-warning/);
+    });
+
+    it('pass drift that the apply keeps, and do not count it as an update', async () => {
+      const vmid = await create('qemu');
+      const entry = await exportGuest(vmid);
+      await documents.editInProxmox(vmid, { description: 'A note' });
+      const full = await exits(changes, 'plan --fail-on-warning', entry);
+      assert.equal((await exits(changes, 'plan --read-only --fail-on-warning', entry)).stdout, full.stdout);
+      await exits(ok, apply, { ...entry, tags: ['a'] });
+      await stops(['may_not_boot'], { ...entry, machine: 'q35' });
+    });
+
+    it('stop before HA starts a stopped guest, or releases one without onboot', async () => {
+      const ha = { state: 'started' };
+      await stops(['may_expose'], update(await create('qemu', { ha: { state: 'stopped' } }), { ha }));
+      await stops(['may_expose'], update(await create('qemu'), { ha }));
+      assert.ok(
+        !(await documents.plan({ ...documents.newGuest('qemu', 3_900), ha })).codes.includes('may_expose'),
+      );
+      const vmid = await create('qemu', { start: true });
+      await exits(ok, apply, update(vmid, { ha }));
+      for (const state of ['unmanaged', 'ignored']) {
+        await stops(['may_not_boot'], update(vmid, { ha: { state } }));
+        await exits(changes, 'plan --fail-on-warning', update(vmid, { ha: { state }, onboot: true }));
+      }
+    });
+
+    it('stop at limits that starve a guest, and at too many cores', async () => {
+      const vmid = await create('qemu');
+      const disks = [{ key: 'scsi0', iops_wr: 1 }];
+      const starved = update(vmid, {
+        balloon_mib: 2,
+        cpu_limit: 0.01,
+        disks,
+        nics: [{ key: 'net0', rate: 0.001 }],
+      });
+      await stops(Array(4).fill('limit_too_low'), starved);
+      await exits(ok, 'apply --yes', starved);
+      await exits(
+        ok,
+        apply,
+        update(vmid, { balloon_mib: 0, cpu_limit: 0.5, disks: [{ key: 'scsi0', mbps: 50 }] }),
+      );
+      await stops(['cores_exceed_node'], update(vmid, { cores: 120 }));
+    });
+
+    it("stop a new guest that takes another's address, or drops its template's VLAN", async () => {
+      const nics = [{ bridge: 'vmbr0', ip: '192.0.2.5/24', gw: '192.0.2.1' }];
+      await create('lxc', { nics });
+      await documents.createTemplate({
+        ...documents.newGuest('qemu', 3_901),
+        nics: [{ bridge: 'vmbr0', tag: 30 }],
+      });
+      const clone = (tag: number | string) =>
+        update(3_902, {
+          op: 'ensure',
+          node: 'pve1',
+          name: 'copy',
+          template_vmid: 3_901,
+          nics: [{ key: 'net0', tag }],
+        });
+      for (const plan of [documents.plan, documents.compare]) {
+        assert.ok(
+          (await plan({ ...documents.newGuest('lxc', 3_902), nics })).codes.includes('address_in_use'),
+        );
+        assert.ok((await plan(clone('none'))).codes.includes('network_options_removed'));
+        assert.ok(!(await plan(clone(40))).codes.includes('network_options_removed'));
+      }
+    });
+
     const edits: [string, (config: GuestConfigValues) => Record<string, string>, string[]][] = [
       ['UEFI and q35', () => ({ bios: 'ovmf', machine: 'q35' }), ['may_not_boot', 'may_not_boot']],
       ['a VLAN tag', ({ net0 }) => ({ net0: `${net0},tag=20` }), ['network_options_removed']],

@@ -25,7 +25,8 @@ import type { ReadIntentSettings } from './intentSettings.ts';
 import type { ConflictBlocker } from './operations/checkStep.ts';
 import { OperationService, parseStep } from './operations/operationService.ts';
 import { requireValidReferences } from './operations/stepReferences.ts';
-import { fingerprintOf, planSummary } from './plan/makePlan.ts';
+import { classifyVerdicts } from './plan/classifyVerdicts.ts';
+import { fingerprintOf } from './plan/makePlan.ts';
 import { requestLookups } from './plan/requestLookups.ts';
 import { ClusterProbe } from './probe/clusterProbe.ts';
 import { readTaskLog } from './readTaskLog.ts';
@@ -243,8 +244,7 @@ export class IntentService {
     });
     return {
       permitted: plan.permitted,
-      verdicts: [...plan.verdicts],
-      summary: planSummary(plan.verdicts),
+      ...classifyVerdicts(plan.verdicts),
       plan_hash: plan.hash,
       cluster: cluster.key,
       created_at: createdMs / 1000,

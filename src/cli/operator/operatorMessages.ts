@@ -45,9 +45,16 @@ export const operatorMessages = defineMessages('cliOperator', {
   completeOption:
     'write complete entries: applying them resets omitted options and removes omitted network devices',
   exportOneCluster: 'A document describes one cluster. Select one of {clusters} with --cluster.',
-  failOnWarningOption: 'change nothing and exit with 3 if the plan has a warning',
+  failOnWarningOption:
+    'change nothing and exit with 3 on a warning, unless it is about an existing state, allow_pending, an approval or an uncompared value',
+  exemptConsented: '--fail-on-warning ignores this, because the document allows it.',
+  exemptExisting: '--fail-on-warning ignores this, because the apply does not cause it.',
+  exemptNeedsApproval: '--fail-on-warning ignores this, because nothing is deleted without an approval.',
+  exemptNotCompared: '--fail-on-warning ignores this, because it is reported even if the value is unchanged.',
+  risksUnchecked:
+    'Nothing was changed, because this server does not report all risky changes. Update the aggregator to 0.7.0 or later, or review the plan and run the command without --fail-on-warning.',
   failedOnWarning:
-    'Nothing was changed, because the plan has {count} {count:warning|warnings}. Correct the document, or review the plan and run the command without --fail-on-warning.',
+    'Nothing was changed, because the plan has {count} {count:warning|warnings} about its changes. Correct the document, or review the plan and run the command without --fail-on-warning.',
   readOnlyOption: 'only compare with the cluster, which needs no write access',
   apply: 'plan and apply an intent document',
   approvals: 'list the open approval requests, or show one',

@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { Option } from 'commander';
 import { ServerRejectionError } from '../../client/apiCaller.ts';
 import { documentToDiffs } from '../../contract/intent/intentDocument.ts';
-import { type PlanReply, planReplySchema } from '../../contract/intent/plan.ts';
+import { type ClassifiedFinding, type PlanReply, planReplySchema } from '../../contract/intent/plan.ts';
 import { toWire } from '../../contract/wireNames.ts';
 import { applyConfirmation } from '../../ui/changes/applyConfirmation.ts';
 import { countChanges, countVerdicts, hasOnlyRemainingDrift } from '../../ui/changes/planText.ts';
@@ -39,7 +39,10 @@ export const planCommand = defineCommand<PlanOptions & { readonly markdown?: tru
     const report = await planFile(server, file, options);
     if (options.markdown) printLines(planMarkdown(report));
     else printPlan(options, report.plan);
-    const differs = report.code === exitCodes.ok && report.plan?.verdicts.some(hasOnlyRemainingDrift);
+    const differs =
+      report.code === exitCodes.ok &&
+      report.plan !== null &&
+      comparedVerdicts(report.plan).some(hasOnlyRemainingDrift);
     return differs ? exitCodes.changes : report.code;
   },
 );
@@ -80,13 +83,14 @@ async function planFile(server: ServerConnection, file: string, { readOnly, fail
   const diffs = documentToDiffs(document);
   try {
     const plan = await server.plan(cluster, diffs, readOnly);
-    const result = { ...report(planDiagnostics({ plan, ...document }, source)), plan, cluster, diffs };
+    const diagnostics = planDiagnostics({ plan, ...document }, source, failOnWarning && exemptionText);
+    const result = { ...report(diagnostics), plan, cluster, diffs };
     const code = exitCodeOf(plan, diffs.length);
-    const count = failOnWarning ? planWarnings(plan).length : 0;
-    if (count === 0 || code === exitCodes.blocked || code === exitCodes.unknown) return { ...result, code };
-    const refusal = messages.failedOnWarning({ count });
-    printNotes(refusal);
-    return { ...result, problems: [...result.problems, refusal], code: exitCodes.blocked };
+    const refusal = failOnWarning ? refusalOf(plan) : null;
+    if (refusal === null || code === exitCodes.blocked || code === exitCodes.unknown)
+      return { ...result, code };
+    printNotes(refusal.message);
+    return { ...result, problems: [...result.problems, refusal.message], code: refusal.code };
   } catch (error) {
     if (!(error instanceof ServerRejectionError)) throw error;
     const path = ['cluster'];
@@ -97,6 +101,23 @@ async function planFile(server: ServerConnection, file: string, { readOnly, fail
       code: exitCodes.failed,
     };
   }
+}
+
+/** Returns why `--fail-on-warning` stops a plan, or `null` if it does not. */
+function refusalOf(plan: PlanReply): { message: string; code: number } | null {
+  if (plan.risks_classified !== true) return { message: messages.risksUnchecked(), code: exitCodes.unknown };
+  const count = planWarnings(plan).length;
+  return count === 0 ? null : { message: messages.failedOnWarning({ count }), code: exitCodes.blocked };
+}
+
+function exemptionText({ exemption = 'unknown' }: ClassifiedFinding): string | null {
+  return {
+    consented: messages.exemptConsented(),
+    existing: messages.exemptExisting(),
+    needs_approval: messages.exemptNeedsApproval(),
+    not_compared: messages.exemptNotCompared(),
+    unknown: null,
+  }[exemption];
 }
 
 function readDocument(file: string): string {
@@ -117,6 +138,6 @@ function exitCodeOf(plan: PlanReply, diffCount: number): number {
 
 function printPlan(options: CommonOptions & PlanOptions, plan: PlanReply | null): void {
   if (plan === null) return;
-  const warnings = options.failOnWarning && { warnings: planWarnings(plan) };
-  printResult(options, Object.assign({}, toWire(planReplySchema, plan), warnings), () => planLines(plan));
+  const printed = { ...plan, ...(options.failOnWarning && { warnings: planWarnings(plan) }) };
+  printResult(options, toWire(planReplySchema, printed), () => planLines(plan));
 }

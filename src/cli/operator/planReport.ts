@@ -70,9 +70,12 @@ function totals(plan: PlanReply): string {
   );
 }
 
-/** In a read-only plan, an entry that could not be read is neither a change nor a refusal. */
+/** In a read-only plan, an entry that could not be read is neither a change nor a refusal, and drift alone is not a change. */
 export function comparedVerdicts({ verdicts, read_only: isReadOnly }: PlanReply): PlanVerdict[] {
-  return isReadOnly ? verdicts.filter((verdict) => !isUnreadable(verdict)) : verdicts;
+  if (!isReadOnly) return verdicts;
+  return verdicts
+    .filter((verdict) => !isUnreadable(verdict))
+    .map((verdict) => (verdict.drift_only ? { ...verdict, no_change: true } : verdict));
 }
 
 function changeLines(plan: PlanReply): string[] {

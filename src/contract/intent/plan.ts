@@ -39,6 +39,17 @@ export const planFindingSchema = z.object({
 });
 export type PlanFinding = z.infer<typeof planFindingSchema>;
 
+const exemptions = ['consented', 'existing', 'needs_approval', 'not_compared'] as const;
+/** Why a warning is not a risk of applying its plan. */
+export type Exemption = (typeof exemptions)[number];
+
+const classifiedFindingSchema = planFindingSchema.extend({
+  exemption: openEnum(exemptions)
+    .optional()
+    .describe('Not in proxbox-api: why this warning is not a risk of the change. Absent if it is one.'),
+});
+export type ClassifiedFinding = z.infer<typeof classifiedFindingSchema>;
+
 /** One configuration key before and after the change; `null` means unset. It never contains secrets. */
 export const planChangeSchema = z.object({
   key: z.string().describe('The configuration key.'),
@@ -104,13 +115,20 @@ export const planVerdictSchema = z.object({
     'Code of the deciding finding, or `default_permit`, `no_change` or `delete_routed_to_deletion_request`.',
   ),
   message: lenientText.describe('Explains the verdict.'),
-  findings: lenientRows(planFindingSchema).describe('The results of the checks against the live cluster.'),
+  findings: lenientRows(classifiedFindingSchema).describe(
+    'The results of the checks against the live cluster.',
+  ),
   changes: lenientRows(planChangeSchema).describe('The configuration keys that will change.'),
   drift: z
     .array(driftSchema)
     .optional()
     .catch(undefined)
     .describe('In a read-only plan, the values that differ from the cluster.'),
+  drift_only: z
+    .boolean()
+    .optional()
+    .catch(undefined)
+    .describe('In a read-only plan, present if the guest differs, but an apply would not change it.'),
   ha: lenientRows(haConsequenceSchema).describe('The effects on HA.'),
   no_change: z
     .boolean()
@@ -139,6 +157,13 @@ export const planReplySchema = z.object({
     .optional()
     .catch(undefined)
     .describe('Present in a read-only plan, which is never permitted and has no hash.'),
+  risks_classified: z
+    .boolean()
+    .optional()
+    .catch(undefined)
+    .describe(
+      'Present if the server warns about risky changes, and sets `exemption` on other warnings. Since 0.7.0.',
+    ),
   summary: lenientText.describe('The totals, as text.'),
   plan_hash: lenientText.describe(
     'Identifies the plan. An apply that is bound to it is rejected once the live state has changed.',

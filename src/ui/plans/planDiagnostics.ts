@@ -1,7 +1,7 @@
 import { plainText } from '../../base/text.ts';
 import type { DocumentGuest, IntentDocument } from '../../contract/intent/intentDocument.ts';
 import { documentEntries } from '../../contract/intent/intentDocument.ts';
-import type { PlanFinding, PlanReply, PlanVerdict } from '../../contract/intent/plan.ts';
+import type { ClassifiedFinding, PlanFinding, PlanReply, PlanVerdict } from '../../contract/intent/plan.ts';
 import type { IntentDiagnostic } from '../documents/parseIntent.ts';
 import type { SourcePath, SourceTree } from '../documents/sourceTree.ts';
 import { planPageMessages } from './planPageMessages.ts';
@@ -40,6 +40,7 @@ export function locateGuests(
 export function planDiagnostics(
   { plan, guests, ...sections }: PlannedGuests,
   source: SourceTree,
+  remarkOn: (finding: ClassifiedFinding) => string | null = () => null,
 ): IntentDiagnostic[] {
   const entries = documentEntries({ ...sections, guests: [...guests] });
   const locations = locateGuests(guests, source.value);
@@ -61,7 +62,7 @@ export function planDiagnostics(
       findings.push({
         severity,
         code: plainText(finding.code, 60),
-        message: plainText(finding.message),
+        message: [plainText(finding.message), remarkOn(finding) ?? []].flat().join(' '),
         path,
         range:
           finding.field === null ? source.valueRange([...path, planned.idField]) : source.valueRange(path),
@@ -84,11 +85,13 @@ export function planDiagnostics(
   return findings;
 }
 
-/** Returns the findings of a plan that are shown as warnings, each with the index and the VMID of its entry. */
+/** Returns the warnings that the server has not exempted, each with the index and the VMID of its entry. */
 export function planWarnings({ verdicts }: PlanReply): (PlanFinding & Pick<PlanVerdict, 'index' | 'vmid'>)[] {
   return verdicts.flatMap((verdict) =>
     findingsOf(verdict)
-      .filter((finding) => severityOf(finding) === 'warning')
+      .filter(
+        (finding) => severityOf(finding) === 'warning' && (finding.exemption ?? 'unknown') === 'unknown',
+      )
       .map((finding) => ({ index: verdict.index, vmid: verdict.vmid, ...finding })),
   );
 }
@@ -98,7 +101,7 @@ function createQuickFix(field: string, text: string): NonNullable<IntentDiagnost
 }
 
 /** Returns a verdict's findings, or the verdict itself as a finding if it has none. */
-function findingsOf(verdict: PlanVerdict): PlanFinding[] {
+function findingsOf(verdict: PlanVerdict): ClassifiedFinding[] {
   if (verdict.findings.length > 0) return verdict.findings;
   return [
     {
@@ -110,19 +113,13 @@ function findingsOf(verdict: PlanVerdict): PlanFinding[] {
   ];
 }
 
-/** Every deletion requires approval, and a value that cannot be compared is reported whether or not it has changed. */
-const routineCodes: ReadonlySet<string> = new Set([
-  'delete_routed_to_deletion_request',
-  'deletion_already_requested',
-  'not_compared',
-]);
-
 function severityOf(finding: PlanFinding): IntentDiagnostic['severity'] | null {
   switch (finding.verdict) {
     case 'blocked':
       return 'error';
     case 'warning':
-      return routineCodes.has(finding.code) ? 'information' : 'warning';
+      // Every deletion requires approval, so this finding is informational.
+      return finding.code === 'delete_routed_to_deletion_request' ? 'information' : 'warning';
     case 'unknown':
       return 'warning';
     case 'permitted':

@@ -12,7 +12,7 @@ import type { DocumentOperations } from './documentOperations.ts';
 /**
  * Shows each consequence with the entry of its guest, or else with the last entry that can have caused it.
  *
- * @param prepared the changes to the guests, by index. In a read-only plan, a new guest has no configuration.
+ * @param prepared the changes to the guests, by index.
  */
 export async function withConsequences(
   { verdicts, steps }: DocumentOperations,
@@ -51,6 +51,5 @@ function toProposedGuests(
   if (kind === 'unknown' || vmid === null || node === null) return [];
   const guest = { vmid, kind, name, node: prepared?.relocation?.node ?? node };
   if (prepared?.plannedConfig === undefined) return op === 'create' ? [{ ...guest, config: null }] : [];
-  const sourceConfig = prepared.calls.find(({ path }) => path.endsWith('/clone'))?.existingConfig;
-  return [{ ...guest, config: prepared.plannedConfig, sourceConfig }];
+  return [{ ...guest, config: prepared.plannedConfig, sourceConfig: prepared.sourceConfig }];
 }

@@ -14,6 +14,7 @@ import type { OperationStep } from '../../../contract/operate/operationRoutes.ts
 import { parseWithinLimits } from '../../../contract/sizeLimits.ts';
 import { orNull } from '../../../http/orNull.ts';
 import { readText } from '../../../pve/values.ts';
+import { GuestTasks } from '../../collect/history/guestTasks.ts';
 import { changeServiceMessages } from '../changeServiceMessages.ts';
 import type { ClusterApi } from '../clusterAccess.ts';
 import { cloneSourceOf } from '../guest/cloneSource.ts';
@@ -28,6 +29,7 @@ import { ClusterProbe } from '../probe/clusterProbe.ts';
 import { addedMembershipFindings } from './addedMembership.ts';
 import { completeMembership } from './completeMembership.ts';
 import { documentMessages } from './documentMessages.ts';
+import { haStateFindings } from './haStateFindings.ts';
 import { orderRuleWrites } from './orderRuleWrites.ts';
 import type { EntryOperations, OperationScope } from './planOperations.ts';
 import {
@@ -40,7 +42,6 @@ import {
   refusal,
 } from './planOperations.ts';
 import { adviseMigration, planRemainingSteps } from './planRemainingSteps.ts';
-import { TaskHistory } from './taskHistory.ts';
 import { findUnfinishedCreations, type UnfinishedCreation } from './unfinishedCreations.ts';
 
 /** Adds the HA settings, pools, groups and rules of a document to the verdicts on its guests. */
@@ -206,7 +207,7 @@ async function readScope(
     if (ha?.state === 'unmanaged') managedSids.delete(sidOfVerdict(verdict));
     else if (ha !== undefined) managedSids.add(sidOfVerdict(verdict));
   }
-  return { probe, facts, hasRules, groups, managedSids, taskHistory: new TaskHistory(api) };
+  return { probe, facts, hasRules, groups, managedSids, taskHistory: new GuestTasks(api) };
 }
 
 /** Plans the migration of a new clone, or the steps that an earlier creation of the guest left undone. */
@@ -245,9 +246,11 @@ async function planEntry(
   if (error !== undefined) return [invalidEntry(error)];
   const vmid = own.vmid ?? 0;
   const { pool, ha } = completeMembership(data, diff.payload, own, scope.facts);
+  const resource = planHaResource(vmid, sidOfVerdict(own), ha, scope);
   return [
     await planPool(vmid, pool, scope),
-    planHaResource(vmid, sidOfVerdict(own), ha, scope),
+    resource,
+    { ...noOperations, findings: await haStateFindings(vmid, [...own.changes, ...resource.changes], scope) },
     planStart(vmid, diff.payload?.start, data.ha, scope),
     { ...noOperations, findings: addedMembershipFindings(data, diff.payload, vmid, scope.facts) },
   ];

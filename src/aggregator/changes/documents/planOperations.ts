@@ -7,18 +7,17 @@ import { reasonCodes } from '../../../contract/intent/reasonCodes.ts';
 import { noPool } from '../../../contract/operate/guest/setPool.ts';
 import { operationOptionsSchema } from '../../../contract/operate/operationNames.ts';
 import type { OperationStep } from '../../../contract/operate/operationRoutes.ts';
+import type { GuestTasks } from '../../collect/history/guestTasks.ts';
 import type { PreparedChange } from '../guest/preparedChange.ts';
 import { resourceCommentBlocker } from '../operations/definitions/haComment.ts';
 import { haStepMessages } from '../operations/haStepMessages.ts';
 import { operationStepMessages } from '../operations/operationStepMessages.ts';
-import { riskMessages } from '../plan/riskMessages.ts';
-import { blocked, note, warning } from '../preflight/findings.ts';
+import { blocked, note } from '../preflight/findings.ts';
 import type { ClusterFacts } from '../probe/clusterFacts.ts';
 import type { ClusterProbe } from '../probe/clusterProbe.ts';
 import { documentMessages } from './documentMessages.ts';
 import { liveGroup, liveHaSettings, liveRule } from './liveHaEntries.ts';
 import { settingsBeforeSuspension } from './suspendedRule.ts';
-import type { TaskHistory } from './taskHistory.ts';
 
 /** Turns the HA settings, pools, groups and rules of a document into operations. */
 
@@ -38,7 +37,7 @@ export interface OperationScope {
   readonly hasRules: boolean | null;
   readonly groups: ReadonlySet<string>;
   readonly managedSids: ReadonlySet<string>;
-  readonly taskHistory: TaskHistory;
+  readonly taskHistory: GuestTasks;
 }
 
 type Values = Readonly<Record<string, Drift['live'] | undefined>>;
@@ -151,13 +150,7 @@ export function planHaResource(
   const { state, ...settings } = desired;
   const found = differences(desired, live, ['ha']);
   const hasChanged = (key: string): boolean => found.drift.some(({ path }) => path[1] === key);
-  const isStopping = hasChanged('state') && (state === 'stopped' || state === 'disabled');
-  // The guest list can miss a recent start, so the requested state counts too.
-  const findings =
-    isStopping && guest !== undefined && (guest.status !== 'stopped' || live.state === 'started')
-      ? [warning('may_cut_off', riskMessages.haStops({ state }), 'ha.state')]
-      : [];
-  const planned = (...steps: OperationStep[]): EntryOperations => ({ ...found, findings, steps });
+  const planned = (...steps: OperationStep[]): EntryOperations => ({ ...found, findings: [], steps });
   if (state === 'unmanaged')
     return resource === undefined
       ? noOperations

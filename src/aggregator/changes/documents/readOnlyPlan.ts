@@ -16,24 +16,24 @@ import { desiredName } from '../guest/optionChanges.ts';
 import type { PreparedChange } from '../guest/preparedChange.ts';
 import { blockedChange } from '../guest/preparedChange.ts';
 import { resolveTagEdits } from '../guest/tags.ts';
-import { bootFindings } from '../plan/bootFindings.ts';
-import { existingSettingFindings } from '../plan/existingSettingFindings.ts';
+import { alreadyPendingFindings, checkEffects } from '../plan/checkEffects.ts';
+import { viewableConfigFindings } from '../plan/checkSettings.ts';
+import { classifyVerdicts } from '../plan/classifyVerdicts.ts';
 import { fieldFindings } from '../plan/fieldFindings.ts';
 import { harmfulValueFindings } from '../plan/harmfulValues.ts';
 import { withoutHiddenValues } from '../plan/hiddenValues.ts';
 import { identityFindings } from '../plan/identityFindings.ts';
 import type { PlanContext } from '../plan/makePlan.ts';
-import { invalidChange, planSummary, toVerdict, withResolvedNode } from '../plan/makePlan.ts';
+import { invalidChange, toVerdict, withResolvedNode } from '../plan/makePlan.ts';
 import { nodeFindings } from '../plan/nodeFindings.ts';
 import { planFindingMessages } from '../plan/planFindingMessages.ts';
-import { alreadyPendingFindings, findGuest } from '../plan/prepareUpdate.ts';
-import { findTemplate } from '../plan/readTemplate.ts';
-import { replacedDiskFindings } from '../plan/replacedDiskFindings.ts';
+import { predictCopy, templateDifferenceFindings } from '../plan/prepareClone.ts';
+import { predictNewGuest } from '../plan/prepareCreate.ts';
+import { findGuest } from '../plan/prepareUpdate.ts';
+import { findTemplate, readTemplate } from '../plan/readTemplate.ts';
 import type { ResolvedEntry } from '../plan/resolveEntry.ts';
 import { isInLine, maxConcurrentEntries, resolveEntry } from '../plan/resolveEntry.ts';
-import { riskFindings } from '../plan/riskFindings.ts';
-import { sideEffectFindings } from '../plan/sideEffectFindings.ts';
-import { blocked } from '../preflight/findings.ts';
+import { blocked, mostSevere } from '../preflight/findings.ts';
 import type { ClusterFacts } from '../probe/clusterFacts.ts';
 import { ClusterProbe } from '../probe/clusterProbe.ts';
 import { hasQuorumForChanges } from '../probe/membership.ts';
@@ -43,8 +43,8 @@ import { addOperations, guestDiffsOf } from './documentOperations.ts';
 import { findDrift } from './findDrift.ts';
 
 /**
- * Compares a document with the cluster for a caller who may only view it. The checks of a full plan are left out,
- * because they show files on storages and the privileges of the token.
+ * Compares a document with the cluster for a caller who may only view it. It omits the checks of a full plan that
+ * concern capacity, or that show files on storages and the privileges of the token.
  */
 
 type Context = Omit<PlanContext, 'settings'>;
@@ -80,8 +80,7 @@ export async function makeReadOnlyPlan(
   return {
     permitted: false,
     read_only: true,
-    verdicts: [...verdicts],
-    summary: planSummary(verdicts),
+    ...classifyVerdicts(verdicts),
     plan_hash: null,
     cluster: cluster.key,
     created_at: nowMs / 1000,
@@ -148,53 +147,75 @@ async function compare(
   const guest = facts.guests.get(vmid);
   const withFindings = (...findings: PlanFinding[]): PreparedChange =>
     blockedChange(findings, '', desiredName(diff) ?? guest?.name ?? null, node);
-  if (diff.op === 'create')
-    return guest === undefined
-      ? {
-          ...withFindings(...unknownNameFindings(diff, facts), ...networkFindings(diff)),
-          changes: guestChanges(diff, {}).changes,
-        }
-      : withFindings(
-          blocked('vmid_taken', planFindingMessages.otherGuest({ vmid, guest: guestLabel(guest) }), 'vmid'),
-        );
+  if (diff.op === 'create') {
+    if (guest !== undefined)
+      return withFindings(
+        blocked('vmid_taken', planFindingMessages.otherGuest({ vmid, guest: guestLabel(guest) }), 'vmid'),
+      );
+    const problems = [...unknownNameFindings(diff, facts), ...networkFindings(diff)];
+    const isValid = mostSevere([...problems, ...deviceFindings(diff)])?.verdict !== 'blocked';
+    const { findings, ...configs } = isValid ? await checkCreation(diff, probe) : { findings: [] };
+    return {
+      ...withFindings(...problems, ...findings.map(toAdvisory)),
+      ...configs,
+      changes: guestChanges(diff, {}).changes,
+    };
+  }
   const found = findGuest(diff, facts);
   if (!('guest' in found)) return withFindings(found);
   if (diff.op === 'delete')
     return { ...withFindings(), isNoOp: (await findOpenRequest(vmid))?.action === 'destroy' };
-  if (settings === undefined)
-    return withFindings(
-      blocked('guest_unreadable', documentMessages.notCompared({ guest: guestLabel(found.guest) })),
-    );
+  const owner = guestLabel(found.guest);
+  const state = settings === undefined ? null : await orNull(probe.guestState(node, diff.kind, vmid));
+  if (settings === undefined || state === null)
+    return withFindings(blocked('guest_unreadable', documentMessages.notCompared({ guest: owner })));
   const update = resolveTagEdits(diff, settings.tags ?? '');
-  const state = (await orNull(probe.guestState(node, diff.kind, vmid))) ?? {
-    live: settings,
-    next: settings,
-    digest: null,
-  };
   if (isInLine(update, settings))
     return { ...withFindings(...alreadyPendingFindings(update, state)), isNoOp: true };
-  const { kind } = update;
-  const { changes, findings, config, params, cleared } = guestChanges(update, settings);
-  const transition = { kind, before: settings, after: config };
-  const written = new Set([...Object.keys(params), ...cleared]);
-  const readStatus = () => orNull(probe.guestStatus(node, kind, vmid));
-  // Whether the change can be applied is left to the full plan.
-  const obstacles = [
-    ...findings,
-    ...replacedDiskFindings(update, settings),
-    ...existingSettingFindings(kind, guestLabel(found.guest), { ...transition, written }),
+  const changed = guestChanges(update, settings);
+  const { changes, config } = changed;
+  const findings = [
+    ...networkFindings(update),
+    ...changed.findings,
+    ...(await viewableConfigFindings(update, settings, changed, { owner, node, probe })),
+    ...(await checkEffects(update, { ...state, next: settings }, changed, probe)).findings,
   ];
   return {
-    ...withFindings(
-      ...identityFindings(update, settings, config),
-      ...obstacles.map((finding) => ({ ...finding, verdict: 'warning' as const })),
-      ...bootFindings(kind, settings, config),
-      ...(await sideEffectFindings({ kind, state, params, cleared, readStatus })),
-      ...riskFindings(transition),
-    ),
+    ...withFindings(...identityFindings(update, settings, config), ...findings.map(toAdvisory)),
     changes,
     plannedConfig: config,
   };
+}
+
+/** Whether a change can be applied is left to the full plan. */
+function toAdvisory(finding: PlanFinding): PlanFinding {
+  return finding.verdict === 'blocked' ? { ...finding, verdict: 'warning' } : finding;
+}
+
+async function checkCreation(
+  diff: ParsedDiff,
+  probe: ClusterProbe,
+): Promise<Pick<PreparedChange, 'findings' | 'plannedConfig' | 'sourceConfig'>> {
+  const facts = await probe.facts();
+  const { node, vmid } = diff.payload;
+  const context = { owner: guestLabel({ kind: diff.kind, vmid, name: desiredName(diff) }), node, probe };
+  if (!isClone(diff.payload)) {
+    const { params, config, findings } = predictNewGuest(diff, facts);
+    findings.push(...(await viewableConfigFindings(diff, {}, { params, cleared: [], config }, context)));
+    return { findings, plannedConfig: config };
+  }
+  const template = await readTemplate(diff, probe, facts);
+  if ('code' in template) return { findings: [template] };
+  const predicted = predictCopy(diff, template, facts);
+  if ('code' in predicted) return { findings: [predicted] };
+  const { update, config } = predicted;
+  const changed = guestChanges(update, config);
+  const findings = [
+    ...changed.findings,
+    ...(await viewableConfigFindings(update, config, changed, context)),
+    ...templateDifferenceFindings(update, config, changed.config),
+  ];
+  return { findings, plannedConfig: changed.config, sourceConfig: template.config };
 }
 
 /** Refuses a new guest whose node, storage or template does not exist. A viewer can see all three. */

@@ -67,6 +67,8 @@ export interface PreparedChange {
   readonly relocation?: { readonly node: string; readonly storage: string | undefined };
   /** The whole configuration after the change. A new disk is written as it is requested, such as `local:32`. */
   readonly plannedConfig?: GuestConfigValues;
+  /** The configuration of a clone's template. */
+  readonly sourceConfig?: GuestConfigValues;
   /** For a clone, the update that the same plan makes to its template before. */
   readonly templateUpdate?: ParsedDiff;
   readonly isNoOp: boolean;

@@ -31,6 +31,8 @@ export interface SettingsContext {
   readonly budgets: PlanBudgets;
 }
 
+type WrittenConfig = Pick<GuestChanges, 'params' | 'cleared' | 'config'>;
+
 /** Compares an update with a guest, or with the copy that a clone will make, and checks the differences. */
 export async function checkUpdate(
   diff: ParsedDiff,
@@ -68,8 +70,26 @@ export async function checkUpdate(
 export async function configFindings(
   diff: ParsedDiff,
   before: GuestConfigValues,
-  { params, cleared, config }: Pick<GuestChanges, 'params' | 'cleared' | 'config'>,
-  { owner, node, probe }: SettingsContext,
+  update: WrittenConfig,
+  context: SettingsContext,
+): Promise<PlanFinding[]> {
+  const writesTags = 'tags' in update.params || update.cleared.includes('tags');
+  return [
+    ...(await tagFindings(
+      before.tags ?? '',
+      writesTags ? (update.config.tags ?? '') : undefined,
+      context.probe,
+    )),
+    ...(await viewableConfigFindings(diff, before, update, context)),
+  ];
+}
+
+/** The part of {@link configFindings} that a read-only plan shares, because it shows no privileges or files. */
+export async function viewableConfigFindings(
+  diff: ParsedDiff,
+  before: GuestConfigValues,
+  { params, cleared, config }: WrittenConfig,
+  { owner, node, probe }: Omit<SettingsContext, 'budgets'>,
 ): Promise<PlanFinding[]> {
   const { kind, payload } = diff;
   const written = new Set([...Object.keys(params), ...cleared]);
@@ -77,7 +97,6 @@ export async function configFindings(
   const isCpuCountChanged = kind === 'qemu' && (written.has('cores') || written.has('sockets'));
   return [
     ...bootOrderFindings(payload, config),
-    ...(await tagFindings(before.tags ?? '', written.has('tags') ? (config.tags ?? '') : undefined, probe)),
     ...(writesCloudInit ? driveFindings(diff, config) : []),
     ...(isCpuCountChanged ? cpuFindings(await probe.facts(), node, config) : []),
     ...(written.has('cpu') ? await cpuTypeFindings(payload.cpu_type, node, probe) : []),

@@ -6,5 +6,6 @@ export const harmfulValueMessages = defineMessages('harmfulValue', {
   gatewayMissing: 'Without a gateway, the guest can reach only the subnet of {address}.',
   gatewayOutsideSubnet: 'The gateway {gateway} is outside the subnet of {address}.',
   gatewayIsOwnAddress: "The gateway {gateway} is the guest's own address.",
+  limitTooLow: '{name} will be {value}, which is so low that the guest may stop responding. Check the unit.',
   memoryTooSmall: '{size} MiB of memory is too little for most systems to boot. Check the unit.',
 });

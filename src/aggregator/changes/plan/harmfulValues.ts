@@ -1,5 +1,7 @@
 import { BlockList, isIP } from 'node:net';
-import type { PlanFinding, PlanVerdict } from '../../../contract/intent/plan.ts';
+import { isNicKey, isVolumeKey } from '../../../base/deviceKeys.ts';
+import { parsePropertyString } from '../../../base/propertyString.ts';
+import type { PlanChange, PlanFinding, PlanVerdict } from '../../../contract/intent/plan.ts';
 import { normalizeAddress } from '../../collect/details/guestAddressIndex.ts';
 import { addressField, type StaticAddress, staticAddresses } from '../consequences/staticAddresses.ts';
 import { warning } from '../preflight/findings.ts';
@@ -12,6 +14,19 @@ type Change = Pick<PlanVerdict, 'kind' | 'changes'>;
 /** Below this, the installers and kernels of current systems do not boot. */
 const minMemoryMib = { qemu: 128, lxc: 32, unknown: 0 } as const;
 
+/** The lowest limits, in Proxmox's units, with which a system still responds. 0 means no limit. */
+const guestLimits: Readonly<Record<string, { readonly field: string; readonly min: number }>> = {
+  balloon: { field: 'balloon_mib', min: minMemoryMib.qemu },
+  cpulimit: { field: 'cpu_limit', min: 0.1 },
+  cpuunits: { field: 'cpu_units', min: 5 },
+};
+const minDeviceLimits: Readonly<Record<string, number>> = {
+  iops: 20,
+  mbps: 2,
+  bps: 2 * 1024 ** 2,
+  rate: 0.1,
+};
+
 /** Returns the warnings that depend only on the change itself. */
 export function harmfulValueFindings(change: Change): PlanFinding[] {
   const size = Number.parseInt(change.changes.find(({ key }) => key === 'memory')?.after ?? '', 10);
@@ -19,8 +34,25 @@ export function harmfulValueFindings(change: Change): PlanFinding[] {
     ...(size < minMemoryMib[change.kind]
       ? [warning('memory_too_small', messages.memoryTooSmall({ size }), 'memory_mib')]
       : []),
+    ...change.changes.flatMap(limitFindings),
     ...staticAddresses(change.changes).flatMap((address) => subnetFindings(address, addressField(change))),
   ];
+}
+
+function limitFindings({ key, before, after }: PlanChange): PlanFinding[] {
+  const check = (name: string, value: number, min: number, field: string): PlanFinding[] =>
+    value > 0 && value < min
+      ? [warning('limit_too_low', messages.limitTooLow({ name, value: String(value) }), field)]
+      : [];
+  const limit = guestLimits[key];
+  if (limit !== undefined) return check(limit.field, Number(after), limit.min, limit.field);
+  if (!isNicKey(key) && !isVolumeKey(key)) return [];
+  const old = parsePropertyString(before ?? '').pairs;
+  return [...parsePropertyString(after ?? '').pairs].flatMap(([option, value]) => {
+    const min = minDeviceLimits[option.replace(/_(?:rd|wr)$/, '')];
+    if (min === undefined || old.get(option) === value) return [];
+    return check(`${key}.${option}`, Number(value), min, isNicKey(key) ? 'nics' : 'disks');
+  });
 }
 
 function subnetFindings(

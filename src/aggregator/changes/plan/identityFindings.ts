@@ -1,11 +1,12 @@
 import type { ParsedDiff } from '../../../contract/intent/diff.ts';
 import { fieldValue, type GuestConfigValues } from '../../../contract/intent/options/guestOptions.ts';
 import type { PlanFinding } from '../../../contract/intent/plan.ts';
-import { hasIdentity } from '../guest/entryIdentity.ts';
-import { blocked } from '../preflight/findings.ts';
+import { parseNics } from '../../../pve/guestConfig.ts';
+import { hasIdentity, identityFieldOf } from '../guest/entryIdentity.ts';
+import { blocked, warning } from '../preflight/findings.ts';
 import { optionFindingMessages } from './optionFindingMessages.ts';
 
-/** Refuses an update after which its entry would not match the guest, so that no version of the document could undo it. */
+/** Reports an update after which its entry would not match the guest. Only the removal of the device is refused. */
 export function identityFindings(
   { kind, payload: { identity } }: ParsedDiff,
   before: GuestConfigValues,
@@ -13,6 +14,15 @@ export function identityFindings(
 ): PlanFinding[] {
   // An entry that renames its guest also matches the new name.
   if (identity === undefined || identity.startsWith('name=') || hasIdentity(after, identity)) return [];
+  const device = parseNics(before).find(({ key }) => hasIdentity({ [key]: before[key] }, identity));
+  if (device === undefined || device.key in after)
+    return [
+      warning(
+        'identity_changed',
+        optionFindingMessages.identityChanged({ identity, replacement: identityFieldOf(after) }),
+        'identity',
+      ),
+    ];
   const replacement = `name=${fieldValue(kind, 'name', before) ?? ''}`;
   return [
     blocked('identity_lost', optionFindingMessages.identityLost({ identity, replacement }), 'identity'),

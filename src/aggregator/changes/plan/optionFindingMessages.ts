@@ -12,8 +12,10 @@ export const optionFindingMessages = defineMessages('optionFinding', {
     '{key} has other options than this entry, and they apply only to a new disk. Replace the disk in Proxmox, or correct the entry.',
   addedSinceExport:
     '{setting} was added since the export, and an apply will keep it. Export the guest again, or add {name} to "unmanaged".',
+  identityChanged:
+    'This change replaces the MAC address in "identity" ({identity}). After the apply, change "identity" to {replacement}, or the entry will no longer match its guest.',
   identityLost:
-    'This change removes the MAC address in "identity" ({identity}), so the entry would no longer match its guest. Keep that network device and its address, or change "identity" to {replacement}.',
+    'This change removes the MAC address in "identity" ({identity}), so the entry would no longer match its guest. Keep that network device, or change "identity" to {replacement}.',
   unlistedDisk:
     'The guest has {name}, which this entry does not list. A document never detaches a disk or drive. Detach it in Proxmox, or add it to "disks" or "unmanaged".',
   unlistedOption:

@@ -1,5 +1,6 @@
 import { isDiskKey, isVolumeKey } from '../../../base/deviceKeys.ts';
 import { holdsGuestData, isOnStorage, parseDisk, parseDisks, sizeGibOf } from '../../../base/guestDisk.ts';
+import { parsePropertyString } from '../../../base/propertyString.ts';
 import { guestLabel } from '../../../contract/guestName.ts';
 import type { ParsedDiff } from '../../../contract/intent/diff.ts';
 import type { GuestKind } from '../../../contract/intent/guestPayload.ts';
@@ -25,6 +26,7 @@ import { updateCalls } from '../guest/updateCalls.ts';
 import { cloneSourceFindings } from '../preflight/diskAccessFindings.ts';
 import { blocked, warning } from '../preflight/findings.ts';
 import { machineFindings } from '../preflight/machineFindings.ts';
+import type { ClusterFacts } from '../probe/clusterFacts.ts';
 import type { ClusterProbe } from '../probe/clusterProbe.ts';
 import { inheritedBridgeFindings } from './bridgeFindings.ts';
 import type { PlanBudgets } from './budgets.ts';
@@ -43,6 +45,7 @@ import { optionFindingMessages } from './optionFindingMessages.ts';
 import { planFindingMessages } from './planFindingMessages.ts';
 import { readTemplate, type Template } from './readTemplate.ts';
 import { riskFindings } from './riskFindings.ts';
+import { riskMessages } from './riskMessages.ts';
 import { diskContent } from './storageFindings.ts';
 import { unlistedFindings } from './unappliedFindings.ts';
 
@@ -56,6 +59,7 @@ type PreparedClone = Pick<
   | 'resolvedDiff'
   | 'size'
   | 'plannedConfig'
+  | 'sourceConfig'
   | 'relocation'
   | 'templateUpdate'
 > & { readonly templateDigest: string };
@@ -82,21 +86,9 @@ export async function prepareClone(
       ? stored
       : { ...stored, config: guestChanges(templateUpdate, stored.config).config };
   const owner = guestLabel(template);
-  const sized = withBootDisk(diff, template.config);
-  if (sized === null)
-    return refusedClone(
-      blocked(
-        reasonCodes.diskAmbiguous,
-        planFindingMessages.templateDiskAmbiguous({ guest: owner }),
-        'disk_gb',
-      ),
-    );
-  const copy = planCopy(sized, template, facts);
-  if ('code' in copy) return refusedClone(copy);
-  const [misplaced] = misplacedDiskFindings(sized, template, copy, facts);
-  if (misplaced !== undefined) return refusedClone(misplaced);
-
-  const config = copiedConfig(diff, template, copy);
+  const predicted = predictCopy(diff, template, facts);
+  if ('code' in predicted) return refusedClone(predicted);
+  const { copy, config, update } = predicted;
   const state = { live: config, next: config, digest: null };
   const isLinked = payload.full_clone === false;
   const space = { kind, isLinked, probe, budgets };
@@ -104,7 +96,6 @@ export async function prepareClone(
     ...(await templateFindings(template, isLinked, probe)),
     ...(await spaceFindings(config, copy.node, space)),
   ];
-  const update = updateOfCopy(sized, copy, config);
   const checked = await checkUpdate(update, state, { owner, node: payload.node, probe, budgets });
   // One finding about a storage is enough.
   findings.push(...checked.findings.filter(({ code }) => !findings.some((earlier) => earlier.code === code)));
@@ -129,9 +120,7 @@ export async function prepareClone(
     findings.push(...(await budgets.memory.add(probe, payload.node, size.memoryBytes / 1024 ** 2)));
   findings.push(
     ...(await inheritedFindings(diff, checked, probe)),
-    ...droppedOptionFindings(update, config),
-    ...riskFindings({ kind, before: config, after: checked.config }, true),
-    ...unlistedFindings(update, config),
+    ...templateDifferenceFindings(update, config, checked.config),
   );
   const finalStorage = copy.relocation?.storage;
   const params = cloneParams(diff, copy);
@@ -157,10 +146,45 @@ export async function prepareClone(
     resolvedDiff: { ...update, op: 'create' },
     size,
     plannedConfig,
+    sourceConfig: template.config,
     ...(copy.relocation && { relocation: copy.relocation }),
     ...(templateUpdate && { templateUpdate }),
     templateDigest: template.digest,
   };
+}
+
+/** Returns where a template is copied, the configuration of the copy and its update, or the finding that rules it out. */
+export function predictCopy(
+  diff: ParsedDiff,
+  template: Template,
+  facts: ClusterFacts,
+): { copy: CloneCopy; config: GuestConfigValues; update: ParsedDiff } | PlanFinding {
+  const sized = withBootDisk(diff, template.config);
+  if (sized === null)
+    return blocked(
+      reasonCodes.diskAmbiguous,
+      planFindingMessages.templateDiskAmbiguous({ guest: guestLabel(template) }),
+      'disk_gb',
+    );
+  const copy = planCopy(sized, template, facts);
+  if ('code' in copy) return copy;
+  const [misplaced] = misplacedDiskFindings(sized, template, copy, facts);
+  if (misplaced !== undefined) return misplaced;
+  const config = copiedConfig(diff, template, copy);
+  return { copy, config, update: updateOfCopy(sized, copy, config) };
+}
+
+/** Compares a clone with the fresh copy of its template. */
+export function templateDifferenceFindings(
+  update: ParsedDiff,
+  copy: GuestConfigValues,
+  planned: GuestConfigValues,
+): PlanFinding[] {
+  return [
+    ...droppedOptionFindings(update, copy, planned),
+    ...riskFindings({ kind: update.kind, before: copy, after: planned }, { isClone: true }),
+    ...unlistedFindings(update, copy),
+  ];
 }
 
 function refusedClone(finding: PlanFinding): PreparedClone {
@@ -201,19 +225,35 @@ function describeChange(
 }
 
 /** The changes of a new guest show only the new value of a device, and so not what it loses, such as its VLAN. */
-function droppedOptionFindings({ kind, payload }: ParsedDiff, copy: GuestConfigValues): PlanFinding[] {
+function droppedOptionFindings(
+  { kind, payload }: ParsedDiff,
+  copy: GuestConfigValues,
+  planned: GuestConfigValues,
+): PlanFinding[] {
   return [...desiredNics(payload), ...desiredDisks(kind, payload)].flatMap(({ key, options }) => {
     const dropped = removedOptions(payload, key, copy[key] ?? '', options).filter(
       (option) => !payload.reset?.includes(`${key}.${option}`),
     );
     return dropped.length === 0
-      ? []
+      ? removedVlanFindings(key, copy, planned)
       : warning(
           'inherited_options_dropped',
           optionFindingMessages.inheritedOptionsDropped({ key, options: dropped.join(', ') }),
           'complete',
         );
   });
+}
+
+/** A clone on another bridge has a network of its own, to which the template's tag does not apply. */
+function removedVlanFindings(
+  key: string,
+  copy: GuestConfigValues,
+  planned: GuestConfigValues,
+): PlanFinding[] {
+  const { tag, bridge = '' } = Object.fromEntries(parsePropertyString(copy[key] ?? '').pairs);
+  const { pairs } = parsePropertyString(planned[key] ?? '');
+  if (tag === undefined || pairs.has('tag') || pairs.get('bridge') !== bridge) return [];
+  return [warning('network_options_removed', riskMessages.templateVlanRemoved({ key, tag, bridge }), 'nics')];
 }
 
 async function templateFindings(

@@ -19,7 +19,7 @@ import { resizeCalls } from '../guest/resizeCalls.ts';
 import { blocked, warning } from '../preflight/findings.ts';
 import { outageFindings } from '../preflight/outageFindings.ts';
 import { reusedVmidFindings } from '../preflight/reusedVmidFindings.ts';
-import { hasArmCpu } from '../probe/clusterFacts.ts';
+import { type ClusterFacts, hasArmCpu } from '../probe/clusterFacts.ts';
 import type { ClusterProbe } from '../probe/clusterProbe.ts';
 import { bridgeFindings } from './bridgeFindings.ts';
 import type { PlanBudgets } from './budgets.ts';
@@ -118,16 +118,10 @@ export async function prepareCreate(
         warning('plaintext_password_warning', planFindingMessages.plainTextRootPassword(), 'password'),
       );
   }
-  const isArm = hasArmCpu(facts, node);
-  const params = kind === 'lxc' ? createLxcParams(diff) : createQemuParams(diff, isArm);
-  const config = Object.fromEntries(
-    Object.entries(params).flatMap(([key, value]) => (isSettingKey(kind, key) ? [[key, String(value)]] : [])),
-  );
-  if (kind === 'lxc') config.rootfs ??= `${payload.storage ?? 'local'}:${defaultRootGib}`;
+  const { params, config, findings: hardwareIssues } = predictNewGuest(diff, facts);
   const owner = guestLabel({ kind, vmid, name });
   findings.push(
-    ...duplicateDeviceFindings(kind, params),
-    ...newHardwareFindings(diff, params, isArm),
+    ...hardwareIssues,
     ...(await configFindings(diff, {}, { params, cleared: [], config }, { owner, node, probe, budgets })),
   );
   // An imported disk has the size of its image at first.
@@ -148,6 +142,22 @@ export async function prepareCreate(
 }
 
 const defaultRootGib = 4;
+
+/** Returns the parameters and the configuration of a guest that is not a clone, and the problems of its hardware. */
+export function predictNewGuest(
+  diff: ParsedDiff,
+  facts: ClusterFacts,
+): { params: PveParams; config: Record<string, string>; findings: PlanFinding[] } {
+  const { kind, payload } = diff;
+  const isArm = hasArmCpu(facts, payload.node);
+  const params = kind === 'lxc' ? createLxcParams(diff) : createQemuParams(diff, isArm);
+  const config = Object.fromEntries(
+    Object.entries(params).flatMap(([key, value]) => (isSettingKey(kind, key) ? [[key, String(value)]] : [])),
+  );
+  if (kind === 'lxc') config.rootfs ??= `${payload.storage ?? 'local'}:${defaultRootGib}`;
+  const findings = [...duplicateDeviceFindings(kind, params), ...newHardwareFindings(diff, params, isArm)];
+  return { params, config, findings };
+}
 
 /**
  * Two settings need a second call. Proxmox checks the privilege for tags before a new guest has joined its pool, and

@@ -4,15 +4,13 @@ import type { ParsedDiff } from '../../../contract/intent/diff.ts';
 import type { PlanChange, PlanFinding } from '../../../contract/intent/plan.ts';
 import { reasonCodes } from '../../../contract/intent/reasonCodes.ts';
 import { HttpFailure } from '../../../http/httpFailure.ts';
-import { orNull } from '../../../http/orNull.ts';
 import { changeServiceMessages } from '../changeServiceMessages.ts';
 import { withBootDisk } from '../guest/bootDisk.ts';
 import type { DesiredDevice } from '../guest/devices.ts';
-import { displayValue, guestChanges, guestSize } from '../guest/guestChanges.ts';
+import { displayValue, guestSize } from '../guest/guestChanges.ts';
 import { desiredDisks } from '../guest/guestParams.ts';
 import { resolveNetBoxFields } from '../guest/netBoxFields.ts';
 import { blockedChange, type PreparedChange } from '../guest/preparedChange.ts';
-import { requiresStop } from '../guest/requiresStop.ts';
 import { resolveTagEdits } from '../guest/tags.ts';
 import { updateCalls } from '../guest/updateCalls.ts';
 import { blocked, warning } from '../preflight/findings.ts';
@@ -23,6 +21,7 @@ import type { GuestState } from '../probe/guestState.ts';
 import { isBeingBuilt } from '../probe/guestState.ts';
 import { bridgeFindings } from './bridgeFindings.ts';
 import type { PlanBudgets } from './budgets.ts';
+import { checkEffects } from './checkEffects.ts';
 import { checkUpdate } from './checkSettings.ts';
 import { cloudInitFindings, snippetFindings } from './cloudInitFindings.ts';
 import type { DiskContext } from './diskFindings.ts';
@@ -31,10 +30,6 @@ import { identityFindings } from './identityFindings.ts';
 import { nodeFindings } from './nodeFindings.ts';
 import { optionFindingMessages } from './optionFindingMessages.ts';
 import { planFindingMessages } from './planFindingMessages.ts';
-import { replacedDiskFindings } from './replacedDiskFindings.ts';
-import { riskFindings } from './riskFindings.ts';
-import { sideEffectFindings } from './sideEffectFindings.ts';
-import { stopFindings } from './stopFindings.ts';
 
 /** Plans the update of an existing guest. */
 
@@ -123,7 +118,7 @@ export async function prepareUpdate(
   findings.push(...(await bridgeFindings(resolvedDiff, node, probe, state.next)));
   const snippetIssues = await snippetFindings(resolvedDiff, node, probe);
   const update = await checkUpdate(resolvedDiff, state, { owner: guestLabel(guest), node, probe, budgets });
-  const { changes, params, cleared, resized, config } = update;
+  const { changes, params, resized, config } = update;
   // A snippet that the guest already uses needs no warning that it could not be checked.
   findings.push(...snippetIssues.filter(({ verdict }) => verdict === 'blocked' || 'cicustom' in params));
   // A lock prevents only changes, but a guest that is still being built is not finished.
@@ -145,7 +140,6 @@ export async function prepareUpdate(
     ...expectationFindings(requested, state.next, changes),
     ...identityFindings(resolvedDiff, state.next, config),
     ...update.findings,
-    ...replacedDiskFindings(resolvedDiff, state.next),
   );
   const added = desiredDisks(kind, resolvedDiff.payload).filter(({ key }) => state.next[key] === undefined);
   findings.push(...(await replicationFindings({ vmid: payload.vmid, node }, added, { probe, facts })));
@@ -158,13 +152,7 @@ export async function prepareUpdate(
     findings.push(
       blocked(reasonCodes.templateDiskNotResizable, planFindingMessages.templateDiskNotResizable(), 'disks'),
     );
-  const offlineKeys = [...Object.keys(params), ...cleared].filter((key) =>
-    requiresStop(kind, key, state.live, String(params[key] ?? '')),
-  );
-  // The resource list can be 10s old and miss a recent start, so read the status from the guest itself.
-  const needsStatus = offlineKeys.length > 0 || changes.some(({ key }) => key === 'memory');
-  const readStatus = () => orNull(probe.guestStatus(node, kind, payload.vmid));
-  const status = needsStatus ? ((await readStatus())?.status ?? null) : null;
+  const { status, needsStatus, findings: effects } = await checkEffects(resolvedDiff, state, update, probe);
   const isStopped = status === 'stopped';
   // A running guest's current memory is already counted in the node's usage, and a container's is only a limit.
   const countedMib = isStopped ? 0 : guestSize(kind, state.live).memoryBytes / 1024 ** 2;
@@ -173,10 +161,7 @@ export async function prepareUpdate(
     findings.push(...(await budgets.memory.add(probe, node, addedMib)));
   const size = guestSize(kind, config);
   const isResized = !isTemplate && changes.some(({ key }) => ['memory', 'cores', 'sockets'].includes(key));
-  findings.push(...stopFindings(requested, offlineKeys, status, state.live, resized));
-  findings.push(...alreadyPendingFindings(resolvedDiff, state));
-  findings.push(...(await sideEffectFindings({ kind, state, params, cleared, readStatus })));
-  findings.push(...riskFindings({ kind, before: state.next, after: config }));
+  findings.push(...effects);
   const ha = haConsequencesOfUpdate(kind, payload.vmid, facts.ha);
   if (ha === null && !probe.api.onlyMyGuests)
     findings.push(warning('ha_unknown', planFindingMessages.haMembershipUnknown()));
@@ -198,21 +183,6 @@ export async function prepareUpdate(
       node,
     }),
   };
-}
-
-/** Names the desired settings that are saved, but not in effect yet. */
-export function alreadyPendingFindings(diff: ParsedDiff, { live, next }: GuestState): PlanFinding[] {
-  const missing = new Set(guestChanges(diff, next).changes.map(({ key }) => key));
-  const keys = guestChanges(diff, live)
-    .changes.map(({ key }) => key)
-    .filter((key) => !missing.has(key));
-  if (keys.length === 0) return [];
-  return [
-    warning(
-      'waits_for_restart',
-      planFindingMessages.alreadyPending({ keys: keys.join(', '), count: keys.length }),
-    ),
-  ];
 }
 
 /** Adds the active value to a change's `before` text when the value being replaced was still pending. */

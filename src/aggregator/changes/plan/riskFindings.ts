@@ -1,6 +1,7 @@
+import { posix } from 'node:path';
 import { cdMedium } from '../../../base/cdDrive.ts';
 import { isDiskKey, isNicKey } from '../../../base/deviceKeys.ts';
-import { parseDisk } from '../../../base/guestDisk.ts';
+import { parseDisk, parseDisks } from '../../../base/guestDisk.ts';
 import { parseFlag, parsePropertyString } from '../../../base/propertyString.ts';
 import { plainText } from '../../../base/text.ts';
 import {
@@ -30,9 +31,9 @@ import {
  * Warns about the changes that can cut a guest off, expose it or keep it from booting. It compares two configurations,
  * so a reset and an explicit value get the same warning.
  *
- * @param isClone whether `before` is the fresh copy of a template, which is not in use yet
+ * @param options.isClone whether `before` is the fresh copy of a template, which is not in use yet
  */
-export function riskFindings(guest: ConfigTransition, isClone = false): PlanFinding[] {
+export function riskFindings(guest: ConfigTransition, { isClone = false } = {}): PlanFinding[] {
   const { kind, before, after } = guest;
   const devices = Object.keys({ ...before, ...after }).filter(
     (key) => (isNicKey(key) || isDiskKey(kind, key)) && before[key] !== after[key],
@@ -101,10 +102,22 @@ function bootImageFindings(key: string, { kind, before, after }: ConfigTransitio
   return fallsBack ? [] : [warning('may_not_boot', messages.bootImage({ key }), 'disks')];
 }
 
-/** Matches the directories that a container's system, its services or its logins need. */
-const systemPath = /^\/*(?:(?:s?bin|etc|lib\w*|usr|root|var\/lib)(?:\/.*)?|home|var)?\/*$/;
+/** Matches the directories that are meant for additional volumes. Some distributions install services in `/srv`. */
+const dataPath = /^\/(?:mnt|media|data|storage|backups?|srv\/(?!(?:www|http|t?ftp)\/)[^/]+)\//;
 
-function newDeviceFindings(key: string, { after }: ConfigTransition): PlanFinding[] {
+function mayHideFiles(path: string, config: ConfigTransition['before']): boolean {
+  const toDirectory = (text: string): string => posix.join('/', text, '/');
+  const directory = toDirectory(path);
+  const mounted = parseDisks(config)
+    .flatMap(({ options }) => options.get('mp') ?? [])
+    .map(toDirectory);
+  return (
+    !dataPath.test(directory) ||
+    mounted.some((other) => other.startsWith(directory) || directory.startsWith(other))
+  );
+}
+
+function newDeviceFindings(key: string, { before, after }: ConfigTransition): PlanFinding[] {
   const value = after[key] ?? '';
   const { pairs } = parsePropertyString(value);
   if (isNicKey(key))
@@ -112,7 +125,7 @@ function newDeviceFindings(key: string, { after }: ConfigTransition): PlanFindin
       ? []
       : [warning('may_expose', messages.nicAdded({ key, bridge: pairs.get('bridge') ?? 'NAT' }), 'nics')];
   const path = pairs.get('mp');
-  if (path !== undefined && systemPath.test(path))
+  if (path !== undefined && mayHideFiles(path, before))
     return [warning('may_not_boot', messages.mountHidesFiles({ key, path }), 'disks')];
   if (parseFlag(pairs.get('pre-enrolled-keys')) === true && after.bios === 'ovmf')
     return [warning('may_not_boot', messages.secureBoot({ key }), 'disks')];

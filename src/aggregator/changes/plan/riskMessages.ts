@@ -10,6 +10,11 @@ export const riskMessages = defineMessages('changeRisk', {
   autostart:
     'onboot will be turned off, so the guest will not start when its node boots, unless HA manages it.',
   haStops: 'With the HA state {state}, the guest will be shut down and stay off.',
+  haStarts: 'HA will start the guest. Check that it was not stopped on purpose.',
+  haReleases:
+    'With the HA state {state} and without onboot, the guest will stay off after its node reboots. Set onboot to true.',
+  templateVlanRemoved:
+    "{key} will not keep the template's VLAN tag {tag}, so the guest will be on the untagged network of {bridge}.",
   screen: 'The display will be {after}, so the VM will have no graphical console.',
   hostGpu:
     'With the display {after}, the VM will not start on a node without a GPU and its OpenGL libraries.',
@@ -37,7 +42,7 @@ export const riskMessages = defineMessages('changeRisk', {
     '{name} will change from {before} to {after}. A system that finds the disk by its ID may not mount it, or may not boot.',
   mountPath: '{key} will be mounted at {after} instead of {before}, so services may not find their data.',
   mountHidesFiles:
-    "{key} will hide the container's files in {path}, so the system or its services may not start.",
+    '{key} will hide any files that the container has in {path}, so the system or its services may not start.',
   filePermissions:
     '{name} will change from {before} to {after}, which can keep programs from running or give them more access.',
   quota:

@@ -91,7 +91,8 @@ export const riskRules: Readonly<Record<OptionRisk | DeviceRisk, RiskRule>> = {
   bootDevice: {
     code: 'may_not_boot',
     when: (_change, guest) => !dropsBootDisk(guest) && triesOtherDevice(guest),
-    message: messages.bootDevice,
+    message: ({ after }, guest) =>
+      messages.bootDevice({ after: bootOrderOf(guest.after)?.join(', ') || after }),
   },
   autostart: { code: 'may_not_boot', when: turnsOff, message: () => messages.autostart() },
   screen: {

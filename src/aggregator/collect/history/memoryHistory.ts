@@ -108,8 +108,11 @@ export function createMemoryHistory(maxRows: number, clock: Pick<Clock, 'now'> =
     },
 
     baseline: (cluster, vmid) => Promise.resolve(baselines.get(`${cluster}/${vmid}`) ?? null),
-    async findSettings(cluster) {
-      const own = [...baselines].filter(([key]) => key.startsWith(`${cluster}/`));
+    async findSettings(cluster, keyPrefix) {
+      const own = [...baselines].filter(
+        ([key, { settings }]) =>
+          key.startsWith(`${cluster}/`) && Object.keys(settings).some((name) => name.startsWith(keyPrefix)),
+      );
       return new Map(own.map(([key, { settings }]) => [Number(key.slice(cluster.length + 1)), settings]));
     },
     saveSettings(cluster, vmid, baseline, events) {

@@ -1,6 +1,7 @@
 import { type GuestDisk, holdsGuestData, parseDisk, volumesOf } from '../../../base/guestDisk.ts';
 import type { ConfigLogLine } from '../../../pve/configLog.ts';
 import type { TrackedSettings } from '../guestConfigs/pendingChanges.ts';
+import type { GuestUse } from './guestTasks.ts';
 
 /** Notices new disks. Proxmox reuses the name of a deleted volume, so a replaced disk looks like the old one. */
 
@@ -11,30 +12,41 @@ type Settings = Readonly<Record<string, string>>;
  *
  * @param lines the log lines since the last read, oldest first
  * @param lastReadMs when the guest last had the settings `before`
+ * @param readUse reads the guest's tasks. It is called only for a disk that has grown or has another volume.
  */
-export function findNewVolumes(
+export async function findNewVolumes(
   before: TrackedSettings | null,
   after: Omit<TrackedSettings, 'newVolumes'>,
   lines: readonly ConfigLogLine[],
   lastReadMs: number | null,
-): TrackedSettings['newVolumes'] {
+  readUse: (sinceMs: number) => Promise<GuestUse>,
+): Promise<TrackedSettings['newVolumes']> {
   const oldDisks = before === null ? [] : disksOf(before);
   // A rollback or a restore brings back disks that backups contain.
-  const isComparable = before !== null && before.settings.vmgenid === after.settings.vmgenid;
-  const inheritedTime = ({ key, volume, role }: GuestDisk): number | null | undefined => {
+  const sinceMs = before !== null && before.settings.vmgenid === after.settings.vmgenid ? lastReadMs : null;
+  const inferTime = async (disk: GuestDisk): Promise<number | null | undefined> => {
     // A moved disk keeps its key, and a reattached one its volume.
     const old =
-      oldDisks.find((disk) => disk.volume === volume) ??
-      oldDisks.find((disk) => disk.key === key && role !== 'unused');
-    if (old !== undefined) return before?.newVolumes[old.volume];
-    return isComparable ? lastReadMs : null;
+      oldDisks.find(({ volume }) => volume === disk.volume) ??
+      oldDisks.find(({ key }) => key === disk.key && disk.role !== 'unused');
+    if (old === undefined) return sinceMs;
+    const inherited = before?.newVolumes[old.volume];
+    if (sinceMs === null || !needsTask(old, disk)) return inherited;
+    const { mayHaveAlteredDisks, isComplete } = await readUse(sinceMs);
+    const hasOtherPath = old.options.get('mp') !== disk.options.get('mp');
+    return !mayHaveAlteredDisks && (isComplete || hasOtherPath) ? sinceMs : inherited;
   };
-  return Object.fromEntries(
-    disksOf(after).flatMap((disk) => {
-      const atMs = findAllocation(disk, before?.settings, lines) ?? inheritedTime(disk);
-      return atMs == null ? [] : [[disk.volume, atMs]];
-    }),
-  );
+  const times: Record<string, number> = {};
+  for (const disk of disksOf(after)) {
+    const atMs = findAllocation(disk, before?.settings, lines) ?? (await inferTime(disk));
+    if (atMs != null) times[disk.volume] = atMs;
+  }
+  return times;
+}
+
+/** Proxmox enlarges and moves a disk only in a task. */
+function needsTask(old: GuestDisk, disk: GuestDisk): boolean {
+  return old.volume !== disk.volume || (old.sizeBytes !== null && (disk.sizeBytes ?? 0) > old.sizeBytes);
 }
 
 function disksOf({ settings, active }: Omit<TrackedSettings, 'newVolumes'>): GuestDisk[] {

@@ -25,6 +25,7 @@ import {
   toStoredSettings,
 } from '../guestConfigs/pendingChanges.ts';
 import { ConfigLogReader } from './configLogReader.ts';
+import { GuestTasks } from './guestTasks.ts';
 import { readOwnChanges } from './journalEntries.ts';
 import { findNewVolumes } from './newVolumes.ts';
 
@@ -242,7 +243,12 @@ export class SettingsRecorder implements Disposable {
       if ((pending?.digest ?? digest) !== digest) return postponed;
       const observed = { settings, active: pending === null ? {} : activeValues(pending) };
       const afterMs = (previous?.value.digest == null ? baseline : previous)?.readAtMs ?? null;
-      const current = { ...observed, newVolumes: findNewVolumes(known, observed, lines, afterMs) };
+      const tasks = new GuestTasks(cache.get);
+      // The guest may have been on any node since it was last read.
+      const readUse = (fromMs: number) =>
+        tasks.useOf(vmid, [node, ...this.#onlineNodes], (fromMs - clockSkewMs) / 1000);
+      const newVolumes = await findNewVolumes(known, observed, lines, afterMs, readUse);
+      const current = { ...observed, newVolumes };
       const next = {
         seq: (baseline?.seq ?? 0) + 1,
         readAtMs,

@@ -26,7 +26,7 @@ function codes(
 ): string[] {
   return riskFindings(
     { kind, before: { ...guests[kind], ...before }, after: { ...guests[kind], ...before, ...after } },
-    isClone,
+    { isClone },
   ).map(({ code }) => code);
 }
 
@@ -112,7 +112,17 @@ describe('warnings about risky changes', () => {
     ['removing an unknown option', 'qemu', { scsi0: `${scsi0},scsiblock=1` }, { scsi0 }, 'may_not_boot'],
     ['a mount point over /etc', 'lxc', {}, { mp0: 'nas:1,mp=/etc' }, 'may_not_boot'],
     ['a mount point for data', 'lxc', {}, { mp0: 'nas:1,mp=/srv/data' }],
+    ['a mount point in /mnt', 'lxc', { mp1: 'nas:vm-1-disk-1,mp=/mnt/data2' }, { mp0: 'nas:1,mp=/mnt/data' }],
+    [
+      'a mount point over another',
+      'lxc',
+      { mp1: 'nas:vm-1-disk-1,mp=/mnt/a' },
+      { mp0: 'nas:1,mp=/mnt/' },
+      'may_not_boot',
+    ],
   ];
+  for (const path of ['/var/www', '/opt', '/home/ops', '/var/log', '/dev', '/srv/www', '/app', '/'])
+    cases.push([`a mount point over ${path}`, 'lxc', {}, { mp0: `nas:1,mp=${path}` }, 'may_not_boot']);
   for (const [title, kind, before, after, code] of cases)
     it(`${code === undefined ? 'omit' : 'include'} ${title}`, () => {
       assert.deepEqual(codes(kind, before, after), code === undefined ? [] : [code]);

@@ -84,6 +84,13 @@ describe('a disk that changed after its backup', () => {
     );
   });
 
+  it('is in no backup if it has grown without a task, although nothing was logged', async () => {
+    site.responseEdits.set('clusterLog', () => []);
+    const look = () => site.request('GET', '/fleet/history?vmid=100');
+    const replace = [write({ delete: 'scsi1' }), write({ delete: 'unused0' }), write({ scsi1: 'nas:5' })];
+    assert.equal(await isUnsavedAfter([look, replace, wait(minuteMs), look]), true);
+  });
+
   it('stays backed up when it is reattached, moved or enlarged', async () => {
     const attach = configure({ scsi1: volume() });
     for (const steps of [

@@ -1,11 +1,12 @@
 import { orNull } from '../../../http/orNull.ts';
 import { holdsPrivilege } from '../../../pve/api/holdsPrivilege.ts';
 import { pveApi } from '../../../pve/api/pveApi.ts';
+import type { PveSource } from '../../../pve/api/reader.ts';
 import type { PveTask } from '../../../pve/tasks.ts';
-import type { ClusterApi } from '../clusterAccess.ts';
 
 /** Reads from the task lists of nodes what has been done with a guest, by any user. */
 
+const diskTask = /^(?:resize|qmmove|move_volume|(?:q|vz)migrate|(?:qm|vz)(?:restore|rollback|template))$/;
 const maxTasks = 1_000;
 
 /** Proxmox rotates a node's task index at 50 kB and keeps one old file, so a shorter list has lost nothing. */
@@ -18,16 +19,18 @@ export interface GuestUse {
   /** Whether it was started, or a user asked for it to be stopped. */
   readonly wasOperated: boolean;
   readonly migrationCount: number;
+  /** Whether a task ran that can give a disk another size or volume. It may have done so before it failed. */
+  readonly mayHaveAlteredDisks: boolean;
   /** Whether the lists are known to contain every task of that period. */
   readonly isComplete: boolean;
 }
 
 /** Reads the task list of each node once. */
-export class TaskHistory {
-  readonly #api: ClusterApi;
+export class GuestTasks {
+  readonly #api: PveSource;
   readonly #lists = new Map<string, Promise<readonly PveTask[] | null>>();
 
-  constructor(api: ClusterApi) {
+  constructor(api: PveSource) {
     this.#api = api;
   }
 
@@ -35,14 +38,16 @@ export class TaskHistory {
   async useOf(vmid: number, nodes: readonly string[], sinceSeconds: number): Promise<GuestUse> {
     const lists = await Promise.all([...new Set(nodes)].map((node) => this.#list(node)));
     const isOlder = ({ starttime }: PveTask): boolean => starttime !== null && starttime < sinceSeconds;
-    const tasks = lists
-      .flatMap((list) => list ?? [])
-      .filter((task) => task.id === String(vmid) && !isOlder(task) && !hasFailed(task));
+    const own = lists.flatMap((list) => list ?? []).filter(({ id }) => id === String(vmid));
+    const tasks = own.filter((task) => !isOlder(task) && !hasFailed(task));
     const count = (pattern: RegExp): number => tasks.filter(({ type }) => pattern.test(type)).length;
     return {
       wasReplaced: count(/^(?:qm|vz)(?:destroy|restore)$/) > 0,
       wasOperated: count(/^(?:(?:qm|vz)(?:start|stop|shutdown)|hastop)$/) > 0,
       migrationCount: count(/^(?:q|vz)migrate$/),
+      mayHaveAlteredDisks: own.some(
+        ({ type, endtime }) => diskTask.test(type) && (endtime ?? sinceSeconds) >= sinceSeconds,
+      ),
       isComplete: lists.every(
         (list) => list !== null && (list.length < minRotatedTasks || list.some(isOlder)),
       ),
