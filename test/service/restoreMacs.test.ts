@@ -135,7 +135,8 @@ describe('the MAC addresses of a restore without keep_mac_addresses', () => {
     ['a node is offline', '/nodes/pve3/power', { on: false }, { on: true }],
   ] as const)
     it(`depend on the last known addresses while ${title}`, async () => {
-      const [free, taken] = [lostGuest('qemu'), lostGuest('qemu')];
+      const free = lostGuest('qemu');
+      const taken = lostGuest('qemu');
       const world = worldOf(service, 'drill');
       putGuest(world, { vmid: nextVmid++, node: 'pve3', status: 'stopped' }).config.set(
         'net0',

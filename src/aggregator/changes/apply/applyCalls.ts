@@ -1,6 +1,7 @@
 import { guestLabel } from '../../../contract/guestName.ts';
 import type { ParsedDiff } from '../../../contract/intent/diff.ts';
 import { HttpFailure } from '../../../http/httpFailure.ts';
+import { orNull } from '../../../http/orNull.ts';
 import { type ChangeResult, changeResult } from '../changeResult.ts';
 import type { ClusterApi } from '../clusterAccess.ts';
 import { importedImage } from '../guest/devices.ts';
@@ -89,7 +90,8 @@ async function isReplaced(
   calls: readonly PreparedCall[],
   upid: string,
 ): Promise<boolean> {
-  if (await wasReplacedAfter(api, upid, payload)) return true;
+  // Without a task list the name decides, because stopping would leave a new guest half configured.
+  if ((await orNull(wasReplacedAfter(api, upid, payload))) === true) return true;
   const key = kind === 'qemu' ? 'name' : 'hostname';
   const name = calls.find(createsGuest)?.params[key];
   if (name === undefined) return false;

@@ -103,7 +103,7 @@ function bootImageFindings(key: string, { kind, before, after }: ConfigTransitio
 }
 
 /** Matches the directories that are meant for additional volumes. Some distributions install services in `/srv`. */
-const dataPath = /^\/(?:mnt|media|data|storage|backups?|srv\/(?!(?:www|http|t?ftp)\/)[^/]+)\//;
+const dataPath = /^\/(?:mnt|media|data|storage|backups?|srv(?!\/(?:www|http|t?ftp)\/))\//;
 
 function mayHideFiles(path: string, config: ConfigTransition['before']): boolean {
   const toDirectory = (text: string): string => posix.join('/', text, '/');
