@@ -116,6 +116,7 @@ export class ClusterCollector {
       records: () => this.#records,
       readMetadata: () => this.access.readDue(),
       isShuttingDown: (node) => this.#nodes.histories.of(node).shutdown.sinceMs !== null,
+      askNodes: (status) => this.#nodes.ownReports?.ask(status) ?? null,
       merged: (results, nowMs) => this.#nodes.recordResults(results, nowMs),
       listsChanged: () => this.#applyLists(),
       lateListApplied: () => {

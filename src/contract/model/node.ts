@@ -77,6 +77,18 @@ export const clusterNodeSchema = z.object({
     .optional()
     .catch(undefined)
     .describe('When the aggregator last saw it rejoin after it was offline, in epoch milliseconds.'),
+  ownReport: z
+    .object({
+      runningVmids: z.array(z.number()).describe('The guests whose process is running on it.'),
+      stoppedVmids: z
+        .array(z.number())
+        .describe('Its stopped guests. The status of a guest in neither list is unknown.'),
+    })
+    .optional()
+    .catch(undefined)
+    .describe(
+      'What the node itself reports. It is asked only while it is offline or the cluster has no quorum. If this is set, the node is running.',
+    ),
   statistics: z
     .object({
       state: openEnum(['stale', 'unconfirmed']).describe('The current condition.'),

@@ -20,8 +20,8 @@ function fromRecords(state: EffectiveState = 'unknown', isStale = false): Effect
 }
 
 /**
- * Counts the guests of a cluster by {@link effectiveState}, at a cost that grows only with those that are down. An HA
- * resource that is down counts even if the token cannot see its guest.
+ * Counts the guests of a cluster by {@link effectiveState}. With quorum, the cost grows only with those that are down.
+ * An HA resource that is down counts even if the token cannot see its guest.
  */
 export function countGuestStates(model: FleetModel, clusterId: string): GuestStateCounts {
   const index = model.index(clusterId);
@@ -31,6 +31,12 @@ export function countGuestStates(model: FleetModel, clusterId: string): GuestSta
     model.staleReason(clusterId) !== null ||
     staleRecordScope('guest', cluster) !== 'none';
   const counts = { ...noGuests(), unknown: cluster?.unreadGuestCount ?? 0 };
+  if (model.staleReason(clusterId) === 'noQuorum') {
+    // Only the guests of the nodes that respond are current.
+    for (const id of new Set([...index.ids.guest, ...downGuests(model, clusterId).keys()]))
+      counts[effectiveState(model, id)] += 1;
+    return counts;
+  }
   for (const state of effectiveStates)
     counts[fromRecords(state, isStale)] += index.tallies.guest.countRunState(state);
   for (const id of downGuests(model, clusterId).keys()) {

@@ -42,7 +42,14 @@ export function outagesWithoutQuorum(model: FleetModel, clusterId: string): Gues
   // The quorum alarm lists the guests that should be running.
   for (const { id } of alarms.find(({ kind }) => kind === 'quorumLost')?.guests ?? []) {
     const guest = model.guest(id);
-    if (guest?.node != null && guest.status !== 'stopped' && !model.isOffline(clusterId, guest.node))
+    const ownState = model.health(id)?.isFromOwnReport && model.health(id)?.runState;
+    if (ownState === 'running') continue;
+    if (
+      !ownState &&
+      guest?.node != null &&
+      guest.status !== 'stopped' &&
+      !model.isOffline(clusterId, guest.node)
+    )
       continue;
     // The resource may be listed without its guest.
     const vmid = id.slice(id.lastIndexOf('/') + 1);
@@ -54,8 +61,8 @@ export function outagesWithoutQuorum(model: FleetModel, clusterId: string): Gues
     if (node === null || resource?.state === 'error') continue;
     const states = statesByNode.get(node) ?? outageStatesForNode(model, clusterId, nameText(node));
     statesByNode.set(node, states);
-    if (model.isOffline(clusterId, node)) outages.set(id, states.mayBeDown);
-    else if (isListCurrent && guest?.status === 'stopped')
+    if (!ownState && model.isOffline(clusterId, node)) outages.set(id, states.mayBeDown);
+    else if (ownState || (isListCurrent && guest?.status === 'stopped'))
       outages.set(id, resource !== undefined && isRecoverable(resource) ? states.downHaManaged : states.down);
   }
   outagesByAlarms.set(alarms, outages);
@@ -82,12 +89,13 @@ function outageStatesForNode(model: FleetModel, clusterId: string, node: string)
 }
 
 /**
- * Returns the state of a template or an intentionally stopped guest in a cluster without quorum; `undefined` for any
- * other guest. Proxmox reports no status for guests on unreachable nodes, so their last known status is used.
+ * Returns the state of a template, an intentionally stopped guest, or one that its node reports itself, in a cluster
+ * without quorum; `undefined` for any other guest.
+ * Proxmox reports no status for guests on unreachable nodes, so their last known status is used.
  */
 export function idleStateWithoutQuorum(model: FleetModel, id: string): StateView | undefined {
   const guest = model.guest(id);
-  if (guest?.template === true) return model.health(id)?.state;
+  if (guest?.template === true || model.health(id)?.isFromOwnReport) return model.health(id)?.state;
   if (guest === undefined || !model.isOffline(model.clusterIdOf(id) ?? '', guest.node)) return undefined;
   return model.transitionOf(id)?.status === 'stopped'
     ? lastKnownState(guestState({ ...guest, status: 'stopped' }, { isNodeOffline: false }))

@@ -176,6 +176,7 @@ export class EvaluatedRecords extends FleetRecordLookup implements RelatedRecord
   #isStaleIn(clusterId: string, id: string): boolean {
     const cluster = this.cluster(clusterId);
     if (cluster === undefined) return false;
+    if (this.staleReason(clusterId) === 'noQuorum' && this.health(id)?.isFromOwnReport) return false;
     if (this.staleReason(clusterId) !== null || this.#isOutdated(id)) return true;
     const staleRecords = staleRecordScope(id.slice(0, id.indexOf(':')) as MemberKind, cluster);
     return staleRecords === 'healthy'

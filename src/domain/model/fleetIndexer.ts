@@ -219,6 +219,8 @@ export class FleetIndexer {
       if (guest?.node === node.name && guest.status === 'unknown')
         this.outages.addRunningGuest(id, model.guestId(clusterId, vmid));
     }
+    for (const vmid of node.ownReport?.runningVmids ?? [])
+      this.outages.addRunningGuest(id, model.guestId(clusterId, vmid));
     this.#observeDeparture(id, clusterId, node, nowMs);
     if (this.outages.shutdownOf(id)?.mode !== previousMode) affected.addNodeMembers(model, id, clusterId);
     const health = nodeHealth(model, id, clusterId, node, this.outages.get(id), nowMs);

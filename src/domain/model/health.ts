@@ -71,6 +71,8 @@ export interface Health {
   readonly runLabel?: string;
   /** Guests only: the effective state as far as the records show it. Alarms and stale data can override it. */
   readonly runState?: EffectiveState;
+  /** Guests only: set if the run state comes from an isolated node itself, and is therefore current without quorum. */
+  readonly isFromOwnReport?: true;
   /** Set only for storages that have a problem. */
   readonly storageProblems?: StorageProblems;
 }
@@ -168,6 +170,7 @@ export function evaluateGuest(guest: Guest, context: GuestContext): Health {
     isTimeDependent: false,
     runLabel: run.label,
     runState: effectiveStateOf(run),
+    ...(context.ownStatus === effectiveStateOf(run) && { isFromOwnReport: true }),
   };
 }
 

@@ -10,6 +10,7 @@ import { inactiveStatusOf, unexpectedStopReason, unexpectedStopStates } from '..
 import { isHaltedStatus } from '../states/haltedStates.ts';
 import { isDownState } from '../states/haResourceStates.ts';
 import { isIntentionallyOffState } from '../states/intentionallyOffStates.ts';
+import { ownStatusOf } from '../states/ownStatuses.ts';
 import { withStopCause } from '../states/stopCauses.ts';
 import { parseFleetId } from './fleetIds.ts';
 import { type GuestTransition, mayBeTransient } from './guestTransitions.ts';
@@ -142,6 +143,7 @@ export function recordHealth(
     const health = evaluateGuest(guest, {
       isHeld,
       isNodeOffline: model.isOffline(clusterId, guest.node),
+      ownStatus: ownStatusOf(guest, conditions.ownStatuses),
       isStatusStale: conditions.staleNodes.includes(guest.node ?? ''),
       frozen: frozenState(guest, conditions),
       stopReason: isUnconfirmed ? null : stopReason,

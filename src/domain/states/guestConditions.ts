@@ -9,6 +9,7 @@ import { formatNames } from '../../ha/checks/formatNames.ts';
 import { blockedState, internalCephStorages } from './cephStates.ts';
 import { guestStateMessages as messages } from './guestStateMessages.ts';
 import { isNodeOffline, isNotReporting } from './nodeStates.ts';
+import { type OwnStatuses, ownStatuses } from './ownStatuses.ts';
 import { stateView } from './states.ts';
 
 /** The conditions of a cluster under which the status that Proxmox reports for a guest is misleading. */
@@ -24,6 +25,8 @@ export interface GuestConditions {
   readonly fullThinPools: readonly Pick<ClusterStorage, 'name' | 'node'>[];
   /** The online nodes whose guest statuses are old. */
   readonly staleNodes: readonly string[];
+  /** What the nodes outside a partition with quorum report themselves. */
+  readonly ownStatuses: OwnStatuses;
   /** The VMs whose QEMU process is not responding. */
   readonly hungVms: readonly number[];
   /** The guests that a backup keeps frozen. */
@@ -41,6 +44,7 @@ export const normalConditions: GuestConditions = {
   unavailableStorages: [],
   fullThinPools: [],
   staleNodes: [],
+  ownStatuses: {},
   hungVms: [],
   frozenByBackup: [],
   notResumed: [],
@@ -83,6 +87,7 @@ export function guestConditions(
       .filter(isNotReporting)
       .map(({ name }) => name)
       .sort(),
+    ownStatuses: ownStatuses(nodes),
     hungVms: cluster?.checks?.hungVms ?? [],
     frozenByBackup: cluster?.backups?.stalled.flatMap(({ frozenVmid }) => frozenVmid ?? []) ?? [],
     notResumed: cluster?.failedBackups?.flatMap(({ frozenVmid }) => frozenVmid ?? []) ?? [],

@@ -19,6 +19,9 @@ export const guestStateMessages = defineMessages('guestState', {
   disksUnknownExplanation: 'Ceph has an outage, and it is not known whether this guest has disks on it.',
   cephUnresponsiveExplanation: 'Ceph is not responding, and this guest has disks on it.',
   nodeNotReporting: "The guest's node is not reporting, so its current status is unknown.",
+  runningIsolated: 'Running, isolated',
+  runningIsolatedExplanation:
+    'A node reports that this guest is running, but the cluster is partitioned or has no quorum. Do not start the guest on another node.',
   stopped: 'Stopped',
   stoppedExplanation: 'The guest is not running.',
   stoppedUnexpectedly: 'Stopped unexpectedly',

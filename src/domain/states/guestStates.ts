@@ -8,6 +8,7 @@ import { type HaltedStatus, haltedState, isHaltedStatus } from './haltedStates.t
 import { haResourceStateMessages } from './haResourceStateMessages.ts';
 import { labelAfterCount } from './labelAfterCount.ts';
 import { nodeStateMessages } from './nodeStateMessages.ts';
+import type { OwnStatus } from './ownStatuses.ts';
 import { rollUpMessages } from './rollUpMessages.ts';
 import { stateMessages } from './stateMessages.ts';
 import { lastSeenState, notReportedState, stateView, unrecognizedState } from './states.ts';
@@ -20,6 +21,8 @@ export interface GuestContext {
   readonly isNodeOffline: boolean;
   /** Whether its node is online, but Proxmox only repeats its last report. */
   readonly isStatusStale?: boolean;
+  /** Its status according to its node, if that is isolated. */
+  readonly ownStatus?: OwnStatus | undefined;
   /** Its state while it runs, if its storage hangs. */
   readonly frozen?: StateView | null;
   /** Whether a task may be working on it. */
@@ -70,6 +73,12 @@ const running = stateView(
   'vm-running',
   guestStateMessages.runningExplanation(),
 );
+const runningIsolated = stateView(
+  guestStateMessages.runningIsolated,
+  'warn',
+  'vm-running',
+  guestStateMessages.runningIsolatedExplanation(),
+);
 const stopped = stateView(
   guestStateMessages.stopped,
   'off',
@@ -94,6 +103,8 @@ const containerIcons: Readonly<Record<string, string>> = {
 function runState(guest: GuestRunFields, context: GuestContext): StateView {
   if (guest.template)
     return stateView(guestStateMessages.template, 'off', 'file', guestStateMessages.templateExplanation());
+  if (context.ownStatus === 'stopped') return stopped;
+  if (context.ownStatus === 'running' && context.frozen == null) return runningIsolated;
   const { status } = guest;
   if (status === null) return notReportedState(guestStateMessages.statusNotReported());
   if (context.isStatusStale === true && !context.isNodeOffline)
@@ -118,6 +129,7 @@ function runState(guest: GuestRunFields, context: GuestContext): StateView {
 
 const effectiveStatesByCode = new Map<string, EffectiveState>([
   [guestStateMessages.running.code, 'running'],
+  [guestStateMessages.runningIsolated.code, 'running'],
   [guestStateMessages.frozen.code, 'frozen'],
   [guestStateMessages.stopped.code, 'stopped'],
   [guestStateMessages.paused.code, 'paused'],

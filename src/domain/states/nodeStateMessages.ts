@@ -21,6 +21,12 @@ export const nodeStateMessages = defineMessages('nodeState', {
   noStatisticsNextStep: 'Check pvestatd and the storages on this node.',
   inMinority: 'Online, without quorum',
   inMinorityExplanation: 'The node is running in a partition that has no quorum.',
+  isolated: 'Isolated',
+  isolatedExplanation: 'The node is running, but it has no Corosync connection to the rest of the cluster.',
+  isolatedNextStep:
+    'Check Corosync and its network on this node. Do not force quorum, and do not start its guests on another node.',
+  inOtherPartition: 'Running, in another partition',
+  inOtherPartitionExplanation: 'The node responds, but it has no Corosync connection to the connected node.',
   unreachable: 'Unreachable',
   unreachableExplanation:
     'This node cannot be reached from the connected node. It is either powered off or in another network partition.',

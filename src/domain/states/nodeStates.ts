@@ -61,6 +61,16 @@ export function isNodeOffline(node: ClusterNode): boolean | null {
   return node.haState === 'online' || node.haState === 'maintenance' ? false : null;
 }
 
+/** Returns when a node last booted, on the server's clock. Older servers report only the uptime as of `readAtMs`. */
+export function bootTimeOf({ bootedAtMs, uptimeSeconds }: ClusterNode, readAtMs: number): number | null {
+  return bootedAtMs ?? (uptimeSeconds ? readAtMs - uptimeSeconds * 1000 : null);
+}
+
+/** Whether a node responds although the member list has it as offline. */
+export function isIsolated(node: Pick<ClusterNode, 'online' | 'ownReport'> | undefined): boolean {
+  return node?.online === false && node.ownReport !== undefined;
+}
+
 /** Whether the node is in maintenance mode, in which being powered off is not a failure. */
 export function isMaintenanceRequested(node: ClusterNode): boolean {
   return isInMaintenance(node) === true;
@@ -77,6 +87,15 @@ export function isOutageStartKnown({
 /** Returns the state of a node, combining its cluster membership and its HA status. */
 export function nodeState(node: ClusterNode, context: NodeContext): StateView {
   const sinceMs = node.offlineSinceMs === null ? null : node.offlineSinceMs + context.clockOffsetMs;
+  if (isIsolated(node) && context.shutdown == null)
+    return stateView(
+      messages.isolated,
+      'fail',
+      'debug-disconnect',
+      messages.isolatedExplanation(),
+      messages.isolatedNextStep(),
+      sinceMs,
+    );
   if (context.isIntentionallyOff === true)
     return intentionallyOffState(intentionallyOffMessages.nodeExplanation());
   if (node.haState === 'fence') {
@@ -130,9 +149,17 @@ export function nodeRowLabel(node: ClusterNode, { label, shortLabel, tone }: Sta
  * Returns the state of a node as reported by a node without quorum, which only knows which nodes it can reach.
  * Returns `null` if even that was not reported.
  */
-export function nodeStateWithoutQuorum({ online }: Pick<ClusterNode, 'online'>): StateView | null {
-  if (online === null) return null;
-  return online
+export function nodeStateWithoutQuorum(node: Pick<ClusterNode, 'online' | 'ownReport'>): StateView | null {
+  if (node.online === null) return null;
+  if (isIsolated(node))
+    return stateView(
+      messages.inOtherPartition,
+      'fail',
+      'debug-disconnect',
+      messages.inOtherPartitionExplanation(),
+      messages.isolatedNextStep(),
+    );
+  return node.online
     ? stateView(messages.inMinority, 'fail', 'error', messages.inMinorityExplanation())
     : stateView(
         messages.unreachable,

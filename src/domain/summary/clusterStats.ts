@@ -35,7 +35,7 @@ export interface ClusterStats {
   readonly frozenCount: number;
   /** The guests that should be running on the unreachable nodes of a cluster without quorum. */
   readonly mayBeDownCount: number;
-  /** The number of nodes and guests that the counts above omit because their current state is unknown. */
+  /** The number of nodes and guests that the counts above omit, because of old data or a lack of quorum. */
   readonly uncounted: { readonly nodes: number; readonly guests: number };
   readonly cpu: Usage | null;
   readonly memory: Usage | null;
@@ -112,7 +112,8 @@ export function clusterStats(model: FleetModel, entry: ClusterEntry, context: Cl
     mayBeDownCount,
     uncounted: {
       nodes: nodes === null ? index.ids.node.size : 0,
-      guests: Math.max(0, counts.unknown - mayBeDownCount),
+      guests:
+        Math.max(0, counts.unknown - mayBeDownCount) + (isCurrent ? 0 : counts.running + counts.stopped),
     },
     cpu,
     memory,
@@ -125,7 +126,7 @@ export function clusterStats(model: FleetModel, entry: ClusterEntry, context: Cl
 function nodeCounts(
   model: FleetModel,
   clusterId: string,
-  { staleReason }: ClusterContext,
+  { staleReason, cluster }: ClusterContext,
 ): NodeCounts | null {
   if (staleReason !== null && staleReason !== 'noQuorum') return null;
   const counts = {
@@ -146,7 +147,9 @@ function nodeCounts(
     if (isOnline) counts.online += 1;
     if (isIntentionallyOffState(state)) counts.intentionallyOff += 1;
     else if (staleReason === 'noQuorum') {
-      if (node.online !== null) counts[isOnline ? 'withoutQuorum' : 'unreachable'] += 1;
+      const lacksQuorum =
+        isOnline || cluster.quorum.views.some((view) => view.node === node.name && view.quorate === false);
+      if (node.online !== null) counts[lacksQuorum ? 'withoutQuorum' : 'unreachable'] += 1;
     } else if (isInMaintenance(node) === true && state.tone !== 'fail') counts.maintenance += 1;
     else if (isNodeOffline(node) === true) counts.offline += 1;
   }

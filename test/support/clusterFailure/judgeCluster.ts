@@ -19,7 +19,7 @@ export interface Answer {
 
 const nodeClaims: Record<NodeTruth['state'], readonly { readonly code: string }[]> = {
   member: [states.online, states.starting, states.rejoining, states.noStatistics, states.noLrmStatus],
-  isolated: [states.inMinority],
+  isolated: [states.inMinority, states.isolated],
   dead: [states.offline, states.beingFenced, states.plannedOffline],
 };
 
@@ -44,7 +44,11 @@ export function judgeCluster(cluster: WatchedCluster, truth: ClusterTruth): Answ
       )?.[0];
       return {
         topic: 'node',
-        verdict: verdictOf(claim, state, isReadable),
+        // A node in another partition is only claimed to be running.
+        verdict:
+          shown?.code === states.inOtherPartition.code
+            ? verdictOf(true, state !== 'dead', true)
+            : verdictOf(claim, state, isReadable),
         text: `${name} is ${state}, and shown as "${shown?.label}"`,
       };
     }),
@@ -83,6 +87,7 @@ function judgeAlarm(cluster: WatchedCluster, { nodes, guests }: ClusterTruth, al
   const warnsOfOthers = [
     messagePattern(quorumAlarmMessages.checkOthersFirst),
     messagePattern(quorumAlarmMessages.startCorosync),
+    messagePattern(quorumAlarmMessages.checkCorosync),
   ].some((pattern) => pattern.test(nextStep));
   return [
     ...wrongIf(

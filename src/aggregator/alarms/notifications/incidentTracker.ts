@@ -252,7 +252,9 @@ export class IncidentTracker {
     const meetsMinSeverity = meetsSeverity(alarm, minSeverity);
     if (incident === undefined) return meetsMinSeverity ? 'started' : null;
     const { severity, vmids } = incident.baseline;
-    const tracksGuests = escalatesOnNewGuests(alarm);
+    // A message that an isolated node's guests are still running must not be the last one if they stop.
+    const tracksGuests =
+      escalatesOnNewGuests(alarm) || (alarm.kind === 'nodeLost' && incident.alarm.guests.length === 0);
     const known = new Set(tracksGuests ? vmids : []);
     const hasNewGuests = tracksGuests && alarm.guests.some(({ vmid }) => !known.has(vmid));
     if (meetsMinSeverity && (!isAtLeast(severity, alarm.severity) || hasNewGuests)) return 'worsened';

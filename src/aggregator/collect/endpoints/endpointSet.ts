@@ -129,7 +129,31 @@ export class EndpointSet implements Disposable, PveDeleteClient, PveConsoles {
    * which endpoint is used.
    */
   getWithoutFailover(path: string, timeoutMs?: number): Promise<unknown> {
-    const { config, wrongClusterError } = this.#preferred;
+    return this.#getInBackground(this.#preferred, path, timeoutMs);
+  }
+
+  /**
+   * Like {@link getWithoutFailover}, but uses the node's own address if that works. A node that has been alone since its
+   * boot does not know where to forward the request.
+   */
+  getFromNode(node: string, path: string, timeoutMs: number): Promise<unknown> {
+    return this.#getInBackground(this.#workingAddressOf(node) ?? this.#preferred, path, timeoutMs);
+  }
+
+  /** Whether a node responded at its own address when that was last probed. */
+  hasWorkingAddress(node: string): boolean {
+    return this.#workingAddressOf(node) !== undefined;
+  }
+
+  #workingAddressOf(node: string): Address | undefined {
+    return this.#addresses.find(({ view, error }) => view?.node === node && error === null);
+  }
+
+  #getInBackground(
+    { config, wrongClusterError }: Address,
+    path: string,
+    timeoutMs?: number,
+  ): Promise<unknown> {
     return wrongClusterError === null
       ? this.backgroundReads.track(config.reader.get(path, timeoutMs).then(redactResponse))
       : Promise.reject(wrongClusterError);

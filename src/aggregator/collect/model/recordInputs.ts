@@ -75,7 +75,7 @@ export interface RecordInputs {
   /** Returns the fields of a node's record that come from its history. */
   readonly nodeHistory?: (
     node: string,
-  ) => Pick<ClusterNode, 'shutdownSinceMs' | 'statistics' | 'bootedAtMs' | 'returnedAtMs'>;
+  ) => Pick<ClusterNode, 'shutdownSinceMs' | 'statistics' | 'bootedAtMs' | 'returnedAtMs' | 'ownReport'>;
   readonly endpoints: readonly ClusterEndpoint[];
   readonly freshness: {
     readonly lastSuccessMs: number | null;

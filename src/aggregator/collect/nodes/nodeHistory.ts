@@ -76,7 +76,8 @@ export class NodeHistory {
     const reading = { bootMs, seenMs: listed.readAtMs, monotonicBootMs: monotonicMs - uptimeMs };
     const hasBooted = last !== null && hasBootedBetween(last, reading);
     this.#reading = reading;
-    if (hasBooted || Math.abs(bootMs - (this.bootedAtMs ?? 0)) > uptimeMarginMs) this.bootedAtMs = bootMs;
+    if (hasBooted) this.bootedAtMs = bootMs;
+    else this.recordBootTime(bootMs);
     if (hasBooted && this.#absence !== 'reported')
       this.unreportedBoot = { previous: last, isAfterClusterOutage: this.#absence !== null };
     if (this.#isQuorateMember) this.#absence = null;
@@ -84,6 +85,11 @@ export class NodeHistory {
     const endsShutdown =
       hasBooted && bootMs + reportIntervalMs > (this.shutdown.sinceMs ?? Number.POSITIVE_INFINITY);
     this.shutdown.recordUp(endsShutdown ? nowMs : bootMs - reportIntervalMs, nowMs);
+  }
+
+  /** Records a boot time that was computed from a current uptime. */
+  recordBootTime(bootMs: number): void {
+    if (Math.abs(bootMs - (this.bootedAtMs ?? 0)) > uptimeMarginMs) this.bootedAtMs = bootMs;
   }
 
   /** Shifts the stored timestamps after the system clock was changed. */

@@ -12,6 +12,7 @@ import type { TaskHistory } from '../tasks/taskHistory.ts';
 import { ClockCheck, readClockOffset } from './clockCheck.ts';
 import { nodeBootSchema } from './nodeBoots.ts';
 import { NodeHistories } from './nodeHistories.ts';
+import { OwnReports } from './ownReports.ts';
 import { RestartCheck } from './restartCheck.ts';
 import { ServiceCheck } from './serviceCheck.ts';
 
@@ -38,6 +39,8 @@ export class NodeSubject implements Subject<SavedNodes> {
   readonly checks: readonly BackgroundCheck[];
   readonly restarts: RestartCheck;
   readonly histories = new NodeHistories();
+  /** `null` for a token that may not read nodes. */
+  readonly ownReports: OwnReports | null;
   readonly #clock: Clock;
   readonly #clocks: ClockCheck;
   readonly #services: ServiceCheck;
@@ -51,6 +54,15 @@ export class NodeSubject implements Subject<SavedNodes> {
       context.inBackground((get) => readClockOffset(get, clock, node));
     this.#rounds = rounds;
     this.#clock = clock;
+    this.ownReports = reader.onlyMyGuests
+      ? null
+      : new OwnReports({
+          clock,
+          changed: context.changed,
+          recordUptime: (node, seconds) =>
+            this.histories.of(node).recordBootTime(clock.now() - seconds * 1000),
+          endpoints: reader.endpoints,
+        });
     this.#clocks = new ClockCheck(context, readOffset);
     this.#services = new ServiceCheck(context);
     this.restarts = new RestartCheck(context, this.histories, readOffset);
@@ -87,11 +99,13 @@ export class NodeSubject implements Subject<SavedNodes> {
     return {
       nodeHistory: (node) => {
         const { shutdown, statistics, bootedAtMs, returnedAtMs } = this.histories.of(node);
+        const ownReport = this.ownReports?.of(node);
         return {
           shutdownSinceMs: shutdown.sinceMs,
           statistics: statistics.record,
           ...(bootedAtMs !== null && { bootedAtMs }),
           ...(returnedAtMs !== null && { returnedAtMs }),
+          ...(ownReport && { ownReport }),
         };
       },
     };

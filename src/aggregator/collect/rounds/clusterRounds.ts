@@ -48,6 +48,9 @@ const settleTimeoutMs = 5_000;
 /** How long to wait for the other endpoints to report their view of quorum. */
 const probeTimeoutMs = 1_000;
 
+/** How long to wait for a node's own report before publishing that it is offline. */
+const ownReportTimeoutMs = 500;
+
 /** How often membership is read while a round waits for a slow HA status. */
 const membershipIntervalMs = 2_500;
 /** How long the response of a status check may serve as the status of the round that it starts. */
@@ -67,6 +70,8 @@ export interface ClusterRoundsDelegate {
   readMetadata(): Promise<void>;
   /** Whether a node is known to be shutting down cleanly. */
   isShuttingDown(node: string): boolean;
+  /** Asks the nodes without quorum for their own state. Returns a promise if one of them has not been asked before. */
+  askNodes(status: NonNullable<ClusterParts['status']>): Promise<unknown> | null;
   /** These responses have been merged into the lists. */
   merged(results: RoundResults, nowMs: number): void;
   /** The lists or their freshness have changed, so the records must be rebuilt. */
@@ -206,6 +211,7 @@ export class ClusterRounds {
     const tasks = this.#hasNodeLeftUnexpectedly(reads.results)
       ? waitWithTimeout(this.#reader.read('tasks'), this.#clock, taskListTimeoutMs)
       : null;
+    const ownReports = this.#askNodes(reads.results);
     const privileges = this.#delegate.readMetadata();
     // The first round waits for the privileges, because an empty list is ambiguous without them.
     await waitWithTimeout(
@@ -214,6 +220,7 @@ export class ClusterRounds {
       publishDelayMs,
     );
     if (tasks !== null) await tasks;
+    if (ownReports !== null) await ownReports;
     if (reads.pending.size > 0) {
       this.#applyResults(reads);
       this.#delegate.publish();
@@ -281,12 +288,21 @@ export class ClusterRounds {
       !this.#hasMembershipChanged(status.parsed.rows)
     )
       return false;
-    await waitWithTimeout(this.#reader.read('tasks'), this.#clock, taskListTimeoutMs);
+    await Promise.all([
+      waitWithTimeout(this.#reader.read('tasks'), this.#clock, taskListTimeoutMs),
+      this.#askNodes({ status }),
+    ]);
     if (this.#departedNodes({ status }).some((node) => this.#delegate.isShuttingDown(node))) return false;
     this.#merge({ status });
     this.#delegate.listsChanged();
     this.#delegate.publish();
     return true;
+  }
+
+  /** Waits briefly for a node that has just left, so that its first alarm does not count running guests as down. */
+  #askNodes({ status }: RoundResults): Promise<void> | null {
+    const reports = status && this.#delegate.askNodes(status.state === 'read' ? status.parsed.rows : []);
+    return reports ? waitWithTimeout(reports, this.#clock, ownReportTimeoutMs) : null;
   }
 
   #hasMembershipChanged(rows: NonNullable<ClusterParts['status']>): boolean {

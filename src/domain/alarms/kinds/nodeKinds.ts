@@ -1,3 +1,4 @@
+import { isIsolated } from '../../states/nodeStates.ts';
 import {
   guestInputs,
   haveRejoinedNodesReported,
@@ -19,7 +20,7 @@ export const nodeKinds = {
     name: 'Node offline',
     shortLabel: '{count} {count:node|nodes} offline',
     description:
-      'A node has failed, or has not returned from a planned outage. It starts as a warning if the node was powered off in maintenance mode with non-HA guests running.',
+      'A node has failed, is isolated, or has not returned from a planned outage. It starts as a warning if the node was powered off in maintenance mode with non-HA guests running.',
     severities: ['warning', 'critical'],
     area: 'nodes',
     order: 30,
@@ -27,7 +28,9 @@ export const nodeKinds = {
     inputs: {
       sections: ['status', 'haStatus'],
       coversOfflineNodes: true,
-      isKnown: haveRejoinedNodesReported,
+      // The alarm about a partition can replace that of an isolated node.
+      isKnown: (context, recordId) =>
+        haveRejoinedNodesReported(context) && !isIsolated(context.source.node(recordId ?? '')),
     },
     hasGuestsDown: true,
     notification: { kind: 'node', settleMs: 5_000 },

@@ -4,6 +4,8 @@ import { defineMessages } from '../../../base/messageCatalog.ts';
 export const nodeAlarmMessages = defineMessages('nodeAlarm', {
   offline: 'offline',
   offlineWithMinimumAge: 'offline for at least {age}',
+  isolated: 'isolated',
+  guestsRunning: '{count} {count:guest|guests} still running',
   noGuestsDown: 'no guests down',
   guestStatusUnknown: 'guest status unknown',
   minimumGuestsDown: 'at least {count} {count:guest|guests} down',
@@ -11,7 +13,7 @@ export const nodeAlarmMessages = defineMessages('nodeAlarm', {
   guestsDownAndUnknown: '{count} {count:guest|guests} down, {unknown} unknown',
   minimumGuestsDownAndUnknown: 'at least {count} {count:guest|guests} down, {unknown} unknown',
   guestsUnreachable: '{count} {count:guest|guests} unreachable',
-  guestsMayStillBeRunning: 'If only a Corosync link has failed, the guests may still be running.',
+  guestsMayStillBeRunning: 'If only its network has failed, the guests may still be running.',
   notReturned: 'still offline after a planned outage',
   notReturnedWithAge: 'still offline {age} after a planned shutdown',
   frozenNextStep:

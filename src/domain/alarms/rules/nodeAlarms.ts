@@ -5,7 +5,13 @@ import { timedText } from '../../../contract/timedText.ts';
 import { fenceTimeSeconds } from '../../../ha/prediction/haTimings.ts';
 import { flappingThreshold, stableAfterMs } from '../../model/nodeDepartures.ts';
 import { isOutagePlanned, type NodeOutage, plannedOutageMs } from '../../model/nodeOutages.ts';
-import { isMaintenanceRequested, isNodeOffline, isOutageStartKnown } from '../../states/nodeStates.ts';
+import { nodeStateMessages } from '../../states/nodeStateMessages.ts';
+import {
+  isIsolated,
+  isMaintenanceRequested,
+  isNodeOffline,
+  isOutageStartKnown,
+} from '../../states/nodeStates.ts';
 import { stateMessages } from '../../states/stateMessages.ts';
 import { nameText } from '../../text/labels.ts';
 import { drainButton, operationButton } from '../../text/operationButtons.ts';
@@ -20,9 +26,11 @@ import {
   affectedGuests,
   describeGuestsDown,
   isIntentionalOutage,
+  type OfflineNodeGuests,
   offlineNodeGuests,
 } from './offlineNodeGuests.ts';
 import { describeRecovery } from './recoveryText.ts';
+import { describeSelfFencing, selfFencingNodes } from './selfFencing.ts';
 
 /**
  * Returns an alarm for each node that has failed, or has not returned from a planned outage in time. It lasts until the
@@ -34,7 +42,10 @@ export function nodeAlarms(input: AlarmContext): Alarm[] {
     const node = source.node(id);
     const outage = source.outageOf(id);
     if (node === undefined || outage === undefined || isNodeOffline(node) !== true) return [];
-    return isRemoved(input, node) || isIntentionalOutage(input, node.name) || isOutagePlanned(outage, nowMs)
+    return isRemoved(input, node) ||
+      isIntentionalOutage(input, node.name) ||
+      isOutagePlanned(outage, nowMs) ||
+      isOnlyPartitioned(input, node)
       ? []
       : [offlineNodeAlarm(input, id, node, outage)];
   });
@@ -46,6 +57,21 @@ export function nodeAlarms(input: AlarmContext): Alarm[] {
 /** Whether the node was removed from the cluster and left no guests behind. */
 function isRemoved(input: AlarmContext, node: ClusterNode): boolean {
   return node.haState === 'gone' && affectedGuests(offlineNodeGuests(input, [node.name])).length === 0;
+}
+
+/** Whether the alarm about the partition says everything, because the node's guests are running and will keep running. */
+function isOnlyPartitioned(input: AlarmContext, node: ClusterNode): boolean {
+  if (!isIsolated(node) || !respondsWithoutQuorum(input, node)) return false;
+  const { stillRunning, down, unknown, moved } = offlineNodeGuests(input, [node.name]);
+  return (
+    stillRunning.length > 0 &&
+    down.length + unknown.length + moved.all === 0 &&
+    selfFencingNodes(input, [node.name]).length === 0
+  );
+}
+
+function respondsWithoutQuorum({ entry }: AlarmContext, { name }: ClusterNode): boolean {
+  return entry.record.quorum.views.some(({ node, quorate }) => node === name && quorate === false);
 }
 
 function offlineNodeAlarm(input: AlarmContext, id: string, node: ClusterNode, outage: NodeOutage): Alarm {
@@ -66,14 +92,21 @@ function offlineNodeAlarm(input: AlarmContext, id: string, node: ClusterNode, ou
   // The outage was expected, but the node was switched off with non-HA guests still running.
   const isInMaintenanceWindow =
     !isOverdue && isMaintenanceRequested(node) && outage.wasDrained && nowMs - sinceMs < plannedOutageMs;
-  return clusterAlarm(entry, {
+  const common = {
     kind: 'nodeLost',
     tone: isInMaintenanceWindow ? 'warn' : 'fail',
     icon: 'debug-disconnect',
     recordId: id,
     subject: nameText(node.name),
-    ...offlineCondition(node, isOverdue),
     sinceMs,
+    isRecoveryFinished:
+      node.haState !== 'fence' && !affected.isWaiting && moved.all > 0 && moved.running === moved.all,
+  } as const;
+  if (isIsolated(node))
+    return clusterAlarm(entry, { ...common, ...describeIsolation(input, node, affected) });
+  return clusterAlarm(entry, {
+    ...common,
+    ...offlineCondition(node, isOverdue),
     impact:
       mayBeRunning && down.length > 0
         ? messages.guestsUnreachable.message({ count: down.length })
@@ -85,13 +118,37 @@ function offlineNodeAlarm(input: AlarmContext, id: string, node: ClusterNode, ou
     ),
     nextStep: frozen.length === 0 ? stateMessages.checkPowerAndNetwork() : messages.frozenNextStep(),
     guests: mayBeRunning ? withUnknownStatus(affectedGuests(affected)) : affectedGuests(affected),
-    isRecoveryFinished:
-      node.haState !== 'fence' && !affected.isWaiting && moved.all > 0 && moved.running === moved.all,
     actions: [
       { label: alarmMessages.whatIf(), action: { kind: 'whatIf', id } },
       operationButton('wake_node', [id]),
     ],
   });
+}
+
+function describeIsolation(
+  input: AlarmContext,
+  { name }: ClusterNode,
+  affected: OfflineNodeGuests,
+): Pick<AlarmDetails, 'condition' | 'impact' | 'explanation' | 'nextStep' | 'guests'> {
+  const { stillRunning, down, unknown } = affected;
+  const count = stillRunning.length;
+  const willReset = count > 0 && selfFencingNodes(input, [name]).length > 0;
+  return {
+    condition: messages.isolated,
+    impact:
+      count > 0 && down.length + unknown.length === 0
+        ? messages.guestsRunning.message({ count })
+        : describeGuestsDown(input, affected),
+    explanation: joinSentences(
+      nodeStateMessages.isolatedExplanation(),
+      ...(willReset ? describeSelfFencing(input, [name]) : []),
+      count + down.length + unknown.length + affected.moved.all > 0
+        ? describeRecovery(affected, input.nowMs)
+        : null,
+    ),
+    nextStep: nodeStateMessages.isolatedNextStep(),
+    guests: affectedGuests(willReset ? { ...affected, unknown: [...unknown, ...stillRunning] } : affected),
+  };
 }
 
 function offlineCondition(
@@ -112,15 +169,12 @@ function offlineCondition(
 }
 
 /** Whether an offline node is probably still running: it responds without quorum, or it has dropped out before. */
-function isLikelyLinkFailure({ source, entry }: AlarmContext, id: string, { name }: ClusterNode): boolean {
-  return (
-    (source.departuresOf(id)?.count ?? 0) > 1 ||
-    entry.record.quorum.views.some(({ node, quorate }) => node === name && quorate === false)
-  );
+function isLikelyLinkFailure(input: AlarmContext, id: string, node: ClusterNode): boolean {
+  return (input.source.departuresOf(id)?.count ?? 0) > 1 || respondsWithoutQuorum(input, node);
 }
 
 /**
- * Whether the node is a configured endpoint. If it is not, a broken Corosync link cannot be distinguished from a power
+ * Whether the node is a configured endpoint. If it is not, a broken network between the nodes cannot be distinguished from a power
  * failure.
  */
 function hasEndpoint({ entry }: AlarmContext, { name }: ClusterNode): boolean {

@@ -5,6 +5,7 @@ import { intentionallyOffMarkOf } from '../../model/intentionallyOff.ts';
 import type { NodeOutage } from '../../model/nodeOutages.ts';
 import { RevisionCache } from '../../model/revisionCache.ts';
 import { isRecoverable, requestedStateOf, shouldBeRunning } from '../../states/haResourceStates.ts';
+import { isIsolated } from '../../states/nodeStates.ts';
 import type { StateLabel } from '../../states/states.ts';
 import { nameText } from '../../text/labels.ts';
 import type { AlarmGuest } from '../alarm.ts';
@@ -26,6 +27,8 @@ export interface OfflineNodeGuests extends RecoveryStatus {
   readonly down: readonly DownGuest[];
   /** The guests for which it is unknown whether they were running. */
   readonly unknown: readonly AlarmGuest[];
+  /** The guests that an isolated node reports as running. */
+  readonly stillRunning: readonly AlarmGuest[];
   /** Whether HA still has to recover a resource from these nodes. */
   readonly isWaiting: boolean;
 }
@@ -53,7 +56,7 @@ export function offlineNodeGuests(
     return {
       id,
       resources,
-      ...guestsOn(source, entry, unmoved, outage, resources),
+      ...guestsOn(source, entry, unmoved, outage, resources, isIsolated(node)),
       ...countMovedGuests(source, entry, node, unmoved, outage),
     };
   });
@@ -84,6 +87,7 @@ export function offlineNodeGuests(
     ),
     unmanaged: remaining.filter(({ isManaged }) => !isManaged).map(({ name }) => name),
     unknown,
+    stillRunning: nodes.flatMap((node) => node.stillRunning),
     unknownCount: unknown.length,
     frozen: resources.filter(isFrozen).map(({ name, sid }) => nameText(name ?? sid)),
     moved: { all: sum('all'), running: sum('running'), starting: starting.length },
@@ -225,14 +229,20 @@ function guestsOn(
   unmoved: ReadonlyMap<string, UnmovedGuest>,
   outage: NodeOutage,
   resources: readonly HaResource[],
-): { readonly down: readonly DownGuest[]; readonly unknown: readonly AlarmGuest[] } {
+  isNodeRunning: boolean,
+): Pick<OfflineNodeGuests, 'down' | 'unknown' | 'stillRunning'> {
+  const stillRunning: AlarmGuest[] = [];
   const down: DownGuest[] = [];
   const unknown: AlarmGuest[] = [];
   const managed = new Set(resources.map(({ vmid }) => vmid));
   for (const { id, label, name, vmid, status } of unmoved.values()) {
     const isManaged = managed.delete(vmid);
-    if (isManaged || outage.runningGuests.has(id)) down.push({ id, label, name, isManaged });
-    else if (status === 'unknown' && !outage.stoppedGuests.has(id)) unknown.push({ id, label, name });
+    const ownState = isNodeRunning ? source.health(id)?.runState : undefined;
+    const wasRunning = isManaged || outage.runningGuests.has(id);
+    if (ownState === 'running') stillRunning.push({ id, label, name });
+    else if (wasRunning && ownState !== 'unknown') down.push({ id, label, name, isManaged });
+    else if (wasRunning || (ownState !== 'stopped' && status === 'unknown' && !outage.stoppedGuests.has(id)))
+      unknown.push({ id, label, name });
   }
   // `managed` now holds only the VMIDs of HA resources whose guest is not listed on this node.
   for (const resource of resources.filter(({ vmid }) => managed.has(vmid))) {
@@ -240,5 +250,5 @@ function guestsOn(
     if (source.guest(id) !== undefined) continue;
     down.push({ id, ...resourceNames(resource), isManaged: true });
   }
-  return { down, unknown };
+  return { down, unknown, stillRunning };
 }

@@ -17,6 +17,10 @@ export const quorumAlarmMessages = defineMessages('quorumAlarm', {
   othersMayHaveQuorum: 'If the network is partitioned, {nodes} may still have quorum.',
   checkOthersFirst:
     'Check power and network connectivity on {nodes}. Do not force quorum or move guests unless {count:that node is|those nodes are} powered off.',
+  nodesRespond: '{nodes} {count:is|are} running too, so the fault is in Corosync or its network.',
+  checkCorosync:
+    'Check Corosync and its network on {nodes}. Do not force quorum or move guests, because a guest could then run on two nodes.',
+  checkPower: 'Also check power and network connectivity on {nodes}.',
   corosyncStopped: 'Corosync is not running on {node}.',
   startCorosync:
     'Run "systemctl status corosync" on {node}, and start the service. Do not force quorum or move guests, because they may be running on other nodes.',

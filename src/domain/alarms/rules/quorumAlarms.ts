@@ -1,12 +1,11 @@
-import { formatNameList } from '../../../base/format.ts';
-import { compareNatural } from '../../../base/text.ts';
+import { joinSentences } from '../../../base/text.ts';
 import type { Quorum } from '../../../contract/model/cluster.ts';
 import type { ActionButton } from '../../../contract/pageElements.ts';
 import { timedText } from '../../../contract/timedText.ts';
-import { fenceTimeSeconds } from '../../../ha/prediction/haTimings.ts';
 import { votesForQuorum } from '../../../ha/quorumMargin.ts';
 import { blockedState } from '../../states/cephStates.ts';
 import { isRecoverable } from '../../states/haResourceStates.ts';
+import { isIsolated } from '../../states/nodeStates.ts';
 import { marginMessage, votesText } from '../../states/quorumStates.ts';
 import { isProblemTone } from '../../states/states.ts';
 import { nameText } from '../../text/labels.ts';
@@ -19,6 +18,7 @@ import { expectedGuests } from './expectedGuests.ts';
 import { offlineNodeGuests } from './offlineNodeGuests.ts';
 import { quorumAlarmMessages as messages } from './quorumAlarmMessages.ts';
 import { describeRecovery } from './recoveryText.ts';
+import { describeSelfFencing, nodesText, selfFencingNodes, stoppedSinceBoot } from './selfFencing.ts';
 
 /** The alarm rules for lost quorum, network partitions and missing votes. */
 
@@ -64,6 +64,7 @@ function partitionAlarm(input: AlarmContext): Alarm {
   if (minority.length === 0 || majority.length === 0) return clusterAlarm(entry, common);
   return clusterAlarm(entry, {
     ...common,
+    nextStep: messages.checkCorosync({ nodes: nodesText(minority) }),
     impact:
       isolated.length === 0
         ? messages.nodesIsolated.message({ nodes: nodesText(minority) })
@@ -78,7 +79,10 @@ function partitionAlarm(input: AlarmContext): Alarm {
         ? []
         : [messages.alsoUnreachable({ nodes: nodesText(missing), count: missing.length })]),
       ...describeSelfFencing(input, minority),
-      ...describePartitionRecovery(input, [...selfFencingNodes(input, minority), ...missing]),
+      ...describePartitionRecovery(input, [
+        ...minority.filter((node) => responds(input, node) || selfFencingNodes(input, [node]).length > 0),
+        ...missing,
+      ]),
     ].join(' '),
   });
 }
@@ -101,7 +105,37 @@ function isBootingOrShuttingDown({ source, entry, nowMs }: AlarmContext, node: s
 function describePartitionRecovery(input: AlarmContext, nodes: readonly string[]): string[] {
   if (input.context.staleReason !== null) return [];
   const offline = offlineNodeGuests(input, nodes);
-  return offline.down.length + offline.moved.all === 0 ? [] : [describeRecovery(offline, input.nowMs)];
+  return offline.down.length + offline.stillRunning.length + offline.moved.all === 0
+    ? []
+    : [describeRecovery(offline, input.nowMs)];
+}
+
+/** Whether a node that is listed as offline has sent its own report. */
+function responds({ source, entry }: AlarmContext, node: string): boolean {
+  return isIsolated(source.node(source.nodeId(entry.id, node)));
+}
+
+/** Counts the guests that should be running, and are known not to be. */
+function countGuestsDown(
+  input: AlarmContext,
+  guests: readonly AlarmGuest[],
+  online: readonly string[],
+): number {
+  const { source } = input;
+  const reported = guests.filter(({ id }) => {
+    const health = source.health(id);
+    return health?.isFromOwnReport && health.runState === 'stopped';
+  });
+  return new Set([...reported, ...stoppedSinceBoot(input, online)].map(({ id }) => id)).size;
+}
+
+/** Whether a guest's node reports it as stopped, and neither HA nor an earlier status shows that it should run. */
+function mayBeStoppedOnPurpose({ source }: AlarmContext, id: string): boolean {
+  return (
+    source.transitionOf(id)?.status === 'unknown' &&
+    source.health(id)?.runState === 'stopped' &&
+    source.resourceIdOf(id) === undefined
+  );
 }
 
 function noQuorumAlarm(input: AlarmContext): Alarm {
@@ -112,12 +146,14 @@ function noQuorumAlarm(input: AlarmContext): Alarm {
     .flatMap((id) => source.node(id)?.name ?? [])
     .filter((name) => !offline.includes(name));
   // The status of every guest is uncertain, and none can be restarted if it stops.
-  const guests = guestsAtRisk(input);
-  const unreachableGuestCount = offline.length === 0 ? 0 : guestsAtRisk(input, offline).length;
+  const guests = guestsAtRisk(input).filter(({ id }) => !mayBeStoppedOnPurpose(input, id));
+  const responding = offline.filter((name) => responds(input, name));
+  const silent = offline.filter((name) => !responding.includes(name));
+  const unreachableGuestCount = silent.length === 0 ? 0 : guestsAtRisk(input, silent).length;
   const unreachable =
     unreachableGuestCount === 0
-      ? messages.unreachableNodes({ nodes: nodesText(offline), count: offline.length })
-      : messages.unreachableGuests({ nodes: nodesText(offline), count: unreachableGuestCount });
+      ? messages.unreachableNodes({ nodes: nodesText(silent), count: silent.length })
+      : messages.unreachableGuests({ nodes: nodesText(silent), count: unreachableGuestCount });
   const isCephBlocked = ceph !== null && online.length > 0 && blockedState(ceph, offline) !== null;
   const node = quorum.respondingNode;
   const withoutCorosync = quorum.isCorosyncStopped && node !== null ? { node: nameText(node) } : null;
@@ -128,24 +164,33 @@ function noQuorumAlarm(input: AlarmContext): Alarm {
     ...fieldsFromState(context.quorum),
     ...(offline.length === 0 ? {} : { nextStep: messages.restoreNodes({ nodes: nodesText(offline) }) }),
     ...(majority === null ? {} : { nextStep: messages.checkOthersFirst(majority) }),
+    ...(responding.length > 0 && {
+      nextStep: joinSentences(
+        messages.checkCorosync({ nodes: nodesText([...online, ...responding]) }),
+        silent.length === 0 ? null : messages.checkPower({ nodes: nodesText(silent) }),
+      ),
+    }),
     ...(withoutCorosync && { nextStep: messages.startCorosync(withoutCorosync) }),
     ...(rejected === null ? {} : { nextStep: rejected.nextStep }),
     kind: 'quorumLost',
     ...noQuorumCondition(quorum),
-    impact: noQuorumImpact(guests.length, stoppedSinceBoot(input, online).length),
+    impact: noQuorumImpact(guests.length, countGuestsDown(input, guests, online)),
     explanation: [
       node === null
         ? messages.noQuorumUnnamedExplanation()
         : messages.noQuorumExplanation({ node: nameText(node) }),
       ...(withoutCorosync === null ? [] : [messages.corosyncStopped(withoutCorosync)]),
-      ...describeSelfFencing(input, online),
-      ...(offline.length === 0 ? [] : [unreachable]),
+      ...(responding.length === 0
+        ? []
+        : [messages.nodesRespond({ nodes: nodesText(responding), count: responding.length })]),
+      ...describeSelfFencing(input, [...online, ...responding.filter((name) => !others.includes(name))]),
+      ...(silent.length === 0 ? [] : [unreachable]),
       ...(majority === null ? [] : [messages.othersMayHaveQuorum(majority)]),
       ...(isCephBlocked ? [messages.cephBlocked()] : []),
       ...(rejected === null ? [] : [rejected.caveat]),
     ].join(' '),
     guests,
-    actions: offline.length === 0 ? [] : [wakeButton(offline.map((name) => source.nodeId(entry.id, name)))],
+    actions: silent.length === 0 ? [] : [wakeButton(silent.map((name) => source.nodeId(entry.id, name)))],
   });
 }
 
@@ -172,6 +217,7 @@ function possibleMajority(
 
 function noQuorumImpact(count: number, downCount: number): AlarmDetails['impact'] {
   if (count === 0) return messages.readOnly;
+  if (downCount === count) return alarmMessages.guestsDown.message({ count });
   return downCount === 0
     ? alarmMessages.guestsAtRisk.message({ count })
     : messages.guestsAtRiskAndDown.message({
@@ -187,75 +233,6 @@ function noQuorumCondition(quorum: Quorum): Pick<AlarmDetails, 'condition' | 'ti
     condition: messages.noQuorumWithVotes.message({ votes }),
     timedCondition: timedText((age) => messages.noQuorumWithVotesAndAge({ age, votes })),
   };
-}
-
-function nodesText(names: readonly string[]): string {
-  return formatNameList(
-    [...names].sort(compareNatural).map((name) => nameText(name)),
-    6,
-  );
-}
-
-/** Returns the nodes that self-fence without quorum: those with an active HA manager or LRM. */
-function selfFencingNodes({ source, entry }: AlarmContext, nodes: readonly string[]): string[] {
-  if (entry.record.fencing.state === 'disarmed') return [];
-  const { master } = entry.record;
-  return nodes.filter((node) => {
-    const lrm = source.node(source.nodeId(entry.id, node))?.lrm;
-    if (master.node === node && master.state === 'active') return true;
-    return (
-      lrm?.watchdog === 'active' ||
-      lrm?.state === 'active' ||
-      source.index(entry.id).pendingResourcesOn(node) !== 0
-    );
-  });
-}
-
-/**
- * Returns how far the self-fencing of a node has progressed. An LRM reports only with quorum, so a node that has booted
- * since its last report has not armed its watchdog again.
- */
-function fencingPhase(
-  { source, entry, nowMs }: AlarmContext,
-  name: string,
-): 'pending' | 'overdue' | 'booted' {
-  const node = source.node(source.nodeId(entry.id, name));
-  if (node?.lrm?.timestampSeconds == null) return 'pending';
-  const reportMs = node.lrm.timestampSeconds * 1000;
-  if (
-    node.uptimeSeconds &&
-    (entry.record.sections.resources.readAtMs ?? 0) - node.uptimeSeconds * 1000 > reportMs
-  )
-    return 'booted';
-  const isOverdue = nowMs - source.toLocalTime(entry.connection.id, reportMs) > fenceTimeSeconds * 1000;
-  return isOverdue && node.lrm.state === 'unresponsive' ? 'overdue' : 'pending';
-}
-
-/** Returns the guests that are down because their node has restarted without quorum. */
-function stoppedSinceBoot(input: AlarmContext, nodes: readonly string[]): AlarmGuest[] {
-  const booted = selfFencingNodes(input, nodes).filter((node) => fencingPhase(input, node) === 'booted');
-  return expectedGuests(input, booted).filter(({ id }) => input.source.guest(id)?.status !== 'running');
-}
-
-/** Describes the self-fencing of these nodes, which also stops their non-HA guests. */
-function describeSelfFencing(input: AlarmContext, nodes: readonly string[]): string[] {
-  if (input.entry.record.fencing.state === 'disarmed') return [];
-  const nodesInPhase = (phase: ReturnType<typeof fencingPhase>): string[] =>
-    selfFencingNodes(input, nodes).filter((node) => fencingPhase(input, node) === phase);
-  const booted = nodesInPhase('booted');
-  const overdue = nodesInPhase('overdue');
-  const pending = nodesInPhase('pending');
-  const count = expectedGuests(input, pending).length;
-  const down = stoppedSinceBoot(input, nodes);
-  const sentences = [
-    booted.length > 0 &&
-      (down.length === 0
-        ? messages.restartedWithoutQuorum({ nodes: nodesText(booted), count: booted.length })
-        : messages.guestsDownAfterRestart({ nodes: nodesText(booted), count: down.length })),
-    overdue.length > 0 && messages.watchdogOverdue({ nodes: nodesText(overdue) }),
-    count > 0 && messages.watchdogReset({ nodes: nodesText(pending), count }),
-  ].filter((sentence) => sentence !== false);
-  return sentences.length > 0 ? sentences : [messages.selfFencing()];
 }
 
 const certificateErrorCodes: ReadonlySet<string> = new Set(['tlsUntrusted', 'tlsFingerprintMismatch']);

@@ -23,6 +23,7 @@ export const recoveryMessages = defineMessages('recovery', {
   withState: '{name} (state: {state})',
   withRequestedState: '{name} (requested state: {state})',
   unmanaged: '{count} non-HA {count:guest|guests} ({names}) will stay down.',
+  stillRunning: '{count} {count:guest|guests} ({names}) {count:is|are} still running.',
   unknownGuests: '{count} {count:guest|guests} may have been running on this node.',
 
   fencing: 'Fencing',

@@ -26,6 +26,8 @@ export interface RecoveryStatus {
   readonly moved: { readonly all: number; readonly running: number; readonly starting: number };
   /** The number of guests for which it is unknown whether they were running. */
   readonly unknownCount: number;
+  /** The guests that are still running on it, because it is only isolated. */
+  readonly stillRunning?: readonly { readonly name: string }[];
   /** When HA will recover its resources, in epoch milliseconds; `null` if there is nothing to recover. */
   readonly recoveryAtMs: number | null;
 }
@@ -125,13 +127,29 @@ function describeBlockedGroup(group: readonly [ResourceOutcome, ...ResourceOutco
   return `${text} ${messages.sameForOthers({ names: formatNameList(names, maxNames) })}`;
 }
 
-function describeOtherGuests({ frozen, unmanaged, unknownCount }: RecoveryStatus): string[] {
+function describeOtherGuests({
+  frozen,
+  unmanaged,
+  unknownCount,
+  stillRunning = [],
+}: RecoveryStatus): string[] {
   const count = unmanaged.length;
   return [
     ...(frozen.length === 0
       ? []
       : [messages.frozen({ count: frozen.length, names: formatNameList(frozen, maxNames) })]),
     ...(count === 0 ? [] : [messages.unmanaged({ count, names: formatNameList(unmanaged, maxNames) })]),
+    ...(stillRunning.length === 0
+      ? []
+      : [
+          messages.stillRunning({
+            count: stillRunning.length,
+            names: formatNameList(
+              stillRunning.map(({ name }) => name),
+              maxNames,
+            ),
+          }),
+        ]),
     ...(unknownCount === 0 ? [] : [messages.unknownGuests({ count: unknownCount })]),
   ];
 }

@@ -5,7 +5,7 @@ import { readToleranceMs } from '../../model/nodeOutages.ts';
 import { isStarting, type NodeRejoin } from '../../model/nodeRejoin.ts';
 import { unexpectedStopReason } from '../../states/guestStates.ts';
 import { isRecoverable, shouldBeRunning } from '../../states/haResourceStates.ts';
-import { isNotReporting } from '../../states/nodeStates.ts';
+import { bootTimeOf, isNotReporting } from '../../states/nodeStates.ts';
 import { nameText } from '../../text/labels.ts';
 import { type Alarm, clusterAlarm } from '../alarm.ts';
 import type { AlarmContext } from '../alarmContext.ts';
@@ -66,10 +66,12 @@ export function rejoinedNodeAlarms(input: AlarmContext): Alarm[] {
 function resetWhileFlappingAlarms(
   { source, entry, nowMs }: AlarmContext,
   id: string,
-  { name, uptimeSeconds }: ClusterNode,
+  node: ClusterNode,
   { atMs, leftAtMs = atMs }: NodeRejoin,
 ): Alarm[] {
-  const hasRebooted = uptimeSeconds !== null && uptimeSeconds * 1000 < nowMs - leftAtMs + readToleranceMs;
+  const bootMs = bootTimeOf(node, entry.record.sections.resources.readAtMs ?? 0);
+  const hasRebooted =
+    bootMs !== null && source.toLocalTime(entry.connection.id, bootMs) > leftAtMs - readToleranceMs;
   const isFlapping = (source.departuresOf(id)?.count ?? 0) >= flappingThreshold;
   if (!hasRebooted || !isFlapping || nowMs - atMs > resetNoticeMs) return [];
   return [
@@ -78,7 +80,7 @@ function resetWhileFlappingAlarms(
       tone: 'warn',
       icon: 'sync',
       recordId: id,
-      subject: nameText(name),
+      subject: nameText(node.name),
       condition: messages.wasReset,
       sinceMs: atMs,
       explanation: messages.wasResetExplanation(),

@@ -216,14 +216,14 @@ describe('alarms in a simulated incident', () => {
       assert.deepEqual(shown('nodeFlapping'), []);
     });
 
-  it('call the guests of an isolated node unreachable until it is fenced', async () => {
+  it('call the guests of an isolated node running until it is fenced', async () => {
     await open();
     setIsolated(node, true);
     await runUntil(() => cluster.alarms('nodeLost').length > 0);
     const summary = (): string => cluster.alarms('nodeLost')[0]?.summary ?? '';
-    assert.match(summary(), messagePattern(nodeAlarmMessages.guestsUnreachable, { count: 3 }));
+    assert.match(summary(), messagePattern(nodeAlarmMessages.guestsRunning, { count: 3 }));
     await cluster.run(80_000);
-    assert.doesNotMatch(summary(), messagePattern(nodeAlarmMessages.guestsUnreachable));
+    assert.doesNotMatch(summary(), messagePattern(nodeAlarmMessages.guestsRunning));
   });
 
   for (const [title, options, expected] of [

@@ -1,0 +1,89 @@
+import assert from 'node:assert/strict';
+import { alarmMessages } from '../../../../src/domain/alarms/alarmMessages.ts';
+import { nodeAlarmMessages } from '../../../../src/domain/alarms/rules/nodeAlarmMessages.ts';
+import { quorumAlarmMessages } from '../../../../src/domain/alarms/rules/quorumAlarmMessages.ts';
+import { type SiteOptions, toClusterOptions } from '../../../support/alarmLifecycle/siteOptions.ts';
+import { type AlarmScenario, useAlarmScenarios } from '../../../support/alarmSimulation/alarmScenario.ts';
+import { openSurfaces, servedGuests } from '../../../support/alarmSimulation/surfaces.ts';
+import { breakNode, repairNode } from '../../../support/clusterFailure/failurePlan.ts';
+import { messagePattern } from '../../../support/messagePattern.ts';
+
+const statesOf = (cluster: AlarmScenario, query = ''): string[] => [
+  ...new Set(servedGuests(cluster, query).map(({ state }) => state)),
+];
+
+describe('a failure of Corosync', () => {
+  const startScenario = useAlarmScenarios();
+  const start = (options: SiteOptions = {}) => startScenario(toClusterOptions(options));
+
+  for (const [addressing, kind] of [
+    ['everyNode', 'partitioned'],
+    ['firstNode', 'nodeLost'],
+  ] as const) {
+    it(`causes one alarm, and leaves the guests running, with the address of ${addressing}`, async () => {
+      const cluster = await start({ addressing });
+      breakNode(cluster, 1, 'corosyncStopped');
+      await cluster.run(30_000, () => assert.deepEqual(statesOf(cluster), ['running']));
+      await cluster.expectAfter(6, `${kind} critical`);
+      assert.deepEqual(statesOf(cluster), ['running']);
+      repairNode(cluster, 1);
+      await cluster.expectAfter(1);
+      assert.deepEqual(cluster.takeSent(), [`resolved ${kind}`, `started ${kind}`]);
+    });
+
+    it(`is followed by another message if the node then dies, with the address of ${addressing}`, async () => {
+      const cluster = await start({ addressing });
+      breakNode(cluster, 1, 'corosyncLink');
+      await cluster.run(90_000);
+      cluster.takeSent();
+      breakNode(cluster, 1, 'powerOff');
+      await cluster.run(60_000);
+      assert.match(
+        cluster.notifications[0]?.events[0]?.incident.alarm.summary ?? '',
+        messagePattern(alarmMessages.guestsDown, { count: 2 }),
+      );
+    });
+  }
+
+  it('leaves the guests unknown if the isolated node cannot list them', async () => {
+    const cluster = await start();
+    breakNode(cluster, 1, 'corosyncLink');
+    breakNode(cluster, 1, 'pvedaemon');
+    await cluster.run(2 * 60_000);
+    assert.deepEqual(statesOf(cluster, 'node:sim-n02'), ['unknown']);
+    assert.match(cluster.alarms('nodeLost')[0]?.summary ?? '', messagePattern(nodeAlarmMessages.isolated));
+  });
+
+  for (const kind of ['corosyncStopped', 'bootWithoutCorosync'] as const)
+    it(`is named as the cause on the only connected node: ${kind}`, async () => {
+      const cluster = await start();
+      breakNode(cluster, 0, kind);
+      await cluster.expectAfter(3, 'quorumLost critical');
+      assert.equal(cluster.alarms()[0]?.nextStep, quorumAlarmMessages.startCorosync({ node: 'sim-n01' }));
+    });
+
+  it('shows all guests as down on every surface once all nodes have fenced themselves', async () => {
+    const cluster = await start({ addressing: 'everyNode', ha: 3 });
+    const surfaces = openSurfaces(cluster);
+    for (const index of [0, 1, 2]) breakNode(cluster, index, 'corosyncLink');
+    await cluster.run(30_000);
+    assert.deepEqual([statesOf(cluster), surfaces.disagreements()], [['running'], []]);
+    await cluster.expectAfter(3, 'quorumLost critical');
+    assert.deepEqual([statesOf(cluster), surfaces.disagreements()], [['down'], []]);
+    surfaces.dispose();
+    const { summary, nextStep } = cluster.alarms()[0] ?? assert.fail();
+    assert.match(summary, messagePattern(alarmMessages.guestsDown, { count: 6 }));
+    assert.match(nextStep, messagePattern(quorumAlarmMessages.checkCorosync));
+  });
+
+  it('causes no more requests to the node once it has ended', async () => {
+    const cluster = await start();
+    breakNode(cluster, 1, 'corosyncLink');
+    await cluster.run(30_000);
+    repairNode(cluster, 1);
+    await cluster.run(15_000);
+    assert.ok(cluster.requests.splice(0).includes('/nodes/sim-n02/qemu'));
+    await cluster.run(60_000);
+    assert.ok(!cluster.requests.includes('/nodes/sim-n02/qemu'));
+  });
+});

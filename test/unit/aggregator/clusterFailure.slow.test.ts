@@ -1,0 +1,10 @@
+import assert from 'node:assert/strict';
+import { breakCluster, describeAnswers } from '../../support/clusterFailure/breakCluster.ts';
+import { selectedSeeds } from '../../support/hardwareLoss/loseHardware.ts';
+
+describe('a cluster with failures of power, networks or daemons', () => {
+  for (const seed of selectedSeeds(15))
+    it(`gets no wrong state, count or advice with seed ${seed}`, async () => {
+      assert.equal(describeAnswers(await breakCluster(seed)), '');
+    });
+});
