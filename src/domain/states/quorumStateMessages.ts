@@ -46,8 +46,9 @@ export const quorumStateMessages = defineMessages('quorumState', {
   deviceConnected: 'Device connected',
   deviceConnectedExplanation: "The quorum device's vote is being counted.",
   deviceDisconnected: 'Device disconnected',
-  deviceDisconnectedExplanation:
-    'The quorum device is not providing its votes. If the cluster has an odd number of nodes, it cannot tolerate a node failure.',
+  deviceDisconnectedExplanation: 'The quorum device is not providing its votes.',
+  deviceNeededExplanation:
+    'The quorum device is not providing its votes. If a node fails or reboots now, the cluster will lose quorum. The remaining nodes with active HA will then self-fence, which stops all of their guests.',
   deviceDisconnectedNextStep: 'Check the QNetd host.',
   noDevice: 'No device',
   noDeviceExplanation: 'No quorum device is configured.',

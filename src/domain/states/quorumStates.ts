@@ -153,15 +153,18 @@ export function lastQuorumState(quorum: Quorum, cluster: ClusterWithFreshness): 
  * reported.
  */
 export function quorumDeviceState(quorum: Quorum): StateView {
+  const isNeeded = quorum.margin !== null && quorum.margin <= 0;
   switch (quorum.device.state) {
     case 'connected':
       return stateView(messages.deviceConnected, 'neutral', 'plug', messages.deviceConnectedExplanation());
     case 'notConnected':
       return stateView(
         messages.deviceDisconnected,
-        quorum.margin !== null && quorum.margin <= 0 ? 'fail' : 'warn',
+        isNeeded ? 'fail' : 'warn',
         'debug-disconnect',
-        messages.deviceDisconnectedExplanation(),
+        isNeeded && quorum.state === 'quorate'
+          ? messages.deviceNeededExplanation()
+          : messages.deviceDisconnectedExplanation(),
         messages.deviceDisconnectedNextStep(),
       );
     case 'none':

@@ -112,7 +112,8 @@ export const haKinds = {
     },
     isRisk: true,
     isUrgentWarning: true,
-    notification: { kind: 'quorumDevice', settleMs: 5_000 },
+    // A reboot of the device's host needs no message.
+    notification: { kind: 'quorumDevice', settleMs: 120_000 },
   },
   noVoteMargin: {
     name: 'No spare votes',

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { createMemoryAlarmStore } from '../../../../src/aggregator/alarms/engine/memoryAlarmStore.ts';
 import { shareRecordedOutages } from '../../../../src/aggregator/alarms/engine/recordedOutages.ts';
+import { quorumStateMessages } from '../../../../src/domain/states/quorumStateMessages.ts';
 import { removeGuest } from '../../../../src/simulator/world/guestLifecycle.ts';
 import { type AlarmScenario, useAlarmScenarios } from '../../../support/alarmSimulation/alarmScenario.ts';
 
@@ -61,6 +62,25 @@ describe('changes of membership', () => {
     for (const guest of cluster.guestsOn(name)) removeGuest(cluster.actualState, guest);
     await cluster.run(60_000);
     assert.ok(cluster.takeSent().includes('resolved nodeRemoved'));
+  });
+
+  it('send a lasting outage of the quorum device with its consequence, but not its reboot', async () => {
+    const cluster = await start({ nodes: 2 });
+    for (const [state, seconds, sent] of [
+      ['connected', 60, []],
+      ['disconnected', 60, []],
+      ['connected', 60, []],
+      ['disconnected', 150, ['started quorumDeviceLost']],
+    ] as const) {
+      cluster.takeSent();
+      cluster.command((world, now) => world.setQdevice(state, now));
+      await cluster.run(seconds * 1000);
+      assert.deepEqual(cluster.takeSent(), sent);
+    }
+    assert.equal(
+      cluster.alarms('quorumDeviceLost')[0]?.explanation,
+      quorumStateMessages.deviceNeededExplanation(),
+    );
   });
 
   it('are seen while a round waits for a slow HA status', async () => {

@@ -283,7 +283,7 @@ describe('notifications about spare votes and the quorum device', () => {
     const device = { state: 'connected', votes: 1, algorithm: null, host: null, rawState: null } as const;
     const fixture = await openNotificationFixture({ cluster: { quorum: { device } } });
     fixture.change({ quorum: { votes: 3, margin: 0, device: { ...device, state: 'notConnected' } } });
-    await fixture.advance(minute);
+    await fixture.advance(3 * minute);
     assert.deepEqual(fixture.texts(), [
       alarmNotification(
         'prod',
