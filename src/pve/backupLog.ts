@@ -59,6 +59,7 @@ export async function readBackupLog(
   const failed = new Map<number, string>();
   const warnings = new Set<string>();
   let command: BackupCommand | null = null;
+  let previousLine = '';
   let causeLine: string | undefined;
   let jobError: string | undefined;
   const unthawedVmids = new Set<number>();
@@ -77,6 +78,8 @@ export async function readBackupLog(
     if (dropped > 0) return null;
     for (const line of rows) {
       onLine?.(line);
+      const followsThaw = previousLine.startsWith("INFO: issuing guest-agent 'fs-thaw'");
+      previousLine = line;
       if (line.startsWith(jobStartPrefix)) command ??= parseVzdumpCommand(line.slice(jobStartPrefix.length));
       const [, succeededVmid] = /^INFO: Finished Backup of VM (\d+)/.exec(line) ?? [];
       if (succeededVmid !== undefined) succeeded.push(Number(succeededVmid));
@@ -101,7 +104,7 @@ export async function readBackupLog(
       const [, refusedCommand] = refusalPattern.exec(line) ?? [];
       if (refusedCommand === 'freeze') neverFrozenVmid = currentVmid;
       if (refusedCommand === 'thaw' && neverFrozenVmid === currentVmid) continue;
-      const [, thawError] = /^ERROR: (.*(?:guest-fsfreeze-thaw|unable to thaw).*)/.exec(line) ?? [];
+      const thawError = findThawError(line, followsThaw);
       if (thawError !== undefined && currentVmid !== undefined) unthawedVmids.add(currentVmid);
       const [, warning = thawError] = /^(?:INFO: )?WARN: (.+)/.exec(line) ?? [];
       if (warning !== undefined && warnings.size < maxWarnings) warnings.add(toDisplayText(warning));
@@ -152,6 +155,18 @@ export async function readIncludedMounts(
 /** Returns whether a guest's backup was stored, and only the removal of older ones failed. */
 export function isPruneError(error: string): boolean {
   return error.startsWith('error pruning backups');
+}
+
+/**
+ * An agent's own error does not name the command, so only its position shows that it is about the thaw. Other errors
+ * in that position are about the start of the backup. Windows thaws by itself after ten seconds.
+ */
+function findThawError(line: string, followsThaw: boolean): string | undefined {
+  const [, error] = /^ERROR: (.*)/.exec(line) ?? [];
+  if (error === undefined || error.includes('fsfreeze is limited')) return undefined;
+  const isAboutThaw =
+    /guest-fsfreeze-thaw|unable to thaw/.test(error) || (followsThaw && /\bagent\b/i.test(error));
+  return isAboutThaw ? error : undefined;
 }
 
 function toDisplayText(text: string): string {

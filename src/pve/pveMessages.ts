@@ -4,6 +4,7 @@ import { defineMessages } from '../base/messageCatalog.ts';
 export const pveMessages = defineMessages('pve', {
   secondFactorRequired: 'the account requires two-factor authentication, so use an API token instead',
   ticketMissing: 'the login response contains no ticket',
+  damagedArchive: 'the backup archive is damaged ({reason})',
   malformedResponse: 'the response from {path} has an unexpected format',
   dataMissing: 'the response has no data field',
   terminalLoginRejected: 'the terminal rejected the login',

@@ -6,11 +6,11 @@ import { reasonCodes } from '../../contract/intent/reasonCodes.ts';
 import type { TaskLog } from '../../contract/intent/taskLog.ts';
 import { HttpFailure } from '../../http/httpFailure.ts';
 import { pveApi } from '../../pve/api/pveApi.ts';
+import { withoutDownloadLink } from '../../pve/taskLog.ts';
 import { taskAddress } from '../../pve/upid.ts';
 import { ChangeRejectedError } from './changeRejectedError.ts';
 import { changeServiceMessages } from './changeServiceMessages.ts';
 import type { IntentCluster } from './clusterAccess.ts';
-import { withoutDownloadLink } from './tasks/taskLog.ts';
 
 /** Reads the log of a Proxmox task for display. */
 

@@ -1,4 +1,5 @@
 import type { Clock } from '../../../base/clock.ts';
+import { taskProgress } from '../../../pve/taskLog.ts';
 import { taskPath } from '../../../pve/upid.ts';
 import { mayHaveStartedTask } from '../../../pve/writeOutcome.ts';
 import type { ChangeResult } from '../changeResult.ts';
@@ -6,7 +7,6 @@ import { changeServiceMessages } from '../changeServiceMessages.ts';
 import type { SentRecord } from '../runs/sentRecord.ts';
 import { listRunningTasks, type TaskQuery } from '../tasks/listTasks.ts';
 import type { CallResult, PendingVerification, TaskContext, TaskJob, WaitState } from '../tasks/taskJob.ts';
-import { taskProgress } from '../tasks/taskLog.ts';
 import type { Operation, Progress, SentOperation } from './operation.ts';
 import {
   failedResult,

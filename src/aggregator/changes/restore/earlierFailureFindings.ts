@@ -2,9 +2,9 @@ import type { PlanFinding } from '../../../contract/intent/plan.ts';
 import type { ListedBackup } from '../../../contract/operate/restore.ts';
 import { HttpFailure } from '../../../http/httpFailure.ts';
 import { pveApi } from '../../../pve/api/pveApi.ts';
+import { readLogLines } from '../../../pve/taskLog.ts';
 import type { ClusterApi } from '../clusterAccess.ts';
 import { warning } from '../preflight/findings.ts';
-import { readLogLines } from '../tasks/taskLog.ts';
 import { restoreMessages } from './restoreMessages.ts';
 
 /** Warns if an earlier restore of the same backup failed. */

@@ -1,7 +1,7 @@
 import { HttpFailure } from '../../../http/httpFailure.ts';
+import { readLogLines } from '../../../pve/taskLog.ts';
 import type { ClusterApi } from '../clusterAccess.ts';
 import { readGuestConfig } from '../probe/clusterProbe.ts';
-import { readLogLines } from './taskLog.ts';
 
 /** Identifies the task of a clone whose response was lost. */
 

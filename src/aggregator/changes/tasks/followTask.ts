@@ -1,9 +1,9 @@
 import { type Clock, delay } from '../../../base/clock.ts';
 import { HttpFailure } from '../../../http/httpFailure.ts';
 import { pveApi } from '../../../pve/api/pveApi.ts';
+import { appendCauseFromLog, taskProgress } from '../../../pve/taskLog.ts';
 import { taskAddress } from '../../../pve/upid.ts';
 import type { ClusterApi } from '../clusterAccess.ts';
-import { appendCauseFromLog, taskProgress } from './taskLog.ts';
 import { taskRunnerMessages } from './taskRunnerMessages.ts';
 
 /** Polls a Proxmox task until it ends. */

@@ -2,7 +2,6 @@ import { defineMessages } from '../../../base/messageCatalog.ts';
 
 /** Reasons why the result of a Proxmox call is unknown. They follow a colon in a longer message. */
 export const taskRunnerMessages = defineMessages('taskRunner', {
-  damagedArchive: 'the backup archive is damaged ({reason})',
   aggregatorStopped: 'the aggregator stopped before it received the response',
   noTaskId: 'Proxmox returned no task ID',
   taskUnreachable: 'the task status could not be read ({error})',

@@ -50,7 +50,7 @@ export const knownWords = `
   iops iothread ip ip6 ipcc is iscsi iscsidirect iso iso9660 issued issuing it item iteration its ivshmem ivybridge
   jan job jobs join journal journald json jul jun k kb keep kept kernel key keyctl keys kib killed kind knet
   knightsmill known ksmtuned kvm kvm64 l24 l26 label lacks lacp laggy lahf large last lastentries later layers lbas
-  ldap leaf least left legacy length less leveling lib libexec life lifetime like limit line link linked linsysfs
+  ldap leaf least left legacy length less leveling lib libexec life lifetime like limit limited line link linked linsysfs
   linux list listed listener live lm lms lo load loaded loading local localhost localnetwork lock locked locks log
   logger login logs look lookup loopback lost low lower lowest lrm lsi lun lvm lvmthin lxc lxcfs lzo m macaddr machine
   machines magic mailnotification mailto maintenance make man managed manager manifest manual many map mapped mapper
@@ -94,7 +94,7 @@ export const knownWords = `
   standby start startall started starting startup state static statistics status staying stays std step still stop
   stopall stopped stopping storage storages store stored storeid straw straw2 stream string structure stuck subvol
   succeeded successful successfully such sun sunday superseded support supported survives suspend suspendall suspended
-  suspending swap switched switching sync synced sys syscalld syslog system systemd t tag tags take tap tape tar
+  suspending swap switched switching swtpm sync synced sys syscalld syslog system systemd t tag tags take tap tape tar
   target task tasks tb tdx temperature template templates temporary tentacle term terminal termproxy test text tgz
   than thaw the there thin this threads threshold thresholds thu thursday tib ticket ties tile time timed timeframe
   timeout timestamp timesyncd tlb tls tm tmp tmpfs to together token too toofull tools tot total totals tpm tpmstate

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { followTask } from '../../../../src/aggregator/changes/tasks/followTask.ts';
-import { taskProgress } from '../../../../src/aggregator/changes/tasks/taskLog.ts';
 import { taskRunnerMessages } from '../../../../src/aggregator/changes/tasks/taskRunnerMessages.ts';
+import { taskProgress } from '../../../../src/pve/taskLog.ts';
 import { FakeClock } from '../../../support/fakeClock.ts';
 
 const upid = 'UPID:pve1:0001:0002:69200000:qmdestroy:105:root@pam:';
@@ -93,7 +93,6 @@ describe('the progress of a task', () => {
             .map((t, index) => ({ n: index + 1, t }))
             .slice(start, start + Number(query.get('limit')));
         },
-        write: () => Promise.reject(new Error('following a task must not write')),
       },
       upid,
     );

@@ -11,10 +11,10 @@ import {
 } from '../../../../src/aggregator/changes/preflight/diskAccessFindings.ts';
 import { startFindings } from '../../../../src/aggregator/changes/preflight/startFindings.ts';
 import { ClusterProbe } from '../../../../src/aggregator/changes/probe/clusterProbe.ts';
-import { appendCauseFromLog } from '../../../../src/aggregator/changes/tasks/taskLog.ts';
 import type { ParsedDiff } from '../../../../src/contract/intent/diff.ts';
 import type { PlanFinding } from '../../../../src/contract/intent/plan.ts';
 import type { OperationName } from '../../../../src/contract/operate/operationNames.ts';
+import { appendCauseFromLog } from '../../../../src/pve/taskLog.ts';
 import { taskPath } from '../../../../src/pve/upid.ts';
 import { FakeClock } from '../../../support/fakeClock.ts';
 import { actorNamed, FakeCluster, settingsWith } from './fakeCluster.ts';

@@ -1,6 +1,6 @@
 import { guestLabel } from '../../../../contract/guestName.ts';
 import { backup as declaration } from '../../../../contract/operate/guest/backup.ts';
-import { readLogLines } from '../../tasks/taskLog.ts';
+import { readLogLines } from '../../../../pve/taskLog.ts';
 import { findBackupLimit, readCompression } from '../backupSettings.ts';
 import { applicabilityBlocker, guestOperation } from '../guestOperation.ts';
 import { guestStepMessages } from '../guestStepMessages.ts';

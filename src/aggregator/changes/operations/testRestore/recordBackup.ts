@@ -2,6 +2,7 @@ import { orNull } from '../../../../http/orNull.ts';
 import { pveApi } from '../../../../pve/api/pveApi.ts';
 import { judgeFailedRestore } from '../../../../pve/commandFailure.ts';
 import { storageAliases } from '../../../../pve/restoreLog.ts';
+import { readLogTail } from '../../../../pve/taskLog.ts';
 import { parseBackupName } from '../../../collect/backups/backupListing.ts';
 import { backupNameOf } from '../../../collect/backups/testedBackups.ts';
 import type { TestedBackup } from '../../../store/repositories/restoreTestRepository.ts';
@@ -9,7 +10,6 @@ import type { ChangeResult } from '../../changeResult.ts';
 import type { ClusterApi } from '../../clusterAccess.ts';
 import { ClusterProbe } from '../../probe/clusterProbe.ts';
 import { backupStorageOf } from '../../restore/inspectBackup.ts';
-import { readLogTail } from '../../tasks/taskLog.ts';
 import type { FollowUpContext } from '../operation.ts';
 
 /** Stores what a finished restore task has shown about its backup. Returns false if the store failed. */

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import { appendCauseFromLog } from '../../../../../src/aggregator/changes/tasks/taskLog.ts';
-import { taskRunnerMessages } from '../../../../../src/aggregator/changes/tasks/taskRunnerMessages.ts';
+import { pveMessages } from '../../../../../src/pve/pveMessages.ts';
+import { appendCauseFromLog } from '../../../../../src/pve/taskLog.ts';
 import { BackupCluster, jobStartLine, nightly } from './backupCluster.ts';
 
 describe('the reported cause of a backup problem', () => {
@@ -55,7 +55,7 @@ describe('the reported cause of a backup problem', () => {
         'UPID:pve1:00000001:00000001:00000001:vzrestore:200:root@pam:',
         "unable to restore CT 200 - command 'tar xpf -' failed: exit code 2",
       ),
-      taskRunnerMessages.damagedArchive({ reason: `unable to restore CT 200 - ${lines[0]}` }),
+      pveMessages.damagedArchive({ reason: `unable to restore CT 200 - ${lines[0]}` }),
     );
   });
 });

@@ -1,16 +1,11 @@
-import { redactUrls } from '../../../base/redactUrls.ts';
-import { plainText } from '../../../base/text.ts';
-import { HttpFailure } from '../../../http/httpFailure.ts';
-import { pveApi } from '../../../pve/api/pveApi.ts';
-import {
-  findDamageLine,
-  isCauseLine,
-  isCommandFailure,
-  replaceCommand,
-} from '../../../pve/commandFailure.ts';
-import { taskAddress } from '../../../pve/upid.ts';
-import type { ClusterApi } from '../clusterAccess.ts';
-import { taskRunnerMessages } from './taskRunnerMessages.ts';
+import { redactUrls } from '../base/redactUrls.ts';
+import { plainText } from '../base/text.ts';
+import { HttpFailure } from '../http/httpFailure.ts';
+import { pveApi } from './api/pveApi.ts';
+import type { PveSource } from './api/reader.ts';
+import { findDamageLine, isCauseLine, isCommandFailure, replaceCommand } from './commandFailure.ts';
+import { pveMessages } from './pveMessages.ts';
+import { taskAddress } from './upid.ts';
 
 /** Extracts progress and error causes from the log of a Proxmox task. */
 
@@ -19,7 +14,7 @@ const maxPages = 100;
 
 /** Reads lines of a task's log, from its beginning by default. Rejects with `HttpFailure`. */
 export async function readLogLines(
-  api: ClusterApi,
+  api: PveSource,
   upid: string,
   limit: number,
   start = 0,
@@ -34,7 +29,7 @@ export function withoutDownloadLink(upid: string, line: string): string {
 }
 
 /** Returns the end of a task's log, or no lines if it cannot be read. Proxmox can only page from the beginning. */
-export async function readLogTail(api: ClusterApi, upid: string): Promise<readonly string[]> {
+export async function readLogTail(api: PveSource, upid: string): Promise<readonly string[]> {
   let tail: readonly string[] = [];
   try {
     for (let page = 0; page < maxPages; page += 1) {
@@ -50,7 +45,7 @@ export async function readLogTail(api: ClusterApi, upid: string): Promise<readon
 }
 
 /** Returns the progress (0 to 1) that a copying task logged last, or `null` if it logs none. */
-export async function taskProgress(api: ClusterApi, upid: string): Promise<number | null> {
+export async function taskProgress(api: PveSource, upid: string): Promise<number | null> {
   for (const line of [...(await readLogTail(api, upid))].reverse()) {
     const percent = /(\d{1,3}(?:\.\d+)?)\s?%/.exec(line)?.[1];
     if (percent !== undefined) return Math.min(1, Number(percent) / 100);
@@ -70,7 +65,7 @@ const noisePattern =
   /^(?:ERROR: |TASK ERROR: |INFO: |Requesting HA |task started by HA|trying to acquire lock|\s*(?:OK)?$)|\bFailed to (?:run|initialize|spawn)\b|\bnetwork script \S+ failed with status\b|\bScript exited with status\b|\bstartup for container\b/;
 
 /** Adds the cause from the log to an exit status that does not state one, such as `migration problems`. */
-export async function appendCauseFromLog(api: ClusterApi, upid: string, exitStatus: string): Promise<string> {
+export async function appendCauseFromLog(api: PveSource, upid: string, exitStatus: string): Promise<string> {
   const isSummary = summaryPattern.test(exitStatus);
   if (!isSummary && !causePrecedesPattern.test(exitStatus)) return plainText(exitStatus);
   // Migrations prefix each line with the date and time.
@@ -84,13 +79,26 @@ export async function appendCauseFromLog(api: ClusterApi, upid: string, exitStat
       replaceCommand(error.replace(/^ERROR: /, ''), damage ?? output.findLast(isCauseLine)),
       400,
     );
-    return damage === undefined ? reason : taskRunnerMessages.damagedArchive({ reason });
+    return damage === undefined ? reason : pveMessages.damagedArchive({ reason });
   }
-  const precedingLine = causePrecedesPattern.test(error)
-    ? lines.slice(0, errorIndex).findLast((line) => !noisePattern.test(line))
-    : undefined;
+  const precedingLine = findPrecedingCause(error, lines.slice(0, errorIndex));
   const cause = (precedingLine ?? (isSummary ? error : ''))
     .replace(/^ERROR: (?:migration [a-z ]+\(duration [\d:]+\):? ?)?/, '')
     .replace(/(?<![.!])[.!]+$/, '');
   return cause === '' ? plainText(exitStatus) : `${plainText(exitStatus, 150)}: ${plainText(cause, 300)}`;
+}
+
+/** Returns the line of output that explains an error which states no cause itself. */
+function findPrecedingCause(error: string, output: readonly string[]): string | undefined {
+  if (error.includes('remote command failed')) {
+    // The target's output is prefixed with its name, and ends with the summary of its own task.
+    const remote = output.flatMap((line) => /^\[[\w.-]+\] (.+)/.exec(line)?.[1] ?? []);
+    const causes = remote.filter((line) => !noisePattern.test(line) && !causePrecedesPattern.test(line));
+    return causes.findLast((line) => !line.startsWith('stopping swtpm')) ?? remote.at(-1);
+  }
+  if (error.endsWith('online migrate failure - aborting'))
+    return output
+      .findLast((line) => line.startsWith('migration status error: '))
+      ?.replace(/^.*?: failed - /, '');
+  return causePrecedesPattern.test(error) ? output.findLast((line) => !noisePattern.test(line)) : undefined;
 }

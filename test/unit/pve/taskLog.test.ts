@@ -1,0 +1,63 @@
+import assert from 'node:assert/strict';
+import { readBackupLog } from '../../../src/pve/backupLog.ts';
+import { appendCauseFromLog } from '../../../src/pve/taskLog.ts';
+
+const serve = (lines: readonly string[]) => async () => lines.map((t) => ({ t }));
+
+describe('the cause of a failed live migration', () => {
+  const remoteError = 'ERROR: online migrate failure - remote command failed with exit code 255';
+  const exited = '[pve2] start failed: QEMU exited with code 1';
+  for (const [cause, ...log] of [
+    [
+      "bridge 'vmbr1' does not exist",
+      "[pve2] bridge 'vmbr1' does not exist",
+      '[pve2] kvm: network script /usr/libexec/qemu-server/pve-bridge failed with status 512',
+      exited,
+      remoteError,
+    ],
+    [
+      'kvm: out of memory',
+      '[pve2] kvm: out of memory',
+      '[pve2] stopping swtpm instance (pid 7) due to QEMU startup error',
+      exited,
+      remoteError,
+    ],
+    ['start failed: QEMU exited with code 1', exited, remoteError],
+    [
+      'Unable to write to socket: Broken pipe',
+      '[pve2] a harmless warning',
+      'migration status error: failed - Unable to write to socket: Broken pipe',
+      'ERROR: online migrate failure - aborting',
+    ],
+  ])
+    it(`is "${cause}"`, async () => {
+      const lines = [...log, 'ERROR: migration finished with problems (duration 00:00:05)'];
+      const get = serve(lines.map((line) => `2026-01-01 02:00:03 ${line}`));
+      assert.equal(
+        await appendCauseFromLog(get, 'UPID:pve1:1:1:1:qmigrate:100:root@pam:', 'migration problems'),
+        `migration problems: ${cause}`,
+      );
+    });
+});
+
+describe('an error in the log of a backup', () => {
+  const thaw = "INFO: issuing guest-agent 'fs-thaw' command";
+  const hookError = 'ERROR: Agent error: fsfreeze hook has failed with status 1';
+  const unthawed = async (...lines: string[]) => {
+    const get = serve(['INFO: Starting Backup of VM 100 (qemu)', ...lines]);
+    return (await readBackupLog(get, { node: 'pve1', upid: 'UPID' }))?.unthawedVmids;
+  };
+
+  it('is a failed thaw if the agent returns it for the thaw', async () => {
+    assert.deepEqual(await unthawed(thaw, hookError), [100]);
+    assert.equal(await unthawed(hookError, thaw), undefined);
+  });
+
+  it('is no failed thaw if Windows has thawed by itself, or the backup could not start', async () => {
+    for (const error of [
+      "Agent error: couldn't hold writes: fsfreeze is limited up to 10 seconds",
+      "VM 100 qmp command 'backup' failed - backup connect failed",
+    ])
+      assert.equal(await unthawed(thaw, `ERROR: ${error}`), undefined);
+  });
+});
