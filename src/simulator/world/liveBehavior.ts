@@ -3,6 +3,7 @@ import type { ShutdownKind } from '../../ha/lrm.ts';
 import type { TaskFaults } from '../faults/taskFault.ts';
 import { stepBackupJobs } from './backupJobs.ts';
 import { type WorldBehavior, WorldCommandError } from './behavior.ts';
+import { BootStarts } from './bootStarts.ts';
 import { broadcastOf } from './broadcast.ts';
 import { stepCeph } from './ceph.ts';
 import { hasCorosyncLink, isServiceStopped } from './connectivity.ts';
@@ -52,8 +53,7 @@ class LiveBehavior implements WorldBehavior {
   readonly #jobs: GuestJobs;
   readonly #ha: HaStack;
   readonly #moves: SpontaneousMoves | null;
-  /** The nodes that have booted and have not started their guests yet. Proxmox waits for quorum first. */
-  readonly #awaitingQuorum = new Set<SimNode>();
+  readonly #bootStarts: BootStarts;
   /** The nodes that have been asked to shut down and have not stopped their guests yet. */
   readonly #shutdowns = new Map<
     SimNode,
@@ -65,6 +65,7 @@ class LiveBehavior implements WorldBehavior {
     this.#cluster = cluster;
     this.#random = random;
     this.#jobs = new GuestJobs(cluster, random.fork('jobs'), faults);
+    this.#bootStarts = new BootStarts(cluster, this.#jobs, (guest) => this.#isHandledByHa(guest));
     this.#ha = new HaStack({
       cluster,
       jobs: this.#jobs,
@@ -88,7 +89,7 @@ class LiveBehavior implements WorldBehavior {
       this.#updateMembership(node, nowMs);
     }
     this.#cluster.quorate = isMainPartitionQuorate(this.#cluster);
-    for (const node of this.#awaitingQuorum) this.#startBootGuests(node, nowMs);
+    this.#bootStarts.step(nowMs);
     for (const node of this.#cluster.nodes.values()) {
       if (node.power === 'on' && !node.isPvestatdStopped && nowMs >= node.nextStatsAtMs)
         this.#refreshStats(node, nowMs);
@@ -293,6 +294,7 @@ class LiveBehavior implements WorldBehavior {
   /** Kills the node's guests. Other nodes keep their last status until the node returns or HA recovers them. */
   #killGuests(node: SimNode, nowMs: number): void {
     this.#endStopAll(node, nowMs);
+    this.#bootStarts.end(node, nowMs, 'unexpected status');
     this.#jobs.abortNodeJobs(node.name, nowMs);
     this.#ha.onNodeLost(node);
   }
@@ -310,16 +312,7 @@ class LiveBehavior implements WorldBehavior {
     for (const guest of this.#guestsOn(node)) stopGuest(guest);
     this.#updateMembership(node, nowMs);
     this.#ha.onNodeBooted(node);
-    this.#awaitingQuorum.add(node);
-  }
-
-  #startBootGuests(node: SimNode, nowMs: number): void {
-    if (node.power !== 'on' || !node.member || !this.#cluster.quorate) return;
-    this.#awaitingQuorum.delete(node);
-    for (const guest of this.#guestsOn(node)) {
-      const canStart = guest.status === 'stopped' && (guest.lock === null || guest.lock === 'suspended');
-      if (guest.onboot && canStart && !this.#isHandledByHa(guest)) this.#jobs.start(guest, nowMs);
-    }
+    this.#bootStarts.begin(node, nowMs);
   }
 
   #isHandledByHa(guest: SimGuest): boolean {
