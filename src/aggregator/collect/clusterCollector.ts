@@ -40,6 +40,7 @@ import type { SavedState } from './savedState.ts';
 import { StorageSubject } from './storage/storageSubject.ts';
 import type { Subject, SubjectContext } from './subject.ts';
 import { TaskHistory } from './tasks/taskHistory.ts';
+import { TaskSubject } from './tasks/taskSubject.ts';
 import { toFleetError } from './toFleetError.ts';
 
 /** Maintains the fleet records of one cluster from its polling rounds and background reads. */
@@ -178,7 +179,7 @@ export class ClusterCollector {
     // The inventory comes first, because it needs the lists as Proxmox returned them.
     this.#subjects = [
       this.#inventory,
-      this.tasks,
+      new TaskSubject(context, this.tasks),
       this.localResources,
       replicationSubject(this.localResources.replication),
       this.backups,

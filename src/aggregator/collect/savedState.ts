@@ -7,11 +7,13 @@ import { savedInventorySchema } from './inventory/inventory.ts';
 import { savedNodesSchema } from './nodes/nodeSubject.ts';
 import { savedReplicationSchema } from './replication/replicationSubject.ts';
 import { savedStorageSchema } from './storage/storageSubject.ts';
+import { savedTasksSchema } from './tasks/taskSubject.ts';
 
 /** The observations of a cluster that survive a restart of the aggregator, because Proxmox cannot report them again. */
 
 const fieldsSchema = z.object({
   ...savedNodesSchema.shape,
+  ...savedTasksSchema.shape,
   ...savedGuestsSchema.shape,
   ...savedStorageSchema.shape,
   ...savedReplicationSchema.shape,

@@ -274,7 +274,16 @@ export const clusterSchema = z.object({
     'Unexpected stops: guests that stopped without a task that requested it.',
   ),
   failedStarts: z
-    .array(z.object({ vmid: z.number(), error: z.string() }))
+    .array(
+      z.object({
+        vmid: z.number(),
+        error: z.string(),
+        isDown: z
+          .boolean()
+          .optional()
+          .describe('Set if the guest should be running, because that start is the last request for it.'),
+      }),
+    )
     .optional()
     .catch(undefined)
     .describe("The stopped guests whose last start failed, with Proxmox's error. Omitted if there are none."),

@@ -18,6 +18,7 @@ export const checkNames = [
   'credential',
   'storageConfig',
   'qemu',
+  'tasks',
 ] as const;
 export type CheckName = (typeof checkNames)[number];
 
@@ -80,6 +81,16 @@ export const disabledStorageSchema = z.object({
 });
 export type DisabledStorage = z.infer<typeof disabledStorageSchema>;
 
+/** A type of task whose last attempt for a guest or node has failed. */
+const failingTaskSchema = z.object({
+  type: z.string().describe("Proxmox's task type, such as `qmigrate`."),
+  node: z.string(),
+  vmid: z.number().nullable(),
+  error: z.string().describe('The last error, with its cause from the log.'),
+  isRepeated: z.boolean().describe('Whether it has failed at least three times in a row.'),
+});
+export type FailingTask = z.infer<typeof failingTaskSchema>;
+
 /** A problem stays listed until its check has run again and found it resolved. */
 export const healthChecksSchema = z.object({
   notChecked: lenientRows(skippedCheckSchema).describe('The checks without a current result.'),
@@ -109,6 +120,11 @@ export const healthChecksSchema = z.object({
     .optional()
     .catch(undefined)
     .describe('The guests that HA has recently restarted although no task had stopped them.'),
+  failingTasks: z
+    .array(failingTaskSchema)
+    .optional()
+    .catch(undefined)
+    .describe('Up to 100 failed migrations and tasks that keep failing. Omitted if there are none.'),
   hungVms: z
     .array(z.number())
     .optional()

@@ -34,6 +34,9 @@ export const guestStateMessages = defineMessages('guestState', {
     'Start the guest. If it is often shut down from within, silence its alarms without an expiry.',
   startFailed: 'A start failed with "{error}".',
   startFailedNextStep: 'Fix the cause of the failed start, then start the guest.',
+  failedToStart: 'Failed to start',
+  failedToStartExplanation: 'No task has requested since then that the guest stay off.',
+  failedToStartNextStep: 'Fix the cause and start the guest, or acknowledge the alarm to leave it stopped.',
   notStartedAtBoot: 'Not started at boot',
   notStartedAtBootExplanation:
     'The guest is set to start at boot but is not running. No stop task has been recorded since its node booted.',

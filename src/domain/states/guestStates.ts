@@ -32,8 +32,9 @@ export interface GuestContext {
 }
 
 /**
- * States of guests that are stopped although no user or task stopped them: after running (`stoppedUnexpectedly`), or
- * since their node booted (`notStarted`). The HA states apply only where HA resources are not monitored.
+ * States of guests that are stopped although no user or task stopped them: after running (`stoppedUnexpectedly`),
+ * since their node booted (`notStarted`), or after a start (`startFailed`). The HA states apply only where HA resources
+ * are not monitored.
  */
 export const unexpectedStopStates = {
   stoppedUnexpectedly: stateView(
@@ -49,6 +50,13 @@ export const unexpectedStopStates = {
     'vm-outline',
     guestStateMessages.notStartedAtBootExplanation(),
     guestStateMessages.notStartedAtBootNextStep(),
+  ),
+  startFailed: stateView(
+    guestStateMessages.failedToStart,
+    'fail',
+    'vm-outline',
+    guestStateMessages.failedToStartExplanation(),
+    guestStateMessages.failedToStartNextStep(),
   ),
   haError: stateView(
     guestStateMessages.haError,
@@ -203,12 +211,18 @@ export function unexpectedStopReason(
   {
     unexpectedStops,
     missedStarts,
+    failedStarts,
     unexplainedStops,
     taskListError,
     onlyMyGuests,
   }: Pick<
     Cluster,
-    'unexpectedStops' | 'missedStarts' | 'unexplainedStops' | 'taskListError' | 'onlyMyGuests'
+    | 'unexpectedStops'
+    | 'missedStarts'
+    | 'failedStarts'
+    | 'unexplainedStops'
+    | 'taskListError'
+    | 'onlyMyGuests'
   >,
 ): keyof typeof unexpectedStopStates | null {
   if (status !== 'stopped') return null;
@@ -218,7 +232,8 @@ export function unexpectedStopReason(
   if (unexpectedStops.some((stop) => stop.vmid === vmid)) return 'stoppedUnexpectedly';
   // The guest was seen running, so the task list is about to give the more precise reason.
   if (taskListError === null && unexplainedStops.includes(vmid)) return null;
-  return missedStarts.includes(vmid) ? 'notStarted' : null;
+  if (missedStarts.includes(vmid)) return 'notStarted';
+  return failedStarts?.some((start) => start.vmid === vmid && start.isDown) ? 'startFailed' : null;
 }
 
 const inactiveStatuses = ['stopped', 'paused', 'io-error', 'internal-error'] as const;

@@ -6,66 +6,7 @@ import { stateView } from '../../domain/states/states.ts';
 import { guestTaskMessages } from './guestTaskMessages.ts';
 import { runStateMessages } from './runStateMessages.ts';
 
-/** Formats the names and results of Proxmox tasks. */
-
-/** Display names by task type. Other types are shown as they are. */
-const taskNames: Readonly<Record<string, () => string>> = {
-  qmstart: guestTaskMessages.start,
-  qmstop: guestTaskMessages.stop,
-  qmshutdown: guestTaskMessages.shutdown,
-  qmreboot: guestTaskMessages.reboot,
-  qmreset: guestTaskMessages.reset,
-  qmsuspend: guestTaskMessages.suspend,
-  qmresume: guestTaskMessages.resume,
-  qmpause: guestTaskMessages.pause,
-  qmcreate: guestTaskMessages.create,
-  qmclone: guestTaskMessages.clone,
-  qmconfig: guestTaskMessages.configure,
-  qmigrate: guestTaskMessages.migrate,
-  qmdestroy: guestTaskMessages.destroy,
-  qmtemplate: guestTaskMessages.template,
-  qmrestore: guestTaskMessages.restore,
-  qmsnapshot: guestTaskMessages.snapshot,
-  qmdelsnapshot: guestTaskMessages.deleteSnapshot,
-  qmrollback: guestTaskMessages.rollback,
-  qmmove: guestTaskMessages.moveDisk,
-  move_volume: guestTaskMessages.moveDisk,
-  resize: guestTaskMessages.resizeDisk,
-  vzstart: guestTaskMessages.start,
-  vzstop: guestTaskMessages.stop,
-  vzshutdown: guestTaskMessages.shutdown,
-  vzreboot: guestTaskMessages.reboot,
-  vzcreate: guestTaskMessages.create,
-  vzclone: guestTaskMessages.clone,
-  vzmigrate: guestTaskMessages.migrate,
-  vzdestroy: guestTaskMessages.destroy,
-  vzrestore: guestTaskMessages.restore,
-  vzsnapshot: guestTaskMessages.snapshot,
-  vzdelsnapshot: guestTaskMessages.deleteSnapshot,
-  vzrollback: guestTaskMessages.rollback,
-  vzdump: guestTaskMessages.backup,
-  hastart: guestTaskMessages.haStart,
-  hastop: guestTaskMessages.haStop,
-  hashutdown: guestTaskMessages.haShutdown,
-  hamigrate: guestTaskMessages.haMigrate,
-  harelocate: guestTaskMessages.haRelocate,
-  vncproxy: guestTaskMessages.console,
-  spiceproxy: guestTaskMessages.console,
-  vncshell: guestTaskMessages.shell,
-  aptupdate: guestTaskMessages.updatePackageList,
-  startall: guestTaskMessages.bulkStart,
-  stopall: guestTaskMessages.bulkShutdown,
-  migrateall: guestTaskMessages.bulkMigrate,
-  srvreload: guestTaskMessages.reloadService,
-  srvrestart: guestTaskMessages.restartService,
-  imgdel: guestTaskMessages.deleteVolume,
-  download: guestTaskMessages.download,
-};
-
-/** Returns the display name of a task type, such as "Migrate" for `qmigrate`. */
-export function taskName(type: string): string {
-  return taskNames[type]?.() ?? plainText(type, 60);
-}
+/** Formats the results of Proxmox tasks. */
 
 /** Returns the state of a task from its exit status. A task that ended without one has an unknown outcome. */
 export function taskState(

@@ -243,3 +243,20 @@ export const stallHaDaemon =
       ),
     );
   };
+
+/** Adds a finished task for a VMID or a node name, without its effect. */
+export const endTask = (
+  owner: number | string,
+  type: string,
+  status = 'OK',
+  log: readonly string[] = [],
+): Step => [
+  (site) => {
+    const { tasks } = site.actualState;
+    const [node, id] = typeof owner === 'number' ? [nodeOf(site, owner), String(owner)] : [owner, ''];
+    const task = tasks.start(node, type, id, site.clock.now());
+    task.log.push(...log);
+    tasks.finish(task, site.clock.now(), status);
+  },
+  wait(2_000),
+];

@@ -11,6 +11,7 @@ import { haResourceStateMessages } from '../../../src/domain/states/haResourceSt
 import { resourceStateByName } from '../../../src/domain/states/haResourceStates.ts';
 import { haStackStateMessages } from '../../../src/domain/states/haStackStateMessages.ts';
 import { stateMessages } from '../../../src/domain/states/stateMessages.ts';
+import { taskNameMessages } from '../../../src/domain/text/taskNameMessages.ts';
 import { guestTaskMessages } from '../../../src/ui/changes/guestTaskMessages.ts';
 import { runStateMessages } from '../../../src/ui/changes/runStateMessages.ts';
 import { changeText, eventRow, stateAfter, subjectText } from '../../../src/ui/history/eventRows.ts';
@@ -227,7 +228,7 @@ describe('event descriptions', () => {
 
   it("give a task's name and result", () => {
     const task = { kind: 'task', subject: 'task:UPID', from: null, vmid: 101, detail: 'qmigrate' } as const;
-    const migrate = guestTaskMessages.migrate();
+    const migrate = taskNameMessages.migrate();
     const changeOf = (event: Partial<HistoryEntry>): string =>
       `${changeText(buildEvent(event))}: ${stateAfter(buildEvent(event)).label}`;
     assert.equal(

@@ -1,7 +1,7 @@
 import { pveApi } from '../../../pve/api/pveApi.ts';
 import type { PveTask } from '../../../pve/tasks.ts';
 import { isLaterTask, parseUpid } from '../../../pve/upid.ts';
-import { replacesGuest } from '../../collect/backups/backupEvidence.ts';
+import { replacesGuest } from '../../collect/tasks/taskTypes.ts';
 import type { ClusterApi } from '../clusterAccess.ts';
 
 /** How far the clocks of two nodes may differ. */

@@ -13,6 +13,7 @@ import { parseSavedConfig } from '../../../pve/savedConfig.ts';
 import type { PveTask } from '../../../pve/tasks.ts';
 import { parseUpid } from '../../../pve/upid.ts';
 import type { RawRow } from '../../../pve/values.ts';
+import { replacesGuest } from '../tasks/taskTypes.ts';
 import type { BackupListing } from './backupListing.ts';
 import { backupReadTimeoutMs } from './backupListing.ts';
 import type { BackupEvidence, BackupSubject, SavedContent } from './judgeBackups.ts';
@@ -44,11 +45,6 @@ export async function readBackupSubject(
       .map(({ key, role, isBackedUp, volume, sizeBytes }) => ({ key, role, isBackedUp, volume, sizeBytes })),
     origin: tasks === null ? 'unreadable' : findOrigin(task),
   };
-}
-
-/** Whether a task has put another guest, or none, under its VMID. */
-export function replacesGuest({ type, status }: PveTask): boolean {
-  return /^(?:qm|vz)(?:create|restore|destroy)$/.test(type) && /^(?:OK|WARNINGS)/.test(status ?? 'OK');
 }
 
 function startOf({ starttime, upid }: PveTask): number {

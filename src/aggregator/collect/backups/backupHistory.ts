@@ -1,11 +1,12 @@
 import type { BackupLog } from '../../../pve/backupLog.ts';
 import type { BackupCommand } from '../../../pve/backupSelection.ts';
 import type { ClusterTask } from '../../store/records/historyStore.ts';
+import type { NodeTasksEvent } from '../tasks/taskHistory.ts';
 
 /** Holds the recent backup tasks of a cluster, and the results in their logs. */
 
 /** How many finished tasks of a node are kept. */
-export const maxRunsPerNode = 500;
+const maxRunsPerNode = 500;
 
 /** After these tasks, earlier backups of the VMID belong to another guest. */
 const createOrDestroyTaskTypes: ReadonlySet<string> = new Set([
@@ -114,9 +115,14 @@ export class BackupHistory {
     }
   }
 
-  /** Removes the tasks in `running` that are missing from the node's task list. */
-  removeUnlisted(running: readonly BackupRun[], listed: readonly ClusterTask[]): void {
-    for (const run of running) if (!listed.some(({ upid }) => upid === run.upid)) this.#delete(run);
+  /** Adds the backup tasks of a node's own list, and removes the running ones that it lacks. */
+  addNodeTasks({ tasks, vanished }: NodeTasksEvent): void {
+    // A guest that was deleted long ago may have been restored since, so the backups' content decides whose they are.
+    this.add(tasks.filter(({ type }) => !createOrDestroyTaskTypes.has(type)));
+    for (const { node, upid } of vanished) {
+      const run = this.#byNode.get(node ?? '')?.get(upid);
+      if (run?.endMs === null) this.#delete(run);
+    }
   }
 
   /** Stores the log of a task, unless the task has changed since the log was requested. */

@@ -2,10 +2,8 @@ import type { Clock } from '../../../base/clock.ts';
 import { forEachBounded } from '../../../base/forEachBounded.ts';
 import type { FailedBackup } from '../../../contract/model/storage/failedBackup.ts';
 import { HttpFailure } from '../../../http/httpFailure.ts';
-import { orNull } from '../../../http/orNull.ts';
-import { pveApi } from '../../../pve/api/pveApi.ts';
 import { readBackupLog } from '../../../pve/backupLog.ts';
-import { describeTasks } from '../../store/records/taskEvents.ts';
+import type { TaskHistory } from '../tasks/taskHistory.ts';
 import { problemRuns, unresolvedFailures } from './backupFailures.ts';
 import { type BackupRun, hasSucceeded } from './backupHistory.ts';
 import type { BackupIndex } from './backupIndex.ts';
@@ -26,12 +24,12 @@ const runningLogIntervalMs = 5 * 60_000;
 /** How long an unresponsive node is skipped. */
 const nodePauseMs = 60_000;
 const maxConcurrency = 3;
-const maxGuestTasks = 500;
 
 /** Reads the logs that decide the state of the backup jobs. Logs are long, so it reads as few as possible. */
 export class BackupLogReader {
   readonly #get: (path: string) => Promise<unknown>;
   readonly #clock: Clock;
+  readonly #tasks: TaskHistory;
   readonly #requiredUpids: () => readonly string[];
   readonly #failures = new WeakMap<BackupRun, { readonly count: number; readonly atMs: number }>();
   readonly #pausedUntilMs = new Map<string, number>();
@@ -40,9 +38,15 @@ export class BackupLogReader {
   #lastFailureMs = Number.NEGATIVE_INFINITY;
 
   /** @param requiredUpids returns the tasks whose logs are read however old they are. */
-  constructor(get: (path: string) => Promise<unknown>, clock: Clock, requiredUpids: () => readonly string[]) {
+  constructor(
+    get: (path: string) => Promise<unknown>,
+    clock: Clock,
+    tasks: TaskHistory,
+    requiredUpids: () => readonly string[],
+  ) {
     this.#requiredUpids = requiredUpids;
     this.#get = get;
+    this.#tasks = tasks;
     this.#clock = clock;
   }
 
@@ -76,10 +80,7 @@ export class BackupLogReader {
           return null;
         });
         // The VM may have been restarted too long ago for `/cluster/tasks` to show it.
-        for (const vmid of log?.unthawedVmids ?? []) {
-          const query = { node: run.node, vmid, since: Math.floor(run.startMs / 1000), limit: maxGuestTasks };
-          history.add(describeTasks((await orNull(pveApi.nodeTasks.readAll(this.#get, query))) ?? []));
-        }
+        if (log?.unthawedVmids !== undefined) await this.#tasks.readDue([run.node]);
         if (log !== null) return history.setLog(run, log);
         this.#lastFailureMs = this.#clock.monotonicMs();
         this.#failures.set(run, {

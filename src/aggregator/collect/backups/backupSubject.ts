@@ -31,7 +31,7 @@ export class BackupSubject implements Subject<SavedBackups> {
 
   constructor(context: SubjectContext, tasks: TaskHistory, access: AccessSubject) {
     this.#context = context;
-    this.tracker = new BackupTracker({ ...context, permissions: () => access.permissions });
+    this.tracker = new BackupTracker({ ...context, tasks, permissions: () => access.permissions });
     this.testCopies = new CopyUsePoller(context);
     tasks.onDidPoll((list) => void this.tracker.recordTasks(list));
   }

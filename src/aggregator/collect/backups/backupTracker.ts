@@ -17,14 +17,14 @@ import { pveApi } from '../../../pve/api/pveApi.ts';
 import { isTimeZone } from '../../../pve/calendarEvent.ts';
 import { canSeeBackups, hasPrivilege, type PvePermissions } from '../../../pve/permissions.ts';
 import type { ClusterTask } from '../../store/records/historyStore.ts';
-import { describeTasks } from '../../store/records/taskEvents.ts';
 import type { ClusterThresholds } from '../fleetThresholds.ts';
 import { guestThresholds } from '../fleetThresholds.ts';
 import { KeyedPoller } from '../polling/keyedPoller.ts';
+import type { TaskHistory } from '../tasks/taskHistory.ts';
 import { BackupContent, type BackupPresence } from './backupContent.ts';
 import { BackupCoverage } from './backupCoverage.ts';
 import { unresolvedFailures } from './backupFailures.ts';
-import { BackupHistory, type BackupRun, maxRunsPerNode } from './backupHistory.ts';
+import { BackupHistory, type BackupRun } from './backupHistory.ts';
 import { BackupIndex } from './backupIndex.ts';
 import { BackupInspector } from './backupInspector.ts';
 import type { BackupListing } from './backupListing.ts';
@@ -67,6 +67,7 @@ export interface BackupTrackerOptions {
   /** Sends a GET request and returns `data`. A failure does not trigger endpoint failover. */
   readonly get: (path: string, timeoutMs?: number) => Promise<unknown>;
   readonly clock: Clock;
+  readonly tasks: TaskHistory;
   /** Returns the cluster's latest records. */
   readonly records: () => FleetRecords;
   /** Returns the credential's privileges, or `null` if they are not known. */
@@ -83,10 +84,7 @@ export interface BackupSummary {
   readonly status: BackupStatus | null;
 }
 
-/**
- * Tracks a cluster's backup jobs and their results. `/cluster/tasks` reports new results quickly but keeps only 25
- * tasks per node, so the nodes' own histories are read as well. They also restore all results after a restart.
- */
+/** Tracks a cluster's backup jobs, and their results in the task history. */
 export class BackupTracker implements Disposable {
   /** The backups on each storage. The storages that jobs write to are listed in the background. */
   readonly content: BackupContent;
@@ -104,8 +102,6 @@ export class BackupTracker implements Disposable {
   readonly #restores: FailedRestores;
   readonly #logs: BackupLogReader;
   readonly #jobs: KeyedPoller<readonly ScheduledJob[]>;
-  /** When each node's history was read. */
-  readonly #taskLists: KeyedPoller<{ readonly readAtMs: number }>;
   readonly #nodeClocks: KeyedPoller<{ readonly timeZone: string; readonly clockOffsetMs: number }>;
   #observations: readonly JobObservation[] | null = null;
   #summary: BackupSummary = { failed: null, status: null };
@@ -119,6 +115,7 @@ export class BackupTracker implements Disposable {
   #isReadingAll = false;
   #isOutdated = true;
   #readCount = 0;
+  #evaluatedNodeReads = 0;
   #lastEvaluation: {
     readonly records: FleetRecords;
     readonly version: number;
@@ -167,7 +164,7 @@ export class BackupTracker implements Disposable {
       replacedAtMs: (vmid) => this.#history.replacedAtMs(vmid),
     });
     this.#restores = new FailedRestores({ get, clock, records: options.records, stored: this.stored });
-    this.#logs = new BackupLogReader(get, clock, () => this.failedThawTasks);
+    this.#logs = new BackupLogReader(get, clock, options.tasks, () => this.failedThawTasks);
     this.#jobs = new KeyedPoller({
       clock,
       read: () => this.#readJobs(),
@@ -181,10 +178,9 @@ export class BackupTracker implements Disposable {
         this.#jobsJson = json;
       },
     });
-    this.#taskLists = new KeyedPoller({
-      ...common,
-      read: (node) => this.#readTasks(node),
-      intervalMs: () => (this.#jobs.value(clusterKey)?.length === 0 ? 30 : 5) * minuteMs,
+    options.tasks.onDidReadNode((event) => {
+      this.#restores.recordTasks(event.tasks);
+      this.#history.addNodeTasks(event);
     });
     this.#nodeClocks = new KeyedPoller({
       ...common,
@@ -206,7 +202,9 @@ export class BackupTracker implements Disposable {
 
   /** Increases whenever anything that the tracker reads from Proxmox or the store may have changed. */
   get version(): number {
-    return this.#readCount + this.#history.version + this.profiles.version;
+    return (
+      this.#readCount + this.#options.tasks.nodeReadCount + this.#history.version + this.profiles.version
+    );
   }
 
   /** Whether each guest has a usable backup, by VMID. The same map is returned until a result changes. */
@@ -310,7 +308,7 @@ export class BackupTracker implements Disposable {
   /** Marks the jobs, the nodes' task histories and the storage content for reloading. */
   invalidate(): void {
     this.#jobs.invalidate();
-    this.#taskLists.invalidate();
+    this.#options.tasks.invalidate();
     this.content.invalidate();
   }
 
@@ -334,14 +332,15 @@ export class BackupTracker implements Disposable {
 
   /** Publishes only after all logs are read, so that a failure that a newer log resolves never appears. */
   async #readAndEvaluate(): Promise<void> {
-    const { records, clock, changed } = this.#options;
+    const { records, clock, changed, tasks } = this.#options;
     if (this.#isDisposed || records().clusters[0]?.sections.resources.readAtMs == null) return;
     const isReadingAll = this.#isReadingAll;
     const nodes = this.#onlineNodes;
     await Promise.all([
       isReadingAll ? this.stored.poll() : null,
-      isReadingAll ? this.#restores.poll(nodes.filter((node) => this.#canSeeTasks(node))) : null,
-      isReadingAll ? this.#taskLists.readDue(nodes.filter((node) => this.#canSeeTasks(node))) : null,
+      isReadingAll
+        ? tasks.readDue(nodes).then(() => this.#restores.poll(nodes.filter((node) => tasks.canSee(node))))
+        : null,
       isReadingAll || this.#history.version > 0 ? this.#readSchedules(nodes) : null,
     ]);
     if (!this.#isDisposed)
@@ -351,6 +350,7 @@ export class BackupTracker implements Disposable {
         .catch(this.#options.internalError);
     if (isReadingAll !== this.#isReadingAll || !this.#needsEvaluation()) return;
     this.#isOutdated = false;
+    this.#evaluatedNodeReads = tasks.nodeReadCount;
     await this.#logs.readNeeded(() => (this.#isDisposed ? null : this.#index()), nodes);
     if (isReadingAll && this.#summary.status === null && !this.#isDisposed)
       await waitWithTimeout(
@@ -365,7 +365,7 @@ export class BackupTracker implements Disposable {
     const failures = unresolvedFailures(index);
     const thawTasks = failures.flatMap(({ upid, unthawedVmids }) => (unthawedVmids ? upid : []));
     this.failedThawTasks = [...new Set([...thawTasks, ...this.failedThawTasks])].slice(0, maxFailedThawTasks);
-    const hasTasks = this.#hasClusterTasks || nodes.some((node) => this.#taskLists.value(node) !== null);
+    const hasTasks = this.#hasClusterTasks || nodes.some((node) => tasks.resultOf(node)?.value != null);
     const coverage = isReadingAll ? await this.#coverage(index, failures).evaluateAll() : null;
     // A task that arrived meanwhile has no log yet. The next update evaluates it.
     if (this.#isDisposed || this.#lastEvaluation.version !== this.#history.version) return;
@@ -397,7 +397,8 @@ export class BackupTracker implements Disposable {
   #needsEvaluation(): boolean {
     const last = this.#lastEvaluation;
     if (last === null || this.#isOutdated || last.version !== this.#history.version) return true;
-    if (this.#logs.isRunningLogDue) return true;
+    if (this.#logs.isRunningLogDue || this.#evaluatedNodeReads !== this.#options.tasks.nodeReadCount)
+      return true;
     if (this.#logs.isRetrying && this.#options.clock.monotonicMs() - last.atMs >= logRetryCheckMs)
       return true;
     const records = this.#options.records();
@@ -410,39 +411,8 @@ export class BackupTracker implements Disposable {
     const nowMs = this.#options.clock.now();
     const jobs = records.map((record) => toScheduledJob(record, nowMs));
     this.#observations = observeJobs(this.#observations, jobs, nowMs);
+    this.#options.tasks.hasSchedules = jobs.length > 0;
     return jobs;
-  }
-
-  async #readTasks(node: string): Promise<{ readonly readAtMs: number } | null> {
-    const { get, clock } = this.#options;
-    const runs = this.#history.runsOn(node);
-    const running = runs.filter(({ endMs }) => endMs === null);
-    const previousMs = this.#taskLists.value(node)?.readAtMs;
-    // The margin of a day allows for a node whose clock is wrong.
-    const sinceMs = Math.min(
-      (previousMs ?? 0) - 24 * 60 * minuteMs,
-      ...running.map(({ startMs }) => startMs),
-    );
-    const since = sinceMs > 0 ? Math.floor(sinceMs / 1000) : undefined;
-    const readAtMs = clock.now();
-    const rows = await pveApi.nodeTasks.readAll(get, {
-      node,
-      typefilter: 'vzdump',
-      source: 'all',
-      limit: maxRunsPerNode,
-      since,
-    });
-    const tasks = describeTasks(rows).map((task) => ({ ...task, node }));
-    this.#history.add(tasks);
-    this.#history.removeUnlisted(running, tasks);
-    return { readAtMs };
-  }
-
-  /**
-   * Returns whether a node's tasks are visible. Without Sys.Audit, Proxmox silently lists only the caller's own tasks.
-   */
-  #canSeeTasks(node: string): boolean {
-    return this.#mayHavePrivilege(`/nodes/${node}`, 'Sys.Audit');
   }
 
   /** Returns `false` only if the credential is known to lack a privilege. */
@@ -568,8 +538,8 @@ export class BackupTracker implements Disposable {
       timeZoneProblem: null,
     });
     if (!isOnline) return unknown(backupMessages.nodeOffline({ node }));
-    if (!this.#canSeeTasks(node)) return unknown(backupMessages.tasksHidden({ node }));
-    const tasks = this.#taskLists.resultOf(node);
+    if (!this.#options.tasks.canSee(node)) return unknown(backupMessages.tasksHidden({ node }));
+    const tasks = this.#options.tasks.resultOf(node);
     if (tasks === undefined) return unknown(backupMessages.tasksNotLoaded({ node }));
     const clock = this.#nodeClocks.resultOf(node);
     return {

@@ -6,17 +6,15 @@ import { findDamageLine } from '../../../pve/commandFailure.ts';
 import { findRestoredVolume, storageAliases } from '../../../pve/restoreLog.ts';
 import { taskAddress } from '../../../pve/upid.ts';
 import type { ClusterTask } from '../../store/records/historyStore.ts';
-import { describeTasks } from '../../store/records/taskEvents.ts';
 import { KeyedPoller } from '../polling/keyedPoller.ts';
+import { hasTaskSucceeded } from '../tasks/taskTypes.ts';
 import { parseBackupName } from './backupListing.ts';
 import type { StoredEvidenceCache } from './storedEvidenceCache.ts';
 import { backupNameOf } from './testedBackups.ts';
 
 const restoreTypes = ['qmrestore', 'vzrestore'];
 const maxAgeMs = 14 * 86_400_000;
-/** New tasks normally arrive through `/cluster/tasks`. */
-const historyIntervalMs = 30 * 60_000;
-const maxTasks = 50;
+const maxRetryMs = 30 * 60_000;
 /** A restore logs about a hundred lines per disk. */
 const maxLogLines = 5_000;
 
@@ -32,19 +30,14 @@ export class FailedRestores {
   readonly #options: FailedRestoresOptions;
   /** The finished restores, by UPID. */
   readonly #tasks = new Map<string, ClusterTask>();
-  readonly #histories: KeyedPoller<true>;
   readonly #logs: KeyedPoller<true>;
 
   constructor(options: FailedRestoresOptions) {
     this.#options = options;
-    const common = { clock: options.clock, changed: () => undefined, maxRetryMs: historyIntervalMs };
-    this.#histories = new KeyedPoller({
-      ...common,
-      read: (node) => this.#readHistory(node),
-      intervalMs: () => historyIntervalMs,
-    });
     this.#logs = new KeyedPoller({
-      ...common,
+      clock: options.clock,
+      changed: () => undefined,
+      maxRetryMs,
       read: (upid) => this.#readLog(upid),
       intervalMs: () => Number.POSITIVE_INFINITY,
     });
@@ -55,28 +48,17 @@ export class FailedRestores {
       if (restoreTypes.includes(task.type) && task.endMs !== null) this.#tasks.set(task.upid, task);
   }
 
-  /** Reads the histories and logs that are due on these nodes. Never rejects. */
+  /** Reads the logs that are due on these nodes. Never rejects. */
   async poll(nodes: readonly string[]): Promise<void> {
     const { clock, stored } = this.#options;
-    await this.#histories.readDue(nodes);
     for (const { upid, startMs } of this.#tasks.values())
       if (clock.now() - startMs > maxAgeMs) this.#tasks.delete(upid);
     const tasks = [...this.#tasks.values()].filter(({ node }) => nodes.includes(node ?? ''));
-    await this.#logs.readDue(tasks.filter((task) => !hasSucceeded(task)).map(({ upid }) => upid));
+    await this.#logs.readDue(tasks.filter((task) => !hasTaskSucceeded(task)).map(({ upid }) => upid));
     // A later success shows that the backup was repaired.
     const { firstDamageAtMs } = stored;
-    const successes = tasks.filter((task) => hasSucceeded(task) && task.startMs >= firstDamageAtMs);
+    const successes = tasks.filter((task) => hasTaskSucceeded(task) && task.startMs >= firstDamageAtMs);
     await this.#logs.readDue(successes.map(({ upid }) => upid));
-  }
-
-  async #readHistory(node: string): Promise<true> {
-    const { get, clock } = this.#options;
-    const since = Math.floor((clock.now() - maxAgeMs) / 1000);
-    for (const typefilter of restoreTypes) {
-      const { rows } = await pveApi.nodeTasks.read(get, { node, typefilter, since, limit: maxTasks });
-      this.recordTasks(describeTasks(rows));
-    }
-    return true;
   }
 
   async #readLog(upid: string): Promise<true> {
@@ -88,7 +70,7 @@ export class FailedRestores {
       start: 0,
       limit: maxLogLines,
     });
-    const result = hasSucceeded(task) ? 'intact' : 'damaged';
+    const result = hasTaskSucceeded(task) ? 'intact' : 'damaged';
     if (result === 'damaged' && findDamageLine(log) === undefined) return true;
     const { rows: storages } = await pveApi.storages.read(get);
     const volume = findRestoredVolume(log, storages) ?? '';
@@ -108,8 +90,4 @@ export class FailedRestores {
     }
     return true;
   }
-}
-
-function hasSucceeded({ status }: ClusterTask): boolean {
-  return /^(?:OK$|WARNINGS)/.test(status ?? '');
 }

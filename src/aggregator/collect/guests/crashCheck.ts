@@ -3,6 +3,7 @@ import { guestStopTaskPattern } from '../../../contract/model/guests/unexpectedS
 import type { GuestCrash } from '../../../contract/model/healthChecks.ts';
 import type { ClusterTask } from '../../store/records/historyStore.ts';
 import type { BackgroundCheck, CheckGap, CheckInput } from '../checks/check.ts';
+import { hasTaskSucceeded, isStartTask } from '../tasks/taskTypes.ts';
 
 /** How long a crash is reported. */
 const reportMs = 30 * 60_000;
@@ -76,13 +77,13 @@ export class CrashCheck implements BackgroundCheck {
     );
     const before = this.#runningStarts;
     this.#runningStarts = new Map();
-    for (const task of tasks.filter(isStart).sort((a, b) => a.startMs - b.startMs)) {
+    for (const task of tasks.filter(isStartTask).sort((a, b) => a.startMs - b.startMs)) {
       const afterMs = before.get(task.upid) ?? this.#tasksReadMs;
       if (task.endMs === null) this.#runningStarts.set(task.upid, afterMs);
       if (task.endMs === null || task.startMs <= (this.#lastStartMs.get(task.vmid) ?? 0)) continue;
       this.#lastStartMs.set(task.vmid, task.startMs);
       const isOld = this.#clock.now() - task.endMs > maxTaskAgeMs;
-      if (isOld || task.vmid === null || !/^(?:OK$|WARNINGS)/.test(task.status ?? '')) continue;
+      if (isOld || task.vmid === null || !hasTaskSucceeded(task)) continue;
       const service = this.#services.get(task.vmid);
       if (service === undefined || service.node !== task.node) continue;
       if (service.startedMs === null) service.startedMs = nowMs;
@@ -103,10 +104,6 @@ export class CrashCheck implements BackgroundCheck {
       { vmid, count, detectedMs: this.#clock.now() },
     ];
   }
-}
-
-function isStart({ type }: ClusterTask): boolean {
-  return type === 'qmstart' || type === 'vzstart';
 }
 
 function followsRequestedStop(start: ClusterTask, tasks: readonly ClusterTask[]): boolean {

@@ -9,6 +9,8 @@ import { BackupProcesses } from '../model/backupProcesses.ts';
 import type { ClusterParts } from '../model/clusterParts.ts';
 import { ConfirmedStatuses } from '../model/confirmedStatuses.ts';
 import type { Subject, SubjectContext, SubjectInputs } from '../subject.ts';
+import { BootProgress } from '../tasks/bootProgress.ts';
+import { savedTaskListSchema } from '../tasks/savedTasks.ts';
 import type { TaskHistory } from '../tasks/taskHistory.ts';
 import { CrashCheck } from './crashCheck.ts';
 import { DuplicateGuestCheck, duplicateGuestSchema } from './duplicateGuestCheck.ts';
@@ -17,6 +19,7 @@ import type { FleetIdentities } from './fleetIdentities.ts';
 import { HangCheck } from './hangCheck.ts';
 import { LockCheck } from './lockCheck.ts';
 import { MissedStartDetector } from './missedStartDetector.ts';
+import { StartCheck } from './startCheck.ts';
 import { StopCauses } from './stopCauses.ts';
 import { UnexpectedStopDetector } from './unexpectedStopDetector.ts';
 
@@ -39,6 +42,7 @@ export const savedGuestsSchema = z.object({
     )
     .catch([]),
   missedStarts: vmidsSchema,
+  failedStarts: savedTaskListSchema,
   fullFilesystems: z.array(fullFilesystemSchema).catch([]),
   crashes: z.array(guestCrashSchema).catch([]),
   hungVms: vmidsSchema,
@@ -50,8 +54,9 @@ type SavedGuests = z.infer<typeof savedGuestsSchema>;
 export class GuestSubject implements Subject<SavedGuests> {
   readonly checks: readonly BackgroundCheck[];
   readonly missedStarts: MissedStartDetector;
+  readonly stops: UnexpectedStopDetector;
   readonly #context: SubjectContext;
-  readonly stops = new UnexpectedStopDetector();
+  readonly #starts: StartCheck;
   readonly #stopCauses: StopCauses;
   readonly #backupProcesses = new BackupProcesses();
   readonly #confirmedStatuses = new ConfirmedStatuses();
@@ -69,7 +74,16 @@ export class GuestSubject implements Subject<SavedGuests> {
   ) {
     const { reader, rounds, clock, changed } = context;
     this.#context = context;
-    this.missedStarts = new MissedStartDetector(configs);
+    const boots = new BootProgress(context, tasks.index);
+    this.stops = new UnexpectedStopDetector((node) => boots.isStartingGuests(node));
+    this.#starts = new StartCheck(context, tasks, (guest) => {
+      if (!this.missedStarts.list.includes(guest.vmid)) this.stops.recordExit(guest, clock.now());
+    });
+    this.missedStarts = new MissedStartDetector(
+      configs,
+      tasks,
+      ({ node, vmid }) => this.#starts.reports(vmid) || boots.isStartingGuests(node),
+    );
     this.#stopCauses = new StopCauses(configs);
     this.#locks = new LockCheck(clock);
     this.#crashes = new CrashCheck(clock);
@@ -77,14 +91,15 @@ export class GuestSubject implements Subject<SavedGuests> {
     this.#hangs = new HangCheck(context);
     this.#duplicates = new DuplicateGuestCheck(context, identities);
     // A token for some guests does not see the start tasks that reveal a crash.
-    const crashChecks = reader.onlyMyGuests ? [] : [this.#crashes];
-    this.checks = [this.#locks, ...crashChecks, this.#filesystems, this.#hangs, this.#duplicates];
+    const taskChecks = reader.onlyMyGuests ? [] : [this.#crashes, this.#starts];
+    this.checks = [this.#locks, ...taskChecks, this.#filesystems, this.#hangs, this.#duplicates];
     tasks.onDidFail(({ message }) => this.#locks.recordTasks(message));
     tasks.onDidRead((list) => {
-      this.#stopCauses.recordTasks(list);
+      this.#starts.observe(context.records());
       this.#locks.recordTasks(list);
       this.#crashes.recordTasks(list);
     });
+    tasks.onDidReadNode(() => this.#starts.observe(context.records()));
     tasks.onDidPoll((list) => {
       const pendingCount = this.stops.pending.length;
       this.stops.evaluate(list, clock.now());
@@ -102,6 +117,7 @@ export class GuestSubject implements Subject<SavedGuests> {
   }
 
   afterRound(records: FleetRecords): void {
+    this.#starts.observe(records);
     this.#stopCauses.update(records);
     this.missedStarts.update(records);
   }
@@ -114,7 +130,8 @@ export class GuestSubject implements Subject<SavedGuests> {
   inputs(): SubjectInputs {
     return {
       metadata: {
-        ...this.#stopCauses.describe(this.stops.list),
+        unexpectedStops: this.#stopCauses.describe(this.stops.list),
+        failedStarts: this.#starts.failedStarts,
         unexplainedStops: this.stops.pending,
         missedStarts: this.missedStarts.list,
       },
@@ -142,6 +159,7 @@ export class GuestSubject implements Subject<SavedGuests> {
     return {
       ...this.stops.save(),
       missedStarts: [...this.missedStarts.list],
+      failedStarts: this.#starts.save(),
       fullFilesystems: this.#filesystems.full.list,
       crashes: this.#crashes.crashes,
       hungVms: [...this.#hangs.hung],
@@ -152,6 +170,7 @@ export class GuestSubject implements Subject<SavedGuests> {
   restore(saved: SavedGuests, savedAtMs: number): void {
     this.stops.restore(saved, savedAtMs);
     this.missedStarts.restore(saved.missedStarts);
+    this.#starts.restore(saved.failedStarts);
     this.#filesystems.full.restore(saved.fullFilesystems);
     this.#crashes.crashes = saved.crashes;
     this.#hangs.hung = new Set(saved.hungVms);

@@ -7,6 +7,7 @@ import type { ClusterTask } from '../../store/records/historyStore.ts';
 import type { BackgroundCheck, CheckGap, CheckInput } from '../checks/check.ts';
 import { missingPrivilegeCause, readGaps } from '../checks/check.ts';
 import { checkMessages } from '../checks/checkMessages.ts';
+import { isConsoleTask } from '../tasks/taskTypes.ts';
 
 /** How long a lock must have no owner. It is shorter after a failed task, which is how locks are left behind. */
 const graceMs = { unexplained: 5 * 60_000, afterFailure: 30_000 };
@@ -25,8 +26,6 @@ const snapshotLimitsMs: ReadonlyMap<string, number> = new Map([
   ['qmdelsnapshot', 6 * hourMs],
   ['qmrollback', 6 * hourMs],
 ]);
-
-const consoleTaskPattern = /^(?:vnc|spice|term)(?:proxy|shell)$/;
 
 /** The tasks that can own a lock although they do not have the guest's VMID. */
 const indirectOwners: ReadonlyMap<string | null, RegExp> = new Map([
@@ -87,7 +86,7 @@ export class LockCheck implements BackgroundCheck {
       if (owners.length > 0)
         return { ...owned, isStalled: owners.some((task) => isOverdue(task, this.#clock.now())) };
       const [last] = tasks.list
-        .filter(({ vmid, type }) => vmid === guest.vmid && !consoleTaskPattern.test(type))
+        .filter(({ vmid, type }) => vmid === guest.vmid && !isConsoleTask({ type }))
         .sort((a, b) => b.startMs - a.startMs);
       const hasFailed = !/^(?:OK|WARNINGS)/.test(last?.status ?? 'OK');
       const isStale =
@@ -122,7 +121,7 @@ function isOverdue({ type, startMs }: ClusterTask, nowMs: number): boolean {
 }
 
 function mayOwnLock({ type, vmid, node, endMs }: ClusterTask, guest: Guest): boolean {
-  if (endMs !== null || consoleTaskPattern.test(type)) return false;
+  if (endMs !== null || isConsoleTask({ type })) return false;
   return (
     vmid === guest.vmid ||
     (indirectOwners.get(guest.lock)?.test(type) === true && (type !== 'vzdump' || node === guest.node))

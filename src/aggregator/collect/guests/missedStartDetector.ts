@@ -1,19 +1,18 @@
 import type { FleetRecords } from '../../../contract/model/fleet.ts';
 import type { Guest } from '../../../contract/model/guests/guest.ts';
-import { guestStopTaskPattern } from '../../../contract/model/guests/unexpectedStop.ts';
 import type { ClusterNode } from '../../../contract/model/node.ts';
 import { unlistedVmids } from '../../../contract/model/unlistedObjects.ts';
-import { pveApi } from '../../../pve/api/pveApi.ts';
 import { parseGuestHardware } from '../../../pve/guestHardware.ts';
 import type { ClusterTask } from '../../store/records/historyStore.ts';
-import { describeTasks } from '../../store/records/taskEvents.ts';
 import type { GuestConfigCache } from '../guestConfigs/guestConfigCache.ts';
 import type { GuestConfigView } from '../guestConfigs/guestConfigView.ts';
 import type { GuestLocation } from '../guestConfigs/guestQueue.ts';
+import type { TaskHistory } from '../tasks/taskHistory.ts';
+import { hasTaskFailed, isDeliberateStop, isMigrationTask, isStartTask } from '../tasks/taskTypes.ts';
 
 /** Detects guests that did not start at boot although `onboot` is set. */
 
-/** How long a node may take to start its guests after booting, including their start delays. */
+/** How long a node may take to start its guests after booting, unless its `startall` task shows that it needs longer. */
 const bootGraceSeconds = 10 * 60;
 
 /** Proxmox lists the uptime and the guests from before an outage until the returning node has reported again. */
@@ -24,19 +23,15 @@ const staleUptimeMs = 60_000;
  * its `onboot` setting may have been changed. Any other guest can miss a start only after it runs or its node
  * reboots, which triggers a recheck. The longer interval covers changes that happened while polling was off.
  */
-const refreshAfterMs = { missed: 30 * 60_000, started: 6 * 60 * 60_000 };
+const refreshAfterMs = { missed: 30 * 60_000, waiting: 60_000, started: 6 * 60 * 60_000 };
 
 /** The status of a guest lags behind its lock, as after a backup in `stop` mode. */
 const unlockGraceMs = 60_000;
 
-/** How many recent tasks are searched. Most of them are backups and consoles. */
-const taskLimit = 200;
+/** A stop task precedes the status that it causes by about this long, so an older task list may lack it. */
+const maxTaskListAgeMs = 2_000;
 
-/** Proxmox task types that start a guest. */
-const startTaskPattern = /^(?:qm|vz)(?:start|resume)$/;
-
-/** Whether a task stops a guest on purpose. A backup may stop a guest, but starts it again. */
-const isDeliberateStop = (type: string): boolean => guestStopTaskPattern.test(type) && type !== 'vzdump';
+type Verdict = keyof typeof refreshAfterMs;
 
 /**
  * Detects guests that should start with their node (`onboot`) but are stopped, although no task has stopped them since the node
@@ -44,7 +39,7 @@ const isDeliberateStop = (type: string): boolean => guestStopTaskPattern.test(ty
  */
 export class MissedStartDetector {
   readonly #cache: GuestConfigCache;
-  readonly #view: GuestConfigView<boolean>;
+  readonly #view: GuestConfigView<Verdict>;
   /** The boot time of each online node, in epoch milliseconds. */
   #bootTimes: ReadonlyMap<string, number> = new Map();
   /** Guests that had missed their start before a restart or before they were hidden, and have not been checked again. */
@@ -53,19 +48,24 @@ export class MissedStartDetector {
   readonly #lockedAtMs = new Map<number, number>();
   /** When each node was last seen offline, on the monotonic clock. */
   readonly #offlineAtMs = new Map<string, number>();
+  readonly #history: TaskHistory;
+  readonly #isWaiting: (guest: GuestLocation) => boolean;
 
-  constructor(cache: GuestConfigCache) {
+  /** @param isWaiting whether a guest is not to be reported yet, as while it is waiting for its turn to start. */
+  constructor(cache: GuestConfigCache, history: TaskHistory, isWaiting: (guest: GuestLocation) => boolean) {
+    this.#history = history;
+    this.#isWaiting = isWaiting;
     this.#cache = cache;
-    this.#view = cache.backgroundView<boolean>({
-      refreshAfterMs: (isMissed) => (isMissed ? refreshAfterMs.missed : refreshAfterMs.started),
-      derive: (config, guest) => this.#isMissed(config, guest),
+    this.#view = cache.backgroundView<Verdict>({
+      refreshAfterMs: (verdict) => refreshAfterMs[verdict],
+      derive: (config, guest) => this.#evaluate(config, guest),
     });
   }
 
   /** The VMIDs of the guests that missed their start, in ascending order. */
   get list(): readonly number[] {
     const { entries } = this.#view;
-    const missed = [...entries].flatMap(([vmid, { value }]) => (value ? [vmid] : []));
+    const missed = [...entries].flatMap(([vmid, { value }]) => (value === 'missed' ? [vmid] : []));
     return [...missed, ...this.#restored.filter((vmid) => !entries.has(vmid))].sort((a, b) => a - b);
   }
 
@@ -145,34 +145,39 @@ export class MissedStartDetector {
     );
   }
 
-  async #isMissed(config: unknown, { kind, node, vmid }: GuestLocation): Promise<boolean | null> {
-    const hardware = parseGuestHardware(kind, config);
+  async #evaluate(config: unknown, guest: GuestLocation): Promise<Verdict | null> {
+    const hardware = parseGuestHardware(guest.kind, config);
     if (hardware === null) return null;
-    if (!hardware.startsOnBoot) return false;
-    const bootedAtMs = this.#bootTimes.get(node) ?? 0;
+    if (!hardware.startsOnBoot) return 'started';
+    const isWaiting = (): boolean => this.#isWaiting(guest) && !this.list.includes(guest.vmid);
+    if (isWaiting()) return 'waiting';
     // Tasks stay on the node that ran them, and a stopped guest may have been migrated.
-    let newest: ClusterTask | null = null;
-    for (const taskNode of new Set([node, ...this.#bootTimes.keys()])) {
-      const found = await this.#newestTask(taskNode, vmid).catch((error: unknown) => {
-        // Wrap errors from other nodes, so that only this guest backs off and not its whole node.
-        throw taskNode === node
-          ? error
-          : new Error(`could not read the tasks of ${taskNode}`, { cause: error });
-      });
-      if (found !== null && found.startMs > (newest?.startMs ?? 0)) newest = found;
-      if (newest !== null && newest.startMs > bootedAtMs && isDeliberateStop(newest.type)) return false;
+    for (const node of new Set([guest.node, ...this.#bootTimes.keys()])) {
+      if (this.#wasLeftStopped(guest)) return 'started';
+      await this.#history.readDue([node], maxTaskListAgeMs);
+      if (this.#history.resultOf(node)?.error !== null)
+        throw new Error(`could not read the tasks of ${node}`);
     }
-    // Without any start or stop task, the log is too short to show whether the guest was stopped on purpose.
-    return newest !== null;
+    // Without any start or stop task, the history is too short to show whether the guest was stopped on purpose.
+    if (this.#lastRequest(guest) === undefined || this.#wasLeftStopped(guest)) return 'started';
+    return isWaiting() ? 'waiting' : 'missed';
   }
 
-  /** Returns the newest task on a node that started or stopped a guest. */
-  async #newestTask(node: string, vmid: number): Promise<ClusterTask | null> {
-    const rows = await pveApi.nodeTasks.readAll(this.#cache, { node, vmid, source: 'all', limit: taskLimit });
-    return describeTasks(rows)
-      .filter(({ type }) => startTaskPattern.test(type) || isDeliberateStop(type))
-      .reduce<ClusterTask | null>((last, task) => (task.startMs > (last?.startMs ?? 0) ? task : last), null);
+  #wasLeftStopped(guest: GuestLocation): boolean {
+    const last = this.#lastRequest(guest);
+    return last !== undefined && leavesStopped(last) && last.startMs > (this.#bootTimes.get(guest.node) ?? 0);
   }
+
+  #lastRequest({ vmid }: GuestLocation): ClusterTask | undefined {
+    return this.#history.index
+      .of(vmid)
+      .find((task) => isStartTask(task) || task.type.endsWith('resume') || leavesStopped(task));
+  }
+}
+
+/** The migration of a running guest is followed by a start on the target. A failed one can crash a VM. */
+function leavesStopped(task: ClusterTask): boolean {
+  return isMigrationTask(task) ? !hasTaskFailed(task) : isDeliberateStop(task);
 }
 
 function toBootTimeEntry({ name, online, uptimeSeconds }: ClusterNode, nowMs: number): [string, number][] {

@@ -8,14 +8,12 @@ import {
 import type { ClusterNode } from '../../../contract/model/node.ts';
 import type { ClusterTask } from '../../store/records/historyStore.ts';
 import { shiftBy } from '../model/shiftTimestamps.ts';
+import { listedTasksPerNode } from '../tasks/taskHistory.ts';
 
 /** Detects guests that stopped without a Proxmox task requesting it. */
 
 /** After a polling gap longer than this, the stop task may have dropped out of the task list. */
 const longGapMs = 10 * 60_000;
-
-/** The cluster's task list holds this many of each node's newest tasks. */
-const listedTasksPerNode = 25;
 
 /** Allows for a guest that is still reported as stopped after a backup, and for clock skew. */
 const backupMarginMs = 60_000;
@@ -23,9 +21,8 @@ const backupMarginMs = 60_000;
 /** How long Proxmox may list a guest as running after it has stopped. */
 const statusLagMs = 30_000;
 
-/** How long a node may take to begin starting its guests after a boot, and to finish that. */
+/** How long a node may take to begin starting its guests after a boot. */
 const bootGraceMs = 60_000;
-const maxStartAllMs = 10 * 60_000;
 
 /** The tasks after which a guest should be running. `qmreboot` succeeds before the VM's start is even attempted. */
 const restartTaskPattern = /^(?:qm|vz)(?:reboot|reset|start)$/;
@@ -59,8 +56,8 @@ export class UnexpectedStopDetector {
   readonly #running = new Map<number, number | null>();
   readonly #runningSince = new Map<number, number>();
   readonly #stops = new Map<number, TrackedStop>();
-  /** Stops that were confirmed before a restart, against a task list that is no longer available. */
-  readonly #restoredStops = new WeakSet<TrackedStop>();
+  /** Stops that were confirmed by other evidence than the current task list, as before a restart. */
+  readonly #finalStops = new WeakSet<TrackedStop>();
   #previousGuests: readonly Guest[] = [];
   #hadUnlisted = false;
   #offlineNodes: ReadonlySet<string | null> = new Set();
@@ -69,6 +66,12 @@ export class UnexpectedStopDetector {
   /** The times of the last two reads of the guest list. */
   #readAtMs: number | null = null;
   #previousReadMs: number | null = null;
+  readonly #isStartingGuests: (node: string) => boolean;
+
+  /** @param isStartingGuests whether the guests of a node that has booted may still be waiting for their turn. */
+  constructor(isStartingGuests: (node: string) => boolean = () => false) {
+    this.#isStartingGuests = isStartingGuests;
+  }
 
   get list(): readonly UnexpectedStop[] {
     return [...this.#stops.values()]
@@ -132,7 +135,7 @@ export class UnexpectedStopDetector {
       tasks.flatMap(({ upid, endMs }) => (endMs === null ? [] : [[upid, before.get(upid) ?? nowMs]])),
     );
     for (const stop of this.#stops.values()) {
-      if (this.#restoredStops.has(stop)) continue;
+      if (this.#finalStops.has(stop)) continue;
       const seen = { ...stop, atMs: stop.sinceMs };
       const stopTasks = tasks.filter(
         (task) => explainsStop(task, seen, nowMs) && !this.#hasRunSince(task, stop),
@@ -147,15 +150,32 @@ export class UnexpectedStopDetector {
       );
       const dueMs =
         stopTasks.length === 0
-          ? stop.sinceMs + confirmationDelayMs(stop, tasks)
+          ? stop.sinceMs + (stop.isAfterRestart ? bootGraceMs : taskListDelayMs)
           : Math.max(
               stop.unlockedSinceMs ?? this.#lastEndMs(stopTasks, nowMs),
               this.#restartEndMs(stop, tasks, nowMs),
             ) + backupMarginMs;
       if (wasRequested || (!stop.isConfirmed && mayBeMissingFromTaskList(tasks, stop)))
         this.#stops.delete(stop.vmid);
-      else if (nowMs >= dueMs) stop.isConfirmed = true;
+      else if (nowMs >= dueMs && !(stop.isAfterRestart && this.#isStartingGuests(stop.node ?? '')))
+        stop.isConfirmed = true;
     }
+  }
+
+  /** Records a guest that stopped so soon after its start that it was never seen running. */
+  recordExit({ vmid, node }: Guest, nowMs: number): void {
+    if (this.#stops.has(vmid)) return;
+    const stop = {
+      vmid,
+      node,
+      sinceMs: nowMs,
+      afterMs: null,
+      runningSinceMs: nowMs,
+      unlockedSinceMs: nowMs,
+      isConfirmed: true,
+    };
+    this.#stops.set(vmid, stop);
+    this.#finalStops.add(stop);
   }
 
   /** Returns the guests that were last seen running, and the stops. */
@@ -171,7 +191,7 @@ export class UnexpectedStopDetector {
     }
     for (const stop of stops) {
       this.#stops.set(stop.vmid, stop);
-      if (stop.isConfirmed) this.#restoredStops.add(stop);
+      if (stop.isConfirmed) this.#finalStops.add(stop);
     }
   }
 
@@ -284,12 +304,4 @@ function mayBeMissingFromTaskList(
   if (afterMs === null || sinceMs - afterMs < longGapMs) return false;
   const listed = tasks.filter((task) => task.node === node);
   return listed.length >= listedTasksPerNode && listed.every(({ startMs }) => startMs > afterMs);
-}
-
-/** After a boot, a guest may still be waiting for its turn to start. */
-function confirmationDelayMs({ node, isAfterRestart }: TrackedStop, tasks: readonly ClusterTask[]): number {
-  if (!isAfterRestart) return taskListDelayMs;
-  return tasks.some((task) => task.type === 'startall' && task.node === node && task.endMs === null)
-    ? maxStartAllMs
-    : bootGraceMs;
 }

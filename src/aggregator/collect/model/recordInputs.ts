@@ -1,4 +1,4 @@
-import type { ClusterEndpoint, QuorumView } from '../../../contract/model/cluster.ts';
+import type { Cluster, ClusterEndpoint, QuorumView } from '../../../contract/model/cluster.ts';
 import type { FleetError } from '../../../contract/model/fleetError.ts';
 import type { UnexpectedStop } from '../../../contract/model/guests/unexpectedStop.ts';
 import type { MissingPrivilege } from '../../../contract/model/missingPrivilege.ts';
@@ -34,7 +34,7 @@ export interface KnownMetadata {
   readonly backups: BackupStatus | null;
   /** Guests that stopped without a task that requested it. */
   readonly unexpectedStops: readonly UnexpectedStop[];
-  readonly failedStarts?: { vmid: number; error: string }[];
+  readonly failedStarts?: Cluster['failedStarts'];
   /** The VMIDs of stopped guests for which it is not known yet whether a task stopped them. */
   readonly unexplainedStops: readonly number[];
   readonly taskListError: FleetError | null;

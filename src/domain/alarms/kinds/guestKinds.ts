@@ -1,6 +1,18 @@
 import { isLimitedByPool } from '../rules/fullPools.ts';
 import { guestDown, guestInputs, wasChecked } from './commonProperties.ts';
-import type { AlarmKindDefinitions } from './kindDefinition.ts';
+import type { AlarmInputs, AlarmKindDefinitions } from './kindDefinition.ts';
+
+const taskInputs: AlarmInputs = {
+  sections: ['status', 'resources'],
+  isKnown: (context, recordId) => {
+    const node = context.source.guest(recordId ?? '')?.node;
+    return wasChecked(
+      context,
+      'tasks',
+      node == null ? recordId : context.source.nodeId(context.clusterId, node),
+    );
+  },
+};
 
 /** The kinds of alarms about guests. */
 export const guestKinds = {
@@ -19,7 +31,7 @@ export const guestKinds = {
   guestStopped: {
     name: 'Guest down',
     description:
-      'A guest stopped without a task, did not start at boot or after a reboot, or is stopped although HA should run it. A stop is only a warning if the guest is not set to start at boot and its node has not restarted.',
+      'A guest stopped without a task, failed to start, did not start at boot or after a reboot, or is stopped although HA should run it. A stop is only a warning if the guest is not set to start at boot and its node has not restarted.',
     severities: ['warning', 'critical'],
     area: 'guests',
     order: 110,
@@ -113,5 +125,30 @@ export const guestKinds = {
     isRisk: true,
     isUrgentWarning: true,
     notification: { kind: 'resource', settleMs: 30_000 },
+  },
+  taskFailing: {
+    name: 'Task failing',
+    description:
+      'A type of task has failed three times in a row for one guest or node. The alarm ends when the task succeeds, or has not been attempted for a day or twice its interval, whichever is longer. Starts and backups have their own alarms.',
+    severities: ['warning'],
+    area: 'guests',
+    order: 416,
+    outageRole: 'independent',
+    inputs: taskInputs,
+    isRisk: true,
+    notification: { kind: 'resource', settleMs: 30_000 },
+  },
+  migrationFailed: {
+    name: 'Migration failed',
+    description:
+      "A guest's last migration has failed. The alarm ends when the guest has moved, or after a day.",
+    severities: ['info'],
+    area: 'guests',
+    order: 541,
+    outageRole: 'independent',
+    worsensInto: ['taskFailing'],
+    inputs: taskInputs,
+    isRisk: true,
+    isInformational: true,
   },
 } as const satisfies AlarmKindDefinitions;

@@ -7,6 +7,13 @@ export const checkAlarmMessages = defineMessages('checkAlarm', {
     'Programs in the guest cannot write to a full file system, even if its storage has free space.',
   filesystemNextStep:
     'Delete files in the guest, or resize its disk. If the file system is meant to be full, add it to ignoredMountPoints in the thresholds.',
+  taskOfGuest: 'Task "{task}" of {guest}',
+  taskOnNode: 'Task "{task}" on {node}',
+  taskFailing: 'keeps failing',
+  migrationFailed: 'failed to migrate',
+  taskError: 'The last attempt failed with "{error}".',
+  cannotLeaveNode: 'The guest may be unable to leave {node}.',
+  taskNextStep: "Read the task's log, fix the cause, and run the task again.",
   staleLock: 'locked without a running task',
   stalledSnapshot: 'locked by a stalled snapshot task',
   stalledSnapshotExplanation:
@@ -72,6 +79,7 @@ export const checkNameMessages = defineMessages('checkName', {
   services: 'Services',
   restarts: 'Restarts',
   credential: 'Token expiry',
+  tasks: 'Task history',
   qemu: 'QEMU processes',
   storageConfig: 'Disabled storages',
   unknown: 'Other checks',

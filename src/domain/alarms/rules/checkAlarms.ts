@@ -1,7 +1,8 @@
 import { formatAge, formatDuration, formatNameList, formatPercent } from '../../../base/format.ts';
-import { joinSentences } from '../../../base/text.ts';
-import type { HealthChecks } from '../../../contract/model/healthChecks.ts';
+import { joinSentences, plainText } from '../../../base/text.ts';
+import type { FailingTask, HealthChecks } from '../../../contract/model/healthChecks.ts';
 import { nameText } from '../../text/labels.ts';
+import { taskName } from '../../text/taskNames.ts';
 import type { Alarm, AlarmGuest } from '../alarm.ts';
 import { clusterAlarm } from '../alarm.ts';
 import type { AlarmContext } from '../alarmContext.ts';
@@ -23,7 +24,7 @@ const serviceDelayMs = 150_000;
 const duplicateDelayMs = 30_000;
 const criticalCrashCount = 3;
 
-/** Returns alarms for full guest disks, stale locks, wrong clocks, stopped services, crashes and expiring tokens. */
+/** Returns the alarms for all results of the background checks, such as stale locks and failing tasks. */
 export function checkAlarms(input: AlarmContext): Alarm[] {
   const { checks } = input.entry.record;
   if (checks === undefined) return [];
@@ -31,6 +32,7 @@ export function checkAlarms(input: AlarmContext): Alarm[] {
     filesystemAlarms,
     lockAlarms,
     crashAlarms,
+    taskAlarms,
     hangAlarms,
     duplicateAlarms,
     clockAlarms,
@@ -102,6 +104,48 @@ function crashAlarms(input: AlarmContext, { crashes = [] }: HealthChecks): Alarm
       }),
     ),
   );
+}
+
+function taskAlarms(input: AlarmContext, { failingTasks = [] }: HealthChecks): Alarm[] {
+  // A node's tasks of one type share an alarm, even if they have different targets.
+  const alarms = failingTasks.flatMap((task) => taskAlarm(input, task) ?? []);
+  return [...new Map(alarms.map((alarm) => [alarm.id, alarm])).values()];
+}
+
+function taskAlarm(input: AlarmContext, { type, node, vmid, error, isRepeated }: FailingTask): Alarm | null {
+  const { source, entry } = input;
+  const [guest] = vmid === null ? [] : guestsWithVmids(input, [vmid]);
+  if (vmid !== null && guest === undefined) return null;
+  const recordId = guest?.id ?? source.nodeId(entry.id, node);
+  const common = {
+    tone: 'warn',
+    icon: 'tasklist',
+    recordId,
+    ...(guest !== undefined && aboutGuest(guest)),
+    explanation: joinSentences(
+      messages.taskError({ error: plainText(error, 400) }),
+      type.endsWith('migrate') ? messages.cannotLeaveNode({ node: nameText(node) }) : null,
+    ),
+    nextStep: messages.taskNextStep(),
+  } as const;
+  if (!isRepeated && guest !== undefined)
+    return clusterAlarm(entry, {
+      ...common,
+      kind: 'migrationFailed',
+      subject: guest.label,
+      condition: messages.migrationFailed,
+    });
+  const task = taskName(type);
+  return clusterAlarm(entry, {
+    ...common,
+    kind: 'taskFailing',
+    id: alarmIdOf('taskFailing', recordId, encodeURIComponent(type)),
+    subject:
+      guest === undefined
+        ? messages.taskOnNode({ task, node: nameText(node) })
+        : messages.taskOfGuest({ task, guest: guest.label }),
+    condition: messages.taskFailing,
+  });
 }
 
 function hangAlarms(input: AlarmContext, { hungVms = [] }: HealthChecks): Alarm[] {

@@ -10,6 +10,8 @@ export const guestAlarmMessages = defineMessages('guestAlarm', {
   notStartedByHa: 'not started by HA',
   stoppedUnexpectedly: 'stopped unexpectedly',
   stoppedUnexpectedlyWithAge: 'stopped unexpectedly {age} ago',
+  failedToStart: 'failed to start',
+  failedToStartWithAge: 'failed to start (detected {age} ago)',
   notStartedAtBoot: 'not started at boot',
   notStartedAtBootWithAge: 'not started at boot (detected {age} ago)',
   ioError: 'paused by an I/O error',

@@ -80,6 +80,14 @@ const notStarted: GuestProblem = {
   withAge: messages.notStartedAtBootWithAge,
   impact: 'down',
 };
+const startFailed: GuestProblem = {
+  kind: 'guestStopped',
+  key: 'failed to start',
+  tone: 'fail',
+  condition: messages.failedToStart,
+  withAge: messages.failedToStartWithAge,
+  impact: 'down',
+};
 const storageError: GuestProblem = {
   kind: 'guestHalted',
   key: 'paused by a storage error',
@@ -167,6 +175,7 @@ function problemOf(
   if (stopReason === 'haRecovery')
     return mayBeTransient(source.transitionOf(id), nowMs) ? null : noEligibleNode;
   if (stopReason === 'stoppedUnexpectedly') return stoppedUnexpectedly;
+  if (stopReason === 'startFailed') return startFailed;
   if (stopReason === 'notStarted') return mayBeTransient(source.transitionOf(id), nowMs) ? null : notStarted;
   switch (guest?.status) {
     case 'io-error':
@@ -210,7 +219,8 @@ function remediationButtons(
   const { kind } = problem;
   if (kind === 'resourceStuck') return placementButtons(input, ids);
   if (kind === 'resourceError') return input.entry.record.onlyMyGuests ? [] : [recoverButton(ids)];
-  if (problem === stoppedUnexpectedly || problem === notStarted) return [operationButton('start', ids)];
+  if ([stoppedUnexpectedly, notStarted, startFailed].includes(problem))
+    return [operationButton('start', ids)];
   // A reset would leave the VM paused.
   if (problem === internalError || problem === halted) return [operationButton('stop', ids)];
   return kind === 'guestHalted' || kind === 'guestPaused' ? [operationButton('resume', ids)] : [];

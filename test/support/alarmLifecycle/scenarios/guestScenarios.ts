@@ -4,6 +4,8 @@ import type { ScenariosOf, Step } from '../scenario.ts';
 import {
   crash,
   destroy,
+  endTask,
+  migrate,
   minuteMs,
   operate,
   powerOff,
@@ -24,6 +26,9 @@ const onSpare = (vmid: number, action: string, params = {}): Step => [
   ({ spare }) => spare.operatorApi.write('POST', `/nodes/${spare.nodes[0]}/qemu/${vmid}/${action}`, params),
   wait(10_000),
 ];
+
+const failSnapshot = endTask(101, 'qmsnapshot', 'out of space');
+const failMigration = endTask(101, 'qmigrate', 'migration aborted');
 
 /** The scenarios of guests. */
 export const guestScenarios: ScenariosOf<typeof guestKinds> = {
@@ -96,6 +101,22 @@ export const guestScenarios: ScenariosOf<typeof guestKinds> = {
       ...aboutVm.worse,
     },
     recovery: setGuest(101, { filesystemRatio: 0.5 }),
+  },
+  taskFailing: {
+    ...aboutVm,
+    harmless: [failSnapshot, failSnapshot, endTask(101, 'qmsnapshot'), failSnapshot],
+    fault: [failSnapshot, failSnapshot, failSnapshot],
+    evidence: ['clusterTasks', 'nodeTasks'],
+    move: renameAndMigrate(101),
+    recovery: endTask(101, 'qmsnapshot'),
+  },
+  migrationFailed: {
+    ...aboutVm,
+    harmless: [endTask(101, 'qmigrate', 'interrupted by signal'), migrate(100, 2)],
+    fault: failMigration,
+    evidence: ['clusterTasks', 'nodeTasks', 'taskLog'],
+    worse: { 'it keeps failing': [failMigration, failMigration], 'its node fails': powerOff(1) },
+    recovery: migrate(101, 2),
   },
   staleLock: {
     ...aboutVm,

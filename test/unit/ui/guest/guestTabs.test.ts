@@ -7,7 +7,7 @@ import { guestStateMessages } from '../../../../src/domain/states/guestStateMess
 import { stateMessages } from '../../../../src/domain/states/stateMessages.ts';
 import { connectionErrorMessages } from '../../../../src/domain/text/connectionErrorMessages.ts';
 import { operationButton } from '../../../../src/domain/text/operationButtons.ts';
-import { guestTaskMessages } from '../../../../src/ui/changes/guestTaskMessages.ts';
+import { taskNameMessages } from '../../../../src/domain/text/taskNameMessages.ts';
 import { emptyFactsResult, networkFacts } from '../../../../src/ui/guest/guestFactsPart.ts';
 import { guestPageMessages as messages } from '../../../../src/ui/guest/guestPageMessages.ts';
 import { availabilityMessages } from '../../../../src/ui/operations/availabilityMessages.ts';
@@ -128,7 +128,7 @@ describe('the summary of the guest page', () => {
 
   it('names who last changed the guest, and says if tasks may be missing', async () => {
     const lastTask = messagePattern(messages.taskByUser, {
-      task: guestTaskMessages.reboot(),
+      task: taskNameMessages.reboot(),
       user: /mira.*/,
     });
     assert.match(pageText(await open()), lastTask);

@@ -1,8 +1,9 @@
 import { BackupTracker } from '../../../../../src/aggregator/collect/backups/backupTracker.ts';
+import { TaskHistory } from '../../../../../src/aggregator/collect/tasks/taskHistory.ts';
 import { emptyRecords, type FleetRecords } from '../../../../../src/contract/model/fleet.ts';
 import type { BackupStatus } from '../../../../../src/contract/model/storage/backupStatus.ts';
 import { HttpFailure } from '../../../../../src/http/httpFailure.ts';
-import { parsePermissions } from '../../../../../src/pve/permissions.ts';
+import { hasPrivilege, parsePermissions } from '../../../../../src/pve/permissions.ts';
 import { FakeClock } from '../../../../support/fakeClock.ts';
 import { buildCluster, buildGuest, buildNode } from '../../../../support/fleetBuilders.ts';
 
@@ -97,12 +98,20 @@ export class BackupCluster {
   }
 
   #createTracker(): BackupTracker {
-    return new BackupTracker({
+    const options = {
       clock: this.clock,
-      get: async (path) => this.#respond(new URL(path, 'http://node')),
+      get: async (path: string) => this.#respond(new URL(path, 'http://node')),
+      changed: () => undefined,
+    };
+    const mayHave = (path: string, privilege: string): boolean => {
+      const permissions = parsePermissions(this.permissions);
+      return permissions === null || hasPrivilege(permissions, path, privilege);
+    };
+    return new BackupTracker({
+      ...options,
+      tasks: new TaskHistory(options, { areTasksHidden: false, mayHave }),
       records: () => this.records,
       permissions: () => parsePermissions(this.permissions),
-      changed: () => undefined,
       internalError: (error) => {
         throw error;
       },

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { FailedRestores } from '../../../../../src/aggregator/collect/backups/failedRestores.ts';
 import { StoredEvidenceCache } from '../../../../../src/aggregator/collect/backups/storedEvidenceCache.ts';
+import { toClusterTasks } from '../../../../../src/aggregator/store/records/taskEvents.ts';
 import { FakeClock } from '../../../../support/fakeClock.ts';
 
 const time = '2026-12-31T07:53:46Z';
@@ -40,10 +41,12 @@ async function judge(...restores: { status: string; log: string[] }[]): Promise<
   const get = async (path: string): Promise<unknown> => {
     if (path === '/storage') return storages;
     const task = tasks.find(({ upid }) => decodeURIComponent(path).includes(upid));
-    return task?.log.map((t) => ({ t })) ?? tasks.filter(({ type }) => path.includes(type)).toReversed();
+    return task?.log.map((t) => ({ t }));
   };
   const stored = new StoredEvidenceCache({ clock, listingsOf: () => [], changed: () => undefined });
-  await new FailedRestores({ get, clock, stored, records: () => ({ storages: [] }) }).poll(['pve1']);
+  const failed = new FailedRestores({ get, clock, stored, records: () => ({ storages: [] }) });
+  failed.recordTasks(toClusterTasks(tasks.toReversed()));
+  await failed.poll(['pve1']);
   return (stored.testsOf(100) ?? []).map(({ storage, name, result }) => `${storage}:${name} ${result}`);
 }
 

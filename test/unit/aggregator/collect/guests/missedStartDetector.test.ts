@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { GuestConfigCache } from '../../../../../src/aggregator/collect/guestConfigs/guestConfigCache.ts';
 import { MissedStartDetector } from '../../../../../src/aggregator/collect/guests/missedStartDetector.ts';
+import { TaskHistory } from '../../../../../src/aggregator/collect/tasks/taskHistory.ts';
 import { emptyRecords } from '../../../../../src/contract/model/fleet.ts';
 import type { Guest } from '../../../../../src/contract/model/guests/guest.ts';
 import { healthChecksSchema } from '../../../../../src/contract/model/healthChecks.ts';
@@ -10,6 +11,12 @@ import { buildCluster, buildGuest, buildNode } from '../../../../support/fleetBu
 import { failure } from '../harness.ts';
 
 const off = { status: 'stopped', haManaged: 'notManaged', node: 'pve1' } as const;
+
+function createDetector(cache: GuestConfigCache): MissedStartDetector {
+  const options = { get: cache.get, clock: cache.clock, changed: () => undefined };
+  const history = new TaskHistory(options, { areTasksHidden: false, mayHave: () => true });
+  return new MissedStartDetector(cache, history, () => false);
+}
 
 /** Runs the detector on two nodes that booted an hour ago. `tasks` lists each node's task types and their age. */
 async function missed(
@@ -42,14 +49,14 @@ async function missed(
       if (node === silent) throw failure('timeout');
       const limit = Number(new URLSearchParams(path.split('?')[1]).get('limit'));
       return (tasks[node] ?? []).slice(0, limit).map(([type, minutesAgo]) => ({
-        upid: `UPID:${node}:1:1:1:${type}:101:root@pam:`,
+        upid: `UPID:${node}:${minutesAgo}:1:1:${type}:101:root@pam:`,
         node,
         type,
         starttime: clock.now() / 1000 - minutesAgo * 60,
       }));
     },
   });
-  const starts = new MissedStartDetector(cache);
+  const starts = createDetector(cache);
   cache.setEnabled(true);
   starts.update({
     ...emptyRecords(),
@@ -94,7 +101,7 @@ describe('missed start detection', () => {
       random: () => 0.5,
       get: async (path) => (path.endsWith('/config') ? { digest: 'x', onboot: 1 } : [start]),
     });
-    const starts = new MissedStartDetector(cache);
+    const starts = createDetector(cache);
     cache.setEnabled(true);
     const observe = async (lock: string | null, staleLocks: number[] = []) => {
       starts.update({
@@ -145,7 +152,7 @@ describe('missed start detection', () => {
         return Promise.resolve({ digest: 'x' });
       },
     });
-    const starts = new MissedStartDetector(cache);
+    const starts = createDetector(cache);
     const see = (uptimeSeconds: number): void =>
       starts.update({
         ...emptyRecords(),
@@ -178,7 +185,7 @@ describe('missed start detection', () => {
       random: () => 0.5,
       get: async (path) => (path.endsWith('/config') ? { digest: 'x', onboot: 1 } : [start]),
     });
-    const starts = new MissedStartDetector(cache);
+    const starts = createDetector(cache);
     cache.setEnabled(true);
     const observe = async (online: boolean, durationMs: number) => {
       starts.update({
@@ -209,6 +216,15 @@ describe('missed start detection', () => {
       ).found,
       [],
     );
+  });
+
+  it('ignores a stopped guest that was moved to a node which had rebooted in between', async () => {
+    const pve2 = [
+      ['qmshutdown', 90],
+      ['qmigrate', 20],
+    ] as const;
+    assert.deepEqual((await missed({ pve2 })).found, []);
+    assert.deepEqual((await missed({ pve2, pve1: [['qmstart', 19]] })).found, [101]);
   });
 
   it('ignores a guest without start or stop tasks, or without onboot', async () => {

@@ -1,0 +1,67 @@
+import { groupBy } from '../../../base/groupBy.ts';
+import { parseUpid } from '../../../pve/upid.ts';
+import type { ClusterTask } from '../../store/records/historyStore.ts';
+import {
+  findParentMigration,
+  hasTaskFailed,
+  hasTaskSucceeded,
+  isMigrationTask,
+  isStartTask,
+  replacesGuest,
+} from './taskTypes.ts';
+
+/** Finds the tasks that have failed, and that no later success has overtaken. */
+
+const dayMs = 24 * 3_600_000;
+const repeatedCount = 3;
+/** The longest time for which a failure is reported. It covers a task that runs weekly. */
+export const maxFailureAgeMs = 15 * dayMs;
+
+/** The failures of one type of task for one subject since its last success. */
+export interface FailureStreak {
+  /** Identifies the subject and the type. */
+  readonly key: string;
+  readonly first: ClusterTask;
+  readonly last: ClusterTask;
+  readonly tasks: readonly ClusterTask[];
+  readonly isRepeated: boolean;
+  /** When the task counts as abandoned, unless it is attempted again. */
+  readonly expiresMs: number;
+}
+
+/** Returns the streaks that are worth reporting among the tasks of one guest or node, which must be newest first. */
+export function findStreaks(tasks: readonly ClusterTask[]): FailureStreak[] {
+  if (!tasks.some(hasTaskFailed)) return [];
+  const relevant = takeUntil(tasks, replacesGuest).filter(
+    (task) => !hasOwnAlarm(task) && findParentMigration(task, tasks) === undefined,
+  );
+  return [...groupBy(relevant, keyOf)].flatMap(([key, attempts]) => {
+    const failures = takeUntil(attempts, hasTaskSucceeded).filter(hasTaskFailed).slice(0, repeatedCount);
+    const [last] = failures;
+    const first = failures.at(-1);
+    if (last === undefined || first === undefined) return [];
+    const spanMs = last.startMs - first.startMs;
+    const isRepeated = failures.length === repeatedCount && spanMs <= maxFailureAgeMs;
+    if (!isRepeated && !isMigrationTask(last)) return [];
+    const expiresMs = (last.endMs ?? last.startMs) + Math.max(dayMs, isRepeated ? spanMs : 0);
+    return { key, first, last, tasks: failures, isRepeated, expiresMs };
+  });
+}
+
+/** A stop achieves what a failed shutdown was meant to. */
+function keyOf({ type, vmid, node, upid }: ClusterTask): string {
+  return `${type.replace(/shutdown$/, 'stop')} ${vmid ?? `${node} ${parseUpid(upid).id}`}`;
+}
+
+/** The guests of a failed `startall` are reported as not started. */
+function hasOwnAlarm(task: ClusterTask): boolean {
+  return isStartTask(task) || task.type === 'vzdump' || task.type === 'startall';
+}
+
+function takeUntil(
+  tasks: readonly ClusterTask[],
+  isEnd: (task: ClusterTask) => boolean,
+): readonly ClusterTask[] {
+  const index = tasks.findIndex(isEnd);
+  return index < 0 ? tasks : tasks.slice(0, index);
+}

@@ -1,0 +1,61 @@
+import { plainText } from '../../base/text.ts';
+import { taskNameMessages } from './taskNameMessages.ts';
+
+/** Display names by task type. Other types are shown as they are. */
+const taskNames: Readonly<Record<string, () => string>> = {
+  qmstart: taskNameMessages.start,
+  qmstop: taskNameMessages.stop,
+  qmshutdown: taskNameMessages.shutdown,
+  qmreboot: taskNameMessages.reboot,
+  qmreset: taskNameMessages.reset,
+  qmsuspend: taskNameMessages.suspend,
+  qmresume: taskNameMessages.resume,
+  qmpause: taskNameMessages.pause,
+  qmcreate: taskNameMessages.create,
+  qmclone: taskNameMessages.clone,
+  qmconfig: taskNameMessages.configure,
+  qmigrate: taskNameMessages.migrate,
+  qmdestroy: taskNameMessages.destroy,
+  qmtemplate: taskNameMessages.template,
+  qmrestore: taskNameMessages.restore,
+  qmsnapshot: taskNameMessages.snapshot,
+  qmdelsnapshot: taskNameMessages.deleteSnapshot,
+  qmrollback: taskNameMessages.rollback,
+  qmmove: taskNameMessages.moveDisk,
+  move_volume: taskNameMessages.moveDisk,
+  resize: taskNameMessages.resizeDisk,
+  vzstart: taskNameMessages.start,
+  vzstop: taskNameMessages.stop,
+  vzshutdown: taskNameMessages.shutdown,
+  vzreboot: taskNameMessages.reboot,
+  vzcreate: taskNameMessages.create,
+  vzclone: taskNameMessages.clone,
+  vzmigrate: taskNameMessages.migrate,
+  vzdestroy: taskNameMessages.destroy,
+  vzrestore: taskNameMessages.restore,
+  vzsnapshot: taskNameMessages.snapshot,
+  vzdelsnapshot: taskNameMessages.deleteSnapshot,
+  vzrollback: taskNameMessages.rollback,
+  vzdump: taskNameMessages.backup,
+  hastart: taskNameMessages.haStart,
+  hastop: taskNameMessages.haStop,
+  hashutdown: taskNameMessages.haShutdown,
+  hamigrate: taskNameMessages.haMigrate,
+  harelocate: taskNameMessages.haRelocate,
+  vncproxy: taskNameMessages.console,
+  spiceproxy: taskNameMessages.console,
+  vncshell: taskNameMessages.shell,
+  aptupdate: taskNameMessages.updatePackageList,
+  startall: taskNameMessages.bulkStart,
+  stopall: taskNameMessages.bulkShutdown,
+  migrateall: taskNameMessages.bulkMigrate,
+  srvreload: taskNameMessages.reloadService,
+  srvrestart: taskNameMessages.restartService,
+  imgdel: taskNameMessages.deleteVolume,
+  download: taskNameMessages.download,
+};
+
+/** Returns the display name of a task type, such as "Migrate" for `qmigrate`. */
+export function taskName(type: string): string {
+  return taskNames[type]?.() ?? plainText(type, 60);
+}

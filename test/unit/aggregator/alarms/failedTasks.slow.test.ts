@@ -1,0 +1,121 @@
+import assert from 'node:assert/strict';
+import { perform, type Step } from '../../../support/alarmLifecycle/scenario.ts';
+import { Site } from '../../../support/alarmLifecycle/site.ts';
+import {
+  crash,
+  dayMs,
+  endTask,
+  minuteMs,
+  operate,
+  powerOff,
+  powerOn,
+  restartAggregator,
+  skipTime,
+  wait,
+} from '../../../support/alarmLifecycle/steps.ts';
+
+describe('the task history', () => {
+  let site: Site;
+  beforeEach(() => {
+    site = new Site({ nodes: 1, guests: 4 });
+  });
+  afterEach(() => site.dispose());
+
+  const node = 'sim-n01';
+  const isRelevant = ({ kind }: { kind: string }) =>
+    ['guestStopped', 'taskFailing', 'migrationFailed'].includes(kind);
+  const alarms = () => site.aggregator.alarms.all().filter(isRelevant);
+  const sent = () => site.sent.flatMap(({ change, incident }) => (isRelevant(incident.alarm) ? change : []));
+  const start = [restartAggregator, wait(20_000)];
+  const repeat = (count: number, step: Step): Step => Array.from({ length: count }, () => step);
+  const shutDown = (vmid: number): Step => [operate(vmid, 'status/shutdown'), wait(30_000)];
+  const addPast =
+    (type: string, id: string, status: string, agesMs: readonly number[]): Step =>
+    ({ actualState: { tasks }, clock }) => {
+      for (const ageMs of agesMs)
+        tasks.finish(tasks.start(node, type, id, clock.now() - ageMs), clock.now() - ageMs, status);
+      tasks.sortByStart();
+    };
+  const fillClusterList = addPast('vncshell', '', 'OK', Array(30).fill(0));
+
+  async function expectAfter(steps: Step, ...kinds: string[]): Promise<void> {
+    await perform(site, [steps, wait(2 * minuteMs)]);
+    assert.deepEqual(
+      alarms().map(({ kind }) => kind),
+      kinds,
+    );
+  }
+
+  for (const [vmid, type, status] of [
+    [100, 'qmstart', 'start failed: QEMU exited with code 1'],
+    [103, 'vzstart', "startup for container '103' failed"],
+  ] as const)
+    it(`reports a failed ${type} once, with its cause, until the guest runs`, async () => {
+      const fail = endTask(vmid, type, status, ["bridge 'vmbr9' does not exist"]);
+      await expectAfter([start, shutDown(vmid), fail], 'guestStopped');
+      assert.match(alarms()[0]?.explanation ?? '', /vmbr9/);
+      await expectAfter([fail, skipTime(2 * dayMs), start], 'guestStopped');
+      site.responseEdits.set('clusterTasks', () => []);
+      site.responseEdits.set('nodeTasks', () => []);
+      await expectAfter(start, 'guestStopped');
+      await expectAfter(operate(vmid, 'status/start'));
+      assert.deepEqual(sent(), ['started', 'resolved']);
+    });
+
+  it('ignores a failed start that another request has overtaken', async () => {
+    const fail = (vmid: number) => [shutDown(vmid), endTask(vmid, 'qmstart', 'got timeout'), wait(20_000)];
+    await expectAfter([start, fail(100), operate(100, 'status/start'), fail(101), endTask(101, 'qmstop')]);
+    assert.deepEqual(sent(), []);
+  });
+
+  it('reports a guest that exits right after a successful start', async () => {
+    await expectAfter([start, shutDown(100), endTask(100, 'qmstart')], 'guestStopped');
+  });
+
+  it('quotes the cause of a migration that fails again and again', async () => {
+    const fail = endTask(100, 'qmigrate', 'migration aborted', [
+      'ERROR: migration aborted (duration 00:00:00): no route to host',
+    ]);
+    await expectAfter([repeat(3, fail), start, repeat(6, [fail, wait(20_000)])], 'taskFailing');
+    assert.match(JSON.stringify(site.sent), /no route to host/);
+    assert.deepEqual(sent(), ['started']);
+  });
+
+  it("finds a node's daily failures beyond the cluster's list, and ignores abandoned ones", async () => {
+    const days = (...ages: number[]) => ages.map((age) => age * dayMs);
+    await expectAfter(
+      [
+        addPast('acmerenew', '', 'validation failed', days(1.1, 2.1, 3.1)),
+        addPast('qmigrate', '100', 'migration aborted', days(7, 7.01, 7.02)),
+        fillClusterList,
+        start,
+      ],
+      'taskFailing',
+    );
+    await expectAfter(endTask(node, 'acmerenew'));
+  });
+
+  it('does not count failures across a gap that hides a success', async () => {
+    const fail = endTask(100, 'qmsnapshot', 'out of space');
+    await expectAfter([start, fail, fail]);
+    await expectAfter([addPast('qmsnapshot', '100', 'OK', [1_000]), fillClusterList, wait(minuteMs), fail]);
+  });
+
+  it('waits for the start delays of a boot', async () => {
+    site.guest(100).config.set('startup', 'order=1,up=900');
+    for (const guest of site.guestsOn(node)) guest.onboot = true;
+    await expectAfter([start, powerOff(0), powerOn(0), wait(12 * minuteMs)]);
+    assert.equal(site.guest(101).status, 'stopped');
+    await expectAfter(wait(2 * minuteMs));
+    assert.equal(site.guest(101).status, 'running');
+    assert.deepEqual(sent(), []);
+  });
+
+  it('reports a missed start once the start delay is long over', async () => {
+    site.guest(101).config.set('onboot', '1');
+    const task = site.actualState.tasks.start(node, 'startall', '', site.clock.now() - 20 * minuteMs);
+    task.log.push('Starting VM 100', 'Waiting for 1800 seconds (startup delay)');
+    await expectAfter([crash(101), wait(20_000), start]);
+    await expectAfter(skipTime(20 * minuteMs), 'guestStopped');
+  });
+});
