@@ -13,7 +13,7 @@ import { hasTaskFailed, isDeliberateStop, isMigrationTask, isStartTask } from '.
 /** Detects guests that did not start at boot although `onboot` is set. */
 
 /** How long a node may take to start its guests after booting, unless its `startall` task shows that it needs longer. */
-const bootGraceSeconds = 10 * 60;
+const bootGraceMs = 10 * 60_000;
 
 /** Proxmox lists the uptime and the guests from before an outage until the returning node has reported again. */
 const staleUptimeMs = 60_000;
@@ -46,8 +46,6 @@ export class MissedStartDetector {
   #restored: readonly number[] = [];
   /** When each stopped guest last had a lock that explains why it is stopped, on the monotonic clock. */
   readonly #lockedAtMs = new Map<number, number>();
-  /** When each node was last seen offline, on the monotonic clock. */
-  readonly #offlineAtMs = new Map<string, number>();
   readonly #history: TaskHistory;
   readonly #isWaiting: (guest: GuestLocation) => boolean;
 
@@ -87,9 +85,7 @@ export class MissedStartDetector {
   update({ clusters, nodes, guests }: FleetRecords): void {
     const nowMs = this.#cache.clock.now();
     const before = this.#bootTimes;
-    this.#recordOutages(nodes);
-    const settled = nodes.filter(({ name }) => !this.#offlineAtMs.has(name));
-    this.#bootTimes = new Map(settled.flatMap((node) => toBootTimeEntry(node, nowMs)));
+    this.#bootTimes = new Map(nodes.flatMap((node) => toBootTimeEntry(node, nowMs)));
     this.#recordLocks(guests, clusters[0]?.checks?.staleLocks ?? []);
     // Without this privilege, nodes list only the token's own tasks, so deliberate stops cannot be seen.
     const canSeeTasks = clusters[0]?.missingReadPrivileges?.some(({ part }) => part === 'load') !== true;
@@ -107,19 +103,10 @@ export class MissedStartDetector {
       onlineNodes: new Set(this.#bootTimes.keys()),
       isReadable: clusters[0]?.freshness.error === null,
     });
-    // Uptimes are a few seconds old, so the computed boot time drifts. A real reboot moves it much further.
-    const hasRestarted = (node: string): boolean =>
-      (this.#bootTimes.get(node) ?? 0) - (before.get(node) ?? Number.POSITIVE_INFINITY) >
-      bootGraceSeconds * 500;
-    const toRecheck = stopped.filter(({ node }) => hasRestarted(node));
+    const toRecheck = stopped.filter(
+      ({ node }) => before.has(node) && before.get(node) !== this.#bootTimes.get(node),
+    );
     if (toRecheck.length > 0) this.#view.invalidate(toRecheck.map(({ vmid }) => vmid));
-  }
-
-  #recordOutages(nodes: readonly ClusterNode[]): void {
-    const nowMs = this.#cache.clock.monotonicMs();
-    for (const [name, atMs] of this.#offlineAtMs)
-      if (nowMs - atMs >= staleUptimeMs) this.#offlineAtMs.delete(name);
-    for (const { name, online } of nodes) if (online === false) this.#offlineAtMs.set(name, nowMs);
   }
 
   /** A stale lock explains nothing, and neither does a backup of a guest that had already missed its start. */
@@ -180,8 +167,10 @@ function leavesStopped(task: ClusterTask): boolean {
   return isMigrationTask(task) ? !hasTaskFailed(task) : isDeliberateStop(task);
 }
 
-function toBootTimeEntry({ name, online, uptimeSeconds }: ClusterNode, nowMs: number): [string, number][] {
-  return online === true && uptimeSeconds !== null && uptimeSeconds >= bootGraceSeconds
-    ? [[name, nowMs - uptimeSeconds * 1000]]
-    : [];
+function toBootTimeEntry(
+  { name, online, bootedAtMs, returnedAtMs }: ClusterNode,
+  nowMs: number,
+): [string, number][] {
+  if (online !== true || bootedAtMs == null || nowMs - (returnedAtMs ?? 0) < staleUptimeMs) return [];
+  return nowMs - bootedAtMs >= bootGraceMs ? [[name, bootedAtMs]] : [];
 }

@@ -29,8 +29,7 @@ const restartTaskPattern = /^(?:qm|vz)(?:reboot|reset|start)$/;
 /** How long an unfinished restart postpones the report of a stop. */
 const maxRestartMs = 10 * 60_000;
 
-type ObservedNode = Pick<ClusterNode, 'name' | 'online' | 'statistics'> &
-  Partial<Pick<ClusterNode, 'uptimeSeconds'>>;
+type ObservedNode = Pick<ClusterNode, 'name' | 'online' | 'statistics' | 'bootedAtMs'>;
 
 /** A guest that has stopped, and the evidence for deciding whether that was requested. */
 export interface TrackedStop extends UnexpectedStop {
@@ -255,9 +254,7 @@ export class UnexpectedStopDetector {
       this.#runningSince.delete(vmid);
       this.#running.delete(vmid);
       const afterMs = lastMs ?? this.#previousReadMs;
-      const uptimeSeconds =
-        nodes.find(({ name }) => name === node)?.uptimeSeconds ?? Number.POSITIVE_INFINITY;
-      const bootedAtMs = nowMs - uptimeSeconds * 1000;
+      const bootedAtMs = nodes.find(({ name }) => name === node)?.bootedAtMs ?? 0;
       this.#stops.set(vmid, {
         ...(bootedAtMs > Math.max(runningSinceMs, (afterMs ?? 0) - statusLagMs) && { isAfterRestart: true }),
         vmid,

@@ -61,7 +61,9 @@ async function missed(
   starts.update({
     ...emptyRecords(),
     clusters: [buildCluster('prod', { missingReadPrivileges })],
-    nodes: ['pve1', 'pve2'].map((name) => buildNode(name, { uptimeSeconds })),
+    nodes: ['pve1', 'pve2'].map((name) =>
+      buildNode(name, { bootedAtMs: clock.now() - uptimeSeconds * 1000 }),
+    ),
     guests: guests.map((vmid) => buildGuest(vmid, { ...off, ...guest })),
   });
   await clock.advance(5_000);
@@ -107,7 +109,7 @@ describe('missed start detection', () => {
       starts.update({
         ...emptyRecords(),
         clusters: [buildCluster('prod', { checks: healthChecksSchema.parse({ staleLocks }) })],
-        nodes: [buildNode('pve1', { uptimeSeconds: 3_600 })],
+        nodes: [buildNode('pve1', { bootedAtMs: 0 })],
         guests: [buildGuest(101, { ...off, lock })],
       });
       await clock.advance(15_000);
@@ -153,20 +155,20 @@ describe('missed start detection', () => {
       },
     });
     const starts = createDetector(cache);
-    const see = (uptimeSeconds: number): void =>
+    const see = (bootedAtMs: number): void =>
       starts.update({
         ...emptyRecords(),
         clusters: [buildCluster()],
-        nodes: [buildNode('pve1', { uptimeSeconds })],
+        nodes: [buildNode('pve1', { bootedAtMs })],
         guests: [buildGuest(101, off)],
       });
     cache.setEnabled(true);
-    see(1_000_000);
+    see(0);
     await clock.advance(3 * 60 * 60_000);
-    see(1_000_000 + 3 * 3_600 + 9);
+    see(0);
     await clock.advance(5_000);
     assert.equal(calls.length, 1);
-    see(700);
+    see(clock.now() - 700_000);
     await clock.advance(5_000);
     assert.equal(calls.length, 2);
     cache.dispose();
@@ -187,11 +189,12 @@ describe('missed start detection', () => {
     });
     const starts = createDetector(cache);
     cache.setEnabled(true);
+    const returnedAtMs = clock.now() + 5_000;
     const observe = async (online: boolean, durationMs: number) => {
       starts.update({
         ...emptyRecords(),
         clusters: [buildCluster('prod')],
-        nodes: [buildNode('pve1', { online, uptimeSeconds: 3_600 })],
+        nodes: [buildNode('pve1', { online, bootedAtMs: 0, returnedAtMs })],
         guests: [buildGuest(101, off)],
       });
       await clock.advance(durationMs);
