@@ -68,6 +68,10 @@ export const historyEntrySchema = fleetEventSchema.extend({
       'The result of a change. `requested`: Proxmox logged it, but its effect was not observed. `pending`: some of it was saved for the next start.',
     ),
   message: z.string().optional().describe('The result of an action, as a sentence.'),
+  targetNode: z
+    .string()
+    .optional()
+    .describe('The target of a finished live migration. Its source is `node`.'),
   runUuid: z.string().optional().describe('The run to which an action belongs.'),
 });
 export type HistoryEntry = z.infer<typeof historyEntrySchema>;

@@ -34,7 +34,7 @@ export function whoText(entry: HistoryEntry): string {
 }
 
 /** Returns what was changed: "memory 4 GiB → 8 GiB", "Snapshot". */
-export function describeChange({ kind, detail, settings }: HistoryEntry): string {
+export function describeChange({ kind, detail, settings, node, targetNode }: HistoryEntry): string {
   if (settings !== undefined) {
     const isPartlyPending = settings.some(({ isPending }) => !isPending);
     const values = settings
@@ -48,6 +48,8 @@ export function describeChange({ kind, detail, settings }: HistoryEntry): string
       ? messages.actionWithValues({ action: actionLabel(detail), values })
       : values;
   }
+  if (node !== null && targetNode !== undefined)
+    return messages.migration({ source: plainText(node, 80), target: plainText(targetNode, 80) });
   if (kind === 'task') return detail === null ? messages.task() : taskName(detail);
   return detail === null ? activityMessages.unknownAction() : actionLabel(detail);
 }

@@ -62,6 +62,7 @@ export const historyPageMessages = defineMessages('historyPage', {
   haResources: 'HA resources',
   rules: 'Rules',
   tasks: 'Tasks',
+  migration: 'Migrate from {source} to {target}',
   task: 'Task',
   connection: 'Connection',
   other: 'Other',

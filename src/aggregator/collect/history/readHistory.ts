@@ -12,6 +12,7 @@ import { parseUpid } from '../../../pve/upid.ts';
 import type { AuditJournal } from '../../store/audit/auditJournal.ts';
 import type { HistoryPosition, HistoryStore } from '../../store/records/historyStore.ts';
 import { cloneAction, guestTargets, toGuestHistoryEntry, toHistoryEntry, upidOf } from './journalEntries.ts';
+import { foldLiveMigrations } from './liveMigrations.ts';
 
 /** Merges the timeline and the audit journal into one list. */
 
@@ -122,7 +123,7 @@ async function readEvents({ store, findActors }: HistorySources, query: Query): 
     const user = parseUpid(entry.subject.slice('task:'.length)).user || entry.user;
     return { ...entry, user, ...(actor !== undefined && { actor }) };
   };
-  return { rows: rows.map(withUsers), olderMs };
+  return { rows: await foldLiveMigrations(store, rows.map(withUsers)), olderMs };
 }
 
 async function readActions({ journal, store }: HistorySources, query: Query): Promise<Batch<HistoryEntry>> {
