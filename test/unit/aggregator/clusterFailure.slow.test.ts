@@ -7,4 +7,8 @@ describe('a cluster with failures of power, networks or daemons', () => {
     it(`gets no wrong state, count or advice with seed ${seed}`, async () => {
       assert.equal(describeAnswers(await breakCluster(seed)), '');
     });
+
+  it('does not ask for power on a node that has restarted without quorum', async () => {
+    assert.equal(describeAnswers(await breakCluster(238)), '');
+  });
 });

@@ -186,8 +186,13 @@ export class EndpointSet implements Disposable, PveDeleteClient, PveConsoles {
     const probes: Promise<void>[] = [];
     for (const address of this.#addresses) {
       if (address === preferred) continue;
+      // Without quorum, a node that has just restarted must not be called unreachable for a whole backoff.
+      const isUrgent =
+        preferredQuorate === false &&
+        address.error?.httpStatus === null &&
+        address.error.code !== 'unauthorized';
       if (address.error === null) probes.push(address.probe());
-      else if (address.isProbeDue) void address.probe();
+      else if (address.isProbeDue || isUrgent) void address.probe();
     }
     await Promise.all(probes);
     if (preferredQuorate !== false || this.#preferred !== preferred) return;
