@@ -62,6 +62,7 @@ export class NodeSubject implements Subject<SavedNodes> {
           recordUptime: (node, seconds) =>
             this.histories.of(node).recordBootTime(clock.now() - seconds * 1000),
           endpoints: reader.endpoints,
+          isRoutingSplit: () => rounds.conflictingViews.length > 0,
         });
     this.#clocks = new ClockCheck(context, readOffset);
     this.#services = new ServiceCheck(context);

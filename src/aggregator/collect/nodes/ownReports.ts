@@ -32,6 +32,8 @@ export interface OwnReportOptions {
   readonly clock: Clock;
   readonly endpoints: Pick<EndpointSet, 'getFromNode' | 'hasWorkingAddress'>;
   readonly recordUptime: (node: string, seconds: number) => void;
+  /** Whether a load balancer sends requests to both sides of a partition. */
+  readonly isRoutingSplit: () => boolean;
   readonly changed: () => void;
 }
 
@@ -85,13 +87,23 @@ export class OwnReports {
     const { clock, endpoints, changed } = this.#options;
     const sentMs = clock.monotonicMs();
     const previous = inquiry.report;
-    const get: PveGet = (path) => endpoints.getFromNode(node, path, timeoutMs);
+    let hasFailed = false;
+    const get: PveGet = (path) =>
+      endpoints.getFromNode(node, path, timeoutMs).catch((error: unknown) => {
+        hasFailed = true;
+        throw error;
+      });
     // pveproxy serves the status itself, so it shows that a node is running even if pvedaemon cannot list the guests.
     const uptime = (await pveApi.nodeStatus.read(get, { node }).catch(() => null))?.uptime ?? null;
     if (uptime !== null) this.#options.recordUptime(node, uptime);
     inquiry.report = uptime === null && !inquiry.isDirect ? undefined : await readGuests(get, node);
     inquiry.failures = inquiry.report === undefined ? inquiry.failures + 1 : 0;
     inquiry.dueMs = sentMs + (inquiry.failures < maxQuickAttempts ? intervalMs : slowIntervalMs);
+    // If only some requests reach the node, its state would alternate for the rest of its outage.
+    if (hasFailed && this.#options.isRoutingSplit()) {
+      inquiry.report = undefined;
+      inquiry.dueMs = Number.POSITIVE_INFINITY;
+    }
     inquiry.isInFlight = false;
     if (!deepEqual(previous, inquiry.report)) changed();
   }
