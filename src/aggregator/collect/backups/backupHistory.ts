@@ -58,6 +58,7 @@ export class BackupHistory {
   readonly #series = new Map<string, BackupSeries>();
   /** When the last guest with each VMID was created or destroyed. */
   readonly #replacedAtMs = new Map<number, number>();
+  readonly #restoredAtMs = new Map<number, number>();
   /** When each VM was last stopped or reset, by `node/vmid`. A failed migration stops its copy on another node. */
   readonly #stoppedAtMs = new Map<string, number>();
   /** When each guest's last backup started, without those that skipped the thaw. */
@@ -87,6 +88,11 @@ export class BackupHistory {
     return this.#replacedAtMs.get(vmid) ?? 0;
   }
 
+  /** Returns when the last restore to this VMID ended, or 0. */
+  restoredAtMs(vmid: number): number {
+    return this.#restoredAtMs.get(vmid) ?? 0;
+  }
+
   /** Returns when a VM was last stopped or reset on a node, or 0. */
   stoppedAtMs(node: string, vmid: number): number {
     return this.#stoppedAtMs.get(`${node}/${vmid}`) ?? 0;
@@ -102,6 +108,8 @@ export class BackupHistory {
     for (const { type, upid, node, vmid, startMs, endMs, status } of tasks) {
       if (createOrDestroyTaskTypes.has(type) && status === 'OK' && vmid !== null)
         this.#replacedAtMs.set(vmid, Math.max(startMs, this.#replacedAtMs.get(vmid) ?? 0));
+      if (/^(?:qm|vz)restore$/.test(type) && endMs !== null && vmid !== null)
+        this.#restoredAtMs.set(vmid, Math.max(endMs, this.restoredAtMs(vmid)));
       if (stopTaskTypes.has(type) && status === 'OK' && vmid !== null && node !== null)
         this.#recordStop(node, vmid, startMs);
       if (type !== 'vzdump' || node === null) continue;

@@ -37,6 +37,8 @@ export interface BackupInspectorOptions {
   readonly listingsOf: (vmid: number) => BackupListing[];
   /** When a task last created or destroyed a guest with this VMID. */
   readonly replacedAtMs: (vmid: number) => number;
+  /** When the last restore to this VMID ended. */
+  readonly restoredAtMs: (vmid: number) => number;
   /** Returns the volume IDs of the originals of a guest's newest synced copies. */
   readonly copiedVolumesOf: (vmid: number) => string[];
   readonly profiles: GuestProfiles;
@@ -48,6 +50,8 @@ export interface BackupInspectorOptions {
 interface Inspection {
   readonly evidence: BackupEvidence;
   readonly replacedAtMs: number;
+  /** A restore that ends after this time has changed the guest's disks and origin. */
+  readonly coversRestoresUntilMs: number;
   readonly signature: string;
   /** Whether an inspected backup was damaged or had no data. */
   readonly hasFinding: boolean;
@@ -171,6 +175,7 @@ export class BackupInspector {
       const { node, kind, vmid } = guest;
       if (node === null || kind === 'unknown' || !this.#isDue(guest, listings)) return;
       const replacedAtMs = this.#options.replacedAtMs(vmid);
+      const coversRestoresUntilMs = this.#options.restoredAtMs(vmid);
       let evidence = this.evidenceOf(guest);
       const config = await orNull(pveApi.guestConfig.read(get, { node, kind, vmid, current: 1 }));
       if (config !== null) {
@@ -219,6 +224,7 @@ export class BackupInspector {
         evidence,
         hasFailed,
         replacedAtMs,
+        coversRestoresUntilMs,
         signature,
         dueAtMs: clock.monotonicMs() + maxAgeMs,
         savedForm,
@@ -296,6 +302,7 @@ export class BackupInspector {
     this.#record(guest, listings, {
       evidence,
       replacedAtMs,
+      coversRestoresUntilMs: inspectedAtMs,
       signature,
       dueAtMs: clock.monotonicMs() + maxAgeMs - ageMs,
       savedForm,
@@ -355,6 +362,7 @@ export class BackupInspector {
     return (
       last === undefined ||
       clock.monotonicMs() >= last.dueAtMs ||
+      this.#options.restoredAtMs(guest.vmid) > last.coversRestoresUntilMs ||
       last.signature !== signatureOf(guest, listings, this.#options.stored.testsOf(guest.vmid))
     );
   }

@@ -162,6 +162,7 @@ export class BackupTracker implements Disposable {
       records: options.records,
       listingsOf,
       replacedAtMs: (vmid) => this.#history.replacedAtMs(vmid),
+      restoredAtMs: (vmid) => this.#history.restoredAtMs(vmid),
     });
     this.#restores = new FailedRestores({ get, clock, records: options.records, stored: this.stored });
     this.#logs = new BackupLogReader(get, clock, options.tasks, () => this.failedThawTasks);
