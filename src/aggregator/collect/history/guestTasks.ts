@@ -6,7 +6,6 @@ import type { PveTask } from '../../../pve/tasks.ts';
 
 /** Reads from the task lists of nodes what has been done with a guest, by any user. */
 
-const diskTask = /^(?:resize|qmmove|move_volume|(?:q|vz)migrate|(?:qm|vz)(?:restore|rollback|template))$/;
 const maxTasks = 1_000;
 
 /** Proxmox rotates a node's task index at 50 kB and keeps one old file, so a shorter list has lost nothing. */
@@ -19,8 +18,8 @@ export interface GuestUse {
   /** Whether it was started, or a user asked for it to be stopped. */
   readonly wasOperated: boolean;
   readonly migrationCount: number;
-  /** Whether a task ran that can give a disk another size or volume. It may have done so before it failed. */
-  readonly mayHaveAlteredDisks: boolean;
+  /** Counts the tasks that can give a disk another size, another volume, or both. A failed one may have done so too. */
+  readonly diskTasks: { readonly resizes: number; readonly moves: number; readonly reverts: number };
   /** Whether the lists are known to contain every task of that period. */
   readonly isComplete: boolean;
 }
@@ -41,13 +40,18 @@ export class GuestTasks {
     const own = lists.flatMap((list) => list ?? []).filter(({ id }) => id === String(vmid));
     const tasks = own.filter((task) => !isOlder(task) && !hasFailed(task));
     const count = (pattern: RegExp): number => tasks.filter(({ type }) => pattern.test(type)).length;
+    const countAttempts = (pattern: RegExp): number =>
+      own.filter(({ type, endtime }) => pattern.test(type) && (endtime ?? sinceSeconds) >= sinceSeconds)
+        .length;
     return {
       wasReplaced: count(/^(?:qm|vz)(?:destroy|restore)$/) > 0,
       wasOperated: count(/^(?:(?:qm|vz)(?:start|stop|shutdown)|hastop)$/) > 0,
       migrationCount: count(/^(?:q|vz)migrate$/),
-      mayHaveAlteredDisks: own.some(
-        ({ type, endtime }) => diskTask.test(type) && (endtime ?? sinceSeconds) >= sinceSeconds,
-      ),
+      diskTasks: {
+        resizes: countAttempts(/^resize$/),
+        moves: countAttempts(/^(?:qmmove|move_volume|(?:q|vz)migrate|(?:qm|vz)template)$/),
+        reverts: countAttempts(/^(?:qm|vz)(?:restore|rollback)$/),
+      },
       isComplete: lists.every(
         (list) => list !== null && (list.length < minRotatedTasks || list.some(isOlder)),
       ),

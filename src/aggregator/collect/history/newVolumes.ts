@@ -1,3 +1,4 @@
+import { isVolumeKey } from '../../../base/deviceKeys.ts';
 import { type GuestDisk, holdsGuestData, parseDisk, volumesOf } from '../../../base/guestDisk.ts';
 import type { ConfigLogLine } from '../../../pve/configLog.ts';
 import type { TrackedSettings } from '../guestConfigs/pendingChanges.ts';
@@ -6,6 +7,9 @@ import type { GuestUse } from './guestTasks.ts';
 /** Notices new disks. Proxmox reuses the name of a deleted volume, so a replaced disk looks like the old one. */
 
 type Settings = Readonly<Record<string, string>>;
+
+/** The most by which a storage rounds up a disk that is moved to it. */
+const maxRoundingBytes = 256 * 1024 ** 2;
 
 /**
  * Returns {@link TrackedSettings.newVolumes} after a change.
@@ -24,17 +28,21 @@ export async function findNewVolumes(
   const oldDisks = before === null ? [] : disksOf(before);
   // A rollback or a restore brings back disks that backups contain.
   const sinceMs = before !== null && before.settings.vmgenid === after.settings.vmgenid ? lastReadMs : null;
+  const loggedKeys = findResizedOrMoved(lines);
   const inferTime = async (disk: GuestDisk): Promise<number | null | undefined> => {
     // A moved disk keeps its key, and a reattached one its volume.
-    const old =
-      oldDisks.find(({ volume }) => volume === disk.volume) ??
-      oldDisks.find(({ key }) => key === disk.key && disk.role !== 'unused');
+    const atKey = oldDisks.find(({ key }) => key === disk.key && disk.role !== 'unused');
+    const old = oldDisks.find(({ volume }) => volume === disk.volume) ?? atKey;
     if (old === undefined) return sinceMs;
     const inherited = before?.newVolumes[old.volume];
-    if (sinceMs === null || !needsTask(old, disk)) return inherited;
-    const { mayHaveAlteredDisks, isComplete } = await readUse(sinceMs);
+    if (sinceMs === null || !needsTask(old, disk) || loggedKeys.includes(disk.key)) return inherited;
+    const { diskTasks, isComplete } = await readUse(sinceMs);
+    // A task does not name its disk, but those in the log concerned other disks.
+    const tasks = { ...diskTasks, resizes: diskTasks.resizes - loggedKeys.length };
+    // A migration renumbers volumes, so two disks can swap their names.
+    const isExplained = [old, atKey ?? old].some((source) => explainsChange(tasks, source, disk));
     const hasOtherPath = old.options.get('mp') !== disk.options.get('mp');
-    return !mayHaveAlteredDisks && (isComplete || hasOtherPath) ? sinceMs : inherited;
+    return !isExplained && (isComplete || hasOtherPath) ? sinceMs : inherited;
   };
   const times: Record<string, number> = {};
   for (const disk of disksOf(after)) {
@@ -46,7 +54,30 @@ export async function findNewVolumes(
 
 /** Proxmox enlarges and moves a disk only in a task. */
 function needsTask(old: GuestDisk, disk: GuestDisk): boolean {
-  return old.volume !== disk.volume || (old.sizeBytes !== null && (disk.sizeBytes ?? 0) > old.sizeBytes);
+  return old.volume !== disk.volume || growthOf(old, disk) > 0;
+}
+
+function explainsChange(
+  { resizes, moves, reverts }: GuestUse['diskTasks'],
+  old: GuestDisk,
+  disk: GuestDisk,
+): boolean {
+  const explainsVolume = old.volume === disk.volume || moves > 0;
+  const explainsSize = resizes > 0 || growthOf(old, disk) <= (moves > 0 ? maxRoundingBytes : 0);
+  return reverts > 0 || (explainsVolume && explainsSize);
+}
+
+function growthOf(old: GuestDisk, disk: GuestDisk): number {
+  return old.sizeBytes === null ? 0 : (disk.sizeBytes ?? 0) - old.sizeBytes;
+}
+
+/** Returns a disk's key for each logged resize or move. Unlike its tasks, the log of an offline node stays readable. */
+function findResizedOrMoved(lines: readonly ConfigLogLine[]): string[] {
+  return lines
+    .flatMap(({ settings }) => settings)
+    .flatMap(({ key, value, isAmbiguous }) =>
+      isVolumeKey(key) && value === undefined && !isAmbiguous ? key : [],
+    );
 }
 
 function disksOf({ settings, active }: Omit<TrackedSettings, 'newVolumes'>): GuestDisk[] {

@@ -3,6 +3,7 @@ import { perform, type Step } from '../../../../support/alarmLifecycle/scenario.
 import { Site } from '../../../../support/alarmLifecycle/site.ts';
 import {
   minuteMs,
+  nodeOf,
   operate,
   restartAggregator,
   runBackups,
@@ -101,5 +102,81 @@ describe('a disk that changed after its backup', () => {
       [() => site.operatorApi.write('PUT', '/nodes/sim-n01/qemu/100/resize', { disk: 'scsi1', size: '5G' })],
     ])
       assert.equal(await isUnsavedAfter(steps), false);
+  });
+});
+
+describe("a container's volume that changed after its backup", () => {
+  let site: Site;
+  const put = (action: string, params: Record<string, string>) => () =>
+    site.operatorApi.write('PUT', `/nodes/${nodeOf(site, 103)}/lxc/103/${action}`, params);
+  const add = (gib: number) => put('config', { mp0: `nas:${gib},mp=/data,backup=1` });
+  const remove = [put('config', { delete: 'mp0' }), put('config', { delete: 'unused0' })];
+  const resize = (disk: string) => [put('resize', { disk, size: '+2G' }), wait(10_000)];
+  const migrateTo = (target: string) => [operate(103, 'migrate', { target }), wait(minuteMs)];
+  const look = () => site.request('GET', '/fleet/history?vmid=103');
+  const restore = () =>
+    site.operatorApi.write('POST', `/nodes/${nodeOf(site, 103)}/lxc`, {
+      vmid: 103,
+      ostemplate: backupVolume(),
+      restore: 1,
+      force: 1,
+      unprivileged: 1,
+      storage: 'nas',
+    });
+  const backupVolume = () =>
+    [...site.actualState.volumes.listByGuest(103)].findLast(({ content }) => content === 'backup')?.volid ??
+    assert.fail();
+  beforeEach(async () => {
+    site = new Site({ nodes: 3, guests: 4 });
+    await site.start();
+    await perform(site, [
+      operate(103, 'status/stop'),
+      wait(minuteMs),
+      add(1),
+      look,
+      wait(10_000),
+      runBackups(),
+    ]);
+    assert.equal(await isUnsavedAfter([]), false);
+  });
+  afterEach(() => site.dispose());
+
+  async function isUnsavedAfter(steps: Step[]): Promise<boolean> {
+    await perform(site, [...steps, wait(minuteMs), look, wait(2 * minuteMs)]);
+    return JSON.stringify(await site.request('GET', '/fleet/backups')).includes('"unsavedDisks"');
+  }
+
+  it('is in no backup if it was replaced while another disk was enlarged', async () => {
+    assert.equal(await isUnsavedAfter([remove, add(5), resize('rootfs')]), true);
+  });
+
+  it('is in no backup if it was replaced just before a migration', async () => {
+    assert.equal(await isUnsavedAfter([remove, add(5), migrateTo('sim-n02')]), true);
+  });
+
+  it('stays backed up if a migration swaps the names of two volumes', async () => {
+    const swap = () => {
+      const { config } = site.guest(103);
+      const [root, data] = ['rootfs', 'mp0'].map((key) => config.get(key)?.split(',')[0]);
+      config.set('rootfs', config.get('rootfs')?.replace(/^[^,]+/, `${data}`) ?? assert.fail());
+      config.set('mp0', config.get('mp0')?.replace(/^[^,]+/, `${root}`) ?? assert.fail());
+    };
+    assert.equal(await isUnsavedAfter([migrateTo('sim-n02'), swap]), false);
+  });
+
+  it('stays backed up if only a task shows that it was enlarged', async () => {
+    site.responseEdits.set('clusterLog', () => []);
+    assert.equal(await isUnsavedAfter([resize('mp0')]), false);
+  });
+
+  it('stays backed up if only the log shows that it was enlarged', async () => {
+    site.responseEdits.set('nodeTasks', () => []);
+    assert.equal(await isUnsavedAfter([resize('mp0')]), false);
+  });
+
+  it('is backed up again after a restore has undone its replacement', async () => {
+    assert.equal(await isUnsavedAfter([remove, add(5)]), true);
+    assert.equal(await isUnsavedAfter([restore]), false);
+    assert.equal(await isUnsavedAfter([restartAggregator]), false);
   });
 });
