@@ -24,6 +24,7 @@ import {
   type TrackedSettings,
   toStoredSettings,
 } from '../guestConfigs/pendingChanges.ts';
+import { computeCompleteness } from '../model/completeness.ts';
 import { ConfigLogReader } from './configLogReader.ts';
 import { GuestTasks } from './guestTasks.ts';
 import { readOwnChanges } from './journalEntries.ts';
@@ -83,6 +84,8 @@ export class SettingsRecorder implements Disposable {
   readonly #pending = new Map<number, Map<ConfigLogLine, number>>();
   #onlineNodes: ReadonlySet<string> = new Set();
   #isReadable = false;
+  /** After a start, the nodes can be known before the guests. An absent guest has then not been deleted. */
+  #hasAllGuests = false;
   #logReadMs = Number.NEGATIVE_INFINITY;
   #catchUp: Promise<void> | null = null;
 
@@ -121,6 +124,7 @@ export class SettingsRecorder implements Disposable {
     hasMoved ||= isReadable !== this.#isReadable || !deepEqual([...onlineNodes], [...this.#onlineNodes]);
     this.#onlineNodes = onlineNodes;
     this.#isReadable = isReadable;
+    this.#hasAllGuests = all.clusters.some((cluster) => computeCompleteness(cluster).guests === 'complete');
     if (hasMoved) this.#selectGuests();
     if (edited.length > 0) void this.#inBackground(this.#readGuests(edited));
     void this.catchUp([], logIntervalMs);
@@ -185,7 +189,8 @@ export class SettingsRecorder implements Disposable {
     await this.#readLog();
     // A new guest appears in the log before it is listed.
     for (const vmid of [...this.#pending.keys()])
-      if (!this.#guests.has(vmid) && !this.#hasRecentLines(vmid)) await this.#saveWithoutGuest(vmid);
+      if (this.#hasAllGuests && !this.#guests.has(vmid) && !this.#hasRecentLines(vmid))
+        await this.#saveWithoutGuest(vmid);
     await this.#readGuests([...this.#pending.keys()]);
   }
 

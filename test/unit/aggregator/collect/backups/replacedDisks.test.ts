@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { perform, type Step } from '../../../../support/alarmLifecycle/scenario.ts';
 import { Site } from '../../../../support/alarmLifecycle/site.ts';
 import {
+  clearEdits,
   minuteMs,
   nodeOf,
   operate,
@@ -62,6 +63,12 @@ describe('a disk that changed after its backup', () => {
       ]),
       true,
     );
+  });
+
+  it('is still in no backup after a restart at which the log is read before the guests', async () => {
+    assert.equal(await isUnsavedAfter([detach, free, configure({ scsi1: 'nas:5' })]), true);
+    site.responseEdits.set('resources', () => 'unreadable');
+    assert.equal(await isUnsavedAfter([restartAggregator, wait(minuteMs), clearEdits]), true);
   });
 
   it('is in no backup if the old one was kept as an unused disk', async () => {
