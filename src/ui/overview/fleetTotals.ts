@@ -228,16 +228,11 @@ export function backupTile(rows: readonly ClusterRow[]): Tile {
   const failingCount = rows.filter(({ backupTone }) => backupTone === 'warn').length;
   return totalTile(backupHealthMessages.ok(), coverage, (sum) => [
     [
-      linked(
-        sum('total') > 0 && sum('unknown') === sum('total')
-          ? commonMessages.unknown()
-          : messages.onlineOfTotal({ online: formatCount(sum('ok')), total: formatCount(sum('total')) }),
-        {
-          kind: 'input',
-          name: navigationInput,
-          value: 'proxbox.backups',
-        },
-      ),
+      linked(messages.onlineOfTotal({ online: formatCount(sum('ok')), total: formatCount(sum('total')) }), {
+        kind: 'input',
+        name: navigationInput,
+        value: 'proxbox.backups',
+      }),
     ],
     counts(
       [
