@@ -1,2 +1,2 @@
-/** Whether tests use all their samples. The landing run uses fewer; see CONTRIBUTING.md. */
+/** `false` in the landing run, which opens fewer released stores; see CONTRIBUTING.md. */
 export const isFullRun = process.env.PROXBOX_TEST_RUN !== 'landing';
