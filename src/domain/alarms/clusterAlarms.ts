@@ -4,7 +4,7 @@ import { type Alarm, clusterAlarm } from './alarm.ts';
 import type { AlarmContext } from './alarmContext.ts';
 import { alarmMessages } from './alarmMessages.ts';
 import type { AlarmSource } from './alarmSource.ts';
-import { backupAlarms, certificateAlarms } from './rules/backupAndCertificateAlarms.ts';
+import { backupAlarms, certificateAlarms, failedThawAlarms } from './rules/backupAndCertificateAlarms.ts';
 import { backupJobAlarms } from './rules/backupJobAlarms.ts';
 import { loadAlarms, storageAlarms, systemDiskAlarms } from './rules/capacityAlarms.ts';
 import { cephAlarms } from './rules/cephAlarms.ts';
@@ -44,6 +44,7 @@ const currentDataRules = [
   missingDataAlarms,
   diskAlarms,
   backupAlarms,
+  failedThawAlarms,
   backupJobAlarms,
   replicationAlarms,
   certificateAlarms,

@@ -2,6 +2,7 @@ import type { Cluster } from '../../contract/model/cluster.ts';
 import type { Guest } from '../../contract/model/guests/guest.ts';
 import type { ClusterNode } from '../../contract/model/node.ts';
 import type { CephStorage } from '../../contract/model/storage/ceph.ts';
+import { unthawedVmidsOf } from '../../contract/model/storage/failedThaw.ts';
 import type { ClusterStorage } from '../../contract/model/storage/storage.ts';
 import { hasFailedPool, mayHoldDisks } from '../../contract/model/storage/storageRisk.ts';
 import type { StateView } from '../../contract/stateView.ts';
@@ -91,7 +92,7 @@ export function guestConditions(
     hungVms: cluster?.checks?.hungVms ?? [],
     frozenByBackup: cluster?.backups?.stalled.flatMap(({ frozenVmid }) => frozenVmid ?? []) ?? [],
     notResumed: cluster?.failedBackups?.flatMap(({ frozenVmid }) => frozenVmid ?? []) ?? [],
-    notThawed: cluster?.failedBackups?.flatMap(({ unthawedVmids }) => unthawedVmids ?? []) ?? [],
+    notThawed: unthawedVmidsOf(cluster),
   };
 }
 

@@ -1,6 +1,5 @@
 import { holdsGuestData, isOnStorage } from '../../../base/guestDisk.ts';
 import { HttpFailure } from '../../../http/httpFailure.ts';
-import { orNull } from '../../../http/orNull.ts';
 import type { GuestAddress } from '../../../pve/api/paths.ts';
 import { pveApi } from '../../../pve/api/pveApi.ts';
 import type { PveSource } from '../../../pve/api/reader.ts';
@@ -10,10 +9,8 @@ import { type GuestIdentity, generatedIdsOf, toGuestIdentity } from '../../../pv
 import { isNotImplemented } from '../../../pve/pveClient.ts';
 import type { SavedConfig } from '../../../pve/savedConfig.ts';
 import { parseSavedConfig } from '../../../pve/savedConfig.ts';
-import type { PveTask } from '../../../pve/tasks.ts';
-import { parseUpid } from '../../../pve/upid.ts';
 import type { RawRow } from '../../../pve/values.ts';
-import { replacesGuest } from '../tasks/taskTypes.ts';
+import { type ReplacingTask, readReplacingTask } from '../tasks/replacingTask.ts';
 import type { BackupListing } from './backupListing.ts';
 import { backupReadTimeoutMs } from './backupListing.ts';
 import type { BackupEvidence, BackupSubject, SavedContent } from './judgeBackups.ts';
@@ -24,7 +21,6 @@ import type { IdChange } from './storedEvidence.ts';
 
 /** How many backups per storage are inspected in search of a usable one. Proxmox starts a process for each. */
 const maxInspected = 3;
-const maxTasks = 1_000;
 
 /** Describes a guest for the comparison with its backups. */
 export async function readBackupSubject(
@@ -34,43 +30,38 @@ export async function readBackupSubject(
   idChanges: readonly IdChange[] = [],
 ): Promise<BackupSubject> {
   const config = parseGuestConfig(settings);
-  const tasks = await orNull(pveApi.nodeTasks.readAll(source, { node, vmid, limit: maxTasks }));
+  const task = await readReplacingTask(source, { node, vmid });
   const identity = toGuestIdentity(config);
-  const task = tasks?.find(replacesGuest);
   return {
     identity,
-    formerIds: findFormerIds(identity, idChanges, task === undefined ? 0 : startOf(task)),
+    formerIds: findFormerIds(identity, idChanges, typeof task === 'string' ? 0 : task.startMs),
     disks: config.disks
       .filter((disk) => holdsGuestData(disk) && isOnStorage(disk))
       .map(({ key, role, isBackedUp, volume, sizeBytes }) => ({ key, role, isBackedUp, volume, sizeBytes })),
-    origin: tasks === null ? 'unreadable' : findOrigin(task),
+    origin: typeof task === 'string' ? task : toOrigin(task),
   };
-}
-
-function startOf({ starttime, upid }: PveTask): number {
-  return starttime ?? parseUpid(upid).startSeconds;
 }
 
 /** Follows the changes back from the current IDs. A guest that was replaced between two reads also looks changed. */
 function findFormerIds(
   identity: GuestIdentity,
   changes: readonly IdChange[],
-  replacedAtSeconds: number,
+  replacedAtMs: number,
 ): string[] {
   const ids = new Set(generatedIdsOf(identity));
   for (const { before, after, seenAtMs } of changes) {
     const leadsHere = after === null || after.some((id) => ids.has(id));
-    if (leadsHere && seenAtMs > replacedAtSeconds * 1000) for (const id of before) ids.add(id);
+    if (leadsHere && seenAtMs > replacedAtMs) for (const id of before) ids.add(id);
   }
   return [...ids];
 }
 
-function findOrigin(task: PveTask | undefined): BackupSubject['origin'] {
+function toOrigin(task: ReplacingTask): BackupSubject['origin'] {
   // After its deletion, the guest was cloned or came from another node.
-  if (task === undefined || task.type.endsWith('destroy')) return 'notListed';
+  if (task.type.endsWith('destroy')) return 'notListed';
   return {
     type: task.type.endsWith('create') ? 'create' : 'restore',
-    at: startOf(task),
+    at: task.startMs / 1000,
   };
 }
 

@@ -1,8 +1,9 @@
 import { mayBeTestCopy } from '../../../contract/model/guests/testCopy.ts';
 import type { FailedBackup } from '../../../contract/model/storage/failedBackup.ts';
+import type { FailedThaw } from '../../../contract/model/storage/failedThaw.ts';
 import { isPruneError } from '../../../pve/backupLog.ts';
 import { isSelected } from '../../../pve/backupSelection.ts';
-import { fromLocalTime } from '../../../pve/calendarEvent.ts';
+import type { FailedThaws } from '../tasks/failedThaws.ts';
 import { type BackupRun, hasSucceeded } from './backupHistory.ts';
 import type { BackupIndex } from './backupIndex.ts';
 import { mayBeSameStorage, storageOfRun } from './scheduledJob.ts';
@@ -20,7 +21,7 @@ type FailedGuests = NonNullable<FailedBackup['guests']>;
 /** Returns a node's latest tasks that failed or had warnings, newest first. Newer problems displace no known failure. */
 export function problemRuns(runs: readonly BackupRun[]): BackupRun[] {
   return runs
-    .filter(({ endMs, status, log }) => (endMs !== null && status !== 'OK') || log?.unthawedVmids)
+    .filter(({ endMs, status }) => endMs !== null && status !== 'OK')
     .filter(
       (run, position) =>
         position < maxProblemsPerNode || (!hasSucceeded(run) && (run.log !== null || run.vmid !== null)),
@@ -41,23 +42,20 @@ export function unresolvedFailures(index: BackupIndex): FailedBackup[] {
     const { upid, node, vmid, log } = run;
     const status = statusOf(run);
     const storage = storageOfRun(run);
-    const isRunning = run.endMs === null;
-    const hasFailed = !isRunning && !hasSucceeded(run);
+    const hasFailed = !hasSucceeded(run);
     const warnings = [...(log?.warnings ?? [])];
     const failure = {
       upid,
       node,
       vmid,
       endMs: run.endMs ?? run.startMs,
-      status: isRunning ? null : status,
+      status,
       hasFailed,
       storage,
       warnings,
-      ...(!isRunning && log?.frozenVmid !== undefined && { frozenVmid: log.frozenVmid }),
+      ...(log?.frozenVmid !== undefined && { frozenVmid: log.frozenVmid }),
     };
-    const unthawedVmids = log?.unthawedVmids?.filter((frozen) => mayStillBeFrozen(index, run, frozen)) ?? [];
-    if (unthawedVmids.length > 0)
-      failures.push({ ...failure, hasFailed: false, guests: null, isUpperBound: false, unthawedVmids });
+    // The alarm for a failed thaw quotes the task's warnings.
     if (!hasFailed && log?.unthawedVmids !== undefined) continue;
     const failed = hasFailed ? failedGuests(index, run) : null;
     if (failed === null) {
@@ -79,24 +77,19 @@ export function unresolvedFailures(index: BackupIndex): FailedBackup[] {
   return failures.reverse();
 }
 
-/** A later backup of a VM thaws it again and reports its own result, unless it skips the freeze. */
-function mayStillBeFrozen(index: BackupIndex, run: BackupRun, vmid: number): boolean {
-  const { history } = index.sources;
-  if (wasStoppedSince(index, run, vmid) || history.wasThawedAfter(vmid, run)) return false;
-  if (index.isNewerThan(vmid, run)) return false;
-  if (index.guest(vmid) === undefined && index.sources.deletedGuests.includes(vmid, run.startMs))
-    return false;
-  return index.isScheduled(vmid, null) || !isExpired(index, run);
+/** Returns the failed thaws that still concern a guest. */
+export function unresolvedThaws(index: BackupIndex, thaws: FailedThaws): FailedThaw[] {
+  const { timeZoneOf } = index.sources;
+  return thaws.evaluate({ timeZoneOf, isObsolete: (vmid, run) => isObsoleteFor(index, vmid, run) });
 }
 
-/** A VM is locked during its backup, so a stop after that has started comes after the freeze, even if the job goes on. */
-function wasStoppedSince({ sources }: BackupIndex, run: BackupRun, vmid: number): boolean {
-  const stoppedAtMs = sources.history.stoppedAtMs(run.node, vmid);
-  if (run.endMs !== null && stoppedAtMs > run.endMs) return true;
-  const localMs = run.log?.unthawedLocalStartsMs?.get(vmid);
-  const timeZone = sources.timeZoneOf(run.node);
-  if (localMs === undefined || Number.isNaN(localMs) || timeZone === null) return false;
-  return stoppedAtMs > Math.max(run.startMs, fromLocalTime(timeZone, localMs));
+/** Whether a guest was replaced or deleted after a task, or the task is old and no job will repeat it. */
+function isObsoleteFor(index: BackupIndex, vmid: number, run: Pick<BackupRun, 'startMs'>): boolean {
+  return (
+    index.isNewerThan(vmid, run) ||
+    (index.guest(vmid) === undefined && index.sources.deletedGuests.includes(vmid, run.startMs)) ||
+    (!index.isScheduled(vmid, null) && isExpired(index, run))
+  );
 }
 
 /** Returns the guests that a failed task did not back up, or `null` if none can be identified. */
@@ -195,7 +188,7 @@ function isRerun(run: BackupRun, later: BackupRun): boolean {
   return later.vmid === run.vmid && mayBeSameStorage(storageOfRun(run), storageOfRun(later));
 }
 
-function isExpired({ sources }: BackupIndex, { startMs }: BackupRun): boolean {
+function isExpired({ sources }: BackupIndex, { startMs }: Pick<BackupRun, 'startMs'>): boolean {
   return sources.nowMs - startMs > unscheduledExpiryMs;
 }
 

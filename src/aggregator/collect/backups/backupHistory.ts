@@ -16,9 +16,6 @@ const createOrDestroyTaskTypes: ReadonlySet<string> = new Set([
   'vzdestroy',
 ]);
 
-/** These tasks end a freeze. A start does not, because a live migration and a resume from disk also run one. */
-const stopTaskTypes: ReadonlySet<string> = new Set(['qmstop', 'qmshutdown', 'qmreset', 'qmreboot']);
-
 /** A `vzdump` task. */
 export interface BackupRun {
   readonly upid: string;
@@ -59,10 +56,6 @@ export class BackupHistory {
   /** When the last guest with each VMID was created or destroyed. */
   readonly #replacedAtMs = new Map<number, number>();
   readonly #restoredAtMs = new Map<number, number>();
-  /** When each VM was last stopped or reset, by `node/vmid`. A failed migration stops its copy on another node. */
-  readonly #stoppedAtMs = new Map<string, number>();
-  /** When each guest's last backup started, without those that skipped the thaw. */
-  readonly #thawedAtMs = new Map<number, number>();
 
   get nodes(): string[] {
     return [...this.#byNode.keys()];
@@ -93,16 +86,6 @@ export class BackupHistory {
     return this.#restoredAtMs.get(vmid) ?? 0;
   }
 
-  /** Returns when a VM was last stopped or reset on a node, or 0. */
-  stoppedAtMs(node: string, vmid: number): number {
-    return this.#stoppedAtMs.get(`${node}/${vmid}`) ?? 0;
-  }
-
-  /** Whether the log of a later task shows a backup of a VM that did not skip the thaw. */
-  wasThawedAfter(vmid: number, { startMs }: BackupRun): boolean {
-    return (this.#thawedAtMs.get(vmid) ?? 0) > startMs;
-  }
-
   /** Adds the backup tasks of a task list. */
   add(tasks: readonly ClusterTask[]): void {
     for (const { type, upid, node, vmid, startMs, endMs, status } of tasks) {
@@ -110,8 +93,6 @@ export class BackupHistory {
         this.#replacedAtMs.set(vmid, Math.max(startMs, this.#replacedAtMs.get(vmid) ?? 0));
       if (/^(?:qm|vz)restore$/.test(type) && endMs !== null && vmid !== null)
         this.#restoredAtMs.set(vmid, Math.max(endMs, this.restoredAtMs(vmid)));
-      if (stopTaskTypes.has(type) && status === 'OK' && vmid !== null && node !== null)
-        this.#recordStop(node, vmid, startMs);
       if (type !== 'vzdump' || node === null) continue;
       const existingRun = this.#byNode.get(node)?.get(upid);
       if (existingRun !== undefined && (existingRun.endMs !== null || endMs === null)) continue;
@@ -144,17 +125,8 @@ export class BackupHistory {
     const isFrozen = log.frozenVmid !== undefined && log.frozenVmid === run.log?.frozenVmid;
     const updated = { ...run, isFrozen, log: { ...log, command: log.command && series.command } };
     this.#set(updated);
-    for (const vmid of succeeded) {
+    for (const vmid of succeeded)
       if ((series.succeeded.get(vmid)?.startMs ?? -1) <= run.startMs) series.succeeded.set(vmid, updated);
-      if (!log.skippedThawVmids?.includes(vmid) && !this.wasThawedAfter(vmid, run))
-        this.#thawedAtMs.set(vmid, run.startMs);
-    }
-  }
-
-  #recordStop(node: string, vmid: number, atMs: number): void {
-    if (atMs <= this.stoppedAtMs(node, vmid)) return;
-    this.#stoppedAtMs.set(`${node}/${vmid}`, atMs);
-    if (this.runsOn(node).some(({ log }) => log?.unthawedVmids?.includes(vmid))) this.version += 1;
   }
 
   #set(run: BackupRun): void {

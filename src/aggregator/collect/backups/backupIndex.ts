@@ -76,7 +76,7 @@ export class BackupIndex {
   }
 
   /** Whether the guest that has a VMID now is known to have been created after a task started. */
-  isNewerThan(vmid: number, { startMs }: BackupRun): boolean {
+  isNewerThan(vmid: number, { startMs }: Pick<BackupRun, 'startMs'>): boolean {
     return Math.max(this.sources.history.replacedAtMs(vmid), this.sources.createdAtMs(vmid)) > startMs;
   }
 

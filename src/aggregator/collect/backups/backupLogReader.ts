@@ -3,8 +3,8 @@ import { forEachBounded } from '../../../base/forEachBounded.ts';
 import type { FailedBackup } from '../../../contract/model/storage/failedBackup.ts';
 import { HttpFailure } from '../../../http/httpFailure.ts';
 import { readBackupLog } from '../../../pve/backupLog.ts';
-import type { TaskHistory } from '../tasks/taskHistory.ts';
-import { problemRuns, unresolvedFailures } from './backupFailures.ts';
+import type { FailedThaws } from '../tasks/failedThaws.ts';
+import { problemRuns, unresolvedFailures, unresolvedThaws } from './backupFailures.ts';
 import { type BackupRun, hasSucceeded } from './backupHistory.ts';
 import type { BackupIndex } from './backupIndex.ts';
 import { maxSearchedRuns, possibleRuns, selectsGuest, startedOnSchedule } from './scheduledJob.ts';
@@ -29,24 +29,16 @@ const maxConcurrency = 3;
 export class BackupLogReader {
   readonly #get: (path: string) => Promise<unknown>;
   readonly #clock: Clock;
-  readonly #tasks: TaskHistory;
-  readonly #requiredUpids: () => readonly string[];
+  readonly #thaws: FailedThaws;
   readonly #failures = new WeakMap<BackupRun, { readonly count: number; readonly atMs: number }>();
   readonly #pausedUntilMs = new Map<string, number>();
   /** When the log of each node's running task is due again. */
   readonly #runningLogDueMs = new Map<string, number>();
   #lastFailureMs = Number.NEGATIVE_INFINITY;
 
-  /** @param requiredUpids returns the tasks whose logs are read however old they are. */
-  constructor(
-    get: (path: string) => Promise<unknown>,
-    clock: Clock,
-    tasks: TaskHistory,
-    requiredUpids: () => readonly string[],
-  ) {
-    this.#requiredUpids = requiredUpids;
+  constructor(get: (path: string) => Promise<unknown>, clock: Clock, thaws: FailedThaws) {
     this.#get = get;
-    this.#tasks = tasks;
+    this.#thaws = thaws;
     this.#clock = clock;
   }
 
@@ -79,9 +71,10 @@ export class BackupLogReader {
             this.#pausedUntilMs.set(run.node, this.#clock.monotonicMs() + nodePauseMs);
           return null;
         });
-        // The VM may have been restarted too long ago for `/cluster/tasks` to show it.
-        if (log?.unthawedVmids !== undefined) await this.#tasks.readDue([run.node]);
-        if (log !== null) return history.setLog(run, log);
+        if (log !== null) {
+          await this.#thaws.recordLog(run, log);
+          return history.setLog(run, log);
+        }
         this.#lastFailureMs = this.#clock.monotonicMs();
         this.#failures.set(run, {
           count: (this.#failures.get(run)?.count ?? 0) + 1,
@@ -107,7 +100,7 @@ export class BackupLogReader {
   /** Returns the next task of each node whose log is needed. */
   #nextRuns(index: BackupIndex, nodes: readonly string[]): BackupRun[] {
     const nowMs = this.#clock.monotonicMs();
-    const failures = unresolvedFailures(index);
+    const failures = [...unresolvedFailures(index), ...unresolvedThaws(index, this.#thaws)];
     return nodes.flatMap((node) => {
       if (nowMs < (this.#pausedUntilMs.get(node) ?? nowMs)) return [];
       const runs = index.sources.history.runsOn(node);
@@ -121,7 +114,7 @@ export class BackupLogReader {
         return nowMs - failure.atMs >= delayMs;
       };
       for (const run of neededRuns(index, node, failures)) if (isAvailable(run)) return [run];
-      return runs.find((run) => this.#requiredUpids().includes(run.upid) && isAvailable(run)) ?? [];
+      return runs.find((run) => this.#thaws.needsLog(run) && isAvailable(run)) ?? [];
     });
   }
 }
@@ -130,7 +123,7 @@ export class BackupLogReader {
 function* neededRuns(
   index: BackupIndex,
   node: string,
-  failures: readonly FailedBackup[],
+  failures: readonly Pick<FailedBackup, 'endMs'>[],
 ): Generator<BackupRun> {
   const { history, guests, timeZoneOf } = index.sources;
   const runs = history.runsOn(node);
@@ -147,11 +140,6 @@ function* neededRuns(
   yield* runs.filter(({ endMs }) => endMs === null);
   yield* problemRuns(runs);
   yield* searched.filter(({ startMs, endMs }) => (endMs ?? startMs) >= sinceMs);
-  // Only its log shows whether a backup of one VM has thawed it.
-  for (const { endMs, unthawedVmids = [] } of failures)
-    yield* runs.filter(
-      ({ vmid, startMs }) => vmid !== null && unthawedVmids.includes(vmid) && startMs >= endMs,
-    );
   for (const { job, hasGuests } of jobs.filter(({ success }) => success === undefined)) {
     if (hasGuests) yield* possibleRuns(job, runs, timeZoneOf(node));
     // The node may have backed up the job's guests before they were migrated.

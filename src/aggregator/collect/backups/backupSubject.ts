@@ -59,7 +59,7 @@ export class BackupSubject implements Subject<SavedBackups> {
       backupJobs: tracker.observations,
       jobMembership: tracker.membership,
       backupFindings: tracker.earlierFindings.save(tracker.availability, tracker.inspector.vmidsWithFinding),
-      failedThawTasks: tracker.failedThawTasks,
+      failedThawTasks: tracker.thaws.upids,
     };
   }
 
@@ -67,7 +67,7 @@ export class BackupSubject implements Subject<SavedBackups> {
     if (backupJobs !== null) this.tracker.restore(backupJobs);
     if (jobMembership !== undefined) this.tracker.membership = jobMembership;
     if (backupFindings !== undefined) this.tracker.earlierFindings.restore(backupFindings);
-    this.tracker.failedThawTasks = failedThawTasks;
+    this.tracker.thaws.upids = failedThawTasks;
   }
 
   dispose(): void {

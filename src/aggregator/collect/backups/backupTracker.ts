@@ -7,6 +7,7 @@ import type { Guest } from '../../../contract/model/guests/guest.ts';
 import type { BackupAvailability } from '../../../contract/model/storage/backupAvailability.ts';
 import type { BackupStatus } from '../../../contract/model/storage/backupStatus.ts';
 import type { FailedBackup } from '../../../contract/model/storage/failedBackup.ts';
+import { withFailedThaws } from '../../../contract/model/storage/failedThaw.ts';
 import type { RestoreTest } from '../../../contract/model/storage/restoreTest.ts';
 import { unlistedVmids } from '../../../contract/model/unlistedObjects.ts';
 import { defaultThresholds } from '../../../contract/model/usageLevel.ts';
@@ -20,10 +21,11 @@ import type { ClusterTask } from '../../store/records/historyStore.ts';
 import type { ClusterThresholds } from '../fleetThresholds.ts';
 import { guestThresholds } from '../fleetThresholds.ts';
 import { KeyedPoller } from '../polling/keyedPoller.ts';
+import { FailedThaws } from '../tasks/failedThaws.ts';
 import type { TaskHistory } from '../tasks/taskHistory.ts';
 import { BackupContent, type BackupPresence } from './backupContent.ts';
 import { BackupCoverage } from './backupCoverage.ts';
-import { unresolvedFailures } from './backupFailures.ts';
+import { unresolvedFailures, unresolvedThaws } from './backupFailures.ts';
 import { BackupHistory, type BackupRun } from './backupHistory.ts';
 import { BackupIndex } from './backupIndex.ts';
 import { BackupInspector } from './backupInspector.ts';
@@ -58,8 +60,6 @@ const logRetryCheckMs = 30_000;
 /** How long the first result waits for the content of the storages. A backup server can take minutes. */
 const firstContentTimeoutMs = 2_000;
 
-const maxFailedThawTasks = 20;
-
 /** The times of tasks and of a node's clock are in whole seconds. */
 const clockMarginMs = 2_000;
 
@@ -93,8 +93,7 @@ export class BackupTracker implements Disposable {
   readonly stored: StoredEvidenceCache;
   /** The guests that are or were in a job. It is saved across restarts. */
   membership: JobMembership = { covered: [], lost: [] };
-  /** The UPIDs of tasks with a failed thaw. They are saved across restarts, because only their logs show it. */
-  failedThawTasks: readonly string[] = [];
+  readonly thaws: FailedThaws;
   readonly earlierFindings = new EarlierFindings();
   readonly #options: BackupTrackerOptions;
   readonly #deletedGuests = new DeletedGuests();
@@ -165,7 +164,8 @@ export class BackupTracker implements Disposable {
       restoredAtMs: (vmid) => this.#history.restoredAtMs(vmid),
     });
     this.#restores = new FailedRestores({ get, clock, records: options.records, stored: this.stored });
-    this.#logs = new BackupLogReader(get, clock, options.tasks, () => this.failedThawTasks);
+    this.thaws = new FailedThaws(options.tasks);
+    this.#logs = new BackupLogReader(get, clock, this.thaws);
     this.#jobs = new KeyedPoller({
       clock,
       read: () => this.#readJobs(),
@@ -303,7 +303,7 @@ export class BackupTracker implements Disposable {
   /** Resolves when the summary reflects all recorded tasks. Never rejects. */
   async whenEvaluated(): Promise<void> {
     await this.#inFlight;
-    if (this.#lastEvaluation?.version !== this.#history.version) await this.#update();
+    if (this.#lastEvaluation?.version !== this.#tasksVersion) await this.#update();
   }
 
   /** Marks the jobs, the nodes' task histories and the storage content for reloading. */
@@ -316,6 +316,10 @@ export class BackupTracker implements Disposable {
   dispose(): void {
     this.#isDisposed = true;
     this.inspector.dispose();
+  }
+
+  get #tasksVersion(): number {
+    return this.#history.version + this.thaws.version;
   }
 
   get #onlineNodes(): string[] {
@@ -360,16 +364,15 @@ export class BackupTracker implements Disposable {
         firstContentTimeoutMs,
       );
     if (this.#isDisposed) return;
-    this.#lastEvaluation = { records: records(), version: this.#history.version, atMs: clock.monotonicMs() };
+    this.#lastEvaluation = { records: records(), version: this.#tasksVersion, atMs: clock.monotonicMs() };
     const index = this.#index();
     this.profiles.retain((vmid) => index.guest(vmid) !== undefined);
     const failures = unresolvedFailures(index);
-    const thawTasks = failures.flatMap(({ upid, unthawedVmids }) => (unthawedVmids ? upid : []));
-    this.failedThawTasks = [...new Set([...thawTasks, ...this.failedThawTasks])].slice(0, maxFailedThawTasks);
+    const failed = withFailedThaws(failures, unresolvedThaws(index, this.thaws));
     const hasTasks = this.#hasClusterTasks || nodes.some((node) => tasks.resultOf(node)?.value != null);
     const coverage = isReadingAll ? await this.#coverage(index, failures).evaluateAll() : null;
     // A task that arrived meanwhile has no log yet. The next update evaluates it.
-    if (this.#isDisposed || this.#lastEvaluation.version !== this.#history.version) return;
+    if (this.#isDisposed || this.#lastEvaluation.version !== this.#tasksVersion) return;
     this.#storagesToList = coverage?.storagesToList() ?? new Map();
     if (coverage !== null)
       this.membership = observeMembership(
@@ -377,7 +380,7 @@ export class BackupTracker implements Disposable {
         coverage.membership(unlistedVmids(records().clusters[0])),
         clock.now(),
       );
-    const summary = { failed: hasTasks ? failures : null, status: coverage?.status(this.membership) ?? null };
+    const summary = { failed: hasTasks ? failed : null, status: coverage?.status(this.membership) ?? null };
     const availability = coverage?.availability() ?? this.#availability;
     const isSame =
       availability.size === this.#availability.size &&
@@ -392,12 +395,12 @@ export class BackupTracker implements Disposable {
     await this.#jobs.readDue([clusterKey]);
     const hasJob = this.#jobs.value(clusterKey)?.some(({ isEnabled }) => isEnabled) === true;
     // Both schedules and the times in a log are local.
-    if (hasJob || this.failedThawTasks.length > 0) await this.#nodeClocks.readDue(nodes);
+    if (hasJob || this.thaws.upids.length > 0) await this.#nodeClocks.readDue(nodes);
   }
 
   #needsEvaluation(): boolean {
     const last = this.#lastEvaluation;
-    if (last === null || this.#isOutdated || last.version !== this.#history.version) return true;
+    if (last === null || this.#isOutdated || last.version !== this.#tasksVersion) return true;
     if (this.#logs.isRunningLogDue || this.#evaluatedNodeReads !== this.#options.tasks.nodeReadCount)
       return true;
     if (this.#logs.isRetrying && this.#options.clock.monotonicMs() - last.atMs >= logRetryCheckMs)

@@ -1,3 +1,4 @@
+import { unthawedVmidsOf } from '../../../contract/model/storage/failedThaw.ts';
 import { hasUsableBackup } from '../../states/backupStates.ts';
 import { areAllNodesOnline, dataProtectionProblem } from './commonProperties.ts';
 import type { AlarmInputs, AlarmKindDefinitions, InputContext } from './kindDefinition.ts';
@@ -51,9 +52,7 @@ export const backupKinds = {
           const guest = source.guest(source.guestId(clusterId, vmid));
           return guest?.lock != null && guest.status !== 'stopped';
         });
-        const hasFailedThaw = context.cluster.failedBackups?.some(({ unthawedVmids }) =>
-          unthawedVmids?.some((vmid) => vmids.includes(vmid)),
-        );
+        const hasFailedThaw = unthawedVmidsOf(context.cluster).some((vmid) => vmids.includes(vmid));
         return areBackupsKnown(context) && !(topic === 'frozen' && (isLocked || hasFailedThaw));
       },
     },

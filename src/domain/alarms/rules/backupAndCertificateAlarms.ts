@@ -5,6 +5,7 @@ import { plainText } from '../../../base/text.ts';
 import type { FleetAlarm } from '../../../contract/model/alarms/fleetAlarm.ts';
 import { needsBackup } from '../../../contract/model/guests/testCopy.ts';
 import type { FailedBackup } from '../../../contract/model/storage/failedBackup.ts';
+import { failedBackupsOf, failedThawsOf } from '../../../contract/model/storage/failedThaw.ts';
 import { nameText } from '../../text/labels.ts';
 import { type Alarm, type AlarmGuest, clusterAlarm } from '../alarm.ts';
 import type { AlarmContext } from '../alarmContext.ts';
@@ -21,30 +22,22 @@ export const expiryWarningMs = 14 * 24 * 3_600_000;
 
 /**
  * Returns alarms for backups that failed or completed with warnings. Warnings are only informational, because the
- * backup was still written. A failed thaw is the exception, because the VM may be unable to write.
+ * backup was still written.
  */
 export function backupAlarms(input: AlarmContext): Alarm[] {
-  const { source, entry } = input;
-  const backups = entry.record.failedBackups ?? [];
+  const { entry } = input;
+  const backups = failedBackupsOf(entry.record);
   return backups.map((backup) => {
-    const { node, vmid, endMs, status, hasFailed, upid, isPruneFailure } = backup;
+    const { vmid, endMs, status, hasFailed, isPruneFailure } = backup;
     const guests = guestsWithoutBackup(input, backup);
     const [guest] = guests;
-    const subject =
-      vmid === null
-        ? messages.backupOnNode({ node: nameText(node) })
-        : messages.backupOfGuest({ guest: guest?.label ?? vmid });
-    const ended = messages.backupEnded({
-      time: formatDayAndTime(source.toLocalTime(entry.connection.id, endMs)),
-      status: plainText(backup.guests?.[0]?.reason ?? status ?? '', 200),
-    });
+    const common = describeTask(input, backup, guest);
+    const ended = describeEnd(input, endMs, backup.guests?.[0]?.reason ?? status);
     return clusterAlarm(entry, {
+      ...common,
       kind: hasFailed ? 'backupFailed' : 'backupWarning',
       id: alarmIdOf(hasFailed ? 'backupFailed' : 'backupWarning', entry.id, alarmKey(backup, backups)),
       tone: 'warn',
-      icon: 'archive',
-      recordId: source.nodeId(entry.id, node),
-      subject,
       condition: hasFailed ? messages.failed : messages.completedWithWarnings,
       impact: backupImpact(backup, guests.length),
       explanation: `${ended} ${describeMissingBackups(backup, guests.length)}`,
@@ -56,27 +49,66 @@ export function backupAlarms(input: AlarmContext): Alarm[] {
         nextStep: messages.pruneNextStep(),
       }),
       guests: hasFailed ? guests : [],
-      ...(backup.unthawedVmids !== undefined && {
-        tone: 'fail',
-        condition: messages.thawFailed,
-        explanation: [
-          ...(status === null ? [] : [ended]),
-          messages.thawExplanation(),
-          ...quoteWarnings(backup),
-        ].join(' '),
-        nextStep: messages.thawNextStep(),
-        guests: backup.unthawedVmids.flatMap((frozen) => guestsOf(input, { vmid: frozen, node })),
-      }),
-      headlineIncludesGuest: vmid !== null,
-      textIncludesAllGuests: vmid !== null,
       actions: [
-        { label: alarmMessages.openTaskLog(), action: { kind: 'taskLog', id: entry.id, upid } },
-        { label: alarmMessages.openTimeline(), action: { kind: 'timeline', id: entry.id } },
+        ...common.actions,
         ...(!hasFailed || isPruneFailure || (vmid === null && backup.guests === null) || guest === undefined
           ? []
           : [backupButton(guests)]),
       ],
     });
+  });
+}
+
+/** Returns alarms for backups that could not thaw a VM. They are critical, because the VM may be unable to write. */
+export function failedThawAlarms(input: AlarmContext): Alarm[] {
+  const { entry } = input;
+  return failedThawsOf(entry.record).map((thaw) => {
+    const { upid, node, endMs, status, unthawedVmids } = thaw;
+    const guests = unthawedVmids.flatMap((vmid) => guestsOf(input, { vmid, node }));
+    return clusterAlarm(entry, {
+      ...describeTask(input, thaw, guests[0]),
+      kind: 'backupWarning',
+      id: alarmIdOf('backupWarning', entry.id, upid),
+      tone: 'fail',
+      condition: messages.thawFailed,
+      impact: null,
+      explanation: [
+        ...(status === null ? [] : [describeEnd(input, endMs, status)]),
+        messages.thawExplanation(),
+        ...quoteWarnings(thaw),
+      ].join(' '),
+      nextStep: messages.thawNextStep(),
+      guests,
+    });
+  });
+}
+
+/** Returns the fields that all alarms about a backup task share. */
+function describeTask(
+  { source, entry }: AlarmContext,
+  { upid, node, vmid }: Pick<FailedBackup, 'upid' | 'node' | 'vmid'>,
+  guest: AlarmGuest | undefined,
+) {
+  return {
+    icon: 'archive',
+    recordId: source.nodeId(entry.id, node),
+    subject:
+      vmid === null
+        ? messages.backupOnNode({ node: nameText(node) })
+        : messages.backupOfGuest({ guest: guest?.label ?? vmid }),
+    headlineIncludesGuest: vmid !== null,
+    textIncludesAllGuests: vmid !== null,
+    actions: [
+      { label: alarmMessages.openTaskLog(), action: { kind: 'taskLog', id: entry.id, upid } },
+      { label: alarmMessages.openTimeline(), action: { kind: 'timeline', id: entry.id } },
+    ],
+  } as const;
+}
+
+function describeEnd({ source, entry }: AlarmContext, endMs: number, status: string | null): string {
+  return messages.backupEnded({
+    time: formatDayAndTime(source.toLocalTime(entry.connection.id, endMs)),
+    status: plainText(status ?? '', 200),
   });
 }
 
@@ -153,7 +185,7 @@ function backupImpact({ vmid, guests, isUpperBound }: FailedBackup, count: numbe
   });
 }
 
-function quoteWarnings({ warnings = [] }: FailedBackup): string[] {
+function quoteWarnings({ warnings = [] }: Pick<FailedBackup, 'warnings'>): string[] {
   return warnings.map((text) => messages.backupWarning({ warning: plainText(text, 200) }));
 }
 
