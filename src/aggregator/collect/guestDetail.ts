@@ -20,6 +20,7 @@ import type { ClusterCollector } from './clusterCollector.ts';
 import { collectMessages } from './collectMessages.ts';
 import { readGuestPerformance } from './guests/guestPerformance.ts';
 import { pendingSettings } from './model/pendingSettings.ts';
+import { readTasksOfGuest } from './tasks/taskQueries.ts';
 import { toFleetError } from './toFleetError.ts';
 
 /** Reads the details that the guest page shows from Proxmox, on demand. */
@@ -156,11 +157,11 @@ function attributeToNode(node: string, error: FleetError): FleetError {
 async function readTasks(nodes: NodeClient, vmid: number, guestNode: string): Promise<PartResult<PveTask[]>> {
   const parts = await Promise.all(
     [...new Set([guestNode, ...nodes.online])].map((node) =>
-      nodes.read(node, (get) => pveApi.nodeTasks.read(get, { node, vmid, source: 'all', limit: taskLimit })),
+      nodes.read(node, (get) => readTasksOfGuest(get, node, vmid, taskLimit)),
     ),
   );
   return {
-    data: parts.flatMap(({ data }) => data?.rows ?? []),
+    data: parts.flatMap(({ data }) => data ?? []),
     error: parts.find(({ error }) => error !== null)?.error ?? null,
   };
 }

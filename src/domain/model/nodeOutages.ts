@@ -85,11 +85,8 @@ export class NodeOutageTracker {
   readonly #outages = new Map<string, TrackedOutage>();
   readonly #shutdowns = new Map<string, NodeShutdown>();
   readonly #rejoins = new Map<string, NodeRejoin & { readonly lrmReportSeconds: number | null }>();
-  /** The last reported uptime of each online node in seconds, and the start of its shutdown at that time. */
-  readonly #lastSeen = new Map<
-    string,
-    { readonly uptimeSeconds: number; readonly shutdownStartMs: number | null }
-  >();
+  /** The last reported boot of each online node, and the start of its shutdown at that time. */
+  readonly #lastSeen = new Map<string, NodeAge & { readonly shutdownStartMs: number | null }>();
 
   get(id: string): NodeOutage | undefined {
     return this.#outages.get(id);
@@ -170,12 +167,14 @@ export class NodeOutageTracker {
     const outage = this.#outages.get(id);
     // A reboot is not seen as an outage if the node is the only configured address, or was faster than a poll.
     const before = this.#lastSeen.get(id);
-    const { uptimeSeconds } = node;
-    const hasRebooted =
-      uptimeSeconds !== null &&
-      uptimeSeconds < Math.min(before?.uptimeSeconds ?? 0, rejoinRetentionMs / 1000);
+    const { uptimeSeconds, bootedAtMs } = node;
+    const hasRebooted = before !== undefined && hasJustBooted(before, node);
     if (uptimeSeconds !== null)
-      this.#lastSeen.set(id, { uptimeSeconds, shutdownStartMs: this.#shutdownStartMs(id, observation) });
+      this.#lastSeen.set(id, {
+        uptimeSeconds,
+        bootedAtMs,
+        shutdownStartMs: this.#shutdownStartMs(id, observation),
+      });
     if (outage === undefined && (!hasRebooted || isStarting(this.recentRejoin(id, nowMs), nowMs))) return;
     const { runningGuests } = outage ?? capture(before?.shutdownStartMs ?? nowMs - roundToleranceMs);
     this.#rejoins.set(id, {
@@ -316,4 +315,14 @@ export function captureNodeState(
     runningGuests,
     stoppedGuests: new Set(guestsWithStatus('stopped').filter((id) => !runningGuests.has(id))),
   };
+}
+
+type NodeAge = Pick<ClusterNode, 'uptimeSeconds' | 'bootedAtMs'>;
+
+/** Compares two records of a node. Older servers report no boots, so their uptimes are compared. */
+function hasJustBooted(before: NodeAge, { uptimeSeconds, bootedAtMs }: NodeAge): boolean {
+  if (uptimeSeconds === null || uptimeSeconds * 1000 >= rejoinRetentionMs) return false;
+  return bootedAtMs == null || before.bootedAtMs == null
+    ? uptimeSeconds < (before.uptimeSeconds ?? 0)
+    : bootedAtMs > before.bootedAtMs;
 }

@@ -14,7 +14,7 @@ import type { OperationStep } from '../../../contract/operate/operationRoutes.ts
 import { parseWithinLimits } from '../../../contract/sizeLimits.ts';
 import { orNull } from '../../../http/orNull.ts';
 import { readText } from '../../../pve/values.ts';
-import { GuestTasks } from '../../collect/history/guestTasks.ts';
+import { GuestTasks } from '../../collect/tasks/guestTasks.ts';
 import { changeServiceMessages } from '../changeServiceMessages.ts';
 import type { ClusterApi } from '../clusterAccess.ts';
 import { cloneSourceOf } from '../guest/cloneSource.ts';

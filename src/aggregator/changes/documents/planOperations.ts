@@ -7,7 +7,7 @@ import { reasonCodes } from '../../../contract/intent/reasonCodes.ts';
 import { noPool } from '../../../contract/operate/guest/setPool.ts';
 import { operationOptionsSchema } from '../../../contract/operate/operationNames.ts';
 import type { OperationStep } from '../../../contract/operate/operationRoutes.ts';
-import type { GuestTasks } from '../../collect/history/guestTasks.ts';
+import type { GuestTasks } from '../../collect/tasks/guestTasks.ts';
 import type { PreparedChange } from '../guest/preparedChange.ts';
 import { resourceCommentBlocker } from '../operations/definitions/haComment.ts';
 import { haStepMessages } from '../operations/haStepMessages.ts';

@@ -21,6 +21,8 @@ const harmlessTaskPattern = /^(?:vzdump|qmreset|qmpause)$/;
 /** A period in which HA was to keep a guest running on one node. Times are monotonic. */
 interface Service {
   readonly node: string | null;
+  /** Identifies the node's boot, in epoch milliseconds. */
+  readonly bootedAtMs: number | null;
   runningSinceMs: number | null;
   /** When the guest was known to have started. */
   startedMs: number | null;
@@ -34,7 +36,6 @@ export class CrashCheck implements BackgroundCheck {
   crashes: GuestCrash[] = [];
   readonly #clock: Clock;
   #services = new Map<number, Service>();
-  #uptimes: ReadonlyMap<string | null, number> = new Map();
   #updatedMs = Number.NEGATIVE_INFINITY;
   #tasksReadMs = Number.NEGATIVE_INFINITY;
   /** The running start tasks, and when the list that preceded their first appearance was read. */
@@ -49,19 +50,21 @@ export class CrashCheck implements BackgroundCheck {
   update({ records: { nodes, guests } }: CheckInput): void {
     const nowMs = this.#clock.monotonicMs();
     const before = nowMs - this.#updatedMs > maxGapMs ? undefined : this.#services;
-    const steadyNodes = nodes.filter(
-      ({ name, online, uptimeSeconds, statistics }) =>
-        online === true &&
-        statistics?.state !== 'stale' &&
-        (uptimeSeconds ?? 0) >= (this.#uptimes.get(name) ?? 0),
+    const boots = new Map<string | null, number | null>(
+      nodes
+        .filter(({ online, statistics }) => online === true && statistics?.state !== 'stale')
+        .map(({ name, bootedAtMs }) => [name, bootedAtMs ?? null]),
     );
-    this.#uptimes = new Map(steadyNodes.map(({ name, uptimeSeconds }) => [name, uptimeSeconds ?? 0]));
     this.#updatedMs = nowMs;
     this.#services = new Map();
     for (const { vmid, node, haState, status } of guests) {
-      if (haState !== 'started' || !this.#uptimes.has(node)) continue;
+      const bootedAtMs = boots.get(node);
+      if (haState !== 'started' || bootedAtMs === undefined) continue;
       const known = before?.get(vmid);
-      const service = known?.node === node ? known : { node, runningSinceMs: null, startedMs: null };
+      const service =
+        known?.node === node && known.bootedAtMs === bootedAtMs
+          ? known
+          : { node, bootedAtMs, runningSinceMs: null, startedMs: null };
       service.runningSinceMs = status === 'running' ? (service.runningSinceMs ?? nowMs) : null;
       if (nowMs - (service.runningSinceMs ?? nowMs) >= settleMs) service.startedMs ??= nowMs;
       this.#services.set(vmid, service);

@@ -7,6 +7,7 @@ import type { DiskTraffic, SlownessEvidence } from '../../../domain/states/slown
 import { pveApi } from '../../../pve/api/pveApi.ts';
 import type { PveGet } from '../../../pve/api/reader.ts';
 import type { PveGuestStatus } from '../../../pve/guestDetail.ts';
+import { readRunningTasks } from '../tasks/taskQueries.ts';
 
 /** Reads the evidence for "Why is it slow?". */
 
@@ -33,7 +34,7 @@ export async function readGuestPerformance(
   const [{ status, config }, nodeLoad, nodeTasks, clusterTasks, traffic] = await Promise.all([
     own,
     read((get) => pveApi.nodeLoad.read(get, { node: node.name, timeframe: 'hour', cf: 'AVERAGE' })),
-    read((get) => pveApi.nodeTasks.readAll(get, { node: node.name, source: 'active' })),
+    read((get) => readRunningTasks(get, node.name)),
     read((get) => pveApi.clusterTasks.read(get)),
     selectNeighbors(read, node.name, guest, neighbors).then((others) =>
       readTraffic(read, node.name, [guest, ...others]),
@@ -46,7 +47,7 @@ export async function readGuestPerformance(
     memoryPressure: toRatio(status?.pressurememorysome),
     nodeIoDelay: nodePoint?.iowait ?? null,
     nodeSwapBytes: nodePoint?.swapused ?? null,
-    isNodeBackingUp: nodeTasks?.some(({ type, endtime }) => type === 'vzdump' && endtime === null) ?? null,
+    isNodeBackingUp: nodeTasks?.some(({ type }) => type === 'vzdump') ?? null,
   };
   // The cluster's list keeps the unfinished tasks of a failed node.
   const tasks = [...(nodeTasks ?? []), ...(clusterTasks?.rows ?? [])]

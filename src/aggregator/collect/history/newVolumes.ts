@@ -2,7 +2,7 @@ import { isVolumeKey } from '../../../base/deviceKeys.ts';
 import { type GuestDisk, holdsGuestData, parseDisk, volumesOf } from '../../../base/guestDisk.ts';
 import type { ConfigLogLine } from '../../../pve/configLog.ts';
 import type { TrackedSettings } from '../guestConfigs/pendingChanges.ts';
-import type { GuestUse } from './guestTasks.ts';
+import type { GuestUse } from '../tasks/guestTasks.ts';
 
 /** Notices new disks. Proxmox reuses the name of a deleted volume, so a replaced disk looks like the old one. */
 

@@ -25,8 +25,8 @@ import {
   toStoredSettings,
 } from '../guestConfigs/pendingChanges.ts';
 import { computeCompleteness } from '../model/completeness.ts';
+import { GuestTasks } from '../tasks/guestTasks.ts';
 import { ConfigLogReader } from './configLogReader.ts';
-import { GuestTasks } from './guestTasks.ts';
 import { readOwnChanges } from './journalEntries.ts';
 import { findNewVolumes } from './newVolumes.ts';
 

@@ -66,7 +66,7 @@ export class NodeSubject implements Subject<SavedNodes> {
         });
     this.#clocks = new ClockCheck(context, readOffset);
     this.#services = new ServiceCheck(context);
-    this.restarts = new RestartCheck(context, this.histories, readOffset);
+    this.restarts = new RestartCheck(context, this.histories, tasks, readOffset);
     this.checks = reader.onlyMyGuests ? [] : [this.#clocks, this.#services, this.restarts];
     tasks.onDidRead((list) => this.histories.recordTasks(list, clock.now()));
     rounds.onDidSetClockBack((jumpMs) => {

@@ -1,10 +1,9 @@
 import type { UncleanRestart } from '../../../contract/model/healthChecks.ts';
-import { pveApi } from '../../../pve/api/pveApi.ts';
-import { describeTasks } from '../../store/records/taskEvents.ts';
 import type { BackgroundCheck, CheckGap, CheckInput, CheckOptions } from '../checks/check.ts';
 import { readGaps } from '../checks/check.ts';
 import { checkMessages } from '../checks/checkMessages.ts';
 import { KeyedPoller } from '../polling/keyedPoller.ts';
+import type { TaskHistory } from '../tasks/taskHistory.ts';
 import { uptimeMarginMs } from './nodeBoots.ts';
 import type { NodeHistories } from './nodeHistories.ts';
 
@@ -29,12 +28,19 @@ export class RestartCheck implements BackgroundCheck {
   /** Another aggregator may have reported an outage that this one did not see. */
   wasOutageRecorded: OutageLookup = async () => false;
   readonly #nodes: NodeHistories;
+  readonly #tasks: TaskHistory;
   readonly #poller: KeyedPoller<true>;
   readonly #options: CheckOptions;
 
-  constructor(options: CheckOptions, nodes: NodeHistories, readOffset: (node: string) => Promise<number>) {
+  constructor(
+    options: CheckOptions,
+    nodes: NodeHistories,
+    tasks: TaskHistory,
+    readOffset: (node: string) => Promise<number>,
+  ) {
     this.#options = options;
     this.#nodes = nodes;
+    this.#tasks = tasks;
     this.#poller = new KeyedPoller<true>({
       ...options,
       intervalMs: () => 0,
@@ -63,13 +69,8 @@ export class RestartCheck implements BackgroundCheck {
   }
 
   async #explain(node: string, offsetMs: number): Promise<true | null> {
-    const { get, clock } = this.#options;
-    const rows = await pveApi.nodeTasks.readAll(get, {
-      node,
-      typefilter: 'stopall',
-      source: 'all',
-      limit: 10,
-    });
+    const { clock } = this.#options;
+    const tasks = await this.#tasks.readNow(node);
     const history = this.#nodes.of(node);
     const { boot, unreportedBoot } = history;
     history.unreportedBoot = null;
@@ -78,11 +79,7 @@ export class RestartCheck implements BackgroundCheck {
     // By the node's own clock, this is the same boot, so the aggregator's clock has changed.
     if (Math.abs(boot.bootMs + offsetMs - last.bootMs) <= uptimeMarginMs) return true;
     const sinceMs = Math.max(last.bootMs, last.seenMs - shutdownMarginMs) + offsetMs;
-    if (
-      describeTasks(rows).some(
-        ({ type, startMs, endMs }) => type === 'stopall' && (endMs ?? startMs) >= sinceMs,
-      )
-    )
+    if (tasks.some(({ type, startMs, endMs }) => type === 'stopall' && (endMs ?? startMs) >= sinceMs))
       return true;
     // An outage lasts until after the boot that ends it. If the store fails, the restart is reported.
     if (

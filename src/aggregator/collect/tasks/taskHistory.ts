@@ -139,6 +139,12 @@ export class TaskHistory {
     return this.#nodeLists.readDue(nodes.filter((node) => this.canSee(node)));
   }
 
+  /** Reads a node's list now, and returns its tasks that belong to no guest. Rejects with `HttpFailure`. */
+  async readNow(node: string): Promise<readonly ClusterTask[]> {
+    await this.#readNode(node);
+    return this.index.of(node);
+  }
+
   /** Marks the nodes' lists for reloading. */
   invalidate(): void {
     this.#nodeLists.invalidate();

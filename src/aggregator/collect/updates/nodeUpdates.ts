@@ -10,6 +10,8 @@ import { kernelOfPackage } from '../../../pve/nodeDetail.ts';
 import type { PveTask } from '../../../pve/tasks.ts';
 import type { ClusterApiClient } from '../clusterApiClient.ts';
 import { toNodePackage } from '../nodes/nodeParts.ts';
+import { readLastTask } from '../tasks/taskQueries.ts';
+import { hasTaskSucceeded } from '../tasks/taskTypes.ts';
 import { toFleetError } from '../toFleetError.ts';
 
 /** Reads a node's package versions, pending updates and reboot state. */
@@ -68,9 +70,7 @@ export async function readNodeUpdates(
     read(async (source) => describeStatus(await pveApi.nodeStatus.read(source, { node }), clock.now())),
     read(async (source) => (await pveApi.packages.readAll(source, { node })).map(toNodePackage)),
     read(async (source) => (await pveApi.updates.readAll(source, { node })).map(toNodePackage)),
-    read(async (source) =>
-      describeRefresh(await pveApi.nodeTasks.readAll(source, { node, typefilter: 'aptupdate', limit: 1 })),
-    ),
+    read(async (source) => describeRefresh(await readLastTask(source, node, 'aptupdate'))),
   ]);
   const packages = mainPackages.data ?? [];
   const kernels = packages.flatMap(({ name }) => kernelOfPackage(name) ?? []).sort(compareNatural);
@@ -109,11 +109,10 @@ function describeStatus(
 }
 
 function describeRefresh(
-  tasks: readonly PveTask[],
+  task: PveTask | undefined,
 ): Pick<NodeUpdates, 'refreshedAtMs' | 'hasRefreshFailed'> | null {
-  const task = tasks.find(({ type }) => type === 'aptupdate');
   if (task?.starttime == null || task.status === null) return null;
-  return { refreshedAtMs: task.starttime * 1000, hasRefreshFailed: !/^(?:OK|WARNINGS)/.test(task.status) };
+  return { refreshedAtMs: task.starttime * 1000, hasRefreshFailed: !hasTaskSucceeded(task) };
 }
 
 function hasUpdate({ installedVersion, candidateVersion }: NodePackage): boolean {

@@ -8,6 +8,7 @@ import type { FleetRecords } from '../../../contract/model/fleet.ts';
 import type { FleetError } from '../../../contract/model/fleetError.ts';
 import type { ClusterNode } from '../../../contract/model/node.ts';
 import type { ClusterUpdates, FleetUpdates, NodeUpdates } from '../../../contract/model/updateStatus.ts';
+import { bootTimeOf } from '../../../domain/states/nodeStates.ts';
 import { type KernelObservationStore, withPinnedKernel } from '../../store/records/pinnedKernel.ts';
 import { collectMessages } from '../collectMessages.ts';
 import type { FleetCollector } from '../collector.ts';
@@ -108,15 +109,10 @@ export class UpdateStatusReader {
   }
 }
 
-function isDue(
-  { uptimeSeconds }: ClusterNode,
-  status: NodeUpdates | undefined,
-  nowMs: number,
-  maxAgeMs: number,
-): boolean {
+function isDue(node: ClusterNode, status: NodeUpdates | undefined, nowMs: number, maxAgeMs: number): boolean {
   if (status?.readAtMs == null) return true;
   const ageMs = Math.abs(nowMs - status.readAtMs);
-  const hasRebooted = uptimeSeconds !== null && uptimeSeconds > 0 && uptimeSeconds * 1000 < ageMs;
+  const hasRebooted = (bootTimeOf(node, nowMs) ?? 0) > status.readAtMs;
   const hasFailed = status.error !== null || (status.pendingError?.code ?? 'forbidden') !== 'forbidden';
   return hasRebooted || ageMs >= (hasFailed ? Math.min(retryMs, maxAgeMs) : maxAgeMs);
 }

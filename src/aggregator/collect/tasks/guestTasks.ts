@@ -3,6 +3,7 @@ import { holdsPrivilege } from '../../../pve/api/holdsPrivilege.ts';
 import { pveApi } from '../../../pve/api/pveApi.ts';
 import type { PveSource } from '../../../pve/api/reader.ts';
 import type { PveTask } from '../../../pve/tasks.ts';
+import { hasTaskSucceeded } from './taskTypes.ts';
 
 /** Reads from the task lists of nodes what has been done with a guest, by any user. */
 
@@ -72,5 +73,5 @@ export class GuestTasks {
 }
 
 function hasFailed({ endtime, status }: PveTask): boolean {
-  return endtime !== null && status !== null && !/^(?:OK|WARNINGS)/.test(status);
+  return endtime !== null && status !== null && !hasTaskSucceeded({ status });
 }
