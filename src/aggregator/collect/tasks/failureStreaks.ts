@@ -14,7 +14,7 @@ import {
 
 const dayMs = 24 * 3_600_000;
 const repeatedCount = 3;
-/** The longest time for which a failure is reported. It covers a task that runs weekly. */
+/** The longest period in which failures count as repeated. It covers a task that runs weekly. */
 export const maxFailureAgeMs = 15 * dayMs;
 
 /** The failures of one type of task for one subject since its last success. */
@@ -27,6 +27,8 @@ export interface FailureStreak {
   readonly isRepeated: boolean;
   /** When the task counts as abandoned, unless it is attempted again. */
   readonly expiresMs: number;
+  /** Whether only a success ends it once it was reported. A task for a file, such as a download, may never be repeated. */
+  readonly needsSuccess: boolean;
 }
 
 /** Returns the streaks that are worth reporting among the tasks of one guest or node, which must be newest first. */
@@ -44,7 +46,8 @@ export function findStreaks(tasks: readonly ClusterTask[]): FailureStreak[] {
     const isRepeated = failures.length === repeatedCount && spanMs <= maxFailureAgeMs;
     if (!isRepeated && !isMigrationTask(last)) return [];
     const expiresMs = (last.endMs ?? last.startMs) + Math.max(dayMs, isRepeated ? spanMs : 0);
-    return { key, first, last, tasks: failures, isRepeated, expiresMs };
+    const needsSuccess = isRepeated && (last.vmid !== null || /^(?:aptupdate|acmerenew)$/.test(last.type));
+    return { key, first, last, tasks: failures, isRepeated, expiresMs, needsSuccess };
   });
 }
 

@@ -108,7 +108,10 @@ export class TaskSubject implements Subject<SavedTasks>, BackgroundCheck {
     const { index } = this.#history;
     if (this.#streaksVersion !== index.version) this.#streaks = index.lists.flatMap(findStreaks);
     this.#streaksVersion = index.version;
-    const recent = this.#streaks.filter(({ expiresMs }) => this.#context.clock.now() < expiresMs);
+    const recent = this.#streaks.filter(
+      ({ key, expiresMs, needsSuccess }) =>
+        this.#context.clock.now() < expiresMs || (needsSuccess && this.#errors.has(key)),
+    );
     if (recent.length === 0) return [];
     const byVmid = new Map(guests.map((guest) => [guest.vmid, guest]));
     return recent

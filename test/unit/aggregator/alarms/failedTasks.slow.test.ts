@@ -95,6 +95,12 @@ describe('the task history', () => {
     await expectAfter(endTask(node, 'acmerenew'));
   });
 
+  it('keeps a reported failure until the task succeeds', async () => {
+    await expectAfter([start, repeat(3, endTask(100, 'qmsnapshot', 'out of space'))], 'taskFailing');
+    await expectAfter([skipTime(3 * dayMs), start], 'taskFailing');
+    await expectAfter(endTask(100, 'qmsnapshot'));
+  });
+
   it('does not count failures across a gap that hides a success', async () => {
     const fail = endTask(100, 'qmsnapshot', 'out of space');
     await expectAfter([start, fail, fail]);
