@@ -1,3 +1,4 @@
+import { compareNatural } from '../../../base/text.ts';
 import type { FleetAlarm } from '../../../contract/model/alarms/fleetAlarm.ts';
 import { outageRoleOf } from '../../../domain/alarms/alarmKinds.ts';
 
@@ -41,6 +42,14 @@ export class ColdStarts {
         if (isOpen && isStartEffect(alarm) && alarm.severity !== 'info') this.#starting.add(cluster);
       }
     }
+  }
+
+  /** Returns the restarted nodes that the last message of an incident names. If it names none, they get their own messages. */
+  takeRestarts({ kind, cluster }: FleetAlarm, active: readonly FleetAlarm[]): string[] {
+    if (kind !== 'unreachable' || cluster === null) return [];
+    const restarts = active.filter((alarm) => alarm.cluster === cluster && this.#restartIds.has(alarm.id));
+    if (restarts.length === 0) this.#returns.delete(cluster);
+    return restarts.map(({ subject }) => subject).sort(compareNatural);
   }
 
   /** Whether the message about the start or the end of an alarm must wait. */

@@ -327,7 +327,15 @@ export class IncidentTracker {
       summary: alarm.summary,
       isAnnounced: this.#pending.get(incidentKey(alarm))?.state !== 'started',
     }));
-    return { change: 'resolved', atMs: this.#clock.now(), incident, replaces: null, remaining };
+    const restartedNodes = this.#coldStarts.takeRestarts(incident.alarm, alarms);
+    return {
+      change: 'resolved',
+      atMs: this.#clock.now(),
+      incident,
+      replaces: null,
+      remaining,
+      ...(restartedNodes.length > 0 && { restartedNodes }),
+    };
   }
 }
 

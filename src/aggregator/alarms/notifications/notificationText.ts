@@ -122,6 +122,7 @@ function detailLines({
   isUnmonitored,
   hasNoJob,
   hasLeftTarget,
+  restartedNodes,
   isRateLimited,
   incident,
 }: IncidentEvent): string[] {
@@ -130,7 +131,12 @@ function detailLines({
   if (isUnmonitored) return [hasNoJob ? messages.noJobNote() : messages.unmonitoredNote()];
   if (incident.isOnlyMentioned) return [messages.mentionEnded()];
   if (change === 'resolved')
-    return [noticeEndText(alarm) ?? messages.ended({ duration: formatDuration(atMs - startedAtMs) })];
+    return [
+      noticeEndText(alarm) ?? messages.ended({ duration: formatDuration(atMs - startedAtMs) }),
+      ...(restartedNodes === undefined
+        ? []
+        : [messages.nodesRestarted({ nodes: formatNameList(restartedNodes, 5) })]),
+    ];
   return [
     change === 'reminder' ? messages.reminderNote() : '',
     alarm.explanation,

@@ -25,6 +25,8 @@ export const notificationTextMessages = defineMessages('notificationText', {
   reminderNote: 'The acknowledgment or silence has ended, but the alarm is still active.',
   flapsOmitted:
     'While this node is flapping, its outages are reported only if they last at least {seconds}s or cause guest downtime.',
+  nodesRestarted:
+    'The nodes have restarted, and at least {nodes} did so without a shutdown, as after a power failure.',
   ended: 'The alarm was resolved after {duration}.',
   mentionEnded: 'An earlier message listed this problem as ongoing. It has now ended.',
   leftTargetNote:

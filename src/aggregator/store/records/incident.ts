@@ -32,6 +32,8 @@ export const incidentEventSchema = z.object({
   replaces: fleetAlarmSchema.nullable(),
   /** For the end of an outage: the serious alarms that remain in its cluster. */
   remaining: z.array(z.object({ summary: z.string(), isAnnounced: z.boolean() })),
+  /** For the end of a cluster's unreachability: the nodes that are known to have restarted without a shutdown. */
+  restartedNodes: z.array(z.string()).optional(),
   /** Set if the incident is closed because its subject is no longer checked. The problem may persist. */
   isUnmonitored: z.boolean().optional(),
   /** Set if the reason is that a guest has left its backup job. Otherwise the channel no longer covers the cluster. */
