@@ -6,6 +6,8 @@ import type { MemberListName } from '../../../contract/model/fleetLists.ts';
 import { countGuestStates } from '../../../domain/effective/effectiveState.ts';
 import type { FleetModel } from '../../../domain/fleet/fleetModel.ts';
 import type { ClusterContext } from '../../../domain/model/clusterContext.ts';
+import { requestedStateOf } from '../../../domain/states/haResourceStates.ts';
+import { isInMaintenance } from '../../../ha/prediction/maintenanceState.ts';
 import { countBy, type Metric, type Sample, singleSample, toSeconds } from './metric.ts';
 
 /** The metrics of a cluster's quorum, nodes, guests and HA. A value that is unknown or stale has no series. */
@@ -119,6 +121,11 @@ export const clusterMetrics: readonly Metric<ScrapedCluster>[] = [
     samples: perNode(({ online }) => online),
   },
   {
+    name: 'proxbox_node_maintenance',
+    help: 'Whether the node is in HA maintenance mode.',
+    samples: perNode(isInMaintenance),
+  },
+  {
     name: 'proxbox_node_cpu_ratio',
     help: 'CPU usage of the node, from 0 to 1.',
     samples: perNode(({ cpuRatio }) => cpuRatio),
@@ -166,6 +173,18 @@ export const clusterMetrics: readonly Metric<ScrapedCluster>[] = [
       const states = list('resources').map(({ state, crmState }) => state ?? crmState ?? 'unknown');
       return countBy('state', states, haStates);
     }),
+  },
+  {
+    name: 'proxbox_ha_resource_mismatch',
+    help: 'Always 1, for each HA resource that is not in its requested state. The labels are sid, name, state and requested.',
+    samples: onlyIfCurrent(({ list }) =>
+      list('resources').flatMap((resource): Sample[] => {
+        const { sid, name, state } = resource;
+        const requested = requestedStateOf(resource);
+        if (state === null || requested === null || state === requested) return [];
+        return [[{ sid, name: name ?? '', state, requested }, 1]];
+      }),
+    ),
   },
   {
     name: 'proxbox_ha_master_state',
