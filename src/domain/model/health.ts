@@ -198,7 +198,9 @@ export function evaluateStorage(storage: ClusterStorage, context: StorageContext
     state,
     category: storageCategory(isNearlyFull(storage, context.thresholds), state),
     isTimeDependent: storage.unresponsiveNodes.length > 0,
-    ...(isProblemTone(state.tone) && { storageProblems: storageProblems(storage, context) }),
+    ...((isProblemTone(state.tone) || state.tone === 'notice') && {
+      storageProblems: storageProblems(storage, context),
+    }),
   };
 }
 

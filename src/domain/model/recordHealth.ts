@@ -27,6 +27,7 @@ import { isNodeIntentionallyOff, isStorageIntentionallyOff } from './intentional
 import type { NodeOutage } from './nodeOutages.ts';
 import { isStarting } from './nodeRejoin.ts';
 import type { RelatedRecordLookup } from './relatedRecordLookup.ts';
+import { isStorageUnused } from './unusedStorage.ts';
 
 /** Gathers the related records that are needed to evaluate a record's health. */
 
@@ -167,6 +168,10 @@ export function recordHealth(
       thresholds: model.cluster(clusterId)?.thresholds ?? defaultThresholds,
       isBlocked: blockedStorageNames(model.cluster(clusterId) ?? { ceph: null }).includes(storage.name),
       isIntentionallyOff: isStorageIntentionallyOff(model, clusterId, storage),
+      isUnused:
+        storage.unresponsiveNodes.length > 0 &&
+        !model.isOffline(clusterId, storage.node) &&
+        isStorageUnused(model, clusterId, storage),
       areNodesIntentionallyOff:
         storage.nodes.length > 0 &&
         storage.nodes.every((name) =>

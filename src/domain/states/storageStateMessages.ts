@@ -37,6 +37,9 @@ export const storageStateMessages = defineMessages('storageState', {
   unavailableFilesExplanation:
     'The node cannot reach this storage. Its ISO images, templates and other files are unavailable.',
   unavailableNextStep: 'Run "pvesm status" on the node, and check the storage server.',
+  unusedExplanation: 'The node cannot activate this storage, and none of its guests uses it.',
+  unusedNextStep:
+    'If the node should not have this storage, disable it or restrict its nodes under Datacenter > Storage in Proxmox. Otherwise, run "pvesm status" on the node.',
   nodesOffline: "The storage's {count:node is|nodes are} offline.",
   justAdded: 'This storage was just added or enabled, and not all of its nodes have reported it yet.',
   nodesStarting: '{nodes} {count:has|have} just started and {count:has|have} not reported this storage yet.',

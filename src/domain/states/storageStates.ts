@@ -34,6 +34,8 @@ export interface StorageContext {
   readonly areNodesIntentionallyOff?: boolean;
   /** Whether it is on a Ceph pool whose I/O hangs. */
   readonly isBlocked?: boolean;
+  /** Whether it is known that no guest needs it. */
+  readonly isUnused?: boolean;
 }
 
 /** Returns the state of a storage: its usage, whether its nodes can reach it, and the health of its pool. */
@@ -111,12 +113,20 @@ function fullState(storage: ClusterStorage, thresholds: Thresholds): StateView |
 
 function unavailableState(
   storage: ClusterStorage,
-  { offlineNodes, startingNodes }: StorageContext,
+  { offlineNodes, startingNodes, isUnused, thresholds }: StorageContext,
 ): StateView | null {
   const nodes = storage.unresponsiveNodes.filter(
     (node) => !offlineNodes.has(node) && !startingNodes.has(node) && !storage.newOnNodes?.includes(node),
   );
   if (nodes.length === 0) return null;
+  if (isUnused && poolState(storage, thresholds) === null)
+    return stateView(
+      messages.unavailable,
+      'notice',
+      'debug-disconnect',
+      messages.unusedExplanation(),
+      messages.unusedNextStep(),
+    );
   return stateView(
     // The label of a local storage already includes its node.
     storage.node === null

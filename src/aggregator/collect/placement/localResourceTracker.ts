@@ -165,7 +165,10 @@ export class LocalResourceTracker implements Subject {
       (ceph && cephIoOf(ceph).putsGuestsAtRisk(onlineNodes))
     )
       for (const node of onlineNodes) atRisk.add(node);
-    const tracked = guests.filter((guest) => isTracked(guest, atRisk));
+    const withoutStorage = new Set(
+      storages.flatMap(({ node, unresponsiveNodes }) => (node === null ? [] : unresponsiveNodes)),
+    );
+    const tracked = guests.filter((guest) => isTracked(guest, atRisk, withoutStorage));
     this.#haGuests = tracked.filter(({ haManaged }) => haManaged === 'managed');
     this.#restore();
     this.#configs.setGuests(tracked, { onlineNodes, isReadable }, this.#unloadedHaGuests());
@@ -275,11 +278,16 @@ export class LocalResourceTracker implements Subject {
 }
 
 /** @param atRisk nodes with a storage that is nearly full or unavailable. */
-function isTracked(guest: Guest, atRisk: ReadonlySet<string>): guest is Guest & GuestLocation {
+function isTracked(
+  guest: Guest,
+  atRisk: ReadonlySet<string>,
+  withoutStorage: ReadonlySet<string>,
+): guest is Guest & GuestLocation {
   if (guest.kind === 'unknown' || guest.node === null) return false;
   return (
     guest.haManaged === 'managed' ||
     guest.status === 'io-error' ||
-    (guest.status === 'running' && atRisk.has(guest.node))
+    // Stopped guests also decide whether an unavailable storage is in use.
+    (atRisk.has(guest.node) && (guest.status === 'running' || withoutStorage.has(guest.node)))
   );
 }

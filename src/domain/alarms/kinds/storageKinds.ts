@@ -5,7 +5,6 @@ import {
   zfsPoolCondition,
 } from '../../../contract/model/storage/zfsPoolCondition.ts';
 import { systemDiskLevel } from '../../model/systemDisk.ts';
-import { isProblemTone } from '../../states/states.ts';
 import { groupFullStorages } from '../rules/fullPools.ts';
 import { guestInputs, wasChecked } from './commonProperties.ts';
 import type { AlarmInputs, AlarmKindDefinitions, InputContext } from './kindDefinition.ts';
@@ -52,6 +51,21 @@ function isInFullPool({ source, clusterId }: InputContext, recordId: string | nu
     group.slice(1).some(({ id }) => id === recordId),
   );
 }
+
+/** While the storage has any problem and an online node does not report it, it may still be unavailable. */
+const availabilityInputs: AlarmInputs = {
+      ...guestInputs,
+      isKnown: (context, recordId) => {
+        const { source, clusterId } = context;
+        if (awaitsPool(context, recordId)) return false;
+        return (
+          source.health(recordId ?? '')?.storageProblems === undefined ||
+          source
+            .storage(recordId ?? '')
+            ?.unresponsiveNodes.every((node) => source.isOffline(clusterId, node)) !== false
+        );
+      },
+    };
 
 /** The kinds of alarms about storages, pools and disks. */
 export const storageKinds = {
@@ -111,21 +125,21 @@ export const storageKinds = {
     area: 'storage',
     order: 230,
     outageRole: 'transientEffect',
-    // While the storage has any problem and an online node does not report it, it may still be unavailable.
-    inputs: {
-      ...guestInputs,
-      isKnown: (context, recordId) => {
-        const { source, clusterId } = context;
-        if (awaitsPool(context, recordId)) return false;
-        return (
-          !isProblemTone(source.health(recordId ?? '')?.state.tone ?? 'neutral') ||
-          source
-            .storage(recordId ?? '')
-            ?.unresponsiveNodes.every((node) => source.isOffline(clusterId, node)) !== false
-        );
-      },
-    },
+    inputs: availabilityInputs,
     isUrgentWarning: true,
+    notification: { kind: 'capacity', settleMs: 15_000 },
+  },
+  storageUnused: {
+    name: 'Unused storage offline',
+    description: 'A local storage is unavailable, but no guest uses it and it accepts no backups.',
+    severities: ['info'],
+    area: 'storage',
+    order: 543,
+    outageRole: 'transientEffect',
+    worsensInto: ['storageUnavailable'],
+    inputs: availabilityInputs,
+    isRisk: true,
+    isInformational: true,
     notification: { kind: 'capacity', settleMs: 15_000 },
   },
   storageDisabled: {

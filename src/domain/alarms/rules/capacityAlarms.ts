@@ -30,7 +30,7 @@ import { describeStorageUsers, runningGuestsOn } from './storageUsers.ts';
 /** Returns alarms for storages that are almost full or unreachable. Guests stop when they cannot write. */
 export function storageAlarms(input: AlarmContext): Alarm[] {
   const { source, entry } = input;
-  const ids = [...source.index(entry.id).problems].filter((id) => id.startsWith('storage:'));
+  const ids = [...source.index(entry.id).ids.storage].filter((id) => source.health(id)?.storageProblems);
   const full = groupFullStorages(source, entry.id).map(([{ id, storage, state }, ...others]) =>
     storageAlarm(
       input,
@@ -46,7 +46,7 @@ export function storageAlarms(input: AlarmContext): Alarm[] {
     const state = source.health(id)?.storageProblems?.unavailable;
     return storage === undefined || state == null
       ? []
-      : storageAlarm(input, id, storage, 'storageUnavailable', state);
+      : storageAlarm(input, id, storage, state.tone === 'notice' ? 'storageUnused' : 'storageUnavailable', state);
   });
   return [...full, ...unavailable];
 }
@@ -56,7 +56,7 @@ function storageAlarm(
   input: AlarmContext,
   id: string,
   storage: ClusterStorage,
-  kind: 'storageFull' | 'storageUnavailable',
+  kind: 'storageFull' | 'storageUnavailable' | 'storageUnused',
   state: StateView,
   others: readonly ClusterStorage[] = [],
 ): Alarm {
@@ -84,7 +84,7 @@ function storageAlarm(
     recordId: id,
     subject: messages.storage({ storage: storageLabel(storage) }),
     condition: storageCondition(state),
-    impact: storageImpact(storage, isFull, isCritical, guests.length, unknownCount),
+    impact: kind === 'storageUnused' ? null : storageImpact(storage, isFull, isCritical, guests.length, unknownCount),
     explanation,
     ...(isFull && poolTexts(storage, others, node, explanation)),
     ...(isFull &&

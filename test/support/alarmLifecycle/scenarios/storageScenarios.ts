@@ -5,6 +5,7 @@ import { reasons } from '../reasons.ts';
 import type { Scenario, ScenariosOf, Step } from '../scenario.ts';
 import {
   configureCluster,
+  crash,
   deleteStorage,
   editRows,
   fill,
@@ -128,6 +129,17 @@ export const storageScenarios: ScenariosOf<typeof storageKinds> & { readonly sto
     worse: { 'it is disabled under its guests': setDisabled('nas', true), 'a node fails': powerOff(2) },
     recovery: setReachable('nas', true),
     removal: deleteStorage('nas'),
+  },
+  storageUnused: {
+    site: { nodes: 1 },
+    prepare: [(site) => Object.assign(site.storage('local'), { content: 'images' }), crash(101)],
+    harmless: wait(5_000),
+    fault: setReachable('local', false),
+    evidence: ['resources'],
+    move: reasons.storageName,
+    worse: 'A storage that is unavailable cannot receive a disk.',
+    recovery: setReachable('local', true),
+    removal: deleteStorage('local'),
   },
   storageDisabled: {
     site: { ha: 1 },
