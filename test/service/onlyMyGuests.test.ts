@@ -3,6 +3,8 @@ import { randomUUID } from 'node:crypto';
 import { parse } from 'yaml';
 import { approvalRequestMessages } from '../../src/aggregator/changes/approvals/approvalRequestMessages.ts';
 import { preflightMessages } from '../../src/aggregator/changes/preflight/preflightMessages.ts';
+import { parseConfig, resolveConfig } from '../../src/aggregator/config/config.ts';
+import { checkCluster } from '../../src/cli/check/checkCluster.ts';
 import { exitCodes } from '../../src/cli/exitCodes.ts';
 import { runOperatorCommandLine } from '../../src/cli/operator/operatorCommands.ts';
 import { attentionRoutes } from '../../src/contract/attentionRoutes.ts';
@@ -48,6 +50,7 @@ const privileges = [
 describe('a connection for only my guests', () => {
   let service: IntentService;
   let flows: FlowHarness;
+  let endpoint: object;
   const clockOffsetsMs = [0];
   before(async () => {
     service = await startIntentService({
@@ -65,6 +68,8 @@ describe('a connection for only my guests', () => {
           headers: { authorization: `Bearer ${simulator.admin.token}` },
           body: JSON.stringify({ action: 'set', ...token, permissions: [{ path: '/pool/dev', privileges }] }),
         });
+        const { url, fingerprint } = simulator.clusters.find(({ name }) => name === 'lab') ?? assert.fail();
+        endpoint = { url, fingerprint, token: `${token.id}=${token.secret}` };
         return `${token.id}=${token.secret}`;
       },
     });
@@ -281,6 +286,42 @@ describe('a connection for only my guests', () => {
     );
   });
 
+  const checkReboot = async (vmid: number): Promise<string> =>
+    (
+      await service.request('mira', 'POST', '/operate/check', {
+        cluster: 'lab',
+        steps: [{ verb: 'reboot', vmid }],
+      })
+    ).text;
+
+  it('does not report a hidden bridge as missing', async () => {
+    const text = await checkReboot(700);
+    assert.match(text, /"verdict":"ready"/);
+    assert.doesNotMatch(text, /vmbr0/);
+  });
+
+  for (const [settings, privilege] of [
+    [{ nics: [{ bridge: 'vmbr0', vlan_tag: 20 }] }, /SDN\.Use/],
+    [{ disks: [{ key: 'scsi1', storage: 'local-zfs', size_gib: 1 }] }, /Datastore\.Audit/],
+  ] as const)
+    it(`names the privilege that a change of ${Object.keys(settings)} needs`, async () => {
+      const guests = [{ op: 'update', kind: 'qemu', vmid: 700, node: 'pve1', ...settings }];
+      const diffs = documentToDiffs(intentDocumentSchema.parse({ version: 1, cluster: 'lab', guests }));
+      assert.match(JSON.stringify(await flows.server.intent.plan('lab', diffs)), privilege);
+    });
+
+  it('passes the configuration check', async () => {
+    const { clusters } = resolveConfig(
+      parseConfig({ clusters: [{ name: 'lab', onlyMyGuests: true, endpoints: [endpoint] }] }),
+      {},
+    );
+    const results = await checkCluster(clusters[0] ?? assert.fail(), 10_000, true);
+    assert.deepEqual(
+      results.map(({ state }) => state),
+      ['ok', 'ok'],
+    );
+  });
+
   it('does not show a guest on an offline node as running', async () => {
     await service.admin('/nodes/pve3/power', { on: false });
     await eventually(states, (found) => found[702] === 'unknown');
@@ -326,6 +367,17 @@ describe('a connection for only my guests', () => {
       assert.equal(service.deleteRequestCount(), 0);
       await service.request('tom', 'POST', execution.route.replace('execute', 'approve'), target);
       await complete(execution);
+    });
+  });
+
+  describe('with most nodes offline', () => {
+    it('refuses a reboot, after which the guest could not start', async () => {
+      putGuest(worldOf(service, 'lab'), { vmid: 704, node: 'pve1', pool: 'dev' });
+      await service.admin('/nodes/pve2/power', { on: false });
+      await eventually(
+        () => checkReboot(704),
+        (text) => text.includes('no_quorum'),
+      );
     });
   });
 });

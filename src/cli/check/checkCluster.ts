@@ -19,21 +19,32 @@ type Verdict = Omit<CheckResult, 'subject'>;
  * @param isWritable whether writes are enabled, which makes the privileges for operations relevant.
  */
 export async function checkCluster(
-  { name, endpoints }: ResolvedCluster,
+  { name, endpoints, onlyMyGuests }: ResolvedCluster,
   requestTimeoutMs: number,
   isWritable: boolean,
 ): Promise<CheckResult[]> {
   const probes = await Promise.all(
-    endpoints.map(async (endpoint) => ({ endpoint, probe: await probeEndpoint(endpoint, requestTimeoutMs) })),
+    endpoints.map(async (endpoint) => ({
+      endpoint,
+      probe: await probeEndpoint(endpoint, requestTimeoutMs, onlyMyGuests),
+    })),
   );
   const results = probes.flatMap(({ endpoint, probe }) =>
-    checkConnection(endpoint, probe).map((verdict) => ({ ...verdict, subject: `${name} ${endpoint.url}` })),
+    checkConnection(name, endpoint, probe).map((verdict) => ({
+      ...verdict,
+      subject: `${name} ${endpoint.url}`,
+    })),
   );
   // Endpoints usually share a credential, so equal results are reported once for the cluster.
   const privileges = probes.flatMap(({ endpoint, probe: { permissions } }) =>
     permissions === null
       ? []
-      : [{ ...checkPrivileges(permissions, isWritable), subject: `${name} ${endpoint.url}` }],
+      : [
+          {
+            ...(onlyMyGuests ? checkGuestPrivileges(permissions) : checkPrivileges(permissions, isWritable)),
+            subject: `${name} ${endpoint.url}`,
+          },
+        ],
   );
   const areEqual = new Set(privileges.map(({ message }) => message)).size === 1;
   results.push(
@@ -45,13 +56,13 @@ export async function checkCluster(
   return [...results, { state: 'failed', subject: name, message }];
 }
 
-function checkConnection(endpoint: ResolvedEndpoint, probe: EndpointProbe): Verdict[] {
+function checkConnection(name: string, endpoint: ResolvedEndpoint, probe: EndpointProbe): Verdict[] {
   const { error, version, clusterName, permissions } = probe;
   const verdicts: Verdict[] = [
     error === null
       ? {
           state: 'ok',
-          message: checkMessages.connected({ cluster: clusterName ?? '?', version: version ?? '?' }),
+          message: checkMessages.connected({ cluster: clusterName ?? name, version: version ?? '?' }),
         }
       : { state: 'failed', message: describeProbeError(error) },
   ];
@@ -84,4 +95,10 @@ export function checkPrivileges(permissions: PvePermissions, isWritable: boolean
   return isWritable
     ? { state: 'warning', message: checkMessages.writePrivilegesMissing({ privileges }) }
     : { state: 'ok', message: checkMessages.readPrivileges({ privileges }) };
+}
+
+function checkGuestPrivileges(permissions: PvePermissions): Verdict {
+  return [...permissions.values()].some((granted) => granted.has('VM.Audit'))
+    ? { state: 'ok', message: checkMessages.guestPrivileges() }
+    : { state: 'failed', message: checkMessages.guestPrivilegesMissing() };
 }

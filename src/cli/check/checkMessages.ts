@@ -31,6 +31,10 @@ export const checkMessages = defineMessages('cliCheck', {
   writePrivilegesMissing:
     'Writes are enabled, but some operations will fail because the credential lacks {privileges}. Grant the privileges that you need.',
   readPrivileges: 'The credential has full read access. Some operations would also require {privileges}.',
+  guestPrivileges:
+    'The credential can read its guests. Nodes, storages and backups are not monitored because onlyMyGuests is set.',
+  guestPrivilegesMissing:
+    'No guest is visible because the credential lacks VM.Audit. Grant it on your pool or guests to the token and to its user.',
   allPrivileges: 'The credential has all required privileges.',
 
   noStore:

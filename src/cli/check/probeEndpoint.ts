@@ -39,8 +39,12 @@ export async function withEndpoint<T>(
   }
 }
 
-/** Reads an endpoint's version, privileges and cluster name. Never rejects. */
-export function probeEndpoint(endpoint: ResolvedEndpoint, callDeadlineMs: number): Promise<EndpointProbe> {
+/** Reads an endpoint's version, privileges and cluster name, which a token for some guests cannot read. Never rejects. */
+export function probeEndpoint(
+  endpoint: ResolvedEndpoint,
+  callDeadlineMs: number,
+  onlyMyGuests = false,
+): Promise<EndpointProbe> {
   return withEndpoint(endpoint, callDeadlineMs, async (connection) => {
     let version: string | null = null;
     let permissions: PvePermissions | null = null;
@@ -48,6 +52,7 @@ export function probeEndpoint(endpoint: ResolvedEndpoint, callDeadlineMs: number
       const get: PveGet = (path) => connection.getWithoutFailover(path);
       version = (await pveApi.version.read(get)).version;
       permissions = await pveApi.permissions.read(get);
+      if (onlyMyGuests) return { error: null, version, permissions, clusterName: null };
       const { rows, dropped } = await pveApi.clusterStatus.read(get);
       if (rows.length === 0) throw new Error(checkMessages.notProxmox());
       return { error: null, version, permissions, clusterName: clusterNameFromStatus(rows, dropped) };

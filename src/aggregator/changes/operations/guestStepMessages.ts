@@ -40,7 +40,10 @@ export const guestStepMessages = defineMessages('guestStep', {
     'Disk {disk} of {guest} is owned by or shared with another guest. Moving it would delete the original, so the keep_original option is required.',
   diskInSnapshot:
     'Snapshot {snapshot} of {guest} uses {disk}, so the original cannot be deleted. Delete the snapshot first.',
-  storageNotForDisks: 'Node {node} has no storage named {storage} that allows guest disks.',
+  storageNotForDisks:
+    'Node {node} has no storage named {storage} that allows guest disks and that the API token may use.',
+  rebootWithoutQuorum:
+    '{offline} of {total} nodes are offline, so the cluster may have no quorum. Proxmox would then stop {guest} and refuse to start it again. Reboot it from inside, or wait for the nodes.',
   noDisks: 'The guest has no disks with a known size.',
   diskOnStorage: '{size} on {storage}',
   diskOnHost: '{size} on the host',

@@ -73,6 +73,8 @@ export const planFindingMessages = defineMessages('planFinding', {
   notBackedUp: 'Backups will not include {disk}. To include it, set the backup option to true.',
   notReplicable:
     '{disk}: {guest} is replicated, but {storage} does not support replication. Choose ZFS or shared storage, or set replicate: false.',
+  storageHidden:
+    'The API token cannot see a storage named {storage} on {node}, because it lacks Datastore.Audit. Check the name, and grant the role PVEDatastoreUser on that storage.',
   storageUnknown: 'Node {node} has no storage named {storage}.',
   storageUnavailable: 'Storage {storage} is not available on {node}.',
   storageNotForVmDisks: 'Storage {storage} does not allow VM disks. Its content types are {content}.',

@@ -8,6 +8,7 @@ import { Reservations } from '../../../ha/localResources/reservations.ts';
 import { HttpFailure } from '../../../http/httpFailure.ts';
 import { changeServiceMessages } from '../changeServiceMessages.ts';
 import { blocked, warning } from '../preflight/findings.ts';
+import { lacksPrivilege } from '../preflight/privilegeFindings.ts';
 import type { ClusterFacts } from '../probe/clusterFacts.ts';
 import type { ClusterProbe } from '../probe/clusterProbe.ts';
 import { toPlacementNode } from '../probe/toPlacementNode.ts';
@@ -42,8 +43,7 @@ export class StorageBudget {
       this.#reserved,
     );
     const problem = firstPlacementProblem(query);
-    if (found === undefined)
-      return [blocked('storage_unknown', planFindingMessages.storageUnknown({ node, storage }), field)];
+    if (found === undefined) return [await unlistedStorageFinding(probe, node, storage, field)];
     if (found.available !== true)
       return [
         blocked('storage_unavailable', planFindingMessages.storageUnavailable({ storage, node }), field),
@@ -86,6 +86,18 @@ export class StorageBudget {
   }
 }
 
+/** Proxmox silently omits the storages that a token may not audit. */
+async function unlistedStorageFinding(
+  probe: ClusterProbe,
+  node: string,
+  storage: string,
+  field: string,
+): Promise<PlanFinding> {
+  const isHidden = await lacksPrivilege(probe, `/storage/${storage}`, ['Datastore.Audit']);
+  const describe = isHidden ? planFindingMessages.storageHidden : planFindingMessages.storageUnknown;
+  return blocked('storage_unknown', describe({ node, storage }), field);
+}
+
 /** Returns the content type that a storage needs for the disks of a guest. */
 export function diskContent(kind: GuestKind): 'images' | 'rootdir' {
   return kind === 'lxc' ? 'rootdir' : 'images';
@@ -104,7 +116,7 @@ export async function fileFindings(
 ): Promise<PlanFinding[]> {
   const storage = storageOfVolume(volid);
   if (!facts.storages.some((candidate) => candidate.storage === storage && candidate.node === node))
-    return [blocked('storage_unknown', planFindingMessages.storageUnknown({ node, storage }), field)];
+    return [await unlistedStorageFinding(probe, node, storage, field)];
   try {
     const files = await probe.storageFiles(node, storage, content);
     return files.some((file) => file.volid === volid)

@@ -70,10 +70,10 @@ export async function missingPrivilegeFindings(
 ): Promise<PlanFinding[]> {
   const privilegesByPath = requirements.length === 0 ? null : await probe.privileges();
   if (privilegesByPath === null) return [];
-  // An unlisted path is left to Proxmox, except that a token for some guests cannot allocate others.
+  // An unlisted path is left to Proxmox, except that a token for some guests has nothing beyond them.
   const mayHave = (path: string, privilege: string): boolean =>
     hasPrivilege(privilegesByPath, path, privilege) ??
-    !(probe.api.onlyMyGuests && privilege === 'VM.Allocate');
+    !(probe.api.onlyMyGuests && ['VM.Allocate', 'SDN.Use', 'Datastore.AllocateSpace'].includes(privilege));
   const missing = new Map<string, { privileges: string; path: string; purposes: Set<string> }>();
   for (const { privileges, paths, purpose } of requirements) {
     if (paths.some((path) => privileges.some((privilege) => mayHave(path, privilege)))) continue;
@@ -91,6 +91,19 @@ export async function missingPrivilegeFindings(
       'token_lacks_privilege',
       preflightMessages.privilegeMissing({ privileges, path, purposes: [...purposes].join(', ') }),
     ),
+  );
+}
+
+/** Returns whether the token is known to have none of these privileges on a path. */
+export async function lacksPrivilege(
+  probe: ClusterProbe,
+  path: string,
+  privileges: readonly string[],
+): Promise<boolean> {
+  const granted = await probe.privileges();
+  return (
+    granted !== null &&
+    !privileges.some((privilege) => hasPrivilege(granted, path, privilege) ?? !probe.api.onlyMyGuests)
   );
 }
 

@@ -13,6 +13,7 @@ import { blocked, warning } from './findings.ts';
 import { machineFindings } from './machineFindings.ts';
 import { nicFindings } from './nicFindings.ts';
 import { preflightMessages } from './preflightMessages.ts';
+import { lacksPrivilege } from './privilegeFindings.ts';
 import { settingConflicts } from './settingConflicts.ts';
 
 /** Predicts whether a guest can start on its node, with its pending changes applied. */
@@ -103,7 +104,13 @@ async function unlistedBridgeFindings(
     if (bridge === null || (await probe.bridges(node))?.bridges.includes(bridge) !== false) continue;
     const online = (await probe.facts()).nodes.filter((other) => other.online === true);
     const lists = await Promise.all(online.map(({ name }) => probe.bridges(name)));
-    const report = lists.some((list) => list?.bridges.includes(bridge)) ? blocked : warning;
+    const isVisible = lists.some((list) => list?.bridges.includes(bridge));
+    if (
+      !isVisible &&
+      (await lacksPrivilege(probe, `/sdn/zones/localnetwork/${bridge}`, ['SDN.Use', 'SDN.Audit']))
+    )
+      continue;
+    const report = isVisible ? blocked : warning;
     findings.push(report('bridge_unknown', preflightMessages.bridgeNotListed({ key, bridge, node })));
   }
   return findings;

@@ -167,10 +167,36 @@ export const stop = guestOperation(declarations.stop, {
     guest.isManaged !== true && (await isShuttingDown(guest, api)) ? { 'overrule-shutdown': 1 } : {},
 });
 
+/**
+ * Proxmox checks the quorum only after a reboot has stopped the guest. A token that cannot read the quorum still sees
+ * the offline nodes. With exactly half of them offline, a QDevice may keep it.
+ */
+async function quorumRisk(
+  guest: GuestSubject,
+  api: ClusterApi,
+): Promise<{ readonly isMinority: boolean; readonly message: string } | null> {
+  if (!api.onlyMyGuests) return null;
+  const nodes = await pveApi.nodes.readAll(api);
+  const offline = nodes.filter(({ status }) => status === 'offline').length;
+  if (2 * offline < nodes.length) return null;
+  const message = guestStepMessages.rebootWithoutQuorum({
+    offline,
+    total: nodes.length,
+    guest: guestLabel(guest),
+  });
+  return { isMinority: 2 * offline > nodes.length, message };
+}
+
 export const reboot = guestOperation(declarations.reboot, {
-  blocker: (guest, _options, api) =>
-    applicabilityBlocker(declarations.reboot, guest) ?? startBlocker(guest, api),
-  notes: startNotes,
+  async blocker(guest, _options, api) {
+    const risk = await quorumRisk(guest, api);
+    if (risk?.isMinority) return { code: 'no_quorum', message: risk.message };
+    return applicabilityBlocker(declarations.reboot, guest) ?? startBlocker(guest, api);
+  },
+  async notes(guest, api) {
+    const risk = await quorumRisk(guest, api);
+    return [...(risk === null ? [] : [risk.message]), ...(await startNotes(guest, api))];
+  },
   recoveryHint: (guest) => (isStopped(guest) ? guestStepMessages.startAfterFailedReboot() : null),
   isInDesiredState: (guest, _options, _api, sent) =>
     sent !== null &&
