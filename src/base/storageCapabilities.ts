@@ -93,3 +93,20 @@ export function isThinType(storage: StorageTraits, kind: 'qemu' | 'lxc' | 'unkno
 export function snapshotFormat(type: string | null = null): 'qcow2' | null {
   return storageCapabilities({ type }).snapshots === 'qcow2' ? 'qcow2' : null;
 }
+
+/**
+ * Returns whether a migration can copy a volume that no running VM mirrors. Both storages must support the same stream
+ * format, and the volume's format is never converted. A target of an unknown type is left to Proxmox.
+ */
+export function canTransferVolume(
+  from: string | null,
+  to: string | null,
+  format: string,
+  hasSnapshots: boolean,
+): boolean {
+  const target = capabilitiesByType.get(to);
+  if (from === null || target === undefined) return true;
+  if (from === 'zfspool' || (from === 'btrfs' && hasSnapshots)) return to === from;
+  if (to === 'zfspool' || to === 'zfs' || !target.canAllocate) return false;
+  return format === 'subvol' ? to === 'dir' || to === 'btrfs' : target.formats?.includes(format) === true;
+}

@@ -66,6 +66,24 @@ describe('migration targets', () => {
     assert.match(text, /"verdict":"ready".*"notes":.*99\.0/);
   });
 
+  for (const [title, spec, config, isPossible] of [
+    ['a running VM', {}, { scsi0: 'vm-N-disk-0,size=1G' }, true],
+    ['a stopped VM', { status: 'stopped' }, { scsi0: 'vm-N-disk-0,size=1G' }, false],
+    ['a running VM with a TPM', {}, { tpmstate0: 'vm-N-disk-1,size=4M' }, false],
+    ['a running container', { type: 'lxc' }, { rootfs: 'subvol-N-disk-0,size=1G' }, false],
+  ] as const)
+    it(`${title} ${isPossible ? 'can' : 'cannot'} migrate from ZFS to NFS`, async () => {
+      const disks = Object.entries(config).map(([key, disk]) => [
+        key,
+        `local-zfs:${disk.replace('N', String(nextVmid + 1))}`,
+      ]);
+      const vmid = guestWith(Object.fromEntries(disks), spec);
+      await allowed(vmid);
+      const steps = [{ verb: 'migrate', vmid, options: { target: 'pve2', storage: 'nas' } }];
+      const { text } = await service.request('mira', 'POST', '/operate/check', { cluster: 'lab', steps });
+      assert.match(text, isPossible ? /"verdict":"ready"/ : /target_not_allowed.*zfspool/);
+    });
+
   it('a cloud-init drive on local storage migrates with its VM', async () => {
     const vmid = guestWith({ ide2: `local-zfs:vm-${nextVmid + 1}-cloudinit,media=cdrom` });
     assert.equal((await planned(vmid))?.action, 'migrate');

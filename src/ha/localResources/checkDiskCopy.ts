@@ -1,4 +1,4 @@
-import { storageCapabilities } from '../../base/storageCapabilities.ts';
+import { canTransferVolume, storageCapabilities } from '../../base/storageCapabilities.ts';
 import { parseVolumeId } from '../../base/volumeId.ts';
 import type { GuestStorage } from '../../contract/model/guests/guestLocalResources.ts';
 import { isLocalDisk, isReplicatedTo, replicaOnTarget } from './checkReplicas.ts';
@@ -15,8 +15,12 @@ import { finding, type PlacementFinding, type PlacementQuery } from './placement
 export function checkDiskCopy(query: PlacementQuery): PlacementFinding[] {
   const { mode, guest, target } = query;
   if (mode === 'create' || mode === 'recover') return [];
-  const local = (guest.requirements?.storages ?? []).filter(isLocalDisk);
-  const blockers = [...local.flatMap((storage) => checkSourcePool(storage, query)), ...checkCloudInit(query)];
+  const local = (query.storageChange?.sources ?? guest.requirements?.storages ?? []).filter(isLocalDisk);
+  const blockers = [
+    ...local.flatMap((storage) => checkSourcePool(storage, query)),
+    ...checkCloudInit(query),
+    ...checkTransfers(query),
+  ];
   if (local.length === 0 || blockers.length > 0) return blockers;
   const params = { storages: local.map(({ name }) => name).join(', '), node: target.name };
   const findings = local.flatMap((storage) => checkStorageType(storage, query) ?? []);
@@ -46,10 +50,30 @@ function checkCloudInit({
   return volume == null ? [] : [finding('blocker', 'diskCopy', messages.cloudInitExists({ volume, node }))];
 }
 
+/** A running VM mirrors its attached disks to any storage. Its other volumes are copied as those of a stopped guest are. */
+function checkTransfers({ mode, guest, source, target, storageChange }: PlacementQuery): PlacementFinding[] {
+  if (storageChange === undefined || source === null) return [];
+  const to = storageOf(target, storageChange.target)?.type ?? null;
+  const isLive = mode === 'migrate' && guest.kind === 'qemu';
+  return storageChange.volumes.flatMap((disk) => {
+    if (isLive && (disk.role === 'data' || disk.role === 'efi')) return [];
+    const from = storageOf(source, disk.storage)?.type ?? null;
+    const format = disk.format ?? (disk.volume.includes('subvol-') ? 'subvol' : 'raw');
+    if (canTransferVolume(from, to, format, guest.requirements?.hasSnapshot === true)) return [];
+    const names = {
+      key: disk.key,
+      format,
+      source: `${disk.storage} (${from})`,
+      target: `${storageChange.target} (${to})`,
+    };
+    return finding('blocker', 'diskCopy', messages.cannotTransfer(names));
+  });
+}
+
 function checkStorageType(storage: GuestStorage, query: PlacementQuery): PlacementFinding | null {
   const { mode, guest, target } = query;
   const { name } = storage;
-  const type = storageOf(target, name)?.type;
+  const type = storageOf((query.storageChange && query.source) ?? target, name)?.type;
   // If the target lacks the storage, `checkStorages` reports that.
   if (type === undefined) return null;
   if (type === null) return finding('unknown', 'diskCopy', messages.storageTypeMissing({ storage: name }));

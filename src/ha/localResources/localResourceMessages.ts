@@ -57,6 +57,8 @@ export const localResourceMessages = defineMessages('haLocalResource', {
     'It will start from the last replica on {storages}, and data written in the last {age} will be lost.',
 
   storageTypeMissing: 'The type of storage {storage} was not reported, so its disks might not be migratable.',
+  cannotTransfer:
+    'A migration cannot copy the {format} volume {key} from {source} to {target}. Choose a storage of the same type, or first move the volume to a shared storage.',
   storageCannotMigrate: 'Its disk on {storage} ({type}) cannot be migrated.',
   linkedClone: 'It is a linked clone on {storages} and cannot be migrated.',
   templateMayHaveClones: 'The template cannot be migrated if linked clones use its disks on {storages}.',

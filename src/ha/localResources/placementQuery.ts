@@ -1,5 +1,10 @@
+import type { GuestVolume } from '../../base/guestDisk.ts';
 import type { Guest } from '../../contract/model/guests/guest.ts';
-import type { GuestLocalResources, NodeStorage } from '../../contract/model/guests/guestLocalResources.ts';
+import type {
+  GuestLocalResources,
+  GuestStorage,
+  NodeStorage,
+} from '../../contract/model/guests/guestLocalResources.ts';
 import type { NodeCapabilities } from '../../contract/model/nodeCapabilities.ts';
 import type { Reservations } from './reservations.ts';
 
@@ -77,6 +82,13 @@ export interface HaConstraints {
   readonly separatedResources: ReadonlyMap<string, string>;
 }
 
+/** A migration that puts all local volumes on one storage. The guest's requirements then list that storage instead. */
+export interface StorageChange {
+  readonly target: string;
+  readonly sources: readonly GuestStorage[];
+  readonly volumes: readonly GuestVolume[];
+}
+
 /** The input for checking whether a guest can run on, or move to, a node. */
 export interface PlacementQuery {
   readonly mode: PlacementMode;
@@ -86,6 +98,7 @@ export interface PlacementQuery {
   readonly target: PlacementNode;
   /** The cluster's nodes. A storage, bridge or mapping that none of them lists may be hidden from the token. */
   readonly nodes: readonly PlacementNode[];
+  readonly storageChange?: StorageChange;
   readonly ha?: HaConstraints | null;
   /** The memory and space that earlier steps of the same plan will occupy. */
   readonly reserved?: Reservations;

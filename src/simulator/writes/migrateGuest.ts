@@ -21,6 +21,7 @@ import type { Stage } from '../world/workers.ts';
 import { requireDiskStorage } from './diskWrites.ts';
 import { nodeName } from './formats.ts';
 import { requestHaMove } from './haRequests.ts';
+import { transferError } from './volumeTransfer.ts';
 import {
   forBothGuestTypes,
   guestTypeLabel,
@@ -338,6 +339,10 @@ function volumeBlockers(
           : "can't live migrate attached local disks without with-local-disks option"
       }`,
     ]);
+  for (const volume of volumesToMove) {
+    const error = transferError(view.cluster, guest, volume, storageFor(storageOf(volume.volid)));
+    if (error !== null) return [`can't migrate local disk '${volume.volid}': ${error}`];
+  }
   const requested = new Map<string, number>();
   for (const { volid, allocatedBytes } of volumesToMove) {
     const storage = storageFor(storageOf(volid));

@@ -1,3 +1,4 @@
+import { type GuestVolume, isOnStorage, parseDisks } from '../../../base/guestDisk.ts';
 import { mappingId } from '../../../contract/model/nodeCapabilities.ts';
 import type { Replica } from '../../../contract/model/storage/replication.ts';
 import { isLocalDisk } from '../../../ha/localResources/checkReplicas.ts';
@@ -73,6 +74,13 @@ export async function readMigrationQueries(
     },
     source: nodes.find(({ name }) => name === guest.node) ?? null,
     nodes,
+    ...(targetStorage !== undefined && {
+      storageChange: {
+        target: targetStorage,
+        sources: current?.storages ?? [],
+        volumes: await readLocalVolumes(probe, guest),
+      },
+    }),
   } as const;
   const queries = nodes
     .filter(({ name }) => targets.includes(name))
@@ -90,14 +98,17 @@ async function findLeftoverCloudInit(
   guest: MigratingGuest,
   target: string,
 ): Promise<string | null> {
+  for (const { role, storage, volume } of await readLocalVolumes(probe, guest))
+    if (role === 'cloudInit' && (await probe.hasVolume(target, storage, volume))) return volume;
+  return null;
+}
+
+async function readLocalVolumes(probe: ClusterProbe, guest: MigratingGuest): Promise<GuestVolume[]> {
   const config = await readMigratingConfig(probe, guest);
   const local = localStorageNames(await probe.facts());
-  for (const [key, value] of Object.entries(isJsonObject(config) ? config : {})) {
-    const [volume, storage = ''] = /^([\w.-]+):(?:\d+\/)?vm-\d+-cloudinit[^,]*/.exec(String(value)) ?? [];
-    if (volume === undefined || !/^(?:ide|sata|scsi)\d+$/.test(key) || !local.includes(storage)) continue;
-    if (await probe.hasVolume(target, storage, volume)) return volume;
-  }
-  return null;
+  return parseDisks(isJsonObject(config) ? config : {})
+    .filter(isOnStorage)
+    .filter(({ role, storage }) => role !== 'cdrom' && local.includes(storage));
 }
 
 /** Returns the storages whose volumes a migration copies. */
