@@ -26,6 +26,7 @@ const responseSchema = z.object({
   local_resources: stringList,
   'mapped-resources': stringList,
   'dependent-ha-resources': stringList,
+  'has-dbus-vmstate': pveFlag,
   // The first spelling is used for VMs, the second for containers.
   not_allowed_nodes: nodeRejections,
   'not-allowed-nodes': nodeRejections,
@@ -43,6 +44,8 @@ export interface MigrationCheck {
   /** Drives that hold an ISO image from local storage, or the host's own drive. */
   readonly localImages: readonly string[];
   readonly hasLocalDisks: boolean;
+  /** Whether the VM's node can migrate the firewall's connection tracking entries. */
+  readonly supportsConntrack: boolean;
   /** Guests that HA also migrates because of a positive resource affinity rule. */
   readonly partnerVmids: readonly number[];
   readonly rejections: Readonly<Record<string, NodeRejection>>;
@@ -66,7 +69,11 @@ export function parseMigrationCheck(response: unknown): MigrationCheck {
     mappedDevices: reported.local_resources.filter((key) => mapped.has(key)),
     localImages: images.map(({ drivename }) => drivename),
     hasLocalDisks: volumes.length > 0,
+    supportsConntrack: reported['has-dbus-vmstate'] === true,
     partnerVmids: reported['dependent-ha-resources'].map((sid) => Number(sid.split(':')[1])),
     rejections: { ...reported['not-allowed-nodes'], ...reported.not_allowed_nodes },
   };
 }
+
+/** Response of `/nodes/{node}/capabilities/qemu/migration`, which exists since Proxmox VE 9. */
+export const pveMigrationCapabilities = z.object({ 'has-dbus-vmstate': pveFlag });

@@ -50,8 +50,8 @@ export const auditedCalls: Readonly<Record<string, AuditedCall>> = {
   [`POST ${vm}/status/resume`]: { omits: ['nocheck', 'skiplock'] },
 
   [`POST ${vm}/migrate`]: {
-    sends: ['online', 'target', 'targetstorage', 'with-local-disks'],
-    omits: ['bwlimit', 'force', 'migration_network', 'migration_type', 'with-conntrack-state'],
+    sends: ['online', 'target', 'targetstorage', 'with-conntrack-state', 'with-local-disks'],
+    omits: ['bwlimit', 'force', 'migration_network', 'migration_type'],
   },
   [`POST ${ct}/migrate`]: {
     sends: ['restart', 'target', 'target-storage'],

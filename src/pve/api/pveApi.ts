@@ -28,7 +28,7 @@ import { pveHaGroup, pveHaResource, pveHaRule } from '../haConfig.ts';
 import { pveHaStatusRow } from '../haStatus.ts';
 import { parseLiveResources } from '../liveResources.ts';
 import { pveManagerStatus } from '../managerStatus.ts';
-import { parseMigrationCheck } from '../migrationPreconditions.ts';
+import { parseMigrationCheck, pveMigrationCapabilities } from '../migrationPreconditions.ts';
 import { parseJoinNodes, parseNodeCertificates } from '../nodeCertificates.ts';
 import {
   pveCatalogRow,
@@ -111,6 +111,7 @@ export const pveApi = {
   journal: defineListReader('/nodes/{node}/journal', z.string(), ['lastentries']),
   machines: defineListReader('/nodes/{node}/capabilities/qemu/machines', pveMachine),
   cpuTypes: defineListReader('/nodes/{node}/capabilities/qemu/cpu', (row: RawRow) => readText(row.name)),
+  migrationCapabilities: defineReader('/nodes/{node}/capabilities/qemu/migration', pveMigrationCapabilities),
   templateCatalog: defineListReader('/nodes/{node}/aplinfo', pveCatalogRow),
   replicationStates: defineListReader('/nodes/{node}/replication', pveReplicationState, ['guest']),
   disks: defineListReader('/nodes/{node}/disks/list', diskSchema.extend(pveDiskLayout.shape), [

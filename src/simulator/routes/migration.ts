@@ -8,16 +8,26 @@ import { get, guestFromPath, type Route, type RouteContext, reply } from './rout
 
 type Row = Record<string, unknown>;
 
+const capabilitiesPath = '/nodes/{node}/capabilities/qemu/migration';
+
 /**
  * `GET …/migrate`: the known blockers for migrating a guest. As in Proxmox, offline nodes and nodes that a rule
  * forbids are listed as allowed, and local disks, images and devices are only reported.
  */
-export const migrationRoutes: readonly Route[] = (['qemu', 'lxc'] as const).map((type) =>
-  get(`/nodes/{node}/${type}/{vmid}/migrate`, ['/vms/{vmid}', 'VM.Migrate'], (context) => {
-    const typedContext = { ...context, parameters: { ...context.parameters, type } };
-    return reply(type === 'qemu' ? checkVm(typedContext) : checkContainer(typedContext));
-  }),
-);
+export const migrationRoutes: readonly Route[] = (['qemu', 'lxc'] as const)
+  .map((type) =>
+    get(`/nodes/{node}/${type}/{vmid}/migrate`, ['/vms/{vmid}', 'VM.Migrate'], (context) => {
+      const typedContext = { ...context, parameters: { ...context.parameters, type } };
+      return reply(type === 'qemu' ? checkVm(typedContext) : checkContainer(typedContext));
+    }),
+  )
+  .concat(
+    get(capabilitiesPath, ['/nodes/{node}', 'Sys.Audit'], ({ view }) => {
+      if (!view.cluster.release.haRules)
+        throw new PveError(501, `Method 'GET ${capabilitiesPath}' not implemented`);
+      return reply({ 'has-dbus-vmstate': true });
+    }),
+  );
 
 function checkVm(context: RouteContext): Row {
   const { view, random } = context;

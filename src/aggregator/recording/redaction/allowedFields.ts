@@ -159,6 +159,7 @@ export const allowedFields: Readonly<Record<keyof typeof pveApi, AllowedFields |
   journal: null,
   machines: { version: 'id' },
   cpuTypes: null,
+  migrationCapabilities: null,
   templateCatalog: null,
   replicationStates: replication,
   disks: {

@@ -42,7 +42,15 @@ export const migrate = declareGuestOperation({
   noOpMessage: ({ target }) => guestOperationMessages.alreadyOnNode({ target }),
   call: {
     path: '{guest}/migrate',
-    parameters: ['target', 'online', 'restart', 'with-local-disks', 'targetstorage', 'target-storage'],
+    parameters: [
+      'target',
+      'online',
+      'restart',
+      'with-local-disks',
+      'with-conntrack-state',
+      'targetstorage',
+      'target-storage',
+    ],
     buildParams: ({ target, storage }, { kind, status }) => ({
       target,
       ...(storage !== undefined && { [kind === 'lxc' ? 'target-storage' : 'targetstorage']: storage }),

@@ -1,3 +1,6 @@
+import { parseFlag } from '../../../../base/propertyString.ts';
+import { orNull } from '../../../../http/orNull.ts';
+import { pveApi } from '../../../../pve/api/pveApi.ts';
 import { formatBytes } from '../../../../base/format.ts';
 import { guestLabel } from '../../../../contract/guestName.ts';
 import { volumeUseUnknown } from '../../../../contract/intent/approvalRequest.ts';
@@ -8,7 +11,7 @@ import { freeMemoryAfter } from '../../../../ha/localResources/checkMemory.ts';
 import { summarize, toVerdict } from '../../../../ha/localResources/checkPlacement.ts';
 import type { ClusterApi } from '../../clusterAccess.ts';
 import { volumeWarnings } from '../../preflight/volumeFindings.ts';
-import { ClusterProbe } from '../../probe/clusterProbe.ts';
+import { ClusterProbe, readGuestConfig } from '../../probe/clusterProbe.ts';
 import { applicabilityBlocker, guestOperation, lockRecoveryHint } from '../guestOperation.ts';
 import type { GuestSubject } from '../guestSubject.ts';
 import { haProgress, isHaInTransition, readHaState } from '../haProgress.ts';
@@ -78,10 +81,15 @@ export const migrate = guestOperation(declaration, {
   },
 
   notes: migrationNotes,
-  async extraParams(guest, _options, { api }) {
+  async extraParams(guest, { target }, { api }) {
     if (guest.kind !== 'qemu' || guest.status === 'stopped') return {};
     const check = await readMigrationCheck(api, guest);
-    return 'hasLocalDisks' in check && check.hasLocalDisks ? { 'with-local-disks': 1 } : {};
+    if ('lock' in check) return {};
+    const withConntrack = check.supportsConntrack && (await orNull(needsConntrack(guest, target, api)));
+    return {
+      ...(check.hasLocalDisks && { 'with-local-disks': 1 }),
+      ...(withConntrack && { 'with-conntrack-state': 1 }),
+    };
   },
 
   choices: {
@@ -117,6 +125,18 @@ export const migrate = guestOperation(declaration, {
     },
   },
 });
+
+/** Without its tracked connections, the target's firewall would drop those of the VM. HA ignores the parameter. */
+async function needsConntrack(
+  { node, kind, vmid, isManaged }: GuestSubject,
+  target: string,
+  api: ClusterApi,
+): Promise<boolean> {
+  if (isManaged === true) return false;
+  const { nics } = await readGuestConfig(api, node, kind, vmid);
+  if (!nics.some(({ options }) => parseFlag(options.get('firewall')))) return false;
+  return (await pveApi.migrationCapabilities.read(api, { node: target }))['has-dbus-vmstate'] === true;
+}
 
 /** Lists the risks of a migration that Proxmox would accept, such as an older CPU on the target. */
 export async function migrationNotes(
