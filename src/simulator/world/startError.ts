@@ -20,7 +20,7 @@ export function startError(cluster: SimCluster, guest: SimGuest, node: string): 
   for (const [key, value] of config) {
     const error = isDiskKey(guest.type, key)
       ? (diskError(cluster, guest.type, node, value) ?? leftBehindError(cluster, guest, node, value))
-      : plugError(cluster, node, key, value);
+      : (plugError(cluster, node, key, value) ?? snippetError(cluster, node, key, value));
     if (error !== null) return error;
   }
   return (
@@ -39,6 +39,16 @@ export function plugError(cluster: SimCluster, node: string, key: string, value:
   return cluster.vnets.get(bridge)?.isVlanAware === false && (options.has('tag') || options.has('trunks'))
     ? `vm vlans are not allowed on vnet ${bridge}`
     : null;
+}
+
+function snippetError({ volumes }: SimCluster, node: string, key: string, value: string): string | null {
+  if (key !== 'hookscript' && key !== 'cicustom') return null;
+  const missing = value
+    .match(/[\w.-]+:snippets\/[^,]+/g)
+    ?.find((volid) => volumes.find(node, volid) === undefined);
+  return missing === undefined
+    ? null
+    : `${key === 'hookscript' ? 'script' : 'volume'} '${missing}' does not exist`;
 }
 
 function diskError({ volumes }: SimCluster, type: GuestType, node: string, value: string): string | null {

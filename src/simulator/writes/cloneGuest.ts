@@ -1,3 +1,4 @@
+import { requireDeviceAccess } from './devicePrivileges.ts';
 import { allowedValues, flag, integer, number, type Rules, required, text, vmidRule } from '../parameters.ts';
 import { PveError, parameterError } from '../pveError.ts';
 import { guestFromPath } from '../routes/route.ts';
@@ -201,6 +202,7 @@ function checkClone(context: WriteContext): ClonePlan {
       );
   }
   requireBridgeAccess(context, config);
+  requireDeviceAccess(context, config);
   if (type === 'lxc' && full && snapname === undefined && source.startedAtMs !== null)
     throw new PveError(
       500,

@@ -269,8 +269,8 @@ function startPowerTask(
         {
           fraction: 0,
           run() {
-            // A container shuts down even if it is locked.
-            if (guest.startedAtMs !== null && (isVm || action === 'stop')) requireUnlocked(context, guest);
+            // A container reboots even if it is locked.
+            if (guest.startedAtMs !== null && (isVm || action !== 'reboot')) requireUnlocked(context, guest);
           },
         },
         {

@@ -76,6 +76,11 @@ function takeSnapshot(context: WriteContext): string {
         if (guest.snapshots.has(name)) throw new PveError(500, `snapshot name '${name}' already used`);
         if (!canSnapshot(context.view.cluster, guest))
           throw new PveError(500, 'snapshot feature is not available');
+        if (params.vmstate === '1' && [...guest.config.keys()].some((key) => key.startsWith('virtiofs')))
+          throw new PveError(
+            500,
+            'Cannot live-migrate, snapshot (with RAM), or hibernate a VM with: virtiofs',
+          );
         guest.lock = 'snapshot';
       },
     },

@@ -57,6 +57,7 @@ export const guestStepMessages = defineMessages('guestStep', {
   revertNewDisk: 'Do not attach {pending}. It will remain as an unused disk until you remove it in Proxmox.',
 
   snapshotNameReserved: 'Proxmox reserves the snapshot name {name}. Choose another name.',
+  memoryNotSavable: 'Proxmox cannot save the RAM of a VM with {key}. Take the snapshot without RAM.',
   containerSnapshotMemory: 'Container snapshots cannot include RAM.',
   snapshotExists: '{guest} already has a snapshot named {name}. Choose another name.',
   snapshotsUnsupported: 'The storage used by {guest} does not support snapshots. Create a backup instead.',

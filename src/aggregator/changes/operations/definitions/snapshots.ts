@@ -36,6 +36,13 @@ export const snapshot = guestOperation(declarations.snapshot, {
       };
     if (includesMemory === true && kind === 'lxc')
       return { code: reasonCodes.containerUnsupported, message: guestStepMessages.containerSnapshotMemory() };
+    const config =
+      includesMemory === true
+        ? (await new ClusterProbe(api).guestState(guest.node, kind, guest.vmid)).live
+        : {};
+    const key = Object.keys(config).find((setting) => /^(?:virtiofs\d+|amd-sev|intel-tdx)$/.test(setting));
+    if (key !== undefined)
+      return { code: 'snapshot_not_supported', message: guestStepMessages.memoryNotSavable({ key }) };
     const [existing, isSupported] = await Promise.all([
       readSnapshots(api, guest),
       supportsFeature(api, 'snapshot', guest),
