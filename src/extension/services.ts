@@ -1,3 +1,5 @@
+import { LostSecrets } from './storage/lostSecrets.ts';
+import { reportLostSecret } from './storage/reportLostSecret.ts';
 import * as vscode from 'vscode';
 import { systemClock } from '../base/clock.ts';
 import { Emitter } from '../base/event.ts';
@@ -52,6 +54,7 @@ export function createServices(context: vscode.ExtensionContext): Services {
     context.secrets,
     knownSecrets,
     vscode.env.uiKind === vscode.UIKind.Web ? new SecretWriteGuard(context.globalStorageUri.fsPath) : null,
+    new LostSecrets(context.globalState, reportLostSecret),
   );
   const storeFolder = vscode.Uri.joinPath(context.globalStorageUri, 'stores').fsPath;
   const openOptions: Services['openOptions'] = {

@@ -1,3 +1,4 @@
+import type { LostSecrets } from './lostSecrets.ts';
 import type * as vscode from 'vscode';
 import { hostMessages } from '../../ui/host/hostMessages.ts';
 import type { KnownSecrets } from '../logging/knownSecrets.ts';
@@ -19,6 +20,7 @@ export class ConnectionSecrets {
   readonly #storage: vscode.SecretStorage;
   readonly #knownSecrets: KnownSecrets;
   readonly #writeGuard: SecretWriteGuard | null;
+  readonly #lost: LostSecrets | null;
 
   /**
    * @param knownSecrets receives every secret that is read or stored, so that the log can redact it.
@@ -28,10 +30,12 @@ export class ConnectionSecrets {
     storage: vscode.SecretStorage,
     knownSecrets: KnownSecrets,
     writeGuard: SecretWriteGuard | null = null,
+    lost: LostSecrets | null = null,
   ) {
     this.#storage = storage;
     this.#knownSecrets = knownSecrets;
     this.#writeGuard = writeGuard;
+    this.#lost = lost;
   }
 
   async read(connectionId: string): Promise<SecretReadResult> {
@@ -44,13 +48,16 @@ export class ConnectionSecrets {
         reason: error instanceof Error ? error.message : hostMessages.unexpectedError(),
       };
     }
-    if (text === undefined) return { state: 'absent' };
+    if (text === undefined) {
+      void this.#lost?.checkAbsent(connectionId);
+      return { state: 'absent' };
+    }
     const { parseConnectionSecret } = await import('./connectionSecret.ts');
     const secret = parseConnectionSecret(text);
-    if (secret !== null) this.#knownSecrets.add(secret);
-    return secret === null
-      ? { state: 'unreadable', reason: hostMessages.secretFormatUnknown() }
-      : { state: 'found', secret };
+    if (secret === null) return { state: 'unreadable', reason: hostMessages.secretFormatUnknown() };
+    this.#knownSecrets.add(secret);
+    await this.#lost?.record(connectionId, secret);
+    return { state: 'found', secret };
   }
 
   /** Registers a secret for redaction from the log without storing it, for example during a connection test. */
@@ -69,11 +76,13 @@ export class ConnectionSecrets {
     this.assertWritable();
     await this.#storage.store(storageKey(connectionId), JSON.stringify(secret));
     this.#writeGuard?.recordWrite();
+    await this.#lost?.record(connectionId, secret);
   }
 
   /** Deletes a secret. Rejects if that would discard another window's secrets. */
   async delete(connectionId: string): Promise<void> {
     this.assertWritable();
+    await this.#lost?.record(connectionId, null);
     await this.#storage.delete(storageKey(connectionId));
     this.#writeGuard?.recordWrite();
   }

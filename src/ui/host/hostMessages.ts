@@ -27,6 +27,12 @@ export const hostMessages = defineMessages('host', {
   secretsChangedElsewhere:
     'Keys were saved in another browser tab after this tab was loaded. To avoid overwriting them, nothing was saved. Reload this tab and try again.',
   secretFormatUnknown: 'The stored secret is in a format that this version does not support.',
+  channelsLost:
+    "Notifications are no longer sent to {names}, because VS Code has lost its stored secrets. Check your system's keyring, and set up the channels again.",
+  backupServersLost:
+    "Proxbox no longer monitors {names}, because VS Code has lost its stored secrets. Check your system's keyring, and add the backup servers again.",
+  setUpAgain: 'Set Up Again…',
+  forgetLost: 'Do Not Show Again',
   keyNotStored: 'No API key is stored for this connection.',
   tokenNotStored: 'No API token is stored for {clusters}.',
   caFileUnreadable: 'The CA file {file} could not be read.',

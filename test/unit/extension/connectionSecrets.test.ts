@@ -1,3 +1,4 @@
+import { LostSecrets } from '../../../src/extension/storage/lostSecrets.ts';
 import assert from 'node:assert/strict';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -46,5 +47,34 @@ describe('connection secrets in several browser tabs', () => {
     const reloaded = openTab();
     await reloaded.store('edge', key('three'));
     for (const id of ['office', 'lab', 'edge']) assert.equal((await openTab().read(id)).state, 'found', id);
+  });
+});
+
+describe('backup servers and channels that exist only as secrets', () => {
+  it('are reported once if the editor loses them, but not if the user deletes them', async () => {
+    const [stored, state] = [new Map(), new Map()];
+    const reported: unknown[] = [];
+    const secrets = new ConnectionSecrets(
+      Object.assign(stored, { store: stored.set }) as unknown as vscode.SecretStorage,
+      { add: () => undefined } as unknown as KnownSecrets,
+      null,
+      new LostSecrets(
+        { get: (key: string) => state.get(key), update: async (key, value) => void state.set(key, value) },
+        async ({ names }) => {
+          reported.push(names);
+          return false;
+        },
+      ),
+    );
+    for (const name of ['lost', 'deleted'])
+      await secrets.store(name, {
+        kind: 'backupServers',
+        servers: [{ name, url: 'https://pbs.invalid', token: 'planted' }],
+      });
+    await secrets.delete('deleted');
+    stored.clear();
+    for (const id of ['lost', 'lost', 'deleted', 'neverStored']) await secrets.read(id);
+    assert.deepEqual(reported, [['lost']]);
+    assert.doesNotMatch(JSON.stringify([...state]), /planted/);
   });
 });
