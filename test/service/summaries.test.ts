@@ -1,3 +1,4 @@
+import { formatBackedUpCount } from '../../src/domain/summary/countBackups.ts';
 import assert from 'node:assert/strict';
 import { copyMark } from '../../src/aggregator/collect/testCopies/copyMark.ts';
 import { runOperatorCommandLine } from '../../src/cli/operator/operatorCommands.ts';
@@ -64,7 +65,7 @@ describe('the summary of a cluster', () => {
     const tree = createFleetTree(model, clock);
     const treeTone = tree.row(clusterId)?.tone;
     tree.dispose();
-    const fractionIn = (shown: string) => /Backed up\D+(\d+)\D+(\d+)/.exec(shown)?.slice(1).join('/');
+    const fractionIn = (shown: string) => /Backed up\D+?(\d+|\?)\D+(\d+)/.exec(shown)?.slice(1).join('/');
     return {
       treeTone,
       overview,
@@ -76,7 +77,9 @@ describe('the summary of a cluster', () => {
         guests.filter(({ state }) => state === 'unknown').length,
       ],
       backedUp: [
-        ...served.map((summary) => `${summary.backups?.ok}/${summary.backups?.total}`),
+        ...served.map(
+          (summary) => `${summary.backups && formatBackedUpCount(summary.backups)}/${summary.backups?.total}`,
+        ),
         fractionIn(overview),
         fractionIn(backups),
       ],

@@ -1,3 +1,4 @@
+import { formatBackedUpCount } from '../../domain/summary/countBackups.ts';
 import { type ClusterSummary, guestQuerySchema } from '../../contract/model/fleetQueries.ts';
 import { queryRoutes } from '../../contract/queryRoutes.ts';
 import { toWire } from '../../contract/wireNames.ts';
@@ -46,7 +47,7 @@ export function clusterLines(clusters: readonly ClusterSummary[]): string[] {
           ),
           backups === undefined || onlyMyGuests || (ageMs === null && backups.total === 0)
             ? null
-            : `${backups.ok}/${backups.total}`,
+            : `${formatBackedUpCount(backups)}/${backups.total}`,
           health ?? null,
           headline ?? attention ?? (partlyChecked === undefined ? null : summaryMessages.partlyChecked()),
         ],

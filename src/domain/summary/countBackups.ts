@@ -28,3 +28,11 @@ export function countBackups(model: FleetModel, { id, record }: ClusterEntry): B
   const total = listedCount + (record.unreadGuestCount ?? 0);
   return { total, ok, missing, atRisk, awaitingFirst, unknown: total - ok - problemCount };
 }
+
+/** Formats the number of guests that are backed up. It is `?` instead of 0 if no guest could be checked. */
+export function formatBackedUpCount(
+  { ok, unknown, total }: Pick<BackupCounts, 'ok' | 'unknown' | 'total'>,
+  format: (count: number) => string = String,
+): string {
+  return total > 0 && unknown === total ? '?' : format(ok);
+}

@@ -38,6 +38,7 @@ export const alarmViewMessages = defineMessages('alarmView', {
   firstSeen: 'First seen',
   silence: 'Silence…',
 
+  retry: 'Retry',
   failedChecks: 'Problems in {clusters} may go unnoticed. {cause}',
   allClear: 'No active alarms.',
   onlyInfoAlarms: 'No critical alarms or warnings.',

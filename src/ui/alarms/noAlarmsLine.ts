@@ -21,7 +21,8 @@ export function noAlarmsLine(model: FleetModel, scope: string, infoAlarms: reado
   const state = isFullyLoaded(model, scope)
     ? allClearState(model, scope, infoAlarms)
     : stateView(incompleteLabel(model, scope), 'unknown', 'question', '');
-  return [{ state }];
+  const canRetry = state.code === messages.failedChecks.code;
+  return canRetry ? [{ state }, ' ', { link: messages.retry(), action: { kind: 'refresh' } }] : [{ state }];
 }
 
 /** Returns the all-clear for a scope whose data is complete. It is not green if a server cannot detect some problems. */

@@ -1,3 +1,4 @@
+import { formatBackedUpCount } from '../../domain/summary/countBackups.ts';
 import { formatNameList } from '../../base/format.ts';
 import { joinSentences } from '../../base/text.ts';
 import type { Line, PageBlock, PageInput, Tile } from '../../contract/page.ts';
@@ -214,7 +215,7 @@ export function backupSummary(view: BackupsView): string {
 
 /** Each count filters the table. */
 function totalTiles(totals: BackupTotals, isLoading: boolean): (Tile | null)[] {
-  const { ok, total, missing, atRisk, unknown, awaitingFirst, excluded } = totals;
+  const { total, missing, atRisk, unknown, awaitingFirst, excluded } = totals;
   const filtering = (coloredText: string, tone: Tone, value: string): Line => [
     { coloredText, tone, action: { kind: 'input', name: 'filter', value } },
   ];
@@ -223,7 +224,11 @@ function totalTiles(totals: BackupTotals, isLoading: boolean): (Tile | null)[] {
   return [
     {
       label: healthMessages.ok(),
-      value: filtering(commonMessages.usedOfTotal({ used: ok, total }), 'neutral', healthMessages.ok()),
+      value: filtering(
+        commonMessages.usedOfTotal({ used: formatBackedUpCount(totals), total }),
+        'neutral',
+        healthMessages.ok(),
+      ),
     },
     {
       label: healthMessages.missing(),

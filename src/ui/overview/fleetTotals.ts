@@ -1,3 +1,4 @@
+import { formatBackedUpCount } from '../../domain/summary/countBackups.ts';
 import { formatBytes, formatCount, formatPercent } from '../../base/format.ts';
 import { navigationInput } from '../../contract/navigationInputs.ts';
 import type { Line, Span, Tile } from '../../contract/page.ts';
@@ -228,11 +229,20 @@ export function backupTile(rows: readonly ClusterRow[]): Tile {
   const failingCount = rows.filter(({ backupTone }) => backupTone === 'warn').length;
   return totalTile(backupHealthMessages.ok(), coverage, (sum) => [
     [
-      linked(messages.onlineOfTotal({ online: formatCount(sum('ok')), total: formatCount(sum('total')) }), {
-        kind: 'input',
-        name: navigationInput,
-        value: 'proxbox.backups',
-      }),
+      linked(
+        messages.onlineOfTotal({
+          online: formatBackedUpCount(
+            { ok: sum('ok'), unknown: sum('unknown'), total: sum('total') },
+            formatCount,
+          ),
+          total: formatCount(sum('total')),
+        }),
+        {
+          kind: 'input',
+          name: navigationInput,
+          value: 'proxbox.backups',
+        },
+      ),
     ],
     counts(
       [
