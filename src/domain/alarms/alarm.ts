@@ -46,6 +46,8 @@ export interface AlarmGuest {
   readonly name: string;
   /** Set in an alarm about guests that are down if this one only may be. */
   readonly isStatusUnknown?: boolean | undefined;
+  /** Set in an alarm about guests at risk if this one is known to be down. */
+  readonly isDown?: boolean | undefined;
 }
 
 /**

@@ -42,11 +42,12 @@ function toWireGuests(guests: Alarm['guests']): FleetAlarm['guests'] {
   const converted =
     wireGuests.get(guests) ??
     guests
-      .map(({ id, name, label, isStatusUnknown }) => ({
+      .map(({ id, name, label, isStatusUnknown, isDown }) => ({
         vmid: vmidOf(id),
         name,
         label,
         ...(isStatusUnknown && { isStatusUnknown }),
+...(isDown && { isDown }),
       }))
       .filter(({ vmid }) => Number.isInteger(vmid));
   wireGuests.set(guests, converted);

@@ -137,7 +137,7 @@ function summaryDisplay({ kind, severity, summary }: StreamedAlarm): AlarmDispla
 function toGuest(
   source: AlarmSource,
   clusterId: string,
-  { vmid, name, label, isStatusUnknown }: StreamedAlarm['guests'][number],
+  { vmid, name, label, isStatusUnknown, isDown }: StreamedAlarm['guests'][number],
 ): AlarmGuest {
   const id = source.guestId(clusterId, vmid);
   const guest = source.guest(id);
@@ -145,6 +145,7 @@ function toGuest(
     id,
     ...(guest === undefined ? { label: alarmGuestLabel({ vmid, name, label }), name } : namesOf(guest)),
     ...(isStatusUnknown && { isStatusUnknown }),
+...(isDown && { isDown }),
   };
 }
 

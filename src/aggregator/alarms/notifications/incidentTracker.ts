@@ -255,8 +255,8 @@ export class IncidentTracker {
     // A message that an isolated node's guests are still running must not be the last one if they stop.
     const tracksGuests =
       escalatesOnNewGuests(alarm) || (alarm.kind === 'nodeLost' && incident.alarm.guests.length === 0);
-    const known = new Set(tracksGuests ? vmids : []);
-    const hasNewGuests = tracksGuests && alarm.guests.some(({ vmid }) => !known.has(vmid));
+    const known = new Set(vmids);
+    const hasNewGuests = alarm.guests.some(({ vmid, isDown }) => (tracksGuests || isDown) && !known.has(vmid));
     if (meetsMinSeverity && (!isAtLeast(severity, alarm.severity) || hasNewGuests)) return 'worsened';
     if (meetsMinSeverity && incident.wasAcknowledged) return 'reminder';
     return severity !== alarm.severity || (tracksGuests && alarm.guests.length < known.size)
@@ -365,6 +365,6 @@ function blocksAllClear(alarm: FleetAlarm): boolean {
 function toBaseline(alarm: FleetAlarm): Incident['baseline'] {
   return {
     severity: alarm.severity,
-    vmids: escalatesOnNewGuests(alarm) ? alarm.guests.map(({ vmid }) => vmid) : [],
+    vmids: alarm.guests.flatMap(({ vmid, isDown }) => (isDown || escalatesOnNewGuests(alarm) ? vmid : [])),
   };
 }

@@ -115,18 +115,18 @@ function responds({ source, entry }: AlarmContext, node: string): boolean {
   return isIsolated(source.node(source.nodeId(entry.id, node)));
 }
 
-/** Counts the guests that should be running, and are known not to be. */
-function countGuestsDown(
+/** Returns the IDs of the guests that should be running, and are known not to be. */
+function findGuestsDown(
   input: AlarmContext,
   guests: readonly AlarmGuest[],
   online: readonly string[],
-): number {
+): Set<string> {
   const { source } = input;
   const reported = guests.filter(({ id }) => {
     const health = source.health(id);
     return health?.isFromOwnReport && health.runState === 'stopped';
   });
-  return new Set([...reported, ...stoppedSinceBoot(input, online)].map(({ id }) => id)).size;
+  return new Set([...reported, ...stoppedSinceBoot(input, online)].map(({ id }) => id));
 }
 
 /** Whether a guest's node reports it as stopped, and neither HA nor an earlier status shows that it should run. */
@@ -147,6 +147,7 @@ function noQuorumAlarm(input: AlarmContext): Alarm {
     .filter((name) => !offline.includes(name));
   // The status of every guest is uncertain, and none can be restarted if it stops.
   const guests = guestsAtRisk(input).filter(({ id }) => !mayBeStoppedOnPurpose(input, id));
+  const down = findGuestsDown(input, guests, online);
   const responding = offline.filter((name) => responds(input, name));
   const silent = offline.filter((name) => !responding.includes(name));
   const unreachableGuestCount = silent.length === 0 ? 0 : guestsAtRisk(input, silent).length;
@@ -174,7 +175,7 @@ function noQuorumAlarm(input: AlarmContext): Alarm {
     ...(rejected === null ? {} : { nextStep: rejected.nextStep }),
     kind: 'quorumLost',
     ...noQuorumCondition(quorum),
-    impact: noQuorumImpact(guests.length, countGuestsDown(input, guests, online)),
+    impact: noQuorumImpact(guests.length, down.size),
     explanation: [
       node === null
         ? messages.noQuorumUnnamedExplanation()
@@ -189,7 +190,7 @@ function noQuorumAlarm(input: AlarmContext): Alarm {
       ...(isCephBlocked ? [messages.cephBlocked()] : []),
       ...(rejected === null ? [] : [rejected.caveat]),
     ].join(' '),
-    guests,
+    guests: down.size === 0 ? guests : guests.map((guest) => (down.has(guest.id) ? { ...guest, isDown: true } : guest)),
     actions: silent.length === 0 ? [] : [wakeButton(silent.map((name) => source.nodeId(entry.id, name)))],
   });
 }
