@@ -35,11 +35,12 @@ const firstPort = 8006;
  */
 export async function replay(
   source: Recording | URL,
-  onStep?: (aggregator: OpenedAggregator, elapsedMs: number) => void,
+  onStep?: (aggregator: OpenedAggregator, elapsedMs: number) => unknown,
+  createCluster = (recording: Recording, clock: FakeClock) => new RecordedCluster(recording, clock),
 ): Promise<ReplayResult> {
   const recording = source instanceof URL ? readRecordingFile(fileURLToPath(source)) : source;
   const clock = new FakeClock(Date.parse(recording.startedAt));
-  const cluster = new RecordedCluster(recording, clock);
+  const cluster = createCluster(recording, clock);
   const sent: IncidentEvent[] = [];
   const errors: unknown[] = [];
   const dispose = () => undefined;
@@ -65,7 +66,7 @@ export async function replay(
   try {
     while (cluster.elapsedMs < recording.durationMs) {
       await clock.advance(Math.min(stepMs, recording.durationMs - cluster.elapsedMs));
-      onStep?.(aggregator, cluster.elapsedMs);
+      await onStep?.(aggregator, cluster.elapsedMs);
     }
     assert.deepEqual(errors, []);
     return {
