@@ -1,5 +1,3 @@
-import { LostSecrets } from './storage/lostSecrets.ts';
-import { reportLostSecret } from './storage/reportLostSecret.ts';
 import * as vscode from 'vscode';
 import { systemClock } from '../base/clock.ts';
 import { Emitter } from '../base/event.ts';
@@ -18,6 +16,8 @@ import { createNotificationQueue } from './notifications/showNotification.ts';
 import { proxySetting, proxySettingNames } from './settings/proxySetting.ts';
 import { getUserSetting } from './settings/userSettings.ts';
 import { ConnectionSecrets } from './storage/connectionSecrets.ts';
+import { LostSecrets } from './storage/lostSecrets.ts';
+import { reportLostSecret } from './storage/reportLostSecret.ts';
 import { SecretWriteGuard } from './storage/secretWriteGuard.ts';
 
 /** Creates the extension's shared services, such as the logger, the connection registry and the fleet model. */

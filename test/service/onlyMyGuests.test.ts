@@ -290,7 +290,7 @@ describe('a connection for only my guests', () => {
     (
       await service.request('mira', 'POST', '/operate/check', {
         cluster: 'lab',
-        steps: [{ verb: 'reboot', vmid }],
+        steps: [{ verb: 'reboot', vmid, options: {} }],
       })
     ).text;
 
@@ -301,7 +301,7 @@ describe('a connection for only my guests', () => {
   });
 
   for (const [settings, privilege] of [
-    [{ nics: [{ bridge: 'vmbr0', vlan_tag: 20 }] }, /SDN\.Use/],
+    [{ nics: [{ bridge: 'vmbr0', tag: 20 }] }, /SDN\.Use/],
     [{ disks: [{ key: 'scsi1', storage: 'local-zfs', size_gib: 1 }] }, /Datastore\.Audit/],
   ] as const)
     it(`names the privilege that a change of ${Object.keys(settings)} needs`, async () => {
@@ -373,7 +373,7 @@ describe('a connection for only my guests', () => {
   describe('with most nodes offline', () => {
     it('refuses a reboot, after which the guest could not start', async () => {
       putGuest(worldOf(service, 'lab'), { vmid: 704, node: 'pve1', pool: 'dev' });
-      await service.admin('/nodes/pve2/power', { on: false });
+      for (const node of ['pve2', 'pve3']) await service.admin(`/nodes/${node}/power`, { on: false });
       await eventually(
         () => checkReboot(704),
         (text) => text.includes('no_quorum'),

@@ -1,4 +1,3 @@
-import { formatBackedUpCount } from '../../src/domain/summary/countBackups.ts';
 import assert from 'node:assert/strict';
 import { copyMark } from '../../src/aggregator/collect/testCopies/copyMark.ts';
 import { runOperatorCommandLine } from '../../src/cli/operator/operatorCommands.ts';
@@ -6,6 +5,7 @@ import { testCopyTag } from '../../src/contract/model/guests/testCopy.ts';
 import { queryRoutes } from '../../src/contract/queryRoutes.ts';
 import { connectivityAlarmMessages } from '../../src/domain/alarms/rules/connectivityAlarmMessages.ts';
 import { attentionMessages } from '../../src/domain/attention/attentionMessages.ts';
+import { formatBackedUpCount } from '../../src/domain/summary/countBackups.ts';
 import { summaryMessages } from '../../src/domain/summary/summaryMessages.ts';
 import { queryTools } from '../../src/domain/tools/queryTools.ts';
 import { labSpec } from '../../src/simulator/world/defaultWorld/lab.ts';
@@ -86,7 +86,7 @@ describe('the summary of a cluster', () => {
     };
   }
 
-  function untilBackedUp(count: number) {
+  function untilBackedUp(count: number | '?') {
     for (const page of pages) page.setVisible?.(true);
     return eventually(
       async () => {
@@ -130,7 +130,7 @@ describe('the summary of a cluster', () => {
     service.simulator.faults.get('lab')?.set({ kind: 'down' });
     await service.simulator.updateListeners();
     await eventually(read, ({ treeTone, healths }) => treeTone === 'fail' && healths[0] === 'critical');
-    const down = await untilBackedUp(0);
+    const down = await untilBackedUp('?');
     assert.deepEqual(
       [down.healths, down.statusBar.background, down.unknownCounts],
       [['critical', 'critical'], 'error', Array(3).fill(guestCount)],

@@ -1,8 +1,8 @@
-import { formatBackedUpCount } from '../../domain/summary/countBackups.ts';
 import { type ClusterSummary, guestQuerySchema } from '../../contract/model/fleetQueries.ts';
 import { queryRoutes } from '../../contract/queryRoutes.ts';
 import { toWire } from '../../contract/wireNames.ts';
 import { queryMessages } from '../../domain/queries/queryMessages.ts';
+import { formatBackedUpCount } from '../../domain/summary/countBackups.ts';
 import { summaryMessages } from '../../domain/summary/summaryMessages.ts';
 import { printNotes } from '../commandLine.ts';
 import { exitCodes } from '../exitCodes.ts';

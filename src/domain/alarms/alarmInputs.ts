@@ -46,7 +46,8 @@ export function hasRuleInputs(
     : cluster.freshness.lastSuccessMs;
   if ((readAtMs ?? 0) < sinceMs) return false;
   if (coversOfflineNodes !== true && source.isOffline(clusterId, nodeOf(source, recordId))) return false;
-  const isBack = ['storageUnavailable', 'storageUnused'].includes(kind) && isActiveWithoutSize(context, recordId);
+  const isBack =
+    ['storageUnavailable', 'storageUnused'].includes(kind) && isActiveWithoutSize(context, recordId);
   if (recordId !== null && !isBack && !isReported(context, recordId)) return false;
   const concernsGuests = isAlarmKind(kind) && alarmKind(kind).scope === 'guests';
   if (concernsGuests && !vmids.every((vmid) => isGuestReported(context, vmid))) return false;

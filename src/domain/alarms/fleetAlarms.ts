@@ -47,7 +47,7 @@ function toWireGuests(guests: Alarm['guests']): FleetAlarm['guests'] {
         name,
         label,
         ...(isStatusUnknown && { isStatusUnknown }),
-...(isDown && { isDown }),
+        ...(isDown && { isDown }),
       }))
       .filter(({ vmid }) => Number.isInteger(vmid));
   wireGuests.set(guests, converted);

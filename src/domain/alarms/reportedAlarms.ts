@@ -145,7 +145,7 @@ function toGuest(
     id,
     ...(guest === undefined ? { label: alarmGuestLabel({ vmid, name, label }), name } : namesOf(guest)),
     ...(isStatusUnknown && { isStatusUnknown }),
-...(isDown && { isDown }),
+    ...(isDown && { isDown }),
   };
 }
 

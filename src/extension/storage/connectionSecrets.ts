@@ -1,8 +1,8 @@
-import type { LostSecrets } from './lostSecrets.ts';
 import type * as vscode from 'vscode';
 import { hostMessages } from '../../ui/host/hostMessages.ts';
 import type { KnownSecrets } from '../logging/knownSecrets.ts';
 import type { ConnectionSecret } from './connectionSecret.ts';
+import type { LostSecrets } from './lostSecrets.ts';
 import type { SecretWriteGuard } from './secretWriteGuard.ts';
 
 /** Stores the secrets of connections in VS Code's SecretStorage. */

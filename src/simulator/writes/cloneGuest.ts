@@ -1,4 +1,3 @@
-import { requireDeviceAccess } from './devicePrivileges.ts';
 import { allowedValues, flag, integer, number, type Rules, required, text, vmidRule } from '../parameters.ts';
 import { PveError, parameterError } from '../pveError.ts';
 import { guestFromPath } from '../routes/route.ts';
@@ -19,6 +18,7 @@ import type { Task } from '../world/tasks.ts';
 import { storageOf, type Volume } from '../world/volumes.ts';
 import { requireBridgeAccess } from './bridgePrivileges.ts';
 import { progressStages } from './copyProgress.ts';
+import { requireDeviceAccess } from './devicePrivileges.ts';
 import { freeVolumes, requireDiskStorage, requireStorage, requireStorageOnNode } from './diskWrites.ts';
 import { name, nodeName, poolId, storageId } from './formats.ts';
 import { withNewMac } from './storedValues.ts';

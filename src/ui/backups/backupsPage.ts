@@ -1,4 +1,3 @@
-import { formatBackedUpCount } from '../../domain/summary/countBackups.ts';
 import { formatNameList } from '../../base/format.ts';
 import { joinSentences } from '../../base/text.ts';
 import type { Line, PageBlock, PageInput, Tile } from '../../contract/page.ts';
@@ -14,6 +13,7 @@ import { backupServerState } from '../../domain/backups/backupServerStates.ts';
 import { allClusters, selectedClusters } from '../../domain/fleet/clusterNames.ts';
 import type { ClusterEntry } from '../../domain/fleet/fleetModel.ts';
 import { isProblemTone } from '../../domain/states/states.ts';
+import { formatBackedUpCount } from '../../domain/summary/countBackups.ts';
 import { monitorsNodes } from '../../domain/summary/fleetShape.ts';
 import { headerBanners, watchBanners } from '../banners/headerBanners.ts';
 import type { Host } from '../host/host.ts';

@@ -1,4 +1,3 @@
-import { formatBackedUpCount } from '../../domain/summary/countBackups.ts';
 import { formatBytes, formatCount, formatPercent } from '../../base/format.ts';
 import { navigationInput } from '../../contract/navigationInputs.ts';
 import type { Line, Span, Tile } from '../../contract/page.ts';
@@ -10,6 +9,7 @@ import { displayedStateMessages, quorumLossMessages } from '../../domain/effecti
 import { ratioOf, type Usage } from '../../domain/fleet/clusterCapacity.ts';
 import { allClusters } from '../../domain/fleet/clusterNames.ts';
 import { healthTone } from '../../domain/summary/clusterState.ts';
+import { formatBackedUpCount } from '../../domain/summary/countBackups.ts';
 import { summaryMessages } from '../../domain/summary/summaryMessages.ts';
 import { usageBar } from '../pages/usageSpans.ts';
 import { commonMessages } from '../text/commonMessages.ts';

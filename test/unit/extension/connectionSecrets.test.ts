@@ -1,4 +1,3 @@
-import { LostSecrets } from '../../../src/extension/storage/lostSecrets.ts';
 import assert from 'node:assert/strict';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -6,6 +5,7 @@ import path from 'node:path';
 import type * as vscode from 'vscode';
 import type { KnownSecrets } from '../../../src/extension/logging/knownSecrets.ts';
 import { ConnectionSecrets } from '../../../src/extension/storage/connectionSecrets.ts';
+import { LostSecrets } from '../../../src/extension/storage/lostSecrets.ts';
 import { SecretWriteGuard } from '../../../src/extension/storage/secretWriteGuard.ts';
 import { hostMessages } from '../../../src/ui/host/hostMessages.ts';
 
@@ -52,7 +52,8 @@ describe('connection secrets in several browser tabs', () => {
 
 describe('backup servers and channels that exist only as secrets', () => {
   it('are reported once if the editor loses them, but not if the user deletes them', async () => {
-    const [stored, state] = [new Map(), new Map()];
+    const stored = new Map();
+    const state = new Map();
     const reported: unknown[] = [];
     const secrets = new ConnectionSecrets(
       Object.assign(stored, { store: stored.set }) as unknown as vscode.SecretStorage,

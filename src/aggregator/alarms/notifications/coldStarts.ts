@@ -4,6 +4,8 @@ import { outageRoleOf } from '../../../domain/alarms/alarmKinds.ts';
 
 /** HA waits two minutes for the locks from before the outage to expire, and then starts its guests. */
 const maxStartMs = 200_000;
+/** A restart is confirmed by two reports of the node and by its task list. */
+const restartCheckMs = 45_000;
 
 /**
  * Keeps the start of a whole cluster in the incident about its unreachability. Until HA has settled, its daemons look
@@ -37,7 +39,10 @@ export class ColdStarts {
     for (const [cluster, { atMs, lostAtEpochMs }] of this.#returns) {
       if (nowMs - atMs > maxStartMs || !this.#hasBootedSince(cluster, lostAtEpochMs)) continue;
       const isOpen = outages.some((outage) => outage.cluster === cluster);
-      for (const alarm of active.filter((other) => other.cluster === cluster)) {
+      const own = active.filter((other) => other.cluster === cluster);
+      const isRestartKnown = own.some(({ kind }) => kind === 'nodeRestarted');
+      if (isOpen && !isRestartKnown && nowMs - atMs < restartCheckMs) this.#starting.add(cluster);
+      for (const alarm of own) {
         if (alarm.kind === 'nodeRestarted') this.#restartIds.add(alarm.id);
         if (isOpen && isStartEffect(alarm) && alarm.severity !== 'info') this.#starting.add(cluster);
       }

@@ -256,7 +256,8 @@ export class IncidentTracker {
     const tracksGuests =
       escalatesOnNewGuests(alarm) || (alarm.kind === 'nodeLost' && incident.alarm.guests.length === 0);
     const known = new Set(vmids);
-    const hasNewGuests = alarm.guests.some(({ vmid, isDown }) => (tracksGuests || isDown) && !known.has(vmid));
+    const hasNewGuests =
+      (tracksGuests || areAllDown(alarm)) && alarm.guests.some(({ vmid }) => !known.has(vmid));
     if (meetsMinSeverity && (!isAtLeast(severity, alarm.severity) || hasNewGuests)) return 'worsened';
     if (meetsMinSeverity && incident.wasAcknowledged) return 'reminder';
     return severity !== alarm.severity || (tracksGuests && alarm.guests.length < known.size)
@@ -365,6 +366,11 @@ function blocksAllClear(alarm: FleetAlarm): boolean {
 function toBaseline(alarm: FleetAlarm): Incident['baseline'] {
   return {
     severity: alarm.severity,
-    vmids: alarm.guests.flatMap(({ vmid, isDown }) => (isDown || escalatesOnNewGuests(alarm) ? vmid : [])),
+    vmids: escalatesOnNewGuests(alarm) || areAllDown(alarm) ? alarm.guests.map(({ vmid }) => vmid) : [],
   };
+}
+
+/** Whether a risk has become a total outage. A single fenced node needs no message, because the first one predicts it. */
+function areAllDown({ guests }: FleetAlarm): boolean {
+  return guests.every(({ isDown }) => isDown);
 }

@@ -34,7 +34,11 @@ export const fleetAlarmSchema = z.object({
       vmid: z.number(),
       name: z.string(),
       label: z.string().optional().catch(undefined).describe('For display, such as `VM 101 (web-1)`.'),
-      isDown: z.boolean().optional().catch(undefined).describe('Set in an alarm about guests at risk if this one is known to be down.'),
+      isDown: z
+        .boolean()
+        .optional()
+        .catch(undefined)
+        .describe('Set in an alarm about guests at risk if this one is known to be down.'),
       isStatusUnknown: z
         .boolean()
         .optional()

@@ -54,18 +54,17 @@ function isInFullPool({ source, clusterId }: InputContext, recordId: string | nu
 
 /** While the storage has any problem and an online node does not report it, it may still be unavailable. */
 const availabilityInputs: AlarmInputs = {
-      ...guestInputs,
-      isKnown: (context, recordId) => {
-        const { source, clusterId } = context;
-        if (awaitsPool(context, recordId)) return false;
-        return (
-          source.health(recordId ?? '')?.storageProblems === undefined ||
-          source
-            .storage(recordId ?? '')
-            ?.unresponsiveNodes.every((node) => source.isOffline(clusterId, node)) !== false
-        );
-      },
-    };
+  ...guestInputs,
+  isKnown: (context, recordId) => {
+    const { source, clusterId } = context;
+    if (awaitsPool(context, recordId)) return false;
+    return (
+      source.health(recordId ?? '')?.storageProblems === undefined ||
+      source.storage(recordId ?? '')?.unresponsiveNodes.every((node) => source.isOffline(clusterId, node)) !==
+        false
+    );
+  },
+};
 
 /** The kinds of alarms about storages, pools and disks. */
 export const storageKinds = {

@@ -46,7 +46,13 @@ export function storageAlarms(input: AlarmContext): Alarm[] {
     const state = source.health(id)?.storageProblems?.unavailable;
     return storage === undefined || state == null
       ? []
-      : storageAlarm(input, id, storage, state.tone === 'notice' ? 'storageUnused' : 'storageUnavailable', state);
+      : storageAlarm(
+          input,
+          id,
+          storage,
+          state.tone === 'notice' ? 'storageUnused' : 'storageUnavailable',
+          state,
+        );
   });
   return [...full, ...unavailable];
 }
@@ -84,7 +90,10 @@ function storageAlarm(
     recordId: id,
     subject: messages.storage({ storage: storageLabel(storage) }),
     condition: storageCondition(state),
-    impact: kind === 'storageUnused' ? null : storageImpact(storage, isFull, isCritical, guests.length, unknownCount),
+    impact:
+      kind === 'storageUnused'
+        ? null
+        : storageImpact(storage, isFull, isCritical, guests.length, unknownCount),
     explanation,
     ...(isFull && poolTexts(storage, others, node, explanation)),
     ...(isFull &&

@@ -190,7 +190,10 @@ function noQuorumAlarm(input: AlarmContext): Alarm {
       ...(isCephBlocked ? [messages.cephBlocked()] : []),
       ...(rejected === null ? [] : [rejected.caveat]),
     ].join(' '),
-    guests: down.size === 0 ? guests : guests.map((guest) => (down.has(guest.id) ? { ...guest, isDown: true } : guest)),
+    guests:
+      down.size === 0
+        ? guests
+        : guests.map((guest) => (down.has(guest.id) ? { ...guest, isDown: true } : guest)),
     actions: silent.length === 0 ? [] : [wakeButton(silent.map((name) => source.nodeId(entry.id, name)))],
   });
 }

@@ -61,7 +61,7 @@ describe('the ability to destroy a guest', () => {
       'removes {guest}/snapshot/{name}',
       '{guest}/clone newid name hostname full pool storage',
       '{guest}/config revert',
-      '{guest}/migrate target online restart with-local-disks targetstorage target-storage',
+      '{guest}/migrate target online restart with-local-disks with-conntrack-state targetstorage target-storage',
       // Deletes the source disk after copying it.
       '{guest}/move_disk {guest}/move_volume disk volume storage delete',
       '{guest}/snapshot snapname description vmstate',

@@ -1,7 +1,5 @@
-import { parseFlag } from '../../../../base/propertyString.ts';
-import { orNull } from '../../../../http/orNull.ts';
-import { pveApi } from '../../../../pve/api/pveApi.ts';
 import { formatBytes } from '../../../../base/format.ts';
+import { parseFlag } from '../../../../base/propertyString.ts';
 import { guestLabel } from '../../../../contract/guestName.ts';
 import { volumeUseUnknown } from '../../../../contract/intent/approvalRequest.ts';
 import { reasonCodes } from '../../../../contract/intent/reasonCodes.ts';
@@ -9,6 +7,8 @@ import { migrate as declaration } from '../../../../contract/operate/guest/migra
 import { blockerMessage } from '../../../../contract/operate/preconditions.ts';
 import { freeMemoryAfter } from '../../../../ha/localResources/checkMemory.ts';
 import { summarize, toVerdict } from '../../../../ha/localResources/checkPlacement.ts';
+import { orNull } from '../../../../http/orNull.ts';
+import { pveApi } from '../../../../pve/api/pveApi.ts';
 import type { ClusterApi } from '../../clusterAccess.ts';
 import { volumeWarnings } from '../../preflight/volumeFindings.ts';
 import { ClusterProbe, readGuestConfig } from '../../probe/clusterProbe.ts';
