@@ -94,8 +94,16 @@ export class OwnReports {
         throw error;
       });
     // pveproxy serves the status itself, so it shows that a node is running even if pvedaemon cannot list the guests.
-    const uptime = (await pveApi.nodeStatus.read(get, { node }).catch(() => null))?.uptime ?? null;
-    if (uptime !== null) this.#options.recordUptime(node, uptime);
+    const readUptime = async () =>
+      (await pveApi.nodeStatus.read(get, { node }).catch(() => null))?.uptime ?? null;
+    // One lost request must not turn running guests into guests that are down.
+    const uptime =
+      (await readUptime()) ?? (previous === undefined || inquiry.isDirect ? null : await readUptime());
+    if (uptime !== null) {
+      this.#options.recordUptime(node, uptime);
+      // The guest lists can take longer than a round waits.
+      inquiry.report ??= { runningVmids: [], stoppedVmids: [] };
+    }
     inquiry.report = uptime === null && !inquiry.isDirect ? undefined : await readGuests(get, node);
     inquiry.failures = inquiry.report === undefined ? inquiry.failures + 1 : 0;
     inquiry.dueMs = sentMs + (inquiry.failures < maxQuickAttempts ? intervalMs : slowIntervalMs);
