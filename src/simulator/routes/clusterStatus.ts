@@ -53,7 +53,7 @@ function statusRows(view: ClusterView): Record<string, unknown>[] {
       name: cluster.name,
       nodes: cluster.nodes.size,
       version: cluster.configVersion,
-      quorate: view.quorate ? 1 : 0,
+      quorate: (view.node.frozenMembers?.quorate ?? view.quorate) ? 1 : 0,
     });
   }
   return rows;

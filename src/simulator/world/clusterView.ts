@@ -42,7 +42,7 @@ export class ClusterView {
 
   /** Whether this node lists the other as a member. */
   isOnline(node: SimNode): boolean {
-    return this.isInContact(node) || this.node.frozenMembers?.has(node.name) === true;
+    return this.isInContact(node) || this.node.frozenMembers?.online.has(node.name) === true;
   }
 
   /** Whether this node receives what the other broadcasts. */

@@ -324,9 +324,12 @@ class LiveBehavior implements WorldBehavior {
     const { nodes, guests } = this.#cluster;
     if (!isServiceStopped(node, 'corosync')) node.frozenMembers = undefined;
     else if (node.frozenMembers === undefined)
-      node.frozenMembers = new Set(
-        [...nodes.values()].flatMap(({ name, member }) => (node.member && member ? name : [])),
-      );
+      node.frozenMembers = {
+        online: new Set(
+          [...nodes.values()].flatMap(({ name, member }) => (node.member && member ? name : [])),
+        ),
+        quorate: node.member && this.#cluster.quorate,
+      };
     const reachable = node.power === 'on' && (hasCorosyncLink(node) || this.#cluster.standalone);
     if (reachable) {
       node.lostAtMs = null;

@@ -131,10 +131,10 @@ export interface SimNode {
   /** Whether only the network of its API has failed. It stays a member. */
   isManagementLinkDown?: boolean;
   /**
-   * The nodes that it lists as online while Corosync is stopped, because nothing updates that list. `null` if Corosync
+   * Its member list and that list's quorum flag while Corosync is stopped, because nothing updates them. `null` if Corosync
    * has not run since the boot, which leaves the node without a member list.
    */
-  frozenMembers?: ReadonlySet<string> | null | undefined;
+  frozenMembers?: { readonly online: ReadonlySet<string>; readonly quorate: boolean } | null | undefined;
   /** The status of all guests when it left the main partition. Later reports do not cross the partition. */
   frozenBroadcasts?: ReadonlyMap<number, SimGuest['broadcast']> | undefined;
   /** Whether Corosync counts it as a member of the main partition. */

@@ -117,6 +117,7 @@ export class ClusterAddress<Reader extends PveReader> {
     const data = await this.track(path, this.config.reader.get(path, timeoutMs, scan));
     // A concurrent status request may have detected another cluster.
     if (this.#wrongClusterFailure !== null) throw this.#wrongClusterFailure;
+    if (path === pveApi.haStatus.template) this.#memberList.recordHaStatus(data);
     return data;
   }
 

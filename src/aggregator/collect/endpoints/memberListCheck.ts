@@ -1,11 +1,13 @@
 import type { Clock } from '../../../base/clock.ts';
+import { waitWithTimeout } from '../../../base/waitWithTimeout.ts';
 import { pveApi } from '../../../pve/api/pveApi.ts';
 import type { PveGet } from '../../../pve/api/reader.ts';
 import { isStandalone, type PveClusterStatusRow } from '../../../pve/clusterStatus.ts';
-import type { PveRows } from '../../../pve/values.ts';
+import { pveHaStatusRow } from '../../../pve/haStatus.ts';
+import { isJsonObject, type PveRows } from '../../../pve/values.ts';
 
-/** The loss of quorum is published only after this request, so it must be short. */
-const serviceTimeoutMs = 1_500;
+/** The loss of quorum is published only after the requests of this check, so the wait for each must be short. */
+const maxWaitMs = 1_500;
 const serviceIntervalMs = 30_000;
 
 type Status = readonly PveClusterStatusRow[];
@@ -24,14 +26,17 @@ const emptyRow = {
 };
 
 /**
- * Corrects the member list of a node on which Corosync is not running. If Corosync has stopped, that list is frozen. If
- * it has not run since the boot, there is none, and the node describes itself exactly as a standalone host does.
+ * Corrects the member list of a node on which Corosync is not running. If Corosync has stopped, that list is frozen,
+ * usually with its quorum flag, which each pvedaemon worker caches. If Corosync has not run since the boot, there is no
+ * list, and the node describes itself exactly as a standalone host does.
  */
 export class MemberListCheck {
   readonly #get: PveGet;
   readonly #clock: Clock;
   #isConfirmedStandalone = false;
-  #service: { readonly isStopped: Promise<boolean>; readonly atMs: number } | null = null;
+  #service: { isStopped: boolean | null; wait: Promise<void> | null; dueMs: number } | null = null;
+  /** The responding node, if the last HA status from this address reported no quorum. */
+  #nodeWithoutQuorum: string | null = null;
 
   /** @param get reads from the address whose status is checked. */
   constructor(get: PveGet, clock: Clock) {
@@ -39,8 +44,16 @@ export class MemberListCheck {
     this.#clock = clock;
   }
 
+  /** Processes an HA status from this address. Its quorum flag is never cached. */
+  recordHaStatus(data: unknown): void {
+    const raw: unknown =
+      Array.isArray(data) && data.find((row) => isJsonObject(row) && row.type === 'quorum');
+    const row = isJsonObject(raw) ? pveHaStatusRow(raw) : null;
+    this.#nodeWithoutQuorum = row?.quorate === false ? row.node : null;
+  }
+
   /**
-   * Returns the status of a member that is alone and has no quorum, or `null` if the reported one needs no correction.
+   * Returns the status of a member that has no quorum, or `null` if the reported one needs no correction.
    * Rejects if a known member looks standalone and its configuration is unreadable.
    *
    * @param known the last complete status from any address of the cluster.
@@ -56,8 +69,24 @@ export class MemberListCheck {
     this.#isConfirmedStandalone = false;
     if (rows.some(({ quorate }) => quorate === false))
       return (await this.#isCorosyncStopped(local.name)) ? asAlone(rows) : null;
+    if (await this.#isQuorumFlagOutdated(local.name, known))
+      return (await this.#isCorosyncStopped(local.name)) === false
+        ? rows.map((row) => (row.type === 'cluster' ? { ...row, quorate: false } : row))
+        : asAlone(rows);
     this.#service = null;
     return null;
+  }
+
+  /** Sends a request only if the node's last HA status or another node's member list contradicts the flag. */
+  async #isQuorumFlagOutdated(node: string, known: Status): Promise<boolean> {
+    const isListedOffline = known.some(({ name, online }) => name === node && online === false);
+    if (this.#nodeWithoutQuorum !== node && !isListedOffline) return false;
+    try {
+      this.recordHaStatus(await this.#get(pveApi.haStatus.template, maxWaitMs));
+      return this.#nodeWithoutQuorum === node;
+    } catch {
+      return this.#service?.isStopped === true;
+    }
   }
 
   async #fromConfiguration(
@@ -92,20 +121,25 @@ export class MemberListCheck {
     ]);
   }
 
-  #isCorosyncStopped(node: string): Promise<boolean> {
-    const atMs = this.#clock.monotonicMs();
-    if (this.#service === null || atMs - this.#service.atMs >= serviceIntervalMs) {
-      const before = this.#service?.isStopped ?? false;
-      const isStopped = pveApi.services.read(this.#get, { node }, serviceTimeoutMs).then(
-        ({ rows }) =>
-          rows.some(
+  /** Returns `null` until the services have been read. A busy node needs seconds, so a late reply serves the next call. */
+  async #isCorosyncStopped(node: string): Promise<boolean | null> {
+    const nowMs = this.#clock.monotonicMs();
+    this.#service ??= { isStopped: null, wait: null, dueMs: nowMs };
+    const service = this.#service;
+    if (service.dueMs <= nowMs) {
+      service.dueMs = nowMs + serviceIntervalMs;
+      const request = pveApi.services.read(this.#get, { node }).then(
+        ({ rows }) => {
+          service.isStopped = rows.some(
             ({ name, state }) => name === 'corosync' && ['dead', 'failed', 'stopped'].includes(state ?? ''),
-          ),
-        () => before,
+          );
+        },
+        () => undefined,
       );
-      this.#service = { isStopped, atMs };
+      service.wait = waitWithTimeout(request, this.#clock, maxWaitMs);
     }
-    return this.#service.isStopped;
+    if (service.isStopped === null) await service.wait;
+    return service.isStopped;
   }
 }
 

@@ -252,12 +252,22 @@ export class ClusterRounds {
       const { source } = endpoints;
       const reads = new RoundReads(names, read);
       await this.#watchMembership(reads);
+      await this.#rereadContradictedStatus(reads);
       if (endpoints.count > 1 && endpoints.source === source) {
         const { quorate, node } = reportedQuorum(reads.results);
         await waitWithTimeout(endpoints.probeOthers(quorate, node), this.#clock, probeTimeoutMs);
       }
       if (isLastAttempt || endpoints.source === source) return reads;
     }
+  }
+
+  /** A frozen member list is recognized only after the HA status has contradicted it. The first alarm needs the correction. */
+  async #rereadContradictedStatus(reads: RoundReads): Promise<void> {
+    const { status } = reads.results;
+    if (status === undefined || !reportedQuorum({ status }).quorate || reportedQuorum(reads.results).quorate)
+      return;
+    const current = await this.#readList('status');
+    if (current?.state === 'read') reads.replaceStatus(current);
   }
 
   /** Waits for the quorum lists. While only the HA status is missing, membership is read and published on its own. */

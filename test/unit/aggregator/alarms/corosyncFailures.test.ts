@@ -62,6 +62,13 @@ describe('a failure of Corosync', () => {
       assert.equal(cluster.alarms()[0]?.nextStep, quorumAlarmMessages.startCorosync({ node: 'sim-n01' }));
     });
 
+  it('is a loss of quorum on two nodes, although the frozen member list still has its quorum flag', async () => {
+    const cluster = await start({ nodes: 2, addressing: 'everyNode' });
+    breakNode(cluster, 1, 'corosyncStopped');
+    await cluster.expectAfter(2, 'quorumLost critical');
+    assert.deepEqual(statesOf(cluster), ['running']);
+  });
+
   it('shows all guests as down on every surface once all nodes have fenced themselves', async () => {
     const cluster = await start({ addressing: 'everyNode', ha: 3 });
     const surfaces = openSurfaces(cluster);
