@@ -1,10 +1,12 @@
 import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
 import { isIPv6 } from 'node:net';
 import { fileURLToPath } from 'node:url';
+import { brotliDecompressSync } from 'node:zlib';
 import { parseConfig, type ResolvedConfig, resolveConfig } from '../../../src/aggregator/config/config.ts';
 import { type OpenedAggregator, openAggregator } from '../../../src/aggregator/openAggregator.ts';
 import { withoutJitter } from '../../../src/aggregator/recording/recordCluster.ts';
-import type { Recording } from '../../../src/aggregator/recording/recording.ts';
+import { type Recording, recordingSchema } from '../../../src/aggregator/recording/recording.ts';
 import { readRecordingFile } from '../../../src/aggregator/recording/recordingFile.ts';
 import type { IncidentEvent } from '../../../src/aggregator/store/records/incident.ts';
 import { nullLogger } from '../../../src/base/logger.ts';
@@ -38,7 +40,7 @@ export async function replay(
   onStep?: (aggregator: OpenedAggregator, elapsedMs: number) => unknown,
   createCluster = (recording: Recording, clock: FakeClock) => new RecordedCluster(recording, clock),
 ): Promise<ReplayResult> {
-  const recording = source instanceof URL ? readRecordingFile(fileURLToPath(source)) : source;
+  const recording = source instanceof URL ? readFixture(source) : source;
   const clock = new FakeClock(Date.parse(recording.startedAt));
   const cluster = createCluster(recording, clock);
   const sent: IncidentEvent[] = [];
@@ -78,6 +80,12 @@ export async function replay(
   } finally {
     await Promise.all([aggregator.dispose(), clock.advance(60_000)]);
   }
+}
+
+function readFixture(file: URL): Recording {
+  return file.pathname.endsWith('.br')
+    ? recordingSchema.parse(JSON.parse(brotliDecompressSync(readFileSync(file)).toString()))
+    : readRecordingFile(fileURLToPath(file));
 }
 
 function toConfig({ cluster: name, endpoints, settings }: Recording): ResolvedConfig {
