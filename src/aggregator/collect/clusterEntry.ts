@@ -95,7 +95,7 @@ export function createClusterEntry(
     options.identities,
   );
   if (thresholds !== undefined) collector.setThresholds(thresholdsOf(thresholds, reader.key));
-  collector.backups.tracker.stored.source = options.storedEvidence?.(reader.key) ?? null;
+  collector.backups.tracker.reader.stored.source = options.storedEvidence?.(reader.key) ?? null;
   const { placementRepository: repository } = options;
   if (repository !== undefined)
     collector.localResources.useArchive(

@@ -8,6 +8,7 @@ export async function undoMigrations({ db }: Store, from: '004' | '006'): Promis
     'audit_open',
     'live_marker',
     'backup_inventories',
+    'guest_backups',
     'cluster_addresses',
     'restore_tests',
     'tested_backups',

@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
 import { hash } from 'node:crypto';
-import { clusterKey } from '../alarmSimulation/simulatedCluster.ts';
 import { type Degradation, reducedTokens } from '../degradedResponses/degrader.ts';
 import type { Scenario } from './scenario.ts';
 import { pollIntervalMs, type Site } from './site.ts';
@@ -93,8 +92,7 @@ async function restartAndRead(trial: Trial): Promise<void> {
   await restart(trial);
   if (await wasRead(trial)) return;
   // A backup is read again only if its saved inspection is lost.
-  const { store, clock } = trial.site;
-  await store.backupInventories.save(`inspections:${clusterKey}`, clock.now(), '[]');
+  await trial.site.store.db.updateTable('guest_backups').set({ inspection_json: null }).execute();
   await restart(trial);
   assert.ok(await wasRead(trial), 'the evidence was never requested');
 }

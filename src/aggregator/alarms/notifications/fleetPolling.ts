@@ -25,7 +25,7 @@ export function createFleetPolling(
     hasLeftBackupTarget(alarm) {
       const target = backupTargetOf(alarm);
       if (target === null) return false;
-      const index = collector.backups(alarm.cluster ?? '')?.coverage().index;
+      const index = collector.backups(alarm.cluster ?? '')?.reader.index();
       return alarm.guests.some(({ vmid }) => index?.hasLeftTarget(vmid, target));
     },
     hasBootedSince(key, epochMs) {

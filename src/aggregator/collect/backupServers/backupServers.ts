@@ -252,7 +252,7 @@ export class BackupServers implements Disposable {
 
   #publishViews(): void {
     const { collector } = this.#options;
-    for (const { key } of collector.readers) collector.backups(key)?.useServers(this.backupsOf(key));
+    for (const { key } of collector.readers) collector.backups(key)?.reader.useServers(this.backupsOf(key));
   }
 
   #mayHaveGuest(cluster: string, vmid: number): boolean {

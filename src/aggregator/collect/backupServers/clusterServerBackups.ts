@@ -108,6 +108,14 @@ export class ClusterServerBackups implements ServerBackups {
     );
   }
 
+  currentState(guests: readonly { readonly vmid: number }[]): unknown {
+    const { topology, now } = this.#options;
+    return [...this.#sources].map(([storage, { place, copies, neighbors }]) => [
+      [place, ...copies.map((copy) => copy.place)].map((end) => topology.staleReason(end, now())),
+      neighbors.length === 0 ? [] : guests.map(({ vmid }) => this.isContested(storage, vmid)),
+    ]);
+  }
+
   copiesOf(vmid: number): SyncedListing[] {
     // Of two storages for one datastore, the one that made the backups has the evidence about them.
     const sources = [...this.#sources.values()].sort(
@@ -138,7 +146,7 @@ export class ClusterServerBackups implements ServerBackups {
         found.push({ ...listed, place, storage, behindSinceMs, isJobOff: isJobRemoved, isUnconfirmed });
       }
     }
-    return found;
+    return found.map(({ place: _, ...synced }) => synced);
   }
 
   /** A place that was never listed has no known backups, but it may hold some, and its sync can be behind. */

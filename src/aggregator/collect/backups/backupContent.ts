@@ -132,6 +132,11 @@ export class BackupContent {
     return [...this.#keys.keys()];
   }
 
+  /** The lists that have become too old to count. */
+  get expiredKeys(): (string | null)[] {
+    return [...this.#keys.values()].flat().filter((key) => key !== null && this.#isExpired(key));
+  }
+
   /** The error of a list that keeps failing although its storage is available; `null` if there is none. */
   get failure(): string | null {
     const failing = [...this.#keys].flatMap(([storage, keys]) =>
@@ -345,6 +350,14 @@ export class BackupContent {
     };
   }
 
+  #isExpired(key: string): boolean {
+    const list = this.#lists.value(key);
+    return (
+      list !== null &&
+      this.#clock.now() - list.requestedAtMs > Math.max(maxAgeMs, 2 * cacheFactor * list.durationMs)
+    );
+  }
+
   #findListProblem(key: string | null, storage: string, vmid: number): string | null {
     if (key === null) return backupMessages.storageUnavailable({ storage });
     const result = this.#lists.resultOf(key);
@@ -352,11 +365,9 @@ export class BackupContent {
     if (result.error !== null) return backupMessages.contentUnreadable({ storage, reason: result.error });
     if (result.value?.hasAllRows === false)
       return backupMessages.contentUnreadable({ storage, reason: collectMessages.unexpectedFormat() });
-    const ageMs = this.#clock.now() - (result.value?.requestedAtMs ?? 0);
-    const isExpired = ageMs > Math.max(maxAgeMs, 2 * cacheFactor * (result.value?.durationMs ?? 0));
     // The privileges may have been granted since the list was read.
     const wasHidden = result.value?.isHidden(vmid) === true && !result.value.guests.has(vmid);
-    return isExpired || wasHidden || result.value?.vmids?.has(vmid) === false
+    return this.#isExpired(key) || wasHidden || result.value?.vmids?.has(vmid) === false
       ? backupMessages.contentNotLoaded({ storage })
       : null;
   }

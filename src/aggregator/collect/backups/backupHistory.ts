@@ -90,7 +90,7 @@ export class BackupHistory {
   add(tasks: readonly ClusterTask[]): void {
     for (const { type, upid, node, vmid, startMs, endMs, status } of tasks) {
       if (createOrDestroyTaskTypes.has(type) && status === 'OK' && vmid !== null)
-        this.#replacedAtMs.set(vmid, Math.max(startMs, this.#replacedAtMs.get(vmid) ?? 0));
+        this.#recordReplacement(vmid, startMs);
       if (/^(?:qm|vz)restore$/.test(type) && endMs !== null && vmid !== null)
         this.#restoredAtMs.set(vmid, Math.max(endMs, this.restoredAtMs(vmid)));
       if (type !== 'vzdump' || node === null) continue;
@@ -127,6 +127,12 @@ export class BackupHistory {
     this.#set(updated);
     for (const vmid of succeeded)
       if ((series.succeeded.get(vmid)?.startMs ?? -1) <= run.startMs) series.succeeded.set(vmid, updated);
+  }
+
+  #recordReplacement(vmid: number, atMs: number): void {
+    if (atMs <= this.replacedAtMs(vmid)) return;
+    this.#replacedAtMs.set(vmid, atMs);
+    this.version += 1;
   }
 
   #set(run: BackupRun): void {

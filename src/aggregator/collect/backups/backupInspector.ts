@@ -17,7 +17,7 @@ import type { StoredEvidenceCache } from './storedEvidenceCache.ts';
 /** Inspects each guest's newest backups in the background, one guest at a time. */
 
 const minuteMs = 60_000;
-/** How many guests are inspected between two pauses. Each batch causes an evaluation of all guests. */
+/** How many guests are inspected between two pauses. */
 const batchSize = 25;
 /** A batch ends early on a slow storage, so that it does not keep one of the node's API workers busy. */
 const maxBatchMs = 15_000;
@@ -43,7 +43,7 @@ export interface BackupInspectorOptions {
   readonly copiedVolumesOf: (vmid: number) => string[];
   readonly profiles: GuestProfiles;
   readonly stored: StoredEvidenceCache;
-  readonly changed: () => void;
+  readonly changed: (vmid: number) => void;
   readonly internalError: (error: unknown) => void;
 }
 
@@ -65,8 +65,6 @@ interface Inspection {
 
 /** Caches the evidence about each guest's backups. A failed read keeps the previous evidence. */
 export class BackupInspector {
-  /** Increases with every inspection. */
-  version = 0;
   readonly #options: BackupInspectorOptions;
   readonly #inspections = new Map<number, Inspection>();
   readonly #singleFlight = new SingleFlight<void>();
@@ -75,7 +73,6 @@ export class BackupInspector {
   #restoring: Promise<void> | null = null;
   #followUp: Disposable | null = null;
   #followUpEndMs = Number.NEGATIVE_INFINITY;
-  #hasUnsaved = false;
   #isDisposed = false;
   #nextPollMs = Number.NEGATIVE_INFINITY;
 
@@ -120,15 +117,17 @@ export class BackupInspector {
     return [...this.#inspections.keys()].filter((vmid) => this.#inspectionOf(vmid)?.hasFinding);
   }
 
-  /** Counts the guests that have listed backups, but no complete inspection of the current list. */
-  countUninspected(guests: readonly Guest[]): number {
+  /** Whether a guest has listed backups, but no complete inspection of the current list. */
+  awaitsInspection(guest: Guest): boolean {
     const { listingsOf, stored } = this.#options;
-    return guests.filter((guest) => {
-      const listings = listingsOf(guest.vmid);
-      const last = this.#inspectionOf(guest.vmid);
-      const isCurrent = last?.signature === signatureOf(guest, listings, stored.testsOf(guest.vmid));
-      return listings.length > 0 && !(isCurrent && !last?.hasFailed);
-    }).length;
+    const listings = listingsOf(guest.vmid);
+    if (listings.length === 0) return false;
+    const last = this.#inspectionOf(guest.vmid);
+    return (
+      last === undefined ||
+      last.hasFailed === true ||
+      last.signature !== signatureOf(guest, listings, stored.testsOf(guest.vmid))
+    );
   }
 
   /** Ends the pause, because a list has changed. */
@@ -219,7 +218,6 @@ export class BackupInspector {
               maxAgeMs,
             }
           : undefined;
-      this.#hasUnsaved = true;
       this.#record(guest, listings, {
         evidence,
         hasFailed,
@@ -243,8 +241,7 @@ export class BackupInspector {
       kind !== 'unknown' && listings.some((listing) => hasBadNewestBackup(listing, { ...evidence, kind }));
     this.#inspections.set(vmid, { ...inspection, hasFinding: hasFinding || keepsFinding });
     this.#restored.delete(vmid);
-    this.version += 1;
-    this.#options.changed();
+    this.#options.changed(vmid);
   }
 
   /** Finishes what a request has left, because an aggregator without clients does not call {@link poll}. */
@@ -263,8 +260,7 @@ export class BackupInspector {
     const endMs = clock.monotonicMs() + maxBatchMs;
     for (const guest of guests)
       if (!this.#isDisposed && clock.monotonicMs() < endMs) await this.inspect(guest);
-    if (!this.#hasUnsaved || this.#isDisposed) return;
-    this.#hasUnsaved = false;
+    if (this.#isDisposed) return;
     const current = [...this.#inspections.keys()].flatMap(
       (vmid) => this.#inspectionOf(vmid)?.savedForm ?? [],
     );

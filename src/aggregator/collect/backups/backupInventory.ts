@@ -1,39 +1,79 @@
-import { createHash } from 'node:crypto';
 import * as z from 'zod';
 import type { Clock } from '../../../base/clock.ts';
+import { deepEqual } from '../../../base/deepEqual.ts';
 import { groupBy } from '../../../base/groupBy.ts';
+import { parseJson } from '../../../base/parseJson.ts';
+import { SingleFlight } from '../../../base/singleFlight.ts';
 import { waitWithTimeout } from '../../../base/waitWithTimeout.ts';
-import type { BackupCopy } from '../../../contract/model/storage/backupCopy.ts';
-import { type GuestCoverage, guestCoverageSchema } from '../../../contract/model/storage/backupCoverage.ts';
+import { guestCoverageSchema } from '../../../contract/model/storage/backupCoverage.ts';
 import { type SiteEvidence, siteEvidenceSchema, unreadNode } from '../../../domain/hardware/siteEvidence.ts';
 import { addressOf } from '../../../domain/hardware/storageHosts.ts';
 import type { BackupInventoryRepository } from '../../store/repositories/backupInventoryRepository.ts';
 import { mapInSlices } from '../polling/mapInSlices.ts';
+import type { StorageConfig } from '../storage/storageSites.ts';
 import { storageConfigSchema } from '../storage/storageSites.ts';
-import { backupMessages } from './backupMessages.ts';
-import { type JudgedPlace, judgePlace, judgeSyncedPlace } from './backupPlaces.ts';
-import type { BackupEvidence } from './judgeBackups.ts';
-import type { ServerBackups, ServerListing } from './serverBackups.ts';
+import { changedRows } from './changedRows.ts';
 
-/** Saves the guests of each cluster with their backups, and fills in what cannot be read now. */
+/** Keeps the last known guests of each cluster with their backups, as one stored row per guest. */
 
 const savedSchema = z.object({
   storages: z.array(storageConfigSchema),
   hardware: siteEvidenceSchema.optional().catch(undefined),
-  /** Version 0.5.0 saved only the addresses of storages that belong to a guest or a node. It requires this list. */
-  hosts: z.array(z.object({ address: z.string(), vmid: z.number().nullable(), node: z.string().nullable() })),
-  guests: z.array(z.unknown()),
+  /** Version 0.5.0 saved only the addresses of storages that belong to a guest or a node. */
+  hosts: z
+    .array(z.object({ address: z.string(), vmid: z.number().nullable(), node: z.string().nullable() }))
+    .default([]),
+  guestCount: z.number(),
 });
-type SavedBackups = Omit<z.infer<typeof savedSchema>, 'hosts' | 'guests'> & {
-  readonly guests: GuestCoverage[];
-};
-type LoadedBackups = SavedBackups & { readonly readAtMs: number };
 
-/** The last known backups of the clusters. It keeps nothing in memory. No method rejects. */
+const savedGuestSchema = guestCoverageSchema.pick({
+  cluster: true,
+  vmid: true,
+  kind: true,
+  name: true,
+  node: true,
+  isTemplate: true,
+  state: true,
+  copies: true,
+  diskStorages: true,
+  excludedDisks: true,
+  storages: true,
+  profile: true,
+  setup: true,
+});
+
+/** The part of a guest's record that its recovery needs. */
+export type SavedGuest = z.infer<typeof savedGuestSchema>;
+
+/** What was last known about a cluster. */
+export interface SavedCluster {
+  readonly storages: readonly StorageConfig[];
+  readonly hardware: SiteEvidence;
+  /** By VMID. A guest keeps its object until it changes. */
+  readonly guests: ReadonlyMap<number, SavedGuest>;
+  /** False if a row is damaged or missing. */
+  readonly hasAllGuests: boolean;
+  readonly readAtMs: number;
+}
+
+interface Entry {
+  current: SavedCluster | null;
+  /** What the store holds. `undefined` marks a row whose content is not known. */
+  rows: Map<number, SavedGuest | undefined>;
+  site: unknown;
+  storedAtMs: number;
+}
+
+/** How often the store is updated only to record that an unchanged cluster is still current. */
+const confirmIntervalMs = 5 * 60_000;
+
+/** Loads each cluster once, and writes only what has changed. No method rejects. */
 export class BackupInventory {
   readonly #repository: BackupInventoryRepository;
   readonly #clock: Clock;
-  readonly #hashes = new Map<string, string>();
+  readonly #entries = new Map<string, Entry>();
+  readonly #reads = new SingleFlight<void>();
+  readonly #writes = new SingleFlight<void>();
 
   constructor(repository: BackupInventoryRepository, clock: Clock) {
     this.#repository = repository;
@@ -41,37 +81,83 @@ export class BackupInventory {
   }
 
   /** Resolves to `null` if nothing is saved, and to `undefined` if the store fails or is too slow. */
-  async load(cluster: string, timeoutMs: number): Promise<LoadedBackups | null | undefined> {
-    let row: Awaited<ReturnType<BackupInventoryRepository['load']>> | undefined;
-    const read = async (): Promise<void> => {
-      row = await this.#repository.load(`cluster:${cluster}`);
-    };
-    await this.#attempt(read(), timeoutMs);
-    return row && parseSaved(row);
+  async load(cluster: string, timeoutMs: number): Promise<SavedCluster | null | undefined> {
+    return this.#entries.has(cluster)
+      ? this.#entries.get(cluster)?.current
+      : this.loadLatest(cluster, timeoutMs);
   }
 
-  async save(
-    cluster: string,
-    { guests, ...rest }: SavedBackups,
-    readAtMs: number,
-    timeoutMs: number,
-  ): Promise<void> {
-    // Serializing thousands of guests at once would block the process.
-    const rows = await mapInSlices(guests, (guest) => JSON.stringify(toSavedGuest(guest)));
-    const otherFields = JSON.stringify({ ...rest, hosts: [] }).slice(1, -1);
-    const json = `{${otherFields},"guests":[${rows.join()}]}`;
-    const hash = createHash('sha256').update(json).digest('base64');
-    if (this.#hashes.get(cluster) === hash) return this.confirm(cluster, readAtMs, timeoutMs);
-    const saved = this.#repository.save(`cluster:${cluster}`, readAtMs, json);
-    return this.#attempt(
-      saved.then(() => this.#hashes.set(cluster, hash)),
+  /** Like {@link load}, for an unreadable cluster. Another aggregator may still reach it, and have saved a later state. */
+  async loadLatest(cluster: string, timeoutMs: number): Promise<SavedCluster | null | undefined> {
+    await this.#attempt(
+      this.#reads.run(cluster, () => this.#read(cluster)),
+      timeoutMs,
+    );
+    return this.#entries.get(cluster)?.current;
+  }
+
+  /** Replaces a cluster that has been loaded. What cannot be written now is written by the next call. */
+  async save(cluster: string, current: SavedCluster, timeoutMs: number): Promise<void> {
+    const entry = this.#entries.get(cluster);
+    if (entry === undefined) return;
+    entry.current = current;
+    await this.#attempt(
+      this.#writes.run(cluster, () => this.#write(cluster, entry, current)),
       timeoutMs,
     );
   }
 
-  /** Records that the saved backups were still current at this time. */
-  confirm(cluster: string, readAtMs: number, timeoutMs: number): Promise<void> {
-    return this.#attempt(this.#repository.confirm(`cluster:${cluster}`, readAtMs), timeoutMs);
+  /** Frees the memory of all other clusters. Their rows stay in the store. */
+  retain(clusters: readonly string[]): void {
+    for (const cluster of this.#entries.keys())
+      if (!clusters.includes(cluster)) this.#entries.delete(cluster);
+  }
+
+  async #read(cluster: string): Promise<void> {
+    const { value, readAtMs = 0 } = (await this.#repository.load(`cluster:${cluster}`)) ?? {};
+    const known = this.#entries.get(cluster);
+    if (known !== undefined && readAtMs <= Math.max(known.storedAtMs, known.current?.readAtMs ?? 0)) return;
+    const rows = await mapInSlices(
+      [...(await this.#repository.loadGuests(cluster, 'record'))],
+      ([vmid, json]) => [vmid, savedGuestSchema.safeParse(parseJson(json)).data] as const,
+    );
+    const guests = new Map(rows.flatMap(([vmid, guest]) => (guest === undefined ? [] : [[vmid, guest]])));
+    const site = savedSchema.safeParse(value).data;
+    const current = site && {
+      storages: site.storages,
+      hardware: site.hardware ?? toSiteEvidence(site.hosts),
+      guests,
+      hasAllGuests: guests.size >= Math.max(rows.length, site.guestCount),
+      readAtMs,
+    };
+    this.#entries.set(cluster, {
+      current: current ?? null,
+      rows: new Map(rows),
+      site: value,
+      storedAtMs: readAtMs,
+    });
+  }
+
+  async #write(
+    cluster: string,
+    entry: Entry,
+    { guests, storages, hardware, readAtMs }: SavedCluster,
+  ): Promise<void> {
+    const changes = changedRows(entry.rows, guests);
+    if (changes.size > 0) {
+      // A failed write may have stored some of the rows.
+      for (const vmid of changes.keys()) entry.rows.set(vmid, undefined);
+      await this.#repository.saveGuests(cluster, 'record', changes);
+      entry.rows = new Map(guests);
+    }
+    // The evidence is copied, because each storage map replaces its `lastPlaces`.
+    const site = { storages, hardware: { ...hardware }, guestCount: guests.size };
+    const isSameSite = deepEqual(site, entry.site);
+    if (isSameSite && changes.size === 0 && Math.abs(readAtMs - entry.storedAtMs) < confirmIntervalMs) return;
+    if (isSameSite) await this.#repository.confirm(`cluster:${cluster}`, readAtMs);
+    else await this.#repository.save(`cluster:${cluster}`, readAtMs, JSON.stringify(site));
+    entry.site = site;
+    entry.storedAtMs = readAtMs;
   }
 
   /** A failed store has its own alarm. */
@@ -84,20 +170,6 @@ export class BackupInventory {
   }
 }
 
-async function parseSaved({
-  value,
-  readAtMs,
-}: {
-  readonly value: unknown;
-  readonly readAtMs: number;
-}): Promise<LoadedBackups | null> {
-  const saved = savedSchema.safeParse(value).data;
-  if (saved === undefined) return null;
-  const guests = await mapInSlices(saved.guests, (guest) => guestCoverageSchema.safeParse(guest).data);
-  if (!guests.every((guest) => guest !== undefined)) return null;
-  return { ...saved, guests, hardware: saved.hardware ?? toSiteEvidence(saved.hosts), readAtMs };
-}
-
 function toSiteEvidence(hosts: z.infer<typeof savedSchema>['hosts']): SiteEvidence {
   const evidence: SiteEvidence = { readAtMs: 0, nodes: [], guests: {}, datastores: {}, lastPlaces: {} };
   for (const [owner, own] of groupBy(hosts, ({ vmid, node }) => vmid ?? node ?? '')) {
@@ -106,124 +178,4 @@ function toSiteEvidence(hosts: z.infer<typeof savedSchema>['hosts']): SiteEviden
     else evidence.guests[owner] = { bootedAtMs: null, stoppedSinceMs: null, addresses };
   }
   return evidence;
-}
-
-function toSavedGuest(guest: GuestCoverage) {
-  const { cluster, vmid, kind, name, node, isTemplate, state, copies, diskStorages, excludedDisks } = guest;
-  const storages = guest.storages.map(({ storage, content }) => ({ storage, content }));
-  return {
-    cluster,
-    vmid,
-    kind,
-    name,
-    node,
-    isTemplate,
-    state,
-    copies,
-    diskStorages,
-    excludedDisks,
-    storages,
-    profile: guest.profile,
-    setup: guest.setup,
-  };
-}
-
-function isSameLocation(a: BackupCopy, b: BackupCopy): boolean {
-  return a.storage === null || b.storage === null
-    ? a.server === b.server && a.datastore === b.datastore && a.namespace === b.namespace
-    : a.storage === b.storage && a.node === b.node;
-}
-
-/** Adds the saved copies on the storages that cannot be listed now, and keeps verdicts that cannot be repeated. */
-export function withSavedCopies(
-  current: readonly BackupCopy[],
-  storages: GuestCoverage['storages'],
-  saved: readonly BackupCopy[],
-): BackupCopy[] {
-  const unlisted = saved.flatMap((copy) => {
-    const storage = storages.find((candidate) => candidate.storage === copy.storage);
-    if (
-      storage === undefined ||
-      storage.content === 'listed' ||
-      current.some((other) => isSameLocation(other, copy) && other.newestMs !== null)
-    )
-      return [];
-    return { ...copy, staleReason: storage.reason ?? backupMessages.storageUnavailable(storage) };
-  });
-  const judged = current.map((copy) => {
-    const before = saved.find((other) => isSameLocation(other, copy) && other.newestMs === copy.newestMs);
-    const isUndecided = copy.verdict === 'unknown' && copy.verification !== 'failed';
-    return isUndecided && before?.verdict === 'usable'
-      ? { ...before, staleReason: backupMessages.notCompared() }
-      : withSavedDisks(copy, saved);
-  });
-  return [...judged.filter((copy) => !unlisted.some((other) => isSameLocation(other, copy))), ...unlisted];
-}
-
-/** The content of a backup does not change, and all of its copies have the same. */
-function withSavedDisks(copy: BackupCopy, saved: readonly BackupCopy[]): BackupCopy {
-  const isInspected = ({ disks }: BackupCopy): boolean =>
-    disks?.some(({ volume }) => volume !== null) === true;
-  const known = [copy, ...saved].find((other) => other.backup === copy.backup && isInspected(other));
-  return { ...copy, disks: (known ?? copy).disks };
-}
-
-/** Lists the backups of a saved guest on the backup servers, which usually outlive its cluster. */
-export function listSavedGuest(
-  { vmid, kind, storages, copies = [] }: GuestCoverage,
-  servers: ServerBackups | null,
-  tests: BackupEvidence['tests'],
-): JudgedPlace[] {
-  // Older backups may be those of an earlier guest with the same VMID.
-  const usableSinceMs = copies.flatMap(({ oldestUsableMs }) => oldestUsableMs ?? []);
-  const isUndecided =
-    usableSinceMs.length === 0 &&
-    copies.every(({ verdict }) => verdict === 'unknown' || verdict === 'unfinished');
-  const sinceMs = isUndecided ? 0 : Math.min(...usableSinceMs);
-  if (servers === null || !Number.isFinite(sinceMs) || kind === 'unknown') return [];
-  const evidence = { kind, tests, isPresumedOwn: !isUndecided };
-  const own = ({ listing }: ServerListing) => ({
-    ...listing,
-    volumes: listing.volumes.filter(({ ctime }) => (ctime ?? 0) * 1000 >= sinceMs),
-  });
-  const synced = servers
-    .copiesOf(vmid)
-    .map((copy) => judgeSyncedPlace({ ...copy, listing: own(copy) }, evidence));
-  // A first backup can have ended after the guest was saved.
-  const names = new Set([...copies, ...storages].map(({ storage }) => storage));
-  const direct = [...names].flatMap((storage) => {
-    const found =
-      storage === null || synced.some(({ copy }) => copy.storage === storage)
-        ? null
-        : servers.listingOf(storage, vmid);
-    const isKnown = copies.some((copy) => copy.storage === storage);
-    if (found === null || (!isKnown && own(found).volumes.length === 0)) return [];
-    return judgePlace({ ...found, storage }, own(found), evidence);
-  });
-  return [...direct, ...synced];
-}
-
-/** Replaces the saved copies that were listed again, and marks the others as last known. */
-export function withListedCopies(
-  saved: readonly BackupCopy[],
-  listed: readonly BackupCopy[],
-  staleReason: string,
-): BackupCopy[] {
-  // Only the cluster can show that a backup has no disks.
-  const kept = saved.filter(
-    (copy) => copy.verdict === 'noData' || !listed.some((other) => isSameLocation(other, copy)),
-  );
-  return [
-    ...listed
-      .filter((copy) => !kept.some((other) => isSameLocation(other, copy)))
-      .map((copy) => withNewerVolumes(withSavedDisks(copy, saved), saved)),
-    ...kept.map((copy) => ({ ...copy, staleReason })),
-  ];
-}
-
-/** A volume that is newer than one backup is also newer than all earlier ones. */
-function withNewerVolumes(copy: BackupCopy, saved: readonly BackupCopy[]): BackupCopy {
-  const timeOf = ({ usableMs, newestMs }: BackupCopy): number => usableMs ?? newestMs ?? 0;
-  const volumes = saved.flatMap((other) => (timeOf(other) >= timeOf(copy) ? (other.newerVolumes ?? []) : []));
-  return volumes.length === 0 ? copy : { ...copy, newerVolumes: [...new Set(volumes)] };
 }

@@ -15,7 +15,8 @@ export interface JudgedPlace {
   readonly backups: readonly JudgedBackup[];
 }
 
-type Location = Partial<
+/** Where a list of backups is, and how current it is. */
+export type PlaceLocation = Partial<
   Pick<BackupCopy, 'node' | 'server' | 'datastore' | 'namespace' | 'behindSinceMs' | 'isJobOff'>
 > &
   Pick<BackupCopy, 'storage' | 'staleReason'>;
@@ -27,7 +28,7 @@ const maxLagMs = 14 * dayMs;
 
 /** Judges the backups in one place. */
 export function judgePlace(
-  location: Location,
+  location: PlaceLocation,
   listing: BackupListing,
   evidence: BackupEvidence,
 ): JudgedPlace {
@@ -71,17 +72,32 @@ export function judgePlace(
   };
 }
 
+/** A guest's synced copies, without the time of their listing, which changes with every poll. */
+export interface SyncedList extends Omit<SyncedListing, 'listedAtMs'> {
+  readonly wasListed: boolean;
+  readonly isPresumedOwn: boolean;
+}
+
+/** Keeps what the verdict on synced copies depends on. */
+export function toSyncedList({ listedAtMs, ...synced }: SyncedListing, isPresumedOwn: boolean): SyncedList {
+  return { ...synced, wasListed: listedAtMs > 0, isPresumedOwn };
+}
+
 /** Judges synced copies. What was read from an original applies to its copy, except for damage. */
-export function judgeSyncedPlace(synced: SyncedListing, evidence: BackupEvidence): JudgedPlace {
+export function judgeSyncedPlace(synced: SyncedList, evidence: BackupEvidence): JudgedPlace {
   if (synced.isUnconfirmed) return judgePlace(synced, synced.listing, { kind: evidence.kind });
   const saved = new Map([...(evidence.saved ?? [])].filter(([, content]) => content !== 'damaged'));
   // The list names the storage of the originals, but only a test through the copy's own storage has read the copy.
   const tests = evidence.tests
     ?.filter(({ storage }) => storage === synced.storage)
     .map((test) => ({ ...test, storage: synced.listing.storage }));
-  const place = judgePlace(synced, synced.listing, { ...evidence, saved, tests });
-  const wasListed = synced.listedAtMs > 0;
-  return wasListed ? place : { ...place, copy: { ...place.copy, verdict: 'unknown' } };
+  const place = judgePlace(synced, synced.listing, {
+    ...evidence,
+    saved,
+    tests,
+    isPresumedOwn: synced.isPresumedOwn,
+  });
+  return synced.wasListed ? place : { ...place, copy: { ...place.copy, verdict: 'unknown' } };
 }
 
 /** Adds a guest's unresolved failures to their places. A storage that has no backup of it yet gets a record too. */
@@ -142,9 +158,26 @@ function verificationOf({ volume }: JudgedBackup): BackupCopy['verification'] {
   return verification.state === 'ok' || verification.state === 'failed' ? verification.state : 'unknown';
 }
 
+/** The time of each of a guest's backups, and one character for its verdict. Judged backups are too large to keep. */
+export interface BackupTimeline {
+  readonly timesMs: readonly number[];
+  readonly marks: string;
+}
+
+/** Keeps what {@link describeDays} needs. */
+export function toTimeline(places: readonly JudgedPlace[]): BackupTimeline {
+  const own = places.flatMap(({ backups }) => backups.filter(isOwnBackup));
+  return { timesMs: own.map((backup) => timeOf(backup) ?? 0), marks: own.map(markOf).join('') };
+}
+
+function markOf(backup: JudgedBackup): string {
+  if (backup.verdict === 'usable') return verificationOf(backup) === 'ok' ? 'v' : 'u';
+  return backup.verdict === 'unknown' ? '?' : 'x';
+}
+
 /** Returns `days` of a guest's coverage. @param isComplete whether a day without a listed backup has none. */
 export function describeDays(
-  places: readonly JudgedPlace[],
+  { timesMs, marks }: BackupTimeline,
   isComplete: boolean,
   nowMs: number,
   utcOffsetMinutes: number,
@@ -152,11 +185,10 @@ export function describeDays(
   const dayOf = (timeMs: number): number => Math.floor((timeMs + utcOffsetMinutes * 60_000) / dayMs);
   const days = Array.from({ length: dayCount }, () => '-');
   const ranks = '-x?uv';
-  for (const backup of places.flatMap(({ backups }) => backups.filter(isOwnBackup))) {
+  for (const [position, timeMs] of timesMs.entries()) {
     // A node's clock can be ahead.
-    const index = dayCount - 1 - Math.max(0, dayOf(nowMs) - dayOf(timeOf(backup) ?? 0));
-    const usableMark = verificationOf(backup) === 'ok' ? 'v' : 'u';
-    const mark = backup.verdict === 'usable' ? usableMark : backup.verdict === 'unknown' ? '?' : 'x';
+    const index = dayCount - 1 - Math.max(0, dayOf(nowMs) - dayOf(timeMs));
+    const mark = marks.charAt(position);
     if (index >= 0 && ranks.indexOf(mark) > ranks.indexOf(days[index] ?? '-')) days[index] = mark;
   }
   return isComplete ? days.join('') : days.join('').replaceAll('-', '?');

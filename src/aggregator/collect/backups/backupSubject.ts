@@ -41,7 +41,7 @@ export class BackupSubject implements Subject<SavedBackups> {
   }
 
   invalidate(): void {
-    this.tracker.invalidate();
+    this.tracker.reader.invalidate();
   }
 
   inputs(): SubjectInputs {
@@ -56,18 +56,21 @@ export class BackupSubject implements Subject<SavedBackups> {
   save(): SavedBackups {
     const { tracker } = this;
     return {
-      backupJobs: tracker.observations,
+      backupJobs: tracker.reader.observations,
       jobMembership: tracker.membership,
-      backupFindings: tracker.earlierFindings.save(tracker.availability, tracker.inspector.vmidsWithFinding),
-      failedThawTasks: tracker.thaws.upids,
+      backupFindings: tracker.reader.earlierFindings.save(
+        tracker.availability,
+        tracker.reader.inspector.vmidsWithFinding,
+      ),
+      failedThawTasks: tracker.reader.thaws.upids,
     };
   }
 
   restore({ backupJobs, jobMembership, backupFindings, failedThawTasks }: SavedBackups): void {
-    if (backupJobs !== null) this.tracker.restore(backupJobs);
+    if (backupJobs !== null) this.tracker.reader.restore(backupJobs);
     if (jobMembership !== undefined) this.tracker.membership = jobMembership;
-    if (backupFindings !== undefined) this.tracker.earlierFindings.restore(backupFindings);
-    this.tracker.thaws.upids = failedThawTasks;
+    if (backupFindings !== undefined) this.tracker.reader.restoreFindings(backupFindings);
+    this.tracker.reader.thaws.upids = failedThawTasks;
   }
 
   dispose(): void {

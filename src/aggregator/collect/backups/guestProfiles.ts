@@ -14,8 +14,6 @@ const systemMount =
 
 /** Keeps the profile of each guest, from configurations that were read for any purpose. */
 export class GuestProfiles {
-  /** Increases with every change. */
-  version = 0;
   readonly #profiles = new Map<number, GuestProfile>();
   readonly #changed: (vmid: number) => void;
 
@@ -33,7 +31,6 @@ export class GuestProfiles {
     const profile = toGuestProfile(kind, config);
     if (deepEqual(profile, this.#profiles.get(vmid))) return;
     this.#profiles.set(vmid, profile);
-    this.version += 1;
     this.#changed(vmid);
   }
 
@@ -41,6 +38,13 @@ export class GuestProfiles {
   retain(isListed: (vmid: number) => boolean): void {
     for (const vmid of this.#profiles.keys()) if (!isListed(vmid)) this.#profiles.delete(vmid);
   }
+}
+
+/** Returns the disks that backups omit, or `undefined` without a profile. */
+export function excludedDisksOf(
+  profile: GuestProfile | undefined,
+): Pick<ProfileDisk, 'key' | 'volume'>[] | undefined {
+  return profile?.disks.filter(({ isBackedUp }) => !isBackedUp).map(({ key, volume }) => ({ key, volume }));
 }
 
 /** Extracts the profile from a guest's configuration. */

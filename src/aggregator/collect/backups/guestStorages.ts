@@ -1,19 +1,26 @@
 import type { GuestBackupStorage } from '../../../contract/model/storage/backupCoverage.ts';
 import { isOwnBackup } from '../../../domain/states/backupStates.ts';
+import type { BackupPresence } from './backupContent.ts';
 import { latest } from './backupIndex.ts';
+import type { BackupListing } from './backupListing.ts';
 import { backupMessages } from './backupMessages.ts';
-import type { JudgedPlace } from './backupPlaces.ts';
-import type { GuestJobState, JobStateInputs } from './guestJobState.ts';
-import { mayBeSameStorage } from './scheduledJob.ts';
+import { type JudgedPlace, judgePlace, type PlaceLocation } from './backupPlaces.ts';
+import type { BackupEvidence } from './judgeBackups.ts';
 
 /** Joins a guest's backup tasks with the content of the backup storages. */
 
-/** The data that describes what the storages hold. */
-export interface StorageInputs extends Pick<JobStateInputs, 'index' | 'presenceOf'> {
-  /** The names of the storages that can hold backups. */
-  readonly backupStorages: readonly string[];
-  readonly listStateOf: (storage: string, vmid: number) => Pick<GuestBackupStorage, 'content' | 'reason'>;
-  readonly storagePlacesOf: (storage: string, vmid: number) => JudgedPlace[];
+/** What is known about a guest's backups on one storage. */
+export interface StorageInputs {
+  readonly storage: string;
+  /** Whether a job or a task of the guest writes to it. */
+  readonly isUsed: boolean;
+  readonly listState: Pick<GuestBackupStorage, 'content' | 'reason'>;
+  /** `null` if no task may have backed up the guest to it. */
+  readonly presence: BackupPresence | null;
+  /** When the last successful task started. */
+  readonly lastTaskMs: number | null;
+  readonly isPresumedOwn: boolean;
+  readonly lists: readonly (PlaceLocation & { readonly listing: BackupListing })[];
 }
 
 /**
@@ -21,41 +28,30 @@ export interface StorageInputs extends Pick<JobStateInputs, 'index' | 'presenceO
  * those that were listed before the guest's latest backup.
  */
 export function guestStorages(
-  { index, presenceOf, backupStorages, listStateOf, storagePlacesOf }: StorageInputs,
-  vmid: number,
-  jobs: readonly GuestJobState[],
+  inputs: readonly StorageInputs[],
+  evidence: BackupEvidence,
 ): { storages: GuestBackupStorage[]; places: JudgedPlace[]; outdated: string[] } {
-  const saved = index.ownBackups(vmid);
-  const used = new Set([...jobs, ...saved].flatMap(({ storage }) => storage ?? []));
   const outdated: string[] = [];
   const places: JudgedPlace[] = [];
-  const storages = [...new Set([...used, ...backupStorages])]
-    .sort()
-    .flatMap((storage): GuestBackupStorage[] => {
-      const own = storagePlacesOf(storage, vmid);
-      places.push(...own);
-      const found = summarizePlaces({ storage, ...listStateOf(storage, vmid) }, own);
-      const runs = saved.flatMap((backup) => (mayBeSameStorage(backup.storage, storage) ? backup.run : []));
-      const presence = runs.length === 0 ? null : presenceOf(storage, vmid, runs);
-      const lastSuccessMs = latest([
-        found.lastSuccessMs,
-        ...saved.map((backup) => (backup.storage === storage ? backup.run.startMs : null)),
-      ]);
-      if (presence === 'outdated' || presence === 'superseded') outdated.push(storage);
-      if (presence === 'outdated')
-        return [
-          {
-            ...found,
-            lastSuccessMs,
-            content: 'unknown',
-            reason: backupMessages.contentNotLoaded({ storage }),
-            count: null,
-          },
-        ];
-      return found.count === 0 && found.verdict === undefined && !used.has(storage)
-        ? []
-        : [{ ...found, lastSuccessMs }];
-    });
+  const storages = inputs.flatMap((input): GuestBackupStorage[] => {
+    const { storage, isUsed, listState, presence, lastTaskMs, isPresumedOwn, lists } = input;
+    const own = lists.map((list) => judgePlace(list, list.listing, { ...evidence, isPresumedOwn }));
+    places.push(...own);
+    const found = summarizePlaces({ storage, ...listState }, own);
+    const lastSuccessMs = latest([found.lastSuccessMs, lastTaskMs]);
+    if (presence === 'outdated' || presence === 'superseded') outdated.push(storage);
+    if (presence === 'outdated')
+      return [
+        {
+          ...found,
+          lastSuccessMs,
+          content: 'unknown',
+          reason: backupMessages.contentNotLoaded({ storage }),
+          count: null,
+        },
+      ];
+    return found.count === 0 && found.verdict === undefined && !isUsed ? [] : [{ ...found, lastSuccessMs }];
+  });
   return { storages, places, outdated };
 }
 

@@ -33,5 +33,10 @@ export interface ServerBackups {
   correct(listing: BackupListing, vmid: number): BackupListing;
   /** Whether another cluster writes backups with this VMID to the same place as the same user. */
   isContested(storage: string, vmid: number): boolean;
+  /**
+   * Returns plain data about what can change while this object stays the same: whether the lists are stale,
+   * and which guests are contested.
+   */
+  currentState(guests: readonly { readonly vmid: number }[]): unknown;
   copiesOf(vmid: number): SyncedListing[];
 }

@@ -1,3 +1,4 @@
+import { parseJson } from '../../../base/parseJson.ts';
 import type { StoredRestoreTest, TestedBackup } from '../../store/repositories/restoreTestRepository.ts';
 import type { Store } from '../../store/store.ts';
 import { fromStoredSettings, newVolumePrefix, type TrackedSettings } from '../guestConfigs/pendingChanges.ts';
@@ -21,7 +22,8 @@ export interface StoredEvidence {
   testedBackups(vmid?: number): Promise<TestedBackup[]>;
   saveTestedBackup(backup: TestedBackup): Promise<void>;
   inspections(): Promise<SavedInspection[]>;
-  saveInspections(inspections: readonly SavedInspection[], nowMs: number): Promise<void>;
+  /** Saves inspections by VMID. `null` removes one. */
+  saveInspections(changes: ReadonlyMap<number, SavedInspection | null>): Promise<void>;
   /** Newest first. */
   idChanges(vmid: number): Promise<IdChange[]>;
   /** By VMID. */
@@ -41,11 +43,10 @@ export function storedEvidenceOf(
     testedBackups: (vmid) => restoreTests.listBackups(cluster, vmid),
     saveTestedBackup: (backup) => restoreTests.saveBackup(cluster, backup),
     async inspections() {
-      const row = await backupInventories.load(`inspections:${cluster}`);
-      return savedInspectionsSchema.safeParse(row?.value).data ?? [];
+      const rows = await backupInventories.loadGuests(cluster, 'inspection');
+      return savedInspectionsSchema.safeParse([...rows.values()].map((json) => parseJson(json))).data ?? [];
     },
-    saveInspections: (inspections, nowMs) =>
-      backupInventories.save(`inspections:${cluster}`, nowMs, JSON.stringify(inspections)),
+    saveInspections: (changes) => backupInventories.saveGuests(cluster, 'inspection', changes),
     async newVolumes() {
       const guests = await history.findSettings(cluster, newVolumePrefix);
       return new Map([...guests].map(([vmid, settings]) => [vmid, fromStoredSettings(settings).newVolumes]));

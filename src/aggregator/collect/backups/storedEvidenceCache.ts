@@ -6,6 +6,7 @@ import type { Guest } from '../../../contract/model/guests/guest.ts';
 import type { RestoreTest } from '../../../contract/model/storage/restoreTest.ts';
 import type { StoredRestoreTest, TestedBackup } from '../../store/repositories/restoreTestRepository.ts';
 import type { BackupListing } from './backupListing.ts';
+import { changedRows } from './changedRows.ts';
 import { type BackupEvidence, isSameGuest } from './judgeBackups.ts';
 import type { SavedInspection } from './savedInspections.ts';
 import type { IdChange, NewVolumes, StoredEvidence } from './storedEvidence.ts';
@@ -29,6 +30,7 @@ export class StoredEvidenceCache {
   #lastTests = new Map<number, StoredRestoreTest>();
   #backups = new Map<number, TestedBackup[]>();
   #newVolumes = new Map<number, NewVolumes>();
+  #storedInspections = new Map<number, SavedInspection>();
   #reading: Promise<void> | null = null;
   #nextPollMs = Number.NEGATIVE_INFINITY;
 
@@ -97,12 +99,20 @@ export class StoredEvidenceCache {
       inspections = (await this.source?.inspections()) ?? [];
     };
     await this.#attempt(read());
+    this.#storedInspections = new Map(inspections.map((saved) => [saved.vmid, saved]));
     return inspections;
   }
 
+  /** Replaces the stored inspections with these, and writes only the differences. */
   async saveInspections(inspections: readonly SavedInspection[]): Promise<void> {
-    if (this.source !== null)
-      await this.#attempt(this.source.saveInspections(inspections, this.#options.clock.now()));
+    const current = new Map(inspections.map((saved) => [saved.vmid, saved]));
+    const changes = changedRows(this.#storedInspections, current);
+    if (this.source === null || changes.size === 0) return;
+    await this.#attempt(
+      this.source.saveInspections(changes).then(() => {
+        this.#storedInspections = current;
+      }),
+    );
   }
 
   /** Reads the results if that is due. Another aggregator may have stored one. */

@@ -1,15 +1,17 @@
-import type { Guest } from '../../../contract/model/guests/guest.ts';
-import type { GuestCoverage } from '../../../contract/model/storage/backupCoverage.ts';
+import {
+  type GuestCoverage,
+  guestBackupStorageSchema,
+} from '../../../contract/model/storage/backupCoverage.ts';
 import { backupHealthOf, explainBackupHealth } from '../../../domain/backups/backupHealth.ts';
-import type { SiteGuest } from '../../../domain/hardware/siteEvidence.ts';
-import type { StoredCoverage } from '../backups/backupCoverage.ts';
 import { latest } from '../backups/backupIndex.ts';
-import { listSavedGuest, withListedCopies, withSavedCopies } from '../backups/backupInventory.ts';
+import type { SavedGuest } from '../backups/backupInventory.ts';
 import { backupMessages } from '../backups/backupMessages.ts';
-import { describeDays } from '../backups/backupPlaces.ts';
+import { describeDays, toTimeline } from '../backups/backupPlaces.ts';
 import type { BackupEvidence } from '../backups/judgeBackups.ts';
+import { listSavedGuest, withListedCopies } from '../backups/savedCopies.ts';
 import type { ServerBackups } from '../backups/serverBackups.ts';
 import type { BackupDetails } from './guestBackupDetails.ts';
+import type { KnownGuest } from './knownBackups.ts';
 
 /** Builds one guest's entry in the report on backups. */
 
@@ -20,60 +22,25 @@ export interface ReportContext {
   readonly utcOffsetMinutes: number;
 }
 
-export interface GuestSources {
-  readonly coverage: StoredCoverage;
-  readonly listed: SiteGuest;
-  readonly details: BackupDetails | undefined;
-  readonly saved: GuestCoverage | undefined;
-}
-
-/** Returns what identifies a guest and what its recovery needs. What its node does not report now comes from the saved list. */
-export function toSiteGuest(
-  { vmid, kind, name, node, template }: Guest,
-  { profile, setup }: Pick<SiteGuest, 'profile' | 'setup'>,
-  saved: GuestCoverage | undefined,
-): SiteGuest {
-  return {
-    vmid,
-    kind,
-    node,
-    name: name ?? saved?.name ?? null,
-    isTemplate: template,
-    profile: profile ?? saved?.profile,
-    setup,
-  };
-}
-
 /** Describes a guest that the cluster lists, or listed before it became unreachable. */
 export function describeGuest(
-  guest: Guest,
+  { record, row }: KnownGuest,
   { problem, nowMs, utcOffsetMinutes }: ReportContext,
-  { coverage, listed, details, saved }: GuestSources,
+  details: BackupDetails | undefined,
 ): GuestCoverage {
-  const { jobs, storages, places, backup, state, reason, lastSuccessMs } = coverage;
+  const { jobs, storages, timeline, backup, state, reason, lastSuccessMs } = record;
   const snapshots = details?.snapshots;
-  const disks = listed.profile?.disks;
-  const diskStorages = disks?.flatMap(({ storage }) => storage ?? []) ?? saved?.diskStorages;
-  const excludedDisks = disks?.flatMap(({ key, volume, isBackedUp }) => (isBackedUp ? [] : { key, volume }));
   const isUnlisted = ({ storage, content }: (typeof storages)[number]): boolean =>
     content !== 'listed' && (backup.state !== 'usable' || jobs.some((job) => job.storage === storage));
-  const copies = places.map(({ copy }) =>
-    copy.server === null ? { ...copy, staleReason: problem ?? copy.staleReason } : copy,
-  );
   return withHealth({
-    cluster: guest.cluster,
-    ...listed,
+    ...row,
     ...downgradeHealthyState({ state, reason }, problem),
     backup: problem !== null && backup.state === 'usable' ? { state: 'unknown', reason: problem } : backup,
     lastSuccessMs: latest([lastSuccessMs, ...storages.map((storage) => storage.lastSuccessMs)]),
     jobs: jobs.map(({ missedAtMs: _, presence: _presence, isOverrunning: _isOverrunning, ...job }) =>
       downgradeHealthyState(job, problem),
     ),
-    storages,
-    copies: withSavedCopies(copies, storages, saved?.copies ?? []),
-    days: describeDays(places, !storages.some(isUnlisted), nowMs, utcOffsetMinutes),
-    diskStorages: diskStorages == null ? null : [...new Set(diskStorages)],
-    excludedDisks: excludedDisks ?? saved?.excludedDisks ?? null,
+    days: describeDays(timeline, !storages.some(isUnlisted), nowMs, utcOffsetMinutes),
     snapshots:
       typeof snapshots === 'object'
         ? snapshots.map((snapshot) => ({
@@ -95,7 +62,7 @@ export function describeGuest(
 
 /** Describes a guest that only the inventory knows, because its cluster is down or no longer shows it. */
 export function describeSavedGuest(
-  saved: GuestCoverage,
+  saved: SavedGuest,
   { problem, nowMs, utcOffsetMinutes }: ReportContext,
   servers: ServerBackups | null,
   tests: BackupEvidence['tests'],
@@ -104,6 +71,12 @@ export function describeSavedGuest(
   const places = listSavedGuest(saved, servers, tests);
   return withHealth({
     ...saved,
+    lastSuccessMs: null,
+    jobs: [],
+    storages: saved.storages.map(({ storage, content }) =>
+      guestBackupStorageSchema.parse({ storage, content }),
+    ),
+    snapshots: null,
     state: saved.state === 'noJob' ? 'noJob' : 'unknown',
     reason,
     backup: { state: 'unknown', reason },
@@ -112,7 +85,7 @@ export function describeSavedGuest(
       places.map(({ copy }) => copy),
       reason,
     ),
-    days: describeDays(places, false, nowMs, utcOffsetMinutes),
+    days: describeDays(toTimeline(places), false, nowMs, utcOffsetMinutes),
     detailsReason: reason,
   });
 }

@@ -3,41 +3,31 @@ import type { Clock } from '../../../base/clock.ts';
 import { utcOffsetMinutes } from '../../../base/formatTime.ts';
 import type { Disposable } from '../../../base/lifecycle.ts';
 import { waitWithTimeout } from '../../../base/waitWithTimeout.ts';
-import { emptyRecords, type FleetRecords } from '../../../contract/model/fleet.ts';
 import { isTestCopy } from '../../../contract/model/guests/testCopy.ts';
 import { storageSiteSchema } from '../../../contract/model/storage/backupCopy.ts';
 import type { FleetBackups, GuestCoverage } from '../../../contract/model/storage/backupCoverage.ts';
-import { unlistedVmids } from '../../../contract/model/unlistedObjects.ts';
 import type { ReplicaEvidence } from '../../../domain/backups/restoreSources.ts';
 import type { StorageMap } from '../../../domain/hardware/storageMap.ts';
-import type { BackupServers } from '../backupServers/backupServers.ts';
-import type { BackupInventory } from '../backups/backupInventory.ts';
 import type { BackupListing } from '../backups/backupListing.ts';
 import { backupMessages } from '../backups/backupMessages.ts';
 import type { BackupTracker } from '../backups/backupTracker.ts';
-import { listGuestSetups, withSavedSetup } from '../backups/guestSetups.ts';
 import type { JudgedBackup } from '../backups/judgeBackups.ts';
 import { judgeListings } from '../backups/judgeBackups.ts';
+import { summarizeCluster } from '../backups/summarizeCluster.ts';
 import type { FleetCollector } from '../collector.ts';
 import { GuestReadThrottle } from '../guestConfigs/guestReadThrottle.ts';
-import type { StorageMaps } from '../hardware/storageMaps.ts';
-import {
-  describeGuest,
-  describeSavedGuest,
-  downgradeHealthyState,
-  toSiteGuest,
-} from './describeGuestBackups.ts';
+import { mapInSlices } from '../polling/mapInSlices.ts';
+import { describeGuest, describeSavedGuest, downgradeHealthyState } from './describeGuestBackups.ts';
 import { GuestBackupDetails } from './guestBackupDetails.ts';
-import { ReportCache } from './reportCache.ts';
+import { clusterProblem, type KnownBackupSources, updateKnownBackups } from './knownBackups.ts';
 
 /** Builds the report on the backup coverage of all guests. */
 
 /** How long a request waits for Proxmox. Data that arrives later is included in the next response. */
 const timeoutMs = 4_000;
 
-/** How long it waits for the backup servers, and for the store. */
+/** How long it waits for the backup servers. */
 const serverTimeoutMs = 1_500;
-const storeTimeoutMs = 1_000;
 
 /** The interval between guest reads. A user is waiting, so up to 100 guests per second are read across all clusters. */
 const guestIntervalMs = 10;
@@ -51,7 +41,6 @@ const retentionMs = 60 * 60_000;
 interface ClusterReaders {
   readonly tracker: BackupTracker;
   readonly details: GuestBackupDetails;
-  readonly cache: ReportCache<ClusterReport | null>;
   expiry: Disposable | null;
 }
 
@@ -66,11 +55,7 @@ export interface CoverageQuery {
 }
 
 /** What the report uses beyond the clusters' own responses. */
-export interface BackupSources {
-  readonly getTracker: (clusterKey: string) => BackupTracker | null;
-  readonly servers: BackupServers;
-  readonly inventory: BackupInventory;
-  readonly maps: StorageMaps;
+export interface BackupSources extends KnownBackupSources {
   readonly readReplicas: (clusterKey: string) => Promise<ReplicaEvidence[] | null>;
 }
 
@@ -87,7 +72,7 @@ export interface ClusterReport {
 type Collector = Pick<FleetCollector, 'records' | 'guestConfigCache'>;
 
 /**
- * Combines the state of the backup jobs with what is read on demand: storage content, excluded disks and snapshots.
+ * Presents the guests' backup records, and reads on demand what the background does not: other storages and snapshots.
  * What cannot be read now comes from the inventory.
  */
 export class FleetBackupReader implements Disposable {
@@ -128,117 +113,45 @@ export class FleetBackupReader implements Disposable {
     );
   }
 
-  /** Reports on a cluster without sending it a request, and saves a complete report. Callers share the result. */
-  report(key: string, query: CoverageQuery): Promise<ClusterReport | null> {
-    const readers = this.#readers.get(key);
-    const records = this.#collector.records(key);
-    // The report on an unreadable cluster rests on the store, which another aggregator can change.
-    const isCacheable = query.vmid === undefined && records !== null && clusterProblem(records) === null;
-    if (!isCacheable || readers === undefined || this.#sources?.getTracker(key) !== readers.tracker)
-      return this.#build(key, query);
-    const { servers, maps } = this.#sources;
-    const { tracker, details, cache } = readers;
-    const inputs = {
-      records,
-      references: [tracker.permissions, servers.backupsOf(key), maps.evidenceOf(key), maps.declarations],
-      values: [
-        tracker.version,
-        tracker.thresholds,
-        query.utcOffsetMinutes ?? utcOffsetMinutes(this.#clock.now()),
-        servers.storagesOf(key),
-        records.guests.map(({ vmid }) => details.get(vmid)),
-        [...listGuestSetups(records).values()],
-      ],
-    };
-    return cache.get(inputs, () => this.#build(key, query));
-  }
-
-  async #build(key: string, query: CoverageQuery): Promise<ClusterReport | null> {
-    if (this.#sources === null) return null;
-    const { getTracker, servers, inventory, maps } = this.#sources;
-    const isWholeCluster = query.vmid === undefined;
-    const needsSaved =
-      isWholeCluster || clusterProblem(this.#collector.records(key) ?? emptyRecords()) !== null;
-    const saved = needsSaved ? await inventory.load(key, storeTimeoutMs) : null;
-    // A report that lacks the saved backups is not kept.
-    if (saved === undefined) this.#readers.get(key)?.cache.clear();
-    const records = this.#collector.records(key);
-    const tracker = getTracker(key);
-    if (records === null || tracker === null) return null;
-    const problem = clusterProblem(records);
-    const readAtMs = records.clusters[0]?.sections.resources.readAtMs ?? null;
+  /** Reports on a cluster without sending it a request. */
+  async report(key: string, query: CoverageQuery): Promise<ClusterReport | null> {
+    const known = this.#sources && (await updateKnownBackups(this.#sources, key));
+    if (known === null) return null;
+    const { tracker, backups, map, problem, hasAllGuests } = known;
+    const { stored, inspector } = tracker.reader;
     const nowMs = this.#clock.now();
     const context = { problem, nowMs, utcOffsetMinutes: query.utcOffsetMinutes ?? utcOffsetMinutes(nowMs) };
-    const isSelected = ({ vmid }: { readonly vmid: number }): boolean => vmid === (query.vmid ?? vmid);
-    const savedGuests = new Map(saved?.guests.map((guest) => [guest.vmid, guest]));
-    const setups = listGuestSetups(records);
-    const current = records.guests.map((guest) => {
-      const { vmid, kind, name } = guest;
-      const before = savedGuests.get(vmid);
-      // Proxmox lists no name for a guest on an offline node.
-      const same = before?.kind === kind && before.name === (name ?? before.name) ? before : undefined;
-      const listed = toSiteGuest(
-        guest,
-        {
-          profile: tracker.profiles.get(vmid),
-          setup: withSavedSetup(setups.get(vmid), same?.setup, readAtMs ?? nowMs),
-        },
-        same,
-      );
-      return { guest, listed, saved: same };
-    });
-    const unlisted = unlistedVmids(records.clusters[0]);
-    const absent = [...savedGuests.values()].filter(({ vmid }) => readAtMs === null || unlisted.has(vmid));
-    const map = maps.build(key, [...current.map(({ listed }) => listed), ...absent]);
-    if (map !== null) tracker.useStorageMap(map);
     const readers = this.#readers.get(key);
-    const selected = new Map(
-      current
-        .filter(({ guest }) => (isWholeCluster ? !isTestCopy(guest) : isSelected(guest)))
-        .map((known) => [known.guest.vmid, known]),
+    const details = readers?.tracker === tracker ? readers.details : undefined;
+    const listed = known.listed.filter(({ guest }) =>
+      query.vmid === undefined ? !isTestCopy(guest) : guest.vmid === query.vmid,
     );
-    // An inspection that ends during the evaluation may not be part of its result.
-    const uninspectedCount = tracker.inspector.countUninspected(
-      [...selected.values()].map(({ guest }) => guest),
-    );
-    const guests: GuestCoverage[] = [];
-    const coverage = await tracker.coverage().evaluateAll((vmid, result) => {
-      const known = selected.get(vmid);
-      const details = readers?.tracker === tracker ? readers.details.get(vmid) : undefined;
-      if (known !== undefined)
-        guests.push(describeGuest(known.guest, context, { ...known, coverage: result, details }));
-    });
-    const { jobs, unknown, isComplete } = coverage.status(tracker.membership);
-    for (const guest of absent.filter(isSelected))
-      guests.push(
-        describeSavedGuest(guest, context, servers.backupsOf(key), tracker.stored.testsOf(guest.vmid)),
-      );
+    const absent = known.absent.filter(({ vmid }) => vmid === (query.vmid ?? vmid));
+    const { jobs, unknown } = summarizeCluster(backups, tracker.membership);
+    const servers = this.#sources?.servers.backupsOf(key) ?? null;
+    const guests = [
+      ...(await mapInSlices(listed, (guest) => describeGuest(guest, context, details?.get(guest.row.vmid)))),
+      ...(await mapInSlices(absent, (row) =>
+        describeSavedGuest(row, context, servers, stored.testsOf(row.vmid)),
+      )),
+    ].sort((a, b) => a.vmid - b.vmid);
     for (const guest of guests) {
-      const lastTest = tracker.lastTestOf({
-        vmid: guest.vmid,
-        name: guest.name,
-        kind: guest.kind ?? 'unknown',
-      });
+      const evidence = inspector.evidenceOf({ vmid: guest.vmid, kind: guest.kind ?? 'unknown' });
+      const lastTest = stored.lastTestOf(guest, evidence);
       if (lastTest !== undefined) guest.lastTest = lastTest;
     }
-    guests.sort((a, b) => a.vmid - b.vmid);
-
-    const storages = servers.storagesOf(key);
-    const hardware = maps.evidenceOf(key);
-    if (isWholeCluster && problem === null && isComplete && storages && hardware && saved !== undefined)
-      await inventory.save(key, { storages, hardware, guests }, readAtMs ?? nowMs, storeTimeoutMs);
-    const lastKnownAtMs = problem === null ? undefined : (readAtMs ?? saved?.readAtMs);
-    const { hasAllGuests } = coverage.index.sources;
+    const storages = this.#sources?.servers.storagesOf(key);
+    const lastKnownAtMs = problem === null ? undefined : known.readAtMs;
     return {
       cluster: {
         cluster: key,
         jobs: problem === null ? jobs : (jobs?.map((job) => downgradeHealthyState(job, problem)) ?? null),
         unknown: [
           ...(problem === null ? [] : [problem]),
-          ...(hasAllGuests ? [] : [backupMessages.guestsHidden()]),
+          ...(backups.inputs.index.sources.hasAllGuests ? [] : [backupMessages.guestsHidden()]),
           ...unknown,
         ],
-        uninspectedCount,
+        uninspectedCount: listed.filter(({ record }) => record.awaitsInspection).length,
         ...(lastKnownAtMs !== undefined && { lastKnownAtMs }),
         ...(storages !== undefined && {
           storages: storages.map((storage) => storageSiteSchema.parse(storage)),
@@ -246,7 +159,7 @@ export class FleetBackupReader implements Disposable {
       },
       guests,
       map,
-      hasAllGuests: hasAllGuests && (readAtMs !== null || saved != null),
+      hasAllGuests,
     };
   }
 
@@ -254,10 +167,10 @@ export class FleetBackupReader implements Disposable {
   async judge(key: string, vmid: number, listings: readonly BackupListing[]): Promise<JudgedBackup[]> {
     const guest = this.#collector.records(key)?.guests.find((candidate) => candidate.vmid === vmid);
     const tracker = this.#sources?.getTracker(key);
-    await tracker?.stored.refresh();
+    await tracker?.reader.stored.refresh();
     return (
       (guest && tracker?.judge(guest, listings)) ??
-      judgeListings(listings, { isPresumedOwn: true, tests: tracker?.stored.testsOf(vmid) })
+      judgeListings(listings, { isPresumedOwn: true, tests: tracker?.reader.stored.testsOf(vmid) })
     );
   }
 
@@ -270,7 +183,7 @@ export class FleetBackupReader implements Disposable {
     { vmid, includeContent = true, isPreview = false }: CoverageQuery,
     servers: Promise<void> | undefined,
   ): Promise<void> {
-    await this.#sources?.getTracker(key)?.stored.refresh();
+    await this.#sources?.getTracker(key)?.reader.stored.refresh();
     // A monitored backup server replaces the list of its storage, so it is read first.
     const storages = Promise.all([this.#sources?.servers.readStorages(key), servers]);
     const hardware = storages.then(() => this.#sources?.maps.read(key, 'request'));
@@ -284,8 +197,8 @@ export class FleetBackupReader implements Disposable {
       readers.tracker.readAll(),
       includeContent
         ? waitWithTimeout(storages, this.#clock, serverTimeoutMs)
-            .then(() => readers.tracker.content.read(records))
-            .then(() => readers.tracker.inspector.read(vmid))
+            .then(() => readers.tracker.reader.content.read(records))
+            .then(() => readers.tracker.reader.inspector.read(vmid))
         : null,
       readers.details.read(
         records,
@@ -304,7 +217,6 @@ export class FleetBackupReader implements Disposable {
     const readers = this.#readers.get(key) ?? {
       tracker,
       details: new GuestBackupDetails(cache, this.#throttle),
-      cache: new ReportCache<ClusterReport | null>(this.#clock),
       expiry: null,
     };
     this.#readers.set(key, readers);
@@ -317,13 +229,6 @@ export class FleetBackupReader implements Disposable {
     const readers = this.#readers.get(key);
     readers?.expiry?.dispose();
     readers?.details.dispose();
-    readers?.cache.clear();
     this.#readers.delete(key);
   }
-}
-
-function clusterProblem({ clusters: [cluster] }: FleetRecords): string | null {
-  const error = cluster?.freshness.error ?? cluster?.sections.resources.error ?? null;
-  if (error !== null) return backupMessages.clusterUnreadable({ reason: error.message });
-  return cluster?.sections.resources.readAtMs == null ? backupMessages.jobsNotLoaded() : null;
 }

@@ -17,15 +17,14 @@ export async function readLastKnownMacs(
   key: string,
 ): Promise<KnownMacs | null> {
   const [saved, recorded] = await Promise.all([
-    inventory.load(key, storeTimeoutMs),
+    inventory.loadLatest(key, storeTimeoutMs),
     history?.findSettings(key, ''),
   ]);
   const listed = collector.records(key)?.guests.map(({ vmid }) => vmid) ?? [];
   if (listed.length === 0 && saved === undefined) return null;
-  const savedProfiles = new Map(saved?.guests.map(({ vmid, profile }) => [vmid, profile]));
   const profiles = collector.backups(key)?.profiles;
   const macsOf = (vmid: number): string[] | null => {
-    const profile = profiles?.get(vmid) ?? savedProfiles.get(vmid);
+    const profile = profiles?.get(vmid) ?? saved?.guests.get(vmid)?.profile;
     const stored = recorded?.get(vmid);
     if (profile == null && stored === undefined) return null;
     const { settings, active } = fromStoredSettings(stored ?? {});
@@ -33,6 +32,6 @@ export async function readLastKnownMacs(
       ({ mac }) => mac ?? [],
     );
   };
-  const vmids = listed.length > 0 ? listed : [...savedProfiles.keys(), ...(recorded?.keys() ?? [])];
+  const vmids = listed.length > 0 ? listed : [...(saved?.guests.keys() ?? []), ...(recorded?.keys() ?? [])];
   return new Map(vmids.map((vmid) => [vmid, macsOf(vmid)]));
 }

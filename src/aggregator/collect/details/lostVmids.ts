@@ -12,8 +12,8 @@ export async function readLostVmids(
   const lists = collector.readers.map(async ({ key }) => {
     const records = collector.records(key);
     if (key === exceptKey || records?.clusters[0]?.freshness.error == null) return [];
-    const saved = await inventory.load(key, storeTimeoutMs);
-    return [...records.guests, ...(saved?.guests ?? [])].map(({ vmid }) => vmid);
+    const saved = await inventory.loadLatest(key, storeTimeoutMs);
+    return [...records.guests, ...(saved?.guests.values() ?? [])].map(({ vmid }) => vmid);
   });
   return (await Promise.all(lists)).flat();
 }

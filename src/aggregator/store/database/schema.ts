@@ -505,6 +505,12 @@ export interface ClusterAddressRow {
 export interface StoreSchema {
   /** One row that backups omit. A store without it has just been restored. */
   live_marker: { id: number; restored_at_ms: number | null };
+  guest_backups: {
+    cluster: string;
+    vmid: number;
+    record_json: string | null;
+    inspection_json: string | null;
+  };
   backup_inventories: { subject: string; read_at_ms: number; value_json: string };
   cluster_addresses: ClusterAddressRow;
   alarm_occurrences: AlarmOccurrencesTable;

@@ -1,5 +1,6 @@
 import type { ExpressionBuilder, Kysely, Transaction } from 'kysely';
 import * as z from 'zod';
+import { chunks } from '../../../base/chunks.ts';
 import type { Clock } from '../../../base/clock.ts';
 import { pollingEventName, recordingStartSubject } from '../../../contract/model/fleetEvent.ts';
 import { type HistoryEntry, historyEntrySchema } from '../../../contract/model/history.ts';
@@ -441,12 +442,6 @@ function toEvent(row: TimelineEventRow): HistoryEntry {
       result: historyEntrySchema.shape.result.parse(row.to_state),
     }),
   };
-}
-
-function chunks<T>(list: readonly T[], size: number): T[][] {
-  return Array.from({ length: Math.ceil(list.length / size) }, (_, index) =>
-    list.slice(index * size, (index + 1) * size),
-  );
 }
 
 const settingsSchema = z.record(z.string(), z.string());

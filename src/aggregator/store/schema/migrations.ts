@@ -42,6 +42,7 @@ import { restoreTests } from './migrations/035RestoreTests.ts';
 import { testedBackups } from './migrations/036TestedBackups.ts';
 import { testCopyRequests } from './migrations/037TestCopyRequests.ts';
 import { stepDependencies } from './migrations/038StepDependencies.ts';
+import { guestBackups } from './migrations/039GuestBackups.ts';
 
 /** The schema migrations, applied in name order. Never edit a released migration. Add a new one instead. */
 function createMigrations(dialect: Dialect): Record<string, Migration> {
@@ -84,6 +85,7 @@ function createMigrations(dialect: Dialect): Record<string, Migration> {
     '036TestedBackups': { up: testedBackups },
     '037TestCopyRequests': { up: testCopyRequests },
     '038StepDependencies': { up: stepDependencies },
+    '039GuestBackups': { up: guestBackups },
   };
 }
 

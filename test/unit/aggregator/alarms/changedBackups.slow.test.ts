@@ -20,11 +20,12 @@ describe('the backups of a running site', function () {
   });
   afterEach(() => site.dispose());
 
-  const olderVerdicts = () => {
+  const olderVerdicts = async () => {
     const { collector } = site.aggregator;
     const guest = collector.records(clusterKey)?.guests.find(({ vmid }) => vmid === 101) ?? assert.fail();
-    const [place] = collector.backups(clusterKey)?.coverage().guest(guest).places ?? [];
-    return [...new Set(place?.backups.slice(1).map(({ verdict }) => verdict))];
+    const tracker = collector.backups(clusterKey) ?? assert.fail();
+    const backups = await site.waitFor(tracker.judge(guest, tracker.reader.content.listingsOf(101)));
+    return [...new Set(backups.slice(1).map(({ verdict }) => verdict))];
   };
 
   it('stay usable if they were made before the only disk was excluded', async () => {
@@ -36,9 +37,9 @@ describe('the backups of a running site', function () {
       restartAggregator,
       wait(2 * minuteMs),
     ]);
-    assert.deepEqual(olderVerdicts(), ['usable']);
+    assert.deepEqual(await olderVerdicts(), ['usable']);
     await perform(site, [runBackups(), restartAggregator, wait(2 * minuteMs)]);
-    assert.deepEqual(olderVerdicts(), ['usable']);
+    assert.deepEqual(await olderVerdicts(), ['usable']);
   });
 
   it('are tested under different VMIDs by two aggregators with one store', async () => {

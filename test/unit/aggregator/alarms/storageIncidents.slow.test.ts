@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { mock } from 'node:test';
-import { BackupCoverage } from '../../../../src/aggregator/collect/backups/backupCoverage.ts';
+import { ClusterInputs } from '../../../../src/aggregator/collect/backups/clusterInputs.ts';
 import { runBackupJob } from '../../../../src/simulator/world/backupJobs.ts';
 import { backupServer } from '../../../../src/simulator/world/defaultWorld/commonSpecs.ts';
 import type { DiskFaults, SimReplicationJob } from '../../../../src/simulator/world/model.ts';
@@ -224,9 +224,9 @@ describe('storage incidents', () => {
 
   it('evaluate the backups again only when their inputs have changed', async () => {
     await cluster.run(30_000);
-    const status = mock.method(BackupCoverage.prototype, 'status');
-    await cluster.run(minuteMs).finally(() => status.mock.restore());
-    assert.equal(status.mock.callCount(), 0);
+    const inputs = mock.method(ClusterInputs.prototype, 'of');
+    await cluster.run(minuteMs).finally(() => inputs.mock.restore());
+    assert.equal(inputs.mock.callCount(), 0);
   });
 
   it('list guests in no backup job as information', async () => {

@@ -1,7 +1,11 @@
 import assert from 'node:assert/strict';
 import { BackupServers } from '../../../../../src/aggregator/collect/backupServers/backupServers.ts';
 import type { BackupServerAccess } from '../../../../../src/aggregator/collect/backupServers/serverState.ts';
-import { judgePlace, judgeSyncedPlace } from '../../../../../src/aggregator/collect/backups/backupPlaces.ts';
+import {
+  judgePlace,
+  judgeSyncedPlace,
+  toSyncedList,
+} from '../../../../../src/aggregator/collect/backups/backupPlaces.ts';
 import type { MutableFleetCollector } from '../../../../../src/aggregator/collect/fleetCollector.ts';
 import { createMemoryBackupInventories } from '../../../../../src/aggregator/store/repositories/backupInventoryRepository.ts';
 import { nullLogger } from '../../../../../src/base/logger.ts';
@@ -90,7 +94,7 @@ export class ServerFleet {
 
   copies(vmid = 100, cluster = 'prod'): BackupCopy[] {
     const copies = this.servers.backupsOf(cluster)?.copiesOf(vmid) ?? [];
-    return copies.map((copy) => judgeSyncedPlace(copy, { isPresumedOwn: true }).copy);
+    return copies.map((copy) => judgeSyncedPlace(toSyncedList(copy, true), {}).copy);
   }
 
   async #open(): Promise<BackupServers> {

@@ -1,3 +1,5 @@
+import assert from 'node:assert/strict';
+import type { BackupRecord } from '../../../../../src/aggregator/collect/backups/backupRecord.ts';
 import { BackupTracker } from '../../../../../src/aggregator/collect/backups/backupTracker.ts';
 import { TaskHistory } from '../../../../../src/aggregator/collect/tasks/taskHistory.ts';
 import { emptyRecords, type FleetRecords } from '../../../../../src/contract/model/fleet.ts';
@@ -73,7 +75,7 @@ export class BackupCluster {
 
   /** Reads everything again, and returns the status. */
   async read(): Promise<BackupStatus> {
-    this.tracker.invalidate();
+    this.tracker.reader.invalidate();
     await this.tracker.readAll();
     const { status } = this.tracker.summary;
     if (status === null) throw new Error('the tracker published no status');
@@ -89,8 +91,11 @@ export class BackupCluster {
   /** Returns the state of each guest. */
   async states(): Promise<string[]> {
     await this.read();
-    const coverage = this.tracker.coverage();
-    return this.records.guests.map((guest) => coverage.guest(guest).state);
+    return this.records.guests.map(({ vmid }) => this.record(vmid).state);
+  }
+
+  record(vmid: number): BackupRecord {
+    return this.tracker.records.get(vmid) ?? assert.fail(`no record of ${vmid}`);
   }
 
   get logRequests(): number {

@@ -18,8 +18,9 @@ async function listed(response: unknown, vmid: number, permissions: object | nul
   cluster.permissions = permissions;
   cluster.responses.set('/nodes/pve1/storage/pbs/content', response);
   await cluster.read();
-  await cluster.tracker.content.read(cluster.records);
-  const [result] = cluster.tracker.coverage().guest({ vmid, node: 'pve1', pool: null }).storages;
+  await cluster.tracker.reader.content.read(cluster.records);
+  await cluster.tracker.records.update();
+  const [result] = cluster.record(vmid).storages;
   return [result?.content, result?.count, result?.verification];
 }
 

@@ -99,7 +99,7 @@ describe('failed backups', () => {
       cluster.addRun(1, 'nas');
       assert.deepEqual(await cluster.failures(), []);
       const target = { jobId: null, storage: 'pbs', sinceMs: cluster.clock.now() - 33 * hourMs };
-      const { index } = cluster.tracker.coverage();
+      const index = cluster.tracker.reader.index();
       assert.deepEqual(
         [101, 102].map((vmid) => index.hasLeftTarget(vmid, target)),
         [true, false],
@@ -140,8 +140,8 @@ describe('failed backups', () => {
   it('are in the record of their guest and storage, also before its first backup', async () => {
     cluster.addTask(10, [toPbs, lockErrorLine(101)], jobErrors);
     await cluster.read();
-    assert.partialDeepStrictEqual(cluster.tracker.coverage().guest(buildGuest(101)).places, [
-      { copy: { storage: 'pbs', usableMs: null, lastFailure: { reason: 'VM is locked (snapshot)' } } },
+    assert.partialDeepStrictEqual(cluster.record(101).copies, [
+      { storage: 'pbs', usableMs: null, lastFailure: { reason: 'VM is locked (snapshot)' } },
     ]);
   });
 

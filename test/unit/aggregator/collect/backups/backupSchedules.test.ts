@@ -130,10 +130,10 @@ describe('backup schedules', () => {
     cluster.jobs = [nightly, { ...nightly, id: 'new', storage: 'nas' }];
     const states = async () => (await cluster.read()).jobs?.map(({ state }) => state);
     assert.deepEqual(await states(), ['ok', 'notRun']);
-    const observations = cluster.tracker.observations ?? [];
+    const observations = cluster.tracker.reader.observations ?? [];
     await cluster.clock.advance(16 * hourMs);
     cluster.restart();
-    cluster.tracker.restore(observations);
+    cluster.tracker.reader.restore(observations);
     assert.deepEqual(await states(), ['missed', 'missed']);
   });
 

@@ -104,7 +104,7 @@ async function judge({
     storages: [buildStorage('pbs', { node: null, nodes: ['pve1'], content: ['backup'] })],
   };
   for (const [path, response] of Object.entries(responses)) cluster.responses.set(path, response);
-  await cluster.tracker.content.read(cluster.records);
+  await cluster.tracker.reader.content.read(cluster.records);
   const storedEvidence: StoredEvidence = {
     lastTests: async () => [],
     testedBackups: async () => tests,
@@ -114,9 +114,9 @@ async function judge({
     newVolumes: async () => new Map(),
     idChanges: async () => idChanges,
   };
-  cluster.tracker.stored.source = storedEvidence;
-  await cluster.tracker.stored.refresh();
-  await cluster.tracker.inspector.read();
+  cluster.tracker.reader.stored.source = storedEvidence;
+  await cluster.tracker.reader.stored.refresh();
+  await cluster.tracker.reader.inspector.read();
   const { corruptVmids = [], unusableVmids = [] } = await cluster.read();
   if (log !== undefined) {
     responses['/nodes/pve1/tasks'] = [
@@ -140,7 +140,7 @@ async function judge({
     await new ClusterProbe(api).facts(),
   );
   return {
-    state: cluster.tracker.coverage().guest(record).backup.state,
+    state: cluster.record(record.vmid).backup.state,
     hasAlarm: corruptVmids.length + unusableVmids.length > 0,
     last,
   };
@@ -290,7 +290,7 @@ describe("the verdict on a guest's backups", () => {
     );
     await cluster.read();
     assert.equal(cluster.tracker.summary.failed?.[0]?.isPruneFailure, true);
-    assert.notEqual(cluster.tracker.coverage().guest(buildGuest(101)).lastSuccessMs, null);
+    assert.notEqual(cluster.record(101).lastSuccessMs, null);
     cluster.addRun(1);
     assert.deepEqual(await cluster.failures(), []);
   });

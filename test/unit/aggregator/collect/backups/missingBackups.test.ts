@@ -62,10 +62,7 @@ describe('a backup that was removed from its storage', () => {
       );
       assert.deepEqual(await checkAfter(0), [missing, true]);
       assert.deepEqual(
-        cluster.tracker
-          .coverage()
-          .guest(buildGuest(101))
-          .places.map(({ copy }) => copy.node),
+        cluster.record(101).copies.map(({ node }) => node),
         nodes,
       );
     });

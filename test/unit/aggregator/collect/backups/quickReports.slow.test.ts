@@ -204,24 +204,6 @@ describe('the report on backups', () => {
     );
   });
 
-  it('is not built again while nothing changes', async () => {
-    await start(6);
-    await site.run(minuteMs);
-    await report();
-    const repository = site.store.backupInventories;
-    const { load } = repository;
-    const loaded: string[] = [];
-    repository.load = (subject) => {
-      loaded.push(subject);
-      return load(subject);
-    };
-    await report();
-    await report();
-    assert.deepEqual(loaded, []);
-    await site.request('GET', '/fleet/backups?utcOffsetMinutes=345');
-    assert.deepEqual(loaded, [`cluster:${clusterKey}`]);
-  });
-
   for (const [change, step, field] of [
     ['a rename', setGuest(101, { name: 'renamed' }), 'name'],
     ['a stop', operate(101, 'status/stop'), 'setup'],

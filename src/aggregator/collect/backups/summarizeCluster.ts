@@ -1,0 +1,175 @@
+import { needsBackup } from '../../../contract/model/guests/testCopy.ts';
+import type { BackupJob, BackupStatus } from '../../../contract/model/storage/backupStatus.ts';
+import { countHealths } from '../../../domain/backups/backupHealth.ts';
+import {
+  findUnusableJobStorage,
+  hasCorruptBackup,
+  hasUsableBackup,
+} from '../../../domain/states/backupStates.ts';
+import type { ClusterBackups } from './backupRecords.ts';
+import type { GuestJobState } from './guestJobState.ts';
+import { worstState } from './jobCoverage.ts';
+import { type JobMembership, recentlyLostVmids } from './jobMembership.ts';
+import type { ScheduledJob } from './scheduledJob.ts';
+
+/** Sums up the backup records of a cluster's guests. */
+
+/** The cluster record lists at most this many guests that are in no job, because it is sent with every update. */
+const maxUncoveredVmids = 100;
+
+/** Maps each storage that must be checked for missing backups to whether its cached content list is outdated. */
+export function storagesToList({ inputs, guests }: ClusterBackups): Map<string, boolean> {
+  const storages = new Map<string, boolean>();
+  for (const { record } of guests) {
+    const scheduled = record.jobs.flatMap(({ storage, presence }) =>
+      storage === null || presence === null || presence === 'hidden' ? [] : storage,
+    );
+    // Other storages matter only for a guest that has no reliable backup from a job.
+    const isSearching =
+      record.jobs.every(
+        ({ presence }) => presence === null || presence === 'hidden' || presence === 'missing',
+      ) ||
+      record.storages.some(({ verdict = 'usable' }) => verdict !== 'usable') ||
+      (record.backup.sharedStorage ?? record.backup.possiblySharedStorage) !== undefined;
+    const others = record.storages.flatMap(({ storage, content }) =>
+      isSearching && content !== 'notVisible' ? storage : [],
+    );
+    const empty = isSearching
+      ? inputs.reader.content.storages.filter(
+          (name) => !record.storages.some(({ storage }) => storage === name),
+        )
+      : [];
+    const stopped = record.storages.flatMap(({ storage, content }) =>
+      content !== 'notVisible' &&
+      record.jobs.some((job) => job.storage === storage && job.state === 'disabled')
+        ? storage
+        : [],
+    );
+    for (const storage of [...scheduled, ...stopped, ...others, ...empty])
+      storages.set(storage, record.outdated.includes(storage) || storages.get(storage) === true);
+  }
+  return storages;
+}
+
+/** Returns whether an enabled job includes each guest that needs backups, by VMID; `null` if that is unknown. */
+export function jobMembers(
+  { guests }: ClusterBackups,
+  unlistedVmids: Iterable<number>,
+): Map<number, boolean | null> {
+  const hasJob = new Map<number, boolean | null>();
+  for (const vmid of unlistedVmids) hasJob.set(vmid, null);
+  for (const { guest, record } of guests) {
+    const isCovered = record.jobs.some(({ state }) => state !== 'disabled');
+    if (needsBackup(guest)) hasJob.set(guest.vmid, isCovered || (record.state === 'noJob' ? false : null));
+  }
+  return hasJob;
+}
+
+/** Summarizes the cluster for its record. */
+export function summarizeCluster(
+  { inputs, guests }: ClusterBackups,
+  membership: JobMembership,
+): BackupStatus {
+  const { index, nodes, nodeState, jobsProblem, isPoolVisible } = inputs.jobs.inputs;
+  const { evaluators, selectionProblem, stalledBackups } = inputs.jobs;
+  const { content, jobs: jobList } = inputs.reader;
+  const servers = content.servers?.servers ?? [];
+  const jobs = [...evaluators].map(([job, { lastRunMs }]) =>
+    summarizeJob(
+      job,
+      lastRunMs,
+      guests.flatMap(({ guest, record }) =>
+        record.jobs.flatMap((state) => (state.id === job.id ? [{ ...state, vmid: guest.vmid }] : [])),
+      ),
+      job.selection.pool !== null && !isPoolVisible(job.selection.pool) ? selectionProblem : null,
+    ),
+  );
+  const covered = guests.filter(({ record }) => record.jobs.some(({ state }) => state !== 'disabled'));
+  const uncovered = guests.filter(({ guest, record }) => record.state === 'noJob' && needsBackup(guest));
+  const results = guests.flatMap(({ guest, record }) =>
+    needsBackup(guest) ? [hasUsableBackup(record)] : [],
+  );
+  const tooOld = covered.filter(({ record }) => record.exceededAgeHours !== null);
+  const formerMembers = new Set(membership.lost.map(({ vmid }) => vmid));
+  const lostJobVmids = recentlyLostVmids(membership, index.sources.nowMs);
+  const readFailure =
+    (jobList?.isFailing ? jobList.error : null) ?? (results.includes(null) ? content.failure : null);
+  const problems = [
+    jobsProblem,
+    selectionProblem,
+    // Include the nodes of covered guests, because `nodes` omits those that are offline.
+    ...[...new Set([...nodes, ...covered.flatMap(({ guest }) => guest.node ?? [])])].map(
+      (node) => nodeState(node).problem,
+    ),
+    ...jobs.map(({ reason }) => reason),
+  ];
+  return {
+    jobs: index.sources.jobs === null ? null : jobs,
+    stalled: [...stalledBackups],
+    tooOldVmids: tooOld.map(({ guest }) => guest.vmid),
+    ...(tooOld.length > 0 && {
+      tooOldHours: Math.min(...tooOld.map(({ record }) => record.exceededAgeHours ?? 0)),
+    }),
+    corruptVmids: guests.flatMap(({ guest, record }) => (hasCorruptBackup(record) ? guest.vmid : [])),
+    unusableVmids: guests.flatMap(({ guest, record }) =>
+      findUnusableJobStorage(record) === undefined ? [] : guest.vmid,
+    ),
+    withoutBackupCount: results.filter((isUsable) => isUsable === false).length,
+    ...(readFailure !== null && { readFailure }),
+    uncheckedCount: results.filter((isUsable) => isUsable === null).length,
+    healthCounts: countHealths(
+      guests.flatMap(({ guest, record }) => (needsBackup(guest) ? (record.backup.health ?? 'unknown') : [])),
+    ),
+    ...(servers.length > 0 && { servers: [...servers] }),
+    oldestSuccessMs: earliest(covered.map(({ record }) => record.lastSuccessMs)),
+    uncoveredCount: selectionProblem === null ? uncovered.length : null,
+    uncoveredVmids: uncovered
+      .map(({ guest }) => guest.vmid)
+      // Former members are kept, because this list shows that the end of their alarms is no recovery.
+      .sort((a, b) => Number(formerMembers.has(b)) - Number(formerMembers.has(a)) || a - b)
+      .slice(0, maxUncoveredVmids)
+      .sort((a, b) => a - b),
+    ...(lostJobVmids.length > 0 && { lostJobVmids }),
+    isComplete: inputs.jobs.isComplete,
+    unknown: [...new Set(problems.flatMap((problem) => problem ?? []))],
+  };
+}
+
+function earliest(times: readonly (number | null)[]): number | null {
+  return times.reduce((min, time) => (time === null || (min !== null && min <= time) ? min : time), null);
+}
+
+/** @param selectionProblem why the job's guests are not known. */
+function summarizeJob(
+  { id, comment, schedule, storage, isEnabled }: ScheduledJob,
+  lastRunMs: number | null,
+  guests: readonly (GuestJobState & { readonly vmid: number })[],
+  selectionProblem: string | null,
+): BackupJob {
+  const missed = guests.filter(({ missedAtMs }) => missedAtMs !== null);
+  // A guest that was added after the last run does not change the state of the job.
+  const guestsWithResult = guests.filter(({ state }) => state !== 'notRun');
+  const presences = new Set(guests.map(({ presence }) => presence));
+  const idleState =
+    selectionProblem !== null ? 'unknown' : guests.length > 0 && lastRunMs !== null ? 'ok' : 'notRun';
+  return {
+    id,
+    comment,
+    schedule,
+    storage,
+    state: isEnabled ? (worstState(guestsWithResult) ?? idleState) : 'disabled',
+    reason: guests.find(({ state }) => state === 'unknown')?.reason ?? selectionProblem,
+    guestCount: guests.length,
+    lastRunMs,
+    missedVmids: missed.map(({ vmid }) => vmid).sort((a, b) => a - b),
+    missedAtMs: earliest(missed.map(({ missedAtMs }) => missedAtMs)),
+    ...(missed.length > 0 && missed.every(({ isOverrunning }) => isOverrunning) && { isOverrunning: true }),
+    missingVmids: guests
+      .flatMap(({ vmid, presence }) => (presence === 'missing' ? vmid : []))
+      .sort((a, b) => a - b),
+    isStorageChecked:
+      !presences.has('unknown') &&
+      !presences.has('outdated') &&
+      (!presences.has('hidden') || presences.has('present') || presences.has('missing')),
+  };
+}
