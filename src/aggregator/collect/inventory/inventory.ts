@@ -4,6 +4,7 @@ import { compareNatural } from '../../../base/text.ts';
 import type { FleetRecords } from '../../../contract/model/fleet.ts';
 import type { MissingPrivilege } from '../../../contract/model/missingPrivilege.ts';
 import type { UnlistedObjects } from '../../../contract/model/unlistedObjects.ts';
+import type { PveGuestRow } from '../../../pve/clusterResources.ts';
 import type { ClusterApiClient } from '../clusterApiClient.ts';
 import type { ClusterThresholds } from '../fleetThresholds.ts';
 import { hiddenRetentionMs } from '../fleetThresholds.ts';
@@ -48,6 +49,8 @@ export class Inventory implements Subject<{ inventory: SavedInventory }> {
   #isChecking = false;
   #hiddenCount = 0;
   #templateVmids = new Set<number>();
+  /** The last list of guests with its missing template flags; `null` if it lacks none. */
+  #correctedGuests: ClusterParts['guests'] = null;
 
   constructor(options: InventoryOptions) {
     this.#options = options;
@@ -91,7 +94,9 @@ export class Inventory implements Subject<{ inventory: SavedInventory }> {
 
   applyToLists(lists: ClusterParts): ClusterParts {
     this.#observe(lists, hiddenRetentionMs(this.#options.thresholds()));
-    return lists;
+    return lists.guests === null || this.#correctedGuests === null
+      ? lists
+      : { ...lists, guests: this.#correctedGuests };
   }
 
   inputs(): SubjectInputs {
@@ -102,8 +107,14 @@ export class Inventory implements Subject<{ inventory: SavedInventory }> {
     const { guests, storages } = parts;
     if (guests !== null && guests !== this.#observed?.guests) {
       this.#guests.observe(guests.map(({ vmid }) => vmid));
+      // The flag is part of a guest's statistics, which Proxmox drops five minutes after its node has failed.
+      const lacksFlag = ({ vmid, template, status }: PveGuestRow): boolean =>
+        template === null && status === 'unknown' && this.#templateVmids.has(vmid);
+      this.#correctedGuests = guests.some(lacksFlag)
+        ? guests.map((row) => (lacksFlag(row) ? { ...row, template: true } : row))
+        : null;
       this.#templateVmids = new Set([
-        ...guests.filter(({ template }) => template).map(({ vmid }) => vmid),
+        ...(this.#correctedGuests ?? guests).filter(({ template }) => template).map(({ vmid }) => vmid),
         ...this.#guests.unlisted.filter((vmid) => this.#templateVmids.has(vmid)),
       ]);
     }
