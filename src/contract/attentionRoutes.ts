@@ -85,6 +85,12 @@ export const attentionRoutes = {
         .max(3_600)
         .optional()
         .describe('The snapshots and disks of guests are read again if they are older. Default: 300.'),
+      cached: z
+        .enum(['true', 'false'])
+        .optional()
+        .describe(
+          'Without `maxAgeSeconds`, returns what is known, and reads guests and nodes only at a limited rate.',
+        ),
     }),
     reply: attentionSchema,
   }),

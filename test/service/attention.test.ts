@@ -1,10 +1,15 @@
 import assert from 'node:assert/strict';
+import { mock } from 'node:test';
+import { ClientError, fleetError } from '../../src/client/clientError.ts';
 import { attentionRoutes } from '../../src/contract/attentionRoutes.ts';
 import { queryRoutes } from '../../src/contract/queryRoutes.ts';
+import type { RouteCaller } from '../../src/contract/routeCall.ts';
 import { routes } from '../../src/contract/routes.ts';
+import { attentionMessages } from '../../src/domain/attention/attentionMessages.ts';
 import { clusterHealth } from '../../src/domain/summary/clusterHealth.ts';
 import { summaryMessages } from '../../src/domain/summary/summaryMessages.ts';
 import { installUpdates, publishUpdates } from '../../src/simulator/world/packages.ts';
+import { createSnapshot } from '../../src/simulator/world/snapshots.ts';
 import { attentionListMessages } from '../../src/ui/attention/attentionListMessages.ts';
 import { runPageAction } from '../../src/ui/flows/pageAction.ts';
 import { createPage } from '../../src/ui/flows/pageKinds.ts';
@@ -150,6 +155,47 @@ describe('what needs attention, through the aggregator', () => {
     } finally {
       page.dispose();
     }
+  });
+
+  describe('with an expired snapshot', () => {
+    before(async () => {
+      const guest = service.simulator.world.cluster('lab').world.guests.get(103) ?? assert.fail();
+      createSnapshot(guest, 'forgotten', {
+        takenAtSeconds: 1_000,
+        description: 'Remove after 2020-01-01.',
+        includesMemory: false,
+      });
+      await mira.server.intent.call(routes.fleetBackups, { query: { cluster: 'lab', vmid: 103 } });
+    });
+
+    const expiredText = attentionMessages.expiredSnapshots({ count: '1', name: 'forgotten' });
+    const onOverview = async (test: (hasExpiredSnapshot: () => boolean) => Promise<unknown>) => {
+      const page = createPage(mira.context, 'proxbox.overview', '') ?? assert.fail();
+      page.setVisible?.(true);
+      await page.handle({ kind: 'input', name: 'attention.expand', value: '' });
+      await test(() => pageText(page.build(Date.now())).includes(expiredText)).finally(() => page.dispose());
+    };
+
+    it('shows the rows of a server that does not know the parameter for cached results', async () => {
+      const { connection } = mira.server;
+      const call = connection.read;
+      const reject: RouteCaller = (route, options) =>
+        JSON.stringify(options ?? {}).includes('"cached"')
+          ? Promise.reject(new ClientError(fleetError('httpError', 'Unrecognized key', { httpStatus: 422 })))
+          : call(route, options);
+      const older = mock.method(connection, 'read', reject);
+      await onOverview((isShown) => mira.until(isShown)).finally(() => older.mock.restore());
+    });
+
+    it('removes a snapshot from an open Overview when its deletion has finished', async () => {
+      await enableWrites(service);
+      await mira.context.poller.refresh();
+      await onOverview(async (isShown) => {
+        await mira.until(isShown);
+        await mira.run('guest.deleteSnapshot', { id: 'guest:main.lab/103', snapshot: 'forgotten' }, 'yes');
+        await mira.until(() => !isShown());
+      });
+    });
   });
 
   it('refuses to dismiss an item that does not exist', async () => {

@@ -1,7 +1,6 @@
 import { formatBytes, formatNameList } from '../../base/format.ts';
 import type { StorageForecasts } from '../../contract/attentionRoutes.ts';
 import { isTestCopy } from '../../contract/model/guests/testCopy.ts';
-import type { GuestCoverage } from '../../contract/model/storage/backupCoverage.ts';
 import type { ClusterUpdates } from '../../contract/model/updateStatus.ts';
 import { explainHiddenData } from '../../ha/checks/missingPrivileges.ts';
 import { namesOf } from '../alarms/guestNames.ts';
@@ -11,7 +10,7 @@ import { nameText, storageLabel } from '../text/labels.ts';
 import { type CheckResult, type FoundItem, foundItem } from './attentionItem.ts';
 import { attentionMessages as messages } from './attentionMessages.ts';
 import { fillingWarningDays } from './forecastStorage.ts';
-import { checkBackups, checkGuestDetails, checkTestCopies } from './guestChecks.ts';
+import { checkBackups, checkGuestDetails, checkTestCopies, type GuestDetails } from './guestChecks.ts';
 
 /** A dismissed storage returns when it has this many days left. */
 const urgentDays = 7;
@@ -30,7 +29,7 @@ export interface FillingDatastore {
 export interface AttentionEvidence {
   readonly forecasts: StorageForecasts['storages'];
   readonly datastores?: readonly FillingDatastore[];
-  readonly coverage: readonly GuestCoverage[];
+  readonly coverage: readonly GuestDetails[];
   readonly updates: ClusterUpdates | undefined;
 }
 

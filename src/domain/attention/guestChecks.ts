@@ -5,13 +5,18 @@ import type { Guest } from '../../contract/model/guests/guest.ts';
 import { isTestCopy, needsBackup, testCopyTag } from '../../contract/model/guests/testCopy.ts';
 import type { GuestCoverage } from '../../contract/model/storage/backupCoverage.ts';
 import { missingBackupQuery, recordedHealth } from '../backups/backupHealth.ts';
-import { hasOldSnapshot, oldSnapshotDays, toProtection } from '../queries/guestFacets.ts';
+import { hasOldSnapshot, oldSnapshotDays } from '../queries/guestFacets.ts';
 import { isPastRemovalDate } from '../snapshots/removalDate.ts';
 import { hasUsableBackup } from '../states/backupStates.ts';
 import { type CheckResult, type FoundItem, foundItem } from './attentionItem.ts';
 import { attentionMessages as messages } from './attentionMessages.ts';
 
 /** The checks of guests. Each item counts the same guests as the search that it links to. */
+
+/** What the checks need of a guest beyond its record. */
+export interface GuestDetails extends Pick<GuestCoverage, 'vmid' | 'excludedDisks'> {
+  readonly snapshots: readonly Omit<NonNullable<GuestCoverage['snapshots']>[number], 'ageSeconds'>[] | null;
+}
 
 /** The fields of a guest's backup result that become items. */
 const backupRisks = [
@@ -64,11 +69,11 @@ export function checkTestCopies(guests: readonly Guest[]): CheckResult {
 /** Finds the disks that backups omit, and the snapshots that are old or past their removal date. */
 export function checkGuestDetails(
   guests: readonly Guest[],
-  coverage: readonly GuestCoverage[],
+  coverage: readonly GuestDetails[],
   nowMs: number,
 ): CheckResult {
   const byVmid = new Map(coverage.map((details) => [details.vmid, details]));
-  const where = (matches: (details: GuestCoverage, guest: Guest) => boolean): Guest[] =>
+  const where = (matches: (details: GuestDetails, guest: Guest) => boolean): Guest[] =>
     guests.filter((guest) => {
       const details = byVmid.get(guest.vmid);
       return details !== undefined && matches(details, guest);
@@ -112,7 +117,11 @@ export function checkGuestDetails(
         ),
       ),
       ...guestItem(
-        where((details) => hasOldSnapshot(toProtection(details), nowMs)),
+        where(
+          ({ snapshots }) =>
+            snapshots?.some(({ takenAtMs }) => hasOldSnapshot({ oldestSnapshotMs: takenAtMs }, nowMs)) ===
+            true,
+        ),
         { kind: 'oldSnapshots', severity: 'info', query: 'is:old-snapshot' },
         (guest, total) =>
           total === 1

@@ -35,7 +35,10 @@ export function toProtection({ backup, state, snapshots }: GuestCoverage): Guest
 }
 
 /** Whether the guest's oldest snapshot is older than {@link oldSnapshotDays}. */
-export function hasOldSnapshot({ oldestSnapshotMs }: GuestProtection, nowMs: number): boolean {
+export function hasOldSnapshot(
+  { oldestSnapshotMs }: Pick<GuestProtection, 'oldestSnapshotMs'>,
+  nowMs: number,
+): boolean {
   return oldestSnapshotMs !== null && nowMs - oldestSnapshotMs > oldSnapshotDays * 86_400_000;
 }
 

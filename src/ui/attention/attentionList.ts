@@ -1,8 +1,10 @@
 import { formatDay } from '../../base/formatTime.ts';
 import type { Disposable } from '../../base/lifecycle.ts';
 import { plainText } from '../../base/text.ts';
+import { toFleetError } from '../../client/clientError.ts';
 import { type Attention, type AttentionItem, attentionRoutes } from '../../contract/attentionRoutes.ts';
 import type { Block, ListRow, PageBlock, PageInput, Span } from '../../contract/page.ts';
+import type { RouteCaller } from '../../contract/routeCall.ts';
 import { compareItems } from '../../domain/attention/attentionItem.ts';
 import { attentionMessages } from '../../domain/attention/attentionMessages.ts';
 import { clusterDisplayName } from '../../domain/fleet/clusterNames.ts';
@@ -42,8 +44,8 @@ export class AttentionList implements Disposable {
   readonly #reads: ServerReads<Attention>;
   readonly #setDismissed: PageServices['setDismissed'];
   readonly #objectId: string | undefined;
+  readonly #runListener: Disposable | undefined;
   #isExpanded = false;
-  #isOutdated = false;
 
   /** @param objectId limits the list to one guest or node. */
   constructor(services: PageServices, onChange: () => void, objectId?: string) {
@@ -52,22 +54,14 @@ export class AttentionList implements Disposable {
     this.#setDismissed = services.setDismissed;
     this.#reads = new ServerReads(services, {
       includes: (id) => objectId === undefined || this.#objectCluster?.connection.id === id,
-      read: (call, isFirst) => {
-        // A user who returns to the Overview may have just fixed something. Opening one guest must not reread all.
-        const needsNewData = this.#isOutdated || (isFirst && objectId === undefined);
-        const cluster = this.#objectCluster?.record.key;
-        this.#isOutdated = false;
-        return call(attentionRoutes.attention, {
-          query: { maxAgeSeconds: needsNewData ? '0' : '3600', ...(cluster !== undefined && { cluster }) },
-          timeoutMs: 30_000,
-        });
-      },
+      read: (call) => readKnownItems(call, this.#objectCluster?.record.key),
       intervalMs: (value) =>
         intervalsMs[
           value?.isLoading ? 'loading' : value?.notChecked.length === 0 ? 'complete' : 'incomplete'
         ],
       onChange,
     });
+    this.#runListener = services.onDidFinishRun?.(() => this.refresh());
   }
 
   setVisible(isVisible: boolean): void {
@@ -75,6 +69,7 @@ export class AttentionList implements Disposable {
   }
 
   dispose(): void {
+    this.#runListener?.dispose();
     this.#reads.dispose();
   }
 
@@ -90,9 +85,9 @@ export class AttentionList implements Disposable {
     await this.#reads.refresh(row.entry.connection.id);
   }
 
-  /** Makes the next read check the object's rows again, because they may have been fixed. */
-  invalidate(): void {
-    this.#isOutdated = this.objectBlocks().length > 0;
+  /** Reads the list again if it is visible, because something may have been fixed. */
+  refresh(): void {
+    this.#reads.refreshIfVisible();
   }
 
   /** Returns the section for the page of the guest or node, or nothing if it has no rows. */
@@ -224,6 +219,21 @@ export class AttentionList implements Disposable {
       ],
       rows: rows.map((row) => listRow(this.#model, row, showsCluster)),
     };
+  }
+}
+
+async function readKnownItems(call: RouteCaller, cluster: string | undefined): Promise<Attention> {
+  const read = (age: { cached: 'true' } | { maxAgeSeconds: string }) =>
+    call(attentionRoutes.attention, {
+      query: { ...age, ...(cluster !== undefined && { cluster }) },
+      timeoutMs: 30_000,
+    });
+  try {
+    return await read({ cached: 'true' });
+  } catch (error) {
+    // A server before 0.7.0 rejects the parameter.
+    if (toFleetError(error).httpStatus !== 422) throw error;
+    return read({ maxAgeSeconds: '3600' });
   }
 }
 

@@ -170,8 +170,9 @@ class GuestPage extends BasePage implements PageController {
     if (name === 'delete') return this.#services.run('proxbox.guest.delete', this.pageKey);
     if (name === 'unlock') return this.#services.run('proxbox.guest.unlock', this.pageKey);
     if (name !== 'refresh') return;
-    this.#attention.invalidate();
-    for (const pagePoller of [this.#detail, this.#facts, this.#backups]) void pagePoller.readNow();
+    for (const pagePoller of [this.#detail, this.#facts]) void pagePoller.readNow();
+    // The server reads a guest's snapshots and disks together with its backups.
+    void this.#backups.readNow().then(() => this.#attention.refresh());
     return this.#services.run('proxbox.view.refresh');
   }
 
@@ -223,7 +224,7 @@ class GuestPage extends BasePage implements PageController {
     this.#lastRun = run;
     if (newest === undefined || this.#detail.value === null) return;
     this.#detail.refreshIfVisible();
-    this.#attention.invalidate();
+    this.#attention.refresh();
     if (this.#tab === 'backups') this.#backups.refreshIfVisible();
   }
 

@@ -264,7 +264,7 @@ class NodePage extends BasePage implements PageController {
 
   #refresh(): void {
     this.#reader.refresh();
-    this.#attention.invalidate();
+    this.#attention.refresh();
     this.#tasks.refresh();
     this.#updates.refresh();
     if (this.#tab === 'guests') this.#guests?.refresh();

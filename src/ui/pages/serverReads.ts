@@ -7,8 +7,7 @@ import { asFleetConnection } from '../asFleetConnection.ts';
 import { PagePoller } from './pagePoller.ts';
 
 export interface ServerReadOptions<T> {
-  /** @param isFirst whether this is the first read since the page was shown. */
-  read(call: RouteCaller, isFirst: boolean): Promise<T>;
+  read(call: RouteCaller): Promise<T>;
   readonly intervalMs: (value: T | null) => number;
   readonly onChange: () => void;
   /** Selects the servers to read. Default: all. */
@@ -27,7 +26,6 @@ export class ServerReads<T> implements Disposable {
   readonly #clock: Clock;
   readonly #options: ServerReadOptions<T>;
   readonly #pollers = new Map<string, PagePoller<T>>();
-  readonly #readSinceShown = new Set<string>();
   readonly #subscription: Disposable;
   #isVisible = false;
 
@@ -46,7 +44,6 @@ export class ServerReads<T> implements Disposable {
   }
 
   setVisible(isVisible: boolean): void {
-    if (!isVisible) this.#readSinceShown.clear();
     this.#isVisible = isVisible;
     this.#update();
   }
@@ -54,6 +51,11 @@ export class ServerReads<T> implements Disposable {
   /** Reads one server again now. */
   async refresh(connectionId: string): Promise<void> {
     await this.#pollers.get(connectionId)?.readNow();
+  }
+
+  /** Reads all servers again, unless the page is hidden. */
+  refreshIfVisible(): void {
+    for (const poller of this.#pollers.values()) poller.refreshIfVisible();
   }
 
   dispose(): void {
@@ -85,9 +87,7 @@ export class ServerReads<T> implements Disposable {
     // A connection is replaced when its settings change.
     const connection = this.#model.connections.find((candidate) => candidate.id === id);
     if (connection === undefined) throw new Error(`The connection ${id} was removed.`);
-    const isFirst = !this.#readSinceShown.has(id);
-    this.#readSinceShown.add(id);
     const fleet = asFleetConnection(connection);
-    return this.#options.read((route, options) => fleet.read(route, options), isFirst);
+    return this.#options.read((route, options) => fleet.read(route, options));
   }
 }

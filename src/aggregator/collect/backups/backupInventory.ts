@@ -80,11 +80,14 @@ export class BackupInventory {
     this.#clock = clock;
   }
 
+  /** Returns `undefined` until the cluster has been loaded. */
+  get(cluster: string): SavedCluster | null | undefined {
+    return this.#entries.get(cluster)?.current;
+  }
+
   /** Resolves to `null` if nothing is saved, and to `undefined` if the store fails or is too slow. */
   async load(cluster: string, timeoutMs: number): Promise<SavedCluster | null | undefined> {
-    return this.#entries.has(cluster)
-      ? this.#entries.get(cluster)?.current
-      : this.loadLatest(cluster, timeoutMs);
+    return this.#entries.has(cluster) ? this.get(cluster) : this.loadLatest(cluster, timeoutMs);
   }
 
   /** Like {@link load}, for an unreadable cluster. Another aggregator may still reach it, and have saved a later state. */
@@ -93,7 +96,7 @@ export class BackupInventory {
       this.#reads.run(cluster, () => this.#read(cluster)),
       timeoutMs,
     );
-    return this.#entries.get(cluster)?.current;
+    return this.get(cluster);
   }
 
   /** Replaces a cluster that has been loaded. What cannot be written now is written by the next call. */

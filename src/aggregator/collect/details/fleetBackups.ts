@@ -1,25 +1,29 @@
 import { setImmediate as yieldToEventLoop } from 'node:timers/promises';
 import type { Clock } from '../../../base/clock.ts';
 import { utcOffsetMinutes } from '../../../base/formatTime.ts';
+import { groupBy } from '../../../base/groupBy.ts';
 import type { Disposable } from '../../../base/lifecycle.ts';
 import { waitWithTimeout } from '../../../base/waitWithTimeout.ts';
 import { isTestCopy } from '../../../contract/model/guests/testCopy.ts';
 import { storageSiteSchema } from '../../../contract/model/storage/backupCopy.ts';
 import type { FleetBackups, GuestCoverage } from '../../../contract/model/storage/backupCoverage.ts';
+import type { GuestDetails } from '../../../domain/attention/guestChecks.ts';
 import type { ReplicaEvidence } from '../../../domain/backups/restoreSources.ts';
 import type { StorageMap } from '../../../domain/hardware/storageMap.ts';
 import type { BackupListing } from '../backups/backupListing.ts';
 import { backupMessages } from '../backups/backupMessages.ts';
 import type { BackupTracker } from '../backups/backupTracker.ts';
+import { excludedDisksOf } from '../backups/guestProfiles.ts';
 import type { JudgedBackup } from '../backups/judgeBackups.ts';
 import { judgeListings } from '../backups/judgeBackups.ts';
 import { summarizeCluster } from '../backups/summarizeCluster.ts';
 import type { FleetCollector } from '../collector.ts';
 import { GuestReadThrottle } from '../guestConfigs/guestReadThrottle.ts';
 import { mapInSlices } from '../polling/mapInSlices.ts';
+import type { ReadBudget } from '../polling/readBudget.ts';
 import { describeGuest, describeSavedGuest, downgradeHealthyState } from './describeGuestBackups.ts';
 import { GuestBackupDetails } from './guestBackupDetails.ts';
-import { clusterProblem, type KnownBackupSources, updateKnownBackups } from './knownBackups.ts';
+import { clusterProblem, type KnownBackupSources, savedRowOf, updateKnownBackups } from './knownBackups.ts';
 
 /** Builds the report on the backup coverage of all guests. */
 
@@ -36,7 +40,7 @@ const guestIntervalMs = 10;
 const maxPreviewGuests = 50;
 
 /** How long the details of a cluster's guests are kept after the last request. */
-const retentionMs = 60 * 60_000;
+const retentionMs = 24 * 3_600_000;
 
 interface ClusterReaders {
   readonly tracker: BackupTracker;
@@ -163,6 +167,48 @@ export class FleetBackupReader implements Disposable {
     };
   }
 
+  /** Reads what is due for a cluster except the storages' content, and applies it to the guests' records. */
+  async loadDetails(key: string, isPreview: boolean): Promise<void> {
+    await this.load([key], { includeContent: false, isPreview });
+    if (this.#sources !== null) await updateKnownBackups(this.#sources, key);
+  }
+
+  /** Reads the details of the guests that an operation has changed, and of the most urgent others that the budget allows. */
+  async loadSomeDetails(keys: readonly string[], budget: ReadBudget): Promise<void> {
+    const clusters = keys.flatMap((key) => {
+      const records = this.#collector.records(key);
+      const details = this.#open(key)?.details;
+      return records === null || details === undefined || clusterProblem(records) !== null
+        ? []
+        : { records, details };
+    });
+    const due = clusters.flatMap(({ records, details }) =>
+      details.findDue(records).map((guest) => ({ ...guest, details })),
+    );
+    const selected = groupBy(budget.take(due.sort((a, b) => a.rank - b.rank)), ({ details }) => details);
+    await Promise.all(
+      clusters.map(({ details }) => details.readSome(selected.get(details)?.map(({ vmid }) => vmid) ?? [])),
+    );
+  }
+
+  /** Returns the known snapshots and excluded disks of a cluster's guests, without any I/O. */
+  knownDetails(key: string): GuestDetails[] {
+    const readers = this.#open(key);
+    const saved = this.#sources?.inventory.get(key);
+    return (this.#collector.records(key)?.guests ?? []).map((guest) => {
+      const { vmid } = guest;
+      const snapshots = readers?.details.get(vmid)?.snapshots;
+      return {
+        vmid,
+        snapshots: typeof snapshots === 'object' ? snapshots : null,
+        excludedDisks:
+          excludedDisksOf(readers?.tracker.profiles.get(vmid)) ??
+          savedRowOf(guest, saved)?.excludedDisks ??
+          null,
+      };
+    });
+  }
+
   /** Judges a guest's backups that were just listed. Those of a deleted guest are judged by the list alone. */
   async judge(key: string, vmid: number, listings: readonly BackupListing[]): Promise<JudgedBackup[]> {
     const guest = this.#collector.records(key)?.guests.find((candidate) => candidate.vmid === vmid);
@@ -216,7 +262,7 @@ export class FleetBackupReader implements Disposable {
     if (tracker === null || cache === null) return null;
     const readers = this.#readers.get(key) ?? {
       tracker,
-      details: new GuestBackupDetails(cache, this.#throttle),
+      details: new GuestBackupDetails(cache, tracker.reader.tasks.index, this.#throttle),
       expiry: null,
     };
     this.#readers.set(key, readers);

@@ -11,6 +11,7 @@ import type { GuestConfigView } from '../guestConfigs/guestConfigView.ts';
 import type { GuestLocation } from '../guestConfigs/guestQueue.ts';
 import type { GuestReadThrottle } from '../guestConfigs/guestReadThrottle.ts';
 import { onlineNodesOf } from '../model/onlineNodes.ts';
+import type { TaskIndex } from '../tasks/taskIndex.ts';
 import { toFleetError } from '../toFleetError.ts';
 
 /** Reads the snapshots of a cluster's guests. Reading their configurations also refreshes their profiles. */
@@ -21,6 +22,17 @@ const maxReadDurationMs = 20 * 60_000;
 /** A guest is read again after this long, or after `perGuestMs` for each guest of its cluster if that is longer. */
 const minRefreshMs = 15_000;
 const perGuestMs = 1_000;
+
+/** For requests that accept known details: when a guest is read again, and when its details no longer count. */
+const knownAgesMs = { failed: 60_000, due: 3_600_000, expired: 24 * 3_600_000 };
+
+const snapshotTask = /^(?:qm|vz)(?:snapshot|delsnapshot|rollback|create|restore)$/;
+
+/** A guest whose details should be read. The lowest rank is the most urgent. */
+export interface DueGuest {
+  readonly vmid: number;
+  readonly rank: number;
+}
 
 export interface BackupDetails {
   /** The snapshots, oldest first, or why they could not be read. */
@@ -37,9 +49,13 @@ export interface BackupDetails {
 export class GuestBackupDetails implements Disposable {
   readonly #view: GuestConfigView<BackupDetails>;
   readonly #cache: GuestConfigCache;
+  readonly #tasks: TaskIndex;
+  /** When each guest was last requested, and its last task that changed snapshots by then. */
+  readonly #attempts = new Map<number, { readonly atMs: number; readonly upid: string | undefined }>();
   #guestCount = 0;
 
-  constructor(cache: GuestConfigCache, throttle: GuestReadThrottle) {
+  constructor(cache: GuestConfigCache, tasks: TaskIndex, throttle: GuestReadThrottle) {
+    this.#tasks = tasks;
     this.#cache = cache;
     this.#view = cache.onDemandView<BackupDetails>(
       {
@@ -47,6 +63,7 @@ export class GuestBackupDetails implements Disposable {
         refreshAfterMs: () => Math.max(minRefreshMs, this.#guestCount * perGuestMs),
         derive: async (config, guest) => {
           if (!isJsonObject(config) || !('digest' in config)) return null;
+          this.#recordAttempt(guest.vmid);
           const details = { snapshots: await readSnapshots(cache, guest) };
           const known = this.get(guest.vmid);
           return known !== undefined && deepEqual(details, known) ? known : details;
@@ -58,11 +75,53 @@ export class GuestBackupDetails implements Disposable {
 
   /** Returns the same object until a guest's details change. */
   get(vmid: number): BackupDetails | undefined {
-    return this.#view.entries.get(vmid)?.value;
+    const entry = this.#view.entries.get(vmid);
+    return entry && this.#cache.clock.now() - entry.readAtMs < knownAgesMs.expired ? entry.value : undefined;
   }
 
   /** Reads one guest now, or all guests that are due. Reading continues in the background after the timeout. */
   async read(records: FleetRecords, vmid: number | undefined, timeoutMs: number): Promise<void> {
+    this.#setGuests(records);
+    this.#view.invalidate([...this.#attempts.keys()].filter((known) => this.#hasNewTask(known)));
+    this.#view.invalidate(this.#cache.takeChangedGuests());
+    if (vmid !== undefined) {
+      this.#view.invalidate([vmid]);
+      return this.#view.ensure([vmid], timeoutMs);
+    }
+    this.#view.setEnabled(true);
+    void this.#view.waitUntilIdle(maxReadDurationMs).then(() => this.#view.setEnabled(false));
+    await this.#view.waitUntilIdle(timeoutMs);
+  }
+
+  /** Returns the readable guests whose details were changed by a task, are missing, or are old. */
+  findDue(records: FleetRecords): DueGuest[] {
+    this.#setGuests(records);
+    const online = onlineNodesOf(records);
+    const nowMs = this.#cache.clock.now();
+    return records.guests.flatMap(({ vmid, node }) => {
+      if (!online.has(node ?? '')) return [];
+      if (this.#hasNewTask(vmid)) return { vmid, rank: -1 };
+      const attemptedAtMs = this.#attempts.get(vmid)?.atMs ?? 0;
+      const entry = this.#view.entries.get(vmid);
+      const wasRead = typeof entry?.value.snapshots === 'object' && entry.readAtMs >= attemptedAtMs;
+      const isDue = Math.abs(nowMs - attemptedAtMs) >= knownAgesMs[wasRead ? 'due' : 'failed'];
+      return isDue ? { vmid, rank: attemptedAtMs } : [];
+    });
+  }
+
+  /** Reads only these guests, and those that this process has just changed. Resolves when their reads have ended. */
+  async readSome(vmids: readonly number[]): Promise<void> {
+    const all = [...this.#cache.takeChangedGuests(), ...vmids];
+    for (const vmid of all) this.#recordAttempt(vmid);
+    this.#view.invalidate(all);
+    await this.#view.ensure(all, maxReadDurationMs);
+  }
+
+  dispose(): void {
+    this.#view.dispose();
+  }
+
+  #setGuests(records: FleetRecords): void {
     const { clusters, guests } = records;
     this.#guestCount = guests.length;
     this.#view.setGuests(
@@ -74,18 +133,20 @@ export class GuestBackupDetails implements Disposable {
         isReadable: clusters[0]?.freshness.error === null,
       },
     );
-    this.#view.invalidate(this.#cache.takeChangedSnapshots());
-    if (vmid !== undefined) {
-      this.#view.invalidate([vmid]);
-      return this.#view.ensure([vmid], timeoutMs);
-    }
-    this.#view.setEnabled(true);
-    void this.#view.waitUntilIdle(maxReadDurationMs).then(() => this.#view.setEnabled(false));
-    await this.#view.waitUntilIdle(timeoutMs);
+    const vmids = new Set(guests.map(({ vmid }) => vmid));
+    for (const vmid of this.#attempts.keys()) if (!vmids.has(vmid)) this.#attempts.delete(vmid);
   }
 
-  dispose(): void {
-    this.#view.dispose();
+  #recordAttempt(vmid: number): void {
+    this.#attempts.set(vmid, { atMs: this.#cache.clock.now(), upid: this.#lastTaskOf(vmid) });
+  }
+
+  #hasNewTask(vmid: number): boolean {
+    return this.#attempts.get(vmid)?.upid !== this.#lastTaskOf(vmid);
+  }
+
+  #lastTaskOf(vmid: number): string | undefined {
+    return this.#tasks.of(vmid).find(({ type, endMs }) => endMs !== null && snapshotTask.test(type))?.upid;
   }
 }
 

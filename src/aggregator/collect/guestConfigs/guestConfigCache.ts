@@ -51,8 +51,8 @@ export class GuestConfigCache implements Disposable {
   readonly #onDidRead: GuestConfigCacheOptions['onDidRead'];
   readonly #random: () => number;
   readonly #throttle: GuestReadThrottle;
-  /** When this process last changed the snapshots of a guest, on the monotonic clock. */
-  readonly #snapshotWrites = new Map<number, number>();
+  /** When this process last changed the snapshots or the settings of a guest, on the monotonic clock. */
+  readonly #guestWrites = new Map<number, number>();
   readonly #configWrites = new Map<number, number>();
   readonly #schedule = createSharedReadSchedule();
   readonly #backgroundViews: Pick<GuestConfigView<unknown>, 'setEnabled' | 'dispose'>[] = [];
@@ -87,18 +87,18 @@ export class GuestConfigCache implements Disposable {
 
   /** Records a write call to Proxmox. */
   recordWrite(path: string): void {
-    const vmid = snapshotPath.exec(path)?.[1];
-    if (vmid !== undefined) this.#snapshotWrites.set(Number(vmid), this.clock.monotonicMs());
+    const vmid = (snapshotPath.exec(path) ?? configPath.exec(path))?.[1];
+    if (vmid !== undefined) this.#guestWrites.set(Number(vmid), this.clock.monotonicMs());
     const configured = configPath.exec(path)?.[1];
     if (configured !== undefined) this.#configWrites.set(Number(configured), this.clock.monotonicMs());
   }
 
-  /** Returns the guests whose snapshots may have changed since the last call, because of this process's own calls. */
-  takeChangedSnapshots(): number[] {
-    return this.#takeWrites(this.#snapshotWrites);
+  /** Returns the guests whose snapshots or settings may have changed since the last call, because of this process's own calls. */
+  takeChangedGuests(): number[] {
+    return this.#takeWrites(this.#guestWrites);
   }
 
-  /** Like {@link takeChangedSnapshots}, for their settings. */
+  /** Like {@link takeChangedGuests}, for their settings alone. */
   takeChangedConfigs(): number[] {
     return this.#takeWrites(this.#configWrites);
   }

@@ -13,6 +13,7 @@ import { type KernelObservationStore, withPinnedKernel } from '../../store/recor
 import { collectMessages } from '../collectMessages.ts';
 import type { FleetCollector } from '../collector.ts';
 import { detailReadMessages } from '../detailReadMessages.ts';
+import type { ReadBudget } from '../polling/readBudget.ts';
 import { readNodeUpdates, unknownNodeUpdates } from './nodeUpdates.ts';
 
 /** Reads and caches the update status of a cluster's nodes. */
@@ -46,24 +47,33 @@ export class UpdateStatusReader {
   }
 
   /** Returns the status of these clusters, after reading the nodes whose status is too old. Never rejects. */
-  async read(keys: readonly string[], maxAgeMs: number): Promise<FleetUpdates> {
+  async read(keys: readonly string[], maxAgeMs: number, budget?: ReadBudget): Promise<FleetUpdates> {
     const { collector, clock } = this.#options;
     for (const key of this.#clusters.keys())
       if (collector.apiClient(key) === null) this.#clusters.delete(key);
-    await waitWithTimeout(Promise.all(keys.map((key) => this.#load(key, maxAgeMs))), clock, timeoutMs);
+    await waitWithTimeout(
+      Promise.all(keys.map((key) => this.#load(key, maxAgeMs, budget))),
+      clock,
+      timeoutMs,
+    );
     return { serverTimeMs: clock.now(), clusters: keys.flatMap((key) => this.#getClusterStatus(key) ?? []) };
   }
 
-  #load(key: string, maxAgeMs: number): Promise<void> {
+  #load(key: string, maxAgeMs: number, budget: ReadBudget | undefined): Promise<void> {
     const cache = this.#clusters.get(key) ?? { nodes: new Map(), loading: null };
     this.#clusters.set(key, cache);
-    cache.loading ??= this.#readDueNodes(key, cache.nodes, maxAgeMs).finally(() => {
+    cache.loading ??= this.#readDueNodes(key, cache.nodes, maxAgeMs, budget).finally(() => {
       cache.loading = null;
     });
     return cache.loading;
   }
 
-  async #readDueNodes(key: string, cached: ClusterCache['nodes'], maxAgeMs: number): Promise<void> {
+  async #readDueNodes(
+    key: string,
+    cached: ClusterCache['nodes'],
+    maxAgeMs: number,
+    budget: ReadBudget | undefined,
+  ): Promise<void> {
     const { collector, kernels, clock, logger } = this.#options;
     const client = collector.apiClient(key);
     const records = collector.records(key);
@@ -72,7 +82,9 @@ export class UpdateStatusReader {
     const due = records.nodes.filter(
       (node) => node.online !== false && isDue(node, cached.get(node.name), clock.now(), maxAgeMs),
     );
-    await forEachBounded(due, concurrentNodes, async ({ name }) => {
+    const readAtMs = ({ name }: ClusterNode): number => cached.get(name)?.readAtMs ?? 0;
+    const selected = budget?.take(due.sort((a, b) => readAtMs(a) - readAtMs(b))) ?? due;
+    await forEachBounded(selected, concurrentNodes, async ({ name }) => {
       const status = await readNodeUpdates(client.get, name, clock);
       cached.set(
         name,

@@ -26,27 +26,32 @@ export function registerAttentionRoutes(registrar: RouteRegistrar, options: Atte
   const { alarms, store, forecasts, clock } = options;
   const reader = new AttentionEvidenceReader(options);
 
-  const check = async (request: FastifyRequest, key: string | undefined, maxAgeSeconds: number) => {
+  /** @param maxAgeSeconds `null` accepts what is known. */
+  const check = async (request: FastifyRequest, key: string | undefined, maxAgeSeconds: number | null) => {
     const entries = await loadClusterEntries(alarms, request, key);
-    return Promise.all(
-      entries.map(async (entry) => {
-        const cluster = entry.record.key;
-        const evidence = await reader.read(cluster, maxAgeSeconds * 1000);
-        const current = alarms.model.clusterEntry(entry.id) ?? entry;
-        const { items, notChecked } = findAttention(alarms.model, current, evidence, clock.now());
-        return {
-          cluster,
-          items: items.map((item) => ({ ...item, cluster })),
-          notChecked: notChecked.map((reason) => ({ cluster, reason })),
-          isLoading: evidence.isLoading,
-        };
-      }),
-    );
+    const byKey = new Map(entries.map((entry) => [entry.record.key, entry]));
+    const keys = [...byKey.keys()];
+    const all = await (maxAgeSeconds === null
+      ? reader.readKnown(keys)
+      : reader.read(keys, maxAgeSeconds * 1000));
+    return all.flatMap((evidence) => {
+      const { cluster } = evidence;
+      const entry = byKey.get(cluster);
+      if (entry === undefined) return [];
+      const current = alarms.model.clusterEntry(entry.id) ?? entry;
+      const { items, notChecked } = findAttention(alarms.model, current, evidence, clock.now());
+      return {
+        cluster,
+        items: items.map((item) => ({ ...item, cluster })),
+        notChecked: notChecked.map((reason) => ({ cluster, reason })),
+        isLoading: evidence.isLoading,
+      };
+    });
   };
 
   registrar.route(routes.attention, async ({ query }, request): Promise<Attention> => {
     const [results, dismissals] = await Promise.all([
-      check(request, query.cluster, query.maxAgeSeconds ?? 300),
+      check(request, query.cluster, query.maxAgeSeconds ?? (query.cached === 'true' ? null : 300)),
       store === null ? [] : store.dismissals.list(clock.now()).catch(() => null),
     ]);
     const storeNotes = results
@@ -72,8 +77,9 @@ export function registerAttentionRoutes(registrar: RouteRegistrar, options: Atte
   if (store === null) return;
 
   registrar.route(routes.dismissAttention, async ({ params: { cluster }, body: { id } }, request) => {
-    const [result] = await check(request, cluster, longestAgeSeconds);
-    const item = result?.items.find((candidate) => candidate.id === id);
+    const find = async (maxAgeSeconds: number | null) =>
+      (await check(request, cluster, maxAgeSeconds))[0]?.items.find((candidate) => candidate.id === id);
+    const item = (await find(null)) ?? (await find(longestAgeSeconds));
     if (item === undefined) throw ReplyError.rejection(404, 'unknown_item', attentionMessages.unknownItem());
     const actor = auditActorOf(request);
     const untilMs = clock.now() + dismissalMs;
