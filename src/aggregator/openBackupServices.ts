@@ -9,7 +9,6 @@ import { BackupInventory } from './collect/backups/backupInventory.ts';
 import type { BackupSources } from './collect/details/fleetBackups.ts';
 import { saveBackupInventories } from './collect/details/saveBackupInventories.ts';
 import type { MutableFleetCollector } from './collect/fleetCollector.ts';
-import { readReplicas } from './collect/hardware/readReplicas.ts';
 import { StorageMaps } from './collect/hardware/storageMaps.ts';
 import type { ResolvedConfig } from './config/config.ts';
 import { type ClientFactory, toBackupServerAccess } from './config/createReaders.ts';
@@ -61,7 +60,6 @@ export async function openBackupServices(
     servers,
     inventory,
     maps,
-    readReplicas: (key: string) => readReplicas(collector, key, clock),
     getTracker: (key: string) => collector.backups(key),
   };
   disposables.add(watchBackupServers({ servers, alarms, clock }));

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { toGuestProfile } from '../../src/aggregator/collect/backups/guestProfiles.ts';
 import { guestSetupSchema } from '../../src/contract/model/guests/guestProfile.ts';
+import { noReplication } from '../../src/contract/model/replicationOf.ts';
 import { backupServerSchema } from '../../src/contract/model/storage/backupServer.ts';
 import { predictDataLoss } from '../../src/domain/backups/predictDataLoss.ts';
 import { openBackupsPage } from '../../src/ui/backups/backupsPage.ts';
@@ -94,7 +95,7 @@ async function show(
         key: 'prod',
         guests: [...guests, startsFirst],
         map,
-        replicas: [],
+        replication: noReplication,
         failedStorages: [],
         hasAllGuests: true,
       },

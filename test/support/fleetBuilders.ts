@@ -27,6 +27,7 @@ import type { ClusterNode, Lrm } from '../../src/contract/model/node.ts';
 import type { HaGroup, HaResource, HaRule } from '../../src/contract/model/placement.ts';
 import { sectionNames } from '../../src/contract/model/sectionNames.ts';
 import type { Replica } from '../../src/contract/model/storage/replication.ts';
+import type { ReplicationJob } from '../../src/contract/model/storage/replicationJob.ts';
 import type { ClusterStorage } from '../../src/contract/model/storage/storage.ts';
 import { defaultThresholds } from '../../src/contract/model/usageLevel.ts';
 import { type RouteCaller, toRouteRequest } from '../../src/contract/routeCall.ts';
@@ -608,6 +609,22 @@ export function buildReplica(target: string, change: Partial<Replica> = {}): Rep
     isReported: true,
     lastSyncMs: builtAtMs - 60_000,
     failCount: 0,
+    ...change,
+  };
+}
+
+/** A healthy job that replicates a guest to pve2. */
+export function buildReplicationJob(vmid: number, change: Partial<ReplicationJob> = {}): ReplicationJob {
+  return {
+    ...buildReplica('pve2'),
+    jobId: `${vmid}-0`,
+    vmid,
+    schedule: null,
+    lastAttemptMs: null,
+    nextSyncMs: null,
+    runningSinceMs: null,
+    delay: null,
+    targetVolumes: {},
     ...change,
   };
 }

@@ -32,7 +32,7 @@ import { shiftBy, shiftRecords } from './model/shiftTimestamps.ts';
 import { NodeSubject } from './nodes/nodeSubject.ts';
 import type { OutageLookup } from './nodes/restartCheck.ts';
 import { LocalResourceTracker } from './placement/localResourceTracker.ts';
-import { replicationSubject } from './replication/replicationSubject.ts';
+import { ReplicationSubject } from './replication/replicationSubject.ts';
 import type { RoundOutcome } from './rounds/clusterLoop.ts';
 import { ClusterRounds, taskListTimeoutMs } from './rounds/clusterRounds.ts';
 import type { FreshnessTracker } from './rounds/freshnessTracker.ts';
@@ -69,6 +69,7 @@ export class ClusterCollector {
   readonly reader: PveClusterReader;
   readonly guestConfigs: GuestConfigCache;
   readonly localResources: LocalResourceTracker;
+  readonly replication: ReplicationSubject;
   readonly access: AccessSubject;
   readonly tasks: TaskHistory;
   readonly guests: GuestSubject;
@@ -121,6 +122,7 @@ export class ClusterCollector {
       merged: (results, nowMs) => this.#nodes.recordResults(results, nowMs),
       listsChanged: () => this.#applyLists(),
       lateListApplied: () => {
+        this.replication.afterRound(this.#records);
         this.localResources.update(this.#records);
         void this.ceph.poll();
       },
@@ -141,10 +143,14 @@ export class ClusterCollector {
       throttle,
       onDidRead: (guest, config) => {
         this.backups.tracker.profiles.record(guest, config);
+        this.replication.recordConfig(guest.vmid, config);
         identities.record({ cluster: reader.key, vmid: guest.vmid }, config, clock.monotonicMs());
       },
     });
-    this.localResources = new LocalResourceTracker(this.guestConfigs, {
+    this.access = new AccessSubject(context);
+    this.tasks = new TaskHistory(context, this.access);
+    this.replication = new ReplicationSubject(context, this.tasks);
+    this.localResources = new LocalResourceTracker(this.guestConfigs, this.replication, {
       onGuestsChanged: () => {
         this.#applyLocalResources();
         events.changed();
@@ -165,13 +171,15 @@ export class ClusterCollector {
         events.changed();
       },
     });
-    reader.endpoints.onDidWrite((path) => this.guestConfigs.recordWrite(path));
-    this.access = new AccessSubject(context);
+    reader.endpoints.onDidWrite((path) => {
+      const vmid = this.guestConfigs.recordWrite(path);
+      // Adding a disk need not start a task, and the configuration cannot be read once its node has failed.
+      if (vmid !== null && this.replication.replicas?.has(vmid)) this.localResources.invalidateGuests([vmid]);
+    });
     this.#inventory = new Inventory({
       ...context,
       accessChanged: () => void this.access.readPrivilegesNow().then(context.changed),
     });
-    this.tasks = new TaskHistory(context, this.access);
     this.backups = new BackupSubject(context, this.tasks, this.access);
     this.#storage = new StorageSubject(context);
     this.guests = new GuestSubject(context, this.tasks, this.guestConfigs, identities);
@@ -180,8 +188,8 @@ export class ClusterCollector {
     this.#subjects = [
       this.#inventory,
       new TaskSubject(context, this.tasks),
+      this.replication,
       this.localResources,
-      replicationSubject(this.localResources.replication),
       this.backups,
       this.#storage,
       this.guests,
@@ -279,6 +287,7 @@ export class ClusterCollector {
   setBackgroundReadsEnabled(isEnabled: boolean): void {
     this.#areBackgroundReadsEnabled = isEnabled;
     this.#readInBackground();
+    this.replication.setEnabled(isEnabled);
     this.localResources.setEnabled(isEnabled);
     this.guestConfigs.setEnabled(isEnabled);
   }

@@ -130,6 +130,8 @@ export interface FleetCollector extends Disposable {
   diskRatio(clusterKey: string, vmid: number): number | null;
   /** Returns the guest configuration cache of a cluster, or `null` for an unknown key. */
   guestConfigCache(clusterKey: string): GuestConfigCache | null;
+  /** Updates the replication jobs in a cluster's record if they are older than `maxAgeMs`. Waits only briefly. */
+  loadReplication(clusterKey: string, maxAgeMs: number): Promise<void>;
   /** Reads the addresses and certificates of a cluster's nodes. Returns `null` for an unknown key. */
   addresses(clusterKey: string): Promise<ClusterAddresses | null>;
 }

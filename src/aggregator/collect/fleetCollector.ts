@@ -30,7 +30,6 @@ import { diffRecords } from './model/diff.ts';
 import { duplicateCheckKey, findDuplicates, fingerprintCluster } from './model/duplicates.ts';
 import type { OutageLookup } from './nodes/restartCheck.ts';
 import { DelayedRefCount } from './polling/delayedRefCount.ts';
-import type { ReplicationPoller } from './replication/replicationPoller.ts';
 import { AdaptivePollInterval, type AdaptivePollIntervalOptions } from './rounds/adaptivePollInterval.ts';
 import type { SavedState } from './savedState.ts';
 
@@ -59,8 +58,6 @@ const largeFleetSize = 11;
 export interface MutableFleetCollector extends FleetCollector {
   /** Returns the tracker of a cluster's backup jobs, or `null` for an unknown key. */
   backups(clusterKey: string): BackupTracker | null;
-  /** Returns the replication jobs of a cluster, or `null` for an unknown key. */
-  replication(clusterKey: string): ReplicationPoller | null;
   /** Starts collecting another cluster. Its key must not be in use. By default, it is listed last. */
   add(reader: PveClusterReader, position?: number): void;
   /** Removes a cluster and closes its connections. */
@@ -285,7 +282,8 @@ export function createFleetCollector(options: FleetCollectorOptions): MutableFle
     },
     apiClient: (clusterKey) => findEntry(clusterKey)?.apiClient ?? null,
     diskRatio: (clusterKey, vmid) => findEntry(clusterKey)?.collector.guests.diskRatios.get(vmid) ?? null,
-    replication: (clusterKey) => findEntry(clusterKey)?.collector.localResources.replication ?? null,
+    loadReplication: async (clusterKey, maxAgeMs) =>
+      findEntry(clusterKey)?.collector.replication.load(maxAgeMs),
     backups: (clusterKey) => findEntry(clusterKey)?.collector.backups.tracker ?? null,
     guestConfigCache: (clusterKey) => findEntry(clusterKey)?.collector.guestConfigs ?? null,
     async addresses(clusterKey) {

@@ -116,7 +116,9 @@ export const operatorMessages = defineMessages('cliOperator', {
   runListColumns: 'ID,RUN,STATE',
   serverColumns: 'NAME,URL,DEFAULT',
   configColumns: 'OPTION,VALUE',
-  guestFacts: 'State,Cluster,Node,HA,Pool,Tags,Addresses,Uptime,CPU,Memory,Performance,Backup,Snapshots',
+  guestFacts:
+    'State,Cluster,Node,HA,Pool,Tags,Addresses,Uptime,CPU,Memory,Performance,Backup,Replication,Snapshots',
+  replicationJob: 'Job {id} to {target}: {state}.',
   guestColumns: 'CLUSTER,VMID,NAME,TYPE,NODE,STATE,TAGS,DETAIL',
   alarmColumns: 'SEVERITY,CLUSTER,AGE,SUMMARY,ACKNOWLEDGED,ID',
   silenceColumns: 'ID,CLUSTER,SUBJECT,KIND,EXPIRES,USER,COMMENT',

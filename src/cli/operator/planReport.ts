@@ -9,6 +9,7 @@ import {
   isUnreadable,
 } from '../../ui/changes/planText.ts';
 import type { IntentDiagnostic } from '../../ui/documents/parseIntent.ts';
+import { severityOf } from '../../ui/plans/planDiagnostics.ts';
 import { operatorMessages as messages } from './operatorMessages.ts';
 
 /** Formats a plan for a terminal and for a merge request. */
@@ -87,6 +88,7 @@ function changeLines(plan: PlanReply): string[] {
       ...[
         ...verdict.changes.map((change) => changeText(change, Number.POSITIVE_INFINITY)),
         ...haChanges(verdict).map(haConsequenceText),
+        ...verdict.findings.flatMap((finding) => (severityOf(finding) === null ? finding.message : [])),
       ].map((line) => `    ${line}`),
     ]);
 }

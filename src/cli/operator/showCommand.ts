@@ -1,12 +1,15 @@
-import { formatBytes, formatDuration, formatPercent } from '../../base/format.ts';
+import { formatAge, formatBytes, formatDuration, formatPercent } from '../../base/format.ts';
 import { joinSentences } from '../../base/text.ts';
 import { longTimeoutMs } from '../../client/apiCaller.ts';
 import { guestLabel } from '../../contract/guestName.ts';
 import { guestStateSchema } from '../../contract/model/fleetQueries.ts';
+import { type GuestFacts, guestReplicationSchema } from '../../contract/model/guests/guestFacts.ts';
 import { queryRoutes } from '../../contract/queryRoutes.ts';
 import { routes } from '../../contract/routes.ts';
 import { toWire } from '../../contract/wireNames.ts';
 import { guestBackupState } from '../../domain/states/backupStates.ts';
+import { replicationState } from '../../ui/guest/guestFactsPart.ts';
+import { commonMessages } from '../../ui/text/commonMessages.ts';
 import { defineCommand, withCluster } from './operatorCommand.ts';
 import { operatorMessages as messages } from './operatorMessages.ts';
 import { printResult, reportGaps } from './output.ts';
@@ -36,6 +39,7 @@ export const showCommand = defineCommand(
       addresses,
       snapshots,
       config,
+      replications: facts.replications?.map((job) => toWire(guestReplicationSchema, job)) ?? null,
       performance: detail.performance ?? null,
     };
     printResult(options, json, () => {
@@ -54,6 +58,7 @@ export const showCommand = defineCommand(
         usage?.memoryBytes == null ? null : formatBytes(usage.memoryBytes),
         detail.performance?.summary,
         joinSentences(`${backupState.label}.`, backupState.explanation),
+        describeReplication(facts),
         snapshots?.join(' '),
       ];
       const rows = messages
@@ -74,3 +79,20 @@ export const showCommand = defineCommand(
     );
   },
 );
+
+function describeReplication({
+  replications,
+  replicationError,
+  serverTimeMs,
+}: GuestFacts): string | undefined {
+  const formatAgo = (seconds: number): string =>
+    commonMessages.ago({ age: formatAge(serverTimeMs - seconds * 1000) });
+  const jobs = replications?.map((job) => {
+    const { label, tone, explanation } = replicationState(job, formatAgo);
+    return joinSentences(
+      messages.replicationJob({ id: job.id, target: job.target, state: label }),
+      tone === 'ok' ? null : explanation,
+    );
+  });
+  return jobs?.join(' ') ?? replicationError?.message;
+}

@@ -17,6 +17,7 @@ import {
   disabledReplicationSchema,
   replicationTargetSchema,
 } from './storage/replication.ts';
+import { clusterReplicationSchema } from './storage/replicationJob.ts';
 import { thresholdsSchema } from './thresholds.ts';
 import { unlistedObjectsSchema } from './unlistedObjects.ts';
 import { defaultThresholds } from './usageLevel.ts';
@@ -301,6 +302,12 @@ export const clusterSchema = z.object({
     .default([])
     .describe(
       'VMIDs of guests that should have started at boot and are off, although they were not stopped since.',
+    ),
+  replication: clusterReplicationSchema
+    .optional()
+    .catch(undefined)
+    .describe(
+      'All replication jobs, from which the next four lists are derived. Absent until they have been loaded.',
     ),
   failedReplications: z
     .array(failedReplicationSchema)

@@ -14,10 +14,14 @@ export const recordingStartSubject = 'began';
 /** The stored prefix of the subject that holds the requested state of an HA resource. */
 export const requestedStatePrefix = 'wanted:';
 
+/** The stored prefixes of the subjects for a replication job, and for a guest's failover to its replica. */
+export const replicationPrefix = 'replication:';
+export const failoverPrefix = 'failover:';
+
 /**
  * The kinds of timeline event:
  * - `service`: the state, node or requested state of an HA resource
- * - `guest`: the run state or node of a guest
+ * - `guest`: the run state or node of a guest, its replication jobs, and its failovers to a replica
  * - `node`: a node's membership, HA state or LRM state
  * - `fencing`: a node enters or leaves the `fence` state
  * - `arming`: HA is armed or disarmed
@@ -52,7 +56,8 @@ export const fleetEventSchema = z.object({
   kind: openEnum(fleetEventKinds),
   /**
    * The object that changed: `vm:105`, `wanted:vm:105` (its requested state), `guest:105`, `node:pve1`, `lrm:pve1`,
-   * `restart:pve1`, `rule:x`, `group:x`, `task:<UPID>`, `quorum`, `master`, …
+   * `restart:pve1`, `replication:105-0`, `failover:105`,
+   * `rule:x`, `group:x`, `task:<UPID>`, `quorum`, `master`, …
    */
   subject: z.string(),
   /** The affected guest. */

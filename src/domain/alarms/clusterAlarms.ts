@@ -22,6 +22,7 @@ import { plannedOutageAlarms } from './rules/plannedOutageAlarms.ts';
 import { quorumAlarms, voteAlarms } from './rules/quorumAlarms.ts';
 import { rejoinedNodeAlarms } from './rules/rejoinedNodeAlarms.ts';
 import { removedNodeAlarms } from './rules/removedNodeAlarms.ts';
+import { replicaFailoverAlarms } from './rules/replicaFailoverAlarms.ts';
 import { replicationAlarms } from './rules/replicationAlarms.ts';
 import { riskAlarms } from './rules/riskAlarms.ts';
 import { rollingUpdateAlarms } from './rules/rollingUpdateAlarms.ts';
@@ -47,6 +48,7 @@ const currentDataRules = [
   failedThawAlarms,
   backupJobAlarms,
   replicationAlarms,
+  replicaFailoverAlarms,
   certificateAlarms,
   checkAlarms,
   skippedCheckAlarms,

@@ -60,6 +60,9 @@ export const dataLossMessages = defineMessages('dataLoss', {
   placeFailed: '{place} does not respond, so its backups may be lost too.',
   replicasUnknown: 'The replication jobs could not be read.',
   replicaUnconfirmed: 'The replica on {node} could not be confirmed. Check its job and its storage.',
+  diskStranded: 'Its configuration was moved, but {disk} is still on {count:node|one of the nodes} {nodes}.',
+  newerDataLost:
+    'The data that {guests} wrote between the last sync and the failover is only on {node}, and will be lost.',
   fromReplica: 'It can be started from its replica on {node}.',
   sourceBehind: 'The copy on {place} is behind. Its newest usable backup is from {time}.',
   serverLost: 'The server of {place} is lost. Set up a new one with the existing data before you restore.',

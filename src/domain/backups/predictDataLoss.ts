@@ -1,3 +1,4 @@
+import { formatNameList } from '../../base/format.ts';
 import { formatDayAndTime } from '../../base/formatTime.ts';
 import { groupBy } from '../../base/groupBy.ts';
 import type { FleetRecords } from '../../contract/model/fleet.ts';
@@ -11,6 +12,7 @@ import {
   type LossTarget,
   lossOutcomes,
 } from '../../contract/model/storage/dataLoss.ts';
+import type { ClusterReplication } from '../../contract/model/storage/replicationJob.ts';
 import type { ClusterStorage } from '../../contract/model/storage/storage.ts';
 import { LostHardware } from '../hardware/lostHardware.ts';
 import type { StorageMap } from '../hardware/storageMap.ts';
@@ -18,7 +20,7 @@ import { placeLabel } from './backupHealth.ts';
 import { dataLossMessages as messages } from './dataLossMessages.ts';
 import { explainAssumptions, explainFurtherLosses } from './explainLoss.ts';
 import { predictGuestLoss } from './predictGuestLoss.ts';
-import type { ReplicaEvidence, Scenario } from './restoreSources.ts';
+import type { Scenario } from './restoreSources.ts';
 
 /** Predicts which guests can be restored after a storage, a node, a backup server or a cluster is lost. */
 
@@ -29,7 +31,7 @@ export interface LossCluster {
   /** `null` until the storages and the hardware have been read. */
   readonly map: StorageMap | null;
   /** `null` if the replication jobs are not known. */
-  readonly replicas: readonly ReplicaEvidence[] | null;
+  readonly replication: ClusterReplication | null;
   /** The storages that no node could reach when the cluster was last read, although they should be on. */
   readonly failedStorages: readonly Pick<ClusterStorage, 'name' | 'node'>[];
   readonly hasAllGuests: boolean;
@@ -82,7 +84,7 @@ function predictCluster(
   cluster: LossCluster,
   { servers, otherKeys, nowMs }: LossInput,
 ): Pick<DataLoss, 'guests' | 'storages' | 'warnings' | 'unknown'> {
-  const { key, map, replicas, lastKnownAtMs } = cluster;
+  const { key, map, replication, lastKnownAtMs } = cluster;
   if (map === null) {
     const notes = [messages.storagesUnknown({ cluster: key })];
     const guests = cluster.guests.map((guest) =>
@@ -93,7 +95,9 @@ function predictCluster(
   const hardware = new LostHardware(target, map);
   const scenario: Scenario = {
     hardware,
-    replicas: replicas && groupBy(replicas, ({ vmid }) => vmid),
+    replicas: replication && groupBy(replication.jobs, ({ vmid }) => vmid),
+    strandedVolumes: new Map(replication?.strandedVolumes.map(({ volume, nodes }) => [volume, nodes])),
+    failedStorages: cluster.failedStorages,
     // `1` stands for any key whose fingerprint is not known.
     isKeyLost: (id) => id !== null && (id === '1' || !otherKeys.has(id)) && hardware.isConfigurationLost,
     hasFailed: (copy) => hasFailed(copy, cluster, servers),
@@ -108,9 +112,23 @@ function predictCluster(
   return {
     guests,
     storages: listSourceStorages(guests, hardware),
-    warnings: explainFurtherLosses(target, cluster.guests, scenario),
+    warnings: [
+      ...explainNewerData(cluster, hardware),
+      ...explainFurtherLosses(target, cluster.guests, scenario),
+    ],
     unknown,
   };
+}
+
+function explainNewerData({ replication, guests }: LossCluster, hardware: LostHardware): string[] {
+  const open = replication?.failovers.filter(({ endedAtMs }) => endedAtMs === null) ?? [];
+  return [...groupBy(open, ({ from }) => from)].flatMap(([node, failovers]) => {
+    const names = guests
+      .filter(({ vmid }) => failovers.some((failover) => failover.vmid === vmid))
+      .filter(({ profile }) => profile?.disks.some((disk) => hardware.fateOfDisk(disk, node) === 'lost'))
+      .map(({ name, vmid }) => name ?? String(vmid));
+    return names.length === 0 ? [] : messages.newerDataLost({ guests: formatNameList(names, 5), node });
+  });
 }
 
 function listSourceStorages(guests: DataLoss['guests'], hardware: LostHardware): DataLoss['storages'] {

@@ -14,6 +14,7 @@ import { dataLossMessages as messages } from './dataLossMessages.ts';
 import { describeDisks } from './lossStates.ts';
 import {
   backupSources,
+  fateOfVolume,
   type RestoreSource,
   replicaSources,
   type Scenario,
@@ -72,7 +73,8 @@ function decide(guest: GuestCoverage, scenario: Scenario): Decision | null {
     };
   }
   const volumes = [...disks, ...(guest.profile?.unusedDisks ?? [])];
-  const withFate = (fate: Fate) => volumes.filter((disk) => hardware.fateOfDisk(disk, guest.node) === fate);
+  const withFate = (fate: Fate) =>
+    volumes.filter((disk) => fateOfVolume(disk, guest.node, scenario) === fate);
   const lost = withFate('lost');
   const endangered = withFate('unknown');
   const affected = [...lost, ...endangered];
@@ -98,6 +100,7 @@ function decide(guest: GuestCoverage, scenario: Scenario): Decision | null {
       ...(fallback?.backup == null
         ? []
         : [messages.fallbackBackup({ backup: fallback.backup, place: placeLabel(fallback) })]),
+      ...explainStrandedDisks(affected, scenario),
       ...explainNewerBackup(newer, affected),
       ...(endangered.length > 0 ? [mayBeLost({ disks: describeDisks(endangered) })] : []),
       ...(needsRestore ? explainRest(guest, withFate('survives'), decision.source, hardware) : []),
@@ -194,6 +197,15 @@ function disksOf({ profile, diskStorages, excludedDisks }: GuestCoverage): reado
       isBackedUp: false,
     })),
   ];
+}
+
+function explainStrandedDisks(disks: readonly ProfileDisk[], { strandedVolumes }: Scenario): string[] {
+  return disks.flatMap(({ key, volume }) => {
+    const nodes = strandedVolumes.get(volume);
+    return nodes === undefined
+      ? []
+      : messages.diskStranded({ disk: key, count: nodes.length, nodes: nodes.join(', ') });
+  });
 }
 
 function explainNoSource(guest: GuestCoverage, hardware: LostHardware): string[] {

@@ -3,30 +3,23 @@ import type { ProfileDisk } from '../../contract/model/guests/guestProfile.ts';
 import type { BackupCopy } from '../../contract/model/storage/backupCopy.ts';
 import type { GuestCoverage } from '../../contract/model/storage/backupCoverage.ts';
 import type { GuestLoss } from '../../contract/model/storage/dataLoss.ts';
-import type { LostHardware } from '../hardware/lostHardware.ts';
+import { hasDiverged } from '../../contract/model/storage/replicationError.ts';
+import type { ReplicationJob } from '../../contract/model/storage/replicationJob.ts';
+import type { Fate, LostHardware } from '../hardware/lostHardware.ts';
 import { holdsDisk } from './backupDisks.ts';
 import { placeLabel } from './backupHealth.ts';
 import { dataLossMessages as messages } from './dataLossMessages.ts';
 
 /** Lists the backups and replicas that may remain of a guest after a loss. */
 
-/** What is known about one replica. */
-export interface ReplicaEvidence {
-  readonly vmid: number;
-  readonly node: string;
-  readonly isReported: boolean;
-  readonly syncedAtMs: number | null;
-  /** Whether its job is enabled, on time, and succeeded the last time. */
-  readonly isCurrent: boolean;
-  /** The volumes on each active ZFS storage of that node; `null` where they cannot be listed. */
-  readonly volumes: ReadonlyMap<string, ReadonlySet<string> | null>;
-}
-
 /** One loss in one cluster. */
 export interface Scenario {
   readonly hardware: LostHardware;
   /** By VMID; `null` if the replication jobs are not known. */
-  readonly replicas: ReadonlyMap<number, readonly ReplicaEvidence[]> | null;
+  readonly replicas: ReadonlyMap<number, readonly ReplicationJob[]> | null;
+  /** The nodes that may have each volume that is not on its guest's node. */
+  readonly strandedVolumes: ReadonlyMap<string, readonly string[]>;
+  readonly failedStorages: readonly { readonly name: string; readonly node: string | null }[];
   readonly isKeyLost: (key: string | null) => boolean;
   /** Whether the storage or server of a copy has failed, as opposed to being switched off or unplugged on purpose. */
   readonly hasFailed: (copy: BackupCopy) => boolean;
@@ -77,11 +70,29 @@ export function backupSources(
       holds: (disk: ProfileDisk) => holdsDisk(copy, disk, disks),
     }));
   const unlisted = unlistedStorages(guest)
-    .filter((storage) => hardware.fateOfStorage(storage, guest.node) !== 'lost')
+    .filter((storage) =>
+      unlistedNodes(guest, storage, scenario).some(
+        (node) => hardware.fateOfStorage(storage, node) !== 'lost',
+      ),
+    )
     .map((storages) =>
       uncheckedSource(messages.uncheckedStorages({ storages }), ({ isBackedUp }) => isBackedUp),
     );
   return [...listed, ...unlisted];
+}
+
+/** After a failover, the part of a local storage that cannot be listed is on the failed node, not on the guest's. */
+function unlistedNodes(
+  guest: GuestCoverage,
+  storage: string,
+  { strandedVolumes, failedStorages }: Scenario,
+): (string | null)[] {
+  const failed = failedStorages.filter(({ name }) => name === storage).map(({ node }) => node);
+  const former = guest.profile?.disks.flatMap(({ volume }) => strandedVolumes.get(volume) ?? []) ?? [];
+  const isUnavailable = guest.storages.some(
+    (other) => other.storage === storage && other.content === 'unknown',
+  );
+  return isUnavailable && former.length > 0 ? [...former, ...failed] : [guest.node];
 }
 
 /** Returns a remaining replica of the virtual disk that holds a copy. */
@@ -125,7 +136,7 @@ export function replicaSources(
     replicas === null
       ? [uncheckedSource(messages.replicasUnknown(), canBeReplicated)]
       : (replicas.get(vmid) ?? []).map((replica) => {
-          const { node, syncedAtMs } = replica;
+          const { target: node, lastSyncMs: syncedAtMs } = replica;
           const holds = (disk: ProfileDisk) => canBeReplicated(disk) && replicaHolds(replica, disk, hardware);
           const isDoubtful = lostDisks.some((disk) => holds(disk) === null);
           return {
@@ -140,14 +151,32 @@ export function replicaSources(
   return sources.filter(({ holds }) => lostDisks.some((disk) => holds(disk) !== false));
 }
 
-function replicaHolds(replica: ReplicaEvidence, disk: ProfileDisk, hardware: LostHardware): boolean | null {
-  const fate = hardware.fateOfDisk(disk, replica.node);
-  const volumes = replica.volumes.get(disk.storage ?? '');
-  if (fate === 'lost' || volumes?.has(disk.volume) === false) return false;
-  // A job forgets its last sync when HA recovers the guest, but the old volumes remain.
-  if (replica.syncedAtMs === null) return replica.isReported && volumes === null ? false : null;
-  if (fate === 'unknown' || volumes === undefined) return null;
-  return volumes !== null || replica.isCurrent ? true : null;
+function replicaHolds(job: ReplicationJob, disk: ProfileDisk, hardware: LostHardware): boolean | null {
+  const fate = hardware.fateOfDisk(disk, job.target);
+  const volumes = job.targetVolumes[disk.storage ?? ''];
+  if (
+    fate === 'lost' ||
+    volumes?.includes(disk.volume) === false ||
+    job.missingVolumes?.includes(disk.volume)
+  )
+    return false;
+  // A job loses its last sync in a failover or a restore, but the old volumes remain.
+  if (job.lastSyncMs === null) return job.isReported && volumes === null && !hasDiverged(job) ? false : null;
+  if (fate === 'unknown' || volumes === undefined || job.unconfirmedVolumes?.includes(disk.volume))
+    return null;
+  const isCurrent = job.isEnabled && job.failCount === 0 && job.delay === null;
+  return volumes !== null || isCurrent ? true : null;
+}
+
+/** Returns the fate of a guest's disk on the node that has its volume, which need not be the guest's node. */
+export function fateOfVolume(
+  disk: ProfileDisk,
+  guestNode: string | null,
+  { hardware, strandedVolumes }: Scenario,
+): Fate {
+  const nodes = strandedVolumes.get(disk.volume) ?? [guestNode];
+  const [fate = 'unknown', other] = new Set(nodes.map((node) => hardware.fateOfDisk(disk, node)));
+  return other === undefined ? fate : 'unknown';
 }
 
 function uncheckedSource(doubt: string, mayHold: (disk: ProfileDisk) => boolean): RestoreSource {

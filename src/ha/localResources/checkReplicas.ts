@@ -1,6 +1,8 @@
 import { formatDuration } from '../../base/format.ts';
+import { storageOfVolume } from '../../base/volumeId.ts';
 import type { GuestStorage } from '../../contract/model/guests/guestLocalResources.ts';
 import type { Replica } from '../../contract/model/storage/replication.ts';
+import { hasDiverged, isLastingFailure } from '../../contract/model/storage/replicationError.ts';
 import { localResourceMessages as messages } from './localResourceMessages.ts';
 import { finding, type PlacementFinding, type PlacementNode, type PlacementQuery } from './placementQuery.ts';
 
@@ -95,12 +97,16 @@ function checkStorageReplica(
     return finding('blocker', 'replica', messages.diskNotReplicated(sourceParams));
   const hasVolumes = replica?.hasVolumes?.[name];
   const hasNeverSynced = replica?.isReported === true && replica.lastSyncMs === null;
+  if (hasNeverSynced && hasDiverged(replica) && hasVolumes !== false)
+    return finding('unknown', 'replica', messages.replicaDiverged(targetParams));
   // A job forgets its last sync when HA recovers the guest, but the old volumes remain.
   if (hasNeverSynced)
     return hasVolumes === true
       ? finding('unknown', 'replica', messages.replicaAgeUnknown(targetParams))
       : finding('blocker', 'replica', messages.replicaIncomplete(targetParams));
   if (hasVolumes === false) return finding('blocker', 'replica', messages.replicaMissing(targetParams));
+  const added = replica && checkAddedVolumes(replica, name);
+  if (added) return added;
   if (replica?.isReported !== true)
     return finding('unknown', 'replica', messages.replicationUnknown(targetParams));
   return hasVolumes !== true && isJobFailing(replica, target)
@@ -108,16 +114,28 @@ function checkStorageReplica(
     : null;
 }
 
-/** Proxmox retries a failed job after five minutes, and its state is read every five. After that, an alarm reports it. */
+function checkAddedVolumes(
+  { missingVolumes, unconfirmedVolumes, target: node }: Replica,
+  storage: string,
+): PlacementFinding | null {
+  const isOnStorage = (volume: string): boolean => storageOfVolume(volume) === storage;
+  const missing = missingVolumes?.find(isOnStorage);
+  if (missing !== undefined)
+    return finding('blocker', 'replica', messages.volumeNotReplicated({ volume: missing, node }));
+  const volume = unconfirmedVolumes?.find(isOnStorage);
+  return volume === undefined
+    ? null
+    : finding('unknown', 'replica', messages.volumeUnconfirmed({ volume, node }));
+}
+
+/** Proxmox retries a failed job after five minutes. After ten, an alarm reports it. */
 const maxRetrySeconds = 10 * 60;
-/** Proxmox does not retry while the target is offline, so a restart explains only the attempts at its start and end. */
-const maxRestartFailures = 2;
 
 /** Returns whether a job's last attempt failed, unless it only could not connect to a target that has just restarted. */
-export function isJobFailing({ failCount, error = '' }: Replica, { uptimeSeconds }: PlacementNode): boolean {
-  if (!failCount) return false;
+export function isJobFailing(job: Replica, { uptimeSeconds }: PlacementNode): boolean {
+  if (!job.failCount) return false;
   const hasRestarted = uptimeSeconds != null && uptimeSeconds < maxRetrySeconds;
-  return failCount > maxRestartFailures || !(hasRestarted && /exit code 255|ssh: connect/.test(error));
+  return isLastingFailure(job) || !(hasRestarted && /exit code 255|ssh: connect/.test(job.error ?? ''));
 }
 
 /** Proxmox migrates a running VM that has any replication job, even a disabled one, only to the target of a job. */

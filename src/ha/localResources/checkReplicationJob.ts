@@ -1,5 +1,5 @@
 import { joinSentences } from '../../base/text.ts';
-import { formatReplicationError } from '../../contract/model/storage/replicationError.ts';
+import { formatReplicationError, hasDiverged } from '../../contract/model/storage/replicationError.ts';
 import { isJobFailing, replicaOnTarget } from './checkReplicas.ts';
 import { localResourceMessages as messages } from './localResourceMessages.ts';
 import { finding, type PlacementFinding, type PlacementQuery } from './placementQuery.ts';
@@ -14,9 +14,9 @@ export function checkReplicationJob(query: PlacementQuery): PlacementFinding[] {
     return [finding('blocker', 'replicationJob', messages.jobBeingRemoved(params))];
   if (replica.isStalled) return [finding('unknown', 'replicationJob', messages.syncStalled(params))];
   if (!isJobFailing(replica, target)) return [];
-  const { error } = replica;
+  const error = replica.cause ?? replica.error;
   // Other errors can pass by themselves.
-  const level = error?.startsWith('No common base') ? 'blocker' : 'unknown';
+  const level = hasDiverged(replica) ? 'blocker' : 'unknown';
   const cause = error === undefined ? null : messages.jobError({ error: formatReplicationError(error) });
   return [finding(level, 'replicationJob', joinSentences(messages.jobFailing(params), cause))];
 }

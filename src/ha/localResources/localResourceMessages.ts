@@ -36,6 +36,10 @@ export const localResourceMessages = defineMessages('haLocalResource', {
     'A disk on {storage} is excluded from replication (replicate=0) and exists only on {node}.',
   replicaIncomplete: 'Its disk on {storage} has never been fully replicated to {node}.',
   replicaMissing: 'Storage {storage} on {node} has no replica of its disks.',
+  volumeNotReplicated: 'Its disk {volume} has not been replicated to {node} yet.',
+  volumeUnconfirmed: 'Its disk {volume} is new, and may not have been replicated to {node} yet.',
+  replicaDiverged:
+    'Storage {storage} on {node} has disks from before a restore, or of an earlier guest with this VMID. HA would start the guest from that old data.',
   replicaUnconfirmed:
     'Its replication to {node} is failing, and storage {storage} could not be checked for its replica there.',
   replicaAgeUnknown:

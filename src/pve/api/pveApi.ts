@@ -113,6 +113,10 @@ export const pveApi = {
   cpuTypes: defineListReader('/nodes/{node}/capabilities/qemu/cpu', (row: RawRow) => readText(row.name)),
   migrationCapabilities: defineReader('/nodes/{node}/capabilities/qemu/migration', pveMigrationCapabilities),
   templateCatalog: defineListReader('/nodes/{node}/aplinfo', pveCatalogRow),
+  /** Returns 50 lines by default, and all with a limit of 0. */
+  replicationLog: defineListReader('/nodes/{node}/replication/{id}/log', (row: RawRow) => readText(row.t), [
+    'limit',
+  ]),
   replicationStates: defineListReader('/nodes/{node}/replication', pveReplicationState, ['guest']),
   disks: defineListReader('/nodes/{node}/disks/list', diskSchema.extend(pveDiskLayout.shape), [
     'skipsmart',

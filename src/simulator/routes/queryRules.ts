@@ -43,6 +43,7 @@ const byTemplate: Readonly<Record<string, Rules>> = {
   '/nodes/{node}/disks/smart': { disk: { ...text(), required: true } },
   '/nodes/{node}/journal': { lastentries: integer(0), since: integer(0), until: integer(0) },
   '/nodes/{node}/replication': { guest: integer(100) },
+  '/nodes/{node}/replication/{id}/log': { start: integer(0), limit: integer(0) },
   '/nodes/{node}/rrddata': rrdRules,
   '/nodes/{node}/storage': { content: text(), enabled: flag, format: flag, storage: text(), target: text() },
   '/nodes/{node}/storage/{storage}/rrddata': rrdRules,

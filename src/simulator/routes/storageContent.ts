@@ -1,6 +1,5 @@
 import { PveError, parameterError } from '../pveError.ts';
 import { extractConfig } from '../world/backups.ts';
-import { listWithReplicas } from '../world/replication.ts';
 import { isOnNode, type SimStorage, totalBytesOn } from '../world/storage.ts';
 import { templateCatalog } from '../world/templateCatalog.ts';
 import { StorageError, type Volume } from '../world/volumes.ts';
@@ -62,7 +61,8 @@ export const storageRoutes: readonly Route[] = [
       'import',
     ]);
     const vmid = query.get('vmid');
-    const volumes = listWithReplicas(view.cluster, nodeFromPath(context).name, storage)
+    const volumes = view.cluster.volumes
+      .listByStorage(nodeFromPath(context).name, storage.storage)
       .filter((volume) => content === null || volume.content === content)
       .filter((volume) => canViewVolume(context, volume))
       .filter((volume) => vmid === null || String(volume.vmid) === vmid);

@@ -18,6 +18,7 @@ import { buildPackages, type UpdateState } from './packages.ts';
 import { logPastChanges, type PastChange } from './pastChanges.ts';
 import { hashText, type Random } from './random.ts';
 import { type ReleaseName, releaseOf } from './release.ts';
+import { seedReplicas } from './replication.ts';
 import { addFiles, buildStorage, initializeUsage, type StorageSpec } from './storageSpec.ts';
 import { TaskStore } from './tasks.ts';
 import { VolumeStore } from './volumes.ts';
@@ -137,6 +138,7 @@ export function buildCluster(spec: ClusterSpec, random: Random, nowMs: number, s
   }
   addFiles(cluster, spec.storages, nowMs);
   initializeUsage(cluster);
+  seedReplicas(cluster);
   for (const node of nodes.values()) refreshNode(node, cluster.guestsByNode.get(node.name) ?? [], nowMs);
   initializeHa(cluster, spec.master ?? spec.nodes[0]?.name ?? '', random, nowMs);
   addPastTasks(cluster, random, nowMs, spec);

@@ -165,6 +165,7 @@ export class GuestJobs {
     const cause =
       kind === 'start' || kind === 'migrate' ? startError(this.#cluster, guest, target ?? node) : null;
     if (cause === null) return null;
+    if (kind === 'start' && /^volume '.*-disk-/.test(cause)) return cause;
     task.log.push(cause);
     return kind === 'migrate' ? 'migration problems' : startFailureStatus(guest);
   }

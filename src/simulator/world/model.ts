@@ -3,6 +3,7 @@ import type { SimCeph } from './cephModel.ts';
 import type { GuestType } from './guestType.ts';
 import type { SimPackages } from './packages.ts';
 import type { Release } from './release.ts';
+import { moveLocalVolumes, type SimReplicationJob } from './replicas.ts';
 import type { SimStorage } from './storage.ts';
 import type { TaskStore } from './tasks.ts';
 import type { VolumeStore } from './volumes.ts';
@@ -173,6 +174,8 @@ export interface SimNode {
 
 /** A snapshot of a guest, under its name in {@link SimGuest.snapshots}. */
 export interface SimSnapshot {
+  /** Whether the guest has failed over to a replica that lacks it. */
+  isMissing?: boolean;
   readonly takenAtSeconds: number;
   readonly description: string;
   readonly includesMemory: boolean;
@@ -319,26 +322,6 @@ export function timingsFor(speed: number): Timings {
   };
 }
 
-/** A replication job and its status. Times are epoch seconds. */
-export interface SimReplicationJob {
-  /** Whether the target lists only the volumes that were put there. By default, the originals stand in for them. */
-  hasOwnVolumes?: boolean;
-  readonly guest: number;
-  target: string;
-  /** The node that last ran the job. */
-  source?: string;
-  /** Zero before the first sync. */
-  lastSync: number;
-  lastTry?: number;
-  failCount: number;
-  /** Why the last attempt failed. */
-  error?: string;
-  /** While this is set, every attempt fails with this error. */
-  fault?: string;
-  /** Whether the scheduler skips the job. */
-  isStalled?: boolean;
-}
-
 /** A cluster's daily backup job. */
 export interface SimBackupJob {
   readonly id: string;
@@ -402,7 +385,7 @@ export interface SimCluster {
   /** Null if no storage uses a Ceph cluster on its own nodes. */
   readonly ceph: SimCeph | null;
   readonly pools: Map<string, string>;
-  /** The replication jobs. They copy no data, and only their status is simulated. */
+  /** The replication jobs. */
   readonly replications: SimReplicationJob[];
   /** Empty if no storage accepts backups. */
   backupJobs: SimBackupJob[];
@@ -449,12 +432,7 @@ export function moveGuest(cluster: SimCluster, guest: SimGuest, node: string, le
   const from = cluster.store.guestNodes.get(guest.vmid);
   if (from !== undefined) {
     cluster.guestsByNode.get(from)?.delete(guest);
-    // A replica is not a volume of its own here, so the original stands in for it.
-    const hasReplica = cluster.replications.some(
-      (job) => job.guest === guest.vmid && job.target === node && job.lastSync > 0,
-    );
-    const sources = hasReplica ? [...cluster.nodes.keys()] : leavesVolumes ? [] : [from];
-    for (const source of sources) cluster.volumes.moveGuest(guest.vmid, source, node);
+    moveLocalVolumes(cluster, guest, from, node, leavesVolumes);
   }
   cluster.store.guestNodes.set(guest.vmid, node);
   let guests = cluster.guestsByNode.get(node);

@@ -1,6 +1,6 @@
-import type { SimCluster, SimReplicationJob } from './model.ts';
-import type { SimStorage } from './storage.ts';
-import type { Volume } from './volumes.ts';
+import { disksOf } from './guestDisks.ts';
+import type { SimCluster, SimGuest } from './model.ts';
+import { copyVolumes, replicatedVolids, type SimReplicationJob } from './replicas.ts';
 
 /** Simulates storage replication jobs. */
 
@@ -16,44 +16,113 @@ export function nextSync(
   return nodes.get(target)?.member === true ? lastTry + 60 * (failCount <= 3 ? 5 * failCount : 30) : 0;
 }
 
-/** Runs the jobs that are due. A job reverses its direction when its guest arrives on the target. */
+/** Returns a job's number among those of its guest. */
+export function jobNumber({ replications }: SimCluster, job: SimReplicationJob): number {
+  return replications.filter(({ guest }) => guest === job.guest).indexOf(job);
+}
+
+/** Returns a job's ID, such as `105-0`. */
+export function jobId(cluster: SimCluster, job: SimReplicationJob): string {
+  return `${job.guest}-${jobNumber(cluster, job)}`;
+}
+
+/** Creates the replicas of the jobs that were declared with an earlier sync. */
+export function seedReplicas(cluster: SimCluster): void {
+  for (const job of cluster.replications) {
+    const guest = cluster.guests.get(job.guest);
+    const node = cluster.store.guestNodes.get(job.guest);
+    if (job.source !== undefined || guest === undefined || node === undefined) continue;
+    job.source = node;
+    if (job.lastSync > 0) copyVolumes(cluster, guest, node, job.target);
+  }
+}
+
+/** Runs the jobs that are due. The scheduler needs quorum. */
 export function stepReplication(cluster: SimCluster, nowMs: number): void {
   const nowSeconds = Math.floor(nowMs / 1000);
+  seedReplicas(cluster);
   for (const job of cluster.replications) {
-    const node = cluster.store.guestNodes.get(job.guest);
-    if (node === undefined || cluster.nodes.get(node)?.power !== 'on') continue;
-    if (node === job.target && job.source !== undefined) job.target = job.source;
-    job.source = node;
+    const node = cluster.nodes.get(job.source ?? '');
+    if (node?.power !== 'on' || !node.member || !cluster.quorate) continue;
     job.lastTry ??= nowSeconds;
     const dueSeconds = nextSync(cluster, job);
-    if (job.isStalled !== true && dueSeconds !== 0 && nowSeconds >= dueSeconds)
+    if (!job.isStalled && !job.isDisabled && dueSeconds !== 0 && nowSeconds >= dueSeconds)
       attemptSync(cluster, job, nowMs);
   }
 }
 
 /** Runs one sync of a job now. */
-export function attemptSync({ nodes }: SimCluster, job: SimReplicationJob, nowMs: number): void {
-  const target = nodes.get(job.target);
-  const isReachable = target?.power === 'on' && !target.isolated;
-  const error =
-    job.fault ?? (isReachable ? undefined : `ssh: connect to host ${job.target} port 22: No route to host`);
+export function attemptSync(cluster: SimCluster, job: SimReplicationJob, nowMs: number): void {
+  const guest = cluster.guests.get(job.guest);
+  const node = cluster.store.guestNodes.get(job.guest);
+  if (guest === undefined || node === undefined) return;
+  const log = ['start replication job'];
   job.lastTry = Math.floor(nowMs / 1000);
-  job.failCount = error === undefined ? 0 : job.failCount + 1;
-  if (error === undefined) {
+  const error = transfer(cluster, job, guest, node, log);
+  log.push(error === null ? 'end replication job' : `end replication job with error: ${error}`);
+  const prefix = `${new Date(nowMs).toISOString().slice(0, 19).replace('T', ' ')} ${jobId(cluster, job)}: `;
+  job.logs = { ...job.logs, [node]: log.flatMap((line) => (prefix + line).split('\n')) };
+  job.failCount = error === null ? 0 : job.failCount + 1;
+  if (error === null) {
     job.lastSync = job.lastTry;
     delete job.error;
   } else job.error = error;
 }
 
-/** Lists the volumes of a storage on a node, including the disks that were replicated to it. */
-export function listWithReplicas(cluster: SimCluster, node: string, { storage, type }: SimStorage): Volume[] {
-  const own = cluster.volumes.listByStorage(node, storage);
-  const replicas = cluster.replications
-    .filter((job) => type === 'zfspool' && job.target === node && job.lastSync > 0 && !job.hasOwnVolumes)
-    .flatMap(({ guest }) =>
-      cluster.volumes
-        .listByStorage(cluster.store.guestNodes.get(guest) ?? node, storage)
-        .filter(({ vmid, volid }) => vmid === guest && !volid.endsWith('-cloudinit')),
+/** Returns the error of a job whose target has other volumes under the guest's names, or `null`. */
+export function commonBaseError(cluster: SimCluster, job: SimReplicationJob, guest: SimGuest): string | null {
+  const diverged = replicatedVolids(cluster, guest).filter((volid) => {
+    const replica = cluster.volumes.find(job.target, volid);
+    return (
+      replica !== undefined &&
+      replica.ctime !== cluster.volumes.find(cluster.store.guestNodes.get(guest.vmid) ?? '', volid)?.ctime
     );
-  return [...own, ...replicas.filter(({ volid }) => !own.some((volume) => volume.volid === volid))];
+  });
+  return diverged.length === 0 ? null : `No common base snapshot on volume(s) ${diverged.join(',')}`;
+}
+
+/** Returns the run's error. That of a command has only its exit code, and the log has the cause. */
+function transfer(
+  cluster: SimCluster,
+  job: SimReplicationJob,
+  guest: SimGuest,
+  node: string,
+  log: string[],
+): string | null {
+  const { volumes, nodes } = cluster;
+  const id = jobId(cluster, job);
+  const volids = replicatedVolids(cluster, guest);
+  const target = nodes.get(job.target);
+  const ssh = `/usr/bin/ssh -e none -o 'BatchMode=yes' root@${target?.ip} --`;
+  log.push(`volumes => ${volids.join(',')}`);
+  const missing = volids.find((volid) => volumes.find(node, volid) === undefined);
+  if (missing !== undefined)
+    return `zfs error: cannot open '${missing.replace(':', '/')}': dataset does not exist`;
+  if (target?.power !== 'on' || target.isolated) {
+    log.push(`(remote_prepare_local_job) ssh: connect to host ${target?.ip} port 22: No route to host`);
+    return `command '${ssh} pvesr prepare-local-job ${id} ${volids.join(' ')} --last_sync ${job.lastSync}' failed: exit code 255`;
+  }
+  const baseError = commonBaseError(cluster, job, guest);
+  if (baseError !== null) return baseError;
+  const snapshot = `__replicate_${id}_${job.lastTry}__`;
+  log.push(...volids.map((volid) => `create snapshot '${snapshot}' on ${volid}`));
+  log.push(
+    ...volids.map(
+      (volid) => `${volumes.find(job.target, volid) ? 'incremental' : 'full'} sync '${volid}' (${snapshot})`,
+    ),
+  );
+  if (job.fault !== undefined) {
+    log.push(job.fault);
+    return `command 'set -o pipefail && pvesm export ${volids[0]} zfs - -snapshot ${snapshot} | ${ssh} pvesm import ${volids[0]} zfs -' failed: exit code 255`;
+  }
+  const configured = [...volids, ...disksOf(guest.type, guest.config).map(({ volid }) => volid)];
+  for (const volume of volumes.listByGuest(guest.vmid))
+    if (
+      volume.node === job.target &&
+      volumes.storage(volume.storage)?.type === 'zfspool' &&
+      !configured.includes(volume.volid)
+    )
+      volumes.free(volume);
+  copyVolumes(cluster, guest, node, job.target);
+  return null;
 }

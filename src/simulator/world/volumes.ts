@@ -179,9 +179,9 @@ export class VolumeStore {
   }
 
   /** Moves a guest's local volumes to its new node. */
-  moveGuest(vmid: number, from: string, to: string): void {
+  moveGuest(vmid: number, from: string, to: string, staying: readonly Volume[] = []): void {
     for (const volume of this.listByGuest(vmid)) {
-      if (volume.node !== from) continue;
+      if (volume.node !== from || staying.includes(volume)) continue;
       this.#byKey.delete(keyOf(volume.node, volume.volid));
       this.put({ ...volume, node: to });
       const storage = this.#storages.get(volume.storage);

@@ -6,6 +6,7 @@ import { stopGuest } from '../world/guestJobs.ts';
 import { removeGuest } from '../world/guestLifecycle.ts';
 import type { GuestType } from '../world/guestType.ts';
 import { type SimGuest, sidOf } from '../world/model.ts';
+import { jobId } from '../world/replication.ts';
 import type { Task } from '../world/tasks.ts';
 import { removeFromHa } from './haConfigWrites.ts';
 import { forBothGuestTypes, guestTypeLabel, requireUnlocked, type WriteContext } from './writeContext.ts';
@@ -86,6 +87,12 @@ function checkRemovable(context: WriteContext, guest: SimGuest, isInTask: boolea
   if (guest.type === 'lxc' || isInTask) requireUnlocked(context, guest);
   if (params.purge !== '1' && view.cluster.store.resources.has(sidOf(guest)))
     throw new PveError(500, `unable to remove ${name} - used in HA resources and purge parameter not set.\n`);
+  const job = view.cluster.replications.find((other) => other.guest === guest.vmid);
+  if (params.purge !== '1' && job !== undefined)
+    throw new PveError(
+      500,
+      `There is a replication job '${jobId(view.cluster, job)}' for guest '${guest.vmid}'\n`,
+    );
   if (guest.startedAtMs !== null && params.force !== '1')
     throw new PveError(
       500,
@@ -105,6 +112,7 @@ function freeDisks({ params, live }: WriteContext, guest: SimGuest, node: string
   ]);
   const volumesToFree = volumes
     .listByGuest(guest.vmid)
+    .filter((volume) => volume.node === '' || volume.node === node)
     .filter(({ content }) => content === 'images' || content === 'rootdir')
     .filter(({ volid }) => referenced.has(volid) || params['destroy-unreferenced-disks'] === '1');
   const base = volumesToFree.find((volume) => volumes.isBaseInUse(volume));
@@ -133,6 +141,8 @@ function pendingValues({ pending }: SimGuest): Map<string, string> {
 function purge({ view }: WriteContext, guest: SimGuest, task: Task): void {
   const name = `${guestTypeLabel(guest.type)} ${guest.vmid}`;
   task.log.push(`purging ${name} from related configurations..`);
+  const { replications } = view.cluster;
+  replications.splice(0, replications.length, ...replications.filter((job) => job.guest !== guest.vmid));
   const sid = sidOf(guest);
   if (!view.cluster.store.resources.has(sid)) return;
   removeFromHa(view.cluster, sid, true);

@@ -14,6 +14,7 @@ import {
   missingStorages,
 } from '../world/migration.ts';
 import { moveGuest, type SimCluster, type SimGuest } from '../world/model.ts';
+import { commonBaseError } from '../world/replication.ts';
 import { startError } from '../world/startError.ts';
 import { formatElapsed, logTimestamp, type Task } from '../world/tasks.ts';
 import { storageOf } from '../world/volumes.ts';
@@ -239,7 +240,8 @@ function startMigration(context: WriteContext, migration: Migration): string {
                 const job = view.cluster.replications.find(
                   (other) => other.guest === guest.vmid && other.target === target,
                 );
-                if (job?.fault !== undefined) abort(task, nowMs, job.fault);
+                const syncError = job && (job.fault ?? commonBaseError(view.cluster, job, guest));
+                if (syncError != null) abort(task, nowMs, syncError);
                 guest.lock = 'migrate';
                 if (!isLive) return;
                 guest.keptMachine = runningQemu(view.cluster, guest).machine;

@@ -5,6 +5,7 @@ import { addGuest, newMac, newUuid, removeGuest, setConfig } from '../world/gues
 import type { GuestType } from '../world/guestType.ts';
 import type { SimGuest } from '../world/model.ts';
 import { formatPropertyString } from '../world/propertyString.ts';
+import { resetJobStates } from '../world/replicas.ts';
 import { storageOf, type Volume } from '../world/volumes.ts';
 import { requireBridgeAccess } from './bridgePrivileges.ts';
 import { requireConfigPrivileges } from './configPrivileges.ts';
@@ -222,6 +223,7 @@ class Restore {
   }
 
   finish(): void {
+    if (this.#guest.type === 'qemu') resetJobStates(this.#context.view.cluster, this.#guest.vmid);
     setConfig(this.#context.view.cluster, this.#guest, this.#node, this.#config);
     this.#guest.lock = null;
   }

@@ -153,13 +153,19 @@ function rollBack(context: WriteContext): string {
       fraction: 0,
       run() {
         if (guest.template) throw new PveError(500, "you can't rollback if vm is a template");
-        const { takenAtSeconds } = requireSnapshot(guest, name);
+        const { takenAtSeconds, isMissing } = requireSnapshot(guest, name);
         const newer = [...guest.snapshots].find(
           ([, snapshot]) => snapshot.takenAtSeconds > takenAtSeconds,
         )?.[0];
         const blocked = disksOf(guest.type, guest.config).find(
           ({ volid }) => context.view.cluster.volumes.storage(storageOf(volid))?.type === 'zfspool',
         );
+        if (isMissing && blocked !== undefined) {
+          // Proxmox has already deleted the replication snapshots, so no replica matches the volume anymore.
+          const volume = view.cluster.volumes.find(view.nodeOf(guest), blocked.volid);
+          if (volume !== undefined) view.cluster.volumes.put({ ...volume, ctime: volume.ctime + 1 });
+          throw new PveError(500, `can't rollback, snapshot '${name}' does not exist on '${blocked.volid}'`);
+        }
         if (newer !== undefined && blocked !== undefined)
           throw new PveError(
             500,

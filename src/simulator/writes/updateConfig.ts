@@ -1,9 +1,11 @@
-import { flag, integer, type Params, type Rules, ruleFor, text } from '../parameters.ts';
+import { flag, flagValue, integer, type Params, type Rules, ruleFor, text } from '../parameters.ts';
 import { PveError, parameterError } from '../pveError.ts';
 import { guestFromPath } from '../routes/route.ts';
 import { digestOfGuest, memoryMib } from '../world/guestConfig.ts';
+import { isCdrom, isDiskKey, parseDisk, volumeOf } from '../world/guestDisks.ts';
 import type { GuestType } from '../world/guestType.ts';
 import type { SimGuest } from '../world/model.ts';
+import { storageOf } from '../world/volumes.ts';
 import { requireBridgeAccess, requireValidMtu } from './bridgePrivileges.ts';
 import { applyChange, type ConfigChange } from './configChange.ts';
 import { configPrivileges, requireConfigPrivileges } from './configPrivileges.ts';
@@ -140,6 +142,7 @@ function checkChange(context: WriteContext, guest: SimGuest): ConfigChange {
     ...settings,
   ]);
   checkDisks(context, type, settings);
+  requireReplicableDisks(context, guest, settings);
   requireBridgeAccess(context, settings);
   checkLockAndDigest(context, guest);
   requireValidMtu(type, settings);
@@ -148,6 +151,28 @@ function checkChange(context: WriteContext, guest: SimGuest): ConfigChange {
   if ((params.memory !== undefined || params.balloon !== undefined) && balloon > memory)
     throw new PveError(500, 'balloon value too large (must be smaller than assigned memory)\n');
   return { settings, deletions, reverts };
+}
+
+function requireReplicableDisks(
+  { view: { cluster } }: WriteContext,
+  guest: SimGuest,
+  settings: ConfigChange['settings'],
+): void {
+  if (!cluster.replications.some((job) => job.guest === guest.vmid)) return;
+  for (const [key, value] of settings) {
+    if (!isDiskKey(guest.type, key)) continue;
+    const options = parseDisk(guest.type, value);
+    const volid = volumeOf(guest.type, value);
+    if (
+      isCdrom(options) ||
+      volid.endsWith(':cloudinit') ||
+      flagValue(options.get('replicate') ?? '1') === '0'
+    )
+      continue;
+    const storage = cluster.volumes.storage(storageOf(volid));
+    if (storage?.type !== 'zfspool' && storage?.shared !== true)
+      throw new PveError(500, 'cannot add non-replicatable volume to a replicated VM\n');
+  }
 }
 
 /** Checks the lock and the digest. This runs when the request arrives, and again in the task. */

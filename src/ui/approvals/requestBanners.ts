@@ -86,7 +86,7 @@ function outcomeBanners(request: ApprovalRequest): Banner[] {
       ),
     ];
   if (state !== 'succeeded' || warning === null) return [];
-  const reason = plainText(warning, 300);
+  const reason = plainText(warning, 600);
   return [banner('warn', 'warning', messages.warningsExplanation(), reason, runStateMessages.seeTaskLog())];
 }
 

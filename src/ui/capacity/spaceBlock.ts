@@ -26,6 +26,13 @@ const contentTypes = new Map<
   ['vztmpl', { describe: messages.templates, page: 'containerTemplates' }],
 ]);
 
+const roleLabels = {
+  replica: messages.replicas,
+  leftover: messages.leftovers,
+  newerData: messages.newerData,
+  unknown: messages.disks,
+};
+
 /** Lists the largest consumers of a storage's space, each with the way to free it. */
 export function spaceBlock(model: FleetModel, storageId: string, consumers: readonly Consumer[]): PageBlock {
   const largestBytes = consumers[0]?.sizeBytes || 1;
@@ -53,6 +60,7 @@ export function spaceBlock(model: FleetModel, storageId: string, consumers: read
       {
         muted: joinSentences(
           others.length === 0 ? null : messages.others({ count: others.length, size }),
+          consumers.some(({ role }) => role === 'leftover') ? messages.leftoverAdvice() : null,
           messages.limits(),
         ),
       },
@@ -63,19 +71,19 @@ export function spaceBlock(model: FleetModel, storageId: string, consumers: read
 function consumerCells(
   model: FleetModel,
   storageId: string,
-  { content, vmid, count, sizeBytes }: Consumer,
+  { content, vmid, count, sizeBytes, role }: Consumer,
   largestBytes: number,
 ): Line[] {
   const { describe = messages.files, page } = contentTypes.get(content) ?? {};
   const guestId = model.guestId(model.clusterIdOf(storageId) ?? '', vmid ?? 0);
   const guest = model.guest(guestId);
   const { label, action }: ActionButton =
-    guest !== undefined && (content === 'images' || content === 'rootdir')
+    guest !== undefined && role === undefined && (content === 'images' || content === 'rootdir')
       ? operationButton('move_disk', [guestId])
       : { label: messages.openInProxmox(), action: { kind: 'openInProxmox', id: storageId, page } };
   const unlisted = vmid === null ? '' : messages.unlistedGuest({ vmid });
   return [
-    describe({ count }),
+    (role === undefined ? describe : roleLabels[role])({ count }),
     guest === undefined ? unlisted : [linkTo(guestId, formatGuestLabel(guest))],
     [{ meter: sizeBytes / largestBytes }, formatBytes(sizeBytes)],
     [{ link: label, action }],

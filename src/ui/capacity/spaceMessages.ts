@@ -5,6 +5,11 @@ export const spaceMessages = defineMessages('space', {
   title: 'What uses the space',
   size: 'Size',
   disks: '{count} {count:disk|disks}',
+  replicas: '{count} {count:replica|replicas}',
+  leftovers: '{count} leftover {count:disk|disks}',
+  newerData: '{count} {count:disk|disks} with data from before a failover (only copy)',
+  leftoverAdvice:
+    'A leftover disk belongs to a guest that was deleted or is on another node, and no replication job updates it. Check that no guest refers to it before you delete it.',
   backups: '{count} {count:backup|backups}',
   isoImages: '{count} ISO {count:image|images}',
   templates: '{count} container {count:template|templates}',

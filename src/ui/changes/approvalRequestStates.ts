@@ -109,7 +109,7 @@ function failedState(request: ApprovalRequest): StateView {
 export function requestResultText(request: ApprovalRequest): string {
   const { label, explanation } = approvalRequestState(request);
   const serverMessage = request.error ?? request.warning;
-  const details = serverMessage === null ? explanation : plainText(serverMessage, 300);
+  const details = serverMessage === null ? explanation : plainText(serverMessage, 600);
   return requestStateMessages.result({ guest: requestGuestLabel(request), state: label, details });
 }
 

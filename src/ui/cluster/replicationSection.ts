@@ -1,6 +1,8 @@
 import { formatAge } from '../../base/format.ts';
-import { compareNatural, plainText } from '../../base/text.ts';
+import { plainText } from '../../base/text.ts';
+import { jobsWithProblems } from '../../contract/model/replicationOf.ts';
 import type { DelayedReplication } from '../../contract/model/storage/replication.ts';
+import { formatReplicationError } from '../../contract/model/storage/replicationError.ts';
 import type { Block, ListRow, PageBlock } from '../../contract/page.ts';
 import type { StateView } from '../../contract/stateView.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
@@ -33,10 +35,7 @@ export function replicationSection(model: FleetModel, { entry, nowMs }: ClusterV
     replicationError,
   } = entry.record;
   const isComplete = failed !== null && delayed !== null && replicationError === null;
-  const jobs = [
-    ...(failed ?? []).map((job) => ({ ...job, label: messages.syncFailed() })),
-    ...(delayed ?? []).map((job) => ({ ...job, label: delayLabels[job.problem], error: null })),
-  ].sort((a, b) => compareNatural(a.id, b.id));
+  const jobs = jobsWithProblems(entry.record).filter(({ isEnabled }) => isEnabled);
   const ageText = (atMs: number | null): string =>
     atMs === null || atMs === 0
       ? messages.never()
@@ -54,13 +53,16 @@ export function replicationSection(model: FleetModel, { entry, nowMs }: ClusterV
     };
   });
   const problems = jobs.slice(0, maxJobs).map(
-    ({ id, vmid, target, label, error, lastSyncMs }): ListRow => ({
+    ({ jobId: id, vmid, target, delay, error, cause = error, lastSyncMs }): ListRow => ({
       id,
       tone: 'warn',
       cells: [
         [guestLink(model, entry.id, vmid)],
         [nodeLink(model, entry.id, target)],
-        [{ coloredText: label, tone: 'warn' }, ...(error === null ? [] : [{ note: plainText(error, 300) }])],
+        [
+          { coloredText: delay === null ? messages.syncFailed() : delayLabels[delay], tone: 'warn' },
+          ...(cause === undefined ? [] : [{ note: formatReplicationError(cause) }]),
+        ],
         ageText(lastSyncMs),
       ],
     }),

@@ -2,6 +2,7 @@ import { formatAge, formatBytes } from '../../base/format.ts';
 import { plainText } from '../../base/text.ts';
 import type { FleetError } from '../../contract/model/fleetError.ts';
 import type { GuestBackups, GuestFacts, GuestReplication } from '../../contract/model/guests/guestFacts.ts';
+import { formatReplicationError } from '../../contract/model/storage/replicationError.ts';
 import type { Fact } from '../../contract/pageElements.ts';
 import type { StateView } from '../../contract/stateView.ts';
 import { dataProtectionAlarmMessages } from '../../domain/alarms/rules/dataProtectionAlarmMessages.ts';
@@ -241,8 +242,9 @@ function replicationFacts(
   });
 }
 
-function replicationState(job: GuestReplication, formatAgo: (seconds: number) => string): StateView {
-  const { isDisabled, lastSyncSeconds, failures, error, problem } = job;
+/** Returns the state of one of a guest's replication jobs. */
+export function replicationState(job: GuestReplication, formatAgo: (seconds: number) => string): StateView {
+  const { isDisabled, lastSyncSeconds, failures, error, cause, problem, missingVolumes } = job;
   const lastSync = lastSyncSeconds === null ? guestPageMessages.never() : formatAgo(lastSyncSeconds);
   if (isDisabled)
     return stateView(
@@ -258,7 +260,7 @@ function replicationState(job: GuestReplication, formatAgo: (seconds: number) =>
       'error',
       error === null
         ? guestPageMessages.noErrorMessage()
-        : guestTaskMessages.proxmoxError({ error: plainText(error, 200) }),
+        : guestTaskMessages.proxmoxError({ error: formatReplicationError(cause ?? error) }),
       guestPageMessages.replicationFailedNextStep(),
     );
   if (failures === null) return notReportedState(guestPageMessages.replicationNotReported());
@@ -268,6 +270,13 @@ function replicationState(job: GuestReplication, formatAgo: (seconds: number) =>
       'warn',
       'warning',
       guestPageMessages.replicationStalledExplanation(),
+    );
+  if (lastSyncSeconds !== null && missingVolumes !== undefined)
+    return stateView(
+      guestPageMessages.replicaIncomplete.message({ lastSync }),
+      'warn',
+      'warning',
+      guestPageMessages.replicaIncompleteExplanation({ volumes: plainText(missingVolumes.join(', '), 200) }),
     );
   if (lastSyncSeconds === null)
     return stateView(

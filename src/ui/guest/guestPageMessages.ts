@@ -144,6 +144,9 @@ export const guestPageMessages = defineMessages('guestPage', {
   backupJobSchedule: 'Job {job} runs on the schedule "{schedule}".',
   excludedDisks: 'Excluded from backups',
   replicationStale: 'Stale (last sync: {lastSync})',
+  replicaIncomplete: 'Incomplete (last sync: {lastSync})',
+  replicaIncompleteExplanation:
+    'The target lacks {volumes}, so the guest cannot start there until the next sync.',
   replicationStalled: 'Stalled (last sync: {lastSync})',
   replicationStalledExplanation: 'A sync has been running for too long.',
   replication: 'Replication',

@@ -1,5 +1,6 @@
 import type { HistoryEntry } from '../../contract/model/history.ts';
 import type { FeedEvent } from './historyFeed.ts';
+import { isReplicationSubject } from './replicationEvents.ts';
 
 /** Groups related timeline events, such as all events of one node failure. */
 
@@ -80,7 +81,7 @@ interface PendingGroup {
 
 /** Returns the node or guest by which an event is grouped; `null` if it is never grouped. */
 function groupKeyOf({ kind, subject, vmid, detail }: HistoryEntry): string | null {
-  if (kind === 'action') return null;
+  if (kind === 'action' || isReplicationSubject(subject)) return null;
   const node = /^(?:node|lrm):(.+)$/.exec(subject)?.[1];
   if (node !== undefined) return `node:${node}`;
   if (vmid === null) return null;

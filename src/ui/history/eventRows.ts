@@ -16,6 +16,7 @@ import { changeResult, describeChange, isChange, whoText } from './changeText.ts
 import { historyPageMessages } from './historyPageMessages.ts';
 import { recordedStateMessages } from './recordedStateMessages.ts';
 import { formatRecordedState } from './recordedStates.ts';
+import { isReplicationSubject } from './replicationEvents.ts';
 import { formatTimestamp } from './timeText.ts';
 
 /** Formats timeline events as table rows. */
@@ -124,6 +125,10 @@ export function changeText(event: HistoryEntry): string {
   const after = stateAfter(event);
   const before = stateBefore(event);
   if (event.kind === pollingEventName || event.subject.startsWith('restart:')) return after.label;
+  if (isReplicationSubject(event.subject))
+    return event.to === 'enabled' && event.from !== 'disabled'
+      ? recordedStateMessages.jobAdded()
+      : after.label;
   if (before === null) return historyPageMessages.newState({ state: after.label });
   return before.label === after.label ? after.label : `${before.label} → ${after.label}`;
 }

@@ -4,6 +4,13 @@ import { defineMessages } from '../../base/messageCatalog.ts';
 export const recordedStateMessages = defineMessages('recordedState', {
   onNode: '{state} on {node}',
   lrm: 'LRM: {state}',
+  jobAdded: 'Replication job added',
+  jobEnabled: 'Replication job enabled',
+  jobDisabled: 'Replication job disabled',
+  jobRemoved: 'Replication job removed',
+  onReplica: 'Failed over to a replica, with newer data left on {node}',
+  newerDataOverwritten: 'Newer data on {node} overwritten',
+  newerDataAbandoned: 'Newer data on {node} no longer tracked',
   restarted: 'Restarted without a shutdown',
   rule: 'Rule configuration',
   ruleExplanation: 'The configuration of the rule or group.',

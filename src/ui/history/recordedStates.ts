@@ -11,6 +11,7 @@ import { resourceStateByName } from '../../domain/states/haResourceStates.ts';
 import { fencingState, lrmState, maintenancePoweredOff } from '../../domain/states/haStackStates.ts';
 import { stateView, unrecognizedState, withLabel } from '../../domain/states/states.ts';
 import { recordedStateMessages } from './recordedStateMessages.ts';
+import { isReplicationSubject, recordedReplicationState } from './replicationEvents.ts';
 
 /** Maps the states in recorded events to display states. */
 
@@ -22,6 +23,7 @@ export type RecordedState = Pick<HistoryEntry, 'kind' | 'subject'> & {
 
 /** Returns the display state for a recorded state. Unrecognized states are shown verbatim. */
 export function formatRecordedState({ kind, subject, state, node }: RecordedState): StateView {
+  if (isReplicationSubject(subject)) return recordedReplicationState(state, node);
   if (state === 'removed') return removedState(kind);
   switch (kind) {
     case 'service':

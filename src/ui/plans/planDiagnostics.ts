@@ -113,7 +113,8 @@ function findingsOf(verdict: PlanVerdict): ClassifiedFinding[] {
   ];
 }
 
-function severityOf(finding: PlanFinding): IntentDiagnostic['severity'] | null {
+/** Returns the severity of a finding's diagnostic, or `null` for a note, which has none. */
+export function severityOf(finding: PlanFinding): IntentDiagnostic['severity'] | null {
   switch (finding.verdict) {
     case 'blocked':
       return 'error';

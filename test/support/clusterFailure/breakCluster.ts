@@ -3,9 +3,11 @@ import type { WatchedCluster } from '../alarmSimulation/watchedCluster.ts';
 import { readTruth } from './clusterTruth.ts';
 import { breakNode, buildCluster, type FailurePlan, planFailure, repairNode } from './failurePlan.ts';
 import { type Answer, judgeCluster, wrongIf } from './judgeCluster.ts';
+import { ReplicaJudge } from './judgeReplicas.ts';
 
 /** Breaks and repairs a seeded cluster while the product watches it. */
 
+const syncIntervalMs = 15 * 60_000;
 const sampleMs = 15_000;
 /** The product is judged once the truth has not changed for this long. */
 const detectionMs = 30_000;
@@ -19,10 +21,15 @@ export interface FailureResult {
 export async function breakCluster(seed: number): Promise<FailureResult> {
   const plan = planFailure(seed);
   const cluster = buildCluster(plan);
-  const watch = createWatcher(cluster);
+  const replicas = new ReplicaJudge(cluster);
+  const watch = createWatcher(cluster, replicas, plan);
   try {
+    if (plan.hasReplicas && plan.lastChange === 'sync')
+      cluster.clock.sleep(2 * syncIntervalMs - (cluster.clock.now() % syncIntervalMs) - 20_000);
     if (!plan.isColdStart) await cluster.startNotifying();
     await cluster.run(30_000);
+    if (plan.hasReplicas && plan.lastChange === 'addedDisk') await addDisks(cluster);
+    replicas.observe();
     for (const { node, kind } of plan.failures) breakNode(cluster, node, kind);
     if (plan.isColdStart) {
       await cluster.run(6 * 60_000);
@@ -39,7 +46,22 @@ export async function breakCluster(seed: number): Promise<FailureResult> {
   }
 }
 
-function createWatcher(cluster: WatchedCluster): (durationMs: number) => Promise<Answer[]> {
+async function addDisks(cluster: WatchedCluster): Promise<void> {
+  for (const { vmid, type } of cluster.guests)
+    if (type === 'qemu')
+      await cluster.operatorApi.write(
+        'POST',
+        `/nodes/${cluster.actualState.store.guestNodes.get(vmid)}/qemu/${vmid}/config`,
+        { scsi5: 'local-zfs:1' },
+      );
+  await cluster.run(30_000);
+}
+
+function createWatcher(
+  cluster: WatchedCluster,
+  replicas: ReplicaJudge,
+  plan: FailurePlan,
+): (durationMs: number) => Promise<Answer[]> {
   const findFalseGoodNews = createTruthCheck(cluster);
   return async (durationMs) => {
     const answers: Answer[] = [];
@@ -48,10 +70,12 @@ function createWatcher(cluster: WatchedCluster): (durationMs: number) => Promise
       await cluster.run(sampleMs, () =>
         answers.push(...findFalseGoodNews().flatMap((text) => wrongIf(true, 'message', text))),
       );
+      replicas.observe();
       const truth = await readTruth(cluster);
       const signature = JSON.stringify(truth);
       if (signature !== last.signature) last = { signature, sinceMs: elapsedMs };
-      if (elapsedMs - last.sinceMs >= detectionMs) answers.push(...judgeCluster(cluster, truth));
+      if (elapsedMs - last.sinceMs >= detectionMs)
+        answers.push(...judgeCluster(cluster, truth), ...replicas.judge(truth, !plan.isColdStart));
     }
     return answers;
   };

@@ -39,6 +39,8 @@ export interface FailurePlan extends ClusterPlan {
   readonly seed: number;
   /** Whether the aggregator starts only after the failures. */
   readonly isColdStart: boolean;
+  /** What happens to replicated guests shortly before the failure. */
+  readonly lastChange: 'none' | 'sync' | 'addedDisk';
   readonly failures: readonly { readonly kind: FailureKind; readonly node: number }[];
 }
 
@@ -63,6 +65,7 @@ export function planFailure(seed: number): FailurePlan {
       .shuffle([...Array(nodes).keys()])
       .slice(0, count)
       .map((node) => ({ node, kind: commonKind ?? random.pick(kinds) })),
+    lastChange: random.pick(['none', 'sync', 'addedDisk'] as const),
   };
 }
 

@@ -11,7 +11,7 @@ import type { ClusterTruth, NodeTruth } from './clusterTruth.ts';
 /** Compares what the product says about a cluster with the truth. */
 
 export interface Answer {
-  readonly topic: 'node' | 'guest' | 'count' | 'message' | 'advice';
+  readonly topic: 'node' | 'guest' | 'count' | 'message' | 'advice' | 'replica';
   /** Without readable evidence, a wrong answer is `excused`, and an unknown one `unknowable`. */
   readonly verdict: 'right' | 'wrong' | 'unknown' | 'excused' | 'unknowable';
   readonly text: string;

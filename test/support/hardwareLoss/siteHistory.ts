@@ -115,7 +115,7 @@ function replicate(cluster: SimCluster, guest: GuestPlan, nowMs: number): void {
     guest: guest.vmid,
     target,
     lastSync: (nowMs - failingDays * dayMs - 2 * hourMs) / 1000,
-    hasOwnVolumes: true,
+    source: guest.node,
     failCount: failingDays * 48,
     ...(failingDays > 0 && { fault: 'Host key verification failed.' }),
   };

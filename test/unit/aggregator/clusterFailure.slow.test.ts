@@ -8,6 +8,12 @@ describe('a cluster with failures of power, networks or daemons', () => {
       assert.equal(describeAnswers(await breakCluster(seed)), '');
     });
 
+  it('gets the time of a replica that was synced just before the failure', async () => {
+    const result = await breakCluster(219);
+    assert.equal(describeAnswers(result), '');
+    assert.ok(result.answers.some(({ topic, verdict }) => topic === 'replica' && verdict === 'right'));
+  });
+
   it('does not ask for power on a node that has restarted without quorum', async () => {
     assert.equal(describeAnswers(await breakCluster(238)), '');
   });

@@ -8,8 +8,15 @@ import { readNodeTasks } from '../../../src/aggregator/collect/tasks/nodeTasks.t
 import { emptyRecords } from '../../../src/contract/model/fleet.ts';
 import type { Guest } from '../../../src/contract/model/guests/guest.ts';
 import { guestBackupsSchema, guestFactsSchema } from '../../../src/contract/model/guests/guestFacts.ts';
+import { noReplication } from '../../../src/contract/model/replicationOf.ts';
 import { FakeClock } from '../../support/fakeClock.ts';
-import { buildCluster, buildGuest, buildNode, buildOfflineNode } from '../../support/fleetBuilders.ts';
+import {
+  buildCluster,
+  buildGuest,
+  buildNode,
+  buildOfflineNode,
+  buildReplicationJob,
+} from '../../support/fleetBuilders.ts';
 import { messagePattern } from '../../support/messagePattern.ts';
 import { failure } from './collect/harness.ts';
 
@@ -29,9 +36,13 @@ async function factsOf(responses: Readonly<Record<string, unknown>>, guest: Part
     if (response instanceof Error) throw response;
     return response;
   };
+  const jobs = [
+    buildReplicationJob(101, { failCount: 2, error: 'no route', lastSyncMs: null }),
+    buildReplicationJob(102),
+  ];
   const records = {
     ...emptyRecords(),
-    clusters: [buildCluster()],
+    clusters: [{ ...buildCluster(), replication: { ...noReplication, jobs } }],
     nodes: [buildNode('pve1'), buildOfflineNode('pve2', clock.now())],
     guests: [buildGuest(101, guest)],
   };
@@ -61,9 +72,6 @@ describe('guest facts', () => {
     [`${base}/agent/network-get-interfaces`]: { result: [card('10.0.0.5')] },
     [`${base}/agent/get-host-name`]: { result: { 'host-name': 'db' } },
     [`${base}/agent/get-osinfo`]: { result: { 'pretty-name': 'Debian GNU/Linux 13' } },
-    '/nodes/pve1/replication?guest=101': [
-      { id: '101-0', guest: 101, target: 'pve2', fail_count: 2, error: 'no route', last_sync: 0 },
-    ],
     '/storage': [
       { storage: 'pbs', type: 'pbs', content: 'backup', shared: 1 },
       { storage: 'ceph', type: 'rbd', content: 'images' },
@@ -151,7 +159,7 @@ describe('guest facts', () => {
     assert.equal(facts.guestInfoError?.code, 'httpError');
     assert.equal(facts.replications?.length, 1);
     const none = (await factsOf({})).facts;
-    assert.deepEqual([none.backups, none.replications, none.nics], [null, null, []]);
+    assert.deepEqual([none.backups, none.nics], [null, []]);
   });
 
   it("report an error while the guest's node is unknown", async () => {

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { toGuestProfile } from '../../../src/aggregator/collect/backups/guestProfiles.ts';
+import { noReplication } from '../../../src/contract/model/replicationOf.ts';
 import type { GuestCoverage } from '../../../src/contract/model/storage/backupCoverage.ts';
 import type { LossTarget } from '../../../src/contract/model/storage/dataLoss.ts';
 import { dataLossMessages as messages } from '../../../src/domain/backups/dataLossMessages.ts';
@@ -7,7 +8,7 @@ import { lossVerdict } from '../../../src/domain/backups/lossStates.ts';
 import type { LossCluster } from '../../../src/domain/backups/predictDataLoss.ts';
 import { predictDataLoss } from '../../../src/domain/backups/predictDataLoss.ts';
 import { buildCopy, buildCoverage, buildStorageMap, type SiteOptions } from '../../support/backupFixtures.ts';
-import { builtAtMs } from '../../support/fleetBuilders.ts';
+import { buildReplicationJob, builtAtMs } from '../../support/fleetBuilders.ts';
 
 const hourMs = 3_600_000;
 const storages = [
@@ -47,7 +48,15 @@ function predict(
   const map = buildStorageMap(storages, { guests, servers, seen });
   return predictDataLoss(target, {
     clusters: [
-      { key: 'prod', guests, map, replicas: [], failedStorages: [], hasAllGuests: true, ...cluster },
+      {
+        key: 'prod',
+        guests,
+        map,
+        replication: noReplication,
+        failedStorages: [],
+        hasAllGuests: true,
+        ...cluster,
+      },
     ],
     servers: [],
     otherKeys: new Set(keys),
@@ -175,16 +184,10 @@ describe('the prediction of lost data', () => {
       ];
       const result = predict(storage('zfs', 'pve1'), guests, {
         seen: { 101: { addresses: ['10.0.0.9'], bootedAtMs: null, stoppedSinceMs: null } },
-        replicas: [
-          {
-            vmid: 101,
-            node: 'pve2',
-            isReported: true,
-            isCurrent: true,
-            syncedAtMs: builtAtMs,
-            volumes: new Map([['zfs', null]]),
-          },
-        ],
+        replication: {
+          ...noReplication,
+          jobs: [buildReplicationJob(101, { lastSyncMs: builtAtMs, targetVolumes: { zfs: null } })],
+        },
       });
       assert.equal(result.guests.find(({ vmid }) => vmid === 100)?.outcome, outcome);
     });
@@ -264,20 +267,18 @@ describe('the prediction of lost data', () => {
   ] as const)
     it(`is ${outcome} for a lost node if the only replica ${state}`, () => {
       const guest = buildCoverage(100, { profile: vm({ scsi0: 'zfs:a' }), copies: [] });
-      const replica = {
-        vmid: 100,
-        node: 'pve2',
-        isReported: true,
-        syncedAtMs: builtAtMs - hourMs,
-        isCurrent,
-      };
-      const replicas = [{ ...replica, volumes: new Map([['zfs', volumes]]) }];
-      const [result] = predict({ cluster: 'prod', node: 'pve1' }, [guest], { replicas }).guests;
+      const job = buildReplicationJob(100, {
+        lastSyncMs: builtAtMs - hourMs,
+        failCount: isCurrent ? 0 : 1,
+        targetVolumes: { zfs: volumes && [...volumes] },
+      });
+      const replication = { ...noReplication, jobs: [job] };
+      const [result] = predict({ cluster: 'prod', node: 'pve1' }, [guest], { replication }).guests;
       assert.deepEqual(
         [result?.outcome, result?.lostMs],
         [outcome, outcome === 'restorable' ? hourMs : null],
       );
-      assert.equal(predict(storage('zfs'), [guest], { replicas }).guests[0]?.outcome, 'lost');
+      assert.equal(predict(storage('zfs'), [guest], { replication }).guests[0]?.outcome, 'lost');
     });
 
   it('is not good while guests or storages are unknown', () => {

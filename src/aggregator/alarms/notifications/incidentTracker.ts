@@ -16,7 +16,7 @@ import { AlarmRateLimit, limitedIntervalMs } from './alarmRateLimit.ts';
 import type { ChannelLedger } from './channelLedger.ts';
 import { ColdStarts } from './coldStarts.ts';
 import { isFlappingWarning } from './flapDetection.ts';
-import { announcesEnd, isSingleEvent } from './noticeKinds.ts';
+import { announcesEnd, isSingleEvent, reportsLostData } from './noticeKinds.ts';
 import { escalatesOnNewGuests, hasSettled, meetsSeverity } from './notificationRules.ts';
 import { continuesInOtherAlarm, hasGuestsDown, isOutage, isPartOfOutage, Outages } from './outages.ts';
 import { type ChannelFilter, coversCluster } from './resolveNotifications.ts';
@@ -358,6 +358,7 @@ function blocksAllClear(alarm: FleetAlarm): boolean {
     severity === 'critical' ||
     kind === 'guestsStarting' ||
     kind === 'nodeRemoved' ||
+    reportsLostData(alarm) ||
     isOutage(alarm) ||
     isFlappingWarning(alarm)
   );

@@ -32,13 +32,19 @@ const statefulTypes: readonly (ChannelType | undefined)[] = ['webhook', 'pagerdu
 
 /**
  * Returns whether a channel gets a "Resolved" for an alarm. A person would take it for the success of an approval
- * request, and gets the decision as its own notice.
+ * request, whose decision is its own notice, or for the return of lost data.
  */
 export function announcesEnd(alarm: FleetAlarm, type: ChannelType | undefined): boolean {
-  return !isSingleEvent(alarm) && (alarm.kind !== 'approvalWaiting' || statefulTypes.includes(type));
+  const isMisleading = alarm.kind === 'approvalWaiting' || alarm.kind === 'failoverDataLost';
+  return !isSingleEvent(alarm) && (!isMisleading || statefulTypes.includes(type));
 }
 
 /** Returns the text for the end of a notice, or `undefined` for any other alarm. */
 export function noticeEndText({ kind }: FleetAlarm): string | undefined {
   return isNoticeKind(kind) ? endTexts[kind]?.() : undefined;
+}
+
+/** Returns whether an alarm reports data that its end does not bring back. */
+export function reportsLostData({ kind }: FleetAlarm): boolean {
+  return kind === 'replicaFailover' || kind === 'failoverDataLost';
 }

@@ -26,7 +26,16 @@ export function hasSettled(kind: string, observedMs: number, ageMs: number): boo
 
 /** Whether to notify again when the alarm gains a guest. True for kinds in which each guest is a separate failure. */
 export function escalatesOnNewGuests({ kind }: FleetAlarm): boolean {
-  if (kind === 'backupFailed' || kind === 'replicationFailed') return true;
+  if (
+    [
+      'backupFailed',
+      'replicationFailed',
+      'replicationRemoved',
+      'replicaFailover',
+      'failoverDataLost',
+    ].includes(kind)
+  )
+    return true;
   return isAlarmKind(kind) && alarmKind(kind).scope === 'guests';
 }
 

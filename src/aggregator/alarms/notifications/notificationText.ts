@@ -6,7 +6,7 @@ import { type IncidentEvent, type Notification, offlineTotals } from '../../stor
 import { limitedIntervalMs } from './alarmRateLimit.ts';
 import { isFlappingWarning, maxFlapMs } from './flapDetection.ts';
 import { isDigest } from './messageBatcher.ts';
-import { noticeEndText } from './noticeKinds.ts';
+import { noticeEndText, reportsLostData } from './noticeKinds.ts';
 import { notificationTextMessages as messages } from './notificationTextMessages.ts';
 
 /** Formats notifications as plain text. Every line is sanitized, so names cannot inject line breaks. */
@@ -37,7 +37,9 @@ export function notificationText(notification: Notification): NotificationText {
       ...remainingLines(events.at(-1) ?? first),
       ...others.flatMap((event) => ['', formatHeadline(event), ...detailLines(event)]),
     ]);
-  const endTitle = events.some(({ isUnmonitored }) => isUnmonitored)
+  const endTitle = events.some(
+    ({ isUnmonitored, incident }) => isUnmonitored || reportsLostData(incident.alarm),
+  )
     ? messages.closedDigest
     : messages.resolvedDigest;
   const title = status === 'firing' ? messages.firingDigest : endTitle;
@@ -96,11 +98,12 @@ function formatHeadline(
 ): string {
   const { cluster } = alarm;
   const severity = messages[alarm.severity]();
+  const ended = reportsLostData(alarm) ? messages.closed() : messages.resolved();
   const label = {
     started: severity,
     worsened: messages.worsened({ severity }),
     reminder: messages.reminder({ severity }),
-    resolved: isUnmonitored ? messages.unmonitored() : messages.resolved(),
+    resolved: isUnmonitored ? messages.unmonitored() : ended,
   }[change];
   return cluster === null
     ? messages.headline({ label, summary })
@@ -129,6 +132,7 @@ function detailLines({
   const { alarm, startedAtMs } = incident;
   if (hasLeftTarget) return [messages.leftTargetNote()];
   if (isUnmonitored) return [hasNoJob ? messages.noJobNote() : messages.unmonitoredNote()];
+  if (change === 'resolved' && reportsLostData(alarm)) return [messages.dataNotRecovered()];
   if (incident.isOnlyMentioned) return [messages.mentionEnded()];
   if (change === 'resolved')
     return [

@@ -6,6 +6,7 @@ export const notificationTextMessages = defineMessages('notificationText', {
   warning: 'Warning',
   info: 'Info',
   resolved: 'Resolved',
+  closed: 'Closed',
   unmonitored: 'No longer monitored',
   worsened: '{severity} (worsened)',
   reminder: '{severity} (reminder)',
@@ -28,6 +29,8 @@ export const notificationTextMessages = defineMessages('notificationText', {
   nodesRestarted:
     'The nodes have restarted, and at least {nodes} did so without a shutdown, as after a power failure.',
   ended: 'The alarm was resolved after {duration}.',
+  dataNotRecovered:
+    'Replication does not bring back the data written between the last sync and the failure. Unless you have recovered it from the failed node, consider it lost.',
   mentionEnded: 'An earlier message listed this problem as ongoing. It has now ended.',
   leftTargetNote:
     'The problem was not fixed. At least one of its guests is not backed up by that job or to that storage anymore.',

@@ -8,7 +8,6 @@ import { isTestCopy } from '../../../contract/model/guests/testCopy.ts';
 import { storageSiteSchema } from '../../../contract/model/storage/backupCopy.ts';
 import type { FleetBackups, GuestCoverage } from '../../../contract/model/storage/backupCoverage.ts';
 import type { GuestDetails } from '../../../domain/attention/guestChecks.ts';
-import type { ReplicaEvidence } from '../../../domain/backups/restoreSources.ts';
 import type { StorageMap } from '../../../domain/hardware/storageMap.ts';
 import type { BackupListing } from '../backups/backupListing.ts';
 import { backupMessages } from '../backups/backupMessages.ts';
@@ -59,9 +58,7 @@ export interface CoverageQuery {
 }
 
 /** What the report uses beyond the clusters' own responses. */
-export interface BackupSources extends KnownBackupSources {
-  readonly readReplicas: (clusterKey: string) => Promise<ReplicaEvidence[] | null>;
-}
+export type BackupSources = KnownBackupSources;
 
 /** The report on one cluster. */
 export interface ClusterReport {

@@ -3,15 +3,15 @@ import { fleetError } from '../../../contract/model/createFleetError.ts';
 import type { FleetRecords } from '../../../contract/model/fleet.ts';
 import type { FleetError } from '../../../contract/model/fleetError.ts';
 import type { GuestFacts, GuestReplication } from '../../../contract/model/guests/guestFacts.ts';
+import { replicationOf } from '../../../contract/model/replicationOf.ts';
+import type { ReplicationJob } from '../../../contract/model/storage/replicationJob.ts';
 import { orNull } from '../../../http/orNull.ts';
 import type { GuestAddress } from '../../../pve/api/paths.ts';
 import { pveApi } from '../../../pve/api/pveApi.ts';
-import type { ReplicationState } from '../../../pve/clusterRecords.ts';
 import { parseGuestHardware } from '../../../pve/guestHardware.ts';
 import type { ClusterApiClient } from '../clusterApiClient.ts';
 import { collectMessages } from '../collectMessages.ts';
 import { detailReadMessages } from '../detailReadMessages.ts';
-import { detectReplicationDelay } from '../replication/replicationState.ts';
 import { toFleetError } from '../toFleetError.ts';
 import { allInterfaces, readGuestRuntimeInfo, readHostName } from './guestRuntimeInfo.ts';
 
@@ -42,14 +42,11 @@ export async function readGuestFacts(
     kind: guest?.kind === 'lxc' ? 'lxc' : 'qemu',
     vmid,
   };
-  const [runtime, replication] = await Promise.all([
+  const runtime =
     unavailable === null
-      ? readRuntime(address, guest?.status === 'running', get, clock)
-      : { ...emptyRuntimeInfo, guestInfoError: unavailable },
-    unavailable === null
-      ? readReplication(address, get, clock)
-      : { replications: null, replicationError: unavailable },
-  ]);
+      ? await readRuntime(address, guest?.status === 'running', get, clock)
+      : { ...emptyRuntimeInfo, guestInfoError: unavailable };
+  const replication = describeReplication(records, vmid, unavailable);
   return { serverTimeMs: clock.now(), cluster: key, vmid, ...runtime, ...replication };
 }
 
@@ -93,34 +90,46 @@ async function readRuntime(
 
 const malformedResponse: FleetError = fleetError('unexpectedShape', detailReadMessages.malformedResponse());
 
-async function readReplication(
-  { node, vmid }: GuestAddress,
-  get: ClusterApiClient['get'],
-  clock: Clock,
-): Promise<ReplicationInfo> {
-  try {
-    const states = await pveApi.replicationStates.readAll(get, { node, guest: vmid });
-    const jobs = states
-      .filter(({ guest }) => guest === vmid)
-      .map((state) => toReplication(state, clock.now()));
-    return { replications: jobs, replicationError: null };
-  } catch (error) {
-    return { replications: null, replicationError: toFleetError(error, clock.now(), null) };
-  }
+function describeReplication(
+  { clusters: [cluster] }: FleetRecords,
+  vmid: number,
+  unavailable: FleetError | null,
+): ReplicationInfo {
+  const jobs = replicationOf(cluster)?.jobs.filter((job) => job.vmid === vmid);
+  const reason = jobs?.length === 0 ? null : cluster?.replicationError;
+  const error =
+    unavailable ?? cluster?.freshness.error ?? (reason == null ? null : fleetError('httpError', reason));
+  return {
+    replications: error === null ? (jobs?.map(toReplication) ?? null) : null,
+    replicationError: error,
+  };
 }
 
-function toReplication(state: ReplicationState, nowMs: number): GuestReplication {
-  const { id, target, schedule, disable, last_sync, next_sync, fail_count, error } = state;
-  return {
-    id,
+function toReplication(job: ReplicationJob): GuestReplication {
+  const {
+    jobId,
     target,
     schedule,
-    isDisabled: disable === true,
-    // Proxmox uses zero for "never".
-    lastSyncSeconds: last_sync === 0 ? null : last_sync,
-    nextSyncSeconds: next_sync === 0 ? null : next_sync,
-    failures: fail_count,
-    problem: detectReplicationDelay(state, nowMs)?.problem ?? null,
+    isEnabled,
+    lastSyncMs,
+    nextSyncMs,
+    failCount,
+    delay,
     error,
+    cause,
+    missingVolumes,
+  } = job;
+  return {
+    id: jobId,
+    target,
+    schedule,
+    isDisabled: !isEnabled,
+    lastSyncSeconds: lastSyncMs && lastSyncMs / 1000,
+    nextSyncSeconds: nextSyncMs && nextSyncMs / 1000,
+    failures: failCount,
+    problem: delay,
+    error: error ?? null,
+    cause,
+    missingVolumes,
   };
 }

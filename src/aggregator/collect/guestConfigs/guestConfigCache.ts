@@ -85,12 +85,14 @@ export class GuestConfigCache implements Disposable {
     return this.#createView(definition, this.getImmediately, throttle, createSharedReadSchedule());
   }
 
-  /** Records a write call to Proxmox. */
-  recordWrite(path: string): void {
+  /** Records a write call to Proxmox. Returns the VMID whose settings it may have changed. */
+  recordWrite(path: string): number | null {
     const vmid = (snapshotPath.exec(path) ?? configPath.exec(path))?.[1];
     if (vmid !== undefined) this.#guestWrites.set(Number(vmid), this.clock.monotonicMs());
     const configured = configPath.exec(path)?.[1];
-    if (configured !== undefined) this.#configWrites.set(Number(configured), this.clock.monotonicMs());
+    if (configured === undefined) return null;
+    this.#configWrites.set(Number(configured), this.clock.monotonicMs());
+    return Number(configured);
   }
 
   /** Returns the guests whose snapshots or settings may have changed since the last call, because of this process's own calls. */

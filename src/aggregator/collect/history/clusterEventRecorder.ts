@@ -153,6 +153,7 @@ export class ClusterEventRecorder implements Disposable {
     const completenessKey = JSON.stringify([
       computeCompleteness(cluster),
       cluster.unlisted?.vmids,
+      cluster.replication?.jobs.map(({ jobId }) => jobId),
       ...offlineNodes,
     ]);
     const isFull = this.#needsFullComparison || completenessKey !== this.#completenessKey;

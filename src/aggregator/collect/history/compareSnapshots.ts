@@ -19,6 +19,7 @@ import {
   observeRule,
   observeService,
 } from './observe.ts';
+import { observeFailovers, observeJobs } from './observeReplication.ts';
 
 /** Derives timeline changes by comparing a cluster's records with the last known states. */
 
@@ -50,6 +51,8 @@ interface ObservedList {
   readonly list: WatchedList;
   readonly observations: readonly Observation[];
 }
+
+const replicationBaseline = 'all:replication';
 
 const listsByPrefix: ReadonlyMap<string, WatchedList> = new Map([
   ['node:', 'nodes'],
@@ -96,6 +99,14 @@ export function compareCluster(known: KnownStates, comparison: ComparisonInput):
   for (const observed of observeCluster(cluster, completeness)) record(observed, true, afterMs);
   for (const restart of cluster.checks?.restarts ?? [])
     record(observeRestart(restart, known), false, afterMs);
+  if (cluster.replication !== undefined && completeness.isQuorate === true) {
+    const isFirst = !known.has(replicationBaseline);
+    // Jobs are read less often than the cluster, so the previous round does not bound their changes.
+    for (const observed of observeJobs(cluster.replication, known, comparison.isFull))
+      record(observed, isFirst, null);
+    for (const observed of observeFailovers(cluster.replication)) record(observed, false, null);
+    if (isFirst) changes.push(baselineMarker(replicationBaseline, atMs));
+  }
   // The first LRM state or requested state is not an event either, because a new node or resource has its own event.
   for (const node of comparison.records.nodes) record(observeLrm(node, completeness), true, afterMs);
   for (const resource of comparison.records.resources) {

@@ -3,6 +3,11 @@ import { defineMessages } from '../../../base/messageCatalog.ts';
 /** Details that are stored with timeline events. */
 export const historyEventMessages = defineMessages('historyEvent', {
   votes: '{votes} of {expected} votes',
+  job: 'Job {id}',
+  jobWithTarget: 'Job {id} to {target}',
+  replica: 'Replica of {time}',
+  replicaOrLater: 'Replica of {time} or later',
+  unknownReplica: 'Replica of unknown age',
   logHidden:
     'The users who changed VMs in Proxmox are not shown, because the token lacks Sys.Syslog on /. Grant that privilege to record them.',
   tasksUnreadable: 'The tasks of {nodes} could not be read. {reason}',

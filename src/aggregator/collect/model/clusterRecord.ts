@@ -8,6 +8,7 @@ import type { ClusterParts } from './clusterParts.ts';
 import { computeQuorum } from './quorum.ts';
 import { haRow, quorumDevice, quorumFlags, quorumMembers, quorumMode } from './quorumInput.ts';
 import type { RecordInputs } from './recordInputs.ts';
+import { replicationFields } from './replicationRecords.ts';
 
 /** Builds the record of the cluster itself: quorum, HA master, fencing and metadata. */
 export function buildCluster(
@@ -22,7 +23,6 @@ export function buildCluster(
   const quorumRow = haRow(parts, 'quorum');
   const flags = quorumFlags(parts);
   const localNode = nodes.find((node) => node.local === true)?.name ?? null;
-  const disabledReplications = [...(context.localResources.disabled ?? [])];
   const { unlisted, unreadGuestCount = 0 } = context.inventory ?? {};
   const major = context.pveVersion === null ? null : Number.parseInt(context.pveVersion, 10);
   return {
@@ -64,11 +64,7 @@ export function buildCluster(
     unexplainedStops: [...context.metadata.unexplainedStops],
     taskListError: context.metadata.taskListError,
     missedStarts: [...context.metadata.missedStarts],
-    failedReplications: context.localResources.failed == null ? null : [...context.localResources.failed],
-    delayedReplications: context.localResources.late == null ? null : [...context.localResources.late],
-    ...(disabledReplications.length > 0 && { disabledReplications }),
-    replicationTargets: [...(context.localResources.targets ?? [])],
-    replicationError: context.localResources.error ?? null,
+    ...replicationFields(context.replication),
     ...(context.localResources.progress && { configProgress: context.localResources.progress }),
     ceph: context.ceph ?? null,
     ...(context.metadata.certificates?.unreadNodes.length

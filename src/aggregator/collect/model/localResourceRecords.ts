@@ -7,13 +7,7 @@ import type {
   GuestStorage,
   NodeStorage,
 } from '../../../contract/model/guests/guestLocalResources.ts';
-import type { FailedReplication } from '../../../contract/model/storage/failedReplication.ts';
-import type {
-  DelayedReplication,
-  DisabledReplication,
-  Replica,
-  ReplicationTarget,
-} from '../../../contract/model/storage/replication.ts';
+import type { Replica } from '../../../contract/model/storage/replication.ts';
 import type { PveStorageRow } from '../../../pve/clusterResources.ts';
 import type { ConfiguredLocalResources } from '../../../pve/localResources.ts';
 import type { KnownCapabilities } from './knownCapabilities.ts';
@@ -35,13 +29,6 @@ export interface KnownLocalResources {
   readonly capabilities?: KnownCapabilities;
   /** The replication jobs by VMID. `null` until they have been read. */
   readonly replicas: ReadonlyMap<number, readonly Replica[]> | null;
-  /** The failing replication jobs. `null` if their states are unknown. */
-  readonly failed?: readonly FailedReplication[] | null;
-  readonly late?: readonly DelayedReplication[] | null;
-  readonly disabled?: readonly DisabledReplication[];
-  readonly targets?: readonly ReplicationTarget[];
-  /** Why the replication jobs or their states could not be read. */
-  readonly error?: string | null;
 }
 
 export const noLocalResources: KnownLocalResources = { entries: new Map(), replicas: null };

@@ -11,6 +11,7 @@ import type { FailedBackup } from '../../../contract/model/storage/failedBackup.
 import type { UnlistedObjects } from '../../../contract/model/unlistedObjects.ts';
 import type { PveThinPool } from '../../../pve/storageRecords.ts';
 import type { KnownLocalResources } from './localResourceRecords.ts';
+import type { KnownReplication } from './replicationRecords.ts';
 
 /** Types for the data that a cluster's records are built from, in addition to the polled Proxmox lists. */
 
@@ -87,6 +88,7 @@ export interface RecordInputs {
   /** The key of another configured cluster that is the same Proxmox cluster. */
   readonly duplicateOf: string | null;
   readonly localResources: KnownLocalResources;
+  readonly replication?: KnownReplication;
   readonly metadata: KnownMetadata;
   readonly inventory?: {
     readonly unlisted: UnlistedObjects | undefined;

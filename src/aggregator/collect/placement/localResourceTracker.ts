@@ -14,8 +14,7 @@ import type { GuestConfigView } from '../guestConfigs/guestConfigView.ts';
 import type { GuestLocation } from '../guestConfigs/guestQueue.ts';
 import { reuseIfEqual } from '../model/diff.ts';
 import type { KnownLocalResources } from '../model/localResourceRecords.ts';
-import { ReplicationPoller } from '../replication/replicationPoller.ts';
-import { isReplicaStorage } from '../replication/replicaVolumes.ts';
+import type { ReplicationSubject } from '../replication/replicationSubject.ts';
 import type { Subject, SubjectInputs } from '../subject.ts';
 import { CapabilityTracker } from './capabilityTracker.ts';
 import type { PlacementArchive } from './placementArchive.ts';
@@ -36,6 +35,8 @@ const saveDelayMs = 1_000;
 const requestMaxAgeMs = 30_000;
 const maxGuestsToReread = 64;
 
+type ReplicaSource = Pick<ReplicationSubject, 'replicas' | 'ensure'>;
+
 export interface LocalResourceEvents {
   /** The local resources of guests have changed. */
   readonly onGuestsChanged: () => void;
@@ -48,9 +49,9 @@ export interface LocalResourceEvents {
  * It covers HA guests, and other guests while a storage alarm may affect them.
  */
 export class LocalResourceTracker implements Subject {
-  readonly replication: ReplicationPoller;
   readonly capabilities: CapabilityTracker;
   readonly #configs: GuestConfigView<ConfiguredLocalResources>;
+  readonly #replication: ReplicaSource;
   readonly #clock: Clock;
   readonly #events: LocalResourceEvents;
   #records: FleetRecords = emptyRecords();
@@ -67,7 +68,8 @@ export class LocalResourceTracker implements Subject {
   #savedAtMs = Number.NEGATIVE_INFINITY;
   #trackAllUntilMs = Number.NEGATIVE_INFINITY;
 
-  constructor(cache: GuestConfigCache, events: LocalResourceEvents) {
+  constructor(cache: GuestConfigCache, replication: ReplicaSource, events: LocalResourceEvents) {
+    this.#replication = replication;
     this.#clock = cache.clock;
     this.#events = events;
     this.capabilities = new CapabilityTracker(cache.get, cache.clock, () => {
@@ -90,18 +92,6 @@ export class LocalResourceTracker implements Subject {
         return reuseIfEqual(this.#configs.entries.get(vmid)?.value, internJson(resources));
       },
     });
-    this.replication = new ReplicationPoller({
-      get: cache.get,
-      clock: cache.clock,
-      changed: () => this.#configs.scheduleNotification(),
-      storagesOn: (node) =>
-        (this.#records?.storages ?? [])
-          .filter(
-            (storage) => storage.node === node && this.#onlineNodes.has(node) && isReplicaStorage(storage),
-          )
-          .map(({ name }) => name),
-      nodesOf: (vmids) => this.#onlineNodesByVmid(vmids),
-    });
   }
 
   get known(): KnownLocalResources {
@@ -109,7 +99,7 @@ export class LocalResourceTracker implements Subject {
       entries: this.#configs.entries,
       progress: this.progress,
       capabilities: this.capabilities.known,
-      ...this.replication.known,
+      replicas: this.#replication.replicas,
     };
   }
 
@@ -128,10 +118,9 @@ export class LocalResourceTracker implements Subject {
     });
   }
 
-  /** Starts or stops polling replication jobs and nodes. Configurations are refreshed while the cache is enabled. */
+  /** Starts or stops polling nodes. Configurations are refreshed while the cache is enabled. */
   setEnabled(isEnabled: boolean): void {
     this.#isEnabled = isEnabled;
-    this.replication.setEnabled(isEnabled);
     this.#readCapabilities();
   }
 
@@ -148,7 +137,6 @@ export class LocalResourceTracker implements Subject {
     this.#records = records;
     this.#onlineNodes = onlineNodes;
     this.#isReadable = isReadable;
-    this.replication.update(isReadable);
     const thresholds = clusters[0]?.thresholds ?? defaultThresholds;
     const atRisk = new Set(storages.flatMap((storage) => nodesAtRisk(storage, thresholds)));
     for (const { name, diskHealth } of records.nodes)
@@ -199,11 +187,12 @@ export class LocalResourceTracker implements Subject {
     if (guests.length <= maxGuestsToReread) this.#configs.invalidate(guests.filter(isOld));
     const readNodes = async (): Promise<void> =>
       this.#needsCapabilities ? this.capabilities.readDue(this.#records, requestMaxAgeMs) : undefined;
-    // The configurations determine which mappings are needed.
+    const readReplicas = (): Promise<void> => this.#replication.ensure(requestMaxAgeMs);
+    // The configurations determine which mappings and volumes are needed.
     const reads = [
-      this.#configs.ensure(guests, timeoutMs).then(readNodes),
+      this.#configs.ensure(guests, timeoutMs).then(() => Promise.all([readNodes(), readReplicas()])),
       readNodes(),
-      this.replication.ensure(requestMaxAgeMs),
+      readReplicas(),
     ];
     await waitWithTimeout(Promise.all([...reads, this.#archiveLoad]), this.#clock, timeoutMs);
   }
@@ -218,7 +207,6 @@ export class LocalResourceTracker implements Subject {
 
   dispose(): void {
     this.#saveTimer?.dispose();
-    this.replication.dispose();
     this.capabilities.dispose();
     this.#archive = null;
   }
@@ -266,14 +254,6 @@ export class LocalResourceTracker implements Subject {
     this.#hasUnsavedValues = false;
     this.#savedAtMs = this.#clock.monotonicMs();
     void this.#archive?.save(this.#haGuests, this.#configs.entries, this.capabilities.known.byNode);
-  }
-
-  #onlineNodesByVmid(vmids: ReadonlySet<number>): Map<number, string> {
-    return new Map(
-      this.#records.guests.flatMap(({ vmid, node }) =>
-        vmids.has(vmid) && node !== null && this.#onlineNodes.has(node) ? [[vmid, node]] : [],
-      ),
-    );
   }
 }
 

@@ -1,8 +1,4 @@
-import type {
-  DelayedReplication,
-  Replica,
-  ReplicationTarget,
-} from '../../../contract/model/storage/replication.ts';
+import type { DelayedReplication, Replica } from '../../../contract/model/storage/replication.ts';
 import { nextOccurrence, parseCalendarEvent } from '../../../pve/calendarEvent.ts';
 import type { ReplicationState } from '../../../pve/clusterRecords.ts';
 
@@ -105,19 +101,4 @@ function hasSkippedSync(schedule: string | null, lastSyncMs: number, nowMs: numb
     const dueMs = nextOccurrence({ ...event, isUtc: true }, 'UTC', lastSyncMs + offsetMs);
     return dueMs !== null && nowMs + offsetMs - dueMs > 2 * graceMs;
   });
-}
-
-/** Returns, for each target node, the oldest last-sync time among its enabled jobs. */
-export function summarizeTargets(replicas: readonly Replica[]): ReplicationTarget[] {
-  const oldest = new Map<string, number | null>();
-  for (const { target, isReported, lastSyncMs } of replicas.filter(({ isEnabled }) => isEnabled)) {
-    const oldestSoFar = oldest.get(target);
-    oldest.set(
-      target,
-      oldestSoFar === null || !isReported
-        ? null
-        : Math.min(oldestSoFar ?? Number.POSITIVE_INFINITY, lastSyncMs ?? 0),
-    );
-  }
-  return [...oldest].map(([target, oldestSyncMs]) => ({ target, oldestSyncMs }));
 }

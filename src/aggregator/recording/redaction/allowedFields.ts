@@ -161,6 +161,7 @@ export const allowedFields: Readonly<Record<keyof typeof pveApi, AllowedFields |
   cpuTypes: null,
   migrationCapabilities: null,
   templateCatalog: null,
+  replicationLog: { plain: 'n', log: 't' },
   replicationStates: replication,
   disks: {
     plain: 'devpath health wearout type size used parent by_id_link wwn mounted osdid osdid-list',

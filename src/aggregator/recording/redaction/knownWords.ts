@@ -52,7 +52,7 @@ export const knownWords = `
   knightsmill known ksmtuned kvm kvm64 l24 l26 label lacks lacp laggy lahf large last lastentries later layers lbas
   ldap leaf least left legacy length less leveling lib libexec life lifetime like limit limited line link linked linsysfs
   linux list listed listener live lm lms lo load loaded loading local localhost localnetwork lock locked locks log
-  logger login logs look lookup loopback lost low lower lowest lrm lsi lun lvm lvmthin lxc lxcfs lzo m macaddr machine
+  logical logger login logs look lookup loopback lost low lower lowest lrm lsi lun lvm lvmthin lxc lxcfs lzo m macaddr machine
   machines magic mailnotification mailto maintenance make man managed manager manifest manual many map mapped mapper
   mapping mar masked master match max may mb mdev mds media medium megasas member members memory message meta metadata
   method mgr mib microsoft might migrate migrateall migrated migration milan min minimum minutely mirror mismatch
@@ -66,7 +66,7 @@ export const knownWords = `
   output overdue overlay ovmf ovs ovsbond ovsbridge ovsintport ovsport own owner ownership p pacific package packages
   page pairs pam panicked parallel parameter parameters parent parse parsed part partial partition partitions pass
   passed password path pause paused pauserd pausewr pbs pc pci pcie pct pdu peer peered peering pem pending penryn per
-  perc percentage performance permanent permission permissions permitted pg pgs phase pid ping pinned pipe pipefail
+  perc percentage performance permanent perl permission permissions permitted pg pgs phase pid ping pinned pipe pipefail
   plain planned please plug plugintype pm pmx pmxcfs pod point polling pool pools port ports positive possible post
   postfix postmigrate power powerdown powermgmt pre preallocation prediction preempt prelaunch premature premerge
   prepare present pretty previous priority problematic problems proc processor procfs profile program progress proper

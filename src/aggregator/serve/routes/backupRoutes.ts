@@ -1,6 +1,7 @@
 import type { Clock } from '../../../base/clock.ts';
 import { waitWithTimeout } from '../../../base/waitWithTimeout.ts';
 import type { ClusterLimit } from '../../../contract/clusterLimit.ts';
+import { replicationOf } from '../../../contract/model/replicationOf.ts';
 import type { BackupServer } from '../../../contract/model/storage/backupServer.ts';
 import type { DataLoss, LossTarget } from '../../../contract/model/storage/dataLoss.ts';
 import { routes } from '../../../contract/routes.ts';
@@ -55,13 +56,16 @@ export function registerBackupRoutes(registrar: RouteRegistrar, options: BackupR
     known: readonly BackupServer[],
   ): Promise<DataLoss> => {
     const { cluster } = target;
-    const [addresses, replicas] = await Promise.all([
+    const loadReplication = () => Promise.all(keys.map((key) => collector.loadReplication(key, 30_000)));
+    const [addresses] = await Promise.all([
       cluster === undefined ? null : addressIndex.list(cluster, waitMs),
-      Promise.all(keys.map((key) => sources?.readReplicas(key))),
+      loadReplication(),
       backups.load(keys, {}),
     ]);
+    // The configurations that were just read can name volumes that have to be located.
+    await loadReplication();
     const clusters: LossCluster[] = [];
-    for (const [index, key] of keys.entries()) {
+    for (const key of keys) {
       sources?.maps.recordAddresses(key, addresses?.guests ?? []);
       const report = await backups.report(key, {});
       const records = collector.records(key);
@@ -76,7 +80,7 @@ export function registerBackupRoutes(registrar: RouteRegistrar, options: BackupR
         lastKnownAtMs,
         uninspectedCount,
         failedSinceMs,
-        replicas: replicas[index] ?? null,
+        replication: replicationOf(records.clusters[0]),
         failedStorages: findFailedStorages(records),
       });
     }

@@ -58,6 +58,14 @@ export function registerDetailRoutes(registrar: RouteRegistrar, options: DetailR
     return { client, records };
   };
 
+  /** Also loads the replication jobs. They are read ahead of their schedule only for a guest that has one. */
+  const loadWithReplication = async (key: string, vmid?: number): ReturnType<typeof loadCluster> => {
+    const { client, records } = await loadCluster(key);
+    const hasJob = records.clusters[0]?.replication?.jobs.some((job) => job.vmid === vmid);
+    await collector.loadReplication(key, hasJob ? 2 * 60_000 : Number.POSITIVE_INFINITY);
+    return { client, records: collector.records(key) ?? records };
+  };
+
   /** Returns the key of the given cluster, or of all clusters that the caller can access. Refreshes stale data. */
   const loadClusterKeys = async (request: FastifyRequest, cluster: string | undefined): Promise<string[]> => {
     if (cluster !== undefined) return [(await loadCluster(cluster)).client.key];
@@ -66,7 +74,7 @@ export function registerDetailRoutes(registrar: RouteRegistrar, options: DetailR
   };
 
   registrar.route(routes.guestFacts, async ({ params }) => {
-    const { client, records } = await loadCluster(params.cluster);
+    const { client, records } = await loadWithReplication(params.cluster, params.vmid);
     return readGuestFacts(client, records, params.vmid, clock);
   });
 
@@ -209,7 +217,7 @@ export function registerDetailRoutes(registrar: RouteRegistrar, options: DetailR
   });
 
   registrar.route(routes.storageUsage, async ({ params, query }) => {
-    const { client, records } = await loadCluster(params.cluster);
+    const { client, records } = await loadWithReplication(params.cluster);
     return readStorageUsage(client, records, requireStorage(records, params, query.node), clock);
   });
 

@@ -4,7 +4,7 @@ import { wireName } from '../../wireNames.ts';
 import { fleetErrorSchema } from '../fleetError.ts';
 import { backupVerdictSchema } from '../storage/backupAvailability.ts';
 import { guestCoverageSchema } from '../storage/backupCoverage.ts';
-import { delayedReplicationSchema } from '../storage/replication.ts';
+import { delayedReplicationSchema, replicaSchema } from '../storage/replication.ts';
 
 /** A guest's addresses, guest agent state, replication jobs and backups. */
 
@@ -46,6 +46,8 @@ export const guestReplicationSchema = z.object({
   failures: lenientNumber,
   /** The error of the latest failure. */
   error: lenientText,
+  cause: replicaSchema.shape.cause,
+  missingVolumes: replicaSchema.shape.missingVolumes,
   /** Why the copy is not current although the job has not failed. Omitted by older servers. */
   problem: delayedReplicationSchema.shape.problem.nullable().optional(),
 });

@@ -3,6 +3,8 @@ import { lenientNumber, openEnum } from '../../lenient.ts';
 
 /** Schemas of storage replication jobs and their state. */
 
+const optionalVolumes = z.array(z.string()).optional().catch(undefined);
+
 /** A guest's replication job and the copy that it maintains. */
 export const replicaSchema = z.object({
   jobId: z.string().describe('`105-0`.'),
@@ -20,6 +22,13 @@ export const replicaSchema = z.object({
   ),
   failCount: lenientNumber.describe('The number of consecutive failures.'),
   error: z.string().optional().catch(undefined).describe('The error of the latest attempt, if it failed.'),
+  cause: z.string().optional().catch(undefined).describe("The line of the job's log that explains `error`."),
+  missingVolumes: optionalVolumes.describe(
+    'The attached volumes that the job has yet to copy to the target.',
+  ),
+  unconfirmedVolumes: optionalVolumes.describe(
+    'The volumes that may have been added after the last sync, on a storage that cannot be listed.',
+  ),
   isStalled: z
     .boolean()
     .optional()

@@ -66,6 +66,11 @@ export const storageUsageSchema = z.object({
       content: lenientText.describe('The content type, such as `images`, `backup` or `iso`.'),
       vmid: lenientNumber.describe('The owner. ISO images and templates have none.'),
       count: z.number().describe('The number of volumes.'),
+      role: openEnum(['replica', 'leftover', 'newerData'])
+        .optional()
+        .describe(
+          'Present for local disks whose guest is not on this node. `leftover`: no guest or job is known to use them. `newerData`: a failover has left data in them that exists nowhere else.',
+        ),
       sizeBytes: z
         .number()
         .describe('Their used space if Proxmox reports it, and otherwise their nominal size.'),

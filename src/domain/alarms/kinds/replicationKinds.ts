@@ -1,14 +1,14 @@
-import { isRestarting } from '../rules/failedNodes.ts';
+import { jobsWithProblems } from '../../../contract/model/replicationOf.ts';
+import { isExcusedByRestart } from '../rules/failedNodes.ts';
 import { areAllNodesOnline, dataProtectionProblem, guestSections } from './commonProperties.ts';
 import type { AlarmInputs, AlarmKindDefinitions, InputContext } from './kindDefinition.ts';
 
-/** Whether the rules cover a target's jobs. They skip a target that is restarting, although its jobs may still have problems. */
+/** Whether the rules cover a target's jobs. A problem that a restart excuses may still exist. */
 function isTargetEvaluated(context: InputContext, target = ''): boolean {
   const { source, cluster, clusterId } = context;
-  const problems = [cluster.failedReplications, cluster.delayedReplications, cluster.disabledReplications];
-  const isSkipped =
-    isRestarting(source, source.nodeId(clusterId, target)) &&
-    problems.some((jobs) => jobs?.some((job) => job.target === target));
+  const isSkipped = jobsWithProblems(cluster).some(
+    (job) => job.target === target && isExcusedByRestart(source, clusterId, job),
+  );
   return !isSkipped && areAllNodesOnline(context);
 }
 
@@ -16,6 +16,11 @@ const delayedReplicationInputs: AlarmInputs = {
   sections: ['status'],
   isKnown: (context, _recordId, target) =>
     context.cluster.delayedReplications !== null && isTargetEvaluated(context, target),
+};
+
+const jobListInputs: AlarmInputs = {
+  sections: guestSections,
+  isKnown: ({ cluster }) => cluster.replication !== undefined,
 };
 
 /** The kinds of alarms about storage replication. */
@@ -32,6 +37,7 @@ export const replicationKinds = {
       isKnown: (context, _recordId, target) =>
         context.cluster.failedReplications !== null && isTargetEvaluated(context, target),
     },
+    worsensInto: ['replicationRemoved'],
     isUrgentWarning: true,
     notification: { kind: 'backup', settleMs: 5_000 },
   },
@@ -43,7 +49,7 @@ export const replicationKinds = {
     area: 'replication',
     order: 370,
     outageRole: 'sideEffect',
-    worsensInto: ['replicationFailed', 'replicationStale'],
+    worsensInto: ['replicationRemoved', 'replicationFailed', 'replicationStale'],
     inputs: delayedReplicationInputs,
     ...dataProtectionProblem,
   },
@@ -54,7 +60,7 @@ export const replicationKinds = {
     area: 'replication',
     order: 380,
     outageRole: 'sideEffect',
-    worsensInto: ['replicationFailed', 'replicationStalled'],
+    worsensInto: ['replicationRemoved', 'replicationFailed', 'replicationStalled'],
     inputs: delayedReplicationInputs,
     ...dataProtectionProblem,
   },
@@ -67,7 +73,7 @@ export const replicationKinds = {
     area: 'replication',
     order: 390,
     outageRole: 'independent',
-    worsensInto: ['replicationFailed', 'replicationStalled'],
+    worsensInto: ['replicationRemoved', 'replicationFailed', 'replicationStalled'],
     inputs: delayedReplicationInputs,
     ...dataProtectionProblem,
   },
@@ -81,6 +87,7 @@ export const replicationKinds = {
     order: 400,
     outageRole: 'independent',
     inputs: { ...delayedReplicationInputs, sections: guestSections },
+    worsensInto: ['replicationRemoved'],
     isRisk: true,
     notification: { kind: 'backup', settleMs: 30 * 60_000 },
   },
@@ -92,9 +99,48 @@ export const replicationKinds = {
     area: 'replication',
     order: 410,
     outageRole: 'sideEffect',
-    worsensInto: ['replicationFailed', 'replicationStalled'],
+    worsensInto: ['replicationRemoved', 'replicationFailed', 'replicationStalled'],
     inputs: delayedReplicationInputs,
     notification: { kind: 'backup', settleMs: 30 * 60_000 },
     channelSettleMs: 30 * 60_000,
+  },
+  // Repairing a job means removing it and creating it again.
+  replicationRemoved: {
+    name: 'Replication job removed',
+    shortLabel: 'Not replicated',
+    description: 'The last replication job of an HA guest with local disks was removed.',
+    severities: ['warning'],
+    area: 'replication',
+    order: 405,
+    outageRole: 'independent',
+    inputs: jobListInputs,
+    isRisk: true,
+    notification: { kind: 'backup', settleMs: 90_000 },
+    channelSettleMs: 90_000,
+  },
+  replicaFailover: {
+    name: 'Failover to a replica',
+    shortLabel: 'Older data',
+    description: 'A guest failed over to its replica, and its former node still has newer data.',
+    severities: ['warning'],
+    area: 'replication',
+    order: 312,
+    outageRole: 'independent',
+    inputs: jobListInputs,
+    ...dataProtectionProblem,
+  },
+  // A node runs its jobs one after another, and one message should cover them all.
+  failoverDataLost: {
+    name: 'Data lost in a failover',
+    shortLabel: 'Data lost',
+    description:
+      'In the last 24 hours, replication has overwritten the newer data that a failover had left behind.',
+    severities: ['warning'],
+    area: 'replication',
+    order: 314,
+    outageRole: 'independent',
+    inputs: jobListInputs,
+    notification: { kind: 'backup', settleMs: 90_000 },
+    channelSettleMs: 90_000,
   },
 } as const satisfies AlarmKindDefinitions;

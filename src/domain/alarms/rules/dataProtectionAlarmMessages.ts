@@ -55,7 +55,19 @@ export const dataProtectionAlarmMessages = defineMessages('dataProtectionAlarm',
   replicationIncomplete: 'has never completed',
   firstSyncRunning: 'The first sync is running.',
   firstSyncNextStep: 'Wait for the first sync to complete before you rely on this replica.',
-  replicationError: 'Proxmox reported: "{error}".',
+  replicationError: '{count:Job|Jobs} {jobs} failed with "{error}".',
+  otherReplicationErrors: 'The Storage tab shows why {jobs} also failed.',
+  outdatedReplica:
+    "The target of {count:job|jobs} {jobs} still has old disks, such as those from before a restore or a failover. If the guest's node fails, HA may start the guest from that old data.",
+  recreateJobs:
+    'Remove {count:job|jobs} {jobs}, which deletes the replica, and create {count:it|them} again once the removal has finished. If the error remains, delete the named volumes on the target.',
+  saveNewerDataFirst:
+    'First copy the data that a failover has left on the target of {jobs}. A sync or the removal of a job destroys it.',
+  noLongerReplicated: 'no longer replicated',
+  replicationRemoved:
+    'The last replication job of {count} HA {count:guest|guests} with local disks was removed. After a node failure, HA will be unable to start {count:it|them}, or will use an outdated replica if one was kept.',
+  replicationRemovedNextStep:
+    'Add a replication job (Datacenter > Replication), move the disks to shared storage, or remove the guest from HA.',
   replicationNextStep: 'Fix the cause. Proxmox will retry automatically.',
 
   certificate: 'Certificate for {node}',

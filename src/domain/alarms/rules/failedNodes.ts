@@ -1,3 +1,5 @@
+import { isLastingFailure } from '../../../contract/model/storage/replicationError.ts';
+import type { ReplicationJob } from '../../../contract/model/storage/replicationJob.ts';
 import { isIntentionallyOffState } from '../../states/intentionallyOffStates.ts';
 import { isOutageStartKnown } from '../../states/nodeStates.ts';
 import type { AlarmSource } from '../alarmSource.ts';
@@ -27,4 +29,10 @@ export function shouldReportFailureTolerance(source: AlarmSource, clusterId: str
 /** Whether a node is rebooting or has just returned. */
 export function isRestarting(source: AlarmSource, nodeId: string): boolean {
   return source.nodeShutdown(nodeId) !== undefined || source.recentRejoin(nodeId) !== undefined;
+}
+
+/** Returns whether a job's problem may only be due to its target's restart. Proxmox retries only after several minutes. */
+export function isExcusedByRestart(source: AlarmSource, clusterId: string, job: ReplicationJob): boolean {
+  const isLasting = !job.isEnabled || job.delay === 'unknown' || isLastingFailure(job);
+  return !isLasting && isRestarting(source, source.nodeId(clusterId, job.target));
 }

@@ -20,6 +20,7 @@ import { guestAlarmMessages as messages } from './guestAlarmMessages.ts';
 import { describeLocks } from './guestLocks.ts';
 import { describeGuestStorages } from './guestStorages.ts';
 import { guestsAwaitingStart } from './rejoinedNodeAlarms.ts';
+import { describeStrandedDisks } from './replicaText.ts';
 
 /** The alarm rules for guests that should be running but are not. */
 
@@ -275,6 +276,10 @@ function groupAlarm(input: AlarmContext, problem: GuestProblem, affected: readon
           affected.map(({ id }) => id),
         )
       : null;
+  const stranded = describeStrandedDisks(
+    input,
+    affected.map(({ id }) => id),
+  );
   return clusterAlarm(entry, {
     kind: problem.kind,
     tone:
@@ -298,8 +303,12 @@ function groupAlarm(input: AlarmContext, problem: GuestProblem, affected: readon
     explanation:
       problem === storageError
         ? storageErrorText(input, affected)
-        : joinSentences(describeCauses(affected), locks?.explanation ?? null),
-    nextStep: joinSentences(locks?.nextStep ?? null, ...new Set(affected.map(({ state }) => state.nextStep))),
+        : joinSentences(stranded?.explanation ?? null, describeCauses(affected), locks?.explanation ?? null),
+    nextStep: joinSentences(
+      stranded?.nextStep ?? null,
+      locks?.nextStep ?? null,
+      ...new Set(affected.map(({ state }) => state.nextStep)),
+    ),
     guests: affected.map(({ id, label, name }) => ({ id, label, name })),
     headlineIncludesGuest: true,
     textIncludesAllGuests: affected.length <= maxNames,

@@ -18,6 +18,7 @@ import { describeGuestStorages } from './guestStorages.ts';
 import { nodeAlarmMessages as messages } from './nodeAlarmMessages.ts';
 import { recoveryMessages } from './recoveryMessages.ts';
 import type { RecoveryStatus } from './recoveryText.ts';
+import { describeOutageReplicas } from './replicaText.ts';
 
 /** Determines which guests are down because their node is offline. */
 
@@ -73,12 +74,15 @@ export function offlineNodeGuests(
         { name: nameText(item.name ?? item.sid), detailedName: nameWithBlockingState(item) },
       ]),
   );
-  const outcomes = source.recoveryPrediction(entry.id)?.outcomes;
+  const predicted = source.recoveryPrediction(entry.id)?.outcomes;
+  const outcomes =
+    predicted === undefined ? null : [...predicted.values()].filter(({ sid }) => managed.has(sid));
   const recoveries = nodes.flatMap(({ id }) => failoverOf(source, entry, id)?.recovery.atMs ?? []);
   return {
     down: [...remaining, ...starting, ...nodes.flatMap((node) => node.failed)].sort(byVmid),
     isWaiting: resources.some(isRecoverable),
-    outcomes: outcomes === undefined ? null : [...outcomes.values()].filter(({ sid }) => managed.has(sid)),
+    outcomes,
+    replicaNotes: describeOutageReplicas({ source, entry }, names, outcomes ?? []),
     managed,
     failingStorages: describeGuestStorages(
       { source, entry },

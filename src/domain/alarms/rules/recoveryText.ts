@@ -28,6 +28,8 @@ export interface RecoveryStatus {
   readonly unknownCount: number;
   /** The guests that are still running on it, because it is only isolated. */
   readonly stillRunning?: readonly { readonly name: string }[];
+  /** Sentences about the replicas that its guests start from. */
+  readonly replicaNotes?: readonly string[];
   /** When HA will recover its resources, in epoch milliseconds; `null` if there is nothing to recover. */
   readonly recoveryAtMs: number | null;
 }
@@ -47,6 +49,7 @@ export function describeRecovery(status: RecoveryStatus, nowMs: number): string 
     ...describeBlockedGuests(blocked),
     ...describeMovedGuests(status),
     ...describeHaGuests(status, blocked, nowMs),
+    ...(status.replicaNotes ?? []),
   ];
   return sentences.length === 0 ? messages.noGuests() : sentences.join(' ');
 }

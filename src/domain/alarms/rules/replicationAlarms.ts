@@ -1,7 +1,10 @@
-import { formatAge } from '../../../base/format.ts';
+import { formatAge, formatNameList } from '../../../base/format.ts';
 import { formatDayAndTime } from '../../../base/formatTime.ts';
-import type { DelayedReplication } from '../../../contract/model/storage/replication.ts';
-import { formatReplicationError } from '../../../contract/model/storage/replicationError.ts';
+import { groupBy } from '../../../base/groupBy.ts';
+import { joinSentences } from '../../../base/text.ts';
+import { holdsNewerData, jobsWithProblems, noReplication } from '../../../contract/model/replicationOf.ts';
+import { formatReplicationError, hasDiverged } from '../../../contract/model/storage/replicationError.ts';
+import { hasJobFailed, type ReplicationJob } from '../../../contract/model/storage/replicationJob.ts';
 import type { StateLabel } from '../../states/states.ts';
 import { nameText } from '../../text/labels.ts';
 import { type Alarm, clusterAlarm } from '../alarm.ts';
@@ -10,12 +13,11 @@ import { alarmIdOf } from '../alarmIds.ts';
 import type { AlarmKind } from '../alarmKinds.ts';
 import { guestsWithVmids } from '../guestNames.ts';
 import { dataProtectionAlarmMessages as messages } from './dataProtectionAlarmMessages.ts';
-import { isRestarting } from './failedNodes.ts';
+import { isExcusedByRestart } from './failedNodes.ts';
 
 /** The alarm rules for storage replication jobs. */
 
-type Job = Pick<DelayedReplication, 'vmid' | 'target'>;
-type SyncedJob = Pick<DelayedReplication, 'lastSyncMs'>;
+const maxCauses = 4;
 
 /** How an alarm describes the jobs to one target that have the same problem. */
 interface Description {
@@ -27,28 +29,29 @@ interface Description {
   readonly nextStep: string;
 }
 
-/**
- * Returns one alarm per target node and problem of replication jobs. Targets that are offline or have just returned are
- * skipped, because the outage has its own alarm, and Proxmox retries a job only after several minutes.
- */
+/** Returns one alarm per target node and problem of replication jobs. An offline target has its own alarm. */
 export function replicationAlarms(input: AlarmContext): Alarm[] {
   const { source, entry } = input;
-  const jobsWithProblem = (problem: DelayedReplication['problem']): DelayedReplication[] =>
-    (entry.record.delayedReplications ?? []).filter((job) => job.problem === problem);
+  const reported = jobsWithProblems(entry.record).filter(
+    (job) => !source.isOffline(entry.id, job.target) && !isExcusedByRestart(source, entry.id, job),
+  );
+  // The advice to get a job running would destroy the data that a failover has left on its target.
+  const repairable = reported.filter((job) => !targetHasNewerData(input, job));
+  const jobsWithProblem = (problem: ReplicationJob['delay']): ReplicationJob[] =>
+    repairable.filter(({ delay }) => delay === problem);
   // Without HA, a guest is never started from its replica automatically.
-  const disabled = (entry.record.disabledReplications ?? []).filter(
-    ({ vmid }) => source.guest(source.guestId(entry.id, vmid))?.haManaged === 'managed',
+  const disabled = repairable.filter(
+    ({ vmid, isEnabled }) =>
+      !isEnabled && source.guest(source.guestId(entry.id, vmid))?.haManaged === 'managed',
   );
   return [
-    ...alarmsByTarget(input, entry.record.failedReplications ?? [], (jobs) => ({
+    ...removedJobAlarms(input),
+    ...alarmsByTarget(input, reported.filter(hasJobFailed), (jobs) => ({
       kind: 'replicationFailed',
       risk: describeRisk(input, jobs),
       condition: messages.failed,
-      cause:
-        jobs[0]?.error == null
-          ? null
-          : messages.replicationError({ error: formatReplicationError(jobs[0].error) }),
-      nextStep: messages.replicationNextStep(),
+      cause: describeCauses(jobs),
+      nextStep: describeRepair(input, jobs),
     })),
     ...alarmsByTarget(input, jobsWithProblem('stalled'), (jobs) => ({
       kind: 'replicationStalled',
@@ -96,46 +99,111 @@ export function replicationAlarms(input: AlarmContext): Alarm[] {
   ];
 }
 
-function alarmsByTarget<T extends Job>(
+function alarmsByTarget(
   input: AlarmContext,
-  allJobs: readonly T[],
-  describe: (jobs: readonly T[]) => Description,
+  allJobs: readonly ReplicationJob[],
+  describe: (jobs: readonly ReplicationJob[]) => Description,
 ): Alarm[] {
   const { source, entry } = input;
   const targets = new Set(allJobs.map(({ target }) => target));
-  return [...targets]
-    .filter(
-      (target) =>
-        !source.isOffline(entry.id, target) && !isRestarting(source, source.nodeId(entry.id, target)),
-    )
-    .map((target) => {
-      const jobs = allJobs.filter((job) => job.target === target);
-      const { kind, condition, risk, cause, nextStep } = describe(jobs);
-      return clusterAlarm(entry, {
-        kind,
-        id: alarmIdOf(kind, entry.id, target),
-        tone: 'warn',
-        icon: 'sync-ignored',
-        recordId: source.nodeId(entry.id, target),
-        subject: messages.replication({ node: nameText(target) }),
-        condition,
-        impact: messages.notReplicated.message({ count: jobs.length }),
-        explanation: [...risk, ...(cause === null ? [] : [cause])].join(' '),
-        nextStep,
-        guests: guestsWithVmids(
-          input,
-          jobs.map(({ vmid }) => vmid),
-        ),
-      });
+  return [...targets].map((target) => {
+    const jobs = allJobs.filter((job) => job.target === target);
+    const { kind, condition, risk, cause, nextStep } = describe(jobs);
+    return clusterAlarm(entry, {
+      kind,
+      id: alarmIdOf(kind, entry.id, target),
+      tone: 'warn',
+      icon: 'sync-ignored',
+      recordId: source.nodeId(entry.id, target),
+      subject: messages.replication({ node: nameText(target) }),
+      condition,
+      impact: messages.notReplicated.message({ count: jobs.length }),
+      explanation: [...risk, ...(cause === null ? [] : [cause])].join(' '),
+      nextStep,
+      guests: guestsWithVmids(
+        input,
+        jobs.map(({ vmid }) => vmid),
+      ),
     });
+  });
 }
 
-function describeRisk({ source, entry, nowMs }: AlarmContext, jobs: readonly SyncedJob[]): string[] {
-  const oldestMs = jobs.reduce(
-    (oldest, { lastSyncMs }) => Math.min(oldest, lastSyncMs ?? 0),
-    Number.POSITIVE_INFINITY,
+function removedJobAlarms(input: AlarmContext): Alarm[] {
+  const guests = guestsWithVmids(
+    input,
+    input.entry.record.replication?.unreplicatedVmids.toSorted((a, b) => a - b) ?? [],
   );
-  if (oldestMs === 0) return [messages.neverReplicated(), messages.noReplicaRisk()];
-  const age = formatAge(nowMs - source.toLocalTime(entry.connection.id, oldestMs));
-  return [messages.oldestReplica({ age }), messages.replicationRisk()];
+  if (guests.length === 0) return [];
+  return [
+    clusterAlarm(input.entry, {
+      kind: 'replicationRemoved',
+      tone: 'warn',
+      icon: 'sync-ignored',
+      subject: formatNameList(
+        guests.map(({ name }) => name),
+        2,
+      ),
+      condition: messages.noLongerReplicated,
+      explanation: messages.replicationRemoved({ count: guests.length }),
+      nextStep: messages.replicationRemovedNextStep(),
+      guests,
+      headlineIncludesGuest: true,
+    }),
+  ];
+}
+
+function targetHasNewerData({ entry }: AlarmContext, job: ReplicationJob): boolean {
+  return holdsNewerData(entry.record.replication ?? noReplication, job.vmid, job.target);
+}
+
+function jobParams(jobs: readonly ReplicationJob[]) {
+  return {
+    count: jobs.length,
+    jobs: formatNameList(
+      jobs.map(({ jobId }) => nameText(jobId)),
+      5,
+    ),
+  };
+}
+
+function describeCauses(jobs: readonly ReplicationJob[]): string | null {
+  const causes = [
+    ...groupBy(jobs, ({ cause, error }) => formatReplicationError(cause ?? error ?? '')),
+  ].filter(([error]) => error !== '');
+  const others = causes.slice(maxCauses).flatMap(([, group]) => group);
+  if (causes.length === 0) return null;
+  return joinSentences(
+    ...causes
+      .slice(0, maxCauses)
+      .map(([error, group]) => messages.replicationError({ ...jobParams(group), error })),
+    others.length === 0 ? null : messages.otherReplicationErrors(jobParams(others)),
+  );
+}
+
+function describeRepair(input: AlarmContext, jobs: readonly ReplicationJob[]): string {
+  const holding = jobs.filter((job) => targetHasNewerData(input, job));
+  const diverged = jobs.filter(hasDiverged);
+  return joinSentences(
+    holding.length === 0 ? null : messages.saveNewerDataFirst(jobParams(holding)),
+    diverged.length === 0 ? null : messages.recreateJobs(jobParams(diverged)),
+    diverged.length === jobs.length ? null : messages.replicationNextStep(),
+  );
+}
+
+function describeRisk(input: AlarmContext, jobs: readonly ReplicationJob[]): string[] {
+  const { source, entry, nowMs } = input;
+  const syncsMs = jobs.flatMap(({ lastSyncMs }) => lastSyncMs ?? []);
+  const unsynced = jobs.filter(({ lastSyncMs }) => lastSyncMs === null);
+  // A restore or a failover resets a job's state, but leaves the volumes on its target.
+  const outdated = unsynced.filter(
+    (job) =>
+      hasDiverged(job) ||
+      targetHasNewerData(input, job) ||
+      (job.runningSinceMs === null && Object.values(job.targetVolumes).some((ids) => ids?.length)),
+  );
+  const risks = outdated.length === 0 ? [] : [messages.outdatedReplica(jobParams(outdated))];
+  if (outdated.length < unsynced.length) risks.push(messages.neverReplicated(), messages.noReplicaRisk());
+  if (syncsMs.length === 0) return risks;
+  const age = formatAge(nowMs - source.toLocalTime(entry.connection.id, Math.min(...syncsMs)));
+  return [...risks, messages.oldestReplica({ age }), messages.replicationRisk()];
 }

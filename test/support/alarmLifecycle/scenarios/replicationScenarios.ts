@@ -1,10 +1,26 @@
 import assert from 'node:assert/strict';
 import type { replicationKinds } from '../../../../src/domain/alarms/kinds/replicationKinds.ts';
-import { moveGuest, type SimReplicationJob } from '../../../../src/simulator/world/model.ts';
+import { moveGuest } from '../../../../src/simulator/world/model.ts';
+import type { SimReplicationJob } from '../../../../src/simulator/world/replicas.ts';
 import { attemptSync } from '../../../../src/simulator/world/replication.ts';
 import { perform, type ScenariosOf, type Step } from '../scenario.ts';
 import type { Site } from '../site.ts';
-import { dayMs, editRows, hourMs, minuteMs, powerOff, rename, setCluster, skipSettleTime } from '../steps.ts';
+import {
+  command,
+  dayMs,
+  destroy,
+  editRows,
+  hourMs,
+  migrate,
+  minuteMs,
+  powerOff,
+  powerOn,
+  removeFromHa,
+  rename,
+  skipSettleTime,
+  skipTime,
+  wait,
+} from '../steps.ts';
 
 const setJob =
   (fields: Partial<SimReplicationJob>): Step =>
@@ -38,6 +54,36 @@ const reportJob = (fields: object): Step => [
 ];
 const keepRunning = editRows('replicationStates', () => ({ pid: 4711 }));
 
+const removeJobs: Step = ({ actualState }) => actualState.replications.splice(0);
+const addJob: Step = [
+  ({ actualState }) =>
+    actualState.replications.push({ guest: 101, target: 'sim-n03', lastSync: 0, failCount: 0 }),
+  sync(),
+];
+const failOver: Step = [
+  powerOff(1),
+  wait(4 * minuteMs),
+  setJob({ isDisabled: true }),
+  powerOn(1),
+  wait(3 * minuteMs),
+];
+const aboutFailover = {
+  site: {
+    storage: 'local-zfs',
+    nodes: 2,
+    guests: 2,
+    ha: 2,
+    replications: [{ guest: 101, target: 'sim-n01' }],
+  },
+  prepare: command((world, nowMs) => world.setQdevice('connected', nowMs)),
+  harmless: [migrate(101, 0), migrate(101, 1)],
+  evidence: ['replicationJobs', 'replicationStates'],
+  move: rename(101),
+  worse: { 'the old node fails again': powerOff(1) },
+  removal: [removeJobs, destroy(101)],
+} as const;
+const overwrite: Step = [setJob({ isDisabled: false }), sync()];
+
 const nodeFailure = { 'the target fails': powerOff(2) };
 const aboutJob = {
   site: { storage: 'local-zfs', replications: [{ guest: 101, target: 'sim-n03' }] },
@@ -45,7 +91,7 @@ const aboutJob = {
   move: [rename(101), (site: Site) => moveGuest(site.actualState, site.guest(101), 'sim-n01')],
   worse: { 'the next sync fails': sync('out of space'), ...nodeFailure },
   recovery: sync(),
-  removal: setCluster({ replications: [] }),
+  removal: [removeFromHa(101), removeJobs],
 } as const;
 
 /** The scenarios of storage replication. */
@@ -76,6 +122,25 @@ export const replicationScenarios: ScenariosOf<typeof replicationKinds> = {
     move: rename(101),
     worse: nodeFailure,
   },
+  replicationRemoved: {
+    site: { ...aboutJob.site, ha: 2 },
+    harmless: [
+      removeJobs,
+      (site) => site.refresh(),
+      wait(10_000),
+      addJob,
+      (site) => site.refresh(),
+      wait(10_000),
+    ],
+    fault: removeJobs,
+    evidence: ['replicationJobs'],
+    move: rename(101),
+    worse: nodeFailure,
+    recovery: addJob,
+    removal: removeFromHa(101),
+  },
+  replicaFailover: { ...aboutFailover, fault: failOver, recovery: overwrite },
+  failoverDataLost: { ...aboutFailover, fault: [failOver, overwrite], recovery: skipTime(dayMs) },
   replicationIncomplete: {
     ...aboutJob,
     site: { ...aboutJob.site, ha: 2 },

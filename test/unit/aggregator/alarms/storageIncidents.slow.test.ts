@@ -3,7 +3,8 @@ import { mock } from 'node:test';
 import { ClusterInputs } from '../../../../src/aggregator/collect/backups/clusterInputs.ts';
 import { runBackupJob } from '../../../../src/simulator/world/backupJobs.ts';
 import { backupServer } from '../../../../src/simulator/world/defaultWorld/commonSpecs.ts';
-import type { DiskFaults, SimReplicationJob } from '../../../../src/simulator/world/model.ts';
+import type { DiskFaults } from '../../../../src/simulator/world/model.ts';
+import type { SimReplicationJob } from '../../../../src/simulator/world/replicas.ts';
 import { measureStorageRequests, withLocalPools } from '../../../support/alarmSimulation/storageRequests.ts';
 import { WatchedCluster } from '../../../support/alarmSimulation/watchedCluster.ts';
 

@@ -183,6 +183,8 @@ export class FakeCollector implements FleetCollector {
     return null;
   }
 
+  async loadReplication(): Promise<void> {}
+
   guestConfigCache(): null {
     return null;
   }

@@ -39,10 +39,11 @@ class Fixture {
   changes = 0;
   running = 0;
   maxRunning = 0;
-  answer: (path: string) => unknown = (path) =>
-    path === '/cluster/replication'
-      ? []
-      : { digest: 'd', scsi0: 'local-lvm:vm-1-disk-0', rootfs: 'local-zfs:subvol-1' };
+  answer: (path: string) => unknown = () => ({
+    digest: 'd',
+    scsi0: 'local-lvm:vm-1-disk-0',
+    rootfs: 'local-zfs:subvol-1',
+  });
   readonly #cache: GuestConfigCache;
   readonly tracker: LocalResourceTracker;
 
@@ -53,12 +54,16 @@ class Fixture {
       random: () => 0.5,
       throttle,
     });
-    this.tracker = new LocalResourceTracker(this.#cache, {
-      onGuestsChanged: () => {
-        this.changes += 1;
+    this.tracker = new LocalResourceTracker(
+      this.#cache,
+      { replicas: new Map(), ensure: async () => undefined },
+      {
+        onGuestsChanged: () => {
+          this.changes += 1;
+        },
+        onRecordsChanged: () => undefined,
       },
-      onRecordsChanged: () => undefined,
-    });
+    );
   }
 
   enable(): void {
@@ -74,7 +79,7 @@ class Fixture {
   async #get(path: string): Promise<unknown> {
     this.calls.push(path);
     // The nodes' capabilities have their own limits and tests.
-    if (!/\/(?:config|replication)$/.test(path)) return null;
+    if (!path.endsWith('/config')) return null;
     this.running += 1;
     this.maxRunning = Math.max(this.maxRunning, this.running);
     try {
@@ -360,176 +365,5 @@ describe('local resource tracking across many clusters', () => {
       assert.ok(Math.abs(read - perSecond) <= 20, `${read} in a second`);
       for (const fixture of all) fixture.dispose();
     }
-  });
-});
-
-describe('replication polling', () => {
-  it('runs every few minutes while enabled, and ignores disabled or removed jobs', async () => {
-    const fixture = new Fixture();
-    fixture.answer = (path) =>
-      path === '/cluster/replication'
-        ? [
-            { id: '101-0', guest: '101', target: 'pve3', schedule: '*/15', type: 'local' },
-            { id: '101-1', guest: 101, target: 'pve2', type: 'local' },
-            { id: '102-0', guest: 102, target: 'pve2', disable: 1 },
-            { id: '103-0', guest: 103, target: 'pve2', remove_job: 'full' },
-            { id: 'odd', guest: 'x', target: 'pve2' },
-          ]
-        : path.endsWith('/replication')
-          ? []
-          : { digest: '' };
-    fixture.tracker.update(snapshot([buildGuest(101)]));
-    assert.equal(fixture.tracker.known.replicas, null);
-    fixture.enable();
-    await fixture.clock.advance(11 * minute);
-    assert.equal(fixture.calls.filter((path) => path === '/cluster/replication').length, 3);
-    const jobs = () =>
-      [...(fixture.tracker.known.replicas?.values() ?? [])]
-        .flat()
-        .map(({ jobId, isEnabled }) => [jobId, isEnabled]);
-    const expected = [
-      ['101-0', true],
-      ['101-1', true],
-      ['102-0', false],
-    ];
-    assert.deepEqual(jobs(), expected);
-    fixture.answer = () => failure('httpError', 'no', 500);
-    await fixture.clock.advance(11 * minute);
-    assert.deepEqual(jobs(), expected);
-    fixture.dispose();
-  });
-
-  it('reports failing jobs, and keeps the last state of an unresponsive node', async () => {
-    const fixture = new Fixture();
-    const state = (vmid: number, fail_count: number) => ({
-      id: `${vmid}-0`,
-      guest: vmid,
-      target: 'pve3',
-      fail_count,
-      last_sync: 0,
-      error: 'no route',
-    });
-    const answers: Record<string, unknown> = {
-      '/cluster/replication': [101, 102, 103].map((guest) => ({ id: `${guest}-0`, guest, target: 'pve3' })),
-      '/nodes/pve1/replication': [state(101, 2), state(102, 0)],
-      '/nodes/pve2/replication': [state(103, 1)],
-    };
-    fixture.answer = (path) => answers[path] ?? { digest: '' };
-    fixture.enable();
-    fixture.tracker.update(snapshot([buildGuest(101), buildGuest(102), buildGuest(103, { node: 'pve2' })]));
-    const failing = async () => {
-      await fixture.clock.advance(6 * minute);
-      return fixture.tracker.known.failed?.map(({ id, lastSyncMs }) => [id, lastSyncMs]);
-    };
-    assert.deepEqual(await failing(), [
-      ['101-0', null],
-      ['103-0', null],
-    ]);
-    answers['/nodes/pve1/replication'] = [state(101, 0)];
-    answers['/nodes/pve2/replication'] = failure('timeout', 'no answer');
-    assert.deepEqual(await failing(), [['103-0', null]]);
-    const guests = [buildGuest(101), buildGuest(102), buildGuest(103, { node: 'pve2' })];
-    const nodes = [buildNode('pve1'), buildNode('pve2', { online: false })];
-    fixture.tracker.update(snapshot(guests, { nodes }));
-    assert.deepEqual(await failing(), [['103-0', null]], 'the node is offline, so the failure is kept');
-    fixture.tracker.update(snapshot(guests));
-    answers['/nodes/pve2/replication'] = [];
-    assert.deepEqual(await failing(), [['103-0', null]], 'a job without a result has not recovered');
-    answers['/nodes/pve2/replication'] = [state(103, 0)];
-    assert.deepEqual(await failing(), []);
-    fixture.dispose();
-  });
-
-  it('reports no failures only after every node has responded', async () => {
-    const fixture = new Fixture();
-    const answers: Record<string, unknown> = {
-      '/cluster/replication': [101, 103].map((guest) => ({ id: `${guest}-0`, guest, target: 'pve3' })),
-      '/nodes/pve1/replication': [],
-      '/nodes/pve2/replication': failure('timeout', 'no answer'),
-    };
-    fixture.answer = (path) => answers[path] ?? { digest: '' };
-    const guests = [buildGuest(101), buildGuest(103, { node: 'pve2' })];
-    fixture.enable();
-    fixture.tracker.update(snapshot(guests, { nodes: [buildNode('pve1', { online: false })] }));
-    fixture.tracker.update(snapshot(guests));
-    await fixture.clock.advance(minute);
-    assert.equal(fixture.tracker.known.failed, null);
-    answers['/nodes/pve2/replication'] = [];
-    await fixture.clock.advance(6 * minute);
-    assert.deepEqual(fixture.tracker.known.failed, []);
-    fixture.dispose();
-  });
-
-  describe('of one job', () => {
-    const job = { id: '101-0', guest: 101, target: 'pve3' };
-    let fixture: Fixture;
-    let states: unknown;
-    const lastSyncMs = () => fixture.tracker.known.replicas?.get(101)?.[0]?.lastSyncMs;
-    async function predict(): Promise<void> {
-      await Promise.all([fixture.tracker.ensure([], 1_500), fixture.clock.advance(1_500)]);
-    }
-    beforeEach(() => {
-      fixture = new Fixture();
-      states = [{ ...job, last_sync: 7 }];
-      fixture.answer = (path) =>
-        path === '/cluster/replication' ? [job] : path.endsWith('/replication') ? states : { digest: '' };
-    });
-    afterEach(() => fixture.dispose());
-
-    it('retries soon after a node has failed to report', async () => {
-      states = failure('timeout', 'no answer');
-      fixture.tracker.update(snapshot([buildGuest(101)]));
-      fixture.enable();
-      await fixture.clock.advance(1_000);
-      states = [{ ...job, last_sync: 7 }];
-      await fixture.clock.advance(20_000);
-      assert.equal(lastSyncMs(), 7_000);
-    });
-
-    it('reads an old state again for a prediction', async () => {
-      fixture.tracker.update(snapshot([buildGuest(101)]));
-      await predict();
-      states = [{ ...job, last_sync: 9 }];
-      await predict();
-      assert.equal(lastSyncMs(), 7_000);
-      await fixture.clock.advance(minute);
-      await predict();
-      assert.equal(lastSyncMs(), 9_000);
-    });
-
-    it('reads the state for a prediction once its guest is listed', async () => {
-      fixture.tracker.update(snapshot([]));
-      await predict();
-      fixture.tracker.update(snapshot([buildGuest(101)]));
-      await predict();
-      assert.equal(lastSyncMs(), 7_000);
-    });
-  });
-
-  it('reports the jobs before their states, which it reads a few nodes at a time', async () => {
-    const fixture = new Fixture();
-    const names = Array.from({ length: 12 }, (_, index) => `pve${index + 1}`);
-    fixture.answer = (path) =>
-      path === '/cluster/replication'
-        ? names.map((_, index) => ({ id: `${101 + index}-0`, guest: 101 + index, target: 'pve1' }))
-        : never;
-    const guests = names.map((node, index) => buildGuest(101 + index, { node }));
-    fixture.tracker.update(snapshot(guests, { nodes: names.map((name) => buildNode(name)) }));
-    const requested = fixture.tracker.ensure([], 1_500);
-    await fixture.clock.advance(1_500);
-    await requested;
-    assert.equal(fixture.tracker.known.replicas?.size, 12);
-    assert.equal(fixture.calls.filter((path) => /^\/nodes\/.*\/replication$/.test(path)).length, 4);
-    fixture.dispose();
-  });
-
-  it('leaves the jobs unknown if they cannot be read', async () => {
-    const fixture = new Fixture();
-    fixture.answer = (path) => (path === '/cluster/replication' ? { wrong: 1 } : { digest: '' });
-    fixture.tracker.update(snapshot([buildGuest(101)]));
-    await fixture.tracker.ensure([101], 1_000);
-    assert.equal(fixture.tracker.known.replicas, null);
-    assert.equal(fixture.calls.filter((path) => path === '/cluster/replication').length, 1);
-    fixture.dispose();
   });
 });

@@ -1,4 +1,5 @@
 import { groupBy } from '../../../base/groupBy.ts';
+import { parseVolumeId } from '../../../base/volumeId.ts';
 import type { ClusterStorage } from '../../../contract/model/storage/storage.ts';
 import { replicableTypes } from '../../../ha/localResources/checkReplicas.ts';
 import { orNull } from '../../../http/orNull.ts';
@@ -8,20 +9,20 @@ import type { PveSource } from '../../../pve/api/reader.ts';
 import { hasPrivilege } from '../../../pve/permissions.ts';
 
 /** The IDs of a guest's disks on a node, by storage. A storage is omitted if they could not be listed. */
-export type ReplicaVolumes = ReadonlyMap<string, ReadonlySet<string>>;
+export type NodeVolumes = ReadonlyMap<string, ReadonlySet<string>>;
 
 /** Returns whether a storage can hold replicas, and responds. */
 export function isReplicaStorage({ type, unresponsiveNodes, maxBytes }: ClusterStorage): boolean {
   return replicableTypes.has(type ?? '') && unresponsiveNodes.length === 0 && maxBytes !== 0;
 }
 
-/** Lists the disks that a target has of these guests, by VMID. A job keeps its last sync time after they are gone. */
-export async function listReplicaVolumes(
+/** Lists the disks that a node has of these guests, by VMID. */
+export async function listNodeVolumes(
   get: PveSource,
   node: string,
   storages: readonly string[],
   vmids: readonly number[],
-): Promise<Map<number, ReplicaVolumes>> {
+): Promise<Map<number, NodeVolumes>> {
   const found = new Map(vmids.map((vmid) => [vmid, new Map<string, ReadonlySet<string>>()]));
   for (const storage of storages) {
     const rows = await orNull(pveApi.storageContent.readAll(get, { node, storage }));
@@ -29,7 +30,7 @@ export async function listReplicaVolumes(
     // Proxmox does not replicate cloud-init drives.
     const disks = groupBy(
       rows.map(({ volid }) => volid),
-      (volid) => Number(/[:/](?:vm|base|subvol|basevol)-(\d+)-(?!cloudinit)[^/]+$/.exec(volid)?.[1]),
+      (volid) => (volid.includes('-cloudinit') ? null : parseVolumeId(volid)?.owner),
     );
     for (const [vmid, volumes] of found) volumes.set(storage, new Set(disks.get(vmid)));
   }

@@ -1,0 +1,48 @@
+import type { Cluster } from './cluster.ts';
+import {
+  type ClusterReplication,
+  hasJobFailed,
+  type ReplicationJob,
+  replicationJobSchema,
+} from './storage/replicationJob.ts';
+
+/** Reads the replication jobs in a cluster's record. */
+
+/** The replication of a cluster without jobs. */
+export const noReplication: ClusterReplication = {
+  jobs: [],
+  failovers: [],
+  strandedVolumes: [],
+  unreplicatedVmids: [],
+};
+
+/** Returns a cluster's replication, or `null` if it is unknown. */
+export function replicationOf(cluster: Cluster | undefined): ClusterReplication | null {
+  return cluster?.replication ?? (cluster?.mode === 'standalone' ? noReplication : null);
+}
+
+/** Returns the failing, delayed and disabled jobs. Servers up to 0.6.0 send only these, in three lists. */
+export function jobsWithProblems(cluster: Cluster): ReplicationJob[] {
+  if (cluster.replication !== undefined)
+    return cluster.replication.jobs.filter(
+      (job) => hasJobFailed(job) || job.delay !== null || !job.isEnabled,
+    );
+  return [
+    ...(cluster.failedReplications ?? []).map((job) => ({ ...job, jobId: job.id, failCount: 1 })),
+    ...(cluster.delayedReplications ?? []).map((job) => ({ ...job, jobId: job.id, delay: job.problem })),
+    ...(cluster.disabledReplications ?? []).map((job) => ({ ...job, jobId: '', isEnabled: false })),
+  ].map((job) => replicationJobSchema.parse({ delay: null, ...job }));
+}
+
+/** Returns whether a failover has left data of a guest on a node that exists nowhere else. */
+export function holdsNewerData(
+  { failovers, strandedVolumes }: ClusterReplication,
+  vmid: number,
+  node: string,
+): boolean {
+  return (
+    failovers.some(
+      (failover) => failover.vmid === vmid && failover.from === node && failover.endedAtMs === null,
+    ) || strandedVolumes.some((volume) => volume.vmid === vmid && volume.nodes.includes(node))
+  );
+}

@@ -1,0 +1,69 @@
+import * as z from 'zod';
+import { lenientNumber, lenientText, openEnum } from '../../lenient.ts';
+import { delayedReplicationSchema, replicaSchema } from './replication.ts';
+
+/** A cluster's replication jobs, and what failovers have done to local disks. Times are epoch milliseconds. */
+
+/** A replication job with its state and its volumes. */
+export const replicationJobSchema = replicaSchema.omit({ hasVolumes: true }).extend({
+  vmid: z.number(),
+  schedule: lenientText.describe('`null` for the default, which is every 15 minutes.'),
+  lastAttemptMs: lenientNumber,
+  nextSyncMs: lenientNumber,
+  runningSinceMs: lenientNumber,
+  delay: delayedReplicationSchema.shape.problem.nullable().catch(null),
+  targetVolumes: z
+    .record(z.string(), z.array(z.string()).nullable())
+    .catch({})
+    .describe(
+      "The guest's volumes on each active ZFS storage of the target; `null` where they cannot be listed.",
+    ),
+});
+export type ReplicationJob = z.infer<typeof replicationJobSchema>;
+
+/** A move of a guest to its replica without a migration, which leaves its latest data on the old node. */
+export const replicaFailoverSchema = z.object({
+  vmid: z.number(),
+  from: z.string(),
+  to: z.string(),
+  failedAtMs: z.number().describe('The latest time at which the old node can have failed.'),
+  replicaAtMs: lenientNumber.describe('The last known sync before the failure.'),
+  isExact: z.boolean().catch(false).describe('False if a later sync may have completed before the failure.'),
+  newerData: openEnum(['atRisk', 'kept', 'overwritten']).describe(
+    'The data on the old node. `atRisk`: the next sync overwrites it. `kept`: no enabled job does. `unknown`: its job or node was removed, or the configuration was moved back.',
+  ),
+  endedAtMs: lenientNumber.describe('When `newerData` became `overwritten` or `unknown`.'),
+});
+export type ReplicaFailover = z.infer<typeof replicaFailoverSchema>;
+
+/** How long an alarm reports that the newer data of a failover was overwritten. */
+export const lostDataAlarmMs = 24 * 3_600_000;
+
+/** A local volume that is not on the node of its guest's configuration. */
+export const strandedVolumeSchema = z.object({
+  vmid: z.number(),
+  volume: z.string(),
+  nodes: z.array(z.string()).describe('The node that has it, or the nodes that may have it.'),
+});
+export type StrandedVolume = z.infer<typeof strandedVolumeSchema>;
+
+/** A list is rejected as a whole, because a missing job would look like a removed one. */
+export const clusterReplicationSchema = z.object({
+  jobs: z.array(replicationJobSchema),
+  failovers: z.array(replicaFailoverSchema).describe('Oldest first.'),
+  strandedVolumes: z.array(strandedVolumeSchema),
+  unreplicatedVmids: z
+    .array(z.number())
+    .describe('The HA guests with local disks whose last job was removed.'),
+});
+export type ClusterReplication = z.infer<typeof clusterReplicationSchema>;
+
+/** Returns whether the last attempt of an enabled job failed. */
+export function hasJobFailed({ isEnabled, failCount }: ReplicationJob): boolean {
+  return isEnabled && (failCount ?? 0) > 0;
+}
+
+/** Returns the time from which a sync may have replaced the last known one; `null` for a disabled job. */
+export function nextChangeMs({ isEnabled, runningSinceMs, nextSyncMs }: ReplicationJob): number | null {
+  return runningSinceMs ?? (isEnabled ? (nextSyncMs ?? 0) : null);
+}

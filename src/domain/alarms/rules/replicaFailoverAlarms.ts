@@ -1,0 +1,108 @@
+import { formatNameList } from '../../../base/format.ts';
+import { formatDayAndTime } from '../../../base/formatTime.ts';
+import { groupBy } from '../../../base/groupBy.ts';
+import { joinSentences } from '../../../base/text.ts';
+import { lostDataAlarmMs, type ReplicaFailover } from '../../../contract/model/storage/replicationJob.ts';
+import { nameText } from '../../text/labels.ts';
+import { type Alarm, type AlarmDetails, clusterAlarm } from '../alarm.ts';
+import type { AlarmContext } from '../alarmContext.ts';
+import { alarmIdOf } from '../alarmIds.ts';
+import { guestsWithVmids } from '../guestNames.ts';
+import { replicaFailoverMessages as messages } from './replicaFailoverMessages.ts';
+import { describeReplicas } from './replicaText.ts';
+
+const maxCommands = 8;
+
+type Description = Pick<AlarmDetails, 'kind' | 'condition' | 'impact' | 'explanation' | 'nextStep'>;
+
+/** Returns an alarm for each failed node that holds newer data than its former guests, and for each that has lost it. */
+export function replicaFailoverAlarms(input: AlarmContext): Alarm[] {
+  const { source, entry, nowMs } = input;
+  return [...groupBy(entry.record.replication?.failovers ?? [], ({ from }) => from)].flatMap(
+    ([from, all]) => {
+      const latest = [...new Map(all.map((failover) => [failover.vmid, failover])).values()];
+      const open = latest.filter(({ endedAtMs }) => endedAtMs === null);
+      const lost = latest.filter(
+        ({ newerData, endedAtMs }) =>
+          newerData === 'overwritten' &&
+          nowMs - source.toLocalTime(entry.connection.id, endedAtMs ?? 0) < lostDataAlarmMs,
+      );
+      return [
+        ...toAlarms(input, from, open, describeNewerData),
+        ...toAlarms(input, from, lost, describeLostData),
+      ];
+    },
+  );
+}
+
+function toAlarms(
+  input: AlarmContext,
+  from: string,
+  failovers: readonly ReplicaFailover[],
+  describe: typeof describeNewerData,
+): Alarm[] {
+  const guests = guestsWithVmids(
+    input,
+    failovers.map(({ vmid }) => vmid).sort((a, b) => a - b),
+  );
+  if (guests.length === 0) return [];
+  const description = describe(from, failovers, input);
+  return [
+    clusterAlarm(input.entry, {
+      ...description,
+      id: alarmIdOf(description.kind, input.entry.id, from),
+      tone: 'warn',
+      icon: 'history',
+      subject: formatNameList(
+        guests.map(({ name }) => name),
+        2,
+      ),
+      explanation: joinSentences(...describeReplicas(input, failovers), description.explanation),
+      guests,
+      headlineIncludesGuest: true,
+    }),
+  ];
+}
+
+function describeNewerData(
+  from: string,
+  failovers: readonly ReplicaFailover[],
+  { source, entry }: AlarmContext,
+): Description {
+  const node = nameText(from);
+  const atRisk = failovers.filter(({ newerData }) => newerData === 'atRisk');
+  const ids = (entry.record.replication?.jobs ?? [])
+    .filter((job) => job.target === from && atRisk.some(({ vmid }) => vmid === job.vmid))
+    .map(({ jobId }) => jobId);
+  const risk = source.isOffline(entry.id, from)
+    ? messages.overwrittenOnReturn({ node })
+    : messages.overwrittenSoon();
+  const disable =
+    ids.length <= maxCommands && ids.every((id) => /^\d+-\d+$/.test(id))
+      ? messages.disableJobs({
+          command: ids.map((id) => `pvesr disable ${id}`).join('; '),
+          node: nameText(atRisk[0]?.to ?? ''),
+        })
+      : messages.disableManyJobs();
+  return {
+    kind: 'replicaFailover',
+    condition: messages.failedOver.message({ count: failovers.length }),
+    impact: messages.newerDataOn.message({ node }),
+    explanation: joinSentences(messages.newerData({ node }), ids.length > 0 ? risk : messages.kept()),
+    nextStep: joinSentences(
+      ids.length > 0 ? disable : null,
+      messages.avoidMigration({ node }),
+      messages.copyData({ node }),
+    ),
+  };
+}
+
+function describeLostData(from: string, failovers: readonly ReplicaFailover[]): Description {
+  const time = formatDayAndTime(Math.max(...failovers.map(({ failedAtMs }) => failedAtMs)));
+  return {
+    kind: 'failoverDataLost',
+    condition: messages.lostData,
+    explanation: messages.overwritten({ node: nameText(from), time }),
+    nextStep: messages.checkData(),
+  };
+}

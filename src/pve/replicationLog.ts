@@ -1,0 +1,31 @@
+/** Parses the log of a replication job, which holds only its last run on that node. */
+
+const linePrefix = /^\S+ \S+ \d+-\d+: (?:\(remote_\w+\) )?/;
+const failure =
+  /\b(?:cannot|can't|could not|unable|failed|error|denied|refused|timed out|timeout|closed|reset|no such|no space|not (?:available|online)|does not exist|already exists|is disabled|broken pipe)\b|^ssh: /i;
+/** Lines that only repeat a command, or report a problem that does not end the run. */
+const noCause = /^(?:command '|delete (?:stale|previous) |perl: |bash: warning)/;
+
+/** Returns the line that explains a failed run, or `null` if there is none or the run has not failed. */
+export function findReplicationCause(lines: readonly string[]): string | null {
+  const texts = lines.map((line) => line.replace(linePrefix, '').trim());
+  const end = texts.findIndex((text) => text.startsWith('end replication job with error'));
+  // A guest agent's errors precede the transfer, and do not end the run.
+  const start = texts.findLastIndex((text) => /^(?:full|incremental) sync /.test(text)) + 1;
+  const causes = texts
+    .slice(start, Math.max(0, end))
+    .filter((text) => failure.test(text) && !noCause.test(text));
+  // The sender also fails when the receiver does, and either can be logged first.
+  return (
+    causes.find((text) => !/broken pipe|signal received|failed to read from stream/i.test(text)) ??
+    causes[0] ??
+    null
+  );
+}
+
+/** Returns the time of the snapshot that a successful run has sent, in epoch milliseconds. */
+export function findSyncTimeMs(lines: readonly string[]): number | null {
+  if (!lines.some((line) => line.endsWith('end replication job'))) return null;
+  const seconds = /create snapshot '__replicate_\d+-\d+_(\d+)__'/.exec(lines.join('\n'))?.[1];
+  return seconds === undefined ? null : Number(seconds) * 1000;
+}
