@@ -22,11 +22,24 @@ const stateSchema = z.object({
   credential: z.string().optional(),
   /** What could not be checked for shared volumes. Releases before 0.5.0 did not check. */
   volumeGaps: z.array(z.string()).optional(),
+  /** The guest's replication jobs when the call was sent. A deletion removes them. */
+  replicationJobs: z.array(z.object({ job: z.string(), target: z.string() })).optional(),
 });
 
 /** Returns the value for `approved_material`. */
 export function serializeApprovedState(state: z.infer<typeof stateSchema>): string {
   return JSON.stringify(state);
+}
+
+type ReplicationJobs = z.infer<typeof stateSchema>['replicationJobs'];
+
+/** Returns a request's `approved_material` with the guest's current replication jobs. */
+export function withReplicationJobs(
+  { approved_material: stored }: ApprovalRequestRecord,
+  replicationJobs: ReplicationJobs,
+): string | null {
+  const state = stateSchema.safeParse(parseJson(stored)).data;
+  return state === undefined ? stored : serializeApprovedState({ ...state, replicationJobs });
 }
 
 /** Returns what was approved. Releases before 0.4.0 stored only the fingerprint. */
@@ -35,6 +48,7 @@ export function approvedStateOf({ approved_material: stored }: ApprovalRequestRe
   readonly activity: GuestActivity | null;
   readonly credential?: string | undefined;
   readonly volumeGaps?: readonly string[] | undefined;
+  readonly replicationJobs?: ReplicationJobs;
 } {
   return stateSchema.safeParse(parseJson(stored)).data ?? { fingerprint: stored, activity: null };
 }

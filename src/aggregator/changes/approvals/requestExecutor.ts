@@ -21,10 +21,12 @@ import { approvalRequestMessages } from './approvalRequestMessages.ts';
 import { canExecute, decidePermission, hasApproval } from './approvalRules.ts';
 import type { ApprovalService, JournalActor } from './approvalService.ts';
 import { withWindowAdvice } from './approvalWindow.ts';
+import { withReplicationJobs } from './approvedState.ts';
 import type { ApproverCheck } from './approverCheck.ts';
 import { checkBeforeExecution, isTemporary } from './finalCheck.ts';
 import type { LiveGuest } from './guestSnapshot.ts';
 import { actorEntry, systemEntry } from './historyEntries.ts';
+import { readGuestJobs } from './replicaResult.ts';
 import { requireTarget } from './requestGuards.ts';
 import { RequestTakenOverError, RequestTask } from './requestTask.ts';
 import { resetToApproved } from './resetToApproved.ts';
@@ -339,6 +341,7 @@ export class RequestExecutor {
         `${approvalRequestMessages.auditLogUnavailable({ id })} ${actionOf(claimed).notPerformedText}`,
       );
     }
+    const jobs = await readGuestJobs(cluster.api, claimed.vmid);
     // The final check comes after the claim, when no other process can work on this request.
     const live = await checkBeforeExecution(claimed, cluster, requests.guests);
     requireWrites(await this.#options.settings(), cluster);
@@ -346,6 +349,7 @@ export class RequestExecutor {
     const nowMs = clock.now();
     const sent = await this.#options.store.change(claimed, {
       destroy_sent_at_ms: nowMs,
+      approved_material: withReplicationJobs(claimed, jobs),
       was_running: live.status === 'running' ? 1 : 0,
       lease_expires_at_ms: nowMs + sendLeaseMs,
     });

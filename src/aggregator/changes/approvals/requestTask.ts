@@ -28,6 +28,7 @@ import { actionOf } from './actions/guardedActions.ts';
 import type { ApprovalService } from './approvalService.ts';
 import type { LiveGuest } from './guestSnapshot.ts';
 import { systemEntry } from './historyEntries.ts';
+import { withReplicaResult } from './replicaResult.ts';
 import { resetToApproved } from './resetToApproved.ts';
 
 /** Follows the Proxmox task of an approved request. */
@@ -113,7 +114,10 @@ export class RequestTask {
   async finish(dispatch: Dispatch): Promise<void> {
     let actionResult: ActionResult;
     try {
-      actionResult = await this.#options.taskRunner.finish(this.#job, dispatch, this.#context);
+      actionResult = withReplicaResult(
+        this.#record,
+        await this.#options.taskRunner.finish(this.#job, dispatch, this.#context),
+      );
     } catch (error) {
       if (!(error instanceof RunInterruptedError)) throw error;
       await this.#options.store.change(this.#record, { lease_expires_at_ms: 0 });

@@ -42,7 +42,21 @@ export const consequenceMessages = defineMessages('consequence', {
   replicaIncomplete:
     'The replica of {guest} on {target} will be incomplete until job {job} has copied {disk}.',
 
-  replicationJobRemoved: 'Replication job {id} to {target} will be removed.',
+  replicaDiverges:
+    'Replication job {job} will fail after the restore, and {target} keeps the old disks. After a node failure, HA would start the data from before the restore. Remove the job, wait until it is gone, and create it again.',
+  replicaReplaced:
+    'The guest cannot start on {target} after the restore until replication job {job} has replaced its replica with a full sync.',
+  replicaAfterRollback:
+    'The replica on {target} keeps the data from before the rollback until replication job {job} next runs. Keep the snapshot until then, because the job needs it.',
+  migrationOverwrites:
+    'A failover has left data of {guest} on {node} that was never replicated. The migration will overwrite it, even if the job is disabled.',
+  snapshotLost:
+    'This snapshot was taken after the last sync before {node} failed, so the current disks lack it. The rollback will fail, and will break the replication job.',
+  snapshotMayBeLost:
+    'This snapshot may not have been replicated before {node} failed. Check it with "zfs list -t snapshot". If it is missing, the rollback will fail, and will break the replication job.',
+
+  replicationJobRemoved:
+    'Replication job {id} will be removed, but its replica will stay on {target}. To delete the replica too, remove the job first and wait until it is gone.',
   backupJobRemoved: 'Backup job {id} will have no guests left, so it will be removed.',
   removedFromBackupJob: 'Backup job {id} will keep {remaining} of its {total} guests.',
   purgedJobsUnknown:

@@ -101,7 +101,14 @@ function localResourcesOf(
   { config, replicas }: GuestSetup,
   shared: ReadonlyMap<string, boolean | null>,
 ): GuestLocalResources | null {
-  const replication = { replicas: replicas && [...replicas], replicatedTo: null };
+  // A live state lacks what the cluster's list knows about the volumes, which holds until the next sync.
+  const withVolumes = replicas?.map((live) => ({
+    ...localResources?.replicas?.find(
+      ({ target, lastSyncMs }) => target === live.target && lastSyncMs === live.lastSyncMs,
+    ),
+    ...live,
+  }));
+  const replication = { replicas: withVolumes ?? null, replicatedTo: null };
   if (config === null) return localResources && { ...localResources, ...replication };
   const parsed = requirementsOf(kind, config);
   if (parsed === null) return null;

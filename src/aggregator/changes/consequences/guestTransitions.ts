@@ -64,7 +64,11 @@ export async function readTransitions(
   const transitions = new Map<number, GuestTransition>();
   for (const guest of guests) {
     const current = existing.get(guest.vmid) ?? newGuest(guest);
-    transitions.set(guest.vmid, { ...current, after: { ...current.after, config: guest.config } });
+    transitions.set(guest.vmid, {
+      ...current,
+      replacement: guest.replacement,
+      after: { ...current.after, config: guest.config },
+    });
   }
   for (const step of steps) {
     const vmid = step.vmid ?? 0;

@@ -10,6 +10,7 @@ import { compareAddresses } from './compareAddresses.ts';
 import { compareBackups } from './compareBackups.ts';
 import { compareDeletions } from './compareDeletions.ts';
 import { compareHaRules } from './compareHaRules.ts';
+import { compareReplacements } from './compareReplacements.ts';
 import { compareReplication } from './compareReplication.ts';
 import { consequenceMessages as messages } from './consequenceMessages.ts';
 import { editsConfig, type GuestTransition, readTransitions } from './guestTransitions.ts';
@@ -39,6 +40,7 @@ export async function previewConsequences(request: Proposal, context: PreviewCon
       ...addresses,
       ...rules,
       ...ha.consequences,
+      ...(await compareReplacements(ha.transitions, sources)),
       ...compareReplication(ha.transitions, facts.storages),
       ...unreadGuests(proposal, requested),
       ...deletions,

@@ -10,6 +10,11 @@ import type { ClusterProbe } from '../probe/clusterProbe.ts';
 /** A guest's complete Proxmox configuration, with its pending changes applied. */
 export type GuestValues = Readonly<Record<string, string>>;
 
+/** A restore over a guest, or a rollback to a snapshot. */
+export type DiskReplacement =
+  | { readonly by: 'restore' }
+  | { readonly by: 'rollback'; readonly snapshotAtMs: number | null };
+
 /** A guest that is created or reconfigured. */
 export interface ProposedGuest {
   readonly vmid: number;
@@ -18,6 +23,8 @@ export interface ProposedGuest {
   readonly node: string;
   /** `null` if it is unknown, as in a read-only plan. */
   readonly config: GuestValues | null;
+  /** Set if the content of an existing guest's disks is replaced. */
+  readonly replacement?: DiskReplacement | undefined;
   /** For a clone, the configuration that it is copied from. */
   readonly sourceConfig?: GuestValues | undefined;
 }

@@ -34,5 +34,12 @@ export function restoredGuest(
     const keys = allocated.map(({ key }) => key);
     config = withDisksOn(config, keys, storage);
   }
-  return { vmid: target.vmid, kind, name: values.name ?? values.hostname ?? null, node: target.node, config };
+  return {
+    replacement: { by: 'restore' },
+    vmid: target.vmid,
+    kind,
+    name: values.name ?? values.hostname ?? null,
+    node: target.node,
+    config,
+  };
 }

@@ -20,6 +20,12 @@ export const approvedActionMessages = defineMessages('approvedAction', {
   guestNotStopped: '{guest} in {cluster} is {status}. Stop it first.',
   deleted: 'The guest was deleted.',
   deletedWithWarnings: 'The guest was deleted with {count} {count:warning|warnings}.',
+  replicaRemains:
+    'Replication job {job} was removed with the guest, but its replica remains on {target}. Delete those volumes in Proxmox, or a new guest with this VMID cannot be replicated there.',
+  replicaDiverged:
+    'The replica on {target} still has the data from before the restore, and HA could start it after a node failure. Remove replication job {job}, wait until it is gone, and create it again.',
+  snapshotNotOnReplica:
+    'The disks lack this snapshot, probably because a failover happened before it was replicated. The attempt can break replication job {job}. If it now fails, save any data that you need from {target}, remove the job, and create it again.',
   disksMayRemain: 'Some disks may remain. See the task log.',
   disksRemain:
     'Proxmox could not remove {disks}. See the task log, and remove the remaining disks on {node}.',

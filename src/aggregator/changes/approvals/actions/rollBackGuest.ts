@@ -105,7 +105,11 @@ export const rollBackGuest: GuardedAction = {
       ...settingChanges(live.snapshot.config, snapshotConfig),
     ];
     const guest = { vmid, kind, name: live.snapshot.name, node: live.node, config: snapshotConfig };
-    return { effects, proposal: { guests: [guest], steps: [] } };
+    const snapshotAtMs = target?.taken_at == null ? null : target.taken_at * 1000;
+    return {
+      effects,
+      proposal: { guests: [{ ...guest, replacement: { by: 'rollback', snapshotAtMs } }], steps: [] },
+    };
   },
 
   send(record, live, { api }) {

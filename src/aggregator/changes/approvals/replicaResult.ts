@@ -1,0 +1,42 @@
+import { joinSentences } from '../../../base/text.ts';
+import { orNull } from '../../../http/orNull.ts';
+import { pveApi } from '../../../pve/api/pveApi.ts';
+import type { ApprovalRequestRecord } from '../../store/repositories/approvalRequestRepository.ts';
+import type { ClusterApi } from '../clusterAccess.ts';
+import { consequenceMessages } from '../consequences/consequenceMessages.ts';
+import { approvedActionMessages } from './actions/approvedActionMessages.ts';
+import type { ActionResult } from './actions/guardedAction.ts';
+import { actionOf } from './actions/guardedActions.ts';
+import { approvedStateOf } from './approvedState.ts';
+
+/** Reports what an executed request has done to its guest's replication jobs and replicas. */
+
+/** Reads a guest's jobs. Resolves to `undefined` on failure, which must not prevent an approved action. */
+export async function readGuestJobs(api: ClusterApi, vmid: number) {
+  const jobs = await orNull(pveApi.replicationJobs.readAll(api));
+  return jobs?.flatMap(({ id, guest, target }) => (guest === vmid ? { job: id, target } : []));
+}
+
+/** Adds a sentence for each job. A replica that no longer matches its guest makes a success one with warnings. */
+export function withReplicaResult(record: ApprovalRequestRecord, result: ActionResult): ActionResult {
+  const { replicationJobs: jobs = [] } = approvedStateOf(record);
+  const { name } = actionOf(record);
+  const { outcome, message } = result;
+  if (jobs.length === 0) return result;
+  if (name === 'rollback' && /snapshot '[^']+' does not exist on/.test(message ?? ''))
+    return {
+      outcome,
+      message: joinSentences(message, ...jobs.map((job) => approvedActionMessages.snapshotNotOnReplica(job))),
+    };
+  if (outcome !== 'done' && outcome !== 'done_with_warnings') return result;
+  const describe = {
+    destroy: approvedActionMessages.replicaRemains,
+    rollback: consequenceMessages.replicaAfterRollback,
+    restore:
+      record.kind === 'qemu' ? approvedActionMessages.replicaDiverged : consequenceMessages.replicaReplaced,
+  }[name];
+  return {
+    outcome: 'done_with_warnings',
+    message: joinSentences(message, ...jobs.map((job) => describe(job))),
+  };
+}

@@ -1,0 +1,120 @@
+import assert from 'node:assert/strict';
+import { approvedActionMessages } from '../../src/aggregator/changes/approvals/actions/approvedActionMessages.ts';
+import { consequenceMessages } from '../../src/aggregator/changes/consequences/consequenceMessages.ts';
+import { approvalRequestSchema, requestComparisonSchema } from '../../src/contract/intent/approvalRequest.ts';
+import { moveGuest } from '../../src/simulator/world/model.ts';
+import { seedReplicas } from '../../src/simulator/world/replication.ts';
+import { messagePattern } from '../support/messagePattern.ts';
+import { parseResponse } from '../support/parseResponse.ts';
+import { putBackup, putGuest } from '../support/putGuest.ts';
+import { eventually } from './harness.ts';
+import { enableWrites, type IntentService, startIntentService } from './intentHarness.ts';
+
+const job = { job: '700-0', id: '700-0', target: 'px-05' };
+
+describe('approval requests for a replicated guest', () => {
+  let service: IntentService;
+  beforeEach(async () => {
+    service = await startIntentService({ clusters: ['lab', 'prod'] });
+    await enableWrites(service, ['prod']);
+  });
+  afterEach(() => service.stop());
+
+  const world = () => service.simulator.world.cluster('prod').world;
+
+  function putReplicated(type: 'qemu' | 'lxc') {
+    const guest = putGuest(world(), {
+      vmid: 700,
+      type,
+      node: 'px-04',
+      storage: 'local-zfs',
+      status: 'stopped',
+    });
+    const nowSeconds = Math.floor(Date.now() / 1000);
+    world().replications.push({
+      guest: 700,
+      target: job.target,
+      lastSync: nowSeconds - 60,
+      failCount: 0,
+      isDisabled: true,
+    });
+    seedReplicas(world());
+    guest.snapshots.set('recent', {
+      takenAtSeconds: nowSeconds - 30,
+      description: '',
+      includesMemory: false,
+      parent: null,
+      config: new Map(guest.config),
+    });
+    return guest;
+  }
+
+  /** Requests, approves and executes an action. Returns the effects that the approver saw, and the result. */
+  async function execute(fields: object) {
+    const send = async (person: 'mira' | 'tom', route: string, body?: object) => {
+      const reply = await service.request(
+        person,
+        body ? 'POST' : 'GET',
+        `/intent/deletion-requests${route}`,
+        body,
+      );
+      assert.ok(reply.status < 300, reply.text);
+      return reply.body;
+    };
+    const target = { vmid: 700, node: world().store.guestNodes.get(700), ...fields };
+    const { id } = parseResponse(
+      approvalRequestSchema,
+      await send('mira', '', { ...target, cluster: 'prod' }),
+    );
+    const { sideEffects } = parseResponse(requestComparisonSchema, await send('tom', `/${id}/comparison`));
+    await send('tom', `/${id}/approve`, target);
+    await send('tom', `/${id}/execute`, target);
+    const result = await eventually(
+      async () => parseResponse(approvalRequestSchema, await send('tom', `/${id}`)),
+      ({ state, error }) => state === 'succeeded' || error !== null,
+    );
+    return { ...result, effects: sideEffects?.map(({ message }) => message).join(' ') ?? '' };
+  }
+
+  for (const [action, kind, effect, result] of [
+    ['destroy', 'lxc', consequenceMessages.replicationJobRemoved, approvedActionMessages.replicaRemains],
+    ['restore', 'qemu', consequenceMessages.replicaDiverges, approvedActionMessages.replicaDiverged],
+    ['restore', 'lxc', consequenceMessages.replicaReplaced, consequenceMessages.replicaReplaced],
+    ['rollback', 'qemu', consequenceMessages.replicaAfterRollback, consequenceMessages.replicaAfterRollback],
+  ] as const)
+    it(`say what a ${action} does to the replica of a ${kind} guest`, async () => {
+      putReplicated(kind);
+      const backup = putBackup(world(), 700, { storage: 'pbs' });
+      const { effects, warning, error } = await execute({
+        action,
+        kind,
+        ...(action === 'restore' && { backup }),
+        ...(action === 'rollback' && { snapshot: 'recent' }),
+      });
+      assert.ok(effects.includes(effect(job)), effects);
+      assert.deepEqual([error, warning], [null, result(job)]);
+    });
+
+  it('warn of a snapshot that a failover has lost, and of a migration back', async () => {
+    const guest = putReplicated('qemu');
+    const waitForFleet = (pattern: RegExp) =>
+      eventually(
+        async () => {
+          await service.request('mira', 'GET', '/fleet/clusters/prod/guests/700/facts');
+          return (await service.request('mira', 'GET', '/fleet')).text;
+        },
+        (text) => pattern.test(text),
+      );
+    await waitForFleet(/"jobId":"700-0"[^}]*"isReported":true/);
+    moveGuest(world(), guest, job.target, true);
+    await waitForFleet(/"newerData":"kept"/);
+    const steps = [{ verb: 'migrate', vmid: 700, options: { target: 'px-04' } }];
+    assert.match(
+      (await service.request('mira', 'POST', '/operate/preview', { cluster: 'prod', steps })).text,
+      /newer_data_overwritten/,
+    );
+    const { effects, error } = await execute({ action: 'rollback', kind: 'qemu', snapshot: 'recent' });
+    assert.match(effects, messagePattern(consequenceMessages.snapshotLost));
+    assert.match(error ?? '', messagePattern(approvedActionMessages.snapshotNotOnReplica));
+  });
+});
