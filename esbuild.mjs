@@ -268,9 +268,9 @@ function configurations({ production, tests, outdir }) {
         outdir,
         plugins: [requireNodeModules, separateMcpSdk, writeAsAscii],
         external: unusedPackages,
-        // Keeps the PostgreSQL, mail, SSH and single sign-on libraries out of memory until they are used.
-        splitting: program === 'aggregator',
-        chunkNames: 'server/[name]-[hash]',
+        // Keeps the PostgreSQL, mail, SSH and single sign-on libraries, and the commands of proxbox, out of memory until they are used.
+        splitting: program === 'aggregator' || program === 'proxbox',
+        chunkNames: `${program === 'proxbox' ? 'commands' : 'server'}/[name]-[hash]`,
       },
     });
   }
@@ -453,7 +453,8 @@ export async function build(options = {}) {
     }
   }
   if (settings.only === undefined)
-    for (const folder of ['chunks', 'server', 'web']) removeStale(path.join(outdir, folder), written);
+    for (const folder of ['chunks', 'commands', 'server', 'web'])
+      removeStale(path.join(outdir, folder), written);
   if (settings.tests) {
     removeStale(path.join(outdir, 'test', 'host'), written);
     removeStale(path.join(outdir, 'test', 'host', 'chunks'), written);

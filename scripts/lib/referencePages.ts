@@ -1,3 +1,4 @@
+import { operatorCommands } from '../../src/cli/operator/commandTable.ts';
 import { execFile } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { mock } from 'node:test';
@@ -9,7 +10,7 @@ import { serverMetrics } from '../../src/aggregator/serve/metrics/serverMetrics.
 import { storageMetrics } from '../../src/aggregator/serve/metrics/storageMetrics.ts';
 import { formatDuration } from '../../src/base/format.ts';
 import { subcommands as aggregatorCommands } from '../../src/cli/commands.ts';
-import { operatorCommands, runOperatorCommandLine } from '../../src/cli/operator/operatorCommands.ts';
+import { runOperatorCommandLine } from '../../src/cli/operator/operatorCommands.ts';
 import { runCommandLine } from '../../src/cli/runCommandLine.ts';
 import { alarmKind, alarmKindsIn, channelSettleTimeMs } from '../../src/domain/alarms/alarmKinds.ts';
 import type { AlarmArea, KindDescription } from '../../src/domain/alarms/kinds/kindDefinition.ts';

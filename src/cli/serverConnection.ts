@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs';
-import type { Command } from 'commander';
+import { apiKeyEnvVariable, type ServerOptions } from './serverOptions.ts';
 import { systemClock } from '../base/clock.ts';
 import { nullLogger } from '../base/logger.ts';
 import { plainText } from '../base/text.ts';
@@ -18,19 +18,8 @@ import { findSavedServer, readSavedServers, type SavedServer } from './savedServ
 
 /** Connects a command to a running aggregator. */
 
-export const apiKeyEnvVariable = 'PROXBOX_API_KEY';
-
 /** The maximum response size. The snapshot of 100,000 guests is about 100 MiB. */
 const maxBodyBytes = 400 * 1024 * 1024;
-
-/** The values of the options that {@link addServerOptions} adds. */
-export interface ServerOptions {
-  readonly url?: string;
-  readonly keyFile?: string;
-  readonly caFile?: string;
-  readonly fingerprint?: string;
-  readonly server?: string;
-}
 
 /** An aggregator's address, and how to trust it and sign in. */
 export type ServerTarget = Pick<SavedServer, 'url' | 'key' | 'caFile' | 'fingerprint'>;
@@ -41,21 +30,6 @@ export interface ServerConnection extends IntentClient, ApiCaller {
   explain(error: unknown): string;
   /** Repeats an idempotent request while the aggregator is down. */
   retry<T>(request: () => Promise<T>): Promise<T>;
-}
-
-/** Adds the {@link ServerOptions}. */
-export function addServerOptions(command: Command): Command {
-  return addCredentialOptions(
-    command.option('--server <NAME>', messages.serverOption()).option('--url <URL>', messages.urlOption()),
-  );
-}
-
-/** Adds the options for the key and the trusted certificates. */
-export function addCredentialOptions(command: Command): Command {
-  return command
-    .option('--key-file <FILE>', messages.keyFileOption({ variable: apiKeyEnvVariable }))
-    .option('--ca-file <FILE>', messages.caFileOption())
-    .option('--fingerprint <SHA256>', messages.fingerprintOption());
 }
 
 /** Returns the key from `--key-file` or the environment, or an empty text. */

@@ -1,7 +1,7 @@
 // Lists what scripts around `proxbox` and MCP clients depend on, in the format of currentGuarantees.ts.
 import path from 'node:path';
 import { exitCodes } from '../../src/cli/exitCodes.ts';
-import { operatorCommands, runOperatorCommandLine } from '../../src/cli/operator/operatorCommands.ts';
+import { operatorCommands, runOperatorCommandLine } from '../../src/cli/operator/commandTable.ts';
 import { callTool, connectMcp } from '../support/mcpClient.ts';
 import { waitUntil } from '../support/processes.ts';
 import { runCommand } from '../support/runCommand.ts';
@@ -26,7 +26,7 @@ export async function clientGuarantees(
   keys: Record<string, string>,
 ): Promise<string[]> {
   const lines = [
-    ...flagGuarantees(),
+    ...(await flagGuarantees()),
     ...Object.entries(exitCodes).map(([name, code]) => `The exit code "${name}" of proxbox is ${code}`),
     ...(await roleGuarantees(running, keys)),
     ...(await commandGuarantees(running, keys)),
@@ -35,8 +35,9 @@ export async function clientGuarantees(
   return [...new Set(lines)].sort();
 }
 
-function flagGuarantees(): string[] {
-  return [...operatorCommands].flatMap(([name, command]) => {
+async function flagGuarantees(): Promise<string[]> {
+  const commands = [...operatorCommands].map(async ([name, { load }]) => [name, await load()] as const);
+  return (await Promise.all(commands)).flatMap(([name, command]) => {
     const flags = command.declare(name).options.flatMap(({ long, short }) => [long, short]);
     return [...flags, ...(command.actions ?? [])]
       .filter((word) => word !== undefined)

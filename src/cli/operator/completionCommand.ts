@@ -2,7 +2,7 @@ import { Argument } from 'commander';
 import { parseOptions, printLines } from '../commandLine.ts';
 import { exitCodes } from '../exitCodes.ts';
 import { completionNames } from './completionNames.ts';
-import { createOperatorCommand, type OperatorCommand } from './operatorCommand.ts';
+import { type CommandEntry, createOperatorCommand, type OperatorCommand } from './operatorCommand.ts';
 import { operatorMessages as messages } from './operatorMessages.ts';
 
 /** Generates shell completion from the declarations of the commands. */
@@ -66,29 +66,29 @@ const fish = (commands: Words): string[] => [
 const scripts: Readonly<Record<string, (commands: Words) => string[]>> = { bash, zsh, fish };
 
 /** Creates the `completion` command for a table that includes it. */
-export function createCompletionCommand(
-  commands: () => ReadonlyMap<string, OperatorCommand>,
-): OperatorCommand {
+export function createCompletionCommand(commands: ReadonlyMap<string, CommandEntry>): OperatorCommand {
   const actions = Object.keys(scripts);
   const declare = () =>
     createOperatorCommand('completion', messages.completion()).addArgument(
       new Argument('<SHELL>').choices(actions),
     );
   return {
-    summary: messages.completion(),
     actions,
     declare,
     async run(args) {
       if (args[0] === namesAction) {
         const [name = '', ...words] = args.slice(2);
-        const entry = commands().get(name);
+        const entry = await commands.get(name)?.load();
         if (entry?.actions !== undefined && words.length === 0) printLines(entry.actions);
         else if (entry !== undefined) printLines(await completionNames(entry.declare(name), words));
         return exitCodes.ok;
       }
       const command = declare();
       if (parseOptions(command, args) === null) return exitCodes.ok;
-      const words: Words = [...commands()].map(([name, entry]) => [
+      const loaded = await Promise.all(
+        [...commands].map(async ([name, { load }]) => [name, await load()] as const),
+      );
+      const words: Words = loaded.map(([name, entry]) => [
         name,
         [
           ...(entry.actions ?? []),

@@ -14,7 +14,7 @@ import {
   waitingMessage,
 } from '../../ui/changes/runStates.ts';
 import { hostMessages } from '../../ui/host/hostMessages.ts';
-import { CommandError } from '../commandLine.ts';
+import { CommandError, UnknownAnswerError } from '../commandLine.ts';
 import { exitCodes } from '../exitCodes.ts';
 import { isTransient } from '../retryDuringOutage.ts';
 import type { ServerConnection } from '../serverConnection.ts';
@@ -29,7 +29,7 @@ const firstIntervalMs = 100;
 const maxIntervalMs = 1_000;
 
 /** The command cannot determine whether its change took effect. */
-export class ResultUnknownError extends CommandError {}
+class ResultUnknownError extends UnknownAnswerError {}
 
 interface Tracking<State> {
   /** What the user can look up if the connection is lost. */

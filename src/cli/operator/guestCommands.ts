@@ -2,11 +2,7 @@ import { Option } from 'commander';
 import { joinSentences } from '../../base/text.ts';
 import type { GuestState } from '../../contract/model/fleetQueries.ts';
 import { mayHaveConsequences } from '../../contract/operate/consequences.ts';
-import {
-  declarationOf,
-  type GuestOperation,
-  guestOperationNames,
-} from '../../contract/operate/guest/guestOperations.ts';
+import { declarationOf, type GuestOperation } from '../../contract/operate/guest/guestOperations.ts';
 import { maxCheckedSteps, type OperationStep } from '../../contract/operate/operationRoutes.ts';
 import type { OptionDeclaration } from '../../contract/operate/optionDeclarations.ts';
 import { optionsSchema } from '../../contract/operate/optionsSchema.ts';
@@ -32,16 +28,12 @@ import { resolveGuest } from './targets.ts';
 
 const toKebabCase = (name: string): string => name.replaceAll('_', '-');
 
-/** One command for each declared guest operation, with one flag for each of its options. */
-export const guestCommands = guestOperationNames.map(
-  (operation) => [toKebabCase(operation), toCommand(operation)] as const,
-);
-
-function toCommand(operation: GuestOperation): OperatorCommand {
-  const { title, commandTitle = title, options: declared, singleGuestReason } = declarationOf(operation);
+/** Creates the command for a guest operation, with one flag for each of its options. */
+export function guestCommand(operation: GuestOperation, summary: string): OperatorCommand {
+  const { options: declared, singleGuestReason } = declarationOf(operation);
   const flags = Object.entries(declared).map(([name, option]) => ({ name, flag: toFlag(name, option) }));
   return defineCommand<Readonly<Record<string, unknown>>>(
-    commandTitle.toLowerCase(),
+    summary,
     (command) => {
       for (const { flag } of flags) command.addOption(flag);
       if (mayHaveConsequences({ operation })) command.option('--dry-run', messages.previewOption());

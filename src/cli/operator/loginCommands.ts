@@ -9,14 +9,8 @@ import { decodeConfig } from '../decodeConfig.ts';
 import { exitCodes } from '../exitCodes.ts';
 import { openTerminalPrompter } from '../init/prompter.ts';
 import { findSavedServer, readSavedServers, savedServersFile, writeSavedServers } from '../savedServers.ts';
-import {
-  addCredentialOptions,
-  normalizeServerUrl,
-  readGivenKey,
-  type ServerOptions,
-  type ServerTarget,
-  withTarget,
-} from '../serverConnection.ts';
+import { normalizeServerUrl, readGivenKey, type ServerTarget, withTarget } from '../serverConnection.ts';
+import { addCredentialOptions, type ServerOptions } from '../serverOptions.ts';
 import { createOperatorCommand, type OperatorCommand } from './operatorCommand.ts';
 import { operatorMessages as messages } from './operatorMessages.ts';
 import { tableLines } from './table.ts';
@@ -30,7 +24,6 @@ function defineLocalCommand<Options extends object>(
 ): OperatorCommand {
   const declare = (name: string): Command => configure(createOperatorCommand(name, summary));
   return {
-    summary,
     declare,
     async run(args, name) {
       const command = declare(name);

@@ -3,23 +3,24 @@ import { toSentence } from '../../base/text.ts';
 import { cliHelpMessages } from '../cliHelpMessages.ts';
 import { createCommand, parseOptions, UsageError } from '../commandLine.ts';
 import { exitCodes } from '../exitCodes.ts';
-import {
-  addServerOptions,
-  type ServerConnection,
-  type ServerOptions,
-  withServer,
-} from '../serverConnection.ts';
+import { type ServerConnection, withServer } from '../serverConnection.ts';
+import { addServerOptions, type ServerOptions } from '../serverOptions.ts';
 import { examples } from './examples.ts';
 import { operatorMessages as messages } from './operatorMessages.ts';
 
 /** A command of `proxbox`. */
 export interface OperatorCommand {
-  readonly summary: string;
   /** Declares its arguments, for the parser, the help and shell completion. */
   declare(name: string): Command;
   /** The fixed values of its first argument. */
   readonly actions?: readonly string[];
   run(args: readonly string[], name: string): Promise<number>;
+}
+
+/** A command as the help lists it. Its code, and the schemas that it needs, are loaded only when it runs. */
+export interface CommandEntry {
+  readonly summary: string;
+  load(): Promise<OperatorCommand>;
 }
 
 export interface CommonOptions extends ServerOptions {
@@ -53,7 +54,6 @@ export function defineCommand<Options extends object = object>(
       cliHelpMessages.json(),
     );
   return {
-    summary,
     declare,
     async run(args, name) {
       const command = declare(name);

@@ -1,4 +1,4 @@
-import { closestName } from '../../base/closestName.ts';
+import { suggestion } from './suggestion.ts';
 import { joinSentences } from '../../base/text.ts';
 import { longTimeoutMs } from '../../client/apiCaller.ts';
 import type { DataStatus, GuestQueryResult, GuestState } from '../../contract/model/fleetQueries.ts';
@@ -84,10 +84,4 @@ function selectOne<Match extends { readonly cluster: string }>(
 
 function notFound(name: string, names: readonly string[]): CommandError {
   return new CommandError(joinSentences(messages.notFound({ name }), suggestion(name, names)));
-}
-
-/** Asks whether the user meant a similar name; `null` if there is none. */
-export function suggestion(text: string, names: Iterable<string>): string | null {
-  const name = closestName(text, names);
-  return name === null ? null : messages.didYouMean({ name });
 }

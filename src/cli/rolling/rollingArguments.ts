@@ -16,7 +16,7 @@ import {
   parseOptions,
   UsageError,
 } from '../commandLine.ts';
-import { addServerOptions, type ServerOptions } from '../serverConnection.ts';
+import { addServerOptions, type ServerOptions } from '../serverOptions.ts';
 import { rollingCliMessages as messages } from './rollingCliMessages.ts';
 
 /** The arguments of the `rolling-update` command. */

@@ -4,7 +4,7 @@ import { stripVTControlCharacters } from 'node:util';
 import { delay, systemClock } from '../../base/clock.ts';
 import { formatDuration } from '../../base/format.ts';
 import { codeOf, printNotes } from '../commandLine.ts';
-import { apiKeyEnvVariable } from '../serverConnection.ts';
+import { apiKeyEnvVariable } from '../serverOptions.ts';
 import { rollingCliMessages as messages } from './rollingCliMessages.ts';
 
 const defaultTimeoutMs = 2 * 3_600_000;

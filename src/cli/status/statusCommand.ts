@@ -15,7 +15,8 @@ import {
 import { loadConfig } from '../configFile.ts';
 import { describeError } from '../describeError.ts';
 import { parseWholeList, readAlarms } from '../readAlarms.ts';
-import { addServerOptions, type ServerOptions, withServer } from '../serverConnection.ts';
+import { withServer } from '../serverConnection.ts';
+import { addServerOptions, type ServerOptions } from '../serverOptions.ts';
 import {
   exitCodeByState,
   type FleetData,

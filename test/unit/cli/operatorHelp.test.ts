@@ -2,15 +2,15 @@ import assert from 'node:assert/strict';
 import { closestName } from '../../../src/base/closestName.ts';
 import { parseOptions } from '../../../src/cli/commandLine.ts';
 import { examples } from '../../../src/cli/operator/examples.ts';
-import { operatorCommands } from '../../../src/cli/operator/operatorCommands.ts';
+import { operatorCommands } from '../../../src/cli/operator/commandTable.ts';
 import { guestTableLines, tableLines } from '../../../src/cli/operator/table.ts';
 import { expandRunId } from '../../../src/cli/runIds.ts';
 
 describe('the help of proxbox', () => {
-  it('has only examples that its commands accept', () => {
+  it('has only examples that its commands accept', async () => {
     for (const [name, lines] of Object.entries(examples))
       for (const line of lines) {
-        const command = operatorCommands.get(name) ?? assert.fail(name);
+        const command = (await operatorCommands.get(name)?.load()) ?? assert.fail(name);
         assert.notEqual(parseOptions(command.declare(name), line.split(' ').filter(Boolean)), null, line);
       }
   });
