@@ -338,6 +338,7 @@ export function createAggregator(options: AggregatorOptions): Aggregator {
   if (alarms !== undefined) {
     registerQueryRoutes(registrar, {
       alarms,
+      clusterNames: writeServices?.store.clusterNames ?? null,
       clock,
       addressIndex,
       fillingStorages,

@@ -82,6 +82,12 @@ export const queryRoutes = {
     query: z.strictObject({ cluster }),
     reply: z.object({
       clusters: z.array(clusterSummarySchema).describe('One summary for each visible cluster.'),
+      unwatchedClusters: z
+        .array(z.string())
+        .optional()
+        .describe(
+          'The visible clusters of the store that this aggregator does not watch. Absent if there are none, if the store does not respond, and with `cluster`.',
+        ),
     }),
   }),
 } as const;

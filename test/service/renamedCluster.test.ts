@@ -23,6 +23,16 @@ describe('a renamed cluster', () => {
       .map(({ id }) => id)
       .sort();
 
+  it('is not listed as unwatched, unlike a cluster that has moved to another aggregator', async () => {
+    const clusters = service.config.clusters?.flatMap((cluster) =>
+      cluster.name === 'ours' ? { ...cluster, name: 'renamed' } : [],
+    );
+    await service.restart({ clusters });
+    const read = async () =>
+      (await service.request(serviceKey, 'GET', '/fleet/summary')).json().unwatchedClusters;
+    assert.deepEqual(await eventually(read, (names) => !String(names).includes('ours')), ['theirs']);
+  });
+
   for (const how of ['reload', 'restart'] as const)
     it(`warns about its guards after a ${how}, and refuses a second rolling update`, async () => {
       await change('ours', { protection: 'protected' });

@@ -1,3 +1,5 @@
+import { printNotes } from '../commandLine.ts';
+import { describeUnwatched } from '../status/statusLines.ts';
 import { identityRoutes } from '../../contract/intent/identity.ts';
 import { queryRoutes } from '../../contract/queryRoutes.ts';
 import { exitCodes } from '../exitCodes.ts';
@@ -11,11 +13,14 @@ import { printResult, reportGaps } from './output.ts';
 
 export const statusCommand = defineCommand(messages.status(), withCluster, async (server, _args, options) => {
   const alarms = await readCurrentAlarms(server, options.cluster);
-  const { clusters } = await server.call(queryRoutes.summary, { query: { cluster: options.cluster } });
-  printResult(options, { clusters, alarms }, () => [
+  const { clusters, unwatchedClusters } = await server.call(queryRoutes.summary, {
+    query: { cluster: options.cluster },
+  });
+  printResult(options, { clusters, unwatchedClusters, alarms }, () => [
     ...clusterLines(clusters),
     ...(alarms.length === 0 ? [] : ['', ...alarmLines(alarms)]),
   ]);
+  printNotes(...describeUnwatched(unwatchedClusters));
   return reportGaps(clusters, ...summaryGaps(clusters), ...alarmGaps(alarms));
 });
 

@@ -18,6 +18,7 @@ export interface FleetData extends Pick<FleetRecords, 'clusters' | 'nodes' | 'gu
   readonly alarms: readonly FleetAlarm[];
   /** Servers before 0.4.0 have none. */
   readonly summaries?: readonly ClusterSummary[] | undefined;
+  readonly unwatchedClusters?: readonly string[] | undefined;
 }
 
 export interface ClusterStatus {
@@ -39,6 +40,8 @@ export interface FleetStatus {
   /** The number of alarms, including acknowledged ones. `null` if there is no status. */
   readonly counts: Readonly<Record<AlarmSeverity, number>> | null;
   readonly clusters: readonly ClusterStatus[];
+  /** The clusters of the store that the aggregator does not watch. They do not affect the state. */
+  readonly unwatchedClusters?: readonly string[];
   readonly alarms: readonly FleetAlarm[];
 }
 
@@ -54,6 +57,7 @@ export function toFleetStatus(fleet: FleetData, names: readonly string[]): Fleet
   if (fleet.clusters.length === 0) return unknownStatus(statusMessages.noClusters());
   const isSelected = (key: string | null): boolean =>
     names.length === 0 || names.some((name) => name === key);
+  const { unwatchedClusters = [] } = fleet;
   const alarms = fleet.alarms.filter(({ cluster }) => isSelected(cluster));
   const clusters = fleet.clusters
     .filter(({ key }) => isSelected(key))
@@ -66,6 +70,7 @@ export function toFleetStatus(fleet: FleetData, names: readonly string[]): Fleet
     error: null,
     counts: countBySeverity(alarms.map(({ severity }) => severity)),
     clusters,
+    ...(names.length === 0 && unwatchedClusters.length > 0 && { unwatchedClusters }),
     alarms,
   };
 }

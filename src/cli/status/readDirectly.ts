@@ -25,7 +25,7 @@ const stableRounds = 2;
  */
 export async function readDirectly(config: ResolvedConfig, timeoutMs: number): Promise<FleetData> {
   const storeAlarms: FleetAlarm[] = [];
-  const { clusters, ruleStates } = await readStoredState(config, (error) => {
+  const { clusters, ruleStates, unwatchedClusters } = await readStoredState(config, (error) => {
     const failure = config.store?.kind === 'sqlite' ? 'unwritable' : 'unreachable';
     if (isStoreOutage(error))
       storeAlarms.push(storeAlarm(isStoreDamage(error) ? 'damaged' : failure, systemClock.now()));
@@ -56,7 +56,7 @@ export async function readDirectly(config: ResolvedConfig, timeoutMs: number): P
     const summaries = aggregator.alarms
       .entries()
       .map((entry) => summarizeCluster(aggregator.alarms.model, entry, systemClock.now()));
-    return { ...aggregator.collector.snapshot(), alarms, summaries };
+    return { ...aggregator.collector.snapshot(), alarms, summaries, unwatchedClusters };
   } finally {
     await aggregator.dispose();
   }

@@ -104,6 +104,7 @@ function readFromServer(options: ServerOptions, timeoutMs: number): Promise<Flee
       ...parseWholeList(server, routes.fleet.reply, fleet, 'clusters'),
       alarms,
       summaries: summary?.clusters,
+      unwatchedClusters: summary?.unwatchedClusters,
     };
   });
 }

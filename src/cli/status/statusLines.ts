@@ -29,9 +29,17 @@ export function statusLines(status: FleetStatus): string[] {
     ...clusters.map((row) =>
       toLine(`${label(row.state)}${row.cluster.padEnd(width)}  ${describeCluster(row)}`),
     ),
+    ...describeUnwatched(status.unwatchedClusters).map(toLine),
     ...(alarms.length === 0 ? [] : ['', statusMessages.alarmsHeading()]),
     ...alarms.flatMap(describeAlarm).map(toLine),
   ];
+}
+
+/** Returns the line about the store's other clusters, if it has any. */
+export function describeUnwatched(names: readonly string[] = []): string[] {
+  return names.length === 0
+    ? []
+    : [statusMessages.unwatched({ clusters: formatNameList(names, 8), count: names.length })];
 }
 
 function describeCluster({ error, quorum, nodes, guests }: ClusterStatus): string {

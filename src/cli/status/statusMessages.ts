@@ -36,6 +36,8 @@ export const statusMessages = defineMessages('cliStatus', {
   notLoaded: 'Not fully loaded yet.',
   quorumUnknown: 'The quorum status was not reported.',
   guestsHidden: 'Guests are hidden because the credential lacks {privilege} on {path}.',
+  unwatched:
+    'This status omits {clusters}. The store has {count:that cluster|those clusters}, but this aggregator does not watch {count:it|them}.',
   alarmsHeading: 'Alarms:',
   guests: 'Guests: {guests}',
   acknowledged: 'Acknowledged by {actor}',

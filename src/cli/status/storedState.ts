@@ -1,3 +1,4 @@
+import { clusterNameRepository } from '../../aggregator/store/repositories/clusterNameRepository.ts';
 import type { ResolvedCluster, ResolvedConfig } from '../../aggregator/config/config.ts';
 import { alarmRepository } from '../../aggregator/store/repositories/alarmRepository.ts';
 import { silenceRepository } from '../../aggregator/store/repositories/silenceRepository.ts';
@@ -14,6 +15,7 @@ export interface StoredState {
   /** The configured clusters, with their stored "intentionally off" marks. */
   readonly clusters: readonly ResolvedCluster[];
   readonly ruleStates: ReadonlyMap<string, unknown>;
+  readonly unwatchedClusters?: readonly string[] | undefined;
 }
 
 /** Reads the database. If that fails, the marked nodes and storages raise alarms, which errs on the safe side. */
@@ -28,6 +30,10 @@ export async function readStoredState(
       ? {
           marks: await silenceRepository(found.db).listMarks(),
           ruleStates: await alarmRepository(found.db).ruleStates(),
+          unwatchedClusters: await clusterNameRepository(found.db).listUnwatched(
+            clusters.map(({ name }) => name),
+            systemClock.now(),
+          ),
         }
       : null,
   ).catch((error: unknown) => {
@@ -49,5 +55,9 @@ export async function readStoredState(
       },
     };
   });
-  return { clusters: withMarks, ruleStates: stored?.ruleStates ?? new Map() };
+  return {
+    clusters: withMarks,
+    ruleStates: stored?.ruleStates ?? new Map(),
+    unwatchedClusters: stored?.unwatchedClusters,
+  };
 }

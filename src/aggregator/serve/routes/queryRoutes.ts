@@ -1,3 +1,7 @@
+import { waitWithTimeout } from '../../../base/waitWithTimeout.ts';
+import { authorize } from '../../identity/authorize.ts';
+import type { ClusterNameRepository } from '../../store/repositories/clusterNameRepository.ts';
+import { identityOf } from './identityRoutes.ts';
 import type { FastifyRequest } from 'fastify';
 import type { Clock } from '../../../base/clock.ts';
 import type { FleetBackups } from '../../../contract/model/storage/backupCoverage.ts';
@@ -23,16 +27,19 @@ export interface QueryRoutesOptions {
   readonly addressIndex: FleetAddressIndex;
   readonly fillingStorages: Pick<FillingStorages, 'ensureCurrent'>;
   readonly readBackups: (clusterKeys: string[]) => Promise<FleetBackups>;
+  readonly clusterNames: Pick<ClusterNameRepository, 'listUnwatched'> | null;
 }
 
 const defaultLimit = 1_000;
 /** How long a search waits for the addresses of guests. Those that are still missing count as undecided. */
 const addressTimeoutMs = 5_000;
+/** The summary must not wait for a store that hangs. */
+const storeTimeoutMs = 1_000;
 
 /** Registers the routes that return the effective state of guests and clusters. */
 export function registerQueryRoutes(
   registrar: RouteRegistrar,
-  { alarms, clock, addressIndex, fillingStorages, readBackups }: QueryRoutesOptions,
+  { alarms, clock, addressIndex, fillingStorages, readBackups, clusterNames }: QueryRoutesOptions,
 ): void {
   const loadClusters = (request: FastifyRequest, key: string | undefined) =>
     loadClusterEntries(alarms, request, key);
@@ -43,6 +50,15 @@ export function registerQueryRoutes(
       return guests.map(({ vmid, addresses }) => [`${key}/${vmid}`, addresses] as const);
     });
     return new Map((await Promise.all(lists)).flat());
+  };
+
+  const readUnwatched = async (request: FastifyRequest): Promise<string[]> => {
+    const names: string[] = [];
+    const watched = alarms.entries().map(({ record }) => record.key);
+    const read = async () => names.push(...((await clusterNames?.listUnwatched(watched, clock.now())) ?? []));
+    // A failed store has its own alarm.
+    await waitWithTimeout(read(), clock, storeTimeoutMs).catch(() => undefined);
+    return names.filter((cluster) => authorize(identityOf(request), 'view', { cluster }));
   };
 
   registrar.route(queryRoutes.guestStates, async ({ query }, request) => {
@@ -81,8 +97,10 @@ export function registerQueryRoutes(
   registrar.route(queryRoutes.summary, async ({ query }, request) => {
     const entries = await loadClusters(request, query.cluster);
     await Promise.all(entries.map(({ record }) => fillingStorages.ensureCurrent(record.key)));
+    const unwatchedClusters = query.cluster === undefined ? await readUnwatched(request) : [];
     const { model } = alarms;
     return {
+      ...(unwatchedClusters.length > 0 && { unwatchedClusters }),
       clusters: entries.map((entry) =>
         summarizeCluster(model, model.clusterEntry(entry.id) ?? entry, clock.now()),
       ),

@@ -17,6 +17,9 @@ export interface ClusterNameHistory {
   readonly choices: ReadonlyMap<string, { readonly level: ProtectionLevel | null; readonly atMs: number }>;
 }
 
+/** A removed cluster cannot be told from one whose aggregator is down, so both are listed for this long. */
+const unwatchedRetentionMs = 7 * 24 * 3_600_000;
+
 export type ClusterNameRepository = ReturnType<typeof clusterNameRepository>;
 
 /** Stores which addresses each cluster name has had, so that a rename is noticed after a restart too. */
@@ -40,6 +43,26 @@ export function clusterNameRepository(db: Kysely<StoreSchema>) {
           conflict.columns(['cluster', 'address']).doUpdateSet({ last_seen_ms: nowMs }),
         )
         .execute();
+    },
+
+    /** Lists the other clusters that any aggregator has configured or read in the last week. A former name is not one. */
+    async listUnwatched(watched: readonly string[], nowMs: number): Promise<string[]> {
+      const sinceMs = nowMs - unwatchedRetentionMs;
+      const addresses = await db.selectFrom('cluster_addresses').selectAll().execute();
+      const polled = await db
+        .selectFrom('alarm_rule_states')
+        .select('cluster')
+        .where('updated_ms', '>', sinceMs)
+        .execute();
+      const own = new Set(
+        addresses.flatMap(({ cluster, address }) => (watched.includes(cluster) ? address : [])),
+      );
+      const known = new Set([
+        ...watched,
+        ...addresses.flatMap(({ cluster, address }) => (own.has(address) ? cluster : [])),
+      ]);
+      const recent = [...polled, ...addresses.filter((row) => row.last_seen_ms > sinceMs)];
+      return [...new Set(recent.map(({ cluster }) => cluster))].filter((name) => !known.has(name)).sort();
     },
 
     async read(): Promise<ClusterNameHistory> {
