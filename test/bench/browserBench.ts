@@ -1,13 +1,15 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Browser, Page } from 'playwright-core';
 import { launchBrowser } from '../../scripts/lib/browser.ts';
-import type { Figure } from './figure.ts';
-import { benchKey, startFleet, startServer } from './size/fleet.ts';
+import { buildReleases } from './compare/releaseBuilds.ts';
+import { type Figure, median } from './figure.ts';
+import { benchKey, buildAggregator, startFleet, startServer } from './size/fleet.ts';
 
 const clusterCount = 5;
 /** After its start, the aggregator reads the configuration and the snapshots of every guest. */
 const warmUpMs = 120_000;
 const backgroundLoadMs = 6_000;
+const loadWindowMs = 10_000;
 
 const filesScript = `performance.getEntriesByType('resource').filter(({ name }) => name.includes('/ui/'))
   .map(({ name, startTime, transferSize }) => ({ name, startTime, transferSize }))`;
@@ -24,12 +26,7 @@ export async function measureBrowserConsole(): Promise<Figure[]> {
   const service = await startServer(fleet.clusters);
   const browser = await launchBrowser();
   try {
-    const first = await browser.newPage();
-    await first.goto(`${service.url}/ui/`);
-    await first.locator('input').fill(benchKey);
-    await first.keyboard.press('Enter');
-    await waitForOverview(first);
-    const cold = await loadAgain(browser, first);
+    const cold = await loadAgain(browser, await signIn(browser, service.url));
     await sleep(warmUpMs);
     const { page, durationMs } = await loadAgain(browser, cold.page);
     await sleep(backgroundLoadMs);
@@ -52,6 +49,56 @@ export async function measureBrowserConsole(): Promise<Figure[]> {
     await service.stop();
     await fleet.stop();
   }
+}
+
+/** Compares the CPU time that aggregators spend while a new tab loads the Overview, and in the seconds after that. */
+export async function compareOverview(): Promise<Figure[]> {
+  const builds = [{ version: 'this build', command: buildAggregator() }, ...buildReleases()];
+  const fleet = await startFleet({ clusters: clusterCount, nodes: 8, guests: 1_000, ha: 200, latencyMs: 0 });
+  const browser = await launchBrowser();
+  const costsMs: number[] = [];
+  try {
+    for (const { command } of builds) {
+      const service = await startServer(fleet.clusters, {}, { command });
+      costsMs.push(await medianLoadCostMs(browser, service).finally(() => service.stop()));
+    }
+  } finally {
+    await browser.close();
+    await fleet.stop();
+  }
+  const [ownMs = 0, ...othersMs] = costsMs;
+  return [
+    { name: "the aggregator's CPU for one Overview of 5,000 guests", value: ownMs, unit: 'ms' },
+    ...othersMs.map((costMs, index) => ({
+      name: `  relative to ${builds[index + 1]?.version}`,
+      value: ownMs / costMs,
+      unit: '×',
+    })),
+  ];
+}
+
+async function medianLoadCostMs(
+  browser: Browser,
+  service: Awaited<ReturnType<typeof startServer>>,
+): Promise<number> {
+  let page = await signIn(browser, service.url);
+  const costsMs: number[] = [];
+  while (costsMs.length < 5) {
+    const beforeMs = service.usage().cpuMs;
+    [{ page }] = await Promise.all([loadAgain(browser, page), sleep(loadWindowMs)]);
+    costsMs.push(service.usage().cpuMs - beforeMs);
+  }
+  await page.close();
+  return median(costsMs);
+}
+
+async function signIn(browser: Browser, url: string): Promise<Page> {
+  const page = await browser.newPage();
+  await page.goto(`${url}/ui/`);
+  await page.locator('input').fill(benchKey);
+  await page.keyboard.press('Enter');
+  await waitForOverview(page);
+  return page;
 }
 
 /** Closes a page, and opens its address with the same session and an empty cache. */

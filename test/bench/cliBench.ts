@@ -27,14 +27,29 @@ export async function measureCli(): Promise<Figure[]> {
   try {
     await waitUntil('the first poll', async () => run('alarms').status === 0, 60_000);
     const { total } = JSON.parse(run('guests --json').stdout);
-    return ['--version', 'alarms', 'guests is:down', 'guests', 'guests --json'].map((line) => ({
+    const queries = ['--version', 'alarms', 'guests is:down', 'guests', 'guests --json'].map((line) => ({
       name: `proxbox ${line}, ${total} guests`,
       value: median(Array.from({ length: runs }, () => time(line))),
       unit: 'ms',
       goal: 1_000,
     }));
+    return [compareHelp(), ...queries];
   } finally {
     await server.stop();
     await fleet.stop();
   }
+}
+
+/** Compares the CPU time of the help with that of a Node process that does nothing. */
+function compareHelp(): Figure {
+  const report = `process.on('exit', () => { const { user, system } = process.cpuUsage(); fs.writeSync(2, String(user + system)); });`;
+  const cpuOf = (code: string): number =>
+    Number(spawnSync(process.execPath, ['-e', report + code, 'proxbox', '--help'], { cwd: rootDir }).stderr);
+  const ratios = Array.from({ length: 15 }, () => cpuOf(`require('./bin/proxbox.cjs')`) / cpuOf(''));
+  return {
+    name: 'CPU of proxbox --help relative to an empty Node process',
+    value: median(ratios),
+    unit: '×',
+    goal: 2,
+  };
 }

@@ -16,7 +16,8 @@ const benchmarks = {
   intent: async () => (await import('./intentBench.ts')).measureIntent(),
   operate: async () => (await import('./operateBench.ts')).measureOperate(),
   rolling: async () => (await import('./rollingBench.ts')).measureRollingUpdates(),
-  idle: async () => (await import('./idleBench.ts')).measureIdleMemory(),
+  compare: async () => (await import('./compareBench.ts')).compareReleases(),
+  'compare-overview': async () => (await import('./browserBench.ts')).compareOverview(),
   limits: async () => (await import('./limitsBench.ts')).measureLimits(),
   netbox: async () => (await import('./netboxBench.ts')).measureNetBox(),
   ha: async () => (await import('./haBench.ts')).measureHaEngine(),
@@ -47,7 +48,10 @@ const benchmarks = {
   'fleet-alarms': async () => (await import('./fleetAlarmsBench.ts')).measureFleetAlarms(),
 };
 /** Former names that a release has documented. */
-const aliases = new Map([['foresight', 'prediction']]);
+const aliases = new Map([
+  ['foresight', 'prediction'],
+  ['idle', 'compare'],
+]);
 const { values, positionals } = parseArgs({
   allowPositionals: true,
   options: { runs: { type: 'string', default: '1' } },

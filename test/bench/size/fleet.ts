@@ -100,7 +100,11 @@ export function buildAggregator(): string {
 export async function startServer(
   clusters: Simulator['clusters'],
   overrides: Partial<AggregatorConfigInput> = {},
-  { command, watched = 'use' }: { command?: string | undefined; watched?: 'standstills' | 'use' } = {},
+  {
+    command,
+    env = {},
+    watched = 'use',
+  }: { command?: string | undefined; env?: Record<string, string>; watched?: 'standstills' | 'use' } = {},
 ): Promise<MeasuredProgram & { readonly url: string }> {
   const folder = mkdtempSync(path.join(tmpdir(), 'proxbox-bench-'));
   const file = path.join(folder, 'config.json');
@@ -119,7 +123,13 @@ export async function startServer(
       command ?? (process.env.BENCH_FROM_SOURCE === undefined ? buildAggregator() : 'src/cli/aggregator.ts'),
       ['--config', file, '--port', '0', '--log-level', 'error'],
       60_000,
-      { env: serviceEnvironment(command === undefined ? rootDir : path.resolve(command, '../..')), watched },
+      {
+        env: {
+          ...serviceEnvironment(command === undefined ? rootDir : path.resolve(command, '../..')),
+          ...env,
+        },
+        watched,
+      },
     );
     return { ...server, url: (server.ready as { readonly url: string }).url };
   } finally {

@@ -57,16 +57,19 @@ if (usageMode === 'standstills')
     before = now;
   }, sampleIntervalMs).unref();
 if (usageMode !== undefined)
-  setInterval(() => {
-    const { user, system } = process.cpuUsage();
-    const usage: Usage = {
-      atMs: Date.now(),
-      cpuMs: (user + system) / 1000,
-      memoryMiB: process.memoryUsage.rss() / 1_048_576,
-      stallMs,
-      stallCpuMs,
-    };
-    process.stderr.write(`${linePrefix}${JSON.stringify(usage)}\n`);
-    stallMs = 0;
-    stallCpuMs = 0;
-  }, 1_000).unref();
+  setInterval(
+    () => {
+      const { user, system } = process.cpuUsage();
+      const usage: Usage = {
+        atMs: Date.now(),
+        cpuMs: (user + system) / 1000,
+        memoryMiB: process.memoryUsage.rss() / 1_048_576,
+        stallMs,
+        stallCpuMs,
+      };
+      process.stderr.write(`${linePrefix}${JSON.stringify(usage)}\n`);
+      stallMs = 0;
+      stallCpuMs = 0;
+    },
+    Number(process.env.BENCH_USAGE_INTERVAL_MS ?? 1_000),
+  ).unref();
