@@ -18,7 +18,14 @@ import { ColdStarts } from './coldStarts.ts';
 import { isFlappingWarning } from './flapDetection.ts';
 import { announcesEnd, isSingleEvent, reportsLostData } from './noticeKinds.ts';
 import { escalatesOnNewGuests, hasSettled, meetsSeverity } from './notificationRules.ts';
-import { continuesInOtherAlarm, hasGuestsDown, isOutage, isPartOfOutage, Outages } from './outages.ts';
+import {
+  continuesInOtherAlarm,
+  hasGuestsDown,
+  isOutage,
+  isPartOfOutage,
+  Outages,
+  repeatsClearedAlarm,
+} from './outages.ts';
 import { type ChannelFilter, coversCluster } from './resolveNotifications.ts';
 
 /** Compares the current alarms with those that a channel has announced, and decides what to send. */
@@ -148,6 +155,9 @@ export class IncidentTracker {
       this.#pending.set(key, { state, sinceMs });
       return sinceMs;
     };
+    const cleared = open.flatMap(({ key, alarm, isOnlyMentioned }) =>
+      isOnlyMentioned || activeByKey.has(key) ? [] : alarm,
+    );
     const events: IncidentEvent[] = [];
     for (const [key, current] of activeByKey) {
       // The node failure itself was suppressed as a flap, so send this alarm as critical instead.
@@ -157,6 +167,7 @@ export class IncidentTracker {
       const incident = this.#announcedIncident(key);
       const state = this.#compare(alarm, incident, filter);
       if (state === null || this.#explainedUntilMs.has(alarm.id)) continue;
+      if (state === 'started' && repeatsClearedAlarm(alarm, cleared)) continue;
       const sinceMs = markPending(key, state);
       const isAwaitingLoad =
         state !== 'reminder' && this.#isLoading(alarm, nowMs - sinceMs) && !missed.includes(current);

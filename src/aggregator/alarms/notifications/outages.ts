@@ -50,6 +50,20 @@ export function continuesInOtherAlarm(alarm: FleetAlarm, activeAlarms: readonly 
   );
 }
 
+/** Whether an alarm only repeats that the guests of a cleared HA error are down, as during a repair by hand. */
+export function repeatsClearedAlarm(
+  { kind, cluster, guests }: FleetAlarm,
+  cleared: readonly FleetAlarm[],
+): boolean {
+  if (kind !== 'guestStopped') return false;
+  return cleared.some(
+    (other) =>
+      other.kind === 'resourceError' &&
+      other.cluster === cluster &&
+      guests.every(({ vmid }) => includesGuest(other, vmid)),
+  );
+}
+
 interface Outage {
   readonly alarm: FleetAlarm;
   /** All guests that the alarm has ever listed. The alarm itself drops guests once HA has recovered them. */

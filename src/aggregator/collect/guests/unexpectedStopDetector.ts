@@ -243,9 +243,16 @@ export class UnexpectedStopDetector {
   }
 
   /** Records a guest's status. Guests on an unresponsive node keep their last known state. */
-  #observeGuest({ vmid, status, node, lock }: Guest, nodes: readonly ObservedNode[], nowMs: number): void {
+  #observeGuest(
+    { vmid, status, node, lock, haState }: Guest,
+    nodes: readonly ObservedNode[],
+    nowMs: number,
+  ): void {
     const lastMs = this.#running.get(vmid);
-    if (status === 'stopped') {
+    if (status === 'stopped' && haState === 'error') {
+      // Its failed start is the cause, even after the guest is removed from HA.
+      for (const known of [this.#stops, this.#running, this.#runningSince]) known.delete(vmid);
+    } else if (status === 'stopped') {
       const known = this.#stops.get(vmid);
       const unlockedSinceMs = lock === 'backup' ? null : (known?.unlockedSinceMs ?? nowMs);
       if (known !== undefined) known.unlockedSinceMs = unlockedSinceMs;

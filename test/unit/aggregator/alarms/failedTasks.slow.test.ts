@@ -1,3 +1,5 @@
+import { moveGuest } from '../../../../src/simulator/world/model.ts';
+import { guestAlarmMessages } from '../../../../src/domain/alarms/rules/guestAlarmMessages.ts';
 import assert from 'node:assert/strict';
 import { perform, type Step } from '../../../support/alarmLifecycle/scenario.ts';
 import { Site } from '../../../support/alarmLifecycle/site.ts';
@@ -9,6 +11,7 @@ import {
   operate,
   powerOff,
   powerOn,
+  removeFromHa,
   restartAggregator,
   skipTime,
   wait,
@@ -93,6 +96,23 @@ describe('the task history', () => {
       'taskFailing',
     );
     await expectAfter(endTask(node, 'acmerenew'));
+  });
+
+  it('keeps a failed recovery in one incident while it is repaired by hand', async () => {
+    await site.dispose();
+    site = new Site({ storage: 'local-zfs', guests: 3, ha: 3 });
+    await expectAfter([start, powerOff(1), wait(6 * minuteMs), powerOn(1)]);
+    const before = site.sent.length;
+    await expectAfter(removeFromHa(101), 'guestStopped');
+    assert.ok(alarms()[0]?.summary.includes(guestAlarmMessages.failedToStart()));
+    await expectAfter(() => moveGuest(site.actualState, site.guest(101), site.node(1).name), 'guestStopped');
+    const changes = () =>
+      site.sent
+        .slice(before)
+        .flatMap(({ change, incident }) => (incident.alarm.severity === 'info' ? [] : change));
+    assert.deepEqual(changes(), []);
+    await expectAfter(operate(101, 'status/start'));
+    assert.deepEqual(changes(), ['resolved']);
   });
 
   it('keeps a reported failure until the task succeeds', async () => {
