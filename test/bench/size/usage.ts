@@ -56,20 +56,21 @@ if (usageMode === 'standstills')
     stallCpuMs = Math.max(stallCpuMs, now.cpuMs - before.cpuMs);
     before = now;
   }, sampleIntervalMs).unref();
-if (usageMode !== undefined)
-  setInterval(
-    () => {
-      const { user, system } = process.cpuUsage();
-      const usage: Usage = {
-        atMs: Date.now(),
-        cpuMs: (user + system) / 1000,
-        memoryMiB: process.memoryUsage.rss() / 1_048_576,
-        stallMs,
-        stallCpuMs,
-      };
-      process.stderr.write(`${linePrefix}${JSON.stringify(usage)}\n`);
-      stallMs = 0;
-      stallCpuMs = 0;
-    },
-    Number(process.env.BENCH_USAGE_INTERVAL_MS ?? 1_000),
-  ).unref();
+if (usageMode !== undefined) {
+  report();
+  setInterval(report, Number(process.env.BENCH_USAGE_INTERVAL_MS ?? 1_000)).unref();
+}
+
+function report(): void {
+  const { user, system } = process.cpuUsage();
+  const usage: Usage = {
+    atMs: Date.now(),
+    cpuMs: (user + system) / 1000,
+    memoryMiB: process.memoryUsage.rss() / 1_048_576,
+    stallMs,
+    stallCpuMs,
+  };
+  process.stderr.write(`${linePrefix}${JSON.stringify(usage)}\n`);
+  stallMs = 0;
+  stallCpuMs = 0;
+}
