@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import { lazyStrictObject } from './lazyObject.ts';
 import { lenientRows } from './lenient.ts';
 import {
   intentionallyOffMarkSchema,
@@ -55,16 +56,16 @@ const removeAcknowledgementRequestSchema = z.strictObject({
   atMs: z.number().int().min(0).optional(),
 });
 
-const acknowledgeRequestSchema = z.strictObject({
+const acknowledgeRequestSchema = lazyStrictObject(() => ({
   /** The `id` from `GET /fleet/alarms`. */
   alarm,
   /** The affected guests that the user has seen. Default: all that are affected now. */
   guests: z.array(vmid).max(10_000).optional(),
   ...commentAndExpiryFields,
-});
+}));
 export type AcknowledgeRequest = z.infer<typeof acknowledgeRequestSchema>;
 
-const silenceRequestSchema = z.strictObject({
+const silenceRequestSchema = lazyStrictObject(() => ({
   node: objectNameSchema.nullish(),
   vmid: z.number().int().min(1).max(999_999_999).nullish(),
   storage: objectNameSchema.nullish(),
@@ -74,7 +75,7 @@ const silenceRequestSchema = z.strictObject({
   /** Limits the silence to weekly windows between its start and its expiry. */
   repeat: z.strictObject(silenceScheduleSchema.shape).nullish(),
   ...commentAndExpiryFields,
-});
+}));
 export type SilenceRequest = z.infer<typeof silenceRequestSchema>;
 
 const backupServerSilenceRequestSchema = silenceRequestSchema

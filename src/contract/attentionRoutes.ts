@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import { lazyObject } from './lazyObject.ts';
 import { lenientRows, lenientText, openEnum } from './lenient.ts';
 import { storageForecastSchema } from './model/storage/storageForecast.ts';
 import { noParams, noQuery, route, segment } from './routeDefinition.ts';
@@ -20,7 +21,7 @@ export const attentionKinds = [
   'oldSnapshots',
 ] as const;
 
-const attentionItemSchema = z.object({
+const attentionItemSchema = lazyObject(() => ({
   id: z.string().describe('Identifies the item within its cluster.'),
   cluster: z.string(),
   kind: openEnum(attentionKinds),
@@ -37,24 +38,24 @@ const attentionItemSchema = z.object({
     .catch(null)
     .default(null)
     .describe('Set if a user has dismissed it, and it has not become worse since.'),
-});
+}));
 export type AttentionItem = z.infer<typeof attentionItemSchema>;
 
-const attentionSchema = z.object({
+const attentionSchema = lazyObject(() => ({
   items: lenientRows(attentionItemSchema).describe('The most urgent first, and dismissed ones last.'),
   notChecked: lenientRows(z.object({ cluster: z.string(), reason: z.string() })).describe(
     'What could not be checked. While it is not empty, the list may be incomplete.',
   ),
   isLoading: z.boolean().catch(false).describe('Whether data is still being read. Repeat the request.'),
-});
+}));
 export type Attention = z.infer<typeof attentionSchema>;
 
-const storageForecastsSchema = z.object({
+const storageForecastsSchema = lazyObject(() => ({
   storages: lenientRows(
     storageForecastSchema.extend({ cluster: z.string(), name: z.string(), node: lenientText }),
   ),
   isLoading: z.boolean().catch(false).describe('Whether data is still being read. Repeat the request.'),
-});
+}));
 export type StorageForecasts = z.infer<typeof storageForecastsSchema>;
 
 const cluster = segment.optional().describe('Only the cluster with this key.');

@@ -1,5 +1,6 @@
 import * as z from 'zod';
 import { configSchemaMessages } from './config/configSchemaMessages.ts';
+import { lazyObject } from './lazyObject.ts';
 import { lenientFlag, lenientNumber, lenientText, openEnum } from './lenient.ts';
 import { noParams, noQuery, route, segment, vmid } from './routeDefinition.ts';
 import { wireName } from './wireNames.ts';
@@ -27,7 +28,7 @@ export const consoleRequestSchema = z
   });
 export type ConsoleRequest = z.input<typeof consoleRequestSchema>;
 
-export const openedConsoleSchema = z.object({
+export const openedConsoleSchema = lazyObject(() => ({
   /** Identifies the console in its WebSocket path. The WebSocket must be opened within `connectTimeoutSeconds`. */
   console_id: z.string().min(1),
   connectTimeoutSeconds: wireName('join_within_s', lenientNumber),
@@ -38,7 +39,7 @@ export const openedConsoleSchema = z.object({
   password: lenientText,
   /** Whether a VM with a screen also has a terminal. */
   has_terminal: lenientFlag,
-});
+}));
 export type OpenedConsole = z.output<typeof openedConsoleSchema>;
 
 /** Subprotocol of a console's WebSocket. */

@@ -1,10 +1,11 @@
 import * as z from 'zod';
+import { lazyObject } from './lazyObject.ts';
 import { lenientRows, lenientText } from './lenient.ts';
 
 /** Schemas of the NetBox objects that the extension shows for clusters, nodes and guests. */
 
 /** A cluster, node or guest in NetBox. The values are NetBox's display names, or `null` if not set. */
-export const netboxObjectSchema = z.object({
+export const netboxObjectSchema = lazyObject(() => ({
   /** Its key: `cluster:prod`, `device:prod/pve1` or `vm:prod/105`. */
   subject: z.string(),
   netboxId: z.number(),
@@ -15,7 +16,7 @@ export const netboxObjectSchema = z.object({
   site: lenientText,
   tenant: lenientText,
   role: lenientText,
-});
+}));
 export type NetBoxObject = z.infer<typeof netboxObjectSchema>;
 
 /** Body of `GET /netbox/objects`. */

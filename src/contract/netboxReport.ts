@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import { lazyObject } from './lazyObject.ts';
 import { lenientNumber, lenientRows, lenientText, openEnum } from './lenient.ts';
 import { netboxContractMessages } from './netboxContractMessages.ts';
 import { wireName } from './wireNames.ts';
@@ -6,7 +7,7 @@ import { wireName } from './wireNames.ts';
 /** Schemas of the report on a NetBox comparison or sync. */
 
 /** The creation, update or removal of one NetBox object. */
-export const netboxChangeSchema = z.object({
+export const netboxChangeSchema = lazyObject(() => ({
   action: openEnum(['create', 'update', 'remove']),
   /** Display name of the object type, such as `virtual machine`. */
   kind: z.string(),
@@ -24,11 +25,11 @@ export const netboxChangeSchema = z.object({
   isSweep: z.boolean().catch(false).optional(),
   /** Values as display text. `before` is `null` for a new object. */
   fields: lenientRows(z.object({ field: z.string(), before: lenientText, after: z.string() })),
-});
+}));
 export type NetBoxChange = z.infer<typeof netboxChangeSchema>;
 
 /** A NetBox object that probably represents a Proxmox object. The user decides whether to adopt it. */
-export const netboxPossibleMatchSchema = z.object({
+export const netboxPossibleMatchSchema = lazyObject(() => ({
   /** The name to pass when adopting it, such as `prod/105`. */
   name: z.string(),
   /** Its key, for syncing only this object, such as `vm:prod/105`. */
@@ -44,12 +45,12 @@ export const netboxPossibleMatchSchema = z.object({
   after: lenientText.optional(),
   /** The changes that adopting would cause. */
   changes: lenientRows(netboxChangeSchema).optional(),
-});
+}));
 
 export type NetBoxPossibleMatch = z.infer<typeof netboxPossibleMatchSchema>;
 
 /** A NetBox VM whose guest no longer exists in Proxmox. */
-export const netboxOrphanSchema = z.object({
+export const netboxOrphanSchema = lazyObject(() => ({
   netboxId: z.number(),
   url: lenientText,
   cluster: z.string(),
@@ -62,12 +63,12 @@ export const netboxOrphanSchema = z.object({
   deletes: z.array(z.string()).catch([]).optional(),
   /** The VM's IP addresses that have user-entered data. Deleting the VM only unassigns them. */
   retainedAddresses: wireName('keeps', z.array(z.string()).catch([]).optional()),
-});
+}));
 
 export type NetBoxOrphan = z.infer<typeof netboxOrphanSchema>;
 
 /** The result of a comparison with NetBox, or of a sync. */
-export const netboxReportSchema = z.object({
+export const netboxReportSchema = lazyObject(() => ({
   /** Identifies the run in NetBox's change log. */
   run: z.string(),
   /** True if the run only compared. */
@@ -100,5 +101,5 @@ export const netboxReportSchema = z.object({
   notes: wireName('remarks', z.array(z.string()).catch([])),
   requests: z.object({ reads: z.number(), writes: z.number() }),
   durationMs: z.number(),
-});
+}));
 export type NetBoxReport = z.infer<typeof netboxReportSchema>;

@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import { lazyObject, lazyStrictObject } from './lazyObject.ts';
 import { lenientNumber, lenientText, openEnum } from './lenient.ts';
 import { netboxObjectsSchema } from './netboxObjects.ts';
 import { netboxReportSchema } from './netboxReport.ts';
@@ -8,7 +9,7 @@ import { wireName } from './wireNames.ts';
 /** Route definitions for the NetBox sync. */
 
 /** Body of `GET /netbox`. */
-export const netboxStateSchema = z.object({
+export const netboxStateSchema = lazyObject(() => ({
   /** NetBox's URL, for links. */
   url: z.string().regex(/^https?:\/\//i),
   /** The sync that is currently running. */
@@ -29,19 +30,19 @@ export const netboxStateSchema = z.object({
   nextUpdateAtMs: lenientNumber,
   /** When the last finished plugin job wrote to NetBox, in epoch milliseconds. */
   lastPluginWriteMs: wireName('pluginWroteAtMs', lenientNumber.optional()),
-});
+}));
 export type NetBoxState = z.infer<typeof netboxStateSchema>;
 
 const nameList = z.array(z.string().min(1).max(200)).max(10_000);
 
-export const netboxUpdateSchema = z.strictObject({
+export const netboxUpdateSchema = lazyStrictObject(() => ({
   /** The clusters, nodes and guests to write, by the `subject` of their changes. Default: all. */
   subjects: nameList.optional(),
   /** The possible matches to accept, each identified by its `name` in the report. */
   adopt: nameList.optional(),
   /** Marks or deletes the orphaned VMs instead of writing the difference. */
   sweep: z.strictObject({ code: z.string().max(64), delete: z.boolean().default(false) }).optional(),
-});
+}));
 export type NetBoxUpdate = z.infer<typeof netboxUpdateSchema>;
 
 /** The routes of an aggregator that syncs to NetBox. */

@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import { lazyStrictObject } from './lazyObject.ts';
 import { lenientRows, openEnum } from './lenient.ts';
 import { clusterAddressesSchema } from './model/clusterAddresses.ts';
 import { failedTasksQuerySchema, failedTasksSchema, tasksQuerySchema } from './model/failedTasks.ts';
@@ -45,7 +46,7 @@ const endpointIds = z.string().max(255).optional();
  * The endpoint selectors of proxbox-api. As there, `port` is accepted and ignored. The server also returns 400 for a
  * malformed ID list and for selectors that match nothing.
  */
-export const selectorQuery = z.strictObject({
+export const selectorQuery = lazyStrictObject(() => ({
   source: z.string().optional(),
   proxmox_endpoint_ids: endpointIds,
   endpoint_ids: endpointIds,
@@ -53,7 +54,7 @@ export const selectorQuery = z.strictObject({
   domain: z.string().max(255).optional(),
   ip_address: z.string().max(45).optional(),
   port: z.coerce.number().int().min(1).max(65535).optional(),
-});
+}));
 export type SelectorQuery = z.infer<typeof selectorQuery>;
 
 /** For proxbox-api routes, which accept any integer. An invalid VMID is simply not found. */

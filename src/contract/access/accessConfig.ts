@@ -1,5 +1,6 @@
 import * as z from 'zod';
 import { configSchemaMessages } from '../config/configSchemaMessages.ts';
+import { lazyStrictObject } from '../lazyObject.ts';
 import { clusterListSchema } from './accessSchemas.ts';
 import { roleListSchema } from './roles.ts';
 
@@ -10,13 +11,13 @@ export function isSecureUrl(url: string): boolean {
   return /^(https:|http:\/\/(localhost|127(\.\d{1,3}){3}|\[::1\])(:\d+)?(\/|$))/i.test(url);
 }
 
-const groupMappingSchema = z.strictObject({
+const groupMappingSchema = lazyStrictObject(() => ({
   group: z.string().min(1).describe('The group, exactly as it appears in the groups claim.'),
   roles: roleListSchema.describe("The roles of the group's members."),
   clusters: clusterListSchema
     .optional()
     .describe('Limits the roles to these clusters. Default: all clusters.'),
-});
+}));
 
 /** The parameters of a sign-in request that the aggregator sets itself. */
 const reservedParameters =
@@ -75,20 +76,20 @@ const hours = z
   .min(0.1)
   .max(24 * 365);
 
-export const sessionsConfigSchema = z.strictObject({
+export const sessionsConfigSchema = lazyStrictObject(() => ({
   idleHours: hours
     .default(72)
     .describe('A session ends after this time without a request, an open stream or an open console.'),
   maxHours: hours.default(336).describe('A session ends this long after signing in.'),
-});
+}));
 export type SessionsConfig = z.infer<typeof sessionsConfigSchema>;
 
 /** PEM files with which the aggregator serves HTTPS. */
-export const tlsConfigSchema = z.strictObject({
+export const tlsConfigSchema = lazyStrictObject(() => ({
   certFile: z
     .string()
     .min(1)
     .describe('PEM file with the certificate, followed by any intermediate certificates.'),
   keyFile: z.string().min(1).describe('PEM file with the private key.'),
-});
+}));
 export type TlsConfig = z.infer<typeof tlsConfigSchema>;

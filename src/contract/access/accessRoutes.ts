@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import { lazyObject, lazyStrictObject } from '../lazyObject.ts';
 import { lenientRows, openEnum } from '../lenient.ts';
 import { noParams, noQuery, route } from '../routeDefinition.ts';
 import { grantSchema } from './accessSchemas.ts';
@@ -8,7 +9,7 @@ import { grantSchema } from './accessSchemas.ts';
 const sessionClients = ['browser', 'editor'] as const;
 export type SessionClient = (typeof sessionClients)[number];
 
-const sessionSchema = z.object({
+const sessionSchema = lazyObject(() => ({
   id: z.string(),
   actor: z.string(),
   client: openEnum(sessionClients),
@@ -17,23 +18,23 @@ const sessionSchema = z.object({
   createdAtMs: z.number(),
   lastUsedAtMs: z.number().describe('Accurate to about a minute.'),
   expiresAtMs: z.number().describe('When the session will end unless it is used again.'),
-});
+}));
 export type SessionSummary = z.infer<typeof sessionSchema>;
 
-export const personLinkSchema = z.strictObject({
+export const personLinkSchema = lazyStrictObject(() => ({
   type: z.enum(['key', 'netbox']),
   name: z
     .string()
     .trim()
     .regex(/^[^()\p{C}]{1,150}$/u)
     .describe("The actor name of the person's keys, or their user name in NetBox."),
-});
+}));
 export type PersonLink = z.infer<typeof personLinkSchema>;
 
 const keyReferenceSchema = z.object({ id: z.string(), actor: z.string() });
 export type KeyReference = z.infer<typeof keyReferenceSchema>;
 
-const personSchema = z.object({
+const personSchema = lazyObject(() => ({
   id: z.string(),
   actor: z.string().describe('The name in runs, requests and the journal. It is unique and never changes.'),
   issuer: z.string(),
@@ -50,10 +51,10 @@ const personSchema = z.object({
     'The IDs of the requests that the person has approved and that have not been executed.',
   ),
   confirmedAtMs: z.number().describe('When the identity provider last confirmed the account.'),
-});
+}));
 export type PersonSummary = z.infer<typeof personSchema>;
 
-const revocationSchema = z.object({
+const revocationSchema = lazyObject(() => ({
   revokedKeys: lenientRows(z.string()).describe('The IDs of the keys that were revoked.'),
   remainingKeys: lenientRows(z.string()).describe(
     'The IDs of the keys that the person may know and that are still valid: those that they issued, those whose name another person shares, those in the configuration file, and the last admin key.',
@@ -62,7 +63,7 @@ const revocationSchema = z.object({
   openRequests: lenientRows(z.number()).describe(
     'The IDs of the other open requests that the person, or a key that they may know, created or approved.',
   ),
-});
+}));
 export type Revocation = z.infer<typeof revocationSchema>;
 
 const idParams = z.strictObject({ id: z.string().regex(/^[0-9a-f]{12}$/) });

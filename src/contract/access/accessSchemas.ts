@@ -1,6 +1,7 @@
 import * as z from 'zod';
 import { configSchemaMessages } from '../config/configSchemaMessages.ts';
 import { permissionSchema } from '../intent/permissions.ts';
+import { lazyObject } from '../lazyObject.ts';
 import { lenientRows } from '../lenient.ts';
 
 /** Schemas of cluster limits and grants. They are separate from the checks, which the extension loads at activation. */
@@ -17,10 +18,10 @@ export const clusterListSchema = z
   .max(1_000)
   .transform((names) => [...new Set(names)]);
 
-export const grantSchema = z.object({
+export const grantSchema = lazyObject(() => ({
   permissions: lenientRows(permissionSchema),
   clusters: z
     .array(z.string())
     .nullable()
     .describe('The clusters that the permissions apply to, or null for all.'),
-});
+}));

@@ -9,6 +9,7 @@ import { clusterListSchema, clusterNameSchema } from '../access/accessSchemas.ts
 import { roleListSchema } from '../access/roles.ts';
 import { fingerprintSchema } from '../fingerprint.ts';
 import { actorSchema, permissionListSchema } from '../intent/permissions.ts';
+import { lazyStrictObject } from '../lazyObject.ts';
 import { objectNameSchema } from '../model/alarms/acknowledgement.ts';
 import { backupServerListSchema } from './backupServerConfig.ts';
 import { configSchemaMessages } from './configSchemaMessages.ts';
@@ -99,7 +100,7 @@ const intentionallyOffConfigSchema = z.strictObject({
 });
 export type IntentionallyOffConfig = z.infer<typeof intentionallyOffConfigSchema>;
 
-export const clusterConfigSchema = z.strictObject({
+export const clusterConfigSchema = lazyStrictObject(() => ({
   name: clusterNameSchema.describe('Identifies the cluster in IDs and routes.'),
   endpoints: z.array(endpointConfigSchema).min(1).describe('Addresses of the same cluster, for failover.'),
   ca: z
@@ -119,7 +120,7 @@ export const clusterConfigSchema = z.strictObject({
     .optional()
     .describe('Nodes and storages that may be off without raising an alarm.'),
   thresholds: thresholdsConfigSchema.optional().describe('Overrides the global thresholds for this cluster.'),
-});
+}));
 
 export const apiKeyConfigSchema = z
   .strictObject({
@@ -180,7 +181,7 @@ export const storeConfigSchema = z
   );
 
 /** Timeline settings. Events are saved in the store, or only the newest ones in memory if there is none. */
-export const historyConfigSchema = z.strictObject({
+export const historyConfigSchema = lazyStrictObject(() => ({
   retentionDays: z
     .number()
     .int()
@@ -210,7 +211,7 @@ export const historyConfigSchema = z.strictObject({
     .boolean()
     .default(false)
     .describe('Polls the clusters even when no client is connected, so that the timeline has no gaps.'),
-});
+}));
 export type HistoryConfig = z.infer<typeof historyConfigSchema>;
 
 /** Settings for the NetBox plugin as a client. Exactly one form of the encryption key must be set. */
@@ -234,7 +235,7 @@ export const netboxPluginConfigSchema = z
   });
 
 /** Limits on the two-person rule. They are in the configuration file so that no key can change them. */
-export const approvalsConfigSchema = z.strictObject({
+export const approvalsConfigSchema = lazyStrictObject(() => ({
   strict: z
     .boolean()
     .default(false)
@@ -251,10 +252,10 @@ export const approvalsConfigSchema = z.strictObject({
     .describe(
       'The actor names of the plugin keys for which an approval in NetBox is sufficient for a deletion. Default: all names that contain `netbox`.',
     ),
-});
+}));
 export type ApprovalsConfig = z.infer<typeof approvalsConfigSchema>;
 
-const listenConfigSchema = z.strictObject({
+const listenConfigSchema = lazyStrictObject(() => ({
   host: z
     .string()
     .min(1)
@@ -269,7 +270,7 @@ const listenConfigSchema = z.strictObject({
     .max(65_535)
     .optional()
     .describe('TCP port, or 0 for a free one. Default: 8800.'),
-});
+}));
 export type ListenConfig = z.infer<typeof listenConfigSchema>;
 
 /** The host names under which the aggregator is reached. */

@@ -1,5 +1,6 @@
 import * as z from 'zod';
 import { fingerprintSchema } from '../fingerprint.ts';
+import { lazyStrictObject } from '../lazyObject.ts';
 import { netboxContractMessages } from '../netboxContractMessages.ts';
 
 /** The `netbox` section of the aggregator's configuration file. */
@@ -8,7 +9,7 @@ import { netboxContractMessages } from '../netboxContractMessages.ts';
  * Whether the sync overwrites fields that users may have changed. The names are those of the NetBox plugin's
  * settings.
  */
-const overwriteSchema = z.strictObject({
+const overwriteSchema = lazyStrictObject(() => ({
   device_role: z.boolean().default(true).describe('Role of devices.'),
   device_type: z.boolean().default(true).describe('Type of devices.'),
   device_tags: z.boolean().default(true).describe('Tags of devices.'),
@@ -31,7 +32,7 @@ const overwriteSchema = z.strictObject({
   ip_status: z.boolean().default(true).describe('Status of IP addresses.'),
   ip_tags: z.boolean().default(true).describe('Tags of IP addresses.'),
   ip_address_dns_name: z.boolean().default(true).describe('DNS name of IP addresses.'),
-});
+}));
 /** These flags apply to existing objects. A new object always gets all fields. */
 export type OverwriteFlags = z.infer<typeof overwriteSchema>;
 

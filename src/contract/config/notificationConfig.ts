@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import { lazyStrictObject } from '../lazyObject.ts';
 import { alarmSeverities } from '../model/alarms/alarmSeverity.ts';
 import { configSchemaMessages } from './configSchemaMessages.ts';
 
@@ -176,7 +177,7 @@ const mailboxSchema = z
     configSchemaMessages.invalidMailbox(),
   );
 
-const emailChannelSchema = z.strictObject({
+const emailChannelSchema = lazyStrictObject(() => ({
   ...channelFields,
   type: z.literal('email').describe('The kind of receiver.'),
   smtp: smtpSchema.describe('The mail server.'),
@@ -186,7 +187,7 @@ const emailChannelSchema = z.strictObject({
       error: configSchemaMessages.invalidRecipients(),
     })
     .describe('One recipient or a list of them.'),
-});
+}));
 
 export const channelSchema = z.discriminatedUnion('type', [
   httpChannelSchema,
@@ -218,7 +219,7 @@ const heartbeatSchema = z
   .refine(hasOneUrl, { error: configSchemaMessages.oneUrl() });
 
 /** Where the aggregator sends notifications about alarms. */
-export const notificationsConfigSchema = z.strictObject({
+export const notificationsConfigSchema = lazyStrictObject(() => ({
   channels: z
     .array(channelSchema)
     .superRefine((channels, context) => {
@@ -238,5 +239,5 @@ export const notificationsConfigSchema = z.strictObject({
     .describe(
       "A URL that the aggregator requests regularly, so that a dead man's switch notices when it stops.",
     ),
-});
+}));
 export type NotificationsConfig = z.infer<typeof notificationsConfigSchema>;

@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import { lazyStrictObject } from '../lazyObject.ts';
 import { configSchemaMessages } from './configSchemaMessages.ts';
 
 /** The alarm thresholds in the aggregator's configuration file. */
@@ -23,7 +24,7 @@ const invalidHours = { error: configSchemaMessages.invalidBackupAge() };
 const invalidInterval = { error: configSchemaMessages.invalidCheckInterval() };
 const intervalSchema = z.int(invalidInterval).min(0, invalidInterval).max(10_000, invalidInterval);
 
-const nodeThresholdsSchema = z.strictObject({
+const nodeThresholdsSchema = lazyStrictObject(() => ({
   storage: usageLevelsConfigSchema
     .optional()
     .describe(
@@ -41,9 +42,9 @@ const nodeThresholdsSchema = z.strictObject({
   smartIntervalHours: intervalSchema
     .optional()
     .describe('Hours between SMART reads, which wake sleeping disks. 0 turns them off. Default: `1`.'),
-});
+}));
 
-const guestThresholdsSchema = z.strictObject({
+const guestThresholdsSchema = lazyStrictObject(() => ({
   guestDisk: usageLevelsConfigSchema
     .optional()
     .describe('Usage of each file system of a guest. Default: warning 90, critical 95.'),
@@ -66,10 +67,10 @@ const guestThresholdsSchema = z.strictObject({
     .describe(
       "Maximum age of the last backup of a guest that is in a backup job. `null` removes an inherited limit. Default: only the job's schedule counts.",
     ),
-});
+}));
 
 /** Alarm thresholds in the configuration file. Omitted values are inherited from the global ones, then the defaults. */
-export const thresholdsConfigSchema = z.strictObject({
+export const thresholdsConfigSchema = lazyStrictObject(() => ({
   ...nodeThresholdsSchema.shape,
   ...guestThresholdsSchema.shape,
   hiddenRetentionDays: intervalSchema
@@ -90,5 +91,5 @@ export const thresholdsConfigSchema = z.strictObject({
     .record(z.string().regex(/^[1-9]\d*$/), guestThresholdsSchema)
     .optional()
     .describe('Overrides by VMID. They take precedence over those of a tag.'),
-});
+}));
 export type ThresholdsConfig = z.infer<typeof thresholdsConfigSchema>;

@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import { lazyObject, lazyStrictObject } from '../lazyObject.ts';
 import { lenientFlag, lenientNumber, lenientRows, lenientText, openEnum } from '../lenient.ts';
 import { backupVerdictSchema } from '../model/storage/backupAvailability.ts';
 import { restoreValidationMessages } from '../operate/optionValidationMessages.ts';
@@ -31,7 +32,7 @@ export const approvalRequestStateSchema = openEnum(approvalRequestStates);
 export type ApprovalRequestState = z.infer<typeof approvalRequestStateSchema>;
 
 /** The state of the guest at the time of the request. Secrets are removed from `config`. */
-export const guestSnapshotSchema = z.object({
+export const guestSnapshotSchema = lazyObject(() => ({
   vmid: z.number(),
   kind: openEnum(['qemu', 'lxc']),
   node: lenientText,
@@ -46,7 +47,7 @@ export const guestSnapshotSchema = z.object({
   ha: lenientRows(haConsequenceSchema),
   /** Seconds since the epoch. */
   taken_at: lenientNumber,
-});
+}));
 export type GuestSnapshot = z.infer<typeof guestSnapshotSchema>;
 
 /** Whether the calling key may perform an action now. If not, `message` is shown beside the disabled button. */
@@ -55,7 +56,7 @@ export const actionPermissionSchema = z
   .catch({ allowed: false, code: null, message: null });
 export type ActionPermission = z.infer<typeof actionPermissionSchema>;
 
-export const requestHistoryEntrySchema = z.object({
+export const requestHistoryEntrySchema = lazyObject(() => ({
   at: lenientNumber,
   actor: lenientText,
   /**
@@ -66,10 +67,10 @@ export const requestHistoryEntrySchema = z.object({
   from_state: approvalRequestStateSchema.nullable().catch('unknown').default(null),
   to_state: approvalRequestStateSchema,
   note: lenientText,
-});
+}));
 
 /** The backup that overwrites a guest, as it was at the time of the request. */
-export const requestBackupSchema = z.object({
+export const requestBackupSchema = lazyObject(() => ({
   volume: z.string(),
   /** Seconds since the epoch. */
   taken_at: lenientNumber,
@@ -88,26 +89,26 @@ export const requestBackupSchema = z.object({
   target_storage: lenientText,
   /** Hash of its time, size and saved configuration. The request is executed only if these are unchanged. */
   fingerprint: lenientText,
-});
+}));
 export type RequestBackup = z.infer<typeof requestBackupSchema>;
 
 const optionalBackup = requestBackupSchema.optional().catch(undefined);
 
 /** The snapshot that a rollback restores. */
-const requestSnapshotSchema = z.object({
+const requestSnapshotSchema = lazyObject(() => ({
   name: z.string(),
   /** When it was taken, seconds since the epoch. */
   taken_at: lenientNumber,
   description: lenientText,
   /** Whether the snapshot includes RAM, so that the guest is running after the rollback. */
   with_memory: lenientFlag,
-});
+}));
 
 /** The stored target of a request: a snapshot, or a backup whose volume ID is the `name`. */
 export const requestTargetSchema = requestSnapshotSchema.extend({ backup: optionalBackup });
 export type RequestTarget = z.infer<typeof requestTargetSchema>;
 
-export const approvalRequestSchema = z.object({
+export const approvalRequestSchema = lazyObject(() => ({
   id: z.number(),
   /** Not in proxbox-api: the requested action. Aggregators that omit it support only deletions. */
   action: openEnum(requestActions).default('destroy'),
@@ -163,7 +164,7 @@ export const approvalRequestSchema = z.object({
       .catch(null)
       .default(null),
   ),
-});
+}));
 export type ApprovalRequest = z.infer<typeof approvalRequestSchema>;
 
 export const approvalRequestListSchema = z.object({
@@ -171,7 +172,7 @@ export const approvalRequestListSchema = z.object({
   next_before: lenientNumber,
 });
 
-export const approvalRequestQuerySchema = z.strictObject({
+export const approvalRequestQuerySchema = lazyStrictObject(() => ({
   /** Comma-separated list of states. */
   state: z
     .string()
@@ -185,7 +186,7 @@ export const approvalRequestQuerySchema = z.strictObject({
   vmid: z.coerce.number().int().optional(),
   before: z.coerce.number().int().min(1).optional(),
   limit: z.coerce.number().int().min(1).max(500).optional(),
-});
+}));
 
 const snapshotName = z
   .string()
@@ -225,7 +226,7 @@ export const newApprovalRequestSchema = z
 export type ApprovalRequestInput = z.input<typeof newApprovalRequestSchema>;
 
 /** Body of approve and execute. It repeats the target of the request, and a mismatch returns 409. */
-export const confirmedTargetSchema = z.strictObject({
+export const confirmedTargetSchema = lazyStrictObject(() => ({
   /** Not in proxbox-api: required for any action other than a deletion. */
   action: z.enum(requestActions).optional(),
   snapshot: snapshotName.optional(),
@@ -233,7 +234,7 @@ export const confirmedTargetSchema = z.strictObject({
   vmid: z.number().int(),
   node: z.string().min(1).max(63),
   kind: guestKindSchema,
-});
+}));
 export type ConfirmedTarget = z.infer<typeof confirmedTargetSchema>;
 
 export const requestRejectionSchema = z.strictObject({
@@ -255,7 +256,7 @@ export const volumeInUse = 'volume_in_use';
 export const volumeUseUnknown = 'volume_use_unknown';
 
 /** The latest usable backup of a guest. `none_visible`: all storages were read, and the token sees no usable backup. */
-export const latestBackupSchema = z.object({
+export const latestBackupSchema = lazyObject(() => ({
   state: openEnum(['found', 'none_visible']),
   /** Time of the latest backup, in seconds since the epoch. */
   at: lenientNumber,
@@ -264,7 +265,7 @@ export const latestBackupSchema = z.object({
   reason: z.string().optional().catch(undefined),
   /** The guest's current disks that the backup lacks. Omitted if its content is unknown. */
   missing_disks: z.array(z.string()).optional().catch(undefined),
-});
+}));
 export type LatestBackup = z.infer<typeof latestBackupSchema>;
 
 /** What a request would destroy, according to the live guest. */
@@ -292,7 +293,7 @@ export type RequestPreview = z.infer<typeof requestPreviewSchema>;
 export type RequestSubject = Omit<RequestPreview, 'side_effects' | 'last_backup' | 'blocker'>;
 
 /** Compares the current state of a guest with its state at the time of the request. */
-export const requestComparisonSchema = z.object({
+export const requestComparisonSchema = lazyObject(() => ({
   /**
    * `deleted`: the guest no longer exists; `replaced`: another guest has its VMID; `unknown`: the cluster did not
    * respond.
@@ -316,7 +317,7 @@ export const requestComparisonSchema = z.object({
   sideEffects: wireName('along', lenientRows(sideEffectSchema).nullable().catch(null).default(null)),
   /** Not in proxbox-api. */
   last_backup: latestBackupSchema.nullable().catch(null).default(null),
-});
+}));
 export type RequestComparison = z.infer<typeof requestComparisonSchema>;
 
 /** Reply of execute: the job that was started. Its result appears in the request. */

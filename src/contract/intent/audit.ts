@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import { lazyObject, lazyStrictObject } from '../lazyObject.ts';
 import { lenientNumber, lenientRows, lenientText, openEnum } from '../lenient.ts';
 import { noParams, noQuery, route } from '../routeDefinition.ts';
 import { outcomeSchema } from './outcome.ts';
@@ -10,7 +11,7 @@ export const auditResults = ['succeeded', 'failed', 'blocked', 'skipped', 'outco
 export const auditResultSchema = openEnum(auditResults);
 
 /** One audit log entry, which combines the start record and the completion record of an action. */
-export const auditEntrySchema = z.object({
+export const auditEntrySchema = lazyObject(() => ({
   /** Sequence number of the start record in the hash chain. */
   seq: z.number(),
   entry_id: z.string(),
@@ -31,7 +32,7 @@ export const auditEntrySchema = z.object({
   outcome: z.unknown().default(null),
   completed_at: lenientNumber,
   hash: lenientText,
-});
+}));
 export type AuditEntry = z.infer<typeof auditEntrySchema>;
 
 /** The `outcome` field of an entry for a Proxmox change: the verified outcome and the task that made the change. */
@@ -50,12 +51,12 @@ const auditFilter = {
   to: z.coerce.number().min(0).optional(),
 };
 
-export const auditQuerySchema = z.strictObject({
+export const auditQuerySchema = lazyStrictObject(() => ({
   ...auditFilter,
   /** Only entries older than this `seq`. */
   before: z.coerce.number().int().min(1).optional(),
   limit: z.coerce.number().int().min(1).max(500).optional(),
-});
+}));
 export type AuditQuery = z.output<typeof auditQuerySchema>;
 
 export const auditListSchema = z.object({
@@ -64,7 +65,7 @@ export const auditListSchema = z.object({
   next_before: lenientNumber,
 });
 
-export const auditVerificationSchema = z.object({
+export const auditVerificationSchema = lazyObject(() => ({
   /** Defaults to false. */
   intact: z.boolean().catch(false).default(false),
   /** Number of rows checked. */
@@ -75,7 +76,7 @@ export const auditVerificationSchema = z.object({
   /** Last row and its hash. Store them elsewhere to detect later truncation of the log. */
   head_seq: lenientNumber,
   head_hash: lenientText,
-});
+}));
 export type AuditVerification = z.infer<typeof auditVerificationSchema>;
 
 /** Routes of the audit log. Reading requires `view`. */

@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import { lazyStrictObject } from '../lazyObject.ts';
 import { plainLine } from '../plainLine.ts';
 import { parseWithinLimits } from '../sizeLimits.ts';
 import { type GuestKind, type GuestPayload, guestPayloadSchema } from './guestPayload.ts';
@@ -31,7 +32,7 @@ const anyFields = z
  * One requested change. The apply route takes `payload`; the `proxmox_…` fields are the short form of proxbox-api's
  * plan route. Unknown fields are rejected with their path, whereas proxbox-api ignores them.
  */
-export const intentDiffSchema = z.strictObject({
+export const intentDiffSchema = lazyStrictObject(() => ({
   /** `ensure` is not in proxbox-api. Plans and runs report it as `create` or `update`. */
   op: z.enum([...intentOps, 'ensure']),
   kind: wireKind,
@@ -46,7 +47,7 @@ export const intentDiffSchema = z.strictObject({
   reason: z.string().trim().max(255).pipe(plainLine).optional(),
   /** Validated against {@link guestPayloadSchema} per diff, so that an invalid payload blocks only its own diff. */
   payload: anyFields.optional(),
-});
+}));
 export type IntentDiff = z.infer<typeof intentDiffSchema>;
 
 /** Maximum number of changes in one request. */

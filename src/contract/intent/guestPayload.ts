@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import { lazyStrictObject } from '../lazyObject.ts';
 import { intentValidationMessages } from './intentValidationMessages.ts';
 import { shapeOf } from './options/optionRow.ts';
 import { cloudInitRows, optionRows } from './options/optionTable.ts';
@@ -88,7 +89,7 @@ const settingNames = z
   .max(1_000);
 
 /** The values that an edit started from. `null` means that the setting was not set. */
-const expectedSettingsSchema = z.strictObject({
+const expectedSettingsSchema = lazyStrictObject(() => ({
   name: z.string().max(255).nullable().optional().describe('Current name.'),
   description: z.string().max(65_536).optional().describe('Current notes, with secrets redacted.'),
   onboot: z.boolean().optional().describe('Whether the guest currently starts at boot.'),
@@ -104,13 +105,13 @@ const expectedSettingsSchema = z.strictObject({
     .optional()
     .describe('Current values of the advanced options of the hardware form, by field.'),
   boot_order: z.array(z.string().max(16)).max(128).optional().describe('Current boot order.'),
-});
+}));
 
 /**
  * The desired configuration of a guest. Omitted fields stay unchanged in an update and get Proxmox's defaults in a
  * creation. The aliases (`memory`, `name` of a container, `iso`, …) come from the NetBox plugin.
  */
-export const guestPayloadSchema = z.strictObject({
+export const guestPayloadSchema = lazyStrictObject(() => ({
   vmid: vmidSchema.describe('VMID of the guest, unique within its cluster.'),
   node: nodeSchema
     .optional()
@@ -225,5 +226,5 @@ export const guestPayloadSchema = z.strictObject({
   /** Root password of a new container. It is never stored or logged. Prefer public keys. */
   password: z.string().min(5).max(128).optional(),
   cloud_init: cloudInitSchema.optional().describe('Cloud-init settings. Passwords are not allowed.'),
-});
+}));
 export type GuestPayload = z.infer<typeof guestPayloadSchema>;

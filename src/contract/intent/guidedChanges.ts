@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import { lazyObject, lazyStrictObject } from '../lazyObject.ts';
 import { lenientFlag, lenientNumber, lenientRows, lenientText, openEnum } from '../lenient.ts';
 import { optionChoiceSchema } from '../operate/optionChoices.ts';
 import { noQuery, route } from '../routeDefinition.ts';
@@ -33,16 +34,16 @@ export const creationSourcesSchema = z.object({
 });
 export type CreationSources = z.infer<typeof creationSourcesSchema>;
 
-export const tokenCheckSchema = z.object({
+export const tokenCheckSchema = lazyObject(() => ({
   /** The IDs of the cluster's tokens or users. */
   credentials: lenientRows(z.string()),
   /** The privileges that are not granted on any path; `null` if Proxmox did not report them. */
   missing: z.array(z.string()).nullable().catch(null),
-});
+}));
 export type TokenCheck = z.infer<typeof tokenCheckSchema>;
 
 /** The properties of a new guest that affect its placement. */
-export const placementRequestSchema = z.strictObject({
+export const placementRequestSchema = lazyStrictObject(() => ({
   kind: guestKindSchema,
   ...guestPayloadSchema.pick({
     template_vmid: true,
@@ -56,11 +57,11 @@ export const placementRequestSchema = z.strictObject({
     storage: true,
     nics: true,
   }).shape,
-});
+}));
 export type PlacementRequest = z.infer<typeof placementRequestSchema>;
 
 /** A candidate node for a new guest, with its storages and bridges. */
-export const nodeSuggestionSchema = z.object({
+export const nodeSuggestionSchema = lazyObject(() => ({
   ...optionChoiceSchema.shape,
   /** The storage that was checked; `null` if the template's storage is used, or if the node has no suitable one. */
   storage: lenientText,
@@ -72,18 +73,18 @@ export const nodeSuggestionSchema = z.object({
   disk_format: lenientText,
   /** The same for a TPM state. */
   tpm_format: lenientText,
-});
+}));
 export type NodeSuggestion = z.infer<typeof nodeSuggestionSchema>;
 
-export const placementSuggestionSchema = z.object({
+export const placementSuggestionSchema = lazyObject(() => ({
   /** The cluster's next free VMID that has no backups. It is not reserved. */
   vmid: z.number(),
   /** The candidate nodes, best first. */
   nodes: lenientRows(nodeSuggestionSchema),
-});
+}));
 export type PlacementSuggestion = z.infer<typeof placementSuggestionSchema>;
 
-const guestHardwareSchema = z.object({
+const guestHardwareSchema = lazyObject(() => ({
   /** The disks, drives, network devices and other bootable devices in Proxmox syntax, by key. */
   devices: z.record(z.string(), z.string()),
   /** Empty if the VM has no explicit order. */
@@ -94,17 +95,17 @@ const guestHardwareSchema = z.object({
   iothread: z.boolean(),
   /** The model for a new network device; `null` for a container. */
   nic_model: lenientText,
-});
+}));
 export type GuestHardware = z.infer<typeof guestHardwareSchema>;
 
 /** What a node offers for new devices and downloads. */
-export const nodeResourcesSchema = z.object({
+export const nodeResourcesSchema = lazyObject(() => ({
   /** The available storages, those with the most free space first. */
   storages: lenientRows(
     z.object({ ...optionChoiceSchema.shape, content: z.array(z.string()), disk_format: lenientText }),
   ),
   bridges: lenientRows(z.string()),
-});
+}));
 export type NodeResources = z.infer<typeof nodeResourcesSchema>;
 
 /** The container templates that Proxmox offers for download. */
@@ -114,7 +115,7 @@ export const templateCatalogSchema = z.object({
 export type TemplateCatalog = z.infer<typeof templateCatalogSchema>;
 
 /** The settings that can be edited, including pending changes. Secrets in the notes are redacted. */
-export const guestSettingsSchema = z.object({
+export const guestSettingsSchema = lazyObject(() => ({
   kind: openEnum(['qemu', 'lxc']),
   status: lenientText,
   name: lenientText,
@@ -134,7 +135,7 @@ export const guestSettingsSchema = z.object({
   pending: z.array(z.string()).optional().catch(undefined),
   /** Absent before version 0.4.0. */
   hardware: guestHardwareSchema.optional().catch(undefined),
-});
+}));
 export type GuestSettings = z.infer<typeof guestSettingsSchema>;
 
 const cluster = z.string().min(1).max(63);

@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import { lazyObject, lazyStrictObject } from '../lazyObject.ts';
 import { haGroupOperations, haRuleOperations } from '../operate/haConfigOperations.ts';
 import { haRequestedStates, haResourceOperations, haSectionName } from '../operate/haOperations.ts';
 import { guestPayloadSchema } from './guestPayload.ts';
@@ -11,7 +12,7 @@ const group = haGroupOperations.create_ha_group.shape;
 const [{ shape: nodeRule }, { shape: resourceRule }] = haRuleOperations.create_ha_rule.options;
 
 /** The fields of a guest's entry that are not part of the guest's own configuration. */
-export const membershipSchema = z.object({
+export const membershipSchema = lazyObject(() => ({
   pool: guestPayloadSchema.shape.pool,
   ha: z
     .strictObject({
@@ -33,7 +34,7 @@ export const membershipSchema = z.object({
     )
     .optional()
     .describe('Lets HA manage the guest. Omitted settings stay unchanged.'),
-});
+}));
 export type GuestMembership = z.infer<typeof membershipSchema>;
 
 const common = {
@@ -47,12 +48,12 @@ const disabled = nodeRule.disabled.describe('Keep the rule without applying it.'
 const resourcesDescription = 'HA resources, such as `[vm:101, ct:200]`.';
 
 /** An HA group in a document. Omitted fields stay unchanged. */
-export const documentGroupSchema = z.strictObject({
+export const documentGroupSchema = lazyStrictObject(() => ({
   ...common,
   nodes,
   restricted: group.restricted.describe('Allow no other node.'),
   nofailback: group.nofailback.describe('Do not return to a node with a higher priority.'),
-});
+}));
 export type DocumentGroup = z.infer<typeof documentGroupSchema>;
 
 /** An HA rule in a document. Omitted fields stay unchanged. */

@@ -1,6 +1,7 @@
 import * as z from 'zod';
 import { clusterListSchema, grantSchema } from '../access/accessSchemas.ts';
 import { roleListSchema } from '../access/roles.ts';
+import { lazyObject } from '../lazyObject.ts';
 import { lenientFlag, lenientNumber, lenientRows, lenientText } from '../lenient.ts';
 import { noParams, noQuery, route } from '../routeDefinition.ts';
 import { intentValidationMessages } from './intentValidationMessages.ts';
@@ -12,7 +13,7 @@ import { actorSchema, permissionListSchema, permissionSchema } from './permissio
 const keyClusters = z.array(z.string()).nullable().optional().catch(undefined);
 
 /** Reply of `GET /me`: the identity of the calling key and what it may do. */
-export const meSchema = z.object({
+export const meSchema = lazyObject(() => ({
   actor: lenientText,
   key_id: lenientText,
   label: lenientText,
@@ -41,11 +42,11 @@ export const meSchema = z.object({
   writes_enabled: lenientFlag,
   /** Keys of the clusters that have write access enabled. */
   writable_clusters: lenientRows(z.string()),
-});
+}));
 export type Me = z.infer<typeof meSchema>;
 
 /** The metadata of a key, without its secret. Times are seconds since the epoch. */
-export const keyRowSchema = z.object({
+export const keyRowSchema = lazyObject(() => ({
   id: z.string(),
   label: lenientText,
   actor: lenientText,
@@ -61,16 +62,16 @@ export const keyRowSchema = z.object({
   last_used_at: lenientNumber,
   expires_at: lenientNumber,
   revoked_at: lenientNumber,
-});
+}));
 export type KeyRow = z.infer<typeof keyRowSchema>;
 
 /** A key that was just created or rotated. This is the only reply that contains its secret. */
-export const newKeyReplySchema = z.object({
+export const newKeyReplySchema = lazyObject(() => ({
   ...keyRowSchema.shape,
   raw_key: z.string(),
   /** Not in proxbox-api: a warning about the key. */
   note: lenientText,
-});
+}));
 
 export const newKeySchema = z
   .strictObject({

@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import { lazyStrictObject } from '../lazyObject.ts';
 import { plainLine } from '../plainLine.ts';
 import type { IntentDiff } from './diff.ts';
 import { guestKindSchema, guestPayloadSchema, nodeSchema, optionFields } from './guestPayload.ts';
@@ -89,7 +90,7 @@ export const documentGuestSchema = z.discriminatedUnion('op', [
 export type DocumentGuest = z.infer<typeof documentGuestSchema>;
 
 /** An intent document (`*.proxbox-intent.yaml` or `.json`). Passwords are not allowed in it. */
-export const intentDocumentSchema = z.strictObject({
+export const intentDocumentSchema = lazyStrictObject(() => ({
   version: z.literal(1).describe('Version of the document format. Always 1.'),
   cluster: z.string().min(1).max(63).describe('Key of the target cluster.'),
   guests: z
@@ -106,7 +107,7 @@ export const intentDocumentSchema = z.strictObject({
     .max(200)
     .optional()
     .describe('HA rules to create or update (Proxmox VE 9).'),
-});
+}));
 export type IntentDocument = z.infer<typeof intentDocumentSchema>;
 
 /** Converts a document to diffs, in the order of {@link documentEntries}. */

@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import { lazyObject, lazyStrictObject } from '../lazyObject.ts';
 import { lenientFlag, lenientNumber, lenientRows, lenientText, openEnum } from '../lenient.ts';
 import { intentDiffSchema, intentOps, maxDiffs } from './diff.ts';
 
@@ -16,27 +17,27 @@ export const clusterSelector = {
  * Body of `POST /intent/plan`. `actor` and `branch_id` are accepted for existing clients and are informational. Only
  * the API key identifies the requester.
  */
-export const planRequestSchema = z.strictObject({
+export const planRequestSchema = lazyStrictObject(() => ({
   ...clusterSelector,
   branch_id: z.number().int().nullable().optional(),
   actor: z.string().max(255).nullable().optional(),
   /** Not in proxbox-api: only compare the changes with the cluster. This needs no write access, and cannot be applied. */
   read_only: z.boolean().optional(),
   diffs: z.array(intentDiffSchema).max(maxDiffs).default([]),
-});
+}));
 
 export const verdicts = ['permitted', 'warning', 'blocked'] as const;
 export const verdictSchema = openEnum(verdicts);
 export type Verdict = z.infer<typeof verdictSchema>;
 
 /** One result of checking a change against the live cluster. */
-export const planFindingSchema = z.object({
+export const planFindingSchema = lazyObject(() => ({
   code: z.string().describe('Stable code, such as `vmid_taken`.'),
   verdict: verdictSchema.describe('Whether this finding blocks the change.'),
   message: z.string().describe('Explains the problem and its fix to the operator.'),
   field: lenientText.describe('The affected payload field, such as `memory_mib` or `disks.0`.'),
   suggestion: lenientText.optional().describe('Not in proxbox-api: a suggested value for the field.'),
-});
+}));
 export type PlanFinding = z.infer<typeof planFindingSchema>;
 
 const exemptions = ['consented', 'existing', 'needs_approval', 'not_compared'] as const;
@@ -59,7 +60,7 @@ export const planChangeSchema = z.object({
 export type PlanChange = z.infer<typeof planChangeSchema>;
 
 /** The effect of a change on an HA resource, rule or group. */
-export const haConsequenceSchema = z.object({
+export const haConsequenceSchema = lazyObject(() => ({
   subject: openEnum(['resource', 'rule', 'group']).describe('The type of the HA object.'),
   id: z.string().describe('Its ID or name.'),
   effect: openEnum(['removed', 'changed', 'unchanged']).describe('What will happen to it.'),
@@ -76,11 +77,11 @@ export const haConsequenceSchema = z.object({
     .optional()
     .catch(undefined)
     .describe('The values in `message`.'),
-});
+}));
 export type HaConsequence = z.infer<typeof haConsequenceSchema>;
 
 /** A value of an entry that differs from the cluster. */
-export const driftSchema = z.object({
+export const driftSchema = lazyObject(() => ({
   path: z
     .array(z.union([z.string(), z.number()]))
     .describe('Its position in the entry, such as `["disks", 0, "size_gib"]`.'),
@@ -99,10 +100,10 @@ export const driftSchema = z.object({
     ])
     .nullable()
     .describe('The live value as a document would give it; `null` if it is not set.'),
-});
+}));
 export type Drift = z.infer<typeof driftSchema>;
 
-export const planVerdictSchema = z.object({
+export const planVerdictSchema = lazyObject(() => ({
   index: z.number().describe('Index of the diff in the request.'),
   netbox_id: lenientNumber.describe('The NetBox ID that the diff named, if any.'),
   op: openEnum(intentOps).describe('The requested operation.'),
@@ -135,7 +136,7 @@ export const planVerdictSchema = z.object({
     .catch(false)
     .default(false)
     .describe('Whether the guest already has the desired configuration.'),
-});
+}));
 export type PlanVerdict = z.infer<typeof planVerdictSchema>;
 
 /** Why a plan as a whole cannot be applied now, such as `writes_disabled` or `not_quorate`. */
@@ -145,7 +146,7 @@ export const planBlockerSchema = z.object({
 });
 export type PlanBlocker = z.infer<typeof planBlockerSchema>;
 
-export const planReplySchema = z.object({
+export const planReplySchema = lazyObject(() => ({
   permitted: z
     .boolean()
     .catch(false)
@@ -184,5 +185,5 @@ export const planReplySchema = z.object({
     .catch({ quorate: null })
     .default({ quorate: null })
     .describe('Quorum at the time of planning; `null` when the cluster did not report it.'),
-});
+}));
 export type PlanReply = z.infer<typeof planReplySchema>;

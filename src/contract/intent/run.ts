@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import { lazyObject, lazyStrictObject } from '../lazyObject.ts';
 import { lenientNumber, lenientRows, lenientText, openEnum } from '../lenient.ts';
 import { outageRiskSchema } from '../model/nodeOutage.ts';
 import { operationNames } from '../operate/operationNames.ts';
@@ -9,7 +10,7 @@ import { outcomeSchema } from './outcome.ts';
 /** Schemas of the apply request, of runs, and of their events. */
 
 /** Body of `POST /intent/apply`. The query selects the cluster with `endpoint_id` or `cluster`. */
-export const applyRequestSchema = z.strictObject({
+export const applyRequestSchema = lazyStrictObject(() => ({
   /** Idempotency key chosen by the client. Repeating it returns the same run. */
   run_uuid: z.string().min(1).max(255).pipe(plainLine),
   branch_id: z.number().int().nullable().optional(),
@@ -20,15 +21,15 @@ export const applyRequestSchema = z.strictObject({
    * changed.
    */
   plan_hash: z.string().max(128).optional(),
-});
+}));
 export type ApplyRequest = z.input<typeof applyRequestSchema>;
 
-export const applyQuerySchema = z.strictObject({
+export const applyQuerySchema = lazyStrictObject(() => ({
   endpoint_id: z.coerce.number().int().min(1).optional(),
   cluster: z.string().min(1).max(63).optional(),
   /** `false` returns 202 immediately, and the client follows the run's events. Defaults to true, as in proxbox-api. */
   wait: z.enum(['true', 'false']).optional(),
-});
+}));
 
 /**
  * Statuses of a run item: proxbox-api's results, the in-progress states, and `delete-pending-approval` for a filed
@@ -48,7 +49,7 @@ export const itemStatuses = [
 export const itemStatusSchema = openEnum(itemStatuses);
 export type ItemStatus = z.infer<typeof itemStatusSchema>;
 
-export const runItemSchema = z.object({
+export const runItemSchema = lazyObject(() => ({
   index: z.number().describe('The position of the step in the request.'),
   netbox_id: lenientNumber.describe('The NetBox ID that the diff named, if any.'),
   vmid: lenientNumber.describe('0 when the diff has no VMID, as in proxbox-api.'),
@@ -83,7 +84,7 @@ export const runItemSchema = z.object({
   progress: lenientNumber.describe('From 0 to 1 while the task reports progress, otherwise `null`.'),
   started_at: lenientNumber.describe('When it started, in epoch seconds.'),
   ended_at: lenientNumber.describe('When it ended, in epoch seconds.'),
-});
+}));
 export type RunItem = z.infer<typeof runItemSchema>;
 
 export const runStates = ['queued', 'running', 'done'] as const;
@@ -103,7 +104,7 @@ export const remainingGuestsSchema = z
   .default(null);
 export type RemainingGuests = z.infer<typeof remainingGuestsSchema>;
 
-export const runSchema = z.object({
+export const runSchema = lazyObject(() => ({
   run_uuid: z.string().describe('The ID that the client chose.'),
   state: openEnum(runStates).describe('`done` does not imply success. See `overall`.'),
   overall: openEnum(overallResults)
@@ -133,7 +134,7 @@ export const runSchema = z.object({
   created_at: lenientNumber.describe('When it was created, in epoch seconds.'),
   ended_at: lenientNumber.describe('When it ended, in epoch seconds.'),
   results: lenientRows(runItemSchema).describe('One entry for each step.'),
-});
+}));
 export type IntentRun = z.infer<typeof runSchema>;
 
 export const runListSchema = z.object({

@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import { lazyObject } from '../lazyObject.ts';
 import { lenientNumber, lenientRows, lenientText } from '../lenient.ts';
 import { noParams, noQuery, route } from '../routeDefinition.ts';
 import { intentValidationMessages } from './intentValidationMessages.ts';
@@ -12,7 +13,7 @@ export const enableWritesPhrase = 'allow-edit-and-add-actions';
 /** Days until an undecided approval request expires. */
 const ttlDays = z.number().int().min(1).max(365);
 
-export const endpointSettingSchema = z.object({
+export const endpointSettingSchema = lazyObject(() => ({
   /** Key of the cluster. */
   cluster: z.string(),
   /** ID of the cluster's first endpoint; `null` when the cluster is no longer configured. */
@@ -23,10 +24,10 @@ export const endpointSettingSchema = z.object({
   protection: chosenProtectionSchema,
   updated_at: lenientNumber,
   updated_by: lenientText,
-});
+}));
 
 /** The field names match the settings of the NetBox plugin. */
-export const intentSettingsSchema = z.object({
+export const intentSettingsSchema = lazyObject(() => ({
   /** Enables write access globally. Defaults to false. */
   netbox_to_proxmox_enabled: z.boolean().catch(false).default(false),
   /** Whether users may approve their own requests. Defaults to false. */
@@ -36,7 +37,7 @@ export const intentSettingsSchema = z.object({
   endpoints: lenientRows(endpointSettingSchema),
   updated_at: lenientNumber,
   updated_by: lenientText,
-});
+}));
 export type IntentSettings = z.infer<typeof intentSettingsSchema>;
 
 /** Body of `PATCH /intent/settings`. Omitted settings stay unchanged. */

@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import { lazyObject } from '../lazyObject.ts';
 import { lenientNumber, lenientText, openEnum } from '../lenient.ts';
 import { wireName } from '../wireNames.ts';
 import { intentValidationMessages } from './intentValidationMessages.ts';
@@ -15,7 +16,7 @@ export const upidSchema = z
   );
 
 /** The log of a Proxmox task, with secrets removed. */
-export const taskLogSchema = z.object({
+export const taskLogSchema = lazyObject(() => ({
   cluster: lenientText,
   upid: lenientText,
   /** `unknown` when the log could be read but the task status could not. */
@@ -28,5 +29,5 @@ export const taskLogSchema = z.object({
   lines: z.array(z.string()).catch([]),
   /** Which part is omitted because the log is too long for one reply or could not be read in time. */
   omittedPart: wireName('left_out', openEnum(['none', 'beginning', 'end'])),
-});
+}));
 export type TaskLog = z.infer<typeof taskLogSchema>;

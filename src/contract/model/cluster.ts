@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import { lazyObject } from '../lazyObject.ts';
 import { lenientFlag, lenientNumber, lenientRows, lenientText, openEnum } from '../lenient.ts';
 import { withOutputSchema } from '../outputSchemas.ts';
 import { wireName } from '../wireNames.ts';
@@ -27,13 +28,13 @@ import { defaultThresholds } from './usageLevel.ts';
 const nullableError = fleetErrorSchema.nullable().catch(null).default(null);
 
 /** The quorum state at one endpoint. Endpoints that disagree indicate a network partition. */
-export const quorumViewSchema = z.object({
+export const quorumViewSchema = lazyObject(() => ({
   endpoint: z.string().describe('The address of the endpoint.'),
   node: lenientText.describe('The node that responded at this endpoint.'),
   quorate: lenientFlag.describe('Whether it reported quorum.'),
   atMs: lenientNumber.describe('When it was read, in epoch milliseconds.'),
   error: nullableError,
-});
+}));
 export type QuorumView = z.infer<typeof quorumViewSchema>;
 
 /**
@@ -41,7 +42,7 @@ export type QuorumView = z.infer<typeof quorumViewSchema>;
  * API does not report votes, so they are calculated from the configuration and membership (`approximate`), and are
  * `null` if an input is missing.
  */
-export const quorumSchema = z.object({
+export const quorumSchema = lazyObject(() => ({
   state: openEnum(['quorate', 'notQuorate', 'split', 'standalone']).describe(
     'The quorum that the nodes report. `split`: they disagree.',
   ),
@@ -84,11 +85,11 @@ export const quorumSchema = z.object({
     .catch({ quorate: null, expectedVotes: null, votes: null, device: null })
     .describe('The Proxmox API path that each value comes from, or `null` if it was not reported.'),
   views: lenientRows(quorumViewSchema).describe('The quorum state that each endpoint reported.'),
-});
+}));
 export type Quorum = z.infer<typeof quorumSchema>;
 
 /** The CRM master row of `/cluster/ha/status/current`, parsed. */
-export const haMasterSchema = z.object({
+export const haMasterSchema = lazyObject(() => ({
   node: lenientText,
   state: openEnum(['active', 'idle', 'unresponsive', 'clockDrift', 'neverUsed'], {
     unresponsive: 'silent',
@@ -103,14 +104,14 @@ export const haMasterSchema = z.object({
     'Its last status update, in epoch seconds.',
   ),
   rawStatus: lenientText.describe('The status text from Proxmox.'),
-});
+}));
 export type HaMaster = z.infer<typeof haMasterSchema>;
 
 /**
  * The fencing row (HA manager 5.1.3 and newer). `unsupported`: an older version that does not report it, which is not
  * the same as disarmed.
  */
-export const haFencingSchema = z.object({
+export const haFencingSchema = lazyObject(() => ({
   state: openEnum(['armed', 'standby', 'disarming', 'disarmed', 'unsupported'], {
     unsupported: 'notOffered',
   }).describe('Whether HA is armed. `notOffered`: this version does not report it.'),
@@ -123,14 +124,14 @@ export const haFencingSchema = z.object({
   lastArmedMs: lenientNumber.describe(
     'When HA was last seen armed before that. If `null`, it may have been disarmed for any length of time.',
   ),
-});
+}));
 export type HaFencing = z.infer<typeof haFencingSchema>;
 
 /**
  * The load state of one section of a cluster's data: `read` (loaded), `unsupported` (not available in this Proxmox
  * version), `movedToRules` (groups were migrated to rules), `failed`, or `notLoaded` (no result yet).
  */
-export const sectionSchema = z.object({
+export const sectionSchema = lazyObject(() => ({
   state: openEnum(['read', 'unsupported', 'movedToRules', 'failed', 'notLoaded'], {
     unsupported: 'notOffered',
     notLoaded: 'never',
@@ -142,14 +143,14 @@ export const sectionSchema = z.object({
     .catch(0)
     .default(0)
     .describe('Number of rows in the last response that could not be parsed.'),
-});
+}));
 export type Section = z.infer<typeof sectionSchema>;
 export type { SectionName } from './sectionNames.ts';
 
 const neverLoaded: Section = { state: 'notLoaded', readAtMs: null, error: null, droppedRows: 0 };
 
 /** An endpoint of a cluster and the result of the last request to it. It never contains credentials. */
-export const clusterEndpointSchema = z.object({
+export const clusterEndpointSchema = lazyObject(() => ({
   endpointId: z.number().describe("The endpoint's stable ID, as used in selectors."),
   url: z
     .string()
@@ -165,11 +166,11 @@ export const clusterEndpointSchema = z.object({
     'How its certificate is verified.',
   ),
   error: nullableError,
-});
+}));
 export type ClusterEndpoint = z.infer<typeof clusterEndpointSchema>;
 
 /** A Proxmox cluster (or standalone node) as the aggregator sees it. */
-export const clusterSchema = z.object({
+export const clusterSchema = lazyObject(() => ({
   id: z.string().describe('`cluster:<key>`.'),
   key: z.string().describe("The cluster's unique name in the aggregator's configuration."),
   name: z
@@ -400,5 +401,5 @@ export const clusterSchema = z.object({
     .default(defaultThresholds)
     .describe("The alarm thresholds from the server's configuration."),
   ...suppressionsSchema.shape,
-});
+}));
 export type Cluster = z.infer<typeof clusterSchema>;

@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import { lazyObject } from '../lazyObject.ts';
 import { lenientFlag, lenientRows, lenientText } from '../lenient.ts';
 import { wireName } from '../wireNames.ts';
 import { certificateSchema, fleetErrorSchema } from './fleetError.ts';
@@ -6,7 +7,7 @@ import { certificateSchema, fleetErrorSchema } from './fleetError.ts';
 /** Schemas of the addresses and certificates of a cluster's nodes. */
 
 /** The address and certificate of a node, which are needed to add it as an endpoint. */
-export const nodeAddressSchema = z.object({
+export const nodeAddressSchema = lazyObject(() => ({
   name: z.string(),
   /** The node's address in the cluster network, or `null` if not reported. */
   address: lenientText,
@@ -19,7 +20,7 @@ export const nodeAddressSchema = z.object({
   fingerprint256: lenientText,
   /** Whether the cluster CA signed that certificate, or `null` if not reported. */
   signedByCluster: lenientFlag,
-});
+}));
 export type NodeAddress = z.infer<typeof nodeAddressSchema>;
 
 /** The cluster CA, which signs the certificates of current and future nodes. */
@@ -27,10 +28,10 @@ export const clusterCaSchema = z.object({ pem: z.string(), certificate: certific
 export type ClusterCa = z.infer<typeof clusterCaSchema>;
 
 /** All nodes of a cluster with their addresses and certificates. Values that could not be loaded are `null`. */
-export const clusterAddressesSchema = z.object({
+export const clusterAddressesSchema = lazyObject(() => ({
   nodes: lenientRows(nodeAddressSchema),
   ca: wireName('authority', clusterCaSchema.nullable().catch(null).default(null)),
   /** Why nodes, addresses or fingerprints are missing; `null` when everything was read. */
   error: fleetErrorSchema.nullable().catch(null).default(null),
-});
+}));
 export type ClusterAddresses = z.infer<typeof clusterAddressesSchema>;

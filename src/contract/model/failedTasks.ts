@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import { lazyObject, lazyStrictObject } from '../lazyObject.ts';
 import { lenientNumber, lenientRows, lenientText } from '../lenient.ts';
 import { wireName } from '../wireNames.ts';
 import { fleetErrorSchema } from './fleetError.ts';
@@ -7,19 +8,19 @@ import { guestTaskSchema } from './guests/guestDetail.ts';
 /** The queries and the response of the routes that list Proxmox tasks. */
 
 /** Query of `GET /fleet/failed-tasks`. */
-export const failedTasksQuerySchema = z.strictObject({
+export const failedTasksQuerySchema = lazyStrictObject(() => ({
   /** Optional filters: a cluster's key and a node's name. */
   cluster: z.string().min(1).max(63).optional(),
   node: z.string().min(1).max(63).optional(),
   /** The earliest start time, in epoch seconds. */
   since: z.coerce.number().int().min(0),
-});
+}));
 
 /** Query of `GET /fleet/tasks`. */
 export const tasksQuerySchema = failedTasksQuerySchema.omit({ since: true }).required({ cluster: true });
 
 /** Proxmox tasks, newest first. */
-export const failedTasksSchema = z.object({
+export const failedTasksSchema = lazyObject(() => ({
   serverTimeMs: z.number(),
   tasks: lenientRows(
     guestTaskSchema.extend({
@@ -36,6 +37,6 @@ export const failedTasksSchema = z.object({
   ),
   /** Nodes whose task list was truncated to the newest entries. */
   truncatedNodes: wireName('cut', lenientRows(z.object({ cluster: z.string(), node: z.string() }))),
-});
+}));
 export type FailedTasks = z.infer<typeof failedTasksSchema>;
 export type FailedTask = FailedTasks['tasks'][number];

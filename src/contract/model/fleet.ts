@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import { lazyObject } from '../lazyObject.ts';
 import { lenientNumber, lenientRows } from '../lenient.ts';
 import { clusterSchema } from './cluster.ts';
 import { guestSchema } from './guests/guest.ts';
@@ -61,16 +62,16 @@ export type FleetSnapshot = z.infer<typeof fleetSnapshotSchema>;
  * Stream event `begin`: starts a snapshot that is sent cluster by cluster (see {@link fleetPartSchema}). Deltas can
  * arrive in between. Changes to a cluster that has not been sent yet are included in its parts.
  */
-export const fleetBeginSchema = z.object({
+export const fleetBeginSchema = lazyObject(() => ({
   ...position,
   aggregatorVersion: z.string().catch('unknown'),
   /** All clusters, in their state at the start of the snapshot. */
   clusters: recordLists.clusters,
-});
+}));
 export type FleetBegin = z.infer<typeof fleetBeginSchema>;
 
 /** Stream event `part`: records of one cluster. The cluster's own record is in the last part. */
-export const fleetPartSchema = z.object({
+export const fleetPartSchema = lazyObject(() => ({
   epoch: z.string(),
   seq: z.number(),
   /** Key of the cluster. */
@@ -78,7 +79,7 @@ export const fleetPartSchema = z.object({
   /** If true, any record of this cluster that was not in its parts has been removed. */
   isLast: z.boolean(),
   records: fleetRecordsSchema,
-});
+}));
 export type FleetPart = z.infer<typeof fleetPartSchema>;
 
 /** Stream event `delta`: new and changed records, and the IDs of removed ones. */
@@ -90,13 +91,13 @@ export const fleetDeltaSchema = z.object({
 export type FleetDelta = z.infer<typeof fleetDeltaSchema>;
 
 /** Stream event `heartbeat`, sent when nothing changed for a while. */
-export const fleetHeartbeatSchema = z.object({
+export const fleetHeartbeatSchema = lazyObject(() => ({
   epoch: z.string(),
   seq: z.number(),
   serverTimeMs: z.number(),
   /** The interval between heartbeats. A client reconnects after it misses three. */
   intervalMs: lenientNumber,
-});
+}));
 export type FleetHeartbeat = z.infer<typeof fleetHeartbeatSchema>;
 
 /** Returns a set of empty record lists. */

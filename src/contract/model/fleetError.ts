@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import { lazyObject } from '../lazyObject.ts';
 import { lenientNumber, lenientText, openEnum } from '../lenient.ts';
 import { wireName } from '../wireNames.ts';
 
@@ -59,16 +60,16 @@ export const fleetErrorCodeSchema = openEnum(
 export type FleetErrorCode = z.infer<typeof fleetErrorCodeSchema>;
 
 /** The certificate that a server presented, which the user compares before trusting it. */
-export const certificateSchema = z.object({
+export const certificateSchema = lazyObject(() => ({
   subject: z.string().describe('The subject of the certificate.'),
   issuer: z.string().describe('Its issuer.'),
   validFrom: z.string().describe('The start of its validity.'),
   validTo: z.string().describe('The end of its validity.'),
   fingerprint256: z.string().describe('SHA-256 of the DER form, as uppercase hex pairs separated by colons.'),
-});
+}));
 export type Certificate = z.infer<typeof certificateSchema>;
 
-export const fleetErrorSchema = z.object({
+export const fleetErrorSchema = lazyObject(() => ({
   code: fleetErrorCodeSchema.describe('A stable code for the cause.'),
   message: z
     .string()
@@ -85,5 +86,5 @@ export const fleetErrorSchema = z.object({
     .default(null)
     .describe('The certificate that was not trusted.'),
   expectedFingerprint: lenientText.describe('Fingerprint that was expected, for `tlsFingerprintMismatch`.'),
-});
+}));
 export type FleetError = z.infer<typeof fleetErrorSchema>;

@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import { lazyObject, lazyStrictObject } from '../lazyObject.ts';
 import { lenientNumber, lenientRows, lenientText, openEnum } from '../lenient.ts';
 import { wireName } from '../wireNames.ts';
 import { sidPattern } from './placement.ts';
@@ -49,7 +50,7 @@ export type FleetEventKind = (typeof fleetEventKinds)[number];
  * (a guest that was running when its node went offline), `removed`, and for polling `read`, `lost` (failed) and
  * `paused` (no client is watching).
  */
-export const fleetEventSchema = z.object({
+export const fleetEventSchema = lazyObject(() => ({
   /** Unique in the fleet, and the same on every aggregator. */
   id: z.string(),
   cluster: z.string(),
@@ -80,7 +81,7 @@ export const fleetEventSchema = z.object({
   detail: lenientText,
   /** The user who started the task. */
   user: lenientText,
-});
+}));
 export type FleetEvent = z.infer<typeof fleetEventSchema>;
 
 const kindList = z
@@ -105,7 +106,7 @@ const filters = {
 };
 
 /** Query of `GET /fleet/events`. */
-export const fleetEventsQuerySchema = z.strictObject({
+export const fleetEventsQuerySchema = lazyStrictObject(() => ({
   ...filters,
   limit: z.coerce.number().int().min(1).max(1_000).optional(),
   /** The `next` value of the previous page. */
@@ -113,12 +114,12 @@ export const fleetEventsQuerySchema = z.strictObject({
     .string()
     .regex(/^\d{1,16}\.\d{1,16}$/)
     .optional(),
-});
+}));
 
 export const fleetEventsExportQuerySchema = z.strictObject({ ...filters, format: z.enum(['json', 'csv']) });
 
 /** Body of `GET /fleet/events`, newest first. */
-export const fleetEventsSchema = z.object({
+export const fleetEventsSchema = lazyObject(() => ({
   serverTimeMs: z.number(),
   /**
    * Where the events are stored. `memory`: there is no store, so the timeline is lost on restart and holds at most
@@ -135,5 +136,5 @@ export const fleetEventsSchema = z.object({
   events: lenientRows(fleetEventSchema),
   /** Pass as `before` for older ones; `null` at the end. */
   next: lenientText,
-});
+}));
 export type FleetEvents = z.infer<typeof fleetEventsSchema>;

@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import { lazyObject } from '../lazyObject.ts';
 import { lenientNumber, lenientText, openEnum } from '../lenient.ts';
 import { tones } from '../stateView.ts';
 import { effectiveStates } from './guests/effectiveState.ts';
@@ -36,7 +37,7 @@ export const guestStateSchema = guestSchema
   });
 export type GuestState = z.infer<typeof guestStateSchema>;
 
-export const dataStatusSchema = z.object({
+export const dataStatusSchema = lazyObject(() => ({
   cluster: z.string().describe('The key of the cluster.'),
   ageMs: lenientNumber.describe('The age of its guest list; `null` if it was never read.'),
   error: lenientText.describe('Why its data is old or incomplete; `null` if it is current.'),
@@ -45,10 +46,10 @@ export const dataStatusSchema = z.object({
     .optional()
     .catch(undefined)
     .describe('`true` if its nodes, storages and backups are not monitored.'),
-});
+}));
 export type DataStatus = z.infer<typeof dataStatusSchema>;
 
-export const guestQuerySchema = z.object({
+export const guestQuerySchema = lazyObject(() => ({
   guests: z.array(guestStateSchema).describe('The matching guests, by cluster and VMID.'),
   total: z.number().describe('The number of matches, including those beyond the limit.'),
   warnings: z
@@ -58,13 +59,13 @@ export const guestQuerySchema = z.object({
     .describe('Present if the search names a node or a cluster that does not exist.'),
   undecided: z.number().describe('The number of other guests that may match, but whose data is missing.'),
   clusters: z.array(dataStatusSchema).describe('The clusters that were searched.'),
-});
+}));
 export type GuestQueryResult = z.infer<typeof guestQuerySchema>;
 
 const tone = z.enum(tones).catch('unknown').describe('`fail` and `warn` are problems.');
 const searchedClusters = z.array(dataStatusSchema).describe('The clusters that were searched.');
 
-export const nodeStatesSchema = z.object({
+export const nodeStatesSchema = lazyObject(() => ({
   nodes: z
     .array(
       clusterNodeSchema
@@ -85,10 +86,10 @@ export const nodeStatesSchema = z.object({
     )
     .describe('The nodes, worst state first.'),
   clusters: searchedClusters,
-});
+}));
 export type NodeStates = z.infer<typeof nodeStatesSchema>;
 
-export const storageStatesSchema = z.object({
+export const storageStatesSchema = lazyObject(() => ({
   storages: z
     .array(
       clusterStorageSchema
@@ -97,16 +98,16 @@ export const storageStatesSchema = z.object({
     )
     .describe('The storages: problems first, and then the fullest.'),
   clusters: searchedClusters,
-});
+}));
 export type StorageStates = z.infer<typeof storageStatesSchema>;
 
-export const nodeStopCheckSchema = z.object({
+export const nodeStopCheckSchema = lazyObject(() => ({
   verdict: z
     .enum(['safe', 'unsafe', 'unknown'])
     .catch('unknown')
     .describe('Only `safe` allows the shutdown.'),
   reasons: z.array(z.string()).describe('Why it is not safe, or unknown.'),
-});
+}));
 /** Whether a node can be powered off now. */
 export type NodeStopCheck = z.infer<typeof nodeStopCheckSchema>;
 
@@ -115,14 +116,14 @@ const count = z.number();
 const clusterHealthSchema = openEnum(['critical', 'warning', 'planned', 'loading', 'needsAttention', 'ok']);
 export type ClusterHealth = z.infer<typeof clusterHealthSchema>;
 
-const backupCountsSchema = z.object({
+const backupCountsSchema = lazyObject(() => ({
   total: count.describe('All guests except templates and the copies from test restores.'),
   ok: count.describe('Backed up.'),
   missing: count.describe('Without a usable backup.'),
   atRisk: count.describe('With a usable backup, but in need of attention.'),
   awaitingFirst: count.describe('New, and awaiting the first backup.'),
   unknown: count.describe('Not read yet, or not readable now.'),
-});
+}));
 export type BackupCounts = z.infer<typeof backupCountsSchema>;
 
 export const clusterSummarySchema = dataStatusSchema.extend({

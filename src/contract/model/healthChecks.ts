@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import { lazyObject } from '../lazyObject.ts';
 import { lenientRows, lenientText, openEnum } from '../lenient.ts';
 
 /** The results of the aggregator's background checks of a cluster. Times are epoch milliseconds. */
@@ -23,7 +24,7 @@ export const checkNames = [
 export type CheckName = (typeof checkNames)[number];
 
 /** A check that has no current result for some nodes or guests. If it names neither, it applies to the cluster. */
-const skippedCheckSchema = z.object({
+const skippedCheckSchema = lazyObject(() => ({
   check: openEnum(checkNames).describe('The name of the check.'),
   cause: openEnum(['pending', 'failed', 'off']).describe(
     "`pending`: it has not run yet. `off`: a setting or the guest's configuration rules it out.",
@@ -36,11 +37,11 @@ const skippedCheckSchema = z.object({
   nodes: z.array(z.string()).describe('The nodes that were not checked.'),
   vmids: z.array(z.number()).describe('The first 100 of `guestCount` guests.'),
   guestCount: z.number().describe('The number of guests that were not checked.'),
-});
+}));
 export type SkippedCheck = z.infer<typeof skippedCheckSchema>;
 
 /** A file system of a guest that has reached a threshold. */
-export const fullFilesystemSchema = z.object({
+export const fullFilesystemSchema = lazyObject(() => ({
   vmid: z.number(),
   mountPoint: z.string().describe('The path inside the guest.'),
   usedRatio: z.number().describe('Usage from 0 to 1.'),
@@ -51,16 +52,16 @@ export const fullFilesystemSchema = z.object({
     .describe(
       "Set if another file system of the guest was full first. Its alarm's ID then includes the mount point.",
     ),
-});
+}));
 export type FullFilesystem = z.infer<typeof fullFilesystemSchema>;
 
 /** A recent boot of a node that was not shut down first. `count` includes those shortly before it. */
-export const uncleanRestartSchema = z.object({
+export const uncleanRestartSchema = lazyObject(() => ({
   node: z.string(),
   bootMs: z.number().describe('When the node booted, in epoch milliseconds.'),
   detectedMs: z.number().describe('When the restart was detected, in epoch milliseconds.'),
   count: z.number().describe('The number of such restarts in a short time.'),
-});
+}));
 export type UncleanRestart = z.infer<typeof uncleanRestartSchema>;
 
 /** The recent crashes of a guest that HA has restarted. */
@@ -72,27 +73,27 @@ export const guestCrashSchema = z.object({
 export type GuestCrash = z.infer<typeof guestCrashSchema>;
 
 /** A storage that is disabled in Proxmox's configuration, and therefore missing from the resource list. */
-export const disabledStorageSchema = z.object({
+export const disabledStorageSchema = lazyObject(() => ({
   name: z.string(),
   holdsDisks: z.boolean().describe('Whether its content types include guest disks.'),
   jobIds: z
     .array(z.string())
     .describe('The enabled backup jobs that write to it and have no hook script that could enable it.'),
-});
+}));
 export type DisabledStorage = z.infer<typeof disabledStorageSchema>;
 
 /** A type of task whose last attempt for a guest or node has failed. */
-const failingTaskSchema = z.object({
+const failingTaskSchema = lazyObject(() => ({
   type: z.string().describe("Proxmox's task type, such as `qmigrate`."),
   node: z.string(),
   vmid: z.number().nullable(),
   error: z.string().describe('The last error, with its cause from the log.'),
   isRepeated: z.boolean().describe('Whether it has failed at least three times in a row.'),
-});
+}));
 export type FailingTask = z.infer<typeof failingTaskSchema>;
 
 /** A problem stays listed until its check has run again and found it resolved. */
-export const healthChecksSchema = z.object({
+export const healthChecksSchema = lazyObject(() => ({
   notChecked: lenientRows(skippedCheckSchema).describe('The checks without a current result.'),
   fullFilesystems: lenientRows(fullFilesystemSchema).describe(
     'The guest file systems that have reached a threshold.',
@@ -149,5 +150,5 @@ export const healthChecksSchema = z.object({
   idleHost: lenientText.describe(
     "The cluster's only node, if no guest was running on it when it was last seen. It survives a restart.",
   ),
-});
+}));
 export type HealthChecks = z.infer<typeof healthChecksSchema>;

@@ -1,5 +1,6 @@
 import * as z from 'zod';
 import { auditResults } from '../intent/audit.ts';
+import { lazyObject } from '../lazyObject.ts';
 import { lenientRows, lenientText, openEnum } from '../lenient.ts';
 import {
   fleetEventKinds,
@@ -22,7 +23,7 @@ export type HistoryKind = (typeof historyKinds)[number];
 export const activationPrefix = 'activated:';
 
 /** A changed setting, without secrets. */
-export const settingChangeSchema = z.object({
+export const settingChangeSchema = lazyObject(() => ({
   key: z.string().describe('The configuration key.'),
   before: z
     .string()
@@ -38,7 +39,7 @@ export const settingChangeSchema = z.object({
     .boolean()
     .optional()
     .describe('Set if `before` was a pending value that was discarded. `after` was in effect throughout.'),
-});
+}));
 export type SettingChange = z.infer<typeof settingChangeSchema>;
 
 /** Replaces a value that the history does not keep. */

@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import { lazyObject } from '../lazyObject.ts';
 import { lenientFlag, lenientNumber, lenientRows, lenientText, openEnum } from '../lenient.ts';
 import { wireName } from '../wireNames.ts';
 import { cephPredictionSchema, frozenGuestSchema } from './storage/ceph.ts';
@@ -15,7 +16,7 @@ export const remainingGuestSchema = z.object({
 export type RemainingGuest = z.infer<typeof remainingGuestSchema>;
 
 /** The drain progress of a node in maintenance. The numbers count HA resources. */
-export const drainProgressSchema = z.object({
+export const drainProgressSchema = lazyObject(() => ({
   state: openEnum(['inUse', 'draining', 'drained', 'poweredOff', 'failed'], { failed: 'lost' }).describe(
     '`inUse`: not in maintenance. `draining`: running resources remain. `drained`: none remain. ' +
       '`poweredOff`: drained and offline. `lost`: went offline before it was drained.',
@@ -32,14 +33,14 @@ export const drainProgressSchema = z.object({
   movedCount: wireName('moved', lenientNumber).describe(
     'Resources that have left and will return after maintenance. `null` if the manager status was not loaded.',
   ),
-});
+}));
 export type DrainProgress = z.infer<typeof drainProgressSchema>;
 
 /**
  * Response of `POST /fleet/maintenance-readiness`: the predicted effect of putting a node in maintenance and powering
  * it off.
  */
-export const maintenanceReadinessSchema = z.object({
+export const maintenanceReadinessSchema = lazyObject(() => ({
   cluster: z.string(),
   node: z.string(),
   verdict: wireName('answer', openEnum(['ready', 'attention', 'blocked'])).describe(
@@ -93,7 +94,7 @@ export const maintenanceReadinessSchema = z.object({
   ),
   targets: lenientRows(targetNodeSchema).describe('The remaining nodes with their predicted load.'),
   brokenRules: lenientRows(z.string()).describe('One sentence for each rule that will be violated.'),
-});
+}));
 export type MaintenanceReadiness = z.infer<typeof maintenanceReadinessSchema>;
 
 export const maintenanceRequestSchema = z.strictObject({

@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import { lazyObject } from '../lazyObject.ts';
 import { openEnum } from '../lenient.ts';
 import type { Guest } from './guests/guest.ts';
 import type { HaResource } from './placement.ts';
@@ -12,7 +13,7 @@ export const hiddenDataKinds = ['guests', 'load', 'storages', 'pools', 'ha', 'ta
  * A privilege that a cluster's credential lacks, and the data that this hides. Proxmox then returns an empty or
  * shorter list, which does not mean that the objects do not exist.
  */
-export const missingPrivilegeSchema = z.object({
+export const missingPrivilegeSchema = lazyObject(() => ({
   part: openEnum(hiddenDataKinds).describe('The kind of data that is hidden.'),
   extent: openEnum(['all', 'some']).describe(
     '`some`: the credential has the privilege on only some of the objects.',
@@ -30,7 +31,7 @@ export const missingPrivilegeSchema = z.object({
     .describe(
       '`true` with `onlyMyGuests`, where the privilege belongs on a pool or on single guests instead of `path`.',
     ),
-});
+}));
 export type MissingPrivilege = z.infer<typeof missingPrivilegeSchema>;
 export type HiddenDataKind = (typeof hiddenDataKinds)[number];
 

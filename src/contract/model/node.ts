@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import { lazyObject } from '../lazyObject.ts';
 import { lenientFlag, lenientNumber, lenientText, openEnum } from '../lenient.ts';
 import { wireName } from '../wireNames.ts';
 import { nodeStorageSchema } from './guests/guestLocalResources.ts';
@@ -9,7 +10,7 @@ import { effectiveLevelsSchema } from './thresholds.ts';
 /** Schemas of a cluster node and its HA local resource manager. */
 
 /** The status of a node's local resource manager (LRM), parsed from its row in `/cluster/ha/status/current`. */
-export const lrmSchema = z.object({
+export const lrmSchema = lazyObject(() => ({
   state: openEnum(
     [
       'active',
@@ -34,11 +35,11 @@ export const lrmSchema = z.object({
     'Its last status update, in epoch seconds.',
   ),
   rawStatus: lenientText.describe('The unparsed status text.'),
-});
+}));
 export type Lrm = z.infer<typeof lrmSchema>;
 
 /** A node of a cluster. Metrics are `null` while the node is offline or does not report them. */
-export const clusterNodeSchema = z.object({
+export const clusterNodeSchema = lazyObject(() => ({
   id: z.string().describe('`node:<cluster>/<name>`.'),
   cluster: z.string(),
   name: z.string(),
@@ -140,5 +141,5 @@ export const clusterNodeSchema = z.object({
     .describe(
       'The bridges, CPU and resource mappings available to guests. Absent if the server does not report it.',
     ),
-});
+}));
 export type ClusterNode = z.infer<typeof clusterNodeSchema>;

@@ -1,15 +1,16 @@
 import * as z from 'zod';
+import { lazyObject } from '../lazyObject.ts';
 import { lenientText } from '../lenient.ts';
 
 /** The networks, devices and CPU that a node offers to guests. */
 
 /** The CPU of a node. */
-export const nodeCpuSchema = z.object({
+export const nodeCpuSchema = lazyObject(() => ({
   vendor: lenientText.describe('`Intel`, `AMD`, or the raw name of another vendor.'),
   features: lenientText.describe(
     'The flags that CPU types and live migrations depend on, separated by spaces. `null` if not reported.',
   ),
-});
+}));
 export type NodeCpu = z.infer<typeof nodeCpuSchema>;
 
 /** A cluster-wide resource mapping that has a device or directory on a node. */
@@ -20,7 +21,7 @@ export const nodeMappingSchema = z.object({
 export type NodeMapping = z.infer<typeof nodeMappingSchema>;
 
 /** The last known capabilities of a node. Each is read only if a guest needs it, and is `null` until then. */
-export const nodeCapabilitiesSchema = z.object({
+export const nodeCapabilitiesSchema = lazyObject(() => ({
   bridges: z
     .array(z.string())
     .nullable()
@@ -46,7 +47,7 @@ export const nodeCapabilitiesSchema = z.object({
     .nullable()
     .catch(null)
     .describe('The mappings that the token can see.'),
-});
+}));
 export type NodeCapabilities = z.infer<typeof nodeCapabilitiesSchema>;
 
 /** The kinds of resource mappings. */

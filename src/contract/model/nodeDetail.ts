@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import { lazyObject, lazyStrictObject } from '../lazyObject.ts';
 import { lenientFlag, lenientNumber, lenientRows, lenientText, openEnum } from '../lenient.ts';
 import { wireName } from '../wireNames.ts';
 import { fleetErrorSchema } from './fleetError.ts';
@@ -15,7 +16,7 @@ const partName = `(?:${nodePartNames.join('|')})`;
 export const maxNodeRows = 2_000;
 
 /** Query of `GET /fleet/clusters/{cluster}/nodes/{node}`. */
-export const nodeDetailQuerySchema = z.strictObject({
+export const nodeDetailQuerySchema = lazyStrictObject(() => ({
   parts: z
     .string()
     .max(100)
@@ -30,9 +31,9 @@ export const nodeDetailQuerySchema = z.strictObject({
     .max(maxNodeRows)
     .optional()
     .describe('The number of lines in `log`. Default: 500.'),
-});
+}));
 
-const nodeStatusSchema = z.object({
+const nodeStatusSchema = lazyObject(() => ({
   /** The version of the running pve-manager, such as `9.1.1`. */
   managerVersion: lenientText,
   /** The release of the running kernel. */
@@ -47,11 +48,11 @@ const nodeStatusSchema = z.object({
   swapBytes: lenientNumber,
   maxSwapBytes: lenientNumber,
   ksmSharedBytes: lenientNumber,
-});
+}));
 export type NodeStatus = z.infer<typeof nodeStatusSchema>;
 
 /** One point of the load series; `null` is a gap. */
-const nodeLoadPointSchema = z.object({
+const nodeLoadPointSchema = lazyObject(() => ({
   timeSeconds: wireName('timeS', z.number()),
   cpuRatio: lenientNumber,
   ioWaitRatio: lenientNumber,
@@ -59,10 +60,10 @@ const nodeLoadPointSchema = z.object({
   maxMemoryBytes: lenientNumber,
   netInBytesPerSecond: lenientNumber,
   netOutBytesPerSecond: lenientNumber,
-});
+}));
 export type NodeLoadPoint = z.infer<typeof nodeLoadPointSchema>;
 
-const nodeDiskSchema = z.object({
+const nodeDiskSchema = lazyObject(() => ({
   path: z.string(),
   /** `ssd`, `hdd`, `nvme`, `usb` or `unknown`. */
   type: lenientText,
@@ -78,10 +79,10 @@ const nodeDiskSchema = z.object({
   smartText: lenientText,
   /** The remaining write endurance of an SSD, from 0 to 100. */
   lifeLeftPercent: lenientNumber,
-});
+}));
 export type NodeDisk = z.infer<typeof nodeDiskSchema>;
 
-const nodeInterfaceSchema = z.object({
+const nodeInterfaceSchema = lazyObject(() => ({
   name: z.string(),
   /** `eth`, `bridge`, `bond`, `vlan`, `OVSBridge`, … */
   type: lenientText,
@@ -97,10 +98,10 @@ const nodeInterfaceSchema = z.object({
   isVlanAware: lenientFlag,
   mtu: lenientNumber,
   comment: lenientText,
-});
+}));
 export type NodeInterface = z.infer<typeof nodeInterfaceSchema>;
 
-const nodeServiceSchema = z.object({
+const nodeServiceSchema = lazyObject(() => ({
   name: z.string(),
   description: lenientText,
   /** systemd's `SubState` (`running`, `exited`, `dead`, …), or the result of a one-shot service. */
@@ -109,10 +110,10 @@ const nodeServiceSchema = z.object({
   activeState: lenientText,
   /** systemd's `UnitFileState` (`enabled`, `disabled`, `masked`, …), or `not-found`. */
   unitState: lenientText,
-});
+}));
 export type NodeService = z.infer<typeof nodeServiceSchema>;
 
-const nodePackageSchema = z.object({
+const nodePackageSchema = lazyObject(() => ({
   name: z.string(),
   title: lenientText,
   installedVersion: lenientText,
@@ -120,7 +121,7 @@ const nodePackageSchema = z.object({
   candidateVersion: lenientText,
   /** dpkg's state: `Installed`, `NotInstalled`, `HalfConfigured`, … */
   state: lenientText,
-});
+}));
 export type NodePackage = z.infer<typeof nodePackageSchema>;
 
 /** A part is `null` if it was not requested. Otherwise it has either data or an error. */
@@ -140,7 +141,7 @@ function part<T>(data: z.ZodType<T>) {
 }
 
 /** Body of `GET /fleet/clusters/{cluster}/nodes/{node}`. Each part fails independently. */
-export const nodeDetailSchema = z.object({
+export const nodeDetailSchema = lazyObject(() => ({
   serverTimeMs: z.number(),
   cluster: z.string(),
   node: z.string(),
@@ -153,7 +154,7 @@ export const nodeDetailSchema = z.object({
   packages: part(lenientRows(nodePackageSchema)),
   /** The end of the system journal, oldest line first, with recognizable secrets redacted. */
   log: part(lenientRows(z.string())),
-});
+}));
 export type NodeDetail = z.infer<typeof nodeDetailSchema>;
 
 /** The data of a part. */

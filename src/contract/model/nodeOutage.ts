@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import { lazyObject } from '../lazyObject.ts';
 import { lenientFlag, lenientNumber, lenientRows, openEnum } from '../lenient.ts';
 
 /** The result of checking whether a node can be taken out of service. */
@@ -12,7 +13,7 @@ import { lenientFlag, lenientNumber, lenientRows, openEnum } from '../lenient.ts
 export const outageRiskKinds = ['quorum', 'ceph_io', 'ceph_health', 'migration'] as const;
 export type OutageRiskKind = (typeof outageRiskKinds)[number];
 
-export const outageRiskSchema = z.object({
+export const outageRiskSchema = lazyObject(() => ({
   kind: openEnum(outageRiskKinds).describe('What is at risk.'),
   certain: z.boolean().catch(false).describe('`false` if the risk could not be ruled out for lack of data.'),
   temporary: z.boolean().catch(false).describe('Whether the risk is expected to end without intervention.'),
@@ -22,10 +23,10 @@ export const outageRiskSchema = z.object({
     .catch({})
     .describe('The values in `text`.'),
   text: z.string().describe('The risk, as a sentence.'),
-});
+}));
 export type OutageRisk = z.infer<typeof outageRiskSchema>;
 
-export const outageCheckSchema = z.object({
+export const outageCheckSchema = lazyObject(() => ({
   node: z.string(),
   risks: z.array(outageRiskSchema).describe('Empty only if the node can safely be powered off now.'),
   shuttingDownNodes: lenientRows(z.string()).describe('Nodes that are still online, but count as offline.'),
@@ -37,5 +38,5 @@ export const outageCheckSchema = z.object({
       remainsQuorate: lenientFlag.describe('Whether the cluster keeps quorum; `null` if unknown.'),
     })
     .describe('The votes without the node, and without those that are shutting down.'),
-});
+}));
 export type OutageCheck = z.infer<typeof outageCheckSchema>;

@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import { lazyObject } from '../lazyObject.ts';
 import { lenientFlag, lenientNumber, lenientText, openEnum } from '../lenient.ts';
 import { wireName } from '../wireNames.ts';
 
@@ -15,7 +16,7 @@ export const prioritizedNodeSchema = z.object({
 export type PrioritizedNode = z.infer<typeof prioritizedNodeSchema>;
 
 /** An HA group (PVE 8 and older, or PVE 9 before its groups moved to rules). */
-export const haGroupSchema = z.object({
+export const haGroupSchema = lazyObject(() => ({
   id: z.string().describe('`group:<cluster>/<name>`.'),
   cluster: z.string(),
   name: z.string(),
@@ -28,11 +29,11 @@ export const haGroupSchema = z.object({
   ),
   comment: lenientText,
   digest: lenientText.describe('The checksum of the configuration file.'),
-});
+}));
 export type HaGroup = z.infer<typeof haGroupSchema>;
 
 /** An HA rule (PVE 9). */
-export const haRuleSchema = z.object({
+export const haRuleSchema = lazyObject(() => ({
   id: z.string().describe('`rule:<cluster>/<name>`.'),
   cluster: z.string(),
   name: z.string(),
@@ -63,11 +64,11 @@ export const haRuleSchema = z.object({
     'Name of the group this rule came from (`ha-group-<group>`), while that group still exists.',
   ),
   digest: lenientText.describe('The checksum of the configuration file.'),
-});
+}));
 export type HaRule = z.infer<typeof haRuleSchema>;
 
 /** A guest managed by HA, combined from its status row and its configuration. States use Proxmox's names. */
-export const haResourceSchema = z.object({
+export const haResourceSchema = lazyObject(() => ({
   id: z.string().describe('`ha:<cluster>/<sid>`.'),
   cluster: z.string(),
   sid: z.string().describe('`vm:101` or `ct:201`.'),
@@ -100,5 +101,5 @@ export const haResourceSchema = z.object({
   stateSinceMs: lenientNumber.describe(
     'When the aggregator first saw the current `state`, in epoch milliseconds.',
   ),
-});
+}));
 export type HaResource = z.infer<typeof haResourceSchema>;

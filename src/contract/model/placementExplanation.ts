@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import { lazyObject, lazyStrictObject } from '../lazyObject.ts';
 import { lenientFlag, lenientNumber, lenientRows, lenientText, openEnum } from '../lenient.ts';
 import { wireName } from '../wireNames.ts';
 import { sidPattern } from './placement.ts';
@@ -6,7 +7,7 @@ import { sidPattern } from './placement.ts';
 /** The request and response of the HA placement explanation. */
 
 /** The eligibility of one node for an HA resource. */
-export const evaluatedNodeSchema = z.object({
+export const evaluatedNodeSchema = lazyObject(() => ({
   node: z.string(),
   isCurrent: z.boolean().catch(false).default(false).describe('Whether the resource is on this node.'),
   verdict: openEnum(['candidate', 'lessPreferred', 'excluded'], { lessPreferred: 'lower' }).describe(
@@ -18,11 +19,11 @@ export const evaluatedNodeSchema = z.object({
     'The number of HA resources on the node, or `null` if the node is unavailable.',
   ),
   reason: wireName('why', lenientText).describe('The reason for the verdict, as a sentence.'),
-});
+}));
 export type EvaluatedNode = z.infer<typeof evaluatedNodeSchema>;
 
 /** A rule or group that lists the resource, or lists another resource that must run on the same node. */
-export const consideredRuleSchema = z.object({
+export const consideredRuleSchema = lazyObject(() => ({
   name: z.string(),
   kind: openEnum(['rule', 'group']).describe('Whether it is an HA rule or an HA group.'),
   effect: openEnum(['restricts', 'satisfied', 'ignored'], {
@@ -32,11 +33,11 @@ export const consideredRuleSchema = z.object({
     '`decides`: it narrows the choice of nodes. `holds`: it is met either way. `ignored`: HA ignores it.',
   ),
   text: z.string().describe("The rule's constraint, or the reason why it is ignored."),
-});
+}));
 export type ConsideredRule = z.infer<typeof consideredRuleSchema>;
 
 /** `POST /fleet/placement`: why an HA resource is where it is, and whether it would move. */
-export const placementExplanationSchema = z.object({
+export const placementExplanationSchema = lazyObject(() => ({
   cluster: z.string(),
   sid: z.string().describe('`vm:101`.'),
   name: lenientText,
@@ -63,12 +64,12 @@ export const placementExplanationSchema = z.object({
   missingInputs: wireName('unknowns', lenientRows(z.string())).describe(
     'One sentence for each missing input.',
   ),
-});
+}));
 export type PlacementExplanation = z.infer<typeof placementExplanationSchema>;
 
-export const placementRequestSchema = z.strictObject({
+export const placementRequestSchema = lazyStrictObject(() => ({
   /** Key of the cluster. */
   cluster: z.string().min(1).max(63),
   /** `vm:101`. */
   sid: z.string().regex(sidPattern),
-});
+}));

@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import { lazyObject } from '../lazyObject.ts';
 
 /** The schema of the alarm thresholds that apply to a cluster. */
 
@@ -10,7 +11,7 @@ const usageLevelsSchema = z.object({
 export type UsageLevels = z.infer<typeof usageLevelsSchema>;
 
 /** The alarm thresholds that apply to one cluster. */
-export const thresholdsSchema = z.object({
+export const thresholdsSchema = lazyObject(() => ({
   storage: usageLevelsSchema.describe('The levels for storage usage.'),
   memory: usageLevelsSchema.describe('The levels for memory usage.'),
   cpu: usageLevelsSchema.describe('The levels for CPU usage.'),
@@ -20,7 +21,7 @@ export const thresholdsSchema = z.object({
     .describe(
       "The maximum age of the last backup of a guest that is in a backup job. `null`: only the job's schedule counts.",
     ),
-});
+}));
 export type Thresholds = z.infer<typeof thresholdsSchema>;
 
 /**

@@ -1,7 +1,8 @@
 import * as z from 'zod';
+import { lazyObject } from '../lazyObject.ts';
 
 /** Guests and storages that have vanished from Proxmox's resource list without evidence of their deletion. */
-export const unlistedObjectsSchema = z.object({
+export const unlistedObjectsSchema = lazyObject(() => ({
   vmids: z.array(z.number()).describe('The VMIDs of the guests.'),
   pendingVmids: z
     .array(z.number())
@@ -12,7 +13,7 @@ export const unlistedObjectsSchema = z.object({
     .describe(
       'Whether at least one is known to be hidden from the credential. Otherwise, the cause is unknown.',
     ),
-});
+}));
 export type UnlistedObjects = z.infer<typeof unlistedObjectsSchema>;
 
 /** Returns the VMIDs of the guests that may still exist although they are not listed. Their state must be kept. */

@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import { lazyObject, lazyStrictObject } from '../lazyObject.ts';
 import { lenientFlag, lenientNumber, lenientRows, lenientText, openEnum } from '../lenient.ts';
 import { fleetErrorSchema } from './fleetError.ts';
 
@@ -6,15 +7,15 @@ import { fleetErrorSchema } from './fleetError.ts';
 
 const optionalError = fleetErrorSchema.nullable().catch(null).default(null);
 
-const pendingUpdateSchema = z.object({
+const pendingUpdateSchema = lazyObject(() => ({
   name: z.string(),
   /** `null` for a package that the update will add. */
   installedVersion: lenientText,
   candidateVersion: lenientText,
-});
+}));
 export type PendingUpdate = z.infer<typeof pendingUpdateSchema>;
 
-const nodeUpdatesSchema = z.object({
+const nodeUpdatesSchema = lazyObject(() => ({
   node: z.string(),
   /** `null` if the node has not been read yet. */
   readAtMs: lenientNumber,
@@ -47,10 +48,10 @@ const nodeUpdatesSchema = z.object({
   /** When Proxmox last tried to refresh the package lists. It does not record `apt update` in a shell. */
   refreshedAtMs: lenientNumber,
   hasRefreshFailed: lenientFlag,
-});
+}));
 export type NodeUpdates = z.infer<typeof nodeUpdatesSchema>;
 
-const clusterUpdatesSchema = z.object({
+const clusterUpdatesSchema = lazyObject(() => ({
   cluster: z.string(),
   /** Why the nodes of the cluster are not known. */
   error: optionalError,
@@ -61,11 +62,11 @@ const clusterUpdatesSchema = z.object({
     z.object({ component: openEnum(['manager', 'kernel']), versions: lenientRows(z.string()) }),
   ),
   nodes: lenientRows(nodeUpdatesSchema),
-});
+}));
 export type ClusterUpdates = z.infer<typeof clusterUpdatesSchema>;
 
 /** Query of `GET /fleet/updates`. */
-export const fleetUpdatesQuerySchema = z.strictObject({
+export const fleetUpdatesQuerySchema = lazyStrictObject(() => ({
   cluster: z.string().min(1).max(63).optional(),
   maxAgeSeconds: z.coerce
     .number()
@@ -74,7 +75,7 @@ export const fleetUpdatesQuerySchema = z.strictObject({
     .max(3_600)
     .optional()
     .describe('Nodes that were last read longer ago are read again. Default: 300.'),
-});
+}));
 
 /** Body of `GET /fleet/updates`. */
 export const fleetUpdatesSchema = z.object({

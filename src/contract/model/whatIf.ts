@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import { lazyObject, lazyStrictObject } from '../lazyObject.ts';
 import { lenientFlag, lenientNumber, lenientRows, lenientText, openEnum } from '../lenient.ts';
 import { wireName } from '../wireNames.ts';
 import { cephPredictionSchema, frozenGuestSchema } from './storage/ceph.ts';
@@ -6,7 +7,7 @@ import { cephPredictionSchema, frozenGuestSchema } from './storage/ceph.ts';
 /** The request and response of the node failure prediction. */
 
 /** The predicted outcome for one HA resource. */
-export const resourceOutcomeSchema = z.object({
+export const resourceOutcomeSchema = lazyObject(() => ({
   sid: z.string().describe('`vm:101`.'),
   name: lenientText,
   from: lenientText.describe('Its current node.'),
@@ -36,14 +37,14 @@ export const resourceOutcomeSchema = z.object({
     .describe(
       'For a guest that starts from a replica, the age of that replica in seconds. Data written since then is lost.',
     ),
-});
+}));
 export type ResourceOutcome = z.infer<typeof resourceOutcomeSchema>;
 
 /**
  * A remaining node with its predicted load. The reclaimable ZFS cache is not counted. An incoming VM counts with its
  * full memory, and a container with its usage.
  */
-export const targetNodeSchema = z.object({
+export const targetNodeSchema = lazyObject(() => ({
   node: z.string(),
   incomingCount: wireName('arriving', lenientNumber).describe(
     'The number of HA resources that move to it and run there.',
@@ -53,11 +54,11 @@ export const targetNodeSchema = z.object({
   maxBytes: lenientNumber.describe('The total memory.'),
   cpuBefore: lenientNumber.describe('CPU usage from 0 to 1.'),
   cpuAfter: lenientNumber.describe('The predicted CPU usage.'),
-});
+}));
 export type TargetNode = z.infer<typeof targetNodeSchema>;
 
 /** Response of `POST /fleet/what-if`: the predicted effect of node failures. Times are seconds after the failure. */
-export const whatIfSchema = z.object({
+export const whatIfSchema = lazyObject(() => ({
   cluster: z.string(),
   failedNodes: wireName('lost', z.array(z.string()).catch([]).default([])).describe(
     'Names of the nodes whose failure is simulated.',
@@ -123,12 +124,12 @@ export const whatIfSchema = z.object({
       text: z.string().describe('What will happen.'),
     }),
   ).describe('The expected sequence of events.'),
-});
+}));
 export type WhatIf = z.infer<typeof whatIfSchema>;
 
-export const whatIfRequestSchema = z.strictObject({
+export const whatIfRequestSchema = lazyStrictObject(() => ({
   /** Key of the cluster. */
   cluster: z.string().min(1).max(63),
   /** Names of the nodes that fail. */
   nodes: z.array(z.string().min(1).max(63)).min(1).max(64),
-});
+}));

@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import { lazyObject } from '../lazyObject.ts';
 import { lenientNumber, lenientText } from '../lenient.ts';
 import { noQuery, route, vmid } from '../routeDefinition.ts';
 import { guestPermission } from './guest/guestOperationDeclaration.ts';
@@ -9,7 +10,7 @@ import { guestOperationNames } from './guest/guestOperations.ts';
 const permissions = [guestPermission] as const;
 
 /** Reply to an operation in proxbox-api's format. `task_upid`, `sse_url` and `target` are set only for a migration. */
-export const dispatchedOperationSchema = z.object({
+export const dispatchedOperationSchema = lazyObject(() => ({
   /** The name of the operation. */
   verb: z.string(),
   vmid: z.number(),
@@ -24,7 +25,7 @@ export const dispatchedOperationSchema = z.object({
   task_upid: lenientText,
   sse_url: lenientText,
   target: lenientText,
-});
+}));
 export type DispatchedOperation = z.infer<typeof dispatchedOperationSchema>;
 
 const routesFor = (kind: 'qemu' | 'lxc') => ({

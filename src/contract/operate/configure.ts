@@ -1,15 +1,16 @@
 import * as z from 'zod';
+import { lazyStrictObject } from '../lazyObject.ts';
 
 /** The option schema of the operation that updates a guest within a run, such as a new clone. */
 
-const nic = z.strictObject({
+const nic = lazyStrictObject(() => ({
   key: z.string().regex(/^net(?:[12]?\d|3[01])$/),
   bridge: z
     .string()
     .regex(/^[\w.-]{1,63}$/)
     .optional(),
   tag: z.union([z.number().int().min(1).max(4094), z.literal('none')]).optional(),
-});
+}));
 
 const address = z
   .strictObject({ ip: z.union([z.cidrv4(), z.literal('dhcp')]), gw: z.ipv4().optional() })

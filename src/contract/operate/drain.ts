@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import { lazyObject } from '../lazyObject.ts';
 import { lenientNumber, lenientRows, lenientText, openEnum } from '../lenient.ts';
 import { wireName } from '../wireNames.ts';
 import { consequencesSchema } from './consequences.ts';
@@ -6,7 +7,7 @@ import { consequencesSchema } from './consequences.ts';
 /** Schemas of the plan that moves or stops all guests of a node. */
 
 /** One step of a drain plan: the action for one running guest on the node. */
-export const drainStepSchema = z.object({
+export const drainStepSchema = lazyObject(() => ({
   vmid: z.number(),
   name: lenientText,
   kind: openEnum(['qemu', 'lxc']),
@@ -22,11 +23,11 @@ export const drainStepSchema = z.object({
   possible_target: z.string().optional().catch(undefined),
   /** Why the guest cannot simply be migrated, or what could not be checked on the target. */
   reason: lenientText,
-});
+}));
 export type DrainStep = z.infer<typeof drainStepSchema>;
 
 /** The ordered steps that leave no running guest on a node. */
-export const drainPlanSchema = z.object({
+export const drainPlanSchema = lazyObject(() => ({
   /** Pass as `drain_node` to `POST /operate`. `null` from an aggregator that does not support that field. */
   node: lenientText,
   steps: lenientRows(drainStepSchema),
@@ -39,5 +40,5 @@ export const drainPlanSchema = z.object({
     .describe(
       'What the migrations do to failure tolerance, backup jobs and replication. Absent before 0.6.0.',
     ),
-});
+}));
 export type DrainPlan = z.infer<typeof drainPlanSchema>;

@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import { lazyStrictObject } from '../lazyObject.ts';
 import { sidPattern } from '../model/placement.ts';
 import { haComment, nodeName } from './haOperations.ts';
 import { optionValidationMessages } from './optionValidationMessages.ts';
@@ -23,7 +24,7 @@ const resources = z
 const expectedDigest = { digest: z.string().max(64).nullable().optional() };
 
 /** A complete HA group (Proxmox VE 8). Omitted fields are disabled or empty. */
-const group = z.strictObject({
+const group = lazyStrictObject(() => ({
   ...expectedDigest,
   /** A higher priority is preferred. */
   nodes,
@@ -31,7 +32,7 @@ const group = z.strictObject({
   restricted: z.boolean().optional(),
   nofailback: z.boolean().optional(),
   comment: haComment.optional(),
-});
+}));
 
 /** A complete HA rule (Proxmox VE 9). Omitted fields are disabled or empty. */
 const rule = z.discriminatedUnion('type', [

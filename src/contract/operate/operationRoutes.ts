@@ -1,5 +1,6 @@
 import * as z from 'zod';
 import { runSchema } from '../intent/run.ts';
+import { lazyObject, lazyStrictObject } from '../lazyObject.ts';
 import { lenientText, openEnum } from '../lenient.ts';
 import { outageRiskKinds, outageRiskSchema } from '../model/nodeOutage.ts';
 import { plainLine } from '../plainLine.ts';
@@ -39,7 +40,7 @@ const stepIndex = z
   .min(0)
   .max(maxSteps - 1);
 
-const wireStepSchema = z.strictObject({
+const wireStepSchema = lazyStrictObject(() => ({
   /** The name of the operation. */
   verb: z.enum(operationNames),
   /** Target guest, or the free VMID that `restore` creates. */
@@ -64,7 +65,7 @@ const wireStepSchema = z.strictObject({
     .describe(
       'The indexes, from 0, of earlier steps that must succeed or have nothing to do. Otherwise, this step fails with `dependency_failed`.',
     ),
-});
+}));
 
 /**
  * One operation on a guest, a node or HA. `verb` becomes `operation` only after validation, so that errors use the
@@ -81,7 +82,7 @@ export function toWireStep({ operation, ...target }: OperationStep): z.input<typ
   return { verb: operation, ...target };
 }
 
-export const operationRequestSchema = z.strictObject({
+export const operationRequestSchema = lazyStrictObject(() => ({
   /** Idempotency key chosen by the client. Repeating it returns the same run. */
   run_uuid: z.string().min(1).max(255).pipe(plainLine),
   cluster: z.string().min(1).max(63).optional(),
@@ -99,13 +100,13 @@ export const operationRequestSchema = z.strictObject({
     .describe(
       'Marks the run as a drain of this node. Steps on guests that have left the node are skipped, and the finished run lists the remaining guests.',
     ),
-});
+}));
 
 /** Maximum number of steps in one check. Each step takes several Proxmox API calls. */
 export const maxCheckedSteps = 20;
 
 /** The result of checking the preconditions of one step. */
-export const stepCheckSchema = z.object({
+export const stepCheckSchema = lazyObject(() => ({
   /** `skipped`: there is nothing to do. `refused`: running the step would fail with the same reason. */
   verdict: openEnum(['ready', 'skipped', 'refused']),
   reason: lenientText,
@@ -114,7 +115,7 @@ export const stepCheckSchema = z.object({
   risks: z.array(outageRiskSchema).optional(),
   /** Side effects that the user should know before confirming the step, as sentences. */
   notes: z.array(z.string()).optional().catch(undefined),
-});
+}));
 export type StepCheck = z.infer<typeof stepCheckSchema>;
 
 /** Routes that run and check operations, list option choices, and plan drains. */

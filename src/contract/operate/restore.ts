@@ -1,6 +1,7 @@
 import * as z from 'zod';
 import { vmidSchema } from '../intent/guestPayload.ts';
 import { planFindingSchema } from '../intent/plan.ts';
+import { lazyObject, lazyStrictObject } from '../lazyObject.ts';
 import { lenientNumber, lenientRows, lenientText } from '../lenient.ts';
 import { backupVerdictSchema } from '../model/storage/backupAvailability.ts';
 import { noParams, noQuery, route, segment, vmid } from '../routeDefinition.ts';
@@ -19,7 +20,7 @@ export const backupVolumeSchema = z
   .max(255)
   .regex(/^[A-Za-z][A-Za-z0-9._-]*:backup\/[^\p{Cc}]+$/u, restoreValidationMessages.invalidBackup());
 
-const restoreOptionsSchema = z.strictObject({
+const restoreOptionsSchema = lazyStrictObject(() => ({
   backup: backupVolumeSchema,
   /** Storage for all disks. Default: the storages that the guest used when it was backed up. */
   storage: storageNameSchema.optional(),
@@ -29,14 +30,14 @@ const restoreOptionsSchema = z.strictObject({
   disconnect_network: z.boolean().optional(),
   /** Restores a container without its bind and device mount points, which only `root@pam` can restore. */
   skip_bind_mounts: z.boolean().optional(),
-});
+}));
 export type RestoreOptions = z.output<typeof restoreOptionsSchema>;
 
 /** The operation that restores a backup as a new, stopped guest. Its step needs a free `vmid` and a `node`. */
 export const restoreOperations = { restore: restoreOptionsSchema } as const;
 
 /** A backup of a guest on a storage. */
-export const listedBackupSchema = z.object({
+export const listedBackupSchema = lazyObject(() => ({
   volume: z.string(),
   storage: z.string(),
   /** The node whose local storage holds it; `null` on a shared storage. */
@@ -52,25 +53,25 @@ export const listedBackupSchema = z.object({
   verification: lenientText,
   /** What the list shows about the backup, whichever guest it belongs to. Omitted by older servers. */
   verdict: backupVerdictSchema.optional(),
-});
+}));
 export type ListedBackup = z.infer<typeof listedBackupSchema>;
 
-export const backupListSchema = z.object({
+export const backupListSchema = lazyObject(() => ({
   /** Newest first. */
   backups: lenientRows(listedBackupSchema),
   /** The number of older backups that were left out. A query for one VMID returns them. */
   omitted: z.number().catch(0),
   /** Why the list may be incomplete. If there is a problem, an empty list does not mean that no backup exists. */
   problems: lenientRows(z.object({ code: z.string(), message: z.string() })),
-});
+}));
 export type BackupList = z.infer<typeof backupListSchema>;
 
-const backupQuerySchema = z.strictObject({
+const backupQuerySchema = lazyStrictObject(() => ({
   vmid: vmid.optional(),
   storage: storageNameSchema.optional(),
   /** Limits local storages to this node. */
   node: segment.optional(),
-});
+}));
 export type BackupQuery = z.output<typeof backupQuerySchema>;
 
 const previewRequestSchema = restoreOptionsSchema.extend({
@@ -84,7 +85,7 @@ const previewRequestSchema = restoreOptionsSchema.extend({
 });
 export type RestorePreviewRequest = z.output<typeof previewRequestSchema>;
 
-export const restorePreviewSchema = z.object({
+export const restorePreviewSchema = lazyObject(() => ({
   /** The guest's name in the backup. */
   name: lenientText,
   vmid: z.number(),
@@ -97,7 +98,7 @@ export const restorePreviewSchema = z.object({
   storages: lenientRows(z.object({ name: z.string(), free_bytes: lenientNumber })),
   /** A finding with the verdict `blocked` prevents the restore. */
   findings: lenientRows(planFindingSchema),
-});
+}));
 export type RestorePreview = z.infer<typeof restorePreviewSchema>;
 
 /** Routes that prepare a restore. `POST /operate` runs it, and an approval request overwrites a guest. */

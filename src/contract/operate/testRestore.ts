@@ -1,5 +1,6 @@
 import * as z from 'zod';
 import { vmidSchema } from '../intent/guestPayload.ts';
+import { lazyObject, lazyStrictObject } from '../lazyObject.ts';
 import { lenientNumber, lenientRows, lenientText } from '../lenient.ts';
 import { restoreTestSchema } from '../model/storage/restoreTest.ts';
 import { noParams, noQuery, route, segment } from '../routeDefinition.ts';
@@ -13,18 +14,18 @@ export const maxAgentTimeoutSeconds = 3_600;
 /** The maximum number of guests in one test. */
 export const maxTestedGuests = 100;
 
-const optionsSchema = z.strictObject({
+const optionsSchema = lazyStrictObject(() => ({
   backup: backupVolumeSchema,
   /** Storage for all disks. Default: the storages that the guest used when it was backed up. */
   storage: storageNameSchema.optional(),
   agent_timeout_seconds: z.number().int().min(1).max(maxAgentTimeoutSeconds).optional(),
-});
+}));
 export type TestRestoreOptions = z.output<typeof optionsSchema>;
 
 /** The operation that restores a backup as a disconnected copy, starts it and stops it. Its step needs a free `vmid` and a `node`. */
 export const testRestoreOperations = { test_restore: optionsSchema } as const;
 
-const planRequestSchema = z.strictObject({
+const planRequestSchema = lazyStrictObject(() => ({
   cluster: z.string().min(1).max(63),
   vmids: z.array(vmidSchema).min(1).max(maxTestedGuests),
   node: z
@@ -36,10 +37,10 @@ const planRequestSchema = z.strictObject({
   storage: storageNameSchema
     .optional()
     .describe("Default: the guest's storage, or another with enough space."),
-});
+}));
 export type TestRestorePlanRequest = z.output<typeof planRequestSchema>;
 
-const plannedTestSchema = z.object({
+const plannedTestSchema = lazyObject(() => ({
   vmid: z.number().describe('The guest to test.'),
   refusal: lenientText.describe('Why it cannot be tested. If this is set, `copy` is `null`.'),
   copy: z
@@ -58,16 +59,16 @@ const plannedTestSchema = z.object({
     })
     .nullable()
     .catch(null),
-});
+}));
 export type PlannedTest = z.infer<typeof plannedTestSchema>;
 
-const leftoverSchema = z.object({
+const leftoverSchema = lazyObject(() => ({
   cluster: z.string(),
   vmid: z.number(),
   name: lenientText,
   node: lenientText,
   status: lenientText,
-});
+}));
 
 export const testRestoreRoutes = {
   testRestorePlan: route({

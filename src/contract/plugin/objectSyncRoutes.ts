@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import { lazyObject } from '../lazyObject.ts';
 import { noParams, route } from '../routeDefinition.ts';
 import { stageQuerySchema } from './stageRoutes.ts';
 
@@ -19,12 +20,12 @@ export type ObjectKind = (typeof objectKinds)[number];
 const text = z.string().max(255).optional();
 
 /** Identifies the Proxmox object. Other parameters from the plugin are ignored. */
-const query = z.object({
+const query = lazyObject(() => ({
   ...stageQuerySchema.shape,
   node_name: text,
   storage_name: text,
   vmid: z.coerce.number().int().min(1).optional(),
-});
+}));
 
 function objectSyncRoute(kind: ObjectKind) {
   return route({

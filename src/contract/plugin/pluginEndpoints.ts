@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import { lazyObject } from '../lazyObject.ts';
 
 /*
  * The endpoints that the NetBox plugin registers with its backend. Unknown fields from newer plugins are ignored.
@@ -15,7 +16,7 @@ const port = z.number().int().min(1).max(65_535);
 const address = { ip_address: optionalText, domain: optionalText };
 
 /** A Proxmox endpoint in NetBox. The name ends in `(nb:ID)`, which the plugin uses to recognize its endpoints. */
-export const pluginProxmoxEndpointSchema = z.object({
+export const pluginProxmoxEndpointSchema = lazyObject(() => ({
   name: text.min(1),
   ...address,
   port,
@@ -38,13 +39,13 @@ export const pluginProxmoxEndpointSchema = z.object({
   tenant_id: optionalId,
   tenant_slug: optionalText,
   tenant_name: optionalText,
-});
+}));
 export type PluginProxmoxEndpoint = z.infer<typeof pluginProxmoxEndpointSchema>;
 /** A partial update. For a disabled endpoint, the plugin sends little more than `enabled`. */
 export const pluginProxmoxUpdateSchema = pluginProxmoxEndpointSchema.partial();
 
 /** NetBox's own address and token. */
-export const pluginNetBoxEndpointSchema = z.object({
+export const pluginNetBoxEndpointSchema = lazyObject(() => ({
   name: text.min(1),
   ...address,
   port,
@@ -55,18 +56,18 @@ export const pluginNetBoxEndpointSchema = z.object({
   token: secret,
   /** The public part of a v2 token. */
   token_key: optionalText,
-});
+}));
 export type PluginNetBoxEndpoint = z.infer<typeof pluginNetBoxEndpointSchema>;
 export const pluginNetBoxUpdateSchema = pluginNetBoxEndpointSchema.partial();
 
 /** An endpoint in a response: without secrets, and with the ID that the plugin uses for it from then on. */
-export const pluginProxmoxRowSchema = z.object({
+export const pluginProxmoxRowSchema = lazyObject(() => ({
   ...pluginProxmoxEndpointSchema.omit({ password: true, token_name: true, token_value: true }).shape,
   id: z.number().int(),
   enabled: z.boolean(),
   /** Whether the aggregator's settings allow changes to the cluster. */
   allow_writes: z.boolean(),
-});
+}));
 export type PluginProxmoxRow = z.infer<typeof pluginProxmoxRowSchema>;
 
 export const pluginNetBoxRowSchema = z.object({

@@ -1,5 +1,6 @@
 import * as z from 'zod';
 import { guestKindSchema, guestPayloadSchema, nodeSchema } from '../intent/guestPayload.ts';
+import { lazyObject } from '../lazyObject.ts';
 import { noParams, route, vmid } from '../routeDefinition.ts';
 
 /** Route definitions for the NetBox plugin's _Backend Logs_ and _Templates_ pages, and for its tag API. */
@@ -12,7 +13,7 @@ const endpointQuery = z.object({ endpoint_id: id });
 /** Python's log levels, from the least severe. */
 export const backendLogLevels = ['DEBUG', 'INFO', 'WARNING', 'ERROR', 'CRITICAL'] as const;
 
-const logQuerySchema = z.object({
+const logQuerySchema = lazyObject(() => ({
   level: z.enum(backendLogLevels).optional().describe('The least severe level to include.'),
   errors_only: flag.optional(),
   operation_id: z.string().max(255).optional().describe('The ID of a sync job, or its beginning.'),
@@ -20,20 +21,20 @@ const logQuerySchema = z.object({
   newer_than_id: id.optional(),
   older_than_id: id.optional(),
   limit: z.coerce.number().int().min(1).max(5_000).default(200),
-});
+}));
 export type BackendLogQuery = z.infer<typeof logQuerySchema>;
 
-const logEntrySchema = z.object({
+const logEntrySchema = lazyObject(() => ({
   id: z.string(),
   timestamp: z.string(),
   level: z.enum(backendLogLevels),
   module: z.string(),
   message: z.string(),
   operation_id: z.string().nullable(),
-});
+}));
 export type BackendLogEntry = z.infer<typeof logEntrySchema>;
 
-const vmTemplateSchema = z.object({
+const vmTemplateSchema = lazyObject(() => ({
   source_vmid: z.number(),
   name: z.string().nullable(),
   target_node: z.string(),
@@ -44,7 +45,7 @@ const vmTemplateSchema = z.object({
   description: z.string().nullable(),
   cloud_init_drives: z.array(z.string()),
   cicustom: z.string().nullable(),
-});
+}));
 export type PluginVmTemplate = z.infer<typeof vmTemplateSchema>;
 
 const containerTemplateSchema = z.object({

@@ -1,11 +1,12 @@
 import * as z from 'zod';
+import { lazyObject } from '../lazyObject.ts';
 import { noParams, route } from '../routeDefinition.ts';
 
 /** Route definitions for the stages of the NetBox plugin's sync jobs. */
 
 /** An overwrite flag of the NetBox plugin, sent as text. */
 const flag = z.enum(['true', 'false']).optional();
-export const overwriteParameters = z.object({
+export const overwriteParameters = lazyObject(() => ({
   overwrite_device_role: flag,
   overwrite_device_type: flag,
   overwrite_device_tags: flag,
@@ -28,11 +29,11 @@ export const overwriteParameters = z.object({
   overwrite_ip_status: flag,
   overwrite_ip_tags: flag,
   overwrite_ip_address_dns_name: flag,
-});
+}));
 
 /** A sync mode of the plugin. `disabled` turns off that kind of object, and any other value turns it on. */
 const mode = z.string().max(64).optional();
-export const syncModes = z.object({
+export const syncModes = lazyObject(() => ({
   sync_mode_cluster: mode,
   sync_mode_node: mode,
   sync_mode_storage: mode,
@@ -41,10 +42,10 @@ export const syncModes = z.object({
   sync_mode_vm_interface: mode,
   sync_mode_mac: mode,
   sync_mode_ip_address: mode,
-});
+}));
 
 /** The query of a stage. Other parameters from the plugin are ignored. */
-export const stageQuerySchema = z.object({
+export const stageQuerySchema = lazyObject(() => ({
   ...overwriteParameters.shape,
   ...syncModes.shape,
   parse_description_metadata: flag,
@@ -59,7 +60,7 @@ export const stageQuerySchema = z.object({
     .string()
     .regex(/^[\w-]{0,64}$/)
     .optional(),
-});
+}));
 export type StageQuery = z.infer<typeof stageQuerySchema>;
 
 /** The stages of a sync job, in the order in which the plugin requests them. */

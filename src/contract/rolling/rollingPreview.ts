@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import { lazyObject } from '../lazyObject.ts';
 import { lenientFlag, lenientNumber, lenientRows, lenientText, openEnum } from '../lenient.ts';
 
 /** Schemas of the preview of a rolling update. */
@@ -45,7 +46,7 @@ export type PlannedStep = z.infer<typeof plannedStepSchema>;
  */
 export const rollingGuestActions = ['migrate', 'ha', 'shutdown'] as const;
 
-export const plannedGuestSchema = z.object({
+export const plannedGuestSchema = lazyObject(() => ({
   vmid: z.number(),
   name: lenientText,
   kind: openEnum(['qemu', 'lxc']),
@@ -56,10 +57,10 @@ export const plannedGuestSchema = z.object({
   downtime: openEnum(['none', 'restart', 'reboot']),
   /** Why the guest is not simply migrated, or what could not be checked on the target. */
   reason: lenientText,
-});
+}));
 export type PlannedGuest = z.infer<typeof plannedGuestSchema>;
 
-export const plannedNodeSchema = z.object({
+export const plannedNodeSchema = lazyObject(() => ({
   node: z.string(),
   steps: lenientRows(plannedStepSchema),
   /** The running guests. */
@@ -74,13 +75,13 @@ export const plannedNodeSchema = z.object({
   pending_updates: lenientNumber,
   /** Whether the node needs a reboot even before the update; `null` if unknown. */
   needs_reboot: lenientFlag,
-});
+}));
 export type PlannedNode = z.infer<typeof plannedNodeSchema>;
 
 const durationEstimateSchema = z.object({ min: z.number(), max: z.number() });
 export type DurationEstimate = z.infer<typeof durationEstimateSchema>;
 
-export const rollingPreviewSchema = z.object({
+export const rollingPreviewSchema = lazyObject(() => ({
   /** Pass it to `POST /rolling-updates` before `expires_at`. */
   preview_id: z.string(),
   expires_at: lenientNumber,
@@ -107,5 +108,5 @@ export const rollingPreviewSchema = z.object({
   shutdown_vmids: lenientRows(z.number()),
   /** The unfinished rolling update of this cluster, which is also a blocker. */
   active_run_uuid: lenientText,
-});
+}));
 export type RollingPreview = z.infer<typeof rollingPreviewSchema>;

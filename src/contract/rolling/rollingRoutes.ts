@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import { lazyStrictObject } from '../lazyObject.ts';
 import { lenientRows } from '../lenient.ts';
 import { plainLine } from '../plainLine.ts';
 import { noParams, noQuery, route, segment } from '../routeDefinition.ts';
@@ -9,7 +10,7 @@ import { rollingUpdateSchema } from './rollingUpdate.ts';
 
 const name = z.string().min(1).max(63);
 
-export const rollingPreviewRequestSchema = z.strictObject({
+export const rollingPreviewRequestSchema = lazyStrictObject(() => ({
   cluster: name,
   mode: z.enum(rollingModes),
   nodes: z
@@ -30,10 +31,10 @@ export const rollingPreviewRequestSchema = z.strictObject({
     .describe(
       'Migrates the guests whose best target has a risk, such as little memory, instead of shutting them down.',
     ),
-});
+}));
 export type RollingPreviewRequest = z.infer<typeof rollingPreviewRequestSchema>;
 
-export const rollingStartRequestSchema = z.strictObject({
+export const rollingStartRequestSchema = lazyStrictObject(() => ({
   /** Idempotency key chosen by the client. Repeating it returns the same run. */
   run_uuid: z.string().min(1).max(128).pipe(plainLine),
   cluster: name,
@@ -43,7 +44,7 @@ export const rollingStartRequestSchema = z.strictObject({
     .max(10_000)
     .optional()
     .describe("The guests that the run may shut down. Must include the preview's `shutdown_vmids`."),
-});
+}));
 export type RollingStartRequest = z.infer<typeof rollingStartRequestSchema>;
 
 /** Identifies the step to confirm or skip, so that a late or repeated request cannot affect the next step. */
@@ -53,14 +54,14 @@ export type RollingStepRequest = z.infer<typeof rollingStepRequestSchema>;
 /** How long an executor, which is a client process that performs the manual steps, holds a run without a renewal. */
 export const executorLeaseMs = 30_000;
 
-const executorSchema = z.strictObject({
+const executorSchema = lazyStrictObject(() => ({
   executor_id: z
     .string()
     .min(1)
     .max(128)
     .pipe(plainLine)
     .describe('A random ID that the client process chooses.'),
-});
+}));
 
 const rollingClaimRequestSchema = executorSchema.extend({
   manual_step: rollingStepRequestSchema

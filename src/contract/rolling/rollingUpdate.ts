@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import { lazyObject } from '../lazyObject.ts';
 import { lenientNumber, lenientRows, lenientText, openEnum } from '../lenient.ts';
 import {
   plannedGuestSchema,
@@ -49,27 +50,27 @@ export const rollingGuestSchema = plannedGuestSchema.extend({
 });
 export type RollingGuest = z.infer<typeof rollingGuestSchema>;
 
-export const rollingNodeSchema = z.object({
+export const rollingNodeSchema = lazyObject(() => ({
   node: z.string(),
   state: openEnum(rollingProgressStates),
   steps: lenientRows(rollingStepSchema),
   guests: lenientRows(rollingGuestSchema),
-});
+}));
 export type RollingNode = z.infer<typeof rollingNodeSchema>;
 
 /** A command that a user must enter in a root shell on a node. */
-export const manualStepSchema = z.object({
+export const manualStepSchema = lazyObject(() => ({
   node: z.string(),
   step: openEnum(rollingStepKinds),
   command: z.string(),
   instruction: rollingMessageSchema,
   /** `true`: the run verifies the result after `confirm`. `false`: the run detects the result by itself. */
   needs_confirmation: z.boolean().catch(true),
-});
+}));
 export type ManualStep = z.infer<typeof manualStepSchema>;
 
 /** A temporary change that the run has not reverted, or another difference from the start of the run. */
-export const leftoverSchema = z.object({
+export const leftoverSchema = lazyObject(() => ({
   kind: openEnum([
     'ceph_flag',
     'maintenance',
@@ -87,10 +88,10 @@ export const leftoverSchema = z.object({
   message: rollingMessageSchema,
   /** The shell command that restores the normal state, if Proxmox's API or this product cannot. */
   command: lenientText,
-});
+}));
 export type Leftover = z.infer<typeof leftoverSchema>;
 
-export const rollingUpdateSchema = z.object({
+export const rollingUpdateSchema = lazyObject(() => ({
   run_uuid: z.string(),
   cluster: z.string(),
   actor: lenientText,
@@ -114,5 +115,5 @@ export const rollingUpdateSchema = z.object({
   created_at: lenientNumber,
   /** `null` until the run has ended. */
   ended_at: lenientNumber,
-});
+}));
 export type RollingUpdate = z.infer<typeof rollingUpdateSchema>;

@@ -1,10 +1,11 @@
 import * as z from 'zod';
+import { lazyObject } from '../lazyObject.ts';
 import { lenientFlag, lenientNumber, lenientRows, lenientText } from '../lenient.ts';
 
 /** The cluster, resource and node rows of the routes that are compatible with proxbox-api. */
 
 /** A node in a {@link clusterStatusSchema} row. */
-export const clusterStatusNodeSchema = z.object({
+export const clusterStatusNodeSchema = lazyObject(() => ({
   id: lenientText,
   name: lenientText,
   type: lenientText,
@@ -13,14 +14,14 @@ export const clusterStatusNodeSchema = z.object({
   local: lenientFlag,
   nodeid: lenientNumber,
   online: lenientFlag,
-});
+}));
 
 /**
  * A row of `GET /proxmox/cluster/status`, one per cluster. Unlike in proxbox-api, `quorate` is `null` if Proxmox did
  * not report it. A standalone node is quorate. A failed cluster has a row with the additional field `error` and no
  * other data.
  */
-export const clusterStatusSchema = z.object({
+export const clusterStatusSchema = lazyObject(() => ({
   id: lenientText,
   name: lenientText,
   type: lenientText,
@@ -48,7 +49,7 @@ export const clusterStatusSchema = z.object({
   http_port: lenientNumber,
   /** The template for the device names of nodes, which only NetBox knows. */
   node_device_name_template: lenientText,
-});
+}));
 export type ClusterStatus = z.infer<typeof clusterStatusSchema>;
 
 /** Row inside `GET /proxmox/cluster/resources`; Proxmox's other keys pass through. */
@@ -80,7 +81,7 @@ export type ClusterResource = z.infer<typeof clusterResourceSchema>;
 export const clusterResourcesSchema = lenientRows(z.record(z.string(), lenientRows(clusterResourceSchema)));
 
 /** A node in `GET /proxmox/nodes/`. Unlike in proxbox-api, every node is reported, not only the first. */
-export const wireNodeSchema = z.object({
+export const wireNodeSchema = lazyObject(() => ({
   node: lenientText,
   status: lenientText,
   cpu: lenientNumber,
@@ -93,7 +94,7 @@ export const wireNodeSchema = z.object({
   uptime: lenientNumber,
   disk: lenientNumber,
   maxdisk: lenientNumber,
-});
+}));
 export type WireNode = z.infer<typeof wireNodeSchema>;
 
 /** Body of `GET /proxmox/nodes/`: one single-key map per node, keyed by the cluster's name. */

@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import { lazyObject } from '../lazyObject.ts';
 import { lenientFlag, lenientNumber, lenientRows, lenientText } from '../lenient.ts';
 
 /*
@@ -7,7 +8,7 @@ import { lenientFlag, lenientNumber, lenientRows, lenientText } from '../lenient
  */
 
 /** Row of `GET /proxmox/cluster/ha/status`. A cluster that failed has one row with `status` "error: <message>". */
-export const haStatusItemSchema = z.object({
+export const haStatusItemSchema = lazyObject(() => ({
   cluster_name: lenientText,
   id: lenientText,
   /** `quorum`, `master`, `lrm`, `service`, `fencing`. */
@@ -29,11 +30,11 @@ export const haStatusItemSchema = z.object({
   armed_state: lenientText,
   /** Not in proxbox-api. `freeze` or `ignore` while HA is disarming or disarmed. */
   resource_mode: lenientText,
-});
+}));
 export type HaStatusItem = z.infer<typeof haStatusItemSchema>;
 
 /** Row of `GET /proxmox/cluster/ha/resources`: configuration with the runtime state of the same sid merged in. */
-export const haWireResourceSchema = z.object({
+export const haWireResourceSchema = lazyObject(() => ({
   cluster_name: lenientText,
   sid: lenientText,
   /** `vm` or `ct`. */
@@ -50,11 +51,11 @@ export const haWireResourceSchema = z.object({
   crm_state: lenientText,
   request_state: lenientText,
   status: lenientText,
-});
+}));
 export type HaWireResource = z.infer<typeof haWireResourceSchema>;
 
 /** Row of `GET /proxmox/cluster/ha/groups`. */
-export const haWireGroupSchema = z.object({
+export const haWireGroupSchema = lazyObject(() => ({
   cluster_name: lenientText,
   group: lenientText,
   type: lenientText,
@@ -64,11 +65,11 @@ export const haWireGroupSchema = z.object({
   nofailback: lenientFlag,
   comment: lenientText,
   digest: lenientText,
-});
+}));
 export type HaWireGroup = z.infer<typeof haWireGroupSchema>;
 
 /** Row of `GET /proxmox/cluster/ha/rules`. */
-export const haWireRuleSchema = z.object({
+export const haWireRuleSchema = lazyObject(() => ({
   cluster_name: lenientText,
   rule: lenientText,
   type: lenientText,
@@ -79,7 +80,7 @@ export const haWireRuleSchema = z.object({
   strict: lenientFlag,
   disable: lenientFlag,
   comment: lenientText,
-});
+}));
 export type HaWireRule = z.infer<typeof haWireRuleSchema>;
 
 /** A section of one cluster that could not be loaded. proxbox-api does not have these entries. */
@@ -91,11 +92,11 @@ export const haSectionErrorSchema = z.object({
 export type HaSectionError = z.infer<typeof haSectionErrorSchema>;
 
 /** Body of `GET /proxmox/cluster/ha/summary`. */
-export const haSummarySchema = z.object({
+export const haSummarySchema = lazyObject(() => ({
   status: lenientRows(haStatusItemSchema),
   groups: lenientRows(haWireGroupSchema),
   resources: lenientRows(haWireResourceSchema),
   rules: lenientRows(haWireRuleSchema),
   errors: lenientRows(haSectionErrorSchema),
-});
+}));
 export type HaSummary = z.infer<typeof haSummarySchema>;

@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import { lazyObject } from '../../lazyObject.ts';
 import { lenientNumber, lenientRows, lenientText } from '../../lenient.ts';
 import { alarmSeverities } from './alarmSeverity.ts';
 import { silenceScheduleSchema } from './silenceSchedule.ts';
@@ -8,7 +9,7 @@ import { silenceScheduleSchema } from './silenceSchedule.ts';
  */
 
 /** An acknowledgment of one alarm. It stops notifications until the alarm ends or gets worse. */
-export const sharedAcknowledgementSchema = z.object({
+export const sharedAcknowledgementSchema = lazyObject(() => ({
   alarm: z.string().describe("The alarm's ID, which contains this server's record IDs."),
   by: z.string().describe('The actor of the API key.'),
   atMs: z.number().describe('Epoch milliseconds.'),
@@ -21,11 +22,11 @@ export const sharedAcknowledgementSchema = z.object({
     .describe("The alarm's severity at that time. `null` if the server did not know the alarm."),
   comment: lenientText,
   expiresAtMs: lenientNumber.describe('`null` if it lasts as long as the alarm.'),
-});
+}));
 export type SharedAcknowledgement = z.infer<typeof sharedAcknowledgementSchema>;
 
 /** A silence stops the notifications of all current and future alarms that match every criterion that is not `null`. */
-export const silenceSchema = z.object({
+export const silenceSchema = lazyObject(() => ({
   id: z.string().describe('The ID of the silence.'),
   node: lenientText,
   vmid: lenientNumber,
@@ -49,7 +50,7 @@ export const silenceSchema = z.object({
       'Set if the silence repeats, until `untilMs` or until it is removed. `startsAtMs` and `expiresAtMs` ' +
         'are then those of the current or next window, so a client needs no knowledge of schedules.',
     ),
-});
+}));
 export type Silence = z.infer<typeof silenceSchema>;
 
 /** The name of a node or a storage. */
@@ -58,22 +59,22 @@ export const objectNameSchema = z.string().regex(/^[A-Za-z0-9][A-Za-z0-9._-]{0,9
 export const intentionallyOffTypes = ['node', 'storage'] as const;
 
 /** Marks a node or a storage as intentionally off, so that being off is not a failure. */
-export const intentionallyOffMarkSchema = z.object({
+export const intentionallyOffMarkSchema = lazyObject(() => ({
   type: z.enum(intentionallyOffTypes).describe('The type of the marked object.'),
   name: z.string(),
   by: lenientText.describe('The actor of the API key. `null` for a mark in the configuration file.'),
   atMs: lenientNumber.describe('When it was marked, in epoch milliseconds.'),
   comment: lenientText,
   expiresAtMs: lenientNumber.describe('`null` if it lasts until it is removed.'),
-});
+}));
 export type IntentionallyOffMark = z.infer<typeof intentionallyOffMarkSchema>;
 
 /** The acknowledgments, silences and marks of one cluster. */
-export const suppressionsSchema = z.object({
+export const suppressionsSchema = lazyObject(() => ({
   acknowledgements: lenientRows(sharedAcknowledgementSchema).describe('The acknowledged alarms.'),
   silences: lenientRows(silenceSchema).describe('The active and scheduled silences.'),
   intentionallyOff: lenientRows(intentionallyOffMarkSchema).describe(
     'The nodes and storages that are marked as intentionally off.',
   ),
-});
+}));
 export type Suppressions = z.infer<typeof suppressionsSchema>;

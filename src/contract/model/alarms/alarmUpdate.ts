@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import { lazyObject } from '../../lazyObject.ts';
 import { lenientNumber, lenientRows, lenientText } from '../../lenient.ts';
 import { pageActionSchema } from '../../pageElements.ts';
 import { silenceSchema } from './acknowledgement.ts';
@@ -13,7 +14,7 @@ const messageSchema = z.object({
 });
 
 /** The parts of an alarm's headline, and its buttons. IDs are record IDs. */
-const alarmDisplaySchema = z.object({
+const alarmDisplaySchema = lazyObject(() => ({
   tone: z.enum(['fail', 'unknown', 'warn']).catch('warn'),
   /** Codicon ID. */
   icon: z
@@ -35,7 +36,7 @@ const alarmDisplaySchema = z.object({
   textIncludesAllGuests: z.boolean().catch(false),
   isRecoveryFinished: z.boolean().catch(false),
   actions: lenientRows(z.object({ label: z.string(), action: pageActionSchema })),
-});
+}));
 export type AlarmDisplay = z.infer<typeof alarmDisplaySchema>;
 
 export const streamedAlarmSchema = fleetAlarmSchema.extend({
@@ -45,7 +46,7 @@ export const streamedAlarmSchema = fleetAlarmSchema.extend({
 export type StreamedAlarm = z.infer<typeof streamedAlarmSchema>;
 
 /** Stream event `alarms`: replaces all alarms of one cluster. */
-export const alarmUpdateSchema = z.object({
+export const alarmUpdateSchema = lazyObject(() => ({
   /** The key of the cluster, or `null` for the alarms about the aggregator itself. */
   cluster: z.string().nullable(),
   /** The UTC offset that was used to format times in the alarm texts. */
@@ -54,5 +55,5 @@ export const alarmUpdateSchema = z.object({
   alarms: z.array(streamedAlarmSchema),
   /** The silences of backup servers, if there are any. Those of a cluster are in its record. */
   silences: lenientRows(silenceSchema).optional(),
-});
+}));
 export type AlarmUpdate = z.infer<typeof alarmUpdateSchema>;

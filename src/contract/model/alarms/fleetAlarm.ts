@@ -1,21 +1,22 @@
 import * as z from 'zod';
+import { lazyObject } from '../../lazyObject.ts';
 import { lenientNumber, lenientRows, lenientText } from '../../lenient.ts';
 import { alarmSeverities } from './alarmSeverity.ts';
 
 /** An alarm as the aggregator reports it. */
 
 /** The acknowledgment or silence that suppresses an alarm's notifications. It never affects the severity. */
-export const alarmAcknowledgementSchema = z.object({
+export const alarmAcknowledgementSchema = lazyObject(() => ({
   by: z.string().describe('The actor of the API key.'),
   atMs: z.number().describe('When it was made, in epoch milliseconds.'),
   comment: lenientText,
   expiresAtMs: lenientNumber.describe('`null` if it lasts as long as the alarm.'),
   silenceId: z.string().optional().catch(undefined).describe('Set if a silence covers the alarm.'),
-});
+}));
 export type AlarmAcknowledgement = z.infer<typeof alarmAcknowledgementSchema>;
 
 /** A current condition that needs attention. */
-export const fleetAlarmSchema = z.object({
+export const fleetAlarmSchema = lazyObject(() => ({
   id: z.string().describe('Stable for as long as the alarm lasts, and the same on all aggregators.'),
   kind: z.string().describe('A stable code for the condition, such as `nodeLost`.'),
   severity: z
@@ -59,5 +60,5 @@ export const fleetAlarmSchema = z.object({
     .catch(null)
     .default(null)
     .describe('The acknowledgment or silence that covers the alarm.'),
-});
+}));
 export type FleetAlarm = z.infer<typeof fleetAlarmSchema>;

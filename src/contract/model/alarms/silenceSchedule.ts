@@ -1,11 +1,12 @@
 import * as z from 'zod';
+import { lazyObject } from '../../lazyObject.ts';
 
 /** The weekly schedule of a repeating silence. */
 
 export const weekdays = ['mon', 'tue', 'wed', 'thu', 'fri', 'sat', 'sun'] as const;
 export type Weekday = (typeof weekdays)[number];
 
-export const silenceScheduleSchema = z.object({
+export const silenceScheduleSchema = lazyObject(() => ({
   days: z.array(z.enum(weekdays)).min(1).max(weekdays.length).describe('The days on which a window starts.'),
   from: z
     .string()
@@ -16,5 +17,5 @@ export const silenceScheduleSchema = z.object({
     .regex(/^(([01]\d|2[0-3]):[0-5]\d|24:00)$/)
     .describe('The window ends on the next day unless this is later than `from`.'),
   timeZone: z.string().min(1).max(64).describe('An IANA name, such as `Europe/Vienna`.'),
-});
+}));
 export type SilenceSchedule = z.infer<typeof silenceScheduleSchema>;

@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import { lazyObject } from '../../lazyObject.ts';
 import { lenientNumber, lenientText, openEnum } from '../../lenient.ts';
 import { wireName } from '../../wireNames.ts';
 import { backupAvailabilitySchema } from '../storage/backupAvailability.ts';
@@ -7,7 +8,7 @@ import { guestLocalResourcesSchema } from './guestLocalResources.ts';
 /** The schema of the guest record, which describes a VM or a container. */
 
 /** A VM or a container. Load values are rounded, so that idle guests cause no deltas. */
-export const guestSchema = z.object({
+export const guestSchema = lazyObject(() => ({
   id: z.string().describe('`guest:<cluster>/<vmid>`.'),
   cluster: z.string(),
   vmid: z.number(),
@@ -46,5 +47,5 @@ export const guestSchema = z.object({
   localResources: wireName('ties', guestLocalResourcesSchema.nullable().catch(null).default(null)).describe(
     "The guest's local resources, loaded if HA manages it or one of its storages is at risk. `null` until loaded.",
   ),
-});
+}));
 export type Guest = z.infer<typeof guestSchema>;

@@ -1,8 +1,9 @@
 import * as z from 'zod';
+import { lazyObject } from '../../lazyObject.ts';
 import { lenientRows } from '../../lenient.ts';
 
 /** The addresses of a cluster's guests. A guest that is not listed has not been indexed yet. */
-export const guestAddressesSchema = z.object({
+export const guestAddressesSchema = lazyObject(() => ({
   guests: lenientRows(
     z.object({
       vmid: z.number(),
@@ -10,5 +11,5 @@ export const guestAddressesSchema = z.object({
       addresses: z.array(z.string()),
     }),
   ),
-});
+}));
 export type GuestAddresses = z.infer<typeof guestAddressesSchema>;

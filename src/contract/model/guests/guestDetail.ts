@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import { lazyObject } from '../../lazyObject.ts';
 import { lenientFlag, lenientNumber, lenientRows, lenientText, openEnum } from '../../lenient.ts';
 import { tones } from '../../stateView.ts';
 import { wireName } from '../../wireNames.ts';
@@ -12,7 +13,7 @@ import { guestSchema } from './guest.ts';
 const nullableError = fleetErrorSchema.nullable().catch(null).default(null);
 
 /** A Proxmox task of a guest. */
-export const guestTaskSchema = z.object({
+export const guestTaskSchema = lazyObject(() => ({
   upid: z.string(),
   node: lenientText,
   /** The Proxmox task type (`qmstart`, `hamigrate`, `vzdump`, …). */
@@ -24,11 +25,11 @@ export const guestTaskSchema = z.object({
   endSeconds: wireName('endS', lenientNumber),
   /** `OK`, `WARNINGS: n` or an error text; `null` while it runs. */
   status: lenientText,
-});
+}));
 export type GuestTask = z.infer<typeof guestTaskSchema>;
 
 /** One point of the load series; `null` is a gap. */
-export const loadPointSchema = z.object({
+export const loadPointSchema = lazyObject(() => ({
   timeSeconds: wireName('timeS', z.number()),
   cpuRatio: lenientNumber,
   memoryBytes: lenientNumber,
@@ -38,33 +39,33 @@ export const loadPointSchema = z.object({
   netOutBytesPerSecond: lenientNumber.optional(),
   diskReadBytesPerSecond: lenientNumber.optional(),
   diskWriteBytesPerSecond: lenientNumber.optional(),
-});
+}));
 export type LoadPoint = z.infer<typeof loadPointSchema>;
 
 /** A snapshot of a guest. Lists are sorted oldest first. */
-export const guestSnapshotRowSchema = z.object({
+export const guestSnapshotRowSchema = lazyObject(() => ({
   name: z.string(),
   /** When it was taken, seconds since the epoch. */
   takenAtSeconds: wireName('takenS', lenientNumber),
   description: lenientText,
   /** Whether the snapshot includes the guest's RAM. */
   includesMemory: wireName('withMemory', lenientFlag),
-});
+}));
 export type GuestSnapshotRow = z.infer<typeof guestSnapshotRowSchema>;
 
 /** A setting that changes with the next start of the guest. */
-export const pendingSettingSchema = z.object({
+export const pendingSettingSchema = lazyObject(() => ({
   /** The configuration key, such as `memory`. */
   key: z.string(),
   /** `null` if the setting is not set yet. */
   currentValue: wireName('now', lenientText),
   /** `null` if the setting will be removed. */
   next: lenientText,
-});
+}));
 export type PendingSetting = z.infer<typeof pendingSettingSchema>;
 
 /** What can slow down a running guest. A value that could not be read is `null`. */
-export const guestContentionSchema = z.object({
+export const guestContentionSchema = lazyObject(() => ({
   cpuPressure: lenientNumber.describe(
     'The share of the last 10 seconds in which it waited for a CPU, from 0 to 1. Proxmox VE 8 does not report pressure.',
   ),
@@ -73,20 +74,20 @@ export const guestContentionSchema = z.object({
   nodeIoDelay: lenientNumber.describe("The share of its node's CPU time that is spent waiting for I/O."),
   nodeSwapBytes: lenientNumber.describe('The swap space that its node uses.'),
   isNodeBackingUp: lenientFlag.describe('Whether a backup is running on its node.'),
-});
+}));
 export type GuestContention = z.infer<typeof guestContentionSchema>;
 
 /** The answer to "Why is it slow?". */
-export const guestPerformanceSchema = z.object({
+export const guestPerformanceSchema = lazyObject(() => ({
   code: z.string().describe('Identifies the kind of finding.'),
   summary: z.string().describe('The strongest evidence and its likely cause, as sentences.'),
   tone: z.enum(tones).catch('unknown').describe('`neutral` if no symptom was found.'),
   neighborVmid: lenientNumber.describe('The busy guest on the same node that the summary names.'),
-});
+}));
 export type GuestPerformance = z.infer<typeof guestPerformanceSchema>;
 
 /** Body of `GET /fleet/clusters/{cluster}/guests/{vmid}`. Each part has its own error and can fail independently. */
-export const guestDetailSchema = z.object({
+export const guestDetailSchema = lazyObject(() => ({
   serverTimeMs: z.number(),
   cluster: z.string(),
   vmid: z.number(),
@@ -136,5 +137,5 @@ export const guestDetailSchema = z.object({
   load: lenientRows(loadPointSchema),
   loadTimeframe: openEnum(loadTimeframes),
   loadError: nullableError,
-});
+}));
 export type GuestDetail = z.infer<typeof guestDetailSchema>;

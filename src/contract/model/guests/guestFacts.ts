@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import { lazyObject } from '../../lazyObject.ts';
 import { lenientFlag, lenientNumber, lenientRows, lenientText, openEnum } from '../../lenient.ts';
 import { wireName } from '../../wireNames.ts';
 import { fleetErrorSchema } from '../fleetError.ts';
@@ -11,17 +12,17 @@ import { delayedReplicationSchema, replicaSchema } from '../storage/replication.
 const nullableError = fleetErrorSchema.nullable().catch(null).default(null);
 
 /** A network interface of a guest. */
-export const guestNicSchema = z.object({
+export const guestNicSchema = lazyObject(() => ({
   /** `net0` for a VM's network device, and otherwise the interface name inside the guest. */
   name: z.string(),
   mac: lenientText,
   /** Addresses with prefix length, from the guest or its static configuration. `null` if none are reported. */
   addresses: z.array(z.string()).nullable().catch(null),
-});
+}));
 export type GuestNic = z.infer<typeof guestNicSchema>;
 
 /** A backup on a storage. */
-export const guestBackupSchema = z.object({
+export const guestBackupSchema = lazyObject(() => ({
   storage: z.string(),
   /** Epoch seconds. */
   takenAtSeconds: wireName('takenS', lenientNumber),
@@ -30,10 +31,10 @@ export const guestBackupSchema = z.object({
   verification: lenientText,
   /** Omitted by older servers. */
   verdict: backupVerdictSchema.optional(),
-});
+}));
 
 /** A guest's replication job and its status. Times are epoch seconds. */
-export const guestReplicationSchema = z.object({
+export const guestReplicationSchema = lazyObject(() => ({
   /** `105-0`. */
   id: z.string(),
   target: z.string(),
@@ -50,14 +51,14 @@ export const guestReplicationSchema = z.object({
   missingVolumes: replicaSchema.shape.missingVolumes,
   /** Why the copy is not current although the job has not failed. Omitted by older servers. */
   problem: delayedReplicationSchema.shape.problem.nullable().optional(),
-});
+}));
 export type GuestReplication = z.infer<typeof guestReplicationSchema>;
 
 /**
  * Body of `GET /fleet/clusters/{cluster}/guests/{vmid}/facts`: the guest details that are slow to load. Each part has
  * its own error.
  */
-export const guestFactsSchema = z.object({
+export const guestFactsSchema = lazyObject(() => ({
   serverTimeMs: z.number(),
   cluster: z.string(),
   vmid: z.number(),
@@ -79,14 +80,14 @@ export const guestFactsSchema = z.object({
   guestInfoError: wireName('insideError', nullableError),
   replications: lenientRows(guestReplicationSchema).nullable().catch(null),
   replicationError: nullableError,
-});
+}));
 export type GuestFacts = z.infer<typeof guestFactsSchema>;
 
 /**
  * Body of `GET /fleet/clusters/{cluster}/guests/{vmid}/backups`. It is a separate route because a large backup server
  * takes many seconds.
  */
-export const guestBackupsSchema = z.object({
+export const guestBackupsSchema = lazyObject(() => ({
   serverTimeMs: z.number(),
   /** The latest backups, newest first. `null` if no backup storage could be read. */
   backups: lenientRows(guestBackupSchema).nullable().catch(null),
@@ -98,5 +99,5 @@ export const guestBackupsSchema = z.object({
   isHidden: z.boolean().catch(false).optional(),
   /** The guest's backup jobs and excluded disks. Omitted by older servers. */
   coverage: guestCoverageSchema.nullable().catch(null).optional(),
-});
+}));
 export type GuestBackups = z.infer<typeof guestBackupsSchema>;

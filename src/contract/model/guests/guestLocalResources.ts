@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import { lazyObject } from '../../lazyObject.ts';
 import { lenientFlag, lenientText, openEnum } from '../../lenient.ts';
 import { replicaSchema } from '../storage/replication.ts';
 
@@ -8,7 +9,7 @@ const optionalFlag = z.boolean().optional().catch(undefined);
 const optionalNames = z.array(z.string()).optional().catch(undefined);
 
 /** A storage that a guest's configuration refers to. */
-export const guestStorageSchema = z.object({
+export const guestStorageSchema = lazyObject(() => ({
   name: z.string(),
   shared: lenientFlag.describe(
     'Whether every node sees the same volumes, because the storage is shared or the volume is marked as ' +
@@ -33,16 +34,16 @@ export const guestStorageSchema = z.object({
   isLinkedClone: optionalFlag.describe(
     "Whether a disk on it is based on a template's disk. Present only for a linked clone.",
   ),
-});
+}));
 export type GuestStorage = z.infer<typeof guestStorageSchema>;
 
 /** A host device that is passed through to a guest, which prevents live migration. */
-export const hostDeviceSchema = z.object({
+export const hostDeviceSchema = lazyObject(() => ({
   key: z.string().describe('Configuration key: `hostpci0`, `usb0`, `virtiofs0`, `serial0`, `dev0`, …'),
   mapping: lenientText.describe(
     'The name of the cluster-wide resource mapping, or `null` for a device of a single node.',
   ),
-});
+}));
 export type HostDevice = z.infer<typeof hostDeviceSchema>;
 
 /**
@@ -50,7 +51,7 @@ export type HostDevice = z.infer<typeof hostDeviceSchema>;
  * part cannot be parsed, the whole object is rejected, because a partial list would wrongly suggest that the guest can
  * move.
  */
-export const guestLocalResourcesSchema = z.object({
+export const guestLocalResourcesSchema = lazyObject(() => ({
   readAtMs: z.number().describe('When the configuration was read, epoch milliseconds.'),
   storages: z.array(guestStorageSchema).describe('Sorted by name. Unused volumes (`unused0`) are ignored.'),
   hostDevices: z.array(hostDeviceSchema).describe('The devices of its node that it uses directly.'),
@@ -98,11 +99,11 @@ export const guestLocalResourcesSchema = z.object({
   unmigratableKeys: optionalNames.describe(
     'Configuration keys that prevent a live migration but not a start elsewhere, such as `ivshmem`.',
   ),
-});
+}));
 export type GuestLocalResources = z.infer<typeof guestLocalResourcesSchema>;
 
 /** A storage that a node has (row `storage` of `/cluster/resources`). */
-export const nodeStorageSchema = z.object({
+export const nodeStorageSchema = lazyObject(() => ({
   name: z.string(),
   shared: lenientFlag.describe('Whether the storage is marked as shared.'),
   available: lenientFlag.describe(
@@ -111,5 +112,5 @@ export const nodeStorageSchema = z.object({
   type: lenientText.describe(
     'The Proxmox type of a local storage, such as `lvmthin`. Not every type supports disk migration.',
   ),
-});
+}));
 export type NodeStorage = z.infer<typeof nodeStorageSchema>;

@@ -1,10 +1,11 @@
 import * as z from 'zod';
+import { lazyObject } from '../../lazyObject.ts';
 import { lenientFlag, lenientNumber, lenientRows, lenientText } from '../../lenient.ts';
 
 /** What must be known about a guest to predict its loss and to recover it. It contains no secrets. */
 
 /** A disk, mount point or TPM state that holds data of a guest. */
-export const profileDiskSchema = z.object({
+export const profileDiskSchema = lazyObject(() => ({
   key: z.string().describe('Such as `scsi0` or `mp1`.'),
   volume: z
     .string()
@@ -14,11 +15,11 @@ export const profileDiskSchema = z.object({
   mountPath: lenientText.describe('Where a container mounts it.'),
   isBackedUp: z.boolean().catch(false).describe('Whether the next backup will include it.'),
   isReplicated: z.boolean().catch(false).describe('Whether a replication job would include it.'),
-});
+}));
 export type ProfileDisk = z.infer<typeof profileDiskSchema>;
 
 /** The part that comes from the guest's configuration. */
-export const guestProfileSchema = z.object({
+export const guestProfileSchema = lazyObject(() => ({
   disks: z.array(profileDiskSchema),
   unusedDisks: lenientRows(profileDiskSchema).describe('The detached volumes, which backups omit.'),
   networks: lenientRows(
@@ -44,11 +45,11 @@ export const guestProfileSchema = z.object({
     .describe('The settings that only `root@pam` can restore or remove, such as `mp0`, `usb0` or `lxc.*`.'),
   isPrivileged: z.boolean().catch(false).describe('Whether it is a privileged container.'),
   createdAtMs: lenientNumber.describe('When a VM, or the original of a clone, was created.'),
-});
+}));
 export type GuestProfile = z.infer<typeof guestProfileSchema>;
 
 /** The part that the cluster lists. A backup contains neither the pool nor the HA settings. */
-export const guestSetupSchema = z.object({
+export const guestSetupSchema = lazyObject(() => ({
   cpuCount: lenientNumber,
   memoryBytes: lenientNumber,
   pool: lenientText,
@@ -62,5 +63,5 @@ export const guestSetupSchema = z.object({
     .array(z.string())
     .catch([])
     .describe('The HA rules that name it, as arguments of `ha-manager rules add`.'),
-});
+}));
 export type GuestSetup = z.infer<typeof guestSetupSchema>;

@@ -1,22 +1,23 @@
 import * as z from 'zod';
 import { configSchemaMessages } from '../../config/configSchemaMessages.ts';
+import { lazyObject, lazyStrictObject } from '../../lazyObject.ts';
 import { lenientRows } from '../../lenient.ts';
 import { wireName } from '../../wireNames.ts';
 
 /** The query and the response of the search for guests by IP or MAC address. */
 
 /** Query of `GET /fleet/guests`: a prefix of an IP or MAC address, at least three characters long. */
-export const guestSearchQuerySchema = z.strictObject({
+export const guestSearchQuerySchema = lazyStrictObject(() => ({
   address: z
     .string()
     .max(45)
     .regex(/^(?=.*[.:])[0-9a-f.:]{3,}$/i, configSchemaMessages.invalidAddressPrefix()),
   /** Limits the search to the cluster with this key. */
   cluster: z.string().min(1).max(63).optional(),
-});
+}));
 
 /** The matching guests among those indexed so far, exact matches first. */
-export const guestSearchSchema = z.object({
+export const guestSearchSchema = lazyObject(() => ({
   hits: lenientRows(z.object({ cluster: z.string(), vmid: z.number(), address: z.string() })),
   /** The total number of matches, including those omitted from `hits`. */
   total: z.number().catch(0),
@@ -26,5 +27,5 @@ export const guestSearchSchema = z.object({
    */
   totalGuests: wireName('guestsAsked', z.number().catch(0)),
   loadedGuests: wireName('guestsRead', z.number().catch(0)),
-});
+}));
 export type GuestSearch = z.infer<typeof guestSearchSchema>;

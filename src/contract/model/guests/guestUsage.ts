@@ -1,8 +1,9 @@
 import * as z from 'zod';
+import { lazyObject } from '../../lazyObject.ts';
 import { lenientNumber, lenientRows } from '../../lenient.ts';
 
 /** The values of a cluster's guests that the fleet records omit. */
-export const guestUsageSchema = z.object({
+export const guestUsageSchema = lazyObject(() => ({
   guests: lenientRows(
     z.object({
       vmid: z.number(),
@@ -12,5 +13,5 @@ export const guestUsageSchema = z.object({
       ),
     }),
   ),
-});
+}));
 export type GuestUsage = z.infer<typeof guestUsageSchema>['guests'][number];

@@ -1,7 +1,8 @@
 import * as z from 'zod';
+import { lazyObject } from '../../lazyObject.ts';
 
 /** A guest that stopped without a Proxmox task that requested it. */
-export const unexpectedStopSchema = z.object({
+export const unexpectedStopSchema = lazyObject(() => ({
   vmid: z.number(),
   sinceMs: z.number().describe('When the aggregator first saw it off, epoch milliseconds.'),
   isAfterRestart: z
@@ -14,7 +15,7 @@ export const unexpectedStopSchema = z.object({
     .optional()
     .catch(undefined)
     .describe('Its `onboot` setting. Omitted until that has been read.'),
-});
+}));
 export type UnexpectedStop = z.infer<typeof unexpectedStopSchema>;
 
 /** The fields of a Proxmox task that determine which guests it may have stopped. */

@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import { lazyObject } from '../../lazyObject.ts';
 import { lenientText, openEnum } from '../../lenient.ts';
 
 /** The overall result of a guest's backups. */
@@ -18,7 +19,7 @@ export const backupHealthSchema = openEnum(['missing', 'atRisk', 'awaitingFirst'
  * - `notVisible`: the credential may not list the backups.
  * - `unknown`: a storage could not be listed.
  */
-export const backupAvailabilitySchema = z.object({
+export const backupAvailabilitySchema = lazyObject(() => ({
   state: openEnum([
     'usable',
     'newestCorrupt',
@@ -52,7 +53,7 @@ export const backupAvailabilitySchema = z.object({
     .optional()
     .catch(undefined)
     .describe('The disks that backups should include, but that none contains yet.'),
-});
+}));
 export type BackupAvailability = z.infer<typeof backupAvailabilitySchema>;
 
 /** Whether one backup can bring its guest back. */

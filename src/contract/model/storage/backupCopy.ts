@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import { lazyObject } from '../../lazyObject.ts';
 import { lenientNumber, lenientText, openEnum } from '../../lenient.ts';
 import { backupVerdictSchema } from './backupAvailability.ts';
 
@@ -9,7 +10,7 @@ const backupDiskSchema = z.object({ key: z.string(), volume: lenientText, sizeBy
 export type BackupDisk = z.infer<typeof backupDiskSchema>;
 
 /** The one record of a guest's backups in one place: on a storage of its cluster, or where a sync job copies them. */
-export const backupCopySchema = z.object({
+export const backupCopySchema = lazyObject(() => ({
   storage: lenientText.describe('The storage of the cluster. `null` for a synced copy that none points to.'),
   node: lenientText.describe('The node, if the storage is local.'),
   server: lenientText.describe('The backup server, if it is monitored.'),
@@ -71,7 +72,7 @@ export const backupCopySchema = z.object({
     .describe('Whether the job that wrote here was disabled or removed.'),
   behindSinceMs: lenientNumber.describe('The time of the oldest backup that a sync should have copied here.'),
   staleReason: lenientText.describe('Why this is the last known state, and not the current one.'),
-});
+}));
 export type BackupCopy = z.infer<typeof backupCopySchema>;
 
 /** The results of a guest's backups, worst first. */
@@ -79,7 +80,7 @@ export const backupHealths = ['missing', 'unknown', 'atRisk', 'awaitingFirst', '
 export type BackupHealth = (typeof backupHealths)[number];
 
 /** A storage of a cluster, with the hardware behind it. */
-export const storageSiteSchema = z.object({
+export const storageSiteSchema = lazyObject(() => ({
   name: z.string(),
   type: lenientText,
   isShared: z.boolean().catch(false).describe('Whether all nodes see the same content.'),
@@ -107,5 +108,5 @@ export const storageSiteSchema = z.object({
   fingerprint: lenientText.describe("The fingerprint of a backup server's certificate."),
   key: lenientText.describe('The start of the fingerprint of its encryption key, or `1` if that is unknown.'),
   server: lenientText.describe('The backup server, if it is monitored.'),
-});
+}));
 export type StorageSite = z.infer<typeof storageSiteSchema>;

@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import { lazyObject } from '../../lazyObject.ts';
 import { lenientNumber, lenientRows, lenientText, openEnum } from '../../lenient.ts';
 import { guestProfileSchema, guestSetupSchema } from '../guests/guestProfile.ts';
 import { backupAvailabilitySchema, backupHealthSchema, backupVerdictSchema } from './backupAvailability.ts';
@@ -9,7 +10,7 @@ import { restoreTestSchema } from './restoreTest.ts';
 /** The backups and snapshots of each guest. Times are epoch milliseconds. */
 
 /** A backup job from the point of view of one guest. */
-export const guestBackupJobSchema = z.object({
+export const guestBackupJobSchema = lazyObject(() => ({
   id: z.string(),
   schedule: lenientText,
   storage: lenientText,
@@ -20,11 +21,11 @@ export const guestBackupJobSchema = z.object({
   lastRunMs: lenientNumber,
   /** When the last run that backed up this guest started. `null` if the task history has none. */
   lastSuccessMs: lenientNumber,
-});
+}));
 export type GuestBackupJob = z.infer<typeof guestBackupJobSchema>;
 
 /** A guest's backups on one storage. */
-export const guestBackupStorageSchema = z.object({
+export const guestBackupStorageSchema = lazyObject(() => ({
   storage: z.string(),
   /** The time of the last successful backup, from the task history or the storage's content. */
   lastSuccessMs: lenientNumber,
@@ -40,10 +41,10 @@ export const guestBackupStorageSchema = z.object({
   verdict: backupVerdictSchema.optional(),
   /** Proxmox Backup Server's verification of the newest backup. `null` unless such a backup is listed. */
   verification: openEnum(['ok', 'failed', 'notVerified']).nullable().default(null),
-});
+}));
 export type GuestBackupStorage = z.infer<typeof guestBackupStorageSchema>;
 
-export const guestCoverageSchema = z.object({
+export const guestCoverageSchema = lazyObject(() => ({
   cluster: z.string(),
   vmid: z.number(),
   name: lenientText,
@@ -123,11 +124,11 @@ export const guestCoverageSchema = z.object({
     .default(null),
   /** Why `excludedDisks` or `snapshots` is `null`. */
   detailsReason: lenientText,
-});
+}));
 export type GuestCoverage = z.infer<typeof guestCoverageSchema>;
 
 /** Body of `GET /fleet/backups`. */
-export const fleetBackupsSchema = z.object({
+export const fleetBackupsSchema = lazyObject(() => ({
   serverTimeMs: z.number(),
   clusters: lenientRows(
     z.object({
@@ -156,5 +157,5 @@ export const fleetBackupsSchema = z.object({
   ),
   guests: lenientRows(guestCoverageSchema),
   total: z.number().optional().describe('The number of guests, including those beyond the limit.'),
-});
+}));
 export type FleetBackups = z.infer<typeof fleetBackupsSchema>;

@@ -1,10 +1,11 @@
 import * as z from 'zod';
+import { lazyObject } from '../../lazyObject.ts';
 import { lenientNumber, lenientRows, lenientText, openEnum } from '../../lenient.ts';
 import { certificateSchema } from '../fleetError.ts';
 
 /** A Proxmox Backup Server with its datastores and jobs. Times are epoch milliseconds. */
 
-export const backupServerJobSchema = z.object({
+export const backupServerJobSchema = lazyObject(() => ({
   id: z
     .string()
     .describe('The ID of the job, the datastore for a garbage collection, or the group for a host.'),
@@ -40,10 +41,10 @@ export const backupServerJobSchema = z.object({
     .array(z.string())
     .catch([])
     .describe('The groups, such as `site-a/vm/100`, whose backups a sync has not copied.'),
-});
+}));
 export type BackupServerJob = z.infer<typeof backupServerJobSchema>;
 
-export const datastoreSchema = z.object({
+export const datastoreSchema = lazyObject(() => ({
   name: z.string(),
   state: openEnum(['ok', 'readOnly', 'maintenance', 'unplugged', 'failed']),
   reason: lenientText.describe('Why it cannot be read.'),
@@ -63,10 +64,10 @@ export const datastoreSchema = z.object({
   listedAtMs: lenientNumber.describe('When its backups were last listed.'),
   snapshotCount: lenientNumber,
   damagedGroups: z.array(z.string()).catch([]).describe('The groups with a backup that failed verification.'),
-});
+}));
 export type Datastore = z.infer<typeof datastoreSchema>;
 
-export const backupServerSchema = z.object({
+export const backupServerSchema = lazyObject(() => ({
   name: z.string(),
   url: z.string(),
   version: lenientText,
@@ -98,7 +99,7 @@ export const backupServerSchema = z.object({
   clusters: z.array(z.string()).catch([]).describe('The clusters whose backups it keeps.'),
   datastores: lenientRows(datastoreSchema),
   jobs: lenientRows(backupServerJobSchema).describe('Empty for a caller that is limited to clusters.'),
-});
+}));
 export type BackupServer = z.infer<typeof backupServerSchema>;
 
 /** Body of `GET /fleet/backup-servers`. */

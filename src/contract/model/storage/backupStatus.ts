@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import { lazyObject } from '../../lazyObject.ts';
 import { lenientNumber, lenientRows, lenientText, openEnum } from '../../lenient.ts';
 
 /** The backup jobs of a cluster, and whether they run as scheduled. Times are epoch milliseconds. */
@@ -33,7 +34,7 @@ export const backupJobStateSchema = openEnum([
 
 const vmids = z.array(z.number()).catch([]).default([]);
 
-export const backupJobSchema = z.object({
+export const backupJobSchema = lazyObject(() => ({
   id: z.string().describe('The ID of the job in Proxmox.'),
   comment: lenientText,
   schedule: lenientText.describe('Its calendar event.'),
@@ -57,20 +58,20 @@ export const backupJobSchema = z.object({
     .catch(false)
     .default(false)
     .describe("Whether the storage's content has been listed, so that `missingVmids` is complete."),
-});
+}));
 export type BackupJob = z.infer<typeof backupJobSchema>;
 
 /** A stalled backup task, which has been running for too long. It blocks all other backups on its node. */
-export const stalledBackupSchema = z.object({
+export const stalledBackupSchema = lazyObject(() => ({
   upid: z.string(),
   node: z.string(),
   startMs: z.number().describe('When the task started, in epoch milliseconds.'),
   vmids: vmids.describe('The guests on the node that are in the task or in an enabled job.'),
   frozenVmid: z.number().optional().catch(undefined).describe('The guest that the task keeps frozen.'),
-});
+}));
 export type StalledBackup = z.infer<typeof stalledBackupSchema>;
 
-export const backupStatusSchema = z.object({
+export const backupStatusSchema = lazyObject(() => ({
   jobs: z
     .array(backupJobSchema)
     .nullable()
@@ -145,5 +146,5 @@ export const backupStatusSchema = z.object({
     .catch([])
     .default([])
     .describe('What could not be read, as one sentence each.'),
-});
+}));
 export type BackupStatus = z.infer<typeof backupStatusSchema>;

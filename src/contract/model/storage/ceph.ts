@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import { lazyObject } from '../../lazyObject.ts';
 import { lenientFlag, lenientNumber, lenientText, openEnum } from '../../lenient.ts';
 
 /**
@@ -11,7 +12,7 @@ function listOrNull<T>(row: z.ZodType<T>) {
 }
 
 /** A storage of type `rbd` or `cephfs`. */
-export const cephStorageSchema = z.object({
+export const cephStorageSchema = lazyObject(() => ({
   name: z.string(),
   type: openEnum(['rbd', 'cephfs']).describe('The storage type.'),
   isExternal: lenientFlag.describe(
@@ -24,11 +25,11 @@ export const cephStorageSchema = z.object({
   pools: listOrNull(z.string()).describe(
     'The pools that it needs, including data and metadata pools. `null` if unknown.',
   ),
-});
+}));
 export type CephStorage = z.infer<typeof cephStorageSchema>;
 
 /** A health check that Ceph has raised. */
-export const cephCheckSchema = z.object({
+export const cephCheckSchema = lazyObject(() => ({
   code: z.string().describe('Such as `OSD_DOWN`.'),
   severity: openEnum(['warning', 'error']).describe('The severity that Ceph reports.'),
   message: z.string().describe("Ceph's summary."),
@@ -42,11 +43,11 @@ export const cephCheckSchema = z.object({
     .number()
     .catch(0)
     .describe('The number of placement groups that its details name. Ceph lists at most 50.'),
-});
+}));
 export type CephCheck = z.infer<typeof cephCheckSchema>;
 
 /** The response of `ceph status`. */
-export const cephStatusSchema = z.object({
+export const cephStatusSchema = lazyObject(() => ({
   health: openEnum(['ok', 'warning', 'error']).describe('The overall health that Ceph reports.'),
   checks: z.array(cephCheckSchema).describe('The failing health checks.'),
   flags: z
@@ -70,7 +71,7 @@ export const cephStatusSchema = z.object({
     .describe(
       'Whether Ceph is in stretch mode, in which it lowers `min_size` automatically when a site fails.',
     ),
-});
+}));
 export type CephStatus = z.infer<typeof cephStatusSchema>;
 
 export const cephMonitorSchema = z.object({
@@ -80,7 +81,7 @@ export const cephMonitorSchema = z.object({
 });
 
 /** The OSDs of one device class in one CRUSH bucket. Only counts are stored, to keep the record small. */
-export const cephOsdGroupSchema = z.object({
+export const cephOsdGroupSchema = lazyObject(() => ({
   node: lenientText.describe('Their host, which need not be a node of the cluster. `null` if unknown.'),
   deviceClass: lenientText.describe('A CRUSH device class, such as `ssd`.'),
   buckets: z
@@ -107,11 +108,11 @@ export const cephOsdGroupSchema = z.object({
     .describe(
       'The number of OSDs that are up, but out or without weight. They hold copies until backfill has finished.',
     ),
-});
+}));
 export type CephOsdGroup = z.infer<typeof cephOsdGroupSchema>;
 
 /** The steps of a CRUSH rule from one `take` to its `emit`. */
-export const crushSelectionSchema = z.object({
+export const crushSelectionSchema = lazyObject(() => ({
   root: z.string().describe('The bucket at which the selection starts.'),
   deviceClass: lenientText.describe('The required device class, if any.'),
   steps: z
@@ -125,10 +126,10 @@ export const crushSelectionSchema = z.object({
       'The buckets to choose at each level. The last level is the failure domain. A count of 0 or less is ' +
         "relative to the pool's size.",
     ),
-});
+}));
 export type CrushSelection = z.infer<typeof crushSelectionSchema>;
 
-export const cephPoolSchema = z.object({
+export const cephPoolSchema = lazyObject(() => ({
   name: z.string(),
   type: openEnum(['replicated', 'erasure']).describe('How the pool stores its data.'),
   size: lenientNumber.describe('The number of copies, or k + m for erasure coding.'),
@@ -139,7 +140,7 @@ export const cephPoolSchema = z.object({
   rule: listOrNull(crushSelectionSchema).describe(
     '`null` if the rule was not loaded or could not be interpreted.',
   ),
-});
+}));
 export type CephPool = z.infer<typeof cephPoolSchema>;
 
 /** A running CephFS metadata server. */
@@ -148,7 +149,7 @@ export const cephMetadataServerSchema = z.object({
   isStandby: z.boolean().describe('Whether it is a standby.'),
 });
 
-export const cephSchema = z.object({
+export const cephSchema = lazyObject(() => ({
   state: openEnum(['read', 'notLoaded', 'pending', 'notInstalled', 'forbidden', 'failed'], {
     notLoaded: 'never',
   }).describe(
@@ -202,11 +203,11 @@ export const cephSchema = z.object({
     )
     .catch([])
     .describe("The Ceph requests other than the status request that have failed, with Proxmox's messages."),
-});
+}));
 export type Ceph = z.infer<typeof cephSchema>;
 
 /** The predicted I/O on the Ceph storages that running guests use. */
-export const cephPredictionSchema = z.object({
+export const cephPredictionSchema = lazyObject(() => ({
   io: openEnum(['continues', 'blocks', 'unsafe']).describe(
     'The worst result among the storages. `unsafe`: I/O may block, because recovery has not finished or ' +
       'because that depends on where the placement groups are stored.',
@@ -229,14 +230,14 @@ export const cephPredictionSchema = z.object({
       }),
     )
     .describe('The result for each storage.'),
-});
+}));
 export type CephPrediction = z.infer<typeof cephPredictionSchema>;
 
 /** A guest that keeps running on a remaining node, but hangs because its storage blocks. */
-export const frozenGuestSchema = z.object({
+export const frozenGuestSchema = lazyObject(() => ({
   sid: z.string().describe('`vm:101` or `ct:201`.'),
   name: lenientText,
   node: lenientText,
   storage: z.string().describe('The storage that blocks.'),
-});
+}));
 export type FrozenGuest = z.infer<typeof frozenGuestSchema>;

@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import { lazyObject } from '../../lazyObject.ts';
 import { lenientNumber, lenientRows, lenientText, openEnum } from '../../lenient.ts';
 import { guestProfileSchema, guestSetupSchema } from '../guests/guestProfile.ts';
 import { backupCopySchema, storageSiteSchema } from './backupCopy.ts';
@@ -17,7 +18,7 @@ export const lossOutcomes = [
 ] as const;
 export type LossOutcome = (typeof lossOutcomes)[number];
 
-export const guestLossSchema = z.object({
+export const guestLossSchema = lazyObject(() => ({
   cluster: z.string(),
   vmid: z.number(),
   kind: openEnum(['qemu', 'lxc']),
@@ -61,11 +62,11 @@ export const guestLossSchema = z.object({
     .describe('The last known size, pool and HA settings, unless the guest is intact.'),
   lostMs: lenientNumber.describe('The period of changes that a restore loses, in milliseconds.'),
   notes: z.array(z.string()).catch([]).describe('Whole sentences.'),
-});
+}));
 export type GuestLoss = z.infer<typeof guestLossSchema>;
 
 /** A prediction for all affected guests. */
-export const dataLossSchema = z.object({
+export const dataLossSchema = lazyObject(() => ({
   serverTimeMs: z.number(),
   guests: lenientRows(guestLossSchema).describe('The affected guests, worst first.'),
   isComplete: z.boolean().catch(false).describe('Whether every guest that could be affected is known.'),
@@ -84,7 +85,7 @@ export const dataLossSchema = z.object({
   ),
   warnings: z.array(z.string()).catch([]).describe('What else is lost with it, as one sentence each.'),
   unknown: z.array(z.string()).catch([]).describe('What the prediction cannot know, as one sentence each.'),
-});
+}));
 export type DataLoss = z.infer<typeof dataLossSchema>;
 
 /** What is lost: a backup server, a storage of a cluster, a node, or else the whole cluster. */

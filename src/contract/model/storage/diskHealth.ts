@@ -1,9 +1,10 @@
 import * as z from 'zod';
+import { lazyObject } from '../../lazyObject.ts';
 import { lenientNumber, lenientRows, lenientText, openEnum } from '../../lenient.ts';
 
 /** The health of a node's ZFS pools and physical disks. */
 
-export const zfsPoolSchema = z.object({
+export const zfsPoolSchema = lazyObject(() => ({
   name: z.string(),
   health: lenientText.describe('The state that ZFS reports: `ONLINE`, `DEGRADED`, `FAULTED`, `SUSPENDED`, …'),
   storages: z.array(z.string()).catch([]).describe('The names of the storages in this pool.'),
@@ -71,11 +72,11 @@ export const zfsPoolSchema = z.object({
     .describe(
       'The devices that are not working, and the spares that an online pool uses, with their state in ZFS. Omitted if none is known.',
     ),
-});
+}));
 export type ZfsPool = z.infer<typeof zfsPoolSchema>;
 
 /** A disk that failed its SMART check or is worn out. */
-export const flaggedDiskSchema = z.object({
+export const flaggedDiskSchema = lazyObject(() => ({
   path: z.string().describe('`/dev/sda`.'),
   alarmKey: z
     .string()
@@ -98,10 +99,10 @@ export const flaggedDiskSchema = z.object({
     .optional()
     .catch(undefined)
     .describe('Since when the node has not listed this failed disk.'),
-});
+}));
 export type FlaggedDisk = z.infer<typeof flaggedDiskSchema>;
 
-export const diskHealthSchema = z.object({
+export const diskHealthSchema = lazyObject(() => ({
   zfsPools: z
     .array(zfsPoolSchema)
     .nullable()
@@ -144,7 +145,7 @@ export const diskHealthSchema = z.object({
       isFailing: z.boolean().optional().describe('Set if the read should work, and keeps failing.'),
     }),
   ).describe('The parts whose last read failed, with the reason. Their previous values are kept.'),
-});
+}));
 export type DiskHealth = z.infer<typeof diskHealthSchema>;
 
 /** An SSD counts as worn out when this much of its write endurance is left, or less. */

@@ -1,9 +1,10 @@
 import * as z from 'zod';
+import { lazyObject } from '../../lazyObject.ts';
 import { lenientNumber, lenientText } from '../../lenient.ts';
 import { wireName } from '../../wireNames.ts';
 
 /** A backup that failed or had warnings, and has not succeeded since. */
-export const failedBackupSchema = z.object({
+export const failedBackupSchema = lazyObject(() => ({
   upid: z.string(),
   node: z.string(),
   vmid: lenientNumber.describe('The guest, or `null` for a job with several guests.'),
@@ -52,5 +53,5 @@ export const failedBackupSchema = z.object({
     'True if the job aborted before it logged its guests. `guests` then includes the guests of every ' +
       'matching backup job, so fewer may be affected.',
   ),
-});
+}));
 export type FailedBackup = z.infer<typeof failedBackupSchema>;

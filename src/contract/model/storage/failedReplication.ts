@@ -1,8 +1,9 @@
 import * as z from 'zod';
+import { lazyObject } from '../../lazyObject.ts';
 import { lenientNumber, lenientText } from '../../lenient.ts';
 
 /** A replication job whose latest attempts failed. */
-export const failedReplicationSchema = z.object({
+export const failedReplicationSchema = lazyObject(() => ({
   id: z.string().describe('`105-0`.'),
   vmid: z.number(),
   target: z.string().describe('The target node.'),
@@ -10,5 +11,5 @@ export const failedReplicationSchema = z.object({
   lastSyncMs: lenientNumber.describe(
     'The time of the last successful sync, in epoch milliseconds. `null` if there was none.',
   ),
-});
+}));
 export type FailedReplication = z.infer<typeof failedReplicationSchema>;

@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import { lazyObject } from '../../lazyObject.ts';
 import { lenientNumber, openEnum } from '../../lenient.ts';
 
 /** Schemas of storage replication jobs and their state. */
@@ -6,7 +7,7 @@ import { lenientNumber, openEnum } from '../../lenient.ts';
 const optionalVolumes = z.array(z.string()).optional().catch(undefined);
 
 /** A guest's replication job and the copy that it maintains. */
-export const replicaSchema = z.object({
+export const replicaSchema = lazyObject(() => ({
   jobId: z.string().describe('`105-0`.'),
   target: z.string().describe('The node that holds the copy.'),
   isEnabled: z.boolean().catch(true).describe('A disabled job keeps its copy, but no longer updates it.'),
@@ -44,17 +45,17 @@ export const replicaSchema = z.object({
     .optional()
     .catch(undefined)
     .describe('Whether the target has disks of the guest, for each storage that could be listed.'),
-});
+}));
 export type Replica = z.infer<typeof replicaSchema>;
 
 /** The enabled replication jobs to one node. */
-export const replicationTargetSchema = z.object({
+export const replicationTargetSchema = lazyObject(() => ({
   target: z.string().describe('The node that receives the replica.'),
   oldestSyncMs: lenientNumber.describe(
     "The earliest of the jobs' last sync times, in epoch milliseconds. Zero if a job has never completed," +
       ' and `null` if the state of a job is unknown.',
   ),
-});
+}));
 export type ReplicationTarget = z.infer<typeof replicationTargetSchema>;
 
 /** A disabled replication job. Its copy remains, and HA may restart the guest from it. */
@@ -65,7 +66,7 @@ export const disabledReplicationSchema = z.object({
 export type DisabledReplication = z.infer<typeof disabledReplicationSchema>;
 
 /** An enabled replication job that has not failed, but does not keep its copy current. */
-export const delayedReplicationSchema = z.object({
+export const delayedReplicationSchema = lazyObject(() => ({
   id: z.string().describe('The ID of the job.'),
   vmid: z.number(),
   target: z.string().describe('The node that receives the replica.'),
@@ -77,5 +78,5 @@ export const delayedReplicationSchema = z.object({
   runningSinceMs: lenientNumber.describe(
     'When the running sync started, in epoch milliseconds. `null` if none is running.',
   ),
-});
+}));
 export type DelayedReplication = z.infer<typeof delayedReplicationSchema>;

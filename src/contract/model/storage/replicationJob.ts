@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import { lazyObject } from '../../lazyObject.ts';
 import { lenientNumber, lenientText, openEnum } from '../../lenient.ts';
 import { delayedReplicationSchema, replicaSchema } from './replication.ts';
 
@@ -22,7 +23,7 @@ export const replicationJobSchema = replicaSchema.omit({ hasVolumes: true }).ext
 export type ReplicationJob = z.infer<typeof replicationJobSchema>;
 
 /** A move of a guest to its replica without a migration, which leaves its latest data on the old node. */
-export const replicaFailoverSchema = z.object({
+export const replicaFailoverSchema = lazyObject(() => ({
   vmid: z.number(),
   from: z.string(),
   to: z.string(),
@@ -33,7 +34,7 @@ export const replicaFailoverSchema = z.object({
     'The data on the old node. `atRisk`: the next sync overwrites it. `kept`: no enabled job does. `unknown`: its job or node was removed, or the configuration was moved back.',
   ),
   endedAtMs: lenientNumber.describe('When `newerData` became `overwritten` or `unknown`.'),
-});
+}));
 export type ReplicaFailover = z.infer<typeof replicaFailoverSchema>;
 
 /** How long an alarm reports that the newer data of a failover was overwritten. */
@@ -48,14 +49,14 @@ export const strandedVolumeSchema = z.object({
 export type StrandedVolume = z.infer<typeof strandedVolumeSchema>;
 
 /** A list is rejected as a whole, because a missing job would look like a removed one. */
-export const clusterReplicationSchema = z.object({
+export const clusterReplicationSchema = lazyObject(() => ({
   jobs: z.array(replicationJobSchema),
   failovers: z.array(replicaFailoverSchema).describe('Oldest first.'),
   strandedVolumes: z.array(strandedVolumeSchema),
   unreplicatedVmids: z
     .array(z.number())
     .describe('The HA guests with local disks whose last job was removed.'),
-});
+}));
 export type ClusterReplication = z.infer<typeof clusterReplicationSchema>;
 
 /** Returns whether the last attempt of an enabled job failed. */

@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import { lazyObject } from '../../lazyObject.ts';
 import { lenientNumber, lenientText, openEnum } from '../../lenient.ts';
 
 /** How far a test restore got, from worst to best. `failed`: the backup could not be restored. */
@@ -6,7 +7,7 @@ export const restoreTestStages = ['failed', 'restored', 'started', 'agentAnswere
 export type RestoreTestStage = (typeof restoreTestStages)[number];
 
 /** The result of a test restore. */
-export const restoreTestSchema = z.object({
+export const restoreTestSchema = lazyObject(() => ({
   vmid: z.number().describe('The guest that was backed up.'),
   name: lenientText.describe('Its name in the backup.'),
   backup: z.string().describe('The volume ID of the backup.'),
@@ -20,5 +21,5 @@ export const restoreTestSchema = z.object({
   endedAtMs: z.number().describe('When it ended, in epoch milliseconds.'),
   copyVmid: z.number().describe('The VMID that the copy got.'),
   actor: lenientText.describe('The user who started it.'),
-});
+}));
 export type RestoreTest = z.infer<typeof restoreTestSchema>;

@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import { lazyObject } from '../../lazyObject.ts';
 import { lenientNumber, lenientText } from '../../lenient.ts';
 import { wireName } from '../../wireNames.ts';
 import { effectiveLevelsSchema } from '../thresholds.ts';
@@ -7,7 +8,7 @@ import { effectiveLevelsSchema } from '../thresholds.ts';
  * A storage of a cluster (`storage` rows of `/cluster/resources`). A shared storage has one record, and a local
  * storage has one per node.
  */
-export const clusterStorageSchema = z.object({
+export const clusterStorageSchema = lazyObject(() => ({
   id: z
     .string()
     .describe('`storage:<cluster>/<name>` if shared, otherwise `storage:<cluster>/<name>@<node>`.'),
@@ -67,5 +68,5 @@ export const clusterStorageSchema = z.object({
     .optional()
     .catch(undefined)
     .describe("Absent while the cluster's thresholds apply unchanged."),
-});
+}));
 export type ClusterStorage = z.infer<typeof clusterStorageSchema>;

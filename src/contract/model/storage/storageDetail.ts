@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import { lazyObject } from '../../lazyObject.ts';
 import { lenientNumber, lenientRows, lenientText, openEnum } from '../../lenient.ts';
 import { wireName } from '../../wireNames.ts';
 import { fleetErrorSchema } from '../fleetError.ts';
@@ -22,18 +23,18 @@ export type StoragePoint = z.infer<typeof storagePointSchema>;
  * The LVM thin pool of a storage. Its disks grow as they are written, and all of them fail when data or metadata
  * space runs out.
  */
-export const thinPoolSchema = z.object({
+export const thinPoolSchema = lazyObject(() => ({
   /** `pve/data`. */
   name: z.string(),
   usedBytes: lenientNumber,
   totalBytes: lenientNumber,
   metadataUsedBytes: lenientNumber,
   metadataTotalBytes: lenientNumber,
-});
+}));
 export type ThinPool = z.infer<typeof thinPoolSchema>;
 
 /** Body of `GET /fleet/clusters/{cluster}/storages/{storage}`. Each part that could not be read carries its own error. */
-export const storageDetailSchema = z.object({
+export const storageDetailSchema = lazyObject(() => ({
   serverTimeMs: z.number(),
   /** `null` when the cluster reports no such storage. */
   storage: clusterStorageSchema.nullable().catch(null),
@@ -56,11 +57,11 @@ export const storageDetailSchema = z.object({
    */
   totalGuests: wireName('guestsAsked', z.number().catch(0)),
   loadedGuests: wireName('guestsRead', z.number().catch(0)),
-});
+}));
 export type StorageDetail = z.infer<typeof storageDetailSchema>;
 
 /** What uses the space of a storage. */
-export const storageUsageSchema = z.object({
+export const storageUsageSchema = lazyObject(() => ({
   consumers: lenientRows(
     z.object({
       content: lenientText.describe('The content type, such as `images`, `backup` or `iso`.'),
@@ -77,5 +78,5 @@ export const storageUsageSchema = z.object({
     }),
   ).describe('The volumes that the token may see, grouped by type and owner, largest first.'),
   error: nullableError,
-});
+}));
 export type StorageUsage = z.infer<typeof storageUsageSchema>;
