@@ -1,4 +1,3 @@
-import { operatorCommands } from '../../src/cli/operator/commandTable.ts';
 import { execFile } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { mock } from 'node:test';
@@ -10,6 +9,7 @@ import { serverMetrics } from '../../src/aggregator/serve/metrics/serverMetrics.
 import { storageMetrics } from '../../src/aggregator/serve/metrics/storageMetrics.ts';
 import { formatDuration } from '../../src/base/format.ts';
 import { subcommands as aggregatorCommands } from '../../src/cli/commands.ts';
+import { operatorCommands } from '../../src/cli/operator/commandTable.ts';
 import { runOperatorCommandLine } from '../../src/cli/operator/operatorCommands.ts';
 import { runCommandLine } from '../../src/cli/runCommandLine.ts';
 import { alarmKind, alarmKindsIn, channelSettleTimeMs } from '../../src/domain/alarms/alarmKinds.ts';

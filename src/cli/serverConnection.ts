@@ -1,5 +1,4 @@
 import { readFileSync } from 'node:fs';
-import { apiKeyEnvVariable, type ServerOptions } from './serverOptions.ts';
 import { systemClock } from '../base/clock.ts';
 import { nullLogger } from '../base/logger.ts';
 import { plainText } from '../base/text.ts';
@@ -15,6 +14,7 @@ import { CommandError, printNotes, UsageError } from './commandLine.ts';
 import { readSecretFile } from './readSecretFile.ts';
 import { retryDuringOutage } from './retryDuringOutage.ts';
 import { findSavedServer, readSavedServers, type SavedServer } from './savedServers.ts';
+import { apiKeyEnvVariable, type ServerOptions } from './serverOptions.ts';
 
 /** Connects a command to a running aggregator. */
 

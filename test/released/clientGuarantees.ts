@@ -1,7 +1,8 @@
 // Lists what scripts around `proxbox` and MCP clients depend on, in the format of currentGuarantees.ts.
 import path from 'node:path';
 import { exitCodes } from '../../src/cli/exitCodes.ts';
-import { operatorCommands, runOperatorCommandLine } from '../../src/cli/operator/commandTable.ts';
+import { operatorCommands } from '../../src/cli/operator/commandTable.ts';
+import { runOperatorCommandLine } from '../../src/cli/operator/operatorCommands.ts';
 import { callTool, connectMcp } from '../support/mcpClient.ts';
 import { waitUntil } from '../support/processes.ts';
 import { runCommand } from '../support/runCommand.ts';

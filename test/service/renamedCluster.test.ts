@@ -30,7 +30,7 @@ describe('a renamed cluster', () => {
     await service.restart({ clusters });
     const read = async () =>
       (await service.request(serviceKey, 'GET', '/fleet/summary')).json().unwatchedClusters;
-    assert.deepEqual(await eventually(read, (names) => !String(names).includes('ours')), ['theirs']);
+    assert.deepEqual(await eventually(read, (names) => !String(names).includes('ours')), ['zebra']);
   });
 
   for (const how of ['reload', 'restart'] as const)

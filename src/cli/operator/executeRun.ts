@@ -14,7 +14,7 @@ import {
   waitingMessage,
 } from '../../ui/changes/runStates.ts';
 import { hostMessages } from '../../ui/host/hostMessages.ts';
-import { CommandError, UnknownAnswerError } from '../commandLine.ts';
+import { UnknownAnswerError } from '../commandLine.ts';
 import { exitCodes } from '../exitCodes.ts';
 import { isTransient } from '../retryDuringOutage.ts';
 import type { ServerConnection } from '../serverConnection.ts';
@@ -28,9 +28,6 @@ import { tableLines } from './table.ts';
 const firstIntervalMs = 100;
 const maxIntervalMs = 1_000;
 
-/** The command cannot determine whether its change took effect. */
-class ResultUnknownError extends UnknownAnswerError {}
-
 interface Tracking<State> {
   /** What the user can look up if the connection is lost. */
   readonly subject: string;
@@ -40,7 +37,7 @@ interface Tracking<State> {
   progress(state: State): string | null;
 }
 
-/** Starts a change once, and polls it to its end. @throws ResultUnknownError */
+/** Starts a change once, and polls it to its end. @throws UnknownAnswerError */
 export async function trackChange<State>(
   server: ServerConnection,
   { subject, start, read, progress }: Tracking<State>,
@@ -59,7 +56,7 @@ export async function trackChange<State>(
   } catch (error) {
     const isRefused = error instanceof ServerRejectionError && error.reason !== null;
     if (!hasStarted && (isRefused || !isTransient(error))) throw error;
-    throw new ResultUnknownError(messages.resultUnknown({ reason: server.explain(error), subject }));
+    throw new UnknownAnswerError(messages.resultUnknown({ reason: server.explain(error), subject }));
   } finally {
     showProgress('');
   }

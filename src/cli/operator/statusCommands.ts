@@ -1,8 +1,8 @@
-import { printNotes } from '../commandLine.ts';
-import { describeUnwatched } from '../status/statusLines.ts';
 import { identityRoutes } from '../../contract/intent/identity.ts';
 import { queryRoutes } from '../../contract/queryRoutes.ts';
+import { printNotes } from '../commandLine.ts';
 import { exitCodes } from '../exitCodes.ts';
+import { describeUnwatched } from '../status/statusLines.ts';
 import { alarmGaps, alarmLines, readCurrentAlarms } from './alarmCommands.ts';
 import { clusterLines, summaryGaps } from './fleetCommands.ts';
 import { defineCommand, withCluster } from './operatorCommand.ts';

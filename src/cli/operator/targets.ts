@@ -1,4 +1,3 @@
-import { suggestion } from './suggestion.ts';
 import { joinSentences } from '../../base/text.ts';
 import { longTimeoutMs } from '../../client/apiCaller.ts';
 import type { DataStatus, GuestQueryResult, GuestState } from '../../contract/model/fleetQueries.ts';
@@ -8,6 +7,7 @@ import { formatGuestLabel } from '../../ui/changes/planText.ts';
 import { CommandError, printNotes, UnknownAnswerError } from '../commandLine.ts';
 import type { ServerConnection } from '../serverConnection.ts';
 import { operatorMessages as messages } from './operatorMessages.ts';
+import { suggestion } from './suggestion.ts';
 
 /** Resolves the names on a command line. A name that could mean several objects fails. */
 

@@ -1,6 +1,6 @@
-import { clusterNameRepository } from '../../aggregator/store/repositories/clusterNameRepository.ts';
 import type { ResolvedCluster, ResolvedConfig } from '../../aggregator/config/config.ts';
 import { alarmRepository } from '../../aggregator/store/repositories/alarmRepository.ts';
+import { clusterNameRepository } from '../../aggregator/store/repositories/clusterNameRepository.ts';
 import { silenceRepository } from '../../aggregator/store/repositories/silenceRepository.ts';
 import { systemClock } from '../../base/clock.ts';
 import { nullLogger } from '../../base/logger.ts';

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { closestName } from '../../../src/base/closestName.ts';
 import { parseOptions } from '../../../src/cli/commandLine.ts';
-import { examples } from '../../../src/cli/operator/examples.ts';
 import { operatorCommands } from '../../../src/cli/operator/commandTable.ts';
+import { examples } from '../../../src/cli/operator/examples.ts';
 import { guestTableLines, tableLines } from '../../../src/cli/operator/table.ts';
 import { expandRunId } from '../../../src/cli/runIds.ts';
 

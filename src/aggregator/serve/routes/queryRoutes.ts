@@ -1,9 +1,6 @@
-import { waitWithTimeout } from '../../../base/waitWithTimeout.ts';
-import { authorize } from '../../identity/authorize.ts';
-import type { ClusterNameRepository } from '../../store/repositories/clusterNameRepository.ts';
-import { identityOf } from './identityRoutes.ts';
 import type { FastifyRequest } from 'fastify';
 import type { Clock } from '../../../base/clock.ts';
+import { waitWithTimeout } from '../../../base/waitWithTimeout.ts';
 import type { FleetBackups } from '../../../contract/model/storage/backupCoverage.ts';
 import { queryRoutes } from '../../../contract/queryRoutes.ts';
 import type { ClusterEntry } from '../../../domain/fleet/fleetModel.ts';
@@ -17,8 +14,11 @@ import type { AlarmEngine } from '../../alarms/engine/alarmEngine.ts';
 import type { FillingStorages } from '../../collect/details/fillingStorages.ts';
 import type { FleetAddressIndex } from '../../collect/details/fleetAddressIndex.ts';
 import { normalizeAddress } from '../../collect/details/guestAddressIndex.ts';
+import { authorize } from '../../identity/authorize.ts';
+import type { ClusterNameRepository } from '../../store/repositories/clusterNameRepository.ts';
 import { ReplyError } from '../replyError.ts';
 import type { RouteRegistrar } from '../routeRegistrar.ts';
+import { identityOf } from './identityRoutes.ts';
 import { loadClusterEntries } from './loadClusterEntries.ts';
 
 export interface QueryRoutesOptions {

@@ -1,6 +1,6 @@
-import { moveGuest } from '../../../../src/simulator/world/model.ts';
-import { guestAlarmMessages } from '../../../../src/domain/alarms/rules/guestAlarmMessages.ts';
 import assert from 'node:assert/strict';
+import { guestAlarmMessages } from '../../../../src/domain/alarms/rules/guestAlarmMessages.ts';
+import { moveGuest } from '../../../../src/simulator/world/model.ts';
 import { perform, type Step } from '../../../support/alarmLifecycle/scenario.ts';
 import { Site } from '../../../support/alarmLifecycle/site.ts';
 import {
