@@ -39,6 +39,7 @@ interface ElectionOptions {
   readonly isStillNeeded?: () => boolean;
   /** Skips addresses that failed recently, because they are likely to fail for the same reason. */
   readonly onlyDue?: boolean;
+  readonly excluded?: readonly Address[];
 }
 
 /** The requests for quorum and HA state. If one of them is slow, the other addresses are probed. */
@@ -327,7 +328,14 @@ export class EndpointSet implements Disposable, PveDeleteClient, PveConsoles {
   #startFailover(): void {
     if (this.#election !== null) return;
     const unresponsive = this.#preferred;
-    this.#election = this.#startElection(unresponsive, null, { isStillNeeded: () => this.#overdueCount > 0 });
+    // A slow node with quorum is a better source than an isolated one, whose view would be a loss of quorum.
+    const excluded = unresponsive.view?.quorate
+      ? this.#addresses.filter(({ view }) => view?.quorate === false)
+      : [];
+    this.#election = this.#startElection(unresponsive, null, {
+      isStillNeeded: () => this.#overdueCount > 0,
+      excluded,
+    });
     void this.#election.then((elected) => {
       if (elected !== null && elected !== unresponsive) unresponsive.recordTimeout();
     });
@@ -395,10 +403,10 @@ export class EndpointSet implements Disposable, PveDeleteClient, PveConsoles {
   async #elect(
     failed: Address,
     path: string | null,
-    { isStillNeeded = () => true, onlyDue = path !== null }: ElectionOptions,
+    { isStillNeeded = () => true, onlyDue = path !== null, excluded = [] }: ElectionOptions,
   ): Promise<Address | null> {
     const others = this.#addresses.filter(
-      (address) => address !== failed && (!onlyDue || address.isProbeDue),
+      (address) => address !== failed && !excluded.includes(address) && (!onlyDue || address.isProbeDue),
     );
     const elected = await new Promise<Address | null>((resolve) => {
       const probes = others.map(async (address) => {

@@ -10,6 +10,9 @@ import { isJsonObject, type PveRows } from '../../../pve/values.ts';
 const maxWaitMs = 1_500;
 const serviceIntervalMs = 30_000;
 
+/** The states of systemd. The list is first read just as quorum is lost, when the service may still be stopping. */
+const notRunningPattern = /^(?:dead|failed|stop|final|start)/;
+
 type Status = readonly PveClusterStatusRow[];
 
 const emptyRow = {
@@ -121,7 +124,7 @@ export class MemberListCheck {
     ]);
   }
 
-  /** Returns `null` until the services have been read. A busy node needs seconds, so a late reply serves the next call. */
+  /** Returns `null` if that is unknown. A busy node needs seconds, so a late reply serves the next call. */
   async #isCorosyncStopped(node: string): Promise<boolean | null> {
     const nowMs = this.#clock.monotonicMs();
     this.#service ??= { isStopped: null, wait: null, dueMs: nowMs };
@@ -131,10 +134,12 @@ export class MemberListCheck {
       const request = pveApi.services.read(this.#get, { node }).then(
         ({ rows }) => {
           service.isStopped = rows.some(
-            ({ name, state }) => name === 'corosync' && ['dead', 'failed', 'stopped'].includes(state ?? ''),
+            ({ name, state }) => name === 'corosync' && notRunningPattern.test(state ?? ''),
           );
         },
-        () => undefined,
+        () => {
+          service.isStopped ||= null;
+        },
       );
       service.wait = waitWithTimeout(request, this.#clock, maxWaitMs);
     }

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { createFleetCollector } from '../../../../src/aggregator/collect/fleetCollector.ts';
+import { delay } from '../../../../src/base/clock.ts';
 import { nullLogger } from '../../../../src/base/logger.ts';
 import { FakeClock } from '../../../support/fakeClock.ts';
 import {
@@ -235,4 +236,17 @@ describe('a request for an unresponsive node', () => {
       assert.ok(!second.calls.includes('/nodes/n3/qemu/100/config'));
     });
   }
+});
+
+describe('a slow address with quorum', () => {
+  it('is not replaced by the address of an isolated node', async () => {
+    const [first, second] = nodes();
+    for (const row of rowsOf(second.lists['/cluster/status'])) if (row.type === 'cluster') row.quorate = 0;
+    const collected = new CollectedCluster(first, second);
+    await collected.round();
+    const status = first.lists['/cluster/status'];
+    first.lists['/cluster/status'] = delay(collected.clock, 3_000).then(() => status);
+    await Promise.all([collected.collector.round(), collected.clock.advance(4_000)]);
+    assert.equal(collected.cluster.quorum.respondingNode, 'n1');
+  });
 });
