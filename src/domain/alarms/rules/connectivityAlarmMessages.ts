@@ -14,6 +14,9 @@ export const connectivityAlarmMessages = defineMessages('connectivityAlarm', {
   showRecoveryList: 'Show Recovery List',
   recoveryNextStep:
     'If the hardware is lost, its recovery list ("proxbox what-if-lost --cluster {cluster}") shows what can be restored.',
+  daemonDown:
+    'The connected node is running, but its pvedaemon service is not responding. That does not stop its guests.',
+  daemonDownNextStep: 'Run "systemctl status pvedaemon" on that node, and start the service.',
   noDataExplanation: 'No new data is being received.',
   dataTimestamp: 'The data shown is from {time}.',
   quorumUnknown: 'Quorum unknown',

@@ -111,8 +111,11 @@ function unreachableAlarm(input: AlarmContext, error: FleetError | null, isServe
     isServerFailure ? undefined : record.name,
   );
   const isRejected = isRejection(error.code);
+  // No other node is involved in reading the status, so pveproxy itself reports that it cannot reach pvedaemon.
+  const isDaemonDown =
+    !isServerFailure && error.httpStatus === 595 && record.sections.haStatus.state === 'read';
   // The aggregator keeps the list, so it is available only while the aggregator itself responds.
-  const mayBeLost = !isServerFailure && !isRejected;
+  const mayBeLost = !isServerFailure && !isRejected && !isDaemonDown;
   const recovery: ActionButton = {
     label: messages.showRecoveryList(),
     action: { kind: 'dataLoss', id: entry.id },
@@ -128,13 +131,16 @@ function unreachableAlarm(input: AlarmContext, error: FleetError | null, isServe
     sinceMs: isRejected ? null : (readAtMs ?? failedSinceMs(input)),
     explanation: [
       isServerFailure || isRejected ? '' : describeFailingAddresses(record),
-      summary,
+      isDaemonDown ? messages.daemonDown() : summary,
       cause ?? '',
       dataAgeNote,
     ]
       .filter((part) => part !== '')
       .join(' '),
-    nextStep: joinSentences(nextStep, mayBeLost ? messages.recoveryNextStep({ cluster: record.key }) : null),
+    nextStep: joinSentences(
+      isDaemonDown ? messages.daemonDownNextStep() : nextStep,
+      mayBeLost ? messages.recoveryNextStep({ cluster: record.key }) : null,
+    ),
     actions: mayBeLost ? [...buttons, recovery] : buttons,
   });
 }

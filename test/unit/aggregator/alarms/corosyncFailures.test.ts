@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { alarmMessages } from '../../../../src/domain/alarms/alarmMessages.ts';
+import { connectivityAlarmMessages } from '../../../../src/domain/alarms/rules/connectivityAlarmMessages.ts';
 import { nodeAlarmMessages } from '../../../../src/domain/alarms/rules/nodeAlarmMessages.ts';
 import { quorumAlarmMessages } from '../../../../src/domain/alarms/rules/quorumAlarmMessages.ts';
 import { type SiteOptions, toClusterOptions } from '../../../support/alarmLifecycle/siteOptions.ts';
@@ -92,5 +93,16 @@ describe('a failure of Corosync', () => {
     assert.ok(cluster.requests.splice(0).includes('/nodes/sim-n02/qemu'));
     await cluster.run(60_000);
     assert.ok(!cluster.requests.includes('/nodes/sim-n02/qemu'));
+  });
+});
+
+describe('a stopped pvedaemon on the only connected node', () => {
+  const startScenario = useAlarmScenarios();
+
+  it('is not taken for lost hardware', async () => {
+    const cluster = await startScenario(toClusterOptions({}));
+    breakNode(cluster, 0, 'pvedaemon');
+    await cluster.expectAfter(2, 'unreachable critical');
+    assert.equal(cluster.alarms()[0]?.nextStep, connectivityAlarmMessages.daemonDownNextStep());
   });
 });
