@@ -99,6 +99,6 @@ function qdevice(view: ClusterView): Record<string, string> {
     State: isConnected ? 'Connected' : 'Connect failed',
     'QNetd host': '192.0.2.90:5403',
     'Tie-breaker': 'Node with lowest node ID',
-    ...(isConnected ? { 'Last poll call': `${timestamp} (cast vote)`, 'Echo reply': 'ACK' } : {}),
+    'Last poll call': isConnected ? `${timestamp} (cast vote)` : timestamp,
   };
 }

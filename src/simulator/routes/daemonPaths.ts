@@ -16,6 +16,8 @@ const daemonPaths = new Set([
   '/nodes/{node}/qemu/{vmid}/rrddata',
   '/nodes/{node}/qemu/{vmid}/snapshot',
   '/nodes/{node}/qemu/{vmid}/status/current',
+  '/nodes/{node}/replication',
+  '/nodes/{node}/replication/{id}/log',
   '/nodes/{node}/rrddata',
   '/nodes/{node}/services',
   '/nodes/{node}/storage',
@@ -28,5 +30,5 @@ const daemonPaths = new Set([
 
 /** Whether pveproxy forwards a read to pvedaemon. */
 export function isDaemonPath(template: string): boolean {
-  return daemonPaths.has(template) || template.includes('/ceph/');
+  return daemonPaths.has(template) || /\/(?:ceph|disks)\//.test(template);
 }

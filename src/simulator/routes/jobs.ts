@@ -17,6 +17,8 @@ export const jobRoutes: readonly Route[] = [
   get('/nodes/{node}/replication', null, (context) => {
     const { view, query } = context;
     const node = nodeFromPath(context).name;
+    // Even this read takes a cluster lock.
+    if (!view.quorate) throw new PveError(500, "cfs-lock 'file-replication_cfg' error: no quorum!\n");
     const guestFilter = query.get('guest');
     return reply(
       view.cluster.replications
