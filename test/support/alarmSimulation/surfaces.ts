@@ -25,7 +25,10 @@ const contradictions: Partial<Record<EffectiveState, readonly Tone[]>> = {
 };
 
 /** Returns the guests of a watched cluster as the query route lists them. */
-export function servedGuests({ engine, clock }: WatchedCluster, query = ''): GuestState[] {
+export function servedGuests(
+  { engine, clock }: Pick<WatchedCluster, 'engine' | 'clock'>,
+  query = '',
+): GuestState[] {
   return queryGuests(
     engine.model,
     engine.entries(),

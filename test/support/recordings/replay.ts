@@ -37,7 +37,7 @@ const firstPort = 8006;
  */
 export async function replay(
   source: Recording | URL,
-  onStep?: (aggregator: OpenedAggregator, elapsedMs: number) => unknown,
+  onStep?: (aggregator: OpenedAggregator, elapsedMs: number, clock: FakeClock) => unknown,
   createCluster = (recording: Recording, clock: FakeClock) => new RecordedCluster(recording, clock),
 ): Promise<ReplayResult> {
   const recording = source instanceof URL ? readFixture(source) : source;
@@ -68,7 +68,7 @@ export async function replay(
   try {
     while (cluster.elapsedMs < recording.durationMs) {
       await clock.advance(Math.min(stepMs, recording.durationMs - cluster.elapsedMs));
-      await onStep?.(aggregator, cluster.elapsedMs);
+      await onStep?.(aggregator, cluster.elapsedMs, clock);
     }
     assert.deepEqual(errors, []);
     return {
