@@ -5,10 +5,12 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
+import { consequenceMessages } from '../../src/aggregator/changes/consequences/consequenceMessages.ts';
 import { exitCodes } from '../../src/cli/exitCodes.ts';
 import { runOperatorCommandLine } from '../../src/cli/operator/operatorCommands.ts';
 import type { GuestConfigValues } from '../../src/contract/intent/options/guestOptions.ts';
 import type { PlanFinding } from '../../src/contract/intent/plan.ts';
+import { messagePattern } from '../support/messagePattern.ts';
 import { publicKey } from '../support/publicKey.ts';
 import { runCommand } from '../support/runCommand.ts';
 import { type Documents, type Entry, startDocuments } from './documentHarness.ts';
@@ -71,6 +73,13 @@ describe('scripts that export, plan and apply', () => {
       );
     }
   }
+
+  it("print a guest's replication job, and the note that a new disk has no replica yet", async () => {
+    assert.match((await cli('show 111 --cluster lab')).stdout, /111-0 .*pve2/);
+    const disks = [{ key: 'scsi5', value: 'local-zfs:1' }];
+    const { stdout } = await exits(changes, 'plan', { op: 'update', kind: 'qemu', vmid: 111, disks });
+    assert.match(stdout, messagePattern(consequenceMessages.replicaIncomplete));
+  });
 
   it('get no warning for unchanged guests, or for new tags and notes', async () => {
     const entries = await exportAll();

@@ -96,7 +96,7 @@ function describeReplication(
   unavailable: FleetError | null,
 ): ReplicationInfo {
   const jobs = replicationOf(cluster)?.jobs.filter((job) => job.vmid === vmid);
-  const reason = jobs?.length === 0 ? null : cluster?.replicationError;
+  const reason = jobs === undefined ? cluster?.replicationError : jobs[0]?.readError;
   const error =
     unavailable ?? cluster?.freshness.error ?? (reason == null ? null : fleetError('httpError', reason));
   return {

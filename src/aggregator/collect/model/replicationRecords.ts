@@ -66,6 +66,7 @@ export function replicasByGuest(jobs: readonly ReplicationJob[]): Map<number, Re
 function replicaOf({
   vmid,
   schedule,
+  readError,
   lastAttemptMs,
   nextSyncMs,
   runningSinceMs,

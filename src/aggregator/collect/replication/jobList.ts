@@ -67,6 +67,8 @@ export class JobList {
   readonly #layout: () => ClusterLayout;
   #rows: readonly PveReplicationJob[] | null = null;
   readonly #reports = new Map<string, Report>();
+  /** Why the last read failed, by VMID. */
+  readonly #readErrors = new Map<number, string>();
   #listings = new Map<string, Listing>();
   #restored: SavedJobs = { lastSyncs: [], replicationJobs: [] };
 
@@ -95,7 +97,8 @@ export class JobList {
   async readJobs(): Promise<boolean> {
     const rows = await this.#orReason(this.#readRows());
     this.error = typeof rows === 'string' ? rows : null;
-    if (typeof rows !== 'string') {
+    if (typeof rows === 'string') for (const { guest } of this.#rows ?? []) this.#readErrors.set(guest, rows);
+    else {
       this.#rows = rows
         .filter(({ remove_job }) => remove_job === null)
         .sort((a, b) => compareNatural(a.id, b.id));
@@ -188,6 +191,7 @@ export class JobList {
     const states = await this.#orReason(pveApi.replicationStates.readAll(this.#options.get, { node }));
     if (typeof states === 'string') {
       this.error = collectMessages.nodeFailed({ node, reason: states });
+      for (const { guest } of rows) this.#readErrors.set(guest, this.error);
       return;
     }
     const statesByReplica = new Map(states.map((state) => [replicaKey(state.guest, state.target), state]));
@@ -198,6 +202,7 @@ export class JobList {
       const key = replicaKey(guest, target);
       const state = statesByReplica.get(key) ?? null;
       const last = this.#reports.get(key);
+      this.#readErrors.delete(guest);
       // A report that omits a failing job, or its result, does not show that the job has recovered.
       if (state?.fail_count == null && last?.state != null && isFailing(last.state)) continue;
       const isSameFailure =
@@ -236,6 +241,7 @@ export class JobList {
     return {
       ...(report?.state && toReplica(report.state, report.readAtMs)),
       ...(report?.cause != null && { cause: report.cause }),
+      ...(this.#readErrors.has(vmid) && { readError: this.#readErrors.get(vmid) }),
       jobId: id,
       vmid,
       target,

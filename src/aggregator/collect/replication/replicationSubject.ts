@@ -31,6 +31,8 @@ type Context = Pick<SubjectContext, 'get' | 'clock' | 'changed' | 'publishNow' |
 const intervalsMs = { healthy: 5 * 60_000, withProblem: 60_000, retryDue: 30_000 };
 /** The delay after a node first fails to report its states. It doubles up to the interval. */
 const statesRetryMs = 15_000;
+/** How often all guests are visited while none is watched, as in most large clusters. */
+const idleScanMs = 30_000;
 const loadTimeoutMs = 3_000;
 const diskReplacingTask = /^(?:qm|vz)(?:restore|rollback|destroy)$/;
 
@@ -50,6 +52,7 @@ export class ReplicationSubject implements Subject<SavedReplication> {
   #watched: ReadonlyMap<number, WatchedGuest> = new Map();
   #known = unknownReplication;
   #replicas: ReadonlyMap<number, readonly Replica[]> | null = null;
+  #idleUntilMs = 0;
   #isEnabled = false;
   #requestedAtMs = Number.NEGATIVE_INFINITY;
   /** The facts that the last read was based on. A new one calls for another read. */
@@ -90,6 +93,7 @@ export class ReplicationSubject implements Subject<SavedReplication> {
     const isShared = (name: string): boolean =>
       storages.some((storage) => storage.name === name && storage.node === null);
     this.#volumes.record(vmid, config, isShared, this.#context.clock.now());
+    if (this.#volumes.of(vmid)?.length) this.#idleUntilMs = 0;
   }
 
   afterRound(records: FleetRecords): void {
@@ -249,6 +253,9 @@ export class ReplicationSubject implements Subject<SavedReplication> {
   #followGuests(jobs: readonly ReplicationJob[]): void {
     const layout = this.#layout;
     const nowMs = this.#context.clock.now();
+    const monotonicMs = this.#context.clock.monotonicMs();
+    if (jobs.length + this.#watched.size === 0 && monotonicMs < this.#idleUntilMs) return;
+    this.#idleUntilMs = monotonicMs + idleScanMs;
     const jobsByGuest = groupBy(jobs, ({ vmid }) => vmid);
     const watched = new Map<number, WatchedGuest>();
     for (const guest of layout.records.guests) {

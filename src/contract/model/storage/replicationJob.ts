@@ -9,6 +9,7 @@ import { delayedReplicationSchema, replicaSchema } from './replication.ts';
 export const replicationJobSchema = replicaSchema.omit({ hasVolumes: true }).extend({
   vmid: z.number(),
   schedule: lenientText.describe('`null` for the default, which is every 15 minutes.'),
+  readError: z.string().optional().catch(undefined).describe('Why the state is only the last known one.'),
   lastAttemptMs: lenientNumber,
   nextSyncMs: lenientNumber,
   runningSinceMs: lenientNumber,

@@ -138,9 +138,14 @@ describe('replication polling', () => {
     fixture.subject.afterRound(snapshot(guests));
     await fixture.clock.advance(minute);
     assert.equal(fixture.failed, null);
+    const unread = () =>
+      fixture.subject
+        .inputs()
+        .replication?.record?.jobs.flatMap(({ vmid, readError }) => (readError ? vmid : []));
+    assert.deepEqual(unread(), [103]);
     answers['/nodes/pve2/replication'] = [];
     await fixture.clock.advance(6 * minute);
-    assert.deepEqual(fixture.failed, []);
+    assert.deepEqual([fixture.failed, unread()], [[], []]);
     fixture.subject.dispose();
   });
 
