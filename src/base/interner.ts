@@ -1,5 +1,5 @@
 /** Shares one instance among equal values, which saves memory where thousands of records repeat a few of them. */
-class Interner<T> {
+export class Interner<T> {
   readonly #values = new Map<string, T>();
   readonly #maxSize: number;
 

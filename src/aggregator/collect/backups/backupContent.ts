@@ -13,7 +13,7 @@ import type { ClusterApiClient } from '../clusterApiClient.ts';
 import { collectMessages } from '../collectMessages.ts';
 import { KeyedPoller } from '../polling/keyedPoller.ts';
 import type { BackupListing } from './backupListing.ts';
-import { listingsByVmid, withStorageSettings } from './backupListing.ts';
+import { compactBackups, listingsByVmid, withStorageSettings } from './backupListing.ts';
 import { backupMessages } from './backupMessages.ts';
 import { isUnfinished } from './judgeBackups.ts';
 import type { ServerBackups } from './serverBackups.ts';
@@ -105,7 +105,9 @@ export class BackupContent {
         const hasAllRows = dropped === 0;
         // Read the privileges again, because the cached ones can be minutes old.
         const permissions = await orNull(pveApi.permissions.read(get));
-        const guests = listingsByVmid(await withStorageSettings(get, { node, storage, volumes: rows }));
+        const guests = listingsByVmid(
+          await withStorageSettings(get, { node, storage, volumes: compactBackups(rows) }),
+        );
         const deniedVmids = await findDeniedVmids(get, storage, this.#lists.value(key), guests);
         const isHidden = (vmid: number): boolean =>
           deniedVmids.has(vmid) || (permissions !== null && !canSeeBackups(permissions, storage, vmid));

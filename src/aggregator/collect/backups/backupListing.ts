@@ -1,4 +1,5 @@
 import { groupBy } from '../../../base/groupBy.ts';
+import { Interner } from '../../../base/interner.ts';
 import { orNull } from '../../../http/orNull.ts';
 import { parsePbsUpid } from '../../../pbs/pbsUpid.ts';
 import { pveApi } from '../../../pve/api/pveApi.ts';
@@ -42,6 +43,38 @@ export function backupKindOf({ subtype, volid }: PveVolume): 'qemu' | 'lxc' | nu
 export function listingsByVmid(listing: BackupListing): Map<number, BackupListing> {
   const groups = groupBy(listing.volumes, ({ vmid, volid }) => vmid ?? parseBackupName(volid)?.vmid);
   return new Map([...groups].flatMap(([vmid, volumes]) => (vmid ? [[vmid, { ...listing, volumes }]] : [])));
+}
+
+/** Returns backups in a smaller form for a list that stays in memory. Most of them repeat a note, a key or a verification. */
+export function compactBackups(volumes: readonly PveVolume[]): PveVolume[] {
+  const texts = new Interner<string>();
+  const verifications = new Interner<PveVolume['verification']>();
+  return volumes.map(
+    ({
+      volid,
+      vmid,
+      ctime,
+      size,
+      format,
+      subtype,
+      protected: isProtected,
+      notes,
+      encrypted,
+      verification,
+    }) => ({
+      volid,
+      vmid,
+      ctime,
+      size,
+      format,
+      subtype,
+      protected: isProtected,
+      notes: notes && texts.intern(notes, notes),
+      encrypted: encrypted && texts.intern(encrypted, encrypted),
+      verification:
+        verification && verifications.intern(`${verification.state} ${verification.upid}`, verification),
+    }),
+  );
 }
 
 /** Applies the storage's configuration to a list. It is read only if a backup is encrypted or verified. */
