@@ -146,6 +146,11 @@ export class BackupInventory {
     entry: Entry,
     { guests, storages, hardware, readAtMs }: SavedCluster,
   ): Promise<void> {
+    // The evidence is copied, because each storage map replaces its `lastPlaces`.
+    const site = { storages, hardware: { ...hardware }, guestCount: guests.size };
+    const isRecent = Math.abs(readAtMs - entry.storedAtMs) < confirmIntervalMs;
+    if (isRecent && changedRows(entry.rows, guests).size === 0 && deepEqual(site, entry.site)) return;
+    await this.#readOtherWrites(cluster, entry);
     const changes = changedRows(entry.rows, guests);
     if (changes.size > 0) {
       // A failed write may have stored some of the rows.
@@ -153,14 +158,23 @@ export class BackupInventory {
       await this.#repository.saveGuests(cluster, 'record', changes);
       entry.rows = new Map(guests);
     }
-    // The evidence is copied, because each storage map replaces its `lastPlaces`.
-    const site = { storages, hardware: { ...hardware }, guestCount: guests.size };
-    const isSameSite = deepEqual(site, entry.site);
-    if (isSameSite && changes.size === 0 && Math.abs(readAtMs - entry.storedAtMs) < confirmIntervalMs) return;
-    if (isSameSite) await this.#repository.confirm(`cluster:${cluster}`, readAtMs);
+    if (deepEqual(site, entry.site)) await this.#repository.confirm(`cluster:${cluster}`, readAtMs);
     else await this.#repository.save(`cluster:${cluster}`, readAtMs, JSON.stringify(site));
     entry.site = site;
     entry.storedAtMs = readAtMs;
+  }
+
+  /** Marks the rows that another aggregator has changed. They would otherwise stay as they are after it has stopped. */
+  async #readOtherWrites(cluster: string, entry: Entry): Promise<void> {
+    const { value, readAtMs = 0 } = (await this.#repository.load(`cluster:${cluster}`)) ?? {};
+    if (readAtMs === Math.round(entry.storedAtMs)) return;
+    const stored = await this.#repository.loadGuests(cluster, 'record');
+    const rows = await mapInSlices([...stored], ([vmid, json]) => {
+      const own = entry.rows.get(vmid);
+      return [vmid, JSON.stringify(own) === json ? own : undefined] as const;
+    });
+    entry.rows = new Map(rows);
+    entry.site = value;
   }
 
   /** A failed store has its own alarm. */
