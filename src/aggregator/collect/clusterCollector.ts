@@ -377,6 +377,7 @@ export class ClusterCollector {
 
   /** Reads replication, disks and backups again with the next round, because the user may have just repaired them. */
   invalidateStorageHealth(): void {
+    this.guestConfigs.refreshCount += 1;
     for (const subject of this.#subjects) subject.invalidate?.();
   }
 

@@ -8,7 +8,6 @@ import type { FleetBackupReader } from './fleetBackups.ts';
 
 /** Listing a node's packages is expensive, and kernels change rarely. */
 const minUpdatesAgeMs = 600_000;
-const knownUpdatesAgeMs = 3_600_000;
 
 /** How long a request for known evidence waits for the few guests that it reads. */
 const knownTimeoutMs = 1_000;
@@ -62,7 +61,7 @@ export class AttentionEvidenceReader {
     const first = this.#turn % keys.length;
     const all = await Promise.all(
       [...keys.slice(first), ...keys.slice(0, first)].map((key) =>
-        this.#collect(key, guests, knownUpdatesAgeMs, this.#budgets.nodes),
+        this.#collect(key, guests, minUpdatesAgeMs, this.#budgets.nodes),
       ),
     );
     return all.sort((a, b) => keys.indexOf(a.cluster) - keys.indexOf(b.cluster));

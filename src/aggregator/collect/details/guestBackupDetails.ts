@@ -34,6 +34,13 @@ export interface DueGuest {
   readonly rank: number;
 }
 
+/** When a guest was last requested, and its last task that changed snapshots by then. */
+interface Attempt {
+  readonly atMs: number;
+  readonly upid: string | undefined;
+  readonly refreshCount: number;
+}
+
 export interface BackupDetails {
   /** The snapshots, oldest first, or why they could not be read. */
   readonly snapshots:
@@ -50,8 +57,7 @@ export class GuestBackupDetails implements Disposable {
   readonly #view: GuestConfigView<BackupDetails>;
   readonly #cache: GuestConfigCache;
   readonly #tasks: TaskIndex;
-  /** When each guest was last requested, and its last task that changed snapshots by then. */
-  readonly #attempts = new Map<number, { readonly atMs: number; readonly upid: string | undefined }>();
+  readonly #attempts = new Map<number, Attempt>();
   #guestCount = 0;
 
   constructor(cache: GuestConfigCache, tasks: TaskIndex, throttle: GuestReadThrottle) {
@@ -93,7 +99,7 @@ export class GuestBackupDetails implements Disposable {
     await this.#view.waitUntilIdle(timeoutMs);
   }
 
-  /** Returns the readable guests whose details were changed by a task, are missing, or are old. */
+  /** Returns the readable guests whose details were changed by a task, are missing, are old, or predate a refresh. */
   findDue(records: FleetRecords): DueGuest[] {
     this.#setGuests(records);
     const online = onlineNodesOf(records);
@@ -101,11 +107,11 @@ export class GuestBackupDetails implements Disposable {
     return records.guests.flatMap(({ vmid, node }) => {
       if (!online.has(node ?? '')) return [];
       if (this.#hasNewTask(vmid)) return { vmid, rank: -1 };
-      const attemptedAtMs = this.#attempts.get(vmid)?.atMs ?? 0;
+      const { atMs: attemptedAtMs = 0, refreshCount } = this.#attempts.get(vmid) ?? {};
       const entry = this.#view.entries.get(vmid);
       const wasRead = typeof entry?.value.snapshots === 'object' && entry.readAtMs >= attemptedAtMs;
       const isDue = Math.abs(nowMs - attemptedAtMs) >= knownAgesMs[wasRead ? 'due' : 'failed'];
-      return isDue ? { vmid, rank: attemptedAtMs } : [];
+      return isDue || refreshCount !== this.#cache.refreshCount ? { vmid, rank: attemptedAtMs } : [];
     });
   }
 
@@ -138,7 +144,8 @@ export class GuestBackupDetails implements Disposable {
   }
 
   #recordAttempt(vmid: number): void {
-    this.#attempts.set(vmid, { atMs: this.#cache.clock.now(), upid: this.#lastTaskOf(vmid) });
+    const { clock, refreshCount } = this.#cache;
+    this.#attempts.set(vmid, { atMs: clock.now(), upid: this.#lastTaskOf(vmid), refreshCount });
   }
 
   #hasNewTask(vmid: number): boolean {

@@ -48,6 +48,8 @@ export class GuestConfigCache implements Disposable {
   readonly get: GuestConfigCacheOptions['get'];
   readonly getImmediately: GuestConfigCacheOptions['get'];
   readonly clock: Clock;
+  /** How often a user has refreshed the cluster. What was read on demand before that is due again. */
+  refreshCount = 0;
   readonly #onDidRead: GuestConfigCacheOptions['onDidRead'];
   readonly #random: () => number;
   readonly #throttle: GuestReadThrottle;

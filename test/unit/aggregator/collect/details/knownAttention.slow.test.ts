@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import type { Attention } from '../../../../../src/contract/attentionRoutes.ts';
 import { attentionMessages } from '../../../../../src/domain/attention/attentionMessages.ts';
 import { perform } from '../../../../support/alarmLifecycle/scenario.ts';
+import { attentionScenarios } from '../../../../support/alarmLifecycle/scenarios/attentionScenarios.ts';
 import { Site } from '../../../../support/alarmLifecycle/site.ts';
 import { endTask, minuteMs, restartAggregator, wait } from '../../../../support/alarmLifecycle/steps.ts';
 import { clusterKey } from '../../../../support/alarmSimulation/simulatedCluster.ts';
@@ -43,6 +44,25 @@ describe('the known items that need attention', () => {
     site.clock.sleep(60 * minuteMs);
     await perform(site, [wait(20_000), () => read()]);
     assert.equal(readCount, 18);
+  });
+
+  const isListed = async (kind: string) => (await read()).items.some((item) => item.kind === kind);
+
+  it("follow a snapshot's new description after Refresh, although no task reports it", async () => {
+    await start(6);
+    await perform(site, attentionScenarios.expiredSnapshots.fault);
+    assert.ok(await isListed('expiredSnapshots'));
+    for (const snapshot of site.guest(101).snapshots.values()) Object.assign(snapshot, { description: '' });
+    await site.request('POST', '/fleet/refresh');
+    assert.equal(await isListed('expiredSnapshots'), false);
+    await read();
+    assert.equal(readCount, 12);
+  });
+
+  it('include a new kernel after ten minutes', async () => {
+    await start(6);
+    await perform(site, [() => read(), attentionScenarios.rebootPending.fault, wait(20_000)]);
+    assert.ok(await isListed('rebootPending'));
   });
 
   for (const kind of ['qemu', 'lxc'])
