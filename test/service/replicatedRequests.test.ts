@@ -85,14 +85,14 @@ describe('approval requests for a replicated guest', () => {
     it(`say what a ${action} does to the replica of a ${kind} guest`, async () => {
       putReplicated(kind);
       const backup = putBackup(world(), 700, { storage: 'pbs' });
-      const { effects, warning, error } = await execute({
+      const { effects, warning, error, outcome } = await execute({
         action,
         kind,
         ...(action === 'restore' && { backup }),
         ...(action === 'rollback' && { snapshot: 'recent' }),
       });
       assert.ok(effects.includes(effect(job)), effects);
-      assert.deepEqual([error, warning], [null, result(job)]);
+      assert.deepEqual([outcome, error, warning], ['done', null, result(job)]);
     });
 
   it('warn of a snapshot that a failover has lost, and of a migration back', async () => {

@@ -17,7 +17,7 @@ export async function readGuestJobs(api: ClusterApi, vmid: number) {
   return jobs?.flatMap(({ id, guest, target }) => (guest === vmid ? { job: id, target } : []));
 }
 
-/** Adds a sentence for each job. A replica that no longer matches its guest makes a success one with warnings. */
+/** Adds a sentence for each job. The outcome stays that of the action itself, because scripts compare it. */
 export function withReplicaResult(record: ApprovalRequestRecord, result: ActionResult): ActionResult {
   const { replicationJobs: jobs = [] } = approvedStateOf(record);
   const { name } = actionOf(record);
@@ -36,7 +36,8 @@ export function withReplicaResult(record: ApprovalRequestRecord, result: ActionR
       record.kind === 'qemu' ? approvedActionMessages.replicaDiverged : consequenceMessages.replicaReplaced,
   }[name];
   return {
-    outcome: 'done_with_warnings',
+    outcome,
+    isWarning: true,
     message: joinSentences(message, ...jobs.map((job) => describe(job))),
   };
 }

@@ -190,13 +190,13 @@ export class RequestTask {
   }
 
   /** Stores the result, in the audit log first. If either write fails, recovery repeats both. */
-  async #storeResult({ outcome, message }: ActionResult): Promise<void> {
+  async #storeResult({ outcome, message, isWarning }: ActionResult): Promise<void> {
     const { store, clock, journal, logger } = this.#options;
     const record = this.#record;
     const state = outcome === 'done' || outcome === 'done_with_warnings' ? 'succeeded' : 'failed';
     const text = message === null ? null : redactText(message);
     const error = state === 'failed' ? text : null;
-    const warning = outcome === 'done_with_warnings' ? text : null;
+    const warning = isWarning || outcome === 'done_with_warnings' ? text : null;
     if (record.audit_entry_id !== null)
       await journal.complete(record.audit_entry_id, {
         result: outcome === 'unknown' ? 'outcome_unknown' : state,

@@ -69,7 +69,7 @@ export async function trackExecution(
   const hasSucceeded = finalRequest.state === 'succeeded';
   const severity = !hasSucceeded
     ? 'error'
-    : finalRequest.outcome === 'done_with_warnings'
+    : finalRequest.outcome === 'done_with_warnings' || finalRequest.warning !== null
       ? 'warning'
       : 'info';
   // Not awaited: the notification can stay open long after the command has finished.

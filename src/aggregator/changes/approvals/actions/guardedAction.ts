@@ -42,6 +42,8 @@ export interface TaskSuccess {
 export interface ActionResult {
   readonly outcome: Outcome;
   readonly message: string | null;
+  /** Whether the message is a warning even if the outcome is `done`. */
+  readonly isWarning?: boolean;
 }
 
 /**
