@@ -59,6 +59,8 @@ export const dataProtectionAlarmMessages = defineMessages('dataProtectionAlarm',
   otherReplicationErrors: 'The Storage tab shows why {jobs} also failed.',
   outdatedReplica:
     "The target of {count:job|jobs} {jobs} still has old disks, such as those from before a restore or a failover. If the guest's node fails, HA may start the guest from that old data.",
+  divergedByFailover:
+    "The target of {count:job|jobs} {jobs} holds data that the guest has lacked since a failover. If the guest's node fails, HA may start the guest there without the changes since that failover.",
   recreateJobs:
     'Remove {count:job|jobs} {jobs}, which deletes the replica, and create {count:it|them} again once the removal has finished. If the error remains, delete the named volumes on the target.',
   saveNewerDataFirst:

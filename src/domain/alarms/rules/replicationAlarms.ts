@@ -193,15 +193,16 @@ function describeRepair(input: AlarmContext, jobs: readonly ReplicationJob[]): s
 function describeRisk(input: AlarmContext, jobs: readonly ReplicationJob[]): string[] {
   const { source, entry, nowMs } = input;
   const syncsMs = jobs.flatMap(({ lastSyncMs }) => lastSyncMs ?? []);
-  const unsynced = jobs.filter(({ lastSyncMs }) => lastSyncMs === null);
+  const holding = jobs.filter((job) => targetHasNewerData(input, job));
+  const unsynced = jobs.filter((job) => job.lastSyncMs === null && !holding.includes(job));
   // A restore or a failover resets a job's state, but leaves the volumes on its target.
   const outdated = unsynced.filter(
     (job) =>
       hasDiverged(job) ||
-      targetHasNewerData(input, job) ||
       (job.runningSinceMs === null && Object.values(job.targetVolumes).some((ids) => ids?.length)),
   );
   const risks = outdated.length === 0 ? [] : [messages.outdatedReplica(jobParams(outdated))];
+  if (holding.length > 0) risks.push(messages.divergedByFailover(jobParams(holding)));
   if (outdated.length < unsynced.length) risks.push(messages.neverReplicated(), messages.noReplicaRisk());
   if (syncsMs.length === 0) return risks;
   const age = formatAge(nowMs - source.toLocalTime(entry.connection.id, Math.min(...syncsMs)));

@@ -14,6 +14,7 @@ import { perform, type Step } from '../../../support/alarmLifecycle/scenario.ts'
 import { Site } from '../../../support/alarmLifecycle/site.ts';
 import {
   deleteBackups,
+  editRows,
   migrate,
   minuteMs,
   nodeOf,
@@ -97,6 +98,15 @@ describe('replicated guests on two nodes', () => {
         ['overwritten', true],
       ],
     );
+  });
+
+  it('do not call the newer data on the target of a failing job old', async () => {
+    await run(sync, start, failOver);
+    await run(editRows('replicationStates', () => ({ last_sync: 0, fail_count: 3, error: 'out of space' })));
+    await run(powerOn(1), wait(8 * minuteMs));
+    const explanation = (await alarm('replicationFailed'))?.explanation ?? '';
+    assert.match(explanation, messagePattern(dataProtectionAlarmMessages.divergedByFailover));
+    assert.doesNotMatch(explanation, messagePattern(dataProtectionAlarmMessages.outdatedReplica));
   });
 
   it('keep newer data while the jobs are disabled, until a guest migrates back', async () => {
