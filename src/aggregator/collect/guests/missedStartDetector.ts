@@ -8,7 +8,13 @@ import type { GuestConfigCache } from '../guestConfigs/guestConfigCache.ts';
 import type { GuestConfigView } from '../guestConfigs/guestConfigView.ts';
 import type { GuestLocation } from '../guestConfigs/guestQueue.ts';
 import type { TaskHistory } from '../tasks/taskHistory.ts';
-import { hasTaskFailed, isDeliberateStop, isMigrationTask, isStartTask } from '../tasks/taskTypes.ts';
+import {
+  hasTaskFailed,
+  isDeliberateStop,
+  isMigrationCleanup,
+  isMigrationTask,
+  isStartTask,
+} from '../tasks/taskTypes.ts';
 
 /** Detects guests that did not start at boot although `onboot` is set. */
 
@@ -155,9 +161,10 @@ export class MissedStartDetector {
     return last !== undefined && leavesStopped(last) && last.startMs > (this.#bootTimes.get(guest.node) ?? 0);
   }
 
-  #lastRequest({ vmid }: GuestLocation): ClusterTask | undefined {
-    return this.#history.index
-      .of(vmid)
+  #lastRequest({ vmid, node }: GuestLocation): ClusterTask | undefined {
+    const tasks = this.#history.index.of(vmid);
+    return tasks
+      .filter((task) => !isMigrationCleanup(task, tasks, node))
       .find((task) => isStartTask(task) || task.type.endsWith('resume') || leavesStopped(task));
   }
 }

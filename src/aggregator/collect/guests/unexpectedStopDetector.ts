@@ -9,6 +9,7 @@ import type { ClusterNode } from '../../../contract/model/node.ts';
 import type { ClusterTask } from '../../store/records/historyStore.ts';
 import { shiftBy } from '../model/shiftTimestamps.ts';
 import { listedTasksPerNode } from '../tasks/taskHistory.ts';
+import { isMigrationCleanup } from '../tasks/taskTypes.ts';
 
 /** Detects guests that stopped without a Proxmox task requesting it. */
 
@@ -137,7 +138,10 @@ export class UnexpectedStopDetector {
       if (this.#finalStops.has(stop)) continue;
       const seen = { ...stop, atMs: stop.sinceMs };
       const stopTasks = tasks.filter(
-        (task) => explainsStop(task, seen, nowMs) && !this.#hasRunSince(task, stop),
+        (task) =>
+          explainsStop(task, seen, nowMs) &&
+          !this.#hasRunSince(task, stop) &&
+          !isMigrationCleanup(task, tasks, stop.node),
       );
       // A backup restores the guest's previous state. It temporarily runs a stopped VM to read its disks.
       const wasRequested = stopTasks.some(({ type, startMs }) =>
@@ -283,20 +287,15 @@ export class UnexpectedStopDetector {
   }
 }
 
-/**
- * Whether a guest was started after a task began, and before a gap in which it stopped. After a restart of the
- * aggregator, only this order of the tasks shows that the earlier one did not cause the stop.
- */
+/** Whether a guest was started between the beginning of a task and its observed stop, which the task then did not cause. */
 function wasStartedAfter(taskStartMs: number, stop: TrackedStop, tasks: readonly ClusterTask[]): boolean {
-  const { afterMs, sinceMs } = stop;
-  if (afterMs === null || (sinceMs - afterMs < statusLagMs && !stop.isAfterRestart)) return false;
   return tasks.some(
     ({ vmid, type, status, startMs }) =>
       vmid === stop.vmid &&
       /^(?:qm|vz)start$/.test(type) &&
       /^(?:OK$|WARNINGS)/.test(status ?? '') &&
       startMs > taskStartMs &&
-      startMs < afterMs,
+      startMs <= stop.sinceMs,
   );
 }
 

@@ -17,6 +17,10 @@ const repeatedCount = 3;
 /** The longest period in which failures count as repeated. It covers a task that runs weekly. */
 export const maxFailureAgeMs = 15 * dayMs;
 
+/** The changes to a guest that a user may give up, and whose failure leaves the guest usable. */
+const oneTimePattern = /^(?:resize|qmconfig|qmmove|move_volume|(?:qm|vz)clone|(?:push|pull)_file)$/;
+const powerTaskPattern = /^(?:qm|vz)(?:stop|shutdown|reboot|reset|suspend|pause|resume)$/;
+
 /** The failures of one type of task for one subject since its last success. */
 export interface FailureStreak {
   /** Identifies the subject and the type. */
@@ -27,15 +31,20 @@ export interface FailureStreak {
   readonly isRepeated: boolean;
   /** When the task counts as abandoned, unless it is attempted again. */
   readonly expiresMs: number;
-  /** Whether only a success ends it once it was reported. A task for a file, such as a download, may never be repeated. */
+  /** Whether only a success ends it once it was reported. A one-time task, such as a download, may never be repeated. */
   readonly needsSuccess: boolean;
 }
 
 /** Returns the streaks that are worth reporting among the tasks of one guest or node, which must be newest first. */
 export function findStreaks(tasks: readonly ClusterTask[]): FailureStreak[] {
   if (!tasks.some(hasTaskFailed)) return [];
-  const relevant = takeUntil(tasks, replacesGuest).filter(
-    (task) => !hasOwnAlarm(task) && findParentMigration(task, tasks) === undefined,
+  const requests = takeUntil(tasks, replacesGuest).filter(
+    (task) => findParentMigration(task, tasks) === undefined,
+  );
+  // Earlier power tasks were aimed at a process that no longer exists.
+  const sinceStart = takeUntil(requests, (task) => isStartTask(task) && hasTaskSucceeded(task));
+  const relevant = requests.filter((task) =>
+    powerTaskPattern.test(task.type) ? sinceStart.includes(task) : !hasOwnAlarm(task),
   );
   return [...groupBy(relevant, keyOf)].flatMap(([key, attempts]) => {
     const failures = takeUntil(attempts, hasTaskSucceeded).filter(hasTaskFailed).slice(0, repeatedCount);
@@ -46,7 +55,9 @@ export function findStreaks(tasks: readonly ClusterTask[]): FailureStreak[] {
     const isRepeated = failures.length === repeatedCount && spanMs <= maxFailureAgeMs;
     if (!isRepeated && !isMigrationTask(last)) return [];
     const expiresMs = (last.endMs ?? last.startMs) + Math.max(dayMs, isRepeated ? spanMs : 0);
-    const needsSuccess = isRepeated && (last.vmid !== null || /^(?:aptupdate|acmerenew)$/.test(last.type));
+    const needsSuccess =
+      isRepeated &&
+      (last.vmid === null ? /^(?:aptupdate|acmerenew)$/.test(last.type) : !oneTimePattern.test(last.type));
     return { key, first, last, tasks: failures, isRepeated, expiresMs, needsSuccess };
   });
 }

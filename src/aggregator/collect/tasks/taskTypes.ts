@@ -57,6 +57,20 @@ export function findParentMigration<Task extends ClusterTask>(
   );
 }
 
+/** Whether a task only ends the receiving process of a failed live migration, which may still be running. */
+export function isMigrationCleanup(
+  task: ClusterTask,
+  tasks: readonly ClusterTask[],
+  guestNode: string | null,
+): boolean {
+  if (task.type !== 'qmstop' || task.node === guestNode) return false;
+  const withEnd = (other: ClusterTask): ClusterTask => ({
+    ...other,
+    endMs: other.endMs ?? Number.POSITIVE_INFINITY,
+  });
+  return findParentMigration(withEnd(task), tasks.map(withEnd)) !== undefined;
+}
+
 /** Whether a task has put another guest, or none, under its VMID. */
 export function replacesGuest({ type, status }: Pick<ClusterTask, 'type' | 'status'>): boolean {
   return /^(?:qm|vz)(?:create|restore|destroy)$/.test(type) && /^(?:OK|WARNINGS)/.test(status ?? 'OK');

@@ -129,7 +129,7 @@ export const guestKinds = {
   taskFailing: {
     name: 'Task failing',
     description:
-      'A type of task has failed three times in a row for one guest or node. The alarm ends when the task succeeds. For a one-time task of a node, such as a download, it also ends after at least a day without an attempt. Starts and backups have their own alarms.',
+      'A type of task has failed three times in a row for one guest or node. The alarm ends when the task succeeds. A successful start also ends it for a stop or a reboot. For a one-time task, such as a download, a clone or a disk resize, it also ends after at least a day without an attempt. Starts and backups have their own alarms.',
     severities: ['warning'],
     area: 'guests',
     order: 416,

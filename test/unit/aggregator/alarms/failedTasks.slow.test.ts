@@ -121,6 +121,51 @@ describe('the task history', () => {
     await expectAfter(endTask(100, 'qmsnapshot'));
   });
 
+  for (const [vmid, prefix] of [
+    [100, 'qm'],
+    [103, 'vz'],
+  ] as const) {
+    it(`ends the failures of ${prefix}reboot and ${prefix}stop once the guest has been restarted`, async () => {
+      const fail = ['reboot', 'stop'].map((action) => endTask(vmid, prefix + action, 'got timeout'));
+      await expectAfter([start, repeat(3, fail), crash(vmid), operate(vmid, 'status/start')]);
+    });
+
+    it(`reports a guest that crashes soon after ${prefix}stop and ${prefix}start`, async () => {
+      site.guest(vmid).onboot = false;
+      site.guest(vmid).config.delete('onboot');
+      const restart = [operate(vmid, 'status/stop'), operate(vmid, 'status/start')];
+      await expectAfter([start, restart]);
+      assert.deepEqual(sent(), []);
+      await expectAfter([restart, wait(10_000), crash(vmid)], 'guestStopped');
+    });
+  }
+
+  it('ends the failures of a one-time change that was abandoned', async () => {
+    const fail = endTask(100, 'resize', 'shrinking disks is not supported');
+    await expectAfter([start, repeat(3, fail)], 'taskFailing');
+    await expectAfter(skipTime(2 * dayMs));
+  });
+
+  for (const isWatching of [true, false])
+    it(`reports a VM that died in a migration ${isWatching ? 'after' : 'before'} the first poll`, async () => {
+      await site.dispose();
+      site = new Site();
+      site.guest(100).config.set('onboot', isWatching ? '0' : '1');
+      if (isWatching) await perform(site, start);
+      const {
+        actualState: { tasks },
+        clock,
+      } = site;
+      const onTarget = (type: string): Step => [
+        () => tasks.finish(tasks.start('sim-n02', type, '100', clock.now()), clock.now(), 'OK'),
+        wait(30_000),
+      ];
+      const migration = tasks.start(node, 'qmigrate', '100', clock.now());
+      await perform(site, [onTarget('qmstart'), crash(100), onTarget('qmstop')]);
+      tasks.finish(migration, clock.now(), 'migration problems');
+      await expectAfter(isWatching ? [] : start, 'guestStopped', 'migrationFailed');
+    });
+
   it('does not count failures across a gap that hides a success', async () => {
     const fail = endTask(100, 'qmsnapshot', 'out of space');
     await expectAfter([start, fail, fail]);
