@@ -193,6 +193,12 @@ describe('what needs attention, through the aggregator', () => {
       await onOverview(async (isShown) => {
         await mira.until(isShown);
         await mira.run('guest.deleteSnapshot', { id: 'guest:main.lab/103', snapshot: 'forgotten' }, 'yes');
+        // The page alone would also pass a minute later, through the task list.
+        const { items } = await eventually(
+          () => mira.server.intent.call(attentionRoutes.attention, { query: { cached: 'true' } }),
+          ({ isLoading }) => !isLoading,
+        );
+        assert.ok(!items.some(({ cluster, kind }) => cluster === 'lab' && kind === 'expiredSnapshots'));
         await mira.until(() => !isShown());
       });
     });

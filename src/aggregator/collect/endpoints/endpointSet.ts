@@ -167,8 +167,10 @@ export class EndpointSet implements Disposable, PveDeleteClient, PveConsoles {
     return data;
   }
 
-  [sendDestroy](path: string): Promise<unknown> {
-    return this.#sendWrite(path, (endpoint) => endpoint[sendDestroy](path));
+  async [sendDestroy](path: string): Promise<unknown> {
+    const data = await this.#sendWrite(path, (endpoint) => endpoint[sendDestroy](path));
+    this.#writeEvents.fire(path);
+    return data;
   }
 
   /** Opens a console at the preferred endpoint. Only the host that issued a console ticket accepts it. */
