@@ -33,6 +33,8 @@ export class ClockCheck implements BackgroundCheck {
   /** The error of each node's last read. */
   readonly #poller: KeyedPoller<ReadonlyMap<string, string | null>>;
   #nodes: readonly string[] = [];
+  /** A booting node joins its cluster before its API responds. */
+  #wasNodeUnreachable = false;
 
   constructor({ clock, changed }: CheckOptions, readOffset: (node: string) => Promise<number>) {
     this.#poller = new KeyedPoller<ReadonlyMap<string, string | null>>({
@@ -41,19 +43,24 @@ export class ClockCheck implements BackgroundCheck {
       read: async () => {
         const errors = new Map<string, string | null>();
         const measured = new Map<string, number>();
+        this.#wasNodeUnreachable = false;
         for (const node of this.#nodes) {
           try {
             measured.set(node, await readOffset(node));
             errors.set(node, null);
           } catch (error) {
-            errors.set(node, toFleetError(error, clock.now(), null).message);
+            const { code, message } = toFleetError(error, clock.now(), null);
+            errors.set(node, message);
+            this.#wasNodeUnreachable ||= code === 'nodeUnreachable' || code === 'timeout';
           }
         }
         this.#compare(measured);
         return errors;
       },
       intervalMs: (errors) =>
-        this.offsets.length === 0 && this.#nodes.every((node) => errors.has(node))
+        this.offsets.length === 0 &&
+        !this.#wasNodeUnreachable &&
+        this.#nodes.every((node) => errors.has(node))
           ? intervalsMs.synchronized
           : intervalsMs.other,
     });
