@@ -40,6 +40,7 @@ export const dataLossMessages = defineMessages('dataLoss', {
     'No other monitored cluster has the encryption key of {storage}. Keep a copy of /etc/pve/priv/storage/{storage}.enc outside this cluster.',
 
   noBackup: 'It has no usable backup.',
+  noBackupElsewhere: 'It has no usable backup outside the lost hardware.',
   allCopiesLost: 'All of its usable backups are on the lost hardware.',
   unusableCopy: 'The backups on {place} are not usable.',
   uncheckedStorages: 'The backups on {storages} were not checked.',

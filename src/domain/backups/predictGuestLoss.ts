@@ -210,10 +210,10 @@ function explainStrandedDisks(disks: readonly ProfileDisk[], { strandedVolumes }
 
 function explainNoSource(guest: GuestCoverage, hardware: LostHardware): string[] {
   const { copies = [] } = guest;
-  const mayHaveBackup =
-    unlistedStorages(guest).length > 0 || copies.some(({ usableMs }) => usableMs !== null);
+  const withoutKnownBackup =
+    unlistedStorages(guest).length > 0 ? messages.noBackupElsewhere : messages.noBackup;
   return [
-    mayHaveBackup ? messages.allCopiesLost() : messages.noBackup(),
+    copies.some(({ usableMs }) => usableMs !== null) ? messages.allCopiesLost() : withoutKnownBackup(),
     ...copies
       .filter((copy) => copy.verdict !== null && hardware.fateOfCopy(copy) !== 'lost')
       .map((copy) => messages.unusableCopy({ place: placeLabel(copy) })),
