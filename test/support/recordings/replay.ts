@@ -26,6 +26,9 @@ export interface ReplayResult {
   readonly missingPaths: readonly string[];
 }
 
+/** A key that can read the aggregator of a replay. */
+export const replayKey = 'key-of-the-replayed-aggregator-0123456789';
+
 const stepMs = 5_000;
 /** Each endpoint gets its own port, because several can share a host. */
 const firstPort = 8006;
@@ -66,6 +69,7 @@ export async function replay(
     receivers: { openChannel: () => ({ send: async ({ events }) => void sent.push(...events), dispose }) },
   });
   try {
+    await aggregator.app.ready();
     while (cluster.elapsedMs < recording.durationMs) {
       await clock.advance(Math.min(stepMs, recording.durationMs - cluster.elapsedMs));
       await onStep?.(aggregator, cluster.elapsedMs, clock);
@@ -98,6 +102,7 @@ function toConfig({ cluster: name, endpoints, settings }: Recording): ResolvedCo
   const config = parseConfig({
     ...timing,
     clusters: [{ name, onlyMyGuests, endpoints: addresses }],
+    apiKeys: [{ key: replayKey }],
     notifications: { channels: [channel] },
   });
   return { ...resolveConfig(config, {}), thresholds: { global: thresholds, byCluster: new Map() } };

@@ -1,6 +1,7 @@
 import type { FleetAlarm } from '../../../src/contract/model/alarms/fleetAlarm.ts';
+import { apiKeyHeader } from '../../../src/contract/routeDefinition.ts';
 import { servedGuests } from '../alarmSimulation/surfaces.ts';
-import { replay } from './replay.ts';
+import { replay, replayKey } from './replay.ts';
 
 /** What the aggregator reported at one time of a replay. */
 interface Moment {
@@ -9,12 +10,24 @@ interface Moment {
   readonly guests: Readonly<Record<number, string>>;
 }
 
-/** Replays a compressed recording from the fixtures, and keeps what was reported along the way. */
-export async function replayFixture(name: string) {
+/**
+ * Replays a compressed recording from the fixtures, and keeps what was reported along the way.
+ *
+ * @param urls the routes to read, by the seconds since the start. Their bodies are returned as `responses`.
+ */
+export async function replayFixture<Body>(name: string, urls: Readonly<Record<number, string>> = {}) {
+  const responses: Promise<Body>[] = [];
   const moments = new Map<number, Moment>();
   const result = await replay(
     new URL(`../fixtures/recordings/${name}.json.br`, import.meta.url),
-    ({ alarms }, elapsedMs, clock) => {
+    ({ alarms, app }, elapsedMs, clock) => {
+      const url = urls[elapsedMs / 1000];
+      if (url !== undefined)
+        responses.push(
+          app
+            .inject({ method: 'GET', url, headers: { [apiKeyHeader]: replayKey } })
+            .then(({ body }) => JSON.parse(body)),
+        );
       const states = servedGuests({ engine: alarms, clock }).map(({ vmid, state }) => [vmid, state]);
       moments.set(elapsedMs / 1000, { alarms: alarms.all(), guests: Object.fromEntries(states) });
     },
@@ -22,6 +35,7 @@ export async function replayFixture(name: string) {
   const sent = result.sent.filter(({ incident }) => incident.alarm.severity !== 'info');
   return {
     ...result,
+    responses: await Promise.all(responses),
     /** By the seconds since the start, in steps of five. */
     moments,
     raisedKinds: new Set([...moments.values()].flatMap(({ alarms }) => alarms.map(({ kind }) => kind))),
