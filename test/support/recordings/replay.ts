@@ -12,7 +12,7 @@ import type { IncidentEvent } from '../../../src/aggregator/store/records/incide
 import { nullLogger } from '../../../src/base/logger.ts';
 import type { FleetAlarm } from '../../../src/contract/model/alarms/fleetAlarm.ts';
 import type { FleetSnapshot } from '../../../src/contract/model/fleet.ts';
-import { toReadOnlyEndpoint } from '../../../src/pve/pveClient.ts';
+import { type PveReader, toReadOnlyEndpoint } from '../../../src/pve/pveClient.ts';
 import { FakeClock } from '../fakeClock.ts';
 import { RecordedCluster } from './recordedCluster.ts';
 
@@ -58,11 +58,12 @@ export async function replay(
     clients: {
       pve({ origin }) {
         const { host, port } = new URL(origin);
-        return toReadOnlyEndpoint({
-          endpoint: host,
-          get: (path) => cluster.get(Number(port) - firstPort, host, path),
-          dispose,
-        });
+        const get: PveReader['get'] = async (path, _timeoutMs, scan) => {
+          const data = await cluster.get(Number(port) - firstPort, host, path);
+          return scan?.([Buffer.from(JSON.stringify({ data }))]) ?? data;
+        };
+        // Unlike the recorder, a real aggregator gets its long lists from the scanner.
+        return { ...toReadOnlyEndpoint({ endpoint: host, get, dispose }), get };
       },
       pbs: () => assert.fail('a recording has no backup servers'),
     },

@@ -2,9 +2,9 @@ import type { Clock } from '../../../base/clock.ts';
 import { waitWithTimeout } from '../../../base/waitWithTimeout.ts';
 import { pveApi } from '../../../pve/api/pveApi.ts';
 import type { PveGet } from '../../../pve/api/reader.ts';
+import { readPveList } from '../../../pve/clusterLists.ts';
 import { isStandalone, type PveClusterStatusRow } from '../../../pve/clusterStatus.ts';
-import { pveHaStatusRow } from '../../../pve/haStatus.ts';
-import { isJsonObject, type PveRows } from '../../../pve/values.ts';
+import type { PveRows } from '../../../pve/values.ts';
 
 /** The loss of quorum is published only after the requests of this check, so the wait for each must be short. */
 const maxWaitMs = 1_500;
@@ -49,9 +49,7 @@ export class MemberListCheck {
 
   /** Processes an HA status from this address. Its quorum flag is never cached. */
   recordHaStatus(data: unknown): void {
-    const raw: unknown =
-      Array.isArray(data) && data.find((row) => isJsonObject(row) && row.type === 'quorum');
-    const row = isJsonObject(raw) ? pveHaStatusRow(raw) : null;
+    const row = readPveList('haStatus', data)?.parsed.rows.find(({ type }) => type === 'quorum');
     this.#nodeWithoutQuorum = row?.quorate === false ? row.node : null;
   }
 
