@@ -107,6 +107,13 @@ export class GuestConfigCache implements Disposable {
     return this.#takeWrites(this.#configWrites);
   }
 
+  /** Whether a task of this process may have changed a guest's settings since they were last read. */
+  wasJustConfigured(vmid: number): boolean {
+    return (
+      this.clock.monotonicMs() - (this.#configWrites.get(vmid) ?? Number.NEGATIVE_INFINITY) <= writeTaskMs
+    );
+  }
+
   #takeWrites(writes: Map<number, number>): number[] {
     const vmids = [...writes.keys()];
     for (const [vmid, atMs] of writes) if (this.clock.monotonicMs() - atMs > writeTaskMs) writes.delete(vmid);

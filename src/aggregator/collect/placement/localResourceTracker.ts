@@ -51,6 +51,7 @@ export interface LocalResourceEvents {
 export class LocalResourceTracker implements Subject {
   readonly capabilities: CapabilityTracker;
   readonly #configs: GuestConfigView<ConfiguredLocalResources>;
+  readonly #cache: GuestConfigCache;
   readonly #replication: ReplicaSource;
   readonly #clock: Clock;
   readonly #events: LocalResourceEvents;
@@ -69,6 +70,7 @@ export class LocalResourceTracker implements Subject {
   #trackAllUntilMs = Number.NEGATIVE_INFINITY;
 
   constructor(cache: GuestConfigCache, replication: ReplicaSource, events: LocalResourceEvents) {
+    this.#cache = cache;
     this.#replication = replication;
     this.#clock = cache.clock;
     this.#events = events;
@@ -182,8 +184,9 @@ export class LocalResourceTracker implements Subject {
   async ensure(vmids: Iterable<number>, timeoutMs: number): Promise<void> {
     const guests = [...vmids];
     const isOld = (vmid: number): boolean =>
+      this.#cache.wasJustConfigured(vmid) ||
       this.#clock.now() - (this.#configs.entries.get(vmid)?.readAtMs ?? Number.POSITIVE_INFINITY) >
-      requestMaxAgeMs;
+        requestMaxAgeMs;
     if (guests.length <= maxGuestsToReread) this.#configs.invalidate(guests.filter(isOld));
     const readNodes = async (): Promise<void> =>
       this.#needsCapabilities ? this.capabilities.readDue(this.#records, requestMaxAgeMs) : undefined;

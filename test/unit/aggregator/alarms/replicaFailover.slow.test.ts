@@ -201,6 +201,21 @@ describe('replicated guests on two nodes', () => {
     });
   }
 
+  it("notice a VM's added disk without a task or a prediction", async () => {
+    await run(start, operate(101, 'config', { scsi3: 'local-zfs:1' }), wait(40_000), failOver);
+    assert.match(sentText('nodeLost'), messagePattern(localResourceMessages.volumeNotReplicated));
+  });
+
+  it('notice a disk at once if this aggregator has added it', async () => {
+    const predict = async () =>
+      (await site.send('POST', '/fleet/what-if', { cluster: 'sim', nodes: ['sim-n02'] })).body;
+    await run(start, predict);
+    const path = '/nodes/sim-n02/qemu/101/config';
+    site.aggregator.collector.guestConfigCache('sim')?.recordWrite(path);
+    await site.operatorApi.write('PUT', path, { scsi3: 'local-zfs:1' });
+    assert.match(await predict(), messagePattern(localResourceMessages.volumeNotReplicated));
+  });
+
   it('quote the cause of each failing job right after a reboot, and notice the repair soon', async () => {
     const causes = ['cannot receive incremental stream: out of space', 'Host key verification failed.'];
     await run(start, migrate(101, 0), migrate(103, 0), reboot(1), wait(minuteMs));
