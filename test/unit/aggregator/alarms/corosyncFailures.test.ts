@@ -46,6 +46,15 @@ describe('a failure of Corosync', () => {
     });
   }
 
+  it('is reported after a planned reboot', async () => {
+    const cluster = await start({ addressing: 'everyNode' });
+    await cluster.post('operator', '/nodes/sim-n02/status', { command: 'shutdown' });
+    await cluster.run(90_000);
+    breakNode(cluster, 1, 'bootWithoutCorosync');
+    await cluster.run(4 * 60_000);
+    assert.deepEqual(cluster.takeSent(), ['started nodeLost']);
+  });
+
   it('leaves the guests unknown if the isolated node cannot list them', async () => {
     const cluster = await start();
     breakNode(cluster, 1, 'corosyncLink');
