@@ -1,4 +1,5 @@
 import type { HealthChecks } from '../../../contract/model/healthChecks.ts';
+import { HttpFailure } from '../../../http/httpFailure.ts';
 import { pveApi } from '../../../pve/api/pveApi.ts';
 import type { PveService } from '../../../pve/nodeDetail.ts';
 import type { BackgroundCheck, CheckGap, CheckInput, CheckOptions } from '../checks/check.ts';
@@ -30,7 +31,7 @@ export class ServiceCheck implements BackgroundCheck {
   constructor({ get, ...options }: CheckOptions) {
     this.#poller = new KeyedPoller({
       ...options,
-      read: (node) => pveApi.services.readAll(get, { node }, timeoutMs).then(toStoppedServices),
+      read: (node) => this.#read(get, node),
       intervalMs: (stopped) => (stopped.length === 0 ? intervalsMs.healthy : intervalsMs.stopped),
     });
   }
@@ -51,6 +52,18 @@ export class ServiceCheck implements BackgroundCheck {
     return input.onlineNodes.flatMap((node) =>
       polledGaps('services', booted.includes(node) ? this.#poller.resultOf(node) : undefined, { node }),
     );
+  }
+
+  /** Listing the services needs pvedaemon, whereas pveproxy serves the node's status itself. */
+  async #read(get: CheckOptions['get'], node: string): Promise<string[] | null> {
+    try {
+      return toStoppedServices(await pveApi.services.readAll(get, { node }, timeoutMs));
+    } catch (error) {
+      if (!(error instanceof HttpFailure && error.httpStatus === 595 && /refused/i.test(error.message)))
+        throw error;
+      await pveApi.nodeStatus.read(get, { node });
+      return [...new Set([...(this.#poller.value(node) ?? []), 'pvedaemon'])].sort();
+    }
   }
 }
 

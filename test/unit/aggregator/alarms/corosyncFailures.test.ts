@@ -55,6 +55,14 @@ describe('a failure of Corosync', () => {
     assert.deepEqual(cluster.takeSent(), ['started nodeLost']);
   });
 
+  it('is distinguished from a stopped pvedaemon', async () => {
+    const cluster = await start();
+    breakNode(cluster, 1, 'pvedaemon');
+    await cluster.run(14 * 60_000);
+    assert.match(cluster.alarms('serviceStopped')[0]?.summary ?? '', /pvedaemon/);
+    assert.deepEqual(statesOf(cluster), ['running']);
+  });
+
   it('leaves the guests unknown if the isolated node cannot list them', async () => {
     const cluster = await start();
     breakNode(cluster, 1, 'corosyncLink');
