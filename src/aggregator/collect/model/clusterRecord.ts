@@ -6,7 +6,7 @@ import { clusterMode, clusterNameFromStatus } from '../../../pve/clusterStatus.t
 import { masterState, parseHaStatusText, schedulerOf } from '../../../pve/haStatus.ts';
 import type { ClusterParts } from './clusterParts.ts';
 import { computeQuorum } from './quorum.ts';
-import { haRow, quorumDevice, quorumFlags, quorumMembers, quorumMode } from './quorumInput.ts';
+import { haRow, quorumDevice, quorumFlags, quorumMembers, quorumMode, quorumViews } from './quorumInput.ts';
 import type { RecordInputs } from './recordInputs.ts';
 import { replicationFields } from './replicationRecords.ts';
 
@@ -43,7 +43,7 @@ export function buildCluster(
       respondingNode: (flags.statusQuorate === false ? localNode : null) ?? quorumRow?.node ?? localNode,
       members: quorumMembers(parts),
       device: quorumDevice(parts),
-      views: context.views,
+      views: quorumViews(parts, context.views),
     }),
     master: buildMaster(parts),
     fencing: buildFencing(parts, context, previous),

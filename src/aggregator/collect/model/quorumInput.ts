@@ -33,6 +33,24 @@ export function quorumFlags(
   };
 }
 
+/** Returns the views of a partition. After a timeout, the two status lists can come from its two sides. */
+export function quorumViews(parts: ClusterParts, probed: QuorumInput['views']): QuorumInput['views'] {
+  const { statusQuorate, haQuorate } = quorumFlags(parts);
+  const hasBothSides = [true, false].every((flag) => probed.some(({ quorate }) => quorate === flag));
+  if (hasBothSides || statusQuorate !== true || haQuorate !== false) return probed;
+  const isolated = haRow(parts, 'quorum')?.node;
+  const sides =
+    parts.status?.filter(({ name, local, online }) => local || (name === isolated && online === false)) ?? [];
+  if (sides.length < 2) return probed;
+  return sides.map(({ name, local }) => ({
+    endpoint: name ?? '',
+    node: name,
+    quorate: local === true,
+    atMs: null,
+    error: null,
+  }));
+}
+
 function isCorosyncStopped({ status }: ClusterParts): boolean {
   return status?.some((row) => row.isCorosyncStopped) === true;
 }

@@ -36,6 +36,11 @@ describe('a recording of real nodes', function () {
       assert.deepEqual(moments.get(320)?.guests, allRunning);
     });
 
+  it('reports no loss of quorum while the node with quorum is slow during a partition', async () => {
+    const { raisedKinds } = await replayFixture('corosync-stopped');
+    assert.deepEqual([raisedKinds.has('partitioned'), raisedKinds.has('quorumLost')], [true, false]);
+  });
+
   it('treats a reboot as planned, and never as an isolation', async () => {
     const { messages, raisedKinds } = await replayFixture('node-reboot');
     assert.deepEqual(messages, []);
