@@ -26,7 +26,7 @@ export const guestStateMessages = defineMessages('guestState', {
   stoppedExplanation: 'The guest is not running.',
   stoppedUnexpectedly: 'Stopped unexpectedly',
   stoppedUnexpectedlyExplanation:
-    'No Proxmox task requested that the guest stay off. It crashed, was shut down from within the guest OS, or did not return from a reboot.',
+    'No Proxmox task requested that the guest stay off. It crashed, was shut down from within the guest OS, or did not return from a reboot, migration or rollback.',
   stoppedUnexpectedlyNextStep: 'Start the guest, or acknowledge the alarm to leave it stopped.',
   stoppedByRestart: 'The guest has been off since the outage of {node}.',
   noStartAtBoot: 'It is not set to start at boot.',

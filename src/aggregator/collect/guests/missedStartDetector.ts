@@ -14,6 +14,7 @@ import {
   isMigrationCleanup,
   isMigrationTask,
   isStartTask,
+  stopsGuestAsStep,
 } from '../tasks/taskTypes.ts';
 
 /** Detects guests that did not start at boot although `onboot` is set. */
@@ -171,7 +172,7 @@ export class MissedStartDetector {
 
 /** The migration of a running guest is followed by a start on the target. A failed one can crash a VM. */
 function leavesStopped(task: ClusterTask): boolean {
-  return isMigrationTask(task) ? !hasTaskFailed(task) : isDeliberateStop(task);
+  return isMigrationTask(task) || stopsGuestAsStep(task) ? !hasTaskFailed(task) : isDeliberateStop(task);
 }
 
 function toBootTimeEntry(

@@ -9,7 +9,7 @@ import type { ClusterNode } from '../../../contract/model/node.ts';
 import type { ClusterTask } from '../../store/records/historyStore.ts';
 import { shiftBy } from '../model/shiftTimestamps.ts';
 import { listedTasksPerNode } from '../tasks/taskHistory.ts';
-import { isMigrationCleanup } from '../tasks/taskTypes.ts';
+import { hasTaskSucceeded, isMigrationCleanup, stopsGuestAsStep } from '../tasks/taskTypes.ts';
 
 /** Detects guests that stopped without a Proxmox task requesting it. */
 
@@ -144,18 +144,21 @@ export class UnexpectedStopDetector {
           !isMigrationCleanup(task, tasks, stop.node),
       );
       // A backup restores the guest's previous state. It temporarily runs a stopped VM to read its disks.
-      const wasRequested = stopTasks.some(({ type, startMs }) =>
+      const wasRequested = stopTasks.some(({ type, status, startMs }) =>
         type === 'vzdump'
           ? stop.runningSinceMs > startMs - backupMarginMs &&
             startMs < stop.sinceMs &&
             !this.#isContainer(stop)
-          : !restartTaskPattern.test(type) && !wasStartedAfter(startMs, stop, tasks),
+          : !restartTaskPattern.test(type) &&
+            (!stopsGuestAsStep({ type }) || hasTaskSucceeded({ status })) &&
+            !wasStartedAfter(startMs, stop, tasks),
       );
       const dueMs =
         stopTasks.length === 0
           ? stop.sinceMs + (stop.isAfterRestart ? bootGraceMs : taskListDelayMs)
           : Math.max(
               stop.unlockedSinceMs ?? this.#lastEndMs(stopTasks, nowMs),
+              this.#lastEndMs(stopTasks.filter(stopsGuestAsStep), nowMs),
               this.#restartEndMs(stop, tasks, nowMs),
             ) + backupMarginMs;
       if (wasRequested || (!stop.isConfirmed && mayBeMissingFromTaskList(tasks, stop)))

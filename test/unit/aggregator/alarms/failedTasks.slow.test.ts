@@ -140,6 +140,27 @@ describe('the task history', () => {
     });
   }
 
+  for (const [vmid, type, status, kinds] of [
+    [100, 'qmrollback', 'OK', []],
+    [100, 'qmrollback', 'start failed: QEMU exited with code 1', ['guestStopped']],
+    [103, 'vzrollback', 'dataset is busy', ['guestStopped']],
+    [103, 'vzmigrate', 'migration aborted', ['guestStopped', 'migrationFailed']],
+  ] as const)
+    it(`judges a guest that ${type} has stopped only once the task ends with "${status}"`, async () => {
+      const { tasks } = site.actualState;
+      await perform(site, start);
+      const task = tasks.start(node, type, String(vmid), site.clock.now());
+      await expectAfter(crash(vmid));
+      tasks.finish(task, site.clock.now(), status);
+      await expectAfter([], ...kinds);
+    });
+
+  it('reports a guest that a failed rollback stopped before the first poll', async () => {
+    site.guest(100).config.set('onboot', '1');
+    const history = [addPast('qmstart', '100', 'OK', [dayMs]), endTask(100, 'qmrollback', 'start failed')];
+    await expectAfter([history, crash(100), start], 'guestStopped');
+  });
+
   it('ends the failures of a one-time change that was abandoned', async () => {
     const fail = endTask(100, 'resize', 'shrinking disks is not supported');
     await expectAfter([start, repeat(3, fail)], 'taskFailing');
