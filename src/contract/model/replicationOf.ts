@@ -1,10 +1,10 @@
 import type { Cluster } from './cluster.ts';
 import {
   type ClusterReplication,
-  hasJobFailed,
   type ReplicationJob,
   replicationJobSchema,
 } from './storage/replicationJob.ts';
+import { hasJobFailed } from './storage/replicationJobState.ts';
 
 /** Reads the replication jobs in a cluster's record. */
 

@@ -1,11 +1,8 @@
 import { groupBy } from '../../../base/groupBy.ts';
 import type { Cluster } from '../../../contract/model/cluster.ts';
 import type { Replica, ReplicationTarget } from '../../../contract/model/storage/replication.ts';
-import {
-  type ClusterReplication,
-  hasJobFailed,
-  type ReplicationJob,
-} from '../../../contract/model/storage/replicationJob.ts';
+import type { ClusterReplication, ReplicationJob } from '../../../contract/model/storage/replicationJob.ts';
+import { hasJobFailed } from '../../../contract/model/storage/replicationJobState.ts';
 
 /** Derives the replication fields of cluster and guest records from the list of jobs. */
 

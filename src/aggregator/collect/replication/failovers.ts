@@ -1,10 +1,10 @@
 import * as z from 'zod';
 import {
-  lostDataAlarmMs,
   type ReplicaFailover,
   type ReplicationJob,
   replicaFailoverSchema,
 } from '../../../contract/model/storage/replicationJob.ts';
+import { lostDataAlarmMs } from '../../../contract/model/storage/replicationJobState.ts';
 import { findSyncTimeMs } from '../../../pve/replicationLog.ts';
 import type { CheckOptions } from '../checks/check.ts';
 import { hasTaskFailed, isMigrationTask } from '../tasks/taskTypes.ts';

@@ -1,6 +1,7 @@
 import * as z from 'zod';
 import type { Guest } from '../../../contract/model/guests/guest.ts';
-import { nextChangeMs, type ReplicationJob } from '../../../contract/model/storage/replicationJob.ts';
+import type { ReplicationJob } from '../../../contract/model/storage/replicationJob.ts';
+import { nextChangeMs } from '../../../contract/model/storage/replicationJobState.ts';
 import type { TaskHistory } from '../tasks/taskHistory.ts';
 import { hasTaskSucceeded, isMigrationTask, isStartTask, replacesGuest } from '../tasks/taskTypes.ts';
 import type { ClusterLayout } from './clusterLayout.ts';

@@ -38,9 +38,6 @@ export const replicaFailoverSchema = lazyObject(() => ({
 }));
 export type ReplicaFailover = z.infer<typeof replicaFailoverSchema>;
 
-/** How long an alarm reports that the newer data of a failover was overwritten. */
-export const lostDataAlarmMs = 24 * 3_600_000;
-
 /** A local volume that is not on the node of its guest's configuration. */
 export const strandedVolumeSchema = z.object({
   vmid: z.number(),
@@ -59,13 +56,3 @@ export const clusterReplicationSchema = lazyObject(() => ({
     .describe('The HA guests with local disks whose last job was removed.'),
 }));
 export type ClusterReplication = z.infer<typeof clusterReplicationSchema>;
-
-/** Returns whether the last attempt of an enabled job failed. */
-export function hasJobFailed({ isEnabled, failCount }: ReplicationJob): boolean {
-  return isEnabled && (failCount ?? 0) > 0;
-}
-
-/** Returns the time from which a sync may have replaced the last known one; `null` for a disabled job. */
-export function nextChangeMs({ isEnabled, runningSinceMs, nextSyncMs }: ReplicationJob): number | null {
-  return runningSinceMs ?? (isEnabled ? (nextSyncMs ?? 0) : null);
-}
