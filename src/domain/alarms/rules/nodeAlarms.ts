@@ -132,7 +132,7 @@ function describeIsolation(
 ): Pick<AlarmDetails, 'condition' | 'impact' | 'explanation' | 'nextStep' | 'guests'> {
   const { stillRunning, down, unknown } = affected;
   const count = stillRunning.length;
-  const willReset = count > 0 && selfFencingNodes(input, [name]).length > 0;
+  const willReset = count + unknown.length > 0 && selfFencingNodes(input, [name]).length > 0;
   return {
     condition: messages.isolated,
     impact:

@@ -15,6 +15,7 @@ export const quorumAlarmMessages = defineMessages('quorumAlarm', {
   restoreNodes: 'Restore power or network connectivity to {nodes}.',
   unreachableGuests: '{count} {count:guest|guests} may be down because {nodes} cannot be reached.',
   othersMayHaveQuorum: 'If the network is partitioned, {nodes} may still have quorum.',
+  mayBeRecovered: 'In that case, the HA guests may already be running there.',
   checkOthersFirst:
     'Check power and network connectivity on {nodes}. Do not force quorum or move guests unless {count:that node is|those nodes are} powered off.',
   nodesRespond: '{nodes} {count:is|are} running too, so the fault is in Corosync or its network.',

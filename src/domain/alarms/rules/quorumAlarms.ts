@@ -187,6 +187,9 @@ function noQuorumAlarm(input: AlarmContext): Alarm {
       ...describeSelfFencing(input, [...online, ...responding.filter((name) => !others.includes(name))]),
       ...(silent.length === 0 ? [] : [unreachable]),
       ...(majority === null ? [] : [messages.othersMayHaveQuorum(majority)]),
+      ...(majority !== null && [...down].some((id) => source.resourceIdOf(id) !== undefined)
+        ? [messages.mayBeRecovered()]
+        : []),
       ...(isCephBlocked ? [messages.cephBlocked()] : []),
       ...(rejected === null ? [] : [rejected.caveat]),
     ].join(' '),

@@ -63,6 +63,22 @@ describe('a failure of Corosync', () => {
     assert.deepEqual(statesOf(cluster), ['running']);
   });
 
+  it('predicts the reset of an isolated node that cannot list its guests', async () => {
+    const cluster = await start({ ha: 3 });
+    breakNode(cluster, 1, 'corosyncLink');
+    breakNode(cluster, 1, 'pvedaemon');
+    await cluster.run(30_000);
+    assert.match(cluster.alarms('nodeLost')[0]?.explanation ?? '', /watchdog.*sim-n02/);
+  });
+
+  it('allows for a recovery elsewhere once the only reachable node has fenced itself', async () => {
+    const cluster = await start({ ha: 3 });
+    for (const peer of [1, 2]) breakNode(cluster, peer, 'managementLink');
+    breakNode(cluster, 0, 'corosyncLink');
+    await cluster.run(4 * 60_000);
+    assert.ok(cluster.alarms('quorumLost')[0]?.explanation.includes(quorumAlarmMessages.mayBeRecovered()));
+  });
+
   it('leaves the guests unknown if the isolated node cannot list them', async () => {
     const cluster = await start();
     breakNode(cluster, 1, 'corosyncLink');
