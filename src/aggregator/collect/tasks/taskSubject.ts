@@ -121,7 +121,8 @@ export class TaskSubject implements Subject<SavedTasks>, BackgroundCheck {
         if (last.vmid === null) return nodes.some(({ name }) => name === last.node);
         if (guest === undefined) return unlistedVmids(clusters[0]).has(last.vmid);
         const hasMoved = isMigrationTask(last) && guest.node !== null && guest.node !== last.node;
-        return !hasMoved && !isTestCopy(guest);
+        const hasStopped = /^(?:qm|vz)(?:stop|shutdown)$/.test(last.type) && guest.status === 'stopped';
+        return !hasMoved && !hasStopped && !isTestCopy(guest);
       })
       .sort((a, b) => Number(b.isRepeated) - Number(a.isRepeated) || compareNatural(a.key, b.key))
       .slice(0, maxFailures);

@@ -115,6 +115,12 @@ describe('the task history', () => {
     assert.deepEqual(changes(), ['resolved']);
   });
 
+  it('ends the alarm about failed shutdowns once the guest is off', async () => {
+    await expectAfter([start, repeat(3, endTask(100, 'qmshutdown', 'got timeout'))], 'taskFailing');
+    await perform(site, [crash(100), wait(minuteMs)]);
+    assert.ok(alarms().every(({ kind }) => kind !== 'taskFailing'));
+  });
+
   it('keeps a reported failure until the task succeeds', async () => {
     await expectAfter([start, repeat(3, endTask(100, 'qmsnapshot', 'out of space'))], 'taskFailing');
     await expectAfter([skipTime(3 * dayMs), start], 'taskFailing');
