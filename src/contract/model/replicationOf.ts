@@ -1,9 +1,5 @@
 import type { Cluster } from './cluster.ts';
-import {
-  type ClusterReplication,
-  type ReplicationJob,
-  replicationJobSchema,
-} from './storage/replicationJob.ts';
+import type { ClusterReplication, ReplicationJob } from './storage/replicationJob.ts';
 import { hasJobFailed } from './storage/replicationJobState.ts';
 
 /** Reads the replication jobs in a cluster's record. */
@@ -21,6 +17,19 @@ export function replicationOf(cluster: Cluster | undefined): ClusterReplication 
   return cluster?.replication ?? (cluster?.mode === 'standalone' ? noReplication : null);
 }
 
+const unreportedFields = {
+  isEnabled: true,
+  lastSyncMs: null,
+  failCount: null,
+  schedule: null,
+  lastAttemptMs: null,
+  nextSyncMs: null,
+  runningSinceMs: null,
+  delay: null,
+  isReported: false,
+  targetVolumes: {},
+};
+
 /** Returns the failing, delayed and disabled jobs. Servers up to 0.6.0 send only these, in three lists. */
 export function jobsWithProblems(cluster: Cluster): ReplicationJob[] {
   if (cluster.replication !== undefined)
@@ -28,10 +37,15 @@ export function jobsWithProblems(cluster: Cluster): ReplicationJob[] {
       (job) => hasJobFailed(job) || job.delay !== null || !job.isEnabled,
     );
   return [
-    ...(cluster.failedReplications ?? []).map((job) => ({ ...job, jobId: job.id, failCount: 1 })),
+    ...(cluster.failedReplications ?? []).map((job) => ({
+      ...job,
+      jobId: job.id,
+      failCount: 1,
+      error: job.error ?? undefined,
+    })),
     ...(cluster.delayedReplications ?? []).map((job) => ({ ...job, jobId: job.id, delay: job.problem })),
     ...(cluster.disabledReplications ?? []).map((job) => ({ ...job, jobId: '', isEnabled: false })),
-  ].map((job) => replicationJobSchema.parse({ delay: null, ...job }));
+  ].map((job) => ({ ...unreportedFields, ...job }));
 }
 
 /** Returns whether a failover has left data of a guest on a node that exists nowhere else. */
