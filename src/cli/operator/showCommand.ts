@@ -8,7 +8,7 @@ import { queryRoutes } from '../../contract/queryRoutes.ts';
 import { routes } from '../../contract/routes.ts';
 import { toWire } from '../../contract/wireNames.ts';
 import { guestBackupState } from '../../domain/states/backupStates.ts';
-import { replicationState } from '../../ui/guest/guestFactsPart.ts';
+import { replicationStates } from '../../ui/guest/guestFactsPart.ts';
 import { commonMessages } from '../../ui/text/commonMessages.ts';
 import { defineCommand, withCluster } from './operatorCommand.ts';
 import { operatorMessages as messages } from './operatorMessages.ts';
@@ -80,15 +80,11 @@ export const showCommand = defineCommand(
   },
 );
 
-function describeReplication({
-  replications,
-  replicationError,
-  serverTimeMs,
-}: GuestFacts): string | undefined {
+function describeReplication(facts: GuestFacts): string | undefined {
+  const { replicationError, serverTimeMs } = facts;
   const formatAgo = (seconds: number): string =>
     commonMessages.ago({ age: formatAge(serverTimeMs - seconds * 1000) });
-  const jobs = replications?.map((job) => {
-    const { label, tone, explanation } = replicationState(job, formatAgo);
+  const jobs = replicationStates(facts, formatAgo)?.map(({ job, state: { label, tone, explanation } }) => {
     return joinSentences(
       messages.replicationJob({ id: job.id, target: job.target, state: label }),
       tone === 'ok' ? null : explanation,

@@ -220,11 +220,10 @@ const corruptBackup = stateView(
   guestPageMessages.corruptBackupExplanation(),
 );
 
-function replicationFacts(
-  { replications, replicationError }: GuestFacts,
-  formatAgo: (seconds: number) => string,
-): Fact[] {
+function replicationFacts(facts: GuestFacts, formatAgo: (seconds: number) => string): Fact[] {
   const label = guestPageMessages.replication();
+  const { replicationError } = facts;
+  const replications = replicationStates(facts, formatAgo);
   if (replications === null)
     return [
       replicationError === null
@@ -232,18 +231,31 @@ function replicationFacts(
         : unavailableFact(label, replicationError),
     ];
   if (replications.length === 0) return [{ label, value: commonMessages.none() }];
-  return replications.map((job) => {
-    const state = replicationState(job, formatAgo);
-    return {
-      label: guestPageMessages.replicationWithTarget({ target: nameText(job.target) }),
-      value: state.label,
-      state,
-    };
-  });
+  return replications.map(({ job, state }) => ({
+    label: guestPageMessages.replicationWithTarget({ target: nameText(job.target) }),
+    value: state.label,
+    state,
+  }));
 }
 
-/** Returns the state of one of a guest's replication jobs. */
-export function replicationState(job: GuestReplication, formatAgo: (seconds: number) => string): StateView {
+/** Returns a guest's replication jobs with their current or last known states, or `null` if neither is known. */
+export function replicationStates(
+  { replications, lastKnownReplications, replicationError }: GuestFacts,
+  formatAgo: (seconds: number) => string,
+): { job: GuestReplication; state: StateView }[] | null {
+  if (replications !== null)
+    return replications.map((job) => ({ job, state: replicationState(job, formatAgo) }));
+  const lastKnown = lastKnownReplications?.map((job) => {
+    const label = guestPageMessages.lastKnownSync.message({ lastSync: formatAgo(job.lastSyncSeconds ?? 0) });
+    return {
+      job,
+      state: stateView(label, 'unknown', 'question', plainText(replicationError?.message ?? '', 200)),
+    };
+  });
+  return lastKnown ?? null;
+}
+
+function replicationState(job: GuestReplication, formatAgo: (seconds: number) => string): StateView {
   const { isDisabled, lastSyncSeconds, failures, error, cause, problem, missingVolumes } = job;
   const lastSync = lastSyncSeconds === null ? guestPageMessages.never() : formatAgo(lastSyncSeconds);
   if (isDisabled)

@@ -23,6 +23,7 @@ import { notListedText } from './guestDetailParts.ts';
 import type { GuestPageModel } from './guestModel.ts';
 import type { GuestPageInput } from './guestPageInput.ts';
 import { guestPageMessages } from './guestPageMessages.ts';
+import { outageAdvice } from './outageAdvice.ts';
 
 /** Builds the HA status and settings in the guest page's view model. */
 
@@ -118,15 +119,10 @@ export function guestHaPart(
   if (isUnmanaged && !isOutdated(context) && incompleteReason(context) === null) {
     const node = guest.node === null ? guestPageMessages.unnamedNode() : nameText(guest.node);
     const isGuestNodeOffline = entry !== undefined && model.isOffline(entry.id, guest.node);
-    // Without quorum, an offline node may only be unreachable, and a restore could duplicate a running guest.
-    const describeOutage =
-      context?.staleReason === null
-        ? guestPageMessages.unmanagedNodeOffline
-        : guestPageMessages.unmanagedNodeUnreachable;
     const part = withoutResource(
       'no',
       isGuestNodeOffline
-        ? describeOutage({ node })
+        ? outageAdvice(model, entry, guest)
         : guest.status === 'stopped'
           ? guestPageMessages.unmanagedStopped()
           : guestPageMessages.unmanaged({ node }),

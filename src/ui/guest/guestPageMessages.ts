@@ -51,6 +51,8 @@ export const guestPageMessages = defineMessages('guestPage', {
   requestedIgnored: 'Its requested state is "ignored", so HA will not monitor or recover it.',
   requestedDisabled: 'Its requested state is "disabled", so it will not be moved if {node} fails.',
   requestedStopped: 'Its requested state is "stopped", so it will be moved but not started if {node} fails.',
+  unmanagedWithReplica:
+    'HA will not restart this guest. Bring {node} back online. If that is not possible, power {node} off and move the configuration file from /etc/pve/nodes/{node} to {target}, which has a replica of {time}. Later changes would be lost.',
   unmanagedNodeUnreachable:
     'HA will not restart this guest. It may still be running on {node}, so restore quorum before you consider restoring a backup.',
   unmanagedNodeOffline:
@@ -143,6 +145,7 @@ export const guestPageMessages = defineMessages('guestPage', {
   notRunCause: 'The backup job for this guest has not run yet.',
   backupJobSchedule: 'Job {job} runs on the schedule "{schedule}".',
   excludedDisks: 'Excluded from backups',
+  lastKnownSync: 'Last known sync {lastSync}',
   replicationStale: 'Stale (last sync: {lastSync})',
   replicaIncomplete: 'Incomplete (last sync: {lastSync})',
   replicaIncompleteExplanation:

@@ -18,7 +18,7 @@ import { allInterfaces, readGuestRuntimeInfo, readHostName } from './guestRuntim
 /** Reads the runtime details of one guest on demand: addresses, guest agent data and replication state. */
 
 type RuntimeInfo = Pick<GuestFacts, 'nics' | 'agent' | 'hostName' | 'osName' | 'guestInfoError'>;
-type ReplicationInfo = Pick<GuestFacts, 'replications' | 'replicationError'>;
+type ReplicationInfo = Pick<GuestFacts, 'replications' | 'lastKnownReplications' | 'replicationError'>;
 
 /** Reads the IP addresses, guest agent data and replication state of one guest. Each part can fail independently. */
 export async function readGuestFacts(
@@ -99,8 +99,10 @@ function describeReplication(
   const reason = jobs === undefined ? cluster?.replicationError : jobs[0]?.readError;
   const error =
     unavailable ?? cluster?.freshness.error ?? (reason == null ? null : fleetError('httpError', reason));
+  const synced = jobs?.filter(({ lastSyncMs }) => lastSyncMs !== null) ?? [];
   return {
     replications: error === null ? (jobs?.map(toReplication) ?? null) : null,
+    ...(error !== null && synced.length > 0 && { lastKnownReplications: synced.map(toReplication) }),
     replicationError: error,
   };
 }

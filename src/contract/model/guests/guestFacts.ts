@@ -79,6 +79,11 @@ export const guestFactsSchema = lazyObject(() => ({
   /** Why the data reported by the guest (`nics`, `agent`, `hostName`, `osName`) could not be loaded. */
   guestInfoError: wireName('insideError', nullableError),
   replications: lenientRows(guestReplicationSchema).nullable().catch(null),
+  lastKnownReplications: z
+    .array(guestReplicationSchema)
+    .optional()
+    .catch(undefined)
+    .describe("The guest's jobs as they were last read, if `replications` cannot be read now."),
   replicationError: nullableError,
 }));
 export type GuestFacts = z.infer<typeof guestFactsSchema>;

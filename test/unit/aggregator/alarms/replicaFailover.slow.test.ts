@@ -206,6 +206,15 @@ describe('replicated guests on two nodes', () => {
     assert.match(sentText('nodeLost'), messagePattern(localResourceMessages.volumeNotReplicated));
   });
 
+  it('keep their last known sync while their node is offline', async () => {
+    await run(start, powerOff(1), wait(30_000));
+    const { body } = await site.send('GET', '/fleet/clusters/sim/guests/101/facts');
+    assert.partialDeepStrictEqual(JSON.parse(body), {
+      replications: null,
+      lastKnownReplications: [{ target: 'sim-n01' }],
+    });
+  });
+
   it('notice a disk at once if this aggregator has added it', async () => {
     const predict = async () =>
       (await site.send('POST', '/fleet/what-if', { cluster: 'sim', nodes: ['sim-n02'] })).body;

@@ -2,6 +2,8 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'mocha';
 import type { FleetRecords } from '../../../../src/contract/model/fleet.ts';
 import type { GuestDetail } from '../../../../src/contract/model/guests/guestDetail.ts';
+import { noReplication } from '../../../../src/contract/model/replicationOf.ts';
+import { replicationJobSchema } from '../../../../src/contract/model/storage/replicationJob.ts';
 import type { ModelChange } from '../../../../src/domain/fleet/fleetModel.ts';
 import { haResourceStateMessages } from '../../../../src/domain/states/haResourceStateMessages.ts';
 import { placementStateMessages } from '../../../../src/domain/states/placementStateMessages.ts';
@@ -91,6 +93,27 @@ describe('guest page', () => {
     });
     assert.equal(lost.ha.summary, guestPageMessages.unmanagedNodeUnreachable({ node: 'pve1' }));
   });
+
+  for (const [ownReport, advice] of [
+    [undefined, 'unmanagedWithReplica'],
+    [{ runningVmids: [103] as number[], stoppedVmids: [] as number[] }, 'unmanagedNodeUnreachable'],
+  ] as const)
+    it(`recommends ${ownReport ? 'no recovery on an isolated' : 'the replica on a dead'} node`, () => {
+      const job = replicationJobSchema.parse({
+        vmid: 103,
+        jobId: '103-0',
+        delay: null,
+        target: 'pve2',
+        lastSyncMs: builtAtMs,
+      });
+      const lost = page(103, {
+        ...buildFleet(),
+        clusters: [buildCluster('prod', { replication: { ...noReplication, jobs: [job] } })],
+        nodes: [{ ...buildOfflineNode('pve1', builtAtMs), ownReport }, buildNode('pve2'), buildNode('pve3')],
+        guests: [buildGuest(103, { haManaged: 'notManaged' })],
+      });
+      assert.match(lost.ha.summary, messagePattern(guestPageMessages[advice], { node: 'pve1' }));
+    });
 
   it('describes an unmanaged guest on an offline node, without inventing its usage', () => {
     const unread = { cpuRatio: null, maxCpu: null, memoryBytes: null, maxMemoryBytes: 4 * 1024 ** 3 };
