@@ -8,8 +8,8 @@ import { fieldsOf } from './currentGuarantees.ts';
 import { type MonitoringStore, switchNode } from './monitoringStore.ts';
 import { aggregatorProgram, type RunningStore, runNode } from './runningStore.ts';
 
-/** The simulated clusters have no series of thin pool metadata. */
-const unsimulatedMetric = 'proxbox_thin_pool_metadata_used_ratio';
+/** The simulated clusters have no series of thin pool metadata, and no HA resource in a wrong state. */
+const unsimulatedMetrics = ['proxbox_thin_pool_metadata_used_ratio', 'proxbox_ha_resource_mismatch'];
 const backupServerMetric = /\bproxbox_(?:backup_server|datastore)_/;
 
 /** Returns the sorted list of guarantees. It powers a node of `prod` off and on. */
@@ -39,7 +39,7 @@ export async function metricGuarantees(
       const { text } = await running.request(key, 'GET', '/metrics');
       return names
         .filter(isSelected)
-        .every((name) => name === unsimulatedMetric || text.includes(`# TYPE ${name} `))
+        .every((name) => unsimulatedMetrics.includes(name) || text.includes(`# TYPE ${name} `))
         ? text
         : undefined;
     },
