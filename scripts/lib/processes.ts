@@ -1,4 +1,5 @@
 import { type ChildProcess, spawn } from 'node:child_process';
+import { randomInt } from 'node:crypto';
 import { createServer } from 'node:net';
 import { setTimeout as delay } from 'node:timers/promises';
 import { findMarkedProcesses, markerName, nestedMarker, signalAll } from './processMarker.mjs';
@@ -111,8 +112,11 @@ export function startOwned(
 export async function freePort(preferred = 0): Promise<number> {
   const server = createServer();
   const isListening = await new Promise<boolean>((resolve, reject) => {
-    server.once('error', (error) => (preferred === 0 ? reject(error) : resolve(false)));
-    server.listen(preferred, '127.0.0.1', () => resolve(true));
+    server.once('error', (error) =>
+      preferred === 0 && !error.message.includes('EADDRINUSE') ? reject(error) : resolve(false),
+    );
+    // The system could give an ephemeral port to any outgoing connection before the caller has used it.
+    server.listen(preferred || randomInt(20_000, 32_768), '127.0.0.1', () => resolve(true));
   });
   if (!isListening) return freePort();
   const address = server.address();
