@@ -3,7 +3,7 @@ import type { LocalVolume } from '../world/migration.ts';
 import type { SimCluster, SimGuest } from '../world/model.ts';
 import { storageOf } from '../world/volumes.ts';
 
-/** Returns why a migration cannot copy a local volume to a storage, in Proxmox's words. */
+/** Returns Proxmox's error message if a migration cannot copy a local volume to a storage. */
 export function transferError(
   { volumes, replications }: SimCluster,
   guest: SimGuest,

@@ -17,7 +17,7 @@ export interface ClusterNameHistory {
   readonly choices: ReadonlyMap<string, { readonly level: ProtectionLevel | null; readonly atMs: number }>;
 }
 
-/** A removed cluster cannot be told from one whose aggregator is down, so both are listed for this long. */
+/** A removed cluster looks the same as one whose aggregator is down, so both are listed for this long. */
 const unwatchedRetentionMs = 7 * 24 * 3_600_000;
 
 export type ClusterNameRepository = ReturnType<typeof clusterNameRepository>;
