@@ -1,5 +1,6 @@
 import { backedUpDisks, storeBackup } from './backups.ts';
 import { disksOf, isCloudInit } from './guestDisks.ts';
+import { freezeLines } from './guestFreeze.ts';
 import type { SimBackupJob, SimCluster, SimGuest } from './model.ts';
 import { backupsOf, parseRetention, prunedBackups } from './retention.ts';
 import { logTimestamp, type Task, warn } from './tasks.ts';
@@ -94,6 +95,7 @@ export function runBackupJob(
       guest.lock = 'backup';
       return task;
     }
+    if (error === undefined) task.log.push(...freezeLines(cluster, guest));
     task.log.push(
       error === undefined
         ? `INFO: Finished Backup of VM ${guest.vmid} (00:02:44)`

@@ -229,6 +229,8 @@ export interface SimGuest {
   /** The host name that its agent reports. Default: its name. */
   hostName?: string;
   isAgentStopped?: boolean | undefined;
+  /** The error with which its agent responds to a thaw. */
+  thawError?: string | undefined;
   /** Whether its QEMU process does not respond, so that Proxmox omits what only QEMU knows. */
   isHung?: boolean;
   netInBytes: number;

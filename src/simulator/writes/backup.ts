@@ -2,6 +2,7 @@ import { allowedValues, flag, integer, type Rules, text } from '../parameters.ts
 import { parameterError } from '../pveError.ts';
 import { requestStateOf } from '../routes/haStatusTexts.ts';
 import { storeBackup } from '../world/backups.ts';
+import { freezeLines } from '../world/guestFreeze.ts';
 import { startGuest, stopGuest } from '../world/guestJobs.ts';
 import { isManaged } from '../world/ha/isManaged.ts';
 import { type SimGuest, sidOf } from '../world/model.ts';
@@ -251,6 +252,7 @@ class GuestBackup {
     }
     task.log.push(`INFO: backup mode: ${isRunning ? mode : 'stop'}`);
     task.log.push(`INFO: ${isVm ? 'VM' : 'CT'} Name: ${guest.name}`);
+    if (mode === 'snapshot') task.log.push(...freezeLines(view.cluster, guest));
     if (mode === 'suspend' && isRunning)
       task.log.push(
         'INFO: suspending guest',

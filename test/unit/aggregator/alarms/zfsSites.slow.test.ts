@@ -273,6 +273,20 @@ describe('two ZFS nodes with replication', () => {
     assert.notEqual(await performanceOf(100), messages.leftFrozen.code);
   });
 
+  it('reports a failed thaw hook until a backup has thawed the VM', async () => {
+    const backUpWith = (changes: Parameters<typeof setGuest>[1]) =>
+      apply([
+        setGuest(100, changes),
+        () => site.operatorApi.write('POST', '/nodes/sim-n01/vzdump', { vmid: 100, storage: 'local' }),
+        wait(6 * minuteMs),
+      ]);
+    await backUpWith({ thawError: 'fsfreeze hook has failed with status 1' });
+    await backUpWith({ thawError: undefined, isAgentStopped: true });
+    assert.deepEqual(changesOf('backupWarning'), ['started']);
+    await backUpWith({ isAgentStopped: false });
+    assert.deepEqual(changesOf('backupWarning'), ['started', 'resolved']);
+  });
+
   it('stays quiet about a guest agent that neither freezes nor thaws', async () => {
     await apply(backUpWithErrors(refusal('freeze'), refusal('thaw')));
     assert.deepEqual(changesOf('backupWarning'), []);
