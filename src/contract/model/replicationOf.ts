@@ -32,10 +32,7 @@ const unreportedFields = {
 
 /** Returns the failing, delayed and disabled jobs. Servers up to 0.6.0 send only these, in three lists. */
 export function jobsWithProblems(cluster: Cluster): ReplicationJob[] {
-  if (cluster.replication !== undefined)
-    return cluster.replication.jobs.filter(
-      (job) => hasJobFailed(job) || job.delay !== null || !job.isEnabled,
-    );
+  if (cluster.replication !== undefined) return cluster.replication.jobs.filter(hasProblem);
   return [
     ...(cluster.failedReplications ?? []).map((job) => ({
       ...job,
@@ -59,4 +56,20 @@ export function holdsNewerData(
       (failover) => failover.vmid === vmid && failover.from === node && failover.endedAtMs === null,
     ) || strandedVolumes.some((volume) => volume.vmid === vmid && volume.nodes.includes(node))
   );
+}
+
+/** Returns the job with a guest's newest replica. That of a job with a problem may be incomplete, or older than the last backup. */
+export function newestUsableReplica(
+  cluster: Cluster,
+  vmid: number,
+  isOnline: (node: string) => boolean,
+): ReplicationJob | undefined {
+  return replicationOf(cluster)
+    ?.jobs.filter((job) => job.vmid === vmid && isOnline(job.target))
+    .filter((job) => !hasProblem(job) && !job.missingVolumes?.length)
+    .sort((a, b) => (b.lastSyncMs ?? 0) - (a.lastSyncMs ?? 0))[0];
+}
+
+function hasProblem(job: ReplicationJob): boolean {
+  return hasJobFailed(job) || job.delay !== null || !job.isEnabled;
 }

@@ -1,6 +1,6 @@
 import { formatTime } from '../../base/formatTime.ts';
 import type { Guest } from '../../contract/model/guests/guest.ts';
-import { replicationOf } from '../../contract/model/replicationOf.ts';
+import { newestUsableReplica } from '../../contract/model/replicationOf.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { isIsolated } from '../../domain/states/nodeStates.ts';
 import { nameText } from '../../domain/text/labels.ts';
@@ -12,11 +12,7 @@ export function outageAdvice(model: FleetModel, { id, record }: ClusterEntry, gu
   // A restore could duplicate a guest that is still running.
   if (model.staleReason(id) !== null || isIsolated(model.node(model.nodeId(id, guest.node ?? ''))))
     return messages.unmanagedNodeUnreachable({ node });
-  const [replica] = (replicationOf(record)?.jobs ?? [])
-    .filter(({ vmid, target }) => vmid === guest.vmid && !model.isOffline(id, target))
-    // The replica of a job with a problem may be incomplete, or older than the last backup.
-    .filter((job) => job.isEnabled && !job.failCount && job.delay === null && !job.missingVolumes?.length)
-    .sort((a, b) => (b.lastSyncMs ?? 0) - (a.lastSyncMs ?? 0));
+  const replica = newestUsableReplica(record, guest.vmid, (target) => !model.isOffline(id, target));
   return replica?.lastSyncMs == null
     ? messages.unmanagedNodeOffline({ node })
     : messages.unmanagedWithReplica({
