@@ -18,9 +18,9 @@ export async function measureClusterFailures(): Promise<Figure[]> {
   const states = results
     .flatMap(({ answers }) => answers)
     .filter(({ topic }) => topic === 'node' || topic === 'guest');
-  const share = (name: string, verdict: Answer['verdict']): Figure => ({
-    name: `${states.length} states: ${name}`,
-    value: (100 * states.filter((answer) => answer.verdict === verdict).length) / states.length,
+  const share = (name: string, verdict: Answer['verdict'], among = states): Figure => ({
+    name: `${among.length} states: ${name}`,
+    value: (100 * among.filter((answer) => answer.verdict === verdict).length) / among.length,
     unit: '%',
   });
   return [
@@ -36,5 +36,10 @@ export async function measureClusterFailures(): Promise<Figure[]> {
     { ...share('unknown despite evidence', 'unknown'), goal: 10 },
     share('unknown, and no reply held evidence', 'unknowable'),
     share('wrong, but no reply held evidence', 'excused'),
+    share(
+      'right while an address responded',
+      'right',
+      states.filter(({ isReachable }) => isReachable),
+    ),
   ];
 }

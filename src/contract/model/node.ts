@@ -88,7 +88,7 @@ export const clusterNodeSchema = lazyObject(() => ({
     .optional()
     .catch(undefined)
     .describe(
-      'What the node itself reports. It is asked only while it is offline or the cluster has no quorum. If this is set, the node is running.',
+      'What the node itself reports. It is asked only while it is offline or sends no statistics, or while the cluster has no quorum. If this is set, the node is running.',
     ),
   statistics: z
     .object({

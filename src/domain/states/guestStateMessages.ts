@@ -19,6 +19,12 @@ export const guestStateMessages = defineMessages('guestState', {
   disksUnknownExplanation: 'Ceph has an outage, and it is not known whether this guest has disks on it.',
   cephUnresponsiveExplanation: 'Ceph is not responding, and this guest has disks on it.',
   nodeNotReporting: "The guest's node is not reporting, so its current status is unknown.",
+  runningWithoutStatistics: 'Running, no statistics',
+  runningWithoutStatisticsExplanation:
+    "The guest's process is running. Its node is not reporting statistics, so a pause or an I/O error cannot be detected.",
+  stoppedWithoutStatistics: 'Not running',
+  stoppedWithoutStatisticsExplanation:
+    'The guest is not running. Its node is not reporting statistics, so Proxbox cannot determine whether it was stopped on purpose.',
   runningIsolated: 'Running, isolated',
   runningIsolatedExplanation:
     'A node reports that this guest is running, but the cluster is partitioned or has no quorum. Do not start the guest on another node.',

@@ -87,6 +87,20 @@ const runningIsolated = stateView(
   'vm-running',
   guestStateMessages.runningIsolatedExplanation(),
 );
+const runningWithoutStatistics = stateView(
+  guestStateMessages.runningWithoutStatistics,
+  'notice',
+  'vm-running',
+  guestStateMessages.runningWithoutStatisticsExplanation(),
+  nodeStateMessages.noStatisticsNextStep(),
+);
+const stoppedWithoutStatistics = stateView(
+  guestStateMessages.stoppedWithoutStatistics,
+  'warn',
+  'vm-outline',
+  guestStateMessages.stoppedWithoutStatisticsExplanation(),
+  nodeStateMessages.noStatisticsNextStep(),
+);
 const stopped = stateView(
   guestStateMessages.stopped,
   'off',
@@ -111,11 +125,13 @@ const containerIcons: Readonly<Record<string, string>> = {
 function runState(guest: GuestRunFields, context: GuestContext): StateView {
   if (guest.template)
     return stateView(guestStateMessages.template, 'off', 'file', guestStateMessages.templateExplanation());
-  if (context.ownStatus === 'stopped') return stopped;
-  if (context.ownStatus === 'running' && context.frozen == null) return runningIsolated;
+  const lacksStatistics = context.isStatusStale === true && !context.isNodeOffline;
+  if (context.ownStatus === 'stopped') return lacksStatistics ? stoppedWithoutStatistics : stopped;
+  if (context.ownStatus === 'running' && context.frozen == null)
+    return lacksStatistics ? runningWithoutStatistics : runningIsolated;
   const { status } = guest;
   if (status === null) return notReportedState(guestStateMessages.statusNotReported());
-  if (context.isStatusStale === true && !context.isNodeOffline)
+  if (lacksStatistics)
     return stateView(
       guestStateMessages.unknown,
       'unknown',
@@ -138,6 +154,8 @@ function runState(guest: GuestRunFields, context: GuestContext): StateView {
 const effectiveStatesByCode = new Map<string, EffectiveState>([
   [guestStateMessages.running.code, 'running'],
   [guestStateMessages.runningIsolated.code, 'running'],
+  [guestStateMessages.runningWithoutStatistics.code, 'running'],
+  [guestStateMessages.stoppedWithoutStatistics.code, 'stopped'],
   [guestStateMessages.frozen.code, 'frozen'],
   [guestStateMessages.stopped.code, 'stopped'],
   [guestStateMessages.paused.code, 'paused'],

@@ -17,7 +17,7 @@ export const nodeStateMessages = defineMessages('nodeState', {
     'The node is online but has not reported its LRM status, so its HA guests might not be running or protected.',
   noStatistics: 'No statistics',
   noStatisticsExplanation:
-    'The node is online, but pvestatd is not reporting statistics. The service may be stopped or blocked by an unresponsive storage. Guest status and usage data for this node are stale.',
+    'The node is online, but pvestatd is not reporting statistics. The service may be stopped or blocked by an unresponsive storage. Its usage data is stale, and a guest that fails on it raises no alarm.',
   noStatisticsNextStep: 'Check pvestatd and the storages on this node.',
   inMinority: 'Online, without quorum',
   inMinorityExplanation: 'The node is running in a partition that has no quorum.',

@@ -1,7 +1,7 @@
 import type { Guest } from '../../contract/model/guests/guest.ts';
 import type { ClusterNode } from '../../contract/model/node.ts';
 
-/** Combines what the nodes outside a partition with quorum report about their own guests. */
+/** Combines what the nodes without quorum or statistics report about their own guests. */
 
 export type OwnStatus = 'running' | 'stopped';
 

@@ -19,6 +19,8 @@ export interface GuestTruth {
 }
 
 export interface ClusterTruth {
+  /** Whether any of the aggregator's addresses responds. */
+  readonly isReachable: boolean;
   readonly nodes: readonly NodeTruth[];
   readonly guests: readonly GuestTruth[];
 }
@@ -51,5 +53,5 @@ export async function readTruth(cluster: WatchedCluster): Promise<ClusterTruth> 
     const node = store.guestNodes.get(guest.vmid) ?? '';
     return { vmid: guest.vmid, node, isRunning: isRunning(cluster, guest), isReadable: reporting.has(node) };
   });
-  return { nodes, guests };
+  return { isReachable: endpoints.length > 0, nodes, guests };
 }

@@ -15,6 +15,7 @@ export interface Answer {
   /** Without readable evidence, a wrong answer is `excused`, and an unknown one `unknowable`. */
   readonly verdict: 'right' | 'wrong' | 'unknown' | 'excused' | 'unknowable';
   readonly text: string;
+  readonly isReachable?: boolean;
 }
 
 const nodeClaims: Record<NodeTruth['state'], readonly { readonly code: string }[]> = {
@@ -32,6 +33,7 @@ function verdictOf<T>(claim: T | undefined, truth: T, isReadable: boolean): Answ
 /** Judges the states of all nodes and guests, and the current alarms. */
 export function judgeCluster(cluster: WatchedCluster, truth: ClusterTruth): Answer[] {
   const { model } = cluster.engine;
+  const { isReachable } = truth;
   const alarms = cluster.alarms();
   const served = new Map(servedGuests(cluster).map(({ vmid, state }) => [vmid, state]));
   const isBroken = truth.nodes.some(({ state }) => state !== 'member');
@@ -44,6 +46,7 @@ export function judgeCluster(cluster: WatchedCluster, truth: ClusterTruth): Answ
       )?.[0];
       return {
         topic: 'node',
+        isReachable,
         // A node in another partition is only claimed to be running.
         verdict:
           shown?.code === states.inOtherPartition.code
@@ -56,12 +59,13 @@ export function judgeCluster(cluster: WatchedCluster, truth: ClusterTruth): Answ
       const state = served.get(vmid) ?? 'unknown';
       return {
         topic: 'guest',
+        isReachable,
         verdict: verdictOf(state === 'unknown' ? undefined : state === 'running', isRunning, isReadable),
         text: `${vmid} is ${isRunning ? 'running' : 'not running'}, and shown as ${state}`,
       };
     }),
     ...wrongIf(
-      isBroken && alarms.every(({ severity }) => severity === 'info'),
+      (isBroken || !isReachable) && alarms.every(({ severity }) => severity === 'info'),
       'message',
       'there is no alarm',
     ),

@@ -3,6 +3,8 @@ import type { Clock } from '../../../base/clock.ts';
 import type { FleetRecords } from '../../../contract/model/fleet.ts';
 import type { HealthChecks } from '../../../contract/model/healthChecks.ts';
 import { uncleanRestartSchema } from '../../../contract/model/healthChecks.ts';
+import type { ClusterNode } from '../../../contract/model/node.ts';
+import { isNotReporting } from '../../../domain/states/nodeStates.ts';
 import type { BackgroundCheck, CheckInput } from '../checks/check.ts';
 import { canRunChecks } from '../checks/check.ts';
 import type { RoundResults } from '../model/clusterParts.ts';
@@ -30,6 +32,9 @@ type SavedNodes = z.infer<typeof savedNodesSchema>;
 
 /** Boot times change with every round, and every change of the saved state is a write. */
 const bootSaveIntervalMs = 4 * 60_000;
+
+/** A node that has just booted or rejoined is given this long to send its first statistics. */
+const firstStatisticsMs = 2 * 60_000;
 
 /** The call that reboots or shuts down a node. */
 const nodePowerPath = /^\/nodes\/([^/]+)\/status$/;
@@ -63,6 +68,8 @@ export class NodeSubject implements Subject<SavedNodes> {
             this.histories.of(node).recordBootTime(clock.now() - seconds * 1000),
           endpoints: reader.endpoints,
           isRoutingSplit: () => rounds.conflictingViews.length > 0,
+          lacksStatistics: (name) =>
+            context.records().nodes.some((node) => node.name === name && lacksStatistics(node, clock.now())),
         });
     this.#clocks = new ClockCheck(context, readOffset);
     this.#services = new ServiceCheck(context);
@@ -150,4 +157,10 @@ export class NodeSubject implements Subject<SavedNodes> {
     this.#idleHost = idleHost;
     if (quorumDevice !== null) this.#rounds.restoreQuorumDevice(quorumDevice);
   }
+}
+
+function lacksStatistics(node: ClusterNode, nowMs: number): boolean {
+  return (
+    isNotReporting(node) && nowMs - Math.max(node.bootedAtMs ?? 0, node.returnedAtMs ?? 0) > firstStatisticsMs
+  );
 }

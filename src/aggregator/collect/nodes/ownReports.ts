@@ -21,6 +21,8 @@ const maxConcurrency = 3;
 interface Inquiry {
   /** Whether the node is asked at its own address. */
   readonly isDirect: boolean;
+  /** Whether the node has quorum, and is asked only because its statistics are missing. */
+  readonly isMember: boolean;
   report: OwnReport;
   /** On the monotonic clock. */
   dueMs: number;
@@ -34,12 +36,13 @@ export interface OwnReportOptions {
   readonly recordUptime: (node: string, seconds: number) => void;
   /** Whether a load balancer sends requests to both sides of a partition. */
   readonly isRoutingSplit: () => boolean;
+  readonly lacksStatistics: (node: string) => boolean;
   readonly changed: () => void;
 }
 
 /**
- * Asks the nodes outside a partition with quorum what they are running. Corosync lists an isolated node exactly as a
- * dead one, and Proxmox only repeats the last status of its guests. A healthy cluster causes no request.
+ * Asks the nodes without quorum or statistics what they are running. Corosync lists an isolated node exactly as a dead
+ * one, and Proxmox only repeats the last status of its guests. A healthy cluster causes no request.
  */
 export class OwnReports {
   readonly #options: OwnReportOptions;
@@ -66,14 +69,18 @@ export class OwnReports {
     const before = this.#inquiries;
     this.#inquiries = new Map();
     for (const { type, name, online } of status) {
-      if (type !== 'node' || name === null || !(lacksQuorum || online === false)) continue;
+      const isMember = !lacksQuorum && online !== false;
+      if (type !== 'node' || name === null || (isMember && !this.#options.lacksStatistics(name))) continue;
       const known = before.get(name);
       const isDirect = this.#options.endpoints.hasWorkingAddress(name);
       // A report is outdated after a pause in polling, and once the node's address has failed or recovered.
-      const isCurrent = known?.isDirect === isDirect && nowMs - known.dueMs < slowIntervalMs;
+      const isCurrent =
+        known?.isDirect === isDirect && known.isMember === isMember && nowMs - known.dueMs < slowIntervalMs;
       this.#inquiries.set(
         name,
-        isCurrent ? known : { isDirect, report: undefined, dueMs: nowMs, failures: 0, isInFlight: false },
+        isCurrent
+          ? known
+          : { isDirect, isMember, report: undefined, dueMs: nowMs, failures: 0, isInFlight: false },
       );
     }
     const due = [...this.#inquiries].filter(([, { dueMs, isInFlight }]) => !isInFlight && dueMs <= nowMs);
@@ -108,7 +115,8 @@ export class OwnReports {
     inquiry.failures = inquiry.report === undefined ? inquiry.failures + 1 : 0;
     inquiry.dueMs = sentMs + (inquiry.failures < maxQuickAttempts ? intervalMs : slowIntervalMs);
     // If only some requests reach the node, its state would alternate for the rest of its outage.
-    if (hasFailed && this.#options.isRoutingSplit()) {
+    // A container that blocks pvestatd also blocks the guest list, and each attempt would hold a pvedaemon worker.
+    if (hasFailed && (inquiry.isMember || this.#options.isRoutingSplit())) {
       inquiry.report = undefined;
       inquiry.dueMs = Number.POSITIVE_INFINITY;
     }

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { cephStateMessages } from '../../../../src/domain/states/cephStateMessages.ts';
 import { failureToleranceMessages } from '../../../../src/domain/states/failureToleranceMessages.ts';
 import { guestStateMessages } from '../../../../src/domain/states/guestStateMessages.ts';
+import { HttpFailure } from '../../../../src/http/httpFailure.ts';
 import { stopGuest } from '../../../../src/simulator/world/guestJobs.ts';
 import { openSurfaces, servedGuests } from '../../../support/alarmSimulation/surfaces.ts';
 import {
@@ -63,8 +64,8 @@ describe('data that Proxmox or Ceph only repeats', function () {
     await cluster.run(110_000);
     assert.deepEqual(sent(), ['started warning nodeUnresponsive']);
     assert.deepEqual(
-      [statesOn('sim-n03'), statesOn('sim-n01'), surfaces.disagreements()],
-      [['unknown'], ['running'], []],
+      [statesOn('sim-n03').sort(), statesOn('sim-n01'), surfaces.disagreements()],
+      [['running', 'stopped'], ['running'], []],
     );
     await cluster.run(300_000);
     assert.equal(sent().length, 1);
@@ -75,6 +76,24 @@ describe('data that Proxmox or Ceph only repeats', function () {
       'resolved warning nodeUnresponsive',
       'started critical guestStopped',
     ]);
+  });
+
+  it('stops asking a node without statistics once it has failed to list its guests', async () => {
+    await watch();
+    let attempts = 0;
+    for (const endpoint of cluster.endpoints) {
+      const get = endpoint.get.bind(endpoint);
+      endpoint.get = (path, ...rest) => {
+        if (path !== '/nodes/sim-n03/lxc') return get(path, ...rest);
+        attempts += 1;
+        return Promise.reject(
+          new HttpFailure('httpError', endpoint.endpoint, 'timeout', { httpStatus: 596 }),
+        );
+      };
+    }
+    cluster.node(2).isPvestatdStopped = true;
+    await cluster.run(400_000);
+    assert.deepEqual([attempts, statesOn('sim-n03')], [1, ['unknown']]);
   });
 
   for (const [onboot, severity] of [
