@@ -27,7 +27,7 @@ export const webviewMessages = defineMessages('webview', {
   legendPlanned: 'Planned',
   legendWarning: 'Warning',
   legendCritical: 'Critical',
-  legendUnknown: 'Unknown',
+  legendUnknown: 'Not checked',
   legendOff: 'Off',
 
   rowCount: '{shown} of {total}',

@@ -77,7 +77,7 @@ const inOrder = (...patterns: readonly RegExp[]): RegExp =>
 
 const atStart = ({ source }: RegExp): RegExp => new RegExp(`^${source}`, 's');
 
-const guestsNotReportedRow = `${treeMessages.guests()} | ${commonMessages.notReported()}`;
+const guestsNotReportedRow = `${treeMessages.guests()} | ${commonMessages.unknown()}`;
 const guestAccess = { part: dataGapMessages.guestsPart(), privilege: 'VM.Audit', path: '/vms' };
 
 /** Returns the first row of a guest category. */
@@ -129,7 +129,7 @@ describe('guests that the API token cannot see', () => {
       ),
     );
     assert.equal(health, 'unknown');
-    assert.deepEqual(guestsOnNodes, Array(3).fill(commonMessages.notReported()));
+    assert.deepEqual(guestsOnNodes, Array(3).fill(commonMessages.unknown()));
   });
 
   it('are detected from an HA resource without a guest when privileges are not reported', async () => {

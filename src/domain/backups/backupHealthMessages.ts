@@ -4,7 +4,7 @@ import { defineMessages } from '../../base/messageCatalog.ts';
 export const backupHealthMessages = defineMessages('backupHealth', {
   ok: 'Backed up',
   okExplanation: 'The guest has a usable backup, and its jobs and copies have no problem.',
-  atRisk: 'Needs attention',
+  atRisk: 'At risk',
   missing: 'No usable backup',
   awaitingFirst: 'Awaits first backup',
   unknown: 'Not checked',
@@ -16,7 +16,7 @@ export const backupHealthMessages = defineMessages('backupHealth', {
   unsavedDisks: 'No backup contains {disks} yet.',
   lastFailure: 'The last backup to {place} failed with "{error}".',
   possiblySharedHardware:
-    'Its backups may be on the same pool or server as {storage}. Declare where they are in the setting "locations".',
+    'Its backups may be on the same pool or server as {storage}. Declare where they are in the location settings.',
   copyStopped:
     'The copy on {place} is out of date, because its job was disabled or removed. Restore the job. Delete the copy only if other hardware has current backups.',
   copyDamaged: 'The newest copy on {place} failed verification or a restore, or may share damaged data.',
@@ -25,7 +25,7 @@ export const backupHealthMessages = defineMessages('backupHealth', {
   backedUpCount: '{count} of {total} backed up',
   missingCount: '{count} {count:has|have} no usable backup',
   unknownCount: '{count} {count:was|were} not checked',
-  atRiskCount: '{count} {count:needs|need} attention',
+  atRiskCount: '{count} at risk',
   awaitingFirstCount: '{count} {count:awaits its|await their} first backup',
   uninspected:
     'The newest backups of {count} {count:guest|guests} have not been inspected yet. Until then, their results rest on the task logs and the lists of the storages.',

@@ -3,7 +3,7 @@ import { defineMessages } from '../../base/messageCatalog.ts';
 /** The states of a backup server, its datastores and its jobs. */
 export const backupServerStateMessages = defineMessages('backupServerState', {
   responding: 'Online',
-  pending: 'Loading',
+  pending: 'Checking…',
   off: 'Off',
   offExplanation: 'The server is not responding, which its configuration allows.',
   unreachable: 'Unreachable',
@@ -32,7 +32,7 @@ export const backupServerStateMessages = defineMessages('backupServerState', {
   waiting: 'Waiting',
   waitingExplanation: 'A datastore or a server that the job needs was not available.',
   running: 'Running',
-  notRun: 'Not run yet',
+  notRun: 'Awaits first run',
   disabled: 'Disabled',
 
   sync: 'Sync {id}',

@@ -5,7 +5,7 @@ export const dataLossMessages = defineMessages('dataLoss', {
   lost: 'Lost',
   partlyRestorable: 'Partly restorable',
   needsKey: 'Needs a saved key',
-  unknown: 'Unknown',
+  unknown: 'Not checked',
   unprotected: 'No backup left',
   restorable: 'Restorable',
   protected: 'Backup remains',
@@ -27,7 +27,7 @@ export const dataLossMessages = defineMessages('dataLoss', {
 
   sameHost: '{names} {count:is|are} on the same hardware and {count:is|are} lost too.',
   maybeSameHost:
-    '{names} may be on the same hardware. Declare where {count:it is|they are} in the setting "locations".',
+    '{names} may be on the same hardware. Declare where {count:it is|they are} in the location settings.',
   backupsLost: 'The backups on {names} are on the lost hardware.',
   systemLost: 'The operating system of {names} is on the lost hardware, and must be installed again.',
   configurationLost:
@@ -35,7 +35,7 @@ export const dataLossMessages = defineMessages('dataLoss', {
   node: 'node {node}',
   hostIs: 'The server {host} is {names} of this cluster.',
   hostMayBe:
-    'The server {host} may be {names} of this cluster. Declare where it is in the setting "locations".',
+    'The server {host} may be {names} of this cluster. Declare where it is in the location settings.',
   keyOnlyHere:
     'No other monitored cluster has the encryption key of {storage}. Keep a copy of /etc/pve/priv/storage/{storage}.enc outside this cluster.',
 
@@ -93,13 +93,13 @@ export const dataLossMessages = defineMessages('dataLoss', {
   hardwareUnknown:
     'Proxmox does not report which hardware holds {names}. The prediction assumes that it survives.',
   assumedSeparate:
-    'Nothing shows that {names} {count:runs|run} in this cluster, so the prediction assumes {count:a separate machine|separate machines}. The setting "locations" can correct that.',
+    'Nothing shows that {names} {count:runs|run} in this cluster, so the prediction assumes {count:a separate machine|separate machines}. The location settings can correct that.',
   assumedOwnDisks:
     'Nothing shows that {names} {count:shares|share} a disk with the lost hardware, so the prediction assumes separate disks.',
   assumedRedundant:
     'The prediction assumes that {names} {count:keeps|keep} a copy of all data on another node.',
   invalidDeclaration:
-    'The declared location "{on}" of {name} is ignored, because the cluster lacks one of the two. Correct the setting "locations".',
+    'The declared location "{on}" of {name} is ignored, because the cluster lacks one of the two. Correct the location settings.',
   otherCluster:
     'To restore on another cluster, add a storage for the backups there. A backup server requires the role DatastoreReader. Backups do not include HA rules, pools or jobs.',
   storagesUnknown: 'The storages of {cluster} have not been read, so their hardware is not known.',

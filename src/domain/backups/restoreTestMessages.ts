@@ -7,7 +7,7 @@ export const restoreTestMessages = defineMessages('restoreTest', {
   restored: 'Restored',
   started: 'Started',
   agentAnswered: 'Agent answered',
-  unknown: 'Unknown',
+  unknown: 'Not checked',
   tested: 'Tested {backup}.',
   took: 'It took {duration}.',
 });

@@ -205,7 +205,7 @@ export function evaluateStorage(storage: ClusterStorage, context: StorageContext
 }
 
 function storageCategory(isFull: boolean, { tone, code }: StateView): string | null {
-  if (tone === 'unknown') return rollUpMessages.notReported();
+  if (tone === 'unknown') return rollUpMessages.unknown();
   if (!isProblemTone(tone)) return null;
   if (isFull) return rollUpMessages.full();
   const isUnavailable =

@@ -6,7 +6,7 @@ export const backupStateMessages = defineMessages('backupState', {
   okExplanation: 'The job is running on schedule, and its last run succeeded.',
   running: 'Running',
   runningExplanation: 'The job is running.',
-  notRun: 'Not run yet',
+  notRun: 'Awaits first run',
   notRunExplanation: 'This job has no recorded backups, and no missed runs were detected.',
   noGuests: 'No guests',
   noGuestsExplanation: 'This job does not include any guests that are visible to the API token.',
@@ -45,6 +45,6 @@ export const backupStateMessages = defineMessages('backupState', {
   notChecked: 'Not checked',
   notCheckedExplanation: 'The backup storages have not been listed.',
   overrun: 'A scheduled run did not start because the previous run is still active.',
-  unknown: 'Unknown',
+  unknown: 'Not checked',
   unknownExplanation: 'The state of the job was not reported.',
 });

@@ -3,7 +3,7 @@ import { defineMessages } from '../../base/messageCatalog.ts';
 /** States and alarms of Ceph. A condition in lowercase follows the subject "Ceph". */
 export const cephStateMessages = defineMessages('cephState', {
   subject: 'Ceph',
-  healthUnknown: 'Ceph health unknown',
+  healthUnknown: 'Ceph not checked',
   healthNotReported: 'This cluster has Ceph storage, but the server does not report its health.',
 
   blocked: 'I/O blocked',
@@ -52,13 +52,13 @@ export const cephStateMessages = defineMessages('cephState', {
   checkNextStep: 'Run "ceph health detail" on a node.',
   unhealthyExplanation: 'Ceph is not reporting HEALTH_OK, but it lists no failing health checks.',
 
-  unknown: 'health unknown',
+  unknown: 'health not checked',
   unknownNextStep: 'Run "ceph status" on a node, and check its monitors and managers.',
   unresponsive: 'not responding',
   unresponsiveExplanation:
     'The monitors have probably lost quorum. Guests on Ceph cannot start or migrate, and running ones may freeze.',
   unresponsiveNextStep: 'Start the Ceph monitors that are stopped, and check the Ceph network.',
-  notAvailable: 'health not available',
+  notAvailable: 'health not checked',
   grantPrivilege: 'Grant Sys.Audit on / to the API token.',
 
   healthy: 'Healthy',

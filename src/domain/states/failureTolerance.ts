@@ -178,7 +178,7 @@ function toleratedState(predictions: readonly WhatIf[]): FailureTolerance {
       shortBadge: messages.toleratedShortBadge(),
     };
   const explanation = messages.probablyToleratedExplanation({
-    caveat: plainText(predictions[0]?.missingInputs[0] ?? '', 200),
+    caveat: plainText(predictions.find(({ isExact }) => !isExact)?.missingInputs[0] ?? '', 200),
   });
   return {
     ...withBadge(

@@ -12,7 +12,7 @@ export const failureToleranceMessages = defineMessages('failureTolerance', {
   probablyToleratedBadge: 'Probably tolerates one node failure',
   probablyToleratedShortBadge: 'Probably tolerated',
   probablyToleratedExplanation:
-    'Based on the available data, every HA resource has an eligible node. {caveat}',
+    'Every HA guest can restart on another node, but this is an estimate. {caveat}',
   disarmed: 'No (HA is disarmed)',
   disarmedBadge: 'No failover',
   disarmedExplanation: 'While HA is disarmed, the guests of a failed node will not be restarted.',
@@ -50,7 +50,7 @@ export const failureToleranceMessages = defineMessages('failureTolerance', {
   lowMemoryExplanation:
     'Every HA resource has an eligible node, but memory will run out if all recovered VMs use their full allocation.',
   lowMemoryDetail: '{target} will run low on memory if {node} fails.',
-  unknownBadge: 'Failover unknown',
+  unknownBadge: 'Failover not checked',
   loadingBadge: 'Checking failover ({percent}% done)',
   loadingExplanation: 'Loading HA guest configurations ({loaded} of {total}).',
   noNodeOnline: 'No node is reported as online, so the effect of a node failure cannot be predicted.',

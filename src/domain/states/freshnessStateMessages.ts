@@ -15,7 +15,7 @@ export const freshnessStateMessages = defineMessages('freshnessState', {
   staleNextStep: 'Try refreshing. If the data does not update, test the connection.',
   unreachableSince: 'Unreachable since {time}',
   noResponseYet: 'No response yet',
-  loading: 'Loading',
+  loading: 'Checking…',
   loadingExplanation: 'The cluster is being loaded for the first time.',
   neverLoaded: 'Never loaded',
   paused: 'Paused',

@@ -73,7 +73,7 @@ export const guestStateMessages = defineMessages('guestState', {
     'Read the log of its last task. Resume or restart the VM only if it is not running on another node or cluster.',
   template: 'Template',
   templateExplanation: 'Templates cannot be started.',
-  unknown: 'Status unknown',
+  unknown: 'Status not checked',
   statusNotReported: 'The status of this guest was not reported.',
   locked: 'Locked ({lock})',
   lockedExplanation: 'A task has locked this guest.',
@@ -81,6 +81,6 @@ export const guestStateMessages = defineMessages('guestState', {
   haManagedExplanation: 'HA will restart this guest on another node if its node fails.',
   notHaManaged: 'Not managed by HA',
   notHaManagedExplanation: 'This guest will not be restarted if its node fails.',
-  haUnknown: 'HA status unknown',
+  haUnknown: 'HA status not checked',
   haUnknownExplanation: 'The server did not report whether HA manages this guest.',
 });

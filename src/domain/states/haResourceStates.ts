@@ -388,7 +388,7 @@ export function resourceCategory(resource: HaResource, state: StateView): string
     case 'stopping':
       return rollUpMessages.stopping();
     case null:
-      return rollUpMessages.notReported();
+      return rollUpMessages.unknown();
     default:
       if (state.tone === 'unknown') return rollUpMessages.unknown();
       return isProblemTone(state.tone) ? labelAfterCount(state) : null;

@@ -9,8 +9,8 @@ export const quorumStateMessages = defineMessages('quorumState', {
   votesOfExpected: '{votes}/{expected} votes',
   margin: 'can lose {count} {count:vote|votes}',
   noMargin: 'no spare votes',
-  marginUnknown: 'spare votes unknown',
-  votesUnknown: 'Unknown',
+  marginUnknown: 'spare votes not checked',
+  votesUnknown: 'Not checked',
   voteCountOfExpected: '{votes} of {expected}',
   voteCountWithRequired: '{votes}, {needed} required',
   quorateExplanation: 'The cluster has quorum and can lose {count} more {count:vote|votes}.',
@@ -39,7 +39,7 @@ export const quorumStateMessages = defineMessages('quorumState', {
     'This connection shows the guests that its token can see. It does not monitor the cluster or its backups.',
   standalone: 'Standalone',
   standaloneExplanation: 'Quorum does not apply to a single node.',
-  unknown: 'Quorum unknown',
+  unknown: 'Quorum not checked',
   unknownExplanation: 'The quorum status was not reported, so an outage cannot be ruled out.',
   unknownNextStep: 'Test the connection, or connect to another node.',
 
@@ -52,7 +52,7 @@ export const quorumStateMessages = defineMessages('quorumState', {
   deviceDisconnectedNextStep: 'Check the QNetd host.',
   noDevice: 'No device',
   noDeviceExplanation: 'No quorum device is configured.',
-  deviceUnknown: 'Device status unknown',
+  deviceUnknown: 'Device not checked',
   deviceUnknownExplanation: 'This server does not report the quorum device status.',
 
   modeCluster: 'Cluster',

@@ -2,8 +2,7 @@ import { defineMessages } from '../../base/messageCatalog.ts';
 
 /** Labels for summaries that count objects by state, as in "2 migrating, 1 in error state". */
 export const rollUpMessages = defineMessages('rollUp', {
-  unknown: 'unknown',
-  notReported: 'not reported',
+  unknown: 'not checked',
   offline: 'offline',
   removed: 'removed',
   beingFenced: 'being fenced',

@@ -4,8 +4,8 @@ import { defineMessages } from '../../base/messageCatalog.ts';
 export const summaryMessages = defineMessages('summary', {
   critical: 'Critical',
   warning: 'Warning',
-  unknown: 'Unknown',
-  loading: 'Loading',
+  unknown: 'Not checked',
+  loading: 'Checking…',
   guestsWithoutStatus: 'Proxmox is not reporting the status of {count} {count:guest|guests}.',
   beingChecked: 'No alarms so far. Storage growth, backups or failure tolerance are still being checked.',
   partlyChecked: 'Partly checked',
@@ -14,7 +14,7 @@ export const summaryMessages = defineMessages('summary', {
   ok: 'No alarms',
   incompleteDataNextStep: 'Refresh, or open the cluster page for details.',
   needsAttention: 'Needs attention',
-  backupGaps: 'The backups of {count} {count:guest|guests} need attention.',
+  backupGaps: 'The backups of {count} {count:guest|guests} are missing or at risk.',
   fillingStorages: '{count} {count:storage|storages} will be full soon.',
   onlyGuestsMonitored:
     'Proxbox shows only your guests in {cluster}. It does not monitor the nodes, storages or backups there.',

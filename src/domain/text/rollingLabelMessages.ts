@@ -35,7 +35,7 @@ export const rollingLabelMessages = defineMessages('rollingLabel', {
   canceling: 'Canceling',
   completed: 'Completed',
   canceled: 'Canceled',
-  unknown: 'Unknown',
+  unknown: 'Not checked',
   pending: 'Pending',
   active: 'In progress',
   done: 'Done',

@@ -35,7 +35,7 @@ export const accessMessages = defineMessages('access', {
   browser: 'Browser',
   browserWithKey: 'Browser, key {id}',
   editor: 'Editor',
-  unknown: 'Unknown',
+  unknown: 'Not recorded',
   configured: 'Configuration file',
   keyLink: 'Keys of {name}',
   netboxLink: 'NetBox user {name}',
@@ -62,7 +62,7 @@ export const accessMessages = defineMessages('access', {
   unownedKeys:
     '{count} {count:key can approve requests but belongs|keys can approve requests but belong} to no person.',
   unownedKeysDetail:
-    'The holder of such a key can approve a request that they made while signed in: {keys}. Link each key to its holder, revoke it, or set approvals.peopleOnly in the configuration file.',
+    'The holder of such a key can approve a request that they made while signed in: {keys}. Link each key to its holder, revoke it, or limit approvals to signed-in people in the configuration file.',
 
   link: 'Link…',
   linkButton: 'Link',

@@ -45,7 +45,7 @@ export const requestPageMessages = defineMessages('requestPage', {
   rollbackTargetUnknownAge: 'Roll back to snapshot {snapshot}. Its creation time is unknown.',
   replacedWithBackup: 'The guest was replaced with backup {backup}.',
   snapshotDescription: 'Description: {description}',
-  backupNotReported: 'Backup status unknown',
+  backupNotReported: 'Backups not checked',
   noBackup: 'No backup found',
   nodeOffline: "The guest's node, {node}, is offline.",
   nodeOfflineExplanation:

@@ -33,8 +33,8 @@ function problemsOf(guest: GuestCoverage): string {
   return joinSentences(...(guest.problems ?? explainBackupHealth(guest)));
 }
 
-function excludedOf({ excludedDisks }: GuestCoverage): string {
-  return excludedDisks?.map(({ key }) => key).join(' ') ?? commonMessages.unknown();
+function excludedOf({ excludedDisks }: GuestCoverage): string | undefined {
+  return excludedDisks?.map(({ key }) => key).join(' ');
 }
 
 const csvColumns: CsvColumns<ExportedGuest> = {
@@ -45,7 +45,7 @@ const csvColumns: CsvColumns<ExportedGuest> = {
   health: ({ guest }) => reportedHealth(guest),
   newest_usable: ({ guest }) => (guest.usableMs == null ? null : new Date(guest.usableMs).toISOString()),
   days_with_backup: ({ guest }) => guest.days?.replace(/[^uv]/g, '').length ?? null,
-  excluded_disks: ({ guest }) => excludedOf(guest),
+  excluded_disks: ({ guest }) => excludedOf(guest) ?? 'Unknown',
   copies: ({ guest }) => describeCopies(guest).join('; '),
   problems: ({ guest }) => problemsOf(guest),
   last_test: ({ guest: { lastTest } }) =>
@@ -85,7 +85,7 @@ export function toBackupReport(
             : `${restoreTestState(lastTest).label}, ${formatDate(lastTest.endedAtMs)}`,
         ),
     ],
-    [messages.excludedDisks(), ({ guest }) => escapeHtml(excludedOf(guest))],
+    [messages.excludedDisks(), ({ guest }) => escapeHtml(excludedOf(guest) ?? commonMessages.unknown())],
     [messages.problems(), ({ guest }) => escapeHtml(problemsOf(guest))],
   ];
   return toHtmlReport({

@@ -5,7 +5,7 @@ export const backupPageMessages = defineMessages('backupPage', {
   title: 'Backups',
   loading: 'Loading backups…',
   loadFailed: 'The backups of {cluster} could not be loaded.',
-  incomplete: '{summary} (incomplete)',
+  incomplete: '{summary} (partly checked)',
   lastKnown: '{cluster} cannot be read. Its guests are shown as of {time}.',
   clusterGap: '{cluster}: {reason}',
   filter: 'Filter by guest, result or place',
@@ -39,7 +39,7 @@ export const backupPageMessages = defineMessages('backupPage', {
   dayVerified: '{day}: verified backup',
   dayUsable: '{day}: usable backup',
   dayUnusable: '{day}: no usable backup',
-  dayUnknown: '{day}: not known',
+  dayUnknown: '{day}: not checked',
   dayEmpty: '{day}: no backup, or pruned',
   legend:
     'In the last 30 days, a tall bar is a verified backup and a short bar an unverified one. A triangle is an unusable backup.',

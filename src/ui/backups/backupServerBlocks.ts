@@ -89,7 +89,7 @@ export function usageText({ usedRatio, totalBytes }: Datastore): string {
 
 function usageLine(datastore: Datastore): Line {
   const { usedRatio, fullAtMs, listedAtMs } = datastore;
-  if (usedRatio === null) return [{ muted: commonMessages.notReported() }];
+  if (usedRatio === null) return [{ muted: commonMessages.unknown() }];
   // The day has no year, and an estimate beyond one means little.
   const isSoon = fullAtMs !== null && fullAtMs - (listedAtMs ?? 0) < 300 * 86_400_000;
   return [

@@ -202,7 +202,7 @@ function storageRow(
   if (storage === undefined || state === undefined || clusterId === undefined) return undefined;
   const name = nameText(storage.name);
   const node = storage.node === null ? capacityMessages.shared() : nameText(storage.node);
-  const type = nameText(storage.type ?? commonMessages.notReported());
+  const type = nameText(storage.type ?? commonMessages.unknown());
   const content = storage.content.map(nameText).join(', ');
   // Proxmox keeps listing the last usage of a storage for several minutes after its nodes have gone offline.
   const isReported =

@@ -8,7 +8,7 @@ import { capacityMessages as messages } from './capacityMessages.ts';
 
 /** Describes a storage's growth, and when it will be full. */
 export function forecastText(forecast: StorageForecast | undefined): string {
-  if (forecast === undefined) return commonMessages.notReported();
+  if (forecast === undefined) return commonMessages.unknown();
   const { trend, bytesPerDay, daysLeft: days, reason } = forecast;
   const size = formatBytes(Math.abs(bytesPerDay ?? 0));
   switch (trend) {

@@ -27,7 +27,7 @@ export const storageHealthMessages = defineMessages('storageHealth', {
   cacheNotReported: 'Proxmox VE 8 and earlier do not report the size of the cache.',
   smartPassed: '{count} passed',
   smartFailed: '{disks} failed',
-  smartPartial: '{passed} passed, {unknown} unknown',
+  smartPartial: '{passed} passed, {unknown} not checked',
   smartPartialExplanation:
     'SMART status is not available for disks that are behind a RAID controller or have SMART disabled.',
   lifeNotReported: 'None of the disks reports a wear level.',

@@ -177,13 +177,13 @@ class StoragePage extends BasePage implements PageController {
     const used = detail?.usedBytes ?? null;
     const total = detail?.totalBytes ?? null;
     const reserved = storage?.reservedBytes ?? 0;
-    const nodes = storage?.nodes.map(nameText).join(', ') ?? commonMessages.notReported();
+    const nodes = storage?.nodes.map(nameText).join(', ') ?? commonMessages.unknown();
     return [
       {
         label: capacityMessages.used(),
         value:
           used === null || total === null
-            ? commonMessages.notReported()
+            ? commonMessages.unknown()
             : capacityMessages.usedAndFree({
                 used: formatBytes(used),
                 total: formatBytes(total),
@@ -198,10 +198,10 @@ class StoragePage extends BasePage implements PageController {
               value: forecastText(detail.forecast),
             },
           ]),
-      { label: commonMessages.type(), value: nameText(storage?.type ?? commonMessages.notReported()) },
+      { label: commonMessages.type(), value: nameText(storage?.type ?? commonMessages.unknown()) },
       {
         label: commonMessages.content(),
-        value: storage?.content.map(nameText).join(', ') || commonMessages.notReported(),
+        value: storage?.content.map(nameText).join(', ') || commonMessages.unknown(),
       },
       {
         label: commonMessages.nodes(),
@@ -238,7 +238,7 @@ class StoragePage extends BasePage implements PageController {
               return {
                 cells: [
                   [{ link: label, action: { kind: 'open', id } }],
-                  sizeBytes === null ? commonMessages.notReported() : formatBytes(sizeBytes),
+                  sizeBytes === null ? commonMessages.unknown() : formatBytes(sizeBytes),
                   nameText(guest?.node ?? ''),
                 ],
               };
@@ -261,7 +261,7 @@ function thinPoolFacts({ thinPool, thinPoolError }: StorageDetail): Fact[] {
   const data = ratio(usedBytes, totalBytes);
   const usage =
     metadata === null
-      ? commonMessages.notReported.message()
+      ? commonMessages.unknown.message()
       : capacityMessages.metadataUsage.message({ percent: formatPercent(metadata) });
   const isNearlyFull = metadata !== null && metadata >= metadataWarnRatio;
   return [

@@ -10,8 +10,8 @@ export const haDocumentMessages = defineMessages('haDocument', {
   emptySection: '{section}: none',
   unmanagedGuests: 'Running guests that are not managed by HA',
   unmanagedGuest: '{guest} on {node}',
-  unmanagedGuestWithoutNode: '{guest} (node not reported)',
-  notReported: 'not reported',
+  unmanagedGuestWithoutNode: '{guest} (node not checked)',
+  notReported: 'not checked',
   invalidPriority: 'invalid',
 
   severityError: 'Error',

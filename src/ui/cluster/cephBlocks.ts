@@ -51,7 +51,7 @@ function listOrUnknown(
   headings: readonly ListColumn[],
   rows: readonly ListRow[] | undefined,
 ): Block {
-  if (rows === undefined) return text([{ muted: commonMessages.notReported() }]);
+  if (rows === undefined) return text([{ muted: commonMessages.unknown() }]);
   return rows.length === 0 ? text(commonMessages.none()) : { kind: 'list', caption, columns: headings, rows };
 }
 

@@ -21,7 +21,6 @@ import { countNodesWithoutQuorum } from '../quorum/nodesWithoutQuorum.ts';
 import { clusterLabelMessages } from '../text/clusterLabelMessages.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { toleratedLabel } from '../text/toleratedLabel.ts';
-import { isToleranceUncertain } from '../text/uncertainTolerance.ts';
 import { clusterPageMessages as messages } from './clusterPageMessages.ts';
 import type { ClusterView } from './clusterTabView.ts';
 import { countUnprotected } from './guestTotals.ts';
@@ -95,7 +94,7 @@ function usageFigures(
 ): Omit<Tile, 'label'> {
   const { id, record } = view.entry;
   const ratio = usage === null ? null : ratioOf(usage);
-  if (usage === null || ratio === null) return { value: unknown, detail: commonMessages.notReported() };
+  if (usage === null || ratio === null) return { value: unknown };
   if (hasCurrentUsage(view))
     return { value: usageWithBar(ratio, toneOf(ratio)), detail: describeTotal(usage.max) };
   const isPartial = hasLostQuorum(model, id) && record.sections.resources.state === 'read';
@@ -117,7 +116,7 @@ function commaSeparated(spans: readonly Span[]): Line {
 }
 
 function listedCount(count: number): string {
-  return count === 0 ? commonMessages.notReported() : messages.listed({ count });
+  return count === 0 ? '' : messages.listed({ count });
 }
 
 function nodesTile(model: FleetModel, { entry, context }: ClusterView): Tile {
@@ -163,11 +162,7 @@ function toleranceTile(model: FleetModel, { entry, context }: ClusterView): Tile
     return { label, value: [coloredSpan(commonMessages.no(), 'fail')], detail: context.quorum.shortLabel };
   const tolerance = model.failureTolerance(entry.id);
   if (tolerance === undefined)
-    return {
-      label,
-      value: unknown,
-      ...(context.staleReason === null ? { detail: clusterLabelMessages.calculating() } : {}),
-    };
+    return { label, value: context.staleReason === null ? [{ muted: commonMessages.checking() }] : unknown };
   const { tone, badge, explanation } = tolerance;
   if (tone === 'ok') {
     const value = toleratedLabel(model, entry.id, countUnprotected(model, entry.id));
@@ -175,14 +170,7 @@ function toleranceTile(model: FleetModel, { entry, context }: ClusterView): Tile
   }
   const action = { kind: 'input', name: tabInput, value: 'ha' } as const;
   const detail = [{ link: messages.showReason(), action }];
-  if (isToleranceUncertain(model, entry.id))
-    return {
-      label,
-      value: [coloredSpan(clusterLabelMessages.toleranceUncertain(), 'warn', explanation)],
-      detail,
-    };
-  if (tone === 'notice')
-    return { label, value: messages.probably(), detail: toleranceScope(model, entry.id) };
+  if (tone === 'notice') return { label, value: messages.probably(), detail };
   const value = isProblemTone(tone) ? [coloredSpan(commonMessages.no(), tone, explanation)] : unknown;
   if (badge !== unknownToleranceBadge) return { label, value, detail: badge };
   return { label, value: [{ coloredText: commonMessages.unknown(), tone, hint: explanation }], detail };

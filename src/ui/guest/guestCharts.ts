@@ -58,7 +58,7 @@ export function chartTiles({ guest, load }: Pick<GuestPageModel, 'guest' | 'load
       return value === null ? undefined : format(value);
     });
     if (first === undefined || second === undefined)
-      return load.isLoading ? messages.loading() : commonMessages.notReported();
+      return load.isLoading ? messages.loading() : commonMessages.unknown();
     return (current === null ? messages.averageRates : messages.rates)({ first, second });
   };
   return tiles(

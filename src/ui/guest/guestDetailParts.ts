@@ -86,7 +86,7 @@ function oldestSnapshot(
   rows: readonly GuestSnapshotRow[] | null,
 ): Omit<Fact, 'label'> {
   if (rows === null)
-    return { value: result.state === 'loading' ? guestPageMessages.loading() : commonMessages.notReported() };
+    return { value: result.state === 'loading' ? guestPageMessages.loading() : commonMessages.unknown() };
   const oldest = rows.findLast(({ takenAtSeconds }) => takenAtSeconds !== null) ?? rows.at(-1);
   if (oldest === undefined) return { value: commonMessages.none() };
   const name = plainText(oldest.name, 40);
@@ -138,7 +138,7 @@ function recentTasks(tasks: readonly GuestTask[], clusterId: string, serverNowMs
       return {
         label:
           task.startSeconds === null
-            ? commonMessages.notReported()
+            ? commonMessages.unknown()
             : commonMessages.ago({ age: formatAge(serverNowMs - task.startSeconds * 1000) }),
         value:
           state.tone === 'ok'

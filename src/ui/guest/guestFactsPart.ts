@@ -141,8 +141,7 @@ function backupFact(
         value: guestPageMessages.backupsNotVisible(),
         hint: guestPageMessages.backupsNotVisibleExplanation(),
       };
-    if (backups === null || hasAllBackups !== true)
-      return { label, value: commonMessages.notReported(), hint };
+    if (backups === null || hasAllBackups !== true) return { label, value: commonMessages.unknown(), hint };
     return { label, value: noBackup.label, state: noBackup };
   }
   const { storage, takenAtSeconds, sizeBytes, verification } = newest;
@@ -227,7 +226,7 @@ function replicationFacts(facts: GuestFacts, formatAgo: (seconds: number) => str
   if (replications === null)
     return [
       replicationError === null
-        ? { label, value: commonMessages.notReported() }
+        ? { label, value: commonMessages.unknown() }
         : unavailableFact(label, replicationError),
     ];
   if (replications.length === 0) return [{ label, value: commonMessages.none() }];

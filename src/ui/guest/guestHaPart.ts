@@ -101,16 +101,16 @@ export function guestHaPart(
       [
         {
           label: commonMessages.state(),
-          value: commonMessages.notReported(),
+          value: commonMessages.unknown(),
           state: notReportedState(guestPageMessages.haStatusUnavailable()),
         },
         {
           label: guestPageMessages.crmState(),
-          value: guest.haState === null ? commonMessages.notReported() : plainText(guest.haState, 60),
+          value: guest.haState === null ? commonMessages.unknown() : plainText(guest.haState, 60),
         },
         {
           label: commonMessages.node(),
-          value: guest.node === null ? commonMessages.notReported() : nameText(guest.node),
+          value: guest.node === null ? commonMessages.unknown() : nameText(guest.node),
         },
       ],
     );
@@ -241,7 +241,7 @@ function resourceFacts(
     cellFact(guestPageMessages.requestState(), requestState),
     {
       label: commonMessages.node(),
-      value: resource.node === null ? commonMessages.notReported() : nameText(resource.node),
+      value: resource.node === null ? commonMessages.unknown() : nameText(resource.node),
       ...(resource.node === null || entry === undefined
         ? {}
         : { action: { kind: 'open', id: model.nodeId(entry.id, resource.node) } as const }),
@@ -266,7 +266,7 @@ function placementFacts(input: GuestPageInput, resource: HaResource): Fact[] {
   const usesGroups = placementModel === 'groups' || placementModel === 'both' || resource.group !== null;
   if (usesGroups) {
     const emptyText =
-      sections?.haResources.state === 'read' ? commonMessages.none() : commonMessages.notReported();
+      sections?.haResources.state === 'read' ? commonMessages.none() : commonMessages.unknown();
     list.push({
       label: guestPageMessages.group(),
       value: resource.group === null ? emptyText : nameText(resource.group),
@@ -281,7 +281,7 @@ function placementFacts(input: GuestPageInput, resource: HaResource): Fact[] {
       ? commonMessages.none()
       : state === 'unsupported'
         ? guestPageMessages.notSupported()
-        : commonMessages.notReported();
+        : commonMessages.unknown();
   if (rules.length === 0) return [...list, { label: guestPageMessages.rules(), value: emptyText }];
   return [
     ...list,

@@ -22,8 +22,8 @@ const noGuest = {
   uptime: null,
   lock: null,
   tags: [],
-  cpu: commonMessages.notReported(),
-  memory: commonMessages.notReported(),
+  cpu: commonMessages.unknown(),
+  memory: commonMessages.unknown(),
   facts: [],
   netbox: [],
 };
@@ -93,7 +93,7 @@ export function guestStatusPart(input: GuestPageInput): GuestPageModel['guest'] 
     facts: [
       {
         label: guestPageMessages.disk(),
-        value: disk === null ? commonMessages.notReported() : formatBytes(disk),
+        value: disk === null ? commonMessages.unknown() : formatBytes(disk),
       },
       ...(detail?.diskRatio == null || isLastKnown || guest.status !== 'running'
         ? []
@@ -109,7 +109,7 @@ export function guestStatusPart(input: GuestPageInput): GuestPageModel['guest'] 
 /** Formats usage as "2 GiB of 4 GiB", and omits what was not reported. */
 function usageText(used: string | null, total: string | null, isLastKnown: boolean): string {
   if (used === null)
-    return total === null ? commonMessages.notReported() : guestPageMessages.usageNotReported({ total });
+    return total === null ? commonMessages.unknown() : guestPageMessages.usageNotReported({ total });
   const usage = total === null ? used : commonMessages.usedOfTotal({ used, total });
   return isLastKnown ? guestPageMessages.lastKnownUsage({ usage }) : usage;
 }

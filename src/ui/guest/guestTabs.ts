@@ -55,7 +55,7 @@ function proxmoxLinkBlocks(
 }
 
 function timeCell(timeSeconds: number | null): Line {
-  return timeSeconds === null ? commonMessages.notReported() : [{ atMs: timeSeconds * 1000 }];
+  return timeSeconds === null ? commonMessages.unknown() : [{ atMs: timeSeconds * 1000 }];
 }
 
 /** Lays out the pending changes, the devices, the options and the raw settings. */
@@ -195,7 +195,7 @@ export function backupsTab(page: GuestPageModel, actions: GuestActions | null): 
         cells: [
           timeCell(takenAtSeconds),
           nameText(storage),
-          sizeBytes === null ? commonMessages.notReported() : formatBytes(sizeBytes),
+          sizeBytes === null ? commonMessages.unknown() : formatBytes(sizeBytes),
           [{ state: backupVerdictState({ storage, verdict }) ?? verificationState(verification) }],
           actions?.readOnlyReason != null
             ? ''

@@ -173,7 +173,7 @@ export function diskCell(row: GuestRow): GridCell {
 
 export function uptimeCell(row: GuestRow): GridCell {
   const seconds = polledUsageOf(row, 'uptimeSeconds');
-  if (!seconds) return noPolledUsageCell(row, commonMessages.notReported());
+  if (!seconds) return noPolledUsageCell(row, commonMessages.unknown());
   const age = formatAge(seconds * 1000);
   return { line: age, hint: age };
 }

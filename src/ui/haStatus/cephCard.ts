@@ -55,7 +55,7 @@ function daemonFacts({ status, monitors, osds }: Ceph): Fact[] {
     if (names === '') return [];
     return node === null ? names : messages.osdsOnNode({ osds: names, node: nameText(node) });
   });
-  const notReported = commonMessages.notReported();
+  const notReported = commonMessages.unknown();
   return [
     {
       label: messages.monitors(),
@@ -98,7 +98,7 @@ function poolFacts({ pools }: Ceph, names: ReadonlySet<string>): Fact[] {
 
 /** Describes a pool's redundancy and failure domain. */
 export function describePool({ type, size, minSize, rule }: CephPool): string {
-  if (size === null || minSize === null) return commonMessages.notReported();
+  if (size === null || minSize === null) return commonMessages.unknown();
   const domains = new Set(rule?.flatMap(({ steps }) => steps.map((step) => nameText(step.type))));
   const domain = domains.size === 0 ? messages.unknownDomain() : [...domains].join(', ');
   return (type === 'erasure' ? messages.erasurePool : messages.replicatedPool)({ size, minSize, domain });

@@ -11,7 +11,7 @@ export function guestCountCell(model: FleetModel, clusterId: string, node: strin
   const hint = cluster === undefined ? null : explainHiddenData(cluster, 'guests');
   if (hint === null) return { text: String(count), sort: count };
   return {
-    text: count === 0 ? commonMessages.notReported() : haFieldMessages.atLeast({ count }),
+    text: count === 0 ? commonMessages.unknown() : haFieldMessages.atLeast({ count }),
     hint,
     sort: count,
   };

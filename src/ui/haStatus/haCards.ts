@@ -18,7 +18,6 @@ import { netboxFacts } from '../netbox/netboxFacts.ts';
 import { countNodesWithoutQuorum } from '../quorum/nodesWithoutQuorum.ts';
 import { clusterLabelMessages } from '../text/clusterLabelMessages.ts';
 import { commonMessages } from '../text/commonMessages.ts';
-import { isToleranceUncertain } from '../text/uncertainTolerance.ts';
 import { haFieldMessages } from './haFieldMessages.ts';
 import { haStatusMessages } from './haStatusMessages.ts';
 
@@ -36,7 +35,7 @@ export interface ClusterCard {
 export function quorumCards(model: FleetModel, entry: ClusterEntry, context: ClusterContext): ClusterCard[] {
   const quorum = quorumCard(context);
   if (entry.record.mode !== 'cluster') return [quorum];
-  const tolerance = failureToleranceCard(context, displayedTolerance(model, entry.id));
+  const tolerance = failureToleranceCard(context, model.failureTolerance(entry.id));
   if (!hasLostQuorum(model, entry.id)) return [quorum, tolerance];
   const state = stateView(quorumLossMessages.noFailover, 'fail', 'error', quorumLossMessages.explanation());
   // The alarm's next step names the nodes.
@@ -46,13 +45,6 @@ export function quorumCards(model: FleetModel, entry: ClusterEntry, context: Clu
     { ...quorum, state: { ...quorum.state, nextStep } },
     { ...tolerance, state, facts: [] },
   ];
-}
-
-function displayedTolerance(model: FleetModel, clusterId: string): FailureTolerance | undefined {
-  const tolerance = model.failureTolerance(clusterId);
-  if (tolerance === undefined || !isToleranceUncertain(model, clusterId)) return tolerance;
-  const badge = clusterLabelMessages.toleranceUncertain();
-  return { ...tolerance, tone: 'warn', icon: 'warning', badge, details: [tolerance.explanation] };
 }
 
 /** Returns the cards for a cluster's HA stack and HA manager. */
@@ -135,8 +127,7 @@ function quorumCard(context: ClusterContext): ClusterCard {
       { label: clusterLabelMessages.quorumDevice(), value: context.device.label, state: context.device },
       {
         label: clusterLabelMessages.reportedBy(),
-        value:
-          quorum.respondingNode === null ? commonMessages.notReported() : nameText(quorum.respondingNode),
+        value: quorum.respondingNode === null ? commonMessages.unknown() : nameText(quorum.respondingNode),
       },
       ...quorum.views
         .filter(() => quorum.state === 'split')
@@ -144,7 +135,7 @@ function quorumCard(context: ClusterContext): ClusterCard {
           label: haStatusMessages.reportedByNode({ node: nameText(node ?? endpoint) }),
           value:
             quorate === null
-              ? commonMessages.notReported()
+              ? commonMessages.unknown()
               : quorate
                 ? haStatusMessages.quorate()
                 : haStatusMessages.noQuorum(),
@@ -157,7 +148,7 @@ function quorumCard(context: ClusterContext): ClusterCard {
 function failureToleranceCard({ staleReason }: ClusterContext, tolerance?: FailureTolerance): ClusterCard {
   const pending =
     staleReason === null
-      ? stateView(clusterLabelMessages.calculating, 'busy', 'sync', haStatusMessages.calculatingExplanation())
+      ? stateView(commonMessages.checking, 'busy', 'sync', haStatusMessages.calculatingExplanation())
       : stateView(
           haStatusMessages.toleranceUnknown,
           'unknown',
@@ -180,10 +171,12 @@ function failureToleranceCard({ staleReason }: ClusterContext, tolerance?: Failu
   };
 }
 
-/** Returns the guests that would stay down, or the reason why no prediction is possible. */
+/** Returns the guests that would stay down, or the reason why no exact prediction is possible. */
 function failureToleranceDetails(tolerance: FailureTolerance | undefined): readonly string[] {
   if (tolerance === undefined) return [];
-  return tolerance.tone === 'unknown' ? [tolerance.explanation] : tolerance.details;
+  return tolerance.tone === 'unknown' || tolerance.tone === 'notice'
+    ? [tolerance.explanation]
+    : tolerance.details;
 }
 
 /** Descriptions of how each HA scheduler compares nodes. */
@@ -191,7 +184,7 @@ export const schedulerLabels = {
   basic: haStatusMessages.schedulerBasic(),
   static: haStatusMessages.schedulerStatic(),
   dynamic: haStatusMessages.schedulerDynamic(),
-  unknown: commonMessages.notReported(),
+  unknown: commonMessages.unknown(),
 } as const;
 
 function managerCard(context: ClusterContext): ClusterCard {
@@ -215,7 +208,7 @@ function haStackCard(model: FleetModel, entry: ClusterEntry, context: ClusterCon
     const tally = displayedTally(model, entry.id, kind);
     const { total } = tally;
     if (total === 0 && state === 'unsupported') return haStatusMessages.notSupported();
-    if (total === 0 && (state !== 'read' || droppedRows > 0)) return commonMessages.notReported();
+    if (total === 0 && (state !== 'read' || droppedRows > 0)) return commonMessages.unknown();
     if (state === 'failed') return haStatusMessages.lastKnownCount({ count: total });
     const text = tallyText(tally, context);
     return droppedRows > 0 ? `${text} · ${haStatusMessages.droppedCount({ count: droppedRows })}` : text;
@@ -266,5 +259,5 @@ export function tallyText(tally: Tally, context: Pick<ClusterContext, 'staleReas
 }
 
 function fact(label: string, value: string | null): Fact {
-  return { label, value: value === null ? commonMessages.notReported() : nameText(value) };
+  return { label, value: value === null ? commonMessages.unknown() : nameText(value) };
 }

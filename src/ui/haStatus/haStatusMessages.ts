@@ -20,7 +20,7 @@ export const haStatusMessages = defineMessages('haStatus', {
 
   failureTolerance: 'Guest failover',
   calculatingExplanation: 'The prediction is being calculated.',
-  toleranceUnknown: 'Unknown',
+  toleranceUnknown: 'Not checked',
   toleranceNeedsQuorum: 'No prediction is available until the connected node reports quorum.',
   toleranceStale: 'No prediction is available because the data is stale.',
 
@@ -53,5 +53,5 @@ export const cephCardMessages = defineMessages('cephCard', {
   pool: 'Pool {name}',
   replicatedPool: '{size} {size:copy|copies}, {minSize} needed (failure domain: {domain})',
   erasurePool: '{size} erasure-coded shards, {minSize} needed (failure domain: {domain})',
-  unknownDomain: 'unknown',
+  unknownDomain: 'not checked',
 });

@@ -159,8 +159,7 @@ function ruleCells(model: FleetModel, id: string, state: StateView): Cells | und
     members: { text: listText(rule.resources), sort: rule.resources.length },
     strict: rule.kind === 'resourceAffinity' ? { text: '–' } : flagCell(rule.strict),
     conflict: {
-      text:
-        rule.reportsConflicts === false ? commonMessages.notReported() : plainText(conflicts.join('; '), 300),
+      text: rule.reportsConflicts === false ? commonMessages.unknown() : plainText(conflicts.join('; '), 300),
     },
     comment: { text: rule.comment === null ? '' : plainText(rule.comment, 120) },
   };

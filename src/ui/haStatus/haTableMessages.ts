@@ -32,11 +32,11 @@ export const haTableMessages = defineMessages('haTable', {
   notLoaded: 'No data has been loaded from {cluster} yet.',
   sectionFailed: '{cluster}: {error} The last known state is shown.',
 
-  findings: 'Needs attention',
+  findings: 'Findings',
   finding: 'Problem',
   severity: 'Severity',
   explanation: 'Explanation',
   affects: 'Affects',
-  noFindings: 'Nothing in the HA configuration needs attention.',
+  noFindings: 'The HA configuration has no findings.',
   notChecked: 'Not checked yet.',
 });

@@ -92,7 +92,7 @@ export function tableRow(
   if (state === undefined || base === undefined) return undefined;
   const cells = cellsOf(model, table, id, entry, state);
   if (cells === undefined) return undefined;
-  const node = table === 'resources' ? (model.resource(id)?.node ?? commonMessages.notReported()) : '';
+  const node = table === 'resources' ? (model.resource(id)?.node ?? commonMessages.unknown()) : '';
   return {
     id,
     tone: state.tone,

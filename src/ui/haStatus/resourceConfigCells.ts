@@ -37,7 +37,7 @@ export function resourceConfigCells(
 function requestStateCell(resource: HaResource): Cell {
   const requestState = requestedStateOf(resource);
   const hint = haFieldMessages.requestStateHint();
-  if (requestState === null) return { text: commonMessages.notReported(), hint, sort: -1 };
+  if (requestState === null) return { text: commonMessages.unknown(), hint, sort: -1 };
   const state = plainText(requestState, 40);
   return {
     text: differsFromRequested(resource) === true ? haFieldMessages.requestStateDiffers({ state }) : state,

@@ -80,6 +80,6 @@ export const recordedStateMessages = defineMessages('recordedState', {
   changedAtUnknownTimeExplanation: 'The change was detected after it occurred.',
   notRecorded: 'Not recorded',
   notRecordedExplanation: 'The history does not go back this far.',
-  unknown: 'Unknown',
+  unknown: 'Not checked',
   unknownExplanation: 'No data is available for this period.',
 });

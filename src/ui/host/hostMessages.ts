@@ -23,7 +23,7 @@ export const hostMessages = defineMessages('host', {
   badgeCritical: 'Critical',
   badgeWarning: 'Warning',
   badgeStale: 'Stale data',
-  badgeUnknown: 'Unknown',
+  badgeUnknown: 'Not checked',
   secretsChangedElsewhere:
     'Keys were saved in another browser tab after this tab was loaded. To avoid overwriting them, nothing was saved. Reload this tab and try again.',
   secretFormatUnknown: 'The stored secret is in a format that this version does not support.',

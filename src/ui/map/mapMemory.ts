@@ -13,7 +13,7 @@ import { mapMessages as messages } from './mapMessages.ts';
 
 const unknownMemory: MapMemory = {
   text: messages.memoryUnknown(),
-  hint: commonMessages.notReported(),
+  hint: commonMessages.unknown(),
   usedRatio: null,
   addedRatio: 0,
   tone: null,

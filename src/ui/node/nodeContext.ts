@@ -28,7 +28,7 @@ export interface NodeContext {
   readonly partResult: GetPartResult;
 }
 
-export const notReported: readonly Span[] = [{ muted: commonMessages.notReported() }];
+export const notReported: readonly Span[] = [{ muted: commonMessages.unknown() }];
 
 export function mutedText(sentence: string): TextBlock {
   return text([{ muted: sentence }]);

@@ -32,8 +32,8 @@ export const nodePageMessages = defineMessages('nodePage', {
   openInProxmox: 'Open in Proxmox',
   reveal: 'Reveal in Tree',
 
-  loading: 'Loading…',
-  notLoaded: 'Not loaded',
+  loading: 'Checking…',
+  notLoaded: 'Not checked',
   statusFailed: 'The node status could not be loaded.',
   loadFailed: 'The load history could not be loaded.',
   disksFailed: 'The disks could not be loaded.',

@@ -2,8 +2,7 @@ import { defineMessages } from '../../base/messageCatalog.ts';
 
 /** Reasons why an operation is not available. */
 export const availabilityMessages = defineMessages('availability', {
-  missingPermission:
-    'Your key or role on {connection} does not have the {permission} permission. Ask an administrator to grant it.',
+  missingPermission: 'This requires the {role} role on {connection}. Ask an administrator for it.',
   clusterReadOnly: '{cluster} is read-only in Proxbox.',
   missingPrivilege:
     "The cluster's API token does not have the {privilege} privilege on {path}. Grant it in Proxmox, then refresh.",

@@ -9,7 +9,7 @@ export const nodeImpactMessages = defineMessages('nodeImpact', {
   targetUnchecked: 'The target node could not be fully checked for these guests:',
   alreadyMigrating: 'Already migrating: {guests}.',
   movedByHa:
-    'HA will migrate {count} {count:guest|guests} once the node is in maintenance mode. You can enable maintenance mode only from the Proxmox shell.',
+    '{count} {count:guest|guests} will stay until the node is in maintenance mode, and HA will then migrate {count:it|them}. You can enable maintenance mode only from the Proxmox shell.',
   willShutDown: '{count} {count:guest|guests} cannot be migrated and will be shut down:',
   noSafeTarget:
     'No safe target node was found for {count} {count:guest|guests}. You can choose how to handle {count:it|them} in the next step:',

@@ -52,7 +52,7 @@ export function checkWriteAccess(
   if (!hasPermission(me, permission, cluster))
     return rejection(
       'notPermitted',
-      availabilityMessages.missingPermission({ connection: permissions.connectionName, permission }),
+      availabilityMessages.missingPermission({ connection: permissions.connectionName, role: 'operator' }),
     );
   if (me.writes_enabled === null) return null;
   if (!me.writes_enabled || !me.writable_clusters.includes(cluster))

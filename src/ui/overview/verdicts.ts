@@ -16,10 +16,8 @@ import { cephState } from '../../domain/states/cephStates.ts';
 import { failureToleranceMessages } from '../../domain/states/failureToleranceMessages.ts';
 import { quorumStateMessages } from '../../domain/states/quorumStateMessages.ts';
 import type { ClusterStats } from '../../domain/summary/clusterStats.ts';
-import { clusterLabelMessages } from '../text/clusterLabelMessages.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { toleratedLabel } from '../text/toleratedLabel.ts';
-import { isToleranceUncertain } from '../text/uncertainTolerance.ts';
 import { overviewMessages as messages } from './overviewMessages.ts';
 
 /** Summarizes a cluster's quorum, failure tolerance, Ceph and backups for the cells of the Overview. */
@@ -81,8 +79,6 @@ export function toleranceVerdict(model: FleetModel, { entry, context }: ClusterS
   const tolerance = model.failureTolerance(entry.id);
   if (tolerance === undefined) return checkingVerdict(messages.calculating());
   const { cause, code, tone, badge, explanation } = tolerance;
-  if (isToleranceUncertain(model, entry.id))
-    return { label: clusterLabelMessages.toleranceUncertain(), tone: 'warn', hint: explanation };
   const toleranceLabel = cause === undefined ? toleranceLabels.get(code) : causeLabels[cause];
   const label =
     code === failureToleranceMessages.tolerated.code

@@ -23,7 +23,7 @@ export const applyBlockerMessages = defineMessages('applyBlocker', {
   clusterUnreadable: 'Cluster unavailable',
   stale: 'Stale data',
   staleText: "The cluster's data is out of date. No changes were made. Refresh, then plan again.",
-  quorumUnknown: 'Quorum unknown',
+  quorumUnknown: 'Quorum not checked',
   quorumUnknownText:
     "The cluster's quorum status was not reported. No changes were made. Refresh, then plan again.",
   missingId: 'Plan has no ID',

@@ -140,7 +140,7 @@ function unmanagedGuestRows(
     return {
       id,
       name: plainText(name ?? '', 60),
-      from: node ?? commonMessages.notReported(),
+      from: node ?? commonMessages.unknown(),
       to: null,
       state,
       reason,

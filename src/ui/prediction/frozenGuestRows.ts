@@ -19,7 +19,7 @@ export function withFrozenGuests(
     byId.set(sid, {
       id: sid,
       name: plainText(name ?? '', 60),
-      from: node ?? commonMessages.notReported(),
+      from: node ?? commonMessages.unknown(),
       to: byId.get(sid)?.to ?? null,
       state: stateView(label, 'fail', 'debug-pause', reason),
       reason,

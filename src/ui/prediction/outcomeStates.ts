@@ -62,7 +62,7 @@ export function outcomeRow(predicted: ResourceOutcome): GuestOutcome {
   return {
     id: predicted.sid,
     name: plainText(predicted.name ?? '', 60),
-    from: predicted.from ?? commonMessages.notReported(),
+    from: predicted.from ?? commonMessages.unknown(),
     to: ['recovers', 'reassigned', 'moves'].includes(predicted.outcome) ? predicted.to : null,
     state,
     reason: state.explanation,

@@ -76,7 +76,7 @@ function placementFacts({
   movement,
   isExact,
 }: PlacementExplanation): Fact[] {
-  const currentNode = node === null ? commonMessages.notReported() : plainText(node, 60);
+  const currentNode = node === null ? commonMessages.unknown() : plainText(node, 60);
   const bestNode =
     best === null
       ? movement === 'unknown' || !isExact
@@ -97,7 +97,7 @@ function placementFacts({
       label: placementViewMessages.failback(),
       value:
         failback === null
-          ? commonMessages.notReported()
+          ? commonMessages.unknown()
           : failback
             ? placementViewMessages.failbackOn()
             : placementViewMessages.failbackOff(),

@@ -348,10 +348,7 @@ function tooltipRow(model: FleetModel, clusterId: string, nowMs: number): string
         : String(record.margin).replace('-', '\\-'),
     isStandalone
       ? '–'
-      : escapeMarkdown(
-          model.failureTolerance(clusterId)?.shortBadge ?? clusterLabelMessages.calculating(),
-          80,
-        ),
+      : escapeMarkdown(model.failureTolerance(clusterId)?.shortBadge ?? commonMessages.checking(), 80),
     escapeMarkdown(stateText(context.fencing, nowMs)),
     reportingNodeText(record),
     readAtMs === null ? statusBarMessages.never() : formatAge(nowMs - readAtMs),
@@ -373,7 +370,7 @@ function nonBreaking(text: string): string {
 }
 
 function reportingNodeText({ respondingNode, state }: Quorum): string {
-  if (respondingNode === null) return commonMessages.notReported();
+  if (respondingNode === null) return commonMessages.unknown();
   const node = nonBreaking(escapeMarkdown(respondingNode, 60));
   return state === 'notQuorate' ? statusBarMessages.minorityNode({ node }) : node;
 }

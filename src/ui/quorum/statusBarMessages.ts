@@ -5,7 +5,7 @@ export const statusBarMessages = defineMessages('statusBar', {
   moreAlarms: '{count} more {count:alarm|alarms}',
   quorumAtRisk: 'quorum at risk',
   demo: 'Demo',
-  loading: 'Loading {name}…',
+  loading: 'Checking {name}…',
   noClusters: 'No clusters',
   standaloneNodes: '{count} standalone {count:node|nodes}',
   clusterCount: '{count} {count:cluster|clusters}',
@@ -28,6 +28,6 @@ export const statusBarMessages = defineMessages('statusBar', {
   moreHealthyClusters: '{count} more {count:cluster|clusters} without alarms.',
   alarmCounts: 'Alarms: {counts}',
 
-  incomplete: 'Data incomplete',
+  incomplete: 'Not checked',
   allQuorate: 'Quorum OK',
 });

@@ -46,7 +46,7 @@ export const silenceUiMessages = defineMessages('silenceUi', {
   selectMarkToRemove: 'Select the node or storage to unmark',
   noMarks: 'No node or storage is marked as intentionally off.',
   configuredMark:
-    "This object is marked as intentionally off in the aggregator's configuration file, so it cannot be unmarked here. Edit intentionallyOff in that file.",
+    "This object is marked as intentionally off in the aggregator's configuration file, so it cannot be unmarked here. Remove it from that file.",
 
   selectEntryToRemove: 'Select an entry to remove',
   noEntries: 'There are no acknowledgments, silences or objects marked as intentionally off.',

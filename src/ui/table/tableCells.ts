@@ -53,14 +53,12 @@ export function ratioCell(ratio: number | null, levels: UsageLevels | null, hint
 
 /** Creates a numeric cell. Only `null` is shown as not reported; zero is a valid value. */
 export function countCell(count: number | null): Cell {
-  return count === null
-    ? { text: commonMessages.notReported(), sort: -1 }
-    : { text: String(count), sort: count };
+  return count === null ? { text: commonMessages.unknown(), sort: -1 } : { text: String(count), sort: count };
 }
 
 /** Creates a yes or no cell. */
 export function flagCell(flag: boolean | null): Cell {
-  if (flag === null) return { text: commonMessages.notReported() };
+  if (flag === null) return { text: commonMessages.unknown() };
   return { text: flag ? commonMessages.yes() : commonMessages.no() };
 }
 

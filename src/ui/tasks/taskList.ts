@@ -30,9 +30,7 @@ export function taskList(
 ): ListBlock {
   const offsetMs = model.clockOffsetMs(entry.connection.id);
   const startTimeText = ({ startSeconds }: ListedTask): string =>
-    startSeconds === null
-      ? commonMessages.notReported()
-      : formatTimestamp(startSeconds * 1000 + offsetMs, nowMs);
+    startSeconds === null ? commonMessages.unknown() : formatTimestamp(startSeconds * 1000 + offsetMs, nowMs);
   const logLink = (task: ListedTask): Line => [
     {
       link: taskName(task.type),
@@ -79,7 +77,7 @@ export function taskList(
 
 /** Returns the Proxmox user of a task, along with the aggregator user if the task was started through an aggregator. */
 export function taskUserText({ actor, user }: Pick<GuestTask, 'actor' | 'user'>): string {
-  const account = user === null ? commonMessages.notReported() : nameText(user);
+  const account = user === null ? commonMessages.unknown() : nameText(user);
   return actor == null ? account : commonMessages.actorVia({ actor: nameText(actor), user: account });
 }
 

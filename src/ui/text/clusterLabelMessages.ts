@@ -11,8 +11,6 @@ export const clusterLabelMessages = defineMessages('clusterLabel', {
   quorumDevice: 'Quorum device',
   reportedBy: 'Reported by',
   yesForHaGuests: 'Yes (HA guests)',
-  toleranceUncertain: 'Uncertain',
-  calculating: 'Calculating',
   whatIf: 'What If…',
   manager: 'HA manager',
   haStack: 'HA stack',

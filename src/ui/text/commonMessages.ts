@@ -2,10 +2,10 @@ import { defineMessages } from '../../base/messageCatalog.ts';
 
 /** Labels that several views and pages share. */
 export const commonMessages = defineMessages('common', {
-  notReported: 'Not reported',
   actorVia: '{actor} via {user}',
   wasStopped: 'Was stopped',
-  unknown: 'Unknown',
+  unknown: 'Not checked',
+  checking: 'Checking…',
   none: 'None',
   yes: 'Yes',
   no: 'No',

@@ -123,7 +123,7 @@ function rollUp(
   const isComplete = state === 'read' && droppedRows === 0 && missingPrivilege === null;
   const total = tally.total === 0 && !isComplete ? [] : [String(tally.total - templates)];
   const partialFact = { text: treeMessages.othersNotReported(), shorterTexts: [treeMessages.incomplete()] };
-  const hiddenFacts = missingPrivilege === null ? [] : [isEmpty ? commonMessages.notReported() : partialFact];
+  const hiddenFacts = missingPrivilege === null ? [] : [isEmpty ? commonMessages.unknown() : partialFact];
   const unsupportedFacts = state === 'unsupported' && tally.total === 0 ? [treeMessages.notSupported()] : [];
   const staleFacts = unsupportedFacts.length === 0 ? [treeMessages.lastKnown()] : [];
   const stateCounts = isOutdated

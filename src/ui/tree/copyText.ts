@@ -90,7 +90,7 @@ export function clusterSummary(model: FleetModel, clusterId: string, nowMs: numb
     `- ${clusterLabelMessages.haStack()}: ${escapeCopiedMarkdown(stateText(context.fencing, nowMs))}`,
     `- ${commonMessages.nodes()}: ${nodesText(model, clusterId, context)}`,
     `- ${clusterLabelMessages.haResources()}: ${tallyText(displayedTally(model, clusterId, 'ha'), context)}`,
-    `- ${treeTooltipMessages.proxmoxVersion()}: ${escapeCopiedMarkdown(entry.record.pveVersion ?? commonMessages.notReported())}`,
+    `- ${treeTooltipMessages.proxmoxVersion()}: ${escapeCopiedMarkdown(entry.record.pveVersion ?? commonMessages.unknown())}`,
   ];
   if (alarms.length > 0)
     lines.push(

@@ -48,7 +48,6 @@ const briefStates: ReadonlyMap<unknown, () => string> = new Map<unknown, () => s
   [nodeStateMessages.starting.code, haResourceStateMessages.starting],
   [nodeStateMessages.noLrmStatus.code, treeMessages.noLrmStatus],
   [nodeStateMessages.inMinority.code, () => shortAlarmLabel('quorumLost')],
-  [stateMessages.notReported.code, commonMessages.unknown],
   [storageStateMessages.unavailableOnNodes.code, storageStateMessages.unavailable],
 ]);
 

@@ -23,7 +23,7 @@ export const treeMessages = defineMessages('tree', {
   loadingGuests: 'Loading guests…',
   loadingStorage: 'Loading storage…',
   categoryNotSupported: '{category}: Not supported by this server',
-  categoryNotReported: '{category}: Not reported',
+  categoryNotReported: '{category}: Not checked',
   categoryDroppedRows: '{category}: {count} {count:entry|entries} could not be parsed',
   categoryNoResponse: '{category}: No response',
   categoryNoResponseSince: '{category}: No response since {time}, showing last known data',
@@ -33,8 +33,8 @@ export const treeMessages = defineMessages('tree', {
   noMatches: 'No matches. Select to clear the filter.',
 
   templateCount: '{count} {count:template|templates}',
-  othersNotReported: 'Others not reported',
-  incomplete: 'Incomplete',
+  othersNotReported: 'Others not checked',
+  incomplete: 'Partly checked',
   affected: '{count} affected',
   notSupported: 'Not supported',
   lastKnown: 'Last known',
@@ -72,7 +72,7 @@ export const treeMessages = defineMessages('tree', {
   requestedState: 'Requested: {state}',
   shared: 'Shared',
   resourceCount: '{count} {count:resource|resources}',
-  failbackNotReported: 'Failback not reported',
+  failbackNotReported: 'Failback not checked',
   noFailback: 'No failback',
 
   haResource: 'HA resource',
@@ -84,9 +84,9 @@ export const treeMessages = defineMessages('tree', {
 
   groupAutomatic: 'Automatic (Under Each Node)',
   groupByPool: 'Pool',
-  nodeNotReported: 'Node not reported',
-  stateNotReported: 'State not reported',
-  poolNotReported: 'Pool not reported',
+  nodeNotReported: 'Node not checked',
+  stateNotReported: 'State not checked',
+  poolNotReported: 'Pool not checked',
   noPool: 'No pool',
 
   demo: 'Demo',

@@ -26,7 +26,7 @@ export const treeTooltipMessages = defineMessages('treeTooltip', {
   invalidPriority: 'invalid',
   lock: 'Lock',
   cpuOfCores: '{percent} of {count} {count:core|cores}',
-  memoryUsageUnknown: '{total} total, usage unknown',
+  memoryUsageUnknown: '{total} total, usage not checked',
   tags: 'Tags',
   pool: 'Pool',
   crmState: 'CRM state',

@@ -124,7 +124,7 @@ function facts(lines: readonly FactLine[]): string {
     .filter(([, value]) => value !== undefined)
     .map(
       ([label, value]) =>
-        `- ${label}: ${value === null ? commonMessages.notReported() : escapeMarkdown(String(value), 200)}`,
+        `- ${label}: ${value === null ? commonMessages.unknown() : escapeMarkdown(String(value), 200)}`,
     )
     .join('\n');
 }

@@ -50,6 +50,18 @@ describe('the message catalogs', () => {
     );
   });
 
+  it('label missing data only as being checked or as not checked', () => {
+    const synonyms =
+      /^(?:\{count\} )?(?:unknown|uncertain|data incomplete|not (?:loaded|reported|run)(?: yet)?)$/i;
+    const offenders = messages().filter(
+      ({ code, template }) => synonyms.test(template) && !code.startsWith('cliRecord.'),
+    );
+    assert.deepEqual(
+      offenders.map(({ code }) => code),
+      [],
+    );
+  });
+
   it('contain no malformed placeholder', () => {
     const malformed = messages().filter(({ template }) =>
       parseTemplate(template).some((part) => typeof part === 'string' && /[{}]/.test(part)),

@@ -5,8 +5,8 @@ export const approvalRequestMessages = defineMessages('approvalRequest', {
   notAllowed: 'Not allowed.',
   invalidState: 'The request is not in the required state.',
   notApproved: 'The request has not been approved.',
-  cannotDecide: 'Approving or rejecting requests requires the {permission} permission.',
-  cannotExecute: 'Executing this request requires the {permission} or {decidePermission} permission.',
+  cannotDecide: 'Approving or rejecting requests requires the approver role.',
+  cannotExecute: 'Executing this request requires the operator or approver role.',
   requesterUnknown:
     'The NetBox user who requested this deletion is unknown, so the approver could be the same person. Reject this request and request the deletion with your own key. To identify future requesters, allow the NetBox token to view branches, apply jobs, deletion requests and users.',
   ownRequest: 'You created this request, so another person must approve it.',

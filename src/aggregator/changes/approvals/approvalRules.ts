@@ -30,8 +30,7 @@ export function canDecide(
   actor: IntentActor,
   settings: IntentSettings,
 ): ActionPermission {
-  if (!actor.has(decidePermission))
-    return deny('permission_missing', approvalRequestMessages.cannotDecide({ permission: decidePermission }));
+  if (!actor.has(decidePermission)) return deny('permission_missing', approvalRequestMessages.cannotDecide());
   if (!isAcceptedApprover(actor.actor, settings))
     return deny('person_required', approvalRequestMessages.personRequired());
   if (!settings.selfApprovalAllowed && mayBeRequester(actor.actor, record, settings.people))
@@ -77,7 +76,7 @@ export function canReject(
   settings: IntentSettings,
 ): ActionPermission {
   if (!actor.has(decidePermission) && !isLinkedToRequester(actor.actor, record, settings.people))
-    return deny('permission_missing', approvalRequestMessages.cannotDecide({ permission: decidePermission }));
+    return deny('permission_missing', approvalRequestMessages.cannotDecide());
   if (record.state === 'executing' || record.state === 'succeeded')
     return deny('wrong_state', approvalRequestMessages.notRejectable({ state: record.state }));
   return allowed;
@@ -91,10 +90,7 @@ export function canExecute(
 ): ActionPermission {
   const permission = actionOf(record).permission(record.kind);
   if (!actor.has(permission) && !actor.has(decidePermission))
-    return deny(
-      'permission_missing',
-      approvalRequestMessages.cannotExecute({ permission, decidePermission }),
-    );
+    return deny('permission_missing', approvalRequestMessages.cannotExecute());
   if (record.state !== 'approved')
     return deny('wrong_state', approvalRequestMessages.notExecutable({ state: record.state }));
   return hasApproval(record, settings);

@@ -2,7 +2,7 @@ import { defineMessages } from '../../../base/messageCatalog.ts';
 
 /** Blockers and results of the operations on HA resources, groups, rules and the HA stack. */
 export const haStepMessages = defineMessages('haStep', {
-  notReported: 'not reported',
+  notReported: 'not checked',
   stackStatus: 'HA is {state}.',
   stackStatusUnknown: 'HA did not report its state.',
   resourceStatus: 'The HA state is "{state}".',

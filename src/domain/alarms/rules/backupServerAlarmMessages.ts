@@ -5,7 +5,7 @@ export const backupServerAlarmMessages = defineMessages('backupServerAlarm', {
   unreachable: 'Backup server {server} is unreachable',
   usedBy: 'It keeps the backups of {clusters}.',
   unreachableNextStep:
-    'Check the server and the network. With mayBeOff, a server can be off for up to maxCopyLagDays.',
+    'Check the server and the network. If the server is switched off on purpose, allow that in its configuration.',
   certificateNextStep: 'If its certificate was replaced, update the fingerprint or the CA in its settings.',
   tokenExpiry: 'API token for backup server {server} valid only until {date}',
   tokenExpiryExplanation: 'The server cannot be monitored after {id} has expired.',

@@ -11,7 +11,7 @@ export const capacityAlarmMessages = defineMessages('capacityAlarm', {
     '{count} running {count:guest has|guests have} disks on this storage, and cannot be restarted, migrated or backed up.',
   disabledWithJobs: 'The next run of the backup {count:job|jobs} {jobs} will fail.',
   disabledNextStep:
-    'Enable the storage in Proxmox (Datacenter > Storage). If it is enabled only for its backups, list it under intentionallyOff in the configuration.',
+    'Enable the storage in Proxmox (Datacenter > Storage). If it is enabled only for its backups, mark it as intentionally off in the configuration.',
   containersNotReserved:
     'ZFS reserves no space for containers, so they will get write errors when the storage is full.',
   inPool:

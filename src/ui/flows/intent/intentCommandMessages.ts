@@ -64,7 +64,7 @@ export const intentCommandMessages = defineMessages('intentCommand', {
 
   selectServerForRules: 'Select a server to change its approval rules',
   rulesRequireAdmin:
-    '{actor} cannot change the approval rules on {name}. This requires the "admin" permission.',
+    '{actor} cannot change the approval rules on {name}. This requires the administrator role.',
   rulesTitle: 'Approval Rules for {name}',
   selectRule: 'Select a rule to change. Rules apply to all users of this server.',
   selfApprovalEnabled: 'Users can now approve their own requests.',

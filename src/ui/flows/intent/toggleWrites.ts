@@ -29,7 +29,7 @@ export async function turnOnWrites(context: FlowContext, argument: unknown): Pro
   const me = await callServer(active, (intent) => intent.me());
   if (!hasPermission(me, 'admin', entry.record.key))
     throw new UserFacingError(
-      availabilityMessages.missingPermission({ connection: active.name, permission: 'admin' }),
+      availabilityMessages.missingPermission({ connection: active.name, role: 'administrator' }),
     );
   const token = await reviewToken(context, entry);
   if (token === 'canceled') return;

@@ -53,7 +53,7 @@ export const haCommandMessages = defineMessages('haCommand', {
   priorityHint: 'HA prefers higher values.',
   hasImpact: 'Review these effects before you apply the change.',
   resourceLocation: '{state} on {node}',
-  resourceStateUnknown: 'Unknown state',
+  resourceStateUnknown: 'State not checked',
   tooFewResources: 'This cluster does not have enough HA resources for this rule. Add guests to HA first.',
   ruleExists: 'A rule named {name} already exists.',
   groupExists: 'A group named {name} already exists.',

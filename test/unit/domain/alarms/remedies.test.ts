@@ -69,7 +69,7 @@ describe('actions of an alarm', () => {
     });
     const reason = availabilityMessages.missingPermission({
       connection: 'Office',
-      permission: 'operate_guests',
+      role: 'operator',
     });
     assert.deepEqual(buttons(), [
       [alarmMessages.migrateGuest(), reason],

@@ -122,8 +122,8 @@ describe('a list in which no row could be parsed', () => {
     assert.deepEqual(
       stack?.facts.map(({ label, value }) => [label, value]),
       [
-        [clusterLabelMessages.haResources(), commonMessages.notReported()],
-        [clusterLabelMessages.rules(), commonMessages.notReported()],
+        [clusterLabelMessages.haResources(), commonMessages.unknown()],
+        [clusterLabelMessages.rules(), commonMessages.unknown()],
       ],
     );
   });

@@ -58,7 +58,7 @@ function page(
 /** The value of a fact on the HA card. */
 const fact = (model: GuestPageModel, label: string): string | undefined =>
   model.ha.facts.find((candidate) => candidate.label === label)?.value;
-const notReported = commonMessages.notReported();
+const notReported = commonMessages.unknown();
 const activeRule = `db-apart (${placementStateMessages.active()})`;
 const breadcrumb = [
   { label: 'prod', action: { kind: 'open', id: 'cluster:demo.prod' } },

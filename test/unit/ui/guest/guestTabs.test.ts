@@ -121,8 +121,8 @@ describe('the summary of the guest page', () => {
   it('does not draw rates that an older server omits', async () => {
     const load = [{ timeSeconds: 1, cpuRatio: 0.5, memoryBytes: 1, maxMemoryBytes: 2 }];
     assert.deepEqual((await tilesOf({ detail: { load } })).slice(2), [
-      { label: messages.networkRates(), value: commonMessages.notReported() },
-      { label: messages.diskRates(), value: commonMessages.notReported() },
+      { label: messages.networkRates(), value: commonMessages.unknown() },
+      { label: messages.diskRates(), value: commonMessages.unknown() },
     ]);
   });
 

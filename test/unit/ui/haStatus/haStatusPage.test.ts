@@ -28,7 +28,6 @@ import { bannerMessages } from '../../../../src/ui/banners/bannerMessages.ts';
 import { haFieldMessages } from '../../../../src/ui/haStatus/haFieldMessages.ts';
 import { haStatusMessages } from '../../../../src/ui/haStatus/haStatusMessages.ts';
 import { haTableMessages } from '../../../../src/ui/haStatus/haTableMessages.ts';
-import { clusterLabelMessages } from '../../../../src/ui/text/clusterLabelMessages.ts';
 import { commonMessages } from '../../../../src/ui/text/commonMessages.ts';
 import {
   buildCluster,
@@ -78,7 +77,7 @@ const row = (model: FullHaStatus, table: keyof FullHaStatus['tables'], id: strin
   model.tables[table].rows.find((candidate) => candidate.id === id);
 
 const unknown = commonMessages.unknown();
-const notReported = commonMessages.notReported();
+const notReported = commonMessages.unknown();
 const online = nodeStateMessages.online();
 const lrmActive = haStackStateMessages.lrmActive();
 const staleNoQuorum = haTableMessages.staleNoQuorum({ cluster: 'prod' });
@@ -97,7 +96,7 @@ describe('the HA tab', () => {
       model.header.cards.map(({ id, state }) => `${id}: ${state.label} (${state.tone})`),
       [
         `quorum: ${quorateLabel()} (ok)`,
-        `failureTolerance: ${clusterLabelMessages.calculating()} (busy)`,
+        `failureTolerance: ${commonMessages.checking()} (busy)`,
         `stack: ${haStackStateMessages.armed()} (ok)`,
         `manager: ${haStackStateMessages.master({ node: 'pve1' })} (neutral)`,
         `cluster: ${haStatusMessages.version({ version: '9.1.4' })} (neutral)`,

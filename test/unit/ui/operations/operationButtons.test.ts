@@ -124,7 +124,7 @@ describe('the buttons of a guest', () => {
     assert.deepEqual(
       ha(snapshot({ permissions: ['view'] })),
       disabled(
-        availabilityMessages.missingPermission({ connection: 'Office', permission: 'manage_ha' }),
+        availabilityMessages.missingPermission({ connection: 'Office', role: 'operator' }),
         'add_to_ha',
       ),
     );
@@ -174,7 +174,7 @@ describe('the buttons of a guest', () => {
       reasons('node:demo.prod/pve1', snapshot())[0] ?? '',
       messagePattern(availabilityMessages.someUnavailable, {
         commands: new RegExp(`${titles('reboot_node')}.*`),
-        reason: availabilityMessages.missingPermission({ connection: 'Office', permission: 'operate_nodes' }),
+        reason: availabilityMessages.missingPermission({ connection: 'Office', role: 'operator' }),
       }),
     );
   });

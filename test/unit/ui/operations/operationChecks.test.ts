@@ -45,7 +45,7 @@ describe('the checks before an operation', () => {
     });
     assert.match(
       checkWriteAccess(snapshot({ permissions: ['view'] }), 'lab')?.text ?? '',
-      messagePattern(availabilityMessages.missingPermission, { permission: 'operate_guests' }),
+      messagePattern(availabilityMessages.missingPermission, { role: 'operator' }),
     );
     assert.match(
       checkWriteAccess({ ...snapshot({}), supportsChanges: false }, 'lab')?.text ?? '',

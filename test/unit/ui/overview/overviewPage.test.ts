@@ -303,7 +303,7 @@ describe('the Overview', () => {
     monitor.dispose();
   });
 
-  it('warns of an approximate failure tolerance only during an outage', async () => {
+  it('gives an approximate failure tolerance, also during an outage', async () => {
     const cluster = { freshness: { consecutiveFailures: 1 } };
     const view = openOverview(
       buildSite('a', { nodeCount: 5, cluster }),
@@ -311,10 +311,7 @@ describe('the Overview', () => {
     );
     const monitor = new PredictionMonitor(view.model, view.clock);
     await view.clock.advance(10_000);
-    assert.deepEqual(view.column(messages.tolerance()), [
-      clusterLabelMessages.toleranceUncertain(),
-      messages.probably(),
-    ]);
+    assert.deepEqual(view.column(messages.tolerance()), [messages.probably(), messages.probably()]);
     monitor.dispose();
   });
 

@@ -682,7 +682,7 @@ describe('clusters tree', () => {
     for (const part of [
       escapeMarkdown(haResourceStateMessages.errorExplanation()),
       `**${treeTooltipMessages.nextStep()}:** ${escapeMarkdown(haResourceStateMessages.errorNextStep())}`,
-      `- ${haFieldMessages.maxRestart()}: 0\n- ${haFieldMessages.maxRelocate()}: ${commonMessages.notReported()}`,
+      `- ${haFieldMessages.maxRestart()}: 0\n- ${haFieldMessages.maxRelocate()}: ${commonMessages.unknown()}`,
       escapeMarkdown(treeTooltipMessages.updatedAtFromNode({ time, node: 'pve1' })),
       escapeMarkdown(treeTooltipMessages.viaConnection({ connection: 'demo' })),
     ])
@@ -711,8 +711,8 @@ describe('clusters tree', () => {
       (await tree.tooltip('group:demo.prod/db')).markdown,
       [
         `- ${commonMessages.nodes()}: pve1\\:2, pve2\\:${treeTooltipMessages.invalidPriority()}`,
-        `- ${haFieldMessages.restricted()}: ${commonMessages.notReported()}`,
-        `- ${haFieldMessages.failback()}: ${commonMessages.notReported()}`,
+        `- ${haFieldMessages.restricted()}: ${commonMessages.unknown()}`,
+        `- ${haFieldMessages.failback()}: ${commonMessages.unknown()}`,
       ].join('\n'),
     );
   });
