@@ -28,7 +28,11 @@ import { runSyncCommand } from './syncCommand.ts';
 import { runTestNotificationCommand } from './testNotificationCommand.ts';
 import { runWritesCommand } from './writesCommand.ts';
 
-/** Registers the aggregator's subcommands. */
+/**
+ * Registers the aggregator's subcommands.
+ *
+ * `check`, `status` and `backup` never migrate the store, because a server of another version may be using it.
+ */
 
 /** A command that does one job and exits. */
 export interface Subcommand {

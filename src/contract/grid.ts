@@ -1,4 +1,8 @@
-/** Input events, row limits and column types of the grid, a webview table that loads only its visible rows. */
+/**
+ * Input events, row limits and column types of the grid, a webview table that loads only its visible rows.
+ *
+ * The guest table can have 100,000 rows, so the host sorts and filters them in short slices.
+ */
 
 /**
  * The inputs of a grid, and their values:

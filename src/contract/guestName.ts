@@ -14,7 +14,10 @@ export interface NamedGuest {
   readonly name?: string | null | undefined;
 }
 
-/** Writes a guest as every screen and message does: "VM 101 (web-1)". Without a type, it starts with "VMID". */
+/**
+ * Writes a guest as every screen and message does: "VM 101 (web-1)". Without a type, it starts with "VMID".
+ * Lists in alarms use only the name, for brevity, and findings about the HA configuration quote its IDs.
+ */
 export function guestLabel({ kind, vmid, name }: NamedGuest): string {
   const id = `${prefixes.get(kind ?? '') ?? 'VMID '}${vmid}`;
   return name ? `${id} (${plainText(name, 60)})` : id;

@@ -2,7 +2,13 @@ import type { HaEventFields } from './haEvent.ts';
 import type { LrmRecord, ManagerRecord, ServiceConfig, StoredManagerRecord } from './haRecords.ts';
 import type { Section } from './rules/sections.ts';
 
-/** The interface between the simulated HA daemons and their cluster. */
+/**
+ * The interface between the simulated HA daemons and their cluster.
+ *
+ * The engine is a deterministic model of Proxmox's HA stack, written from its documentation and observed behavior.
+ * Its CRM and LRMs access the cluster only through this interface, so scenario replays and the simulator host the
+ * same daemons.
+ */
 
 /** The cluster filesystem could not be read or written. */
 export class StoreError extends Error {}

@@ -33,6 +33,9 @@ const retryIntervalMs = 10_000;
 /**
  * Authenticates session tokens, and keeps checking the sessions that are in use. As with keys, reads use a cache that
  * lags the store by up to two seconds, and writes check the store.
+ *
+ * A session belongs to a key or a person. Streams and consoles belong to the session, but runs and the journal refer
+ * to its owner.
  */
 export class SessionVerifier implements Disposable {
   readonly #options: SessionVerifierOptions;

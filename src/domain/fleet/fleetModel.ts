@@ -21,7 +21,12 @@ import type { WritePermissions } from '../model/writePermissions.ts';
 import type { FailureTolerance } from '../states/failureTolerance.ts';
 import type { StoreChange } from '../store/fleetStore.ts';
 
-/** The fleet model: the records of all connections with their health, alarms and background results. */
+/**
+ * The fleet model: the records of all connections with their health, alarms and background results.
+ *
+ * A record's state is evaluated once, when it or its cluster changes. Alarm rules are stateless; `model/` tracks the
+ * history that they need. An exception in a rule affects only its cluster.
+ */
 
 export { parseFleetId, toFleetId } from '../model/fleetIds.ts';
 export type { ClusterEntry, ConnectionKind, ModelConnection } from '../model/fleetRecordLookup.ts';

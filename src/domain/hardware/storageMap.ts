@@ -41,7 +41,12 @@ interface ServedData {
 /** These types spread their data over several servers. */
 const distributedTypes = ['rbd', 'cephfs', 'glusterfs', 'drbd'];
 
-/** The one model of what is stored on what in a cluster: volume, storage, pool, disk and machine. */
+/**
+ * The one model of what is stored on what in a cluster: volume, storage, pool, disk and machine.
+ *
+ * Each part has a list of possible places, so weak evidence stays an alternative, and `lostHardware.ts` calls a part
+ * lost only if all of them are.
+ */
 export class StorageMap {
   readonly site: Site;
   readonly nodes: readonly string[];

@@ -31,7 +31,10 @@ const limit = 50;
 const timeoutMs = 60_000;
 const hoursAgo = (hours: number): number => systemClock.now() - hours * 3_600_000;
 
-/** The tools by name. They are listed explicitly, because neither its method nor its permission shows that a route only reads. */
+/**
+ * The tools by name. They are listed explicitly, because neither its method nor its permission shows that a route only reads.
+ * A tool only calls routes with its caller's credential.
+ */
 export const queryTools: Readonly<Record<string, QueryTool>> = {
   list_clusters: defineTool('List Clusters', messages.clusters(), list, (_call, { offset }, clusters) => ({
     clusters: problemsFirst(clusters, ({ headline }) => headline !== null).slice(offset),

@@ -7,7 +7,11 @@ import { inferredOwnership } from './legacyOwnership.ts';
 import type { Origin, Ownership } from './ownershipRecord.ts';
 import { fingerprintOf, naturalKeys } from './valueFingerprint.ts';
 
-/** Determines which fields of a NetBox object the sync owns and may overwrite. */
+/**
+ * Determines which fields of a NetBox object the sync owns and may overwrite.
+ *
+ * `mayWrite` decides every write.
+ */
 
 const origins: readonly unknown[] = ['created', 'adopted', 'linked'] satisfies Origin[];
 

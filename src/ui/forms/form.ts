@@ -4,7 +4,12 @@ import type { Block } from '../../contract/page.ts';
 import type { Banner } from '../../contract/pageElements.ts';
 import type { FormFields } from './formFields.ts';
 
-/** What a form implements. The form page supplies the rest: drafts, validation, replanning and submitting. */
+/**
+ * What a form implements. The form page supplies the rest: drafts, validation, replanning and submitting.
+ *
+ * The page makes a new plan for each set of values, and a plan can submit only its own values. The create and edit
+ * commands plan a draft: an intent document without a file.
+ */
 
 /** @template Request the parsed values, as JSON. Equal requests have equal plans. */
 export interface Form<Request> {

@@ -14,7 +14,10 @@ import { arrivalsByNode, nodeGuests } from './mapGuests.ts';
 import { nodeMemory } from './mapMemory.ts';
 import { mapMessages } from './mapMessages.ts';
 
-/** Builds the map of a cluster: its current state, with some changes drawn on top. */
+/**
+ * Builds the map of a cluster: its current state, with some changes drawn on top.
+ * A failover, What If and previews differ only in the changes that they draw on it.
+ */
 export function clusterMap(
   model: FleetModel,
   entry: ClusterEntry,

@@ -5,7 +5,11 @@ import type { BadgeLetter } from '../text/rowFormatting.ts';
 import type { ClusterOrder } from './clusterOrder.ts';
 import type { GuestGrouping } from './guestGrouping.ts';
 
-/** The public types of the Clusters tree. */
+/**
+ * The public types of the Clusters tree.
+ *
+ * Parent rows in the tree show no fast-changing values, because a refresh invalidates the open menu of a child.
+ */
 
 /** A formatted row. The label identifies the object, and the description shows its state. */
 export interface TreeRow {

@@ -7,7 +7,12 @@ import type {
 } from '../../store/records/incident.ts';
 import type { ChannelChanges, ChannelState } from '../../store/records/outboxStore.ts';
 
-/** The in-memory copy of a notification channel's open incidents and unsent events. */
+/**
+ * The in-memory copy of a notification channel's open incidents and unsent events.
+ *
+ * An incident and its event are stored in one transaction, which also verifies the lease. If the store fails,
+ * processes send from memory.
+ */
 
 /** Beyond this number of unsent events, the oldest are dropped. */
 const maxOutboxEntries = 10_000;

@@ -9,6 +9,9 @@ import { authorize, type StepContext, type StepResult } from './stepContext.ts';
 /**
  * Executes each migration, shutdown, start and reboot of a rolling update as an ordinary single-step run, which checks,
  * logs, sends and verifies its call. Crash recovery only looks up the result, so no call bypasses the safety checks.
+ *
+ * After a crash, the parent rechecks its gates before it retries. A reboot that Proxmox may have received is never
+ * repeated.
  */
 
 /** Transient reasons why a step was not sent. The step is retried. */

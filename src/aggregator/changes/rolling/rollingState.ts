@@ -11,6 +11,10 @@ import type { Leftover, RollingGuest } from '../../../contract/rolling/rollingUp
 /**
  * The stored state of a rolling update. It is one JSON document, so that each transition is one compare-and-set. Later
  * versions must be able to continue from it. Times are epoch milliseconds.
+ *
+ * A step never blocks. It reads the live cluster, and is evaluated again at the next poll or after a crash. A
+ * compare-and-set of the document precedes every call, so a pause, a cancellation or a takeover prevents the next
+ * one. Resuming never overrides unknown health, an offline node, a loss of quorum or blocked Ceph I/O.
  */
 
 export interface StepState {

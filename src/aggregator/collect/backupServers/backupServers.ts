@@ -25,7 +25,12 @@ export interface BackupServersOptions
 /** A request accepts data that is this many polls of a cluster old. */
 const maxAgeFactor = 3;
 
-/** Polls the backup servers while the clusters are polled, and gives each cluster its part of their content. */
+/**
+ * Polls the backup servers while the clusters are polled, and gives each cluster its part of their content.
+ *
+ * A server's lists replace those of the matching storages. Its alarms belong to no cluster, and name the alarms that
+ * they explain.
+ */
 export class BackupServers implements Disposable {
   readonly #changed = new Emitter<void>();
   /** Fires after each poll of a server. */

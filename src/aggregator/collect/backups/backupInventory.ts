@@ -14,7 +14,12 @@ import type { StorageConfig } from '../storage/storageSites.ts';
 import { storageConfigSchema } from '../storage/storageSites.ts';
 import { changedRows } from './changedRows.ts';
 
-/** Keeps the last known guests of each cluster with their backups, as one stored row per guest. */
+/**
+ * Keeps the last known guests of each cluster with their backups, as one stored row per guest.
+ *
+ * With these rows, `domain/backups` can predict a loss while the cluster is down. A guest's row also holds its
+ * inspection, which is used after a restart only for an unchanged guest and list.
+ */
 
 const savedSchema = z.object({
   storages: z.array(storageConfigSchema),

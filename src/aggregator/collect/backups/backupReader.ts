@@ -31,7 +31,12 @@ import { type ScheduledJob, toScheduledJob } from './scheduledJob.ts';
 import type { ServerBackups } from './serverBackups.ts';
 import { StoredEvidenceCache } from './storedEvidenceCache.ts';
 
-/** Reads everything that the records of a cluster's backups rest on, and tracks what has changed. */
+/**
+ * Reads everything that the records of a cluster's backups rest on, and tracks what has changed.
+ *
+ * A new input must raise the reader's `revision` or name its guest; a seeded test compares the records with a fresh
+ * evaluation.
+ */
 
 const minuteMs = 60_000;
 

@@ -16,7 +16,11 @@ import { backupKindOf } from './backupListing.ts';
 import type { NewVolumes } from './storedEvidence.ts';
 import { backupNameOf, checksOf, lastCheckOf, mayShareDamage, parseSnapshotName } from './testedBackups.ts';
 
-/** The one verdict on a backup, which alarms, pages, approvals and restores share. */
+/**
+ * The one verdict on a backup, which alarms, pages, approvals and restores share.
+ *
+ * Approvals give it live evidence, and `backupInspector.ts` cached evidence.
+ */
 
 /** The guest that backups are compared with. Times are epoch seconds. */
 export interface BackupSubject {

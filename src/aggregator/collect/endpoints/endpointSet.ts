@@ -27,7 +27,11 @@ import { ClusterCaCheck } from './clusterCaCheck.ts';
 import { ClusterIdentity } from './clusterIdentity.ts';
 import { classifyFailure } from './failureCategory.ts';
 
-/** Failover between the addresses of one cluster. */
+/**
+ * Failover between the addresses of one cluster.
+ *
+ * A failure below `/nodes/{node}` is attributed to that node. Contradictory responses indicate a partition.
+ */
 
 /** A cluster address that is used for both reads and writes. */
 export type EndpointAddressConfig = AddressConfig<PveEndpoint>;

@@ -10,7 +10,12 @@ import type { FleetCollector, ListResult } from '../collector.ts';
 import { ClusterEventRecorder } from './clusterEventRecorder.ts';
 import { SettingsRecorder } from './settingsRecorder.ts';
 
-/** Records the timeline of all clusters, and prunes old events. */
+/**
+ * Records the timeline of all clusters, and prunes old events.
+ *
+ * Each subject's last known state advances by compare-and-set, so restarts and several aggregators record each event
+ * once.
+ */
 
 export interface HistoryRecorderOptions {
   readonly collector: Pick<FleetCollector, 'snapshot' | 'onDidChange' | 'watch'>;

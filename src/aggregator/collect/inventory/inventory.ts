@@ -39,6 +39,9 @@ export interface InventoryOptions {
 /**
  * Distinguishes deleted guests and storages from hidden ones. Proxmox silently omits what the caller may not see, and
  * cached privileges can be older or newer than a list, so every object that vanishes is checked on its own.
+ *
+ * A guest or storage that vanishes is `unlisted`, and keeps its state, until its deletion is confirmed. The token's
+ * privileges show whether a list is empty or hidden (`access/`).
  */
 export class Inventory implements Subject<{ inventory: SavedInventory }> {
   readonly #options: InventoryOptions;

@@ -20,7 +20,12 @@ import type { ClusterLayout } from './clusterLayout.ts';
 import { listNodeVolumes, type NodeVolumes } from './nodeVolumes.ts';
 import { detectReplicationDelay, isFailing, toReplica, toSyncMs } from './replicationState.ts';
 
-/** Reads a cluster's replication jobs, their states, the causes of their failures and the volumes on their targets. */
+/**
+ * Reads a cluster's replication jobs, their states, the causes of their failures and the volumes on their targets.
+ *
+ * The list is part of the cluster's record, and `model/replicationRecords.ts` derives the older lists from it.
+ * Checks before a write still read the job's state live.
+ */
 
 const maxConcurrency = 4;
 

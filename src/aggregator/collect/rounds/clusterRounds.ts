@@ -25,7 +25,11 @@ import { dueSections } from './dueSections.ts';
 import { FreshnessTracker } from './freshnessTracker.ts';
 import { quorumSections, RoundReads } from './roundReads.ts';
 
-/** Reads a cluster's lists in each polling round, and keeps their last known rows. */
+/**
+ * Reads a cluster's lists in each polling round, and keeps their last known rows.
+ *
+ * While the HA status is slow, membership is read on its own.
+ */
 
 /** Lists that rarely change are read once in this many rounds. */
 const fullRoundInterval = 6;

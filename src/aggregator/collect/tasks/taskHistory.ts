@@ -37,6 +37,9 @@ export interface NodeTasksEvent {
 /**
  * The tasks of one cluster. `/cluster/tasks` reports new ones quickly but is short, so the nodes' own lists are read as
  * well. They fill its gaps, and restore the history after a restart.
+ *
+ * Backups, failed and missed starts, failed thaws and failing tasks are rules on it. A failure is first reported
+ * only if no later task can be missing. Pages read their tasks live.
  */
 export class TaskHistory {
   readonly index = new TaskIndex();

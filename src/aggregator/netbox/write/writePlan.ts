@@ -16,7 +16,12 @@ import { netboxSyncMessages } from '../netboxSyncMessages.ts';
 import { BatchWriter, type WriteFailure } from './batchWriter.ts';
 import { forEachInWriteOrder, isWrittenExclusively } from './writeOrder.ts';
 
-/** Writes the changes of a plan to NetBox. */
+/**
+ * Writes the changes of a plan to NetBox.
+ *
+ * The preview and the write use the same plan. All state is in NetBox, so the next run completes an interrupted one.
+ * The sync's lease is confirmed before every write (`syncLocks.ts`).
+ */
 
 export interface WriteOptions {
   readonly clock: Clock;
