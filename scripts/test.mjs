@@ -16,7 +16,7 @@ Suites: ${suiteNames.join(', ')}.
 A suite runs whole, unless it follows \`quick\` or \`landing\`.
 \`oldest\` is the host suite in the oldest supported editor, and \`netbox\` uses a real NetBox. Both are installed when
 they are first needed, which takes minutes.
-\`pve\` is the acceptance suite for a disposable Proxmox VE cluster and runs only when it is named; see CONTRIBUTING.md.
+\`pve\` is the acceptance suite for a disposable Proxmox VE cluster and runs only when it is named; see docs/testing.md.
 \`pve-simulated\` runs the same tests against the simulator.
 Ends with one line: N passed, N failed, N skipped.
 

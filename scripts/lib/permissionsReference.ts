@@ -25,7 +25,7 @@ const descriptions: Readonly<Record<Permission, string>> = {
 export function permissionsPage(): string[] {
   return [
     '# Permissions and roles',
-    '[Access](../admin/access.md) explains how to assign them, and [HTTP API](http-api.md) lists what each route requires. Some permissions can [lose data without an approval](../guide/plans-and-approvals.md#what-a-single-key-can-destroy).',
+    '[Access](../admin/access.md) explains how to assign them, and [HTTP API](http-api.md) lists what each route requires. Some permissions can [lose data without an approval](security-model.md#what-a-single-key-can-destroy).',
     table(
       ['Permission', 'Allows', ...roles.map((role) => `\`${role}\``)],
       permissions.map((permission) => [

@@ -134,7 +134,7 @@ function metricsPage(): string[] {
     ].join('\n');
   return [
     '# Metrics',
-    'See [Prometheus](../guide/alarms.md#prometheus) for how to scrape them.',
+    'See [Prometheus](../guide/automation.md#prometheus) for how to scrape them.',
     '## Clusters',
     'Each series has the label `cluster`.',
     table([...clusterMetrics, ...storageMetrics]),

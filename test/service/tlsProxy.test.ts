@@ -26,9 +26,9 @@ const key = 'a-key-of-at-least-thirty-two-characters';
 
 /** Returns a proxy's example configuration from the manual. */
 function exampleOf(program: string): string {
-  const manual = readFileSync(path.join(rootDir, 'docs', 'admin', 'access.md'), 'utf8');
+  const manual = readFileSync(path.join(rootDir, 'docs', 'admin', 'tls.md'), 'utf8');
   const example = manual.split(`\`\`\`${program}\n`)[1]?.split('```')[0];
-  assert.ok(example, `docs/admin/access.md has an example for ${program}`);
+  assert.ok(example, `docs/admin/tls.md has an example for ${program}`);
   return example;
 }
 

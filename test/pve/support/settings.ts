@@ -38,7 +38,7 @@ const variables = z.object({
   NODE_POWER: z.enum(['none', 'reboot', 'wake-on-lan']).default('none'),
 });
 
-/** Validated `PROXBOX_TEST_PVE_*` variables, which CONTRIBUTING.md describes. */
+/** Validated `PROXBOX_TEST_PVE_*` variables, which docs/testing.md describes. */
 export interface Settings {
   readonly clusterName: string;
   readonly url: string;
@@ -85,7 +85,7 @@ export function readSettings(env: Readonly<Record<string, string | undefined>>):
       [
         'This suite creates, moves and destroys guests on a real cluster, and needs these variables:',
         ...lines,
-        'See CONTRIBUTING.md. To run the same tests against the simulator, use: npm test -- pve-simulated',
+        'See docs/testing.md. To run the same tests against the simulator, use: npm test -- pve-simulated',
       ].join('\n'),
     );
   }

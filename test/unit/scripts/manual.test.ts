@@ -3,6 +3,7 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { referencePages } from '../../../scripts/lib/referencePages.ts';
 
 const root = new URL('../../../', import.meta.url);
+const link = /\]\((?!https?:|command:)([^)]+)\)/g;
 
 describe('the manual', () => {
   it('has current reference pages', async () => {
@@ -11,11 +12,43 @@ describe('the manual', () => {
   });
 
   it('links only to files and headings that exist', () => {
-    const broken = findInPages(/\]\((?!https?:|command:)([^)]+)\)/g, (target, page) => {
-      const url = new URL(target, page);
-      return !existsSync(url) || (url.hash !== '' && !anchorsOf(url).includes(url.hash.slice(1)));
-    });
+    const broken = findInPages(link, (target, page) => isBroken(new URL(target, page)));
     assert.deepEqual(broken, []);
+  });
+
+  it('keeps the pages and headings that released versions link to', () => {
+    const targets = read('test/released/manualLinks.txt').trim().split('\n');
+    assert.deepEqual(
+      targets.filter((target) => isBroken(new URL(target, root))),
+      [],
+    );
+  });
+
+  it('links to the new location of a moved page', () => {
+    assert.deepEqual(
+      findInPages(link, (target, page) => hasMoved(new URL(target, page))),
+      [],
+    );
+  });
+
+  it('lists every page in its index', () => {
+    const listed = [...read('docs/README.md').matchAll(link)].map(([, target]) => `docs/${target}`);
+    const unlisted = listFolder('docs').filter(
+      (page) => page.endsWith('.md') && !listed.includes(page) && !hasMoved(new URL(page, root)),
+    );
+    assert.deepEqual(unlisted, ['docs/README.md']);
+  });
+
+  it('quotes only messages of the product for troubleshooting', () => {
+    const messages = listFolder('test/wording').map(read).join('').replaceAll(/<\w+>/g, '…');
+    const quotes = [...read('docs/admin/troubleshooting.md').matchAll(/"(.+?)"/g)].map(
+      ([, text = '']) => text,
+    );
+    assert.notEqual(quotes.length, 0);
+    assert.deepEqual(
+      quotes.filter((text) => !messages.includes(text)),
+      [],
+    );
   });
 
   it('names only source paths that exist', () => {
@@ -27,6 +60,22 @@ describe('the manual', () => {
     assert.deepEqual(missing, []);
   });
 });
+
+function read(file: string): string {
+  return readFileSync(new URL(file, root), 'utf8');
+}
+
+function isBroken(url: URL): boolean {
+  return !existsSync(url) || (url.hash !== '' && !anchorsOf(url).includes(url.hash.slice(1)));
+}
+
+function hasMoved(url: URL): boolean {
+  return (
+    url.pathname.endsWith('.md') &&
+    existsSync(url) &&
+    readFileSync(url, 'utf8').startsWith('This page has moved')
+  );
+}
 
 function listFolder(folder: string): string[] {
   return readdirSync(new URL(folder, root), { recursive: true, encoding: 'utf8' }).map(
@@ -46,10 +95,12 @@ function findInPages(pattern: RegExp, isWrong: (text: string, page: URL) => bool
 }
 
 function anchorsOf(page: URL): string[] {
-  return [...readFileSync(page, 'utf8').matchAll(/^#+ (.+)$/gm)].map(([, heading = '']) =>
-    heading
-      .toLowerCase()
-      .replaceAll(/[^\w -]/g, '')
-      .replaceAll(' ', '-'),
+  return [...readFileSync(page, 'utf8').matchAll(/^#+ (.+)$|<a id="(.+?)">/gm)].map(
+    ([, heading = '', id]) =>
+      id ??
+      heading
+        .toLowerCase()
+        .replaceAll(/[^\w -]/g, '')
+        .replaceAll(' ', '-'),
   );
 }
