@@ -10,7 +10,6 @@ import { quorumStateMessages } from '../src/domain/states/quorumStateMessages.ts
 import { rollingTitle } from '../src/domain/text/rollingLabels.ts';
 import { approvalViewMessages } from '../src/ui/approvals/approvalViewMessages.ts';
 import { requestPageMessages } from '../src/ui/approvals/requestPageMessages.ts';
-import { attentionListMessages } from '../src/ui/attention/attentionListMessages.ts';
 import { changeTextMessages } from '../src/ui/changes/changeTextMessages.ts';
 import { destroyRequestMessages } from '../src/ui/changes/destroyRequestMessages.ts';
 import { clusterPageMessages } from '../src/ui/cluster/clusterPageMessages.ts';
@@ -58,7 +57,7 @@ try {
   await tree.expand('px-04');
   const overview = await showOverview();
   await overview.locator('#attention tbody tr').first().waitFor();
-  await overview.getByText(attentionListMessages.checking()).waitFor({ state: 'detached' });
+  await overview.locator('#attention').getByText(commonMessages.checking()).waitFor({ state: 'detached' });
   // Backups, Ceph and the predictions arrive later than the clusters.
   await overview.locator('#clusters .codicon-question').first().waitFor({ state: 'detached' });
   await overview.locator('#clusters').getByText(commonMessages.yes()).nth(1).waitFor();
@@ -130,7 +129,7 @@ async function recordFailure(): Promise<void> {
   await save('what-if');
   await record('The prediction: three guests restart elsewhere, and one stays down.', 5);
 
-  const alarms = (await showOverview()).locator('#alarms');
+  const alarms = (await showOverview()).locator('#attention');
   await tree.chooseInContextMenu('px-04', 'Demo > Pull the Plug');
   const outage = alarms.locator('tbody tr', { hasText: 'px-04 offline' });
   await outage.locator('[aria-expanded="false"]').first().click();

@@ -46,7 +46,7 @@ export function renderBanner(banner: Banner): TemplateResult {
   return html`<div class="banner edge-${tone} ${isOneLine === true ? 'one-line' : ''} ${banner.isPrediction === true ? 'predicted' : ''}">
     ${toneIcon(icon, tone)}
     <p title=${isOneLine === true ? [summary, reason, nextStep].filter((part) => part !== null).join('\n') : nothing}><strong>${summaryContent}</strong>
-      ${isOneLine === true && nextStep !== null ? nextStepSpan : html`${reasonSpan} ${nextStepSpan}`}</p>
+      ${isOneLine === true && nextStep !== null && !banner.isReasonRequired ? nextStepSpan : html`${reasonSpan} ${nextStepSpan}`}</p>
     <div class="actions">${actions}</div>
   </div>`;
 }

@@ -22,7 +22,8 @@ export function renderList(list: ListBlock, renderBlock: (block: Block) => Templ
     <tbody>${repeat(
       rows,
       ({ id }, index) => id ?? index,
-      (row) => html`${renderRow(row, columns)}${renderDetails(row, columns.length, renderBlock)}`,
+      (row) =>
+        html`${renderGroupHeading(row, columns.length)}${renderRow(row, columns)}${renderDetails(row, columns.length, renderBlock)}`,
     )}</tbody>
   </table>`;
 }
@@ -57,6 +58,11 @@ function renderRow(
         : html`<td class=${classOf(column)} data-title=${column?.isTitleRequired === true ? column.title : nothing}>${renderLine(cell)}</td>`;
     },
   )}</tr>`;
+}
+
+function renderGroupHeading({ groupHeading }: ListRow, columnCount: number): TemplateResult | typeof nothing {
+  if (groupHeading === undefined) return nothing;
+  return html`<tr class="group-heading"><td colspan=${columnCount}>${groupHeading}</td></tr>`;
 }
 
 function renderExpander(expander: ListRow['expander']): TemplateResult | typeof nothing {

@@ -5,14 +5,19 @@ import { moveFocus } from './moveFocus.ts';
 import { webviewMessages } from './webviewMessages.ts';
 
 /** Renders a button that opens a menu of actions. A disabled entry explains itself in its tooltip. */
-export function renderMenu({ label, isPrimary, groups }: ActionMenu): TemplateResult {
+export function renderMenu({
+  label,
+  isPrimary,
+  isIconOnly,
+  groups,
+}: ActionMenu & { readonly isIconOnly?: boolean }): TemplateResult {
   const entries = groups
     .map((group) => group.filter(isSupported))
     .filter((group) => group.length > 0)
     .map((group, index) => html`${index === 0 ? nothing : html`<hr>`}${group.map(renderEntry)}`);
   return html`<span class="menu" @keydown=${handleKey} @focusout=${closeOnBlur}>
     <button type="button" class=${isPrimary === true ? 'primary' : ''} aria-haspopup="menu" aria-expanded="false"
-      @click=${toggle}>${label}<span class="codicon codicon-chevron-down" aria-hidden="true"></span></button>
+      aria-label=${isIconOnly ? label : nothing} @click=${toggle}>${isIconOnly ? nothing : label}<span class="codicon codicon-${isIconOnly ? 'ellipsis' : 'chevron-down'}" aria-hidden="true"></span></button>
     <div role="menu" aria-label=${label} hidden>${entries}</div>
   </span>`;
 }

@@ -1,7 +1,9 @@
 import { html, nothing, type TemplateResult } from 'lit';
 import { formatDay, formatTime } from '../src/base/formatTime.ts';
 import type { Line, Span } from '../src/contract/page.ts';
+import { isSupported } from './host.ts';
 import { actionLink } from './links.ts';
+import { renderMenu } from './menuButton.ts';
 import { meter, statusMarkers } from './miniCharts.ts';
 import { stateBadge, toneIcon } from './stateBadge.ts';
 import { age, countdown, deadlineTimer, stopwatch } from './timers.ts';
@@ -48,6 +50,12 @@ function renderSpan(span: Span): RenderedSpan {
   if ('ratio' in span)
     return html`<progress max="1" .value=${span.ratio} aria-label=${span.label}></progress>`;
   if ('note' in span) return html`<span class="note">${span.note}</span>`;
+  if ('menu' in span) {
+    const { button, menu } = span;
+    return html`<span class="row-actions">${button !== null && isSupported(button) ? actionLink(button.label, button.action) : nothing}${
+      menu.groups.flat().some(isSupported) ? renderMenu({ ...menu, isIconOnly: true }) : nothing
+    }</span>`;
+  }
   if ('link' in span)
     return actionLink(
       html`${span.link}${span.accessibleLabel === undefined ? nothing : html`<span class="sr"> ${webviewMessages.linkTarget({ target: span.accessibleLabel })}</span>`}`,

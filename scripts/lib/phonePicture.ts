@@ -7,7 +7,7 @@ export async function phonePicture(): Promise<Buffer> {
     const page = await site.visitAs('administrator', '', devices.phone);
     await page.locator('#attention tbody tr').first().waitFor();
     await site.service.admin('/nodes/px-04/power', { on: false }, 'prod');
-    await page.locator('#alarms tbody tr').first().waitFor();
+    await page.locator('#attention tr.edge-fail').first().waitFor();
     const screens = [await page.screenshot()];
     await page.locator('.tab-bar a[href*="guests"]').tap();
     await page.locator('tr[data-id].edge-fail').first().waitFor();

@@ -66,6 +66,8 @@ export type Span =
   | { readonly ratio: number; readonly label: string }
   /** An additional sentence on its own line. */
   | { readonly note: string }
+  /** The actions of a row: at most one button, and a menu whose label only screen readers get. */
+  | { readonly menu: ActionMenu; readonly button: ActionButton | null }
   /** A link. `accessibleLabel` describes its target for screen readers. */
   | { readonly link: string; readonly accessibleLabel?: string; readonly action: PageAction };
 
@@ -180,6 +182,8 @@ export interface ListRow {
     readonly details: readonly Block[] | null;
   };
   readonly tone?: Tone;
+  /** A line above the row, with what it has in common with the following ones. */
+  readonly groupHeading?: string;
   /** In column order. The first cell is the row header. */
   readonly cells: readonly Line[];
 }

@@ -165,6 +165,8 @@ export interface Banner {
   readonly timedCondition?: TimedText;
   /** Keeps the banner on one line, or on a few if it reports a problem, and shows its buttons as links. */
   readonly isOneLine?: boolean;
+  /** Shows the reason even in a brief banner, because it says what will happen next. */
+  readonly isReasonRequired?: boolean;
   /** Draws the banner as an outline, so that it is not mistaken for an alarm. */
   readonly isPrediction?: boolean;
   /** At the top of a page, only this label is shown, as a badge next to the title. The text becomes its tooltip. */

@@ -1,6 +1,6 @@
 import { html, nothing, render, svg, type TemplateResult } from 'lit';
 import type { Tone } from '../contract/stateView.ts';
-import { needsAttention } from '../domain/alarms/alarmProminence.ts';
+import { countedAlarms } from '../domain/alarms/alarmProminence.ts';
 import { clusterDisplayName } from '../domain/fleet/clusterNames.ts';
 import { notReportedState } from '../domain/states/states.ts';
 import { clusterHealth } from '../domain/summary/clusterHealth.ts';
@@ -109,7 +109,7 @@ export function mountNavigation(
 }
 
 function pageLinks(context: FlowContext, current: PageAddress | null): Link[] {
-  const alarms = context.model.alarms.all().filter(needsAttention);
+  const alarms = countedAlarms(context.model.alarms.all());
   const alarmCount = {
     count: alarms.length,
     countTone: alarms.some(({ tone }) => tone === 'fail') ? 'fail' : 'warn',

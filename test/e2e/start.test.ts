@@ -53,7 +53,7 @@ describe('npm start', function () {
       assert.match((await ports.getAttribute('aria-label')) ?? '', /^No Ports Forwarded/);
 
       await overview.getByRole('button', { name: overviewMessages.simulateFailure() }).click();
-      await waitForText(overview.locator('#alarms'), guestsDown);
+      await waitForText(overview.locator('#attention'), guestsDown);
       await page.locator('.statusbar-item.error-kind[id*="proxbox.quorum"]').waitFor();
       await tree.row('prod').locator('.codicon-error').waitFor();
       assert.deepEqual(await tree.labels(), ['prod', 'edge-01', 'lab']);
@@ -62,7 +62,7 @@ describe('npm start', function () {
       await page.goto(consoleUrl);
       await page.locator('input[type=password]').fill(demoKeys[0].apiKey);
       await page.keyboard.press('Enter');
-      await waitForText(page.locator('#alarms'), guestsDown);
+      await waitForText(page.locator('#attention'), guestsDown);
     } finally {
       await browser.close();
       await program.stop();

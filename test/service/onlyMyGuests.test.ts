@@ -11,6 +11,7 @@ import { attentionRoutes } from '../../src/contract/attentionRoutes.ts';
 import { documentToDiffs, intentDocumentSchema } from '../../src/contract/intent/intentDocument.ts';
 import { queryRoutes } from '../../src/contract/queryRoutes.ts';
 import { summaryMessages } from '../../src/domain/summary/summaryMessages.ts';
+import { alarmViewMessages } from '../../src/ui/alarms/alarmViewMessages.ts';
 import { attentionListMessages } from '../../src/ui/attention/attentionListMessages.ts';
 import { missingPrivilegeBanners } from '../../src/ui/banners/dataBanners.ts';
 import { creationMessages } from '../../src/ui/drafts/creationMessages.ts';
@@ -229,7 +230,7 @@ describe('a connection for only my guests', () => {
       const other = openModel({ office: null });
       onlyConnection(other).setState({ kind: 'connecting', sinceMs: Date.now() });
       model.setConnections([...connections, ...other.model.connections]);
-      assert.ok(shows(attentionListMessages.nothingFound()));
+      assert.ok(shows(alarmViewMessages.incomplete()) && !shows(attentionListMessages.nothing()));
     } finally {
       page?.dispose();
       model.setConnections(connections);

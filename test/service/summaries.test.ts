@@ -1,8 +1,11 @@
 import assert from 'node:assert/strict';
+import { backupMessages } from '../../src/aggregator/collect/backups/backupMessages.ts';
 import { copyMark } from '../../src/aggregator/collect/testCopies/copyMark.ts';
 import { runOperatorCommandLine } from '../../src/cli/operator/operatorCommands.ts';
+import type { FleetAlarm } from '../../src/contract/model/alarms/fleetAlarm.ts';
 import { testCopyTag } from '../../src/contract/model/guests/testCopy.ts';
 import { queryRoutes } from '../../src/contract/queryRoutes.ts';
+import { severityOf } from '../../src/domain/alarms/alarm.ts';
 import { connectivityAlarmMessages } from '../../src/domain/alarms/rules/connectivityAlarmMessages.ts';
 import { attentionMessages } from '../../src/domain/attention/attentionMessages.ts';
 import { formatBackedUpCount } from '../../src/domain/summary/countBackups.ts';
@@ -10,13 +13,17 @@ import { summaryMessages } from '../../src/domain/summary/summaryMessages.ts';
 import { queryTools } from '../../src/domain/tools/queryTools.ts';
 import { labSpec } from '../../src/simulator/world/defaultWorld/lab.ts';
 import { withoutFaults } from '../../src/simulator/world/defaultWorld/withoutFaults.ts';
+import { attentionListMessages } from '../../src/ui/attention/attentionListMessages.ts';
 import { createPage } from '../../src/ui/flows/pageKinds.ts';
 import { overviewMessages } from '../../src/ui/overview/overviewMessages.ts';
 import type { PageController } from '../../src/ui/pages/pageController.ts';
-import { pageText } from '../../src/ui/pages/pageText.ts';
+import { lineText, pageText } from '../../src/ui/pages/pageText.ts';
 import { summarizeQuorum } from '../../src/ui/quorum/quorumSummary.ts';
+import { statusBarMessages } from '../../src/ui/quorum/statusBarMessages.ts';
 import { createFleetTree } from '../../src/ui/tree/fleetTree.ts';
+import { treeBadge } from '../../src/ui/tree/treeHeader.ts';
 import { type FlowHarness, openFlows } from '../support/flows/flowHarness.ts';
+import { messagePattern } from '../support/messagePattern.ts';
 import { putGuest } from '../support/putGuest.ts';
 import { runCommand } from '../support/runCommand.ts';
 import { eventually } from './harness.ts';
@@ -35,7 +42,7 @@ describe('the summary of a cluster', () => {
     guestCount = spec.guests.filter(({ template }) => template !== true).length;
     service = await startIntentService({ specs: [spec], pollIntervalMs: 500 });
     flows = await openFlows(service, 'aggregator');
-    pages = (['proxbox.overview', 'proxbox.backups', 'proxbox.haStatus'] as const).map(
+    pages = (['proxbox.overview', 'proxbox.backups', 'proxbox.haStatus', 'proxbox.alarms'] as const).map(
       (type) => createPage(flows.context, type, clusterId) ?? assert.fail(),
     );
   });
@@ -45,15 +52,18 @@ describe('the summary of a cluster', () => {
     await service.stop();
   });
 
+  const proxbox = (command: string) =>
+    runCommand(
+      [command, '--json'],
+      { PROXBOX_URL: service.urls[0] ?? '', PROXBOX_API_KEY: people.mira },
+      runOperatorCommandLine,
+    );
+
   /** Reads the state and the totals from every place that shows them. */
   async function read() {
     const { model, clock } = flows.context;
     const { connection } = flows.server;
-    const { stdout } = await runCommand(
-      ['clusters', '--json'],
-      { PROXBOX_URL: service.urls[0] ?? '', PROXBOX_API_KEY: people.mira },
-      runOperatorCommandLine,
-    );
+    const { stdout } = await proxbox('clusters');
     const tool = await queryTools.list_clusters?.run((route, options) => connection.read(route, options), {});
     const served = [JSON.parse(stdout), tool?.result].flatMap(
       (body) => queryRoutes.summary.reply.parse(body).clusters,
@@ -64,10 +74,12 @@ describe('the summary of a cluster', () => {
     );
     const tree = createFleetTree(model, clock);
     const treeTone = tree.row(clusterId)?.tone;
+    const treeCounts = [tree.row(clusterId)?.alarmCount ?? 0, treeBadge(model).count];
     tree.dispose();
     const fractionIn = (shown: string) => /Backed up\D+?(\d+|\?)\D+(\d+)/.exec(shown)?.slice(1).join('/');
     return {
       treeTone,
+      treeCounts,
       overview,
       cluster,
       statusBar: summarizeQuorum(model, clock.now()),
@@ -116,6 +128,51 @@ describe('the summary of a cluster', () => {
     config.set('description', copyMark('0'.repeat(24), 990)).delete('net0');
     await flows.until(() => flows.context.model.guest('guest:main.lab/990') !== undefined);
     await untilBackedUp(guestCount);
+  });
+
+  it('has one count of alarms during an outage, and keeps the backups of the failed node', async () => {
+    await untilBackedUp(guestCount);
+    // A paused guest raises an alarm that no count includes.
+    putGuest(worldOf(service, 'lab'), { vmid: 990, node: 'pve1', status: 'paused' });
+    await service.admin('/nodes/pve3/power', { on: false }, 'lab');
+    const { model, clock } = flows.context;
+    const outage = () => model.alarms.all().find(({ kind }) => kind === 'nodeLost');
+    await flows.until(
+      () => outage() !== undefined && model.alarms.all().some((alarm) => severityOf(alarm) === 'info'),
+    );
+    const sumIn = (text = '') => (text.match(/\d+/g) ?? []).reduce((sum, count) => sum + Number(count), 0);
+    const readCounts = async () => {
+      const { alarms }: { alarms: FleetAlarm[] } = JSON.parse((await proxbox('status')).stdout);
+      const { treeCounts, statusBar, overview } = await read();
+      const [, backups, cluster, alarmsPage] = pages.map((page) => page.build(clock.now()));
+      return [
+        alarms.filter(({ severity }) => severity !== 'info').length,
+        ...treeCounts,
+        1 +
+          sumIn(
+            messagePattern(statusBarMessages.moreAlarms).exec(statusBar.text.split(' · ').at(-1) ?? '')?.[0],
+          ),
+        sumIn(
+          overview
+            .split('\n')
+            .find((line) => line.startsWith(attentionListMessages.title()))
+            ?.replace(messagePattern(attentionListMessages.showAll), ''),
+        ),
+        sumIn(lineText(alarmsPage?.state ?? '')),
+        ...[backups, cluster].map((page) => sumIn(page?.banners[0]?.buttons[0]?.label)),
+      ];
+    };
+    await eventually(readCounts, (counts) => new Set(counts).size === 1);
+    for (const page of pages.slice(0, 3))
+      assert.ok(pageText(page.build(clock.now())).includes(outage()?.explanation ?? assert.fail()));
+
+    await flows.until(
+      () =>
+        model.cluster(clusterId)?.backups?.unknown.includes(backupMessages.nodeOffline({ node: 'pve3' })) ===
+        true,
+    );
+    guestCount += 1;
+    await untilBackedUp(guestCount - 1);
   });
 
   it('is the same everywhere while calm, and while the cluster is down', async () => {

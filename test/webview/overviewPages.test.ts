@@ -53,7 +53,7 @@ describe('the Overview and the Alarms page in a browser', () => {
     const bottoms = await shown.page
       .locator('#clusters tbody tr')
       .evaluateAll((rows) => rows.map((row) => row.getBoundingClientRect().bottom));
-    assert.equal(await shown.page.locator('#alarms tbody tr').count(), 3);
+    assert.equal(await shown.page.locator('#attention tbody tr').count(), 3);
     assert.equal(bottoms.filter((bottom) => bottom <= 790).length, 18, bottoms.join());
   });
 

@@ -1,5 +1,6 @@
 import { identityRoutes } from '../../contract/intent/identity.ts';
 import { queryRoutes } from '../../contract/queryRoutes.ts';
+import { isListedAlarm } from '../../domain/alarms/alarmProminence.ts';
 import { printNotes } from '../commandLine.ts';
 import { exitCodes } from '../exitCodes.ts';
 import { describeUnwatched } from '../status/statusLines.ts';
@@ -16,9 +17,10 @@ export const statusCommand = defineCommand(messages.status(), withCluster, async
   const { clusters, unwatchedClusters } = await server.call(queryRoutes.summary, {
     query: { cluster: options.cluster },
   });
+  const listed = alarms.filter(isListedAlarm);
   printResult(options, { clusters, unwatchedClusters, alarms }, () => [
     ...clusterLines(clusters),
-    ...(alarms.length === 0 ? [] : ['', ...alarmLines(alarms)]),
+    ...(listed.length === 0 ? [] : ['', ...alarmLines(listed)]),
   ]);
   printNotes(...describeUnwatched(unwatchedClusters));
   return reportGaps(clusters, ...summaryGaps(clusters), ...alarmGaps(alarms));

@@ -103,6 +103,8 @@ export interface Alarm {
   readonly isPlaceholder?: boolean;
   /** For a placeholder: the worst alarm that the cluster had before. */
   readonly lastProblem?: Alarm;
+  /** For an alarm about a backup server: the ids of the clusters' alarms that it causes. */
+  readonly explains?: readonly string[];
   /** Buttons that fix the problem or show details. */
   readonly actions: readonly ActionButton[];
   /** For an offline node: whether HA has recovered all the guests that it can. */

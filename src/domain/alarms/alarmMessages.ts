@@ -38,7 +38,6 @@ export const alarmMessages = defineMessages('alarm', {
 export const alarmStatusMessages = defineMessages('alarmStatus', {
   critical: '{count} critical',
   warning: '{count} {count:warning|warnings}',
-  info: '{count} info',
   acknowledgedCount: '{count} acknowledged',
 
   acknowledged: 'Acknowledged by {user} on {time}.',

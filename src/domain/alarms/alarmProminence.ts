@@ -22,3 +22,13 @@ export function alarmTone(alarm: Alarm): Tone {
 export function canBeHeadline(alarm: Alarm): boolean {
   return needsAttention(alarm) && !isPersistent(alarm);
 }
+
+/** Returns the alarms that every count and badge includes: the critical ones and the warnings. */
+export function countedAlarms(alarms: readonly Alarm[]): Alarm[] {
+  return alarms.filter((alarm) => severityOf(alarm) !== 'info' && !alarm.isPlaceholder);
+}
+
+/** Whether views list an alarm. They show a check without a result as missing data instead. */
+export function isListedAlarm({ kind }: { readonly kind: string }): boolean {
+  return kind !== 'notChecked';
+}

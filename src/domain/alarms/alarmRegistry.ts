@@ -9,7 +9,7 @@ import { kindOfAlarmId } from './alarmIds.ts';
 import { alarmKind } from './alarmKinds.ts';
 import { alarmMessages } from './alarmMessages.ts';
 import { sortAlarms, sortClusters } from './alarmOrder.ts';
-import { canBeHeadline } from './alarmProminence.ts';
+import { canBeHeadline, isListedAlarm } from './alarmProminence.ts';
 import type { AlarmSource } from './alarmSource.ts';
 import { mergeLeadingAlarms, staticHeadline } from './alarmText.ts';
 import { clusterAlarms } from './clusterAlarms.ts';
@@ -95,7 +95,7 @@ export class AlarmRegistry {
     return ordered;
   }
 
-  /** Returns the alarms of the whole fleet, most severe first. Those of simulated clusters come last. */
+  /** Returns the listed alarms of the whole fleet, most severe first. Those of simulated clusters come last. */
   all(): readonly Alarm[] {
     const nowMs = this.#clock.now();
     const connectionAlarms = this.#source.connections
@@ -114,7 +114,7 @@ export class AlarmRegistry {
         ...this.#source
           .clusters()
           .flatMap(({ id }) => this.forCluster(id))
-          .filter(({ isPlaceholder }) => !isPlaceholder),
+          .filter((alarm) => !alarm.isPlaceholder && isListedAlarm(alarm)),
         ...connectionAlarms,
       ],
       ({ connectionId }) => this.#source.connection(connectionId)?.kind === 'demo',

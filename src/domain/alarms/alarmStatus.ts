@@ -1,16 +1,17 @@
 import { formatDay, formatTime } from '../../base/formatTime.ts';
 import { plainText } from '../../base/text.ts';
-import { alarmSeverities, countBySeverity } from '../../contract/model/alarms/alarmSeverity.ts';
+import { countBySeverity } from '../../contract/model/alarms/alarmSeverity.ts';
 import { type Alarm, severityOf } from './alarm.ts';
 import { alarmStatusMessages as messages } from './alarmMessages.ts';
+import { countedAlarms } from './alarmProminence.ts';
 import type { Acknowledgement } from './suppression/acknowledgement.ts';
 
 /** Formats alarm counts and acknowledgments. */
 
-/** Formats the number of alarms of each severity that has any: "1 critical, 2 warnings". */
+/** Formats the numbers of critical alarms and warnings: "1 critical, 2 warnings". */
 export function severityCountsText(alarms: readonly Alarm[]): string {
-  const counts = countBySeverity(alarms.map(severityOf));
-  return alarmSeverities
+  const counts = countBySeverity(countedAlarms(alarms).map(severityOf));
+  return (['critical', 'warning'] as const)
     .flatMap((severity) => (counts[severity] === 0 ? [] : messages[severity]({ count: counts[severity] })))
     .join(', ');
 }
@@ -37,7 +38,7 @@ export function acknowledgementText({
 
 /** Counts the alarms that are acknowledged or silenced: "2 acknowledged". Returns `null` if there are none. */
 export function acknowledgedCountText(alarms: readonly Alarm[]): string | null {
-  const count = alarms.filter(({ acknowledged }) => acknowledged !== null).length;
+  const count = countedAlarms(alarms).filter(({ acknowledged }) => acknowledged !== null).length;
   return count === 0 ? null : messages.acknowledgedCount({ count });
 }
 

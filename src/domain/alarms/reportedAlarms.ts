@@ -102,6 +102,7 @@ function toAlarm(
       const local = mapActionIds(action, toLocalId);
       return local === null ? [] : [{ label, action: local }];
     }),
+    ...(alarm.explains && { explains: alarm.explains.map(toLocalId) }),
     isRecoveryFinished: display.isRecoveryFinished,
     acknowledged:
       acknowledgement === null

@@ -72,11 +72,10 @@ export class FleetStore {
     return this.#pendingClusters.size === 0;
   }
 
-  /** Whether the snapshot still has to deliver a cluster that the store has never held. */
-  get isMissingClusters(): boolean {
-    for (const key of this.#pendingClusters.keys())
-      if (!this.#maps.clusters.has(`cluster:${key}`)) return true;
-    return false;
+  /** The number of clusters that the snapshot still has to deliver, and that the store has never held. */
+  get missingClusterCount(): number {
+    return [...this.#pendingClusters.keys()].filter((key) => !this.#maps.clusters.has(`cluster:${key}`))
+      .length;
   }
 
   list<List extends FleetListName>(name: List): ReadonlyMap<string, FleetRecords[List][number]> {

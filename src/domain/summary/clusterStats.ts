@@ -4,6 +4,7 @@ import type { StateView } from '../../contract/stateView.ts';
 import { missingPrivilegeFor } from '../../ha/checks/missingPrivileges.ts';
 import { isInMaintenance } from '../../ha/prediction/maintenanceState.ts';
 import type { Alarm } from '../alarms/alarm.ts';
+import { recordedHealthCounts } from '../backups/recordedHealthCounts.ts';
 import { countGuestStates } from '../effective/effectiveState.ts';
 import { outagesWithoutQuorum } from '../effective/quorumLoss.ts';
 import { clusterCapacity, type Usage } from '../fleet/clusterCapacity.ts';
@@ -119,6 +120,26 @@ export function clusterStats(model: FleetModel, entry: ClusterEntry, context: Cl
     memory,
     storage:
       hasResources && missingPrivilegeFor(record, 'storages') === null ? fullestStorage(model, id) : null,
+  };
+}
+
+/** The figures of a cluster at its last update. They belong in no total. */
+export interface LastKnownStats extends Pick<ClusterStats, 'cpu' | 'memory' | 'storage'> {
+  readonly running: number | null;
+  readonly backedUp: number | null;
+}
+
+/** Returns the last figures of a cluster whose data is stale, and `null` for any other. */
+export function lastKnownStats(model: FleetModel, { id, record }: ClusterEntry): LastKnownStats | null {
+  if (model.staleReason(id) !== 'stale' || record.sections.resources.readAtMs === null) return null;
+  const { cpu, memory } = clusterCapacity(model, id);
+  return {
+    cpu,
+    memory,
+    storage: fullestStorage(model, id),
+    // Zero can also mean that the guests were hidden or not checked.
+    running: model.index(id).tallies.guest.countRunState('running') || null,
+    backedUp: recordedHealthCounts(record.backups).ok || null,
   };
 }
 

@@ -1,21 +1,25 @@
 import { baseAlarmId } from '../../contract/model/alarms/suppressionScope.ts';
 import { maxHistoryGuests } from '../../contract/model/history.ts';
-import type { Block, Line, ListBlock, ListRow, PageInput, Span } from '../../contract/page.ts';
+import type { Block, Line, ListBlock, PageInput, Span } from '../../contract/page.ts';
 import type { ActionButton } from '../../contract/pageElements.ts';
 import { type Alarm, severityOf } from '../../domain/alarms/alarm.ts';
 import { alarmTone } from '../../domain/alarms/alarmProminence.ts';
 import { acknowledgementText } from '../../domain/alarms/alarmStatus.ts';
 import { staticHeadline } from '../../domain/alarms/alarmText.ts';
+import type { Acknowledgement } from '../../domain/alarms/suppression/acknowledgement.ts';
 import { canBeSilenced } from '../../domain/alarms/suppression/silences.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { alarmSourceName, headlineWithCluster } from '../../domain/notifications/clusterHeadline.ts';
+import { singleNodeOf } from '../../domain/summary/fleetShape.ts';
 import { checkAvailability } from '../operations/availability.ts';
-import { buttons } from '../pages/blocks.ts';
+import { buttons, text } from '../pages/blocks.ts';
 import type { PageServices } from '../pages/pageController.ts';
 import { commonMessages } from '../text/commonMessages.ts';
-import { alarmColumns, alarmFacts, fitToFleet, recordLink, severitySpan } from './alarmCells.ts';
+import { alarmFacts, recordLink, severitySpan } from './alarmCells.ts';
 import { alarmViewMessages as messages } from './alarmViewMessages.ts';
 import { ExpandedRows } from './expandedRows.ts';
+import type { ProblemRow } from './problemTable.ts';
+import { problemTable } from './problemTable.ts';
 
 /** Builds the table of active alarms with their details and actions. */
 
@@ -39,24 +43,12 @@ export class AlarmList {
     this.#expanded.expand(baseAlarmId(id));
   }
 
-  build(alarms: readonly Alarm[], options: AlarmListOptions): ListBlock {
-    const { isCompact } = options;
-    const { severity, cluster, summary } = alarmColumns;
-    return fitToFleet(this.#services.model, {
-      kind: 'list',
-      caption: messages.title(),
-      isDense: true,
-      hasPreviews: true,
-      isHeaderHidden: isCompact,
-      columns: [
-        severity,
-        cluster,
-        summary,
-        { title: messages.age(), align: 'end', isTitleRequired: true },
-        { title: messages.acknowledgment() },
-      ],
-      rows: alarms.map((alarm) => this.#row(alarm)),
-    });
+  build(alarms: readonly Alarm[], { isCompact }: AlarmListOptions): ListBlock {
+    return problemTable(
+      messages.title(),
+      alarms.map((alarm) => this.row(alarm)),
+      isCompact,
+    );
   }
 
   /** Handles the inputs of the table's own controls, and ignores all others. */
@@ -66,7 +58,13 @@ export class AlarmList {
       await this.#services.run('proxbox.alarm.silence', { alarm: input.value });
   }
 
-  #row(alarm: Alarm): ListRow {
+  /**
+   * Builds the row of an alarm.
+   *
+   * @param notes shown below the headline while the row is collapsed.
+   * @param effects the alarms whose details follow its own.
+   */
+  row(alarm: Alarm, notes: readonly string[] = [], effects: readonly Alarm[] = []): ProblemRow {
     const { model } = this.#services;
     const { clusterId, recordId, subject, acknowledged } = alarm;
     // An alarm that escalates keeps its row.
@@ -78,19 +76,34 @@ export class AlarmList {
       subject !== null && headline.startsWith(subject)
         ? [object, headline.slice(subject.length)]
         : [headline];
-    const expander = this.#expanded.expander(id, title, () => alarmDetails(model, alarm));
+    const expander = this.#expanded.expander(id, title, () => [
+      ...alarmDetails(model, alarm),
+      ...effects.flatMap((effect) => [
+        text([{ strong: staticHeadline(effect) }]),
+        ...alarmDetails(model, effect),
+      ]),
+    ]);
+    const actions = alarmButtons(model, alarm);
+    const available = actions
+      .slice(0, alarm.actions.length)
+      .filter(({ disabledReason }) => disabledReason == null);
+    const fix =
+      available.find(({ action }) => ['operate', 'recover', 'drain'].includes(action.kind)) ?? available[0];
     return {
       id,
       // An acknowledged alarm keeps its severity, but its row is no longer highlighted.
       ...(acknowledged === null ? { tone: alarmTone(alarm) } : {}),
       expander,
-      cells: [
-        [severitySpan(severityOf(alarm))],
-        [recordLink(model, clusterId, alarmSourceName(model, alarm))],
-        summary,
-        ageCell(alarm),
-        [acknowledgmentSpan(alarm, title)],
-      ],
+      subject: title,
+      severity: [severitySpan(severityOf(alarm))],
+      ...(singleNodeOf(model) === undefined && {
+        cluster: [recordLink(model, clusterId, alarmSourceName(model, alarm))],
+      }),
+      summary: [...summary, ...(expander.details === null ? notes.map((note) => ({ note })) : [])],
+      age: ageCell(alarm),
+      ...(acknowledged !== null && { acknowledgment: [acknowledgmentSpan(acknowledged)] }),
+      fix,
+      menu: actions.filter((button) => button !== fix),
     };
   }
 }
@@ -114,13 +127,7 @@ function ageCell(alarm: Alarm): Line {
     : [age, { coloredText: '+', tone: 'neutral', hint: messages.mayHaveStartedEarlier() }];
 }
 
-function acknowledgmentSpan({ id, acknowledged }: Alarm, title: string): Span {
-  if (acknowledged === null)
-    return {
-      link: commonMessages.acknowledge(),
-      accessibleLabel: title,
-      action: { kind: 'acknowledge', id },
-    };
+function acknowledgmentSpan(acknowledged: Acknowledgement): Span {
   const format = acknowledged.silenceId === undefined ? messages.acknowledgedBy : messages.silencedBy;
   return {
     coloredText: format({ user: acknowledged.by }),

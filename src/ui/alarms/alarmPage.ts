@@ -1,6 +1,7 @@
 import { baseAlarmId } from '../../contract/model/alarms/suppressionScope.ts';
 import type { PageBlock, PageInput } from '../../contract/page.ts';
 import { type Alarm, severityOf } from '../../domain/alarms/alarm.ts';
+import { countedAlarms } from '../../domain/alarms/alarmProminence.ts';
 import { staticHeadline } from '../../domain/alarms/alarmText.ts';
 import { toSharedAlarm } from '../../domain/alarms/suppression/sharedAcknowledgements.ts';
 import { allClusters } from '../../domain/fleet/clusterNames.ts';
@@ -66,8 +67,8 @@ class AlarmPage extends BasePage implements PageController {
   build(): PageContent {
     const { model } = this.#services;
     const alarm = this.#activeAlarm();
-    const others = alarmsInScope(model, alarm?.clusterId ?? allClusters).filter(
-      (other) => other !== alarm && severityOf(other) !== 'info',
+    const others = countedAlarms(alarmsInScope(model, alarm?.clusterId ?? allClusters)).filter(
+      (other) => other !== alarm,
     );
     const { blocks, ...head } = alarm === undefined ? this.#inactiveContent() : this.#activeContent(alarm);
     const list = this.#others.build(others.slice(0, maxOtherAlarms), { isCompact: true });

@@ -47,7 +47,9 @@ export function isFullyLoaded(model: FleetModel, scope: string): boolean {
     scope === allClusters ? model.connections : clusters.map(({ connection }) => connection);
   return (
     clusters.length > 0 &&
-    connections.every(({ connection }) => connection.state.kind === 'live') &&
+    connections.every(
+      ({ connection }) => connection.state.kind === 'live' && connection.store.missingClusterCount === 0,
+    ) &&
     incompleteClusters(model, scope).length === 0
   );
 }

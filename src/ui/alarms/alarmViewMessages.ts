@@ -3,7 +3,7 @@ import { defineMessages } from '../../base/messageCatalog.ts';
 /** Texts of the Alarms page and of the alarm table. */
 export const alarmViewMessages = defineMessages('alarmView', {
   title: 'Alarms',
-  activeTab: 'Active ({count})',
+  activeTab: 'Active',
   historyTab: 'History',
   silencesTab: 'Silences ({count})',
   affecting: 'Affecting {name}',
@@ -16,7 +16,7 @@ export const alarmViewMessages = defineMessages('alarmView', {
   isSilenced: 'Silenced',
   clearFilters: 'Clear Filters',
   showMore: 'Show More',
-  shownOfTotal: 'Showing {shown} of {total} alarms.',
+  shownOfTotal: 'Showing {shown} of {total}.',
 
   severity: 'Severity',
   critical: 'Critical',
@@ -79,4 +79,6 @@ export const alarmViewMessages = defineMessages('alarmView', {
   alarmNotFound:
     'This alarm was not found among the active and recent alarms of the clusters that you can see.',
   recentChanges: 'Recent Changes',
+  moreActions: 'More actions for {subject}',
+  actions: 'Actions',
 });

@@ -109,7 +109,7 @@ class AlarmsPage extends BasePage implements PageController {
       ],
       banners: [],
       tabs: tabs(this.#tab, {
-        active: messages.activeTab({ count: alarms.length }),
+        active: messages.activeTab(),
         history: messages.historyTab(),
         silences: messages.silencesTab({ count: suppressions.length }),
       }),

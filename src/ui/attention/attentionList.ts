@@ -1,44 +1,53 @@
-import { formatDay } from '../../base/formatTime.ts';
 import type { Disposable } from '../../base/lifecycle.ts';
-import { plainText } from '../../base/text.ts';
+import { joinSentences, plainText } from '../../base/text.ts';
 import { toFleetError } from '../../client/clientError.ts';
 import { type Attention, type AttentionItem, attentionRoutes } from '../../contract/attentionRoutes.ts';
-import type { Block, ListRow, PageBlock, PageInput, Span } from '../../contract/page.ts';
+import type { Block, Line, PageBlock, PageInput, Span } from '../../contract/page.ts';
+import type { Banner } from '../../contract/pageElements.ts';
 import type { RouteCaller } from '../../contract/routeCall.ts';
-import { compareItems } from '../../domain/attention/attentionItem.ts';
+import { isListedAlarm, needsAttention } from '../../domain/alarms/alarmProminence.ts';
+import { severityCountsText } from '../../domain/alarms/alarmStatus.ts';
 import { attentionMessages } from '../../domain/attention/attentionMessages.ts';
-import { clusterDisplayName } from '../../domain/fleet/clusterNames.ts';
+import type { ClusterItem } from '../../domain/attention/listProblems.ts';
+import { isGap, listProblems } from '../../domain/attention/listProblems.ts';
+import { allClusters, clusterDisplayName } from '../../domain/fleet/clusterNames.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
+import type { ClusterStats } from '../../domain/summary/clusterStats.ts';
+import { describeFailedChecks } from '../../domain/summary/failedChecks.ts';
 import { showsOnlyGuests } from '../../domain/summary/fleetShape.ts';
-import { actorName } from '../../domain/text/actorName.ts';
 import { nameText } from '../../domain/text/labels.ts';
-import { lines, linkTo, section, text } from '../pages/blocks.ts';
+import type { AlarmList } from '../alarms/alarmList.ts';
+import { isFullyLoaded } from '../alarms/alarmScope.ts';
+import { alarmViewMessages } from '../alarms/alarmViewMessages.ts';
+import { allClearState, noAlarmsLine } from '../alarms/noAlarmsLine.ts';
+import type { ProblemRow } from '../alarms/problemTable.ts';
+import { problemTable } from '../alarms/problemTable.ts';
+import { repeatsAlarm } from '../banners/pageBanners.ts';
+import { lines, section, text } from '../pages/blocks.ts';
 import { requestErrorText } from '../pages/dataNotices.ts';
 import type { PageServices } from '../pages/pageController.ts';
 import { ServerReads } from '../pages/serverReads.ts';
 import { commonMessages } from '../text/commonMessages.ts';
-import { toneIcons, toneLabels } from '../text/rowFormatting.ts';
+import { toneIcons } from '../text/rowFormatting.ts';
 import { attentionListMessages as messages } from './attentionListMessages.ts';
-import { attentionStep } from './attentionSteps.ts';
 import { itemsAbout } from './objectItems.ts';
+import { causeRow, clusterGapRow, itemKey, itemRow, noticeRow } from './problemRows.ts';
 
 const rowLimits = { full: 6, brief: 2 };
 const maxNotChecked = 50;
 const intervalsMs = { loading: 2_000, incomplete: 15_000, complete: 60_000 };
 
-interface Row {
-  readonly key: string;
-  readonly entry: ClusterEntry;
-  readonly item: AttentionItem;
-}
-
 interface BlockOptions {
   readonly isBrief?: boolean;
-  /** The connections whose clusters are not known, which rule out an all-clear. */
-  readonly missingConnections?: readonly { readonly name: string }[];
+  /** What the Overview adds to the items. With it, the list also has the alarms of all clusters. */
+  readonly fleet?: {
+    readonly clusters: readonly ClusterStats[];
+    readonly alarmList: AlarmList;
+    readonly notices: readonly Banner[];
+  };
 }
 
-/** The list of what needs attention, merged from all servers. */
+/** The list of problems, merged from all servers. */
 export class AttentionList implements Disposable {
   readonly #model: FleetModel;
   readonly #reads: ServerReads<Attention>;
@@ -79,7 +88,7 @@ export class AttentionList implements Disposable {
 
   async handle({ name, value }: PageInput): Promise<void> {
     if (name === 'attention.expand') this.#isExpanded = !this.#isExpanded;
-    const row = this.#rows(this.#model.clusters()).find(({ key }) => key === value);
+    const row = this.#items(this.#model.clusters()).find((found) => itemKey(found) === value);
     if (row === undefined) return;
     await this.#setDismissed?.(row.entry, row.item.id, name === 'attention.dismiss');
     await this.#reads.refresh(row.entry.connection.id);
@@ -93,62 +102,51 @@ export class AttentionList implements Disposable {
   /** Returns the section for the page of the guest or node, or nothing if it has no rows. */
   objectBlocks(): PageBlock[] {
     const entry = this.#objectCluster;
-    const rows = entry === undefined ? [] : this.#rows([entry]);
-    return rows.length === 0 ? [] : [section('attention', messages.title(), this.#list(rows, false))];
+    const rows = entry === undefined ? [] : this.#rows([entry]).rows;
+    return rows.length === 0 ? [] : [section('attention', messages.title(), table(rows, false))];
   }
 
   hasItems(entry: ClusterEntry): boolean {
-    return this.#rows([entry]).length > 0;
+    return this.#rows([entry]).rows.length > 0;
   }
 
   /** Returns the section for these clusters. A brief one leaves most of the page to other content until it is expanded. */
-  block(
-    entries: readonly ClusterEntry[],
-    { isBrief = false, missingConnections = [] }: BlockOptions = {},
-  ): PageBlock {
-    const maxRows = isBrief ? rowLimits.brief : rowLimits.full;
-    const rows = this.#rows(entries);
-    const active = rows.filter(({ item }) => item.dismissed === null);
-    const shown = this.#isExpanded ? rows : active.slice(0, maxRows);
+  block(entries: readonly ClusterEntry[], { isBrief = false, fleet }: BlockOptions = {}): PageBlock {
+    const model = this.#model;
+    const { rows, alarmCount, dismissedCount } = this.#rows(entries, fleet);
+    const activeCount = rows.length - dismissedCount;
+    const limit = Math.min(activeCount, rowLimits.full, isBrief ? alarmCount + rowLimits.brief : activeCount);
+    const shown = this.#isExpanded ? rows : rows.slice(0, limit);
     const { notChecked, isLoading } = this.#gaps(entries);
-    for (const { name } of missingConnections)
-      notChecked.push(messages.notConnected({ connection: nameText(name) }));
-    const hasHiddenGaps = isBrief && !isLoading && notChecked.length > 0;
-    const moreLabel = showMoreLabel(
-      active.length > maxRows ? active.length : 0,
-      rows.length - active.length,
-      hasHiddenGaps ? notChecked.length : 0,
-    );
-    const label = this.#isExpanded ? messages.showFewer() : moreLabel;
-    const toggle: Span[] =
-      moreLabel !== ''
-        ? [
-            ' ',
-            { aside: '' },
-            { link: label, action: { kind: 'input', name: 'attention.expand', value: '' } },
-          ]
-        : [];
+    const gapCount = isLoading ? 0 : notChecked.length;
+    const moreLabel = showMoreLabel(activeCount - limit, dismissedCount, isBrief ? gapCount : 0);
+    const toggle: Span = {
+      link: this.#isExpanded ? messages.showFewer() : moreLabel,
+      action: { kind: 'input', name: 'attention.expand', value: '' },
+    };
+    const { counts = '', caveat = null } = fleet === undefined ? {} : alarmSummary(model);
+    const progress: Line | null =
+      isLoading && !(isBrief && limit > 0) ? [{ muted: commonMessages.checking() }] : null;
+    const status =
+      caveat ?? progress ?? (activeCount > 0 ? null : emptyLine(entries, gapCount > 0, dismissedCount > 0));
     return {
       ...section(
         'attention',
         '',
-        shown.length === 0 ? null : this.#list(shown, entries.length > 1),
-        isLoading && !(isBrief && shown.length > 0) ? text([{ muted: messages.checking() }]) : null,
-        active.length > 0 || isLoading
-          ? null
-          : text(emptyLine(entries, notChecked.length > 0, rows.length > 0)),
-        notChecked.length === 0 || isLoading || (isBrief && !this.#isExpanded)
+        shown.length === 0 ? null : table(shown, !isBrief),
+        status === null ? null : text(status),
+        gapCount === 0 || (isBrief && !this.#isExpanded)
           ? null
           : {
               ...section(
                 'not-checked',
-                messages.notChecked({ count: notChecked.length }),
+                messages.notChecked({ count: gapCount }),
                 lines(notChecked.slice(0, maxNotChecked)),
               ),
               isCollapsed: !isBrief,
             },
       ),
-      title: [messages.title(), ...toggle],
+      title: [messages.title(), ' ', { aside: counts }, ...(moreLabel === '' ? [] : [' ', toggle])],
     };
   }
 
@@ -161,65 +159,88 @@ export class AttentionList implements Disposable {
     return this.#objectId === undefined ? items : itemsAbout(this.#model, this.#objectId, items);
   }
 
-  #rows(entries: readonly ClusterEntry[]): Row[] {
+  #items(entries: readonly ClusterEntry[]): ClusterItem[] {
     const byKey = new Map(entries.map((entry) => [`${entry.connection.id} ${entry.record.key}`, entry]));
-    return this.#model.connections
-      .flatMap(({ id }) =>
-        this.#itemsOf(id).flatMap((item) => {
-          const entry = byKey.get(`${id} ${item.cluster}`);
-          return entry === undefined ? [] : { key: `${entry.id} ${item.id}`, entry, item };
-        }),
-      )
-      .sort((a, b) => compareItems(a.item, b.item));
+    return this.#model.connections.flatMap(({ id }) =>
+      this.#itemsOf(id).flatMap((item) => {
+        const entry = byKey.get(`${id} ${item.cluster}`);
+        return entry === undefined ? [] : { entry, item };
+      }),
+    );
   }
 
+  /** Returns the rows, most urgent first. The silenced items come last. */
+  #rows(entries: readonly ClusterEntry[], fleet?: BlockOptions['fleet']) {
+    const model = this.#model;
+    const clusters = fleet?.clusters ?? [];
+    const notices = fleet?.notices.filter((notice) => !repeatsAlarm(model, notice)) ?? [];
+    const { alarms, items } = listProblems(
+      model,
+      fleet === undefined ? [] : model.alarms.all(),
+      this.#items(entries),
+    );
+    const explained = new Set(items.flatMap(({ entry, item }) => (isGap(item) ? entry.id : [])));
+    const itemRows = (matches: (item: AttentionItem) => boolean): ProblemRow[] =>
+      items.filter(({ item }) => matches(item)).map((found) => itemRow(model, found));
+    const dismissed = itemRows((item) => item.dismissed !== null);
+    const rows = [
+      ...alarms.flatMap((group) => (fleet === undefined ? [] : causeRow(fleet.alarmList, group))),
+      ...notices.filter(({ tone }) => tone === 'fail').map(noticeRow),
+      ...itemRows((item) => item.dismissed === null && isGap(item)),
+      ...clusters
+        .filter(({ entry, health }) => health.health === 'needsAttention' && !explained.has(entry.id))
+        .map(clusterGapRow),
+      ...notices.filter(({ tone }) => tone !== 'fail' && tone !== 'neutral').map(noticeRow),
+      ...itemRows((item) => item.dismissed === null && !isGap(item)),
+      ...dismissed,
+    ];
+    return { rows, alarmCount: alarms.length, dismissedCount: dismissed.length };
+  }
+
+  /** Returns one line for each cluster or server with missing data. A known cause replaces the list of what it hides. */
   #gaps(entries: readonly ClusterEntry[]): { notChecked: string[]; isLoading: boolean } {
-    const notChecked: string[] = [];
+    const model = this.#model;
+    const notChecked = new Set<string>();
     let isLoading = false;
     const add = (subject: string, reason: string) =>
-      notChecked.push(messages.notCheckedLine({ subject, reason: plainText(reason, 400) }));
-    for (const connection of this.#model.connections) {
-      const own = new Map(
-        entries.flatMap((entry) =>
-          entry.connection.id === connection.id ? [[entry.record.key, entry]] : [],
-        ),
-      );
-      if (own.size === 0) continue;
+      notChecked.add(messages.notCheckedLine({ subject, reason: plainText(reason, 600) }));
+    for (const entry of entries) {
+      const { id, record, connection } = entry;
       const { value, error } = this.#reads.resultOf(connection.id);
-      if (error !== null) {
+      if (error === null) isLoading ||= value?.isLoading ?? true;
+      else
         add(
           nameText(connection.name),
           error.code === 'unsupported' ? messages.olderServer() : requestErrorText(error),
         );
-        continue;
-      }
-      isLoading ||= value?.isLoading ?? true;
-      for (const { cluster, reason } of value?.notChecked ?? []) {
-        const entry = own.get(cluster);
-        if (entry !== undefined) add(clusterDisplayName(this.#model, entry), reason);
-      }
+      // The last response can be a minute older than an outage.
+      const cause =
+        model.staleReason(id) === null ? describeFailedChecks(record) : attentionMessages.dataNotCurrent();
+      const reason =
+        cause ??
+        joinSentences(
+          ...model.alarms
+            .forCluster(id)
+            .flatMap((alarm) => (isListedAlarm(alarm) ? [] : `${alarm.condition}.`)),
+          ...(value?.notChecked ?? []).flatMap((gap) => (gap.cluster === record.key ? gap.reason : [])),
+        );
+      if (reason !== '') add(clusterDisplayName(model, entry), reason);
     }
-    // The last response can be a minute older than an outage.
-    for (const entry of entries.filter(({ id }) => this.#model.staleReason(id) !== null))
-      add(clusterDisplayName(this.#model, entry), attentionMessages.dataNotCurrent());
-    return { notChecked: [...new Set(notChecked)], isLoading };
+    return { notChecked: [...notChecked], isLoading };
   }
+}
 
-  #list(rows: readonly Row[], showsCluster: boolean): Block {
-    return {
-      kind: 'list',
-      caption: messages.title(),
-      isDense: true,
-      isHeaderHidden: true,
-      columns: [
-        ...(showsCluster ? [{ title: commonMessages.cluster() }] : []),
-        { title: messages.problem(), isWrapped: true },
-        { title: '', align: 'end' },
-        { title: '', align: 'end' },
-      ],
-      rows: rows.map((row) => listRow(this.#model, row, showsCluster)),
-    };
-  }
+function table(rows: readonly ProblemRow[], showsCluster: boolean): Block {
+  return problemTable(messages.title(), showsCluster ? rows : rows.map(({ cluster: _, ...row }) => row));
+}
+
+/** Returns the counts of the fleet's alarms, or why their absence proves nothing. */
+function alarmSummary(model: FleetModel): { readonly counts?: string; readonly caveat?: Line } {
+  const alarms = model.alarms.all();
+  if (alarms.some(needsAttention)) return { counts: severityCountsText(alarms) };
+  return isFullyLoaded(model, allClusters) && allClearState(model, allClusters, []).tone === 'ok'
+    ? { counts: alarmViewMessages.allClear() }
+    : { caveat: noAlarmsLine(model, allClusters, []) };
 }
 
 async function readKnownItems(call: RouteCaller, cluster: string | undefined): Promise<Attention> {
@@ -237,8 +258,8 @@ async function readKnownItems(call: RouteCaller, cluster: string | undefined): P
   }
 }
 
-function showMoreLabel(activeCount: number, dismissedCount: number, gapCount: number): string {
-  if (activeCount > 0) return messages.showAll({ count: activeCount });
+function showMoreLabel(hiddenCount: number, dismissedCount: number, gapCount: number): string {
+  if (hiddenCount > 0) return messages.showAll({ count: hiddenCount });
   if (dismissedCount > 0) return messages.showDismissed({ count: dismissedCount });
   return gapCount > 0 ? messages.notChecked({ count: gapCount }) : '';
 }
@@ -252,39 +273,4 @@ function emptyLine(entries: readonly ClusterEntry[], hasGaps: boolean, hasDismis
       : messages.nothing();
   const limits: Span[] = showsOnlyGuests(entries) ? [' ', { aside: messages.notMonitored() }] : [];
   return [{ icon: toneIcons[tone], tone, label: '' }, ` ${sentence}`, ...limits];
-}
-
-function listRow(model: FleetModel, { key, entry, item }: Row, showsCluster: boolean): ListRow {
-  const { severity, dismissed } = item;
-  const sentence = plainText(item.text, 300);
-  const { label, action, instruction } = attentionStep(model, entry, item);
-  const detail =
-    dismissed === null
-      ? [item.detail, instruction].filter(Boolean).join(' · ')
-      : messages.dismissedBy({ user: actorName(dismissed.by), day: formatDay(dismissed.untilMs) });
-  const icon: Span =
-    severity === 'warning' && dismissed === null
-      ? { icon: toneIcons.warn, tone: 'warn', label: toneLabels.warn }
-      : { icon: 'info', tone: 'off', label: '' };
-  const problem: Span[] = [sentence, ...(detail === '' ? [] : [' ', { aside: plainText(detail, 300) }])];
-  return {
-    id: key,
-    cells: [
-      ...(showsCluster
-        ? [[icon, ' ', linkTo(entry.id, clusterDisplayName(model, entry))], problem]
-        : [[icon, ' ', ...problem]]),
-      [{ link: label, accessibleLabel: sentence, action }],
-      [
-        {
-          link: dismissed === null ? messages.dismiss() : messages.restore(),
-          accessibleLabel: sentence,
-          action: {
-            kind: 'input',
-            name: dismissed === null ? 'attention.dismiss' : 'attention.restore',
-            value: key,
-          },
-        },
-      ],
-    ],
-  };
 }

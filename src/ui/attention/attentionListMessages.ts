@@ -1,19 +1,16 @@
 import { defineMessages } from '../../base/messageCatalog.ts';
 
-/** Texts of the Overview's list of what needs attention. */
+/** Texts of the list of problems. */
 export const attentionListMessages = defineMessages('attentionList', {
-  title: 'Needs attention',
-  problem: 'Problem',
-  checking: 'Checking…',
-  nothing: 'Nothing needs attention.',
+  title: 'Problems',
+  nothing: 'No problems were found.',
   notMonitored: 'Backups and storages are not monitored.',
-  nothingElse: 'Nothing else needs attention.',
-  nothingFound: 'Nothing was found, but some checks are incomplete.',
+  nothingElse: 'No other problems were found.',
+  nothingFound: 'No problems were found, but not everything was checked.',
   notChecked: 'Not checked ({count})',
   notCheckedLine: '{subject}: {reason}',
-  notConnected: 'The clusters of {connection} have not been loaded.',
   olderServer: 'This list needs an aggregator of version 0.5.0 or later.',
-  showAll: 'Show All ({count})',
+  showAll: 'Show {count} More',
   showDismissed: 'Show Silenced ({count})',
   showFewer: 'Show Fewer',
   dismiss: 'Silence',
@@ -34,4 +31,7 @@ export const attentionListMessages = defineMessages('attentionList', {
   oneAtATime: 'The form opens the first of them.',
   pruneDatastore:
     'On the backup server, lower the retention under Prune & GC Jobs, and run a garbage collection.',
+  attention: 'Attention',
+  notice: 'Notice',
+  related: 'Related: {problems}',
 });

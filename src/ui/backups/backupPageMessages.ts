@@ -32,7 +32,6 @@ export const backupPageMessages = defineMessages('backupPage', {
   excludedDisks: 'Excluded disks',
   problems: 'Problems',
   templateNotCounted: 'Template, not in the totals',
-  sameReason: 'Same reason as above.',
   excludes: 'Excludes {disks}',
   excludesExplanation: 'Backups do not contain these disks.',
   daysLabel: 'Usable backups on {count} of the last {total} days',
@@ -61,4 +60,5 @@ export const backupPageMessages = defineMessages('backupPage', {
   reportLimits:
     'A usable backup is listed, finished and not known to be damaged. Only a test restore proves that a guest starts from it.',
   reportLegend: 'Days, oldest first: V verified, U usable, X unusable, ? not known, - none.',
+  sharedReason: 'Next {count} guests: {reason}',
 });

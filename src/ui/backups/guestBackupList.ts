@@ -1,5 +1,6 @@
 import { formatAge, formatDuration, formatNameList } from '../../base/format.ts';
 import { formatDay } from '../../base/formatTime.ts';
+import { groupBy } from '../../base/groupBy.ts';
 import { plainText } from '../../base/text.ts';
 import { guestLabel } from '../../contract/guestName.ts';
 import type { GuestCoverage } from '../../contract/model/storage/backupCoverage.ts';
@@ -27,7 +28,7 @@ export const moreInput = 'moreBackups';
 export const pageSize = 100;
 
 interface Column extends ListColumn {
-  readonly cell: (row: GuestBackupRow, model: FleetModel, previous: GuestBackupRow | undefined) => Line;
+  readonly cell: (row: GuestBackupRow, model: FleetModel, isGrouped: boolean) => Line;
 }
 
 const columns: readonly Column[] = [
@@ -58,7 +59,9 @@ export function guestBackupBlocks(
       kind: 'list',
       caption: messages.title(),
       columns: shown.map(({ cell: _, ...column }) => column),
-      rows: rows.slice(0, limit).map((row, index) => toListRow(model, row, rows[index - 1], shown)),
+      rows: groupByReason(rows.slice(0, limit)).flatMap((group) =>
+        group.map((row) => toListRow(model, row, group, shown)),
+      ),
     },
     ...(count > 0
       ? [{ id: 'moreBackups', ...buttons(pageButton(moreInput, messages.showMore({ count }))) }]
@@ -96,10 +99,24 @@ function excludedText({ excludedDisks }: GuestCoverage): string {
   return keys.length === 0 ? '' : messages.excludes({ disks: formatNameList(keys, 3) });
 }
 
+/** Returns why a guest is not backed up, unless its result says so. */
+function reasonOf({ guest }: GuestBackupRow): string | null {
+  const health = reportedHealth(guest);
+  return health === 'ok' || health === 'awaitingFirst'
+    ? null
+    : plainText(backupHealthState(guest).explanation, 400);
+}
+
+function groupByReason(rows: readonly GuestBackupRow[]): (readonly GuestBackupRow[])[] {
+  const keyOf = (row: GuestBackupRow) =>
+    reasonOf(row) === null || row.guest.isTemplate ? row : `${reportedHealth(row.guest)} ${reasonOf(row)}`;
+  return [...groupBy(rows, keyOf).values()];
+}
+
 function toListRow(
   model: FleetModel,
   row: GuestBackupRow,
-  previous: GuestBackupRow | undefined,
+  group: readonly GuestBackupRow[],
   shown: readonly Column[],
 ): ListRow {
   const id = model.guestId(row.entry.id, row.guest.vmid);
@@ -108,7 +125,11 @@ function toListRow(
     ...(model.guest(id) !== undefined && { record: id, menuTags: menuTags(model, id) }),
     ...((excludedText(row.guest) !== '' || row.guest.lastTest?.hasFailed === true) && { tone: 'warn' }),
     ...problemRowTone(backupHealthState(row.guest)),
-    cells: shown.map(({ cell }) => cell(row, model, previous)),
+    ...(group.length > 1 &&
+      row === group[0] && {
+        groupHeading: messages.sharedReason({ count: group.length, reason: reasonOf(row) ?? '' }),
+      }),
+    cells: shown.map(({ cell }) => cell(row, model, group.length > 1)),
   };
 }
 
@@ -121,23 +142,16 @@ function guestCell({ entry, guest }: GuestBackupRow, model: FleetModel): Line {
   ];
 }
 
-function resultCell(
-  { guest }: GuestBackupRow,
-  _model: FleetModel,
-  previous: GuestBackupRow | undefined,
-): Line {
-  const state = backupHealthState(guest);
-  const isRepeated =
-    previous !== undefined && backupHealthState(previous.guest).explanation === state.explanation;
-  const note = isRepeated ? messages.sameReason() : plainText(state.explanation, 400);
-  const excluded = excludedText(guest);
-  const health = reportedHealth(guest);
+function resultCell(row: GuestBackupRow, _model: FleetModel, isGrouped: boolean): Line {
+  const state = backupHealthState(row.guest);
+  const note = isGrouped ? null : reasonOf(row);
+  const excluded = excludedText(row.guest);
   return [
     { state },
     ...(excluded === ''
       ? []
       : [' ', { badge: excluded, tone: 'warn', hint: messages.excludesExplanation() } as const]),
-    ...(health === 'ok' || health === 'awaitingFirst' ? [] : [{ note }]),
+    ...(note === null ? [] : [{ note }]),
   ];
 }
 

@@ -1,8 +1,9 @@
 import type { Banner } from '../../contract/pageElements.ts';
 import { timedText } from '../../contract/timedText.ts';
 import { type Alarm, severityOf } from '../../domain/alarms/alarm.ts';
+import { isOutage } from '../../domain/alarms/alarmCauses.ts';
 import { type AlarmKind, alarmKind } from '../../domain/alarms/alarmKinds.ts';
-import { alarmTone, needsAttention } from '../../domain/alarms/alarmProminence.ts';
+import { alarmTone, countedAlarms, needsAttention } from '../../domain/alarms/alarmProminence.ts';
 import { headlineWithAge, staticHeadline } from '../../domain/alarms/alarmText.ts';
 import { allClusters } from '../../domain/fleet/clusterNames.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
@@ -124,6 +125,7 @@ function primaryAlarmBanners(
         ? {}
         : { timedCondition: timedText((age) => addContext(headlineWithAge(alarm, age))) }),
       reason: explanation,
+      ...(isOutage(alarm) && { isReasonRequired: true }),
       nextStep: needsAttention(alarm) && nextStep !== '' ? nextStep : null,
       sinceMs,
     },
@@ -134,7 +136,8 @@ function commonBannerFields(
   alarms: readonly Alarm[],
   scope: string,
 ): Pick<Banner, 'nextStep' | 'buttons' | 'isOneLine'> {
-  const label = bannerMessages.showAlarms({ count: alarms.length });
+  const count = countedAlarms(alarms).length;
+  const label = count === 0 ? bannerMessages.showDetails() : bannerMessages.showAlarms({ count });
   return {
     isOneLine: true,
     nextStep: null,

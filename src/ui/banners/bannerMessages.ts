@@ -3,6 +3,7 @@ import { defineMessages } from '../../base/messageCatalog.ts';
 /** Texts of the banners at the top of pages. */
 export const bannerMessages = defineMessages('banner', {
   showAlarms: 'Show {count} {count:Alarm|Alarms}',
+  showDetails: 'Show Details',
   withMoreWarnings: '{headline} (and {count} more {count:warning|warnings})',
   withMoreCritical: '{headline} (and {count} more critical {count:alarm|alarms})',
 

@@ -8,7 +8,7 @@ import { emptyConnectionBanners } from './pageBanners.ts';
 
 /**
  * Returns the alarm banner for a page with a cluster selector, such as Capacity or Timeline. It omits the
- * explanation and the next step, because alarms are not the subject of these pages.
+ * next step and explains only an outage, because alarms are not the subject of these pages.
  *
  * @param selected the id of the cluster, or {@link allClusters}.
  * @param vmid the guest that the page is limited to; alarms of other guests are then omitted.
@@ -19,7 +19,11 @@ export function headerBanners(model: FleetModel, selected: string, vmid: number 
     vmid === null
       ? alarmBanners(model, clusters, null, selected === allClusters)
       : clusters.flatMap((entry) => alarmBanners(model, [entry], model.guestId(entry.id, vmid)));
-  const lines = alarms.map((banner) => ({ ...banner, reason: null, nextStep: null }));
+  const lines = alarms.map((banner) => ({
+    ...banner,
+    reason: banner.isReasonRequired ? banner.reason : null,
+    nextStep: null,
+  }));
   return selected === allClusters ? [...lines, ...emptyConnectionBanners(model)] : lines;
 }
 

@@ -77,3 +77,15 @@ export function emptyConnectionBanners(model: FleetModel): Banner[] {
   const empty = model.connections.filter(({ connection }) => connection.store.list('clusters').size === 0);
   return sortBanners(empty.flatMap(connectionBanners));
 }
+
+/** Whether a notice is about missing data that an alarm of its cluster already reports. */
+export function repeatsAlarm(model: FleetModel, { id }: Banner): boolean {
+  const [clusterId = '', topic] = id.split('/');
+  const kinds: readonly AlarmKind[] =
+    topic === 'section'
+      ? ['statusUnavailable', 'haStatusIncomplete']
+      : topic === 'privileges'
+        ? ['accessReduced']
+        : [];
+  return kinds.some((kind) => model.alarms.forCluster(clusterId).some((alarm) => alarm.kind === kind));
+}

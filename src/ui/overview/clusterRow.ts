@@ -6,13 +6,14 @@ import { type Tone, toneRank } from '../../contract/stateView.ts';
 import { timedText } from '../../contract/timedText.ts';
 import type { Alarm } from '../../domain/alarms/alarm.ts';
 import { alarmKind } from '../../domain/alarms/alarmKinds.ts';
-import { needsAttention } from '../../domain/alarms/alarmProminence.ts';
+import { countedAlarms } from '../../domain/alarms/alarmProminence.ts';
 import { severityCountsText } from '../../domain/alarms/alarmStatus.ts';
 import { hasCephStorage } from '../../domain/fleet/cephStorage.ts';
 import { cpuText, freeCapacityText, ratioOf, type Usage } from '../../domain/fleet/clusterCapacity.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { healthTone } from '../../domain/summary/clusterState.ts';
 import type { ClusterStats } from '../../domain/summary/clusterStats.ts';
+import { lastKnownStats } from '../../domain/summary/clusterStats.ts';
 import { isClustered } from '../../domain/summary/fleetShape.ts';
 import { nameText } from '../../domain/text/labels.ts';
 import { explainHiddenData } from '../../ha/checks/missingPrivileges.ts';
@@ -27,12 +28,12 @@ import type { ClusterTableRow, SortableCell } from './clusterTable.ts';
 import { nodeStatusMarkers } from './nodeMarkers.ts';
 import { overviewMessages as messages } from './overviewMessages.ts';
 import {
+  backedUpFraction,
   backupVerdict,
   cephVerdict,
   notMonitored,
   toleranceVerdict,
   type Verdict,
-  votesVerdict,
 } from './verdicts.ts';
 
 /** Builds the row of one cluster on the Overview. */
@@ -48,10 +49,10 @@ export interface ClusterRow extends ClusterStats, ClusterTableRow {
 const dataAge = timedText((age) => messages.dataAge({ age }));
 
 /** Builds the row of a cluster. */
-export function clusterRow(model: FleetModel, stats: ClusterStats, nowMs: number): ClusterRow {
+export function clusterRow(model: FleetModel, stats: ClusterStats): ClusterRow {
   const { id } = stats.entry;
   const verdicts = {
-    backups: backupVerdict(model, stats, nowMs),
+    backups: backupVerdict(stats),
     tolerance: toleranceVerdict(model, stats),
     ceph: cephVerdict(model, stats),
   };
@@ -67,7 +68,7 @@ export function clusterRow(model: FleetModel, stats: ClusterStats, nowMs: number
     isFullyChecked:
       !tones.includes('unknown') && stats.backups.unknown === 0 && stats.health.health !== 'unknown',
     unusedColumns: [
-      ...(isClustered(stats.entry) ? [] : (['votes', 'tolerance'] as const)),
+      ...(isClustered(stats.entry) ? [] : (['tolerance'] as const)),
       ...(stats.entry.record.ceph === null && !hasCephStorage(model, id) ? (['ceph'] as const) : []),
     ],
     get menuTags() {
@@ -100,12 +101,10 @@ function clusterCells(
     const ratio = value === null ? null : ratioOf(value);
     return ratio === null ? unknown('load') : usageCell(ratio, toneOf(ratio), { hint: hint ?? '' });
   };
-  const isStale = context.staleReason === 'stale' || context.staleReason === 'neverLoaded';
   const runningAction: PageAction = { kind: 'guests', id, query: 'is:running' };
   return {
     cluster: { line: [healthIcon(model, stats), ' ', linkTo(id, stats.name)], key: 0 },
     nodes: record.onlyMyGuests ? verdictCell(notMonitored) : nodesCell(model, stats),
-    votes: { ...verdictCell(votesVerdict(stats)), key: isStale ? null : record.quorum.votes },
     tolerance: verdictCell(tolerance, { kind: 'whatIf', id }),
     running:
       guests === null
@@ -126,7 +125,28 @@ function clusterCells(
         : { kind: 'guests', id, query: backups.query },
     ),
     alarms: alarmsCell(stats),
+    ...lastKnownCells(model, stats),
   };
+}
+
+/** Shows the figures of a stale cluster in gray. They sort like unknown values. */
+function lastKnownCells(model: FleetModel, { entry, backups }: ClusterStats): Record<string, SortableCell> {
+  const last = entry.record.onlyMyGuests ? null : lastKnownStats(model, entry);
+  if (last === null) return {};
+  const percent = (ratio: number | null) => (ratio === null ? null : formatPercent(ratio));
+  const texts = {
+    running: last.running === null ? null : formatCount(last.running),
+    cpu: percent(last.cpu && ratioOf(last.cpu)),
+    memory: percent(last.memory && ratioOf(last.memory)),
+    storage: percent(last.storage?.ratio ?? null),
+    backups: last.backedUp === null ? null : backedUpFraction(last.backedUp, backups.total),
+  };
+  const icon: Span = { icon: 'history', tone: 'unknown', label: messages.lastKnown() };
+  return Object.fromEntries(
+    Object.entries(texts).flatMap(([id, muted]) =>
+      muted === null ? [] : [[id, { line: [icon, ' ', { muted }], key: null }]],
+    ),
+  );
 }
 
 function healthIcon(model: FleetModel, stats: ClusterStats): Span {
@@ -143,7 +163,7 @@ function unknownCell(label: string): SortableCell {
 
 /** Only results that need attention are links, so that a healthy row has few tab stops. */
 function verdictCell({ label, tone, hint, isStale }: Verdict, action?: PageAction): SortableCell {
-  // Use an icon, because "Unknown" in every cell of a stale cluster would make the row too wide.
+  // Use an icon, because "Not checked" in every cell of a stale cluster would make the row too wide.
   if (label === null && isStale === true) return unknownCell(hint);
   if (label === null) return { line: [{ coloredText: commonMessages.unknown(), tone, hint }], key: null };
   const isLink = action !== undefined && toneRank[tone] >= toneRank.notice;
@@ -242,16 +262,14 @@ function storageCell({ storage, entry }: ClusterStats): SortableCell | null {
 
 /** The sort key ranks clusters by their health first, and then by their number of alarms. */
 function alarmsCell(stats: ClusterStats): SortableCell {
-  const { alarms, entry } = stats;
-  const tone = healthTone(stats);
+  const alarms = countedAlarms(stats.alarms);
   const key = alarms.length;
-  const [first] = alarms;
-  if (first === undefined || first.isPlaceholder) return { line: '', key };
+  if (key === 0) return { line: '', key };
   const badge: Span = {
     badge: String(alarms.length),
-    tone: alarms.some(needsAttention) ? tone : 'neutral',
+    tone: healthTone(stats),
     hint: severityCountsText(alarms),
-    action: { kind: 'alarms', id: entry.id },
+    action: { kind: 'alarms', id: stats.entry.id },
   };
   return { line: [badge], key };
 }

@@ -49,7 +49,7 @@ export class ClusterRowCache {
     if (cached !== undefined) return cached;
     const context = model.context(entry.id, nowMs);
     if (context === undefined) return undefined;
-    const row = clusterRow(model, clusterStats(model, entry, context), nowMs);
+    const row = clusterRow(model, clusterStats(model, entry, context));
     this.#rows.set(entry.id, row);
     return row;
   }

@@ -11,7 +11,6 @@ import { overviewMessages as messages } from './overviewMessages.ts';
 const columns = {
   cluster: { title: commonMessages.cluster(), isWide: true },
   nodes: { title: commonMessages.nodes() },
-  votes: { title: messages.votes(), priority: 2 },
   tolerance: { title: messages.tolerance(), hint: messages.toleranceHint(), priority: 3 },
   running: { title: messages.running(), align: 'end', priority: 2 },
   down: { title: messages.down(), hint: messages.downHint(), align: 'end' },

@@ -8,7 +8,7 @@ import { backupHealthMessages } from '../../domain/backups/backupHealthMessages.
 import { displayedStateMessages, quorumLossMessages } from '../../domain/effective/displayedStateMessages.ts';
 import { ratioOf, type Usage } from '../../domain/fleet/clusterCapacity.ts';
 import { allClusters } from '../../domain/fleet/clusterNames.ts';
-import { healthTone } from '../../domain/summary/clusterState.ts';
+import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { formatBackedUpCount } from '../../domain/summary/countBackups.ts';
 import { summaryMessages } from '../../domain/summary/summaryMessages.ts';
 import { usageBar } from '../pages/usageSpans.ts';
@@ -33,6 +33,7 @@ const clusters = (filter: ClusterFilter | ''): PageAction => ({
   name: 'filter',
   value: filter,
 });
+const notChecked: Line = [{ muted: commonMessages.unknown() }];
 const capacity: PageAction = { kind: 'capacity', id: allClusters };
 
 /** Returns a link to the map of the only cluster with such nodes, or else to those clusters. */
@@ -48,16 +49,17 @@ function linked(text: string, action: PageAction, tone: Tone = 'neutral'): Span 
 /**
  * Returns the totals of the fleet. A total includes only the clusters whose value is known, and notes how many are
  * missing.
- *
- * @param missingConnections the number of connections whose clusters are not known.
  */
-export function fleetTotals(rows: readonly ClusterRow[], missingConnections: number): Tile[] {
+export function fleetTotals(model: FleetModel, rows: readonly ClusterRow[]): Tile[] {
   const uncounted = (kind: 'nodes' | 'guests'): number =>
     rows.reduce((count, row) => count + row.uncounted[kind], 0);
   const whole = rows.filter(({ entry }) => !entry.record.onlyMyGuests);
   if (whole.length === 0) return [guestsTile(rows, uncounted('guests'))];
+  const missing = rows.every(({ health }) => health.health === 'loading')
+    ? [{ muted: commonMessages.checking() }]
+    : notChecked;
   return [
-    clustersTile(rows, missingConnections),
+    clustersTile(model, rows),
     totalTile(
       messages.nodesOnline(),
       whole.map(({ nodes }) => nodes),
@@ -93,7 +95,7 @@ export function fleetTotals(rows: readonly ClusterRow[], missingConnections: num
       (bytes) => messages.ofTotal({ total: formatBytes(bytes) }),
     ),
     backupTile(whole),
-  ];
+  ].map((tile) => (tile.value === notChecked ? { ...tile, value: missing } : tile));
 }
 
 function counts(...details: readonly Detail[]): Span[] {
@@ -114,7 +116,7 @@ function totalTile<Key extends string>(
   format: (sum: (key: Key) => number) => readonly [value: Line, detail: readonly Span[]],
 ): Tile {
   const knownValues = clusterValues.filter((values) => values !== null);
-  if (knownValues.length === 0) return { label, value: [{ muted: commonMessages.unknown() }] };
+  if (knownValues.length === 0) return { label, value: notChecked };
   const [value, detail] = format((key) => knownValues.reduce((sum, values) => sum + values[key], 0));
   const count = clusterValues.length - knownValues.length;
   return {
@@ -129,33 +131,38 @@ function totalTile<Key extends string>(
   };
 }
 
-function clustersTile(rows: readonly ClusterRow[], missingConnections: number): Tile {
-  const count = (tone: Tone): number => rows.filter((row) => healthTone(row) === tone).length;
-  const problems = counts(
-    [count('fail'), messages.criticalCount, clusters('is:critical'), 'fail'],
-    [count('warn'), messages.warningCount, clusters('is:warning'), 'warn'],
-    [count('unknown'), messages.unknownCount, clusters('is:unknown')],
-    [count('notice'), messages.plannedCount, clusters('is:planned')],
-    [missingConnections, messages.missingConnections, null, 'warn'],
+function clustersTile(model: FleetModel, rows: readonly ClusterRow[]): Tile {
+  const servers = model.connections.map(({ connection }) => connection);
+  const missingConnections = servers.filter(
+    ({ state, store }) => state.kind !== 'live' && store.list('clusters').size === 0,
   );
-  const loaded = rows.filter(({ health }) => health.health !== 'loading');
-  const unchecked = loaded.filter(({ isFullyChecked }) => !isFullyChecked).length;
-  const details =
-    problems.length > 0
-      ? problems
-      : counts(
-          [
-            rows.filter(({ health }) => health.health === 'needsAttention').length,
-            messages.attentionCount,
-            clusters('is:attention'),
-            'warn',
-          ],
-          [unchecked, messages.uncheckedCount, clusters('is:unchecked')],
-        );
-  details.push(...counts([rows.length - loaded.length, messages.loadingCount, clusters('is:loading')]));
+  const pendingCount = servers.reduce((sum, { store }) => sum + store.missingClusterCount, 0);
+  const count = (filter: ClusterFilter): number =>
+    rows.filter((row) => clusterFilters.get(filter)?.(row)).length;
+  const detail = (filter: ClusterFilter, format: Detail[1], tone: Tone = 'neutral'): Detail => [
+    count(filter),
+    format,
+    clusters(filter),
+    tone,
+  ];
+  const problems = counts(
+    detail('is:critical', messages.criticalCount, 'fail'),
+    detail('is:warning', messages.warningCount, 'warn'),
+    detail('is:unknown', messages.unknownCount),
+    detail('is:planned', messages.plannedCount),
+    [missingConnections.length, messages.missingConnections, null, 'warn'],
+  );
+  const details = [
+    ...problems,
+    ...counts(
+      detail('is:attention', messages.attentionCount, 'warn'),
+      ...(problems.length > 0 ? [] : [detail('is:unchecked', messages.uncheckedCount)]),
+      [count('is:loading') + pendingCount, messages.loadingCount, clusters('is:loading')],
+    ),
+  ];
   return {
     label: messages.clusters(),
-    value: [linked(formatCount(rows.length), clusters(''))],
+    value: [linked(formatCount(rows.length + pendingCount), clusters(''))],
     detail: details.length === 0 ? [summaryMessages.ok()] : joinWithCommas(details),
   };
 }
@@ -226,6 +233,9 @@ export function backupTile(rows: readonly ClusterRow[]): Tile {
       ? null
       : { ...backups, uncovered: entry.record.backups?.uncoveredCount ?? 0 },
   );
+  const isChecking = rows.every(
+    ({ backups, health }) => backups.unknown === 0 || health.health === 'loading',
+  );
   const failingCount = rows.filter(({ backupTone }) => backupTone === 'warn').length;
   return totalTile(backupHealthMessages.ok(), coverage, (sum) => [
     [
@@ -251,14 +261,19 @@ export function backupTile(rows: readonly ClusterRow[]): Tile {
         guests(missingBackupQuery(sum('awaitingFirst') > 0)),
         'warn',
       ],
-      [sum('atRisk'), messages.attentionCount, guests('is:backup-at-risk'), 'warn'],
+      [sum('atRisk'), backupHealthMessages.atRiskCount, guests('is:backup-at-risk'), 'warn'],
       [
         failingCount,
         rows.length > 1 ? messages.backupProblems : () => messages.jobProblems(),
         rows.length > 1 ? clusters('backups:failing') : null,
         'warn',
       ],
-      [sum('unknown'), messages.unknownCount, guests('is:backup-unknown'), 'unknown'],
+      [
+        sum('unknown'),
+        isChecking ? messages.loadingCount : messages.unknownCount,
+        guests('is:backup-unknown'),
+        'unknown',
+      ],
       [sum('awaitingFirst'), messages.awaitingBackup, guests('is:awaiting-backup')],
       [sum('uncovered'), messages.withoutJob, guests('is:no-backup-job')],
     ),

@@ -5,7 +5,6 @@ import type { CommandId } from '../../contract/commandIds.ts';
 import type { PageBlock, PageInput, Span } from '../../contract/page.ts';
 import type { Banner } from '../../contract/pageElements.ts';
 import { toneRank } from '../../contract/stateView.ts';
-import { needsAttention } from '../../domain/alarms/alarmProminence.ts';
 import { singleNodeOf } from '../../domain/summary/fleetShape.ts';
 import { announceAlarms } from '../alarms/alarmAnnouncement.ts';
 import { AlarmList } from '../alarms/alarmList.ts';
@@ -24,7 +23,7 @@ import { ClusterRowCache } from './clusterRowCache.ts';
 import { type ClusterOrder, clusterTable, columnIds, defaultOrder, nextOrder } from './clusterTable.ts';
 import { fleetTotals } from './fleetTotals.ts';
 import { nodesOf } from './nodeMarkers.ts';
-import { alarmSection, emptyConnectionLine, noticeSection, welcomeSection } from './overviewBlocks.ts';
+import { emptyConnectionLine, welcomeSection } from './overviewBlocks.ts';
 import { overviewMessages as messages } from './overviewMessages.ts';
 import { singleNodeHeader, singleNodeTiles } from './singleNode.ts';
 
@@ -49,7 +48,7 @@ export function openOverviewPage(pageKey: string, services: PageServices): PageC
   return new OverviewPage(parsePageParams(pageKey, orderSchema) ?? defaultOrder, services);
 }
 
-/** The start page: fleet totals, active alarms, what needs attention, and the clusters or the guests of a single node. */
+/** The start page: fleet totals, problems, and the clusters or the guests of a single node. */
 class OverviewPage extends BasePage implements PageController {
   readonly #services: PageServices;
   readonly #alarms: AlarmList;
@@ -107,12 +106,9 @@ class OverviewPage extends BasePage implements PageController {
     if (node !== undefined) return this.#singleNodeContent(node, notices, nowMs);
     this.#guests?.setVisible(false);
     const hasDemo = model.connections.some(({ kind }) => kind === 'demo');
-    const missingConnections = model.connections.filter(
-      ({ connection }) => connection.state.kind !== 'live' && connection.store.list('clusters').size === 0,
-    );
     return {
       ...head,
-      state: [...headerState(rows, notices), ...rows.flatMap(({ entry, name }) => rollingBadge(entry, name))],
+      state: [...headerState(rows), ...rows.flatMap(({ entry, name }) => rollingBadge(entry, name))],
       banners: notices.filter(({ badge }) => badge !== undefined),
       filter: { name: 'filter', label: messages.filter(), value: this.#filter },
       buttons: hasDemo
@@ -123,12 +119,12 @@ class OverviewPage extends BasePage implements PageController {
         : [],
       summary: announceAlarms(model, alarms),
       blocks: [
-        ...(rows.length === 0 ? [] : [tiles('totals', ...fleetTotals(rows, missingConnections.length))]),
-        alarmSection(model, alarms, this.#alarms),
-        ...(entries.length === 0 ? [] : [this.#attention.block(entries, { missingConnections })]),
+        ...(rows.length === 0 ? [] : [tiles('totals', ...fleetTotals(model, rows))]),
+        this.#attention.block(entries, {
+          fleet: { clusters: visibleRows, alarmList: this.#alarms, notices },
+        }),
         this.#clusterSection(rows, visibleRows, nowMs),
         ...this.#mapBlocks(visibleRows),
-        ...(notices.length === 0 ? [] : [noticeSection(notices)]),
       ],
     };
   }
@@ -163,8 +159,10 @@ class OverviewPage extends BasePage implements PageController {
       summary: announceAlarms(model, alarms),
       blocks: [
         tiles('totals', ...singleNodeTiles(model, row)),
-        ...(alarms.some(needsAttention) ? [alarmSection(model, alarms, this.#alarms)] : []),
-        this.#attention.block([row.entry], { isBrief: true }),
+        this.#attention.block([row.entry], {
+          isBrief: true,
+          fleet: { clusters: [row], alarmList: this.#alarms, notices: [] },
+        }),
         ...this.#guests.blocks(nowMs, { isCompact: true }),
       ],
     };
@@ -233,10 +231,9 @@ function mappedRows(rows: readonly ClusterRow[]): ClusterRow[] {
   return rows.filter(({ entry }) => entry.record.mode === 'cluster').slice(0, maxMaps);
 }
 
-function headerState(rows: readonly ClusterRow[], notices: readonly Banner[]): Span[] {
+function headerState(rows: readonly ClusterRow[]): Span[] {
   const current = rows.filter(({ context }) => context.staleReason !== 'stale');
   const loaded = current.filter(({ context }) => context.staleReason !== 'neverLoaded');
-  const warnings = notices.filter(({ tone }) => tone !== 'neutral');
   const spans: Span[] = [];
   // One unreachable cluster does not make the whole page stale.
   const [oldest] = (loaded.length > 0 ? loaded : rows)
@@ -248,12 +245,5 @@ function headerState(rows: readonly ClusterRow[], notices: readonly Banner[]): S
   if (oldest !== undefined) spans.push({ state: oldest.freshness });
   if (loaded.length > 0 && current.length < rows.length)
     spans.push({ badge: messages.staleClusters({ count: rows.length - current.length }), tone: 'warn' });
-  if (warnings.length > 0) {
-    const hint = warnings
-      .slice(0, 10)
-      .map(({ summary }) => summary)
-      .join('\n');
-    spans.push({ badge: messages.noticeCount({ count: warnings.length }), tone: 'warn', hint });
-  }
   return spans.flatMap((span) => [span, ' ']);
 }

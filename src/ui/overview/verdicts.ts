@@ -1,16 +1,16 @@
-import { formatAge, formatCount } from '../../base/format.ts';
+import { formatCount } from '../../base/format.ts';
 import { capitalize, joinSentences } from '../../base/text.ts';
 import type { Tone } from '../../contract/stateView.ts';
 import { alarmKind } from '../../domain/alarms/alarmKinds.ts';
+import { countedAlarms } from '../../domain/alarms/alarmProminence.ts';
 import { staticHeadline } from '../../domain/alarms/alarmText.ts';
-import { missingBackupQuery } from '../../domain/backups/backupHealth.ts';
-import { recordedHealthCounts } from '../../domain/backups/recordedHealthCounts.ts';
+import { missingBackupQuery, summarizeBackups } from '../../domain/backups/backupHealth.ts';
 import { isBlockedWithoutQuorum } from '../../domain/effective/cephStorageState.ts';
 import { quorumLossMessages } from '../../domain/effective/displayedStateMessages.ts';
 import { hasLostQuorum } from '../../domain/effective/quorumLoss.ts';
 import { hasCephStorage } from '../../domain/fleet/cephStorage.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
-import { backupStateMessages } from '../../domain/states/backupStateMessages.ts';
+import { backupJobState } from '../../domain/states/backupStates.ts';
 import { cephStateMessages } from '../../domain/states/cephStateMessages.ts';
 import { cephState } from '../../domain/states/cephStates.ts';
 import { failureToleranceMessages } from '../../domain/states/failureToleranceMessages.ts';
@@ -20,7 +20,7 @@ import { commonMessages } from '../text/commonMessages.ts';
 import { toleratedLabel } from '../text/toleratedLabel.ts';
 import { overviewMessages as messages } from './overviewMessages.ts';
 
-/** Summarizes a cluster's quorum, failure tolerance, Ceph and backups for the cells of the Overview. */
+/** Summarizes a cluster's failure tolerance, Ceph and backups for the cells of the Overview. */
 
 /** The result of a check, short enough for a table cell. */
 export interface Verdict {
@@ -40,23 +40,6 @@ const notApplicable = (hint: string): Verdict => ({ label: '–', tone: 'off', h
 /** The verdict on anything but guests, for a connection that has only those. */
 export const notMonitored = notApplicable(quorumStateMessages.onlyMyGuestsExplanation());
 const stale: Verdict = { ...unknown(messages.valueStale()), isStale: true };
-
-/** Returns the present and expected votes of a cluster. */
-export function votesVerdict({ context }: ClusterStats): Verdict {
-  const { quorum, staleReason, cluster } = context;
-  const { votes, expectedVotes: expected, state } = cluster.quorum;
-  if (staleReason === 'stale' || staleReason === 'neverLoaded') return stale;
-  if (cluster.onlyMyGuests) return notMonitored;
-  if (state === 'standalone') return notApplicable(messages.standalone());
-  if (quorum.tone === 'unknown') return unknown(quorum.explanation);
-  const hasVotes = votes !== null && expected !== null;
-  const tone = quorum.tone === 'ok' ? (hasVotes && votes < expected ? 'warn' : 'neutral') : quorum.tone;
-  return {
-    label: hasVotes ? messages.voteCounts({ votes, expected }) : quorum.shortLabel,
-    tone,
-    hint: quorum.label,
-  };
-}
 
 const causeLabels = {
   quorum: messages.noBecauseQuorum(),
@@ -111,81 +94,37 @@ export function cephVerdict(model: FleetModel, { entry, context, storage }: Clus
   return { label: capitalize(label), tone: tone === 'ok' ? 'neutral' : tone, hint };
 }
 
-/** Labels the worst of a cluster's backup alarms, job states and recorded guest results. */
-export function backupVerdict(model: FleetModel, stats: ClusterStats, nowMs: number): Verdict {
-  const { entry, context, alarms, guests } = stats;
+/** Counts the guests of a cluster that are backed up. The color and the hint give the worst problem of the others. */
+export function backupVerdict({
+  entry,
+  context,
+  alarms,
+  guests,
+  health,
+  backups: counts,
+}: ClusterStats): Verdict {
   if (context.staleReason !== null) return stale;
-  if (entry.record.onlyMyGuests) return notMonitored;
-  for (const alarm of alarms) {
-    const { area, name, isInformational } = alarmKind(alarm.kind);
-    if (area === 'backups' && isInformational !== true)
-      return { label: name, tone: alarm.tone, hint: staticHeadline(alarm) };
-  }
+  const { backups, onlyMyGuests } = entry.record;
+  if (onlyMyGuests) return notMonitored;
+  const { ok, total, missing, atRisk, awaitingFirst } = counts;
+  const label = counts.unknown === total ? null : backedUpFraction(ok, total);
+  const alarm = countedAlarms(alarms).find(({ kind }) => alarmKind(kind).area === 'backups');
+  if (alarm !== undefined)
+    return { label: label ?? alarmKind(alarm.kind).name, tone: alarm.tone, hint: staticHeadline(alarm) };
   if (guests?.total === 0) return notApplicable(messages.noGuests());
-  const { backups } = entry.record;
-  if (backups?.jobs == null || backups.uncoveredCount === null || guests === null)
-    return unknown(backups?.unknown[0] ?? messages.backupsUnknown());
-  const { jobs, uncoveredCount: count, oldestSuccessMs } = backups;
-  const hasJob = (expectedState: string): boolean => jobs.some(({ state }) => state === expectedState);
-  for (const state of ['failed', 'stalled', 'missed', 'missing'] as const)
-    if (hasJob(state))
-      return {
-        label: backupStateMessages[state](),
-        tone: 'warn',
-        hint: backupStateMessages[`${state}Explanation`](),
-      };
-  if (!backups.isComplete || hasJob('unknown'))
-    return unknown(backups.unknown[0] ?? backupStateMessages.unknownExplanation());
-  const {
-    missing = 0,
-    atRisk = 0,
-    awaitingFirst = 0,
-    unknown: uncheckedCount = 0,
-  } = recordedHealthCounts(backups);
-  // The totals above the table count these guests, so their row names them first.
-  if (missing > 0)
-    return {
-      label: messages.withoutBackupCount({ count: formatCount(missing) }),
-      tone: 'warn',
-      hint: messages.backupsNotFound({ count: missing }),
-      query: missingBackupQuery(awaitingFirst > 0),
-    };
-  // A guest without a job is at risk too, and has a more specific label.
-  if (atRisk > count)
-    return {
-      label: messages.attentionCount({ count: formatCount(atRisk) }),
-      tone: 'warn',
-      hint: messages.backupsAtRiskHint({ count: atRisk }),
-      query: 'is:backup-at-risk',
-    };
-  if (count > 0)
-    return {
-      label: messages.noJobCount({ count }),
-      tone: 'notice',
-      hint: messages.noJobHint({ count }),
-      query: 'is:no-backup-job',
-    };
-  if (awaitingFirst > 0 || jobs.some(({ state, guestCount }) => state === 'notRun' && guestCount !== 0))
-    return {
-      label: backupStateMessages.notRun(),
-      tone: 'notice',
-      hint: backupStateMessages.notRunExplanation(),
-    };
-  if (uncheckedCount > 0)
-    return {
-      label: backupStateMessages.notChecked(),
-      tone: 'notice',
-      hint: messages.backupsNotChecked({ count: uncheckedCount }),
-    };
-  const oldest =
-    oldestSuccessMs === null
-      ? null
-      : messages.oldestBackup({
-          age: formatAge(nowMs - model.toLocalTime(entry.connection.id, oldestSuccessMs)),
-        });
-  return {
-    label: backupStateMessages.ok(),
-    tone: 'neutral',
-    hint: joinSentences(messages.backupsOk(), oldest),
-  };
+  const job = backups?.jobs?.map(backupJobState).find(({ tone }) => tone === 'warn');
+  if (job !== undefined) return { label: label ?? job.label, tone: 'warn', hint: job.explanation };
+  const cause = backups?.readFailure ?? backups?.unknown[0] ?? null;
+  if (label === null)
+    return (health.health === 'loading' ? checkingVerdict : unknown)(cause ?? messages.backupsUnknown());
+  const hint = joinSentences(`${summarizeBackups({ ...counts, excluded: 0 })}.`, cause);
+  if (missing > 0) return { label, hint, tone: 'warn', query: missingBackupQuery(awaitingFirst > 0) };
+  if (atRisk > 0) return { label, hint, tone: 'warn', query: 'is:backup-at-risk' };
+  const isComplete = counts.unknown === 0 && guests !== null && backups?.isComplete === true;
+  return { label, hint, tone: isComplete ? 'neutral' : 'unknown' };
+}
+
+/** Formats how many guests are backed up: "11 / 12". */
+export function backedUpFraction(ok: number, total: number): string {
+  return messages.onlineOfTotal({ online: formatCount(ok), total: formatCount(total) });
 }

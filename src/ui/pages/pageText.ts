@@ -37,6 +37,7 @@ function spanText(segment: Span): string {
       .map(({ event, atMs }) => commonMessages.eventAt({ event, time: isoTime(atMs) }))
       .join(', ');
   if ('ratio' in segment) return formatPercent(segment.ratio);
+  if ('menu' in segment) return segment.button?.label ?? '';
   if ('link' in segment) return segment.link;
   if ('coloredText' in segment) return segment.coloredText;
   if ('icon' in segment || 'statusMarkers' in segment) return segment.label;
@@ -98,8 +99,8 @@ function blockLines(block: Block | ContentBlock): string[] {
       return block.strips.map((strip) => `- ${strip.text}`);
     case 'list':
       return block.rows.map(
-        ({ cells }) =>
-          `- ${cells
+        ({ cells, groupHeading }) =>
+          `${groupHeading === undefined ? '' : `${groupHeading}\n`}- ${cells
             .map(lineText)
             .filter((cell) => cell !== '')
             .join(' · ')}`,

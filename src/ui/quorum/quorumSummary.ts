@@ -1,11 +1,11 @@
 import { formatAge } from '../../base/format.ts';
-import { joinSentences } from '../../base/text.ts';
+import { joinSentences, plainText } from '../../base/text.ts';
 import type { CommandId } from '../../contract/commandIds.ts';
 import type { Quorum } from '../../contract/model/cluster.ts';
 import type { Alarm } from '../../domain/alarms/alarm.ts';
 import { severityOf } from '../../domain/alarms/alarm.ts';
 import { alarmKind } from '../../domain/alarms/alarmKinds.ts';
-import { canBeHeadline, needsAttention } from '../../domain/alarms/alarmProminence.ts';
+import { canBeHeadline, countedAlarms, needsAttention } from '../../domain/alarms/alarmProminence.ts';
 import {
   acknowledgedCountText,
   acknowledgementText,
@@ -25,6 +25,7 @@ import { quorumStateMessages } from '../../domain/states/quorumStateMessages.ts'
 import { formatVoteCounts, marginText } from '../../domain/states/quorumStates.ts';
 import { stateText } from '../../domain/states/states.ts';
 import { clusterHealth } from '../../domain/summary/clusterHealth.ts';
+import { clusterStats } from '../../domain/summary/clusterStats.ts';
 import { isClustered } from '../../domain/summary/fleetShape.ts';
 import { summaryMessages } from '../../domain/summary/summaryMessages.ts';
 import { nameText } from '../../domain/text/labels.ts';
@@ -54,7 +55,7 @@ export interface QuorumSummary {
 }
 
 /** Details that would make the item longer are left to the tooltip, because VS Code cuts them off mid-word. */
-const maxTextLength = 66;
+const maxTextLength = 76;
 const maxTooltipRows = 12;
 const maxTooltipAlarms = 8;
 const tooltipColumns = [
@@ -74,7 +75,7 @@ export function summarizeQuorum(
   nowMs: number,
   link: CommandLink = editorCommandLink,
 ): QuorumSummary {
-  const alarms = model.alarms.all();
+  const alarms = model.alarms.all().filter(needsAttention);
   const prominentAlarms = model.alarms.prominentAlarms();
   const statusLabel =
     alarmLabel(model, prominentAlarms, nowMs) ??
@@ -100,27 +101,34 @@ function alarmLabel(model: FleetModel, alarms: readonly Alarm[], nowMs: number):
   if (leading === null) return null;
   const { alarm: first, count } = leading;
   const isSingleCluster = primaryClusters(model).length === 1;
-  const timedHeadline = alarmHeadline(first, nowMs);
-  const otherAlarmCount = alarms.length - count;
-  const title =
-    isSingleCluster && first.subject !== null
-      ? timedHeadline
-      : headlineWithCluster(model, first, timedHeadline);
+  const otherAlarmCount = countedAlarms(alarms).length - (severityOf(first) === 'info' ? 0 : count);
   const isQuorumAtRisk = count > 1 && model.cluster(first.clusterId ?? '')?.quorum.margin === 0;
+  const more = [
+    '',
+    ...(isQuorumAtRisk ? [statusBarMessages.quorumAtRisk()] : []),
+    ...(otherAlarmCount > 0 ? [statusBarMessages.moreAlarms({ count: otherAlarmCount })] : []),
+  ].join(' · ');
+  const room = maxTextLength - more.length;
+  const titleOf = (headline: string): string =>
+    isSingleCluster && first.subject !== null ? headline : headlineWithCluster(model, first, headline);
+  // The headline gives way to the count, so that several alarms never look like one.
+  const title =
+    [alarmHeadline(first, nowMs), staticHeadline(first)]
+      .map(titleOf)
+      .find(({ length }) => more === '' || length <= room) ??
+    plainText(titleOf(staticHeadline({ ...first, impact: null })), room);
   const rolling = rollingProgressText(model.cluster(first.clusterId ?? ''));
   const acknowledged = acknowledgedCountText(alarms);
   const parts = [
     title,
     ...(rolling === null ? [] : [rolling]),
-    ...(isQuorumAtRisk ? [statusBarMessages.quorumAtRisk()] : []),
-    ...(otherAlarmCount > 0 ? [statusBarMessages.moreAlarms({ count: otherAlarmCount })] : []),
     ...(acknowledged === null ? [] : [acknowledged]),
   ];
   const text = parts.reduce((shown, part) =>
-    shown.length + part.length > maxTextLength ? shown : `${shown} · ${part}`,
+    `${shown} · ${part}`.length > room ? shown : `${shown} · ${part}`,
   );
   return {
-    text: `$(${first.icon}) ${escapeIcons(text)}${isAllSimulated(model) ? ` · ${statusBarMessages.demo()}` : ''}`,
+    text: `$(${first.icon}) ${escapeIcons(text)}${more}${isAllSimulated(model) ? ` · ${statusBarMessages.demo()}` : ''}`,
     background: backgroundOf(active),
     accessibleLabel: joinSentences(
       statusBarMessages.accessibleAlarm({
@@ -157,11 +165,11 @@ function backgroundOf(alarms: readonly Alarm[]): QuorumSummary['background'] {
 
 /** Replaces the check mark with a warning icon and appends the alarm counts, if any alarm needs attention. */
 function appendAlarmCounts(label: Label, alarms: readonly Alarm[]): Label {
-  if (!alarms.some(needsAttention)) return label;
   const counts = severityCountsText(alarms);
+  if (counts === '') return label;
   return {
     ...label,
-    text: `${label.text.replace(/^\$\((?:pass|shield|question)\)/, '$(warning)')} · ${counts}`,
+    text: `${label.text.replace(/^\$\((?:pass|shield|question|sync)\)/, '$(warning)')} · ${counts}`,
     accessibleLabel: `${label.accessibleLabel}, ${counts}`,
   };
 }
@@ -218,20 +226,22 @@ function healthyLabel(model: FleetModel, nowMs: number): Label {
   const name = clusterDisplayName(model, first.entry);
   const isStandalone = first.context.cluster.quorum.state === 'standalone';
   const count = contexts.filter(({ context }) => !context.cluster.onlyMyGuests).length;
+  const guests = isStandalone ? clusterStats(model, first.entry, first.context).guests : null;
+  const summary = guests === null ? quorum.label : statusBarMessages.guestsRunning({ count: guests.running });
   const text =
     count <= 1
       ? isStandalone || count < contexts.length
-        ? `${name}: ${quorum.label}`
+        ? `${name}: ${summary}`
         : quorum.label
       : isStandalone
         ? statusBarMessages.standaloneNodes({ count })
         : `${statusBarMessages.clusterCount({ count })} · ${marginRank(first.context) > 0 ? statusBarMessages.allQuorate() : `${name}: ${marginText(first.context.cluster.quorum.margin)}`}`;
   const healths = contexts.map(({ entry, context }) => clusterHealth(model, entry.id, context));
-  const unknown = healths.find(({ health }) => health === 'unknown');
   const gap =
     healths.find(({ code }) => code === summaryMessages.partlyChecked.code) ??
     healths.find(({ health }) => health === 'needsAttention') ??
-    (unknown && { icon: unknown.icon, label: statusBarMessages.incomplete() });
+    healths.find(({ health }) => health === 'unknown') ??
+    healths.find(({ health }) => health === 'loading');
   const status = gap === undefined ? text : `${text} · ${gap.label}`;
   return label(
     isDemo ? 'beaker' : (gap ?? quorum).icon,
@@ -240,7 +250,7 @@ function healthyLabel(model: FleetModel, nowMs: number): Label {
     [
       ...(isDemo ? [statusBarMessages.demo()] : []),
       name,
-      quorum.label,
+      summary,
       ...(gap === undefined ? [] : [gap.label]),
     ].join(', '),
   );
@@ -265,7 +275,7 @@ function loadingName(
   if (cluster !== undefined) return clusterDisplayName(model, cluster.entry);
   const server = model.connections.find(({ connection }) => {
     const isEmpty = connection.store.list('clusters').size === 0;
-    return connection.store.isMissingClusters || (isEmpty && connection.state.kind !== 'live');
+    return connection.store.missingClusterCount > 0 || (isEmpty && connection.state.kind !== 'live');
   });
   return server === undefined ? null : nameText(server.name);
 }
@@ -276,7 +286,7 @@ function tooltip(model: FleetModel, alarms: readonly Alarm[], nowMs: number, lin
   const [first] = alarms;
   const omittedClusters = entries.slice(maxTooltipRows);
   const allHealthy = omittedClusters.every(
-    ({ id }) => model.staleReason(id) === null && model.alarms.forCluster(id).length === 0,
+    ({ id }) => model.staleReason(id) === null && !model.alarms.forCluster(id).some(needsAttention),
   );
   const moreClusters = allHealthy ? statusBarMessages.moreHealthyClusters : statusBarMessages.moreClusters;
   const linkedClusterId = first === undefined ? entries[0]?.id : first.clusterId;
@@ -319,10 +329,10 @@ function alarmLines(model: FleetModel, alarms: readonly Alarm[], nowMs: number):
       alarm.acknowledged === null ? '' : ` *${escapeMarkdown(acknowledgementText(alarm.acknowledged), 400)}*`;
     return `- **${headline}**: ${escapeMarkdown(alarm.explanation, 400)}${acknowledgedBy}`;
   });
-  const omittedCount = alarms.length - maxTooltipAlarms;
+  const omittedCount = countedAlarms(alarms.slice(maxTooltipAlarms)).length;
+  const counts = severityCountsText(alarms);
   return [
-    statusBarMessages.alarmCounts({ counts: severityCountsText(alarms) }),
-    '',
+    ...(counts === '' ? [] : [statusBarMessages.alarmCounts({ counts }), '']),
     ...lines,
     ...(omittedCount > 0 ? [`- ${statusBarMessages.moreAlarms({ count: omittedCount })}`] : []),
     '',

@@ -28,6 +28,6 @@ export const statusBarMessages = defineMessages('statusBar', {
   moreHealthyClusters: '{count} more {count:cluster|clusters} without alarms.',
   alarmCounts: 'Alarms: {counts}',
 
-  incomplete: 'Not checked',
   allQuorate: 'Quorum OK',
+  guestsRunning: '{count} {count:guest|guests} running',
 });

@@ -5,7 +5,7 @@ import { formatTimedText } from '../../contract/timedText.ts';
 import type { Alarm } from '../../domain/alarms/alarm.ts';
 import { severityOf } from '../../domain/alarms/alarm.ts';
 import { alarmKind } from '../../domain/alarms/alarmKinds.ts';
-import { canBeHeadline, needsAttention } from '../../domain/alarms/alarmProminence.ts';
+import { canBeHeadline, countedAlarms, needsAttention } from '../../domain/alarms/alarmProminence.ts';
 import { acknowledgedCountText } from '../../domain/alarms/alarmStatus.ts';
 import { mergeLeadingAlarms, rowHeadline, staticHeadline } from '../../domain/alarms/alarmText.ts';
 import type { ClusterEntry, FleetModel, ModelConnection } from '../../domain/fleet/fleetModel.ts';
@@ -70,7 +70,7 @@ export function clusterRow(
             : null,
         ),
       ],
-      alarmCount: model.alarms.forCluster(entry.id).filter((alarm) => !alarm.isPlaceholder).length,
+      alarmCount: countedAlarms(model.alarms.forCluster(entry.id)).length,
       accessibleFact: accessibleFailureTolerance(model.failureTolerance(entry.id)),
       icon,
       tone,
@@ -108,7 +108,7 @@ function screenReaderFact(text: string | null): RowFact {
  * @param nowMs the time for the alarm's age; `null` to omit the age.
  */
 function alarmFact(alarm: Alarm, mergedCount: number, total: number, nowMs: number | null): RowFact {
-  const otherAlarms = { count: total - mergedCount };
+  const otherAlarms = { count: total - (severityOf(alarm) === 'info' ? 0 : mergedCount) };
   const condition = { ...alarm, impact: null };
   const displayedAlarm = alarm.kind === 'nodeLost' ? alarm : condition;
   return {
@@ -174,7 +174,7 @@ function clusterFacts(
     return [rolling];
   if (alarm !== undefined)
     return [
-      alarmFact(alarm, count, alarms.length, staleReason === 'stale' ? nowMs : null),
+      alarmFact(alarm, count, countedAlarms(alarms).length, staleReason === 'stale' ? nowMs : null),
       rolling === null ? null : { text: rolling, isOptional: true },
       screenReaderFact(alarm.kind === 'quorumLost' ? reportedByText(cluster) : quorum.label),
       acknowledgedCountText(alarms),
@@ -204,7 +204,7 @@ function clusterFacts(
     duplicate,
     lastUpdate,
     ...(persistentAlarm !== undefined
-      ? [alarmFact(persistentAlarm, 1, alarms.length, null), acknowledgedCountText(alarms)]
+      ? [alarmFact(persistentAlarm, 1, countedAlarms(alarms).length, null), acknowledgedCountText(alarms)]
       : staleReason === null &&
           cluster.sections.status.state === 'read' &&
           !isStandalone(context) &&

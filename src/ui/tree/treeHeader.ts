@@ -1,4 +1,4 @@
-import { severityOf } from '../../domain/alarms/alarm.ts';
+import { countedAlarms } from '../../domain/alarms/alarmProminence.ts';
 import { staticHeadline } from '../../domain/alarms/alarmText.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { headlineWithCluster } from '../../domain/notifications/clusterHeadline.ts';
@@ -20,16 +20,16 @@ export function treeDescription(model: FleetModel, matches: TreeMatches): string
 
 const maxNamedAlarms = 4;
 
-/** Returns the view's badge: the number of critical alarms, with the most severe ones in the tooltip. */
+/** Returns the view's badge: the number of alarms, with the most severe ones in the tooltip. */
 export function treeBadge(model: FleetModel): { readonly count: number; readonly tooltip: string } {
-  const critical = model.alarms.prominentAlarms().filter((alarm) => severityOf(alarm) === 'critical');
-  const headlines = critical
+  const alarms = countedAlarms(model.alarms.prominentAlarms());
+  const headlines = alarms
     .slice(0, maxNamedAlarms)
     .map((alarm) => headlineWithCluster(model, alarm, staticHeadline(alarm)));
-  const omittedCount = critical.length - headlines.length;
+  const omittedCount = alarms.length - headlines.length;
   const list = headlines.join('; ');
   return {
-    count: critical.length,
+    count: alarms.length,
     tooltip: omittedCount > 0 ? `${list}; ${commonMessages.andMore({ count: omittedCount })}` : list,
   };
 }

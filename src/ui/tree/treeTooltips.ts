@@ -172,7 +172,7 @@ function clusterLines(
     [treeTooltipMessages.toleratesNodeFailure(), model.failureTolerance(clusterId)?.label],
     [clusterLabelMessages.manager(), context.master.label],
     [clusterLabelMessages.haStack(), stateText(context.fencing, nowMs)],
-    [clusterLabelMessages.alarms(), alarms.length === 0 ? undefined : alarmCounts],
+    [clusterLabelMessages.alarms(), alarmCounts || undefined],
     [commonMessages.cpu(), cpuText(cpu)],
     [commonMessages.memory(), freeCapacityText(memory)],
     [clusterLabelMessages.guestStorage(), freeCapacityText(storage)],

@@ -106,10 +106,10 @@ describe('a snapshot that is sent cluster by cluster', () => {
     const parts = partsOf('a', records);
     assert.ok(parts.length > 2);
     for (const part of parts) {
-      assert.deepEqual([store.isMissingClusters, store.list('clusters').size], [true, 0]);
+      assert.deepEqual([store.missingClusterCount > 0, store.list('clusters').size], [true, 0]);
       store.applyPart(part);
     }
-    assert.deepEqual([store.isMissingClusters, store.list('clusters').size], [false, 1]);
+    assert.deepEqual([store.missingClusterCount > 0, store.list('clusters').size], [false, 1]);
   });
 
   it('stops waiting for a removed cluster and drops its records', () => {

@@ -2,6 +2,7 @@ import type { Clock } from '../../../base/clock.ts';
 import { deepEqual } from '../../../base/deepEqual.ts';
 import type { Logger } from '../../../base/logger.ts';
 import type { FleetAlarm } from '../../../contract/model/alarms/fleetAlarm.ts';
+import { isOutage } from '../../../domain/alarms/alarmCauses.ts';
 import { type ChannelFailure, incidentKey } from '../../store/records/incident.ts';
 import type { OutboxStore } from '../../store/records/outboxStore.ts';
 import { ChannelLease } from './channelLease.ts';
@@ -10,7 +11,6 @@ import type { Channel } from './channels/channel.ts';
 import { channelAlarmId } from './deliveryAlarms.ts';
 import { type AlarmView, IncidentTracker, resolveDelayMs } from './incidentTracker.ts';
 import { isDefiniteOutage, ObservedOutages, withHandledOutages } from './missedOutages.ts';
-import { isOutage } from './outages.ts';
 import { OutboxSender } from './outboxSender.ts';
 import { coversCluster, type ResolvedChannel } from './resolveNotifications.ts';
 

@@ -2,6 +2,7 @@ import { randomUUID } from 'node:crypto';
 import type { Clock } from '../../../base/clock.ts';
 import { isAtLeast } from '../../../contract/model/alarms/alarmSeverity.ts';
 import type { FleetAlarm } from '../../../contract/model/alarms/fleetAlarm.ts';
+import { isOutage } from '../../../domain/alarms/alarmCauses.ts';
 import {
   backupIdWithoutStorage,
   hasLeftItsJob,
@@ -21,7 +22,6 @@ import { escalatesOnNewGuests, hasSettled, meetsSeverity } from './notificationR
 import {
   continuesInOtherAlarm,
   hasGuestsDown,
-  isOutage,
   isPartOfOutage,
   Outages,
   repeatsClearedAlarm,

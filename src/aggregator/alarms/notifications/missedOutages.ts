@@ -1,11 +1,11 @@
 import type { Clock } from '../../../base/clock.ts';
 import type { FleetAlarm } from '../../../contract/model/alarms/fleetAlarm.ts';
+import { isOutage } from '../../../domain/alarms/alarmCauses.ts';
 import { outageRoleOf } from '../../../domain/alarms/alarmKinds.ts';
 import type { HandledOutage, ObservedOutage } from '../../store/records/incident.ts';
 import { leaseMs, maxMissedOutageAgeMs } from '../../store/records/outboxStore.ts';
 import { isFlap, isFlappingWarning } from './flapDetection.ts';
 import type { AlarmView } from './incidentTracker.ts';
-import { isOutage } from './outages.ts';
 
 /**
  * Finds the outages that ended before a channel's sender handled them. A valid lease does not prove that the sender has

@@ -1,4 +1,5 @@
 import type { FleetAlarm } from '../../../contract/model/alarms/fleetAlarm.ts';
+import { attributionWindowMs, isOutage } from '../../../domain/alarms/alarmCauses.ts';
 import { alarmKind, isAlarmKind, outageRoleOf } from '../../../domain/alarms/alarmKinds.ts';
 import { mayBeSameBackupFailure } from '../../../domain/alarms/rules/backupAndCertificateAlarms.ts';
 import { incidentKey } from '../../store/records/incident.ts';
@@ -8,8 +9,6 @@ import { isFlap, isFlappingWarning } from './flapDetection.ts';
 
 /** How long a cluster may take to return to normal after an outage. */
 const recoveryMs = 60_000;
-/** How long after the start of an outage a new warning is attributed to it. */
-const attributionWindowMs = 15 * 60_000;
 /** How long HA may take to restart guests or to elect a master. A critical alarm that lasts longer is sent. */
 const failoverMs = 180_000;
 /**
@@ -20,11 +19,6 @@ const maxPlannedOutageMs = 30 * 60_000;
 
 /** The maximum delay between detecting a partition and detecting that the isolated nodes are offline. */
 const detectionSkewMs = 20_000;
-
-/** Whether an alarm reports the loss of a node or of quorum. */
-export function isOutage({ kind }: FleetAlarm): boolean {
-  return outageRoleOf(kind) === 'clusterOutage' || outageRoleOf(kind) === 'nodeOutage';
-}
 
 /** Whether an alarm's events share a message with those of an outage in the same cluster. */
 export function isPartOfOutage(alarm: FleetAlarm): boolean {

@@ -149,7 +149,7 @@ export class ClusterInputs {
       problem,
       timeZoneProblem: null,
     });
-    if (!isOnline) return unknown(backupMessages.nodeOffline({ node }));
+    if (!isOnline) return { ...unknown(backupMessages.nodeOffline({ node })), isOffline: true };
     if (!this.reader.tasks.canSee(node)) return unknown(backupMessages.tasksHidden({ node }));
     const tasks = this.reader.tasks.resultOf(node);
     if (tasks === undefined) return unknown(backupMessages.tasksNotLoaded({ node }));

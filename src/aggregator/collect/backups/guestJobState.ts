@@ -24,6 +24,7 @@ export interface NodeTaskState {
   readonly knownUntilMs: number | null;
   /** Why its tasks are not current. */
   readonly problem: string | null;
+  readonly isOffline?: boolean;
   /** Why its time zone is not known. */
   readonly timeZoneProblem: string | null;
 }
@@ -139,12 +140,23 @@ export class JobEvaluator {
     if (stalledNodes.has(node))
       return error === undefined ? { state: 'stalled' } : { state: 'failed', reason: error };
     if (error !== undefined) return { ...timing, state: 'failed', reason: error };
-    if (timing.state !== 'ok') return timing;
+    if (timing.state !== 'ok' && !this.#isCurrentWhileOffline(node, savedMs)) return timing;
     if (this.#lastRuns.get(node)?.endMs === null) return { state: 'running' };
     const disabled = this.#inputs.disabledStorages.find(({ jobIds }) => jobIds.includes(job.id));
     if (disabled !== undefined)
       return { state: 'unknown', reason: backupMessages.storageDisabled({ storage: disabled.name }) };
     return { state: savedMs === null ? 'notRun' : 'ok' };
+  }
+
+  /** Whether no run has been due since the last backup of a guest on an offline node, whose tasks cannot matter then. */
+  #isCurrentWhileOffline(node: string, savedMs: number | null): boolean {
+    const { index, nodeState } = this.#inputs;
+    const { event } = this.#job;
+    if (!nodeState(node).isOffline || savedMs === null || event === null) return false;
+    const timeZone = event.isUtc ? 'UTC' : index.sources.timeZoneOf(node);
+    if (timeZone === null || index.sources.history.runsOn(node).some(({ endMs }) => endMs === null))
+      return false;
+    return index.sources.nowMs < (nextRun(event, timeZone, savedMs)?.dueMs ?? 0);
   }
 
   /** Returns whether the job has started on a node as scheduled since `lastMs`. */

@@ -88,9 +88,20 @@ export class ClusterJobs {
     if (state === 'failed' || state === 'stalled' || state === 'missed' || state === 'missing')
       return { ...commonFields, state, reason };
     if (exceededAgeHours !== null) return { ...commonFields, state: 'tooOld', reason: null };
-    return jobsProblem === null
+    const problem = jobsProblem ?? this.#offlineAgeProblem(guest, lastSuccessMs);
+    return problem === null
       ? { ...commonFields, state, reason }
-      : { ...commonFields, state: 'unknown', reason: jobsProblem };
+      : { ...commonFields, state: 'unknown', reason: problem };
+  }
+
+  /** Returns why a backup that looks too old cannot be judged: the guest's offline node may have made a newer one. */
+  #offlineAgeProblem(guest: BackupCandidate, lastSuccessMs: number | null): string | null {
+    const { index, maxAgeHoursOf, nodeState } = this.inputs;
+    const { isOffline, problem } = nodeState(guest.node ?? '');
+    const maxAgeHours = isOffline ? maxAgeHoursOf(guest) : null;
+    return maxAgeHours !== null && index.sources.nowMs - (lastSuccessMs ?? 0) > maxAgeHours * hourMs
+      ? problem
+      : null;
   }
 
   /** Returns whether a guest's last backup is too old. False while an unread task log could contain a newer backup. */

@@ -315,12 +315,12 @@ describe('the HA tab', () => {
     );
   });
 
-  it('counts informational alarms in the link of the all-clear', () => {
+  it('links to informational alarms from the all-clear', () => {
     const fleet = buildFleet();
     const paused = { ...fleet, guests: [buildGuest(105, { name: 'debug-vm', status: 'paused' })] };
     assert.deepEqual(
       page(paused).header.banners.map(({ tone, summary, buttons }) => [tone, summary, buttons[0]?.label]),
-      [['ok', alarmViewMessages.onlyInfoAlarms(), bannerMessages.showAlarms({ count: 1 })]],
+      [['ok', alarmViewMessages.onlyInfoAlarms(), bannerMessages.showDetails()]],
     );
   });
 

@@ -2,17 +2,18 @@ import assert from 'node:assert/strict';
 import type { FleetRecords } from '../../../../src/contract/model/fleet.ts';
 import { backupHealthMessages } from '../../../../src/domain/backups/backupHealthMessages.ts';
 import { PredictionMonitor } from '../../../../src/domain/prediction/predictionMonitor.ts';
-import { backupStateMessages } from '../../../../src/domain/states/backupStateMessages.ts';
 import { cephStateMessages } from '../../../../src/domain/states/cephStateMessages.ts';
 import { failureToleranceMessages } from '../../../../src/domain/states/failureToleranceMessages.ts';
 import { summaryMessages } from '../../../../src/domain/summary/summaryMessages.ts';
 import { alarmViewMessages } from '../../../../src/ui/alarms/alarmViewMessages.ts';
+import { attentionListMessages } from '../../../../src/ui/attention/attentionListMessages.ts';
 import { bannerMessages } from '../../../../src/ui/banners/bannerMessages.ts';
 import { overviewMessages as messages } from '../../../../src/ui/overview/overviewMessages.ts';
 import { openOverviewPage } from '../../../../src/ui/overview/overviewPage.ts';
 import { firstScreenRows, PageDiffer } from '../../../../src/ui/pages/pageDiffer.ts';
 import { lineText } from '../../../../src/ui/pages/pageText.ts';
 import { summarizeQuorum } from '../../../../src/ui/quorum/quorumSummary.ts';
+import { statusBarMessages } from '../../../../src/ui/quorum/statusBarMessages.ts';
 import { clusterLabelMessages } from '../../../../src/ui/text/clusterLabelMessages.ts';
 import { commonMessages } from '../../../../src/ui/text/commonMessages.ts';
 import { createFleetTree } from '../../../../src/ui/tree/fleetTree.ts';
@@ -69,7 +70,7 @@ describe('preparing the Overview', () => {
       if (isPrepared) Array.from(page.prepare?.() ?? assert.fail());
       onlyConnection(fixture).change(buildSite('a', { hasOfflineNode: true }));
       // The start time of an alarm depends on whether the cluster was evaluated before.
-      return JSON.stringify(page.build(clock.now()).blocks.filter(({ id }) => id !== 'alarms'));
+      return JSON.stringify(page.build(clock.now()).blocks.filter(({ id }) => id !== 'attention'));
     };
     assert.equal(build(true), build(false));
   });
@@ -97,11 +98,8 @@ describe('the Overview', () => {
     const paused = buildGuest(902, { cluster: 'a', status: 'paused', haManaged: 'notManaged' });
     const view = openOverview({ ...site, guests: [...site.guests, template, locked, paused] }, failing);
     assert.deepEqual(
-      [messages.votes(), messages.running(), messages.down(), commonMessages.cpu()].map((title) =>
-        view.column(title),
-      ),
+      [messages.running(), messages.down(), commonMessages.cpu()].map((title) => view.column(title)),
       [
-        ['4/5', '3/3'],
         ['14', '12'],
         ['4', '0'],
         ['60%', '25%'],
@@ -149,21 +147,16 @@ describe('the Overview', () => {
     );
     await view.input('filter', 'ZÜR');
     assert.deepEqual(view.order(), ['b']);
-    assert.equal(view.lists()[0]?.caption, alarmViewMessages.title());
+    assert.equal(view.lists()[0]?.caption, attentionListMessages.title());
     await view.input('filter', 'nothing');
     assert.ok(view.text().includes(messages.noMatch()));
   });
 
   it('shows no figure of a stale cluster as current, and counts its nodes and guests as unknown', () => {
     const view = openOverview(buildSite('a', { cluster: stale }), buildSite('b'));
-    for (const title of [
-      messages.votes(),
-      messages.tolerance(),
-      messages.running(),
-      messages.ceph(),
-      messages.backups(),
-    ])
+    for (const title of [messages.tolerance(), messages.ceph(), messages.backups()])
       assert.equal(view.column(title)[0], messages.valueStale(), title);
+    assert.deepEqual(view.column(messages.running()), [`${messages.lastKnown()} 11`, '11']);
     assert.equal(view.column(messages.down())[0], messages.downUnknown());
     const age = view.lists()[1]?.rows[0]?.cells[1]?.[0];
     assert.ok(typeof age === 'object' && 'state' in age);
@@ -212,24 +205,63 @@ describe('the Overview', () => {
     assert.deepEqual(view.tile(messages.clusters()), ['4', messages.unknownCount({ count: 1 })]);
   });
 
-  it('calls backups OK only if every guest is covered and all jobs were read', () => {
+  it('counts the guests that are backed up, whatever the others lack', () => {
+    const site = (key: string, healthCounts: Record<string, number>) =>
+      buildSite(key, { cluster: { backups: buildBackups({ healthCounts }) } });
     const view = openOverview(
-      buildSite('a'),
-      buildSite('b', {
-        cluster: { backups: buildBackups({ uncoveredCount: 2, uncoveredVmids: [100, 101] }) },
-      }),
-      buildSite('c', { cluster: { backups: buildBackups({ isComplete: false }) } }),
+      site('a', { ok: 12 }),
+      site('b', { ok: 11, awaitingFirst: 1 }),
+      site('c', { ok: 10, unknown: 2 }),
       buildSite('d', { cluster: { backups: null } }),
     );
     assert.deepEqual(view.verdicts(messages.backups()), [
-      backupStateMessages.ok(),
-      messages.noJobCount({ count: 2 }),
-      backupStateMessages.unknownExplanation(),
+      '12 / 12',
+      '11 / 12',
+      '10 / 12',
       messages.backupsUnknown(),
     ]);
   });
 
-  it('counts the guests that have a backup, names the others in their row, and links each figure', () => {
+  it('has a row for a cluster that needs attention, even without an item from its server', () => {
+    const backups = buildBackups({ healthCounts: { ok: 10, atRisk: 2 } });
+    const view = openOverview(buildSite('a'), buildSite('b', { cluster: { backups } }));
+    assert.deepEqual(view.column(alarmViewMessages.summary()), [summaryMessages.backupGaps({ count: 2 })]);
+  });
+
+  it('counts the clusters that have not arrived yet, and gives no all-clear before they have', () => {
+    const view = openOverview(buildSite('a'));
+    const { clusters } = joinFleets(buildSite('a'), buildSite('b'), buildSite('c'));
+    const { store } = onlyConnection(view);
+    store.beginParts(
+      {
+        ...(store.position ?? assert.fail()),
+        schemaVersion: 1,
+        aggregatorVersion: '',
+        serverTimeMs: builtAtMs,
+        clusters,
+      },
+      builtAtMs,
+    );
+    assert.equal(view.tile(messages.clusters())[0], '3');
+    assert.ok(!view.text().includes(alarmViewMessages.allClear()));
+  });
+
+  it('keeps the number of other alarms in the status bar, however long the headline is', () => {
+    const cluster = { name: 'a-cluster-with-a-name-that-nearly-fills-the-status-bar' };
+    const { model } = openOverview(
+      buildSite('a', { hasOfflineNode: true, cluster }),
+      buildSite('b', { storageRatio: 0.93 }),
+    );
+    const { text } = summarizeQuorum(model, builtAtMs);
+    assert.ok(text.endsWith(statusBarMessages.moreAlarms({ count: 1 })), text);
+  });
+
+  it('says in the status bar that the first checks are running', () => {
+    const { model } = openOverview(buildSite('a', { cluster: { isForecastPending: true } }));
+    assert.ok(summarizeQuorum(model, builtAtMs).text.endsWith(summaryMessages.loading()));
+  });
+
+  it('counts the guests that have a backup, and links each figure', () => {
     const backups = buildBackups({ withoutBackupCount: 1, uncheckedCount: 2 });
     const view = openOverview(buildSite('a', { cluster: { backups } }));
     const withoutBackup = messages.withoutBackupCount({ count: 1 });
@@ -237,7 +269,7 @@ describe('the Overview', () => {
       messages.onlineOfTotal({ online: 9, total: 12 }),
       `${withoutBackup}, ${messages.unknownCount({ count: 2 })}`,
     ]);
-    assert.deepEqual(view.verdicts(messages.backups()), [withoutBackup]);
+    assert.deepEqual(view.verdicts(messages.backups()), ['9 / 12']);
     assert.ok(view.text().includes(summaryMessages.backupGaps({ count: 1 })));
     const totals = view.content().blocks.find((block) => block.kind === 'tiles') ?? assert.fail();
     assert.ok(totals.tiles.every(({ value }) => actionsIn(value).length === 1));
@@ -325,10 +357,10 @@ describe('the Overview', () => {
     assert.ok(summarizeQuorum(view.model, builtAtMs).text.includes(progress));
   });
 
-  it('lists five alarms and links to the rest', () => {
+  it('lists six problems and offers the rest', () => {
     const view = openOverview(...[...'abcdefg'].map((key) => buildSite(key, { storageRatio: 0.93 })));
-    assert.equal(view.lists()[0]?.rows.length, 5);
-    assert.ok(view.text().includes(messages.showAll({ count: 7 })));
+    assert.equal(view.lists()[0]?.rows.length, 6);
+    assert.ok(view.text().includes(attentionListMessages.showAll({ count: 1 })));
   });
 
   it('sends the first screen of a large fleet before the rest', () => {

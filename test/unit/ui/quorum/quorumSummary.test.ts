@@ -12,6 +12,7 @@ import { failureStateMessages } from '../../../../src/domain/states/failureState
 import { quorumStateMessages } from '../../../../src/domain/states/quorumStateMessages.ts';
 import { marginText } from '../../../../src/domain/states/quorumStates.ts';
 import type { ConnectionState } from '../../../../src/domain/store/fleetSource.ts';
+import { summaryMessages } from '../../../../src/domain/summary/summaryMessages.ts';
 import { summarizeQuorum } from '../../../../src/ui/quorum/quorumSummary.ts';
 import { statusBarMessages } from '../../../../src/ui/quorum/statusBarMessages.ts';
 import {
@@ -97,7 +98,7 @@ describe('quorum in the status bar', () => {
     [
       'a standalone node',
       () => summarize(buildFleet('edge', { mode: 'standalone', quorum: { state: 'standalone' } })),
-      `$(server) edge: ${quorumStateMessages.standalone()}`,
+      `$(server) edge: ${statusBarMessages.guestsRunning({ count: 3 })}`,
       'none',
     ],
     [
@@ -149,7 +150,7 @@ describe('quorum in the status bar', () => {
     [
       'no quorum',
       () => summarize(fleets(['prod', noQuorum], ['lab', noVoteMargin], ['edge'])),
-      `$(error) ${facts(headline(quorumAlarmMessages.noQuorumWithVotes({ votes: quorumStateMessages.votesOfExpected({ votes: 2, expected: 5 }) }), { cluster: 'prod', impact: alarmMessages.guestsAtRisk({ count: 3 }) }), statusBarMessages.moreAlarms({ count: 1 }))}`,
+      `$(error) ${facts(headline(quorumAlarmMessages.noQuorumWithVotes({ votes: quorumStateMessages.votesOfExpected({ votes: 2, expected: 5 }) }), { cluster: 'prod', impact: alarmMessages.guestsAtRisk({ count: 3 }) }))}`,
       'error',
     ],
     [
@@ -436,7 +437,7 @@ describe('quorum in the status bar', () => {
     assert.equal((await summarize(failed(builtAtMs - 30_000))).text, incomplete);
     assert.equal(
       (await summarize(failed(builtAtMs - 4_000))).text,
-      `$(question) ${facts(quorateLabel(), statusBarMessages.incomplete())}`,
+      `$(question) ${facts(quorateLabel(), summaryMessages.unknown())}`,
     );
     const holes = buildFleet('prod', { sections: { haStatus: { droppedRows: 1 } } });
     assert.equal((await summarize(holes)).text, incomplete);

@@ -95,11 +95,11 @@ describe('the surfaces that show alarms', () => {
     assert.equal(model.alarms.all().length, 1);
   });
 
-  it('count the same alarms in the row and the status bar', () => {
+  it('count no informational alarm in the row or the status bar', () => {
     const { model } = openModel({ a: withPausedGuest(withOutages([1])) });
     const row = clusterRow(model, model.clusters()[0] ?? assert.fail(), 'prod', 'none', builtAtMs)?.row;
-    assert.equal(row?.alarmCount, 2);
-    assert.ok(summarizeQuorum(model, builtAtMs).text.includes(statusBarMessages.moreAlarms({ count: 1 })));
+    assert.equal(row?.alarmCount, 1);
+    assert.ok(!summarizeQuorum(model, builtAtMs).text.includes(statusBarMessages.moreAlarms({ count: 1 })));
   });
 });
 

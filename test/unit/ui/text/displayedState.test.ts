@@ -451,7 +451,7 @@ describe('every view of a guest in a cluster without quorum', () => {
   it('counts the nodes and guests in the totals of the Overview as the row of the cluster shows them', async () => {
     const { model, clock } = await loseQuorum();
     const rows = new ClusterRowCache(model, clock).rows();
-    const [, nodes, guests] = fleetTotals(rows, 0).map((tile) => JSON.stringify(tile));
+    const [, nodes, guests] = fleetTotals(model, rows).map((tile) => JSON.stringify(tile));
     assertIncludes(nodes ?? '', overviewMessages.withoutQuorumCount({ count: 1 }));
     assertIncludes(nodes ?? '', overviewMessages.unreachableCount({ count: 2 }));
     assertIncludes(guests ?? '', overviewMessages.downCount({ count: 1 }));

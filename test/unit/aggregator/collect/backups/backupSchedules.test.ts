@@ -34,6 +34,19 @@ describe('backup schedules', () => {
     assert.deepEqual(await cluster.states(), ['ok', 'ok', 'ok', 'unknown']);
   });
 
+  it('stay healthy on an offline node until their next run is due', async () => {
+    cluster.addRun(10);
+    await cluster.read();
+    cluster.records = {
+      ...cluster.records,
+      nodes: [buildNode('pve1'), buildNode('pve2', { online: false })],
+    };
+    await cluster.clock.advance(2 * hourMs);
+    assert.deepEqual(await cluster.states(), all('ok'));
+    await cluster.clock.advance(13 * hourMs);
+    assert.equal((await cluster.states()).at(-1), 'unknown');
+  });
+
   it('name every offline node whose tasks cannot be read', async () => {
     const names = ['pve1', 'pve2'];
     cluster.records = { ...cluster.records, nodes: names.map((name) => buildNode(name, { online: false })) };
@@ -180,6 +193,11 @@ describe('backup schedules', () => {
     const thresholds = { ...defaultThresholds, backupAgeHours: 48 };
     cluster.records = { ...cluster.records, clusters: [{ ...buildCluster(), thresholds }] };
     assert.deepEqual((await cluster.read()).tooOldVmids, [101, 102, 201]);
+    cluster.records = {
+      ...cluster.records,
+      nodes: [buildNode('pve1'), buildNode('pve2', { online: false })],
+    };
+    assert.equal((await cluster.states()).at(-1), 'unknown');
   });
 
   it('leave a guest uncovered if its job is disabled or limited to another node', async () => {
