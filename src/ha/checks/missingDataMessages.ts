@@ -58,7 +58,7 @@ export const missingDataMessages = defineMessages('haMissingData', {
   nodeSizeMissingDynamic:
     "The CPU and memory capacity of {nodes} was not reported, so HA's default capacity is assumed.",
   resourceSizeMissing:
-    'The size of {count} HA {count:resource|resources} was not reported and is counted as zero.',
+    'HA may choose other nodes than predicted, because the size of {count} HA {count:resource|resources} was not reported.',
   coreLimitUnknown:
-    "The CPU limit of {count} {count:container|containers} is unknown because the reported core count is the same as the node's.",
+    'HA may choose other nodes than predicted, because the CPU limit of {count} {count:container|containers} could not be determined.',
 });

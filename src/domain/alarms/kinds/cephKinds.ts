@@ -115,8 +115,7 @@ export const cephKinds = {
     channelSettleMs: 60_000,
   },
   cephUnknown: {
-    name: 'Ceph health unknown',
-    shortLabel: 'Ceph unknown',
+    name: 'Ceph not checked',
     description:
       'Ceph does not respond, or has no manager and so reports outdated placement groups. It is critical once requests have kept timing out for 25s. Earlier Ceph alarms stay active.',
     severities: ['warning', 'critical'],
