@@ -1,4 +1,5 @@
 import * as vscode from 'vscode';
+import { formatNameList } from '../../base/format.ts';
 import { joinSentences, plainText } from '../../base/text.ts';
 import { toFleetError } from '../../client/clientError.ts';
 import type { Certificate, FleetError } from '../../contract/model/fleetError.ts';
@@ -473,11 +474,13 @@ function describeProbe(probe: ProbeResult | null): string[] {
     endpoints.flatMap(({ address, error }) => (error === null ? [] : [address])),
   );
   return [
-    connectionSetupMessages.foundClusters({ clusters: clusters.join(', ') }),
+    connectionSetupMessages.foundClusters({ clusters: formatNameList(clusters, 3) }),
     ...(unreachable.length === 0
       ? []
       : [
-          connectionSetupMessages.unreachableAddresses({ addresses: plainText(unreachable.join(', '), 120) }),
+          connectionSetupMessages.unreachableAddresses({
+            addresses: plainText(formatNameList(unreachable, 3), 200),
+          }),
         ]),
   ];
 }
