@@ -8,14 +8,12 @@ import type { Frame } from 'playwright-core';
 import { recoveryMessages } from '../src/domain/alarms/rules/recoveryMessages.ts';
 import { quorumStateMessages } from '../src/domain/states/quorumStateMessages.ts';
 import { rollingTitle } from '../src/domain/text/rollingLabels.ts';
-import { approvalViewMessages } from '../src/ui/approvals/approvalViewMessages.ts';
 import { requestPageMessages } from '../src/ui/approvals/requestPageMessages.ts';
-import { changeTextMessages } from '../src/ui/changes/changeTextMessages.ts';
 import { destroyRequestMessages } from '../src/ui/changes/destroyRequestMessages.ts';
 import { clusterPageMessages } from '../src/ui/cluster/clusterPageMessages.ts';
+import { demoTourMessages } from '../src/ui/demo/demoTourMessages.ts';
 import { guestTableMessages } from '../src/ui/guestTable/guestTableMessages.ts';
 import { overviewMessages } from '../src/ui/overview/overviewMessages.ts';
-import { planPageMessages } from '../src/ui/plans/planPageMessages.ts';
 import { predictionPageMessages } from '../src/ui/prediction/predictionPageMessages.ts';
 import { commonMessages } from '../src/ui/text/commonMessages.ts';
 import { waitForText } from '../test/e2e/support/pages.ts';
@@ -32,18 +30,6 @@ const tempDir = mkdtempSync(path.join(tmpdir(), 'proxbox-pictures-'));
 // The title bar shows the name of this folder.
 const workspace = path.join(tempDir, 'infrastructure');
 mkdirSync(workspace);
-writeFileSync(
-  path.join(workspace, 'shop.proxbox-intent.yaml'),
-  `version: 1
-cluster: lab
-guests:
-  - op: delete
-    kind: qemu
-    vmid: 105
-    node: pve2
-    reason: The wiki was archived last month
-`,
-);
 const workbench = await launchWorkbench({
   hasAllBuiltIns: true,
   folder: workspace,
@@ -52,9 +38,7 @@ const workbench = await launchWorkbench({
 try {
   await workbench.runCommand('Proxbox: Try the Demo');
   const tree = workbench.tree('Clusters');
-  await tree.waitForRow('prod', (row) => row.description.includes(quorumStateMessages.quorate()));
-  await tree.expand('prod');
-  await tree.expand('px-04');
+  await tree.waitForRow('lab', (row) => row.description.includes(quorumStateMessages.quorate()));
   const overview = await showOverview();
   await overview.locator('#attention tbody tr').first().waitFor();
   await overview.locator('#attention').getByText(commonMessages.checking()).waitFor({ state: 'detached' });
@@ -64,7 +48,7 @@ try {
   await save('console');
   await showTopCpu();
   await save('guests');
-  await requestDeletion();
+  await reviewRequest();
   await save('deletion-request');
   await previewRollingUpdate();
   await save('rolling-update');
@@ -107,6 +91,9 @@ async function previewRollingUpdate(): Promise<void> {
 /** Predicts the failure of a node, and then powers it off. It takes as long as a real failover, about two minutes. */
 async function recordFailure(): Promise<void> {
   const tree = workbench.tree('Clusters');
+  await tree.collapse('lab');
+  await tree.expand('prod');
+  await tree.expand('px-04');
   const frames: AnimationFrame[] = [];
   const record = async (caption: string, seconds: number): Promise<void> => {
     await workbench.runCommand('Notifications: Clear All Notifications');
@@ -160,29 +147,8 @@ async function captionedScreenshot(caption: string): Promise<Buffer> {
   return png;
 }
 
-/** Requests a deletion as one user and opens the request as the other. */
-async function requestDeletion(): Promise<void> {
-  const { page } = workbench;
-  await workbench.runCommand('View: Close All Editors');
-  await workbench.turnOnWrites('lab');
-  await workbench.openFile('shop.proxbox-intent.yaml');
-  await page.locator('.codelens-decoration').first().waitFor();
-  await workbench.runCommand('Proxbox: Plan Changes');
-  const plan = await workbench.webviewFrame(
-    `${planPageMessages.planTitle()}: shop.proxbox-intent.yaml → lab`,
-  );
-  await plan
-    .getByText(changeTextMessages.applyButton({ count: 1 }))
-    .first()
-    .waitFor();
-  await workbench.runCommand('Proxbox: Apply Plan…');
-  await workbench.fillInputBox(messagePattern(changeTextMessages.applyProtectedTitle), 'lab');
-  await workbench.tree('Approvals').waitForRow('VM 105 (old-wiki)');
-  await workbench.runCommand('View: Close All Editors');
-  await workbench.runCommand('Proxbox: Switch Identity…');
-  await workbench.choose(/tom/);
-  await workbench.tree('Approvals').waitForRow(approvalViewMessages.groupMine());
-  await workbench.tree('Approvals').click('VM 105 (old-wiki)');
+async function reviewRequest(): Promise<void> {
+  await (await showOverview()).getByText(demoTourMessages.request()).click();
   const request = await workbench.webviewFrame(destroyRequestMessages.title({ id: 1 }));
   await request.getByText(requestPageMessages.unchanged()).first().waitFor();
   await workbench.runCommand('Notifications: Clear All Notifications');

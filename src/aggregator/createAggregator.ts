@@ -106,6 +106,8 @@ declare module 'fastify' {
 }
 
 export interface AggregatorOptions extends Pick<FleetRoutesOptions, 'readOutageInputs'> {
+  /** Whether the clusters are those of the demo, whose browser console offers a tour. */
+  readonly isDemo?: boolean;
   readonly collector: FleetCollector;
   /** If omitted, no backups are served. The caller disposes of them. */
   readonly backupSources?: BackupSources;
@@ -388,6 +390,7 @@ export function createAggregator(options: AggregatorOptions): Aggregator {
   registerSignInRoutes(registrar, signIn);
   registerSessionRoutes(registrar, sessions);
   registerIdentityRoutes(registrar, {
+    isDemo: options.isDemo === true,
     store: writeServices?.store ?? null,
     keyRing: writeServices?.keyRing ?? null,
     configuredKeys: writeServices?.configuredKeys ?? null,

@@ -65,7 +65,7 @@ import { demoteStoreOutageLogs } from './store/storeUnreachableError.ts';
 
 export interface OpenAggregatorOptions
   extends WriteServicesOptions,
-    Pick<AggregatorOptions, 'publicOrigin' | 'fleetTimeoutMs' | 'stragglerGraceMs' | 'maxWaitMs'> {
+    Pick<AggregatorOptions, 'isDemo' | 'publicOrigin' | 'fleetTimeoutMs' | 'stragglerGraceMs' | 'maxWaitMs'> {
   /**
    * Secrets to redact from the journal and the caller's log. Credentials that NetBox sends are appended to this
    * array.

@@ -14,6 +14,7 @@ const embeddedInputSchema = z.strictObject({
   apiKey: z.string().min(32),
   actor: actorSchema.default('parent process'),
   permissions: permissionListSchema.default(['view']),
+  isDemo: z.boolean().default(false),
   /** The parent's proxy settings, which can contain a password. */
   proxy: z.strictObject({ HTTPS_PROXY: z.string(), NO_PROXY: z.string() }).optional(),
 });
@@ -22,7 +23,7 @@ const embeddedInputSchema = z.strictObject({
  * Reads the configuration of an embedded aggregator. The parent sends credentials on standard input, because other
  * processes can see arguments and environment variables.
  */
-export async function readEmbeddedConfig(): Promise<ResolvedConfig> {
+export async function readEmbeddedConfig(): Promise<ResolvedConfig & { readonly isDemo: boolean }> {
   let value: unknown;
   try {
     value = JSON.parse(await firstInputLine());
@@ -36,7 +37,7 @@ export async function readEmbeddedConfig(): Promise<ResolvedConfig> {
     throw new CommandError(cliMessages.inputInvalid());
   }
   const config = resolveConfig(parseConfig(input.data.config), process.env);
-  const { apiKey, actor, permissions, proxy } = input.data;
+  const { apiKey, actor, permissions, proxy, isDemo } = input.data;
   if (proxy !== undefined) Object.assign(process.env, proxy, { https_proxy: '', no_proxy: '' });
   const parentKey = { key: apiKey, label: 'parent process', actor, permissions };
   // Each window generates its own keys for the same users, whose approvals must hold in all windows.
@@ -44,7 +45,7 @@ export async function readEmbeddedConfig(): Promise<ResolvedConfig> {
     ...key,
     fingerprint: `editor:${key.actor}`,
   }));
-  return { ...config, apiKeys };
+  return { ...config, apiKeys, isDemo };
 }
 
 function firstInputLine(): Promise<string> {

@@ -22,6 +22,7 @@ import { createCliLogger } from './withStore.ts';
 /** The default command, which starts the server. */
 
 interface StartOptions {
+  readonly isDemo?: boolean;
   readonly config: ResolvedConfig;
   /** Reads the configuration again. `null` if it did not come from a file. */
   readonly readConfig: (() => ResolvedConfig) | null;
@@ -79,8 +80,10 @@ function withHostNames(config: AggregatorConfig, flags: ServeOptions): Aggregato
 async function optionsFromStdin(flags: ServeOptions): Promise<StartOptions> {
   if (flags.config !== undefined || flags.port !== undefined || flags.host !== undefined)
     throw new UsageError(cliMessages.embeddedConflict());
+  const { isDemo, ...config } = await readEmbeddedConfig();
   return {
-    config: await readEmbeddedConfig(),
+    config,
+    isDemo,
     readConfig: null,
     host: '127.0.0.1',
     port: 0,
@@ -127,6 +130,7 @@ async function run(startOptions: StartOptions, isEmbedded: boolean): Promise<voi
     allowedHosts: hostPolicy.hosts,
     publicOrigin: hostPolicy.publicOrigin,
     hostPolicyOf,
+    isDemo: startOptions.isDemo,
     // The directories that systemd provides. With PrivateTmp, other processes cannot see files in /tmp.
     stateFolder: (process.env.STATE_DIRECTORY ?? process.env.RUNTIME_DIRECTORY)?.split(':')[0],
   });

@@ -136,6 +136,7 @@ export type SharedCommandId =
   | 'proxbox.deletion.reject'
   | 'proxbox.deletion.execute'
   | 'proxbox.deletion.refresh'
+  | 'proxbox.demo.openTourStep'
   | 'proxbox.showAccess'
   | 'proxbox.audit.open'
   | 'proxbox.audit.verify'
@@ -150,10 +151,10 @@ export type SharedCommandId =
 export type HostCommandId =
   | 'proxbox.connection.add'
   | 'proxbox.connection.test'
-  | 'proxbox.demo.openTutorial'
   | 'proxbox.demo.remove'
   | 'proxbox.demo.stageFailure'
   | 'proxbox.demo.start'
+  | 'proxbox.demo.switchIdentity'
   | 'proxbox.row.revealInTree'
   | 'proxbox.view.openLog'
   | 'workbench.trust.manage';

@@ -458,6 +458,8 @@ export interface HostToPageMessage {
   readonly nowMs: number;
   /** Identifies the page's subject. The webview saves it across window reloads. */
   readonly pageKey: string;
+  /** Editor only. A new `id` replaces the webview's page, and its messages carry that ID as `pageId`. */
+  readonly page?: { readonly id: number; readonly type: string };
   /** `null` if unchanged. */
   readonly head: PageHead | null;
   /** Every block of the page, in order. */

@@ -82,6 +82,8 @@ export const pageActionSchema = z.discriminatedUnion('kind', [
   z.strictObject({ kind: z.literal('copy'), text: z.string().max(200_000) }),
   z.strictObject({ kind: z.literal('refresh') }),
   z.strictObject({ kind: z.literal('openLog') }),
+  /** Opens a step of the demo's tour. */
+  z.strictObject({ kind: z.literal('demoTour'), id: z.string().max(40) }),
   /** Removes the demo clusters. */
   z.strictObject({ kind: z.literal('removeDemo') }),
   /** Acknowledges the alarm with this ID. */

@@ -54,7 +54,7 @@ const aggregatorReadySchema = z.object({ ready: z.literal(true), url: z.url() })
 export async function startEmbeddedAggregator(
   config: AggregatorConfigInput,
   actors: readonly [string, ...string[]],
-  options: AggregatorHostOptions & { readonly shouldFinishRuns?: boolean },
+  options: AggregatorHostOptions & { readonly shouldFinishRuns?: boolean; readonly isDemo?: boolean },
 ): Promise<EmbeddedAggregator> {
   const createIdentity = (actor: string): EmbeddedIdentity => ({
     actor,
@@ -75,6 +75,7 @@ export async function startEmbeddedAggregator(
       actor: primary.actor,
       permissions,
       proxy: options.proxy,
+      isDemo: options.isDemo,
     },
     logger: options.logger,
     label: 'aggregator',

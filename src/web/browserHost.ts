@@ -33,7 +33,7 @@ export function createBrowserHost(
     'proxbox.row.revealInTree': openRecord,
     // The console has one fixed connection, no demo of its own and no workspace, so its pages offer none of these.
     'proxbox.connection.add': refuseEditorCommand,
-    'proxbox.demo.openTutorial': refuseEditorCommand,
+    'proxbox.demo.switchIdentity': refuseEditorCommand,
     'proxbox.demo.remove': refuseEditorCommand,
     'proxbox.demo.stageFailure': refuseEditorCommand,
     'proxbox.demo.start': refuseEditorCommand,

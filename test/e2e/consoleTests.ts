@@ -40,7 +40,6 @@ export function testConsoles(getWorkbench: () => Workbench): void {
 
   it("opens a container's terminal and sends it input and its size", async () => {
     const workbench = getWorkbench();
-    await workbench.turnOnWrites('lab');
     await openConsole('dns');
     await waitForText(/dns login: /);
     await workbench.page.keyboard.type('root\n');

@@ -1,10 +1,8 @@
 import manifest from '../../package.json' with { type: 'json' };
 import { waitUntil } from '../../scripts/lib/processes.ts';
 import { quorumStateMessages } from '../../src/domain/states/quorumStateMessages.ts';
-import { changeTextMessages } from '../../src/ui/changes/changeTextMessages.ts';
 import { creationMessages } from '../../src/ui/drafts/creationMessages.ts';
 import { editMessages } from '../../src/ui/drafts/editMessages.ts';
-import { intentCommandMessages } from '../../src/ui/flows/intent/intentCommandMessages.ts';
 import { messagePattern } from '../support/messagePattern.ts';
 import { cleanUpAfterFailure } from './support/afterFailure.ts';
 import { hasSavedTab } from './support/savedTabs.ts';
@@ -29,10 +27,6 @@ describe('the form of Create VM', function () {
     await workbench
       .tree('Clusters')
       .waitForRow('lab', (row) => row.description.includes(quorumStateMessages.quorate()));
-    await workbench.runCommand('Proxbox: Enable Write Access…');
-    await workbench.choose(/lab/);
-    await workbench.fillInputBox(messagePattern(changeTextMessages.enableWritesTitle), 'lab');
-    await workbench.waitForNotification(messagePattern(intentCommandMessages.writesEnabled));
     await workbench.runCommand('Proxbox: Create VM…');
     await workbench.choose(/lab/);
     const title = `${creationMessages.vmTitle()}: lab`;

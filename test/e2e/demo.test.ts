@@ -6,8 +6,12 @@ import { ownMarker, waitUntil } from '../../scripts/lib/processes.ts';
 import { findMarkedProcesses } from '../../scripts/lib/processMarker.mjs';
 import { quorumStateMessages } from '../../src/domain/states/quorumStateMessages.ts';
 import { demoCommandMessages } from '../../src/extension/commands/demo/demoCommandMessages.ts';
+import { requestPageMessages } from '../../src/ui/approvals/requestPageMessages.ts';
 import { changeTextMessages } from '../../src/ui/changes/changeTextMessages.ts';
+import { destroyRequestMessages } from '../../src/ui/changes/destroyRequestMessages.ts';
+import { demoTourMessages } from '../../src/ui/demo/demoTourMessages.ts';
 import { hostMessages } from '../../src/ui/host/hostMessages.ts';
+import { overviewMessages } from '../../src/ui/overview/overviewMessages.ts';
 import { planPageMessages } from '../../src/ui/plans/planPageMessages.ts';
 import { inOrder } from '../support/expectedTexts.ts';
 import { messagePattern } from '../support/messagePattern.ts';
@@ -67,6 +71,7 @@ describe('the demo in a workbench', function () {
     await workbench
       .tree('Clusters')
       .waitForRow('lab', ({ description }) => description.includes(quorumStateMessages.quorate()));
+    await workbench.tree('Clusters').collapse('lab');
     // A restarted demo would have this node online again.
     await workbench.runCommand('Proxbox: Pull the Plug');
     await workbench.choose(/px-04/);
@@ -80,12 +85,38 @@ describe('the demo in a workbench', function () {
 
   const hasOfflineNode = ({ description }: TreeRow): boolean => description.includes('px-04');
 
+  it("leads from the tour's plan to a destroyed guest, and restores the reused tab", async () => {
+    const { page } = workbench;
+    const frame = await workbench.webviewFrame(overviewMessages.title());
+    await frame.getByText(demoTourMessages.plan()).click();
+    const plan = await workbench.webviewFrame(
+      `${planPageMessages.planTitle()}: new.proxbox-intent.yaml → lab`,
+    );
+    await plan.getByRole('button', { name: changeTextMessages.applyButton({ count: 3 }) }).click();
+    await workbench.fillInputBox(messagePattern(changeTextMessages.applyProtectedTitle), 'lab');
+    await frame.getByRole('button', { name: requestPageMessages.switchAndApprove({ user: 'tom' }) }).click();
+    await workbench.fillInputBox(messagePattern(destroyRequestMessages.approveTitle), '105');
+    assert.equal(await page.locator('.editor-group-container').count(), 1);
+    await frame.getByRole('button', { name: messagePattern(destroyRequestMessages.command) }).click();
+    await workbench.fillInputBox(messagePattern(destroyRequestMessages.command), 'old-wiki');
+    await frame.getByText(requestPageMessages.lostTitle(), { exact: true }).waitFor();
+
+    await waitUntil(
+      'the editor to save its tabs',
+      () => page.evaluate<boolean>(hasSavedTab('demo/2')),
+      waitMs,
+    );
+    await page.reload();
+    await workbench.webviewFrame(destroyRequestMessages.title({ id: 2 }));
+    await workbench.runCommand('View: Close All Editors');
+    await page.getByRole('button', { name: "Don't Save" }).click();
+  });
+
   it('keeps a run, a powered-off node and the selected identity across a reload', async () => {
     const { page } = workbench;
     const applyButton = changeTextMessages.applyButton({ count: 6 });
     await workbench.runCommand('Proxbox: Switch Identity…');
     await workbench.choose(/tom/);
-    await workbench.turnOnWrites('lab');
     await workbench.openFile('shop.proxbox-intent.yaml');
     await workbench.runCommand('Proxbox: Plan Changes');
     const planned = await workbench.webviewFrame(
@@ -118,7 +149,7 @@ describe('the demo in a workbench', function () {
 
   it('restores an unsaved document exactly once', async () => {
     const { page } = workbench;
-    await workbench.runCommand('Proxbox: New Intent Document');
+    await workbench.runCommand('Proxbox: New Document');
     await workbench.choose(/lab/);
     await waitUntil(
       'the editor to save its tabs',

@@ -75,6 +75,7 @@ describe('the extension in a workbench', function () {
     await tree.waitForRow('lab', (row) => row.description.includes(quorumStateMessages.quorate()));
     await tree.waitForRow('edge-01', (row) => row.description.includes(quorumStateMessages.standalone()));
     await waitForStatus(messagePattern(statusBarMessages.demo));
+    for (const label of [treeMessages.haResources(), treeMessages.haGroups()]) await tree.collapse(label);
     // A redraw during the first polls can undo an expansion.
     await waitUntil(
       'the HA rules of prod and the HA groups of lab',
@@ -152,10 +153,8 @@ describe('the extension in a workbench', function () {
           await workbench.page.keyboard.press('Escape');
           await workbench.page.keyboard.press('Escape');
 
-          await workbench.page
-            .locator('.part.sidebar .title .codicon-toolbar-more:visible')
-            .first()
-            .click(attemptOptions);
+          await tree.pane.locator('.pane-header').hover(attemptOptions);
+          await tree.pane.locator('.pane-header .codicon-toolbar-more').first().click(attemptOptions);
           await entry('Group Guests By').hover(attemptOptions);
           await entry('✓').waitFor(attemptOptions);
           await act();

@@ -13,9 +13,11 @@ import { destroyRequestMessages } from '../../src/ui/changes/destroyRequestMessa
 import { requestStateMessages } from '../../src/ui/changes/requestStateMessages.ts';
 import { rollbackRequestMessages } from '../../src/ui/changes/rollbackRequestMessages.ts';
 import { runStateMessages } from '../../src/ui/changes/runStateMessages.ts';
+import { demoTourMessages } from '../../src/ui/demo/demoTourMessages.ts';
 import { approvalCommandMessages } from '../../src/ui/flows/approvals/approvalCommandMessages.ts';
 import { commandMessages } from '../../src/ui/flows/commandMessages.ts';
 import { intentCommandMessages } from '../../src/ui/flows/intent/intentCommandMessages.ts';
+import { overviewMessages } from '../../src/ui/overview/overviewMessages.ts';
 import { driftMessages } from '../../src/ui/plans/driftMessages.ts';
 import { planPageMessages } from '../../src/ui/plans/planPageMessages.ts';
 import { predictionPageMessages } from '../../src/ui/prediction/predictionPageMessages.ts';
@@ -103,10 +105,25 @@ describe('changing guests with two-person approval', function () {
   const oldWiki = vmOnCluster('lab', 105, 'old-wiki');
   const database = vmOnCluster('lab', 103, 'db-01');
 
+  it("opens the demo's waiting request in the Overview's webview, and rejects it", async () => {
+    await workbench.runCommand('Proxbox: Show Overview');
+    const frame = await workbench.webviewFrame(overviewMessages.title());
+    await frame.getByText(demoTourMessages.request()).click();
+    await waitForText(frame, messagePattern(requestStateMessages.needsYourApproval));
+    await frame.getByRole('button', { name: requestPageMessages.reject() }).click();
+    await type(messagePattern(destroyRequestMessages.rejectTitle), 'still in use');
+    await waitForText(frame, /still in use/);
+  });
+
   it('plans a document against the live cluster while writes are off', async () => {
     await workbench
       .tree('Clusters')
       .waitForRow('lab', (row) => row.description.includes(quorumStateMessages.quorate()));
+    await workbench.runCommand('Proxbox: Disable Write Access…');
+    await choose(/lab/);
+    await workbench.page
+      .getByRole('button', { name: intentCommandMessages.onlyCluster({ cluster: 'lab' }) })
+      .click();
     await workbench.openFile('shop.proxbox-intent.yaml');
     await workbench.page.locator('.codelens-decoration').first().waitFor();
     await workbench.runCommand('Proxbox: Plan Changes');
@@ -147,10 +164,8 @@ describe('changing guests with two-person approval', function () {
     await waitForText(await planFrame(), inOrder(planPageMessages.verdictReady()));
     await workbench.runCommand('Proxbox: Apply Plan…');
     await workbench.fillInputBox(messagePattern(changeTextMessages.applyProtectedTitle), 'lab');
-    const frame = await runFrame();
+    const frame = await workbench.webviewFrame(destroyRequestMessages.title({ id: 2 }));
     await waitForText(frame, messagePattern(requestStateMessages.awaitingApproval));
-    await waitForText(frame, messagePattern(runStateMessages.applied));
-    await workbench.saveForReview('intent-run');
     await approvals().waitForRow('VM 105 (old-wiki)', ({ ariaLabel }) =>
       ariaLabel.includes(approvalViewMessages.requestedBy({ user: 'mira' })),
     );
@@ -159,14 +174,11 @@ describe('changing guests with two-person approval', function () {
 
   it('does not let the requester approve, and shows the reason', async () => {
     await approvals().click('VM 105 (old-wiki)');
-    const frame = await workbench.webviewFrame(destroyRequestMessages.title({ id: 1 }));
+    const frame = await workbench.webviewFrame(destroyRequestMessages.title({ id: 2 }));
     const text = await waitForText(frame, messagePattern(approvalRequestMessages.ownRequest));
     assert.match(text, /the auditors have their copy/);
     assert.match(text, messagePattern(approvalViewMessages.fourEyesEnforced));
-    assert.equal(
-      await frame.locator('vscode-button[disabled]', { hasText: requestPageMessages.approve() }).count(),
-      1,
-    );
+    assert.match(text, messagePattern(requestPageMessages.switchAndApprove, { user: 'tom' }));
     await workbench.saveForReview('deletion-own');
     await workbench.runCommand('Proxbox: Approve Request…');
     await notice(messagePattern(approvalCommandMessages.noneToApprove));
@@ -177,7 +189,7 @@ describe('changing guests with two-person approval', function () {
     await choose(/tom/);
     await approvals().waitForRow(approvalViewMessages.groupMine());
     await approvals().waitForRow(approvalViewMessages.approver({ user: 'tom' }));
-    const frame = await workbench.webviewFrame(destroyRequestMessages.title({ id: 1 }));
+    const frame = await workbench.webviewFrame(destroyRequestMessages.title({ id: 2 }));
     await waitForText(frame, messagePattern(requestStateMessages.needsYourApproval));
     await workbench.saveForReview('deletion-second-person');
     await workbench.runCommand('Proxbox: Approve Request…');
@@ -205,7 +217,7 @@ describe('changing guests with two-person approval', function () {
     await workbench.runCommand('Proxbox: Show Plan');
     await waitForText(
       await runFrame(),
-      inOrder(vmLabel(105, 'old-wiki'), destroyRequestMessages.succeeded()),
+      inOrder(runStateMessages.applied(), vmLabel(105, 'old-wiki'), destroyRequestMessages.succeeded()),
     );
   });
 
@@ -222,7 +234,7 @@ describe('changing guests with two-person approval', function () {
       messagePattern(approvalCommandMessages.rollbackTitle, { snapshot: 'before-upgrade' }),
       'the upgrade broke the search',
     );
-    const frame = await workbench.webviewFrame(rollbackRequestMessages.title({ id: 2 }));
+    const frame = await workbench.webviewFrame(rollbackRequestMessages.title({ id: 3 }));
     await waitForText(frame, messagePattern(approvedActionMessages.dataLost));
     await workbench.saveForReview('rollback-own');
     await workbench.runCommand('Proxbox: Switch Identity…');
@@ -291,7 +303,7 @@ describe('changing guests with two-person approval', function () {
 
   it('exports a cluster as a document', async () => {
     await workbench.runCommand('View: Close All Editor Groups');
-    await workbench.runCommand('Proxbox: Export as Intent Document');
+    await workbench.runCommand('Proxbox: Export as Document');
     await choose(/lab/);
     await choose(messagePattern(intentCommandMessages.allGuests));
     await workbench.page.locator('.view-line', { hasText: 'op: ensure' }).first().waitFor();

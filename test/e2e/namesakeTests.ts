@@ -3,7 +3,6 @@ import { quorumStateMessages } from '../../src/domain/states/quorumStateMessages
 import { labelMessages } from '../../src/domain/text/labelMessages.ts';
 import type { Simulator } from '../../src/simulator/simulator.ts';
 import { changeTextMessages } from '../../src/ui/changes/changeTextMessages.ts';
-import { intentCommandMessages } from '../../src/ui/flows/intent/intentCommandMessages.ts';
 import { planPageMessages } from '../../src/ui/plans/planPageMessages.ts';
 import { inOrder } from '../support/expectedTexts.ts';
 import { messagePattern } from '../support/messagePattern.ts';
@@ -27,15 +26,6 @@ export function describeNamesakes(getParts: () => { workbench: Workbench; simula
     });
 
     it('receives the document that was created for it, and is named in the plan, confirmation and run', async () => {
-      await workbench.runCommand('Proxbox: Enable Write Access…');
-      await workbench.choose(inOrder(demoLab));
-      await workbench.fillInputBox(
-        messagePattern(changeTextMessages.enableWritesTitle, { cluster: demoLab }),
-        'lab',
-      );
-      await workbench.waitForNotification(
-        messagePattern(intentCommandMessages.writesEnabled, { cluster: demoLab }),
-      );
       await planNew(inOrder(demoLab), demoLab);
       await workbench.runCommand('Proxbox: Apply Plan…');
       await workbench.fillInputBox(
@@ -59,7 +49,7 @@ export function describeNamesakes(getParts: () => { workbench: Workbench; simula
     });
 
     async function planNew(row: RegExp, cluster: string): Promise<void> {
-      await workbench.runCommand('Proxbox: New Intent Document');
+      await workbench.runCommand('Proxbox: New Document');
       await workbench.choose(row);
       const lenses = workbench.page.locator('.codelens-decoration', {
         hasText: planPageMessages.notPlanned(),

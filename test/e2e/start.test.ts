@@ -6,6 +6,7 @@ import { rootDir } from '../../scripts/lib/base.mjs';
 import { launchBrowser, stopAnimations } from '../../scripts/lib/browser.ts';
 import { startOwned, waitUntil } from '../../scripts/lib/processes.ts';
 import { quorumStateMessages } from '../../src/domain/states/quorumStateMessages.ts';
+import { demoTourMessages } from '../../src/ui/demo/demoTourMessages.ts';
 import { overviewMessages } from '../../src/ui/overview/overviewMessages.ts';
 import { messagePattern } from '../support/messagePattern.ts';
 import { closeMenus } from './support/contextMenu.ts';
@@ -43,6 +44,8 @@ describe('npm start', function () {
       );
       const tree = new Tree(page, 'Clusters');
       await tree.waitForRow('lab', ({ description }) => description.includes(quorumStateMessages.quorate()));
+      for (const row of ['prefer-pve1', 'VM 101 (web-1)']) await tree.waitForRow(row);
+      await tree.collapse('lab');
       const labels = await tree.openContextMenu('lab', 'Go To');
       assert.ok(labels.includes('Show History') && !labels.includes('Open in Proxmox'), labels.join(', '));
       await closeMenus(page);
@@ -52,7 +55,7 @@ describe('npm start', function () {
       const ports = page.locator('.statusbar-item[id*="forwardedPorts"] [aria-label]').first();
       assert.match((await ports.getAttribute('aria-label')) ?? '', /^No Ports Forwarded/);
 
-      await overview.getByRole('button', { name: overviewMessages.simulateFailure() }).click();
+      await overview.getByText(demoTourMessages.failure()).click();
       await waitForText(overview.locator('#attention'), guestsDown);
       await page.locator('.statusbar-item.error-kind[id*="proxbox.quorum"]').waitFor();
       await tree.row('prod').locator('.codicon-error').waitFor();

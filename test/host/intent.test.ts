@@ -261,15 +261,11 @@ describe('intent documents in a real extension host', () => {
     await planNow();
     const [blocker] = (await session()).blockers();
     assert.equal(blocker?.code, 'writesDisabled');
-    let reported = '';
-    await withStubbedPrompt(
-      'showErrorMessage',
-      (message) => {
-        reported = String(message);
-      },
-      async () => vscode.commands.executeCommand('proxbox.intent.apply', uri),
-    );
-    assert.match(reported, messagePattern(intentCommandMessages.notApplied, { reason: blocker.text }));
+    // The phrase that enables write access does not also confirm a plan.
+    await runCommand('proxbox.intent.apply', uri, {
+      picks: [intentCommandMessages.keepApprovals()],
+      typed: enableWritesPhrase,
+    });
     assert.equal(simulated.simulator.world.cluster('lab').world.guests.has(161), false);
 
     await assert.rejects(

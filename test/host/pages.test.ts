@@ -1,7 +1,7 @@
 import { strict as assert } from 'node:assert';
 import * as vscode from 'vscode';
 import { Emitter } from '../../src/base/event.ts';
-import { PagePanel } from '../../src/extension/webviews/pagePanel.ts';
+import { PagePanel, restoredLocation } from '../../src/extension/webviews/pagePanel.ts';
 import type { PageContent, PageController } from '../../src/ui/pages/pageController.ts';
 import { access, closePages, eventually } from './support/access.ts';
 
@@ -19,6 +19,13 @@ const content: PageContent = {
 describe('pages in a real extension host', () => {
   afterEach(closePages);
 
+  it("are restored by their saved type, or by the panel's type if an earlier release saved them", () => {
+    const state = { about: 'guest:a.lab/101', layout: {} };
+    const location = { type: 'proxbox.guest', pageKey: state.about };
+    assert.deepEqual(restoredLocation(state, 'proxbox.guest'), location);
+    assert.deepEqual(restoredLocation({ ...state, type: 'proxbox.guest' }, 'proxbox.node'), location);
+  });
+
   it('log a rendering failure', async () => {
     const { services } = await access();
     const warnings: unknown[] = [];
@@ -35,11 +42,11 @@ describe('pages in a real extension host', () => {
       { ...context, logger: { ...services.logger, warn: (_message, data) => warnings.push(data) } },
       services.extensionUri,
       vscode.window.createWebviewPanel('proxbox.test', 'Page', vscode.ViewColumn.Active),
-      page,
+      { type: 'proxbox.guest', page },
       async () => undefined,
     );
     const warning = await eventually('a warning', () => warnings[0]);
-    assert.match(JSON.stringify(warning), /^\{"viewType":"proxbox\.test","reason":"TypeError/);
+    assert.match(JSON.stringify(warning), /^\{"viewType":"proxbox\.guest","reason":"TypeError/);
     shown.dispose();
   });
 });

@@ -106,6 +106,7 @@ export async function showRollingPage(
     start: async (_clusterId, { preview_id: id }) =>
       server.isConfirmed ? reply(server.run, 'start', id) : null,
     confirm: async () => server.isConfirmed,
+    checkAccess: async () => server.isConfirmed,
     hasTerminal: true,
     openShell: (request) => reply(undefined, 'shell', request),
   };

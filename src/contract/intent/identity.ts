@@ -28,6 +28,7 @@ export const meSchema = lazyObject(() => ({
       "A signed-in person's permissions by cluster. `permissions` lists only those that apply to all of their clusters.",
     ),
   session_id: z.string().optional().catch(undefined).describe('Present if the caller uses a session.'),
+  is_demo: z.boolean().optional().catch(undefined).describe('Present if the aggregator belongs to the demo.'),
   /** Whether the aggregator has a store, which all changes require. Defaults to false. */
   intent_available: z.boolean().catch(false).default(false),
   /** Whether the aggregator enforces the two-person rule: requester and approver must differ. Defaults to false. */

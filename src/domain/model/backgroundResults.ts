@@ -128,6 +128,7 @@ export class BackgroundResults {
               grants: me.grants,
               writes_enabled: me.writes_enabled,
               writable_clusters: me.writable_clusters,
+              is_demo: me.is_demo,
             },
     };
     if (JSON.stringify(this.#permissions.get(connectionId)) === JSON.stringify(permissions)) return false;

@@ -7,5 +7,5 @@ export interface WritePermissions {
   readonly clusterNameOf: (key: string) => string;
   /** Whether the server supports changes at all; `null` if not known yet. */
   readonly supportsChanges: boolean | null;
-  readonly me: Pick<Me, 'permissions' | 'grants' | 'writes_enabled' | 'writable_clusters'> | null;
+  readonly me: Pick<Me, 'permissions' | 'grants' | 'writes_enabled' | 'writable_clusters' | 'is_demo'> | null;
 }

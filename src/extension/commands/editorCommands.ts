@@ -70,6 +70,11 @@ export function editorCommands(
     'proxbox.showAlarms': (argument) => showAlarms(context, argument).then(hideToasts),
     'proxbox.view.refresh': () =>
       vscode.window.withProgress({ location: { viewId: 'proxbox.clusters' } }, () => refreshAll(context)),
+    'proxbox.demo.openTourStep': async (step) => {
+      await commandTable['proxbox.demo.openTourStep'](context, step, undefined);
+      // Marks the step as done in the walkthrough.
+      await vscode.commands.executeCommand('setContext', 'proxbox.tourStep', step);
+    },
     // The notes editor runs this command with its document URI to apply the changes.
     'proxbox.guest.editNotes': (argument, selection) =>
       argument instanceof vscode.Uri && argument.scheme === notesScheme
@@ -117,7 +122,7 @@ export function editorCommands(
     'proxbox.demo.changeNode': (argument) => changeNode(services, argument),
     'proxbox.demo.changeCluster': () => changeCluster(services),
     'proxbox.demo.runScenario': () => runScenario(services),
-    'proxbox.demo.switchIdentity': () => switchIdentity(services, context),
+    'proxbox.demo.switchIdentity': (argument) => switchIdentity(services, context, argument),
   };
   return new Map([...shared, ...groupings, ...Object.entries({ ...extended, ...own })]);
 }

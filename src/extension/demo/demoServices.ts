@@ -3,10 +3,12 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import * as z from 'zod';
 import { backupServerListSchema } from '../../contract/config/backupServerConfig.ts';
+import { demoActors } from '../../ui/demo/demoSetup.ts';
 import { type AggregatorHostOptions, readyTimeoutMs, startEmbeddedAggregator } from '../aggregatorHost.ts';
 import { startChildService } from '../childService.ts';
 import { childServiceMessages } from '../childServiceMessages.ts';
 import type { DemoAccess } from './demoProtocol.ts';
+import { prepareTour } from './prepareTour.ts';
 
 /** The running simulator and aggregator processes of a demo. */
 export interface DemoServices {
@@ -16,9 +18,6 @@ export interface DemoServices {
   /** Stops both processes and removes their files. */
   stop(): Promise<void>;
 }
-
-/** The demo has two users, so that requesting, rejecting, approving and executing can all be tried. */
-const demoActors = ['mira', 'tom'] as const;
 
 const simulatorReadySchema = z.object({
   ready: z.literal(true),
@@ -70,7 +69,11 @@ export async function startDemoServices(options: AggregatorHostOptions): Promise
         store: { sqlite: path.join(folder, 'store.db') },
       },
       demoActors,
-      { ...options, shouldFinishRuns: false },
+      { ...options, shouldFinishRuns: false, isDemo: true },
+    );
+    // The rest of the demo works without it. The demo host forwards only debug lines to the windows.
+    await prepareTour(aggregator).catch((error: unknown) =>
+      options.logger.debug(`Failed to prepare the tour: ${error}`),
     );
     return {
       access: { url: aggregator.url, identities: aggregator.identities, simulatorAdmin: ready.data.admin },

@@ -28,7 +28,7 @@ import type { Services } from '../services.ts';
 import { getProtection, setProtection } from '../settings/protectionSetting.ts';
 import type { FleetTreeView } from '../trees/fleetTreeView.ts';
 import type { PageLoader, PageManager } from '../webviews/pageManager.ts';
-import { PagePanel, restoredPageKey } from '../webviews/pagePanel.ts';
+import { PagePanel, restoredLocation } from '../webviews/pagePanel.ts';
 import { editorPrompts } from './editorPrompts.ts';
 import { NotesEditor } from './notesEditor.ts';
 import { showSearchPick } from './searchPick.ts';
@@ -84,7 +84,7 @@ export async function createEditorHost(
   return {
     context,
     commands: editorCommands(services, context, parts.treeView, notes),
-    restoredPageKey,
+    restoredLocation,
     async preparePage(type, pageKey) {
       if (type === 'proxbox.plan' && !isDraftKey(pageKey) && !/^(?:run|form):/.test(pageKey))
         await (await parts.intent.load()).documents.load(pageKey);
@@ -149,7 +149,7 @@ function createHost(
         ),
       async create(text, connectionId) {
         const { documents } = await intent.load();
-        await documents.openNew(await unusedUri(documents), text, connectionId);
+        return documents.openNew(await unusedUri(documents), text, connectionId);
       },
     },
     changeConnection: (action) => runConnectionAction(services, action),

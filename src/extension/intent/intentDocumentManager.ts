@@ -90,7 +90,7 @@ export class IntentDocumentManager implements Disposable {
    *
    * @param connectionId the connection of the selected cluster, because another connection may have a cluster with the same name.
    */
-  async openNew(uri: vscode.Uri, text: string, connectionId: string | undefined): Promise<void> {
+  async openNew(uri: vscode.Uri, text: string, connectionId: string | undefined): Promise<string> {
     this.#runs.forget(uri.toString());
     const document = await vscode.workspace.openTextDocument(uri);
     // An edit through the editor would fail if a page opened over it in the meantime.
@@ -99,6 +99,7 @@ export class IntentDocumentManager implements Disposable {
     await vscode.workspace.applyEdit(edit);
     if (connectionId !== undefined) this.intentDocumentFor(document)?.session.chooseConnection(connectionId);
     await vscode.window.showTextDocument(document);
+    return document.uri.toString();
   }
 
   find(documentKey: string): IntentDocument | undefined {

@@ -3,17 +3,17 @@ import { systemClock } from '../../base/clock.ts';
 import { type Disposable, DisposableStore, toDisposable } from '../../base/lifecycle.ts';
 import { hostMessages } from '../../ui/host/hostMessages.ts';
 import type { PageType } from '../../ui/host/pageTypes.ts';
-import { formerPageTypes, holdsDraft, pageTypes } from '../../ui/host/pageTypes.ts';
+import { formerPageTypes, holdsDraft, pageTypes, sharedPanelType } from '../../ui/host/pageTypes.ts';
 import type { PageController } from '../../ui/pages/pageController.ts';
-import type { PageLocation, PagePanel } from './pagePanel.ts';
+import type { PageLocation, PagePanel, TypedPage } from './pagePanel.ts';
 
 /** The lazily loaded code of the pages. */
 export interface PageLoader {
-  restoredPageKey(state: unknown): string;
+  restoredLocation(state: unknown, defaultType: PageType): PageLocation;
   /** Loads what {@link createPage} needs. */
   preparePage(type: PageType, pageKey: string): Promise<void>;
   createPage(type: PageType, pageKey: string): PageController | null;
-  createPanel(panel: vscode.WebviewPanel, page: PageController, goBack: () => Promise<unknown>): PagePanel;
+  createPanel(panel: vscode.WebviewPanel, first: TypedPage, goBack: () => Promise<unknown>): PagePanel;
 }
 
 const maxHistoryLength = 50;
@@ -23,10 +23,16 @@ export class PageManager implements Disposable {
   readonly #loadPages: () => Promise<PageLoader>;
   readonly #disposables = new DisposableStore();
   readonly #panels = new Set<PagePanel>();
+  /** The plans that were opened beside their documents. */
+  readonly #sidePanels = new WeakSet<PagePanel>();
 
   constructor(loadPages: () => Promise<PageLoader>) {
     this.#loadPages = loadPages;
-    const types = [...pageTypes.map((type) => [type, type] as const), ...Object.entries(formerPageTypes)];
+    const types = [
+      [sharedPanelType, 'proxbox.overview'] as const,
+      ...pageTypes.map((type) => [type, type] as const),
+      ...Object.entries(formerPageTypes),
+    ];
     for (const [savedType, type] of types) {
       const serializer = vscode.window.registerWebviewPanelSerializer(savedType, {
         deserializeWebviewPanel: (panel, state: unknown) => this.#restore(type, panel, state),
@@ -43,6 +49,7 @@ export class PageManager implements Disposable {
    */
   async open(type: PageType, pageKey: string, { shouldOpenBeside = false } = {}): Promise<PageController> {
     const { openPage, show } = await this.#load(type, pageKey);
+    if (type === 'proxbox.deletion') await this.#closeSideGroup();
     const existing = this.#find(type, pageKey);
     if (existing !== undefined) {
       existing.panel.reveal(undefined, shouldOpenBeside);
@@ -54,22 +61,30 @@ export class PageManager implements Disposable {
     const page = openPage(pageKey);
     if (page === null) throw new Error(hostMessages.pageUnavailable({ key: pageKey }));
     const replaced = shouldOpenBeside || holdsDraft(type) ? undefined : this.#reusablePanel();
-    const viewColumn = shouldOpenBeside
-      ? vscode.ViewColumn.Beside
-      : (replaced?.panel.viewColumn ?? vscode.ViewColumn.Active);
-    // The type of a panel is fixed, and VS Code restores a tab by it, so the panel is exchanged.
-    const panel = vscode.window.createWebviewPanel(type, titleOf(page), {
-      viewColumn,
-      preserveFocus: shouldOpenBeside,
-    });
-    show(page, panel).history = replaced === undefined ? [] : historyAfter(replaced);
-    replaced?.panel.dispose();
+    if (replaced !== undefined) {
+      replaced.history = historyAfter(replaced);
+      replaced.replacePage({ type, page });
+      replaced.panel.reveal();
+      return page;
+    }
+    const panel = vscode.window.createWebviewPanel(
+      holdsDraft(type) ? type : sharedPanelType,
+      titleOf(page),
+      {
+        viewColumn: shouldOpenBeside ? vscode.ViewColumn.Beside : vscode.ViewColumn.Active,
+        preserveFocus: shouldOpenBeside,
+      },
+      // Otherwise, the tab is empty while it reloads after a document or a plan has covered it.
+      { retainContextWhenHidden: !holdsDraft(type) },
+    );
+    const shown = show(page, panel);
+    if (shouldOpenBeside) this.#sidePanels.add(shown);
     return page;
   }
 
   /** Returns the key of the active editor if it is a page of this type. */
   activePageKey(type: PageType): string | undefined {
-    return [...this.#panels].find(({ panel }) => panel.viewType === type && panel.active)?.page.pageKey;
+    return [...this.#panels].find((open) => open.type === type && open.panel.active)?.page.pageKey;
   }
 
   isVisible(type: PageType, pageKey: string): boolean {
@@ -82,9 +97,8 @@ export class PageManager implements Disposable {
   }
 
   /** Fills a panel that VS Code restored after a reload, or closes it if it is a duplicate or has no content. */
-  async #restore(type: PageType, panel: vscode.WebviewPanel, state: unknown): Promise<void> {
-    const { restoredPageKey } = await this.#loadPages();
-    const pageKey = restoredPageKey(state);
+  async #restore(defaultType: PageType, panel: vscode.WebviewPanel, state: unknown): Promise<void> {
+    const { type, pageKey } = (await this.#loadPages()).restoredLocation(state, defaultType);
     const { openPage, show } = await this.#load(type, pageKey);
     const duplicate = this.#find(type, pageKey);
     const page = duplicate?.page.pageKey === pageKey ? null : openPage(pageKey);
@@ -106,7 +120,7 @@ export class PageManager implements Disposable {
     return {
       openPage: (pageKey: string) => loader.createPage(type, pageKey),
       show: (page: PageController, panel: vscode.WebviewPanel): PagePanel => {
-        const pagePanel: PagePanel = loader.createPanel(panel, page, () => this.#goBack(pagePanel));
+        const pagePanel: PagePanel = loader.createPanel(panel, { type, page }, () => this.#goBack(pagePanel));
         this.#panels.add(pagePanel);
         panel.onDidDispose(() => this.#panels.delete(pagePanel));
         return pagePanel;
@@ -123,13 +137,25 @@ export class PageManager implements Disposable {
     for (const pagePanel of this.#panels) if (pagePanel.page === page) pagePanel.history = history;
   }
 
+  /** Gives the next page the full width if only plans have split the window. A layout of the user's own is kept. */
+  async #closeSideGroup(): Promise<void> {
+    const { Two } = vscode.ViewColumn;
+    const groups = vscode.window.tabGroups.all;
+    const plans = [...this.#panels].filter(
+      (open) => this.#sidePanels.has(open) && open.panel.viewColumn === Two,
+    );
+    const tabCount = groups.find(({ viewColumn }) => viewColumn === Two)?.tabs.length;
+    if (groups.length === 2 && plans.length > 0 && plans.length === tabCount)
+      await vscode.commands.executeCommand('workbench.action.joinAllGroups');
+  }
+
   #reusablePanel(): PagePanel | undefined {
     const reusable = [...this.#panels].filter(({ isReusable }) => isReusable);
     return reusable.find(({ panel }) => panel.active) ?? reusable.at(-1);
   }
 
   #find(type: PageType, pageKey: string): PagePanel | undefined {
-    const candidates = [...this.#panels].filter(({ panel }) => panel.viewType === type);
+    const candidates = [...this.#panels].filter((open) => open.type === type);
     return (
       candidates.find(({ page }) => page.pageKey === pageKey) ??
       candidates.find(
@@ -146,7 +172,6 @@ function titleOf(page: PageController): string {
 }
 
 /** Returns the history of a tab once it has left its current page. */
-function historyAfter({ history, panel, page }: PagePanel): PageLocation[] {
-  const type = formerPageTypes[panel.viewType] ?? (panel.viewType as PageType);
+function historyAfter({ history, type, page }: PagePanel): PageLocation[] {
   return [...history, { type, pageKey: page.pageKey }].slice(-maxHistoryLength);
 }

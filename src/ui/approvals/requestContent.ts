@@ -11,6 +11,7 @@ import { actorName } from '../../domain/text/actorName.ts';
 import { nameText } from '../../domain/text/labels.ts';
 import { operationButton } from '../../domain/text/operationButtons.ts';
 import { approvalRequestState, isSelfApprovable, permissionFor } from '../changes/approvalRequestStates.ts';
+import { isWritesDisabledCode } from '../changes/intentErrors.ts';
 import { actionMessagesOf } from '../changes/requestActions.ts';
 import { requestGuestLabel } from '../changes/requestGuestLabel.ts';
 import { runStateMessages } from '../changes/runStateMessages.ts';
@@ -31,7 +32,7 @@ import { approvalViewMessages } from './approvalViewMessages.ts';
 import { requestBanners } from './requestBanners.ts';
 import { type ComparisonResult, comparisonSection } from './requestComparison.ts';
 import { requestedByText } from './requestConfirmations.ts';
-import { dataLossLines, haImpactLines, sideEffectLines } from './requestImpact.ts';
+import { impactLines, sideEffectLines } from './requestImpact.ts';
 import { requestPageMessages } from './requestPageMessages.ts';
 import { verdictBanners } from './requestVerdict.ts';
 
@@ -45,6 +46,8 @@ export interface RequestPageInput {
   readonly me: Me | null;
   /** Whether the connection is direct, and therefore has only one user. */
   readonly isDirect?: boolean;
+  /** In the demo, the user who is not the current one. */
+  readonly otherDemoActor?: string | undefined;
   /** The error of the latest poll. */
   readonly failure: string | null;
   /** Add this to a server time to get the local time. */
@@ -92,6 +95,7 @@ export function requestContent(input: RequestPageInput): PageContent {
   const state = approvalRequestState(request);
   const serverNowMs = input.nowMs - input.clockOffsetMs;
   const decision = decisionOf(request, input);
+  const impact = [...impactLines(request, serverNowMs), ...sideEffectLines(comparison)];
   const remedies: Readonly<Record<string, ActionButton | null>> = {
     verdict: shutDownButton(input),
     backup: backUpButton(input),
@@ -118,14 +122,7 @@ export function requestContent(input: RequestPageInput): PageContent {
       ...(isOpen(request) ? [{ id: 'buttons', ...buttons(decision.button, rejectButton(request)) }] : []),
       columns(
         'details',
-        section(
-          'dataLoss',
-          dataLossTitle(request),
-          lines([...dataLossLines(request, serverNowMs), ...sideEffectLines(comparison)]),
-        ),
-        ...(request.action === 'destroy'
-          ? [section('ha', haTitle(request), lines(haImpactLines(request)))]
-          : []),
+        ...(impact.length === 0 ? [] : [section('impact', impactTitle(request), lines(impact))]),
         comparisonSection(comparison),
         section(
           'history',
@@ -154,18 +151,9 @@ export function isOpen(request: ApprovalRequest | null): boolean {
   return request?.state === 'pending' || request?.state === 'approved';
 }
 
-/** Returns the title of the HA section. Unless the request is open, it says that the impact was a prediction. */
-function haTitle({ state }: ApprovalRequest): string {
-  return state === 'pending' || state === 'approved'
-    ? requestPageMessages.haTitle()
-    : requestPageMessages.haTitleAtRequest();
-}
-
-function dataLossTitle({ state, outcome }: ApprovalRequest): string {
+function impactTitle({ state, outcome }: ApprovalRequest): string {
   if (state === 'succeeded' || outcome === 'partly_done') return requestPageMessages.lostTitle();
-  return state === 'failed'
-    ? requestPageMessages.possiblyLostTitle()
-    : requestPageMessages.dataToDeleteTitle();
+  return state === 'failed' ? requestPageMessages.possiblyLostTitle() : requestPageMessages.detailsTitle();
 }
 
 /** Returns the line with the requester, the reason and a countdown to the expiration. */
@@ -188,7 +176,7 @@ function requestLine(request: ApprovalRequest, serverNowMs: number, clockOffsetM
  */
 function decisionOf(
   request: ApprovalRequest,
-  { comparison, offlineNode, me, isDirect }: RequestPageInput,
+  { comparison, offlineNode, me, isDirect, otherDemoActor }: RequestPageInput,
 ): { readonly button: ActionButton; readonly nextStep: string | null } {
   const isPending = request.state === 'pending';
   const permission = permissionFor(request, isPending ? 'approve' : 'execute');
@@ -199,7 +187,18 @@ function decisionOf(
     };
   const denial = disabledReason(permission);
   const offlineReason = offlineNode && requestPageMessages.nodeOffline({ node: nameText(offlineNode) });
-  const reason = denial ?? offlineReason ?? (isPending ? approvalBlockedReason(comparison) : null);
+  const blocker = offlineReason ?? (isPending ? approvalBlockedReason(comparison) : null);
+  if (isPending && otherDemoActor !== undefined && permission?.code === 'self_approval_not_allowed')
+    return {
+      button: pageButton(
+        'switchAndApprove',
+        requestPageMessages.switchAndApprove({ user: otherDemoActor }),
+        blocker,
+      ),
+      nextStep: denial,
+    };
+  // The command offers to enable write access.
+  const reason = (isWritesDisabledCode(permission?.code) ? null : denial) ?? blocker;
   if (isPending && !isSelfApprovable(request, me))
     return {
       button: {

@@ -11,8 +11,8 @@ import { requestPageMessages } from './requestPageMessages.ts';
 
 /** Describes the impact of an approval request: lost data, side effects and HA changes. */
 
-/** Lists the data that executing the request deletes, as recorded when the request was created. */
-export function dataLossLines(request: ApprovalRequest, serverNowMs: number): string[] {
+/** Lists what a request deletes or has deleted, as recorded when it was created. Omits what its banner states. */
+export function impactLines(request: ApprovalRequest, serverNowMs: number): string[] {
   if (request.backup !== undefined)
     return [
       request.state === 'succeeded'
@@ -23,12 +23,13 @@ export function dataLossLines(request: ApprovalRequest, serverNowMs: number): st
   const snapshot = request.metadata_snapshot;
   if (snapshot === null) return [requestPageMessages.configNotReported()];
   const disks = disksOf(snapshot);
+  const diskLines = disks.map(([key, value]) => diskLine(plainText(key, 20), value));
+  // The banner has only the total size of several disks.
+  if (request.state !== 'succeeded' && request.state !== 'failed') return disks.length > 1 ? diskLines : [];
   return [
     disks.length === 0 ? requestPageMessages.noDisks() : disksText(disks),
-    ...disks.map(([key, value]) => diskLine(plainText(key, 20), value)),
-    snapshot.status === null
-      ? requestPageMessages.statusNotReported()
-      : requestPageMessages.statusAtRequest({ status: plainText(snapshot.status, 40) }),
+    ...diskLines,
+    ...(request.state === 'succeeded' ? haChanges(snapshot).map(pastConsequenceText) : []),
   ];
 }
 
@@ -82,16 +83,6 @@ export function backupCaveats(backup: RequestComparison['last_backup']): string 
     reason !== undefined && state === 'found' ? requestPageMessages.newerBackupIgnored() : null,
     reason === undefined ? null : plainText(reason, 300),
   );
-}
-
-/** Lists the HA resources, rules and groups that the request changes. */
-export function haImpactLines(request: ApprovalRequest): string[] {
-  const snapshot = request.metadata_snapshot;
-  if (snapshot === null) return [requestPageMessages.haNotReported()];
-  const isDone = request.state === 'succeeded';
-  const lines = haChanges(snapshot).map(isDone ? pastConsequenceText : haConsequenceText);
-  if (lines.length > 0) return lines;
-  return [isDone ? requestPageMessages.wasNotManaged() : requestPageMessages.noHaImpact()];
 }
 
 /** Describes an HA change that has already happened. The server's own text is in the future tense. */

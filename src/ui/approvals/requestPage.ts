@@ -7,6 +7,7 @@ import { formatIntentError } from '../changes/intentErrors.ts';
 import { formatGuestLabel } from '../changes/planText.ts';
 import { withClusterDisplayName } from '../changes/requestGuestLabel.ts';
 import { taskOfRequest } from '../changes/taskLogText.ts';
+import { demoActors } from '../demo/demoSetup.ts';
 import { checkAvailability } from '../operations/availability.ts';
 import { BasePage } from '../pages/basePage.ts';
 import type { PageContent, PageController, PageServices } from '../pages/pageController.ts';
@@ -73,11 +74,18 @@ class RequestPage extends BasePage implements PageController {
       comparison: this.#comparison,
       me: snapshot?.me ?? null,
       isDirect: model.connection(connectionId)?.kind === 'proxmox',
+      otherDemoActor: this.#otherDemoActor(),
       failure: snapshot?.failure ?? this.#failure,
       clockOffsetMs: model.clockOffsetMs(connectionId),
       nowMs,
       ...this.#guestLinks(),
     });
+  }
+
+  #otherDemoActor(): string | undefined {
+    const { connectionId } = this.#reference;
+    if (this.#services.model.connection(connectionId)?.kind !== 'demo') return undefined;
+    return demoActors.find((actor) => actor !== this.#poller.snapshot(connectionId)?.me?.actor);
   }
 
   #guestLinks(): Pick<RequestPageInput, 'guest' | 'runningGuestId' | 'breadcrumb' | 'offlineNode'> {
@@ -122,6 +130,9 @@ class RequestPage extends BasePage implements PageController {
       case 'compare':
         await run(`proxbox.deletion.${name}`, this.#reference);
         return;
+      case 'switchAndApprove':
+        await run('proxbox.demo.switchIdentity', this.#otherDemoActor());
+        return run('proxbox.deletion.approve', this.#reference);
       case 'allowSelfApproval':
         return run('proxbox.intent.changeRules', { selfApprovalOn: this.#reference.connectionId });
       case 'openTaskLog': {

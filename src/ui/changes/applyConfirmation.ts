@@ -50,15 +50,12 @@ export function applyConfirmation(
   const count = countChanges(verdictCounts);
   const counts = countsSummary(verdictCounts);
   const name = plainText(displayName, 60);
-  const planId = shortId(plan.plan_hash);
   if (level === null || level === 'protected')
     return {
       kind: 'typed',
       title: changeTextMessages.applyProtectedTitle({ cluster: name }),
       prompt: [
-        planId === null
-          ? changeTextMessages.planSummaryWithoutId({ counts })
-          : changeTextMessages.planSummary({ plan: planId, counts }),
+        planSummary(plan),
         ...(expiresInMs === null
           ? []
           : [changeTextMessages.planExpiresIn({ duration: formatDuration(expiresInMs) })]),
@@ -82,30 +79,50 @@ export function applyConfirmation(
  * @param connectionName `null` for a direct connection, which has no other users.
  * @param cluster the name that the user must type.
  * @param displayName the name that distinguishes clusters with the same name.
+ * @param plan a plan that will be applied afterward, without another prompt.
  */
 export function enableWritesConfirmation(
   connectionName: string | null,
   cluster: string,
   displayName: string,
+  plan?: PlanReply,
 ): Confirmation {
   const name = plainText(displayName, 60);
   const expected = plainText(cluster, 60);
-  return {
+  const prompt =
+    connectionName === null
+      ? changeTextMessages.enableOwnWritesPrompt({ cluster: name, expected })
+      : changeTextMessages.enableWritesPrompt({
+          connection: plainText(connectionName, 60),
+          cluster: name,
+          expected,
+        });
+  const typed = {
     kind: 'typed',
-    title: changeTextMessages.enableWritesTitle({ cluster: name }),
-    prompt:
-      connectionName === null
-        ? changeTextMessages.enableOwnWritesPrompt({ cluster: name, expected })
-        : changeTextMessages.enableWritesPrompt({
-            connection: plainText(connectionName, 60),
-            cluster: name,
-            expected,
-          }),
     expected,
+    mismatchMessage: changeTextMessages.clusterNameMismatch(),
+  } as const;
+  if (plan !== undefined)
+    return {
+      ...typed,
+      title: changeTextMessages.enableAndApplyTitle({ cluster: name }),
+      prompt: `${planSummary(plan)} ${prompt}`,
+    };
+  return {
+    ...typed,
+    title: changeTextMessages.enableWritesTitle({ cluster: name }),
+    prompt,
     // Earlier releases asked for a fixed phrase, which runbooks may still contain.
     alternative: enableWritesPhrase,
-    mismatchMessage: changeTextMessages.clusterNameMismatch(),
   };
+}
+
+function planSummary(plan: PlanReply): string {
+  const counts = countsSummary(countVerdicts(plan.verdicts));
+  const planId = shortId(plan.plan_hash);
+  return planId === null
+    ? changeTextMessages.planSummaryWithoutId({ counts })
+    : changeTextMessages.planSummary({ plan: planId, counts });
 }
 
 function changeLines(plan: PlanReply): string[] {

@@ -51,6 +51,7 @@ export const changeTextMessages = defineMessages('changeText', {
   deletionsNeedApproval: 'No guest will be destroyed yet. Each deletion must be approved first.',
 
   enableWritesTitle: 'Enable Write Access for {cluster}',
+  enableAndApplyTitle: 'Enable Write Access and Apply the Plan to {cluster}',
   enableWritesPrompt:
     'All users of the aggregator {connection} will be able to change {cluster}, subject to their permissions. Type {expected} to continue.',
   turnOnWrites: 'Enable Write Access…',

@@ -12,3 +12,8 @@ export function formatIntentError(error: unknown, connectionName: string): strin
     return readOnlyMessages.serverIsReadOnly({ connection: plainText(connectionName, 60) });
   return formatFleetError(failure, { connectionName });
 }
+
+/** Returns whether the server's reason for a refusal is that write access is off, globally or for the cluster. */
+export function isWritesDisabledCode(code: string | null | undefined): boolean {
+  return code === 'writes_disabled' || code === 'endpoint_writes_disabled';
+}

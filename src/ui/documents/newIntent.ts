@@ -67,8 +67,12 @@ function defaultStorage(node: ClusterNode | undefined, storagesWithDisks: Readon
 /** Used in the examples when the cluster has no known guests. */
 const placeholderGuest: ExampleGuest = { kind: 'qemu', vmid: 105, name: null };
 
-/** Returns a new document that creates one guest and shows the other operations as comments. */
-export function newIntentText({ cluster, node, vmid, storage, examples }: NewIntentDefaults): string {
+/** Returns a new document that creates one guest and has examples of the other operations, by default as comments. */
+export function newIntentText(
+  { cluster, node, vmid, storage, examples }: NewIntentDefaults,
+  { areExamplesEnabled = false } = {},
+): string {
+  const prefix = areExamplesEnabled ? '' : '# ';
   const [toUpdate = placeholderGuest, toDelete = toUpdate] = examples;
   const vmidWithName = ({ vmid: guestVmid, name }: ExampleGuest): string =>
     name === null ? String(guestVmid) : `${guestVmid} # ${plainText(name, 60)}`;
@@ -88,16 +92,16 @@ guests:
       - size_gib: 16
 
   # ${intentEditorMessages.updateComment()}
-  # - op: update
-  #   kind: ${toUpdate.kind}
-  #   vmid: ${vmidWithName(toUpdate)}
-  #   tags: [web]
+  ${prefix}- op: update
+  ${prefix}  kind: ${toUpdate.kind}
+  ${prefix}  vmid: ${vmidWithName(toUpdate)}
+  ${prefix}  tags: [web]
 
   # ${intentEditorMessages.deleteComment()}
-  # - op: delete
-  #   kind: ${toDelete.kind}
-  #   vmid: ${vmidWithName(toDelete)}
-  #   reason: decommissioned
+  ${prefix}- op: delete
+  ${prefix}  kind: ${toDelete.kind}
+  ${prefix}  vmid: ${vmidWithName(toDelete)}
+  ${prefix}  reason: decommissioned
 `;
 }
 

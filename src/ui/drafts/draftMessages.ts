@@ -3,7 +3,7 @@ import { defineMessages } from '../../base/messageCatalog.ts';
 /** Texts for reviewing, applying and saving the plan of a command that creates or edits guests. */
 export const draftMessages = defineMessages('draft', {
   showPlan: 'Show Plan',
-  saveAsDocument: 'Save as Intent Document',
+  saveAsDocument: 'Save as Document',
   applyQuestionForClusters: 'Apply {count} {count:change|changes} to {clusters} clusters?',
   guestOnCluster: '{guest} on {cluster}',
   settingChange: '{label}: {before} → {after}',

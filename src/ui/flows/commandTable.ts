@@ -55,6 +55,7 @@ import {
   showNetBox,
   showUpdates,
 } from './view/openPages.ts';
+import { openTourStep } from './view/openTourStep.ts';
 import { checkMaintenance, openWhatIf } from './view/predictionCommands.ts';
 import { refreshAll } from './view/refreshAll.ts';
 
@@ -82,6 +83,7 @@ const operationCommands = Object.fromEntries(
  * commands explain why an action is unavailable.
  */
 export const commandTable: Readonly<Record<SharedCommandId, Flow>> = {
+  'proxbox.demo.openTourStep': openTourStep,
   'proxbox.showOverview': ({ host }) => host.openPage('proxbox.overview', ''),
   'proxbox.showAlarms': showAlarms,
   'proxbox.showGuests': showGuests,
@@ -181,7 +183,7 @@ export const commandTable: Readonly<Record<SharedCommandId, Flow>> = {
   'proxbox.intent.cancelRest': cancelRemainingSteps,
   'proxbox.intent.openRun': openRun,
   'proxbox.intent.openTaskLog': openTaskLog,
-  'proxbox.intent.turnOnWrites': turnOnWrites,
+  'proxbox.intent.turnOnWrites': (context, argument) => turnOnWrites(context, argument),
   'proxbox.intent.turnOffWrites': turnOffWrites,
   'proxbox.intent.changeRules': changeApprovalRules,
   'proxbox.run.pause': (context, argument) => controlRun(context, 'pause', argument),

@@ -41,8 +41,9 @@ export function navigationDestinations({ model, poller }: FlowContext): Destinat
     .map(([type, label]) => ({ type, label, count: type === 'proxbox.approvalList' ? count : 0 }));
 }
 
-/** Returns the navigation row for a page of this type. */
+/** Returns the navigation row for a page of this type. Plans, forms and runs have none. */
 export function navigationRow(context: FlowContext, current: string): NonNullable<PageHead['navigation']> {
+  if (current === 'proxbox.plan') return [];
   return navigationDestinations(context).map(({ type, label, count }) => ({
     label: count > 0 ? `${label} (${count})` : label,
     isCurrent: type === current,

@@ -80,6 +80,7 @@ const commands = {
   drain: 'proxbox.node.drain',
   refresh: 'proxbox.view.refresh',
   openLog: 'proxbox.view.openLog',
+  demoTour: 'proxbox.demo.openTourStep',
   removeDemo: 'proxbox.demo.remove',
   acknowledge: 'proxbox.alarm.acknowledge',
   turnOnWrites: 'proxbox.intent.turnOnWrites',

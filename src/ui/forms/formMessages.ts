@@ -17,7 +17,7 @@ export const formMessages = defineMessages('form', {
   completeFields: 'Complete or correct these fields to see the plan:',
   checkAgain: 'Check Again',
   reset: 'Reset',
-  saveAsDocument: 'Save as Intent Document',
+  saveAsDocument: 'Save as Document',
   draftRestored: 'Draft restored',
   loadFailed: 'The form could not be loaded.',
   subjectMissing: 'Waiting for the cluster',

@@ -123,6 +123,6 @@ export interface HostSettings {
 export interface IntentDocuments {
   /** Resolves to the `PlanRegistry` key of the document that a command applies to. */
   pick(argument: unknown, placeHolder: string): Promise<string | undefined>;
-  /** Opens an untitled document, which is planned through the given connection. */
-  create(text: string, connectionId: string | undefined): Promise<void>;
+  /** Opens an untitled document, which is planned through the given connection. Resolves to its key. */
+  create(text: string, connectionId: string | undefined): Promise<string>;
 }

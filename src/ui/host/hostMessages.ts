@@ -9,6 +9,7 @@ export const hostMessages = defineMessages('host', {
   openSettings: 'Open Settings',
   openTaskLog: 'Open Task Log',
   timedNotification: '{time} · {text}',
+  continuesAfterEnabling: 'The action will continue once you have enabled write access.',
   turnOnWrites: 'Enable Write Access…',
   current: 'Current',
   unexpectedError: 'An unexpected error occurred.',

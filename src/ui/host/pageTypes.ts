@@ -1,4 +1,4 @@
-/** All page types. VS Code restores tabs by these names, so package.json lists them in `activationEvents`. */
+/** All page types. VS Code restores drafts and the tabs of earlier releases by these names, so package.json lists them in `activationEvents`. */
 export const pageTypes = [
   'proxbox.haStatus',
   'proxbox.guest',
@@ -22,6 +22,9 @@ export const pageTypes = [
 ] as const;
 
 export type PageType = (typeof pageTypes)[number];
+
+/** The type of the editor's reusable tab. Its saved state names the type of its page. */
+export const sharedPanelType = 'proxbox.page';
 
 /** The types of pages that earlier releases had, and the pages that restore their tabs. These accept the old keys. */
 export const formerPageTypes: Readonly<Record<string, PageType>> = {

@@ -98,14 +98,19 @@ export function pickerRejection(
   return reason === null ? availabilityOf(model, id)(command) : rejection('notApplicable', reason);
 }
 
-/** Returns a rejection if a command is unavailable for all of the given records; otherwise `null`. */
+/**
+ * Returns a rejection if a command is unavailable for all of the given records; otherwise `null`. Missing write access does
+ * not count, because the command offers to enable it.
+ */
 export function checkAvailability(
   model: FleetModel,
   command: OperationCommand,
   ids: readonly string[],
 ): OperationRejection | null {
   const rejections = ids.map((id) => availabilityOf(model, id)(command));
-  return rejections.includes(null) ? null : (rejections[0] ?? null);
+  return rejections.some((found) => found === null || found.reason === 'writesOff')
+    ? null
+    : (rejections[0] ?? null);
 }
 
 /** Returns the reason if a record's server does not support changes at all; otherwise `null`. */

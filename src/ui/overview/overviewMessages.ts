@@ -4,7 +4,6 @@ import { defineMessages } from '../../base/messageCatalog.ts';
 export const overviewMessages = defineMessages('overview', {
   title: 'Overview',
   filter: 'Filter clusters',
-  simulateFailure: 'Simulate Failure',
   staleClusters: 'Stale data from {count} {count:cluster|clusters}',
 
   welcome: 'No clusters are connected.',
@@ -89,7 +88,6 @@ export const overviewMessages = defineMessages('overview', {
   awaitingBackup: '{count} awaiting a first backup',
   backupsUnknown: 'The backups have not been read.',
   jobProblems: 'A job has a problem',
-  tutorial: 'Tutorial',
   nodeDetails: 'Node Details',
   uptime: 'Up {age}',
   moreStorages: 'Other storages',

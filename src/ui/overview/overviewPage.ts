@@ -10,10 +10,11 @@ import { announceAlarms } from '../alarms/alarmAnnouncement.ts';
 import { AlarmList } from '../alarms/alarmList.ts';
 import { AttentionList } from '../attention/attentionList.ts';
 import { emptyConnectionBanners, noticeBanners } from '../banners/pageBanners.ts';
+import { tourBlocks } from '../demo/demoTour.ts';
 import { GuestTable } from '../guestTable/guestTable.ts';
 import { liveMap } from '../map/liveMap.ts';
 import { BasePage } from '../pages/basePage.ts';
-import { columns, pageButton, section, text, tiles } from '../pages/blocks.ts';
+import { columns, section, text, tiles } from '../pages/blocks.ts';
 import type { PageContent, PageController, PageServices } from '../pages/pageController.ts';
 import { parsePageParams } from '../pages/pageParams.ts';
 import { rollingBadge } from '../text/rollingProgress.ts';
@@ -36,11 +37,9 @@ const orderSchema = z.object({ column: z.enum(columnIds), isDescending: z.boolea
 /** The commands of the page's buttons, by the name of their input. */
 const commands: ReadonlyMap<string, CommandId> = new Map<string, CommandId>([
   ['addConnection', 'proxbox.connection.add'],
-  ['tutorial', 'proxbox.demo.openTutorial'],
   ['createVm', 'proxbox.guest.createVm'],
   ['createContainer', 'proxbox.guest.createContainer'],
   ['startDemo', 'proxbox.demo.start'],
-  ['stageFailure', 'proxbox.demo.stageFailure'],
 ]);
 
 /** Opens the Overview. Its key holds the order of the clusters, so that the order survives a reload. */
@@ -105,20 +104,15 @@ class OverviewPage extends BasePage implements PageController {
     const [node] = singleNodeOf(model) === undefined ? [] : rows;
     if (node !== undefined) return this.#singleNodeContent(node, notices, nowMs);
     this.#guests?.setVisible(false);
-    const hasDemo = model.connections.some(({ kind }) => kind === 'demo');
     return {
       ...head,
       state: [...headerState(rows), ...rows.flatMap(({ entry, name }) => rollingBadge(entry, name))],
       banners: notices.filter(({ badge }) => badge !== undefined),
       filter: { name: 'filter', label: messages.filter(), value: this.#filter },
-      buttons: hasDemo
-        ? [
-            pageButton('tutorial', messages.tutorial()),
-            { ...pageButton('stageFailure', messages.simulateFailure()), isPrimary: true },
-          ]
-        : [],
+      buttons: [],
       summary: announceAlarms(model, alarms),
       blocks: [
+        ...tourBlocks(model),
         ...(rows.length === 0 ? [] : [tiles('totals', ...fleetTotals(model, rows))]),
         this.#attention.block(entries, {
           fleet: { clusters: visibleRows, alarmList: this.#alarms, notices },

@@ -102,6 +102,12 @@ export function applyBlockers(conditions: ApplyConditions): ApplyBlocker[] {
       ];
 }
 
+/** Returns whether a plan has changes that could be applied as soon as write access is enabled. */
+export function needsOnlyWriteAccess(plan: PlanReply | null, blockers: readonly ApplyBlocker[]): boolean {
+  const hasChanges = plan !== null && countChanges(countVerdicts(plan.verdicts)) > 0;
+  return hasChanges && blockers.length === 1 && blockers[0]?.code === 'writesDisabled';
+}
+
 function verdictBlockers(plan: PlanReply): (ApplyBlocker | null)[] {
   const { blocked, unknown } = countVerdicts(plan.verdicts);
   return [

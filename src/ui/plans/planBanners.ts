@@ -3,8 +3,8 @@ import type { Tone } from '../../contract/stateView.ts';
 import { changeTextMessages } from '../changes/changeTextMessages.ts';
 import { countVerdicts } from '../changes/planText.ts';
 import { availabilityMessages } from '../operations/availabilityMessages.ts';
-import { verdictBanner } from '../pages/blocks.ts';
-import type { ApplyBlocker, ApplyBlockerCode } from './applyBlockers.ts';
+import { pageButton, verdictBanner } from '../pages/blocks.ts';
+import { type ApplyBlocker, type ApplyBlockerCode, needsOnlyWriteAccess } from './applyBlockers.ts';
 import { planPageMessages } from './planPageMessages.ts';
 import type { PlanViewInput } from './planViewInput.ts';
 
@@ -72,7 +72,8 @@ const blockerIcons: Partial<Record<ApplyBlockerCode, string>> = {
 };
 
 /** Returns the button that helps to resolve a blocker, if there is one. */
-function remedyButtons(code: ApplyBlockerCode, clusterId: string | null): ActionButton[] {
+function remedyButtons(code: ApplyBlockerCode, { clusterId, plan, blockers }: PlanViewInput): ActionButton[] {
+  if (needsOnlyWriteAccess(plan, blockers)) return [pageButton('apply', planPageMessages.enableAndApply())];
   if (code === 'restrictedMode')
     return [{ label: planPageMessages.manageTrust(), action: { kind: 'manageTrust' } }];
   if (code === 'stale') return [{ label: planPageMessages.refresh(), action: { kind: 'refresh' } }];
@@ -132,7 +133,7 @@ export function planBanners(input: PlanViewInput): Banner[] {
         ? availabilityMessages.clusterReadOnly({ cluster: input.cluster ?? planPageMessages.thisCluster() })
         : planPageMessages.cannotApply({ reason: label }),
       isReadOnly ? planPageMessages.enableWritesToApply() : reason,
-      remedyButtons(code, input.clusterId),
+      remedyButtons(code, input),
     );
   }
   return list;

@@ -91,6 +91,7 @@ export const planPageMessages = defineMessages('planPage', {
   planningFailed: 'Planning failed.',
   previousPlanShown: 'The previous plan is shown below.',
   cannotApply: 'Cannot apply this plan: {reason}',
+  enableAndApply: 'Enable Write Access and Apply…',
   enableWritesToApply: 'Enable write access to apply this plan.',
   errorAtLine: 'Line {line}: {error}',
 

@@ -141,11 +141,12 @@ export class PreviewPage extends BasePage implements PageController {
     return result !== null && result !== 'loading' && 'preview' in result ? result.preview : null;
   }
 
-  /** Identifies the offline nodes and the alarms that can change the verdict. */
+  /** Identifies the offline nodes, the alarms and the missing write access that can change the verdict. */
   #problems(): string {
     const { model } = this.#services;
     const alarms = model.alarms.forCluster(this.#clusterId).filter(needsAttention);
-    return [...model.offlineNodes(this.#clusterId), ...alarms.map(({ id }) => id)].sort().join();
+    const isReadOnly = readOnlyState(model, this.#clusterId).length > 0;
+    return [isReadOnly, ...model.offlineNodes(this.#clusterId), ...alarms.map(({ id }) => id)].sort().join();
   }
 
   /** Returns the names of all nodes, in the order of the run. */

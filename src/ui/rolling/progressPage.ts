@@ -126,6 +126,12 @@ export class ProgressPage extends BasePage implements PageController {
       case 'pause':
       case 'resume':
       case 'cancel':
+        if (
+          name === 'resume' &&
+          this.#accessRejection(run)?.reason === 'writesOff' &&
+          !(await this.#host.checkAccess(clusterId ?? ''))
+        )
+          return;
         if (name === 'cancel' && !(await this.#host.confirm(name, run, cluster))) return;
         return this.#send((client) => client.control(id, name));
       case 'confirm':
@@ -150,10 +156,14 @@ export class ProgressPage extends BasePage implements PageController {
       );
   }
 
+  #accessRejection({ cluster }: Pick<RollingUpdate, 'cluster'>) {
+    return checkWriteAccess(this.#host.poller.snapshot(this.#address.connectionId), cluster, 'operate_nodes');
+  }
+
   /** A run can be paused and canceled on a read-only cluster, so only a missing permission disables the buttons. */
   #controlRejection({ cluster }: RollingUpdate): string | null {
     const snapshot = this.#host.poller.snapshot(this.#address.connectionId);
-    const rejection = checkWriteAccess(snapshot, cluster, 'operate_nodes');
+    const rejection = this.#accessRejection({ cluster });
     return rejection?.reason !== 'notPermitted' ||
       (snapshot?.me && hasPermission(snapshot.me, 'admin', cluster))
       ? null

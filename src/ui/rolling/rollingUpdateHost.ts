@@ -22,6 +22,8 @@ export interface RollingUpdateHost {
   start(clusterId: string, preview: RollingPreview): Promise<RollingUpdate | null>;
   /** Asks whether to cancel a run or to skip its current step. */
   confirm(action: 'cancel' | 'skip', run: RollingUpdate, clusterName: string): Promise<boolean>;
+  /** Offers to enable write access to a read-only cluster. Resolves to whether the user may now operate its nodes. */
+  checkAccess(clusterId: string): Promise<boolean>;
   /** Opens a terminal with the command typed but not run. */
   openShell(request: ShellRequest): Promise<void>;
 }

@@ -5,6 +5,7 @@ import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts'
 import type { Tally } from '../../domain/model/health.ts';
 import { rollUpIcon } from '../../domain/states/states.ts';
 import { missingPrivilegeFor } from '../../ha/checks/missingPrivileges.ts';
+import { isTourCluster } from '../demo/demoSetup.ts';
 import { countNodesWithoutQuorum } from '../quorum/nodesWithoutQuorum.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { guestGroupIcons, guestGroupLabel } from './guestGrouping.ts';
@@ -74,7 +75,11 @@ export function branchRow(
     [...facts, templates === 0 ? null : treeMessages.templateCount({ count: templates })],
     icon === null ? 'neutral' : tone,
     icon ?? categories[name].icon,
-    name === 'nodes' || entry.record.onlyMyGuests ? 'expanded' : 'collapsed',
+    name === 'nodes' ||
+      entry.record.onlyMyGuests ||
+      (isTourCluster(entry) && (kind === 'group' || kind === 'ha'))
+      ? 'expanded'
+      : 'collapsed',
     isStale,
     clusterName,
   );

@@ -1,6 +1,7 @@
 import type { Clock } from '../../base/clock.ts';
 import { clusterDisplayName } from '../../domain/fleet/clusterNames.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
+import { isTourCluster } from '../demo/demoSetup.ts';
 import { withAlarmIcon } from './alarmIcons.ts';
 import { branchRow } from './branchRows.ts';
 import { clusterRow, connectionRow } from './clusterRows.ts';
@@ -68,7 +69,10 @@ export class TreeRenderer {
   #collapsible(clusterId: string): TreeRow['collapsible'] {
     const cached = this.#initialCollapsible.get(clusterId);
     if (cached !== undefined) return cached;
-    const initial = this.#model.clusters().length === 1 ? 'expanded' : 'collapsed';
+    const initial =
+      this.#model.clusters().length === 1 || isTourCluster(this.#model.clusterEntry(clusterId))
+        ? 'expanded'
+        : 'collapsed';
     this.#initialCollapsible.set(clusterId, initial);
     return initial;
   }

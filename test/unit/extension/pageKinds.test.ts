@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
-import { formerPageTypes, pageTypes } from '../../../src/ui/host/pageTypes.ts';
+import { formerPageTypes, pageTypes, sharedPanelType } from '../../../src/ui/host/pageTypes.ts';
 
 describe('page types', () => {
   it('match the activation events in package.json', () => {
@@ -10,6 +10,9 @@ describe('page types', () => {
     const restored = manifest.activationEvents.flatMap(
       (event) => /^onWebviewPanel:(.*)$/.exec(event)?.[1] ?? [],
     );
-    assert.deepEqual([...pageTypes, ...Object.keys(formerPageTypes)].sort(), restored.sort());
+    assert.deepEqual(
+      [sharedPanelType, ...pageTypes, ...Object.keys(formerPageTypes)].sort(),
+      restored.sort(),
+    );
   });
 });

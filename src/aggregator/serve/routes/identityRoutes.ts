@@ -36,6 +36,7 @@ import { sendJson } from '../sendJson.ts';
 
 export interface IdentityRoutesOptions {
   /** `null` on a read-only aggregator. */
+  readonly isDemo: boolean;
   readonly store: Store | null;
   readonly keyRing: KeyRing | null;
   readonly configuredKeys: ConfiguredKeys | null;
@@ -65,6 +66,7 @@ export function registerIdentityRoutes(registrar: RouteRegistrar, options: Ident
       permissions,
       clusters,
       grants,
+      ...(options.isDemo && { is_demo: true }),
       intent_available: store !== null,
       four_eyes: store !== null,
       guarded_actions: store === null ? [] : [...requestActions],

@@ -24,6 +24,7 @@ export async function rejectRequest(
   const chosen = await Promise.all(
     references.map((reference) => fetchPermittedRequest(context, reference, 'reject')),
   );
+  if (!chosen.every((selected) => selected !== undefined)) return;
   const reason = await context.host.input({
     ...rejectionPrompt(chosen.map(({ request }) => request)),
     validateInput: (text) =>

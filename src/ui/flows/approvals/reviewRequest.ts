@@ -127,7 +127,7 @@ async function selectVerifiedRequest(
   const reference = await chooseRequestReference(context, argument, decision);
   if (reference === undefined) return undefined;
   const chosen = await fetchPermittedRequest(context, reference, decision);
-  if (await offerTestCleanup(context, chosen)) return undefined;
+  if (chosen === undefined || (await offerTestCleanup(context, chosen))) return undefined;
   // The page may be out of date, and the confirmation must apply to the guest's current state.
   const comparison = await callAggregator(context, reference, (intent) =>
     intent.compareRequest(reference.requestId),

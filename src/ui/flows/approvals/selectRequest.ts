@@ -7,13 +7,14 @@ import {
   isSelfApprovable,
   permissionFor,
 } from '../../changes/approvalRequestStates.ts';
-import { formatIntentError } from '../../changes/intentErrors.ts';
+import { formatIntentError, isWritesDisabledCode } from '../../changes/intentErrors.ts';
 import { actionMessagesOf } from '../../changes/requestActions.ts';
 import { requestGuestLabel, withClusterDisplayName } from '../../changes/requestGuestLabel.ts';
 import { hostMessages } from '../../host/hostMessages.ts';
 import { UserFacingError } from '../../host/userFacingError.ts';
 import { rowIdOf } from '../commandArguments.ts';
 import type { FlowContext } from '../flowContext.ts';
+import { offerWriteAccess } from '../offerWriteAccess.ts';
 import { approvalCommandMessages } from './approvalCommandMessages.ts';
 
 /** Selects the approval request that a command applies to, and sends decisions to its aggregator. */
@@ -43,28 +44,34 @@ export interface SelectedRequest {
   readonly request: ApprovalRequest;
 }
 
-/** Fetches a request, and throws if the current user is not permitted to make this decision. */
+/**
+ * Fetches a request, and throws if the current user is not permitted to make this decision. Resolves to `undefined` if the
+ * user leaves its cluster read-only.
+ */
 export async function fetchPermittedRequest(
   context: FlowContext,
   reference: RequestReference,
   decision: Decision,
-): Promise<SelectedRequest> {
+): Promise<SelectedRequest | undefined> {
   const response = await callAggregator(context, reference, (intent) =>
     intent.approvalRequest(reference.requestId),
   );
   const request = withClusterDisplayName(context.model, reference.connectionId, response);
   const permission = permissionFor(request, decision);
   if (
-    permission?.allowed !== true &&
-    !isSelfApprovable(request, context.poller.snapshot(reference.connectionId)?.me)
+    permission?.allowed === true ||
+    isSelfApprovable(request, context.poller.snapshot(reference.connectionId)?.me)
   )
-    throw new UserFacingError(
-      notPermittedMessages[decision]({
-        guest: requestGuestLabel(request),
-        reason: permission?.message ?? approvalCommandMessages.permissionUnknown(),
-      }),
-    );
-  return { reference, request };
+    return { reference, request };
+  const refusal = notPermittedMessages[decision]({
+    guest: requestGuestLabel(request),
+    reason: permission?.message ?? approvalCommandMessages.permissionUnknown(),
+  });
+  if (!isWritesDisabledCode(permission?.code) || response.cluster === null)
+    throw new UserFacingError(refusal);
+  return (await offerWriteAccess(context, reference.connectionId, response.cluster, refusal))
+    ? fetchPermittedRequest(context, reference, decision)
+    : undefined;
 }
 
 /** Calls the aggregator that holds a request, and converts any failure into a user-facing error. */
@@ -105,7 +112,11 @@ export async function chooseRequestReference(
   if (commandTarget !== null) return commandTarget;
   const items = context.poller.snapshots.flatMap(({ connectionId, connectionName, requests }) =>
     requests
-      .filter((request) => decision === null || permissionFor(request, decision)?.allowed === true)
+      .filter((request) => {
+        if (decision === null) return true;
+        const permission = permissionFor(request, decision);
+        return permission?.allowed === true || isWritesDisabledCode(permission?.code);
+      })
       .map((request) => ({
         label: requestGuestLabel(request),
         description: `${connectionName} · ${actionMessagesOf(request).name()} · ${approvalRequestState(request).label}`,

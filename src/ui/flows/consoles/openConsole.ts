@@ -1,7 +1,7 @@
 import { ServerRejectionError } from '../../../client/apiCaller.ts';
 import { type ConsoleDisplay, consoleDisplays } from '../../../contract/consoles.ts';
 import { isNodeOffline } from '../../../domain/states/nodeStates.ts';
-import { formatIntentError } from '../../changes/intentErrors.ts';
+import { formatIntentError, isWritesDisabledCode } from '../../changes/intentErrors.ts';
 import type { ConsoleOpener, TerminalOptions } from '../../consoles/consoleOpener.ts';
 import { consoleTabMessages } from '../../consoles/consoleTabMessages.ts';
 import { type ConsoleTarget, consoleRejection, consoleTarget } from '../../consoles/consoleTarget.ts';
@@ -11,16 +11,9 @@ import { availabilityMessages } from '../../operations/availabilityMessages.ts';
 import type { OperationRejection } from '../../operations/operationChecks.ts';
 import { argumentText, knownRecordId } from '../commandArguments.ts';
 import type { FlowContext } from '../flowContext.ts';
+import { offerWriteAccess } from '../offerWriteAccess.ts';
 
 /** The command that opens the terminal of a guest or node, or the screen of a VM. */
-
-/** The fix to offer for each reason that the aggregator gives for rejecting a console. */
-const remedies: Readonly<Record<string, Remedy>> = {
-  writes_disabled: 'turnOnWrites',
-  endpoint_writes_disabled: 'turnOnWrites',
-  guest_stopped: 'start',
-};
-type Remedy = 'turnOnWrites' | 'start';
 
 /**
  * Opens the console of a guest or node, as a terminal or as a page with the VM's screen.
@@ -47,10 +40,16 @@ export async function openConsole(
     );
     context.host.showConsole(opener, session, terminalOptions);
   } catch (error) {
-    const remedy = error instanceof ServerRejectionError ? remedies[error.reason ?? ''] : undefined;
+    const reason = error instanceof ServerRejectionError ? error.reason : null;
     const message = formatIntentError(error, target.connectionName);
-    if (remedy === undefined) throw new UserFacingError(message);
-    await showErrorWithRemedy(context, target, message, remedy);
+    if (isWritesDisabledCode(reason)) {
+      if (await offerWriteAccess(context, target.connectionId, target.cluster, message))
+        await openConsole(context, recordId, display, terminalOptions);
+      return;
+    }
+    if (reason !== 'guest_stopped') throw new UserFacingError(message);
+    if (await context.host.notify('warning', message, { start: consoleTabMessages.startButton() }))
+      await context.host.runCommand('proxbox.guest.start', target.id);
   }
 }
 
@@ -92,22 +91,6 @@ function createOpener(
     formatError: (error) =>
       error instanceof UserFacingError ? error.message : formatIntentError(error, target.connectionName),
   };
-}
-
-async function showErrorWithRemedy(
-  context: FlowContext,
-  target: ConsoleTarget,
-  message: string,
-  remedy: Remedy,
-): Promise<void> {
-  const buttons = { turnOnWrites: hostMessages.turnOnWrites(), start: consoleTabMessages.startButton() };
-  const choice = await context.host.notify('warning', message, { [remedy]: buttons[remedy] });
-  if (choice === 'turnOnWrites')
-    await context.host.runCommand(
-      'proxbox.intent.turnOnWrites',
-      `cluster:${target.connectionId}.${target.cluster}`,
-    );
-  else if (choice === 'start') await context.host.runCommand('proxbox.guest.start', target.id);
 }
 
 function pickerRejectionOf({ model }: FlowContext, id: string): OperationRejection | null {

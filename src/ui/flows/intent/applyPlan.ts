@@ -1,13 +1,14 @@
+import { deepEqual } from '../../../base/deepEqual.ts';
 import { plainText } from '../../../base/text.ts';
 import type { PlanReply } from '../../../contract/intent/plan.ts';
 import type { IntentRun } from '../../../contract/intent/run.ts';
 import { applyConfirmation } from '../../changes/applyConfirmation.ts';
-import { formatGuestLabel } from '../../changes/planText.ts';
+import { formatGuestLabel, warningsOf } from '../../changes/planText.ts';
 import { isItemFinished, isRunSuccessful } from '../../changes/runStates.ts';
 import { taskOfRun } from '../../changes/taskLogText.ts';
 import { hostMessages } from '../../host/hostMessages.ts';
 import type { Buttons } from '../../host/prompts.ts';
-import type { ApplyBlocker } from '../../plans/applyBlockers.ts';
+import { type ApplyBlocker, needsOnlyWriteAccess } from '../../plans/applyBlockers.ts';
 import { PlanError } from '../../plans/planError.ts';
 import type { RunFollower } from '../../plans/runFollower.ts';
 import { runResultText } from '../../plans/runSection.ts';
@@ -18,10 +19,14 @@ import { readProtection } from '../protection.ts';
 import { watchWithProgress } from '../watchWithProgress.ts';
 import { intentCommandMessages } from './intentCommandMessages.ts';
 import { chooseDocument } from './planDocument.ts';
+import { turnOnWrites } from './toggleWrites.ts';
 
 /** Commands that apply the plan of an intent document and cancel the resulting run. */
 
-/** Applies the current plan after the confirmation that the cluster's protection level requires. */
+/**
+ * Applies the current plan after the confirmation that the cluster's protection level requires. On a read-only cluster,
+ * one typed confirmation also enables write access.
+ */
 export async function applyPlan(context: FlowContext, argument: unknown): Promise<void> {
   const intentDocument = await chooseDocument(
     context,
@@ -31,6 +36,13 @@ export async function applyPlan(context: FlowContext, argument: unknown): Promis
   if (intentDocument === undefined) return;
   const { session } = intentDocument;
   await context.plans.openPage(intentDocument);
+  let confirmed: PlanReply | null = null;
+  if (session.plan !== null && needsOnlyWriteAccess(session.plan, session.blockers())) {
+    const shown = session.plan;
+    if (await turnOnWrites(context, session.plannedCluster()?.id, shown)) confirmed = shown;
+    // Enabling write access replaces the plan, so the same plan means that the user canceled.
+    else if (session.plan === shown) return;
+  }
   if (await reportIfBlocked(context, intentDocument)) return;
   const { plan } = session;
   const cluster = session.plannedCluster();
@@ -43,9 +55,33 @@ export async function applyPlan(context: FlowContext, argument: unknown): Promis
     session.validForMs(),
     session.plannedClusterName() ?? undefined,
   );
-  if (!(await context.host.confirm(confirmation))) return;
+  const isConfirmed = confirmed !== null && deepEqual(confirmedFacts(confirmed), confirmedFacts(plan));
+  if (!isConfirmed && !(await context.host.confirm(confirmation))) return;
   const run = await applyConfirmedPlan(context, intentDocument, plan);
-  if (run !== null) await showRunResult(context, intentDocument, run);
+  if (run === null) return;
+  if (await openOnlyRequest(context, intentDocument, run))
+    void context.host.notify('info', runResultText(run));
+  else await showRunResult(context, intentDocument, run);
+}
+
+/** The hash covers the changes and the state of their guests, but not the warnings. */
+function confirmedFacts({ cluster, plan_hash: hash, verdicts }: PlanReply): unknown {
+  return [cluster, hash, verdicts.map(warningsOf)];
+}
+
+/** In the demo, whose user is also the second person, continues from a visible run to its only request. */
+async function openOnlyRequest(
+  { host, plans, poller }: FlowContext,
+  intentDocument: PlanDocument,
+  run: IntentRun,
+): Promise<boolean> {
+  const connection = intentDocument.session.plannedCluster()?.connection;
+  const [requestId, ...others] = run.results.flatMap((item) => item.deletion_request_id ?? []);
+  if (connection?.kind !== 'demo' || requestId === undefined || others.length > 0) return false;
+  if (!isRunSuccessful(run) || !plans.isVisible(intentDocument)) return false;
+  await poller.refresh();
+  await host.runCommand('proxbox.deletion.open', { connectionId: connection.id, requestId });
+  return true;
 }
 
 /**

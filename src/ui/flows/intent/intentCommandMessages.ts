@@ -16,7 +16,7 @@ export const intentCommandMessages = defineMessages('intentCommand', {
     'This cluster is available through several connections. Select the one to use for the plan.',
   notAnIntentDocument:
     '{file} is not an intent document. The file name must end in .proxbox-intent.yaml or .proxbox-intent.json.',
-  noDocuments: 'This workspace has no intent documents. Create one with "Proxbox: New Intent Document".',
+  noDocuments: 'This workspace has no intent documents. Create one with "Proxbox: New Document".',
   documentForCluster: '{file} for {cluster}',
 
   planning: 'Planning',

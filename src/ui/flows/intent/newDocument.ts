@@ -29,14 +29,12 @@ export async function changeGuest(context: FlowContext, guestId: string): Promis
 }
 
 /** Opens an untitled intent document. A host that cannot edit documents shows the text instead. */
-export function openNewDocument(
+export async function openNewDocument(
   context: FlowContext,
   content: string,
   connectionId: string | undefined,
 ): Promise<void> {
   const { host } = context;
-  return (
-    host.intentDocuments?.create(content, connectionId) ??
-    host.showText({ kind: 'text', name: 'new.proxbox-intent.yaml', content })
-  );
+  await (host.intentDocuments?.create(content, connectionId) ??
+    host.showText({ kind: 'text', name: 'new.proxbox-intent.yaml', content }));
 }

@@ -1,6 +1,7 @@
 import { joinSentences, plainText } from '../../../base/text.ts';
 import { hasPermission } from '../../../contract/access/grants.ts';
 import type { Me } from '../../../contract/intent/identity.ts';
+import type { PlanReply } from '../../../contract/intent/plan.ts';
 import type { IntentSettingsPatch } from '../../../contract/intent/settings.ts';
 import { enableWritesPhrase } from '../../../contract/intent/settings.ts';
 import { clusterDisplayName } from '../../../domain/fleet/clusterNames.ts';
@@ -19,12 +20,18 @@ import { reviewToken } from './reviewToken.ts';
 
 /**
  * Checks the token, and turns on the server's master switch and the switch of one cluster after the user has typed the
- * cluster's name. On a direct connection, it also offers self-approval.
+ * cluster's name. On a direct connection, it also offers self-approval. Resolves to whether the user typed the name.
+ *
+ * @param plan a plan that the same prompt confirms. The caller applies it.
  */
-export async function turnOnWrites(context: FlowContext, argument: unknown): Promise<void> {
+export async function turnOnWrites(
+  context: FlowContext,
+  argument: unknown,
+  plan?: PlanReply,
+): Promise<boolean> {
   const { host } = context;
   const chosen = await chooseCluster(context, argument, intentCommandMessages.selectClusterToEnableWrites());
-  if (chosen === undefined) return;
+  if (chosen === undefined) return false;
   const { active, entry, name } = chosen;
   const me = await callServer(active, (intent) => intent.me());
   if (!hasPermission(me, 'admin', entry.record.key))
@@ -32,11 +39,11 @@ export async function turnOnWrites(context: FlowContext, argument: unknown): Pro
       availabilityMessages.missingPermission({ connection: active.name, role: 'administrator' }),
     );
   const token = await reviewToken(context, entry);
-  if (token === 'canceled') return;
+  if (token === 'canceled') return false;
   // The buttons depend on the polled privileges, which are otherwise read only every few minutes.
   if (entry.record.missingPrivileges.length > 0) void active.connection.refresh().catch(() => undefined);
   const isEnabled = me.writes_enabled === true && me.writable_clusters.includes(entry.record.key);
-  if (!isEnabled && !(await confirmAndEnable(context, chosen, me))) return;
+  if (!isEnabled && !(await confirmAndEnable(context, chosen, me, plan))) return false;
   void host.notify(
     'info',
     joinSentences(
@@ -45,12 +52,18 @@ export async function turnOnWrites(context: FlowContext, argument: unknown): Pro
     ),
   );
   await context.plans.replanOpen(active.id);
+  return !isEnabled;
 }
 
-async function confirmAndEnable(context: FlowContext, chosen: SelectedCluster, me: Me): Promise<boolean> {
+async function confirmAndEnable(
+  context: FlowContext,
+  chosen: SelectedCluster,
+  me: Me,
+  plan?: PlanReply,
+): Promise<boolean> {
   const { active, entry, name } = chosen;
   const isDirect = entry.connection.kind === 'proxmox';
-  const confirmation = enableWritesConfirmation(isDirect ? null : active.name, entry.record.name, name);
+  const confirmation = enableWritesConfirmation(isDirect ? null : active.name, entry.record.name, name, plan);
   const allowsSelfApproval =
     isDirect && me.self_approval_allowed !== true && (await pickSelfApproval(context, confirmation.title));
   if (allowsSelfApproval === undefined || !(await context.host.confirm(confirmation))) return false;

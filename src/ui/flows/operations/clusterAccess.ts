@@ -12,6 +12,7 @@ import {
 } from '../../operations/operationChecks.ts';
 import type { FlowContext } from '../flowContext.ts';
 import type { Server } from '../flowServices.ts';
+import { offerWriteAccess } from '../offerWriteAccess.ts';
 import { readProtection } from '../protection.ts';
 import { operationCommandMessages } from './operationCommandMessages.ts';
 
@@ -78,18 +79,12 @@ export async function checkClusterAccess(
   // Another user may have turned on writes since the last poll.
   if (findRejection() !== null) await poller.refresh();
   const rejection = findRejection();
-  if (rejection !== null) {
-    const choice = await context.host.notify(
-      'warning',
-      operationCommandMessages.notPossible({ operation: title, reason: rejection.text }),
-      { enable: rejection.remedy === null ? null : hostMessages.turnOnWrites() },
-    );
-    if (choice === undefined) return null;
-    await context.host.runCommand('proxbox.intent.turnOnWrites', clusterId);
-    await poller.refresh();
-    if (findRejection() !== null) return null;
-  }
-  return readAccessTo(context, entry);
+  if (rejection === null) return readAccessTo(context, entry);
+  const refusal = operationCommandMessages.notPossible({ operation: title, reason: rejection.text });
+  if (rejection.remedy === null) await context.host.notify('warning', refusal);
+  else if (await offerWriteAccess(context, connection.id, record.key, refusal))
+    return checkClusterAccess(context, clusterId, title, permission);
+  return null;
 }
 
 /** Returns the access to a cluster for a command that only reads. @throws UserFacingError */

@@ -24,6 +24,8 @@ export function createRollingUpdateHost(context: FlowContext): RollingUpdateHost
     start: (clusterId, preview) => start(context, clusterId, preview),
     confirm: (action, run, cluster) =>
       action === 'cancel' ? confirmCancel(context, cluster) : confirmSkip(context, run),
+    checkAccess: async (clusterId) =>
+      (await checkClusterAccess(context, clusterId, messages.operation(), 'operate_nodes')) !== null,
     openShell: (request) => openNodeShell(context, request),
   };
 }

@@ -276,7 +276,11 @@ describe('IntentSession', () => {
     await opened.session.createPlan();
     assert.deepEqual(blockerCodes(), ['writesDisabled']);
     assert.deepEqual(page().header.banners[0]?.buttons, [
-      { label: changeTextMessages.turnOnWrites(), action: { kind: 'turnOnWrites', id: 'cluster:c0.prod' } },
+      {
+        label: planPageMessages.enableAndApply(),
+        disabledReason: null,
+        action: { kind: 'input', name: 'apply', value: '' },
+      },
     ]);
     opened.port.planReply = buildPlan({ quorum: { quorate: null, votes: null, needed: null } });
     await opened.session.createPlan();

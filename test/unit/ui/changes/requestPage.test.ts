@@ -102,13 +102,13 @@ describe('the page of an approval request', () => {
 
   it('predicts nothing after the guest was destroyed', () => {
     const content = page({ request: requestWith({ state: 'succeeded' }) });
-    assert.equal(
-      firstLineOf(content, requestPageMessages.haTitleAtRequest()),
+    assertLines(
+      pageText(content),
       `- ${requestPageMessages.itemRemoval({ item: requestPageMessages.ruleItem({ id: 'keep-db' }) })}`,
     );
   });
 
-  it('shows the requester, the reason, the data loss and the HA impact', () => {
+  it('shows the requester, the reason, the data loss and the HA impact, each once', () => {
     const content = page();
     assert.equal(content.subtitle, `${guest}/pve2`);
     const text = pageText(content);
@@ -119,9 +119,7 @@ describe('the page of an approval request', () => {
       '2026-01-16T13:00:00.000Z',
     ];
     assertLines(text, summary.join(' '));
-    assertLines(text, `${requestPageMessages.dataToDeleteTitle()}:`, `- ${disks}`);
-    assertLines(text, `- ${requestPageMessages.statusAtRequest({ status: 'running' })}`);
-    assertLines(text, `${requestPageMessages.haTitle()}:`, '- Rule keep-db goes with it.');
+    for (const fact of [disks, 'Rule keep-db goes with it.']) assert.equal(text.split(fact).length, 2, fact);
     assert.deepEqual(decisions(content), {
       [approveButton]: null,
       [requestPageMessages.reject()]: null,
@@ -141,12 +139,11 @@ describe('the page of an approval request', () => {
     );
   });
 
-  it('distinguishes actual, possible and future data loss', () => {
+  it('distinguishes actual and possible data loss', () => {
     for (const [state, outcome, title] of [
       ['succeeded', 'done', requestPageMessages.lostTitle()],
       ['failed', 'partly_done', requestPageMessages.lostTitle()],
       ['failed', 'unknown', requestPageMessages.possiblyLostTitle()],
-      ['approved', null, requestPageMessages.dataToDeleteTitle()],
     ] as const)
       assertLines(pageText(page({ request: requestWith({ state, outcome }) })), `${title}:`);
   });

@@ -447,10 +447,11 @@ describe('the Overview', () => {
     assert.deepEqual(view.commands, [['proxbox.connection.add'], ['proxbox.demo.start']]);
   });
 
-  it('offers to simulate a failure only with the demo', async () => {
-    assert.deepEqual(openOverview(buildSite('a')).content().buttons, []);
-    const view = openListPage(openOverviewPage, openModel({ demo: buildSite('a') }, { kind: 'demo' }));
-    await view.click(view.content().buttons.at(-1)?.action);
-    assert.deepEqual(view.commands, [['proxbox.demo.stageFailure']]);
+  it('offers the tour only with the demo', () => {
+    const hasTour = (kind: 'demo' | 'proxmox') =>
+      openListPage(openOverviewPage, openModel({ demo: buildSite('lab') }, { kind }))
+        .content()
+        .blocks.some(({ id }) => id === 'tour');
+    assert.deepEqual([hasTour('demo'), hasTour('proxmox')], [true, false]);
   });
 });
