@@ -65,8 +65,7 @@ export function clusterRow(model: FleetModel, stats: ClusterStats): ClusterRow {
     id,
     tone: healthTone(stats),
     backupTone: verdicts.backups.query === undefined ? verdicts.backups.tone : 'notice',
-    isFullyChecked:
-      !tones.includes('unknown') && stats.backups.unknown === 0 && stats.health.health !== 'unknown',
+    isFullyChecked: !tones.includes('unknown') && stats.backups.unknown === 0,
     unusedColumns: [
       ...(isClustered(stats.entry) ? [] : (['tolerance'] as const)),
       ...(stats.entry.record.ceph === null && !hasCephStorage(model, id) ? (['ceph'] as const) : []),

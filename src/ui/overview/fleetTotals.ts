@@ -13,7 +13,7 @@ import { formatBackedUpCount } from '../../domain/summary/countBackups.ts';
 import { summaryMessages } from '../../domain/summary/summaryMessages.ts';
 import { usageBar } from '../pages/usageSpans.ts';
 import { commonMessages } from '../text/commonMessages.ts';
-import { type ClusterFilter, clusterFilters } from './clusterFilters.ts';
+import { type ClusterFilter, clusterFilters, isPartlyChecked } from './clusterFilters.ts';
 import type { ClusterRow } from './clusterRow.ts';
 import { overviewMessages as messages } from './overviewMessages.ts';
 
@@ -156,7 +156,9 @@ function clustersTile(model: FleetModel, rows: readonly ClusterRow[]): Tile {
     ...problems,
     ...counts(
       detail('is:attention', messages.attentionCount, 'warn'),
-      ...(problems.length > 0 ? [] : [detail('is:unchecked', messages.uncheckedCount)]),
+      ...(problems.length > 0 && !rows.some(isPartlyChecked)
+        ? []
+        : [detail('is:unchecked', messages.uncheckedCount)]),
       [count('is:loading') + pendingCount, messages.loadingCount, clusters('is:loading')],
     ),
   ];
