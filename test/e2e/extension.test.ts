@@ -75,6 +75,8 @@ describe('the extension in a workbench', function () {
     await tree.waitForRow('lab', (row) => row.description.includes(quorumStateMessages.quorate()));
     await tree.waitForRow('edge-01', (row) => row.description.includes(quorumStateMessages.standalone()));
     await waitForStatus(messagePattern(statusBarMessages.demo));
+    // The activity bar's tooltip would cover a row.
+    await workbench.page.mouse.move(800, 2);
     for (const label of [treeMessages.haResources(), treeMessages.haGroups()]) await tree.collapse(label);
     // A redraw during the first polls can undo an expansion.
     await waitUntil(
