@@ -11,7 +11,8 @@ export function actionLink(
 ): TemplateResult {
   const isLocal = typeof target === 'function';
   const onClick = isLocal ? (event: Event) => handleClick(event, target) : followLink(target);
-  return html`<a href=${(isLocal ? null : addressOf(target)) ?? '#'} tabindex=${isTabStop ? nothing : -1} @click=${onClick}>${content}</a>`;
+  const isRecord = !isLocal && target.kind === 'open' && target.tab === undefined;
+  return html`<a class=${isRecord ? 'record' : nothing} href=${(isLocal ? null : addressOf(target)) ?? '#'} tabindex=${isTabStop ? nothing : -1} @click=${onClick}>${content}</a>`;
 }
 
 /** Returns the click handler of a link. */

@@ -49,6 +49,7 @@ export const webviewMessages = defineMessages('webview', {
   selectRow: 'Select {row}',
   gridKeys: 'Press Space to select a row, Shift+Arrow to select several, and Enter to open one.',
   back: 'Back',
+  goTo: 'Go To',
   keepOpen: 'Keep Open',
   keepOpenHint: 'Keeps this page, and opens the next one in a new tab. Ctrl+click on a link does the same.',
 });

@@ -1,3 +1,5 @@
+import type { ColumnPriority } from './columnPriority.ts';
+
 /**
  * Input events, row limits and column types of the grid, a webview table that loads only its visible rows.
  *
@@ -21,13 +23,12 @@ export const gridRowLimits = { initial: 32, max: 200 } as const;
 export interface GridColumn {
   readonly id: string;
   readonly title: string;
-  /** The minimum width. The table scrolls sideways if its columns do not fit. */
+  /** The minimum width. */
   readonly widthEm: number;
+  readonly priority: ColumnPriority;
   readonly align?: 'end';
   /** Draws usage bars next to their values, instead of below them. */
   readonly hasRoomForBar?: boolean;
-  /** Keeps the second column in view, like the first, while the table scrolls sideways. */
-  readonly isPinned?: boolean;
   /** Truncates a long value at its start, for names that differ only at the end. */
   readonly truncatesStart?: boolean;
   /** `null` unless the rows are sorted by this column. */

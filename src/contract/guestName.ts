@@ -14,13 +14,19 @@ export interface NamedGuest {
   readonly name?: string | null | undefined;
 }
 
+/** Returns a guest's name, or `null` if it has none. Proxmox lists such a guest as "VM 151" or "CT151". */
+export function ownName({ vmid, name }: NamedGuest): string | null {
+  return !name || name === `VM ${vmid}` || name === `CT${vmid}` ? null : name;
+}
+
 /**
- * Writes a guest as every screen and message does: "VM 101 (web-1)". Without a type, it starts with "VMID".
+ * Writes a guest as titles and messages do: "VM 101 (web-1)". Without a type, it starts with "VMID".
  * Lists in alarms use only the name, for brevity, and findings about the HA configuration quote its IDs.
  */
 export function guestLabel({ kind, vmid, name }: NamedGuest): string {
   const id = `${prefixes.get(kind ?? '') ?? 'VMID '}${vmid}`;
-  return name ? `${id} (${plainText(name, 60)})` : id;
+  const shown = ownName({ vmid, name });
+  return shown === null ? id : `${id} (${plainText(shown, 60)})`;
 }
 
 /** Like `guestLabel`, for a guest that is known by its HA resource ID, such as `vm:101`. */

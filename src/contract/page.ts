@@ -1,5 +1,6 @@
 import * as z from 'zod';
 import type { MapBlock } from './clusterMap.ts';
+import type { ColumnPriority } from './columnPriority.ts';
 import type { CountdownMilestone } from './countdown.ts';
 import type { FormLayout } from './form.ts';
 import type { GridColumn } from './grid.ts';
@@ -158,8 +159,8 @@ export interface ListColumn {
   /** Repeats the title next to the value in narrow layouts, because the value is unclear without it. */
   readonly isTitleRequired?: boolean;
   readonly align?: 'end';
-  /** 1 (default) is always shown, 2 from 640 px, and 3 from 900 px. */
-  readonly priority?: 1 | 2 | 3;
+  /** Default: 1. */
+  readonly priority?: ColumnPriority;
   /** In a dense list, the column takes the remaining width. */
   readonly isWide?: boolean;
   /** In a dense list, the column takes the remaining width, and its text wraps instead of being cut off. */

@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import type { ColumnPriority } from './columnPriority.ts';
 import type { CountdownMilestone } from './countdown.ts';
 import { maxFieldLength } from './fieldLength.ts';
 import { operationNames } from './operate/operationNames.ts';
@@ -178,6 +179,8 @@ export interface Banner {
 /** A table cell: text with an optional icon and tone. */
 export interface Cell {
   readonly text: string;
+  /** Gray text after it, such as a VMID. */
+  readonly detail?: string;
   readonly icon?: string;
   readonly tone?: Tone;
   /** A longer explanation, shown on hover and to screen readers. */
@@ -198,8 +201,8 @@ export interface Cell {
 export interface Column {
   readonly id: string;
   readonly title: string;
-  /** 1 is always shown, 2 from 640 px, and 3 from 900 px. In a narrower table, the value moves to a second line. */
-  readonly priority: 1 | 2 | 3;
+  /** The value of a hidden column moves to a second line. */
+  readonly priority: Exclude<ColumnPriority, 4>;
   readonly align?: 'end';
 }
 

@@ -13,7 +13,7 @@ describe("the browser console's frame", () => {
 
   it('opens a link in a new tab with Ctrl, and returns to the tab that was selected', async () => {
     const page = await site.visitAs('administrator', 'guests');
-    const link = page.getByRole('link', { name: 'VM 101 (web-1)' });
+    const link = page.locator('tr[data-id$="lab/101"] th a');
     const [opened] = await Promise.all([
       page.context().waitForEvent('page'),
       link.click({ modifiers: ['Control'] }),
@@ -56,7 +56,7 @@ describe("the browser console's frame", () => {
     await page.evaluate(`import(${JSON.stringify(url)}).then(() => null)`);
     await page.route('**/ui/**', (route) => route.abort());
     await page.locator('.sidebar a[href$="guests"]').click();
-    await page.getByRole('link', { name: 'VM 101 (web-1)' }).waitFor();
+    await page.getByRole('link', { name: 'web-1' }).first().waitFor();
   });
 
   it('keeps the Overview, and says why, if the code of other pages cannot be loaded', async () => {

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import type { Route } from 'playwright-core';
 import { startupMessages } from '../../src/web/startupMessages.ts';
+import { cutOffTables } from '../support/cutOffTables.ts';
 import { devices, type Site, screenFaults, startSite } from './consoleHarness.ts';
 import { fillPages, pages } from './sitePages.ts';
 
@@ -26,6 +27,29 @@ describe('the pages of the browser console', () => {
         }
         assert.deepEqual(faults, []);
       }).timeout(400_000);
+
+  it('cut off no table in a window of 1280 px, with the room of the browser or of the editor', async () => {
+    const page = await site.visitAs('administrator', '', devices.desktop);
+    const faults: string[] = [];
+    async function check(name: string): Promise<void> {
+      // At 1218 px, a page has room for as much text as in the editor at 1280 px.
+      for (const width of [1280, 1218]) {
+        await page.setViewportSize({ width, height: 800 });
+        faults.push(...(await cutOffTables(page)).map((table) => `${name} at ${width}: ${table}`));
+      }
+    }
+    for (const [type, [address, loaded]] of Object.entries(pages)) {
+      await page.goto(site.url(address));
+      await page.locator(`main ${loaded}`).first().waitFor();
+      await check(type);
+      for (const tab of (await page.getByRole('tab').all()).slice(1)) {
+        await tab.click();
+        await tab.and(page.getByRole('tab', { selected: true })).waitFor();
+        await check(`${type} ${await tab.innerText()}`);
+      }
+    }
+    assert.deepEqual(faults, []);
+  }).timeout(400_000);
 
   it('open History from the addresses of the pages that it replaced', async () => {
     const page = await site.visitAs('administrator', '', devices.desktop);

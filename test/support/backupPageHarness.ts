@@ -123,6 +123,7 @@ async function show(
   return {
     page,
     server,
+    clock: fixture.clock,
     files,
     content: () => page.build(builtAtMs),
     async input(name: string, value = ''): Promise<void> {

@@ -1,5 +1,6 @@
 import { html, render, type TemplateResult } from 'lit';
 import { repeat } from 'lit/directives/repeat.js';
+import { priorityWidthsEm } from '../../src/contract/columnPriority.ts';
 import type { PageAction, TableModel, TablePatch, TableRow } from '../../src/contract/pageElements.ts';
 import { ColumnWidths } from './columnWidths.ts';
 import { RowSlots } from './rowSlots.ts';
@@ -20,8 +21,6 @@ import { groupRow, type RowActions, spacer, tableRow } from './tableRow.ts';
 
 /** The interactive table of the pages, with sorting, filtering, grouping and live updates. */
 
-/** Above this width, all columns fit. See the container queries in `theme.css`. */
-const narrowPx = 900;
 const deletedRowDurationMs = 10_000;
 const highlightDurationMs = 2_000;
 
@@ -74,7 +73,8 @@ export class DataTable {
     this.#options = options;
     this.#layout = options.layout ?? defaultLayout;
     new ResizeObserver(([entry]) => {
-      const isWide = (entry?.contentRect.width ?? 0) > narrowPx;
+      const emPx = Number.parseFloat(getComputedStyle(document.body).fontSize);
+      const isWide = (entry?.contentRect.width ?? 0) > priorityWidthsEm[3] * emPx;
       if (isWide === this.#isWide) return;
       this.#isWide = isWide;
       this.draw();
@@ -362,7 +362,7 @@ export class DataTable {
       this.#toggle(itemId(item) ?? '');
     } else if (item?.kind === 'row' && event.key === 'c' && (event.ctrlKey || event.metaKey)) {
       const text = (this.#model?.columns ?? [])
-        .map((column) => item.row.cells[column.id]?.text ?? '')
+        .map(({ id }) => [item.row.cells[id]?.text, item.row.cells[id]?.detail].join(' ').trim())
         .join('\t');
       this.#options.sendAction({ kind: 'copy', text });
     }

@@ -65,10 +65,10 @@ export class GridElement extends HTMLElement {
     this.#active = Math.max(0, Math.min(activeIndex, grid.rowCount - 1));
     if (isNewView) this.#isAtStart = true;
     this.#draw();
-    if (isNewView)
-      this.#scrollToStart(
-        grid.columns.some(({ order }, index) => order !== previousGrid?.columns[index]?.order),
-      );
+    if (isNewView) {
+      this.#pendingRequest = '';
+      this.#scroller?.scrollTo(0, 0);
+    }
     this.#requestRows();
   }
 
@@ -128,18 +128,6 @@ export class GridElement extends HTMLElement {
       this.#draw();
     }
     this.#requestRows();
-  }
-
-  /** Scrolls to the first row. After a new sort, also reveals the sort column, which a narrow page may hide. */
-  #scrollToStart(isNewOrder: boolean): void {
-    const scroller = this.#scroller;
-    this.#pendingRequest = '';
-    if (scroller === null) return;
-    scroller.scrollTop = 0;
-    if (!isNewOrder) return;
-    const sorted = this.querySelector<HTMLElement>('th[aria-sort]');
-    const endPx = sorted === null ? 0 : sorted.offsetLeft + sorted.offsetWidth - scroller.clientWidth;
-    if (sorted === null || !sorted.matches(':focus-within')) scroller.scrollLeft = endPx;
   }
 
   #requestRows(): void {

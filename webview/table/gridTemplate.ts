@@ -13,9 +13,6 @@ import { spacer } from './tableRow.ts';
 
 /** Renders the header and the loaded rows of a `<windowed-grid>`. */
 
-/** The width of the column of checkboxes. See `grid.css`. */
-const checkboxEm = 2;
-
 export interface GridState {
   /** The index of the row that the keyboard acts on. */
   readonly active: number;
@@ -27,11 +24,9 @@ export interface GridState {
 export function gridTemplate(grid: GridBlock, { active, rowPx, send }: GridState): TemplateResult {
   const { name, caption, columns, rowCount, firstRow, rows, selectedCount, emptyText, notices } = grid;
   const activeRow = rows[active - firstRow];
-  const widthEm = columns.reduce((sum, column) => sum + column.widthEm, checkboxEm);
-  // The content security policy forbids style attributes, but allows setting the property.
   return html`<div class="grid-scroller${rowCount === 0 ? ' without-matches' : ''}">
       <table role="grid" tabindex="0" aria-label=${caption} aria-description=${webviewMessages.gridKeys()}
-        aria-multiselectable="true" aria-rowcount=${rowCount + 1} .style=${`min-width:${widthEm}em;--pinned-left:${checkboxEm + (columns[0]?.widthEm ?? 0)}em`}
+        aria-multiselectable="true" aria-rowcount=${rowCount + 1}
         aria-activedescendant=${activeRow === undefined ? nothing : `${name}-row-${active}`}
         data-vscode-context=${activeRow === undefined ? nothing : contextOf(activeRow)}>
         <thead data-vscode-context='{"webviewSection":"header"}'><tr aria-rowindex="1" @keydown=${onHeaderKeyDown}>
@@ -41,7 +36,7 @@ export function gridTemplate(grid: GridBlock, { active, rowPx, send }: GridState
             @change=${() => send('selectAll', String(selectedCount === 0))}></td>
           ${columns.map((column, index) => headerCell(column, index, send))}
         </tr></thead>
-        <tbody>${spacer(firstRow * rowPx, columns.length + 1)}${gridRows(grid, active)}${spacer((rowCount - firstRow - rows.length) * rowPx, columns.length + 1)}</tbody>
+        <tbody>${spacer(firstRow * rowPx, 1)}${gridRows(grid, active)}${spacer((rowCount - firstRow - rows.length) * rowPx, 1)}</tbody>
       </table>
     </div>
     <div class="grid-notes">
@@ -53,6 +48,7 @@ export function gridTemplate(grid: GridBlock, { active, rowPx, send }: GridState
 function headerCell(column: GridColumn, index: number, send: GridState['send']): TemplateResult {
   const { id, title, widthEm, order } = column;
   const arrow = order === 'ascending' ? 'arrow-up' : 'arrow-down';
+  // The content security policy forbids style attributes, but allows setting the property.
   return html`<th scope="col" class=${classOf(column)} aria-sort=${order ?? nothing} .style=${`width:${widthEm}em`}><button
     type="button" class="sort" tabindex=${index === 0 ? 0 : -1} @click=${() => send('sort', id)}>${title}${
       order === null ? nothing : html`<span class="codicon codicon-${arrow}" aria-hidden="true"></span>`
@@ -87,8 +83,7 @@ function gridRow({ name, columns }: GridBlock, row: GridRow, index: number, acti
 }
 
 function classOf(column: GridColumn | undefined): string {
-  if (column?.hasRoomForBar === true) return 'end with-bar';
-  return column?.isPinned === true ? 'pinned' : (column?.align ?? '');
+  return `p${column?.priority ?? 1} ${column?.hasRoomForBar === true ? 'end with-bar' : (column?.align ?? '')}`;
 }
 
 function cellClassOf(column: GridColumn | undefined): string {

@@ -156,7 +156,8 @@ function renderCellContent(cell: Cell | undefined, rowLabel = ''): TemplateResul
   }`;
 }
 
-function renderCellText({ text, timedText, sinceMs }: Cell): TemplateResult | string {
+function renderCellText({ text, detail, timedText, sinceMs }: Cell): TemplateResult | string {
+  if (detail !== undefined) return html`${text} <span class="subtitle">${detail}</span>`;
   return sinceMs === undefined ? text : withAge(timedText ?? defaultTimedText(text), age(sinceMs));
 }
 

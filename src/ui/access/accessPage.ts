@@ -4,10 +4,9 @@ import type { AccessList } from '../../client/accessClient.ts';
 import type { Me } from '../../contract/intent/identity.ts';
 import type { PageInput } from '../../contract/page.ts';
 import { BasePage } from '../pages/basePage.ts';
-import { pageButton, text, verdictBanner } from '../pages/blocks.ts';
+import { text, verdictBanner } from '../pages/blocks.ts';
 import type { PageContent, PageController } from '../pages/pageController.ts';
 import { PagePoller } from '../pages/pagePoller.ts';
-import { commonMessages } from '../text/commonMessages.ts';
 import { accessMessages as messages } from './accessMessages.ts';
 import { type AccessAction, accessActions, accessTables } from './accessTables.ts';
 import { describeKeys } from './describeKeys.ts';
@@ -61,7 +60,7 @@ export class AccessPage extends BasePage implements PageController {
       state: summary,
       summary,
       filter: { name: 'filter', label: messages.filter(), value: this.#filter },
-      buttons: [pageButton('refresh', commonMessages.refresh())],
+      buttons: [],
       banners: [
         ...(error === null ? [] : [verdictBanner('error', warning, problem, error.message)]),
         ...unownedKeyBanners(state?.list.unownedApproverKeys ?? []),

@@ -14,7 +14,6 @@ import { clusterDropdown } from '../pages/clusterDropdown.ts';
 import type { PageContent, PageController, PageServices } from '../pages/pageController.ts';
 import { PagePoller } from '../pages/pagePoller.ts';
 import { type SuppressionRow, suppressionRows } from '../silences/suppressionRows.ts';
-import { commonMessages } from '../text/commonMessages.ts';
 import { announceAlarms } from './alarmAnnouncement.ts';
 import { type AlarmFilter, matchesFilter, noFilter } from './alarmFilter.ts';
 import { AlarmList } from './alarmList.ts';
@@ -103,10 +102,7 @@ class AlarmsPage extends BasePage implements PageController {
       subtitle: this.#subtitle(),
       state: severityCountsText(alarms),
       filter: { name: 'filter', label: messages.filter(), value: this.#filter.text },
-      buttons: [
-        pageButton('addSilence', messages.addSilence()),
-        pageButton('refresh', commonMessages.refresh()),
-      ],
+      buttons: [pageButton('addSilence', messages.addSilence())],
       banners: [],
       tabs: tabs(this.#tab, {
         active: messages.activeTab(),
@@ -128,9 +124,6 @@ class AlarmsPage extends BasePage implements PageController {
         return run('proxbox.alarm.markIntentionallyOff', this.#filter.scope);
       case 'remove':
         return run('proxbox.alarm.manageSilences', { suppression: value });
-      case 'refresh':
-        this.#history.refreshIfVisible();
-        return run('proxbox.view.refresh');
       case tabInput:
         this.#showTab(tabNames.find((tab) => tab === value) ?? this.#tab);
         break;

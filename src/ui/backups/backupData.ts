@@ -184,10 +184,6 @@ export class BackupServerData implements Disposable {
     this.#poller.setClusters(isActive ? this.#representatives : []);
   }
 
-  refresh(): void {
-    this.#poller.refresh();
-  }
-
   /** The servers of the selected connections. Those of a connection that fails are in an unknown state. */
   get rows(): ServerRow[] {
     return this.#representatives.flatMap(({ id, connection }) => {

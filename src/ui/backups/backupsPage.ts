@@ -101,7 +101,7 @@ class BackupsPage extends BasePage implements PageController {
       state: '',
       choices: [clusterDropdown(model, this.#selected)],
       ...(tab === 'guests' && { filter: { name: 'filter', label: messages.filter(), value: this.#filter } }),
-      buttons: [pageButton('whatIf', messages.whatIf()), pageButton('refresh', commonMessages.refresh())],
+      buttons: [pageButton('whatIf', messages.whatIf())],
       menus: [
         {
           label: messages.export(),
@@ -125,7 +125,6 @@ class BackupsPage extends BasePage implements PageController {
     if (name === 'whatIf') return this.#services.run('proxbox.cluster.whatIfLost', this.#selected);
     if (name === 'csv' || name === 'html') return this.#export(name);
     if (name === 'cluster') return this.navigateTo(value);
-    if (name === 'refresh') for (const data of [this.#data, this.#servers]) data.refresh();
     if (name === tabInput) this.#tab = value === 'servers' ? value : 'guests';
     if (name === 'filter') this.#filter = value;
     if (name === moreInput) this.#limit += pageSize;

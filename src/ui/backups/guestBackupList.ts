@@ -16,6 +16,7 @@ import { restoreTestState } from '../../domain/backups/restoreTestState.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { menuTags } from '../operations/hiddenOperations.ts';
 import { buttons, linkTo, pageButton, problemRowTone, text } from '../pages/blocks.ts';
+import { guestNameLine } from '../table/guestNameCells.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import type { GuestBackupRow } from './backupData.ts';
 import { backupPageMessages as messages } from './backupPageMessages.ts';
@@ -135,9 +136,8 @@ function toListRow(
 
 function guestCell({ entry, guest }: GuestBackupRow, model: FleetModel): Line {
   const id = model.guestId(entry.id, guest.vmid);
-  const label = coveredGuestLabel(guest);
   return [
-    model.guest(id) === undefined ? label : { link: label, action: { kind: 'open', id, tab: 'backups' } },
+    ...guestNameLine(guest, model.guest(id) && id, 'backups'),
     ...(guest.isTemplate === true ? [{ note: messages.templateNotCounted() }] : []),
   ];
 }

@@ -15,11 +15,10 @@ import { bannerMessages } from './bannerMessages.ts';
 
 /**
  * Returns at most one banner for the top of a page: the most severe alarm and the number of other critical ones (or
- * warnings, if none is critical), or the all-clear, with a link to the Alarms page.
+ * warnings, if none is critical), or what could not be checked, with a link to the Alarms page.
  *
  * @param clusters one cluster, or all of them.
- * @param recordId for the page of a node, guest or storage: limits the banner to alarms that affect it, and omits the
- * all-clear.
+ * @param recordId for the page of a node, guest or storage: limits the banner to alarms that affect it.
  * @param isFleetPage includes the servers that have not reported any cluster.
  * @param preferredAlarmKinds the alarms that concern the selected tab, which take precedence within their severity.
  */
@@ -48,6 +47,7 @@ export function alarmBanners(
   if (!isAllClear || !isFullyLoaded(model, scope))
     return primaryAlarmBanners(model, alarms, scope, preferredAlarmKinds);
   const { tone, icon, label } = allClearState(model, scope, alarms);
+  if (tone === 'ok') return [];
   return [
     {
       ...commonBannerFields(alarms, scope),

@@ -9,7 +9,6 @@ import { clusterDropdown } from '../pages/clusterDropdown.ts';
 import { withUnmonitoredClusters } from '../pages/notMonitored.ts';
 import type { PageContent, PageController, PageServices } from '../pages/pageController.ts';
 import { DiffedTable } from '../table/diffedTable.ts';
-import { commonMessages } from '../text/commonMessages.ts';
 import { AllocationCache } from './allocationCache.ts';
 import { backupJobTable } from './backupJobTable.ts';
 import { capacityMessages } from './capacityMessages.ts';
@@ -71,7 +70,7 @@ class CapacityPage extends BasePage implements PageController {
       subtitle: capacityMessages.subtitle(),
       state: '',
       choices: [clusterDropdown(model, this.#selected)],
-      buttons: [{ label: commonMessages.refresh(), action: { kind: 'refresh' } }],
+      buttons: [],
       banners: headerBanners(model, this.#selected),
       summary: '',
       blocks: [

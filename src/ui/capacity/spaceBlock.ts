@@ -5,9 +5,9 @@ import type { Line, PageBlock } from '../../contract/page.ts';
 import type { ActionButton } from '../../contract/pageElements.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { operationButton } from '../../domain/text/operationButtons.ts';
-import { formatGuestLabel } from '../changes/planText.ts';
-import { linkTo, section, text } from '../pages/blocks.ts';
+import { section, text } from '../pages/blocks.ts';
 import type { ProxmoxPage } from '../proxmoxUrl.ts';
+import { guestNameLine } from '../table/guestNameCells.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { spaceMessages as messages } from './spaceMessages.ts';
 
@@ -84,7 +84,7 @@ function consumerCells(
   const unlisted = vmid === null ? '' : messages.unlistedGuest({ vmid });
   return [
     (role === undefined ? describe : roleLabels[role])({ count }),
-    guest === undefined ? unlisted : [linkTo(guestId, formatGuestLabel(guest))],
+    guest === undefined ? unlisted : guestNameLine(guest, guestId),
     [{ meter: sizeBytes / largestBytes }, formatBytes(sizeBytes)],
     [{ link: label, action }],
   ];

@@ -15,13 +15,13 @@ import { nameText, storageLabel } from '../../domain/text/labels.ts';
 import { operationButton } from '../../domain/text/operationButtons.ts';
 import { asFleetConnection } from '../asFleetConnection.ts';
 import { alarmBanners } from '../banners/alarmBanners.ts';
-import { formatGuestLabel } from '../changes/planText.ts';
 import { cephStorageFacts } from '../haStatus/cephCard.ts';
 import { readOnlyServerReason } from '../operations/availability.ts';
 import { BasePage } from '../pages/basePage.ts';
 import { pageButton, section, text, timeframeDropdown } from '../pages/blocks.ts';
 import type { PageContent, PageController, PageServices } from '../pages/pageController.ts';
 import { PagePoller } from '../pages/pagePoller.ts';
+import { guestNameLine } from '../table/guestNameCells.ts';
 import { clusterLabelMessages } from '../text/clusterLabelMessages.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { capacityMessages } from './capacityMessages.ts';
@@ -234,10 +234,9 @@ class StoragePage extends BasePage implements PageController {
             rows: rows.map(({ vmid, sizeBytes }) => {
               const id = model.guestId(clusterId, vmid);
               const guest = model.guest(id);
-              const label = guest === undefined ? String(vmid) : formatGuestLabel(guest);
               return {
                 cells: [
-                  [{ link: label, action: { kind: 'open', id } }],
+                  guestNameLine(guest ?? { vmid }, id),
                   sizeBytes === null ? commonMessages.unknown() : formatBytes(sizeBytes),
                   nameText(guest?.node ?? ''),
                 ],

@@ -12,6 +12,7 @@ import { alarmViewMessages } from '../alarms/alarmViewMessages.ts';
 import { formatGuestLabel } from '../changes/planText.ts';
 import { checkAvailability } from '../operations/availability.ts';
 import { menuTags } from '../operations/hiddenOperations.ts';
+import { guestNameCell } from '../table/guestNameCells.ts';
 import { type BackupRemedy, backupRemedies } from '../text/backupRemedies.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { clusterPageMessages as messages } from './clusterPageMessages.ts';
@@ -157,7 +158,7 @@ function problemRow(model: FleetModel, entry: ClusterEntry, problem: BackupProbl
     tone: 'warn',
     groups: { problem: label },
     cells: {
-      guest: { text: subject, sort: vmid ?? 0 },
+      guest: guest === undefined ? { text: subject } : guestNameCell(guest),
       problem: { text: label, tone: 'warn', icon: 'warning' },
       node: { text: nameText(problem.node ?? guest?.node ?? '') },
       time:

@@ -158,7 +158,7 @@ function coverageFacts(model: FleetModel, { entry, context, nowMs }: ClusterView
         uncovered === 0
           ? commonMessages.none()
           : [
-              ...named.flatMap((vmid) => [guestLink(model, entry.id, vmid), ', ']).slice(0, -1),
+              ...named.flatMap((vmid) => [...guestLink(model, entry.id, vmid), ', ']).slice(0, -1),
               ...(uncovered > named.length
                 ? [
                     ' ',

@@ -1,8 +1,8 @@
 import type { Span } from '../../contract/page.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { nameText } from '../../domain/text/labels.ts';
-import { formatGuestLabel } from '../changes/planText.ts';
 import { linkTo } from '../pages/blocks.ts';
+import { guestNameLine } from '../table/guestNameCells.ts';
 
 /** Links to the nodes and guests of a cluster. A node or guest that is not loaded is shown as plain text. */
 
@@ -13,8 +13,8 @@ export function nodeLink(model: FleetModel, clusterId: string, name: string): Sp
 }
 
 /** Links to a guest by its VMID. */
-export function guestLink(model: FleetModel, clusterId: string, vmid: number): Span {
+export function guestLink(model: FleetModel, clusterId: string, vmid: number): Span[] {
   const id = model.guestId(clusterId, vmid);
   const guest = model.guest(id);
-  return guest === undefined ? String(vmid) : linkTo(id, formatGuestLabel(guest));
+  return guest === undefined ? [String(vmid)] : guestNameLine(guest, id);
 }

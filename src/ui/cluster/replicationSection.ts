@@ -57,7 +57,7 @@ export function replicationSection(model: FleetModel, { entry, nowMs }: ClusterV
       id,
       tone: 'warn',
       cells: [
-        [guestLink(model, entry.id, vmid)],
+        guestLink(model, entry.id, vmid),
         [nodeLink(model, entry.id, target)],
         [
           { coloredText: delay === null ? messages.syncFailed() : delayLabels[delay], tone: 'warn' },

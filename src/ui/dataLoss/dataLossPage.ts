@@ -13,7 +13,7 @@ import { isClustered } from '../../domain/summary/fleetShape.ts';
 import { nameText, storageLabel } from '../../domain/text/labels.ts';
 import { asFleetConnection } from '../asFleetConnection.ts';
 import { backupPageMessages } from '../backups/backupPageMessages.ts';
-import { coveredGuestLabel, moreInput, pageSize } from '../backups/guestBackupList.ts';
+import { moreInput, pageSize } from '../backups/guestBackupList.ts';
 import { formatDate } from '../backups/reportFormats.ts';
 import type { Host } from '../host/host.ts';
 import { UserFacingError } from '../host/userFacingError.ts';
@@ -23,7 +23,6 @@ import {
   buttons,
   dropdown,
   lines,
-  linkTo,
   pageButton,
   problemRowTone,
   section,
@@ -38,6 +37,7 @@ import { parsePageParams } from '../pages/pageParams.ts';
 import { PagePoller } from '../pages/pagePoller.ts';
 import { scenarioDropdown, scenarioInput } from '../prediction/scenarioDropdown.ts';
 import { dataLossPageKey, isLossKey } from '../prediction/scenarioKeys.ts';
+import { guestNameLine } from '../table/guestNameCells.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { dataLossPageMessages as messages } from './dataLossPageMessages.ts';
 import { copyCommandInput, preparationBlock, recoveryList } from './recoveryBlocks.ts';
@@ -132,7 +132,6 @@ class DataLossPage extends BasePage implements PageController {
     if (name === scenarioInput && !isLossKey(value))
       return this.#services.run('proxbox.cluster.whatIf', { scenario: value });
     if (name === scenarioInput) this.navigateTo(value);
-    if (name === 'refresh') this.#poller.refreshIfVisible();
     if (name === moreInput) this.#limit += pageSize;
     this.changed.fire();
   }
@@ -169,7 +168,7 @@ class DataLossPage extends BasePage implements PageController {
           : []),
         scenarioDropdown(model, this.#params.clusterId, this.#params),
       ],
-      buttons: [pageButton('refresh', commonMessages.refresh())],
+      buttons: [],
       ...(canRecover && {
         menus: [{ label: backupPageMessages.export(), groups: [formats] }],
         tabs: tabs(tab, { outcome: messages.outcome(), recovery: recoveryMessages.title() }),
@@ -285,7 +284,6 @@ class DataLossPage extends BasePage implements PageController {
     const { model } = this.#services;
     const { cluster, vmid, source, lostMs, notes } = guest;
     const id = toFleetId(connection.id, `guest:${cluster}/${vmid}`);
-    const label = coveredGuestLabel(guest);
     const state = lossState(guest);
     const place = sourceLabel(guest);
     const backupMs = source?.usableMs ?? source?.newestMs ?? null;
@@ -295,7 +293,7 @@ class DataLossPage extends BasePage implements PageController {
       ...problemRowTone(state),
       cells: [
         [
-          model.guest(id) === undefined ? label : linkTo(id, label),
+          ...guestNameLine(guest, model.guest(id) && id),
           ...(cluster === record.key
             ? []
             : [' ', { muted: clusterNameByKey(model, connection.id, cluster) }]),

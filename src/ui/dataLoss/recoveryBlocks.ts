@@ -5,8 +5,8 @@ import type { Block, ListBlock, PageBlock } from '../../contract/page.ts';
 import { lossState } from '../../domain/backups/lossStates.ts';
 import { clusterDisplayName } from '../../domain/fleet/clusterNames.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
-import { coveredGuestLabel } from '../backups/guestBackupList.ts';
 import { buttons, lines, problemRowTone, section, text } from '../pages/blocks.ts';
+import { guestNameLine } from '../table/guestNameCells.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { recoveryMessages as messages } from './recoveryMessages.ts';
 import { attachCommand, describeRoom, recoveryColumns } from './recoveryTexts.ts';
@@ -74,7 +74,10 @@ export function recoveryList(guests: readonly GuestLoss[]): ListBlock {
       });
       return {
         ...problemRowTone(state),
-        cells: [[coveredGuestLabel(guest), { state, isOwnLine: true }, ...notesOf(guest.notes)], ...details],
+        cells: [
+          [...guestNameLine(guest, undefined), { state, isOwnLine: true }, ...notesOf(guest.notes)],
+          ...details,
+        ],
       };
     }),
   };

@@ -74,14 +74,19 @@ export function guestPageHeader(
   };
 }
 
-/** Returns the state, lock and tags. The age of the data appears only if the data is not current. */
-function stateLine({ id, guest, header, readOnly }: GuestPageModel, isEditable: boolean): Span[] {
+/** Returns the state, lock, address, backup and tags. The age of the data appears only if the data is not current. */
+function stateLine(
+  { id, guest, header, readOnly, isFound, address, backupHeadline }: GuestPageModel,
+  isEditable: boolean,
+): Span[] {
   const { state, uptime, lock, tags } = guest;
   const { freshness } = header;
   const parts: readonly (readonly Span[])[] = [
     [{ state }],
     uptime === null ? [] : [{ muted: uptime }],
     lock === null ? [] : [{ state: lock }],
+    address === null || !isFound ? [] : [{ muted: address }],
+    backupHeadline === null || !isFound ? [] : [{ state: backupHeadline }],
     ...tags.map((tag): Span[] => [{ tag }]),
     isEditable ? [tagsLink(id)] : [],
     freshness.tone === 'neutral' || freshness.tone === 'ok' || freshness.code === state.code

@@ -1,4 +1,4 @@
-import { formatAge, formatBytes } from '../../base/format.ts';
+import { formatBytes } from '../../base/format.ts';
 import { plainText } from '../../base/text.ts';
 import type { FleetError } from '../../contract/model/fleetError.ts';
 import type { GuestBackups, GuestFacts, GuestReplication } from '../../contract/model/guests/guestFacts.ts';
@@ -101,14 +101,8 @@ const agentStates: Readonly<Record<NonNullable<GuestFacts['agent']>, StateView>>
   unknown: notReportedState(guestPageMessages.agentUnknownExplanation()),
 };
 
-/** Returns a guest's last backup, its backup jobs, and the status of its replication jobs. */
-export function dataProtectionFacts(
-  { facts, backups }: FactsResult,
-  nowMs: number,
-  clockOffsetMs: number,
-): Fact[] {
-  const formatAgo = (seconds: number): string =>
-    commonMessages.ago({ age: formatAge(nowMs - seconds * 1000 - clockOffsetMs) });
+/** Returns a guest's last backup, its backup jobs and its copies. */
+export function backupFacts({ backups }: FactsResult, formatAgo: (seconds: number) => string): Fact[] {
   const hasNoBackup = backups.value?.hasAllBackups === true && backups.value.backups?.length === 0;
   return [
     backups.value === null
@@ -116,9 +110,6 @@ export function dataProtectionFacts(
       : backupFact(backups.value, formatAgo),
     ...(backups.value?.coverage ? backupJobFacts(backups.value.coverage, formatAgo, hasNoBackup) : []),
     ...(backups.value?.coverage ? backupResultFacts(backups.value.coverage, formatAgo) : []),
-    ...(facts.value === null
-      ? [unavailableFact(guestPageMessages.replication(), facts.error)]
-      : replicationFacts(facts.value, formatAgo)),
   ];
 }
 
@@ -219,8 +210,13 @@ const corruptBackup = stateView(
   guestPageMessages.corruptBackupExplanation(),
 );
 
-function replicationFacts(facts: GuestFacts, formatAgo: (seconds: number) => string): Fact[] {
+/** Returns the status of a guest's replication jobs. */
+export function replicationFacts(
+  { facts: { value: facts, error } }: FactsResult,
+  formatAgo: (seconds: number) => string,
+): Fact[] {
   const label = guestPageMessages.replication();
+  if (facts === null) return [unavailableFact(label, error)];
   const { replicationError } = facts;
   const replications = replicationStates(facts, formatAgo);
   if (replications === null)

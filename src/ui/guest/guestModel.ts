@@ -40,8 +40,10 @@ export interface GuestPageModel {
   };
   /** Addresses and data from the guest agent. */
   readonly network: readonly Fact[];
-  /** Last backup and replication. */
-  readonly dataProtection: readonly Fact[];
+  readonly address: string | null;
+  readonly backupHeadline: StateView | null;
+  readonly backupFacts: readonly Fact[];
+  readonly replication: readonly Fact[];
   readonly backupAdvice: BackupAdvice | null;
   readonly guest: {
     readonly state: StateView;

@@ -16,7 +16,7 @@ export const guestPageMessages = defineMessages('guestPage', {
   backupsTitle: 'Backups',
   haTab: 'HA',
   haResource: 'HA resource',
-  protectionTitle: 'Backups and snapshots',
+  protectionTitle: 'Replication and snapshots',
   netboxTitle: 'NetBox',
   lastMove: 'Last move',
   moved: 'From {from} to {to} at {time}',
@@ -111,6 +111,7 @@ export const guestPageMessages = defineMessages('guestPage', {
   agentGuestStoppedExplanation: 'The agent is available only while the guest is running.',
   agentUnknownExplanation: "The agent's response was not recognized.",
 
+  backupHeadline: 'Backup: {result}',
   lastBackup: 'Last backup',
   backupsIncomplete:
     'Some backups may be missing, because a node or storage did not respond or is not visible to the API token.',

@@ -1,6 +1,6 @@
 import type { Block, PageBlock, Span } from '../../contract/page.ts';
 import type { Fact } from '../../contract/pageElements.ts';
-import { isProblemTone, withLabel } from '../../domain/states/states.ts';
+import { isProblemTone, withLabel, worstState } from '../../domain/states/states.ts';
 import { buttons, columns, section, text, timeframeDropdown } from '../pages/blocks.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { buttonsFor, type GuestActions } from './guestActions.ts';
@@ -22,7 +22,7 @@ export function summaryTab(page: GuestPageModel, actions: GuestActions | null): 
   );
   return [
     { id: 'timeframe', ...timeframeDropdown(load.timeframe) },
-    ...riskBlocks([...haFacts, ...page.dataProtection], guest.state.code),
+    ...riskBlocks([...haFacts, ...page.replication], guest.state.code),
     ...backupBlocks(page, actions),
     ...noticeBlocks('loadNotice', load.notice),
     ...(page.slowness === null ? [] : [{ id: 'slowness', ...text(page.slowness) }]),
@@ -30,7 +30,7 @@ export function summaryTab(page: GuestPageModel, actions: GuestActions | null): 
     columns(
       'facts',
       page.offersHa ? group('ha', messages.haTitle(), ha.keyFacts) : null,
-      group('protection', messages.protectionTitle(), [...page.dataProtection, snapshots.oldest]),
+      group('protection', messages.protectionTitle(), [...page.replication, snapshots.oldest]),
       group('guest', commonMessages.guest(), [
         ...page.network,
         ...guest.facts,
@@ -47,8 +47,19 @@ export function summaryTab(page: GuestPageModel, actions: GuestActions | null): 
   ];
 }
 
-function backupBlocks({ backupAdvice: advice }: GuestPageModel, actions: GuestActions | null): PageBlock[] {
-  if (advice === null) return [];
+/** Explains the most urgent backup problem. The Backups tab has the jobs and copies. */
+function backupBlocks(
+  { backupAdvice: advice, backupFacts }: GuestPageModel,
+  actions: GuestActions | null,
+): PageBlock[] {
+  if (advice === null) {
+    const [first, ...others] = backupFacts.flatMap(({ state }) =>
+      state !== undefined && isProblemTone(state.tone) ? state : [],
+    );
+    if (first === undefined) return [];
+    const { icon, tone, label, explanation } = worstState(first, ...others);
+    return [{ id: 'backupAdvice', ...text([{ icon, tone, label }, ` ${explanation}`]) }];
+  }
   const backupButtons = advice.needsBackup ? buttonsFor(actions, 'backup') : [];
   return [adviceBlock(advice), { id: 'backupActions', ...buttons(advice.taskLog, ...backupButtons) }];
 }

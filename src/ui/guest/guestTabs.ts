@@ -179,7 +179,7 @@ export function backupsTab(page: GuestPageModel, actions: GuestActions | null): 
             writeActionButton(actions, 'testRestore', messages.testRestore()),
           ]),
     ]),
-    columns('facts', { kind: 'facts', facts: page.dataProtection }),
+    columns('facts', { kind: 'facts', facts: [...page.backupFacts, ...page.replication] }),
     ...proxmoxLinkBlocks(page, 'backupJobs', 'replication', 'fileRestore'),
     ...noticeBlocks('notice', notice),
     ...listBlocks('backups', {

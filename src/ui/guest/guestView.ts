@@ -1,3 +1,4 @@
+import { formatAge } from '../../base/format.ts';
 import { formatTime } from '../../base/formatTime.ts';
 import { joinSentences } from '../../base/text.ts';
 import { guestLabel } from '../../contract/guestName.ts';
@@ -25,13 +26,15 @@ import { withHealthyTone } from '../text/healthyState.ts';
 import { backupAdvice } from './backupAdvice.ts';
 import { guestConfigPart, guestLoadPart, guestSnapshotsPart, guestTasksPart } from './guestDetailParts.ts';
 import {
+  backupFacts,
   backupsPart,
-  dataProtectionFacts,
   emptyFactsResult,
   type FactsResult,
   networkFacts,
+  replicationFacts,
 } from './guestFactsPart.ts';
 import { guestHaPart } from './guestHaPart.ts';
+import { backupHeadline, mainAddress } from './guestHeaderFacts.ts';
 import type { GuestPageModel } from './guestModel.ts';
 import type { GuestDetailResult, GuestPageInput } from './guestPageInput.ts';
 import { guestPageMessages } from './guestPageMessages.ts';
@@ -121,6 +124,8 @@ export class GuestView {
       status.isLastKnown
         ? facts.map(asLastKnown).map(withoutCause)
         : facts.map(error === null ? asCurrent : asLastKnown);
+    const formatAgo = (seconds: number): string =>
+      commonMessages.ago({ age: formatAge(nowMs - seconds * 1000 - clockOffsetMs) });
     return {
       id: this.id,
       // Include the cluster, because VMIDs and names are not unique across clusters.
@@ -142,10 +147,14 @@ export class GuestView {
       },
       guest: status,
       network: withFreshness(networkFacts(extraFacts), extraFacts.facts.error),
-      dataProtection: withFreshness(
-        input.entry?.record.onlyMyGuests ? [] : dataProtectionFacts(extraFacts, nowMs, clockOffsetMs),
-        extraFacts.backups.error ?? extraFacts.facts.error,
-      ),
+      address: mainAddress(extraFacts),
+      ...(entry?.record.onlyMyGuests
+        ? { backupHeadline: null, backupFacts: [], replication: [] }
+        : {
+            backupHeadline: backupHeadline(extraFacts, formatAgo),
+            backupFacts: withFreshness(backupFacts(extraFacts, formatAgo), extraFacts.backups.error),
+            replication: withFreshness(replicationFacts(extraFacts, formatAgo), extraFacts.facts.error),
+          }),
       backupAdvice: backupAdvice(input, extraFacts.backups.value),
       backups: backupsPart(extraFacts, clockOffsetMs),
       // A frozen guest is not slow.

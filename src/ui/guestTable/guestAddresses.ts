@@ -20,12 +20,17 @@ export function toAddressLists({ guests }: GuestAddresses): ReadonlyMap<number, 
     guests.map(({ vmid, addresses }) => {
       const ips = [...new Set(addresses)]
         .filter((address) => !macAddress.test(address))
-        .sort((a, b) => rankOf(a) - rankOf(b));
+        .sort(compareAddresses);
       const [first] = ips;
       const searchText = addresses.join('\n').toLowerCase();
       return [vmid, { ips, searchText, sortKey: first === undefined ? null : sortKeyOf(first) }];
     }),
   );
+}
+
+/** Sorts the most useful address first. */
+export function compareAddresses(a: string, b: string): number {
+  return rankOf(a) - rankOf(b);
 }
 
 function rankOf(ip: string): number {

@@ -13,6 +13,7 @@ import { stateMessages } from '../../domain/states/stateMessages.ts';
 import { withLabel } from '../../domain/states/states.ts';
 import { nameText } from '../../domain/text/labels.ts';
 import { linkTo } from '../pages/blocks.ts';
+import { guestNameLine } from '../table/guestNameCells.ts';
 import { listText } from '../table/tableCells.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { withHealthyTone } from '../text/healthyState.ts';
@@ -92,8 +93,7 @@ function stateCell(state: StateView, customLabel?: string): GridCell {
 }
 
 export function nameCell(row: GuestRow): GridCell {
-  const label = guestLabel(row.guest);
-  return { line: [linkTo(row.id, label)], hint: label };
+  return { line: guestNameLine(row.guest, row.id), hint: guestLabel(row.guest) };
 }
 
 export function statusCell({ state, wasStopped }: GuestRow): GridCell {

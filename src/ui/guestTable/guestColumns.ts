@@ -1,3 +1,4 @@
+import { type ColumnPriority, priorityWidthsEm } from '../../contract/columnPriority.ts';
 import type { GridColumn } from '../../contract/grid.ts';
 import type { GridCell } from '../../contract/page.ts';
 import { type StateView, toneRank } from '../../contract/stateView.ts';
@@ -14,7 +15,7 @@ import { guestTableMessages as messages } from './guestTableMessages.ts';
 
 /** Defines the columns of the guest table. */
 
-export interface GuestColumn extends Omit<GridColumn, 'order'> {
+export interface GuestColumn extends Omit<GridColumn, 'order' | 'priority'> {
   readonly cell: (row: GuestRow, nowMs: number) => GridCell;
   readonly sortKey: (row: GuestRow) => SortKey;
   /** Whether the first click sorts in descending order. */
@@ -37,7 +38,7 @@ export const guestColumns: readonly GuestColumn[] = [
   {
     id: 'name',
     title: commonMessages.guest(),
-    widthEm: 15.8,
+    widthEm: 13,
     cell: cells.nameCell,
     sortKey: (row) => row.nameKey,
   },
@@ -45,7 +46,6 @@ export const guestColumns: readonly GuestColumn[] = [
     id: 'cluster',
     title: commonMessages.cluster(),
     widthEm: 5.4,
-    isPinned: true,
     truncatesStart: true,
     cell: cells.clusterCell,
     sortKey: (row) => row.owner.rank,
@@ -68,7 +68,7 @@ export const guestColumns: readonly GuestColumn[] = [
   {
     id: 'cpu',
     title: commonMessages.cpu(),
-    widthEm: 5.5,
+    widthEm: 6.4,
     align: 'end',
     cell: cells.cpuCell,
     sortKey: (row) => cells.usageOf(row, 'cpuRatio'),
@@ -77,7 +77,7 @@ export const guestColumns: readonly GuestColumn[] = [
   {
     id: 'memory',
     title: commonMessages.memory(),
-    widthEm: 5.5,
+    widthEm: 6.4,
     align: 'end',
     cell: cells.memoryCell,
     sortKey: (row) => cells.usageOf(row, 'memoryBytes'),
@@ -108,7 +108,7 @@ export const guestColumns: readonly GuestColumn[] = [
     sortKey: (row) => row.addresses?.sortKey ?? null,
     requiredDetails: 'addresses',
   },
-  { id: 'tags', title: messages.tags(), widthEm: 8.3, cell: cells.tagsCell, sortKey: (row) => row.tagsKey },
+  { id: 'tags', title: messages.tags(), widthEm: 7.3, cell: cells.tagsCell, sortKey: (row) => row.tagsKey },
   {
     id: 'ha',
     title: messages.ha(),
@@ -171,4 +171,34 @@ export function showsUsage(clusters: readonly ClusterEntry[]): boolean {
     (clusters.length === 1 || !clusters.some(isClustered)) &&
     clusters.some(({ connection }) => connection.connection.capabilities?.fleet !== false)
   );
+}
+
+/** The columns that a narrow page hides, starting with the last. */
+const byImportance = [
+  'snapshot',
+  'cluster',
+  'node',
+  'backup',
+  'cpu',
+  'memory',
+  'address',
+  'disk',
+  'ha',
+  'uptime',
+  'tags',
+];
+const checkboxAndScrollbarEm = 3;
+
+/** Returns the priority at which a column fits next to the more important ones. The sorted column is always shown. */
+export function priorityOf(
+  id: string,
+  columns: readonly GuestColumn[],
+  sortedId: string | undefined,
+): ColumnPriority {
+  const rankOf = (other: string): number => (other === sortedId ? -1 : byImportance.indexOf(other));
+  if (rankOf(id) === -1) return 1;
+  const widthEm = columns
+    .filter((column) => rankOf(column.id) <= rankOf(id))
+    .reduce((sum, column) => sum + column.widthEm, checkboxAndScrollbarEm);
+  return ([2, 3] as const).find((priority) => widthEm <= priorityWidthsEm[priority]) ?? 4;
 }

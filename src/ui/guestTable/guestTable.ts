@@ -13,7 +13,7 @@ import { menuTags } from '../operations/hiddenOperations.ts';
 import type { PageServices } from '../pages/pageController.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { stateWithAlarm } from '../tree/alarmIcons.ts';
-import { columnsFor } from './guestColumns.ts';
+import { columnsFor, priorityOf } from './guestColumns.ts';
 import { GuestExport } from './guestExport.ts';
 import type { GuestScope } from './guestIndex.ts';
 import { GuestList, showUnknownInput } from './guestList.ts';
@@ -218,18 +218,16 @@ export class GuestTable implements Disposable {
       kind: 'grid',
       name,
       caption: commonMessages.guests(),
-      columns: columns.map(
-        ({ id, title, widthEm, hasRoomForBar, align, isPinned = false, truncatesStart = false }) => ({
-          id,
-          title,
-          widthEm,
-          isPinned,
-          truncatesStart,
-          ...(hasRoomForBar && { hasRoomForBar }),
-          ...(align === undefined ? {} : { align }),
-          order: sort?.column !== id ? null : sort.isDescending ? 'descending' : 'ascending',
-        }),
-      ),
+      columns: columns.map(({ id, title, widthEm, hasRoomForBar, align, truncatesStart = false }) => ({
+        id,
+        title,
+        widthEm,
+        priority: priorityOf(id, columns, sort?.column),
+        truncatesStart,
+        ...(hasRoomForBar && { hasRoomForBar }),
+        ...(align === undefined ? {} : { align }),
+        order: sort?.column !== id ? null : sort.isDescending ? 'descending' : 'ascending',
+      })),
       view: JSON.stringify([this.#scope, view]),
       rowCount: rows.all.length,
       firstRow: first,

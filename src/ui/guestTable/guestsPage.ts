@@ -3,7 +3,6 @@ import type { PageInput } from '../../contract/page.ts';
 import { allClusters } from '../../domain/fleet/clusterNames.ts';
 import { headerBanners } from '../banners/headerBanners.ts';
 import { BasePage } from '../pages/basePage.ts';
-import { pageButton } from '../pages/blocks.ts';
 import { clusterDropdown } from '../pages/clusterDropdown.ts';
 import type { PageContent, PageController, PageServices } from '../pages/pageController.ts';
 import { parsePageParams } from '../pages/pageParams.ts';
@@ -70,7 +69,7 @@ class GuestsPage extends BasePage implements PageController {
       subtitle: '',
       state: '',
       choices: [clusterDropdown(model, this.#clusterId)],
-      buttons: [pageButton('refresh', commonMessages.refresh())],
+      buttons: [],
       banners: headerBanners(model, this.#clusterId),
       summary: '',
       blocks: this.#table.blocks(nowMs),
@@ -80,10 +79,6 @@ class GuestsPage extends BasePage implements PageController {
   async handle(input: PageInput): Promise<void> {
     if (this.#table.handles(input)) await this.#table.handle(input);
     else if (input.name === 'cluster') this.#show({ ...this.#table.view, clusterId: input.value });
-    else if (input.name === 'refresh') {
-      this.#table.refresh();
-      await this.#services.run('proxbox.view.refresh');
-    }
   }
 
   setVisible(isVisible: boolean): void {

@@ -13,6 +13,7 @@ import { lastKnownState, withLabel } from '../../domain/states/states.ts';
 import { nameText, resourceLabel } from '../../domain/text/labels.ts';
 import { isInMaintenance } from '../../ha/prediction/maintenanceState.ts';
 import { nodeMemoryTone } from '../pages/usageSpans.ts';
+import { guestNameCell } from '../table/guestNameCells.ts';
 import {
   flagCell,
   healthCell,
@@ -125,8 +126,9 @@ function resourceCells(
   const config = resourceConfigCells(model, entry.id, resource);
   return {
     resource: {
-      text: resourceLabel(resource),
-      sort: resource.vmid ?? 0,
+      ...(resource.vmid === null
+        ? { text: resourceLabel(resource) }
+        : guestNameCell({ kind: resource.sid.split(':')[0], vmid: resource.vmid, name: resource.name })),
       ...(resource.vmid === null
         ? {}
         : { action: { kind: 'open', id: model.guestId(entry.id, resource.vmid) } as const }),

@@ -105,7 +105,7 @@ export function tableRow(
     ...openAction(model, table, id, entry),
     menuTags: menuTags(model, id),
     searchText: Object.values(cells)
-      .map(({ text }) => text)
+      .flatMap(({ text, detail }) => (detail === undefined ? text : [text, detail]))
       .join('\n')
       .toLowerCase(),
   };

@@ -1,6 +1,6 @@
 import { formatDay } from '../../base/formatTime.ts';
 import { plainText } from '../../base/text.ts';
-import { guestLabel, type NamedGuest } from '../../contract/guestName.ts';
+import { guestLabel, type NamedGuest, ownName } from '../../contract/guestName.ts';
 import { fleetError } from '../../contract/model/createFleetError.ts';
 import { fleetErrorCodeSchema } from '../../contract/model/fleetError.ts';
 import { pollingEventName, recordingStartSubject } from '../../contract/model/fleetEvent.ts';
@@ -11,6 +11,7 @@ import { fromWire } from '../../contract/wireNames.ts';
 import { isProblemTone, notReportedState, stateView } from '../../domain/states/states.ts';
 import { explainFleetError, proxmoxErrorContext } from '../../domain/text/errorText.ts';
 import { changeTextMessages } from '../changes/changeTextMessages.ts';
+import { guestNameCell } from '../table/guestNameCells.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { changeResult, describeChange, isChange, whoText } from './changeText.ts';
 import { historyPageMessages } from './historyPageMessages.ts';
@@ -55,15 +56,14 @@ export interface RowContext {
   readonly parentId: string | null;
 }
 
-/** Labels a guest by its recorded name. Events have no guest type, and a guest with another name may have reused the VMID. */
-export function recordedGuestLabel(
+/** Returns the guest of an event. Events have no guest type, and a guest with another name may have reused the VMID. */
+export function recordedGuest(
   vmid: number,
   name: string | null,
   current: NamedGuest | undefined,
-): string {
-  // Proxmox makes up a name while it creates a guest.
-  const isUnnamed = name === null || name === `VM ${vmid}` || name === `CT${vmid}`;
-  return guestLabel(current !== undefined && (isUnnamed || name === current.name) ? current : { vmid, name });
+): NamedGuest {
+  const recorded = { vmid, name };
+  return current !== undefined && (ownName(recorded) === null || name === current.name) ? current : recorded;
 }
 
 /** Formats the subject of an event: "VM 105 (db-01)", "Node pve3", "Quorum". */
@@ -82,7 +82,7 @@ export function subjectText(
   if (isChange(event) || kind === 'guest' || kind === 'service') {
     if (vmid === null)
       return plainText(kind === 'task' ? (event.node ?? commonMessages.cluster()) : subject, 80);
-    return recordedGuestLabel(vmid, event.name, guestOf(vmid));
+    return guestLabel(recordedGuest(vmid, event.name, guestOf(vmid)));
   }
   const [, prefix, name = ''] = /^(node|lrm|restart|rule|group):(.*)$/s.exec(subject) ?? [];
   if (prefix === 'node' || prefix === 'lrm' || prefix === 'restart')
@@ -197,7 +197,10 @@ export function summaryRow(
     groups: { day: formatDay(event.atMs), kind, subject, who, cluster: clusterName },
     cells: {
       time: { text: formatTimestamp(event.atMs, nowMs), sort: event.atMs },
-      what: { text: subject },
+      what:
+        event.vmid === null
+          ? { text: subject }
+          : guestNameCell(recordedGuest(event.vmid, event.name, guestOf(event.vmid))),
       ...(isChange(event)
         ? changeCells(event, change, state, event.vmid === null ? undefined : guestOf(event.vmid))
         : { who: { text: who }, change: { ...stateCell(state), text: change } }),

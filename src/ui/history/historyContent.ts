@@ -59,10 +59,7 @@ export function historyContent(input: HistoryInput, events: TableSource): PageCo
     subtitle,
     state: [{ state: freshnessOf(input, entries) }],
     choices: filterControls(input, entries),
-    buttons: [
-      pageButton('export', historyPageMessages.export()),
-      pageButton('refresh', commonMessages.refresh()),
-    ],
+    buttons: [pageButton('export', historyPageMessages.export())],
     menus: [kindMenu(filter), ...(input.runs === undefined ? [] : [journalMenu])],
     banners: [
       ...historyAlarmBanners(model, filter),

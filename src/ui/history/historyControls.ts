@@ -1,5 +1,6 @@
 import { formatDay } from '../../base/formatTime.ts';
 import { compareNatural } from '../../base/text.ts';
+import { guestLabel } from '../../contract/guestName.ts';
 import type { HistoryKind } from '../../contract/model/history.ts';
 import type { ChoicesBlock } from '../../contract/page.ts';
 import type { ActionMenu } from '../../contract/pageElements.ts';
@@ -9,7 +10,7 @@ import { nameText } from '../../domain/text/labels.ts';
 import { dropdown, pageButton } from '../pages/blocks.ts';
 import { clusterDropdown } from '../pages/clusterDropdown.ts';
 import { commonMessages } from '../text/commonMessages.ts';
-import { kindLabels, recordedGuestLabel } from './eventRows.ts';
+import { kindLabels, recordedGuest } from './eventRows.ts';
 import type { HistoryInput } from './eventTable.ts';
 import { dayOf, type HistoryFilter, type HistoryRange, historyRanges, timeRangeOf } from './historyFilter.ts';
 import { historyPageMessages } from './historyPageMessages.ts';
@@ -152,7 +153,7 @@ function guestOptions(
     .slice(0, isFleet ? maxFleetGuests : undefined)
     .sort(([, a], [, b]) => compareNatural(a.entry.id, b.entry.id) || a.vmid - b.vmid)
     .map(([value, { entry, vmid, name }]) => {
-      const guest = recordedGuestLabel(vmid, name, model.guest(model.guestId(entry.id, vmid)));
+      const guest = guestLabel(recordedGuest(vmid, name, model.guest(model.guestId(entry.id, vmid))));
       const cluster = clusterDisplayName(model, entry);
       return { value, label: isFleet ? historyPageMessages.guestInCluster({ guest, cluster }) : guest };
     });

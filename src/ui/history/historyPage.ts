@@ -123,9 +123,6 @@ class HistoryPage extends BasePage implements PageController {
       case 'more':
         this.#trackRequest(this.#feed.loadOlder());
         return;
-      case 'refresh':
-        this.#read();
-        return run('proxbox.view.refresh');
       case 'export':
         return run('proxbox.cluster.exportTimeline', this.#filter);
       case 'verifyJournal':

@@ -6,7 +6,6 @@ import type { ActionButton } from '../../contract/pageElements.ts';
 import type { StateView } from '../../contract/stateView.ts';
 import { notReportedState, withLabel } from '../../domain/states/states.ts';
 import { nameText } from '../../domain/text/labels.ts';
-import { formatGuestLabel } from '../changes/planText.ts';
 import {
   bannerBlock,
   lines,
@@ -18,6 +17,7 @@ import {
   verdictBanner,
 } from '../pages/blocks.ts';
 import type { PageContent } from '../pages/pageController.ts';
+import { guestNameLine } from '../table/guestNameCells.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { withHealthyTone } from '../text/healthyState.ts';
 import { toneIcons, toneLabels } from '../text/rowFormatting.ts';
@@ -191,9 +191,7 @@ function guestList(outcomes: readonly GuestOutcome[], { guestId }: PredictionCon
   if (outcomes.length === 0) return text(messages.noGuestsAffected());
   const guestLink = ({ id, name }: GuestOutcome): Line => {
     const vmid = Number(id.slice(id.indexOf(':') + 1));
-    return [
-      linkTo(guestId(vmid), formatGuestLabel({ kind: id.startsWith('ct:') ? 'lxc' : 'qemu', vmid, name })),
-    ];
+    return guestNameLine({ kind: id.startsWith('ct:') ? 'lxc' : 'qemu', vmid, name }, guestId(vmid));
   };
   return {
     kind: 'list',

@@ -2,8 +2,8 @@ import type { Block, Line, ListBlock, ListColumn, PageBlock, Span } from '../../
 import type { PlannedGuest, RollingMessage } from '../../contract/rolling/rollingPreview.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { downtimeLabels, guestActionText, messageText } from '../../domain/text/rollingLabels.ts';
-import { formatGuestLabel } from '../changes/planText.ts';
 import { linkTo, text } from '../pages/blocks.ts';
+import { guestNameLine } from '../table/guestNameCells.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { rollingPageMessages as messages } from './rollingPageMessages.ts';
 
@@ -21,10 +21,15 @@ export interface PageScope {
 }
 
 /** Links to a node or guest if it has a page. */
-export function recordLink({ model, clusterId }: PageScope, record: string | number, label: string): Span {
-  if (clusterId === undefined) return label;
+export function recordLink(scope: PageScope, record: string | number, label: string): Span {
+  const id = recordIdOf(scope, record);
+  return id === undefined ? label : linkTo(id, label);
+}
+
+function recordIdOf({ model, clusterId }: PageScope, record: string | number): string | undefined {
+  if (clusterId === undefined) return undefined;
   const id = typeof record === 'string' ? model.nodeId(clusterId, record) : model.guestId(clusterId, record);
-  return model.record(id) === undefined ? label : linkTo(id, label);
+  return model.record(id) && id;
 }
 
 /** Returns the expander of a node's row. Its input value is `+node` to expand the row, or `-node` to collapse it. */
@@ -71,7 +76,7 @@ export function guestList<Guest extends PlannedGuest>(
     ],
     rows: guests.map((guest) => ({
       cells: [
-        [recordLink(scope, guest.vmid, formatGuestLabel(guest))],
+        guestNameLine(guest, recordIdOf(scope, guest.vmid)),
         guestActionText(guest),
         guest.downtime === 'none'
           ? [{ muted: downtimeLabels.none() }]

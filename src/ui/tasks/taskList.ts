@@ -6,9 +6,9 @@ import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts'
 import { nameText } from '../../domain/text/labels.ts';
 import { taskName } from '../../domain/text/taskNames.ts';
 import { taskState } from '../changes/guestTasks.ts';
-import { formatGuestLabel } from '../changes/planText.ts';
 import { formatTimestamp } from '../history/timeText.ts';
 import { linkTo, problemRowTone } from '../pages/blocks.ts';
+import { guestNameLine } from '../table/guestNameCells.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { withHealthyTone } from '../text/healthyState.ts';
 import { taskListMessages as messages } from './taskListMessages.ts';
@@ -42,7 +42,7 @@ export function taskList(
     if (vmid == null) return '';
     const id = model.guestId(entry.id, vmid);
     const guest = model.guest(id);
-    return guest === undefined ? String(vmid) : [linkTo(id, formatGuestLabel(guest))];
+    return guest === undefined ? String(vmid) : guestNameLine(guest, id);
   };
   const nodeLink = ({ node }: ListedTask): Line =>
     node === null ? '' : [linkTo(model.nodeId(entry.id, node), nameText(node))];

@@ -21,13 +21,13 @@ import { type RenderedRow, toRow } from './treeRowParts.ts';
  * Renders the tree row of a node. The row shows neither load nor elapsed time, because the editor discards a row's
  * children whenever it redraws the row.
  *
- * @param children the guests that are listed under the node.
+ * @param children the guests that are listed under the node, or `null` if the root row stands for the node.
  */
 export function nodeRow(
   model: FleetModel,
   id: string,
   rowContext: MemberRowContext,
-  children: readonly string[],
+  children: readonly string[] | null,
 ): RenderedRow | undefined {
   const node = model.node(id);
   const base = commonRowParts(model, id, id, rowContext);
@@ -39,7 +39,7 @@ export function nodeRow(
   const { master } = entry.record;
   const isMaster = master.node === node.name && master.state === 'active' && !isOffline && !isStale;
   const isNormal = state.tone === 'neutral' && state.icon === 'server';
-  const count = index.guestCountOn(node.name);
+  const count = children === null ? 0 : index.guestCountOn(node.name);
   const baseTone = index.health(id)?.state.tone ?? 'unknown';
   const name = nameText(node.name);
   const alarm = isStale || state.tone === baseTone ? undefined : alarmOfRow(model, rowContext.clusterId, id);
@@ -47,12 +47,14 @@ export function nodeRow(
     alarm?.tone === state.tone ? alarmRowFact(alarm, name) : stateFact(state, nodeRowLabel(node, state));
   // Do not count guest problems on a failed node, because they follow from the node's failure.
   const problems =
-    isStale || isProblemTone(baseTone) ? null : countGuestProblems(model, rowContext.clusterId, node.name);
+    children === null || isStale || isProblemTone(baseTone)
+      ? null
+      : countGuestProblems(model, rowContext.clusterId, node.name);
   const [worst] = problems?.categories ?? [];
   const maintenanceTag = isInMaintenance(node) === true ? '+maintenance' : '';
   const row = toRow({
     ...base.parts,
-    label: name,
+    label: children === null && node.name === entry.record.name ? treeMessages.nodeDetails() : name,
     facts: [
       isNormal && count > 0 ? { text: '', accessibleText: state.label } : nodeFact,
       // A narrow view cuts off the end, so the problem comes first.
@@ -61,7 +63,7 @@ export function nodeRow(
       isMaster && worst === undefined ? treeMessages.master() : null,
     ],
     contextValue: `node${isOffline ? '+lost' : ''}${maintenanceTag}${intentionallyOffTag(entry, 'node', node.name)}${base.demoTag}${hiddenTreeTags([...standaloneTags(entry), ...disabledTags(model, id)])}`,
-    collapsible: children.length === 0 ? 'none' : 'collapsed',
+    collapsible: children?.length ? 'collapsed' : 'none',
     kindLabel: commonMessages.node(),
     open: { kind: 'command', command: 'proxbox.openNode', argument: id },
   });

@@ -62,7 +62,7 @@ export class TreeLists {
   children(id: string | null): readonly string[] {
     if (id === null) return this.#roots();
     if (id.startsWith('cluster:')) return this.#clusterChildren(id);
-    if (id.startsWith('node:')) return this.#nodeChildren(id);
+    if (id.startsWith('node:')) return this.isStandaloneNode(id) ? [] : this.#nodeChildren(id);
     return id.startsWith('cat:') ? this.#categoryChildren(id) : [];
   }
 
@@ -120,7 +120,7 @@ export class TreeLists {
     }
     const placement = placementCategories(cluster, index);
     const hasHa = usesHa(this.#model, { id: clusterId, record: cluster });
-    return categoryNames
+    const rows = categoryNames
       .filter((name) => {
         if (cluster.onlyMyGuests) return name === 'guests';
         // Every node has a storage, so an empty list means that the server does not report storages.
@@ -145,6 +145,12 @@ export class TreeLists {
           ? this.#members.members(clusterId, name)
           : categoryId(clusterId, name),
       );
+    return [...rows, ...rows.flatMap((id) => this.#nodeChildren(id))];
+  }
+
+  /** Whether the root row stands for this node, and lists its guests. */
+  isStandaloneNode(nodeId: string): boolean {
+    return this.#listsNodeDirectly(this.#model.clusterIdOf(nodeId) ?? '');
   }
 
   /** A standalone node needs no folder, unless the folder has an error to report. */
@@ -202,7 +208,8 @@ export class TreeLists {
     const branch = this.#members.hasCombinedGuestList ? undefined : this.branch(branchId);
     if (branch?.group == null) return branchId;
     const nodeId = this.#model.nodeId(branch.clusterId, branch.group.key);
-    return this.#model.node(nodeId) === undefined ? branchId : nodeId;
+    if (this.#model.node(nodeId) === undefined) return branchId;
+    return this.isStandaloneNode(nodeId) ? branch.clusterId : nodeId;
   }
 
   #truncate(ids: readonly string[], branchId: string): readonly string[] {

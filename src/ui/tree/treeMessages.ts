@@ -51,6 +51,7 @@ export const treeMessages = defineMessages('tree', {
   noClusters: 'No clusters',
   connection: 'Connection',
 
+  nodeDetails: 'Node Details',
   master: 'Master',
   notRunning: 'Not running',
   notStarted: 'Not started',

@@ -57,7 +57,12 @@ export class TreeRenderer {
     if (clusterId === undefined) return undefined;
     const rowContext = { clusterId, nowMs, hasCombinedGuestList: this.#members.hasCombinedGuestList };
     const rendered = id.startsWith('node:')
-      ? nodeRow(this.#model, id, rowContext, this.#members.guestsUnder(clusterId, id))
+      ? nodeRow(
+          this.#model,
+          id,
+          rowContext,
+          this.#lists.isStandaloneNode(id) ? null : this.#members.guestsUnder(clusterId, id),
+        )
       : memberRow(this.#model, id, rowContext);
     return rendered === undefined ? undefined : withAlarmIcon(this.#model, clusterId, rendered);
   }

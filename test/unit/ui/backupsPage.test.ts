@@ -45,9 +45,9 @@ describe('the Backups page', () => {
   });
 
   it('shows no guest as backed up while its server fails', async () => {
-    const { content, input, server } = await showBackupsPage();
+    const { content, clock, server } = await showBackupsPage();
     server.isDown = true;
-    await input('refresh');
+    await clock.advance(40_000);
     assert.ok(content().summary.includes(backupHealthMessages.backedUpCount({ count: 0, total: 5 })));
   });
 
@@ -83,9 +83,9 @@ describe('the What If page for lost data', () => {
   });
 
   it('withdraws its prediction while its server fails', async () => {
-    const { content, input, server } = await showDataLossPage();
+    const { content, clock, server } = await showDataLossPage();
     server.isDown = true;
-    await input('refresh');
+    await clock.advance(40_000);
     assert.equal(content().summary, dataLossPageMessages.failed());
   });
 });

@@ -95,10 +95,9 @@ describe('an open timeline page', () => {
     assert.equal(chosen().range, 'week');
   });
 
-  it('delegates export and refresh to commands', async () => {
+  it('delegates the export to a command', async () => {
     await choose('export', '');
-    await choose('refresh', '');
-    assert.deepEqual(commands, ['proxbox.cluster.exportTimeline', 'proxbox.view.refresh']);
+    assert.deepEqual(commands, ['proxbox.cluster.exportTimeline']);
   });
 
   const table = () => {
