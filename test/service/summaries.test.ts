@@ -102,8 +102,14 @@ describe('the summary of a cluster', () => {
     for (const page of pages) page.setVisible?.(true);
     return eventually(
       async () => {
-        await pages[1]?.handle({ kind: 'input', name: 'refresh', value: '' });
-        return read();
+        const shown = await read();
+        // A new Backups page reads at once, while an open one waits for its next poll.
+        if (shown.backedUp.at(-1) !== undefined && shown.backedUp.at(-1) !== shown.backedUp[0]) {
+          pages[1]?.dispose();
+          pages[1] = createPage(flows.context, 'proxbox.backups', clusterId) ?? assert.fail();
+          pages[1].setVisible?.(true);
+        }
+        return shown;
       },
       ({ backedUp }) => backedUp.every((fraction) => fraction === `${count}/${guestCount}`),
     );

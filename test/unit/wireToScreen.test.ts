@@ -8,7 +8,6 @@ import { guestStateMessages } from '../../src/domain/states/guestStateMessages.t
 import { nodeStateMessages } from '../../src/domain/states/nodeStateMessages.ts';
 import { connectionErrorMessages } from '../../src/domain/text/connectionErrorMessages.ts';
 import { dataGapMessages } from '../../src/ha/checks/dataGapMessages.ts';
-import { alarmViewMessages } from '../../src/ui/alarms/alarmViewMessages.ts';
 import { bannerMessages } from '../../src/ui/banners/bannerMessages.ts';
 import { commonMessages } from '../../src/ui/text/commonMessages.ts';
 import { createFleetTree } from '../../src/ui/tree/fleetTree.ts';
@@ -161,10 +160,7 @@ describe('guests that the API token cannot see', () => {
       }),
     );
     assert.ok(rows.some((row) => row.startsWith(treeMessages.noGuests())));
-    assert.deepEqual(
-      banners.map((text) => text.trim()),
-      [alarmViewMessages.allClear()],
-    );
+    assert.deepEqual(banners, []);
   });
 });
 
@@ -283,7 +279,7 @@ describe('an unavailable fallback address', () => {
       }),
       new FakeProxmox(buildResponses(() => undefined)),
     );
-    const [, wrongCluster, refused, ...more] = banners;
+    const [wrongCluster, refused, ...more] = banners;
     const unavailable = (endpoint: string, error: RegExp): RegExp =>
       atStart(messagePattern(bannerMessages.fallbackUnavailable, { endpoint, error }));
     assert.match(

@@ -41,6 +41,8 @@ const content = (filter = ''): PageContent => ({
   summary: '',
   banners: [],
   breadcrumb: ['prod', 'px-01'].map((label) => ({ label, action: input(label) })),
+  navigation: ['Guests', 'Backups'].map((label) => ({ label, isCurrent: false, action: input(label) })),
+  editorTab: { canGoBack: true, isKept: false },
   filter: { name: 'filter', label: 'Filter', value: filter },
   buttons: [{ label: 'Console', isPrimary: true, action: input('console') }],
   menus: [
@@ -102,6 +104,12 @@ describe('the page frame and the dashboard blocks', () => {
     await press('ArrowDown', 'Enter');
     assert.deepEqual(await lastSent(), { type: 'action', action: input('stop') });
     assert.equal(await shown.page.getByRole('menu').count(), 0);
+  });
+
+  it('have the main pages in a menu next to a breadcrumb', async () => {
+    await shown.page.locator('.page-nav [aria-haspopup]').click();
+    await shown.page.getByRole('menuitem', { name: 'Backups' }).click();
+    assert.deepEqual(await lastSent(), { type: 'action', action: input('Backups') });
   });
 
   it('select a tab from the keyboard', async () => {

@@ -37,6 +37,8 @@ function mutedCell(text: string, hint: string | null): GridCell {
 }
 
 const notApplicableCell = (hint: string): GridCell => mutedCell('–', hint);
+/** The columns with figures are too narrow for words. */
+const unknownFigureCell = (hint: string): GridCell => mutedCell('?', hint);
 const unknownCell = (reason: string | null): GridCell => mutedCell(commonMessages.unknown(), reason);
 
 /** Returns the cell of a guest that the server has not reported details for. */
@@ -121,7 +123,7 @@ function noUsageCell({ id, owner, guest, isCurrent }: GuestRow): GridCell {
   return guest.template ||
     ((isCurrent || owner.outages.get(id)?.tone === 'fail') && guest.status === 'stopped')
     ? notApplicableCell(messages.notRunning())
-    : unknownCell(messages.loadUnknown());
+    : unknownFigureCell(messages.loadUnknown());
 }
 
 export function cpuCell(row: GuestRow): GridCell {
@@ -158,7 +160,9 @@ export function polledUsageOf(
 
 function noPolledUsageCell(row: GuestRow, reason: string): GridCell {
   if (!row.isCurrent || row.guest.status === 'stopped') return noUsageCell(row);
-  return row.owner.usage == null ? missingCell(row.owner.usage) : notApplicableCell(reason);
+  return row.owner.usage == null
+    ? unknownFigureCell(missingCell(row.owner.usage).hint)
+    : notApplicableCell(reason);
 }
 
 export function diskCell(row: GuestRow): GridCell {

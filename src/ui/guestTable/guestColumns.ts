@@ -38,7 +38,7 @@ export const guestColumns: readonly GuestColumn[] = [
   {
     id: 'name',
     title: commonMessages.guest(),
-    widthEm: 13,
+    widthEm: 14,
     cell: cells.nameCell,
     sortKey: (row) => row.nameKey,
   },
@@ -68,7 +68,7 @@ export const guestColumns: readonly GuestColumn[] = [
   {
     id: 'cpu',
     title: commonMessages.cpu(),
-    widthEm: 6.4,
+    widthEm: 5.5,
     align: 'end',
     cell: cells.cpuCell,
     sortKey: (row) => cells.usageOf(row, 'cpuRatio'),
@@ -77,7 +77,7 @@ export const guestColumns: readonly GuestColumn[] = [
   {
     id: 'memory',
     title: commonMessages.memory(),
-    widthEm: 6.4,
+    widthEm: 5.5,
     align: 'end',
     cell: cells.memoryCell,
     sortKey: (row) => cells.usageOf(row, 'memoryBytes'),

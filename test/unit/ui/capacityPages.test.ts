@@ -21,7 +21,6 @@ import {
   builtAtMs,
   joinFleets,
 } from '../../support/fleetBuilders.ts';
-import { vmLabel } from '../../support/guestLabels.ts';
 import { messagePattern } from '../../support/messagePattern.ts';
 import { assertIncludes, fullStorageHeadline } from './expectedTexts.ts';
 import { type ModelFixture, onlyConnection, openModel } from './support.ts';
@@ -246,7 +245,7 @@ describe('the storage page', () => {
       `${capacityMessages.metadata()} ${capacityMessages.metadataUsage({ percent: '85%' })}`,
       capacityMessages.guestsPending({ count: 2 }),
       spaceMessages.unlistedGuest({ vmid: 999 }),
-      `${vmLabel(101, 'db')} · 32 GiB · pve1`,
+      'db 101 · 32 GiB · pve1',
     ])
       assert.ok(text.includes(part), `${part}\n${text}`);
     await fixture.clock.advance(2_000);

@@ -36,7 +36,7 @@ for (const [name, open] of Object.entries(pages))
       const prod = open('cluster:demo.prod', servicesOf(fixture)) ?? assert.fail();
       const lab = open('cluster:demo.lab', servicesOf(fixture)) ?? assert.fail();
       await fixture.clock.advance(250);
-      assert.deepEqual(firstLines(prod), [alarmViewMessages.allClear()]);
+      assert.deepEqual(firstLines(prod), []);
       let changes = 0;
       prod.onDidChange(() => {
         changes += 1;
@@ -45,7 +45,7 @@ for (const [name, open] of Object.entries(pages))
       await fixture.clock.advance(250);
       assert.equal(changes, 1);
       assertIncludes(firstLines(prod)[0], fullStorageHeadline('local-lvm', 'pve1'));
-      assert.deepEqual(firstLines(lab), [alarmViewMessages.allClear()]);
+      assert.deepEqual(firstLines(lab), []);
       prod.dispose();
       lab.dispose();
     });
@@ -73,12 +73,11 @@ describe('the alarm line of a page with a cluster selector', () => {
 });
 
 describe('a page while another server is failing', () => {
-  it('shows the all-clear for one cluster, but not for all clusters', () => {
+  it('reports it for all clusters, but not for one of another server', () => {
     const { model, connections } = openModel({ demo: buildFleet('prod'), berlin: null });
     connections.berlin?.setState({ kind: 'halted', error: buildError({ code: 'unauthorized' }) });
-    const showsAllClear = (selected: string): boolean =>
-      headerBanners(model, selected).some(({ tone }) => tone === 'ok');
-    assert.deepEqual([showsAllClear('cluster:demo.prod'), showsAllClear('all')], [true, false]);
+    const isCalm = (selected: string): boolean => headerBanners(model, selected).length === 0;
+    assert.deepEqual([isCalm('cluster:demo.prod'), isCalm('all')], [true, false]);
   });
 });
 

@@ -1,3 +1,4 @@
+import { buildCoverage, buildCopy } from '../../../support/backupFixtures.ts';
 import assert from 'node:assert/strict';
 import { failedBackupSchema } from '../../../../src/contract/model/storage/failedBackup.ts';
 import type { OperationName } from '../../../../src/contract/operate/operationNames.ts';
@@ -11,7 +12,7 @@ import { taskNameMessages } from '../../../../src/domain/text/taskNameMessages.t
 import { emptyFactsResult, networkFacts } from '../../../../src/ui/guest/guestFactsPart.ts';
 import { guestPageMessages as messages } from '../../../../src/ui/guest/guestPageMessages.ts';
 import { availabilityMessages } from '../../../../src/ui/operations/availabilityMessages.ts';
-import { pageText } from '../../../../src/ui/pages/pageText.ts';
+import { lineText, pageText } from '../../../../src/ui/pages/pageText.ts';
 import { commonMessages } from '../../../../src/ui/text/commonMessages.ts';
 import { buildError, buildOfflineNode, builtAtMs } from '../../../support/fleetBuilders.ts';
 import { type GuestPageSetup, openGuestFixture } from '../../../support/guestPageFixture.ts';
@@ -67,10 +68,30 @@ describe('the header of the guest page', () => {
       );
   });
 
+  it('has the address, and the age of the newest usable backup', async () => {
+    const coverage = buildCoverage(101, { usableMs: builtAtMs - 50 * 3_600_000 });
+    assert.match(lineText((await open({ backups: { coverage } })).state), /192\.0\.2\.21 .*\b2d\b/);
+  });
+
+  it('marks a backup that is at risk, and leaves the one explanation to the summary', async () => {
+    const coverage = buildCoverage(101, {
+      copies: [buildCopy('pbs'), buildCopy(null, { behindSinceMs: builtAtMs })],
+    });
+    const content = await open({ backups: { coverage } });
+    assert.ok(
+      [...content.state].some(
+        (span) => typeof span !== 'string' && 'state' in span && span.state.tone === 'warn',
+      ),
+    );
+    assert.equal(pageText(content).split(coverage.problems?.[0] ?? assert.fail()).length, 2);
+  });
+
   it('shows the power state of a locked guest, followed by the lock', async () => {
     const { state } = await open({ guest: { lock: 'backup' } });
     assert.deepEqual(
-      [...state].flatMap((span) => (typeof span !== 'string' && 'state' in span ? [span.state.code] : [])),
+      [...state]
+        .flatMap((span) => (typeof span !== 'string' && 'state' in span ? [span.state.code] : []))
+        .slice(0, 2),
       [guestStateMessages.running.code, guestStateMessages.locked.code],
     );
   });
@@ -163,15 +184,15 @@ describe('the summary of the guest page', () => {
       });
     };
     assert.match(await lead({ backups: { backups: [] } }), messagePattern(messages.noBackup));
-    assert.doesNotMatch(await lead({}), messagePattern(messages.lastBackup));
+    assert.doesNotMatch(await lead({}), messagePattern(messages.noBackup));
   });
 
   it('does not show a backup job as OK if its backups are gone', async () => {
     const jobs = [{ id: 'nightly', state: 'ok', storage: 'pbs' }];
     const coverage = { cluster: 'prod', vmid: 101, state: 'ok', jobs };
     const missing = messagePattern(backupStateMessages.missing);
-    assert.match(pageText(await open({ backups: { coverage, backups: [] } })), missing);
-    assert.doesNotMatch(pageText(await open({ backups: { coverage } })), missing);
+    assert.match(pageText(await open({ backups: { coverage, backups: [] } }, 'backups')), missing);
+    assert.doesNotMatch(pageText(await open({ backups: { coverage } }, 'backups')), missing);
   });
 });
 

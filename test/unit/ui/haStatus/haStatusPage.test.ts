@@ -23,7 +23,6 @@ import { stateMessages } from '../../../../src/domain/states/stateMessages.ts';
 import { notReportedState, stateView } from '../../../../src/domain/states/states.ts';
 import { connectionErrorMessages } from '../../../../src/domain/text/connectionErrorMessages.ts';
 import { predictionMessages } from '../../../../src/ha/prediction/predictionMessages.ts';
-import { alarmViewMessages } from '../../../../src/ui/alarms/alarmViewMessages.ts';
 import { bannerMessages } from '../../../../src/ui/banners/bannerMessages.ts';
 import { haFieldMessages } from '../../../../src/ui/haStatus/haFieldMessages.ts';
 import { haStatusMessages } from '../../../../src/ui/haStatus/haStatusMessages.ts';
@@ -83,13 +82,10 @@ const lrmActive = haStackStateMessages.lrmActive();
 const staleNoQuorum = haTableMessages.staleNoQuorum({ cluster: 'prod' });
 
 describe('the HA tab', () => {
-  it('shows the all-clear for a healthy cluster', () => {
+  it('has no banner for a healthy cluster', () => {
     const model = page(buildFleet());
     assert.equal(model.header.title, 'prod');
-    assert.deepEqual(
-      model.header.banners.map(({ tone, summary, reason }) => [tone, summary, reason]),
-      [['ok', alarmViewMessages.allClear(), null]],
-    );
+    assert.deepEqual(model.header.banners, []);
     assert.equal(model.header.announcement, '');
     assert.equal(model.header.cards.at(-1)?.facts[0]?.value, quorumStateMessages.modeCluster());
     assert.deepEqual(
@@ -315,13 +311,10 @@ describe('the HA tab', () => {
     );
   });
 
-  it('links to informational alarms from the all-clear', () => {
+  it('has no banner for informational alarms', () => {
     const fleet = buildFleet();
     const paused = { ...fleet, guests: [buildGuest(105, { name: 'debug-vm', status: 'paused' })] };
-    assert.deepEqual(
-      page(paused).header.banners.map(({ tone, summary, buttons }) => [tone, summary, buttons[0]?.label]),
-      [['ok', alarmViewMessages.onlyInfoAlarms(), bannerMessages.showDetails()]],
-    );
+    assert.deepEqual(page(paused).header.banners, []);
   });
 
   it('omits the tables and columns that the Proxmox version lacks', () => {
@@ -512,10 +505,10 @@ describe('banners of the HA tab', () => {
     );
     assert.equal(banner(model, '/demo').summary, bannerMessages.demo());
     assert.equal(
-      page(buildFleet(), prod, { tls: 'plain' }).header.banners[1]?.summary,
+      page(buildFleet(), prod, { tls: 'plain' }).header.banners[0]?.summary,
       bannerMessages.notEncrypted({ connection: 'demo' }),
     );
-    assert.equal(page(buildFleet(), prod, { tls: 'pinned' }).header.banners.length, 1);
+    assert.equal(page(buildFleet(), prod, { tls: 'pinned' }).header.banners.length, 0);
   });
 
   it('shows how long HA has been disarmed', () => {

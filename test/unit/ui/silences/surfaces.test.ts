@@ -90,8 +90,8 @@ describe('the surfaces that show alarms', () => {
         ['cluster:b.prod', 'ok'],
       ],
       badge: 0,
-      banners: [['allClear', 'ok']],
     });
+    assert.deepEqual(surfaces(model).banners, []);
     assert.equal(model.alarms.all().length, 1);
   });
 

@@ -226,6 +226,28 @@ describe('clusters tree', () => {
     assert.notEqual((tree.row('cluster:two.edge') ?? assert.fail()).tone, 'ok');
   });
 
+  it('lists the guests of a standalone node directly below it, next to a row with its actions', async () => {
+    const edge = buildFleet('prod', { name: 'pve1', mode: 'standalone', quorum: { state: 'standalone' } });
+    const fixture = await openTree({
+      demo: {
+        clusters: edge.clusters,
+        nodes: [buildNode('pve1')],
+        guests: [buildGuest(100, { node: 'pve1' })],
+      },
+    });
+    const { tree } = fixture;
+    assert.equal(expandAll(tree).filter(({ label }) => label === 'pve1').length, 1);
+    assert.match(tree.row('node:demo.prod/pve1')?.contextValue ?? '', /^node/);
+    assert.deepEqual(tree.children('node:demo.prod/pve1'), []);
+    onlyConnection(fixture).change({ guests: [buildGuest(101, { node: 'pve1' })] });
+    await fixture.clock.advance(300);
+    assert.deepEqual(tree.children('cluster:demo.prod').slice(-2), [
+      'guest:demo.prod/100',
+      'guest:demo.prod/101',
+    ]);
+    assert.equal(tree.parent('guest:demo.prod/101'), 'cluster:demo.prod');
+  });
+
   it('neither adds nor moves a row during an incident if it is sorted by name', async () => {
     const fixture = await openTree({ demo: joinFleets(buildFleet('prod'), buildFleet('lab')) });
     const { tree } = fixture;
