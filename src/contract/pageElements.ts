@@ -201,8 +201,8 @@ export interface Cell {
 export interface Column {
   readonly id: string;
   readonly title: string;
-  /** The value of a hidden column moves to a second line. */
-  readonly priority: Exclude<ColumnPriority, 4>;
+  /** The value of a hidden column moves to a second line, unless its priority is 4. */
+  readonly priority: ColumnPriority;
   readonly align?: 'end';
 }
 

@@ -13,7 +13,7 @@ import {
   serveGuestDetails,
 } from '../support/guestFleet.ts';
 import { onlyConnection, openModel } from '../unit/ui/support.ts';
-import { assertLayoutAndAccessibility } from './support/layoutChecks.ts';
+import { assertLayoutAndAccessibility, editorWidthPx } from './support/layoutChecks.ts';
 import { openPage, type PageHarness, type ThemeName, themes } from './support/pageHarness.ts';
 
 const markup = '<img src=x onerror="window.injected=1">';
@@ -208,6 +208,15 @@ describe('the Guests page', () => {
       ['guest:c.lab/101'],
     );
     await shown.page.getByRole('searchbox').blur();
+  });
+
+  it('hides Tags before Last backup, unless the rows are sorted by their tags', async () => {
+    await shown.page.setViewportSize({ width: editorWidthPx, height: 800 });
+    const isShown = (id: string) => shown.page.locator(`[data-column=${id}]`).first().isVisible();
+    assert.deepEqual([await isShown('backup'), await isShown('tags')], [true, false]);
+    await controller.handle({ kind: 'input', name: 'guests.sort', value: 'tags' });
+    await exchange();
+    assert.deepEqual([await isShown('backup'), await isShown('tags')], [true, true]);
   });
 
   for (const theme of Object.keys(themes) as ThemeName[])

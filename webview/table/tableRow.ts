@@ -104,7 +104,7 @@ function withLink({ action }: Cell, content: TemplateResult): TemplateResult {
 /** Renders the values of the hidden columns below the row's name. */
 function secondLine(columns: TableModel['columns'], { cells }: TableRow): TemplateResult {
   return html`<span class="more">${columns
-    .filter(({ id, priority }) => priority > 1 && hasContent(cells[id]))
+    .filter(({ id, priority }) => priority > 1 && priority < 4 && hasContent(cells[id]))
     .map(
       ({ id, title, priority }) =>
         html`<span class="more-p${priority}">${webviewMessages.columnLabel({ title })} ${renderCellContent(cells[id])}</span>`,
@@ -166,7 +166,7 @@ const shortNamePattern = /^\S{1,20}$/;
 
 function renderCell(cell: Cell, rowLabel = ''): TemplateResult {
   const content = renderCellContent(cell, rowLabel);
-  const isNoWrap = shortNamePattern.test(cell.text);
+  const isNoWrap = cell.milestones === undefined && shortNamePattern.test(cell.text);
   const hint = cell.hint ?? nothing;
   // Use a single element for plain text. A long table has hundreds of such cells, and extra elements slow down
   // filtering.

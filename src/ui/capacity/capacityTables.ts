@@ -158,7 +158,7 @@ export function storageTable(
       { id: 'fullIn', title: capacityMessages.fullIn(), priority: 1, align: 'end' },
       { id: 'state', title: commonMessages.state(), priority: 2 },
       { id: 'type', title: commonMessages.type(), priority: 3 },
-      { id: 'content', title: commonMessages.content(), priority: 3 },
+      { id: 'content', title: commonMessages.content(), priority: 4 },
     ],
     rows,
     emptyText: entries.some(({ connection }) => connection.connection.capabilities?.fleet === false)

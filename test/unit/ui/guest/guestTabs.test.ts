@@ -1,4 +1,3 @@
-import { buildCoverage, buildCopy } from '../../../support/backupFixtures.ts';
 import assert from 'node:assert/strict';
 import { failedBackupSchema } from '../../../../src/contract/model/storage/failedBackup.ts';
 import type { OperationName } from '../../../../src/contract/operate/operationNames.ts';
@@ -14,6 +13,7 @@ import { guestPageMessages as messages } from '../../../../src/ui/guest/guestPag
 import { availabilityMessages } from '../../../../src/ui/operations/availabilityMessages.ts';
 import { lineText, pageText } from '../../../../src/ui/pages/pageText.ts';
 import { commonMessages } from '../../../../src/ui/text/commonMessages.ts';
+import { buildCopy, buildCoverage } from '../../../support/backupFixtures.ts';
 import { buildError, buildOfflineNode, builtAtMs } from '../../../support/fleetBuilders.ts';
 import { type GuestPageSetup, openGuestFixture } from '../../../support/guestPageFixture.ts';
 import { messagePattern } from '../../../support/messagePattern.ts';
