@@ -47,7 +47,11 @@ export function findStreaks(tasks: readonly ClusterTask[]): FailureStreak[] {
     powerTaskPattern.test(task.type) ? sinceStart.includes(task) : !hasOwnAlarm(task),
   );
   return [...groupBy(relevant, keyOf)].flatMap(([key, attempts]) => {
-    const failures = takeUntil(attempts, hasTaskSucceeded).filter(hasTaskFailed).slice(0, repeatedCount);
+    // A long task also overtakes the attempts that failed while it held the lock.
+    const succeededMs = attempts.find(hasTaskSucceeded)?.endMs ?? 0;
+    const failures = takeUntil(attempts, hasTaskSucceeded)
+      .filter((task) => hasTaskFailed(task) && task.startMs >= succeededMs)
+      .slice(0, repeatedCount);
     const [last] = failures;
     const first = failures.at(-1);
     if (last === undefined || first === undefined) return [];

@@ -36,9 +36,9 @@ export function isDeliberateStop({ type }: ClusterTask): boolean {
   return guestStopTaskPattern.test(type) && type !== 'vzdump';
 }
 
-/** Whether a task stops a guest only to do other work, so that its failure leaves the guest down unintentionally. */
+/** Whether a task stops a guest as one of several steps, so that its failure leaves the guest down unintentionally. */
 export function stopsGuestAsStep({ type }: Pick<ClusterTask, 'type'>): boolean {
-  return /^(?:vzmigrate|(?:qm|vz)rollback)$/.test(type);
+  return /^(?:vzmigrate|(?:qm|vz)(?:rollback|suspend))$/.test(type);
 }
 
 /** Returns the live migration that ran a task on its target, to start the receiving process or to stop it after a failure. */

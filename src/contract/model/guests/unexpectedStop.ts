@@ -35,7 +35,8 @@ export const taskListDelayMs = 15_000;
 /** The Proxmox task types that can stop a guest, and those that can stop all guests of a node. */
 export const guestStopTaskPattern =
   /^(?:qm|vz)(?:stop|shutdown|reboot|reset|suspend|pause|destroy|rollback|template|migrate|restore|create)$|^ha(?:stop|migrate|relocate)$|^vzdump$/;
-const bulkStopTaskPattern = /^(?:stopall|suspendall|migrateall|vzdump)$/;
+/** `migrateall` is omitted, because only the result of each guest's own migration explains a stop. */
+const bulkStopTaskPattern = /^(?:stopall|suspendall|vzdump)$/;
 
 /** The time window in which a guest stopped. */
 export interface ObservedStop {

@@ -149,6 +149,8 @@ describe('the task history', () => {
   for (const [vmid, type, status, kinds] of [
     [100, 'qmrollback', 'OK', []],
     [100, 'qmrollback', 'start failed: QEMU exited with code 1', ['guestStopped']],
+    [100, 'qmsuspend', 'OK', []],
+    [100, 'qmsuspend', 'VM 100 not running', ['guestStopped']],
     [103, 'vzrollback', 'dataset is busy', ['guestStopped']],
     [103, 'vzmigrate', 'migration aborted', ['guestStopped', 'migrationFailed']],
   ] as const)
@@ -165,6 +167,21 @@ describe('the task history', () => {
     site.guest(100).config.set('onboot', '1');
     const history = [addPast('qmstart', '100', 'OK', [dayMs]), endTask(100, 'qmrollback', 'start failed')];
     await expectAfter([history, crash(100), start], 'guestStopped');
+  });
+
+  it('reports the guests that a bulk migration has left stopped', async () => {
+    const failure = [crash(100), crash(103), endTask(103, 'vzmigrate', 'migration aborted')];
+    await perform(site, [start, failure, endTask(node, 'migrateall'), wait(2 * minuteMs)]);
+    const stops = site.aggregator.collector.snapshot().clusters[0]?.unexpectedStops;
+    assert.deepEqual(stops?.map(({ vmid }) => vmid).sort(), [100, 103]);
+  });
+
+  it('ends the failures of duplicate requests when the first one succeeds', async () => {
+    const { tasks } = site.actualState;
+    const task = tasks.start(node, 'qmmove', '100', site.clock.now());
+    await perform(site, [start, repeat(3, endTask(100, 'qmmove', "can't lock file")), wait(minuteMs)]);
+    tasks.finish(task, site.clock.now(), 'OK');
+    await expectAfter([]);
   });
 
   it('ends the failures of a one-time change that was abandoned', async () => {
