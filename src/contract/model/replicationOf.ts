@@ -58,7 +58,7 @@ export function holdsNewerData(
   );
 }
 
-/** Returns the job with a guest's newest replica. That of a job with a problem may be incomplete, or older than the last backup. */
+/** Returns the job with a guest's newest replica. Its time is unknown if the source node has never reported it. */
 export function newestUsableReplica(
   cluster: Cluster,
   vmid: number,
@@ -66,8 +66,17 @@ export function newestUsableReplica(
 ): ReplicationJob | undefined {
   return replicationOf(cluster)
     ?.jobs.filter((job) => job.vmid === vmid && isOnline(job.target))
-    .filter((job) => !hasProblem(job) && !job.missingVolumes?.length)
+    .filter((job) => mayHaveSynced(job) && !job.missingVolumes?.length)
     .sort((a, b) => (b.lastSyncMs ?? 0) - (a.lastSyncMs ?? 0))[0];
+}
+
+/** Whether a replica is known to come from a working job. Any other may be incomplete, or older than the last backup. */
+export function isReplicaConfirmed(job: ReplicationJob): boolean {
+  return job.lastSyncMs !== null && !hasProblem(job) && !job.unconfirmedVolumes?.length;
+}
+
+function mayHaveSynced({ lastSyncMs, isReported }: ReplicationJob): boolean {
+  return lastSyncMs !== null || !isReported;
 }
 
 function hasProblem(job: ReplicationJob): boolean {

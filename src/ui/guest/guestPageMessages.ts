@@ -52,7 +52,12 @@ export const guestPageMessages = defineMessages('guestPage', {
   requestedDisabled: 'Its requested state is "disabled", so it will not be moved if {node} fails.',
   requestedStopped: 'Its requested state is "stopped", so it will be moved but not started if {node} fails.',
   unmanagedWithReplica:
-    'HA will not restart this guest. Bring {node} back online. If that is not possible, power {node} off and move the configuration file from /etc/pve/nodes/{node} to {target}, which has a replica of {time}. Later changes would be lost.',
+    'HA will not restart this guest. Bring {node} back online. If that is not possible, power {node} off and move the configuration file from /etc/pve/nodes/{node} to {target}.',
+  replicaTime: '{target} has a replica from {time}.',
+  replicaTimeUnknown:
+    'The guest has a replication job to {target}, but the time of its last sync is unknown.',
+  replicaLimits: 'The replica lacks later changes, and any disk that is excluded from replication.',
+  checkReplica: 'Before you use it, check that it is complete and newer than the last backup.',
   unmanagedNodeUnreachable:
     'HA will not restart this guest. It may still be running on {node}, so restore quorum before you consider restoring a backup.',
   unmanagedNodeOffline:

@@ -1,6 +1,8 @@
-import { formatTime } from '../../base/formatTime.ts';
+import { formatDayAndTime } from '../../base/formatTime.ts';
+import { joinSentences } from '../../base/text.ts';
 import type { Guest } from '../../contract/model/guests/guest.ts';
-import { newestUsableReplica } from '../../contract/model/replicationOf.ts';
+import { isReplicaConfirmed, newestUsableReplica } from '../../contract/model/replicationOf.ts';
+import type { ReplicationJob } from '../../contract/model/storage/replicationJob.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { isIsolated } from '../../domain/states/nodeStates.ts';
 import { nameText } from '../../domain/text/labels.ts';
@@ -9,15 +11,29 @@ import { guestPageMessages as messages } from './guestPageMessages.ts';
 /** Says how to get a guest back whose node is offline, and that HA does not manage. */
 export function outageAdvice(model: FleetModel, { id, record }: ClusterEntry, guest: Guest): string {
   const node = nameText(guest.node ?? '');
-  // A restore could duplicate a guest that is still running.
-  if (model.staleReason(id) !== null || isIsolated(model.node(model.nodeId(id, guest.node ?? ''))))
-    return messages.unmanagedNodeUnreachable({ node });
   const replica = newestUsableReplica(record, guest.vmid, (target) => !model.isOffline(id, target));
-  return replica?.lastSyncMs == null
-    ? messages.unmanagedNodeOffline({ node })
-    : messages.unmanagedWithReplica({
-        node,
-        target: nameText(replica.target),
-        time: formatTime(replica.lastSyncMs),
-      });
+  // A restore could duplicate a guest that is still running.
+  if (isIsolated(model.node(model.nodeId(id, guest.node ?? ''))))
+    return messages.unmanagedNodeUnreachable({ node });
+  if (model.staleReason(id) !== null)
+    return joinSentences(
+      messages.unmanagedNodeUnreachable({ node }),
+      replica === undefined ? null : describeReplica(replica),
+    );
+  if (replica === undefined) return messages.unmanagedNodeOffline({ node });
+  return joinSentences(
+    messages.unmanagedWithReplica({ node, target: nameText(replica.target) }),
+    describeReplica(replica),
+  );
+}
+
+function describeReplica(job: ReplicationJob): string {
+  const target = nameText(job.target);
+  return joinSentences(
+    job.lastSyncMs === null
+      ? messages.replicaTimeUnknown({ target })
+      : messages.replicaTime({ target, time: formatDayAndTime(job.lastSyncMs) }),
+    messages.replicaLimits(),
+    isReplicaConfirmed(job) ? null : messages.checkReplica(),
+  );
 }

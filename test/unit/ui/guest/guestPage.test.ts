@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'mocha';
+import { formatDayAndTime } from '../../../../src/base/formatTime.ts';
 import type { FleetRecords } from '../../../../src/contract/model/fleet.ts';
 import type { GuestDetail } from '../../../../src/contract/model/guests/guestDetail.ts';
 import { noReplication } from '../../../../src/contract/model/replicationOf.ts';
@@ -113,6 +114,36 @@ describe('guest page', () => {
         guests: [buildGuest(103, { haManaged: 'notManaged' })],
       });
       assert.match(lost.ha.summary, messagePattern(guestPageMessages[advice], { node: 'pve1' }));
+    });
+
+  const replicaTime = guestPageMessages.replicaTime({ target: 'pve2', time: formatDayAndTime(builtAtMs) });
+  const noQuorum = { quorum: { state: 'notQuorate', votes: 1, expectedVotes: 3 } } as const;
+  const restore = guestPageMessages.unmanagedNodeOffline({ node: 'pve1' });
+  for (const [situation, fields, cluster, expected, needsCheck] of [
+    ['is current', {}, {}, replicaTime, false],
+    ['is in a cluster without quorum', {}, noQuorum, replicaTime, false],
+    ['missed its last sync', { failCount: 1 }, {}, replicaTime, true],
+    [
+      'has an unknown age',
+      { lastSyncMs: null, isReported: false },
+      {},
+      guestPageMessages.replicaTimeUnknown({ target: 'pve2' }),
+      true,
+    ],
+    ['was never completed', { lastSyncMs: null }, {}, restore, false],
+    ['lacks a disk', { missingVolumes: ['tank:vm-103-disk-1'] }, {}, restore, false],
+  ] as const)
+    it(`advises on a dead node's guest whose replica ${situation}`, () => {
+      const healthy = { delay: null, target: 'pve2', isReported: true, lastSyncMs: builtAtMs };
+      const jobs = [replicationJobSchema.parse({ vmid: 103, jobId: '103-0', ...healthy, ...fields })];
+      const { summary } = page(103, {
+        ...buildFleet(),
+        clusters: [buildCluster('prod', { ...cluster, replication: { ...noReplication, jobs } })],
+        nodes: [buildOfflineNode('pve1', builtAtMs), buildNode('pve2'), buildNode('pve3')],
+        guests: [buildGuest(103, { haManaged: 'notManaged' })],
+      }).ha;
+      assert.ok(summary.includes(expected), summary);
+      assert.equal(summary.includes(guestPageMessages.checkReplica()), needsCheck);
     });
 
   it('describes an unmanaged guest on an offline node, without inventing its usage', () => {
