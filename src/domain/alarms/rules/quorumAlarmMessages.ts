@@ -29,7 +29,7 @@ export const quorumAlarmMessages = defineMessages('quorumAlarm', {
   watchdogReset: 'After about 60s, the watchdog will reset {nodes}, stopping {count} {count:guest|guests}.',
   watchdogOverdue: 'The watchdog has probably reset {nodes} by now.',
   restartedWithoutQuorum: '{nodes} restarted and still {count:has|have} no quorum.',
-  guestsDownAfterRestart: '{count} {count:guest is|guests are} down because {nodes} restarted.',
+  guestsDownAfterRestart: '{count} {count:guest|guests} stopped when {nodes} restarted.',
   certificateRejected:
     '{nodes} could not be queried because of a certificate error and may still have quorum.',
   certificateRejectedNextStep:
