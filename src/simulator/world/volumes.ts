@@ -181,7 +181,7 @@ export class VolumeStore {
   /** Moves a guest's local volumes to its new node. */
   moveGuest(vmid: number, from: string, to: string, staying: readonly Volume[] = []): void {
     for (const volume of this.listByGuest(vmid)) {
-      if (volume.node !== from || staying.includes(volume)) continue;
+      if (volume.node !== from || volume.content === 'backup' || staying.includes(volume)) continue;
       this.#byKey.delete(keyOf(volume.node, volume.volid));
       this.put({ ...volume, node: to });
       const storage = this.#storages.get(volume.storage);

@@ -3,7 +3,7 @@ import { internJson } from '../../../base/interner.ts';
 import type { ProfileDisk } from '../../../contract/model/guests/guestProfile.ts';
 import type { BackupAvailability } from '../../../contract/model/storage/backupAvailability.ts';
 import type { BackupCopy } from '../../../contract/model/storage/backupCopy.ts';
-import type { GuestCoverage } from '../../../contract/model/storage/backupCoverage.ts';
+import type { GuestBackupStorage, GuestCoverage } from '../../../contract/model/storage/backupCoverage.ts';
 import { findUnsavedDisks } from '../../../domain/backups/backupDisks.ts';
 import { backupHealthOf, withSyncedCopies } from '../../../domain/backups/backupHealth.ts';
 import { recentBackupPlaces, type SharedHardware } from '../../../domain/backups/sharedHardware.ts';
@@ -84,7 +84,7 @@ export function evaluateGuest(inputs: GuestInputs): BackupRecord {
   const backup = {
     ...withSyncedCopies(
       evaluateBackups(
-        { jobs, storages, lastSuccessMs },
+        { jobs, storages: storages.map((storage) => withOwnNodeList(storage, copies, node)), lastSuccessMs },
         reason === null ? null : { state: 'notVisible', reason },
       ),
       synced.map(({ copy }) => copy),
@@ -110,6 +110,20 @@ export function evaluateGuest(inputs: GuestInputs): BackupRecord {
     timeline: toTimeline(places),
     awaitsInspection: inputs.awaitsInspection,
   };
+}
+
+/** A local storage counts as checked if the guest's node lists its latest backup, even while another node is offline. */
+function withOwnNodeList(
+  found: GuestBackupStorage,
+  copies: readonly BackupCopy[],
+  node: string | null,
+): GuestBackupStorage {
+  const own = copies.find(
+    (copy) => copy.storage === found.storage && copy.node !== null && copy.node === node,
+  );
+  const hasLatest =
+    own?.staleReason === null && own.verdict === 'usable' && own.newestMs === found.lastSuccessMs;
+  return hasLatest && found.content === 'unknown' ? { ...found, content: 'listed', reason: null } : found;
 }
 
 function findRisks(
