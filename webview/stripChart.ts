@@ -49,7 +49,7 @@ export class StripChart extends HTMLElement {
     if (view === null) return;
     // Labels are next to the bars, or above them on narrow pages.
     const isNarrow = this.clientWidth < 520;
-    const width = Math.max(80, this.clientWidth - (isNarrow ? 0 : 180));
+    const width = Math.max(80, this.clientWidth - (isNarrow ? 0 : 240));
     if (!hasNewData && width === this.#width) return;
     this.#width = width;
     const x = (atMs: number): number =>

@@ -56,7 +56,7 @@ describe("the browser console's frame", () => {
     await page.evaluate(`import(${JSON.stringify(url)}).then(() => null)`);
     await page.route('**/ui/**', (route) => route.abort());
     await page.locator('.sidebar a[href$="guests"]').click();
-    await page.getByRole('link', { name: 'web-1' }).first().waitFor();
+    await page.locator('tr[data-id$="lab/101"]').waitFor();
   });
 
   it('keeps the Overview, and says why, if the code of other pages cannot be loaded', async () => {
