@@ -1,6 +1,6 @@
 import type { Cluster } from './cluster.ts';
 import type { ClusterReplication, ReplicationJob } from './storage/replicationJob.ts';
-import { hasJobFailed } from './storage/replicationJobState.ts';
+import { hasJobFailed, nextChangeMs } from './storage/replicationJobState.ts';
 
 /** Reads the replication jobs in a cluster's record. */
 
@@ -75,8 +75,16 @@ export function isReplicaConfirmed(job: ReplicationJob): boolean {
   return job.lastSyncMs !== null && !hasProblem(job) && !job.unconfirmedVolumes?.length;
 }
 
-function mayHaveSynced({ lastSyncMs, isReported }: ReplicationJob): boolean {
-  return lastSyncMs !== null || !isReported;
+/** Whether a job's reported state shows that its replica predates a time. A stored or outdated state may lack later syncs. */
+export function isReplicaOlderThan(job: ReplicationJob, timeMs: number): boolean {
+  if (job.lastSyncMs === null || job.failCount === null) return false;
+  return job.lastSyncMs < timeMs && timeMs < (nextChangeMs(job) ?? Number.POSITIVE_INFINITY);
+}
+
+function mayHaveSynced({ lastSyncMs, isReported, targetVolumes }: ReplicationJob): boolean {
+  const lists = Object.values(targetVolumes);
+  const isTargetEmpty = lists.length > 0 && lists.every((ids) => ids?.length === 0);
+  return lastSyncMs !== null || (!isReported && !isTargetEmpty);
 }
 
 function hasProblem(job: ReplicationJob): boolean {

@@ -1,5 +1,6 @@
 import { formatTime } from '../../base/formatTime.ts';
 import { joinSentences, plainText } from '../../base/text.ts';
+import type { GuestBackups } from '../../contract/model/guests/guestFacts.ts';
 import type { HaResource, HaRule } from '../../contract/model/placement.ts';
 import type { Cell, Fact, PageAction } from '../../contract/pageElements.ts';
 import type { StateView } from '../../contract/stateView.ts';
@@ -49,6 +50,7 @@ export function guestHaPart(
   input: GuestPageInput,
   clusterId: string | null,
   resourceId: string | undefined,
+  backups: GuestBackups | null,
 ): HaPart {
   const { model, guest, detail, context, entry } = input;
   // The guest list is newer than the details, so it wins if it reports the guest as not managed.
@@ -122,7 +124,7 @@ export function guestHaPart(
     const part = withoutResource(
       'no',
       isGuestNodeOffline
-        ? outageAdvice(model, entry, guest)
+        ? outageAdvice(model, entry, guest, backups)
         : guest.status === 'stopped'
           ? guestPageMessages.unmanagedStopped()
           : guestPageMessages.unmanaged({ node }),

@@ -53,6 +53,8 @@ export const guestPageMessages = defineMessages('guestPage', {
   requestedStopped: 'Its requested state is "stopped", so it will be moved but not started if {node} fails.',
   unmanagedWithReplica:
     'HA will not restart this guest. Bring {node} back online. If that is not possible, power {node} off and move the configuration file from /etc/pve/nodes/{node} to {target}.',
+  unmanagedWithNewerBackup:
+    'HA will not restart this guest. Bring {node} back online. If that is not possible, power {node} off and restore the backup from {time}, which is newer than the last known sync.',
   replicaTime: '{target} has a replica from {time}.',
   replicaTimeUnknown:
     'The guest has a replication job to {target}, but the time of its last sync is unknown.',

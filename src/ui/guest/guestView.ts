@@ -119,7 +119,7 @@ export class GuestView {
     const input: GuestPageInput = { model: this.#model, entry, context, guest, detail, result, nowMs };
     const clockOffsetMs = entry === undefined ? 0 : this.#model.clockOffsetMs(entry.connection.id);
     const status = guestStatusPart(input);
-    const ha = guestHaPart(input, clusterId, this.#model.resourceIdOf(this.id));
+    const ha = guestHaPart(input, clusterId, this.#model.resourceIdOf(this.id), extraFacts.backups.value);
     const withFreshness = (facts: readonly Fact[], error: FleetError | null): Fact[] =>
       status.isLastKnown
         ? facts.map(asLastKnown).map(withoutCause)

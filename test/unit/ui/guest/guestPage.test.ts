@@ -3,6 +3,7 @@ import { describe, it } from 'mocha';
 import { formatDayAndTime } from '../../../../src/base/formatTime.ts';
 import type { FleetRecords } from '../../../../src/contract/model/fleet.ts';
 import type { GuestDetail } from '../../../../src/contract/model/guests/guestDetail.ts';
+import { guestBackupsSchema } from '../../../../src/contract/model/guests/guestFacts.ts';
 import { noReplication } from '../../../../src/contract/model/replicationOf.ts';
 import { replicationJobSchema } from '../../../../src/contract/model/storage/replicationJob.ts';
 import type { ModelChange } from '../../../../src/domain/fleet/fleetModel.ts';
@@ -131,6 +132,13 @@ describe('guest page', () => {
       true,
     ],
     ['was never completed', { lastSyncMs: null }, {}, restore, false],
+    [
+      'is not on the target',
+      { lastSyncMs: null, isReported: false, targetVolumes: { tank: [] } },
+      {},
+      restore,
+      false,
+    ],
     ['lacks a disk', { missingVolumes: ['tank:vm-103-disk-1'] }, {}, restore, false],
   ] as const)
     it(`advises on a dead node's guest whose replica ${situation}`, () => {
@@ -144,6 +152,49 @@ describe('guest page', () => {
       }).ha;
       assert.ok(summary.includes(expected), summary);
       assert.equal(summary.includes(guestPageMessages.checkReplica()), needsCheck);
+    });
+
+  const backupMs = builtAtMs - 6 * 3_600_000;
+  for (const [situation, fields, verdict, prefersBackup] of [
+    ['the job is disabled', { isEnabled: false }, 'usable', true],
+    ['the job keeps failing', { failCount: 50 }, 'usable', true],
+    ['the job runs rarely', {}, 'usable', true],
+    ['the backup is damaged', {}, 'damaged', false],
+    ['the replica is newer', { lastSyncMs: builtAtMs }, 'usable', false],
+    ['later syncs may have been missed', { nextSyncMs: backupMs - 1000 }, 'usable', false],
+    ['the last sync is only a stored one', { isEnabled: false, failCount: null }, 'usable', false],
+  ] as const)
+    it(`advises the ${prefersBackup ? 'backup' : 'replica'} of a dead node's guest if ${situation}`, () => {
+      const state = {
+        isEnabled: true,
+        isReported: true,
+        failCount: 0,
+        lastSyncMs: backupMs - 86_400_000,
+        nextSyncMs: builtAtMs,
+      };
+      const jobs = [
+        replicationJobSchema.parse({ vmid: 103, jobId: '103-0', target: 'pve2', ...state, ...fields }),
+      ];
+      const { model } = openModel({
+        demo: {
+          ...buildFleet(),
+          clusters: [buildCluster('prod', { replication: { ...noReplication, jobs } })],
+          nodes: [buildOfflineNode('pve1', builtAtMs), buildNode('pve2'), buildNode('pve3')],
+          guests: [buildGuest(103, { haManaged: 'notManaged' })],
+        },
+      });
+      const value = guestBackupsSchema.parse({
+        serverTimeMs: builtAtMs,
+        backups: [{ storage: 'pbs', takenAtSeconds: backupMs / 1000, verdict }],
+      });
+      const extraFacts = { facts: { value: null, error: null }, backups: { value, error: null } };
+      const { summary } = new GuestView(model, 'guest:demo.prod/103').build(read(), 'hour', builtAtMs, {
+        extraFacts,
+      }).ha;
+      const expected = prefersBackup
+        ? guestPageMessages.unmanagedWithNewerBackup({ node: 'pve1', time: formatDayAndTime(backupMs) })
+        : guestPageMessages.unmanagedWithReplica({ node: 'pve1', target: 'pve2' });
+      assert.ok(summary.startsWith(expected), summary);
     });
 
   it('describes an unmanaged guest on an offline node, without inventing its usage', () => {
