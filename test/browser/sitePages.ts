@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import type { PageType } from '../../src/ui/host/pageTypes.ts';
+import { eventually } from '../service/harness.ts';
 import type { Site } from './consoleHarness.ts';
 
 /**
@@ -35,7 +36,10 @@ export async function fillPages({ service }: Site): Promise<void> {
     assert.ok(status < 300, text);
     return body;
   };
-  const { preview_id } = await post('/rolling-updates/preview', { cluster: 'rack', mode: 'update' });
+  const { preview_id } = await eventually(
+    () => post('/rolling-updates/preview', { cluster: 'rack', mode: 'update' }),
+    (preview) => preview.can_start === true,
+  );
   await post('/rolling-updates', { run_uuid: 'one', cluster: 'rack', preview_id });
   await post('/operate', {
     run_uuid: 'stop',
