@@ -4,6 +4,7 @@ import type { StateView, Tone } from '../../contract/stateView.ts';
 import { findClusterGaps } from '../alarms/clusterGaps.ts';
 import type { FleetModel } from '../fleet/fleetModel.ts';
 import type { ClusterContext } from '../model/clusterContext.ts';
+import { freshnessStateMessages } from '../states/freshnessStateMessages.ts';
 import { stateView, withLabel } from '../states/states.ts';
 import { clusterState, healthTone } from './clusterState.ts';
 import { describeFailedChecks } from './failedChecks.ts';
@@ -39,7 +40,9 @@ export function clusterHealth(
   context: ClusterContext,
   state = clusterState(model, context, clusterId),
 ): HealthView {
-  const tone = healthTone({ state, context });
+  const isFirstRead =
+    state.tone === 'unknown' && context.freshness.code === freshnessStateMessages.loading.code;
+  const tone = isFirstRead ? 'busy' : healthTone({ state, context });
   const health = healthByTone[tone] ?? 'unknown';
   if (health === 'ok' && context.cluster.onlyMyGuests) return ownGuestsHealth(model, clusterId, state);
   const gaps = health === 'ok' ? describeGaps(model, clusterId, context) : '';

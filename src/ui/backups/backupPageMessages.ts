@@ -3,7 +3,7 @@ import { defineMessages } from '../../base/messageCatalog.ts';
 /** Texts of the Backups page and its exports. */
 export const backupPageMessages = defineMessages('backupPage', {
   title: 'Backups',
-  loading: 'Loading backups…',
+  loading: 'Checking backups…',
   loadFailed: 'The backups of {cluster} could not be loaded.',
   incomplete: '{summary} (partly checked)',
   lastKnown: '{cluster} cannot be read. Its guests are shown as of {time}.',

@@ -40,7 +40,7 @@ export const guestTableMessages = defineMessages('guestTable', {
   selectGuests: 'Select one or more guests first.',
   tooManySelected: 'Select at most {max} guests.',
 
-  loading: 'Loading guests…',
+  loading: 'Checking guests…',
   noGuests: 'No guests.',
   noClusters: 'No clusters have been loaded.',
   noMatches: 'No guests match the filter.',

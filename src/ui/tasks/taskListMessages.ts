@@ -14,7 +14,7 @@ export const taskListMessages = defineMessages('taskList', {
   show: 'Show',
   all: 'All tasks',
   failed: 'Errors and warnings',
-  loading: 'Loading tasks…',
+  loading: 'Checking tasks…',
   empty: 'No tasks were found.',
   noneFailed: 'No tasks failed or completed with warnings.',
   truncated: 'Only the {count} most recent tasks are listed.',

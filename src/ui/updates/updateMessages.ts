@@ -12,11 +12,11 @@ export const updateMessages = defineMessages('updates', {
   rollingUpdate: 'Rolling update',
   noNodes: 'No nodes have been reported.',
   summary:
-    'Nodes with updates: {updates}. Nodes that need a reboot: {reboots}. Nodes not fully checked: {unknown}.',
+    'Nodes with updates: {updates}. Nodes that need a reboot: {reboots}. Nodes not checked: {unknown}.',
   nodesWithUpdates: 'Nodes with updates',
   nodesToReboot: 'Nodes to reboot',
   mixedClusters: 'Clusters with mixed versions',
-  nodesNotChecked: 'Nodes not fully checked',
+  nodesNotChecked: 'Nodes not checked',
   notCheckedReason: '{nodes}: {reason}',
   nodeInCluster: '{node} ({cluster})',
   countOfTotal: '{count} of {total}',

@@ -35,8 +35,8 @@ import { sendJson } from '../sendJson.ts';
 /** Registers `GET /me` and the routes that manage API keys. */
 
 export interface IdentityRoutesOptions {
-  /** `null` on a read-only aggregator. */
   readonly isDemo: boolean;
+  /** `null` on a read-only aggregator. */
   readonly store: Store | null;
   readonly keyRing: KeyRing | null;
   readonly configuredKeys: ConfiguredKeys | null;
