@@ -54,13 +54,25 @@ export class LineChart extends HTMLElement {
     className: 'chart-tooltip',
     hidden: true,
   });
+  readonly #sizeObserver = new ResizeObserver(() =>
+    this.#plot?.setSize({ width: this.#width(), height: heightPx }),
+  );
+  /** A theme change updates the body's class, so the colors are read again. */
+  readonly #themeObserver = new MutationObserver(() => this.#draw(true));
 
   connectedCallback(): void {
     this.append(this.#tooltip);
-    new ResizeObserver(() => this.#plot?.setSize({ width: this.#width(), height: heightPx })).observe(this);
-    // A theme change updates the body's class, so read the colors again.
-    new MutationObserver(() => this.#draw(true)).observe(document.body, { attributeFilter: ['class'] });
+    this.#sizeObserver.observe(this);
+    this.#themeObserver.observe(document.body, { attributeFilter: ['class'] });
     this.#draw(true);
+  }
+
+  /** The document outlives its pages, and its listeners would keep each of them in memory. */
+  disconnectedCallback(): void {
+    this.#sizeObserver.disconnect();
+    this.#themeObserver.disconnect();
+    this.#plot?.destroy();
+    this.#plot = null;
   }
 
   set block(view: ChartBlock) {

@@ -31,6 +31,14 @@ describe('guest page in a browser', () => {
     assert.match(await text('#loadTable table'), messagePattern(messages.noData));
   });
 
+  it('releases a chart that is no longer shown, and does not redraw it for a new theme', async () => {
+    await show('summary');
+    const chart = await shown.page.locator('line-chart').first().elementHandle();
+    await show('hardware');
+    await shown.page.evaluate(`document.body.classList.add('other-theme')`);
+    assert.equal((await chart?.$$('canvas'))?.length, 0);
+  });
+
   it('shows the values of a chart under the pointer', async () => {
     await show('summary');
     await shown.page.locator('#load .u-over').nth(2).hover();
