@@ -39,8 +39,15 @@ export function groupByCause(alarms: readonly Alarm[]): AlarmGroup[] {
 }
 
 function isEffectOf(alarm: Alarm, cause: Alarm): boolean {
-  if (!isAtLeast(severityOf(cause), severityOf(alarm))) return false;
+  if (!isAtLeast(severityOf(cause), severityOf(alarm)) || isNewSinceAcknowledgment(alarm, cause))
+    return false;
   return cause.explains?.includes(alarm.id) ?? isEffectOfOutage(alarm, cause);
+}
+
+/** An acknowledged row looks handled, so it must not absorb a problem that the user has not seen. */
+function isNewSinceAcknowledgment(alarm: Alarm, { acknowledged }: Alarm): boolean {
+  if (acknowledged === null || alarm.acknowledged !== null) return false;
+  return (alarm.sinceMs ?? alarm.firstSeenMs ?? Number.POSITIVE_INFINITY) > acknowledged.atMs;
 }
 
 function isEffectOfOutage(alarm: Alarm, outage: Alarm): boolean {

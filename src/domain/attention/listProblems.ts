@@ -1,5 +1,5 @@
 import type { AttentionItem } from '../../contract/attentionRoutes.ts';
-import type { Alarm } from '../alarms/alarm.ts';
+import { type Alarm, severityOf } from '../alarms/alarm.ts';
 import type { AlarmGroup } from '../alarms/alarmCauses.ts';
 import { groupByCause, isOutage } from '../alarms/alarmCauses.ts';
 import { alarmKind } from '../alarms/alarmKinds.ts';
@@ -28,7 +28,7 @@ export function isGap({ severity, kind }: AttentionItem): boolean {
   return severity === 'warning' || kind === 'unsavedDisks';
 }
 
-/** Lists the problems. It omits the forecast of a storage that an alarm already reports as full. */
+/** Lists the problems. It omits the forecast of a storage whose usage is already critical. */
 export function listProblems(
   model: FleetModel,
   alarms: readonly Alarm[],
@@ -40,7 +40,12 @@ export function listProblems(
   }));
   const items: ClusterItem[] = [];
   for (const { entry, item } of found) {
-    if (model.alarms.forCluster(entry.id).some((alarm) => supersedes(model, alarm, item))) continue;
+    if (
+      model.alarms
+        .forCluster(entry.id)
+        .some((alarm) => severityOf(alarm) === 'critical' && isForecastOf(model, alarm, item))
+    )
+      continue;
     const cause = groups.find(
       ({ alarm }) => alarm.clusterId === entry.id && explains(model, alarm, { entry, item }),
     );
@@ -50,7 +55,7 @@ export function listProblems(
   return { alarms: groups, items: items.sort((a, b) => compareItems(a.item, b.item)) };
 }
 
-function supersedes(model: FleetModel, alarm: Alarm, { kind, storage, nodes }: AttentionItem): boolean {
+function isForecastOf(model: FleetModel, alarm: Alarm, { kind, storage, nodes }: AttentionItem): boolean {
   if (kind !== 'storageFilling' || (alarm.kind !== 'storageFull' && alarm.kind !== 'systemDiskFull'))
     return false;
   const record = model.storage(alarm.recordId);
@@ -58,6 +63,7 @@ function supersedes(model: FleetModel, alarm: Alarm, { kind, storage, nodes }: A
 }
 
 function explains(model: FleetModel, alarm: Alarm, { entry, item }: ClusterItem): boolean {
+  if (isForecastOf(model, alarm, item)) return true;
   const { area } = alarmKind(alarm.kind);
   if (item.kind === 'failureTolerance') {
     const cause = model.failureTolerance(entry.id)?.cause;

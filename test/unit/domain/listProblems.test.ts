@@ -7,8 +7,8 @@ import { buildSite } from '../../support/overviewFleet.ts';
 import { openModel } from '../ui/support.ts';
 
 describe('the list of problems', () => {
-  function open() {
-    const { model } = openModel({ c0: buildSite('a', { hasOfflineNode: true, storageRatio: 0.93 }) });
+  function open(storageRatio = 0.93) {
+    const { model } = openModel({ c0: buildSite('a', { hasOfflineNode: true, storageRatio }) });
     const entry = model.clusters()[0] ?? assert.fail();
     const find = (kind: string) =>
       model.alarms.all().find((alarm) => alarm.kind === kind) ?? assert.fail(kind);
@@ -49,6 +49,18 @@ describe('the list of problems', () => {
       assert.equal(alarms.flatMap(({ alarm, effects }) => [alarm, ...effects]).length, 2);
     });
 
+  it('separates an acknowledged outage and a warning that started after the acknowledgment', () => {
+    const { model, outage, warning } = open();
+    const acknowledged = { by: 'mira', atMs: 60_000, comment: null, expiresAtMs: null };
+    const rowCount = (fields: Partial<Alarm>) =>
+      listProblems(
+        model,
+        [{ ...outage, acknowledged }, warning({ kind: 'storageUnavailable', ...fields })],
+        [],
+      ).alarms.length;
+    assert.deepEqual([{}, { sinceMs: 120_000 }, { sinceMs: 120_000, acknowledged }].map(rowCount), [1, 2, 1]);
+  });
+
   it('files a failed backup under the alarm of its backup server', () => {
     const { model, warning } = open();
     const effect = warning({ kind: 'backupFailed' });
@@ -64,8 +76,15 @@ describe('the list of problems', () => {
     assert.deepEqual([alarms[0]?.items, items], [[item('failureTolerance').item], [item('noBackup')]]);
   });
 
-  it('omits the forecast only of the storage that is already full', () => {
+  it("files a storage's forecast under the warning about its usage", () => {
     const { model, find, item } = open();
+    const forecast = item('storageFilling', { storage: 'local-lvm', nodes: ['pve1'] });
+    const { alarms, items } = listProblems(model, [find('storageFull')], [forecast]);
+    assert.deepEqual([alarms[0]?.items, items], [[forecast.item], []]);
+  });
+
+  it('omits the forecast only of the storage that is already full', () => {
+    const { model, find, item } = open(0.97);
     const { name, node } = model.storage(find('storageFull').recordId) ?? assert.fail();
     const forecasts = [name, 'other'].map((storage) =>
       item('storageFilling', { storage, nodes: node === null ? [] : [node] }),
