@@ -296,6 +296,24 @@ describe('an unavailable fallback address', () => {
     assert.deepEqual(more, []);
   });
 
+  for (const [uptime, isReported] of [
+    [40, false],
+    [600, true],
+  ] as const)
+    it(`is ${isReported ? '' : 'not '}reported ${uptime}s after its node booted`, async () => {
+      const { banners } = await render(
+        buildResponses((responses) => {
+          for (const row of rowsOf(responses['/cluster/status'])) if (row.name === 'n2') row.ip = 'h2';
+          for (const row of rowsOf(responses['/cluster/resources']))
+            if (row.type === 'node' && row.node === 'n2') row.uptime = uptime;
+        }),
+        fallback((proxmox) => {
+          proxmox.forcedError = failure('connectionRefused');
+        }),
+      );
+      assert.equal(messagePattern(bannerMessages.fallbackUnavailable).test(banners.join('\n')), isReported);
+    });
+
   it('is not reported separately when its node is offline', async () => {
     const { banners } = await render(
       buildResponses((responses) => {

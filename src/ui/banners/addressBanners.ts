@@ -13,6 +13,9 @@ import { bannerMessages } from './bannerMessages.ts';
 /** How long an address may be unreachable without a warning, for example while its node is being updated. */
 const gracePeriodMs = 30_000;
 
+/** A node joins its cluster before its API responds, and a failed address is retried only once a minute. */
+const bootSeconds = 180;
+
 /** Errors that `transportBanners` already reports. */
 const transportErrorCodes: ReadonlySet<FleetErrorCode> = new Set(['tlsFingerprintMismatch', 'tlsUntrusted']);
 
@@ -26,7 +29,11 @@ export function addressBanners(model: FleetModel, entry: ClusterEntry, nowMs: nu
   const serverMs = nowMs - model.clockOffsetMs(entry.connection.id);
   return endpoints.flatMap((endpoint) => {
     const { error, endpointId, url } = endpoint;
-    if (error === null || transportErrorCodes.has(error.code) || belongsToOfflineNode(model, entry, endpoint))
+    if (
+      error === null ||
+      transportErrorCodes.has(error.code) ||
+      isNodeOfflineOrBooting(model, entry, endpoint)
+    )
       return [];
     if (error.sinceMs !== null && serverMs - error.sinceMs < gracePeriodMs) return [];
     const {
@@ -54,7 +61,7 @@ export function addressBanners(model: FleetModel, entry: ClusterEntry, nowMs: nu
   });
 }
 
-function belongsToOfflineNode(
+function isNodeOfflineOrBooting(
   model: FleetModel,
   entry: ClusterEntry,
   { node, url }: ClusterEndpoint,
@@ -62,8 +69,7 @@ function belongsToOfflineNode(
   const host = url.replace(/^https?:\/\/\[?|\]?(?::\d+)?$/gi, '');
   return [...model.index(entry.id).ids.node].some((id) => {
     const member = model.node(id);
-    return (
-      member !== undefined && (member.name === node || member.ip === host) && isNodeOffline(member) === true
-    );
+    if (member === undefined || (member.name !== node && member.ip !== host)) return false;
+    return isNodeOffline(member) === true || (member.uptimeSeconds ?? bootSeconds) < bootSeconds;
   });
 }
