@@ -1,5 +1,8 @@
 import assert from 'node:assert/strict';
 import { draftText } from '../../src/ui/drafts/draftDocument.ts';
+import { createPage } from '../../src/ui/flows/pageKinds.ts';
+import type { PageType } from '../../src/ui/host/pageTypes.ts';
+import { previewPageKey } from '../../src/ui/rolling/rollingPageKey.ts';
 import { type FlowHarness, openFlows } from '../support/flows/flowHarness.ts';
 import { enableWrites, type IntentService, startIntentService } from './intentHarness.ts';
 
@@ -48,6 +51,54 @@ describe('an action on a read-only cluster', () => {
   it('continues with a drain once write access is enabled', async () => {
     const prompts = await flows.run('node.drain', 'node:main.lab/pve1', 'enable', 'lab', null);
     assert.ok(prompts[2]?.choices.includes('drain'));
+  });
+
+  const openPage = (type: PageType, key: string) => createPage(flows.context, type, key) ?? assert.fail(key);
+
+  for (const [type, id, offered, omitted] of [
+    ['proxbox.guest', 'guest:main.lab/101', ['console', 'migrate', 'stop', 'set_ha_state'], 'start'],
+    ['proxbox.guest', 'guest:main.lab/201', ['console', 'migrate', 'stop'], 'start'],
+    ['proxbox.node', 'node:main.lab/pve1', ['shell', 'drain', 'reboot_node'], 'wake_node'],
+    ['proxbox.haStatus', 'cluster:main.lab', ['create_ha_group'], 'turnOnWrites'],
+  ] as const)
+    it(`is offered on the page of ${id} if it applies`, () => {
+      const page = openPage(type, id);
+      const { buttons, menus = [] } = page.build(Date.now());
+      page.dispose();
+      const enabled = [...buttons, ...menus.flatMap(({ groups }) => groups.flat())]
+        .filter(({ disabledReason }) => disabledReason == null)
+        .map(({ action }) =>
+          action.kind === 'operate' ? action.operation : action.kind === 'input' ? action.name : action.kind,
+        );
+      assert.deepEqual(
+        [...offered, omitted].filter((name) => enabled.includes(name)),
+        offered,
+      );
+    });
+
+  it('still asks before it stops a guest', async () => {
+    await flows.run('guest.stop', 'guest:main.lab/110', 'enable', 'lab', null);
+    await flows.context.poller.refresh();
+    assert.deepEqual(flows.context.poller.snapshot('main')?.runs, []);
+  });
+
+  it('continues with the confirmation of a rolling update once write access is enabled', async () => {
+    const page = openPage(
+      'proxbox.rollingUpdate',
+      previewPageKey({ clusterId: 'cluster:main.lab', choice: 'reboot' }),
+    );
+    const startButton = () => page.build(Date.now()).buttons[0];
+    try {
+      await page.handle({ kind: 'input', name: 'refresh', value: '' });
+      await flows.until(() => page.build(Date.now()).summary !== '');
+      assert.equal(startButton()?.disabledReason, null);
+      flows.answers.push('enable', 'lab', 'start', 'lab');
+      await page.handle({ kind: 'input', name: 'start', value: '' });
+      assert.ok(flows.shown.prompts[2]?.choices.includes('start'));
+      assert.match(page.pageKey, /runUuid/);
+    } finally {
+      page.dispose();
+    }
   });
 
   it('opens a console once write access is enabled', async () => {

@@ -16,6 +16,7 @@ import { LostGuest } from '../dataLoss/lostGuest.ts';
 import { readOnlyServerReason } from '../operations/availability.ts';
 import { fitsTopology, menuTags } from '../operations/hiddenOperations.ts';
 import { guestButtons, guestHaButtons } from '../operations/operationButtons.ts';
+import { assumeWriteAccess } from '../operations/operationChecks.ts';
 import { BasePage } from '../pages/basePage.ts';
 import { tabInput, text } from '../pages/blocks.ts';
 import type { PageContent, PageController, PageServices } from '../pages/pageController.ts';
@@ -263,7 +264,7 @@ class GuestPage extends BasePage implements PageController {
     return {
       guest,
       location: { quorum, fencing, missingPrivileges, isNodeOffline: model.isOffline(entry.id, guest.node) },
-      serverSnapshot: this.#poller.snapshot(entry.connection.id),
+      serverSnapshot: assumeWriteAccess(this.#poller.snapshot(entry.connection.id), entry.record.key),
     };
   }
 
@@ -271,7 +272,7 @@ class GuestPage extends BasePage implements PageController {
     const { model } = this.#services;
     const target = consoleTarget(model, this.pageKey);
     if (target === null) return null;
-    return consoleRejection(model, target, this.#poller.snapshot(target.connectionId))?.text ?? null;
+    return consoleRejection(model, target, this.#operationTarget().serverSnapshot)?.text ?? null;
   }
 
   /** Loads the details. A failure also produces a result, which contains the cached parts. */

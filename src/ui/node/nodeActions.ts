@@ -7,6 +7,7 @@ import type { ChangesSnapshot } from '../changes/changesPoller.ts';
 import { consoleRejection, consoleTarget } from '../consoles/consoleTarget.ts';
 import { availabilityOf } from '../operations/availability.ts';
 import { hiddenNodeOperations } from '../operations/hiddenOperations.ts';
+import { assumeWriteAccess } from '../operations/operationChecks.ts';
 import { pageButton } from '../pages/blocks.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import type { NodeContext } from './nodeContext.ts';
@@ -30,16 +31,17 @@ export function nodeActions(
   { model, entry, id, node, isOffline }: NodeContext,
   snapshot: ChangesSnapshot | undefined,
 ): Pick<PageHead, 'buttons' | 'menus'> {
-  const check = availabilityOf(model, id);
+  const { connection, record } = entry;
+  const check = availabilityOf(model, id, assumeWriteAccess(model.permissions(connection.id), record.key));
   const target = consoleTarget(model, id);
-  const shellRejection = target && consoleRejection(model, target, snapshot);
+  const shellRejection = target && consoleRejection(model, target, assumeWriteAccess(snapshot, record.key));
   const shell = pageButton(
     'shell',
     messages.shell(),
     isOffline ? messages.nodeOffline() : shellRejection?.text,
   );
   const drain = { ...drainButton(id), disabledReason: check('drain')?.text ?? null };
-  const isCluster = entry.record.mode !== 'standalone';
+  const isCluster = record.mode !== 'standalone';
   const hiddenOperations = hiddenNodeOperations(node);
   const power = (['reboot_node', 'shut_down_node', 'wake_node'] as const)
     .filter((operation) => !hiddenOperations.includes(operation))

@@ -50,12 +50,14 @@ export function guestTargetOf(model: FleetModel, id: string): GuestTarget | null
 /**
  * Returns the availability check for a node, guest, HA resource, rule, group or cluster, based on the current state
  * and the user's permissions. Menus, pages, the Command Palette and alarms all use it.
+ *
+ * @param assumed replaces the user's permissions.
  */
-export function availabilityOf(model: FleetModel, id: string): AvailabilityCheck {
+export function availabilityOf(model: FleetModel, id: string, assumed?: WritePermissions): AvailabilityCheck {
   const entry = model.entryOf(id);
   if (entry === undefined) return () => null;
   const { connection, record } = entry;
-  const permissions = model.permissions(connection.id);
+  const permissions = assumed ?? model.permissions(connection.id);
   const node = model.node(id);
   if (node !== undefined) return (command) => checkNodeOperation(command, node, record, permissions);
   // Computed once, because each row has about twenty commands and the tree can have thousands of rows.

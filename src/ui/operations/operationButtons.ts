@@ -5,8 +5,8 @@ import type { ActionButton } from '../../contract/pageElements.ts';
 import type { ClusterEntry } from '../../domain/model/fleetRecordLookup.ts';
 import { operationButton, recoverButton } from '../../domain/text/operationButtons.ts';
 import type { ChangesSnapshot } from '../changes/changesPoller.ts';
-import { changeTextMessages } from '../changes/changeTextMessages.ts';
 import {
+  assumeWriteAccess,
   checkGuestOperation,
   checkHaAvailable,
   checkWriteAccess,
@@ -52,12 +52,6 @@ function guestButton(
   );
 }
 
-function remedyButtons(rejection: OperationRejection | null, id: string): ActionButton[] {
-  return rejection?.remedy === 'turnOnWrites'
-    ? [{ label: changeTextMessages.turnOnWrites(), action: { kind: 'turnOnWrites', id } }]
-    : [];
-}
-
 /** Returns the buttons for a guest's HA operations. */
 export function guestHaButtons(
   id: string,
@@ -84,17 +78,14 @@ export function haStackButtons(
 ): ActionButton[] {
   const { key, mode, fencing, placementModel } = record;
   if (mode !== 'cluster') return [];
-  const rejection = checkHaAccess(key, record, snapshot);
+  const rejection = checkHaAccess(key, record, assumeWriteAccess(snapshot, key));
   const isArmed = fencing.state === 'armed' || fencing.state === 'standby';
   const canArm = fencing.state !== 'unsupported' && fencing.state !== 'unknown';
   const operations = [
     ...(canArm ? ([isArmed ? 'disarm_ha' : 'arm_ha'] as const) : []),
     placementModel === 'groups' ? ('create_ha_group' as const) : ('create_ha_rule' as const),
   ];
-  return [
-    ...operations.map((operation) => operationButton(operation, [id], rejection?.text ?? null)),
-    ...remedyButtons(rejection, id),
-  ];
+  return operations.map((operation) => operationButton(operation, [id], rejection?.text ?? null));
 }
 
 function checkHaAccess(

@@ -64,6 +64,18 @@ export function checkWriteAccess(
   return null;
 }
 
+/**
+ * Returns the permissions as if a cluster were writable, provided that the user may make it so. A page's buttons use them,
+ * because their commands offer to enable write access and then continue.
+ */
+export function assumeWriteAccess<Permissions extends WritePermissions>(
+  permissions: Permissions | undefined,
+  cluster: string,
+): Permissions | undefined {
+  if (permissions?.me == null || !hasPermission(permissions.me, 'admin', cluster)) return permissions;
+  return { ...permissions, me: { ...permissions.me, writes_enabled: true, writable_clusters: [cluster] } };
+}
+
 /** Creates a rejection without a remedy. */
 export function rejection(reason: DisabledReason, text: string): OperationRejection {
   return { reason, text, remedy: null };

@@ -1,6 +1,6 @@
 import { formatNameList } from '../../base/format.ts';
 import { joinSentences } from '../../base/text.ts';
-import type { RollingMessage } from '../../contract/rolling/rollingPreview.ts';
+import type { RollingMessage, RollingPreview } from '../../contract/rolling/rollingPreview.ts';
 import { nameText } from '../../domain/text/labels.ts';
 import { messageText } from '../../domain/text/rollingLabels.ts';
 import { cephMessages } from '../../ha/ceph/cephMessages.ts';
@@ -18,6 +18,14 @@ const nextSteps: ReadonlyMap<string, () => string> = new Map([
   ['rollingGate.cephDaemonsDown', messages.startCephDaemons],
   ['rollingGate.cephRecovering', messages.waitForCeph],
 ]);
+
+/** Returns the preview as it will be once write access is enabled, if nothing else prevents the start. */
+export function withoutReadOnlyBlocker(preview: RollingPreview): RollingPreview {
+  const [first, ...others] = preview.blockers;
+  return first?.code === 'rolling.writesDisabled' && others.length === 0
+    ? { ...preview, can_start: true, blockers: [] }
+    : preview;
+}
 
 /** Returns the banner's reason and next step, and the remaining blockers, which are listed below it. */
 export function summarizeBlockers(blockers: readonly RollingMessage[]): {

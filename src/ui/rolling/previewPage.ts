@@ -8,11 +8,13 @@ import type { ClusterEntry } from '../../domain/fleet/fleetModel.ts';
 import { stateView } from '../../domain/states/states.ts';
 import { nameText } from '../../domain/text/labels.ts';
 import { previewVerdict, rollingTitle } from '../../domain/text/rollingLabels.ts';
+import { assumeWriteAccess, checkWriteAccess } from '../operations/operationChecks.ts';
 import { BasePage } from '../pages/basePage.ts';
 import { bannerBlock, dropdown, pageButton, text, verdictBanner } from '../pages/blocks.ts';
 import type { PageContent, PageController, PageServices } from '../pages/pageController.ts';
 import { readOnlyState } from '../pages/readOnlyState.ts';
 import { commonMessages } from '../text/commonMessages.ts';
+import { withoutReadOnlyBlocker } from './previewBlockers.ts';
 import { previewBlocks } from './previewBlocks.ts';
 import { expandInput } from './rollingBlocks.ts';
 import { formatRollingError } from './rollingErrors.ts';
@@ -191,6 +193,15 @@ export class PreviewPage extends BasePage implements PageController {
     return previewBlocks(scope, result.preview, [...(this.#excluded ?? [])].sort(compareNatural));
   }
 
+  /** Whether the cluster is read-only, and the user can change that after selecting Start. */
+  #offersWriteAccess({ connection, record: { key } }: ClusterEntry): boolean {
+    const permissions = this.#services.model.permissions(connection.id);
+    return (
+      checkWriteAccess(permissions, key) !== null &&
+      checkWriteAccess(assumeWriteAccess(permissions, key), key) === null
+    );
+  }
+
   #startRejection(): string | null {
     const preview = this.#preview;
     if (this.#isStarting) return messages.starting();
@@ -216,7 +227,9 @@ export class PreviewPage extends BasePage implements PageController {
         ...(this.#acceptsRisks ? { accept_risks: true } : {}),
       })
       .then(
-        (preview) => ({ preview }),
+        (preview) => ({
+          preview: this.#offersWriteAccess(entry) ? withoutReadOnlyBlocker(preview) : preview,
+        }),
         (error: unknown) => ({ failure: formatRollingError(error, connection.name) }),
       );
     if (generation !== this.#generation) return;

@@ -5,7 +5,6 @@ import type { ActionButton } from '../../../../src/contract/pageElements.ts';
 import { operationButton } from '../../../../src/domain/text/operationButtons.ts';
 import { operationLabels } from '../../../../src/domain/text/operationLabels.ts';
 import type { ChangesSnapshot } from '../../../../src/ui/changes/changesPoller.ts';
-import { changeTextMessages } from '../../../../src/ui/changes/changeTextMessages.ts';
 import { availabilityMessages } from '../../../../src/ui/operations/availabilityMessages.ts';
 import { disabledReasons } from '../../../../src/ui/operations/disabledOperations.ts';
 import {
@@ -134,10 +133,7 @@ describe('the buttons of a guest', () => {
       { id: 'cluster:demo.prod', record: cluster },
       snapshot({ writes_enabled: false }),
     );
-    assert.deepEqual(describeButtons(stack).slice(-2), [
-      ...disabled(readOnly, 'create_ha_rule'),
-      changeTextMessages.turnOnWrites(),
-    ]);
+    assert.deepEqual(describeButtons(stack).slice(-1), disabled(readOnly, 'create_ha_rule'));
   });
 
   it("agree with the tooltip of the guest's row", () => {
