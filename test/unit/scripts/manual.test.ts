@@ -39,6 +39,13 @@ describe('the manual', () => {
     assert.deepEqual(unlisted, ['docs/README.md']);
   });
 
+  it('has no comment as the text of a link', () => {
+    assert.deepEqual(
+      findInPages(/\[([^\]]+)\]\(/g, (text) => text.includes('-->')),
+      [],
+    );
+  });
+
   it('quotes only messages of the product for troubleshooting', () => {
     const messages = listFolder('test/wording').map(read).join('').replaceAll(/<\w+>/g, '…');
     const quotes = [...read('docs/admin/troubleshooting.md').matchAll(/"(.+?)"/g)].map(
