@@ -102,7 +102,7 @@ export class GuestSubject implements Subject<SavedGuests> {
     tasks.onDidReadNode(() => this.#starts.observe(context.records()));
     tasks.onDidPoll((list) => {
       const pendingCount = this.stops.pending.length;
-      this.stops.evaluate(list, clock.now());
+      this.stops.evaluate(list, clock.now(), tasks.index);
       if (this.stops.pending.length !== pendingCount) changed();
     });
     rounds.onDidSetClockBack((jumpMs) => this.stops.shift(-jumpMs));

@@ -9,6 +9,7 @@ import type { ClusterNode } from '../../../contract/model/node.ts';
 import type { ClusterTask } from '../../store/records/historyStore.ts';
 import { shiftBy } from '../model/shiftTimestamps.ts';
 import { listedTasksPerNode } from '../tasks/taskHistory.ts';
+import type { TaskIndex } from '../tasks/taskIndex.ts';
 import { hasTaskSucceeded, isMigrationCleanup, stopsGuestAsStep } from '../tasks/taskTypes.ts';
 
 /** Detects guests that stopped without a Proxmox task requesting it. */
@@ -128,8 +129,19 @@ export class UnexpectedStopDetector {
       for (const vmid of known.keys()) if (!listed.has(vmid) && !unlisted.has(vmid)) known.delete(vmid);
   }
 
-  /** Discards stops that a task explains, whether it stopped the guest or its whole node, and confirms the others. */
-  evaluate(tasks: readonly ClusterTask[], nowMs: number): void {
+  /**
+   * Discards stops that a task explains, whether it stopped the guest or its whole node, and confirms the others.
+   *
+   * @param history supplies the tasks that a burst has pushed out of the cluster's list.
+   */
+  evaluate(listed: readonly ClusterTask[], nowMs: number, history?: TaskIndex): void {
+    const upids = new Set(listed.map(({ upid }) => upid));
+    const dropped = [...this.#stops.values()].flatMap(({ vmid, afterMs, sinceMs }) =>
+      (history?.of(vmid) ?? []).filter(
+        ({ upid, endMs }) => !upids.has(upid) && (endMs ?? 0) >= (afterMs ?? sinceMs) - statusLagMs,
+      ),
+    );
+    const tasks = [...listed, ...dropped];
     const before = this.#finishedMs;
     this.#finishedMs = new Map(
       tasks.flatMap(({ upid, endMs }) => (endMs === null ? [] : [[upid, before.get(upid) ?? nowMs]])),
@@ -161,7 +173,7 @@ export class UnexpectedStopDetector {
               this.#lastEndMs(stopTasks.filter(stopsGuestAsStep), nowMs),
               this.#restartEndMs(stop, tasks, nowMs),
             ) + backupMarginMs;
-      if (wasRequested || (!stop.isConfirmed && mayBeMissingFromTaskList(tasks, stop)))
+      if (wasRequested || (!stop.isConfirmed && mayBeMissingFromTaskList(listed, stop)))
         this.#stops.delete(stop.vmid);
       else if (nowMs >= dueMs && !(stop.isAfterRestart && this.#isStartingGuests(stop.node ?? '')))
         stop.isConfirmed = true;
