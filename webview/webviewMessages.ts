@@ -13,7 +13,7 @@ export const webviewMessages = defineMessages('webview', {
   disabledButton: '{label} (unavailable): {reason}',
   filterList: 'Filter {list}',
   linkTarget: '({target})',
-  noData: 'No data',
+  noData: 'Not recorded',
   hasCritical: 'Has a critical alarm',
   hasWarning: 'Has a warning',
   navigation: 'Pages',

@@ -76,7 +76,12 @@ describe('the summary of a cluster', () => {
     const treeTone = tree.row(clusterId)?.tone;
     const treeCounts = [tree.row(clusterId)?.alarmCount ?? 0, treeBadge(model).count];
     tree.dispose();
-    const fractionIn = (shown: string) => /Backed up\D+?(\d+|\?)\D+(\d+)/.exec(shown)?.slice(1).join('/');
+    const fractionIn = (shown: string) =>
+      /Backed up\W+(\d+|Not checked|Checking)\D+(\d+)/
+        .exec(shown)
+        ?.slice(1)
+        .join('/')
+        .replace('Not checked', '?');
     return {
       treeTone,
       treeCounts,

@@ -30,9 +30,11 @@ export function countBackups(model: FleetModel, { id, record }: ClusterEntry): B
 }
 
 /** Formats the number of guests that are backed up. It is `?` instead of 0 if no guest could be checked. */
-export function formatBackedUpCount(
-  { ok, unknown, total }: Pick<BackupCounts, 'ok' | 'unknown' | 'total'>,
-  format: (count: number) => string = String,
-): string {
-  return total > 0 && unknown === total ? '?' : format(ok);
+export function formatBackedUpCount(counts: Pick<BackupCounts, 'ok' | 'unknown' | 'total'>): string {
+  return isEveryBackupUnchecked(counts) ? '?' : String(counts.ok);
+}
+
+/** Whether no guest has a result, so that a count of zero would mislead. */
+export function isEveryBackupUnchecked({ unknown, total }: Pick<BackupCounts, 'unknown' | 'total'>): boolean {
+  return total > 0 && unknown === total;
 }

@@ -13,6 +13,7 @@ import { backupServerState } from '../../domain/backups/backupServerStates.ts';
 import { allClusters, selectedClusters } from '../../domain/fleet/clusterNames.ts';
 import type { ClusterEntry } from '../../domain/fleet/fleetModel.ts';
 import { isProblemTone } from '../../domain/states/states.ts';
+import { isEveryBackupUnchecked } from '../../domain/summary/countBackups.ts';
 import { monitorsNodes } from '../../domain/summary/fleetShape.ts';
 import { headerBanners, watchBanners } from '../banners/headerBanners.ts';
 import type { Host } from '../host/host.ts';
@@ -217,10 +218,9 @@ function totalTiles(totals: BackupTotals, isLoading: boolean): (Tile | null)[] {
   const filtering = (coloredText: string, tone: Tone, value: string): Line => [
     { coloredText, tone, action: { kind: 'input', name: 'filter', value } },
   ];
-  const missingData: Line | null =
-    total > 0 && unknown === total
-      ? [{ muted: isLoading ? commonMessages.checking() : commonMessages.unknown() }]
-      : null;
+  const missingData: Line | null = isEveryBackupUnchecked(totals)
+    ? [{ muted: isLoading ? commonMessages.checking() : commonMessages.unknown() }]
+    : null;
   const count = (value: number, tone: Tone, filter: string): Line =>
     value === 0 ? (missingData ?? '0') : filtering(String(value), tone, filter);
   return [

@@ -9,7 +9,7 @@ import { displayedStateMessages, quorumLossMessages } from '../../domain/effecti
 import { ratioOf, type Usage } from '../../domain/fleet/clusterCapacity.ts';
 import { allClusters } from '../../domain/fleet/clusterNames.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
-import { formatBackedUpCount } from '../../domain/summary/countBackups.ts';
+import { isEveryBackupUnchecked } from '../../domain/summary/countBackups.ts';
 import { summaryMessages } from '../../domain/summary/summaryMessages.ts';
 import { usageBar } from '../pages/usageSpans.ts';
 import { commonMessages } from '../text/commonMessages.ts';
@@ -238,17 +238,14 @@ export function backupTile(rows: readonly ClusterRow[]): Tile {
   const isChecking = rows.every(
     ({ backups, health }) => backups.unknown === 0 || health.health === 'loading',
   );
+  const missing = isChecking ? commonMessages.checking() : commonMessages.unknown();
   const failingCount = rows.filter(({ backupTone }) => backupTone === 'warn').length;
   return totalTile(backupHealthMessages.ok(), coverage, (sum) => [
     [
       linked(
-        messages.onlineOfTotal({
-          online: formatBackedUpCount(
-            { ok: sum('ok'), unknown: sum('unknown'), total: sum('total') },
-            formatCount,
-          ),
-          total: formatCount(sum('total')),
-        }),
+        isEveryBackupUnchecked({ unknown: sum('unknown'), total: sum('total') })
+          ? missing
+          : messages.onlineOfTotal({ online: formatCount(sum('ok')), total: formatCount(sum('total')) }),
         {
           kind: 'input',
           name: navigationInput,
