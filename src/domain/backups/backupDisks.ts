@@ -1,5 +1,7 @@
 import type { ProfileDisk } from '../../contract/model/guests/guestProfile.ts';
 import type { BackupCopy, BackupDisk } from '../../contract/model/storage/backupCopy.ts';
+import type { GuestCoverage } from '../../contract/model/storage/backupCoverage.ts';
+import type { ReplicationJob } from '../../contract/model/storage/replicationJob.ts';
 
 /** Compares a guest's disks with those in a backup. Today's `backup` flags say nothing about an earlier backup. */
 
@@ -49,6 +51,22 @@ export function holdsDisk(
   if (!disk.isBackedUp) return false;
   const isOnlyDisk = all.every((other) => other.key === disk.key || !other.isBackedUp);
   return isOnlyDisk || disk.key === 'rootfs' ? true : null;
+}
+
+/** Returns the keys of the disks that a replica may hold, and that the newest usable backup on a storage lacks. */
+export function disksOnlyInReplica(
+  { profile, copies }: GuestCoverage,
+  storage: string,
+  { targetVolumes }: ReplicationJob,
+): string[] {
+  const disks = profile?.disks ?? [];
+  const copy = copies?.find((other) => other.storage === storage);
+  return disks.flatMap((disk) => {
+    const listed = targetVolumes[disk.storage ?? ''];
+    const isInReplica = disk.isReplicated && (listed === null || listed?.includes(disk.volume));
+    const isInBackup = (copy && holdsDisk(copy, disk, disks)) ?? disk.isBackedUp;
+    return isInReplica && !isInBackup ? disk.key : [];
+  });
 }
 
 /** Returns the disks that backups should include, but that none of these usable copies holds yet. */

@@ -55,6 +55,11 @@ export const guestPageMessages = defineMessages('guestPage', {
     'HA will not restart this guest. Bring {node} back online. If that is not possible, power {node} off and move the configuration file from /etc/pve/nodes/{node} to {target}.',
   unmanagedWithNewerBackup:
     'HA will not restart this guest. Bring {node} back online. If that is not possible, power {node} off and restore the backup from {time}, which is newer than the last known sync.',
+  unmanagedWithBothSources:
+    'HA will not restart this guest. Bring {node} back online. If that is not possible, power {node} off and choose between the replica and the backup from {time}, which is newer than the last known sync. To use the replica, move the configuration file from /etc/pve/nodes/{node} to {target}. To use the backup, restore it with a new VMID, which keeps the replica.',
+  newerBackupUnchecked: 'The content of the backup could not be checked.',
+  backupLacksDisks: 'The backup lacks {disks}, which the replication job includes.',
+  mayHaveSyncedLater: 'A later sync may have completed, so check the times of the ZFS snapshots on {target}.',
   replicaTime: '{target} has a replica from {time}.',
   replicaTimeUnknown:
     'The guest has a replication job to {target}, but the time of its last sync is unknown.',

@@ -8,9 +8,11 @@ import {
   newestUsableReplica,
 } from '../../contract/model/replicationOf.ts';
 import type { ReplicationJob } from '../../contract/model/storage/replicationJob.ts';
+import { disksOnlyInReplica } from '../../domain/backups/backupDisks.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { isIsolated } from '../../domain/states/nodeStates.ts';
 import { nameText } from '../../domain/text/labels.ts';
+import { listText } from '../table/tableCells.ts';
 import { guestPageMessages as messages } from './guestPageMessages.ts';
 
 /** Says how to get a guest back whose node is offline, and that HA does not manage. */
@@ -31,16 +33,29 @@ export function outageAdvice(
       replica === undefined ? null : describeReplica(replica),
     );
   if (replica === undefined) return messages.unmanagedNodeOffline({ node });
-  const backupMs =
-    (backups?.backups?.find(({ verdict }) => verdict === 'usable')?.takenAtSeconds ?? 0) * 1000;
-  if (isReplicaOlderThan(replica, backupMs))
-    return joinSentences(
-      messages.unmanagedWithNewerBackup({ node, time: formatDayAndTime(backupMs) }),
-      describeReplica(replica),
-    );
+  return joinSentences(chooseSource(node, replica, backups), describeReplica(replica));
+}
+
+/** Advises the replica or the newest backup, or names both if either choice may lose data that the other has. */
+function chooseSource(node: string, replica: ReplicationJob, backups: GuestBackups | null): string {
+  const target = nameText(replica.target);
+  const syncMs = replica.lastSyncMs ?? Number.POSITIVE_INFINITY;
+  const newer = backups?.backups?.filter(({ takenAtSeconds }) => (takenAtSeconds ?? 0) * 1000 > syncMs);
+  const usable = newer?.find(({ verdict }) => verdict === 'usable');
+  // A backup cannot be compared with a configuration that was not read before the node failed.
+  const backup = usable ?? newer?.find(({ verdict }) => verdict === 'unknown');
+  if (backup === undefined) return messages.unmanagedWithReplica({ node, target });
+  const backupMs = (backup.takenAtSeconds ?? 0) * 1000;
+  const time = formatDayAndTime(backupMs);
+  const isBackupNewer = isReplicaOlderThan(replica, backupMs);
+  const lacking = backups?.coverage ? disksOnlyInReplica(backups.coverage, backup.storage, replica) : [];
+  if (usable && isBackupNewer && lacking.length === 0)
+    return messages.unmanagedWithNewerBackup({ node, time });
   return joinSentences(
-    messages.unmanagedWithReplica({ node, target: nameText(replica.target) }),
-    describeReplica(replica),
+    messages.unmanagedWithBothSources({ node, target, time }),
+    usable ? null : messages.newerBackupUnchecked(),
+    lacking.length === 0 ? null : messages.backupLacksDisks({ disks: listText(lacking) }),
+    isBackupNewer ? null : messages.mayHaveSyncedLater({ target }),
   );
 }
 

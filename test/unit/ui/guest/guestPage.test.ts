@@ -25,6 +25,7 @@ import { GuestView } from '../../../../src/ui/guest/guestView.ts';
 import { haFieldMessages } from '../../../../src/ui/haStatus/haFieldMessages.ts';
 import { placementViewMessages } from '../../../../src/ui/prediction/placementViewMessages.ts';
 import { commonMessages } from '../../../../src/ui/text/commonMessages.ts';
+import { buildCopy, buildCoverage } from '../../../support/backupFixtures.ts';
 import { vmLabel } from '../../../support/expectedTexts.ts';
 import {
   buildCluster,
@@ -155,16 +156,23 @@ describe('guest page', () => {
     });
 
   const backupMs = builtAtMs - 6 * 3_600_000;
-  for (const [situation, fields, verdict, prefersBackup] of [
-    ['the job is disabled', { isEnabled: false }, 'usable', true],
-    ['the job keeps failing', { failCount: 50 }, 'usable', true],
-    ['the job runs rarely', {}, 'usable', true],
-    ['the backup is damaged', {}, 'damaged', false],
-    ['the replica is newer', { lastSyncMs: builtAtMs }, 'usable', false],
-    ['later syncs may have been missed', { nextSyncMs: backupMs - 1000 }, 'usable', false],
-    ['the last sync is only a stored one', { isEnabled: false, failCount: null }, 'usable', false],
+  const volume = 'tank:vm-103-disk-1';
+  const listed = { targetVolumes: { tank: [volume] } };
+  for (const [situation, fields, verdict, source, isBackedUp] of [
+    ['the job is disabled', { isEnabled: false }, 'usable', 'backup', true],
+    ['the job keeps failing', { failCount: 50 }, 'usable', 'backup', true],
+    ['the job runs rarely', listed, 'usable', 'backup', true],
+    ['the backup is damaged', {}, 'damaged', 'replica', true],
+    ['the replica is newer', { lastSyncMs: builtAtMs }, 'usable', 'replica', true],
+    ['later syncs may have been missed', { nextSyncMs: backupMs - 1000 }, 'usable', 'choice', true],
+    ['a sync was hanging', { runningSinceMs: backupMs - 1000 }, 'usable', 'choice', true],
+    ['the last sync is only a stored one', { isEnabled: false, failCount: null }, 'usable', 'choice', true],
+    ['only the replica has a disk', listed, 'usable', 'choice', false],
+    ['only the replica may have a disk', { targetVolumes: { tank: null } }, 'usable', 'choice', false],
+    ['the backup is unchecked', {}, 'unknown', 'choice', true],
+    ['both lack a disk', {}, 'usable', 'backup', false],
   ] as const)
-    it(`advises the ${prefersBackup ? 'backup' : 'replica'} of a dead node's guest if ${situation}`, () => {
+    it(`advises a ${source} for a dead node's guest if ${situation}`, () => {
       const state = {
         isEnabled: true,
         isReported: true,
@@ -186,14 +194,25 @@ describe('guest page', () => {
       const value = guestBackupsSchema.parse({
         serverTimeMs: builtAtMs,
         backups: [{ storage: 'pbs', takenAtSeconds: backupMs / 1000, verdict }],
+        coverage: {
+          ...buildCoverage(103),
+          profile: { disks: [{ key: 'scsi1', volume, storage: 'tank', isReplicated: true, isBackedUp }] },
+          copies: [
+            buildCopy('pbs', { disks: isBackedUp ? [{ key: 'scsi1', volume, sizeBytes: null }] : [] }),
+          ],
+        },
       });
       const extraFacts = { facts: { value: null, error: null }, backups: { value, error: null } };
       const { summary } = new GuestView(model, 'guest:demo.prod/103').build(read(), 'hour', builtAtMs, {
         extraFacts,
       }).ha;
-      const expected = prefersBackup
-        ? guestPageMessages.unmanagedWithNewerBackup({ node: 'pve1', time: formatDayAndTime(backupMs) })
-        : guestPageMessages.unmanagedWithReplica({ node: 'pve1', target: 'pve2' });
+      const names = { node: 'pve1', target: 'pve2', time: formatDayAndTime(backupMs) };
+      const expected = {
+        backup: guestPageMessages.unmanagedWithNewerBackup(names),
+        replica: guestPageMessages.unmanagedWithReplica(names),
+        choice: guestPageMessages.unmanagedWithBothSources(names),
+      }[source];
+      assert.equal(summary.includes('scsi1'), source === 'choice' && !isBackedUp);
       assert.ok(summary.startsWith(expected), summary);
     });
 
