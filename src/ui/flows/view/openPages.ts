@@ -1,3 +1,4 @@
+import { needsAttention } from '../../../domain/alarms/alarmProminence.ts';
 import { allClusters } from '../../../domain/fleet/clusterNames.ts';
 import { clusterPageKey, parseClusterPageKey, parseClusterTab } from '../../cluster/clusterPageKey.ts';
 import { nodePageMessages } from '../../node/nodePageMessages.ts';
@@ -80,13 +81,17 @@ export async function openCluster(context: FlowContext, argument: unknown, tab: 
 
 /**
  * Opens the HA tab of a record's cluster. It never prompts, because it runs from key bindings and links: without a
- * record, it takes the cluster of the active page, or else the one with the most severe alarm.
+ * record, it takes the cluster of the active page, or else the one with the most severe alarm, or the first with HA.
  */
 export async function openHaStatus(context: FlowContext, argument: unknown): Promise<void> {
   const { model } = context;
   const clusterId =
     model.clusterIdOf(knownRecordId(model, argument) ?? '') ??
     parseClusterPageKey(context.host.activePageKey('proxbox.haStatus') ?? '')?.clusterId ??
+    model
+      .clusters()
+      .find(({ id }) => model.alarms.forCluster(id).some(needsAttention) || model.index(id).ids.ha.size > 0)
+      ?.id ??
     model.clusters()[0]?.id;
   if (clusterId === undefined || argument === allClusters) return showOverview(context);
   await context.host.openPage('proxbox.haStatus', clusterPageKey({ clusterId, tab: 'ha' }));
