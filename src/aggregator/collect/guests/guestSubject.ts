@@ -11,7 +11,7 @@ import { ConfirmedStatuses } from '../model/confirmedStatuses.ts';
 import type { Subject, SubjectContext, SubjectInputs } from '../subject.ts';
 import { BootProgress } from '../tasks/bootProgress.ts';
 import { savedTaskListSchema } from '../tasks/savedTasks.ts';
-import type { TaskHistory } from '../tasks/taskHistory.ts';
+import { listedTasksPerNode, type TaskHistory } from '../tasks/taskHistory.ts';
 import { CrashCheck } from './crashCheck.ts';
 import { DuplicateGuestCheck, duplicateGuestSchema } from './duplicateGuestCheck.ts';
 import { FilesystemCheck } from './filesystemCheck.ts';
@@ -103,6 +103,10 @@ export class GuestSubject implements Subject<SavedGuests> {
     tasks.onDidPoll((list) => {
       const pendingCount = this.stops.pending.length;
       this.stops.evaluate(list, clock.now(), tasks.index);
+      // The list is ordered by start, so a slow shutdown can be missing from it without a visible gap.
+      for (const { node, sinceMs } of this.stops.unexplained)
+        if (node !== null && list.filter((task) => task.node === node).length >= listedTasksPerNode)
+          void tasks.readDue([node], clock.now() - sinceMs);
       if (this.stops.pending.length !== pendingCount) changed();
     });
     rounds.onDidSetClockBack((jumpMs) => this.stops.shift(-jumpMs));

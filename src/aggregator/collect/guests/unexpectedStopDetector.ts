@@ -84,9 +84,14 @@ export class UnexpectedStopDetector {
       }));
   }
 
-  /** The VMIDs of stopped guests whose stop has not yet been classified as requested or unexpected. */
+  /** The stops that have not yet been classified as requested or unexpected. */
+  get unexplained(): readonly TrackedStop[] {
+    return [...this.#stops.values()].filter(({ isConfirmed }) => !isConfirmed);
+  }
+
+  /** The VMIDs of {@link unexplained}. */
   get pending(): readonly number[] {
-    return [...this.#stops.values()].filter(({ isConfirmed }) => !isConfirmed).map(({ vmid }) => vmid);
+    return this.unexplained.map(({ vmid }) => vmid);
   }
 
   /**
