@@ -53,10 +53,10 @@ export const guestPageMessages = defineMessages('guestPage', {
   requestedStopped: 'Its requested state is "stopped", so it will be moved but not started if {node} fails.',
   unmanagedWithReplica:
     'HA will not restart this guest. Bring {node} back online. If that is not possible, power {node} off and move the configuration file from /etc/pve/nodes/{node} to {target}.',
-  unmanagedWithNewerBackup:
-    'HA will not restart this guest. Bring {node} back online. If that is not possible, power {node} off and restore the backup from {time}, which is newer than the last known sync.',
   unmanagedWithBothSources:
-    'HA will not restart this guest. Bring {node} back online. If that is not possible, power {node} off and choose between the replica and the backup from {time}, which is newer than the last known sync. To use the replica, move the configuration file from /etc/pve/nodes/{node} to {target}. To use the backup, restore it with a new VMID, which keeps the replica.',
+    'HA will not restart this guest. Bring {node} back online. If that is not possible, power {node} off and choose between the replica and the backup from {time}, which is newer than the last known sync. To use the replica, move the configuration file from /etc/pve/nodes/{node} to {target}.',
+  restorePrecautions:
+    'Restore only to a new VMID, because overwriting the guest can erase disks that have survived. After a restore, set "onboot: 0" in the original configuration file before {node} returns, or both guests may run at once.',
   newerBackupUnchecked: 'The content of the backup could not be checked.',
   backupLacksDisks: 'The backup lacks {disks}, which the replication job includes.',
   mayHaveSyncedLater: 'A later sync may have completed, so check the times of the ZFS snapshots on {target}.',

@@ -32,11 +32,12 @@ export function outageAdvice(
       messages.unmanagedNodeUnreachable({ node }),
       replica === undefined ? null : describeReplica(replica),
     );
-  if (replica === undefined) return messages.unmanagedNodeOffline({ node });
+  if (replica === undefined)
+    return joinSentences(messages.unmanagedNodeOffline({ node }), messages.restorePrecautions({ node }));
   return joinSentences(chooseSource(node, replica, backups), describeReplica(replica));
 }
 
-/** Advises the replica or the newest backup, or names both if either choice may lose data that the other has. */
+/** Advises the replica, or names both sources if a backup is newer than the last known sync. */
 function chooseSource(node: string, replica: ReplicationJob, backups: GuestBackups | null): string {
   const target = nameText(replica.target);
   const syncMs = replica.lastSyncMs ?? Number.POSITIVE_INFINITY;
@@ -47,15 +48,13 @@ function chooseSource(node: string, replica: ReplicationJob, backups: GuestBacku
   if (backup === undefined) return messages.unmanagedWithReplica({ node, target });
   const backupMs = (backup.takenAtSeconds ?? 0) * 1000;
   const time = formatDayAndTime(backupMs);
-  const isBackupNewer = isReplicaOlderThan(replica, backupMs);
   const lacking = backups?.coverage ? disksOnlyInReplica(backups.coverage, backup.storage, replica) : [];
-  if (usable && isBackupNewer && lacking.length === 0)
-    return messages.unmanagedWithNewerBackup({ node, time });
   return joinSentences(
     messages.unmanagedWithBothSources({ node, target, time }),
     usable ? null : messages.newerBackupUnchecked(),
     lacking.length === 0 ? null : messages.backupLacksDisks({ disks: listText(lacking) }),
-    isBackupNewer ? null : messages.mayHaveSyncedLater({ target }),
+    isReplicaOlderThan(replica, backupMs) ? null : messages.mayHaveSyncedLater({ target }),
+    messages.restorePrecautions({ node }),
   );
 }
 

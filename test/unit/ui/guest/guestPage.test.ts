@@ -120,6 +120,7 @@ describe('guest page', () => {
 
   const replicaTime = guestPageMessages.replicaTime({ target: 'pve2', time: formatDayAndTime(builtAtMs) });
   const noQuorum = { quorum: { state: 'notQuorate', votes: 1, expectedVotes: 3 } } as const;
+  const precautions = guestPageMessages.restorePrecautions({ node: 'pve1' });
   const restore = guestPageMessages.unmanagedNodeOffline({ node: 'pve1' });
   for (const [situation, fields, cluster, expected, needsCheck] of [
     ['is current', {}, {}, replicaTime, false],
@@ -153,24 +154,32 @@ describe('guest page', () => {
       }).ha;
       assert.ok(summary.includes(expected), summary);
       assert.equal(summary.includes(guestPageMessages.checkReplica()), needsCheck);
+      assert.equal(summary.includes(precautions), expected === restore);
     });
 
   const backupMs = builtAtMs - 6 * 3_600_000;
   const volume = 'tank:vm-103-disk-1';
   const listed = { targetVolumes: { tank: [volume] } };
-  for (const [situation, fields, verdict, source, isBackedUp] of [
-    ['the job is disabled', { isEnabled: false }, 'usable', 'backup', true],
-    ['the job keeps failing', { failCount: 50 }, 'usable', 'backup', true],
-    ['the job runs rarely', listed, 'usable', 'backup', true],
-    ['the backup is damaged', {}, 'damaged', 'replica', true],
-    ['the replica is newer', { lastSyncMs: builtAtMs }, 'usable', 'replica', true],
-    ['later syncs may have been missed', { nextSyncMs: backupMs - 1000 }, 'usable', 'choice', true],
-    ['a sync was hanging', { runningSinceMs: backupMs - 1000 }, 'usable', 'choice', true],
-    ['the last sync is only a stored one', { isEnabled: false, failCount: null }, 'usable', 'choice', true],
-    ['only the replica has a disk', listed, 'usable', 'choice', false],
-    ['only the replica may have a disk', { targetVolumes: { tank: null } }, 'usable', 'choice', false],
-    ['the backup is unchecked', {}, 'unknown', 'choice', true],
-    ['both lack a disk', {}, 'usable', 'backup', false],
+  for (const [situation, fields, verdict, source, isBackedUp, mayHaveSynced] of [
+    ['the job is disabled', { isEnabled: false }, 'usable', 'choice', true, false],
+    ['the job keeps failing', { failCount: 50 }, 'usable', 'choice', true, false],
+    ['the job runs rarely', listed, 'usable', 'choice', true, false],
+    ['the backup is damaged', {}, 'damaged', 'replica', true, false],
+    ['the replica is newer', { lastSyncMs: builtAtMs }, 'usable', 'replica', true, false],
+    ['later syncs may have been missed', { nextSyncMs: backupMs - 1000 }, 'usable', 'choice', true, true],
+    ['a sync was hanging', { runningSinceMs: backupMs - 1000 }, 'usable', 'choice', true, true],
+    [
+      'the last sync is only a stored one',
+      { isEnabled: false, failCount: null },
+      'usable',
+      'choice',
+      true,
+      true,
+    ],
+    ['only the replica has a disk', listed, 'usable', 'choice', false, false],
+    ['only the replica may have a disk', { targetVolumes: { tank: null } }, 'usable', 'choice', false, false],
+    ['the backup is unchecked', {}, 'unknown', 'choice', true, false],
+    ['both lack a disk', {}, 'usable', 'choice', false, false],
   ] as const)
     it(`advises a ${source} for a dead node's guest if ${situation}`, () => {
       const state = {
@@ -208,11 +217,12 @@ describe('guest page', () => {
       }).ha;
       const names = { node: 'pve1', target: 'pve2', time: formatDayAndTime(backupMs) };
       const expected = {
-        backup: guestPageMessages.unmanagedWithNewerBackup(names),
         replica: guestPageMessages.unmanagedWithReplica(names),
         choice: guestPageMessages.unmanagedWithBothSources(names),
       }[source];
-      assert.equal(summary.includes('scsi1'), source === 'choice' && !isBackedUp);
+      assert.equal(summary.includes('scsi1'), 'targetVolumes' in fields && !isBackedUp);
+      assert.equal(summary.includes(guestPageMessages.mayHaveSyncedLater(names)), mayHaveSynced);
+      assert.equal(summary.includes(precautions), source === 'choice');
       assert.ok(summary.startsWith(expected), summary);
     });
 

@@ -211,7 +211,10 @@ describe('the guest page after its node has failed', () => {
     const [title] = state;
     assert.ok(typeof title === 'object' && 'state' in title);
     assert.deepEqual([title.state.code, title.state.tone], [downGuestMessages.nodeOffline.code, 'fail']);
-    assert.equal(banners[0]?.reason, messages.unmanagedNodeOffline({ node: 'pve1' }));
+    assert.equal(
+      banners[0]?.reason,
+      `${messages.unmanagedNodeOffline({ node: 'pve1' })} ${messages.restorePrecautions({ node: 'pve1' })}`,
+    );
     assert.equal(buttons[0]?.disabledReason, availabilityMessages.guestNodeOffline());
   });
 
