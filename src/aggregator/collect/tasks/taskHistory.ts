@@ -10,7 +10,6 @@ import type { ListResult } from '../collector.ts';
 import type { KeyReadResult } from '../polling/keyedPoller.ts';
 import { KeyedPoller } from '../polling/keyedPoller.ts';
 import { TaskIndex } from './taskIndex.ts';
-import { hasTaskFailed } from './taskTypes.ts';
 
 /** The cluster's task list holds this many of each node's newest tasks. */
 export const listedTasksPerNode = 25;
@@ -160,8 +159,8 @@ export class TaskHistory {
     const hasGap =
       known === undefined || (tasks.length >= listedTasksPerNode && listed.sinceMs > known.untilMs);
     this.#coverage.set(node, hasGap ? listed : { ...known, untilMs: listed.untilMs });
-    // Where some tasks of a burst have failed, those that the list has dropped may have failed too.
-    if (hasGap && known !== undefined && tasks.some(hasTaskFailed)) this.#nodeLists.invalidate(node);
+    // The dropped tasks of a burst may have failed, or may explain why a guest has stopped.
+    if (hasGap && known !== undefined) this.#nodeLists.invalidate(node);
   }
 
   async #readNode(node: string): Promise<{ readonly readAtMs: number }> {
