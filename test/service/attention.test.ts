@@ -95,27 +95,6 @@ describe('what needs attention, through the aggregator', () => {
     );
   });
 
-  it('shows only their own rows on the pages of a guest and a node', async () => {
-    const { items } = await read();
-    const ofGuest = items.find(({ vmids }) => vmids.length > 0) ?? assert.fail();
-    const ofNode =
-      items.find(({ kind, cluster }) => kind === 'rebootPending' && cluster === 'lab') ?? assert.fail();
-    for (const [type, id, own, other] of [
-      ['proxbox.guest', `guest:main.${ofGuest.cluster}/${ofGuest.vmids[0]}`, ofGuest, ofNode],
-      ['proxbox.node', 'node:main.lab/pve2', ofNode, ofGuest],
-    ] as const) {
-      const page = createPage(mira.context, type, id) ?? assert.fail();
-      const shown = () => pageText(page.build(Date.now()));
-      try {
-        page.setVisible?.(true);
-        await mira.until(() => shown().includes(own.text));
-        assert.ok(!shown().includes(other.text));
-      } finally {
-        page.dispose();
-      }
-    }
-  });
-
   it('leads from a guest to its open request, or else to the guest', async () => {
     const open = async () => {
       await runPageAction(mira.context, { kind: 'request', id: 'guest:main.lab/150' });
@@ -202,6 +181,32 @@ describe('what needs attention, through the aggregator', () => {
         await mira.until(() => !isShown());
       });
     });
+  });
+
+  it('shows only their own rows on the pages of a guest and a node', async () => {
+    const guest = service.simulator.world.cluster('prod').world.guests.get(1001) ?? assert.fail();
+    guest.config.set('scsi5', 'ceph-vm:vm-1001-disk-5,backup=0,size=8G');
+    await mira.server.connection.refresh();
+    const { items } = await eventually(read, (found) =>
+      found.items.some(({ vmids }) => vmids.includes(1001)),
+    );
+    const ofGuest = items.find(({ vmids }) => vmids.includes(1001)) ?? assert.fail();
+    const ofNode =
+      items.find(({ kind, cluster }) => kind === 'rebootPending' && cluster === 'lab') ?? assert.fail();
+    for (const [type, id, own, other] of [
+      ['proxbox.guest', `guest:main.${ofGuest.cluster}/${ofGuest.vmids[0]}`, ofGuest, ofNode],
+      ['proxbox.node', 'node:main.lab/pve2', ofNode, ofGuest],
+    ] as const) {
+      const page = createPage(mira.context, type, id) ?? assert.fail();
+      const shown = () => pageText(page.build(Date.now()));
+      try {
+        page.setVisible?.(true);
+        await mira.until(() => shown().includes(own.text));
+        assert.ok(!shown().includes(other.text));
+      } finally {
+        page.dispose();
+      }
+    }
   });
 
   it('refuses to dismiss an item that does not exist', async () => {
