@@ -131,6 +131,11 @@ export async function hideToasts(): Promise<void> {
   await vscode.commands.executeCommand('notifications.hideToasts');
 }
 
+/** Hides our last pop-up if it would stay on the screen. A later one, such as the result of a fix, remains readable. */
+export async function hideStickyToast(): Promise<void> {
+  if (lastToast?.untilMs === Number.POSITIVE_INFINITY) await hideToasts();
+}
+
 /** Prompts for one line of text, and stays open when it loses focus. Resolves to `undefined` if the user cancels. */
 export function promptForText(options: vscode.InputBoxOptions): Thenable<string | undefined> {
   const { title, prompt, validateInput } = options;

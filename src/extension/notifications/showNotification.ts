@@ -5,7 +5,7 @@ import type { Logger } from '../../base/logger.ts';
 import { NotificationQueue } from '../../domain/notifications/notificationQueue.ts';
 import type { Notification } from '../../domain/notifications/notificationTypes.ts';
 import { hostMessages } from '../../ui/host/hostMessages.ts';
-import { hideToasts, showError, showInfo, showWarning } from '../dialogs.ts';
+import { hideStickyToast, showError, showInfo, showWarning } from '../dialogs.ts';
 import { getUserSetting } from '../settings/userSettings.ts';
 
 /** The critical notifications that the user has not closed. VS Code keeps their pop-ups on the screen. */
@@ -53,5 +53,5 @@ async function showNotification(logger: Logger, notification: Notification): Pro
 export function hideEndedNotifications(): void {
   if (openCritical.size === 0 || [...openCritical].some(({ isRelevant }) => isRelevant())) return;
   openCritical.clear();
-  void hideToasts();
+  void hideStickyToast();
 }
