@@ -2,7 +2,7 @@ import { defineMessages } from '../src/base/messageCatalog.ts';
 
 /** Texts that the webview adds to the content of a page. */
 export const webviewMessages = defineMessages('webview', {
-  loading: 'Loading…',
+  loading: 'Checking…',
   skipToContent: 'Skip to content',
   renderFailed:
     'This page is out of date because the latest data could not be displayed. Close and reopen the page. See the Proxbox log for details.',
@@ -13,7 +13,7 @@ export const webviewMessages = defineMessages('webview', {
   disabledButton: '{label} (unavailable): {reason}',
   filterList: 'Filter {list}',
   linkTarget: '({target})',
-  noData: 'Not recorded',
+  noData: 'Not checked',
   hasCritical: 'Has a critical alarm',
   hasWarning: 'Has a warning',
   navigation: 'Pages',

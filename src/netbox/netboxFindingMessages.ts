@@ -3,7 +3,7 @@ import { defineMessages } from '../base/messageCatalog.ts';
 /** Problems and notes of a NetBox comparison. Each is shown after the label of its object. */
 export const netboxFindingMessages = defineMessages('netboxFinding', {
   duplicateCluster: 'appears to be the same Proxmox cluster as {cluster}',
-  clusterNotPolled: 'not polled yet',
+  clusterNotPolled: 'not checked yet',
   clusterSkipped: 'The cluster was skipped. {reason}',
   noPluginEndpoint:
     "The plugin has no Proxmox endpoint for this cluster, so the plugin's records were skipped.",

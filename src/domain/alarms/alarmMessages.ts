@@ -9,7 +9,7 @@ export const alarmMessages = defineMessages('alarm', {
   previousAlarms: 'These alarms were active before the connection was lost: {alarms}.',
   serverTimeZone: 'Times are in {zone}.',
 
-  evaluationFailed: 'Alarms incomplete',
+  evaluationFailed: 'Some alarms not checked',
   evaluationFailedExplanation:
     'An internal error occurred while checking this cluster, so alarms may be missing. Error: "{error}".',
   evaluationFailedNextStep: 'Check the cluster in Proxmox. Report this problem, and include the log.',

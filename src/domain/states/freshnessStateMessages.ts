@@ -17,7 +17,7 @@ export const freshnessStateMessages = defineMessages('freshnessState', {
   noResponseYet: 'No response yet',
   loading: 'Checking…',
   loadingExplanation: 'The cluster is being loaded for the first time.',
-  neverLoaded: 'Never loaded',
+  neverLoaded: 'Not checked',
   paused: 'Paused',
   pausedExplanation: 'Updates are paused because no open view needs them.',
   connecting: 'Connecting',

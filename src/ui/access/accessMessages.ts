@@ -4,7 +4,6 @@ import { defineMessages } from '../../base/messageCatalog.ts';
 export const accessMessages = defineMessages('access', {
   title: 'Access',
   selectServer: 'Select an aggregator to manage its access',
-  loading: 'Loading keys and sessions…',
   notLoaded: 'Keys and sessions could not be loaded.',
   stale: 'These lists may be out of date.',
   connectionDisabled: 'The connection was disabled or removed.',
@@ -35,7 +34,6 @@ export const accessMessages = defineMessages('access', {
   browser: 'Browser',
   browserWithKey: 'Browser, key {id}',
   editor: 'Editor',
-  unknown: 'Not recorded',
   configured: 'Configuration file',
   keyLink: 'Keys of {name}',
   netboxLink: 'NetBox user {name}',

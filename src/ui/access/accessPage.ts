@@ -7,6 +7,7 @@ import { BasePage } from '../pages/basePage.ts';
 import { text, verdictBanner } from '../pages/blocks.ts';
 import type { PageContent, PageController } from '../pages/pageController.ts';
 import { PagePoller } from '../pages/pagePoller.ts';
+import { commonMessages } from '../text/commonMessages.ts';
 import { accessMessages as messages } from './accessMessages.ts';
 import { type AccessAction, accessActions, accessTables } from './accessTables.ts';
 import { describeKeys } from './describeKeys.ts';
@@ -51,7 +52,7 @@ export class AccessPage extends BasePage implements PageController {
   build(): PageContent {
     const { value: state, error } = this.#poller;
     const problem = state === null ? messages.notLoaded() : messages.stale();
-    const placeholder = error === null ? [{ id: 'loading', ...text(messages.loading()) }] : [];
+    const placeholder = error === null ? [{ id: 'loading', ...text(commonMessages.checking()) }] : [];
     const summary = state === null ? '' : summarize(state.list);
     return {
       tab: messages.title(),

@@ -7,6 +7,7 @@ import type { Line, ListColumn, ListRow, PageBlock, Span } from '../../contract/
 import { actorName } from '../../domain/text/actorName.ts';
 import { section, text } from '../pages/blocks.ts';
 import { lineText } from '../pages/pageText.ts';
+import { commonMessages } from '../text/commonMessages.ts';
 import { accessMessages as messages } from './accessMessages.ts';
 import { describeGrants } from './describeGrants.ts';
 
@@ -43,7 +44,7 @@ export function accessTables(list: AccessList, me: Me | null, filter: string): P
     ...list.keys.filter((key) => key.is_active).map((key) => keyRow(key, me)),
     ...list.configured_keys.map((key) => ({
       id: key.id,
-      cells: [...keyCells(key, me), messages.configured(), messages.unknown(), messages.never(), ''],
+      cells: [...keyCells(key, me), messages.configured(), commonMessages.unknown(), messages.never(), ''],
     })),
   ];
   return [

@@ -3,8 +3,7 @@ import { defineMessages } from '../../base/messageCatalog.ts';
 /** Texts of the Activity view and the audit journal. */
 export const activityMessages = defineMessages('activity', {
   empty: 'Runs and long-running tasks appear here.',
-  connectionUnavailable: '{connection}: activity unavailable',
-  unavailable: 'Unavailable',
+  connectionUnavailable: '{connection}: activity not checked',
   refreshHint: 'Refresh to try again.',
   applyRun: 'Apply {count} {count:change|changes} to {cluster}',
   operationRun: '{operation} on {cluster}',
@@ -35,12 +34,11 @@ export const activityMessages = defineMessages('activity', {
     'Run Verify Audit Journal to check for changed or deleted entries. Run Export Audit Journal to save all entries.',
   journalEmpty: 'This server has not recorded any actions yet.',
   journalTruncated: 'Older entries are not shown. Run Export Audit Journal to get all entries.',
-  timeNotReported: 'Time not reported',
+  timeNotReported: 'Time not checked',
 
   approvalsTitle: 'Approvals',
   entryColumn: 'Entry',
   detailsColumn: 'Details',
-  waitingForServer: 'Waiting for the server…',
   pause: 'Pause',
   resume: 'Resume',
   cancelRemaining: 'Cancel Remaining Steps',

@@ -51,13 +51,7 @@ export function activityRows(
           messageRow(
             `failure/${connectionId}`,
             activityMessages.connectionUnavailable({ connection: plainText(connectionName, 60) }),
-            stateView(
-              activityMessages.unavailable,
-              'unknown',
-              'warning',
-              failure,
-              activityMessages.refreshHint(),
-            ),
+            stateView(commonMessages.unknown, 'unknown', 'warning', failure, activityMessages.refreshHint()),
             failure,
           ),
         ],

@@ -4,6 +4,7 @@ import type { ChangesPoller } from '../changes/changesPoller.ts';
 import { BasePage } from '../pages/basePage.ts';
 import { text } from '../pages/blocks.ts';
 import type { PageContent, PageController, PageServices } from '../pages/pageController.ts';
+import { commonMessages } from '../text/commonMessages.ts';
 import { activityMessages as messages } from './activityMessages.ts';
 
 import { ChangeList } from './changeList.ts';
@@ -26,7 +27,7 @@ class ApprovalsPage extends BasePage implements PageController {
 
   build(): PageContent {
     const title = messages.approvalsTitle();
-    const block = this.#list.isLoaded ? this.#list.build(title) : text(messages.waitingForServer());
+    const block = this.#list.isLoaded ? this.#list.build(title) : text(commonMessages.checking());
     return {
       tab: title,
       title,

@@ -57,7 +57,6 @@ export const alarmViewMessages = defineMessages('alarmView', {
   unresolvedHint:
     'The alarm is no longer active, but the problem may not be resolved. Another alarm has superseded it, or the data is unavailable.',
   peakSummary: 'At peak severity',
-  loadingHistory: 'Loading the history…',
   noHistory: 'No alarms were recorded in this time range.',
   noServer: 'The history cannot be loaded because no matching server is connected.',
   historyUnsupported: '{connection} does not provide an alarm history. Connect to an up-to-date aggregator.',

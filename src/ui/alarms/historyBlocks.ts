@@ -44,7 +44,7 @@ export function historyBlocks(
   filter: AlarmFilter,
   expanded: ExpandedRows,
 ): PageBlock[] {
-  if (histories === null) return [{ id: 'empty', ...text(messages.loadingHistory()) }];
+  if (histories === null) return [{ id: 'empty', ...text(commonMessages.checking()) }];
   if (histories.length === 0) return [{ id: 'empty', ...text(messages.noServer()) }];
   const active = new Map(model.alarms.all().map((alarm) => [alarm.id, alarm]));
   const loaded = histories.flatMap((history) => entriesOf(model, history, active));

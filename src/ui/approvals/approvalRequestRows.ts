@@ -13,6 +13,7 @@ import { type ListRow, messageRow } from '../changes/listRow.ts';
 import { formatGuestLabel } from '../changes/planText.ts';
 import { actionMessagesOf, withSnapshot } from '../changes/requestActions.ts';
 import { taskOfRequest } from '../changes/taskLogText.ts';
+import { commonMessages } from '../text/commonMessages.ts';
 import { descriptionAndTooltip } from '../tree/rowDescription.ts';
 import { stateFact } from '../tree/shortLabels.ts';
 import { approvalRuleState } from './approvalRules.ts';
@@ -174,13 +175,7 @@ function identityRows(snapshot: ChangesSnapshot): ListRow[] {
       messageRow(
         `failure/${connectionId}`,
         approvalViewMessages.serverUnavailable({ connection: name }),
-        stateView(
-          approvalViewMessages.unavailable,
-          'unknown',
-          'warning',
-          failure,
-          approvalViewMessages.refreshView(),
-        ),
+        stateView(commonMessages.unknown, 'unknown', 'warning', failure, approvalViewMessages.refreshView()),
         failure,
       ),
     );

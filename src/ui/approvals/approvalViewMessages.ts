@@ -5,7 +5,6 @@ export const approvalViewMessages = defineMessages('approvalView', {
   empty: 'No pending approvals',
   badge: '{count} {count:request is|requests are} waiting for your approval or for execution',
   serverUnavailable: '{connection} is unavailable',
-  unavailable: 'Unavailable',
   refreshView: 'Refresh the view.',
   groupMine: 'Needs my approval',
   groupOthers: 'Waiting for others',
@@ -67,7 +66,7 @@ export const approvalViewMessages = defineMessages('approvalView', {
   rejectedCount: '{count} {count:request|requests} rejected.',
   rejectedSome: '{rejected} of {count} requests rejected.',
 
-  snapshotAgeUnknown: 'Creation time unknown',
+  snapshotAgeUnknown: 'Time not checked',
   snapshotIncludesRam: '{age}, includes RAM',
   snapshotLoss: 'Data written since this snapshot will be lost.',
 

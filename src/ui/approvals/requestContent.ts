@@ -27,6 +27,7 @@ import {
   verdictBanner,
 } from '../pages/blocks.ts';
 import type { PageContent } from '../pages/pageController.ts';
+import { commonMessages } from '../text/commonMessages.ts';
 import { approvalRuleState } from './approvalRules.ts';
 import { approvalViewMessages } from './approvalViewMessages.ts';
 import { requestBanners } from './requestBanners.ts';
@@ -81,7 +82,7 @@ export function requestContent(input: RequestPageInput): PageContent {
       summary: '',
       blocks: [
         failure === null
-          ? { id: 'loading', ...text([{ muted: requestPageMessages.loading() }]) }
+          ? { id: 'loading', ...text([{ muted: commonMessages.checking() }]) }
           : bannerBlock(
               verdictBanner(
                 'verdict',

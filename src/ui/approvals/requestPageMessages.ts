@@ -3,7 +3,6 @@ import { defineMessages } from '../../base/messageCatalog.ts';
 /** Texts of the page of an approval request. */
 export const requestPageMessages = defineMessages('requestPage', {
   notLoaded: 'This request has not been loaded yet.',
-  loading: 'Loading the request…',
   loadFailed: 'The request could not be loaded.',
   requestedBy: 'Requested by {user}.',
   requestedByWithAge: 'Requested by {user} {age} ago.',
@@ -68,7 +67,7 @@ export const requestPageMessages = defineMessages('requestPage', {
   checkingBackups: 'Checking for backups…',
   waitForBackups: 'Wait for the result before you continue.',
   lastBackup: 'Last backup: {age} ago on {storage}',
-  lastBackupUnknownAge: 'Last backup: on {storage}, time unknown',
+  lastBackupUnknownAge: 'Last backup: on {storage}, time not checked',
   unknownStorage: 'an unknown storage',
   volumeInUse: 'Another guest uses these disks',
   volumeUseUnknown: 'Other guests may use these disks',

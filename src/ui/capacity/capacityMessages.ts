@@ -66,6 +66,5 @@ export const capacityMessages = defineMessages('capacity', {
   fullWithinDay: 'Growing by {size} per day, full within a day',
   fullInDays: 'Growing by {size} per day, full in about {days} {days:day|days}',
   usageHistory: 'Usage history',
-  loadingHistory: 'Loading usage history…',
   noHistory: 'No data was recorded for this period.',
 });

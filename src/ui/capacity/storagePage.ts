@@ -301,7 +301,7 @@ function growthBlock(
     growthError !== null
       ? text([{ muted: readErrorText(growthError) }])
       : growthTimeframe !== timeframe
-        ? text([{ muted: capacityMessages.loadingHistory() }])
+        ? text([{ muted: commonMessages.checking() }])
         : points.length === 0
           ? text([{ muted: capacityMessages.noHistory() }])
           : null;

@@ -143,7 +143,7 @@ class DataLossPage extends BasePage implements PageController {
     const clusters = model
       .clusters()
       .map((other) => ({ value: other.id, label: clusterDisplayName(model, other) }));
-    const waiting = entry === undefined ? messages.clusterMissing() : messages.loading();
+    const waiting = entry === undefined ? messages.clusterMissing() : commonMessages.checking();
     const failure = error && warningNotice(messages.failed(), requestErrorText(error, entry?.connection));
     // An old prediction is not shown, because it may be too good.
     const prediction = error === null ? value : null;

@@ -11,7 +11,6 @@ export const dataLossPageMessages = defineMessages('dataLossPage', {
   clusterSubject: 'cluster {cluster}',
   storageSubject: 'storage {storage}',
   serverSubject: 'backup server {server}',
-  loading: 'Reading disks and backups…',
   failed: 'The prediction could not be loaded.',
   alsoLost: 'Lost with it',
   affected: 'Affected guests',

@@ -8,7 +8,7 @@ import type {
 } from '../../contract/intent/guidedChanges.ts';
 import { operationButton } from '../../domain/text/operationButtons.ts';
 import type { FormFields, InputParser } from '../forms/formFields.ts';
-import { formMessages } from '../forms/formMessages.ts';
+import { commonMessages } from '../text/commonMessages.ts';
 import { creationMessages as messages } from './creationMessages.ts';
 import { editMessages } from './editMessages.ts';
 import {
@@ -169,7 +169,8 @@ function locationFields(
   const nodes = placement?.nodes ?? [];
   const suggested = {
     value: '',
-    label: nodes[0] === undefined ? formMessages.loading() : messages.suggestedNode({ node: nodes[0].value }),
+    label:
+      nodes[0] === undefined ? commonMessages.checking() : messages.suggestedNode({ node: nodes[0].value }),
   };
   const nodeName = fields.select('node', {
     label: messages.node(),
@@ -189,7 +190,7 @@ function locationFields(
   const unset = {
     value: '',
     label:
-      node === undefined ? formMessages.loading() : isClone ? messages.sameAsTemplate() : messages.none(),
+      node === undefined ? commonMessages.checking() : isClone ? messages.sameAsTemplate() : messages.none(),
   };
   const storage = isLinkedClone
     ? undefined

@@ -21,7 +21,7 @@ export const editMessages = defineMessages('guestEdit', {
   editLink: 'Edit…',
   resizeLink: 'Resize…',
   selectGuest: 'Select a guest to edit',
-  loadingSettings: 'Loading the settings for {guest}',
+  loadingSettings: 'Checking the settings of {guest}',
   tooManyGuests: 'You can edit tags for up to {max} guests at once. Select fewer guests.',
 
   name: 'Name',
@@ -49,7 +49,7 @@ export const editMessages = defineMessages('guestEdit', {
   hostnamePrompt: 'Enter the new hostname. A running container will use it after its next start.',
   onbootPrompt: 'Start the guest when its node boots?',
 
-  loadingNode: 'Loading the storages and bridges of {node}',
+  loadingNode: 'Checking the storages and bridges of {node}',
   onlyForVms: '"{title}" is available only for VMs. Select a VM.',
   noStorages:
     'The API token cannot see an available storage with the content type {content} on {node}. Check the storages in Proxmox.',

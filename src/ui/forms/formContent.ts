@@ -5,6 +5,7 @@ import type { StateView, Tone } from '../../contract/stateView.ts';
 import { notReportedState } from '../../domain/states/states.ts';
 import { lines, pageButton, text, verdictBanner } from '../pages/blocks.ts';
 import type { PageContent } from '../pages/pageController.ts';
+import { commonMessages } from '../text/commonMessages.ts';
 import type { FormPlanView } from './form.ts';
 import type { FormFields } from './formFields.ts';
 import { formMessages as messages } from './formMessages.ts';
@@ -33,7 +34,7 @@ export function formContent(planner: FormPlanner, page: FormPageState): PageCont
   const picture = planner.currentCheck()?.plan?.view().picture;
   const placeholder =
     planner.loadFailure === null && !planner.isSubjectMissing
-      ? [{ id: 'loading', ...text([{ muted: messages.loading() }]) }]
+      ? [{ id: 'loading', ...text([{ muted: commonMessages.checking() }]) }]
       : [];
   return {
     tab: form === null ? title : `${title}: ${form.subtitle}`,

@@ -4,7 +4,6 @@ import { defineMessages } from '../../base/messageCatalog.ts';
 export const formMessages = defineMessages('form', {
   general: 'General',
   plan: 'Plan',
-  loading: 'Loading…',
   checking: 'Checking…',
   submitting: 'Submitting…',
   incomplete: 'Incomplete',

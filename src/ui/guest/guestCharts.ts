@@ -58,7 +58,7 @@ export function chartTiles({ guest, load }: Pick<GuestPageModel, 'guest' | 'load
       return value === null ? undefined : format(value);
     });
     if (first === undefined || second === undefined)
-      return load.isLoading ? messages.loading() : commonMessages.unknown();
+      return load.isLoading ? commonMessages.checking() : commonMessages.unknown();
     return (current === null ? messages.averageRates : messages.rates)({ first, second });
   };
   return tiles(
@@ -86,7 +86,7 @@ export function loadTable(points: readonly LoadPoint[]): PageBlock {
   const cellsOf = (point: LoadPoint): string[] =>
     metrics.map(({ read, format }) => {
       const value = read(point);
-      return value === null ? messages.noData() : format(value);
+      return value === null ? commonMessages.unknown() : format(value);
     });
   return {
     id: 'loadTable',

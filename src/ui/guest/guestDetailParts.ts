@@ -86,7 +86,7 @@ function oldestSnapshot(
   rows: readonly GuestSnapshotRow[] | null,
 ): Omit<Fact, 'label'> {
   if (rows === null)
-    return { value: result.state === 'loading' ? guestPageMessages.loading() : commonMessages.unknown() };
+    return { value: result.state === 'loading' ? commonMessages.checking() : commonMessages.unknown() };
   const oldest = rows.findLast(({ takenAtSeconds }) => takenAtSeconds !== null) ?? rows.at(-1);
   if (oldest === undefined) return { value: commonMessages.none() };
   const name = plainText(oldest.name, 40);
@@ -207,7 +207,7 @@ function loadingNotice(result: GuestDetailResult): string {
     ? guestPageMessages.sectionUnavailable({
         reason: explainFleetError(result.error, { connectionName: '' }).summary,
       })
-    : guestPageMessages.loading();
+    : commonMessages.checking();
 }
 
 function errorNotice(error: FleetError, cachedAtMs: number | null): string {

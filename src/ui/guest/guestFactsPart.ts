@@ -309,7 +309,7 @@ function replicationState(job: GuestReplication, formatAgo: (seconds: number) =>
 
 /** Returns the fact for a value that is still loading, or that could not be loaded. */
 export function unavailableFact(label: string, error: FleetError | null): Fact {
-  if (error === null) return { label, value: guestPageMessages.loading() };
+  if (error === null) return { label, value: commonMessages.checking() };
   const state = unavailableState(error);
   return { label, value: state.label, state };
 }

@@ -25,8 +25,7 @@ export const guestPageMessages = defineMessages('guestPage', {
   openNeighbor: 'Open {guest}',
   openInProxmox: 'Open in Proxmox',
 
-  loading: 'Checking…',
-  unavailable: 'Unavailable: {reason}',
+  unavailable: 'Not checked: {reason}',
   notSupportedByServer: 'Not supported by this server',
   sectionUnavailable: 'This section could not be loaded: {reason}',
   nodeOffline: 'This data cannot be loaded while {node} is offline or unreachable.',
@@ -129,7 +128,7 @@ export const guestPageMessages = defineMessages('guestPage', {
     'Some backups may be missing, because a node or storage did not respond or is not visible to the API token.',
   newerBackupPossible: 'A newer backup may exist.',
   backupAgeOnStorage: '{age} on {storage}',
-  backupTimeUnknown: 'Unknown time',
+  backupTimeUnknown: 'Time not checked',
   testRestore: 'Test Restore…',
   restoreBackup: 'Restore Backup…',
   restore: 'Restore…',
@@ -179,7 +178,7 @@ export const guestPageMessages = defineMessages('guestPage', {
   replicationNotReported: 'The result of the replication job was not reported.',
 
   loadTitle: 'Load',
-  loadingTimeframe: 'Loading data for the last {timeframe}…',
+  loadingTimeframe: 'Checking the last {timeframe}…',
   noLoadData: 'No load data was recorded in the last {timeframe}.',
   chartData: 'Chart data',
   networkRates: 'Network in / out',
@@ -192,7 +191,6 @@ export const guestPageMessages = defineMessages('guestPage', {
   rates: '{first} / {second}',
   averageRates: '{first} / {second} (avg.)',
   time: 'Time',
-  noData: 'Not checked',
 
   snapshotsTitle: 'Snapshots',
   snapshotsNotReported: 'Snapshots were not reported.',

@@ -38,7 +38,10 @@ function mutedCell(text: string, hint: string | null): GridCell {
 
 const notApplicableCell = (hint: string): GridCell => mutedCell('–', hint);
 /** The columns with figures are too narrow for words. */
-const unknownFigureCell = (hint: string): GridCell => mutedCell('?', hint);
+const unknownFigureCell = (hint: string): GridCell => ({
+  line: [{ icon: 'question', tone: 'unknown', label: commonMessages.unknown() }],
+  hint,
+});
 const unknownCell = (reason: string | null): GridCell => mutedCell(commonMessages.unknown(), reason);
 
 /** Returns the cell of a guest that the server has not reported details for. */
@@ -160,8 +163,9 @@ export function polledUsageOf(
 
 function noPolledUsageCell(row: GuestRow, reason: string): GridCell {
   if (!row.isCurrent || row.guest.status === 'stopped') return noUsageCell(row);
-  return row.owner.usage == null
-    ? unknownFigureCell(missingCell(row.owner.usage).hint)
+  if (row.owner.usage === undefined) return mutedCell('…', commonMessages.checking());
+  return row.owner.usage === null
+    ? unknownFigureCell(messages.detailsNotLoaded())
     : notApplicableCell(reason);
 }
 

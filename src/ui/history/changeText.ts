@@ -29,7 +29,7 @@ export function whoText(entry: HistoryEntry): string {
   return (
     actor ??
     user ??
-    (isChange(entry) && !entry.subject.startsWith(activationPrefix) ? messages.userUnknown() : '')
+    (isChange(entry) && !entry.subject.startsWith(activationPrefix) ? commonMessages.unknown() : '')
   );
 }
 

@@ -125,7 +125,7 @@ export function eventTable(input: HistoryInput): TableModel {
     title: historyPageMessages.eventsTitle(),
     columns: isSingleCluster ? columns : [...columns.slice(0, 1), clusterColumn, ...columns.slice(1)],
     rows,
-    emptyText: snapshot.isLoading ? historyPageMessages.loading() : emptyText,
+    emptyText: snapshot.isLoading ? commonMessages.checking() : emptyText,
     notice: snapshot.hasMore ? historyPageMessages.olderNotLoaded() : null,
     sortedBy: 'time',
     groupings: [

@@ -86,7 +86,7 @@ export function historyContent(input: HistoryInput, events: TableSource): PageCo
                 pageButton(
                   'more',
                   historyPageMessages.loadOlder(),
-                  snapshot.isLoading ? historyPageMessages.loading() : null,
+                  snapshot.isLoading ? commonMessages.checking() : null,
                 ),
               ),
             },

@@ -28,7 +28,6 @@ export const historyPageMessages = defineMessages('historyPage', {
   statesTitle: 'State history',
   recordingStartedAt: 'Recording started at {time}.',
   loadOlder: 'Load Older Events',
-  loading: 'Loading events…',
   moreGuests:
     'Events for {count} more {count:guest|guests} are listed in the table. Select a guest or a shorter time range.',
 
@@ -102,7 +101,6 @@ export const historyPageMessages = defineMessages('historyPage', {
   settings: 'Guest settings',
   actions: 'Actions in Proxbox',
   aggregator: 'Aggregator',
-  userUnknown: 'Not recorded',
   containerUserUnknown: 'Proxmox does not record who changes the settings of a container.',
   vmUserUnknown:
     'No line of the cluster log explains this change. A task may have made it, the file may have been edited, or the token may lack Sys.Syslog on /.',

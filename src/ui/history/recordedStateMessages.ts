@@ -78,7 +78,7 @@ export const recordedStateMessages = defineMessages('recordedState', {
   newStateNotReported: 'The new state was not reported.',
   changedAtUnknownTime: 'Changed at an unknown time',
   changedAtUnknownTimeExplanation: 'The change was detected after it occurred.',
-  notRecorded: 'Not recorded',
+  notRecorded: 'Not checked',
   notRecordedExplanation: 'The history does not go back this far.',
   unknown: 'Not checked',
   unknownExplanation: 'No data is available for this period.',

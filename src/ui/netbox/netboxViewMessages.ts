@@ -8,7 +8,7 @@ export const netboxViewMessages = defineMessages('netboxView', {
   notConfigured: 'NetBox is not configured for this connection.',
   connectionDisabled: 'The connection is disabled.',
 
-  unavailable: 'Unavailable',
+  unavailable: 'Not checked',
   unavailableNextStep: 'Fix the problem, then compare again.',
   updating: 'Updating',
   updatingWithProgress: 'Updating ({done} of {total})',

@@ -37,7 +37,7 @@ export function mutedText(sentence: string): TextBlock {
 /** Returns the notices that explain why a result is missing, stale or incomplete. */
 export function partNotices({ data, readAtMs, errorText, omittedRows }: PartResult<unknown>): Block[] {
   if (errorText !== null) return [warningNotice(errorText, staleDataText(readAtMs))];
-  if (data === null) return [mutedText(messages.loading())];
+  if (data === null) return [mutedText(commonMessages.checking())];
   return omittedRows > 0 ? [warningNotice(messages.omittedRows({ count: omittedRows }))] : [];
 }
 

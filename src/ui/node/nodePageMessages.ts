@@ -32,7 +32,6 @@ export const nodePageMessages = defineMessages('nodePage', {
   openInProxmox: 'Open in Proxmox',
   reveal: 'Reveal in Tree',
 
-  loading: 'Checking…',
   notLoaded: 'Not checked',
   statusFailed: 'The node status could not be loaded.',
   loadFailed: 'The load history could not be loaded.',

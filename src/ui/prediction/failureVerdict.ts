@@ -152,7 +152,8 @@ function countAlreadyDown({ unmanaged, resources, alreadyOffline }: WhatIf): num
 
 function quorumText({ remainsQuorate, votesAfter, neededVotes }: WhatIf['quorum']): string {
   if (remainsQuorate === null) return messages.quorumUnknown();
-  if (votesAfter === null) return remainsQuorate ? messages.quorumHolds() : messages.quorumLost();
-  const params = { votes: votesAfter, needed: neededVotes ?? '?' };
+  if (votesAfter === null || neededVotes === null)
+    return remainsQuorate ? messages.quorumHolds() : messages.quorumLost();
+  const params = { votes: votesAfter, needed: neededVotes };
   return remainsQuorate ? messages.quorumHoldsWithVotes(params) : messages.quorumLostWithVotes(params);
 }

@@ -9,7 +9,7 @@ export const restoreViewMessages = defineMessages('restoreView', {
   noneVisible: 'No backups could be listed. {reason}',
   selectBackup: 'Select a backup, or type a name, VMID or date',
   deletedGuest: 'Deleted guest',
-  unknownTime: 'Unknown date',
+  unknownTime: 'Time not checked',
   age: '{age} ago',
   storageOnNode: '{storage} on {node}',
   verified: 'Verified',

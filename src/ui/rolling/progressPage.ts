@@ -16,6 +16,7 @@ import { pageButton, text } from '../pages/blocks.ts';
 import { staleDataText, warningNotice } from '../pages/dataNotices.ts';
 import type { PageContent, PageController, PageServices } from '../pages/pageController.ts';
 import { PagePoller } from '../pages/pagePoller.ts';
+import { commonMessages } from '../text/commonMessages.ts';
 import { progressBlocks } from './progressBlocks.ts';
 import { expandInput } from './rollingBlocks.ts';
 import { formatRollingError } from './rollingErrors.ts';
@@ -62,7 +63,7 @@ export class ProgressPage extends BasePage implements PageController {
     const isStale = this.#poller.error !== null;
     const notice = warningNotice(messages.loadFailed(), this.#failure, staleDataText(polled?.atMs ?? null));
     if (polled === null) {
-      const blocks = [{ id: 'notice', ...(isStale ? notice : text([{ muted: messages.loading() }])) }];
+      const blocks = [{ id: 'notice', ...(isStale ? notice : text([{ muted: commonMessages.checking() }])) }];
       const title = messages.title();
       return { tab: title, title, subtitle: '', state: '', buttons: [], banners: [], summary: '', blocks };
     }

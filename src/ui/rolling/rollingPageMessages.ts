@@ -66,7 +66,6 @@ export const rollingPageMessages = defineMessages('rollingPage', {
   resume: 'Resume',
   cancel: 'Cancel Run…',
   skip: 'Skip Step…',
-  loading: 'Loading…',
   loadFailed: 'The rolling update could not be loaded.',
   startedBy: 'Started by {actor}',
   progress: '{done} of {total} {total:node|nodes} done',

@@ -52,7 +52,7 @@ describe('the message catalogs', () => {
 
   it('label missing data only as being checked or as not checked', () => {
     const synonyms =
-      /^(?:\{count\} )?(?:unknown|uncertain|data incomplete|not (?:loaded|reported|run)(?: yet)?)$/i;
+      /^(?:\{count\} )?(?:\?|unknown|uncertain|no data|loading[^{]*…|(?:\w+ )*(?:data|status) (?:incomplete|unavailable)|(?:\w+ )?(?:not|never) (?:loaded|polled|recorded|reported|run)(?: yet)?)$/i;
     const offenders = messages().filter(
       ({ code, template }) => synonyms.test(template) && !code.startsWith('cliRecord.'),
     );

@@ -2,17 +2,17 @@ import { defineMessages } from '../../../base/messageCatalog.ts';
 
 /** Alarms that the aggregator raises about its own evaluation. */
 export const alarmEngineMessages = defineMessages('alarmEngine', {
-  notPolled: 'Not polled yet',
+  notPolled: 'Checking the cluster…',
   unconfirmed: 'Not confirmed as resolved: {summary}',
   unconfirmedExplanation:
     'The data that raised this alarm is no longer available, so the problem may still exist.',
   notPolledExplanation: 'The cluster has not responded yet, so its alarms are unknown.',
-  backupsNotLoaded: 'Backups not loaded yet',
+  backupsNotLoaded: 'Checking backups…',
   backupsNotLoadedExplanation:
     'The backup jobs and tasks are still loading, so backup alarms may be missing.',
-  cephNotPolled: 'Ceph not polled yet',
+  cephNotPolled: 'Checking Ceph…',
   cephNotPolledExplanation: 'Ceph has not responded yet, so Ceph alarms may be missing.',
-  disksNotLoaded: 'Disks not loaded yet',
+  disksNotLoaded: 'Checking disks…',
   disksNotLoadedExplanation: 'The disks and ZFS pools are still loading, so disk alarms may be missing.',
   retryHint: 'Try again in a few seconds.',
 });

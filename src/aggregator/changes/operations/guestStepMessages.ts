@@ -62,7 +62,7 @@ export const guestStepMessages = defineMessages('guestStep', {
   snapshotExists: '{guest} already has a snapshot named {name}. Choose another name.',
   snapshotsUnsupported: 'The storage used by {guest} does not support snapshots. Create a backup instead.',
   noSnapshots: 'The guest has no snapshots.',
-  snapshotTimeUnknown: 'time unknown',
+  snapshotTimeUnknown: 'time not checked',
   snapshotAge: '{age} ago',
   snapshotWithMemory: 'includes RAM',
   formatWithoutSnapshots:

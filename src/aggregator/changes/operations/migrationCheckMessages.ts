@@ -24,7 +24,7 @@ export const migrationCheckMessages = defineMessages('migrationCheck', {
   liveMigration: 'live migration',
   copiesDisks: 'local disks will be copied',
   copiesChanges: 'only changes since the last replication will be copied',
-  memoryUnknown: 'free memory unknown',
+  memoryUnknown: 'free memory not checked',
   memoryInsufficient: 'needs {size} more memory',
   memoryFree: '{size} of memory left',
 

@@ -20,7 +20,7 @@ export const monitoringKinds = {
     notification: { kind: 'connectivity', settleMs: 60_000 },
   },
   statusUnavailable: {
-    name: 'Guest status missing',
+    name: 'Guest status not checked',
     shortLabel: 'Status missing',
     description:
       'The list of guests and storages has been unreadable for a minute (critical), or some guests have no status (warning).',
@@ -46,7 +46,7 @@ export const monitoringKinds = {
     notification: { kind: 'connectivity', settleMs: 0 },
   },
   evaluationFailed: {
-    name: 'Alarms incomplete',
+    name: 'Some alarms not checked',
     description: "A bug prevented part of the cluster's evaluation.",
     severities: ['warning'],
     area: 'monitoring',
@@ -67,7 +67,7 @@ export const monitoringKinds = {
     isUrgentWarning: true,
   },
   haStatusIncomplete: {
-    name: 'HA status missing',
+    name: 'HA status not checked',
     description:
       'The HA status is incomplete, or HA rules, groups or votes have been unreadable for a minute.',
     severities: ['warning'],
@@ -78,7 +78,7 @@ export const monitoringKinds = {
     channelSettleMs: 60_000,
   },
   tasksUnavailable: {
-    name: 'Tasks unavailable',
+    name: 'Tasks not checked',
     description:
       'The task list has been unreadable for a minute, so crashes cannot be distinguished from shutdowns.',
     severities: ['warning'],

@@ -3,7 +3,7 @@ import type { KindDescription } from './kindDefinition.ts';
 /** The kinds of alarms that the aggregator raises about itself. They read no cluster data and belong to no outage. */
 export const serverKinds = {
   dataPending: {
-    name: 'Data pending',
+    name: 'Still checking',
     description:
       'A cluster has not been read completely yet. The alarm appears only in API responses and is not stored.',
     severities: ['warning'],

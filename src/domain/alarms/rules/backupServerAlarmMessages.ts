@@ -18,7 +18,7 @@ export const backupServerAlarmMessages = defineMessages('backupServerAlarm', {
     'A hosted server needs no action. On your own server, grant the roles Audit on / and RemoteAudit on /remote.',
   notChecked: 'Backup server {server} is not fully checked',
   notCheckedNextStep: 'Until this is corrected, the alarms of the hidden parts do not change.',
-  pending: 'Backup server {server} has not been read yet',
+  pending: 'Checking backup server {server}…',
   pendingExplanation: 'Its alarms may be missing from this response.',
   pendingNextStep: 'Try again in a few seconds.',
 

@@ -10,7 +10,7 @@ export const connectivityAlarmMessages = defineMessages('connectivityAlarm', {
   hostOffExplanation:
     'The host is unreachable and marked as intentionally off. No guests were running on it.',
   hostOffNextStep: 'Remove the mark if the host should be running.',
-  noData: 'No data',
+  noData: 'No new data',
   showRecoveryList: 'Show Recovery List',
   recoveryNextStep:
     'If the hardware is lost, its recovery list ("proxbox what-if-lost --cluster {cluster}") shows what can be restored.',
@@ -24,15 +24,15 @@ export const connectivityAlarmMessages = defineMessages('connectivityAlarm', {
   lastSeenQuorate: 'last seen quorate',
   lastSeenWithoutQuorum: 'last seen without quorum',
   lastSeenPartitioned: 'last seen partitioned',
-  haIncomplete: 'HA status incomplete',
+  haIncomplete: 'HA status not checked',
   haResourcesUnknown: '{count} HA {count:resource|resources} not checked',
   haResourcesUnknownExplanation: 'The state of these HA resources was not reported.',
   haIncompleteNextStep: 'Try refreshing. If the problem persists, see the Proxbox log.',
-  statusUnavailable: 'Guest and storage status unavailable',
+  statusUnavailable: 'Guests and storage not checked',
   statusUnavailableExplanation:
     'The list of guests and storages cannot be read, so stopped guests and full storages cannot be detected.',
   statusUnavailableNextStep: 'Check pveproxy, pvestatd and pve-cluster on the connected node.',
-  guestStatusIncomplete: 'Guest status incomplete',
+  guestStatusIncomplete: 'Guest status not checked',
   guestsWithoutStatusExplanation:
     'Proxmox is not reporting a valid status for these guests, so they may be down.',
   askAboutNodes: 'Ask your Proxmox administrator to check {nodes}, which may be offline.',
@@ -44,7 +44,7 @@ export const connectivityAlarmMessages = defineMessages('connectivityAlarm', {
   unlistedExplanation:
     'Proxmox no longer lists {names}, and has not confirmed a deletion. New problems there cannot be detected, and earlier alarms stay unresolved.',
   unlistedNextStep: "Restore the token's privileges. If the change is intended, acknowledge this alarm.",
-  tasksUnavailable: 'Task list unavailable',
+  tasksUnavailable: 'Tasks not checked',
   tasksUnavailableExplanation:
     'The task list cannot be read, so crashed guests and failed backups cannot be detected.',
   readError: 'The request failed: {error}',

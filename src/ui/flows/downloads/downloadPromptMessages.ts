@@ -5,7 +5,7 @@ export const downloadPromptMessages = defineMessages('downloadPrompt', {
   selectCluster: 'Select the cluster to download to',
   selectNode: 'Select the node that will download the file',
   noNodes: 'No node of this cluster is online. Try again later.',
-  loadingCatalog: 'Loading the template catalog of {node}',
+  loadingCatalog: 'Checking the template catalog of {node}',
   selectTemplate: 'Select a template',
   emptyCatalog: 'The catalog is empty. Run "pveam update" on {node}, or enter a URL.',
   fromUrl: 'Enter a URL…',

@@ -8,6 +8,7 @@ import { openGuestsPage } from '../../../../src/ui/guestTable/guestsPage.ts';
 import { guestTableMessages as messages } from '../../../../src/ui/guestTable/guestTableMessages.ts';
 import { ClusterRowCache } from '../../../../src/ui/overview/clusterRowCache.ts';
 import { searchFleet } from '../../../../src/ui/search/search.ts';
+import { commonMessages } from '../../../../src/ui/text/commonMessages.ts';
 import {
   buildError,
   buildFleet,
@@ -128,7 +129,7 @@ describe('the guest table', () => {
     connection.change({ nodes: [buildOfflineNode('pve3', builtAtMs)] });
     assert.deepEqual((await shown.settle()).vmids, [102]);
     assert.equal(shown.grid.rows[0]?.tone, 'fail');
-    assert.ok(shown.cell(102, 'cpu').includes('?'));
+    assert.ok(shown.cell(102, 'cpu').includes(commonMessages.unknown()));
   });
 
   it('gives no all-clear while a cluster is stale or hides guests', async () => {
