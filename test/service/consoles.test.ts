@@ -1,3 +1,4 @@
+import { permissionMessages } from '../../src/contract/access/permissionMessages.ts';
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { WebSocket } from 'ws';
@@ -293,7 +294,7 @@ describe('consoles of guests and nodes', () => {
     assert.equal(reply.status, 403);
     assert.match(
       await reply.text(),
-      messagePattern(apiErrorMessages.permissionMissing, { permission: 'open_console' }),
+      messagePattern(apiErrorMessages.permissionMissing, { action: permissionMessages.open_console() }),
     );
   });
 

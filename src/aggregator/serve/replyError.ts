@@ -1,3 +1,4 @@
+import { permissionParams } from '../../contract/access/permissionMessages.ts';
 import type { Permission } from '../../contract/intent/permissions.ts';
 import { apiErrorMessages } from './apiErrorMessages.ts';
 
@@ -71,7 +72,8 @@ function truncate(detail: unknown): unknown {
 
 /** Returns the 403 for a valid key that lacks a permission. */
 export function permissionMissing(permission: Permission): ReplyError {
-  return ReplyError.rejection(403, 'permission_missing', apiErrorMessages.permissionMissing({ permission }));
+  const detail = apiErrorMessages.permissionMissing(permissionParams(permission));
+  return ReplyError.rejection(403, 'permission_missing', detail, { permissions: [permission] });
 }
 
 /** Returns the 404 for an unknown route. The proxbox-api routes never use 404 for missing data. */

@@ -158,7 +158,7 @@ function identityRows(snapshot: ChangesSnapshot): ListRow[] {
         me.permissions.length === 0
           ? approvalViewMessages.noPermissions()
           : approvalViewMessages.permissions({
-              permissions: me.grants === undefined ? me.permissions.join(', ') : describeGrants(me.grants),
+              permissions: describeGrants(me.grants ?? [{ permissions: me.permissions, clusters: null }]),
             }),
         me.self_approval_allowed === true
           ? approvalViewMessages.selfApprovalExplanation()

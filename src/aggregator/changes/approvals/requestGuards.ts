@@ -1,3 +1,4 @@
+import { permissionParams } from '../../../contract/access/permissionMessages.ts';
 import { guestLabel } from '../../../contract/guestName.ts';
 import type { ConfirmedTarget, RequestTarget } from '../../../contract/intent/approvalRequest.ts';
 import type { ApprovalRequestRecord } from '../../store/repositories/approvalRequestRepository.ts';
@@ -10,12 +11,7 @@ import { approvalRequestMessages } from './approvalRequestMessages.ts';
 
 /** Throws a 403 when the actor lacks the permission. */
 export function requirePermission(actor: IntentActor, permission: string): void {
-  if (!actor.has(permission))
-    throw new ChangeRejectedError(
-      403,
-      'permission_missing',
-      changeServiceMessages.permissionMissing({ permission }),
-    );
+  requireOneOf(actor, [permission]);
 }
 
 /**
@@ -23,8 +19,10 @@ export function requirePermission(actor: IntentActor, permission: string): void 
  * individually.
  */
 export function requireOneOf(actor: IntentActor, permissions: readonly string[]): void {
-  if (permissions.length > 0 && !permissions.some((permission) => actor.has(permission)))
-    requirePermission(actor, [...new Set(permissions)].join(', '));
+  const [first] = permissions;
+  if (first === undefined || permissions.some((permission) => actor.has(permission))) return;
+  const detail = changeServiceMessages.permissionMissing(permissionParams(first));
+  throw new ChangeRejectedError(403, 'permission_missing', detail, { permissions: [...new Set(permissions)] });
 }
 
 /** Returns the snapshot or backup name of a request, in the form used by confirmations and the audit journal. */

@@ -1,3 +1,4 @@
+import { permissionParams } from '../../../contract/access/permissionMessages.ts';
 import type { PlanFinding } from '../../../contract/intent/plan.ts';
 import { noPool } from '../../../contract/operate/guest/setPool.ts';
 import type { OperationStep } from '../../../contract/operate/operationRoutes.ts';
@@ -39,7 +40,7 @@ export async function accessFindings(
       }));
     const found = actor.has(permission)
       ? await missingPrivilegeFindings(requirements, probe)
-      : [blocked('permission_missing', changeServiceMessages.permissionMissing({ permission }))];
+      : [blocked('permission_missing', changeServiceMessages.permissionMissing(permissionParams(permission)))];
     for (const finding of found) findings.set(finding.message, finding);
     const pool = options?.pool;
     if (typeof pool === 'string' && pool !== noPool && (await probe.pools())?.includes(pool) === false)

@@ -1,3 +1,4 @@
+import { permissionParams } from '../../../contract/access/permissionMessages.ts';
 import type { Clock } from '../../../base/clock.ts';
 import { forEachBounded } from '../../../base/forEachBounded.ts';
 import { redactText } from '../../../base/redact.ts';
@@ -83,7 +84,7 @@ export async function checkStep(
       'permission_missing',
       operationStepMessages.permissionMissing({
         actor: actor.actor,
-        permission: operation.subjectKind.permission,
+        ...permissionParams(operation.subjectKind.permission),
       }),
     );
   const readOnlyBlocker = writeBlocker(currentSettings, cluster);
@@ -108,7 +109,7 @@ export async function checkStep(
     if (permission !== undefined && !currentActor.has(permission))
       return rejectStep(
         'permission_missing',
-        operationStepMessages.permissionMissing({ actor: actor.actor, permission }),
+        operationStepMessages.permissionMissing({ actor: actor.actor, ...permissionParams(permission) }),
       );
     if (expectedName !== null && !(await hasName(subject, expectedName, api)))
       return rejectStep(

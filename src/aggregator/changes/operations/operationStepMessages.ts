@@ -9,7 +9,7 @@ export const operationStepMessages = defineMessages('operationStep', {
   nodeStatus: 'The node is {state}.',
 
   keyRevoked: 'The key or role of {actor} is no longer valid.',
-  permissionMissing: '{actor} lacks the {permission} permission.',
+  permissionMissing: '{actor} lacks the permission to {action}.',
   subjectNotFound: 'Cannot find {subject} in {cluster}.',
   renamed: 'The name of {subject} in {cluster} has changed from {expected} to {name}.',
   nameRemoved: 'The name of {subject} in {cluster} is no longer {expected}.',

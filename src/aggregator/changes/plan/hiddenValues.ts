@@ -22,7 +22,7 @@ export function withoutHiddenValues(diff: ParsedDiff, actor: IntentActor): Visib
     payload.cloud_init = { ...payload.cloud_init, ssh_keys: undefined };
     payload.reset = payload.reset?.filter((name) => name !== field);
     payload.unmanaged = [...(payload.unmanaged ?? []), field];
-    findings.push(warning('not_compared', optionFindingMessages.keysNotCompared({ permission }), field));
+    findings.push(warning('not_compared', optionFindingMessages.keysNotCompared(), field));
   }
   return { diff: { ...diff, payload }, findings };
 }

@@ -1,3 +1,4 @@
+import { permissionParams } from '../../../contract/access/permissionMessages.ts';
 import { forEachBounded } from '../../../base/forEachBounded.ts';
 import type { IntentOp } from '../../../contract/intent/diff.ts';
 import {
@@ -200,7 +201,7 @@ async function prepare(
     entry?.settled?.isNoOp === true && context.actor.has(permissionFor(requested.op, diff.kind));
   if (!context.actor.has(permission) && !isRepeatedCreation)
     earlyFindings.push(
-      blocked('permission_missing', changeServiceMessages.permissionMissing({ permission })),
+      blocked('permission_missing', changeServiceMessages.permissionMissing(permissionParams(permission))),
     );
   const first = indexByVmid.get(vmid);
   if (first === undefined) indexByVmid.set(vmid, diff.index);

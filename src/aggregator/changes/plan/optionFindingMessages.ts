@@ -4,7 +4,7 @@ export const optionFindingMessages = defineMessages('optionFinding', {
   creationOnly: 'Not compared, because Proxmox does not record how a guest was created: {fields}.',
   containerKeysNotCompared:
     'The SSH keys were not compared. Proxmox installs them only when it creates a container, so change them inside the container.',
-  keysNotCompared: 'The SSH keys were not compared, because that requires the permission {permission}.',
+  keysNotCompared: 'The SSH keys were not compared, because that requires the permission to edit VMs.',
   otherStorage:
     '{key} is on {storage}, not {desired}. A document does not move disks. Use Move Disk, or correct the entry.',
   largerThanListed: '{key} is {size}, and Proxmox cannot shrink disks. Correct size_gib.',

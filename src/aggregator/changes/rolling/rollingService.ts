@@ -1,3 +1,4 @@
+import { permissionParams } from '../../../contract/access/permissionMessages.ts';
 import { createHash, randomUUID } from 'node:crypto';
 import type { Disposable } from '../../../base/lifecycle.ts';
 import type { Message } from '../../../base/messageCatalog.ts';
@@ -78,7 +79,7 @@ export class RollingService {
       ...(readOnly === null ? [] : [rollingMessages.writesDisabled.message({ reason: readOnly.message })]),
       ...rollingPermissions
         .filter((permission) => !actor.has(permission))
-        .map((permission) => changeServiceMessages.permissionMissing.message({ permission })),
+        .map((permission) => changeServiceMessages.permissionMissing.message(permissionParams(permission))),
       ...planned.blockers,
     ];
     // A plan that was made during another run shows guests on the wrong nodes.

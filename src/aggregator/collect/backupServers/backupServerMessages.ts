@@ -9,7 +9,7 @@ export const backupServerMessages = defineMessages('backupServerRead', {
   limited:
     'The token is limited to datastores or namespaces. Their backups are checked, but jobs and tasks may be hidden.',
   notMonitored: 'Backup server {server} is not monitored.',
-  offTooLong: 'It has not responded for {duration}, which is longer than maxCopyLagDays allows.',
+  offTooLong: 'It has not responded for {duration}, which is longer than its copies may lag behind.',
   datastoreHidden: 'The token may no longer audit this datastore.',
   listFailed: 'The request for {path} failed: {reason}',
   unreachable: 'Backup server {server} is not responding.',

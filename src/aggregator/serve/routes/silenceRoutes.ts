@@ -165,8 +165,7 @@ export function registerIntentionallyOffRoutes(
 function requirePermission(request: FastifyRequest, cluster: string | null): void {
   if (silencePermissions.some((permission) => authorize(identityOf(request), permission, { cluster })))
     return;
-  const detail = messages.permissionMissing({ permissions: silencePermissions.join(', ') });
-  throw ReplyError.rejection(403, 'permission_missing', detail);
+  throw ReplyError.rejection(403, 'permission_missing', messages.permissionMissing(), { permissions: silencePermissions });
 }
 
 /** Builds a silence, and rejects one that could never match. */
