@@ -91,10 +91,6 @@ export class BackupData implements Disposable {
     this.#poller.setClusters(clusters);
   }
 
-  refresh(): void {
-    this.#poller.refresh();
-  }
-
   /** Resolves once each of these clusters has a current result or an error. */
   load(clusters: readonly ClusterEntry[]): Promise<void> {
     return this.#poller.load(clusters);

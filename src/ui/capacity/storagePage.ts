@@ -74,6 +74,8 @@ class StoragePage extends BasePage implements PageController {
         read: () => this.#readUsage(),
       }),
     );
+    if (services.onDidFinishRun !== undefined)
+      this.disposables.add(services.onDidFinishRun(() => this.#usage.refreshIfVisible()));
     this.disposables.add(
       model.onDidChange(({ changed, removed, ticked }) => {
         this.#updateVisibility();
@@ -106,7 +108,6 @@ class StoragePage extends BasePage implements PageController {
           ? [operationButton('restore', [this.pageKey], readOnlyServerReason(model, this.pageKey))]
           : []),
         { label: clusterLabelMessages.whatIf(), action: { kind: 'whatIf', id: this.pageKey } },
-        pageButton('refresh', commonMessages.refresh()),
       ],
       banners: entry === undefined ? [] : alarmBanners(model, [entry], this.pageKey),
       summary: '',
@@ -133,7 +134,6 @@ class StoragePage extends BasePage implements PageController {
   handle({ name, value }: PageInput): void {
     if (name === 'timeframe')
       this.#timeframe = loadTimeframes.find((timeframe) => timeframe === value) ?? this.#timeframe;
-    if (name === 'refresh') this.#usage.refreshIfVisible();
     void this.#poller.readNow();
     this.changed.fire();
   }

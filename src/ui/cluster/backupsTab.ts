@@ -118,7 +118,6 @@ export function backupsTab(services: PageServices, clusterId: string, onChange: 
       return onChange();
     },
     invalidate: poll,
-    refresh: () => data.refresh(),
     setVisible(value) {
       isVisible = value;
       poll();

@@ -33,7 +33,6 @@ import { alarmKindsForBanner, clusterTabTones } from './tabTones.ts';
 /** The command for each control in the header. Each takes the cluster as its argument. */
 export const headerCommands: ReadonlyMap<string, CommandId> = new Map<string, CommandId>([
   ['overview', 'proxbox.showOverview'],
-  ['refresh', 'proxbox.view.refresh'],
   ['createVm', 'proxbox.guest.createVm'],
   ['createContainer', 'proxbox.guest.createContainer'],
   ['capacity', 'proxbox.cluster.capacity'],
@@ -168,7 +167,6 @@ function headerMenus(entry: ClusterEntry, haButtons: readonly ActionButton[]): A
           { label: messages.openInProxmox(), action: { kind: 'openInProxmox', id: entry.id } },
           pageButton('copySummary', messages.copySummary()),
         ],
-        [pageButton('refresh', commonMessages.refresh())],
       ],
     },
   ];

@@ -51,11 +51,6 @@ export class ClusterLoad implements Disposable {
     this.#poller.setVisible(isVisible);
   }
 
-  refresh(): void {
-    this.#latest = null;
-    this.#poller.refreshIfVisible();
-  }
-
   dispose(): void {
     this.#isDisposed = true;
     this.#poller.dispose();

@@ -127,7 +127,6 @@ class ClusterPage extends BasePage implements PageController {
   handle(input: PageInput): void | Promise<void> {
     const { name, value } = input;
     const { clusterId, tab } = this.#params;
-    if (name === 'refresh') this.#tabs.get(tab)?.refresh?.();
     const command = headerCommands.get(name);
     if (command !== undefined) return this.#services.run(command, clusterId);
     if (name === tabInput) this.navigateTo(clusterPageKey({ clusterId, tab: parseClusterTab(value) ?? tab }));
@@ -180,7 +179,6 @@ function embed(part: GuestTable | RecentTasks): ClusterTabView {
   return {
     blocks: ({ nowMs }) => part.blocks(nowMs),
     handle: (input) => (part.handles(input) ? part.handle(input) : undefined),
-    refresh: () => part.refresh(),
     setVisible: (isVisible) => part.setVisible(isVisible),
     dispose: () => part.dispose(),
   };

@@ -19,7 +19,5 @@ export interface ClusterTabView extends Partial<Disposable> {
   /** Called before the page is rebuilt, if the tab is visible. */
   invalidate?(change: ModelChange): void;
   handle?(input: PageInput): void | Promise<void>;
-  /** Reloads the data that is not part of the fleet model. */
-  refresh?(): void;
   setVisible?(isVisible: boolean): void;
 }

@@ -41,7 +41,6 @@ export function nodesTab(services: PageServices, clusterId: string, onChange: ()
       load.setVisible(isVisible);
       attention.setVisible(isVisible);
     },
-    refresh: () => load.refresh(),
     dispose() {
       load.dispose();
       attention.dispose();

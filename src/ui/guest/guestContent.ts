@@ -42,7 +42,6 @@ export function guestPageHeader(
   actions: GuestActions | null,
 ): Omit<PageContent, 'blocks'> {
   const { header, openInProxmox, snapshots, backups, config } = guest;
-  const refresh = pageButton('refresh', commonMessages.refresh());
   const proxmoxButtons =
     openInProxmox === null ? [] : [{ label: messages.openInProxmox(), action: openInProxmox }];
   const withCount = (title: string, count: number | null): string =>
@@ -54,8 +53,8 @@ export function guestPageHeader(
     subtitle: '',
     state: stateLine(guest, actions?.readOnlyReason === null),
     ...(actions === null
-      ? { buttons: [refresh] }
-      : headerActions(guest.id, actions, [...proxmoxButtons, refresh])),
+      ? { buttons: [] }
+      : headerActions(guest.id, actions, proxmoxButtons)),
     banners: header.banners,
     tabs: tabs(tab, {
       summary: messages.summaryTitle(),

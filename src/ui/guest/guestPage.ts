@@ -170,11 +170,6 @@ class GuestPage extends BasePage implements PageController {
     if (name === 'testRestore') return this.#services.run('proxbox.guest.testRestore', this.pageKey);
     if (name === 'delete') return this.#services.run('proxbox.guest.delete', this.pageKey);
     if (name === 'unlock') return this.#services.run('proxbox.guest.unlock', this.pageKey);
-    if (name !== 'refresh') return;
-    for (const pagePoller of [this.#detail, this.#facts]) void pagePoller.readNow();
-    // The server reads a guest's snapshots and disks together with its backups.
-    void this.#backups.readNow().then(() => this.#attention.refresh());
-    return this.#services.run('proxbox.view.refresh');
   }
 
   setVisible(isVisible: boolean): void {
@@ -189,6 +184,7 @@ class GuestPage extends BasePage implements PageController {
     const { address, clusterId } = this.#view;
     this.#tab = tab;
     this.#attention.setVisible(this.#isVisible && tab === 'summary');
+    if (tab === 'backups') this.#backups.refreshIfVisible();
     if (tab === 'timeline' && address !== null && clusterId !== null)
       this.#timeline ??= this.disposables.add(
         new GuestHistory(this.#services, clusterId, address.vmid, () => this.changed.fire()),

@@ -61,7 +61,6 @@ export function nodeActions(
     [
       { label: messages.openInProxmox(), action: { kind: 'openInProxmox', id } },
       { label: messages.reveal(), action: { kind: 'reveal', id } },
-      pageButton('refresh', commonMessages.refresh()),
     ],
   ];
   return {

@@ -155,9 +155,6 @@ class NodePage extends BasePage implements PageController {
         );
       case logInputs.refresh:
         return this.#refresh();
-      case 'refresh':
-        this.#refresh();
-        return this.#services.run('proxbox.view.refresh');
       default:
         if (this.#tasks.handles(input)) return this.#tasks.handle(input);
         return this.#guests?.handles(input) === true ? this.#guests.handle(input) : undefined;
