@@ -1,4 +1,3 @@
-import { permissionMessages } from '../../src/contract/access/permissionMessages.ts';
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { WebSocket } from 'ws';
@@ -10,6 +9,7 @@ import type { Logger } from '../../src/base/logger.ts';
 import { createConsoleClient } from '../../src/client/consoleClient.ts';
 import { createHttpTransport } from '../../src/client/httpTransport.ts';
 import { inputFrames } from '../../src/client/terminalFrames.ts';
+import { permissionMessages } from '../../src/contract/access/permissionMessages.ts';
 import { keyProtocolPrefix } from '../../src/contract/consoles.ts';
 import type { SimGuest } from '../../src/simulator/world/model.ts';
 import { RfbClient } from '../support/consoles/rfbClient.ts';

@@ -11,6 +11,7 @@ import { createPage } from '../../src/ui/flows/pageKinds.ts';
 import { guestPageMessages } from '../../src/ui/guest/guestPageMessages.ts';
 import { pageText } from '../../src/ui/pages/pageText.ts';
 import { readOnlyState } from '../../src/ui/pages/readOnlyState.ts';
+import { commonMessages } from '../../src/ui/text/commonMessages.ts';
 import { type FlowHarness, openFlows } from '../support/flows/flowHarness.ts';
 import type { Answer } from '../support/flows/scriptedHost.ts';
 import { messagePattern } from '../support/messagePattern.ts';
@@ -130,7 +131,7 @@ describe('the flows of a direct connection', () => {
       const text = () => pageText(page.build(Date.now()));
       try {
         page.setVisible?.(true);
-        await flows.until(() => !text().includes(guestPageMessages.loading()));
+        await flows.until(() => !text().includes(commonMessages.checking()));
         page.setVisible?.(false);
         await flows.run('guest.delete', guest(150), 'scratch');
         await flows.until(() => flows.context.model.guest(guest(150)) === undefined);

@@ -81,7 +81,11 @@ describeOnEngines('identity', (stores) => {
       ['PATCH', '/intent/settings'],
     ] as const) {
       const reply = await ask(viewerKey, method, url, {});
-      assert.deepEqual([reply.status, reply.body.reason, reply.body.permissions], [403, 'permission_missing', ['admin']], `${method} ${url}`);
+      assert.deepEqual(
+        [reply.status, reply.body.reason, reply.body.permissions],
+        [403, 'permission_missing', ['admin']],
+        `${method} ${url}`,
+      );
     }
   });
 

@@ -27,7 +27,8 @@ export const changeServiceMessages = defineMessages('changeService', {
   endpointUnknown: 'The aggregator has no cluster with endpoint {id}. Available clusters: {available}.',
   writesDisabled: 'The aggregator is read-only. Enabling write access requires the administrator role.',
   clusterReadOnly: '{cluster} is read-only. Enabling write access requires the administrator role.',
-  permissionMissing: 'You lack the permission to {action} in this cluster. Ask an administrator for a role or key that has it.',
+  permissionMissing:
+    'You lack the permission to {action} in this cluster. Ask an administrator for a role or key that has it.',
   auditLogUnavailable:
     'The audit journal could not be written, so nothing was changed. Contact the aggregator administrator.',
   orphanedEntry: 'The result of this action was never recorded.',

@@ -6,7 +6,8 @@ export const apiErrorMessages = defineMessages('apiError', {
     'The aggregator does not accept requests for this host name. If you use a reverse proxy, set publicUrl in the configuration.',
   callerLeft: 'The caller has disconnected.',
   crossOrigin: 'Cross-origin requests are not allowed.',
-  permissionMissing: 'You lack the permission to {action}. Ask an administrator for a role or key that has it.',
+  permissionMissing:
+    'You lack the permission to {action}. Ask an administrator for a role or key that has it.',
   fleetAccessRequired:
     'This request affects all clusters, but your permission is restricted to specific clusters. Ask an administrator for access to all clusters.',
 

@@ -36,7 +36,8 @@ export const storeMessages = defineMessages('store', {
   unreadableGuestRecord: 'Could not read the guest state that was saved with this request.',
   confirmationMissing:
     'The confirmation phrase is missing or incorrect. Type {phrase} to allow changes in Proxmox.',
-  selfApprovalForbidden: "Self-approval cannot be enabled because the aggregator's configuration file requires strict approvals. Ask a second person to approve.",
+  selfApprovalForbidden:
+    "Self-approval cannot be enabled because the aggregator's configuration file requires strict approvals. Ask a second person to approve.",
   approvalRestored: 'The approval was withdrawn because the store was restored from a backup.',
   runRestored: 'The store was restored from a backup. Check that the remaining steps are still wanted.',
   approverRevoked: 'The approval was withdrawn because the access of {actor} was revoked.',

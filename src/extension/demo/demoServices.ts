@@ -72,7 +72,7 @@ export async function startDemoServices(options: AggregatorHostOptions): Promise
       { ...options, shouldFinishRuns: false, isDemo: true },
     );
     // The rest of the demo works without it. The demo host forwards only debug lines to the windows.
-    await prepareTour(aggregator).catch((error: unknown) =>
+    await prepareTour(aggregator, options.logger).catch((error: unknown) =>
       options.logger.debug(`Failed to prepare the tour: ${error}`),
     );
     return {

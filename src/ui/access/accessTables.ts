@@ -86,12 +86,13 @@ function personRow({ id, actor, grants, links, confirmedAtMs }: PersonSummary, m
 function sessionRow(session: SessionSummary, me: Me | null): ListRow {
   const { id, keyId } = session;
   const user = actorName(session.actor);
+  const client = session.client === 'unknown' ? commonMessages.unknown() : messages[session.client]();
   return {
     id,
     cells: [
       userCell(user, id === me?.session_id),
       describeGrants(session.grants),
-      keyId === null ? messages[session.client]() : messages.browserWithKey({ id: plainText(keyId, 20) }),
+      keyId === null ? client : messages.browserWithKey({ id: plainText(keyId, 20) }),
       ...[session.createdAtMs, session.lastUsedAtMs, session.expiresAtMs].map((atMs) => [{ atMs }]),
       [actionLink('revokeSession', id, user)],
     ],

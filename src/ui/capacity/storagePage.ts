@@ -18,7 +18,7 @@ import { alarmBanners } from '../banners/alarmBanners.ts';
 import { cephStorageFacts } from '../haStatus/cephCard.ts';
 import { readOnlyServerReason } from '../operations/availability.ts';
 import { BasePage } from '../pages/basePage.ts';
-import { pageButton, section, text, timeframeDropdown } from '../pages/blocks.ts';
+import { section, text, timeframeDropdown } from '../pages/blocks.ts';
 import type { PageContent, PageController, PageServices } from '../pages/pageController.ts';
 import { PagePoller } from '../pages/pagePoller.ts';
 import { guestNameLine } from '../table/guestNameCells.ts';

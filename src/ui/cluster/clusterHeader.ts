@@ -13,7 +13,6 @@ import { clusterState } from '../../domain/summary/clusterState.ts';
 import { monitorsNodes, offersCreation, offersHa, usesHa } from '../../domain/summary/fleetShape.ts';
 import { alarmAnnouncement } from '../banners/alarmBanners.ts';
 import { emptyConnectionBanners, pageBanners } from '../banners/pageBanners.ts';
-import type { ChangesSnapshot } from '../changes/changesPoller.ts';
 import { menuTags } from '../operations/hiddenOperations.ts';
 import { haStackButtons } from '../operations/operationButtons.ts';
 import { dropdown, pageButton, tabs } from '../pages/blocks.ts';
@@ -58,12 +57,7 @@ const createButtons = [
 const breadcrumb = [pageButton('overview', messages.overview())];
 
 /** Builds the title, actions, banners, summary strip and tabs. */
-export function clusterHeader(
-  model: FleetModel,
-  view: ClusterView,
-  tab: ClusterTab,
-  permissions: ChangesSnapshot | undefined,
-): PageHead {
+export function clusterHeader(model: FleetModel, view: ClusterView, tab: ClusterTab): PageHead {
   const { entry, context, nowMs } = view;
   const { id } = entry;
   const cluster = clusterDisplayName(model, entry);
@@ -90,7 +84,7 @@ export function clusterHeader(
     menus: headerMenus(
       entry,
       usesHa(model, entry) || entry.record.fencing.state === 'disarmed' || tab === 'ha'
-        ? haStackButtons(entry, permissions)
+        ? haStackButtons(model, entry)
         : [],
     ),
     banners: pageBanners(model, [entry], nowMs, null, false, alarmKindsForBanner(tab)),

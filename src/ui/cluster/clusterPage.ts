@@ -1,7 +1,6 @@
 import { toDisposable } from '../../base/lifecycle.ts';
 import type { PageInput } from '../../contract/page.ts';
 import { connectingContent } from '../banners/connectingContent.ts';
-import type { ChangesPoller } from '../changes/changesPoller.ts';
 import { GuestTable } from '../guestTable/guestTable.ts';
 import { HaTab } from '../haStatus/haTab.ts';
 import { BasePage } from '../pages/basePage.ts';
@@ -24,9 +23,6 @@ import { storageTab } from './storageTab.ts';
 
 /** The cluster page, which hosts the tabs of one cluster. */
 
-/** Provides the permissions that determine whether the user may change HA. */
-type PermissionSource = Pick<ChangesPoller, 'snapshot' | 'onDidChange'>;
-
 type CreateTab = (services: PageServices, clusterId: string, onChange: () => void) => ClusterTabView;
 
 const tabFactories: Readonly<Record<ClusterTab, CreateTab>> = {
@@ -42,13 +38,9 @@ const tabFactories: Readonly<Record<ClusterTab, CreateTab>> = {
  * Opens the cluster page. If the key has no cluster ID, as for the all-clusters page that earlier releases saved, the
  * Overview opens instead.
  */
-export function openClusterPage(
-  pageKey: string,
-  services: PageServices,
-  permissions: Promise<PermissionSource> | null = null,
-): PageController | null {
+export function openClusterPage(pageKey: string, services: PageServices): PageController | null {
   const params = parseClusterPageKey(pageKey);
-  if (params !== null) return new ClusterPage(params, services, permissions);
+  if (params !== null) return new ClusterPage(params, services);
   void services.run('proxbox.showOverview');
   return null;
 }
@@ -60,26 +52,11 @@ class ClusterPage extends BasePage implements PageController {
   readonly #tabs = new Map<ClusterTab, ClusterTabView>();
   #params: ClusterPageParams;
   #isVisible = true;
-  #permissions: PermissionSource | null = null;
 
-  /** @param permissions only the actions need these, so the page renders without waiting for them. */
-  constructor(
-    params: ClusterPageParams,
-    services: PageServices,
-    permissions: Promise<PermissionSource> | null,
-  ) {
+  constructor(params: ClusterPageParams, services: PageServices) {
     super();
     this.#params = params;
     this.#services = services;
-    void permissions?.then(
-      (source) => {
-        if (this.disposables.isDisposed) return;
-        this.#permissions = source;
-        this.disposables.add(source.onDidChange(() => this.changed.fire()));
-        this.changed.fire();
-      },
-      () => undefined,
-    );
     this.disposables.add(
       services.model.onDidChange((change) => {
         // A hidden page is rebuilt in full when it becomes visible again.
@@ -119,7 +96,7 @@ class ClusterPage extends BasePage implements PageController {
       };
     const view = { entry, context, nowMs };
     return {
-      ...clusterHeader(model, view, tab, this.#permissions?.snapshot(entry.connection.id)),
+      ...clusterHeader(model, view, tab),
       blocks: this.#openTab().blocks(view),
     };
   }

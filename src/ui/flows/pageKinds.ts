@@ -27,7 +27,7 @@ import { createRollingUpdateHost } from './rolling/rollingActions.ts';
 
 const pageKinds: Readonly<Record<PageType, PageFactory>> = {
   // The cluster page keeps the type of the former HA status page, so that saved tabs are restored.
-  'proxbox.haStatus': (key, services, { poller }) => openClusterPage(key, services, Promise.resolve(poller)),
+  'proxbox.haStatus': openClusterPage,
   'proxbox.guest': (key, services, { poller }) => openGuestPage(key, services, poller),
   'proxbox.node': (key, services, { poller }) => openNodePage(key, services, poller),
   'proxbox.plan': (key, services, context) => {

@@ -1,8 +1,7 @@
 import type { Span } from '../../contract/page.ts';
 import { tagsLink } from '../drafts/editActions.ts';
-import { pageButton, tabs } from '../pages/blocks.ts';
+import { tabs } from '../pages/blocks.ts';
 import type { ContentBlock, PageContent } from '../pages/pageController.ts';
-import { commonMessages } from '../text/commonMessages.ts';
 import { type GuestActions, headerActions } from './guestActions.ts';
 import type { GuestPageModel } from './guestModel.ts';
 import { guestPageMessages as messages } from './guestPageMessages.ts';
@@ -52,9 +51,7 @@ export function guestPageHeader(
     title: header.title,
     subtitle: '',
     state: stateLine(guest, actions?.readOnlyReason === null),
-    ...(actions === null
-      ? { buttons: [] }
-      : headerActions(guest.id, actions, proxmoxButtons)),
+    ...(actions === null ? { buttons: [] } : headerActions(guest.id, actions, proxmoxButtons)),
     banners: header.banners,
     tabs: tabs(tab, {
       summary: messages.summaryTitle(),

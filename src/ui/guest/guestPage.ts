@@ -10,10 +10,10 @@ import type { ModelConnection } from '../../domain/fleet/fleetModel.ts';
 import { asFleetConnection } from '../asFleetConnection.ts';
 import { AttentionList } from '../attention/attentionList.ts';
 import { connectingContent } from '../banners/connectingContent.ts';
-import type { ChangesPoller } from '../changes/changesPoller.ts';
+import type { ChangesPoller, ChangesSnapshot } from '../changes/changesPoller.ts';
 import { consoleRejection, consoleTarget } from '../consoles/consoleTarget.ts';
 import { LostGuest } from '../dataLoss/lostGuest.ts';
-import { readOnlyServerReason } from '../operations/availability.ts';
+import { guestTargetOf, readOnlyServerReason } from '../operations/availability.ts';
 import { fitsTopology, menuTags } from '../operations/hiddenOperations.ts';
 import { guestButtons, guestHaButtons } from '../operations/operationButtons.ts';
 import { assumeWriteAccess } from '../operations/operationChecks.ts';
@@ -215,7 +215,7 @@ class GuestPage extends BasePage implements PageController {
 
   /** Reloads the details when a run progresses, because it may have changed tasks, snapshots or pending changes. */
   #checkLatestRun(): void {
-    const [newest] = this.#operationTarget().serverSnapshot?.runs ?? [];
+    const [newest] = this.#serverSnapshot()?.runs ?? [];
     const run = `${newest?.run_uuid} ${newest?.state}`;
     if (run === this.#lastRun) return;
     this.#lastRun = run;
@@ -227,8 +227,8 @@ class GuestPage extends BasePage implements PageController {
 
   /** Reloads the details after the guest starts, stops or moves, or its node comes back online. */
   #checkStatus(): void {
-    const { guest, location } = this.#operationTarget();
-    const status = guest?.status == null ? null : `${guest.status} ${guest.node} ${location?.isNodeOffline}`;
+    const { guest, isNodeOffline } = guestTargetOf(this.#services.model, this.pageKey) ?? {};
+    const status = guest?.status == null ? null : `${guest.status} ${guest.node} ${isNodeOffline}`;
     const previousStatus = this.#lastStatus;
     this.#lastStatus = status ?? previousStatus;
     if (previousStatus === null || status === null || status === previousStatus) return;
@@ -238,37 +238,29 @@ class GuestPage extends BasePage implements PageController {
 
   #actions(): GuestActions | null {
     const { model } = this.#services;
-    const { guest, location, serverSnapshot } = this.#operationTarget();
-    if (guest === undefined || location === undefined) return null;
-    const resource = model.resource(model.resourceIdOf(this.pageKey) ?? '');
+    const guest = model.guest(this.pageKey);
+    if (guest === undefined) return null;
     const isOffered = (button: ActionButton): boolean => fitsTopology(model.entryOf(this.pageKey), button);
     return {
       guest,
       consoleUnavailableReason: this.#consoleDisabledReason(),
       readOnlyReason: readOnlyServerReason(model, this.pageKey),
-      operations: guestButtons(this.pageKey, guest, location, serverSnapshot).filter(isOffered),
-      ha: guestHaButtons(this.pageKey, guest, resource, location, serverSnapshot).filter(isOffered),
+      operations: guestButtons(model, this.pageKey, guest).filter(isOffered),
+      ha: guestHaButtons(model, this.pageKey, guest).filter(isOffered),
     };
   }
 
-  #operationTarget() {
-    const { model } = this.#services;
-    const entry = model.entryOf(this.pageKey);
-    const guest = model.guest(this.pageKey);
-    if (guest === undefined || entry === undefined) return {};
-    const { quorum, fencing, missingPrivileges } = entry.record;
-    return {
-      guest,
-      location: { quorum, fencing, missingPrivileges, isNodeOffline: model.isOffline(entry.id, guest.node) },
-      serverSnapshot: assumeWriteAccess(this.#poller.snapshot(entry.connection.id), entry.record.key),
-    };
+  #serverSnapshot(): ChangesSnapshot | undefined {
+    return this.#poller.snapshot(this.#view.address?.connectionId ?? '');
   }
 
   #consoleDisabledReason(): string | null {
     const { model } = this.#services;
     const target = consoleTarget(model, this.pageKey);
     if (target === null) return null;
-    return consoleRejection(model, target, this.#operationTarget().serverSnapshot)?.text ?? null;
+    return (
+      consoleRejection(model, target, assumeWriteAccess(this.#serverSnapshot(), target.cluster))?.text ?? null
+    );
   }
 
   /** Loads the details. A failure also produces a result, which contains the cached parts. */

@@ -2,14 +2,14 @@ import type { CommandId } from '../../contract/commandIds.ts';
 import type { PageHead } from '../../contract/page.ts';
 import type { ActionButton } from '../../contract/pageElements.ts';
 import { isMaintenanceRequested } from '../../domain/states/nodeStates.ts';
-import { drainButton, operationButton } from '../../domain/text/operationButtons.ts';
+import { drainButton } from '../../domain/text/operationButtons.ts';
 import type { ChangesSnapshot } from '../changes/changesPoller.ts';
 import { consoleRejection, consoleTarget } from '../consoles/consoleTarget.ts';
-import { availabilityOf } from '../operations/availability.ts';
+import { checkAvailability } from '../operations/availability.ts';
 import { hiddenNodeOperations } from '../operations/hiddenOperations.ts';
+import { checkedButton } from '../operations/operationButtons.ts';
 import { assumeWriteAccess } from '../operations/operationChecks.ts';
 import { pageButton } from '../pages/blocks.ts';
-import { commonMessages } from '../text/commonMessages.ts';
 import type { NodeContext } from './nodeContext.ts';
 import { nodePageMessages as messages } from './nodePageMessages.ts';
 
@@ -31,8 +31,7 @@ export function nodeActions(
   { model, entry, id, node, isOffline }: NodeContext,
   snapshot: ChangesSnapshot | undefined,
 ): Pick<PageHead, 'buttons' | 'menus'> {
-  const { connection, record } = entry;
-  const check = availabilityOf(model, id, assumeWriteAccess(model.permissions(connection.id), record.key));
+  const { record } = entry;
   const target = consoleTarget(model, id);
   const shellRejection = target && consoleRejection(model, target, assumeWriteAccess(snapshot, record.key));
   const shell = pageButton(
@@ -40,12 +39,12 @@ export function nodeActions(
     messages.shell(),
     isOffline ? messages.nodeOffline() : shellRejection?.text,
   );
-  const drain = { ...drainButton(id), disabledReason: check('drain')?.text ?? null };
+  const drain = { ...drainButton(id), disabledReason: checkAvailability(model, 'drain', [id])?.text ?? null };
   const isCluster = record.mode !== 'standalone';
   const hiddenOperations = hiddenNodeOperations(node);
   const power = (['reboot_node', 'shut_down_node', 'wake_node'] as const)
     .filter((operation) => !hiddenOperations.includes(operation))
-    .map((operation) => operationButton(operation, [id], check(operation)?.text ?? null));
+    .map((operation) => checkedButton(model, operation, id));
   const maintenance: ActionButton[] = [
     pageButton('checkMaintenance', messages.checkMaintenance()),
     isMaintenanceRequested(node)

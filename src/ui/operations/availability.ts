@@ -8,6 +8,7 @@ import type { WritePermissions } from '../../domain/model/writePermissions.ts';
 import { isNodeOffline } from '../../domain/states/nodeStates.ts';
 import { availabilityMessages } from './availabilityMessages.ts';
 import {
+  assumeWriteAccess,
   checkGuestPreconditions,
   checkHaAvailable,
   checkPrivileges,
@@ -101,18 +102,20 @@ export function pickerRejection(
 }
 
 /**
- * Returns a rejection if a command is unavailable for all of the given records; otherwise `null`. Missing write access does
- * not count, because the command offers to enable it.
+ * Returns a rejection if a page's button is unavailable for all of the given records; otherwise `null`. A read-only
+ * cluster counts as writable for a user who may make it so.
  */
 export function checkAvailability(
   model: FleetModel,
   command: OperationCommand,
   ids: readonly string[],
 ): OperationRejection | null {
-  const rejections = ids.map((id) => availabilityOf(model, id)(command));
-  return rejections.some((found) => found === null || found.reason === 'writesOff')
-    ? null
-    : (rejections[0] ?? null);
+  const rejections = ids.map((id) => {
+    const entry = model.entryOf(id);
+    const assumed = entry && assumeWriteAccess(model.permissions(entry.connection.id), entry.record.key);
+    return availabilityOf(model, id, assumed)(command);
+  });
+  return rejections.includes(null) ? null : (rejections[0] ?? null);
 }
 
 /** Returns the reason if a record's server does not support changes at all; otherwise `null`. */

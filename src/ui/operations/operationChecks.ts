@@ -149,21 +149,6 @@ export interface GuestLocation
 /** The rejection for operations that require quorum. */
 export const noQuorum: OperationRejection = rejection('noQuorum', availabilityMessages.noQuorum());
 
-/** Runs all checks for an operation on a guest. Returns `null` if they pass, or if only the server can decide. */
-export function checkGuestOperation(
-  operation: GuestRowOperation,
-  guest: Guest,
-  location: GuestLocation,
-  permissions: WritePermissions | undefined,
-): OperationRejection | null {
-  const isHa = isHaOperation(operation);
-  return (
-    checkWriteAccess(permissions, guest.cluster, isHa ? 'manage_ha' : 'operate_guests') ??
-    (isHa ? checkHaAvailable(location) : null) ??
-    checkGuestPreconditions(operation, guest, location)
-  );
-}
-
 /**
  * Runs the checks that do not depend on the user: whether the operation applies to the guest, and whether it is
  * blocked.

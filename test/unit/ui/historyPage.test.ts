@@ -5,6 +5,7 @@ import { historyPageKey, parsePageKey, timeRangeOf } from '../../../src/ui/histo
 import { openHistoryPage } from '../../../src/ui/history/historyPage.ts';
 import { historyPageMessages } from '../../../src/ui/history/historyPageMessages.ts';
 import type { PageController } from '../../../src/ui/pages/pageController.ts';
+import { commonMessages } from '../../../src/ui/text/commonMessages.ts';
 import { settle } from '../../support/fakeClock.ts';
 import { buildEvent, buildEvents, buildFleet, builtAtMs } from '../../support/fleetBuilders.ts';
 import { messagePattern } from '../../support/messagePattern.ts';
@@ -127,7 +128,7 @@ describe('an open timeline page', () => {
       table().rows.map(({ cells }) => [cells.who?.text, cells.change?.text]),
       [
         ['mira via root@pam', 'memory 4 GiB → 8 GiB'],
-        [historyPageMessages.userUnknown(), 'memory 4 GiB → 8 GiB'],
+        [commonMessages.unknown(), 'memory 4 GiB → 8 GiB'],
         ['dba@pve', historyPageMessages.settingSet({ key: 'cores', value: '4' })],
       ],
     );

@@ -22,7 +22,9 @@ export function requireOneOf(actor: IntentActor, permissions: readonly string[])
   const [first] = permissions;
   if (first === undefined || permissions.some((permission) => actor.has(permission))) return;
   const detail = changeServiceMessages.permissionMissing(permissionParams(first));
-  throw new ChangeRejectedError(403, 'permission_missing', detail, { permissions: [...new Set(permissions)] });
+  throw new ChangeRejectedError(403, 'permission_missing', detail, {
+    permissions: [...new Set(permissions)],
+  });
 }
 
 /** Returns the snapshot or backup name of a request, in the form used by confirmations and the audit journal. */

@@ -40,7 +40,12 @@ export async function accessFindings(
       }));
     const found = actor.has(permission)
       ? await missingPrivilegeFindings(requirements, probe)
-      : [blocked('permission_missing', changeServiceMessages.permissionMissing(permissionParams(permission)))];
+      : [
+          blocked(
+            'permission_missing',
+            changeServiceMessages.permissionMissing(permissionParams(permission)),
+          ),
+        ];
     for (const finding of found) findings.set(finding.message, finding);
     const pool = options?.pool;
     if (typeof pool === 'string' && pool !== noPool && (await probe.pools())?.includes(pool) === false)

@@ -1,7 +1,7 @@
-import { permissionParams } from '../../../contract/access/permissionMessages.ts';
 import type { Clock } from '../../../base/clock.ts';
 import { forEachBounded } from '../../../base/forEachBounded.ts';
 import { redactText } from '../../../base/redact.ts';
+import { permissionParams } from '../../../contract/access/permissionMessages.ts';
 import { reasonCodes } from '../../../contract/intent/reasonCodes.ts';
 import { riskNotAccepted } from '../../../contract/operate/nodeOperations.ts';
 import type { OperationName } from '../../../contract/operate/operationNames.ts';

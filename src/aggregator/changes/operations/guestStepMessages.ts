@@ -36,7 +36,8 @@ export const guestStepMessages = defineMessages('guestStep', {
     '{guest} is {status}. Volumes can only be moved while the container is stopped. Shut it down first.',
   poolHidden: 'The pool of {guest} is not known. Grant Pool.Audit on /pool to the API token.',
   diskUnknown: '{guest} has no disk {disk}.',
-  diskShared: 'Disk {disk} of {guest} is owned by or shared with another guest. Moving it would delete the original, so choose to keep the original.',
+  diskShared:
+    'Disk {disk} of {guest} is owned by or shared with another guest. Moving it would delete the original, so choose to keep the original.',
   diskInSnapshot:
     'Snapshot {snapshot} of {guest} uses {disk}, so the original cannot be deleted. Delete the snapshot first.',
   storageNotForDisks:

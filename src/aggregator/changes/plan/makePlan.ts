@@ -1,5 +1,5 @@
-import { permissionParams } from '../../../contract/access/permissionMessages.ts';
 import { forEachBounded } from '../../../base/forEachBounded.ts';
+import { permissionParams } from '../../../contract/access/permissionMessages.ts';
 import type { IntentOp } from '../../../contract/intent/diff.ts';
 import {
   type IntentDiff,

@@ -56,7 +56,8 @@ export const restoreMessages = defineMessages('restore', {
   macsRenewed: 'It has new MAC addresses.',
   macTaken: '{guest} has one of those in the backup.',
   macTakenElsewhere: 'Another guest has, or last had, one of those in the backup.',
-  macsUnchecked: 'The addresses of some monitored guests are unknown, so those in the backup may be in use. Choose to keep the MAC addresses if the guest replaces its original.',
+  macsUnchecked:
+    'The addresses of some monitored guests are unknown, so those in the backup may be in use. Choose to keep the MAC addresses if the guest replaces its original.',
   overwriteMacsUnchecked:
     'The guest will get the MAC addresses in the backup, but those of some monitored guests are unknown. Check that no other guest uses them before you start it.',
   unrelatedGuest: '{guest} is not the guest in this backup. It only has the same VMID.',

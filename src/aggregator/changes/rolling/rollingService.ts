@@ -1,7 +1,7 @@
-import { permissionParams } from '../../../contract/access/permissionMessages.ts';
 import { createHash, randomUUID } from 'node:crypto';
 import type { Disposable } from '../../../base/lifecycle.ts';
 import type { Message } from '../../../base/messageCatalog.ts';
+import { permissionParams } from '../../../contract/access/permissionMessages.ts';
 import { type ClusterLimit, canAccessCluster } from '../../../contract/clusterLimit.ts';
 import type { RollingPreview } from '../../../contract/rolling/rollingPreview.ts';
 import type { RollingPreviewRequest, RollingStartRequest } from '../../../contract/rolling/rollingRoutes.ts';

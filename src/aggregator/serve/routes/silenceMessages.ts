@@ -27,5 +27,6 @@ export const silenceMessages = defineMessages('silenceApi', {
     '{cluster} has reached the limit of {limit} nodes and storages marked as intentionally off. Unmark one first.',
   configuredMark:
     "{name} is marked as intentionally off in the aggregator's configuration file, so it cannot be changed here. Edit intentionallyOff in that file.",
-  permissionMissing: 'You lack the permission to silence alarms or mark objects as intentionally off. Ask an administrator for the operator role, or acknowledge the alarm instead.',
+  permissionMissing:
+    'You lack the permission to silence alarms or mark objects as intentionally off. Ask an administrator for the operator role, or acknowledge the alarm instead.',
 });

@@ -165,7 +165,9 @@ export function registerIntentionallyOffRoutes(
 function requirePermission(request: FastifyRequest, cluster: string | null): void {
   if (silencePermissions.some((permission) => authorize(identityOf(request), permission, { cluster })))
     return;
-  throw ReplyError.rejection(403, 'permission_missing', messages.permissionMissing(), { permissions: silencePermissions });
+  throw ReplyError.rejection(403, 'permission_missing', messages.permissionMissing(), {
+    permissions: silencePermissions,
+  });
 }
 
 /** Builds a silence, and rejects one that could never match. */

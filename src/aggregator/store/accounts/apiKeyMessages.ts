@@ -3,7 +3,8 @@ import { defineMessages } from '../../../base/messageCatalog.ts';
 /** Errors from managing API keys. */
 export const apiKeyMessages = defineMessages('apiKey', {
   alreadyBootstrapped: 'The first API key has already been created. Use an admin key to create more.',
-  lastAdminKey: 'This is the last active key that can manage keys and settings for all clusters. Create another one first.',
+  lastAdminKey:
+    'This is the last active key that can manage keys and settings for all clusters. Create another one first.',
   unknownKey: 'No API key with this ID was found.',
   alreadyRevoked: 'This API key is already revoked.',
   bootstrapSecretRequired:

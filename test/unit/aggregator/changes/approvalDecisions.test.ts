@@ -134,7 +134,10 @@ describe('the permissions of a key', () => {
   it('must include one of those that its steps need', () => {
     assert.doesNotThrow(() => requireOneOf(mira, []));
     assert.doesNotThrow(() => requireOneOf(mira, ['intent_delete_lxc', 'intent_delete_vm']));
-    assert.throws(() => requireOneOf(mira, ['intent_delete_lxc']), { reason: 'permission_missing', extra: { permissions: ['intent_delete_lxc'] } });
+    assert.throws(() => requireOneOf(mira, ['intent_delete_lxc']), {
+      reason: 'permission_missing',
+      extra: { permissions: ['intent_delete_lxc'] },
+    });
   });
 
   it("do not make it a trusted NetBox if they are a person's", () =>

@@ -6,6 +6,7 @@ import { connectionErrorMessages } from '../../../../src/domain/text/connectionE
 import { openGuestPage } from '../../../../src/ui/guest/guestPage.ts';
 import { guestPageMessages } from '../../../../src/ui/guest/guestPageMessages.ts';
 import { pageText } from '../../../../src/ui/pages/pageText.ts';
+import { commonMessages } from '../../../../src/ui/text/commonMessages.ts';
 import { buildCopy } from '../../../support/backupFixtures.ts';
 import { settle } from '../../../support/fakeClock.ts';
 import {
@@ -61,7 +62,7 @@ describe('polling of the guest page', () => {
     await settle();
     const text = pageText(page.build(clock.now()));
     assert.match(text, messagePattern(guestPageMessages.connectionRemoved));
-    for (const message of [connectionErrorMessages.internal, guestPageMessages.loading])
+    for (const message of [connectionErrorMessages.internal, commonMessages.checking])
       assert.doesNotMatch(text, messagePattern(message));
     page.dispose();
   });

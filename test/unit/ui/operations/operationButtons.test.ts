@@ -12,7 +12,7 @@ import {
   guestHaButtons,
   haStackButtons,
 } from '../../../../src/ui/operations/operationButtons.ts';
-import { buildCluster, buildFleet, buildGuest } from '../../../support/fleetBuilders.ts';
+import { buildCluster, buildFleet, buildGuest, buildNode } from '../../../support/fleetBuilders.ts';
 import { messagePattern } from '../../../support/messagePattern.ts';
 import { openModel } from '../support.ts';
 
@@ -50,12 +50,16 @@ const locked = availabilityMessages.locked({ lock: 'backup' });
 const readOnly = availabilityMessages.clusterReadOnly({ cluster: 'prod' });
 
 describe('the buttons of a guest', () => {
-  const cluster = { ...buildCluster('prod'), isNodeOffline: false };
-  const buttons = (guest: object, overrides: object = {}, poller = snapshot()) =>
-    describeButtons(
-      guestButtons('guest:demo.prod/150', buildGuest(150, guest), { ...cluster, ...overrides }, poller),
-    );
-  const noQuorum = { ...buildCluster('prod', { quorum: { state: 'notQuorate' } }), isNodeOffline: false };
+  const guestId = 'guest:demo.prod/150';
+  /** Returns the arguments for the buttons of VM 150 on pve1. */
+  function setUp(fields: object, overrides: object = {}, permissions = snapshot()) {
+    const guest = buildGuest(150, fields);
+    const { model } = openModel({ demo: { ...buildFleet('prod'), guests: [guest], ...overrides } });
+    model.setPermissions('demo', permissions);
+    return [model, guestId, guest] as const;
+  }
+  const buttons = (...args: Parameters<typeof setUp>) => describeButtons(guestButtons(...setUp(...args)));
+  const noQuorum = { clusters: [buildCluster('prod', { quorum: { state: 'notQuorate' } })] };
 
   it("are disabled with a reason if they do not apply to the guest's state", () => {
     assert.deepEqual(buttons({ status: 'running', haManaged: 'notManaged' }), [
@@ -101,12 +105,11 @@ describe('the buttons of a guest', () => {
   });
 
   it('are disabled while the node is offline, except for HA operations that do not need it', () => {
-    const guest = buildGuest(150, { status: 'unknown', haManaged: 'managed' });
-    const offline = { ...cluster, isNodeOffline: true };
-    const all = [
-      ...guestButtons('guest:demo.prod/150', guest, offline, snapshot()),
-      ...guestHaButtons('guest:demo.prod/150', guest, undefined, offline, snapshot()),
-    ];
+    const offline = setUp(
+      { status: 'unknown', haManaged: 'managed' },
+      { nodes: [buildNode('pve1', { online: false })] },
+    );
+    const all = [...guestButtons(...offline), ...guestHaButtons(...offline)];
     assert.deepEqual(
       describeButtons(all).filter((label) => !label.endsWith(availabilityMessages.guestNodeOffline())),
       enabled('set_ha_state', 'remove_from_ha'),
@@ -116,9 +119,8 @@ describe('the buttons of a guest', () => {
   it('show the reason when all of them are disabled', () => {
     const unwritable = buttons({ status: 'running' }, {}, snapshot({ writable_clusters: [] }));
     assert.ok(unwritable.every((label) => label.endsWith(readOnly)));
-    const guest = buildGuest(150, { haManaged: 'notManaged' });
-    const ha = (poller: ChangesSnapshot, location = cluster) =>
-      describeButtons(guestHaButtons('guest:demo.prod/150', guest, undefined, location, poller));
+    const ha = (permissions: ChangesSnapshot, overrides = {}) =>
+      describeButtons(guestHaButtons(...setUp({ haManaged: 'notManaged' }, overrides, permissions)));
     assert.deepEqual(ha(snapshot()), enabled('add_to_ha'));
     assert.deepEqual(
       ha(snapshot({ permissions: ['view'] })),
@@ -129,11 +131,18 @@ describe('the buttons of a guest', () => {
     );
     assert.deepEqual(ha(snapshot(), noQuorum), disabled(availabilityMessages.haNeedsQuorum(), 'add_to_ha'));
     assert.deepEqual(ha(snapshot({ writes_enabled: false })), disabled(readOnly, 'add_to_ha'));
-    const stack = haStackButtons(
-      { id: 'cluster:demo.prod', record: cluster },
-      snapshot({ writes_enabled: false }),
-    );
+    const [model] = setUp({}, {}, snapshot({ writes_enabled: false }));
+    const stack = haStackButtons(model, model.entryOf(guestId) ?? assert.fail());
     assert.deepEqual(describeButtons(stack).slice(-1), disabled(readOnly, 'create_ha_rule'));
+  });
+
+  it('ignore a read-only cluster for an administrator, but not a lock', () => {
+    const admin = snapshot({ writes_enabled: false, permissions: [...all, 'admin'] });
+    assert.deepEqual(buttons({ status: 'running' }, {}, admin), buttons({ status: 'running' }));
+    assert.deepEqual(
+      buttons({ status: 'stopped', lock: 'backup' }, {}, admin).slice(0, 1),
+      disabled(locked, 'start'),
+    );
   });
 
   it("agree with the tooltip of the guest's row", () => {
