@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { backupMessages } from '../../src/aggregator/collect/backups/backupMessages.ts';
 import { copyMark } from '../../src/aggregator/collect/testCopies/copyMark.ts';
+import type { MessageFormat } from '../../src/base/messageCatalog.ts';
 import { runOperatorCommandLine } from '../../src/cli/operator/operatorCommands.ts';
 import type { FleetAlarm } from '../../src/contract/model/alarms/fleetAlarm.ts';
 import { testCopyTag } from '../../src/contract/model/guests/testCopy.ts';
@@ -15,9 +16,12 @@ import { labSpec } from '../../src/simulator/world/defaultWorld/lab.ts';
 import { withoutFaults } from '../../src/simulator/world/defaultWorld/withoutFaults.ts';
 import { attentionListMessages } from '../../src/ui/attention/attentionListMessages.ts';
 import { createPage } from '../../src/ui/flows/pageKinds.ts';
+import { nodeImpactMessages } from '../../src/ui/operations/nodeImpactMessages.ts';
 import { overviewMessages } from '../../src/ui/overview/overviewMessages.ts';
 import type { PageController } from '../../src/ui/pages/pageController.ts';
 import { lineText, pageText } from '../../src/ui/pages/pageText.ts';
+import { predictionPageMessages } from '../../src/ui/prediction/predictionPageMessages.ts';
+import { predictionPageKey } from '../../src/ui/prediction/scenarioKeys.ts';
 import { summarizeQuorum } from '../../src/ui/quorum/quorumSummary.ts';
 import { statusBarMessages } from '../../src/ui/quorum/statusBarMessages.ts';
 import { createFleetTree } from '../../src/ui/tree/fleetTree.ts';
@@ -27,7 +31,7 @@ import { messagePattern } from '../support/messagePattern.ts';
 import { putGuest } from '../support/putGuest.ts';
 import { runCommand } from '../support/runCommand.ts';
 import { eventually } from './harness.ts';
-import { type IntentService, people, startIntentService } from './intentHarness.ts';
+import { enableWrites, type IntentService, people, startIntentService } from './intentHarness.ts';
 import { worldOf } from './proxmoxCallCases.ts';
 
 const clusterId = 'cluster:main.lab';
@@ -184,6 +188,54 @@ describe('the summary of a cluster', () => {
     );
     guestCount += 1;
     await untilBackedUp(guestCount - 1);
+  });
+
+  it("has the counts and targets of a drain's confirmation on its page, even if the page has an older plan", async () => {
+    await enableWrites(service, ['lab']);
+    const key = predictionPageKey({ clusterId, nodes: ['pve1'], mode: 'maintenance' });
+    const page = createPage(flows.context, 'proxbox.whatIf', key) ?? assert.fail();
+    pages.push(page);
+    const shown = () => pageText(page.build(flows.context.clock.now()));
+    page.setVisible?.(true);
+    await flows.until(() => shown().includes(predictionPageMessages.migratedTile()));
+    page.setVisible?.(false);
+    putGuest(worldOf(service, 'lab'), { vmid: 990, node: 'pve1', status: 'running' });
+    await flows.until(() => flows.context.model.guest('guest:main.lab/990')?.status === 'running');
+
+    let pageLines: string[] = [];
+    const readPageAndCancel = () => {
+      pageLines = shown().split('\n');
+      return null;
+    };
+    const [prompt] = await flows.run('node.drain', 'node:main.lab/pve1', readPageAndCancel);
+    const dialogLines = prompt?.text.split('\n') ?? [];
+    const countIn = (lines: string[], format: MessageFormat<'count'>) =>
+      Number(/\d+/.exec(messagePattern(format, { count: /\d+/ }).exec(lines.join('\n'))?.[0] ?? '')?.[0]);
+    const counts = [nodeImpactMessages.willMigrate, nodeImpactMessages.movedByHa].map((format) =>
+      countIn(dialogLines, format),
+    );
+    assert.ok(
+      counts.every((count) => count > 0),
+      dialogLines.join('\n'),
+    );
+    assert.deepEqual(
+      [predictionPageMessages.guestsMigrated, predictionPageMessages.resourcesMove].map((format) =>
+        countIn(pageLines, format),
+      ),
+      counts,
+    );
+    const moves = dialogLines.flatMap((line) => {
+      const [, vmid, node] = /^ +(?:VM|CT) (\d+).* (pve\d)$/.exec(line) ?? [];
+      return vmid === undefined || node === undefined ? [] : [{ vmid, node }];
+    });
+    assert.equal(moves.length, counts[0]);
+    for (const { vmid, node } of moves)
+      assert.ok(
+        pageLines.some(
+          (line) => line.includes(vmid) && line.includes(predictionPageMessages.drainMigrates({ node })),
+        ),
+        `${vmid} to ${node}`,
+      );
   });
 
   it('is the same everywhere while calm, and while the cluster is down', async () => {

@@ -25,6 +25,7 @@ export function buildPage(
     copy: host.copy,
     setDismissed: (entry, id, isDismissed) => setDismissed(context, entry, id, isDismissed),
     onDidFinishRun: context.runFinished.event,
+    drains: context.drains,
     shareSelection: (selectedIds) =>
       context.selections.add({ selectedIds, isPageActive: () => host.activePageKey(type) === page?.pageKey }),
   };

@@ -1,5 +1,6 @@
 import { Emitter } from '../../base/event.ts';
 import type { Disposable } from '../../base/lifecycle.ts';
+import { ActiveDrains } from '../operations/activeDrains.ts';
 import type { FlowServices } from './flowServices.ts';
 import { PageSelections } from './pageSelections.ts';
 import { PlanRegistry } from './planRegistry.ts';
@@ -8,6 +9,7 @@ import { PlanRegistry } from './planRegistry.ts';
 export interface FlowContext extends FlowServices {
   readonly plans: PlanRegistry;
   readonly selections: PageSelections;
+  readonly drains: ActiveDrains;
   /** Fires when a run of operations that was started in this window has finished. */
   readonly runFinished: Emitter<void>;
   /** The IDs of the rolling updates that were started in this window. */
@@ -24,6 +26,7 @@ export function createFlowContext(services: FlowServices): FlowContext & Disposa
     ...services,
     plans,
     selections: new PageSelections(),
+    drains: new ActiveDrains(),
     runFinished: new Emitter(),
     startedRollingUpdates: new Set(),
     dispose: () => plans.dispose(),

@@ -7,6 +7,7 @@ import type { Banner, TableModel, TablePatch } from '../../contract/pageElements
 import type { StateView } from '../../contract/stateView.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import type { ClusterEntry } from '../../domain/model/fleetRecordLookup.ts';
+import type { ActiveDrains } from '../operations/activeDrains.ts';
 
 /** The interfaces between a page's logic and the host that displays it in a webview. */
 
@@ -77,6 +78,7 @@ export interface PageServices {
   readonly shareSelection?: (selectedIds: () => readonly string[]) => Disposable;
   /** Fires when a run of operations that was started in this window has finished. */
   readonly onDidFinishRun?: Event<void>;
+  readonly drains?: Pick<ActiveDrains, 'planOf' | 'onDidChange'>;
 }
 
 /** Opens the page that a key identifies. Returns `null` if the key is invalid. */

@@ -2,6 +2,7 @@ import { compareNatural, joinSentences, plainText } from '../../base/text.ts';
 import type { DrainProgress, MaintenanceReadiness } from '../../contract/model/maintenance.ts';
 import type { OutageCheck } from '../../contract/model/nodeOutage.ts';
 import type { DrainPlan } from '../../contract/operate/drain.ts';
+import type { Tile } from '../../contract/page.ts';
 import type { StateView, Tone } from '../../contract/stateView.ts';
 import { notReportedState, stateView } from '../../domain/states/states.ts';
 import { checkOutage, toOutageInputs } from '../../ha/prediction/checkOutage.ts';
@@ -10,7 +11,7 @@ import { maintenanceReadiness } from '../../ha/prediction/maintenance.ts';
 import { hasMemoryShortage } from '../../ha/prediction/memoryShortage.ts';
 import { type BlockedCause, blockedCause } from './blockedCause.ts';
 import { degradesCeph } from './cephDegradation.ts';
-import { withDrainPlan } from './drainPlanRows.ts';
+import { isHandledByDrain, type PlannedSteps, plannedSteps, withDrainPlan } from './drainPlanRows.ts';
 import { drainStatusText } from './drainStatus.ts';
 import { withFrozenGuests } from './frozenGuestRows.ts';
 import { offlineNodeNotes } from './offlineNodeNotes.ts';
@@ -33,7 +34,7 @@ import type { GuestOutcome, NodeColumn, PredictionReport } from './predictionRep
  *
  * @param name the display name of the cluster.
  * @param liveCheck the aggregator's result for the live cluster.
- * @param plan what Drain Node would do. It has the targets of the guests that HA does not move.
+ * @param plan what Drain Node would do. Without it, the report shows what maintenance mode would do.
  */
 export function maintenanceReport(
   snapshot: ClusterSnapshot,
@@ -48,11 +49,12 @@ export function maintenanceReport(
   const check = liveCheck === undefined || isLocalWorse ? localCheck : liveCheck;
   const prediction = maintenanceReadiness(snapshot, node, check);
   const shuttingDown = check.shuttingDownNodes.filter((other) => other !== node);
+  const steps = plannedSteps(prediction, plan);
   const { rows: plannedRows, targets } = withDrainPlan(
     snapshot,
     prediction,
     [...prediction.resources.map(outcomeRow), ...remainingGuestRows(prediction)],
-    plan,
+    steps,
   );
   const rows = withFrozenGuests(plannedRows, prediction.frozen);
   const cause = blockedCause(snapshot, prediction, shuttingDown);
@@ -62,9 +64,9 @@ export function maintenanceReport(
       node: plainText(node, 60),
       cluster: plainText(name, 60),
     }),
-    verdict: maintenanceVerdict(prediction, cause),
+    verdict: maintenanceVerdict(prediction, cause, steps),
     offlineNodes: offlineNodeNames(snapshot),
-    tiles: maintenanceTiles(prediction),
+    tiles: maintenanceTiles(prediction, steps),
     reasons: [
       ...offlineNodeNotes(snapshot, [node]),
       ...prediction.reasons.map((reason) => plainText(reason, 300)),
@@ -97,6 +99,7 @@ const readinessTones: Readonly<Record<MaintenanceReadiness['verdict'], Tone>> = 
 function maintenanceVerdict(
   prediction: MaintenanceReadiness,
   cause: BlockedCause | null,
+  steps: PlannedSteps,
 ): PredictionReport['verdict'] {
   const { drain, isExact, verdict, resources } = prediction;
   const progress = drainStatusText(drain, prediction.node);
@@ -119,7 +122,7 @@ function maintenanceVerdict(
       ...(progress === null ? [] : [progress]),
       ...outcomeSentences([
         [countOutcomes(resources, 'unknown'), predictionPageMessages.resourcesUnknown],
-        [isBlocked ? 0 : countRestarts(prediction), predictionPageMessages.containersRestart],
+        [isBlocked ? 0 : countRestarts(prediction, steps), predictionPageMessages.containersRestart],
       ]),
       ...(verdict === 'unknown' || isExact ? [] : [predictionPageMessages.targetsApproximate()]),
       ...(drain.state === 'inUse' && (verdict === 'ready' || verdict === 'attention')
@@ -130,9 +133,10 @@ function maintenanceVerdict(
 }
 
 /** Counts the containers that HA or a drain will migrate. */
-function countRestarts({ resources, remainingGuests }: MaintenanceReadiness): number {
-  return [...resources.filter(({ outcome }) => outcome === 'moves'), ...remainingGuests].filter(({ sid }) =>
-    isContainer(sid),
+function countRestarts({ resources, remainingGuests }: MaintenanceReadiness, steps: PlannedSteps): number {
+  return [...resources.filter(({ outcome }) => outcome === 'moves'), ...remainingGuests].filter(
+    ({ sid }) =>
+      isContainer(sid) && (steps.get(sid)?.action === 'migrate' || !isHandledByDrain(steps.get(sid))),
   ).length;
 }
 
@@ -157,7 +161,7 @@ function readinessText({ verdict, node, drain }: MaintenanceReadiness): string {
   }
 }
 
-function maintenanceTiles(prediction: MaintenanceReadiness): PredictionReport['tiles'] {
+function maintenanceTiles(prediction: MaintenanceReadiness, steps: PlannedSteps): PredictionReport['tiles'] {
   const { resources, remainingGuests, quorum } = prediction;
   const messages = predictionPageMessages;
   const isComplete = countOutcomes(resources, 'unknown') === 0;
@@ -166,19 +170,30 @@ function maintenanceTiles(prediction: MaintenanceReadiness): PredictionReport['t
     [countOutcomes(resources, 'fails'), messages.resourcesFail],
     [countOutcomes(resources, 'waits'), messages.resourcesCannotMove],
   ];
+  const plannedTile = (action: string, label: string, tone: Tone, format: OutcomeCount[1]): Tile[] => {
+    const count = [...steps.values()].filter((step) => step.action === action).length;
+    return count === 0 ? [] : [countTile(label, tone, [[count, format]])];
+  };
+  const unplanned = resources.filter(
+    ({ sid, from }) => steps.size === 0 || (from === prediction.node && !steps.has(sid)),
+  );
+  const movedCount =
+    countOutcomes(unplanned, 'moves') +
+    [...steps.values()].filter(({ action }) => action === 'maintenance').length;
+  const remainingCount = remainingGuests.filter(({ sid }) => !steps.has(sid)).length;
   return [
     quorumTile(quorum, votesText(prediction)),
-    countTile(
-      messages.movedTile(),
-      'busy',
-      [[countOutcomes(resources, 'moves'), messages.resourcesMove]],
-      isComplete,
-    ),
+    ...plannedTile('migrate', messages.migratedTile(), 'busy', messages.guestsMigrated),
+    countTile(messages.movedTile(), 'busy', [[movedCount, messages.resourcesMove]], isComplete),
+    ...plannedTile('shutdown', messages.drainShutsDown(), 'warn', messages.guestsShutDown),
+    ...plannedTile('undecided', messages.drainAsks(), 'warn', messages.guestsUndecided),
     // Omit "HA cannot move: 0", which would be confusing next to the count of guests that need draining.
     ...(isComplete && totalOf(stuck) === 0
       ? []
       : [countTile(messages.stuckTile(), 'fail', stuck, isComplete)]),
-    countTile(messages.needsDrainingTile(), 'warn', [[remainingGuests.length, messages.guestsToDrain]]),
+    ...(steps.size > 0 && remainingCount === 0
+      ? []
+      : [countTile(messages.needsDrainingTile(), 'warn', [[remainingCount, messages.guestsToDrain]])]),
     ...frozenGuestTiles(prediction),
   ];
 }

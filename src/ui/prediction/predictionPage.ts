@@ -103,6 +103,13 @@ class PredictionPage extends BasePage implements PageController {
         clock: services.clock,
       }),
     );
+    if (services.drains !== undefined)
+      this.disposables.add(
+        services.drains.onDidChange(() => {
+          this.#drainPlan.refreshIfVisible();
+          this.changed.fire();
+        }),
+      );
     this.disposables.add(
       services.model.onDidChange((change) => {
         if (this.#isAffectedBy(change)) this.#scheduleRefresh();
@@ -127,7 +134,8 @@ class PredictionPage extends BasePage implements PageController {
     const name = clusterDisplayName(model, entry);
     const { value: check, error } = this.#outageCheck;
     const liveCheck = error === null && check !== null && check.node === nodes[0] ? check : undefined;
-    const plan = this.#drainPlan.value;
+    const nodeId = model.nodeId(clusterId, nodes[0] ?? '');
+    const plan = this.#services.drains?.planOf(nodeId) ?? this.#drainPlan.value;
     const report =
       mode === 'maintenance'
         ? maintenanceReport(
@@ -140,7 +148,6 @@ class PredictionPage extends BasePage implements PageController {
         : failureReport(snapshot, name, nodes, downVmids(model, clusterId));
     const freshness =
       model.context(clusterId)?.freshness ?? notReportedState(predictionPageMessages.ageNotReported());
-    const nodeId = model.nodeId(clusterId, nodes[0] ?? '');
     const columns = report.columns.map((column) => ({
       ...column,
       state: withRelatedProblems(model, model.nodeId(clusterId, column.node), column.state),

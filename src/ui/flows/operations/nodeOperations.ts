@@ -158,6 +158,20 @@ export async function drainNode(context: FlowContext, argument: unknown): Promis
     });
   if (plan.steps.length === 0) throw new UserFacingError(operationCommandMessages.nothingToDrain({ node }));
   await preflightSteps(chosen, operationCommandMessages.drainOperation(), drainSteps(plan));
+  const nodeId = context.model.nodeId(clusterId, node);
+  await context.drains.follow(nodeId, plan, () => confirmAndDrain(context, chosen, plan));
+}
+
+async function confirmAndDrain(
+  context: FlowContext,
+  {
+    node,
+    connection,
+    cluster,
+    clusterId,
+  }: ClusterAccess & { readonly node: string; readonly clusterId: string },
+  plan: DrainPlan,
+): Promise<void> {
   const undecided = undecidedSteps(plan);
   // The page draws the plan on the map, and then the progress.
   await context.host.openPage(
@@ -172,7 +186,7 @@ export async function drainNode(context: FlowContext, argument: unknown): Promis
       terminal: terminalButton(plan),
     },
   );
-  if (choice === 'terminal') openMaintenanceTerminal(context, chosen.clusterId, node, true);
+  if (choice === 'terminal') openMaintenanceTerminal(context, clusterId, node, true);
   if (choice !== 'drain') return;
   const movable = undecided.filter((step) => step.possible_target !== undefined);
   const vmidsToMigrate = await pickGuests(
