@@ -2,7 +2,7 @@ import { html, nothing, type TemplateResult } from 'lit';
 import type { Block, SectionBlock, TableChange } from '../src/contract/page.ts';
 import { renderBanner } from './banners.ts';
 import { renderButtons } from './button.ts';
-import { renderCards, renderFacts } from './cards.ts';
+import { renderFacts } from './facts.ts';
 import { renderChanges } from './changeList.ts';
 import { renderMap } from './clusterMap.ts';
 import { renderChoices, renderFilter, renderNumberField } from './controls.ts';
@@ -51,8 +51,6 @@ export function renderBlock(block: Block | TableChange, level = 2): TemplateResu
       return renderToolbar(block);
     case 'strips':
       return html`${chartLegend()}<strip-chart .block=${block}></strip-chart>`;
-    case 'cards':
-      return renderCards(block, level);
     case 'facts':
       return renderFacts(block.facts);
     case 'form':

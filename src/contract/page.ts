@@ -8,7 +8,6 @@ import {
   type ActionButton,
   type ActionMenu,
   type Banner,
-  type Card,
   type Fact,
   type PageAction,
   pageActionSchema,
@@ -369,13 +368,6 @@ export interface FilterField {
   readonly value: string;
 }
 
-/** A row of cards, each with a headline and facts. */
-export interface CardsBlock {
-  readonly kind: 'cards';
-  readonly perRow: 2 | 3 | 4;
-  readonly cards: readonly Card[];
-}
-
 /** A form. `plan` shows what submitting it would do. */
 export interface FormBlock extends FormLayout {
   readonly kind: 'form';
@@ -408,7 +400,6 @@ export type Block =
   | GridBlock
   | ToolbarBlock
   | StripsBlock
-  | CardsBlock
   | TilesBlock
   | ColumnsBlock
   | FactsBlock

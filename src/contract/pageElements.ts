@@ -258,17 +258,6 @@ export interface Fact {
   readonly isCode?: boolean;
 }
 
-export interface Card {
-  readonly id: string;
-  readonly title: string;
-  /** Its headline. */
-  readonly state?: StateView;
-  /** A description in whole sentences. */
-  readonly text?: string;
-  readonly facts: readonly Fact[];
-  readonly buttons?: readonly ActionButton[];
-}
-
 /** A change to a table: new or changed rows, and the IDs of removed ones. */
 export interface TablePatch {
   readonly upserted: readonly TableRow[];

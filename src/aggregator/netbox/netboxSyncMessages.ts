@@ -38,7 +38,6 @@ export const netboxSyncMessages = defineMessages('netboxSync', {
   syncOptionsUnreadable:
     "Cannot read the plugin's overwrite settings: {reason} Grant the token permission to view them.",
   nodeOffline: '{node} is offline',
-  unexpectedResponse: 'the response has an unexpected format',
   unexpectedConfig: 'the configuration has an unexpected format',
 
   branchingMissing: 'Branches are not available because the netbox-branching plugin is not installed.',

@@ -78,12 +78,6 @@ function blockLines(block: Block | ContentBlock): string[] {
     case 'toolbar':
     case 'liveTable':
       return [];
-    case 'cards':
-      return block.cards.flatMap(({ title, state, text, facts }) => [
-        `- ${title}${state === undefined ? '' : `: ${state.label}`}`,
-        ...(text === undefined ? [] : [`  ${text}`]),
-        ...factLines(facts).map((line) => `  ${line}`),
-      ]);
     case 'tiles':
       return block.tiles.map(
         ({ label, value, detail }) =>

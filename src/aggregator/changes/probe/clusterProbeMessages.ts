@@ -7,7 +7,6 @@ export const clusterProbeMessages = defineMessages('clusterProbe', {
   invalidVmidCheck: 'the availability check for VMID {vmid} returned an unexpected response',
   invalidSnapshots: 'the snapshot list has an unexpected format',
   invalidHaStatus: 'the HA status has an unexpected format',
-  invalidResponse: 'the response from {path} has an unexpected format',
 
   invalidNodeStatus: 'The status of the node has an unexpected format.',
 
