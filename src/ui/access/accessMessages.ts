@@ -32,7 +32,7 @@ export const accessMessages = defineMessages('access', {
   never: 'Never',
   current: 'You',
   browser: 'Browser',
-  browserWithKey: 'Browser, key {id}',
+  browserWithKey: 'Browser ({id})',
   editor: 'Editor',
   configured: 'Configuration file',
   keyLink: 'Keys of {name}',

@@ -125,11 +125,16 @@ export function requestContent(input: RequestPageInput): PageContent {
         'details',
         ...(impact.length === 0 ? [] : [section('impact', impactTitle(request), lines(impact))]),
         comparisonSection(comparison),
-        section(
-          'history',
-          requestPageMessages.historyTitle(),
-          lines(historyLines(request, input.clockOffsetMs), true),
-        ),
+        // The line above already says who made the request.
+        request.history.every(
+          ({ to_state: state, key_made_by: creator }) => state === 'pending' && creator === null,
+        )
+          ? null
+          : section(
+              'history',
+              requestPageMessages.historyTitle(),
+              lines(historyLines(request, input.clockOffsetMs), true),
+            ),
         section(
           'fourEyes',
           requestPageMessages.fourEyesTitle(),

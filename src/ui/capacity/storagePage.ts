@@ -145,8 +145,9 @@ class StoragePage extends BasePage implements PageController {
 
   /** A restored page waits for its storage's record. */
   #updateVisibility(): void {
-    this.#poller.setVisible(this.#isVisible);
-    this.#usage.setVisible(this.#isVisible && this.#services.model.storage(this.pageKey) !== undefined);
+    const isReady = this.#isVisible && this.#services.model.storage(this.pageKey) !== undefined;
+    this.#poller.setVisible(isReady);
+    this.#usage.setVisible(isReady);
   }
 
   get #entry(): ClusterEntry | undefined {
@@ -176,6 +177,8 @@ class StoragePage extends BasePage implements PageController {
     const storage = this.#services.model.storage(this.pageKey) ?? detail?.storage ?? undefined;
     const used = detail?.usedBytes ?? null;
     const total = detail?.totalBytes ?? null;
+    const isChecking = storage !== undefined && detail === null && this.#poller.error === null;
+    const missing = isChecking ? commonMessages.checking() : commonMessages.unknown();
     const reserved = storage?.reservedBytes ?? 0;
     const nodes = storage?.nodes.map(nameText).join(', ') ?? commonMessages.unknown();
     return [
@@ -183,7 +186,7 @@ class StoragePage extends BasePage implements PageController {
         label: capacityMessages.used(),
         value:
           used === null || total === null
-            ? commonMessages.unknown()
+            ? missing
             : capacityMessages.usedAndFree({
                 used: formatBytes(used),
                 total: formatBytes(total),

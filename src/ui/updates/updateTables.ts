@@ -90,7 +90,7 @@ export function updateTiles(clusters: readonly ClusterView[]): Tile[] {
     ...(total === clusters.length
       ? []
       : [{ label: messages.mixedClusters(), value: countLine(mixedCount, clusters.length) }]),
-    { label: messages.nodesNotChecked(), value: countLine(unknown, total) },
+    ...(unknown === 0 ? [] : [{ label: messages.nodesNotChecked(), value: countLine(unknown, total) }]),
   ];
 }
 
