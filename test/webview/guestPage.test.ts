@@ -4,6 +4,7 @@ import { explanationMessages } from '../../src/ha/prediction/explanationMessages
 import { guestTabs } from '../../src/ui/guest/guestContent.ts';
 import { guestPageMessages as messages } from '../../src/ui/guest/guestPageMessages.ts';
 import { hardwareMessages } from '../../src/ui/hardware/hardwareMessages.ts';
+import { commonMessages } from '../../src/ui/text/commonMessages.ts';
 import { builtAtMs } from '../support/fleetBuilders.ts';
 import { type GuestPageSetup, openGuestFixture } from '../support/guestPageFixture.ts';
 import { messagePattern } from '../support/messagePattern.ts';
@@ -28,7 +29,7 @@ describe('guest page in a browser', () => {
     await show('summary');
     assert.equal(await shown.page.locator('#load canvas').count(), 4);
     await shown.page.getByText(messages.chartData()).click();
-    assert.match(await text('#loadTable table'), messagePattern(messages.noData));
+    assert.match(await text('#loadTable table'), messagePattern(commonMessages.unknown));
   });
 
   it('releases a chart that is no longer shown, and does not redraw it for a new theme', async () => {
