@@ -34,7 +34,7 @@ export const readinessMessages = defineMessages('haReadiness', {
   offlineBeforeDrained: '{node} went offline before it was drained. HA treats it as failed.',
   outcomeUnknown: 'The outcome for {count} HA {count:resource|resources} is unknown. {reason}',
   guestsWillStop:
-    'HA will not move {count} running {count:guest|guests} off {node}. Drain Node will try to migrate {count:it|them} and will shut down any guest that cannot be migrated.',
+    'Maintenance mode alone would leave {count} running {count:guest|guests} on {node}. Drain Node will try to migrate {count:it|them} and will shut down any guest that cannot be migrated.',
   guestLocked: '{guest} is locked ({lock}) and cannot be migrated until the lock is released.',
   noSpareVotes: 'Without {node}, the cluster cannot tolerate another failure.',
   isMaster: '{node} is the HA master. Another node will take over about two minutes after it is powered off.',
