@@ -35,7 +35,10 @@ export interface CheckGap extends Pick<SkippedCheck, 'cause' | 'reason' | 'isFai
 }
 
 export interface BackgroundCheck {
-  /** Processes a round's data, and reads what is due. A failed read becomes a gap. */
+  /**
+   * Processes a round's data, and reads what is due. A failed read becomes a gap. It must not keep `input` while it
+   * waits, because a slow read would then keep the guests of every round in memory.
+   */
   update?(input: CheckInput): Promise<void> | void;
   gaps(input: CheckInput): readonly CheckGap[];
 }

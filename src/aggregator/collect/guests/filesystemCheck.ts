@@ -55,13 +55,13 @@ export class FilesystemCheck implements BackgroundCheck {
     this.#options = options;
   }
 
-  async update(input: CheckInput): Promise<void> {
+  update(input: CheckInput): Promise<void> | void {
     const nowMs = this.#options.clock.monotonicMs();
     if (nowMs >= this.#nextScanMs) this.#scan(input, nowMs);
     const next = nowMs >= this.#nextReadMs ? this.#due.pop() : undefined;
     const guest = next && input.records.guests.find(({ vmid }) => vmid === next.vmid);
     if (guest?.lock === null && guest.status === 'running')
-      await this.#read(guest, guestThresholds(input.thresholds, guest));
+      return this.#read(guest, guestThresholds(input.thresholds, guest));
   }
 
   /** Evaluates the containers, and selects the VMs to read. */

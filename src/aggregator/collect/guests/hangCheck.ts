@@ -31,7 +31,7 @@ export class HangCheck implements BackgroundCheck {
     this.#options = options;
   }
 
-  async update({ records, guestRows, onlineNodes }: CheckInput): Promise<void> {
+  update({ records, guestRows, onlineNodes }: CheckInput): Promise<void> | void {
     const nowMs = this.#options.clock.monotonicMs();
     const isStopped = (vmid: number): boolean => {
       const guest = records.guests.find((other) => other.vmid === vmid);
@@ -57,7 +57,7 @@ export class HangCheck implements BackgroundCheck {
     if (next === undefined || next.suspect.dueAtMs > nowMs || this.#isReading) return;
     next.suspect.dueAtMs = nowMs + intervalsMs.silent;
     // The process that backs up a stopped VM runs no guest.
-    if (!isStopped(next.row.vmid)) await this.#read(next.row, next.suspect);
+    if (!isStopped(next.row.vmid)) return this.#read(next.row, next.suspect);
   }
 
   gaps(): CheckGap[] {

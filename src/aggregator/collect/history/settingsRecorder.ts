@@ -127,27 +127,30 @@ export class SettingsRecorder implements Disposable {
     this.#hasAllGuests = all.clusters.some((cluster) => computeCompleteness(cluster).guests === 'complete');
     if (hasMoved) this.#selectGuests();
     if (edited.length > 0) void this.#inBackground(this.#readGuests(edited));
-    void this.catchUp([], logIntervalMs);
+    this.#pollLog(logIntervalMs);
   }
 
   /** Records the changes that the log reports, and any change of these guests. Never rejects. */
-  async catchUp(vmids: readonly number[], maxAgeMs = minLogIntervalMs): Promise<void> {
-    const nowMs = this.#options.clock.monotonicMs();
-    if (this.#catchUp === null && this.#isReadable && nowMs - this.#logReadMs >= maxAgeMs) {
-      this.#logReadMs = nowMs;
-      this.#catchUp = this.#inBackground(this.#processLog()).finally(() => {
-        this.#catchUp = null;
-      });
-    }
+  async catchUp(vmids: readonly number[]): Promise<void> {
+    this.#pollLog(minLogIntervalMs);
     await this.#catchUp;
     const isOld = (vmid: number): boolean =>
-      this.#options.clock.now() - (this.#view.entries.get(vmid)?.readAtMs ?? 0) >= maxAgeMs;
+      this.#options.clock.now() - (this.#view.entries.get(vmid)?.readAtMs ?? 0) >= minLogIntervalMs;
     await this.#readGuests(vmids.filter(isOld));
   }
 
   dispose(): void {
     this.#isReadable = false;
     this.#view.dispose();
+  }
+
+  #pollLog(maxAgeMs: number): void {
+    const nowMs = this.#options.clock.monotonicMs();
+    if (this.#catchUp !== null || !this.#isReadable || nowMs - this.#logReadMs < maxAgeMs) return;
+    this.#logReadMs = nowMs;
+    this.#catchUp = this.#inBackground(this.#processLog()).finally(() => {
+      this.#catchUp = null;
+    });
   }
 
   #inBackground(work: Promise<unknown>): Promise<void> {

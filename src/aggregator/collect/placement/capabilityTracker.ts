@@ -46,6 +46,8 @@ export class CapabilityTracker {
   readonly #byNode = new Map<string, NodeCapabilities>();
   readonly #inactiveStorages = new Set<string>();
   readonly #attempts = new Map<string, Attempt>();
+  /** The keys that {@link poll} has yet to finish. */
+  readonly #queued = new Set<string>();
   readonly #mappingKinds = new Set<MappingKind>();
   #isDisposed = false;
 
@@ -82,12 +84,32 @@ export class CapabilityTracker {
     for (const attempt of this.#attempts.values()) attempt.atMs = Number.NEGATIVE_INFINITY;
   }
 
-  /**
-   * Refreshes the values that are due or older than `maxAgeMs`, and waits for requests in progress. Never rejects.
-   *
-   * @param maxAgeMs only for interactive requests. It also makes the reads run concurrently.
-   */
-  async readDue(records: FleetRecords, maxAgeMs?: number): Promise<void> {
+  /** Starts the reads that are due. It waits for nothing, so that calls do not pile up behind a slow node. */
+  poll(records: FleetRecords): void {
+    const due = this.#selectReads(records).filter((read) => !this.#queued.has(read.key) && this.#isDue(read));
+    if (due.length === 0) return;
+    for (const { key } of due) this.#queued.add(key);
+    // Routine refreshes share the connection that the polling rounds keep open.
+    const isRoutine = due.every(({ key }) => this.#attempts.has(key));
+    void forEachBounded(due, isRoutine ? 1 : maxConcurrency, async (read) => {
+      await this.#readIfDue(read);
+      this.#queued.delete(read.key);
+    });
+  }
+
+  /** Refreshes the values that are due or older than `maxAgeMs`, and waits for requests in progress. Never rejects. */
+  ensure(records: FleetRecords, maxAgeMs: number): Promise<void> {
+    return forEachBounded(this.#selectReads(records), maxConcurrency, (read) =>
+      this.#readIfDue(read, maxAgeMs),
+    );
+  }
+
+  dispose(): void {
+    this.#isDisposed = true;
+  }
+
+  /** Returns the reads that a cluster needs, and forgets the attempts of all others. */
+  #selectReads(records: FleetRecords): ScheduledRead[] {
     const reads = [
       ...this.#nodeReads(records),
       ...this.#mappingReads(records),
@@ -95,13 +117,14 @@ export class CapabilityTracker {
     ];
     const keys = new Set(reads.map(({ key }) => key));
     for (const key of this.#attempts.keys()) if (!keys.has(key)) this.#attempts.delete(key);
-    // Routine refreshes share the connection that the polling rounds keep open.
-    const isRoutine = maxAgeMs === undefined && reads.every(({ key }) => this.#attempts.has(key));
-    await forEachBounded(reads, isRoutine ? 1 : maxConcurrency, (read) => this.#readIfDue(read, maxAgeMs));
+    return reads;
   }
 
-  dispose(): void {
-    this.#isDisposed = true;
+  #isDue(read: ScheduledRead, maxAgeMs = read.intervalMs): boolean {
+    const attempt = this.#attempts.get(read.key);
+    if (attempt === undefined) return true;
+    const backoffMs = attempt.failures === 0 ? read.intervalMs : retryMs * 2 ** (attempt.failures - 1);
+    return this.#clock.monotonicMs() - attempt.atMs >= Math.min(maxAgeMs, backoffMs);
   }
 
   async #readIfDue(read: ScheduledRead, maxAgeMs = read.intervalMs): Promise<void> {
@@ -111,9 +134,7 @@ export class CapabilityTracker {
       inFlight: null,
     };
     this.#attempts.set(read.key, attempt);
-    const backoffMs = attempt.failures === 0 ? read.intervalMs : retryMs * 2 ** (attempt.failures - 1);
-    const isDue = this.#clock.monotonicMs() - attempt.atMs >= Math.min(maxAgeMs, backoffMs);
-    if (isDue && !this.#isDisposed)
+    if (this.#isDue(read, maxAgeMs) && !this.#isDisposed)
       attempt.inFlight ??= read
         .run()
         .catch(() => false)

@@ -189,7 +189,7 @@ export class LocalResourceTracker implements Subject {
         requestMaxAgeMs;
     if (guests.length <= maxGuestsToReread) this.#configs.invalidate(guests.filter(isOld));
     const readNodes = async (): Promise<void> =>
-      this.#needsCapabilities ? this.capabilities.readDue(this.#records, requestMaxAgeMs) : undefined;
+      this.#needsCapabilities ? this.capabilities.ensure(this.#records, requestMaxAgeMs) : undefined;
     const readReplicas = (): Promise<void> => this.#replication.ensure(requestMaxAgeMs);
     // The configurations determine which mappings and volumes are needed.
     const reads = [
@@ -219,7 +219,7 @@ export class LocalResourceTracker implements Subject {
   }
 
   #readCapabilities(): void {
-    if (this.#isEnabled && this.#needsCapabilities) void this.capabilities.readDue(this.#records);
+    if (this.#isEnabled && this.#needsCapabilities) this.capabilities.poll(this.#records);
   }
 
   #requireMappings({ hostDevices }: ConfiguredLocalResources): void {

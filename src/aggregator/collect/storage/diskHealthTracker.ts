@@ -130,7 +130,7 @@ export class DiskHealthTracker {
   }
 
   /** Reads what is due on the online nodes. Never rejects. */
-  async readDue(records: FleetRecords): Promise<void> {
+  readDue(records: FleetRecords): Promise<void> {
     const online = this.#setNodes(records);
     const nodesWithStorageType = (type: string): string[] =>
       online.filter((node) => records.storages.some((row) => row.type === type && row.nodes.includes(node)));
@@ -139,12 +139,16 @@ export class DiskHealthTracker {
       ['lvmthin', 'zfspool', 'zfs'].flatMap(nodesWithStorageType).length > 0 ||
       online.some((node) => this.pools.saved[node]?.length);
     this.#setStorages(records.storages);
+    return this.#read(online, thinNodes, hasPools);
+  }
+
+  async #read(online: readonly string[], thinNodes: readonly string[], hasPools: boolean): Promise<void> {
     await Promise.all([
       this.#locations.readDue(hasPools ? [clusterKey] : []).then(() => this.#zfsPools.readDue(online)),
       this.#zfsCache.readDue(online),
       this.#thinPools.readDue(thinNodes),
       this.#disks.readDue(online),
-      this.#reservedSpace.readDue(records.storages, online),
+      this.#reservedSpace.readDue([...this.#storages.values()], online),
     ]);
   }
 

@@ -46,16 +46,9 @@ export class TaskSubject implements Subject<SavedTasks>, BackgroundCheck {
     });
   }
 
-  async update({ records, onlineNodes }: CheckInput): Promise<void> {
+  update({ records, onlineNodes }: CheckInput): Promise<void> {
     this.#prune(records);
-    const readCauses = (): Promise<void> =>
-      this.#causes.read(
-        this.#select(records).map(({ last }) => last),
-        onlineNodes,
-      );
-    // A slow node must not delay the failures of the others.
-    await Promise.all([readCauses(), this.#history.readDue(onlineNodes)]);
-    await readCauses();
+    return this.#read(onlineNodes);
   }
 
   gaps({ onlineNodes }: CheckInput): CheckGap[] {
@@ -101,6 +94,17 @@ export class TaskSubject implements Subject<SavedTasks>, BackgroundCheck {
     this.#history.index.add(failedTasks);
     this.#current = findStreaks(failedTasks);
     for (const { key, last } of this.#current) this.#errors.set(key, plainText(last.status ?? '', 400));
+  }
+
+  async #read(onlineNodes: readonly string[]): Promise<void> {
+    const readCauses = (): Promise<void> =>
+      this.#causes.read(
+        this.#select(this.#context.records()).map(({ last }) => last),
+        onlineNodes,
+      );
+    // A slow node must not delay the failures of the others.
+    await Promise.all([readCauses(), this.#history.readDue(onlineNodes)]);
+    await readCauses();
   }
 
   /** Returns the streaks that still matter. A new one needs a complete history, which rules out a later success. */

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { GuestConfigCache } from '../../../../../src/aggregator/collect/guestConfigs/guestConfigCache.ts';
 import { GuestReadThrottle } from '../../../../../src/aggregator/collect/guestConfigs/guestReadThrottle.ts';
+import { CapabilityTracker } from '../../../../../src/aggregator/collect/placement/capabilityTracker.ts';
 import { LocalResourceTracker } from '../../../../../src/aggregator/collect/placement/localResourceTracker.ts';
 import type { FleetRecords } from '../../../../../src/contract/model/fleet.ts';
 import { emptyRecords } from '../../../../../src/contract/model/fleet.ts';
@@ -114,6 +115,21 @@ describe('local resource tracking', () => {
     fixture = new Fixture();
   });
   afterEach(() => fixture.dispose());
+
+  it('reads a node that joins while the reads of the others hang, and repeats none of those', async () => {
+    const paths: string[] = [];
+    const get = (path: string) => {
+      paths.push(path);
+      return never;
+    };
+    const capabilities = new CapabilityTracker(get, fixture.clock, () => undefined);
+    for (const nodes of [['pve1'], ['pve1'], ['pve1', 'pve2'], ['pve1', 'pve2']]) {
+      capabilities.poll(snapshot([], { nodes: nodes.map((name) => buildNode(name)) }));
+      await settle();
+    }
+    assert.ok(paths.some((path) => path.startsWith('/nodes/pve2/network')));
+    assert.deepEqual(paths, [...new Set(paths)]);
+  });
 
   it('reads each HA guest once, after it is enabled', async () => {
     fixture.tracker.update(
