@@ -1,4 +1,5 @@
 import type { Clock } from '../../../base/clock.ts';
+import { internJson } from '../../../base/interner.ts';
 import type { FleetRecords } from '../../../contract/model/fleet.ts';
 import type { GuestBackupStorage } from '../../../contract/model/storage/backupCoverage.ts';
 import { HttpFailure } from '../../../http/httpFailure.ts';
@@ -65,11 +66,13 @@ interface ContentList {
 interface GuestList {
   readonly listing: BackupListing | undefined;
   readonly listedAtMs: number;
-  /** Whether it would contain the guest's backups. */
-  readonly isComplete: boolean;
-  /** Why it is not current. */
-  readonly problem: string | null;
+  /** The list's `node/storage` key, or `null` if no node can list it. It is missing if a backup server has listed it. */
+  readonly key?: string | null;
 }
+
+type ListState = Pick<GuestBackupStorage, 'content' | 'reason'>;
+
+const listed: ListState = { content: 'listed', reason: null };
 
 /** Lists the backups on a cluster's storages. A shared storage is listed once, and a local one per node. */
 export class BackupContent {
@@ -228,7 +231,9 @@ export class BackupContent {
       return 'superseded';
     if (lists.some(({ listing }) => listing?.volumes.some((volume) => !isUnfinished(volume))))
       return 'present';
-    if (backedUpAtMs === null || !lists.every(({ isComplete }) => isComplete)) return 'unknown';
+    const isComplete = ({ key }: GuestList): boolean =>
+      key === undefined || (key !== null && this.#lists.value(key)?.covers(vmid) === true);
+    if (backedUpAtMs === null || !lists.every(isComplete)) return 'unknown';
     const isCompared = this.#comparedKeysOf(storage).every(
       (key) =>
         this.#lists.resultOf(key)?.error || (this.#lists.value(key)?.requestedAtMs ?? 0) > backedUpAtMs,
@@ -245,8 +250,8 @@ export class BackupContent {
 
   /** Returns the last known backups of a guest on a storage, with one list per node if it is local. */
   lastKnownLists(storage: string, vmid: number): { listing: BackupListing; staleReason: string | null }[] {
-    const known = this.#guestLists(storage, vmid).flatMap(({ listing, problem }) =>
-      listing === undefined ? [] : { listing, staleReason: problem },
+    const known = this.#guestLists(storage, vmid).flatMap(({ listing, key }) =>
+      listing === undefined ? [] : { listing, staleReason: this.#findListProblem(key, storage, vmid) },
     );
     if (known.some(({ staleReason }) => staleReason === null)) return known;
     const onServer = this.servers?.listingOf(storage, vmid);
@@ -290,7 +295,7 @@ export class BackupContent {
       const { listing, listedAtMs } = onServer;
       const node = keys[0]?.split('/')[0] ?? '';
       const found = listing.volumes.length === 0 ? undefined : { ...listing, node };
-      return [{ listing: found, listedAtMs, isComplete: true, problem: null }];
+      return [{ listing: found, listedAtMs }];
     }
     return keys.map((key) => {
       const list = key === null ? null : this.#lists.value(key);
@@ -298,27 +303,24 @@ export class BackupContent {
       return {
         listing: listing && (this.servers?.correct(listing, vmid) ?? listing),
         listedAtMs: list?.requestedAtMs ?? 0,
-        isComplete: list?.covers(vmid) === true,
-        problem: this.#findListProblem(key, storage, vmid),
+        key,
       };
     });
   }
 
   /** Returns whether a storage's list of a guest's backups is current and complete, or else why it is not. */
-  listState(
-    storage: string,
-    vmid: number,
-    permissions: PvePermissions | null,
-  ): Pick<GuestBackupStorage, 'content' | 'reason'> {
+  listState(storage: string, vmid: number, permissions: PvePermissions | null): ListState {
     const lists = this.#guestLists(storage, vmid);
     const mayBeHidden =
       lists.every(({ listing }) => listing === undefined) && this.servers?.covers(storage, vmid) !== true;
     if (mayBeHidden && permissions !== null && !canSeeBackups(permissions, storage, vmid))
-      return { content: 'notVisible', reason: backupMessages.contentHidden({ storage }) };
+      return internJson({ content: 'notVisible', reason: backupMessages.contentHidden({ storage }) });
     const reason =
-      lists.find(({ problem }) => problem !== null)?.problem ??
-      (mayBeHidden && permissions === null ? backupMessages.privilegesUnknown({ storage }) : null);
-    return { content: reason === null ? 'listed' : 'unknown', reason };
+      lists.reduce<string | null>(
+        (found, { key }) => found ?? this.#findListProblem(key, storage, vmid),
+        null,
+      ) ?? (mayBeHidden && permissions === null ? backupMessages.privilegesUnknown({ storage }) : null);
+    return reason === null ? listed : internJson({ content: 'unknown', reason });
   }
 
   /**
@@ -360,7 +362,9 @@ export class BackupContent {
     );
   }
 
-  #findListProblem(key: string | null, storage: string, vmid: number): string | null {
+  /** Returns why a list is not current for a guest, or `null` if it is. */
+  #findListProblem(key: GuestList['key'], storage: string, vmid: number): string | null {
+    if (key === undefined) return null;
     if (key === null) return backupMessages.storageUnavailable({ storage });
     const result = this.#lists.resultOf(key);
     if (result === undefined) return backupMessages.contentNotLoaded({ storage });

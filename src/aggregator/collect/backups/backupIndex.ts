@@ -38,21 +38,28 @@ export class BackupIndex {
   readonly sources: BackupSources;
   readonly enabledJobs: readonly ScheduledJob[];
   readonly #guests: ReadonlyMap<number, BackupCandidate>;
-  readonly #backupsByVmid = new Map<number, SuccessfulBackup[]>();
+  readonly #backupsByVmid = new Map<number, readonly SuccessfulBackup[]>();
   readonly #jobsOfRun = new Map<BackupRun, readonly ScheduledJob[]>();
 
   constructor(sources: BackupSources) {
     this.sources = sources;
     this.enabledJobs = (sources.jobs ?? []).filter(({ isEnabled }) => isEnabled);
     this.#guests = new Map(sources.guests.map((guest) => [guest.vmid, guest]));
-    const add = (vmid: number, backup: SuccessfulBackup): void => {
-      this.#backupsByVmid.set(vmid, [...(this.#backupsByVmid.get(vmid) ?? []), backup]);
+    const add = (vmid: number, backups: readonly SuccessfulBackup[]): void => {
+      this.#backupsByVmid.set(vmid, this.#backupsByVmid.get(vmid)?.concat(backups) ?? backups);
     };
-    for (const { command, succeeded } of sources.history.series)
-      for (const [vmid, run] of succeeded) add(vmid, { run, storage: command.storage });
+    for (const { command, succeeded } of sources.history.series) {
+      // The guests of one task share its entry.
+      const byRun = new Map<BackupRun, readonly SuccessfulBackup[]>();
+      for (const [vmid, run] of succeeded) {
+        const backups = byRun.get(run) ?? [{ run, storage: command.storage }];
+        byRun.set(run, backups);
+        add(vmid, backups);
+      }
+    }
     // A single-guest task includes the VMID, so its log is not needed.
     for (const run of this.runs)
-      if (run.vmid !== null && run.log === null && hasSucceeded(run)) add(run.vmid, { run, storage: null });
+      if (run.vmid !== null && run.log === null && hasSucceeded(run)) add(run.vmid, [{ run, storage: null }]);
   }
 
   /** The tasks of all nodes. Those of one node are ordered newest first. */

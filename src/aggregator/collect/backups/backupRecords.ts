@@ -5,6 +5,7 @@ import { unresolvedFailures } from './backupFailures.ts';
 import type { BackupReader } from './backupReader.ts';
 import { areInputsEqual, type BackupRecord, evaluateGuest, type GuestInputs } from './backupRecord.ts';
 import { ClusterInputs } from './clusterInputs.ts';
+import { SharedValues } from './sharedValues.ts';
 
 /** The records of a cluster's guests. It is replaced when a record or a shared input changes. */
 export interface ClusterBackups {
@@ -27,6 +28,7 @@ export class BackupRecords {
   evaluationCount = 0;
   readonly #reader: BackupReader;
   readonly #entries = new Map<number, Entry>();
+  readonly #sharedRecords = new SharedValues<BackupRecord>();
   /** The guests that await a newer list from a backup server, which reports no change if the list is the same. */
   #awaitingServer: readonly number[] = [];
   #current: (ClusterBackups & { readonly revision: number }) | null = null;
@@ -36,7 +38,7 @@ export class BackupRecords {
     this.#reader = reader;
   }
 
-  /** Returns a guest's record as of the last update. It is the same object until its content changes. */
+  /** Returns a guest's record as of the last update. It is the same object until its content changes, and guests can share it. */
   get(vmid: number): BackupRecord | undefined {
     return this.#entries.get(vmid)?.record;
   }
@@ -91,6 +93,6 @@ export class BackupRecords {
 
   #evaluate(inputs: GuestInputs): BackupRecord {
     this.evaluationCount += 1;
-    return evaluateGuest(inputs);
+    return this.#sharedRecords.share(inputs.node, evaluateGuest(inputs));
   }
 }

@@ -1,4 +1,3 @@
-import { internJson } from '../../../base/interner.ts';
 import type { Guest } from '../../../contract/model/guests/guest.ts';
 import type { BackupCopy } from '../../../contract/model/storage/backupCopy.ts';
 import type { FailedBackup } from '../../../contract/model/storage/failedBackup.ts';
@@ -15,11 +14,14 @@ import type { BackupReader } from './backupReader.ts';
 import type { GuestInputs } from './backupRecord.ts';
 import type { NodeTaskState } from './guestJobState.ts';
 import type { StorageInputs } from './guestStorages.ts';
-import { ClusterJobs } from './jobCoverage.ts';
+import { ClusterJobs, type JobCoverage } from './jobCoverage.ts';
 import { mayBeSameStorage } from './scheduledJob.ts';
+import { SharedValues } from './sharedValues.ts';
 
 /** The times of tasks and of a node's clock are in whole seconds. */
 const clockMarginMs = 2_000;
+
+const none: readonly never[] = [];
 
 /** Selects each guest's own inputs from what has been read about its cluster. It is valid for one revision of the reader. */
 export class ClusterInputs {
@@ -30,6 +32,8 @@ export class ClusterInputs {
   readonly jobs: ClusterJobs;
   /** The unresolved failures by VMID and storage. */
   readonly #failures = new Map<number, Map<string, BackupCopy['lastFailure']>>();
+  readonly #schedules = new SharedValues<JobCoverage>();
+  readonly #storages = new SharedValues<readonly StorageInputs[]>();
   readonly #localStorages: ReadonlySet<string>;
   readonly #hiddenStoragesReason: string | null;
 
@@ -74,23 +78,28 @@ export class ClusterInputs {
   /** Returns everything that a guest's record depends on. It judges no backup. */
   of(guest: Guest): GuestInputs {
     const { content, inspector, profiles, earlierFindings, sharedHardware } = this.reader;
-    const { vmid } = guest;
-    const schedule = this.jobs.coverageOf(guest);
+    const { vmid, node } = guest;
+    const schedule = this.#schedules.share(node, this.jobs.coverageOf(guest));
     const used = new Set(
       [...schedule.jobs, ...this.index.ownBackups(vmid)].flatMap(({ storage }) => storage ?? []),
     );
+    const storages = [...new Set([...used, ...content.storages])]
+      .sort()
+      .map((storage) => this.#storage(guest, storage, used.has(storage)));
+    const failures = this.#failures.get(vmid);
     return {
-      node: guest.node,
+      node,
       isTemplate: guest.template,
       disks: profiles.get(vmid)?.disks,
       schedule,
-      failures: [...(this.#failures.get(vmid) ?? [])],
-      storages: [...new Set([...used, ...content.storages])]
-        .sort()
-        .map((storage) => this.#storage(guest, storage, used.has(storage))),
-      synced: (content.servers?.copiesOf(vmid) ?? []).map((synced) =>
-        toSyncedList(synced, this.isPresumedOwn(guest, synced.listing.storage)),
-      ),
+      failures: failures === undefined ? none : [...failures],
+      storages: storages.some(({ lists }) => lists.length > 0)
+        ? storages
+        : this.#storages.share(node, storages),
+      synced:
+        content.servers
+          ?.copiesOf(vmid)
+          .map((synced) => toSyncedList(synced, this.isPresumedOwn(guest, synced.listing.storage))) ?? none,
       hiddenStoragesReason: this.#hiddenStoragesReason,
       evidence: inspector.evidenceOf(guest),
       awaitsInspection: inspector.awaitsInspection(guest),
@@ -119,7 +128,7 @@ export class ClusterInputs {
     return {
       storage,
       isUsed,
-      listState: internJson(content.listState(storage, vmid, permissions)),
+      listState: content.listState(storage, vmid, permissions),
       presence: runs.length === 0 ? null : this.#presence(storage, vmid, runs),
       lastTaskMs: latest(saved.map((backup) => (backup.storage === storage ? backup.run.startMs : null))),
       isPresumedOwn: this.isPresumedOwn(guest, storage),

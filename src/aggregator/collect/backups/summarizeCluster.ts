@@ -20,7 +20,7 @@ const maxUncoveredVmids = 100;
 /** Maps each storage that must be checked for missing backups to whether its cached content list is outdated. */
 export function storagesToList({ inputs, guests }: ClusterBackups): Map<string, boolean> {
   const storages = new Map<string, boolean>();
-  for (const { record } of guests) {
+  for (const record of new Set(guests.map((entry) => entry.record))) {
     const scheduled = record.jobs.flatMap(({ storage, presence }) =>
       storage === null || presence === null || presence === 'hidden' ? [] : storage,
     );

@@ -1,4 +1,5 @@
 import { deepEqual } from '../../../base/deepEqual.ts';
+import { internJson } from '../../../base/interner.ts';
 import type { FleetRecords } from '../../../contract/model/fleet.ts';
 import type { Guest } from '../../../contract/model/guests/guest.ts';
 import { isTestCopy } from '../../../contract/model/guests/testCopy.ts';
@@ -172,5 +173,10 @@ function toRow(
     diskStorages: diskStorages == null ? null : [...new Set(diskStorages)],
     excludedDisks: excludedDisksOf(profile) ?? before?.excludedDisks ?? null,
   };
-  return before !== undefined && deepEqual(before, row) ? before : row;
+  if (before !== undefined && deepEqual(before, row)) return before;
+  return {
+    ...row,
+    setup: row.setup && internJson(row.setup),
+    diskStorages: row.diskStorages && internJson(row.diskStorages),
+  };
 }
