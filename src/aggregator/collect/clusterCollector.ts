@@ -97,7 +97,7 @@ export class ClusterCollector {
   #duplicateOf: string | null = null;
 
   /**
-   * @param throttle limits guest configuration reads across all clusters.
+   * @param throttle limits the background reads of individual guests across all clusters.
    * @param isLargeFleet whether background reads must share the connection of the rounds.
    */
   constructor(
@@ -180,7 +180,7 @@ export class ClusterCollector {
       ...context,
       accessChanged: () => void this.access.readPrivilegesNow().then(context.changed),
     });
-    this.backups = new BackupSubject(context, this.tasks, this.access);
+    this.backups = new BackupSubject(context, this.tasks, this.access, throttle);
     this.#storage = new StorageSubject(context);
     this.guests = new GuestSubject(context, this.tasks, this.guestConfigs, identities);
     this.#nodes = new NodeSubject(context, this.tasks);

@@ -6,6 +6,7 @@ import type { Guest } from '../../../contract/model/guests/guest.ts';
 import { orNull } from '../../../http/orNull.ts';
 import { pveApi } from '../../../pve/api/pveApi.ts';
 import type { PveGet } from '../../../pve/api/reader.ts';
+import { GuestReadThrottle } from '../guestConfigs/guestReadThrottle.ts';
 import { inspectBackups, readBackupSubject, readSavedContent } from './backupEvidence.ts';
 import type { BackupListing } from './backupListing.ts';
 import type { GuestProfiles } from './guestProfiles.ts';
@@ -17,8 +18,12 @@ import type { StoredEvidenceCache } from './storedEvidenceCache.ts';
 /** Inspects each guest's newest backups in the background, one guest at a time. */
 
 const minuteMs = 60_000;
-/** How many guests are inspected between two pauses. */
-const batchSize = 25;
+/** How many guests are inspected between two pauses, unless the throttle allows fewer. */
+const maxBatchSize = 25;
+/** An inspection reads the guest's configuration, its tasks, and the configuration in its newest backup. */
+const readsPerGuest = 3;
+/** A cluster that is not polled for this long after its pause gives up its share of the throttle. */
+const maxPollDelayMs = minuteMs;
 /** A batch ends early on a slow storage, so that it does not keep one of the node's API workers busy. */
 const maxBatchMs = 15_000;
 /** The pause after a batch, depending on whether any guest's verdict is still open. */
@@ -33,6 +38,8 @@ const maxFollowUpMs = 60 * minuteMs;
 export interface BackupInspectorOptions {
   readonly get: PveGet;
   readonly clock: Clock;
+  /** Limits the background reads of all clusters. A request that a user waits for is not limited. */
+  readonly throttle?: GuestReadThrottle | undefined;
   readonly records: () => FleetRecords;
   readonly listingsOf: (vmid: number) => BackupListing[];
   /** When a task last created or destroyed a guest with this VMID. */
@@ -66,11 +73,13 @@ interface Inspection {
 /** Caches the evidence about each guest's backups. A failed read keeps the previous evidence. */
 export class BackupInspector {
   readonly #options: BackupInspectorOptions;
+  readonly #throttle: GuestReadThrottle;
   readonly #inspections = new Map<number, Inspection>();
   readonly #singleFlight = new SingleFlight<void>();
   /** The inspections from before a restart that have not been compared with their guests yet. */
   readonly #restored = new Map<number, SavedInspection>();
   #restoring: Promise<void> | null = null;
+  #shareTimer: Disposable | null = null;
   #followUp: Disposable | null = null;
   #followUpEndMs = Number.NEGATIVE_INFINITY;
   #isDisposed = false;
@@ -78,6 +87,7 @@ export class BackupInspector {
 
   constructor(options: BackupInspectorOptions) {
     this.#options = options;
+    this.#throttle = options.throttle ?? new GuestReadThrottle();
   }
 
   /** Returns what is known about a guest's backups. Evidence about an earlier guest with its VMID is left out. */
@@ -144,8 +154,14 @@ export class BackupInspector {
     try {
       await this.#restore();
       const due = this.#dueGuests();
+      const guestMs = readsPerGuest * this.#throttle.intervalMs;
+      const batchSize = Math.min(maxBatchSize, Math.ceil(pausesMs.routine / guestMs));
       const next = due[batchSize];
-      if (next !== undefined && this.#isUrgent(next)) pauseMs = pausesMs.urgent;
+      const isUrgent = next !== undefined && this.#isUrgent(next);
+      if (next !== undefined)
+        pauseMs = Math.max(isUrgent ? pausesMs.urgent : pausesMs.routine, batchSize * guestMs);
+      // Routine batches of the full size need less than a share, so they do not slow down other reads.
+      this.#setSharing(isUrgent || (next !== undefined && batchSize < maxBatchSize), maxBatchMs + pauseMs);
       await this.#inspectAndSave(due.slice(0, batchSize));
     } finally {
       this.#nextPollMs = clock.monotonicMs() + pauseMs;
@@ -165,6 +181,7 @@ export class BackupInspector {
   dispose(): void {
     this.#isDisposed = true;
     this.#followUp?.dispose();
+    this.#setSharing(false);
   }
 
   /** Inspects a guest's backups if that is due. */
@@ -242,6 +259,16 @@ export class BackupInspector {
     this.#inspections.set(vmid, { ...inspection, hasFinding: hasFinding || keepsFinding });
     this.#restored.delete(vmid);
     this.#options.changed(vmid);
+  }
+
+  /** Takes a share of the throttle until the next batch, or releases it. */
+  #setSharing(isSharing: boolean, untilNextBatchMs = 0): void {
+    const isActive = isSharing && !this.#isDisposed;
+    this.#throttle.setActive(this, isActive);
+    this.#shareTimer?.dispose();
+    this.#shareTimer = isActive
+      ? this.#options.clock.setTimeout(() => this.#setSharing(false), untilNextBatchMs + maxPollDelayMs)
+      : null;
   }
 
   /** Finishes what a request has left, because an aggregator without clients does not call {@link poll}. */

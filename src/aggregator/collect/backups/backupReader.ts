@@ -11,6 +11,7 @@ import { isTimeZone } from '../../../pve/calendarEvent.ts';
 import type { PvePermissions } from '../../../pve/permissions.ts';
 import type { ClusterTask } from '../../store/records/historyStore.ts';
 import type { ClusterThresholds } from '../fleetThresholds.ts';
+import type { GuestReadThrottle } from '../guestConfigs/guestReadThrottle.ts';
 import type { KeyReadResult } from '../polling/keyedPoller.ts';
 import { KeyedPoller } from '../polling/keyedPoller.ts';
 import { FailedThaws } from '../tasks/failedThaws.ts';
@@ -53,6 +54,8 @@ export interface BackupReaderOptions {
   /** Sends a GET request and returns `data`. A failure does not trigger endpoint failover. */
   readonly get: (path: string, timeoutMs?: number) => Promise<unknown>;
   readonly clock: Clock;
+  /** Limits the background reads of individual guests across all clusters. */
+  readonly throttle?: GuestReadThrottle;
   readonly tasks: TaskHistory;
   /** Returns the cluster's latest records. */
   readonly records: () => FleetRecords;
@@ -119,6 +122,7 @@ export class BackupReader implements Disposable {
     this.profiles = new GuestProfiles(guestChanged);
     this.inspector = new BackupInspector({
       clock,
+      throttle: options.throttle,
       changed: guestChanged,
       internalError: options.internalError,
       profiles: this.profiles,

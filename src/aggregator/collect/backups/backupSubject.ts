@@ -1,6 +1,7 @@
 import * as z from 'zod';
 import type { AccessSubject } from '../access/accessSubject.ts';
 import type { BackgroundCheck } from '../checks/check.ts';
+import type { GuestReadThrottle } from '../guestConfigs/guestReadThrottle.ts';
 import type { Subject, SubjectContext, SubjectInputs } from '../subject.ts';
 import type { TaskHistory } from '../tasks/taskHistory.ts';
 import { CopyUsePoller } from '../testCopies/copyUsePoller.ts';
@@ -29,9 +30,14 @@ export class BackupSubject implements Subject<SavedBackups> {
   readonly testCopies: CopyUsePoller;
   readonly #context: SubjectContext;
 
-  constructor(context: SubjectContext, tasks: TaskHistory, access: AccessSubject) {
+  constructor(
+    context: SubjectContext,
+    tasks: TaskHistory,
+    access: AccessSubject,
+    throttle: GuestReadThrottle,
+  ) {
     this.#context = context;
-    this.tracker = new BackupTracker({ ...context, tasks, permissions: () => access.permissions });
+    this.tracker = new BackupTracker({ ...context, tasks, throttle, permissions: () => access.permissions });
     this.testCopies = new CopyUsePoller(context);
     tasks.onDidPoll((list) => void this.tracker.recordTasks(list));
   }

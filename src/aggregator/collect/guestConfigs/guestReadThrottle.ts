@@ -1,4 +1,4 @@
-/** Rate limits for reading guest configurations. */
+/** Rate limits for reading individual guests: their configurations and the inspections of their backups. */
 
 /** The minimum interval between two background reads in one cluster. */
 const defaultClusterIntervalMs = 40;
@@ -18,7 +18,7 @@ const maxSlowIntervalMs = 3_000;
 /** With more clusters than this waiting for their first reads, those reads are throttled too. */
 const maxBurstingClusters = 10;
 
-/** Divides the rate of guest configuration reads among clusters. */
+/** Divides the rate of guest reads among clusters. */
 export class GuestReadThrottle {
   readonly #activeReaders = new Set<object>();
   readonly #urgentReaders = new Set<object>();

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import type { BackupRecord } from '../../../../../src/aggregator/collect/backups/backupRecord.ts';
 import { BackupTracker } from '../../../../../src/aggregator/collect/backups/backupTracker.ts';
+import { GuestReadThrottle } from '../../../../../src/aggregator/collect/guestConfigs/guestReadThrottle.ts';
 import { TaskHistory } from '../../../../../src/aggregator/collect/tasks/taskHistory.ts';
 import { emptyRecords, type FleetRecords } from '../../../../../src/contract/model/fleet.ts';
 import type { BackupStatus } from '../../../../../src/contract/model/storage/backupStatus.ts';
@@ -46,6 +47,7 @@ export class BackupCluster {
       buildGuest(vmid, { node: vmid < 200 ? 'pve1' : 'pve2', pool: vmid === 103 ? 'web' : null }),
     ),
   };
+  throttle = new GuestReadThrottle();
   tracker = this.#createTracker();
   readonly #tasks: { readonly upid: string; readonly node: string }[] = [];
   readonly #logs = new Map<string, readonly string[]>();
@@ -114,6 +116,7 @@ export class BackupCluster {
     };
     return new BackupTracker({
       ...options,
+      throttle: this.throttle,
       tasks: new TaskHistory(options, { areTasksHidden: false, mayHave }),
       records: () => this.records,
       permissions: () => parsePermissions(this.permissions),
