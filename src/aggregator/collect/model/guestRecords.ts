@@ -268,6 +268,8 @@ export function buildGuests(
     guestSourcesCache.set(previous.guests, sources);
     return previous.guests;
   }
+  // Others keep the earlier list for minutes, and it must not keep its rows in memory.
+  guestSourcesCache.delete(previous.guests);
   // If every VMID kept its position, the list is still free of duplicates.
   if (!guestLookup.isOrderUnchanged) return uniqueByVmid(guests);
   guestSourcesCache.set(guests, sources);
