@@ -15,6 +15,7 @@ const descriptions: Readonly<Record<Permission, string>> = {
     'Power, migrate, clone and back up guests, restore to a new VMID, move disks, change pools, take and delete snapshots, and revert pending changes.',
   operate_nodes: 'Reboot, shut down and wake nodes. A rolling update also needs `operate_guests`.',
   manage_ha: 'Change HA resources, rules and groups, and arm and disarm HA.',
+  manage_jobs: 'Create and change backup and replication jobs.',
   open_console: 'Open the consoles of guests and nodes.',
   update_netbox: 'Write to NetBox.',
   netbox_plugin: 'Act as the NetBox plugin: register clusters, and sync its NetBox instance.',

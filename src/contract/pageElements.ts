@@ -11,6 +11,10 @@ import type { TimedText } from './timedText.ts';
  * renders it. The messages are in `page.ts`.
  */
 
+/** The options that a button supplies to its operation. */
+export const presetOptionsSchema = z.record(z.string().max(40), z.string().max(200));
+export type PresetOptions = z.infer<typeof presetOptionsSchema>;
+
 /** The actions that a page can request. IDs are the extension's record IDs (`guest:<connection>.<cluster>/105`). */
 export const pageActionSchema = z.discriminatedUnion('kind', [
   /** Opens the page of a record, on a tab if one is given. */
@@ -49,8 +53,8 @@ export const pageActionSchema = z.discriminatedUnion('kind', [
     kind: z.literal('operate'),
     operation: z.enum(operationNames),
     ids: z.array(z.string().max(400)).min(1).max(1_000),
-    /** The snapshot to delete. The user picks one if it is omitted. */
-    snapshot: z.string().max(100).optional(),
+    /** Options of the operation. The user is asked for the other required ones. */
+    options: presetOptionsSchema.optional(),
   }),
   /** Edits a setting of a guest, or the tags of several, through a plan. `disk` is the key of the device to edit. */
   z.strictObject({

@@ -3,7 +3,7 @@ import { type Permission, permissions } from '../intent/permissions.ts';
 
 /** Roles: named sets of permissions, for keys and for the groups of an identity provider. */
 
-export const roles = ['viewer', 'operator', 'approver', 'administrator'] as const;
+export const roles = ['viewer', 'operator', 'approver', 'administrator', 'job_manager'] as const;
 export type Role = (typeof roles)[number];
 
 export const roleListSchema = z.array(z.enum(roles)).min(1).max(roles.length);
@@ -23,12 +23,16 @@ const operator: readonly Permission[] = [
   'update_netbox',
 ];
 
-/** No role has `netbox_plugin`, so a signed-in person is never taken for NetBox. */
+/**
+ * No role has `netbox_plugin`, so a signed-in person is never taken for NetBox. A released role never gains a permission,
+ * because the keys in a configuration file would gain it too.
+ */
 const rolePermissions: Readonly<Record<Role, readonly Permission[]>> = {
   viewer: ['view'],
   operator,
   approver: ['view', 'authorize_deletion_request'],
   administrator: [...operator, 'authorize_deletion_request', 'admin'],
+  job_manager: ['view', 'manage_jobs'],
 };
 
 /** Returns the listed permissions together with those of the listed roles. */
@@ -43,7 +47,7 @@ export function expandRoles(source: {
 /** Returns the shortest description of a set of permissions: the roles that it contains, then the remaining permissions. */
 export function summarizeAsRoles(granted: readonly Permission[]): (Role | Permission)[] {
   const found: Role[] = [];
-  for (const role of ['administrator', 'operator', 'approver', 'viewer'] as const) {
+  for (const role of ['administrator', 'operator', 'approver', 'job_manager', 'viewer'] as const) {
     const covered = expandRoles({ roles: found });
     const needed = rolePermissions[role];
     if (needed.every((item) => granted.includes(item)) && needed.some((item) => !covered.includes(item)))

@@ -34,6 +34,18 @@ const operatorRoles = {
   ProxboxDownloads: ['Datastore.AllocateTemplate', 'Sys.AccessNetwork'],
 };
 
+/** Roles that no token gets by default, because their privileges allow more than Proxbox does with them. */
+const optionalRoles = {
+  ProxboxReplication: ['VM.Replicate'],
+  ProxboxStorage: ['Datastore.Allocate'],
+  ProxboxSystem: ['Sys.Modify'],
+};
+
+/** Returns the optional role that has a privilege, if there is one. */
+export function optionalRoleOf(privilege: string): string | undefined {
+  return Object.entries(optionalRoles).find(([, privileges]) => privileges.includes(privilege))?.[0];
+}
+
 /** The privileges that operating needs in addition to watching. */
 export const operatorPrivileges: readonly string[] = Object.values(operatorRoles).flat();
 
@@ -68,7 +80,7 @@ export function grantCommands(tokenIds: readonly string[], missing: readonly str
   const prefix = dedicatedTokenId('');
   const isDedicated = (id: string): boolean =>
     id.startsWith(prefix) && /^[\w.-]+$/.test(id.slice(prefix.length));
-  const roles = Object.entries(operatorRoles).filter(([, privileges]) =>
+  const roles = Object.entries({ ...operatorRoles, ...optionalRoles }).filter(([, privileges]) =>
     privileges.some((privilege) => missing.includes(privilege)),
   );
   if (roles.length === 0 || tokenIds.length === 0 || !tokenIds.every(isDedicated)) return null;

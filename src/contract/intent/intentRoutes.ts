@@ -28,7 +28,7 @@ const changePermissions = permissions.filter((permission) => permission.startsWi
 
 /** Permissions for pausing, resuming and canceling a run. */
 const runControl = {
-  oneOf: [...changePermissions, 'operate_guests', 'operate_nodes', 'manage_ha', 'admin'],
+  oneOf: [...changePermissions, 'operate_guests', 'operate_nodes', 'manage_ha', 'manage_jobs', 'admin'],
   permissionRule:
     'Requires admin, or every permission that the steps of the run require. The actor who started the run needs neither.',
 } as const;

@@ -133,7 +133,7 @@ export const operationRoutes = {
     query: noQuery,
     body: operationRequestSchema,
     maxBodyBytes: 1024 * 1024,
-    oneOf: ['operate_guests', 'operate_nodes', 'manage_ha'],
+    oneOf: ['operate_guests', 'operate_nodes', 'manage_ha', 'manage_jobs'],
     statuses: [200, 202],
     reply: runSchema,
   }),
@@ -151,7 +151,7 @@ export const operationRoutes = {
       cluster: z.string().min(1).max(63),
       steps: z.array(operationStepSchema).min(1).max(maxCheckedSteps),
     }),
-    oneOf: ['operate_guests', 'operate_nodes', 'manage_ha'],
+    oneOf: ['operate_guests', 'operate_nodes', 'manage_ha', 'manage_jobs'],
     /** In the order of the steps. */
     reply: z.object({ results: z.array(stepCheckSchema) }),
   }),

@@ -1,3 +1,4 @@
+import { type PresetOptions, presetOptionsSchema } from '../../contract/pageElements.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 
 /** Returns the ID of the record that a command was invoked on, or `null` if the model does not contain it. */
@@ -30,4 +31,11 @@ export function argumentText(argument: unknown, name: string): string | undefine
   const value: unknown =
     typeof argument === 'object' && argument !== null ? Reflect.get(argument, name) : undefined;
   return typeof value === 'string' && value !== '' ? value : undefined;
+}
+
+/** Returns the options of an operation that a button passed along with the row's ID. */
+export function presetOptionsOf(argument: unknown): PresetOptions | undefined {
+  const value: unknown =
+    typeof argument === 'object' && argument !== null ? Reflect.get(argument, 'options') : undefined;
+  return presetOptionsSchema.safeParse(value).data;
 }

@@ -36,10 +36,10 @@ export async function runPageAction(
       await openRequestOf(context, action.id);
       return;
     case 'operate': {
-      const { operation, ids, snapshot } = action;
+      const { operation, ids, options } = action;
       await run(
         operationLabels[operation].command,
-        snapshot === undefined ? ids[0] : { id: ids[0], snapshot },
+        options === undefined ? ids[0] : { id: ids[0], options },
         ids,
       );
       return;

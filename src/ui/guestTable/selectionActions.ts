@@ -83,7 +83,12 @@ export function selectionActions(
     // The command receives the whole selection, so that it can name the guests that it skips.
     const button = { ...operationButton(operation, allIds, disabledReason), isReasonShownElsewhere: true };
     if (operation === 'delete_snapshot' && snapshotNames.size === 1)
-      button.action = { kind: 'operate', operation, ids: allIds, snapshot: [...snapshotNames][0] };
+      button.action = {
+        kind: 'operate',
+        operation,
+        ids: allIds,
+        options: { name: [...snapshotNames][0] ?? '' },
+      };
     if (ids.length === 0 || ids.length === guests.length) return button;
     const { title } = operationLabels[operation];
     const partial = messages.partialOperation({ operation: title, count: ids.length, total: guests.length });

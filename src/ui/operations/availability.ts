@@ -18,6 +18,7 @@ import {
   isHaOperation,
   noQuorum,
   type OperationRejection,
+  permissionOf,
   rejection,
 } from './operationChecks.ts';
 import { placeholderGuest } from './placeholderGuest.ts';
@@ -75,8 +76,15 @@ export function availabilityOf(model: FleetModel, id: string, assumed?: WritePer
     isNodeOffline: target.isNodeOffline,
   };
   return (command) => {
-    if (isGuestOperation(command))
-      return accessRejection ?? checkGuestPreconditions(command, guest, location);
+    if (isGuestOperation(command)) {
+      const permission = permissionOf(command);
+      return (
+        (permission === 'operate_guests'
+          ? accessRejection
+          : checkWriteAccess(permissions, record.key, permission)) ??
+        checkGuestPreconditions(command, guest, location)
+      );
+    }
     if (isHaOperation(command)) return haRejection ?? checkGuestPreconditions(command, guest, location);
     return command === 'recover' && resource?.state !== 'error'
       ? rejection('notApplicable', availabilityMessages.notInErrorState())

@@ -6,6 +6,8 @@ export const availabilityMessages = defineMessages('availability', {
   clusterReadOnly: '{cluster} is read-only in Proxbox.',
   missingPrivilege:
     "The cluster's API token does not have the {privilege} privilege on {path}. Grant it in Proxmox, then run Refresh Clusters.",
+  missingOptionalRole:
+    "The cluster's API token does not have the {privilege} privilege. Grant the optional role {role} in Proxmox, then run Refresh Clusters.",
   noQuorum: 'The cluster has no quorum.',
   haNeedsQuorum: 'HA settings cannot be changed without quorum. Bring the offline nodes back online first.',
   isTemplate: 'The guest is a template.',

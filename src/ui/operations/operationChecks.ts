@@ -1,8 +1,10 @@
 import { plainText } from '../../base/text.ts';
 import { hasPermission } from '../../contract/access/grants.ts';
+import { optionalRoleOf } from '../../contract/config/pveumCommands.ts';
 import type { Permission } from '../../contract/intent/permissions.ts';
 import type { Cluster } from '../../contract/model/cluster.ts';
 import type { Guest } from '../../contract/model/guests/guest.ts';
+import { guestPermission } from '../../contract/operate/guest/guestOperationDeclaration.ts';
 import { declarationOf, type GuestOperation } from '../../contract/operate/guest/guestOperations.ts';
 import {
   type HaResourceOperation,
@@ -52,7 +54,10 @@ export function checkWriteAccess(
   if (!hasPermission(me, permission, cluster))
     return rejection(
       'notPermitted',
-      availabilityMessages.missingPermission({ connection: permissions.connectionName, role: 'operator' }),
+      availabilityMessages.missingPermission({
+        connection: permissions.connectionName,
+        role: permission === 'manage_jobs' ? 'job_manager' : 'operator',
+      }),
     );
   if (me.writes_enabled === null) return null;
   if (!me.writes_enabled || !me.writable_clusters.includes(cluster))
@@ -95,6 +100,11 @@ export function isHaOperation(operation: string): operation is HaResourceOperati
   return haResourceOperationNames.some((name) => name === operation);
 }
 
+/** Returns the permission that an operation on a guest's row requires. */
+export function permissionOf(operation: GuestRowOperation): Permission {
+  return isHaOperation(operation) ? 'manage_ha' : (declarationOf(operation).permission ?? guestPermission);
+}
+
 /** Returns a rejection if the operation needs a privilege that the cluster's token does not have on any path. */
 export function checkPrivileges(
   operation: OperationName,
@@ -104,12 +114,15 @@ export function checkPrivileges(
   const missing = requiredPrivileges(operation, { vmid: null, node: null }).find(({ privileges }) =>
     privileges.every((privilege) => missingPrivileges.includes(privilege)),
   );
-  return missing === undefined
-    ? null
-    : rejection(
-        'notPermitted',
-        availabilityMessages.missingPrivilege({ privilege: missing.privileges[0] ?? '', path: missing.path }),
-      );
+  if (missing === undefined) return null;
+  const [privilege = ''] = missing.privileges;
+  const role = optionalRoleOf(privilege);
+  return rejection(
+    'notPermitted',
+    role === undefined
+      ? availabilityMessages.missingPrivilege({ privilege, path: missing.path })
+      : availabilityMessages.missingOptionalRole({ privilege, role }),
+  );
 }
 
 /** Checks whether a cluster's HA configuration can be changed, based on its last reported state. */

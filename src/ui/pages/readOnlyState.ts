@@ -11,7 +11,7 @@ import { commonMessages } from '../text/commonMessages.ts';
 
 /** Builds the read-only indicator in the header of a page. */
 
-const changePermissions = ['operate_guests', 'operate_nodes', 'manage_ha'] as const;
+const changePermissions = ['operate_guests', 'operate_nodes', 'manage_ha', 'manage_jobs'] as const;
 
 /**
  * Returns the Read-Only indicator for a page's header, with a link to enable write access if that would help. Empty if

@@ -8,7 +8,13 @@ import { approvalRequestMessages } from './approvalRequestMessages.ts';
 /** Decides whether an API key belongs to a trusted NetBox or is shared, for the two-person rule. */
 
 /** Permissions that mark a key as a person's, whatever its name. */
-const personalPermissions: readonly Permission[] = ['operate_nodes', 'manage_ha', 'open_console', 'admin'];
+const personalPermissions: readonly Permission[] = [
+  'operate_nodes',
+  'manage_ha',
+  'manage_jobs',
+  'open_console',
+  'admin',
+];
 
 /** Whether a key has a permission that only a person needs. */
 export function isPersonalKey(actor: IntentActor): boolean {

@@ -36,9 +36,9 @@ export function guestOperation<Declarations extends OptionDeclarations, Paramete
   declaration: GuestOperationDeclaration<Declarations, Parameter>,
   { extraParams, ...hooks }: GuestOperationHooks<OptionsOf<Declarations>, Parameter> = {},
 ): Operation<GuestSubject, OptionsOf<Declarations>> {
-  const { call, isCancellable = false } = declaration;
+  const { call, isCancellable = false, permission = guests.permission } = declaration;
   return {
-    subjectKind: guests,
+    subjectKind: { ...guests, permission },
     successMessage: (options) => declaration.successMessage(options),
     ...(declaration.noOpMessage === undefined ? {} : { noOpMessage: declaration.noOpMessage }),
     taskTypes: call.taskTypes,

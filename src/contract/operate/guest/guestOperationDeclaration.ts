@@ -1,4 +1,5 @@
 import type { OperationCommandId } from '../../commandIds.ts';
+import type { Permission } from '../../intent/permissions.ts';
 import type { OptionDeclarations, OptionsOf } from '../optionDeclarations.ts';
 
 /** Types for declaring an operation on a guest. */
@@ -85,6 +86,8 @@ export interface GuestOperationDeclaration<
    * state.
    */
   readonly isForwardedToHa?: true;
+  /** The permission that the caller needs. Default: {@link guestPermission}. */
+  readonly permission?: Permission;
   /** The token needs one of these Proxmox privileges on the guest. */
   readonly privileges: readonly string[];
   /** Whether several guests are processed in descending VMID order, because dependencies usually have lower VMIDs. */
@@ -104,7 +107,7 @@ export interface GuestOperationDeclaration<
   readonly lock?: string;
 }
 
-/** The key permission that every guest operation requires. */
+/** The key permission that guest operations require by default. */
 export const guestPermission = 'operate_guests';
 
 /** Declares a guest operation and infers the types of its options. */

@@ -12,6 +12,7 @@ import {
   type GuestRowOperation,
   inapplicableReason,
   isHaOperation,
+  permissionOf,
 } from '../../operations/operationChecks.ts';
 import { guestOperationImpact, operationConfirmation } from '../../operations/operationConfirmation.ts';
 import { placeholderGuest } from '../../operations/placeholderGuest.ts';
@@ -31,7 +32,7 @@ import { type RunRequest, startAndTrackRun } from './trackRun.ts';
 /** State that is shared by the per-cluster runs of one command. */
 interface Batch {
   readonly guestCount: number;
-  /** The options that the command's row supplied, which replace the prompts. */
+  /** The options that the command's row supplied. The user is not asked for them. */
   readonly presetOptions: Readonly<Record<string, unknown>> | undefined;
   /** Serializes the prompts, because VS Code would dismiss one cluster's prompt when it shows the next. */
   readonly prompts: KeyedQueue;
@@ -123,11 +124,12 @@ async function promptForSteps(
   const baseSteps = guests.map(({ vmid, name }) => ({ operation, vmid, name }));
   const prompt: UntypedOptionsPrompt | undefined = isHa
     ? haOptionPrompts(context, clusterId)[operation]
-    : createOptionsPrompt(context, operation);
+    : createOptionsPrompt(context, operation, title, presetOptions);
   if (prompt !== undefined) await preflightSteps(access, title, baseSteps);
   const options =
-    presetOptions ??
-    (prompt === undefined ? {} : await runPrompt(() => prompt(active, [first, ...others]), connection.name));
+    prompt === undefined || (isHa && presetOptions !== undefined)
+      ? (presetOptions ?? {})
+      : await runPrompt(() => prompt(active, [first, ...others]), connection.name);
   if (options === undefined) return null;
   const steps = baseSteps.map((baseStep) => ({ ...baseStep, options }));
   const preview = await fetchPreview(active.intent, access.cluster, steps);
@@ -163,7 +165,7 @@ async function runOnCluster(
     context,
     clusterId,
     operationLabels[operation].title,
-    isHaOperation(operation) ? 'manage_ha' : 'operate_guests',
+    permissionOf(operation),
   );
   const [only] = guests;
   if (access === null || only === undefined) return;

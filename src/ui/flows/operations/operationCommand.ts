@@ -13,7 +13,7 @@ import { operationLabels } from '../../../domain/text/operationLabels.ts';
 import { formatGuestLabel } from '../../changes/planText.ts';
 import { checkWriteAccess, isHaOperation } from '../../operations/operationChecks.ts';
 import { chooseGuests } from '../chooseGuests.ts';
-import { argumentText } from '../commandArguments.ts';
+import { argumentText, presetOptionsOf } from '../commandArguments.ts';
 import { downloadFile } from '../downloads/downloadFile.ts';
 import { createGuest } from '../drafts/createGuest.ts';
 import type { FlowContext } from '../flowContext.ts';
@@ -38,10 +38,11 @@ export async function runOperationCommand(
     const ids = await chooseGuests(context, [argument, selection], 'is:guest', placeholder, operation);
     const targets = isGuestOperation(operation) ? await narrowTargets(context, operation, ids) : ids;
     if (targets.length === 0) return;
+    const presets = presetOptionsOf(argument);
     if (operation === 'delete_snapshot')
-      await deleteSnapshot(context, targets, argumentText(argument, 'snapshot'));
+      await deleteSnapshot(context, targets, presets?.name ?? argumentText(argument, 'snapshot'));
     else if (operation === 'clone') await cloneGuest(context, targets);
-    else await runGuestOperation(context, operation, targets);
+    else await runGuestOperation(context, operation, targets, presets);
   } else if (operation === 'restore') {
     await restoreBackup(context, argument);
   } else if (operation === 'test_restore') {

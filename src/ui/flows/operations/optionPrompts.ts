@@ -20,11 +20,12 @@ export type OptionsPrompt<Options> = (
 /** A prompt for an operation that is known only at runtime. */
 export type UntypedOptionsPrompt = OptionsPrompt<Readonly<Record<string, unknown>>>;
 
-/** Creates a prompt that asks for each required option of an operation, in the order of its definition. */
+/** Creates a prompt that asks for each required option that is not preset, in the order of its definition. */
 export function createOptionsPrompt(
   context: FlowContext,
   operation: GuestOperation,
   title = declarationOf(operation).title,
+  presets: Readonly<Record<string, unknown>> = {},
 ): UntypedOptionsPrompt {
   const { options, defaultOptions } = declarationOf(operation);
   return async (active, guests) => {
@@ -33,9 +34,9 @@ export function createOptionsPrompt(
       ...defaultOptions?.(first, new Date(context.clock.now())),
     };
     const fullTitle = `${title}: ${guests.length === 1 ? formatGuestLabel(first) : operationCommandMessages.guestCount({ count: guests.length })}`;
-    const values: Record<string, unknown> = {};
+    const values: Record<string, unknown> = { ...presets };
     for (const [name, option] of Object.entries(options)) {
-      if (option.isOptional === true) continue;
+      if (option.isOptional === true || name in presets) continue;
       const prompt: PromptContext = {
         title: fullTitle,
         initial: String(initial[name] ?? ''),
