@@ -13,8 +13,14 @@ import { operatorCommands } from '../../src/cli/operator/commandTable.ts';
 import { runOperatorCommandLine } from '../../src/cli/operator/operatorCommands.ts';
 import { runCommandLine } from '../../src/cli/runCommandLine.ts';
 import { alarmKind, alarmKindsIn, channelSettleTimeMs } from '../../src/domain/alarms/alarmKinds.ts';
-import type { AlarmArea, KindDescription } from '../../src/domain/alarms/kinds/kindDefinition.ts';
+import type {
+  AlarmArea,
+  KindDescription,
+  ProblemDescription,
+  RemedyDeclaration,
+} from '../../src/domain/alarms/kinds/kindDefinition.ts';
 import { backupServerKinds, noticeKinds, serverKinds } from '../../src/domain/alarms/kinds/serverKinds.ts';
+import { attentionRemedies } from '../../src/domain/attention/attentionRemedies.ts';
 import { configJsonSchema, configSections } from './configReference.ts';
 import { guestOptionsPage } from './guestOptionsReference.ts';
 import { httpApiPage } from './httpApiReference.ts';
@@ -94,6 +100,8 @@ const areaTitles: Readonly<Record<AlarmArea, string>> = {
   monitoring: 'Monitoring',
 };
 
+const remedyTitles = { operation: 'Operation', command: 'Command', step: 'Manual step' } as const;
+
 function alarmsPage(): string[] {
   const head = ['Kind', 'Name', 'Condition', 'Severity'];
   const row = ([kind, { name, description, severities }]: [string, KindDescription]): string[] => [
@@ -102,23 +110,36 @@ function alarmsPage(): string[] {
     description,
     severities.join(' or '),
   ];
+  const describeRemedy = ({ type, description, diagnosis }: RemedyDeclaration): string =>
+    `_${remedyTitles[type]}._ ${description}${diagnosis === undefined ? '' : ` The alarm offers \`${diagnosis}\`.`}`;
+  const problemHead = [...head, 'Remedy'];
+  const problemRow = ([kind, definition]: [string, ProblemDescription]): string[] => [
+    ...row([kind, definition]),
+    describeRemedy(definition.remedy),
+  ];
   return [
     '# Alarm kinds',
     '"Sent after" is how long an [alarm](../guide/alarms.md) must last before [channels](../admin/notifications.md) receive it.',
     ...Object.entries(areaTitles).flatMap(([area, title]) => [
       `## ${title}`,
       table(
-        [...head, 'Sent after'],
+        [...problemHead, 'Sent after'],
         alarmKindsIn(area as AlarmArea).map((kind) => [
-          ...row([kind, alarmKind(kind)]),
+          ...problemRow([kind, alarmKind(kind)]),
           formatDuration(channelSettleTimeMs(kind)),
         ]),
       ),
     ]),
     '## Backup servers',
-    table(head, Object.entries(backupServerKinds).map(row)),
+    table(problemHead, Object.entries(backupServerKinds).map(problemRow)),
     '## Aggregator',
-    table(head, Object.entries(serverKinds).map(row)),
+    table(problemHead, Object.entries(serverKinds).map(problemRow)),
+    '## Attention items',
+    'These problems notify no one.',
+    table(
+      ['Kind', 'Remedy'],
+      Object.entries(attentionRemedies).map(([kind, remedy]) => [`\`${kind}\``, describeRemedy(remedy)]),
+    ),
     '## Notices',
     'Notices are sent to channels at once, but are not listed as alarms.',
     table(head, Object.entries(noticeKinds).map(row)),

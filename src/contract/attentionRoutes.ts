@@ -1,6 +1,7 @@
 import * as z from 'zod';
 import { lazyObject } from './lazyObject.ts';
 import { lenientRows, lenientText, openEnum } from './lenient.ts';
+import { remediesField } from './model/alarms/remedy.ts';
 import { storageForecastSchema } from './model/storage/storageForecast.ts';
 import { noParams, noQuery, route, segment } from './routeDefinition.ts';
 
@@ -20,6 +21,7 @@ export const attentionKinds = [
   'expiredSnapshots',
   'oldSnapshots',
 ] as const;
+export type AttentionKind = (typeof attentionKinds)[number];
 
 const attentionItemSchema = lazyObject(() => ({
   id: z.string().describe('Identifies the item within its cluster.'),
@@ -32,6 +34,7 @@ const attentionItemSchema = lazyObject(() => ({
   nodes: lenientRows(z.string()).describe('The nodes that it is about.'),
   storage: lenientText.describe('The storage that it is about. A local storage has its node in `nodes`.'),
   query: lenientText.describe('A search that finds the guests.'),
+  remedies: remediesField(),
   dismissed: z
     .object({ by: z.string(), untilMs: z.number() })
     .nullable()

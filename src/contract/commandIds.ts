@@ -8,6 +8,7 @@ export const operationCommandIds = [
   'proxbox.guest.backup',
   'proxbox.guest.clone',
   'proxbox.guest.deleteSnapshot',
+  'proxbox.guest.growDisk',
   'proxbox.guest.migrate',
   'proxbox.guest.moveDisk',
   'proxbox.guest.reboot',
@@ -40,6 +41,7 @@ export const operationCommandIds = [
   'proxbox.node.downloadTemplate',
   'proxbox.node.reboot',
   'proxbox.node.shutDown',
+  'proxbox.node.startService',
   'proxbox.node.wake',
 ] as const;
 

@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import { safeLinePattern } from '../base/shellLine.ts';
 import type { ColumnPriority } from './columnPriority.ts';
 import type { CountdownMilestone } from './countdown.ts';
 import { maxFieldLength } from './fieldLength.ts';
@@ -80,6 +81,20 @@ export const pageActionSchema = z.discriminatedUnion('kind', [
   z.strictObject({ kind: z.literal('request'), id: z.string().max(400) }),
   /** Drains a node, after showing the plan for each guest. */
   z.strictObject({ kind: z.literal('drain'), id: z.string().max(400) }),
+  /** Previews the rolling reboot of these nodes of a cluster. */
+  z.strictObject({
+    kind: z.literal('rollingReboot'),
+    id: z.string().max(400),
+    nodes: z.array(z.string().max(63)).min(1).max(200),
+  }),
+  /** Shows a command for `root` on a node, which the user can copy or have typed into a terminal. It is never run. */
+  z.strictObject({
+    kind: z.literal('nodeCommand'),
+    id: z.string().max(400),
+    command: z.string().regex(safeLinePattern),
+    /** What to consider before running it. */
+    advice: z.string().max(4_000).optional(),
+  }),
   /** Clears the HA error state of guests, after showing what failed. */
   z.strictObject({ kind: z.literal('recover'), ids: z.array(z.string().max(400)).min(1).max(1_000) }),
   /** Deletes guests after a confirmation for each, or requests their deletion. */

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import type { Browser, Page } from 'playwright-core';
 import { launchBrowser } from '../../scripts/lib/browser.ts';
+import { attentionRemedyMessages } from '../../src/domain/attention/attentionMessages.ts';
 import type { ClusterSpec } from '../../src/simulator/world/clusterSpec.ts';
 import { withoutFaults } from '../../src/simulator/world/defaultWorld/withoutFaults.ts';
 import { defaultClusterSpecs } from '../../src/simulator/world/defaultWorld.ts';
 import { generateClusterSpecs } from '../../src/simulator/world/generatedClusters.ts';
-import { attentionListMessages } from '../../src/ui/attention/attentionListMessages.ts';
 import { type IntentService, people, startIntentService } from '../service/intentHarness.ts';
 import { homeNodeSpec } from '../support/homeNode.ts';
 import { devices, screenFaults } from './consoleHarness.ts';
@@ -65,7 +65,7 @@ describe('the first screen', () => {
 
   it('of three clusters has their maps, and leads to what fills a storage', async () => {
     const page = await open(defaultClusterSpecs(false));
-    const link = page.getByRole('link', { name: attentionListMessages.showStorage() });
+    const link = page.getByRole('link', { name: attentionRemedyMessages.showStorage() });
     await link.waitFor();
     assert.equal(await page.locator('#maps .map').count(), 2);
     await assertUsable(page, 'three-clusters');

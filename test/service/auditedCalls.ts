@@ -130,6 +130,9 @@ export const auditedCalls: Readonly<Record<string, AuditedCall>> = {
   'DELETE /nodes/{node}/tasks/{upid}': {},
   'POST /nodes/{node}/status': { sends: ['command'] },
   'POST /nodes/{node}/wakeonlan': {},
+  'POST /nodes/{node}/services/{service}/start': {},
+  // The default starts every Ceph daemon of the node.
+  'POST /nodes/{node}/ceph/start': { requires: { service: /^osd\.\d+$/ } },
   'POST /nodes/{node}/storage/{storage}/download-url': {
     sends: ['checksum', 'checksum-algorithm', 'content', 'filename', 'url'],
     omits: ['compression', 'verify-certificates'],

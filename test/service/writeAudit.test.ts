@@ -82,6 +82,8 @@ class WriteExerciser {
         options: { name: 'audit', description: 'text', with_memory: true },
       },
       { operation: 'revert', vmid: container, options: { settings: ['swap'] } },
+      { operation: 'grow_disk', vmid, options: { disk: 'scsi0', size: '100' } },
+      { operation: 'grow_disk', vmid: container, options: { disk: 'rootfs', size: '100' } },
       { operation: 'configure', vmid, options: { nics: [{ key: 'net0', tag: 30 }] } },
       ...(['qemu', 'lxc'] as const).map(
         (type): OperationStep => ({
@@ -207,6 +209,13 @@ class WriteExerciser {
   async #nodes(): Promise<void> {
     const node = 'pve3';
     Object.assign(worldOf(this.#service, 'lab').nodes.get(node) ?? {}, { wakeOnLanMac: '02:00:00:00:00:03' });
+    Object.assign(worldOf(this.#service, 'lab').nodes.get(node) ?? {}, { stoppedServices: ['cron'] });
+    await this.#operate('lab', [{ operation: 'start_service', node, options: { service: 'cron' } }]);
+    const [osd = assert.fail('no OSD')] = worldOf(this.#service, 'prod').ceph?.osds ?? [];
+    osd.isStopped = true;
+    await this.#operate('prod', [
+      { operation: 'start_service', node: osd.node, options: { service: `osd.${osd.id}` } },
+    ]);
     for (const operation of ['reboot_node', 'shut_down_node', 'wake_node'] as const)
       await this.#operate('lab', [{ operation, node }]);
   }

@@ -20,6 +20,7 @@ import { isDataPendingAlarm } from '../status/fleetStatus.ts';
 import { defineCommand, withCluster } from './operatorCommand.ts';
 import { operatorMessages as messages } from './operatorMessages.ts';
 import { printResult, reportGaps } from './output.ts';
+import { printRemedies } from './remedyNotes.ts';
 import { tableLines, terminalWidth } from './table.ts';
 import { clusterOfNodes, resolveGuest } from './targets.ts';
 
@@ -84,6 +85,10 @@ export const alarmsCommand = defineCommand<{ readonly minSeverity?: AlarmSeverit
     const summary = await server.call(queryRoutes.summary, { query: { cluster } });
     const clusters = summary.clusters.map((row) => dataStatusSchema.parse(row));
     printResult(options, { alarms, clusters }, () => alarmLines(alarms));
+    printRemedies(
+      options,
+      alarms.map(({ summary: text, remedies }) => ({ text, remedies })),
+    );
     const code = reportGaps(clusters, ...alarmGaps(all));
     if (code === exitCodes.ok && alarms.length === 0) printNotes(messages.noMatches());
     return code;

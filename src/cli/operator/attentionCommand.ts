@@ -5,6 +5,7 @@ import { exitCodes } from '../exitCodes.ts';
 import { defineCommand, withCluster } from './operatorCommand.ts';
 import { operatorMessages as messages } from './operatorMessages.ts';
 import { printResult } from './output.ts';
+import { printRemedies } from './remedyNotes.ts';
 import { tableLines } from './table.ts';
 
 /** The server waits a few seconds for Proxmox in each request. */
@@ -24,6 +25,10 @@ export const attentionCommand = defineCommand(
     );
     const gaps = result.notChecked.map(({ cluster, reason }) => `${cluster}: ${reason}`);
     printResult(options, result, () => tableLines(messages.attentionColumns(), rows));
+    printRemedies(
+      options,
+      result.items.filter(({ dismissed }) => dismissed === null),
+    );
     printNotes(...gaps);
     return gaps.length === 0 ? exitCodes.ok : exitCodes.unknown;
   },

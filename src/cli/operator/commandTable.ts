@@ -62,6 +62,11 @@ export const operatorCommands: ReadonlyMap<string, CommandEntry> = new Map<strin
   entry('drain', messages.drain(), async () => (await import('./nodeCommands.ts')).drainCommand),
   entry('return', messages.return(), async () => (await import('./nodeCommands.ts')).returnCommand),
   entry(
+    'start-service',
+    messages.startService(),
+    async () => (await import('./nodeCommands.ts')).startServiceCommand,
+  ),
+  entry(
     'rolling-update',
     rollingCliMessages.summary(),
     async () => (await import('./rollingUpdateCommand.ts')).rollingUpdateCommand,

@@ -10,6 +10,7 @@ import { readServerProtection } from '../../ui/flows/protection.ts';
 import { fetchPreview, isWarning, previewLines } from '../../ui/operations/consequenceText.ts';
 import { guestOperationImpact, operationConfirmation } from '../../ui/operations/operationConfirmation.ts';
 import { sortForRun } from '../../ui/operations/runOrder.ts';
+import { readStepNotes } from '../../ui/operations/stepNotes.ts';
 import { CommandError, collect, printNotes, UsageError } from '../commandLine.ts';
 import { confirm } from '../confirm.ts';
 import { exitCodes } from '../exitCodes.ts';
@@ -30,13 +31,14 @@ const toKebabCase = (name: string): string => name.replaceAll('_', '-');
 
 /** Creates the command for a guest operation, with one flag for each of its options. */
 export function guestCommand(operation: GuestOperation, summary: string): OperatorCommand {
-  const { options: declared, singleGuestReason } = declarationOf(operation);
+  const { options: declared, singleGuestReason, confirmsWithNotes } = declarationOf(operation);
   const flags = Object.entries(declared).map(([name, option]) => ({ name, flag: toFlag(name, option) }));
   return defineCommand<Readonly<Record<string, unknown>>>(
     summary,
     (command) => {
       for (const { flag } of flags) command.addOption(flag);
-      if (mayHaveConsequences({ operation })) command.option('--dry-run', messages.previewOption());
+      if (confirmsWithNotes || mayHaveConsequences({ operation }))
+        command.option('--dry-run', messages.previewOption());
       return withYes(withCluster(command)).argument(
         singleGuestReason === undefined ? '<GUEST...>' : '<GUEST>',
         messages.guestArgument(),
@@ -59,12 +61,14 @@ export function guestCommand(operation: GuestOperation, summary: string): Operat
       const lines = previewLines(await fetchPreview(server, cluster, steps), Number.POSITIVE_INFINITY);
       // A warning adds no prompt, which would stop existing scripts.
       if (lines.length > 0) printNotes(...lines);
+      const impact = guestOperationImpact(operation, reported, options);
+      const notes = await readStepNotes(server, cluster, steps);
       const confirmation = operationConfirmation(
         operation,
         guests,
         cluster,
         await readServerProtection(server, cluster),
-        guestOperationImpact(operation, reported, options),
+        { ...impact, ...(notes && { sideEffects: notes, hasWarnings: true }) },
       );
       if (confirmation !== null) await confirm(confirmation, given);
       return executeRun(server, given, (runUuid) => server.operate(cluster, { runUuid, steps }));
@@ -87,8 +91,9 @@ async function dryRun(
       steps.slice(start, start + maxCheckedSteps),
     ))
       if (verdict === 'refused' || verdict === 'unknown') refusals.push(message ?? verdict);
-  const lines = [...refusals, ...previewLines(preview, Number.POSITIVE_INFINITY)];
-  printResult(options, { ...preview, refusals }, () =>
+  const notes = await readStepNotes(server, cluster, steps);
+  const lines = [...(notes ?? refusals), ...previewLines(preview, Number.POSITIVE_INFINITY)];
+  printResult(options, { ...preview, refusals, ...(notes && { notes }) }, () =>
     lines.length === 0 ? [messages.noConsequences()] : lines,
   );
   return refusals.length > 0 || preview.consequences.some(isWarning) ? exitCodes.blocked : exitCodes.ok;

@@ -1,6 +1,7 @@
 import type { Command } from 'commander';
 import { drainPlanSchema } from '../../contract/operate/drain.ts';
 import { toWireStep } from '../../contract/operate/operationRoutes.ts';
+import { serviceOperations } from '../../contract/operate/startService.ts';
 import { toWire } from '../../contract/wireNames.ts';
 import { operationCommandMessages } from '../../ui/flows/operations/operationCommandMessages.ts';
 import { fetchPreview, previewLines } from '../../ui/operations/consequenceText.ts';
@@ -13,7 +14,7 @@ import {
   undecidedSteps,
 } from '../../ui/operations/drainText.ts';
 import { returnLines } from '../../ui/operations/returnText.ts';
-import { printNotes } from '../commandLine.ts';
+import { printNotes, UsageError } from '../commandLine.ts';
 import { confirm } from '../confirm.ts';
 import { exitCodes } from '../exitCodes.ts';
 import { allowedShutdowns } from '../rolling/rollingArguments.ts';
@@ -24,7 +25,7 @@ import { operatorMessages as messages } from './operatorMessages.ts';
 import { printResult } from './output.ts';
 import { clusterOfNodes, readGuests } from './targets.ts';
 
-/** The commands that drain a node and bring its guests back. */
+/** The commands that drain a node, bring its guests back, and start its services. */
 
 interface NodeOptions extends CommonOptions {
   readonly dryRun?: true;
@@ -96,6 +97,23 @@ export const returnCommand = defineCommand<NodeOptions>(
     return executeRun(server, options, (runUuid) =>
       server.operate(cluster, { runUuid, steps, concurrency: maxConcurrentMigrations }),
     );
+  },
+);
+
+export const startServiceCommand = defineCommand(
+  messages.startService(),
+  (command) =>
+    withYes(withCluster(command)).argument('<NODE>').argument('<SERVICE>', messages.serviceArgument()),
+  async (server, [node = '', service = ''], options) => {
+    const [issue] = serviceOperations.start_service.safeParse({ service }).error?.issues ?? [];
+    if (issue !== undefined) throw new UsageError(issue.message);
+    const cluster = await clusterOfNodes(server, [node], options.cluster);
+    const steps = [{ operation: 'start_service', node, options: { service } }] as const;
+    const [check] = await server.checkSteps(cluster, steps);
+    const title = operationCommandMessages.startServiceTitle({ service, node });
+    printNotes(...(check?.notes ?? []));
+    await confirmNode(title, node, options);
+    return executeRun(server, options, (runUuid) => server.operate(cluster, { runUuid, steps }));
   },
 );
 

@@ -12,6 +12,7 @@ import { haResourceOperations, haStackOperations } from './haOperations.ts';
 import { nodeOperations } from './nodeOperations.ts';
 import { optionsSchema } from './optionsSchema.ts';
 import { restoreOperations } from './restore.ts';
+import { serviceOperations } from './startService.ts';
 import { testRestoreOperations } from './testRestore.ts';
 
 /** The names and option schemas of all operations. */
@@ -27,6 +28,7 @@ const otherOperations = {
   ...testRestoreOperations,
   ...downloadOperations,
   ...configureOperations,
+  ...serviceOperations,
 } as const;
 
 /** Built once, because a run can have a thousand steps. */

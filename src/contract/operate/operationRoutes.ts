@@ -11,6 +11,7 @@ import { declarationOf, guestOperationNames } from './guest/guestOperations.ts';
 import { operationNames } from './operationNames.ts';
 import { optionChoicesSchema } from './optionChoices.ts';
 import { restoreRoutes } from './restore.ts';
+import { startableServices } from './startService.ts';
 import { testRestoreRoutes } from './testRestore.ts';
 
 /** Route definitions for running and checking operations. */
@@ -28,6 +29,7 @@ const optionDocs = guestOperationNames
   )
   .concat(
     `- \`reboot_node\` and \`shut_down_node\`, \`accept_risks\` (optional): The accepted risks, out of ${outageRiskKinds.join(', ')}. Any other risk refuses the step. Pass an empty list to accept none.`,
+    `- \`start_service\`, \`service\`: An OSD of the node, such as \`osd.3\`, or one of ${startableServices.join(', ')}.`,
     '- `configure`: `nics`, each with `key`, `bridge` (optional) and `tag` (optional; `none` removes it). Other options of a device are kept.',
     '- `test_restore`: `backup`, `storage` (optional) and `agent_timeout_seconds` (optional, default 180). `vmid` and `node` are those of the copy.',
     '- `download_iso` and `download_template`: `storage`, `filename`, `url` and `checksum` (optional). A template without `url` comes from the catalog of Proxmox.',

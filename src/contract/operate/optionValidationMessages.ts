@@ -2,6 +2,7 @@ import { defineMessages } from '../../base/messageCatalog.ts';
 
 /** Validation errors for the options of an operation. */
 export const optionValidationMessages = defineMessages('optionValidation', {
+  invalidService: 'Name an OSD, such as osd.3, or one of these services: {services}.',
   invalidSingleLineText: 'Enter a single line of 1 to 100 printable characters.',
   duplicateNode: 'must not list a node twice',
   duplicateResource: 'must not list a resource twice',

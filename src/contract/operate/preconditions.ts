@@ -65,6 +65,7 @@ const requirementsByOperation: Readonly<Partial<Record<OperationName, Requiremen
   reboot_node: nodePower,
   shut_down_node: nodePower,
   wake_node: nodePower,
+  start_service: nodePower,
   configure: { quorum: 'always', needsNode: true, ignoredLocks: undefined },
 };
 

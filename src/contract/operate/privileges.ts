@@ -1,6 +1,7 @@
 import { declarationOf, isGuestOperation } from './guest/guestOperations.ts';
 import { noPool } from './guest/setPool.ts';
 import type { OperationName } from './operationNames.ts';
+import { osdIdOf } from './startService.ts';
 
 /** The Proxmox privileges that each operation requires. */
 
@@ -21,8 +22,12 @@ export function requiredPrivileges(
   { vmid, node }: { readonly vmid: number | null; readonly node: string | null },
   options?: unknown,
 ): RequiredPrivilege[] {
-  if (nodeOperations.has(operation))
-    return [{ privileges: ['Sys.PowerMgmt'], path: node === null ? '/nodes' : `/nodes/${node}` }];
+  const nodePath = node === null ? '/nodes' : `/nodes/${node}`;
+  if (nodeOperations.has(operation)) return [{ privileges: ['Sys.PowerMgmt'], path: nodePath }];
+  if (operation === 'start_service') {
+    const { service }: { service?: unknown } = options ?? {};
+    return [{ privileges: ['Sys.Modify'], path: osdIdOf(String(service)) === null ? nodePath : '/' }];
+  }
   const guestPath = vmid === null ? '/vms' : `/vms/${vmid}`;
   if (operation === 'configure') return [{ privileges: ['VM.Config.Network'], path: guestPath }];
   if (operation === 'restore') return [{ privileges: ['VM.Allocate'], path: guestPath }];
@@ -54,4 +59,15 @@ export function requiredPrivileges(
       ? [{ privileges: ['Datastore.AllocateSpace'], path: `/storage/${storage}` }]
       : []),
   ];
+}
+
+/** Returns a requirement of an operation that the cluster's token meets on no path. */
+export function findMissingPrivilege(
+  operation: OperationName,
+  { missingPrivileges = [] }: { readonly missingPrivileges?: readonly string[] },
+): RequiredPrivilege | undefined {
+  if (missingPrivileges.length === 0) return undefined;
+  return requiredPrivileges(operation, { vmid: null, node: null }).find(({ privileges }) =>
+    privileges.every((privilege) => missingPrivileges.includes(privilege)),
+  );
 }

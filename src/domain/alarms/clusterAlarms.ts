@@ -4,6 +4,7 @@ import { type Alarm, clusterAlarm } from './alarm.ts';
 import type { AlarmContext } from './alarmContext.ts';
 import { alarmMessages } from './alarmMessages.ts';
 import type { AlarmSource } from './alarmSource.ts';
+import { withDiagnosis } from './diagnosis.ts';
 import { backupAlarms, certificateAlarms, failedThawAlarms } from './rules/backupAndCertificateAlarms.ts';
 import { backupJobAlarms } from './rules/backupJobAlarms.ts';
 import { loadAlarms, storageAlarms, systemDiskAlarms } from './rules/capacityAlarms.ts';
@@ -83,7 +84,10 @@ export function clusterAlarms(source: AlarmSource, clusterId: string, nowMs: num
     input === undefined
       ? []
       : rules.flatMap(
-          (rule, index) => source.errors.attempt(clusterId, `rule ${index}`, () => rule(input)) ?? [],
+          (rule, index) =>
+            source.errors.attempt(clusterId, `rule ${index}`, () =>
+              rule(input).map((alarm) => withDiagnosis(input, alarm)),
+            ) ?? [],
         );
   const causes = alarms.filter(
     ({ kind, recordId }) => kind !== 'guestDiskFull' || !isLimitedByPool(source, clusterId, recordId),

@@ -5,6 +5,7 @@ import type { ClusterEntry } from '../model/fleetRecordLookup.ts';
 import { type Alarm, severityOf } from './alarm.ts';
 import { staticHeadline } from './alarmText.ts';
 import { vmidOf } from './guestNames.ts';
+import { describeRemedies } from './remedies.ts';
 
 /** Converts alarms between the domain model and the wire format. */
 
@@ -18,7 +19,9 @@ export function stripConnectionId(id: string, connectionId: string): string {
  *
  * @param firstSeenMs the start time for an alarm that has none of its own.
  */
-export function toFleetAlarm(alarm: Alarm, { record }: ClusterEntry, firstSeenMs: number): FleetAlarm {
+export function toFleetAlarm(alarm: Alarm, entry: ClusterEntry, firstSeenMs: number): FleetAlarm {
+  const { record } = entry;
+  const remedies = describeRemedies(entry, alarm.actions);
   const { acknowledged, connectionId } = alarm;
   return {
     id: stripConnectionId(alarm.id, connectionId),
@@ -29,6 +32,7 @@ export function toFleetAlarm(alarm: Alarm, { record }: ClusterEntry, firstSeenMs
     summary: staticHeadline(alarm),
     explanation: alarm.explanation,
     nextStep: alarm.nextStep,
+    ...(remedies.length > 0 && { remedies }),
     guests: toWireGuests(alarm.guests),
     sinceMs: Math.min(alarm.sinceMs ?? firstSeenMs, firstSeenMs),
     acknowledgement: acknowledged,

@@ -40,3 +40,23 @@ export const attentionMessages = defineMessages('attention', {
   dismissalsUnavailable: 'Silenced items are shown, because the store could not be read.',
   unknownItem: 'This item no longer needs attention. Reload the list.',
 });
+
+/** The buttons and instructions that fix the items. */
+export const attentionRemedyMessages = defineMessages('attentionRemedy', {
+  showStorage: 'Show Usage',
+  showGuests: 'Show Guests',
+  showBackups: 'Show Backups',
+  showSnapshots: 'Show Snapshots',
+  showRequest: 'Show Request',
+  editHardware: 'Edit Hardware…',
+  reboot: 'Reboot {node}…',
+  showCluster: 'Show Cluster',
+  showFixes: 'Show Fixes',
+  editJobs: 'Open Backup Jobs',
+  addToJob: 'In Proxmox, add or edit a job so that it selects every guest.',
+  oneAtATime: 'The form opens the first of them.',
+  pruneDatastore:
+    'On the backup server, lower the retention under Prune & GC Jobs, and run a garbage collection.',
+  rebootNodes: 'Reboot {count} Nodes…',
+  showUpdates: 'Show Updates',
+});

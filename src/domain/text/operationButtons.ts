@@ -1,5 +1,5 @@
 import type { OperationName } from '../../contract/operate/operationNames.ts';
-import type { ActionButton } from '../../contract/pageElements.ts';
+import type { ActionButton, PresetOptions } from '../../contract/pageElements.ts';
 import { operationLabelMessages } from './operationLabelMessages.ts';
 import { operationLabels } from './operationLabels.ts';
 
@@ -22,6 +22,30 @@ export function operationButton(
     action: { kind: 'operate', operation, ids: [...ids] },
     disabledReason,
   };
+}
+
+/** Creates a button that runs an operation without asking for these options. */
+export function presetButton(
+  operation: OperationName,
+  ids: readonly string[],
+  options: PresetOptions,
+): ActionButton {
+  return {
+    ...operationButton(operation, ids),
+    action: { kind: 'operate', operation, ids: [...ids], options },
+  };
+}
+
+/**
+ * Creates the button that shows a command for `root` on a node. There is none if `command` is `null`, as `shellLine`
+ * returns for an unusable name.
+ */
+export function commandButtons(
+  nodeId: string,
+  command: string | null,
+  label = operationLabelMessages.diagnose(),
+): ActionButton[] {
+  return command === null ? [] : [{ label, action: { kind: 'nodeCommand', id: nodeId, command } }];
 }
 
 /** Creates the button that moves all guests off a node. */

@@ -15,6 +15,9 @@ export const operationLabelMessages = defineMessages('operationLabel', {
   restoreProgress: 'Restoring',
   wakeNode: 'Wake Node',
   wakeNodeProgress: 'Waking',
+  diagnose: 'Diagnose…',
+  startService: 'Start Service',
+  startServiceProgress: 'Starting a service on',
   drainNode: 'Drain Node…',
   recover: 'Recover…',
 

@@ -28,6 +28,13 @@ export const operationLabels: Readonly<Record<OperationName, OperationLabels>> =
     command: 'proxbox.node.wake',
     warning: null,
   },
+  start_service: {
+    title: operationLabelMessages.startService(),
+    progressTitle: operationLabelMessages.startServiceProgress(),
+    icon: 'play',
+    command: 'proxbox.node.startService',
+    warning: null,
+  },
   restore: {
     title: operationLabelMessages.restoreBackup(),
     progressTitle: operationLabelMessages.restoreProgress(),

@@ -3,7 +3,7 @@ import { get, nodeFromPath, type Route, reply } from './route.ts';
 /** The route that lists a node's system services. */
 
 /** The systemd description of each service. */
-const services = {
+export const services = {
   chrony: 'chrony, an NTP client/server',
   corosync: 'Corosync Cluster Engine',
   cron: 'Regular background program processing daemon',

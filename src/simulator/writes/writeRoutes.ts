@@ -21,6 +21,7 @@ import { poolWriteRoutes } from './poolWrites.ts';
 import { powerRoutes } from './power.ts';
 import { resizeRoutes } from './resizeDisk.ts';
 import { snapshotRoutes } from './snapshots.ts';
+import { startServiceRoutes } from './startService.ts';
 import { stopTaskRoute } from './stopTask.ts';
 import { storageFileRoutes } from './storageFiles.ts';
 import { configRoutes } from './updateConfig.ts';
@@ -45,6 +46,7 @@ export const writeRoutes: readonly WriteRoute[] = [
   ...storageFileRoutes,
   ...downloadRoutes,
   ...nodePowerRoutes,
+  ...startServiceRoutes,
   cephFlagRoute,
   ...haArmingRoutes,
   ...poolWriteRoutes,

@@ -11,7 +11,7 @@ import { canBeSilenced } from '../../domain/alarms/suppression/silences.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { alarmSourceName, headlineWithCluster } from '../../domain/notifications/clusterHeadline.ts';
 import { singleNodeOf } from '../../domain/summary/fleetShape.ts';
-import { checkAvailability } from '../operations/availability.ts';
+import { nameText } from '../../domain/text/labels.ts';
 import { buttons, text } from '../pages/blocks.ts';
 import type { PageServices } from '../pages/pageController.ts';
 import { commonMessages } from '../text/commonMessages.ts';
@@ -20,6 +20,7 @@ import { alarmViewMessages as messages } from './alarmViewMessages.ts';
 import { ExpandedRows } from './expandedRows.ts';
 import type { ProblemRow } from './problemTable.ts';
 import { problemTable } from './problemTable.ts';
+import { chooseFix, prepareButtons } from './remedyButtons.ts';
 
 /** Builds the table of active alarms with their details and actions. */
 
@@ -84,11 +85,7 @@ export class AlarmList {
       ]),
     ]);
     const actions = alarmButtons(model, alarm);
-    const available = actions
-      .slice(0, alarm.actions.length)
-      .filter(({ disabledReason }) => disabledReason == null);
-    const fix =
-      available.find(({ action }) => ['operate', 'recover', 'drain'].includes(action.kind)) ?? available[0];
+    const fix = chooseFix(actions.slice(0, alarm.actions.length));
     return {
       id,
       // An acknowledged alarm keeps its severity, but its row is no longer highlighted.
@@ -141,6 +138,16 @@ export function alarmDetails(model: FleetModel, alarm: Alarm): Block[] {
   const { acknowledged } = alarm;
   const start = startOf(alarm);
   const facts = alarmFacts(model, alarm);
+  for (const { action } of alarm.actions)
+    if (action.kind === 'nodeCommand')
+      facts.push({
+        label: messages.commandOn({ node: nameText(model.node(action.id)?.name ?? '') }),
+        line: [
+          { code: action.command },
+          ' ',
+          { link: messages.copy(), action: { kind: 'copy', text: action.command } },
+        ],
+      });
   if (start !== null)
     facts.push({
       label: start.isExact ? messages.started() : messages.firstSeen(),
@@ -167,28 +174,10 @@ function recentChangesButton({ clusterId, recordId, guests, actions }: Alarm): A
 /** Returns the actions of an alarm, followed by Acknowledge and Silence. */
 export function alarmButtons(model: FleetModel, alarm: Alarm): ActionButton[] {
   const { id, actions, acknowledged } = alarm;
-  const list = actions.map((button) => withAvailability(model, button));
+  const list = prepareButtons(model, actions, alarm.nextStep);
   if (acknowledged === null)
     list.push({ label: commonMessages.acknowledge(), action: { kind: 'acknowledge', id } });
   if (canBeSilenced(alarm))
     list.push({ label: messages.silence(), action: { kind: 'input', name: silenceInput, value: id } });
   return list;
-}
-
-/** Disables a remedy button, with the reason, if its operation is not currently available. */
-function withAvailability(model: FleetModel, button: ActionButton): ActionButton {
-  const { action } = button;
-  switch (action.kind) {
-    case 'operate':
-      return {
-        ...button,
-        disabledReason: checkAvailability(model, action.operation, action.ids)?.text ?? null,
-      };
-    case 'recover':
-      return { ...button, disabledReason: checkAvailability(model, 'recover', action.ids)?.text ?? null };
-    case 'drain':
-      return { ...button, disabledReason: checkAvailability(model, 'drain', [action.id])?.text ?? null };
-    default:
-      return button;
-  }
 }

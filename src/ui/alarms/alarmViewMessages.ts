@@ -34,6 +34,8 @@ export const alarmViewMessages = defineMessages('alarmView', {
   details: 'Details',
   nextStep: 'Next step',
   nextStepLine: 'Next step: {step}',
+  commandOn: 'Command on {node}',
+  copy: 'Copy',
   started: 'Started',
   firstSeen: 'First seen',
   silence: 'Silence…',

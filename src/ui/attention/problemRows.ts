@@ -4,6 +4,8 @@ import type { Line } from '../../contract/page.ts';
 import type { Banner } from '../../contract/pageElements.ts';
 import { isOutage } from '../../domain/alarms/alarmCauses.ts';
 import { staticHeadline } from '../../domain/alarms/alarmText.ts';
+import { attentionRemedyMessages } from '../../domain/attention/attentionMessages.ts';
+import { attentionFix } from '../../domain/attention/attentionRemedies.ts';
 import type { ClusterItem, Problems } from '../../domain/attention/listProblems.ts';
 import { isGap } from '../../domain/attention/listProblems.ts';
 import { clusterDisplayName } from '../../domain/fleet/clusterNames.ts';
@@ -14,9 +16,9 @@ import { actorName } from '../../domain/text/actorName.ts';
 import { severitySpan } from '../alarms/alarmCells.ts';
 import type { AlarmList } from '../alarms/alarmList.ts';
 import type { ProblemRow } from '../alarms/problemTable.ts';
+import { chooseFix, prepareButtons } from '../alarms/remedyButtons.ts';
 import { linkTo } from '../pages/blocks.ts';
 import { attentionListMessages as messages } from './attentionListMessages.ts';
-import { attentionStep } from './attentionSteps.ts';
 
 /** Builds the rows of the list of problems. */
 
@@ -45,7 +47,9 @@ export function itemRow(model: FleetModel, found: ClusterItem): ProblemRow {
   const { entry, item } = found;
   const { dismissed } = item;
   const subject = plainText(item.text, 300);
-  const { instruction, ...fix } = attentionStep(model, entry, item);
+  const { instruction, buttons } = attentionFix(model, entry, item);
+  const actions = prepareButtons(model, buttons, instruction ?? '');
+  const fix = chooseFix(actions);
   const detail =
     dismissed === null
       ? [item.detail, instruction].filter(Boolean).join(' · ')
@@ -59,7 +63,10 @@ export function itemRow(model: FleetModel, found: ClusterItem): ProblemRow {
     cluster: [linkTo(entry.id, clusterDisplayName(model, entry))],
     summary: [subject, ' ', { muted: plainText(detail, 300) }],
     fix,
-    menu: [{ label: messages[toggle](), action: { kind: 'input', name: `attention.${toggle}`, value: id } }],
+    menu: [
+      ...actions.filter((button) => button !== fix),
+      { label: messages[toggle](), action: { kind: 'input', name: `attention.${toggle}`, value: id } },
+    ],
   };
 }
 
@@ -73,8 +80,8 @@ export function clusterGapRow({ entry: { id }, name, health, backups }: ClusterS
     summary: health.explanation,
     fix:
       backups.atRisk + backups.missing > 0
-        ? { label: messages.showBackups(), action: { kind: 'open', id, tab: 'backups' } }
-        : { label: messages.showCluster(), action: { kind: 'open', id } },
+        ? { label: attentionRemedyMessages.showBackups(), action: { kind: 'open', id, tab: 'backups' } }
+        : { label: attentionRemedyMessages.showCluster(), action: { kind: 'open', id } },
     menu: [],
   };
 }

@@ -6,6 +6,8 @@ import { operationLabels } from '../../domain/text/operationLabels.ts';
 import { guestEdits } from '../drafts/editActions.ts';
 import { guestsViewOf } from '../guestTable/guestsPage.ts';
 import type { FlowContext } from './flowContext.ts';
+import { showNodeCommand } from './operations/showNodeCommand.ts';
+import { previewReboot } from './rolling/openRollingUpdate.ts';
 
 /**
  * Runs an action that a page requested. Apart from their own inputs, pages can trigger only these actions. None of
@@ -55,6 +57,12 @@ export async function runPageAction(
       return;
     case 'deleteGuests':
       await run('proxbox.guest.delete', action.ids[0], action.ids);
+      return;
+    case 'nodeCommand':
+      await showNodeCommand(context, action);
+      return;
+    case 'rollingReboot':
+      await previewReboot(context, action.id, action.nodes);
       return;
     case 'copy':
       await context.host.copy(action.text);

@@ -57,6 +57,8 @@ export const haImpactMessages = defineMessages('haImpact', {
   confirmQuestion: '{action} on {cluster}?',
   deleteSnapshotOf: 'Delete a snapshot of {subject}',
   backUp: 'Back up {subject}',
+  growDiskOf: 'Grow a disk of {subject}',
+  backupStorage: 'The backup will be written to {storage}. No older backup will be removed.',
   moveDiskOf: 'Move a disk of {subject}',
   revertChangesOf: 'Revert the pending changes of {subject}',
   addToHa: 'Add {subject} to HA',

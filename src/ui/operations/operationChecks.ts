@@ -12,7 +12,7 @@ import {
 } from '../../contract/operate/haOperationNames.ts';
 import type { OperationName } from '../../contract/operate/operationNames.ts';
 import { type OperationBlocker, operationBlocker } from '../../contract/operate/preconditions.ts';
-import { requiredPrivileges } from '../../contract/operate/privileges.ts';
+import { findMissingPrivilege } from '../../contract/operate/privileges.ts';
 import type { WritePermissions } from '../../domain/model/writePermissions.ts';
 import { readOnlyMessages } from '../changes/changeTextMessages.ts';
 import { availabilityMessages } from './availabilityMessages.ts';
@@ -108,12 +108,9 @@ export function permissionOf(operation: GuestRowOperation): Permission {
 /** Returns a rejection if the operation needs a privilege that the cluster's token does not have on any path. */
 export function checkPrivileges(
   operation: OperationName,
-  { missingPrivileges = [] }: Partial<Pick<Cluster, 'missingPrivileges'>>,
+  cluster: Partial<Pick<Cluster, 'missingPrivileges'>>,
 ): OperationRejection | null {
-  if (missingPrivileges.length === 0) return null;
-  const missing = requiredPrivileges(operation, { vmid: null, node: null }).find(({ privileges }) =>
-    privileges.every((privilege) => missingPrivileges.includes(privilege)),
-  );
+  const missing = findMissingPrivilege(operation, cluster);
   if (missing === undefined) return null;
   const [privilege = ''] = missing.privileges;
   const role = optionalRoleOf(privilege);

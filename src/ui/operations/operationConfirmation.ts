@@ -18,6 +18,7 @@ const actionTexts: Partial<Record<GuestRowOperation, (params: { subject: string 
   delete_snapshot: haImpactMessages.deleteSnapshotOf,
   backup: haImpactMessages.backUp,
   move_disk: haImpactMessages.moveDiskOf,
+  grow_disk: haImpactMessages.growDiskOf,
   revert: haImpactMessages.revertChangesOf,
   add_to_ha: haImpactMessages.addToHa,
   remove_from_ha: haImpactMessages.removeFromHa,
@@ -103,7 +104,7 @@ export function clusterConfirmation(
 export function guestOperationImpact(
   operation: GuestOperation,
   guests: readonly Pick<Guest, 'kind' | 'status'>[],
-  { name, mode }: Readonly<Record<string, unknown>>,
+  { name, mode, storage }: Readonly<Record<string, unknown>>,
   selectedCount = guests.length,
 ): Parameters<typeof operationConfirmation>[4] {
   // Containers cannot be migrated live.
@@ -112,6 +113,8 @@ export function guestOperationImpact(
     return { sideEffects: [haImpactMessages.snapshotName({ name: plainText(String(name), 40) })] };
   if (operation === 'backup' && (mode === 'stop' || mode === 'suspend'))
     return { downtime: haImpactMessages.backupDowntime({ mode }) };
+  if (operation === 'backup')
+    return { sideEffects: [haImpactMessages.backupStorage({ storage: plainText(String(storage), 63) })] };
   const needsInput = Object.values(declarationOf(operation).options).some(
     ({ isOptional }) => isOptional !== true,
   );

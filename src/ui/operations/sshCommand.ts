@@ -33,7 +33,7 @@ export function interactiveSshCommand(target: SshTarget, command: string): strin
  * typing them cannot run anything.
  */
 export function isPlainCommand(command: string): boolean {
-  return command.length <= 400 && command.split(' ').every((word) => /^(?:[\w.:=/-]+|&&)$/.test(word));
+  return command.length <= 400 && command.split(' ').every((word) => /^(?:[\w.:=/@-]+|&&)$/.test(word));
 }
 
 function destination({ name, ip }: SshTarget): string {

@@ -34,6 +34,7 @@ export class PreviewPage extends BasePage implements PageController {
   readonly #services: PageServices;
   readonly #host: RollingUpdateHost;
   readonly #clusterId: string;
+  readonly #initialNodes: PreviewAddress['nodes'];
   readonly #onRun: (address: RunAddress) => void;
   readonly #expanded = new Map<string, boolean>();
   /** The nodes that are left out, or `null` until the user changes the aggregator's selection. */
@@ -59,6 +60,8 @@ export class PreviewPage extends BasePage implements PageController {
     this.#host = host;
     this.#clusterId = address.clusterId;
     this.#choice = address.choice;
+    this.#initialNodes = address.nodes;
+    this.#order = address.nodes ?? [];
     this.#onRun = onRun;
     // After a reload, the page is restored before its cluster is loaded.
     this.disposables.add(
@@ -72,7 +75,7 @@ export class PreviewPage extends BasePage implements PageController {
   }
 
   get pageKey(): string {
-    return previewPageKey({ clusterId: this.#clusterId, choice: this.#choice });
+    return previewPageKey({ clusterId: this.#clusterId, choice: this.#choice, nodes: this.#initialNodes });
   }
 
   build(): PageContent {
@@ -215,6 +218,9 @@ export class PreviewPage extends BasePage implements PageController {
     if (entry === undefined || connection === undefined) return;
     this.#previewedProblems = this.#problems();
     const generation = ++this.#generation;
+    const initial = this.#initialNodes;
+    if (initial !== undefined)
+      this.#excluded ??= new Set(this.#allNodes().filter((node) => !initial.includes(node)));
     const nodes = this.#excluded && this.#allNodes().filter((node) => !this.#excluded?.has(node));
     this.#result = nodes?.length === 0 ? { failure: messages.noNodeSelected() } : 'loading';
     this.changed.fire();

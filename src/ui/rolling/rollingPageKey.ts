@@ -31,15 +31,20 @@ export const rollingChoices: Readonly<
 const runAddressSchema = z.strictObject({ connectionId: z.string(), runUuid: z.string().min(1) });
 export type RunAddress = z.infer<typeof runAddressSchema>;
 
-const previewAddressSchema = z.strictObject({ clusterId: z.string(), choice: z.enum(rollingChoiceNames) });
+const previewAddressSchema = z.strictObject({
+  clusterId: z.string(),
+  choice: z.enum(rollingChoiceNames),
+  /** The nodes that are selected at first, in their order. */
+  nodes: z.array(z.string()).optional(),
+});
 export type PreviewAddress = z.infer<typeof previewAddressSchema>;
 
 export function runPageKey({ connectionId, runUuid }: RunAddress): string {
   return JSON.stringify({ connectionId, runUuid });
 }
 
-export function previewPageKey({ clusterId, choice }: PreviewAddress): string {
-  return JSON.stringify({ clusterId, choice });
+export function previewPageKey({ clusterId, choice, nodes }: PreviewAddress): string {
+  return JSON.stringify({ clusterId, choice, nodes });
 }
 
 /** Returns `null` if the key is invalid. */

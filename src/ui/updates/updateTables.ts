@@ -3,13 +3,13 @@ import type { NodeUpdates } from '../../contract/model/updateStatus.ts';
 import type { Line, ListBlock, Tile } from '../../contract/page.ts';
 import type { Cell, TableModel, TableRow } from '../../contract/pageElements.ts';
 import { type StateView, type Tone, toneRank } from '../../contract/stateView.ts';
+import { rebootButton } from '../../domain/attention/attentionRemedies.ts';
 import { displayedState } from '../../domain/effective/displayedState.ts';
 import { clusterDisplayName } from '../../domain/fleet/clusterNames.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { lastKnownState } from '../../domain/states/states.ts';
 import { singleNodeOf } from '../../domain/summary/fleetShape.ts';
 import { nameText } from '../../domain/text/labels.ts';
-import { rebootStep } from '../attention/attentionSteps.ts';
 import { linkTo } from '../pages/blocks.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { updateMessages as messages } from './updateMessages.ts';
@@ -222,7 +222,7 @@ function nodeRow(
     reboot: {
       ...stateCell(offlineState === undefined ? reboot : lastKnownState(reboot)),
       ...(offlineState === undefined &&
-        status.reboot === 'needed' && { action: rebootStep(model, entry.id, [status.node]).action }),
+        status.reboot === 'needed' && { action: rebootButton(model, entry.id, [status.node]).action }),
     },
     refreshed: refreshCell(status, result.serverTimeMs),
   };

@@ -136,8 +136,8 @@ function subjectsOf(site: Site, { kind, guests }: FleetAlarm): Subject[] {
   });
 }
 
-/** Otherwise every check would be refused. */
-function enableWrites(site: Site): Promise<unknown> {
+/** Enables write access, without which every check and operation is refused. */
+export function enableWrites(site: Site): Promise<unknown> {
   return site.request('PATCH', '/intent/settings', {
     netbox_to_proxmox_enabled: true,
     netbox_to_proxmox_typed_confirmation: enableWritesPhrase,

@@ -14,6 +14,20 @@ export type Visibility = 'raised' | 'unknown' | 'absent';
 /** Reads whether the product reports a problem. It is created while the site is still healthy. */
 export type Probe = (site: Site, kind: string) => Promise<() => Promise<Visibility>>;
 
+/** What an operator adds to the operation that a problem offers. */
+export interface RemedyTrial {
+  /** Removes the cause first, as the problem's next step says. */
+  readonly before?: Step;
+  /** The options that the operator chooses. */
+  readonly options?: Readonly<Record<string, unknown>>;
+  /** What remains to be done outside Proxbox. */
+  readonly after?: Step;
+  /** How often the operator runs what the problem offers next. Default: once. */
+  readonly times?: number;
+  /** How long the product takes to see the result of `after`. Default: a minute. */
+  readonly withinMs?: number;
+}
+
 /** The life of one kind of alarm or attention item. `checkScenario.ts` runs it. */
 export interface Scenario {
   readonly site?: SiteOptions;
@@ -31,6 +45,8 @@ export interface Scenario {
   readonly recovery: Step;
   /** Deliberately removes the object, or the check. */
   readonly removal: Step | Reason;
+  /** How `checkRemedy.ts` applies the operation that the problem offers. By default, the operation alone must end it. */
+  readonly remedy?: RemedyTrial | Reason;
   /** Set if channels get no message about it. */
   readonly silent?: Reason;
   /** Set if it ends by itself. A check starts at most this long after it was raised, and otherwise stages it again. */

@@ -86,7 +86,7 @@ export class Site extends SimulatedCluster {
           endpoints: this.endpoints.map(({ endpoint }) => ({ url: `https://${endpoint}`, token })),
         },
       ],
-      apiKeys: [{ key: apiKey, permissions: ['view', 'admin', 'operate_nodes', 'operate_guests'] }],
+      apiKeys: [{ key: apiKey, roles: ['operator', 'job_manager'], permissions: ['admin'] }],
       store: { sqlite: path.join(this.folder, 'store.sqlite') },
       notifications: { channels: [recordedChannel] },
       pollIntervalMs,

@@ -115,6 +115,12 @@ export class Trial {
     );
   }
 
+  /** Asserts that the problem ends within a time, without a refresh. */
+  async expectEndWithin(durationMs: number): Promise<void> {
+    const waitedMs = await this.#waitUntil((visibility) => visibility === 'absent', 'not ended');
+    this.#assert(waitedMs <= durationMs, `ended only after ${waitedMs / 1000}s`);
+  }
+
   /** Returns the favorable verdicts about the site: the result of `status`, and the guests that count as backed up. */
   async favorableVerdicts(): Promise<string[]> {
     const { collector, alarms } = this.site.aggregator;

@@ -35,6 +35,12 @@ export const guestStepMessages = defineMessages('guestStep', {
   containerNotStopped:
     '{guest} is {status}. Volumes can only be moved while the container is stopped. Shut it down first.',
   poolHidden: 'The pool of {guest} is not known. Grant Pool.Audit on /pool to the API token.',
+  diskNotGrowable: '{guest} has no disk {disk} that Proxmox can grow. Check the name of the disk.',
+  noGrowableDisks: 'The guest has no disk that Proxmox can grow.',
+  diskWillGrow: '{disk} will grow from {current} to {size} GiB.',
+  sizeChoice: '{size}, which is {added} more',
+  extendInsideVm:
+    'The VM can use the new space only after you extend its partition and file system, for example with growpart and resize2fs, or with Disk Management on Windows.',
   diskUnknown: '{guest} has no disk {disk}.',
   diskShared:
     'Disk {disk} of {guest} is owned by or shared with another guest. Moving it would delete the original, so choose to keep the original.',

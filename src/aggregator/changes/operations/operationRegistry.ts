@@ -23,6 +23,7 @@ import { backup } from './definitions/backup.ts';
 import { clone } from './definitions/clone.ts';
 import { configure } from './definitions/configure.ts';
 import { downloadOperation } from './definitions/download.ts';
+import { growDisk } from './definitions/growDisk.ts';
 import {
   addToHa,
   changeHaResource,
@@ -41,6 +42,7 @@ import { restore } from './definitions/restore.ts';
 import { revert } from './definitions/revert.ts';
 import { setPool } from './definitions/setPool.ts';
 import { deleteSnapshot, snapshot } from './definitions/snapshots.ts';
+import { startService } from './definitions/startService.ts';
 import { testRestore } from './definitions/testRestore.ts';
 import { guestOperation } from './guestOperation.ts';
 import type { GuestSubject } from './guestSubject.ts';
@@ -71,6 +73,7 @@ const guestTable: {
   backup,
   clone,
   move_disk: moveDisk,
+  grow_disk: growDisk,
 };
 
 const nodeTable: { readonly [Name in NodeOperation]: Operation<NodeSubject, NodeOperationOptions<Name>> } = {
@@ -121,6 +124,7 @@ const otherOperations = {
   ...haRuleTable,
   restore,
   configure,
+  start_service: startService,
   test_restore: testRestore,
   download_iso: downloadOperation('download_iso'),
   download_template: downloadOperation('download_template'),

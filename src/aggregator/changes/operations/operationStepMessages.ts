@@ -46,6 +46,13 @@ export const operationStepMessages = defineMessages('operationStep', {
   hintWakeOnLan: "Set the MAC address in the node's options in Proxmox, or power the node on manually.",
 
   nodeNotOnline: 'Node {node} is not online and cannot receive commands.',
+  serviceStarted: 'Started {service}.',
+  serviceAlreadyRunning: '{service} is already running.',
+  serviceMissing: '{node} has no service or OSD named {service}. Check the node and the name.',
+  serviceDisabled:
+    '{service} is disabled on {node}. If it should run, run "systemctl enable --now {service}" there.',
+  firewallNote: 'If the firewall is enabled, its rules will apply to the node and its guests at once.',
+  lxcfsNote: 'Running containers will use the service only after they are restarted.',
   nodeRebooted: 'The node was rebooted.',
   nodeShutDown: 'The node was shut down.',
   nodePoweredOn: 'The node was powered on.',

@@ -62,6 +62,8 @@ const allowedCalls: readonly AllowedCall[] = [
   [guestConfigPath, ['digest', 'delete', 'name', 'tags', 'description', emptyDrive, ...nicKeys, 'ipconfig0']],
   [/^\/nodes\/[^/]+\/status$/, ['command']],
   [/^\/nodes\/[^/]+\/wakeonlan$/, []],
+  [/^\/nodes\/[^/]+\/services\/[a-z-]+\/start$/, []],
+  [/^\/nodes\/[^/]+\/ceph\/start$/, [/^service=osd\.\d+$/]],
   [
     /^\/nodes\/[^/]+\/storage\/[^/]+\/download-url$/,
     ['url', 'content', 'filename', 'checksum', 'checksum-algorithm'],

@@ -38,6 +38,7 @@ const firstStatisticsMs = 2 * 60_000;
 
 /** The call that reboots or shuts down a node. */
 const nodePowerPath = /^\/nodes\/([^/]+)\/status$/;
+const serviceStartPath = /^\/nodes\/([^/]+)\/services\/[^/]+\/start$/;
 
 /** Tracks the shutdowns, restarts, clocks and services of a cluster's nodes. */
 export class NodeSubject implements Subject<SavedNodes> {
@@ -80,6 +81,8 @@ export class NodeSubject implements Subject<SavedNodes> {
       for (const history of this.histories.byName.values()) history.shift(-jumpMs);
     });
     reader.endpoints.onDidWrite((path) => {
+      const serviceNode = serviceStartPath.exec(path)?.[1];
+      if (serviceNode !== undefined) this.#services.invalidate(decodeURIComponent(serviceNode));
       const node = nodePowerPath.exec(path)?.[1];
       if (node === undefined) return;
       this.histories.of(decodeURIComponent(node)).shutdown.recordRequest(clock.now());

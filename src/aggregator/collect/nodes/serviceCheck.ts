@@ -40,6 +40,11 @@ export class ServiceCheck implements BackgroundCheck {
     return this.#poller.readDue(bootedNodes(input));
   }
 
+  /** Reads the services of a node again, or those of all nodes. */
+  invalidate(node?: string): void {
+    this.#poller.invalidate(node);
+  }
+
   /** Returns the stopped services of the online nodes. */
   stopped(input: CheckInput): HealthChecks['stoppedServices'] {
     return bootedNodes(input).flatMap((node) =>

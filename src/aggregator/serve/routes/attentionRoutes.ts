@@ -1,7 +1,9 @@
 import type { FastifyRequest } from 'fastify';
 import { type Attention, attentionRoutes as routes } from '../../../contract/attentionRoutes.ts';
+import { describeRemedies } from '../../../domain/alarms/remedies.ts';
 import { type Dismissal, dismissalMs, listItems } from '../../../domain/attention/attentionItem.ts';
 import { attentionMessages } from '../../../domain/attention/attentionMessages.ts';
+import { attentionFix } from '../../../domain/attention/attentionRemedies.ts';
 import { findAttention } from '../../../domain/attention/findAttention.ts';
 import type { AlarmEngine } from '../../alarms/engine/alarmEngine.ts';
 import { AttentionEvidenceReader, type EvidenceSources } from '../../collect/details/attentionEvidence.ts';
@@ -42,7 +44,10 @@ export function registerAttentionRoutes(registrar: RouteRegistrar, options: Atte
       const { items, notChecked } = findAttention(alarms.model, current, evidence, clock.now());
       return {
         cluster,
-        items: items.map((item) => ({ ...item, cluster })),
+        items: items.map((item) => {
+          const remedies = describeRemedies(current, attentionFix(alarms.model, current, item).buttons);
+          return { ...item, cluster, ...(remedies.length > 0 && { remedies }) };
+        }),
         notChecked: notChecked.map((reason) => ({ cluster, reason })),
         isLoading: evidence.isLoading,
       };

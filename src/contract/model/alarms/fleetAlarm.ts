@@ -2,6 +2,7 @@ import * as z from 'zod';
 import { lazyObject } from '../../lazyObject.ts';
 import { lenientNumber, lenientRows, lenientText } from '../../lenient.ts';
 import { alarmSeverities } from './alarmSeverity.ts';
+import { remediesField } from './remedy.ts';
 
 /** An alarm as the aggregator reports it. */
 
@@ -30,6 +31,7 @@ export const fleetAlarmSchema = lazyObject(() => ({
   summary: z.string().describe('One line that contains no elapsed time.'),
   explanation: z.string().catch('').describe('The consequences, including what HA will do.'),
   nextStep: z.string().catch('').describe('What to do about it.'),
+  remedies: remediesField(),
   guests: lenientRows(
     z.object({
       vmid: z.number(),

@@ -95,6 +95,8 @@ export interface GuestOperationDeclaration<
 
   /** Warning about the impact on the guest's users; `null` when there is none, in which case no confirmation is shown. */
   readonly warning: string | null;
+  /** Whether the confirmation always appears, with the notes of the step's check, which say what will change. */
+  readonly confirmsWithNotes?: true;
   /** Returns the success message, such as "Started." */
   successMessage(options: OptionsOf<Declarations>): string;
   /** Returns the message for a guest that is already in the desired state. Defaults to naming that state. */

@@ -1,6 +1,7 @@
 import type { OptionsOf } from '../optionDeclarations.ts';
 import { backup } from './backup.ts';
 import { clone } from './clone.ts';
+import { growDisk } from './growDisk.ts';
 import type { GuestOperationDeclaration } from './guestOperationDeclaration.ts';
 import { migrate } from './migrate.ts';
 import { moveDisk } from './moveDisk.ts';
@@ -26,6 +27,7 @@ export const guestOperations = {
   backup,
   clone,
   move_disk: moveDisk,
+  grow_disk: growDisk,
 } as const satisfies Readonly<Record<string, GuestOperationDeclaration>>;
 
 export type GuestOperation = keyof typeof guestOperations;

@@ -2,6 +2,7 @@ import { unthawedVmidsOf } from '../../../contract/model/storage/failedThaw.ts';
 import { hasUsableBackup } from '../../states/backupStates.ts';
 import { areAllNodesOnline, dataProtectionProblem } from './commonProperties.ts';
 import type { AlarmInputs, AlarmKindDefinitions, InputContext } from './kindDefinition.ts';
+import { remedy } from './kindDefinition.ts';
 
 const areBackupsKnown = ({ cluster }: InputContext): boolean => cluster.failedBackups !== null;
 
@@ -27,6 +28,7 @@ export const backupKinds = {
     name: 'Backup failed',
     description: "A guest's backup failed, and the guest has not been backed up to the same storage since.",
     severities: ['warning'],
+    remedy: remedy.operation('Fix the cause in the task log, and back up the guests to the same storage.'),
     area: 'backups',
     order: 310,
     outageRole: 'independent',
@@ -39,6 +41,9 @@ export const backupKinds = {
     description:
       "A task has run for at least 12 hours and twice as long as the node's longest successful backup, or for 24 hours if the node has none. It is critical if the task has kept a guest frozen for five minutes.",
     severities: ['warning', 'critical'],
+    remedy: remedy.step(
+      'Read the task log, and check the backup storage. Stop the task in Proxmox if it hangs.',
+    ),
     area: 'backups',
     order: 330,
     outageRole: 'independent',
@@ -62,6 +67,10 @@ export const backupKinds = {
     name: 'Backup missed',
     description: 'A scheduled run did not start on a node that has guests of the job.',
     severities: ['warning'],
+    remedy: remedy.operation(
+      'Back up the guests now, and check the scheduler.',
+      'systemctl status pvescheduler',
+    ),
     area: 'backups',
     order: 340,
     outageRole: 'independent',
@@ -73,6 +82,7 @@ export const backupKinds = {
     name: 'Backup missing',
     description: 'A guest was backed up to the storage of its job, but that storage lists no backup of it.',
     severities: ['warning'],
+    remedy: remedy.operation('Back up the guests to the storage of their job.'),
     area: 'backups',
     order: 350,
     outageRole: 'independent',
@@ -91,6 +101,7 @@ export const backupKinds = {
     name: 'Backup too old',
     description: 'The last backup of a guest in an enabled job is older than `backupAgeHours`.',
     severities: ['warning'],
+    remedy: remedy.operation('Back up the guests now.'),
     area: 'backups',
     order: 360,
     outageRole: 'independent',
@@ -102,6 +113,7 @@ export const backupKinds = {
     description:
       'A guest was in an enabled backup job, and is now in none. After seven days, only `noBackupJob` lists it.',
     severities: ['warning'],
+    remedy: remedy.step('Add the guests to a backup job in Proxmox.'),
     area: 'backups',
     order: 361,
     outageRole: 'independent',
@@ -113,6 +125,7 @@ export const backupKinds = {
     description:
       'A backup completed with warnings, which the alarm quotes. It is critical if the backup could not thaw the file systems of a VM.',
     severities: ['info', 'critical'],
+    remedy: remedy.step('Fix the cause in the task log. After a failed thaw, a command thaws the VM.'),
     escalates: true,
     area: 'backups',
     order: 520,
@@ -128,6 +141,7 @@ export const backupKinds = {
     description:
       'Some guests are not included in any enabled backup job. Templates are ignored. The alarm names the first 100.',
     severities: ['info'],
+    remedy: remedy.step('Add the guests to a backup job in Proxmox.'),
     area: 'backups',
     order: 530,
     outageRole: 'independent',
@@ -141,6 +155,7 @@ export const backupKinds = {
     description:
       "A guest's newest backup on a storage failed verification or a test restore, or its archive is damaged.",
     severities: ['warning'],
+    remedy: remedy.operation('Create a new backup.'),
     area: 'backups',
     order: 315,
     outageRole: 'independent',
@@ -153,6 +168,7 @@ export const backupKinds = {
     description:
       "A guest's newest backup from a job contains no disk, or needs an encryption key that its storage does not have.",
     severities: ['warning'],
+    remedy: remedy.operation('Fix the cause, and create a new backup.'),
     area: 'backups',
     order: 316,
     outageRole: 'independent',

@@ -3,6 +3,7 @@ import { blockedState, degradedState } from '../../states/cephStates.ts';
 import { failedNodes } from '../rules/failedNodes.ts';
 import { guestSections } from './commonProperties.ts';
 import type { AlarmInputs, AlarmKindDefinitions, InputContext } from './kindDefinition.ts';
+import { remedy } from './kindDefinition.ts';
 
 /** Ceph alarms end only when Ceph reports current placement groups again, or no storage uses Ceph anymore. */
 const isCephKnown = ({ cluster: { ceph } }: InputContext): boolean =>
@@ -57,6 +58,7 @@ export const cephKinds = {
     description:
       'I/O hangs: placement groups are inactive, a pool is full, `pause` is set, CephFS has no metadata server, or Ceph does not respond while most of its monitors are on offline nodes. It names the guests on the affected pools.',
     severities: ['critical'],
+    remedy: remedy.command('Start the missing OSDs or monitors, or free up space.', 'ceph health detail'),
     area: 'ceph',
     order: 70,
     outageRole: 'independent',
@@ -69,6 +71,7 @@ export const cephKinds = {
     name: 'Ceph error',
     description: 'Ceph reports a check with `HEALTH_ERR` that no other kind covers.',
     severities: ['critical'],
+    remedy: remedy.command("Follow Ceph's own description of the check.", 'ceph health detail'),
     area: 'ceph',
     order: 180,
     outageRole: 'independent',
@@ -80,6 +83,7 @@ export const cephKinds = {
     description:
       "OSDs or monitors are down, or recovery has not finished. An OSD that Ceph has marked out counts until it is up or destroyed. It names the nodes that must stay up. If the cause is an offline node, this alarm is raised only if Ceph cannot tolerate another node failure. Otherwise, the node's own alarm says that Ceph is degraded.",
     severities: ['warning'],
+    remedy: remedy.operation('Start the OSDs that are down.', 'ceph health detail'),
     area: 'ceph',
     order: 190,
     outageRole: 'sideEffect',
@@ -94,6 +98,7 @@ export const cephKinds = {
     description:
       'No daemon is down, but the failure of one node would freeze HA guests, as with `size` 2 and `min_size` 2 or with two monitors. For a pool without HA guests, this is only the info alarm `noFailureTolerance`.',
     severities: ['warning'],
+    remedy: remedy.command('Raise the size of the pool, or add a monitor.', 'ceph osd pool ls detail'),
     area: 'ceph',
     order: 200,
     outageRole: 'sideEffect',
@@ -106,6 +111,7 @@ export const cephKinds = {
     description:
       'Ceph reports a check with `HEALTH_WARN` that no other kind covers. All checks about insecure CephX keys, including errors, form one warning.',
     severities: ['warning'],
+    remedy: remedy.command("Follow Ceph's own description of the check.", 'ceph health detail'),
     area: 'ceph',
     order: 210,
     outageRole: 'sideEffect',
@@ -119,6 +125,7 @@ export const cephKinds = {
     description:
       'Ceph does not respond, or has no manager and so reports outdated placement groups. It is critical once requests have kept timing out for 25s. Earlier Ceph alarms stay active.',
     severities: ['warning', 'critical'],
+    remedy: remedy.command('Check the monitors and managers.', 'ceph status'),
     area: 'ceph',
     order: 220,
     outageRole: 'transientEffect',
@@ -134,6 +141,7 @@ export const cephKinds = {
     description:
       'A harmless or muted check (such as `BLUESTORE_SLOW_OP_ALERT`, `RECENT_CRASH`, late scrubs or `noout`), degradation during a planned reboot, a missing privilege, or an external cluster.',
     severities: ['info'],
+    remedy: remedy.step('None is needed.'),
     area: 'ceph',
     order: 560,
     outageRole: 'sideEffect',

@@ -1,6 +1,7 @@
 import { isLimitedByPool } from '../rules/fullPools.ts';
 import { guestDown, guestInputs, wasChecked } from './commonProperties.ts';
 import type { AlarmInputs, AlarmKindDefinitions } from './kindDefinition.ts';
+import { remedy } from './kindDefinition.ts';
 
 const taskInputs: AlarmInputs = {
   sections: ['status', 'resources'],
@@ -21,6 +22,9 @@ export const guestKinds = {
     description:
       'A guest is paused by a storage error or an internal error, has crashed, or has not continued after a task.',
     severities: ['critical'],
+    remedy: remedy.operation(
+      'Fix the storage and resume the guest. Stop a guest that has crashed, and start it again.',
+    ),
     area: 'guests',
     order: 100,
     outageRole: 'guestOutage',
@@ -33,6 +37,7 @@ export const guestKinds = {
     description:
       'A guest stopped without a task, failed to start, did not start at boot or after a reboot, or is stopped although HA should run it. A stop is only a warning if the guest is not set to start at boot and its node has not restarted.',
     severities: ['warning', 'critical'],
+    remedy: remedy.operation('Start the guest. A command removes a lock that prevents the start.'),
     area: 'guests',
     order: 110,
     outageRole: 'guestOutage',
@@ -46,6 +51,10 @@ export const guestKinds = {
     name: 'VM not responding',
     description: "A running VM's QEMU process has not responded to Proxmox for two minutes.",
     severities: ['critical'],
+    remedy: remedy.command(
+      'Check the storages. If the VM does not recover, stop it and start it again.',
+      'pvesm status',
+    ),
     area: 'guests',
     order: 111,
     outageRole: 'guestOutage',
@@ -58,6 +67,7 @@ export const guestKinds = {
     description:
       'A guest runs on two monitored clusters, with the same MAC address on a connected device and, for a VM, the same UUID. Each cluster has the alarm.',
     severities: ['critical'],
+    remedy: remedy.step('Decide which copy is outdated, stop it, and turn off its Start at boot.'),
     area: 'guests',
     order: 112,
     outageRole: 'independent',
@@ -70,6 +80,10 @@ export const guestKinds = {
     description:
       'HA restarted a guest that no task had stopped. The third restart is critical. The alarm ends 30 minutes after the last one.',
     severities: ['warning', 'critical'],
+    remedy: remedy.command(
+      'Search the journal for out-of-memory kills.',
+      'journalctl -k -g oom --since today',
+    ),
     area: 'guests',
     order: 147,
     outageRole: 'independent',
@@ -82,6 +96,7 @@ export const guestKinds = {
     name: 'Guest paused',
     description: 'A guest is paused.',
     severities: ['info'],
+    remedy: remedy.operation('Resume the guest.'),
     area: 'guests',
     order: 540,
     outageRole: 'independent',
@@ -97,6 +112,7 @@ export const guestKinds = {
     description:
       "A container's root disk, or a file system that a VM's guest agent reports, is above a threshold. Each file system has its own alarm. A boot partition is at most a warning.",
     severities: ['warning', 'critical'],
+    remedy: remedy.operation('Grow the disk. In a VM, also extend the partition and the file system.'),
     area: 'guests',
     order: 235,
     outageRole: 'independent',
@@ -115,6 +131,7 @@ export const guestKinds = {
     description:
       "No running task has owned a guest's lock for five minutes, or for 30s after a failed task. It is also raised once a container's snapshot has run for 15 minutes, or another snapshot task for six hours.",
     severities: ['warning'],
+    remedy: remedy.command('Remove the lock.'),
     area: 'guests',
     order: 415,
     outageRole: 'independent',
@@ -131,6 +148,7 @@ export const guestKinds = {
     description:
       'A type of task has failed three times in a row for one guest or node. The alarm ends when the task succeeds. A successful start also ends it for a stop or a reboot. For a one-time task, such as a download, a clone or a disk resize, it also ends after at least a day without an attempt. Starts and backups have their own alarms.',
     severities: ['warning'],
+    remedy: remedy.step('Fix the cause that the alarm quotes, and run the task again.'),
     area: 'guests',
     order: 416,
     outageRole: 'independent',
@@ -143,6 +161,7 @@ export const guestKinds = {
     description:
       "A guest's last migration has failed. The alarm ends when the guest has moved, or after a day.",
     severities: ['info'],
+    remedy: remedy.operation('Fix the cause that the alarm quotes, and migrate the guest again.'),
     area: 'guests',
     order: 541,
     outageRole: 'independent',

@@ -7,6 +7,7 @@ import {
   placementSections,
 } from './commonProperties.ts';
 import type { AlarmKindDefinitions } from './kindDefinition.ts';
+import { remedy } from './kindDefinition.ts';
 
 /** The kinds of alarms about quorum and HA. */
 export const haKinds = {
@@ -14,6 +15,7 @@ export const haKinds = {
     name: 'No quorum',
     description: 'The responding node has no quorum.',
     severities: ['critical'],
+    remedy: remedy.command('Bring back the missing nodes, or repair Corosync.', 'pvecm status'),
     area: 'ha',
     order: 10,
     outageRole: 'clusterOutage',
@@ -29,6 +31,7 @@ export const haKinds = {
     description:
       'Some nodes respond with quorum and others without. If no node is offline, channels receive it after two poll intervals plus 6s.',
     severities: ['critical'],
+    remedy: remedy.command('Repair the network between the nodes.', 'corosync-cfgtool -s'),
     area: 'ha',
     order: 20,
     outageRole: 'clusterOutage',
@@ -47,6 +50,7 @@ export const haKinds = {
     shortLabel: 'HA error',
     description: 'An HA resource is in the error state.',
     severities: ['critical'],
+    remedy: remedy.operation('Fix the cause, and recover the resource.'),
     area: 'ha',
     order: 80,
     // HA will not recover the resource when the outage ends.
@@ -60,6 +64,10 @@ export const haKinds = {
     shortLabel: 'HA guest down',
     description: 'No node is eligible to recover an HA resource.',
     severities: ['critical'],
+    remedy: remedy.operation(
+      'Change the HA rule or group, or bring back an eligible node.',
+      'ha-manager status',
+    ),
     area: 'ha',
     order: 90,
     outageRole: 'guestOutage',
@@ -77,6 +85,7 @@ export const haKinds = {
     description:
       'HA is disarmed, has been on standby for 30s, or has had queued resources without a master for 2m 30s. It is critical once HA has been disarmed for 30 minutes.',
     severities: ['warning', 'critical'],
+    remedy: remedy.operation('Arm HA.', 'ha-manager status'),
     area: 'ha',
     order: 440,
     outageRole: 'independent',
@@ -90,6 +99,7 @@ export const haKinds = {
     shortLabel: 'HA unresponsive',
     description: 'The HA master does not respond.',
     severities: ['critical'],
+    remedy: remedy.command('Check the HA service on the master.', 'systemctl status pve-ha-crm'),
     area: 'ha',
     order: 450,
     outageRole: 'sideEffect',
@@ -103,6 +113,10 @@ export const haKinds = {
     description:
       'The quorum device is disconnected, or its service has stopped. It is critical if no spare vote is left.',
     severities: ['warning', 'critical'],
+    remedy: remedy.command(
+      'Bring back the host of the device, or start its services.',
+      'corosync-qdevice-tool -sv',
+    ),
     area: 'ha',
     order: 460,
     outageRole: 'independent',
@@ -120,6 +134,7 @@ export const haKinds = {
     description:
       'No node has failed, but votes are missing and one more would break quorum, as when a node is intentionally off.',
     severities: ['info'],
+    remedy: remedy.step('Bring back the missing node, or add a quorum device.'),
     area: 'ha',
     order: 470,
     outageRole: 'sideEffect',
@@ -138,6 +153,7 @@ export const haKinds = {
     shortLabel: 'Rule violated',
     description: 'An HA rule is violated.',
     severities: ['warning'],
+    remedy: remedy.operation('Migrate a guest, or change the rule.'),
     area: 'ha',
     order: 500,
     outageRole: 'sideEffect',
@@ -150,6 +166,7 @@ export const haKinds = {
     shortLabel: 'Rule ignored',
     description: 'Proxmox ignores an HA rule because it cannot be satisfied.',
     severities: ['info'],
+    remedy: remedy.operation('Change the rule.'),
     area: 'ha',
     order: 510,
     outageRole: 'sideEffect',
@@ -161,6 +178,9 @@ export const haKinds = {
     name: 'HA finding',
     description: 'A check of the HA configuration has a finding.',
     severities: ['info'],
+    remedy: remedy.step(
+      'Follow the advice of the finding. If one operation fixes it, the row offers that operation.',
+    ),
     area: 'ha',
     order: 550,
     outageRole: 'sideEffect',
@@ -178,6 +198,7 @@ export const haKinds = {
     name: 'No spare node',
     description: 'The failure of one node would leave guests down.',
     severities: ['info'],
+    remedy: remedy.step('Open What If, which offers a fix for each guest.'),
     area: 'ha',
     order: 570,
     outageRole: 'sideEffect',

@@ -88,8 +88,34 @@ export interface KindDescription {
   readonly severities: readonly AlarmSeverity[];
 }
 
+/** How the problem of a kind of alarm or attention item is fixed. The alarm scenarios check it. */
+export interface RemedyDeclaration {
+  /** `operation`: Proxbox makes the change. `command`: `root` runs a command. `step`: the fix is outside the software. */
+  readonly type: 'operation' | 'command' | 'step';
+  /** The fix, in whole sentences. */
+  readonly description: string;
+  /** A command that shows the cause on the alarm's node. It is offered unless the rule has a more specific one. */
+  readonly diagnosis?: string;
+}
+
+const declare =
+  (type: RemedyDeclaration['type']) =>
+  (description: string, diagnosis?: string): RemedyDeclaration => ({
+    type,
+    description,
+    ...(diagnosis && { diagnosis }),
+  });
+
+/** Declares the remedy of a kind. */
+export const remedy = { operation: declare('operation'), command: declare('command'), step: declare('step') };
+
+/** The description of a kind that is listed as a problem. */
+export interface ProblemDescription extends KindDescription {
+  readonly remedy: RemedyDeclaration;
+}
+
 /** The properties of an alarm kind. All flags default to `false`. */
-export interface AlarmKindDefinition extends KindDescription {
+export interface AlarmKindDefinition extends ProblemDescription {
   /** A label of at most 18 characters for tree rows, which may use the alarm's parameters. Default: the name. */
   readonly shortLabel?: string;
   readonly area: AlarmArea;

@@ -1,5 +1,6 @@
 import { areAllNodesOnline, guestInputs, haSections, wasChecked } from './commonProperties.ts';
 import type { AlarmKindDefinitions, InputContext } from './kindDefinition.ts';
+import { remedy } from './kindDefinition.ts';
 
 const isResponding = ({ cluster: { freshness, quorum } }: InputContext): boolean =>
   freshness.error === null || quorum.state === 'notQuorate';
@@ -11,6 +12,7 @@ export const monitoringKinds = {
     shortLabel: 'Unreachable',
     description: 'Two polls in a row have failed, or the data is a minute old.',
     severities: ['critical'],
+    remedy: remedy.step('Check the power and the network of the nodes.'),
     area: 'monitoring',
     order: 50,
     outageRole: 'independent',
@@ -25,6 +27,7 @@ export const monitoringKinds = {
     description:
       'The list of guests and storages has been unreadable for a minute (critical), or some guests have no status (warning).',
     severities: ['warning', 'critical'],
+    remedy: remedy.command('Check the statistics service and the storages.', 'systemctl status pvestatd'),
     area: 'monitoring',
     order: 60,
     outageRole: 'transientEffect',
@@ -37,6 +40,7 @@ export const monitoringKinds = {
     description:
       'Guests or storages are no longer listed, and were not deleted. Usually, the token has lost a privilege.',
     severities: ['warning'],
+    remedy: remedy.command("Restore the token's privileges.", 'pveum acl list'),
     area: 'monitoring',
     order: 65,
     outageRole: 'independent',
@@ -49,6 +53,7 @@ export const monitoringKinds = {
     name: 'Some alarms not checked',
     description: "A bug prevented part of the cluster's evaluation.",
     severities: ['warning'],
+    remedy: remedy.step('Report the error.'),
     area: 'monitoring',
     order: 270,
     outageRole: 'independent',
@@ -60,6 +65,7 @@ export const monitoringKinds = {
     description:
       'The name under which a client lists an alarm about its aggregator, or one of a kind that only a newer aggregator knows.',
     severities: ['warning', 'critical'],
+    remedy: remedy.step('Follow the next step of the alarm.'),
     area: 'monitoring',
     order: 280,
     outageRole: 'independent',
@@ -71,6 +77,7 @@ export const monitoringKinds = {
     description:
       'The HA status is incomplete, or HA rules, groups or votes have been unreadable for a minute.',
     severities: ['warning'],
+    remedy: remedy.command('Check the HA services.', 'ha-manager status'),
     area: 'monitoring',
     order: 290,
     outageRole: 'transientEffect',
@@ -82,6 +89,7 @@ export const monitoringKinds = {
     description:
       'The task list has been unreadable for a minute, so crashes cannot be distinguished from shutdowns.',
     severities: ['warning'],
+    remedy: remedy.step('Fix the error that the alarm quotes.'),
     area: 'monitoring',
     order: 300,
     outageRole: 'transientEffect',
@@ -94,6 +102,7 @@ export const monitoringKinds = {
     description:
       'The token is rejected or the certificate is not trusted (critical), or a rate limit or lockout applies (warning).',
     severities: ['warning', 'critical'],
+    remedy: remedy.step('Replace the token, or review the certificate.'),
     area: 'monitoring',
     // A failed connection can last until its settings are fixed, and must not hide an outage elsewhere.
     order: 580,
@@ -110,6 +119,7 @@ export const monitoringKinds = {
     name: 'Token expiry',
     description: "The aggregator's API token or its user expires within 14 days.",
     severities: ['warning'],
+    remedy: remedy.command('Extend the token or its user by a year.'),
     area: 'monitoring',
     order: 495,
     outageRole: 'independent',
@@ -122,6 +132,7 @@ export const monitoringKinds = {
     description:
       'A single host that is marked as intentionally off is unreachable, and no guests were running on it.',
     severities: ['info'],
+    remedy: remedy.step('None is needed.'),
     area: 'monitoring',
     order: 125,
     outageRole: 'independent',
@@ -133,6 +144,7 @@ export const monitoringKinds = {
     description:
       'A check has been unable to run for two minutes, for example because of a missing privilege.',
     severities: ['info'],
+    remedy: remedy.step('Fix the cause that the alarm names, such as a missing privilege.'),
     area: 'monitoring',
     order: 535,
     outageRole: 'independent',

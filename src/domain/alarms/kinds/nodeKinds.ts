@@ -7,6 +7,7 @@ import {
   wasChecked,
 } from './commonProperties.ts';
 import type { AlarmKindDefinitions, InputContext } from './kindDefinition.ts';
+import { remedy } from './kindDefinition.ts';
 
 /** Whether a node was removed from its cluster, and guests are still assigned to it. */
 function hasLeftGuestsBehind({ source, clusterId }: InputContext, nodeId: string): boolean {
@@ -22,6 +23,7 @@ export const nodeKinds = {
     description:
       'A node has failed, is isolated, or has not returned from a planned outage. It starts as a warning if the node was powered off in maintenance mode with non-HA guests running.',
     severities: ['warning', 'critical'],
+    remedy: remedy.step("Check the node's power and network. The row offers to wake the node."),
     area: 'nodes',
     order: 30,
     outageRole: 'nodeOutage',
@@ -40,6 +42,7 @@ export const nodeKinds = {
     name: 'Node failing',
     description: 'The LRM of an online node has lost its lock or does not respond.',
     severities: ['critical'],
+    remedy: remedy.command('Check the HA service on the node.', 'systemctl status pve-ha-lrm'),
     area: 'nodes',
     order: 40,
     outageRole: 'nodeSymptom',
@@ -54,6 +57,10 @@ export const nodeKinds = {
     description:
       'Guests are still assigned to a node that was removed from the cluster. It is critical if one was last seen running.',
     severities: ['warning', 'critical'],
+    remedy: remedy.command(
+      'Confirm that the node was removed, and move the configurations of its guests.',
+      'pvecm status',
+    ),
     area: 'nodes',
     order: 115,
     outageRole: 'independent',
@@ -66,6 +73,7 @@ export const nodeKinds = {
     name: 'Planned outage',
     description: 'A node is joining, is rebooting, was shut down cleanly, or is off for maintenance.',
     severities: ['info', 'critical'],
+    remedy: remedy.step('Wait for the node, or wake it.'),
     area: 'nodes',
     order: 120,
     outageRole: 'nodeOutage',
@@ -83,6 +91,7 @@ export const nodeKinds = {
     description:
       'A node is back, but some of its guests have not started yet. After a brief outage of a flapping node, channels receive it at once as critical.',
     severities: ['info'],
+    remedy: remedy.step('None is needed.'),
     area: 'nodes',
     order: 130,
     outageRole: 'guestOutage',
@@ -95,6 +104,10 @@ export const nodeKinds = {
     description:
       'A node has dropped out of its cluster three times without a clean shutdown, with less than 30 minutes between outages. The alarm ends once the node is stable for 30 minutes.',
     severities: ['warning'],
+    remedy: remedy.command(
+      'Check the Corosync links. Drain the node until they are stable.',
+      'journalctl -u corosync -e',
+    ),
     area: 'nodes',
     order: 140,
     outageRole: 'independent',
@@ -113,6 +126,7 @@ export const nodeKinds = {
     name: 'Node overloaded',
     description: "A node's memory or CPU has been above a threshold for two minutes.",
     severities: ['warning', 'critical'],
+    remedy: remedy.operation('Migrate guests to another node.'),
     area: 'nodes',
     order: 240,
     outageRole: 'transientEffect',
@@ -125,6 +139,10 @@ export const nodeKinds = {
     description:
       'An online node reports no LRM status or no statistics, or its uptime has stood still for a minute.',
     severities: ['warning'],
+    remedy: remedy.command(
+      'Check the statistics service. A storage that hangs can block it.',
+      'systemctl status pvestatd',
+    ),
     area: 'nodes',
     order: 250,
     outageRole: 'nodeSymptom',
@@ -137,6 +155,7 @@ export const nodeKinds = {
     shortLabel: 'Update stalled',
     description: 'A rolling update is paused, or has been waiting at one step for 30 minutes.',
     severities: ['warning'],
+    remedy: remedy.step('Open the rolling update, and resume or cancel it.'),
     area: 'nodes',
     order: 260,
     outageRole: 'independent',
@@ -148,6 +167,7 @@ export const nodeKinds = {
     name: 'Node warning',
     description: "A node's clock is out of sync, or its drain is blocked.",
     severities: ['warning'],
+    remedy: remedy.step('Synchronize the clock, or drain the node.'),
     area: 'nodes',
     order: 480,
     outageRole: 'nodeSymptom',
@@ -159,6 +179,7 @@ export const nodeKinds = {
     name: 'Certificate expiry',
     description: "A node's certificate expires within 14 days. It is critical once it has expired.",
     severities: ['warning', 'critical'],
+    remedy: remedy.command('Renew the certificate.'),
     area: 'nodes',
     order: 490,
     outageRole: 'independent',
@@ -176,6 +197,10 @@ export const nodeKinds = {
     description:
       'A node restarted without a shutdown, and no other node saw it leave, as in a power cut. The alarm lasts 30 minutes.',
     severities: ['warning'],
+    remedy: remedy.command(
+      'Read the journal of the previous boot, and check the power supply.',
+      'journalctl -b -1 -e',
+    ),
     area: 'nodes',
     order: 145,
     outageRole: 'independent',
@@ -191,6 +216,7 @@ export const nodeKinds = {
     description:
       "A node's clock is 10s off from the others, or all clocks are two minutes off from the aggregator's.",
     severities: ['warning'],
+    remedy: remedy.command('Check the time service.', 'chronyc tracking'),
     area: 'nodes',
     order: 482,
     outageRole: 'independent',
@@ -207,6 +233,7 @@ export const nodeKinds = {
     name: 'Service stopped',
     description: 'An essential service of a node is enabled but not running.',
     severities: ['warning'],
+    remedy: remedy.operation('Start the service.'),
     area: 'nodes',
     order: 484,
     outageRole: 'independent',

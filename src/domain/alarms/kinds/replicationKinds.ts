@@ -2,6 +2,7 @@ import { jobsWithProblems } from '../../../contract/model/replicationOf.ts';
 import { isExcusedByRestart } from '../rules/failedNodes.ts';
 import { areAllNodesOnline, dataProtectionProblem, guestSections } from './commonProperties.ts';
 import type { AlarmInputs, AlarmKindDefinitions, InputContext } from './kindDefinition.ts';
+import { remedy } from './kindDefinition.ts';
 
 /** Whether the rules cover a target's jobs. A problem that a restart excuses may still exist. */
 function isTargetEvaluated(context: InputContext, target = ''): boolean {
@@ -29,6 +30,7 @@ export const replicationKinds = {
     name: 'Replication failed',
     description: 'The last attempt of a replication job failed.',
     severities: ['warning'],
+    remedy: remedy.command('Fix the cause that the alarm quotes.', 'pvesr status'),
     area: 'replication',
     order: 320,
     outageRole: 'sideEffect',
@@ -46,6 +48,7 @@ export const replicationKinds = {
     description:
       'A sync has run for more than an hour and three times as long as the previous one. A first sync may run for 24 hours.',
     severities: ['warning'],
+    remedy: remedy.command('Check the connection between the nodes, and the pools on both.', 'pvesr status'),
     area: 'replication',
     order: 370,
     outageRole: 'sideEffect',
@@ -57,6 +60,7 @@ export const replicationKinds = {
     name: 'Replication stale',
     description: 'A sync is more than 30 minutes overdue.',
     severities: ['warning'],
+    remedy: remedy.command('Check the scheduler.', 'systemctl status pvescheduler'),
     area: 'replication',
     order: 380,
     outageRole: 'sideEffect',
@@ -70,6 +74,7 @@ export const replicationKinds = {
     description:
       'Proxmox reports no next sync, and the schedule cannot be interpreted or never triggers again.',
     severities: ['warning'],
+    remedy: remedy.step('Correct the schedule of the job.'),
     area: 'replication',
     order: 390,
     outageRole: 'independent',
@@ -83,6 +88,7 @@ export const replicationKinds = {
     description:
       'The replication job of an HA guest is disabled, so HA may restart the guest from an outdated replica.',
     severities: ['warning'],
+    remedy: remedy.step('Enable the job.'),
     area: 'replication',
     order: 400,
     outageRole: 'independent',
@@ -96,6 +102,7 @@ export const replicationKinds = {
     name: 'No replica',
     description: 'No sync of a replication job has completed.',
     severities: ['warning'],
+    remedy: remedy.command('Wait for the first sync, or fix its cause.', 'pvesr status'),
     area: 'replication',
     order: 410,
     outageRole: 'sideEffect',
@@ -110,6 +117,7 @@ export const replicationKinds = {
     shortLabel: 'Not replicated',
     description: 'The last replication job of an HA guest with local disks was removed.',
     severities: ['warning'],
+    remedy: remedy.step('Create a replication job for the guest.'),
     area: 'replication',
     order: 405,
     outageRole: 'independent',
@@ -123,6 +131,9 @@ export const replicationKinds = {
     shortLabel: 'Older data',
     description: 'A guest failed over to its replica, and its former node still has newer data.',
     severities: ['warning'],
+    remedy: remedy.step(
+      'To keep the newer data, disable the job before the former node returns, and copy its volumes.',
+    ),
     area: 'replication',
     order: 312,
     outageRole: 'independent',
@@ -136,6 +147,7 @@ export const replicationKinds = {
     description:
       'In the last 24 hours, replication has overwritten the newer data that a failover had left behind.',
     severities: ['warning'],
+    remedy: remedy.step('Restore the lost data from a backup, if one has it.'),
     area: 'replication',
     order: 314,
     outageRole: 'independent',

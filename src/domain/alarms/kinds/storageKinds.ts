@@ -8,6 +8,7 @@ import { systemDiskLevel } from '../../model/systemDisk.ts';
 import { groupFullStorages } from '../rules/fullPools.ts';
 import { guestInputs, wasChecked } from './commonProperties.ts';
 import type { AlarmInputs, AlarmKindDefinitions, InputContext } from './kindDefinition.ts';
+import { remedy } from './kindDefinition.ts';
 
 const storageProblem = {
   isUrgentWarning: true,
@@ -74,6 +75,7 @@ export const storageKinds = {
     description:
       'A ZFS pool is `DEGRADED`, has a failed device, uses a spare or is resilvering after a failure (warning). Each further failed device raises another warning. It is critical if more devices are failing than the pool can lose, or the pool is `FAULTED`, `UNAVAIL`, `SUSPENDED`, `REMOVED` or `OFFLINE`, or vanishes while it has a problem.',
     severities: ['warning', 'critical'],
+    remedy: remedy.step('Back up the guests, and replace or reconnect the failed disk.'),
     area: 'storage',
     order: 150,
     outageRole: 'independent',
@@ -86,6 +88,7 @@ export const storageKinds = {
     shortLabel: 'Low metadata space',
     description: 'The metadata of an LVM thin pool exceeds the storage thresholds.',
     severities: ['warning', 'critical'],
+    remedy: remedy.command('Extend the metadata of the pool.', 'lvs -a'),
     area: 'storage',
     order: 160,
     outageRole: 'independent',
@@ -102,6 +105,7 @@ export const storageKinds = {
     description:
       'A storage or its ZFS pool is above a threshold. The storages of a full pool share one alarm.',
     severities: ['warning', 'critical'],
+    remedy: remedy.step('Delete data, move disks to another storage, or extend the storage.'),
     area: 'storage',
     order: 170,
     outageRole: 'independent',
@@ -121,6 +125,7 @@ export const storageKinds = {
     description:
       'A storage is unavailable on an online node, or its thin pool has failed. It is critical if a guest that is running there has a disk on it.',
     severities: ['warning', 'critical'],
+    remedy: remedy.command('Check the storage server, or the disks of the pool.', 'pvesm status'),
     area: 'storage',
     order: 230,
     outageRole: 'transientEffect',
@@ -132,6 +137,7 @@ export const storageKinds = {
     name: 'Unused storage offline',
     description: 'A local storage is unavailable, but no guest uses it and it accepts no backups.',
     severities: ['info'],
+    remedy: remedy.command('Disable the storage, or restrict its nodes.', 'pvesm status'),
     area: 'storage',
     order: 543,
     outageRole: 'transientEffect',
@@ -146,6 +152,7 @@ export const storageKinds = {
     description:
       'A storage is disabled although a running guest has a disk on it, or a backup job without a hook script writes to it.',
     severities: ['warning'],
+    remedy: remedy.command('Enable the storage.'),
     area: 'storage',
     order: 232,
     outageRole: 'independent',
@@ -163,6 +170,7 @@ export const storageKinds = {
     description:
       'A disk fails its SMART check, or has at least 2 unreadable (pending) sectors, 100 reallocated sectors or 10 SSD media errors.',
     severities: ['warning'],
+    remedy: remedy.step('Back up the guests, and replace the disk.'),
     area: 'storage',
     order: 420,
     outageRole: 'independent',
@@ -174,6 +182,7 @@ export const storageKinds = {
     name: 'Disk worn out',
     description: 'An SSD has 10% of its write endurance left, or less.',
     severities: ['warning'],
+    remedy: remedy.step('Replace the SSD.'),
     area: 'storage',
     order: 430,
     outageRole: 'independent',
@@ -189,6 +198,9 @@ export const storageKinds = {
     description:
       'A ZFS pool has permanent data errors (critical), or a device has read, write or checksum errors.',
     severities: ['warning', 'critical'],
+    remedy: remedy.command(
+      'Check the disks and cables, and scrub the pool. Restore corrupt files from a backup.',
+    ),
     area: 'storage',
     order: 155,
     outageRole: 'independent',
@@ -206,6 +218,7 @@ export const storageKinds = {
     description:
       "A node's root file system is above a threshold. If a storage is on it, `storageFull` reports both.",
     severities: ['warning', 'critical'],
+    remedy: remedy.command('Find and delete old backups, images, kernels or logs.', 'du -xh -d 2 /'),
     area: 'storage',
     order: 165,
     outageRole: 'independent',

@@ -7,6 +7,7 @@ import { needsBackup } from '../../../contract/model/guests/testCopy.ts';
 import type { FailedBackup } from '../../../contract/model/storage/failedBackup.ts';
 import { failedBackupsOf, failedThawsOf } from '../../../contract/model/storage/failedThaw.ts';
 import { nameText } from '../../text/labels.ts';
+import { commandButtons } from '../../text/operationButtons.ts';
 import { type Alarm, type AlarmGuest, clusterAlarm } from '../alarm.ts';
 import type { AlarmContext } from '../alarmContext.ts';
 import { alarmIdOf } from '../alarmIds.ts';
@@ -53,7 +54,7 @@ export function backupAlarms(input: AlarmContext): Alarm[] {
         ...common.actions,
         ...(!hasFailed || isPruneFailure || (vmid === null && backup.guests === null) || guest === undefined
           ? []
-          : [backupButton(guests)]),
+          : [backupButton(guests, backup.storage)]),
       ],
     });
   });
@@ -65,8 +66,18 @@ export function failedThawAlarms(input: AlarmContext): Alarm[] {
   return failedThawsOf(entry.record).map((thaw) => {
     const { upid, node, endMs, status, unthawedVmids } = thaw;
     const guests = unthawedVmids.flatMap((vmid) => guestsOf(input, { vmid, node }));
+    const common = describeTask(input, thaw, guests[0]);
+    const thawButtons = unthawedVmids.slice(0, 1).flatMap((vmid) => {
+      const current = input.source.guest(input.source.guestId(entry.id, vmid))?.node ?? node;
+      return commandButtons(
+        input.source.nodeId(entry.id, current),
+        `qm guest cmd ${vmid} fsfreeze-thaw`,
+        alarmMessages.thaw(),
+      );
+    });
     return clusterAlarm(entry, {
-      ...describeTask(input, thaw, guests[0]),
+      ...common,
+      actions: [...common.actions, ...thawButtons],
       kind: 'backupWarning',
       id: alarmIdOf('backupWarning', entry.id, upid),
       tone: 'fail',
@@ -235,6 +246,14 @@ export function certificateAlarms({ source, entry, nowMs }: AlarmContext): Alarm
         ? messages.certificateExpiredExplanation()
         : messages.certificateExpiresExplanation(),
       nextStep: messages.certificateNextStep(),
+      actions:
+        node === null
+          ? []
+          : commandButtons(
+              source.nodeId(entry.id, node),
+              'pvecm updatecerts --force && systemctl restart pveproxy',
+              alarmMessages.renew(),
+            ),
     }),
   ];
 }

@@ -6,7 +6,7 @@ import type { ActionButton } from '../../../contract/pageElements.ts';
 import { backupStateMessages } from '../../states/backupStateMessages.ts';
 import { hasUsableBackup } from '../../states/backupStates.ts';
 import { nameText } from '../../text/labels.ts';
-import { operationButton } from '../../text/operationButtons.ts';
+import { operationButton, presetButton } from '../../text/operationButtons.ts';
 import { type Alarm, type AlarmGuest, clusterAlarm } from '../alarm.ts';
 import type { AlarmContext } from '../alarmContext.ts';
 import { alarmIdOf } from '../alarmIds.ts';
@@ -68,7 +68,7 @@ function stalledAlarm(input: AlarmContext, { upid, node, startMs, vmids, frozenV
 
 function missedRunAlarms(
   input: AlarmContext,
-  { id, schedule, lastRunMs, missedAtMs, missedVmids, isOverrunning }: BackupJob,
+  { id, schedule, lastRunMs, missedAtMs, missedVmids, isOverrunning, storage }: BackupJob,
 ): Alarm[] {
   const { entry } = input;
   const guests = guestsWithVmids(input, missedVmids);
@@ -88,7 +88,7 @@ function missedRunAlarms(
       ].join(' '),
       nextStep: isOverrunning ? messages.overrunNextStep() : messages.missedNextStep(),
       guests,
-      actions: isOverrunning ? [] : [backupButton(guests)],
+      actions: isOverrunning ? [] : [backupButton(guests, storage)],
     }),
   ];
 }
@@ -109,7 +109,7 @@ function missingBackupAlarms(input: AlarmContext, { id, storage, missingVmids }:
       explanation: messages.missingExplanation({ storage: nameText(storage ?? ''), count }),
       nextStep: messages.missingNextStep(),
       guests,
-      actions: [backupButton(guests)],
+      actions: [backupButton(guests, storage)],
     }),
   ];
 }
@@ -200,12 +200,10 @@ function noBackupJobAlarms(
   ];
 }
 
-/** Returns the button that backs up the first 100 of these guests, which is enough for a picker. */
-export function backupButton(guests: readonly AlarmGuest[]): ActionButton {
-  return operationButton(
-    'backup',
-    guests.slice(0, 100).map(({ id }) => id),
-  );
+/** Returns the button that backs up the first 100 of these guests, which is enough for a picker. Without `storage`, it asks for one. */
+export function backupButton(guests: readonly AlarmGuest[], storage: string | null = null): ActionButton {
+  const ids = guests.slice(0, 100).map(({ id }) => id);
+  return storage === null ? operationButton('backup', ids) : presetButton('backup', ids, { storage });
 }
 
 function timeText({ source, entry }: AlarmContext, atMs: number): string {

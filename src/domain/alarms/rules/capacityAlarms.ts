@@ -1,4 +1,5 @@
 import { formatNameList, formatPercent } from '../../../base/format.ts';
+import { shellLine } from '../../../base/shellLine.ts';
 import { compareNatural, joinSentences } from '../../../base/text.ts';
 import type { ClusterNode } from '../../../contract/model/node.ts';
 import { hasUnknownZfsCache, usedMemoryBytes } from '../../../contract/model/nodeMemory.ts';
@@ -15,13 +16,15 @@ import { isOnSystemDisk, systemDiskLevel } from '../../model/systemDisk.ts';
 import { isNodeOffline } from '../../states/nodeStates.ts';
 import type { StateLabel } from '../../states/states.ts';
 import { nameText, storageLabel } from '../../text/labels.ts';
-import { drainButton, operationButton } from '../../text/operationButtons.ts';
+import { commandButtons, drainButton, operationButton } from '../../text/operationButtons.ts';
 import { type Alarm, type AlarmDetails, type AlarmGuest, clusterAlarm, fieldsFromState } from '../alarm.ts';
 import type { AlarmContext } from '../alarmContext.ts';
 import { alarmMessages } from '../alarmMessages.ts';
 import { capacityAlarmMessages as messages } from './capacityAlarmMessages.ts';
 import { diskAlarmMessages } from './diskAlarmMessages.ts';
+import { movableGuests } from './diskMoves.ts';
 import { expectedGuests } from './expectedGuests.ts';
+import { hasOtherOnlineNode } from './failedNodes.ts';
 import { groupFullStorages, sharesSystemPool } from './fullPools.ts';
 import { describeStorageUsers, runningGuestsOn } from './storageUsers.ts';
 
@@ -83,6 +86,7 @@ function storageAlarm(
     atRisk === 'containers' && guests.length > 0 ? messages.containersNotReserved() : state.explanation;
   const explanation = joinSentences(cause, ...describeStorageUsers(guests.length, unknownCount));
   const node = input.source.node(input.source.nodeId(input.entry.id, storage.node ?? ''));
+  const movable = isFull ? movableGuests(input, storage, guests) : [];
   return clusterAlarm(input.entry, {
     kind,
     ...fieldsFromState(state),
@@ -107,12 +111,25 @@ function storageAlarm(
       )),
     guests,
     actions: [
-      ...(isFull && guests.length > 0
-        ? [{ ...operationButton('move_disk', idsOf(guests)), label: alarmMessages.moveDisk() }]
+      ...(movable.length > 0
+        ? [{ ...operationButton('move_disk', idsOf(movable)), label: alarmMessages.moveDisk() }]
         : []),
       { label: alarmMessages.openStorage(), action: { kind: 'open', id } },
+      ...(isFull && node !== undefined
+        ? commandButtons(
+            input.source.nodeId(input.entry.id, node.name),
+            usageCommand(storage, node),
+            alarmMessages.findUsage(),
+          )
+        : []),
     ],
   });
+}
+
+/** Returns the command that shows what uses the space that the storage's own content does not explain. */
+function usageCommand(storage: ClusterStorage, node: ClusterNode): string | null {
+  if (storage.zfsPool !== undefined) return shellLine`zfs list -r -o space ${storage.zfsPool}`;
+  return isOnSystemDisk(storage, node) ? 'du -xh -d 2 /' : null;
 }
 
 function poolTexts(
@@ -242,8 +259,10 @@ export function loadAlarms({ source, entry }: AlarmContext): Alarm[] {
         nextStep: messages.migrateGuests(),
         // Given a node, the command opens a picker with that node's guests.
         actions: [
-          { ...operationButton('migrate', [id]), label: alarmMessages.migrateGuest() },
-          drainButton(id),
+          ...(guests.length > 0 && hasOtherOnlineNode(source, entry.id, id)
+            ? [{ ...operationButton('migrate', [id]), label: alarmMessages.migrateGuest() }, drainButton(id)]
+            : []),
+          ...commandButtons(id, 'top'),
         ],
       }),
     ];

@@ -1,6 +1,7 @@
 import { joinSentences } from '../../../base/text.ts';
 import type { ClusterNode } from '../../../contract/model/node.ts';
 import type { Ceph, CephStorage } from '../../../contract/model/storage/ceph.ts';
+import type { ActionButton } from '../../../contract/pageElements.ts';
 import type { StateView } from '../../../contract/stateView.ts';
 import { categoryOf } from '../../../ha/ceph/cephChecks.ts';
 import { cephIoOf } from '../../../ha/ceph/cephIo.ts';
@@ -37,6 +38,7 @@ import type { AlarmKind } from '../alarmKinds.ts';
 import { alarmMessages } from '../alarmMessages.ts';
 import { toAlarmGuests } from '../guestNames.ts';
 import { capacityAlarmMessages } from './capacityAlarmMessages.ts';
+import { startServiceButtons } from './startServiceButtons.ts';
 
 /** Returns the alarms about a cluster's Ceph. While Ceph does not respond, its last known problems stay raised. */
 export function cephAlarms(input: AlarmContext): Alarm[] {
@@ -95,7 +97,20 @@ function blockedAlarm(
     impact: count === 0 ? null : format.message({ count }),
     explanation: joinSentences(state.explanation, ...causes.map((check) => messages.checkExplanation(check))),
     guests,
+    actions: startOsdButtons(input, ceph),
   });
+}
+
+/** Returns the buttons that start the first OSD that is down on a running node. The next one follows once it is up. */
+function startOsdButtons(input: AlarmContext, { osds }: Ceph): ActionButton[] {
+  for (const { node: name, downIds = [], outIds = [] } of osds ?? []) {
+    const nodeId = input.source.nodeId(input.entry.id, name ?? '');
+    const node = input.source.node(nodeId);
+    const [id] = [...downIds, ...outIds];
+    if (id !== undefined && node?.online === true && !isRebooting(input, node))
+      return startServiceButtons(nodeId, `osd.${id}`);
+  }
+  return [];
 }
 
 function degradedAlarms(input: AlarmContext, ceph: Ceph): Alarm[] {
@@ -144,7 +159,10 @@ function degradedAlarms(input: AlarmContext, ceph: Ceph): Alarm[] {
           ? null
           : messages.requiredNodesWarning({ nodes: formatNames(requiredNodes, 'or') }),
       ),
-      actions: [{ label: alarmMessages.whatIf(), action: { kind: 'whatIf', id: entry.id } }],
+      actions: [
+        { label: alarmMessages.whatIf(), action: { kind: 'whatIf', id: entry.id } },
+        ...(isExpected ? [] : startOsdButtons(input, ceph)),
+      ],
     }),
   ];
 }

@@ -1,7 +1,10 @@
 import { formatAge, formatDuration, formatNameList, formatPercent } from '../../../base/format.ts';
+import { shellLine } from '../../../base/shellLine.ts';
 import { joinSentences, plainText } from '../../../base/text.ts';
 import type { FailingTask, HealthChecks } from '../../../contract/model/healthChecks.ts';
+import type { ActionButton } from '../../../contract/pageElements.ts';
 import { nameText } from '../../text/labels.ts';
+import { commandButtons, operationButton, presetButton } from '../../text/operationButtons.ts';
 import { taskName } from '../../text/taskNames.ts';
 import type { Alarm, AlarmGuest } from '../alarm.ts';
 import { clusterAlarm } from '../alarm.ts';
@@ -9,12 +12,14 @@ import type { AlarmContext } from '../alarmContext.ts';
 import { alarmIdOf } from '../alarmIds.ts';
 import { alarmMessages } from '../alarmMessages.ts';
 import { formatDayAndTime } from '../alarmStatus.ts';
+import { shellNodeOf } from '../diagnosis.ts';
 import { guestsWithVmids } from '../guestNames.ts';
 import { expiryWarningMs } from './backupAndCertificateAlarms.ts';
 import { capacityAlarmMessages } from './capacityAlarmMessages.ts';
 import { checkAlarmMessages as messages } from './checkAlarmMessages.ts';
 import { dataProtectionAlarmMessages } from './dataProtectionAlarmMessages.ts';
 import { describeLocks } from './guestLocks.ts';
+import { startServiceButtons } from './startServiceButtons.ts';
 
 /** The alarm rules for the results of the background checks. */
 
@@ -50,7 +55,14 @@ function filesystemAlarms(input: AlarmContext, { fullFilesystems }: HealthChecks
         ...(isAdditional && { id: additionalFilesystemId(guest.id, mountPoint, isCritical) }),
         tone: isCritical ? 'fail' : 'warn',
         icon: 'database',
-        ...aboutGuest(guest),
+        // Only the root disk of a container is monitored. The disk behind a VM's file system is not known.
+        ...aboutGuest(guest, [
+          presetButton(
+            'grow_disk',
+            [guest.id],
+            input.source.guest(guest.id)?.kind === 'lxc' ? { disk: 'rootfs' } : {},
+          ),
+        ]),
         subject: messages.filesystem({ mountPoint: nameText(mountPoint), guest: guest.label }),
         condition: capacityAlarmMessages.storageFull.message({ percent: formatPercent(usedRatio) }),
         explanation: messages.filesystemExplanation(),
@@ -73,16 +85,20 @@ function lockAlarms(input: AlarmContext, { staleLocks, stalledSnapshots = [] }: 
   return guestsWithVmids(input, [...vmids, ...stalledSnapshots]).flatMap((guest) => {
     const isStalled = stalledIds.has(guest.id);
     const texts = isStalled
-      ? { explanation: messages.stalledSnapshotExplanation(), nextStep: messages.stalledSnapshotNextStep() }
-      : describeLocks(input.source, [guest.id]);
+      ? {
+          explanation: messages.stalledSnapshotExplanation(),
+          nextStep: messages.stalledSnapshotNextStep(),
+          actions: [],
+        }
+      : describeLocks(input.source, input.entry.id, [guest.id]);
     return texts === null
       ? []
       : clusterAlarm(input.entry, {
           kind: 'staleLock',
           tone: 'warn',
           icon: 'lock',
-          ...aboutGuest(guest),
           ...texts,
+          ...aboutGuest(guest, texts.actions),
           subject: guest.label,
           condition: isStalled ? messages.stalledSnapshot : messages.staleLock,
         });
@@ -131,6 +147,7 @@ function taskAlarm(input: AlarmContext, { type, node, vmid, error, isRepeated }:
   if (!isRepeated && guest !== undefined)
     return clusterAlarm(entry, {
       ...common,
+      ...aboutGuest(guest, [operationButton('migrate', [guest.id])]),
       kind: 'migrationFailed',
       subject: guest.label,
       condition: messages.migrationFailed,
@@ -204,13 +221,13 @@ function aboutGuests(guests: readonly AlarmGuest[]) {
     : { subject, guests };
 }
 
-function aboutGuest(guest: AlarmGuest) {
+function aboutGuest(guest: AlarmGuest, remedies: readonly ActionButton[] = []) {
   return {
     recordId: guest.id,
     guests: [guest],
     headlineIncludesGuest: true,
     textIncludesAllGuests: true,
-    actions: [{ label: alarmMessages.openGuest(), action: { kind: 'open', id: guest.id } }],
+    actions: [{ label: alarmMessages.openGuest(), action: { kind: 'open', id: guest.id } }, ...remedies],
   } as const;
 }
 
@@ -250,6 +267,7 @@ function serviceAlarms({ source, entry }: AlarmContext, { stoppedServices }: Hea
       condition: messages.serviceStopped,
       explanation: messages.serviceExplanation(),
       nextStep: messages.serviceNextStep({ service: nameText(service) }),
+      actions: startServiceButtons(recordId, service),
     });
   });
 }
@@ -277,6 +295,7 @@ function credentialAlarms({ source, entry, nowMs }: AlarmContext, { credentials 
   return credentials.flatMap(({ id, expiresMs }) => {
     const remainingMs = source.toLocalTime(entry.connection.id, expiresMs) - nowMs;
     if (remainingMs > expiryWarningMs) return [];
+    const nodeId = shellNodeOf({ source, entry }, { kind: 'tokenExpiry', recordId: entry.id, guests: [] });
     return clusterAlarm(entry, {
       kind: 'tokenExpiry',
       id: alarmIdOf('tokenExpiry', entry.id, id),
@@ -289,6 +308,17 @@ function credentialAlarms({ source, entry, nowMs }: AlarmContext, { credentials 
           : dataProtectionAlarmMessages.certificateExpired.message({ age: formatAge(-remainingMs) }),
       explanation: messages.credentialExplanation(),
       nextStep: messages.credentialNextStep(),
+      actions:
+        nodeId === null ? [] : commandButtons(nodeId, extendCommand(id, expiresMs), alarmMessages.extend()),
     });
   });
+}
+
+/** Returns the command that extends a token or a user by a year. */
+function extendCommand(id: string, expiresMs: number): string | null {
+  const [user = '', token] = id.split('!');
+  const seconds = Math.round(expiresMs / 1000) + 365 * 86_400;
+  return token === undefined
+    ? shellLine`pveum user modify ${user} --expire ${seconds}`
+    : shellLine`pveum user token modify ${user} ${token} --expire ${seconds}`;
 }

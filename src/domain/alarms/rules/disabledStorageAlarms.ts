@@ -1,11 +1,14 @@
 import { formatNameList } from '../../../base/format.ts';
+import { shellLine } from '../../../base/shellLine.ts';
 import { joinSentences } from '../../../base/text.ts';
 import { intentionallyOffMarkOf } from '../../model/intentionallyOff.ts';
 import { nameText } from '../../text/labels.ts';
+import { commandButtons } from '../../text/operationButtons.ts';
 import { type Alarm, clusterAlarm } from '../alarm.ts';
 import type { AlarmContext } from '../alarmContext.ts';
 import { alarmIdOf } from '../alarmIds.ts';
 import { alarmMessages } from '../alarmMessages.ts';
+import { shellNodeOf } from '../diagnosis.ts';
 import { capacityAlarmMessages as messages } from './capacityAlarmMessages.ts';
 import { guestsOnDisabledStorage } from './storageUsers.ts';
 
@@ -18,6 +21,7 @@ export function disabledStorageAlarms(input: AlarmContext): Alarm[] {
     const jobs =
       intentionallyOffMarkOf(entry.record, 'storage', name) === undefined ? jobIds.map(nameText) : [];
     if (count === 0 && jobs.length === 0) return [];
+    const nodeId = shellNodeOf(input, { kind: 'storageDisabled', recordId: entry.id, guests });
     return clusterAlarm(entry, {
       kind: 'storageDisabled',
       id: alarmIdOf('storageDisabled', entry.id, name),
@@ -33,6 +37,10 @@ export function disabledStorageAlarms(input: AlarmContext): Alarm[] {
       ),
       nextStep: messages.disabledNextStep(),
       guests,
+      actions:
+        nodeId === null
+          ? []
+          : commandButtons(nodeId, shellLine`pvesm set ${name} --disable 0`, alarmMessages.enable()),
     });
   });
 }

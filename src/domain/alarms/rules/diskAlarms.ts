@@ -1,5 +1,7 @@
 import { formatNameList, formatPercent } from '../../../base/format.ts';
+import { shellLine } from '../../../base/shellLine.ts';
 import { compareNatural, joinSentences, plainText } from '../../../base/text.ts';
+import { needsBackup } from '../../../contract/model/guests/testCopy.ts';
 import type { ClusterNode } from '../../../contract/model/node.ts';
 import { alarmKeyOf } from '../../../contract/model/storage/diskCondition.ts';
 import type { FlaggedDisk, ZfsPool } from '../../../contract/model/storage/diskHealth.ts';
@@ -7,14 +9,19 @@ import {
   countDangerousFailures,
   zfsPoolCondition,
 } from '../../../contract/model/storage/zfsPoolCondition.ts';
+import type { ActionButton } from '../../../contract/pageElements.ts';
 import type { StateView } from '../../../contract/stateView.ts';
+import { diskStorages } from '../../states/guestConditions.ts';
 import { metadataState, zfsPoolState } from '../../states/poolStates.ts';
 import { stateView } from '../../states/states.ts';
 import { nameText, storageLabel } from '../../text/labels.ts';
+import { commandButtons } from '../../text/operationButtons.ts';
 import { type Alarm, type AlarmDetails, clusterAlarm, fieldsFromState, labelMessage } from '../alarm.ts';
 import type { AlarmContext } from '../alarmContext.ts';
 import { alarmIdOf } from '../alarmIds.ts';
 import { alarmMessages } from '../alarmMessages.ts';
+import { toAlarmGuests } from '../guestNames.ts';
+import { backupButton } from './backupJobAlarms.ts';
 import { capacityAlarmMessages } from './capacityAlarmMessages.ts';
 import { diskAlarmMessages as messages } from './diskAlarmMessages.ts';
 import { describeStorageUsers, runningGuestsOn } from './storageUsers.ts';
@@ -64,6 +71,16 @@ function poolAlarms(input: AlarmContext, nodeId: string, node: ClusterNode, pool
     recordId: nodeId,
     subject: messages.pool({ pool: nameText(name), node: nameText(node.name) }),
     condition: labelMessage(state),
+    actions: [
+      // The guests of a failed pool cannot be read.
+      ...(zfsPoolCondition(health) === 'failed' || pool.missingSinceMs !== undefined
+        ? []
+        : rescueButtons(input, node, storages)),
+      ...commandButtons(
+        nodeId,
+        pool.missingSinceMs === undefined ? shellLine`zpool status -v ${name}` : 'zpool import',
+      ),
+    ],
   };
   const alarm = clusterAlarm(input.entry, details);
   const count = countDangerousFailures(pool);
@@ -167,6 +184,10 @@ function poolErrorAlarms(
       subject: messages.pool({ pool, node: nameText(node.name) }),
       condition: hasLostData ? messages.dataErrors : messages.deviceErrors,
       nextStep: (hasLostData ? messages.dataErrorsNextStep : messages.deviceErrorsNextStep)({ pool }),
+      actions: [
+        ...commandButtons(nodeId, shellLine`zpool status -v ${name}`),
+        ...commandButtons(nodeId, shellLine`zpool scrub ${name}`, alarmMessages.scrub()),
+      ],
     }),
   ];
 }
@@ -208,7 +229,34 @@ function affectedGuestFields(
   };
 }
 
-function diskAlarm({ entry }: AlarmContext, nodeId: string, node: ClusterNode, disk: FlaggedDisk): Alarm {
+/** Returns the button that backs up the node's guests with disks on these storages, including the stopped ones. */
+function rescueButtons(
+  { source, entry }: AlarmContext,
+  { name }: ClusterNode,
+  storages: readonly string[],
+): ActionButton[] {
+  const ids = [...source.index(entry.id).guestsOn(name)].filter((id) => {
+    const guest = source.guest(id);
+    return (
+      guest !== undefined &&
+      needsBackup(guest) &&
+      (guest.localResources === null || diskStorages(guest).some((storage) => storages.includes(storage)))
+    );
+  });
+  return ids.length === 0 || storages.length === 0
+    ? []
+    : [{ ...backupButton(toAlarmGuests(source, ids)), label: alarmMessages.backUpGuests() }];
+}
+
+/** Returns the local storages of a node. The fleet records do not say which of them is on which disk. */
+function localStorages({ source, entry }: AlarmContext, node: ClusterNode): string[] {
+  return [...source.index(entry.id).ids.storage].flatMap((id) => {
+    const storage = source.storage(id);
+    return storage?.node === node.name ? storage.name : [];
+  });
+}
+
+function diskAlarm(input: AlarmContext, nodeId: string, node: ClusterNode, disk: FlaggedDisk): Alarm {
   const { path, model, serial, smartFailure, lifeLeftPercent } = disk;
   const kind = smartFailure === null ? 'diskWornOut' : 'diskFailing';
   const identity =
@@ -219,7 +267,7 @@ function diskAlarm({ entry }: AlarmContext, nodeId: string, node: ClusterNode, d
     smartFailure === null
       ? messages.wornOutExplanation()
       : messages.smartFailedExplanation({ result: plainText(smartFailure, 120) });
-  return clusterAlarm(entry, {
+  return clusterAlarm(input.entry, {
     kind,
     id: alarmIdOf(kind, nodeId, alarmKeyOf(disk)),
     tone: 'warn',
@@ -232,6 +280,10 @@ function diskAlarm({ entry }: AlarmContext, nodeId: string, node: ClusterNode, d
         : messages.smartFailed,
     explanation: [explanation, ...identity].join(' '),
     nextStep: smartFailure === null ? messages.wornOutNextStep() : messages.smartFailedNextStep(),
+    actions: [
+      ...(smartFailure === null ? [] : rescueButtons(input, node, localStorages(input, node))),
+      ...commandButtons(nodeId, disk.missingSinceMs === undefined ? shellLine`smartctl -a ${path}` : 'lsblk'),
+    ],
     ...(disk.missingSinceMs !== undefined && {
       explanation: joinSentences(messages.diskMissingExplanation(), ...identity),
       nextStep: messages.diskMissingNextStep(),

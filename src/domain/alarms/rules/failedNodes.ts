@@ -36,3 +36,10 @@ export function isExcusedByRestart(source: AlarmSource, clusterId: string, job: 
   const isLasting = !job.isEnabled || job.delay === 'unknown' || isLastingFailure(job);
   return !isLasting && isRestarting(source, source.nodeId(clusterId, job.target));
 }
+
+/** Whether a node's guests have another node to move to. */
+export function hasOtherOnlineNode(source: AlarmSource, clusterId: string, nodeId: string): boolean {
+  return [...source.index(clusterId).ids.node].some(
+    (id) => id !== nodeId && source.node(id)?.online === true,
+  );
+}

@@ -273,6 +273,7 @@ function groupAlarm(input: AlarmContext, problem: GuestProblem, affected: readon
     problem.kind === 'guestStopped' || problem === inError
       ? describeLocks(
           input.source,
+          entry.id,
           affected.map(({ id }) => id),
         )
       : null;
@@ -316,6 +317,7 @@ function groupAlarm(input: AlarmContext, problem: GuestProblem, affected: readon
       ...(isSingleGuest && first !== undefined
         ? [{ label: alarmMessages.openGuest(), action: { kind: 'open', id: first.id } } as const]
         : []),
+      ...(locks?.actions ?? []),
       ...remediationButtons(input, problem, affected),
     ],
   });

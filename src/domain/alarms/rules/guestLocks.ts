@@ -2,15 +2,18 @@ import { plainText } from '../../../base/text.ts';
 import { guestLabel } from '../../../contract/guestName.ts';
 import type { Guest } from '../../../contract/model/guests/guest.ts';
 import { nameText } from '../../text/labels.ts';
+import { commandButtons } from '../../text/operationButtons.ts';
 import type { Alarm } from '../alarm.ts';
+import { alarmMessages } from '../alarmMessages.ts';
 import type { AlarmSource } from '../alarmSource.ts';
 import { guestAlarmMessages } from './guestAlarmMessages.ts';
 
-/** Returns the texts that name the locks of some guests and how to remove them; `null` if none is locked. */
+/** Returns the texts that name the locks of some guests, and the commands that remove them; `null` if none is locked. */
 export function describeLocks(
-  source: Pick<AlarmSource, 'guest'>,
+  source: Pick<AlarmSource, 'guest' | 'nodeId'>,
+  clusterId: string,
   ids: readonly string[],
-): Pick<Alarm, 'explanation' | 'nextStep'> | null {
+): Pick<Alarm, 'explanation' | 'nextStep' | 'actions'> | null {
   const locked = ids
     .flatMap((id) => source.guest(id) ?? [])
     .filter(isBlockedByLock)
@@ -27,12 +30,29 @@ export function describeLocks(
         (guest) =>
           unlockWarning(guest) ??
           guestAlarmMessages.unlock({
-            command: `${guest.kind === 'lxc' ? 'pct' : 'qm'} ${guest.lock === 'mounted' ? 'unmount' : 'unlock'} ${guest.vmid}`,
+            command: unlockCommand(guest),
             node: nameText(guest.node ?? ''),
           }),
       )
       .join(' '),
+    actions: locked
+      .filter((guest) => unlockWarning(guest) === null)
+      .slice(0, 1)
+      .flatMap((guest) =>
+        guest.node === null
+          ? []
+          : commandButtons(
+              source.nodeId(clusterId, guest.node),
+              unlockCommand(guest),
+              alarmMessages.unlock(),
+            ),
+      ),
   };
+}
+
+/** Returns the command that removes a guest's lock. A mounted container is unlocked by unmounting it. */
+export function unlockCommand({ kind, lock, vmid }: Guest): string {
+  return `${kind === 'lxc' ? 'pct' : 'qm'} ${lock === 'mounted' ? 'unmount' : 'unlock'} ${vmid}`;
 }
 
 /** Returns why a lock may have to stay, or `null`. A migration to another cluster leaves its source locked on purpose. */

@@ -21,6 +21,7 @@ import { alarmMessages } from '../alarmMessages.ts';
 import { withUnknownStatus } from '../guestNames.ts';
 import { describeCephImpactOfOutage } from './cephAlarms.ts';
 import { expectedGuests } from './expectedGuests.ts';
+import { hasOtherOnlineNode } from './failedNodes.ts';
 import { nodeAlarmMessages as messages } from './nodeAlarmMessages.ts';
 import {
   affectedGuests,
@@ -208,7 +209,7 @@ export function flappingAlarms(input: AlarmContext): Alarm[] {
       guests,
       actions: [
         { label: alarmMessages.openTimeline(), action: { kind: 'timeline', id: entry.id } },
-        drainButton(id),
+        ...(guests.length > 0 && hasOtherOnlineNode(source, entry.id, id) ? [drainButton(id)] : []),
       ],
     });
   });

@@ -9,7 +9,7 @@ import { isIsolated } from '../../states/nodeStates.ts';
 import { marginMessage, votesText } from '../../states/quorumStates.ts';
 import { isProblemTone } from '../../states/states.ts';
 import { nameText } from '../../text/labels.ts';
-import { operationButton } from '../../text/operationButtons.ts';
+import { commandButtons, operationButton } from '../../text/operationButtons.ts';
 import { type Alarm, type AlarmDetails, type AlarmGuest, clusterAlarm, fieldsFromState } from '../alarm.ts';
 import type { AlarmContext } from '../alarmContext.ts';
 import { alarmMessages } from '../alarmMessages.ts';
@@ -197,7 +197,12 @@ function noQuorumAlarm(input: AlarmContext): Alarm {
       down.size === 0
         ? guests
         : guests.map((guest) => (down.has(guest.id) ? { ...guest, isDown: true } : guest)),
-    actions: silent.length === 0 ? [] : [wakeButton(silent.map((name) => source.nodeId(entry.id, name)))],
+    actions: [
+      ...(withoutCorosync === null
+        ? []
+        : commandButtons(source.nodeId(entry.id, node ?? ''), 'systemctl status corosync')),
+      ...(silent.length === 0 ? [] : [wakeButton(silent.map((name) => source.nodeId(entry.id, name)))]),
+    ],
   });
 }
 

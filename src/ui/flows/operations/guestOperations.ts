@@ -17,6 +17,7 @@ import {
 import { guestOperationImpact, operationConfirmation } from '../../operations/operationConfirmation.ts';
 import { placeholderGuest } from '../../operations/placeholderGuest.ts';
 import { sortForRun } from '../../operations/runOrder.ts';
+import { readStepNotes } from '../../operations/stepNotes.ts';
 import type { FlowContext } from '../flowContext.ts';
 import { readProtection } from '../protection.ts';
 import { type ClusterAccess, checkClusterAccess } from './clusterAccess.ts';
@@ -133,6 +134,7 @@ async function promptForSteps(
   if (options === undefined) return null;
   const steps = baseSteps.map((baseStep) => ({ ...baseStep, options }));
   const preview = await fetchPreview(active.intent, access.cluster, steps);
+  const notes = await runPrompt(() => readStepNotes(active.intent, access.cluster, steps), connection.name);
   // A new state names its effect, but a new group or failback setting can move guests unexpectedly.
   const movesGuests = operation === 'change_ha_resource' && preview.ha.some(({ id }) => id !== '');
   const effects: ReturnType<typeof guestOperationImpact> = isHa
@@ -145,8 +147,13 @@ async function promptForSteps(
     await readProtection(context, clusterId),
     {
       ...effects,
-      sideEffects: [...(effects?.sideEffects ?? []), ...previewLines(preview)],
-      hasWarnings: movesGuests || preview.consequences.some(isWarning),
+      sideEffects: [...(effects?.sideEffects ?? []), ...(notes ?? []), ...previewLines(preview)],
+      // A button that supplies the options must not start the operation unseen.
+      hasWarnings:
+        movesGuests ||
+        notes !== null ||
+        (!isHa && presetOptions !== undefined) ||
+        preview.consequences.some(isWarning),
     },
   );
   if (confirmation === null) return steps;

@@ -37,7 +37,7 @@ export async function chooseNode(
   argument: unknown,
   placeholder: string,
   title: string,
-  operation: NodeOperation | 'drain' = 'drain',
+  operation: NodeOperation | 'start_service' | 'drain' = 'drain',
 ) {
   const { model } = context;
   const commandTarget = knownRecordId(model, argument) ?? '';

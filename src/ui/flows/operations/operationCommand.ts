@@ -25,6 +25,7 @@ import { runHaStackOperation } from './haStackOperations.ts';
 import { runNodeOperation } from './nodeOperations.ts';
 import { operationCommandMessages } from './operationCommandMessages.ts';
 import { pickSharedSnapshot } from './pickSharedSnapshot.ts';
+import { startService } from './startService.ts';
 
 /** Dispatches an operation's command to the handler for its kind of target: guests, nodes or HA configuration. */
 export async function runOperationCommand(
@@ -45,6 +46,8 @@ export async function runOperationCommand(
     else await runGuestOperation(context, operation, targets, presets);
   } else if (operation === 'restore') {
     await restoreBackup(context, argument);
+  } else if (operation === 'start_service') {
+    await startService(context, argument);
   } else if (operation === 'test_restore') {
     await testRestore(context, argument, selection);
   } else if (isKeyOf(downloadOperations, operation)) {

@@ -72,6 +72,10 @@ export const operationCommandMessages = defineMessages('operationCommand', {
   notLocked: '{guest} is not locked.',
   locked: '{guest} is locked ({lock})',
   unlockAdvice: 'Unlock the guest only if no task is running on it.',
+  startServiceTitle: 'Start {service} on {node}',
+  runAsRoot: 'Run this command as root on {node}',
+  copyCommand: 'Copy',
+  commandTerminalName: 'root@{node}',
   openTerminal: 'Open Terminal',
   dependentStepsUnsupported:
     'Nothing was changed, because {connection} is too old to configure or start a new guest in the same run. Update the aggregator, or create the guest without these options.',

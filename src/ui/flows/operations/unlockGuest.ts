@@ -1,5 +1,5 @@
 import { plainText } from '../../../base/text.ts';
-import { unlockWarning } from '../../../domain/alarms/rules/guestLocks.ts';
+import { unlockCommand, unlockWarning } from '../../../domain/alarms/rules/guestLocks.ts';
 import { formatGuestLabel } from '../../changes/planText.ts';
 import { UserFacingError } from '../../host/userFacingError.ts';
 import { lockReason } from '../../operations/lockReason.ts';
@@ -16,7 +16,7 @@ export async function unlockGuest(context: FlowContext, guestId: string): Promis
   const guest = model.guest(guestId);
   if (guest === undefined || guest.node === null)
     throw new UserFacingError(operationCommandMessages.unlockNodeUnknown());
-  const { lock, kind, vmid, node } = guest;
+  const { lock, vmid, node } = guest;
   if (lock === null)
     throw new UserFacingError(operationCommandMessages.notLocked({ guest: formatGuestLabel(guest) }));
 
@@ -30,6 +30,6 @@ export async function unlockGuest(context: FlowContext, guestId: string): Promis
     clusterId: model.clusterIdOf(guestId),
     node,
     terminalName: operationCommandMessages.unlockTerminalName({ node, vmid }),
-    args: [kind === 'lxc' ? 'pct' : 'qm', 'unlock', String(vmid)],
+    args: unlockCommand(guest).split(' '),
   });
 }

@@ -38,6 +38,14 @@ export async function startRollingUpdate(context: FlowContext, argument: unknown
     );
 }
 
+/** Opens the preview of a rolling reboot of some nodes, or the progress of the run that the cluster already has. */
+export async function previewReboot(context: FlowContext, clusterId: string, nodes: string[]): Promise<void> {
+  await context.host.openPage(
+    'proxbox.rollingUpdate',
+    activePageKey(context, clusterId) ?? previewPageKey({ clusterId, choice: 'reboot', nodes }),
+  );
+}
+
 /**
  * Opens the progress page of a rolling update.
  *

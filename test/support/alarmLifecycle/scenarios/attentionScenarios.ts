@@ -78,6 +78,7 @@ export const attentionScenarios: Readonly<
     fault: [setBackupJob({ excludedVmids: [101] }), deleteBackups(101)],
     evidence: ['storageContent'],
     recovery: [setBackupJob({ excludedVmids: [] }), runBackups()],
+    remedy: { options: { storage: 'pbs' } },
   },
   backupOnSameHardware: {
     ...aboutBackups,
@@ -125,6 +126,7 @@ export const attentionScenarios: Readonly<
     worse: { 'another kernel is installed': update(true) },
     recovery: reboot(2),
     removal: retireNode,
+    remedy: 'The tests of rolling updates run the reboot, which has manual steps.',
   },
   unsavedDisks: {
     ...aboutBackups,
@@ -132,6 +134,7 @@ export const attentionScenarios: Readonly<
     fault: operate(101, 'config', { scsi1: 'nas:1' }),
     evidence: ['savedConfig', 'guestConfig'],
     recovery: runBackups(),
+    remedy: { options: { storage: 'pbs' } },
   },
   excludedDisks: {
     ...aboutBackups,
@@ -139,6 +142,7 @@ export const attentionScenarios: Readonly<
     fault: operate(101, 'config', { scsi1: 'nas:1,backup=0' }),
     evidence: ['guestConfig'],
     recovery: setDiskBackup(101, 'scsi1', true),
+    remedy: 'The operator edits the disk in a form, which the tests of forms submit.',
   },
   testCopies: {
     ...aboutVm,
@@ -168,5 +172,6 @@ export const attentionScenarios: Readonly<
     fault: snapshot('old', oldSnapshotDays + 1),
     evidence: ['snapshots'],
     recovery: deleteSnapshots,
+    remedy: { options: { name: 'old' } },
   },
 };

@@ -109,6 +109,7 @@ export const backupScenarios: ScenariosOf<typeof backupKinds> = {
     evidence: ['nodeTasks', 'backupJobs'],
     worse: { 'the next run fails': failBackup, ...lossOfBackups, ...outages },
     removal: configure({ thresholds: {} }),
+    remedy: { options: { storage: 'pbs' } },
   },
   backupJobLost: {
     ...aboutVm,
@@ -141,6 +142,7 @@ export const backupScenarios: ScenariosOf<typeof backupKinds> = {
     fault: verify('failed'),
     evidence: ['storageContent'],
     worse: { ...lossOfBackups, ...outages },
+    remedy: { options: { storage: 'pbs' } },
   },
   backupUnusable: {
     ...aboutVm,
@@ -149,5 +151,6 @@ export const backupScenarios: ScenariosOf<typeof backupKinds> = {
     evidence: ['storageContent', 'savedConfig'],
     worse: { 'the backup fails verification': verify('failed'), ...lossOfBackups, ...outages },
     recovery: [setDiskBackup(101, 'scsi0', true), runBackups()],
+    remedy: { before: setDiskBackup(101, 'scsi0', true), options: { storage: 'pbs' } },
   },
 };

@@ -53,6 +53,7 @@ export const cephScenarios: ScenariosOf<typeof cephKinds> = {
     ...aboutCeph,
     harmless: setCeph({ flags: ['noout'] }),
     fault: stopOsds('sim-n03'),
+    remedy: { times: 2 },
     recovery: stopOsds(),
   },
   cephNoRedundancy: {

@@ -101,6 +101,11 @@ export const guestScenarios: ScenariosOf<typeof guestKinds> = {
       ...aboutVm.worse,
     },
     recovery: setGuest(101, { filesystemRatio: 0.5 }),
+    remedy: {
+      options: { disk: 'scsi0', size: '100' },
+      after: setGuest(101, { filesystemRatio: 0.3 }),
+      withinMs: 3 * minuteMs,
+    },
   },
   taskFailing: {
     ...aboutVm,
@@ -117,6 +122,7 @@ export const guestScenarios: ScenariosOf<typeof guestKinds> = {
     evidence: ['clusterTasks', 'nodeTasks', 'taskLog'],
     worse: { 'it keeps failing': [failMigration, failMigration], 'its node fails': powerOff(1) },
     recovery: migrate(101, 2),
+    remedy: { options: { target: 'sim-n03' } },
   },
   staleLock: {
     ...aboutVm,

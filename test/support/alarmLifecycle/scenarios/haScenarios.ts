@@ -91,6 +91,7 @@ export const haScenarios: ScenariosOf<typeof haKinds> = {
     worse: { 'its node fails': powerOff(1) },
     recovery: [setResource({ state: 'disabled' }), setResource({ state: 'started' })],
     removal: destroy(101),
+    remedy: 'A recovery is a flow of several operations, which the tests of that flow run.',
   },
   resourceStuck: {
     site: { nodes: 5, ha: 3, rules: [pinnedTo('sim-n03')] },
@@ -101,6 +102,7 @@ export const haScenarios: ScenariosOf<typeof haKinds> = {
     worse: { 'its node fails again': powerOff(2) },
     recovery: setRules(),
     removal: destroy(102),
+    remedy: 'The operator edits the rule in a form, which the tests of HA rules submit.',
   },
   haInactive: {
     site: { ha: 1 },
@@ -158,6 +160,7 @@ export const haScenarios: ScenariosOf<typeof haKinds> = {
     },
     recovery: clearEdits,
     removal: setRules(),
+    remedy: 'The violation exists only in an edited response, which no operation changes.',
   },
   ruleIgnored: {
     site: { ha: 4 },
@@ -168,6 +171,7 @@ export const haScenarios: ScenariosOf<typeof haKinds> = {
     worse: { 'a node fails': powerOff(2) },
     recovery: setRules(apart),
     removal: setRules(),
+    remedy: 'The operator edits the rule in a form, which the tests of HA rules submit.',
   },
   finding: {
     site: { ha: 2 },

@@ -139,6 +139,7 @@ export const nodeScenarios: ScenariosOf<typeof nodeKinds> = {
       ...aboutThirdNode.worse,
     },
     recovery: clearEdits,
+    remedy: 'The usage exists only in an edited response, which no migration changes.',
   },
   nodeUnresponsive: {
     ...aboutThirdNode,

@@ -1,15 +1,14 @@
-import { formatBytes } from '../../../../base/format.ts';
-import { type GuestDisk, holdsGuestData, parseDisks } from '../../../../base/guestDisk.ts';
+import type { GuestDisk } from '../../../../base/guestDisk.ts';
 import { guestLabel } from '../../../../contract/guestName.ts';
 import { moveDisk as declaration } from '../../../../contract/operate/guest/moveDisk.ts';
 import type { OptionChoices } from '../../../../contract/operate/optionChoices.ts';
-import { pveApi } from '../../../../pve/api/pveApi.ts';
 import { readVolumeReferences } from '../../../../pve/volumeReferences.ts';
 import { changeServiceMessages } from '../../changeServiceMessages.ts';
 import type { ClusterApi } from '../../clusterAccess.ts';
 import { unreadableGuestsBlocker, volumeBlocker, volumeWarnings } from '../../preflight/volumeFindings.ts';
 import { readVolumeUse, type VolumeUse } from '../../preflight/volumeUse.ts';
 import { ClusterProbe } from '../../probe/clusterProbe.ts';
+import { describeDisk, readDisks } from '../guestDisks.ts';
 import { applicabilityBlocker, guestOperation } from '../guestOperation.ts';
 import { guestStepMessages } from '../guestStepMessages.ts';
 import type { GuestSubject } from '../guestSubject.ts';
@@ -17,12 +16,6 @@ import type { StepBlocker } from '../operation.ts';
 import { listStorages } from '../storageChoices.ts';
 
 /** The operation that moves a disk to another storage. */
-
-async function readDisks(api: ClusterApi, guest: GuestSubject): Promise<readonly GuestDisk[]> {
-  const { node, kind, vmid } = guest;
-  const config = await pveApi.guestConfig.read(api, { node, kind, vmid, current: 1 });
-  return parseDisks(config).filter((disk) => holdsGuestData(disk) && !(kind === 'lxc' && disk.isHostPath));
-}
 
 /** Maps each volume that a snapshot uses to the name of that snapshot. */
 async function readSnapshotVolumes(
@@ -131,17 +124,12 @@ export const moveDisk = guestOperation(declaration, {
       ]);
       return {
         unavailableReason: blocker ?? (disks.length === 0 ? guestStepMessages.noDisks() : null),
-        choices: disks.map(({ key, sizeBytes, storage, volume }) => ({
-          value: key,
-          detail:
-            sizeBytes === null
-              ? storage
-              : storage === null
-                ? guestStepMessages.diskOnHost({ size: formatBytes(sizeBytes) })
-                : guestStepMessages.diskOnStorage({ size: formatBytes(sizeBytes), storage }),
+        choices: disks.map((disk) => ({
+          value: disk.key,
+          detail: describeDisk(disk),
           hasWarning: false,
-          unavailableReason: snapshotByVolume.has(volume)
-            ? guestStepMessages.diskChoiceInSnapshot({ snapshot: snapshotByVolume.get(volume) ?? '' })
+          unavailableReason: snapshotByVolume.has(disk.volume)
+            ? guestStepMessages.diskChoiceInSnapshot({ snapshot: snapshotByVolume.get(disk.volume) ?? '' })
             : null,
         })),
       };

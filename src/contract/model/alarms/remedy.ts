@@ -1,0 +1,30 @@
+import * as z from 'zod';
+import { lazyObject } from '../../lazyObject.ts';
+import { lenientRows, lenientText, openEnum } from '../../lenient.ts';
+
+/** A way to fix the problem of an alarm or an attention item. */
+export const remedySchema = lazyObject(() => ({
+  type: openEnum(['operation', 'command']).describe(
+    '`operation`: Proxbox makes the change. `command`: `root` runs a command on `node`.',
+  ),
+  title: z.string().describe('What it does, such as `Start`.'),
+  command: lenientText.describe(
+    'The command line: that of `proxbox` for an operation. A word in capitals is a value to choose. `null` if `proxbox` has no such command.',
+  ),
+  node: lenientText.describe('The node that it acts on, if it does not act on guests.'),
+  verb: lenientText.describe('The operation, as in a step of `POST /operate`.'),
+  vmids: lenientRows(z.number()).describe('The guests that the operation acts on.'),
+  options: z
+    .record(z.string(), z.string())
+    .catch({})
+    .describe('The options of the operation that are known.'),
+}));
+export type Remedy = z.infer<typeof remedySchema>;
+
+/** The field that lists the remedies of a problem. */
+export const remediesField = () =>
+  z
+    .array(remedySchema)
+    .optional()
+    .catch(undefined)
+    .describe('The ways to fix it, the best first. Omitted if the fix is a step outside the software.');

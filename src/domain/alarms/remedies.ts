@@ -1,0 +1,89 @@
+import { shellWord } from '../../base/shellLine.ts';
+import type { Remedy } from '../../contract/model/alarms/remedy.ts';
+import { declarationOf, isGuestOperation } from '../../contract/operate/guest/guestOperations.ts';
+import { findMissingPrivilege } from '../../contract/operate/privileges.ts';
+import type { ActionButton, PageAction } from '../../contract/pageElements.ts';
+import type { ClusterEntry } from '../model/fleetRecordLookup.ts';
+import { vmidOf } from './guestNames.ts';
+
+/** Decides which buttons of a problem are remedies, and describes them for scripts and assistants. */
+
+const remedyKinds: ReadonlySet<PageAction['kind']> = new Set([
+  'operate',
+  'recover',
+  'drain',
+  'rollingReboot',
+  'editGuest',
+  'nodeCommand',
+]);
+
+/** Whether a button changes something or shows a command, rather than only opening a page. */
+export function isRemedy({ action }: ActionButton): boolean {
+  return remedyKinds.has(action.kind);
+}
+
+/** Describes the remedies among these buttons. An operation that the cluster's token cannot run comes last. */
+export function describeRemedies({ record }: ClusterEntry, buttons: readonly ActionButton[]): Remedy[] {
+  const lacksPrivilege = ({ action }: ActionButton): number =>
+    Number(action.kind === 'operate' && findMissingPrivilege(action.operation, record) !== undefined);
+  return buttons
+    .filter(isRemedy)
+    .sort((a, b) => lacksPrivilege(a) - lacksPrivilege(b))
+    .map(({ label, action }) => ({
+      type: 'operation',
+      title: label.replace(/…$/, ''),
+      command: null,
+      node: null,
+      verb: null,
+      vmids: [],
+      options: {},
+      ...describeAction(record.key, action),
+    }));
+}
+
+function describeAction(cluster: string, action: PageAction): Partial<Remedy> {
+  const proxbox = (name: string, ...words: readonly (string | number)[]): string =>
+    ['proxbox', name, '--cluster', ...[cluster, ...words].map(toWord)].join(' ');
+  switch (action.kind) {
+    case 'nodeCommand':
+      return { type: 'command', command: action.command, node: nameOf(action.id) };
+    case 'drain':
+      return { command: proxbox('drain', nameOf(action.id)), node: nameOf(action.id) };
+    case 'rollingReboot': {
+      const nodes = action.nodes.flatMap((node) => ['--node', node]);
+      return { command: proxbox('rolling-update start', '--reboot-only', ...nodes) };
+    }
+    case 'recover':
+    case 'editGuest':
+      return { vmids: vmidsOf(action.ids) };
+    case 'operate': {
+      const { operation: verb, ids, options = {} } = action;
+      const vmids = vmidsOf(ids);
+      const nodeId = ids.find((id) => id.startsWith('node:'));
+      const node = nodeId === undefined ? null : nameOf(nodeId);
+      const fields = { verb, vmids, node, options };
+      if (verb === 'start_service' && node !== null)
+        return { ...fields, command: proxbox('start-service', node, options.service ?? 'SERVICE') };
+      if (!isGuestOperation(verb)) return fields;
+      const { options: declared, singleGuestReason } = declarationOf(verb);
+      const flags = Object.entries(declared).flatMap(([name, { isOptional }]) =>
+        isOptional && !(name in options)
+          ? []
+          : [`--${toKebabCase(name)}`, options[name] ?? name.toUpperCase()],
+      );
+      const mustChoose = vmids.length === 0 || (vmids.length > 1 && singleGuestReason !== undefined);
+      return {
+        ...fields,
+        command: proxbox(toKebabCase(verb), ...(mustChoose ? ['GUEST'] : vmids), ...flags),
+      };
+    }
+    default:
+      return {};
+  }
+}
+
+const toKebabCase = (name: string): string => name.replaceAll('_', '-');
+const toWord = (word: string | number): string =>
+  /^--[a-z-]+$/.test(String(word)) ? String(word) : shellWord(word);
+const nameOf = (id: string): string => id.slice(id.lastIndexOf('/') + 1);
+const vmidsOf = (ids: readonly string[]): number[] => ids.filter((id) => id.startsWith('guest:')).map(vmidOf);

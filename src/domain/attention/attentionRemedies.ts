@@ -1,0 +1,168 @@
+import type { AttentionItem, AttentionKind } from '../../contract/attentionRoutes.ts';
+import type { ActionButton } from '../../contract/pageElements.ts';
+import { type RemedyDeclaration, remedy } from '../alarms/kinds/kindDefinition.ts';
+import { failedNodes } from '../alarms/rules/failedNodes.ts';
+import type { FleetModel } from '../fleet/fleetModel.ts';
+import type { ClusterEntry } from '../model/fleetRecordLookup.ts';
+import { nameText } from '../text/labels.ts';
+import { operationButton, presetButton } from '../text/operationButtons.ts';
+import { attentionRemedyMessages as messages } from './attentionMessages.ts';
+
+/** The remedy of each kind of attention item. */
+
+/** The way to fix an item. `instruction` says what to do there, unless the label says it. */
+export interface AttentionFix {
+  /** The best first. */
+  readonly buttons: readonly ActionButton[];
+  readonly instruction?: string;
+}
+
+interface ItemContext {
+  readonly model: FleetModel;
+  readonly clusterId: string;
+  readonly item: Pick<AttentionItem, 'id' | 'kind' | 'nodes' | 'vmids' | 'storage' | 'query'>;
+  /** The IDs of the item's guests. */
+  readonly ids: readonly string[];
+}
+
+interface AttentionRemedy extends RemedyDeclaration {
+  offer(context: ItemContext): AttentionFix;
+}
+
+const only = (button: ActionButton): AttentionFix => ({ buttons: [button] });
+
+const backupJobsButton = (id: string): ActionButton => ({
+  label: messages.editJobs(),
+  action: { kind: 'openInProxmox', id, page: 'backupJobs' },
+});
+
+const showBackups = ({ clusterId, ids: [first, second] }: ItemContext): AttentionFix =>
+  only({
+    label: messages.showBackups(),
+    action: { kind: 'open', id: second === undefined ? (first ?? clusterId) : clusterId, tab: 'backups' },
+  });
+
+function snapshotsButton({ clusterId, ids, item: { query } }: ItemContext): ActionButton {
+  return ids.length === 1 || query === null
+    ? { label: messages.showSnapshots(), action: { kind: 'open', id: ids[0] ?? clusterId, tab: 'snapshots' } }
+    : { label: messages.showGuests(), action: { kind: 'guests', id: clusterId, query } };
+}
+
+export const attentionRemedies: Readonly<Record<AttentionKind, AttentionRemedy>> = {
+  storageFilling: {
+    ...remedy.step('Delete data, move disks to another storage, or extend the storage.'),
+    offer: storageFix,
+  },
+  noBackup: {
+    ...remedy.operation('Back up the guests, and add them to a backup job.'),
+    offer: ({ model, clusterId, ids }) =>
+      model.cluster(clusterId)?.backups?.uncoveredCount
+        ? {
+            buttons: [operationButton('backup', ids), backupJobsButton(clusterId)],
+            instruction: messages.addToJob(),
+          }
+        : only(operationButton('backup', ids)),
+  },
+  backupOnSameHardware: {
+    ...remedy.step('Add a backup job that writes to other hardware.'),
+    offer: ({ clusterId }) => only(backupJobsButton(clusterId)),
+  },
+  stoppedCopies: { ...remedy.step('Restore the job that made the copy.'), offer: showBackups },
+  failureTolerance: {
+    ...remedy.step('Open What If, which offers a fix for each guest.'),
+    offer: ({ clusterId: id }) => only({ label: messages.showFixes(), action: { kind: 'whatIf', id } }),
+  },
+  rebootPending: {
+    ...remedy.operation(
+      'Reboot the nodes. In a cluster, a rolling reboot drains each node, and brings its guests back.',
+    ),
+    offer: ({ model, clusterId, item }) => only(rebootButton(model, clusterId, item.nodes)),
+  },
+  backupLocationUnknown: {
+    ...remedy.step('Declare where the backups are in the location settings.'),
+    offer: showBackups,
+  },
+  unsavedDisks: {
+    ...remedy.operation('Back up the guests.'),
+    offer: ({ ids }) => only(operationButton('backup', ids)),
+  },
+  excludedDisks: {
+    ...remedy.operation("Include the disk in backups, in the guest's hardware form."),
+    offer: ({ ids }) => ({
+      buttons: [
+        {
+          label: messages.editHardware(),
+          action: { kind: 'editGuest', setting: 'disk', ids: ids.slice(0, 1) },
+        },
+      ],
+      instruction: ids.length > 1 ? messages.oneAtATime() : '',
+    }),
+  },
+  testCopies: {
+    ...remedy.step("Approve the request for the copy's deletion."),
+    offer: ({ clusterId, ids: [id = clusterId] }) =>
+      only({ label: messages.showRequest(), action: { kind: 'request', id } }),
+  },
+  expiredSnapshots: {
+    ...remedy.operation('Delete the snapshots.'),
+    offer: (context) => ({
+      buttons: [
+        presetButton('delete_snapshot', context.ids, {
+          name: context.item.id.slice(context.item.id.indexOf(':') + 1),
+        }),
+        snapshotsButton(context),
+      ],
+    }),
+  },
+  oldSnapshots: {
+    ...remedy.operation('Delete the snapshots that are no longer needed.'),
+    // Several guests rarely have a snapshot of the same name.
+    offer: (context) => ({
+      buttons: [
+        ...(context.ids.length === 1 ? [operationButton('delete_snapshot', context.ids)] : []),
+        snapshotsButton(context),
+      ],
+    }),
+  },
+};
+
+/** Returns the fix of an item, or the page of Proxbox or Proxmox on which the user makes it. */
+export function attentionFix(
+  model: FleetModel,
+  { id }: ClusterEntry,
+  item: ItemContext['item'],
+): AttentionFix {
+  if (item.kind === 'unknown') return only({ label: messages.showCluster(), action: { kind: 'open', id } });
+  const ids = item.vmids.slice(0, 1_000).map((vmid) => model.guestId(id, vmid));
+  return attentionRemedies[item.kind].offer({ model, clusterId: id, item, ids });
+}
+
+function storageFix({ model, clusterId, item: { storage, nodes } }: ItemContext): AttentionFix {
+  const id = [...model.index(clusterId).ids.storage].find((storageId) => {
+    const record = model.storage(storageId);
+    return record?.name === storage && record.node === (nodes[0] ?? null);
+  });
+  // A backup server's datastore has no record.
+  return id === undefined
+    ? {
+        ...only({ label: messages.showBackups(), action: { kind: 'open', id: clusterId, tab: 'backups' } }),
+        instruction: messages.pruneDatastore(),
+      }
+    : only({ label: messages.showStorage(), action: { kind: 'open', id, tab: 'storage' } });
+}
+
+/** Offers to reboot a single host, or the nodes of a cluster one after another, with the HA master last. */
+export function rebootButton(model: FleetModel, clusterId: string, nodes: readonly string[]): ActionButton {
+  const [first = ''] = nodes;
+  const label =
+    nodes.length === 1
+      ? messages.reboot({ node: nameText(first) })
+      : messages.rebootNodes({ count: nodes.length });
+  if (model.index(clusterId).ids.node.size < 2)
+    return { ...operationButton('reboot_node', [model.nodeId(clusterId, first)]), label };
+  if (failedNodes(model, clusterId).length > 0)
+    return { label: messages.showUpdates(), action: { kind: 'updates', id: clusterId } };
+  const master = model.cluster(clusterId)?.master.node;
+  const ordered = nodes.toSorted((a, b) => Number(a === master) - Number(b === master));
+  return { label, action: { kind: 'rollingReboot', id: clusterId, nodes: ordered } };
+}

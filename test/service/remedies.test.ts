@@ -1,0 +1,159 @@
+import assert from 'node:assert/strict';
+import { exitCodes } from '../../src/cli/exitCodes.ts';
+import { runOperatorCommandLine } from '../../src/cli/operator/operatorCommands.ts';
+import type { PageAction } from '../../src/contract/pageElements.ts';
+import { describeRemedies } from '../../src/domain/alarms/remedies.ts';
+import { startServiceButtons } from '../../src/domain/alarms/rules/startServiceButtons.ts';
+import { rebootButton } from '../../src/domain/attention/attentionRemedies.ts';
+import { presetButton } from '../../src/domain/text/operationButtons.ts';
+import { runPageAction } from '../../src/ui/flows/pageAction.ts';
+import { type FlowHarness, openFlows } from '../support/flows/flowHarness.ts';
+import type { Answer } from '../support/flows/scriptedHost.ts';
+import { putGuest } from '../support/putGuest.ts';
+import { runCommand } from '../support/runCommand.ts';
+import { enableWrites, type IntentService, people, startIntentService } from './intentHarness.ts';
+
+const clusterId = 'cluster:main.lab';
+const nodeId = 'node:main.lab/pve1';
+const guestId = (vmid: number): string => `guest:main.lab/${vmid}`;
+
+describe('remedies', () => {
+  let service: IntentService;
+  let flows: FlowHarness;
+  let nextVmid = 600;
+  before(async () => {
+    service = await startIntentService();
+    await enableWrites(service, ['lab']);
+    flows = await openFlows(service, 'proxmox');
+  });
+  after(async () => {
+    flows.dispose();
+    await service.stop();
+  });
+
+  const world = () => service.simulator.world.cluster('lab').world;
+  const node = () => world().nodes.get('pve1') ?? assert.fail();
+  const entry = () => flows.context.model.clusterEntry(clusterId) ?? assert.fail();
+  const cli = (line: string) =>
+    runCommand(
+      line.split(' '),
+      { PROXBOX_URL: service.urls[0] ?? '', PROXBOX_API_KEY: people.mira },
+      runOperatorCommandLine,
+    );
+  async function put(type: 'qemu' | 'lxc') {
+    const guest = putGuest(world(), { vmid: nextVmid++, node: 'pve1', type });
+    await flows.until(() => flows.context.model.guest(guestId(guest.vmid)) !== undefined);
+    return guest;
+  }
+  async function select(action: PageAction, ...answers: Answer[]) {
+    flows.answers.splice(0, flows.answers.length, ...answers);
+    flows.shown.prompts = [];
+    assert.ok(action.kind !== 'input');
+    await runPageAction(flows.context, action);
+    assert.deepEqual(flows.answers, []);
+    return flows.shown.prompts;
+  }
+
+  describe('a command for root', () => {
+    const typed: string[] = [];
+    before(() =>
+      Object.assign(flows.context.host, { terminal: (_name: string, line: string) => typed.push(line) }),
+    );
+
+    it('is copied, or typed into a terminal without a line break', async () => {
+      const action = { kind: 'nodeCommand', id: nodeId, command: 'qm unlock 101' } as const;
+      await select(action, 'copy');
+      await select(action, 'terminal');
+      assert.equal(flows.shown.clipboard, 'qm unlock 101');
+      assert.deepEqual(typed, [`ssh -t root@${flows.context.model.node(nodeId)?.ip} "qm unlock 101"`]);
+    });
+
+    it('can only be copied if a name needs quotes', async () => {
+      const [prompt] = await select({ kind: 'nodeCommand', id: nodeId, command: "zpool clear 'a $b'" }, null);
+      assert.deepEqual(prompt?.choices, ['copy']);
+    });
+  });
+
+  describe('starting a service', () => {
+    const buttons = startServiceButtons(nodeId, 'cron');
+    const action = buttons[0]?.action ?? assert.fail();
+
+    it('waits for the confirmation', async () => {
+      node().stoppedServices = ['cron', 'chrony'];
+      await select(action, null);
+      assert.deepEqual(node().stoppedServices, ['cron', 'chrony']);
+      await select(action, 'start');
+      assert.deepEqual(node().stoppedServices, ['chrony']);
+    });
+
+    it('works with the command that the remedy names', async () => {
+      node().stoppedServices = ['cron'];
+      const command = describeRemedies(entry(), buttons)[0]?.command ?? '';
+      assert.equal((await cli(`${command.replace('proxbox ', '')} --yes`)).code, exitCodes.ok);
+      assert.deepEqual(node().stoppedServices, []);
+    });
+
+    it('refuses Corosync, and all Ceph daemons at once', async () => {
+      for (const name of ['corosync', 'ceph', 'osd', 'osd.1/../2']) {
+        const steps = [{ verb: 'start_service', node: 'pve1', options: { service: name } }];
+        const { status } = await service.request('mira', 'POST', '/operate', {
+          run_uuid: name,
+          cluster: 'lab',
+          steps,
+        });
+        assert.equal(status, 422, name);
+      }
+    });
+
+    it('gives way to the command if the token lacks the privilege', () => {
+      const limited = { ...entry(), record: { ...entry().record, missingPrivileges: ['Sys.Modify'] } };
+      assert.deepEqual(
+        describeRemedies(limited, buttons).map(({ type }) => type),
+        ['command', 'operation'],
+      );
+    });
+  });
+
+  describe('growing a disk', () => {
+    it("suggests larger sizes for a container's root disk, and grows it", async () => {
+      const container = await put('lxc');
+      container.config.set('rootfs', container.config.get('rootfs')?.replace(/size=\w+/, 'size=8G') ?? '');
+      const { action } = presetButton('grow_disk', [guestId(container.vmid)], { disk: 'rootfs' });
+      const [sizes] = await select(action, '12', 'yes');
+      assert.deepEqual(
+        sizes?.choices.map((label) => /\d+/.exec(label)?.[0]),
+        ['10', '12', '16'],
+      );
+      assert.match(container.config.get('rootfs') ?? '', /size=12G/);
+    });
+
+    it('neither shrinks nor adds a disk', async () => {
+      const vm = await put('qemu');
+      const before = new Map(vm.config);
+      for (const options of ['--disk scsi0 --size 1', '--disk scsi5 --size 100', '--disk scsi0 --size +10'])
+        assert.notEqual(
+          (await cli(`grow-disk ${vm.vmid} --cluster lab ${options} --yes`)).code,
+          exitCodes.ok,
+          options,
+        );
+      assert.deepEqual(new Map(vm.config), before);
+    });
+  });
+
+  it('asks before a backup whose storage the button has chosen', async () => {
+    const vm = await put('qemu');
+    await select(presetButton('backup', [guestId(vm.vmid)], { storage: 'nas' }).action, null);
+    assert.ok(![...world().tasks.all].some(({ type, id }) => type === 'vzdump' && id === String(vm.vmid)));
+  });
+
+  it('reboots only the nodes that need it, with the HA master last', () => {
+    const { model } = flows.context;
+    const master = model.cluster(clusterId)?.master.node ?? assert.fail('no master');
+    const other = master === 'pve1' ? 'pve2' : 'pve1';
+    assert.deepEqual(rebootButton(model, clusterId, [master, other]).action, {
+      kind: 'rollingReboot',
+      id: clusterId,
+      nodes: [other, master],
+    });
+  });
+});
