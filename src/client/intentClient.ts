@@ -63,6 +63,7 @@ import {
   toWireStep,
 } from '../contract/operate/operationRoutes.ts';
 import type { OptionChoices } from '../contract/operate/optionChoices.ts';
+import type { ReplicationLog } from '../contract/operate/replicationLog.ts';
 import type {
   BackupList,
   BackupQuery,
@@ -169,6 +170,8 @@ export interface IntentClient {
   previewSteps(cluster: string, steps: readonly OperationStep[]): Promise<Preview>;
   /** Returns the steps that would drain a node, without changing anything. */
   drainPlan(cluster: string, node: string): Promise<DrainPlan>;
+  /** Returns the log of the last run of a guest's replication job to a node. */
+  replicationLog(cluster: string, vmid: number, target: string): Promise<ReplicationLog>;
   /** Returns the steps that bring guests back to a drained node. */
   returnSteps(cluster: string, node: string): Promise<OperationStep[]>;
   /** Lists the backups that can be restored. Requires a server that lists `restore` in `guarded_actions`. */
@@ -267,6 +270,8 @@ export function createIntentClient(client: () => Promise<HttpClient>): IntentCli
       }),
     drainPlan: (cluster, node) =>
       call(operationRoutes.drainPlan, { params: { cluster, node }, timeoutMs: longTimeoutMs }),
+    replicationLog: (cluster, vmid, target) =>
+      call(operationRoutes.replicationLog, { params: { cluster, vmid, target }, timeoutMs: longTimeoutMs }),
     async returnSteps(cluster, node) {
       const params = { cluster, node };
       const { steps } = await call(operationRoutes.returnPlan, { params, timeoutMs: longTimeoutMs });

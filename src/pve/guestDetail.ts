@@ -35,6 +35,8 @@ export const pveGuestStatus = z.object({
   cpus: pveNumber,
   mem: pveNumber,
   maxmem: pveNumber,
+  /** The used space of a running container's root disk. */
+  disk: pveNumber,
   maxdisk: pveNumber,
   /** The memory that a VM's balloon leaves to it, in bytes. */
   balloon: pveNumber,

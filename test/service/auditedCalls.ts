@@ -130,6 +130,22 @@ export const auditedCalls: Readonly<Record<string, AuditedCall>> = {
   'DELETE /nodes/{node}/tasks/{upid}': {},
   'POST /nodes/{node}/status': { sends: ['command'] },
   'POST /nodes/{node}/wakeonlan': {},
+  'POST /cluster/replication': {
+    sends: ['comment', 'id', 'rate', 'schedule', 'target', 'type'],
+    omits: ['disable'],
+  },
+  'PUT /cluster/replication/{id}': {
+    sends: ['disable', 'schedule'],
+    requires: { digest: anyValue },
+    omits: ['comment', 'rate'],
+  },
+  'DELETE /cluster/replication/{id}': {
+    omits: ['force'],
+    acceptedDefaults: {
+      keep: 'The preview names the replica. One that was kept would make every later job fail.',
+    },
+  },
+  'POST /nodes/{node}/replication/{id}/schedule_now': {},
   'POST /nodes/{node}/services/{service}/start': {},
   // The default starts every Ceph daemon of the node.
   'POST /nodes/{node}/ceph/start': { requires: { service: /^osd\.\d+$/ } },

@@ -106,7 +106,10 @@ describe('remedies', () => {
     });
 
     it('gives way to the command if the token lacks the privilege', () => {
-      const limited = { ...entry(), record: { ...entry().record, missingPrivileges: ['Sys.Modify'] } };
+      const limited = {
+        ...entry(),
+        record: { ...entry().record, missingOptionalPrivileges: ['Sys.Modify'] },
+      };
       assert.deepEqual(
         describeRemedies(limited, buttons).map(({ type }) => type),
         ['command', 'operation'],
@@ -129,6 +132,7 @@ describe('remedies', () => {
 
     it('neither shrinks nor adds a disk', async () => {
       const vm = await put('qemu');
+      vm.config.set('scsi0', vm.config.get('scsi0')?.replace(/size=\w+/, 'size=8G') ?? '');
       const before = new Map(vm.config);
       for (const options of ['--disk scsi0 --size 1', '--disk scsi5 --size 100', '--disk scsi0 --size +10'])
         assert.notEqual(

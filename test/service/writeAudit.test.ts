@@ -48,6 +48,7 @@ class WriteExerciser {
   async run(): Promise<void> {
     await Promise.all([this.#guests(), this.#haRulesAndArming()]);
     await this.#variants();
+    await this.#replication();
     await this.#restores();
     await this.#downloads();
     await this.#interruptions();
@@ -99,6 +100,24 @@ class WriteExerciser {
       applyRequest(this.#service, { op: 'delete', kind: 'qemu', payload: { vmid } }),
       'delete',
     );
+  }
+
+  async #replication(): Promise<void> {
+    const vmid = this.#put({ storage: 'local-zfs' });
+    const options = { target: 'pve2' };
+    await this.#operate('lab', [
+      { operation: 'replicate', vmid, options },
+      { operation: 'schedule_replication', vmid, options: { ...options, schedule: '*/5' } },
+      ...(
+        [
+          'disable_replication',
+          'enable_replication',
+          'sync_replication',
+          'repair_replication',
+          'remove_replication',
+        ] as const
+      ).map((operation) => ({ operation, vmid, options })),
+    ]);
   }
 
   #downloads(): Promise<void> {

@@ -73,6 +73,11 @@ export const operatorCommands: ReadonlyMap<string, CommandEntry> = new Map<strin
   ),
   ...guestOperationNames.map(guestEntry),
   entry(
+    'replication-log',
+    messages.replicationLog(),
+    async () => (await import('./replicationLogCommand.ts')).replicationLogCommand,
+  ),
+  entry(
     'test-restore',
     messages.testRestore(),
     async () => (await import('./testRestoreCommand.ts')).testRestoreCommand,

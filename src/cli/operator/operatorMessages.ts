@@ -38,6 +38,8 @@ export const operatorMessages = defineMessages('cliOperator', {
   okToStop: 'check whether a node can be rebooted or powered off now',
   remedy: '{problem}. Run:',
   remedyOnNode: '{problem}. Run as root on {node}:',
+  replicationLog: 'show the log of a replication job',
+  jobTargetOption: 'the target node of the job',
   startService: 'start a stopped service or OSD',
   serviceArgument: 'a service, such as pvescheduler, or an OSD, such as osd.3',
   drain: 'move the running guests off a node',

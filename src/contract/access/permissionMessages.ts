@@ -12,8 +12,9 @@ export const permissionMessages = defineMessages('permission', {
   intent_delete_lxc: 'request the deletion or overwriting of containers',
   authorize_deletion_request: 'approve requests',
   operate_guests: 'operate guests',
-  operate_nodes: 'reboot, shut down and wake nodes',
+  operate_nodes: 'operate nodes',
   manage_ha: 'manage HA',
+  manage_jobs: 'edit backup and replication jobs',
   open_console: 'open consoles',
   update_netbox: 'write to NetBox',
   // No role has it, so an administrator must type its ID.

@@ -261,6 +261,11 @@ export const clusterSchema = lazyObject(() => ({
     .describe(
       'The privileges that operations need and that the credential lacks on every path. Empty if unknown.',
     ),
+  missingOptionalPrivileges: z
+    .array(z.string())
+    .optional()
+    .catch(undefined)
+    .describe('Like `missingPrivileges`, for the optional roles. Absent if there are none.'),
   failedBackups: z
     .array(failedBackupSchema)
     .nullable()

@@ -63,6 +63,8 @@ const placingOperations: ReadonlySet<OperationName> = new Set([
   'configure',
   'restore',
   'start',
+  'replicate',
+  'remove_replication',
 ]);
 
 /** Returns whether a step changes an HA resource, group or rule. */

@@ -10,6 +10,7 @@ import { drainPlanSchema } from './drain.ts';
 import { declarationOf, guestOperationNames } from './guest/guestOperations.ts';
 import { operationNames } from './operationNames.ts';
 import { optionChoicesSchema } from './optionChoices.ts';
+import { replicationLogSchema } from './replicationLog.ts';
 import { restoreRoutes } from './restore.ts';
 import { startableServices } from './startService.ts';
 import { testRestoreRoutes } from './testRestore.ts';
@@ -190,6 +191,16 @@ export const operationRoutes = {
     /** The options chosen so far. */
     query: z.record(z.string(), z.string()),
     reply: optionChoicesSchema,
+  }),
+  replicationLog: route({
+    method: 'GET',
+    path: '/operate/clusters/{cluster}/guests/{vmid}/replication/{target}/log',
+    isPublic: false,
+    scope: 'cluster',
+    summary: "Returns the log of the last run of a guest's replication job to a node, with secrets removed",
+    params: z.strictObject({ cluster: segment, vmid, target: segment }),
+    query: noQuery,
+    reply: replicationLogSchema,
   }),
   drainPlan: route({
     method: 'GET',

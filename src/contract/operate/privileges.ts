@@ -9,6 +9,8 @@ import { osdIdOf } from './startService.ts';
 export interface RequiredPrivilege {
   readonly privileges: readonly string[];
   readonly path: string;
+  /** Another path on which they are sufficient. */
+  readonly otherPath?: string | undefined;
 }
 
 const nodeOperations: ReadonlySet<OperationName> = new Set(['reboot_node', 'shut_down_node', 'wake_node']);
@@ -47,8 +49,9 @@ export function requiredPrivileges(
         : [{ privileges: ['Sys.AccessNetwork', 'Sys.Modify'], path: `/nodes/${node}` }]),
     ];
   if (!isGuestOperation(operation)) return [{ privileges: ['Sys.Console'], path: '/' }];
+  const { privileges, otherPrivilegePath: otherPath } = declarationOf(operation);
   return [
-    { privileges: declarationOf(operation).privileges, path: guestPath },
+    { privileges, path: guestPath, ...(otherPath !== undefined && { otherPath }) },
     ...(typeof pool === 'string' && pool !== noPool
       ? [{ privileges: ['Pool.Allocate'], path: `/pool/${pool}` }]
       : []),
@@ -61,13 +64,20 @@ export function requiredPrivileges(
   ];
 }
 
+/** The fields of a cluster's record that say what its token lacks. */
+export interface TokenPrivileges {
+  readonly missingPrivileges?: readonly string[];
+  readonly missingOptionalPrivileges?: readonly string[] | undefined;
+}
+
 /** Returns a requirement of an operation that the cluster's token meets on no path. */
 export function findMissingPrivilege(
   operation: OperationName,
-  { missingPrivileges = [] }: { readonly missingPrivileges?: readonly string[] },
+  { missingPrivileges = [], missingOptionalPrivileges = [] }: TokenPrivileges,
 ): RequiredPrivilege | undefined {
-  if (missingPrivileges.length === 0) return undefined;
+  const missing = [...missingPrivileges, ...missingOptionalPrivileges];
+  if (missing.length === 0) return undefined;
   return requiredPrivileges(operation, { vmid: null, node: null }).find(({ privileges }) =>
-    privileges.every((privilege) => missingPrivileges.includes(privilege)),
+    privileges.every((privilege) => missing.includes(privilege)),
   );
 }

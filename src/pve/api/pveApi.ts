@@ -56,7 +56,7 @@ import {
 import { pveClusterLogRow, pveTaskRow, pveTaskStatus } from '../tasks.ts';
 import { readExpirations } from '../userExpiry.ts';
 import type { RawRow } from '../values.ts';
-import { isJsonObject, readFlag, readObject, readPositiveInteger, readText } from '../values.ts';
+import { isJsonObject, pveText, readFlag, readObject, readPositiveInteger, readText } from '../values.ts';
 import { defineListReader, defineReader, defineSeriesReader } from './reader.ts';
 
 /**
@@ -84,6 +84,8 @@ export const pveApi = {
   backupJobs: defineListReader('/cluster/backup', pveBackupJob),
   /** Omits the jobs of guests that the token may not audit. */
   replicationJobs: defineListReader('/cluster/replication', pveReplicationJob),
+  /** Only this reply has the digest, which covers all jobs. */
+  replicationJob: defineReader('/cluster/replication/{id}', pveReplicationJob.extend({ digest: pveText })),
   /** Omits the pools that the token may not audit. */
   pools: defineListReader('/pools', (row: RawRow) => readText(row.poolid)),
   mappings: defineListReader('/cluster/mapping/{type}', pveMapping),

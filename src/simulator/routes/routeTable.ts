@@ -18,6 +18,7 @@ import { nodeRoutes } from './nodes.ts';
 import { packageRoutes } from './packages.ts';
 import { poolDiskRoutes } from './poolDisks.ts';
 import { poolRoutes } from './pools.ts';
+import { replicationRoutes } from './replication.ts';
 import type { Route } from './route.ts';
 import { serviceRoutes } from './services.ts';
 import { storageRoutes } from './storageContent.ts';
@@ -39,6 +40,7 @@ const routes: readonly Route[] = [
   ...packageRoutes,
   ...journalRoutes,
   ...jobRoutes,
+  ...replicationRoutes,
   ...diskRoutes,
   ...poolDiskRoutes,
   ...poolRoutes,

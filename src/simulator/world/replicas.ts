@@ -21,6 +21,14 @@ export interface SimReplicationJob {
   isDisabled?: boolean;
   /** The log of the last run on each node. */
   logs?: Record<string, string[]>;
+  /** The number in its ID. Default: its position among the jobs of its guest. */
+  number?: number;
+  /** The schedule, rate limit and comment, as they were sent. */
+  settings?: Record<string, string>;
+  /** Set while it is marked for removal. `local` keeps the replica. */
+  removal?: 'full' | 'local';
+  /** The scheduler's next round after an edit, in epoch milliseconds. */
+  notBeforeMs?: number;
   /** Whether the scheduler skips the job. */
   isStalled?: boolean;
 }

@@ -4,21 +4,24 @@ import { copyVolumes, replicatedVolids, type SimReplicationJob } from './replica
 
 /** Simulates storage replication jobs. */
 
-/** Every job has Proxmox's default schedule, which is every 15 minutes. */
-const intervalSeconds = 900;
+/** Only schedules such as the default, every 15 minutes, are interpreted. Any other one runs daily. */
+function intervalSecondsOf({ settings }: SimReplicationJob): number {
+  const minutes = /^\*\/([1-9]\d?)$/.exec(settings?.schedule ?? '*/15')?.[1];
+  return minutes === undefined ? 86_400 : Number(minutes) * 60;
+}
 
 /** Returns when a job is due. Zero while a failed job waits for its target to return, as in Proxmox. */
-export function nextSync(
-  { nodes }: SimCluster,
-  { lastSync, lastTry = lastSync, failCount, target }: SimReplicationJob,
-): number {
+export function nextSync({ nodes }: SimCluster, job: SimReplicationJob): number {
+  const { lastSync, lastTry = lastSync, failCount, target } = job;
+  const intervalSeconds = intervalSecondsOf(job);
+  if (job.removal !== undefined) return 1;
   if (failCount === 0) return (Math.floor(lastTry / intervalSeconds) + 1) * intervalSeconds;
   return nodes.get(target)?.member === true ? lastTry + 60 * (failCount <= 3 ? 5 * failCount : 30) : 0;
 }
 
 /** Returns a job's number among those of its guest. */
 export function jobNumber({ replications }: SimCluster, job: SimReplicationJob): number {
-  return replications.filter(({ guest }) => guest === job.guest).indexOf(job);
+  return job.number ?? replications.filter(({ guest }) => guest === job.guest).indexOf(job);
 }
 
 /** Returns a job's ID, such as `105-0`. */
@@ -41,14 +44,47 @@ export function seedReplicas(cluster: SimCluster): void {
 export function stepReplication(cluster: SimCluster, nowMs: number): void {
   const nowSeconds = Math.floor(nowMs / 1000);
   seedReplicas(cluster);
-  for (const job of cluster.replications) {
+  for (const job of [...cluster.replications]) {
     const node = cluster.nodes.get(job.source ?? '');
     if (node?.power !== 'on' || !node.member || !cluster.quorate) continue;
     job.lastTry ??= nowSeconds;
     const dueSeconds = nextSync(cluster, job);
-    if (!job.isStalled && !job.isDisabled && dueSeconds !== 0 && nowSeconds >= dueSeconds)
+    if (job.isStalled || nowMs < (job.notBeforeMs ?? 0)) continue;
+    if (job.removal !== undefined) attemptRemoval(cluster, job, nowMs);
+    else if (!job.isDisabled && dueSeconds !== 0 && nowSeconds >= dueSeconds)
       attemptSync(cluster, job, nowMs);
   }
+}
+
+/** Makes a job wait for the scheduler, which runs at every full minute. */
+export function waitForScheduler({ timings }: SimCluster, job: SimReplicationJob, nowMs: number): void {
+  const minuteMs = 60 * timings.secondMs;
+  job.notBeforeMs = (Math.floor(nowMs / minuteMs) + 1) * minuteMs;
+}
+
+/** Removes a job's entry. The other jobs keep their IDs. */
+export function deleteJob(cluster: SimCluster, job: SimReplicationJob): void {
+  for (const other of cluster.replications) other.number = jobNumber(cluster, other);
+  cluster.replications.splice(cluster.replications.indexOf(job), 1);
+}
+
+/** A replica that is kept loses its snapshots in common with the original. */
+function attemptRemoval(cluster: SimCluster, job: SimReplicationJob, nowMs: number): void {
+  const { volumes, nodes } = cluster;
+  const target = nodes.get(job.target);
+  if (job.removal === 'full' && (target?.power !== 'on' || target.isolated)) {
+    job.lastTry = Math.floor(nowMs / 1000);
+    job.failCount += 1;
+    job.error = `command '/usr/bin/ssh root@${target?.ip} -- pvesr prepare-local-job ${jobId(cluster, job)} --force' failed: exit code 255`;
+    waitForScheduler(cluster, job, nowMs);
+    return;
+  }
+  for (const volume of volumes.listByGuest(job.guest)) {
+    if (volume.node !== job.target || volumes.storage(volume.storage)?.type !== 'zfspool') continue;
+    if (job.removal === 'full') volumes.free(volume);
+    else volumes.put({ ...volume, ctime: volume.ctime - 1 });
+  }
+  deleteJob(cluster, job);
 }
 
 /** Runs one sync of a job now. */

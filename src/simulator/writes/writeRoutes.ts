@@ -19,6 +19,7 @@ import { nodePowerRoutes } from './nodePower.ts';
 import { pauseRoutes } from './pauseGuest.ts';
 import { poolWriteRoutes } from './poolWrites.ts';
 import { powerRoutes } from './power.ts';
+import { replicationJobRoutes } from './replicationJobs.ts';
 import { resizeRoutes } from './resizeDisk.ts';
 import { snapshotRoutes } from './snapshots.ts';
 import { startServiceRoutes } from './startService.ts';
@@ -47,6 +48,7 @@ export const writeRoutes: readonly WriteRoute[] = [
   ...downloadRoutes,
   ...nodePowerRoutes,
   ...startServiceRoutes,
+  ...replicationJobRoutes,
   cephFlagRoute,
   ...haArmingRoutes,
   ...poolWriteRoutes,

@@ -7,6 +7,7 @@ import { guestEdits } from '../drafts/editActions.ts';
 import { guestsViewOf } from '../guestTable/guestsPage.ts';
 import type { FlowContext } from './flowContext.ts';
 import { showNodeCommand } from './operations/showNodeCommand.ts';
+import { showReplicationLog } from './operations/showReplicationLog.ts';
 import { previewReboot } from './rolling/openRollingUpdate.ts';
 
 /**
@@ -33,6 +34,9 @@ export async function runPageAction(
       return;
     case 'taskLog':
       await openTaskLog(context, action);
+      return;
+    case 'replicationLog':
+      await showReplicationLog(context, action);
       return;
     case 'request':
       await openRequestOf(context, action.id);

@@ -233,6 +233,14 @@ export function replicationFacts(
   }));
 }
 
+/** Returns a guest's replication jobs with their states; none if the last request has failed. */
+export function currentReplicationJobs(
+  { facts: { value, error } }: FactsResult,
+  formatAgo: (seconds: number) => string,
+): { job: GuestReplication; state: StateView }[] {
+  return (error === null && value?.replications != null ? replicationStates(value, formatAgo) : null) ?? [];
+}
+
 /** Returns a guest's replication jobs with their current or last known states, or `null` if neither is known. */
 export function replicationStates(
   { replications, lastKnownReplications, replicationError }: GuestFacts,

@@ -1,5 +1,5 @@
 import type { GuestSnapshotRow, LoadPoint } from '../../contract/model/guests/guestDetail.ts';
-import type { GuestBackups } from '../../contract/model/guests/guestFacts.ts';
+import type { GuestBackups, GuestReplication } from '../../contract/model/guests/guestFacts.ts';
 import type { LoadTimeframe } from '../../contract/model/loadTimeframe.ts';
 import type { Line, ListBlock, PageHead, Span } from '../../contract/page.ts';
 import type { Fact, PageAction } from '../../contract/pageElements.ts';
@@ -44,6 +44,8 @@ export interface GuestPageModel {
   readonly backupHeadline: StateView | null;
   readonly backupFacts: readonly Fact[];
   readonly replication: readonly Fact[];
+  /** The jobs, if they have just been read. Otherwise `replication` says what is known. */
+  readonly replicationJobs: readonly { readonly job: GuestReplication; readonly state: StateView }[];
   readonly backupAdvice: BackupAdvice | null;
   readonly guest: {
     readonly state: StateView;

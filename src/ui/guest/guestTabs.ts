@@ -16,6 +16,7 @@ import { buttonsFor, type GuestActions, haOperationOrder, writeActionButton } fr
 import { verificationState } from './guestFactsPart.ts';
 import type { GuestPageModel } from './guestModel.ts';
 import { guestPageMessages as messages } from './guestPageMessages.ts';
+import { replicationList } from './replicationList.ts';
 
 /** Lays out the tabs of the guest page other than Summary, such as Hardware, Snapshots and Backups. */
 
@@ -166,7 +167,7 @@ export function snapshotsTab({ snapshots }: GuestPageModel, actions: GuestAction
 /** Lays out the backup jobs, the replication jobs and the backups. */
 export function backupsTab(page: GuestPageModel, actions: GuestActions | null): PageBlock[] {
   const { rows, notice } = page.backups;
-  const advice = page.backupAdvice;
+  const { backupAdvice: advice, replicationJobs: jobs } = page;
   return [
     ...(advice === null ? [] : [adviceBlock(advice)]),
     ...toolbar([
@@ -178,8 +179,13 @@ export function backupsTab(page: GuestPageModel, actions: GuestActions | null): 
             writeActionButton(actions, 'restore', messages.restoreBackup()),
             writeActionButton(actions, 'testRestore', messages.testRestore()),
           ]),
+      ...buttonsFor(actions, 'replicate'),
     ]),
-    columns('facts', { kind: 'facts', facts: [...page.backupFacts, ...page.replication] }),
+    columns('facts', {
+      kind: 'facts',
+      facts: [...page.backupFacts, ...(jobs.length === 0 ? page.replication : [])],
+    }),
+    ...listBlocks('replication', replicationList(page.id, jobs, actions)),
     ...proxmoxLinkBlocks(page, 'backupJobs', 'replication', 'fileRestore'),
     ...noticeBlocks('notice', notice),
     ...listBlocks('backups', {

@@ -28,6 +28,7 @@ import { guestConfigPart, guestLoadPart, guestSnapshotsPart, guestTasksPart } fr
 import {
   backupFacts,
   backupsPart,
+  currentReplicationJobs,
   emptyFactsResult,
   type FactsResult,
   networkFacts,
@@ -149,11 +150,12 @@ export class GuestView {
       network: withFreshness(networkFacts(extraFacts), extraFacts.facts.error),
       address: mainAddress(extraFacts),
       ...(entry?.record.onlyMyGuests
-        ? { backupHeadline: null, backupFacts: [], replication: [] }
+        ? { backupHeadline: null, backupFacts: [], replication: [], replicationJobs: [] }
         : {
             backupHeadline: backupHeadline(extraFacts, formatAgo),
             backupFacts: withFreshness(backupFacts(extraFacts, formatAgo), extraFacts.backups.error),
             replication: withFreshness(replicationFacts(extraFacts, formatAgo), extraFacts.facts.error),
+            replicationJobs: currentReplicationJobs(extraFacts, formatAgo),
           }),
       backupAdvice: backupAdvice(input, extraFacts.backups.value),
       backups: backupsPart(extraFacts, clockOffsetMs),

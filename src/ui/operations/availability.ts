@@ -68,11 +68,12 @@ export function availabilityOf(model: FleetModel, id: string, assumed?: WritePer
   if (target === null) return () => haRejection;
   const { guest, resource } = target;
   const accessRejection = checkWriteAccess(permissions, record.key);
-  const { quorum, fencing, missingPrivileges } = record;
+  const { quorum, fencing, missingPrivileges, missingOptionalPrivileges } = record;
   const location = {
     quorum,
     fencing,
     missingPrivileges,
+    missingOptionalPrivileges,
     isNodeOffline: target.isNodeOffline,
   };
   return (command) => {

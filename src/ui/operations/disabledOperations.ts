@@ -1,4 +1,4 @@
-import { guestOperationNames } from '../../contract/operate/guest/guestOperations.ts';
+import { declarationOf, guestOperationNames } from '../../contract/operate/guest/guestOperations.ts';
 import { haResourceOperationNames } from '../../contract/operate/haOperationNames.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { operationLabels } from '../../domain/text/operationLabels.ts';
@@ -8,11 +8,16 @@ import type { OperationRejection } from './operationChecks.ts';
 
 /** Lists the operations that are temporarily disabled for a record, as menu tags and as explanations. */
 
+/** Jobs are not edited from a menu, and their optional role would add an explanation to every guest's menu. */
+const menuOperations = guestOperationNames.filter(
+  (operation) => declarationOf(operation).permission !== 'manage_jobs',
+);
+
 /** The commands for each kind of record, in the groups that menus can disable as a whole. */
 const commandsByRecordKind: Readonly<Record<string, Readonly<Record<string, readonly OperationCommand[]>>>> =
   {
-    guest: { guests: guestOperationNames, ha: [...haResourceOperationNames, 'recover'] },
-    ha: { guests: guestOperationNames, ha: [...haResourceOperationNames, 'recover'] },
+    guest: { guests: menuOperations, ha: [...haResourceOperationNames, 'recover'] },
+    ha: { guests: menuOperations, ha: [...haResourceOperationNames, 'recover'] },
     node: { nodes: ['reboot_node', 'shut_down_node', 'wake_node'], guests: ['drain'] },
     cluster: { ha: ['arm_ha'] },
     rule: { ha: ['change_ha_rule'] },

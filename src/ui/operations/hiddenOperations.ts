@@ -23,6 +23,7 @@ const treeMenus = new GuestMenuCache();
 
 const clusterOperations: readonly OperationName[] = [
   'migrate',
+  'replicate',
   'add_to_ha',
   'migrate_with_ha',
   'relocate_with_ha',

@@ -12,7 +12,7 @@ import {
 } from '../../contract/operate/haOperationNames.ts';
 import type { OperationName } from '../../contract/operate/operationNames.ts';
 import { type OperationBlocker, operationBlocker } from '../../contract/operate/preconditions.ts';
-import { findMissingPrivilege } from '../../contract/operate/privileges.ts';
+import { findMissingPrivilege, type TokenPrivileges } from '../../contract/operate/privileges.ts';
 import type { WritePermissions } from '../../domain/model/writePermissions.ts';
 import { readOnlyMessages } from '../changes/changeTextMessages.ts';
 import { availabilityMessages } from './availabilityMessages.ts';
@@ -108,7 +108,7 @@ export function permissionOf(operation: GuestRowOperation): Permission {
 /** Returns a rejection if the operation needs a privilege that the cluster's token does not have on any path. */
 export function checkPrivileges(
   operation: OperationName,
-  cluster: Partial<Pick<Cluster, 'missingPrivileges'>>,
+  cluster: TokenPrivileges,
 ): OperationRejection | null {
   const missing = findMissingPrivilege(operation, cluster);
   if (missing === undefined) return null;
@@ -124,7 +124,7 @@ export function checkPrivileges(
 
 /** Checks whether a cluster's HA configuration can be changed, based on its last reported state. */
 export function checkHaAvailable(
-  cluster: Pick<Cluster, 'quorum'> & Partial<Pick<Cluster, 'missingPrivileges'>>,
+  cluster: Pick<Cluster, 'quorum'> & TokenPrivileges,
 ): OperationRejection | null {
   return cluster.quorum.state === 'notQuorate'
     ? rejection('noQuorum', availabilityMessages.haNeedsQuorum())
@@ -152,7 +152,8 @@ export function inapplicableReason(operation: GuestRowOperation, guest: GuestOpe
 /** The state of the cluster and node that host a guest. */
 export interface GuestLocation
   extends Pick<Cluster, 'quorum'>,
-    Partial<Pick<Cluster, 'fencing' | 'missingPrivileges'>> {
+    Partial<Pick<Cluster, 'fencing'>>,
+    TokenPrivileges {
   readonly isNodeOffline: boolean;
 }
 

@@ -17,6 +17,7 @@ import { usageTone } from '../pages/usageSpans.ts';
 import type { Fix } from './fix.ts';
 import { fixMessages as messages } from './predictionPageMessages.ts';
 import type { PredictedProblems } from './predictionReport.ts';
+import { replicateButton } from './replicationFix.ts';
 import { unmanagedFixes } from './unmanagedFixes.ts';
 
 /** Pairs each predicted problem with the action that addresses it. */
@@ -68,7 +69,13 @@ export function predictionFixes(
     ...resources
       .filter(({ outcome }) => isFailingOutcome(outcome) && outcome !== 'waits')
       .map((resource) => resourceFix(model, entry.id, withStartProblem(resource))),
-    ...unmanagedFixes(model, entry.id, problems.unmanaged, preview),
+    ...unmanagedFixes(
+      model,
+      entry.id,
+      problems.unmanaged,
+      preview,
+      targets.map(({ node }) => node),
+    ),
     ...targets.flatMap((target) => memoryFix(model, entry, target, resources)),
   ];
 }
@@ -78,13 +85,16 @@ function open(label: string, id: string, tab: string): ActionButton {
 }
 
 function resourceFix(model: FleetModel, clusterId: string, predicted: ResourceOutcome): Fix {
-  const { sid, name, outcome, reason } = predicted;
-  const guestId = model.guestId(clusterId, Number(sid.split(':')[1]));
+  const { sid, name, outcome, reason, to } = predicted;
+  const vmid = Number(sid.split(':')[1]);
+  const guestId = model.guestId(clusterId, vmid);
   const isInError = model.resource(model.resourceId(clusterId, sid))?.crmState === 'error';
   const button = isInError
     ? recoverButton([guestId])
     : outcome === 'fails'
-      ? open(messages.openHardware(), guestId, 'hardware')
+      ? // HA chooses the node without regard to replicas.
+        (replicateButton(model, clusterId, vmid, to === null ? [] : [to]) ??
+        open(messages.openHardware(), guestId, 'hardware'))
       : ((outcome === 'stuck' ? placementButton(model, clusterId, sid) : null) ??
         open(messages.openPlacement(), guestId, 'ha'));
   const problem = messages.guest({ guest: sidLabel(sid, name), reason: plainText(reason ?? '', 400) });

@@ -212,6 +212,9 @@ export const fixMessages = defineMessages('predictionFix', {
   memory: '{node} would use {percent} of its memory after taking over {count} {count:guest|guests}.',
   openQuorum: 'Show Quorum',
   openCeph: 'Show Ceph',
+  replicateTo: 'Replicate To {node}…',
+  needsReplica:
+    '{guest} is not managed by HA, and its disks are only on its node. Replicate it, and then add it to HA.',
   openHardware: 'Show Hardware',
   openPlacement: 'Show Placement',
   moveGuests: 'Select Guests to Move',

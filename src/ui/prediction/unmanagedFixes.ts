@@ -9,11 +9,14 @@ import { sidOf } from '../../ha/prediction/guestIds.ts';
 import type { Fix } from './fix.ts';
 import { fixMessages as messages } from './predictionPageMessages.ts';
 import type { PredictedProblems } from './predictionReport.ts';
+import { replicateButton } from './replicationFix.ts';
 
 /** The fixes for guests that stay down because HA does not manage them. */
 
 /** More guests with the same remedy are listed as one problem. */
 const maxRows = 3;
+/** Each guest is tried on every node. */
+const maxReplicationFixes = 50;
 
 type UnmanagedGuest = PredictedProblems['unmanaged'][number];
 type Remedy = 'add_to_ha' | 'set_ha_state' | 'move_disk' | 'inspect';
@@ -42,12 +45,14 @@ function managingOperation(model: FleetModel, clusterId: string, guest: Unmanage
  * Offers HA only for the guests that it is predicted to restart.
  *
  * @param preview the consequences of {@link managingSteps}; `null` if they are unknown.
+ * @param survivors the nodes that remain.
  */
 export function unmanagedFixes(
   model: FleetModel,
   clusterId: string,
   guests: readonly UnmanagedGuest[],
   preview: readonly Consequence[] | null,
+  survivors: readonly string[],
 ): Fix[] {
   const obstacles = groupBy(
     preview?.filter(({ topic }) => topic === 'failover' || topic === 'unknown') ?? [],
@@ -90,12 +95,24 @@ export function unmanagedFixes(
           }
         : operationButton(remedy, group.map(idOf)),
   });
-  return [...groupBy(guests.slice(0, maxSteps), remedyOf)].flatMap(([remedy, group]) => {
+  const replicable = new Map(
+    guests.slice(0, maxReplicationFixes).flatMap((guest): [UnmanagedGuest, Fix][] => {
+      const button =
+        obstacleOf(guest)?.code === failoverCodes.localDisk &&
+        replicateButton(model, clusterId, guest.vmid, survivors);
+      return button
+        ? [[guest, { tone: 'fail', problem: messages.needsReplica({ guest: guestLabel(guest) }), button }]]
+        : [];
+    }),
+  );
+  const others = guests.slice(0, maxSteps).filter((guest) => !replicable.has(guest));
+  const fixes = [...groupBy(others, remedyOf)].flatMap(([remedy, group]) => {
     const hasOwnReasons = remedy === 'inspect' && preview !== null;
     return group.length <= maxRows || hasOwnReasons
       ? group.map((guest) => singleFix(guest, remedy))
       : groupFix(group, remedy);
   });
+  return [...fixes, ...replicable.values()];
 }
 
 function hasSharedStorage(model: FleetModel, clusterId: string): boolean {

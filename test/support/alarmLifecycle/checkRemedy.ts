@@ -1,15 +1,12 @@
 import assert from 'node:assert/strict';
 import type { Attention } from '../../../src/contract/attentionRoutes.ts';
-import type { IntentRun } from '../../../src/contract/intent/run.ts';
 import type { Remedy } from '../../../src/contract/model/alarms/remedy.ts';
 import type { RemedyDeclaration } from '../../../src/domain/alarms/kinds/kindDefinition.ts';
-import { clusterKey as cluster } from '../alarmSimulation/simulatedCluster.ts';
 import { enableWrites } from './contradictions.ts';
+import { operate } from './operate.ts';
 import { perform, type Scenario } from './scenario.ts';
-import { pollIntervalMs, type Site } from './site.ts';
+import type { Site } from './site.ts';
 import { Trial } from './trial.ts';
-
-const maxRunMs = 30 * 60_000;
 
 /** Checks that a problem offers the remedy that its kind declares, and that an operation ends it within a minute. */
 export async function checkRemedy(
@@ -17,7 +14,9 @@ export async function checkRemedy(
   scenario: Scenario,
   { type }: RemedyDeclaration,
 ): Promise<void> {
-  const trial = new Trial(kind, scenario);
+  const { remedy: application = {} } = scenario;
+  const fault = (typeof application === 'string' ? undefined : application.fault) ?? scenario.fault;
+  const trial = new Trial(kind, { ...scenario, fault });
   const { site } = trial;
   try {
     await trial.start();
@@ -25,7 +24,6 @@ export async function checkRemedy(
     const remedies = await readRemedies(site, kind);
     const remedy = remedies.find((offered) => offered.type === type);
     assert.ok(remedy !== undefined, `no ${type} among ${JSON.stringify(remedies)}`);
-    const { remedy: application = {} } = scenario;
     if (type !== 'operation' || typeof application === 'string') return;
     await perform(site, application.before ?? []);
     await enableWrites(site);
@@ -57,13 +55,7 @@ async function runRemedy(
   assert.ok(verb !== null, 'the remedy is not a single operation');
   const subjects = vmids.length > 0 ? vmids.map((vmid) => ({ vmid })) : [node === null ? {} : { node }];
   const steps = subjects.map((subject) => ({ verb, ...subject, options: { ...chosen, ...options } }));
-  const uuid = `remedy-${site.clock.now()}`;
-  const request = () => site.request<IntentRun>('POST', '/operate', { run_uuid: uuid, cluster, steps });
-  let run = await request();
-  for (let waitedMs = 0; waitedMs < maxRunMs && run.state !== 'done'; waitedMs += pollIntervalMs) {
-    await site.clock.advance(pollIntervalMs);
-    run = await request();
-  }
+  const run = await operate(site, steps);
   assert.deepEqual(
     run.results.filter(({ status }) => status !== 'succeeded').map(({ message }) => message),
     [],

@@ -16,6 +16,8 @@ export type Probe = (site: Site, kind: string) => Promise<() => Promise<Visibili
 
 /** What an operator adds to the operation that a problem offers. */
 export interface RemedyTrial {
+  /** Replaces a fault that already includes the remedy. */
+  readonly fault?: Step;
   /** Removes the cause first, as the problem's next step says. */
   readonly before?: Step;
   /** The options that the operator chooses. */

@@ -1,5 +1,8 @@
 import assert from 'node:assert/strict';
-import { missingOperationPrivileges } from '../../../src/aggregator/collect/model/missingPrivileges.ts';
+import {
+  missingOperationPrivileges,
+  missingOptionalPrivileges,
+} from '../../../src/aggregator/collect/model/missingPrivileges.ts';
 import { checkPrivileges } from '../../../src/cli/check/checkCluster.ts';
 import { checkMessages } from '../../../src/cli/check/checkMessages.ts';
 import { createTokenCommands } from '../../../src/contract/config/pveumCommands.ts';
@@ -18,6 +21,11 @@ describe('the privilege check', () => {
   it("finds nothing missing for the wizard's roles", () => {
     const permissions = wizardToken();
     assert.deepEqual(missingOperationPrivileges(permissions), []);
+    assert.deepEqual(missingOptionalPrivileges(permissions), [
+      'Datastore.Allocate',
+      'Sys.Modify',
+      'VM.Replicate',
+    ]);
     assert.equal(checkPrivileges(permissions, true).state, 'ok');
   });
 

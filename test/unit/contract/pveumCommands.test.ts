@@ -1,5 +1,9 @@
 import assert from 'node:assert/strict';
-import { createTokenCommands, grantCommands } from '../../../src/contract/config/pveumCommands.ts';
+import {
+  createTokenCommands,
+  grantCommands,
+  optionalRoleOf,
+} from '../../../src/contract/config/pveumCommands.ts';
 import { operationNames } from '../../../src/contract/operate/operationNames.ts';
 import { requiredPrivileges } from '../../../src/contract/operate/privileges.ts';
 
@@ -12,7 +16,7 @@ describe('the pveum commands', () => {
     assert.deepEqual([...new Set(kinds)], ['Audit']);
   });
 
-  it('grant what every operation needs for operating', () => {
+  it('grant what every operation needs, for operating or in an optional role', () => {
     const granted = privilegesOf(createTokenCommands('operate', 'a1'));
     for (const operation of operationNames)
       for (const { privileges } of requiredPrivileges(
@@ -21,7 +25,7 @@ describe('the pveum commands', () => {
         { storage: 'nas' },
       ))
         assert.ok(
-          privileges.some((name) => granted.includes(name)),
+          privileges.some((name) => granted.includes(name) || optionalRoleOf(name) !== undefined),
           operation,
         );
   });

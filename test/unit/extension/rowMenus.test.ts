@@ -199,6 +199,8 @@ describe('a row menu disables operations that are currently unavailable', () => 
         if (operation === 'restore' || operation === 'test_restore') return [];
         // Like Create VM beside them, downloads explain an obstacle when they are run.
         if (operation.startsWith('download_')) return [];
+        // Only a problem or a job offers these.
+        if (operation === 'start_service' || operation.includes('replicat')) return [];
         const { enablement = '' } =
           manifest.contributes.commands.find((one) => one.command === command) ?? {};
         const source = [...enablement.matchAll(/=~ \/(.*?)\/\)/g)][side]?.[1];
@@ -230,7 +232,7 @@ describe('a row menu disables operations that are currently unavailable', () => 
 
   it('while the guest is locked', () => {
     assert.equal(guest({}), ': ');
-    assert.match(guest({ lock: 'backup' }), /^shutdown reboot stop .* clone move_disk: $/);
+    assert.match(guest({ lock: 'backup' }), /^shutdown reboot stop .* clone move_disk grow_disk: $/);
     assert.doesNotMatch(guest({ lock: 'backup' }), /add_to_ha/);
   });
 
@@ -242,7 +244,10 @@ describe('a row menu disables operations that are currently unavailable', () => 
 
   it('while writes are off or the user lacks the permission', () => {
     assert.match(guest({}, {}, { writes_enabled: false }), /^start .*: intent\.turnOnWrites$/);
-    assert.match(guest({}, {}, { permissions: ['manage_ha'] }), /^start .* move_disk: off\.notPermitted$/);
+    assert.match(
+      guest({}, {}, { permissions: ['manage_ha'] }),
+      /^start .* move_disk grow_disk: off\.notPermitted$/,
+    );
     for (const id of ['node:demo.prod/pve1', 'cluster:demo.prod'])
       assert.match(
         disabledItems({}, id, { writable_clusters: [] }),

@@ -24,6 +24,11 @@ export function isMoving({ before, after }: GuestTransition): boolean {
   return before !== null && before.node !== after.node;
 }
 
+/** Returns whether a guest gains or loses a replication job. */
+export function changesReplicas({ before, after }: GuestTransition): boolean {
+  return before !== null && before.replicas?.length !== after.replicas?.length;
+}
+
 /** Returns whether a guest will need other storages, bridges or devices from a node. */
 export function changesRequirements({ kind, before, after }: GuestTransition): boolean {
   return !deepEqual(requirementsOf(kind, before?.config), requirementsOf(kind, after.config));

@@ -6,6 +6,7 @@ import { configureOperations } from '../../../contract/operate/configure.ts';
 import { mayHaveConsequences } from '../../../contract/operate/consequences.ts';
 import { noPool } from '../../../contract/operate/guest/setPool.ts';
 import type { OperationStep } from '../../../contract/operate/operationRoutes.ts';
+import { plannedReplica } from '../../../domain/prediction/replicationTargets.ts';
 import { orNull } from '../../../http/orNull.ts';
 import { parseLocalResources } from '../../../pve/localResources.ts';
 import { mergeNic } from '../guest/mergeDevice.ts';
@@ -44,6 +45,7 @@ export interface GuestTransition extends Omit<ProposedGuest, 'node' | 'config'> 
 export async function readTransitions(
   { guests, steps }: Proposal,
   probe: ClusterProbe,
+  nowMs: number,
 ): Promise<Map<number, GuestTransition>> {
   const facts = await probe.facts();
   const managingSteps = steps.filter(
@@ -77,7 +79,7 @@ export async function readTransitions(
     transitions.set(vmid, {
       ...guest,
       powerChange: powerChangeAfter(guest, step),
-      after: afterStep(guest, step, facts),
+      after: afterStep(guest, step, facts, nowMs),
     });
   }
   return transitions;
@@ -156,6 +158,7 @@ function afterStep(
   { kind, after: setup }: GuestTransition,
   { operation, options = {} }: OperationStep,
   { storages }: ClusterFacts,
+  nowMs: number,
 ): GuestSetup {
   switch (operation) {
     case 'configure': {
@@ -187,6 +190,16 @@ function afterStep(
     case 'migrate_with_ha':
     case 'relocate_with_ha':
       return movedTo(setup, String(options.target));
+    case 'replicate': {
+      const target = String(options.target);
+      if (setup.replicas === null || setup.replicas.some((job) => job.target === target)) return setup;
+      return { ...setup, replicas: [...setup.replicas, plannedReplica(target, nowMs)] };
+    }
+    case 'remove_replication':
+      return {
+        ...setup,
+        replicas: setup.replicas?.filter(({ target }) => target !== options.target) ?? null,
+      };
     case 'set_pool':
       return { ...setup, pool: options.pool === noPool ? null : String(options.pool) };
     case 'move_disk':

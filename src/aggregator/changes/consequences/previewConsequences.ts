@@ -29,7 +29,7 @@ export async function previewConsequences(request: Proposal, context: PreviewCon
   try {
     const facts = await probe.facts();
     const proposal = await resolveNewGuests(request, probe);
-    const requested = [...(await readTransitions(proposal, probe)).values()];
+    const requested = [...(await readTransitions(proposal, probe, nowMs)).values()];
     const [ha, rules, addresses] = await Promise.all([
       previewHa(proposal, requested, context),
       compareHaRules(proposal.steps, probe),

@@ -7,7 +7,7 @@ import { warning } from '../preflight/findings.ts';
 import type { ClusterProbe } from '../probe/clusterProbe.ts';
 import { unknownCapacity } from './compareCapacity.ts';
 import { compareFailover } from './compareFailover.ts';
-import { changesRequirements, isGrowing, isMoving, withGuests } from './guestRecords.ts';
+import { changesReplicas, changesRequirements, isGrowing, isMoving, withGuests } from './guestRecords.ts';
 import { type GuestTransition, movedTo, readUnchanged } from './guestTransitions.ts';
 import { haEffectMessages } from './haEffectMessages.ts';
 import { haEffect, predictHaReaction } from './haReaction.ts';
@@ -36,7 +36,10 @@ export async function previewHa(
   const managed = new Set(ha.resources?.map(({ sid }) => Number(sid.split(':').at(-1))));
   const mayBeManaged = ({ vmid }: GuestTransition) => ha.resources === null || managed.has(vmid);
   const relevant = requested.filter(
-    (guest) => isGrowing(guest) || isMoving(guest) || (mayBeManaged(guest) && changesRequirements(guest)),
+    (guest) =>
+      isGrowing(guest) ||
+      isMoving(guest) ||
+      (mayBeManaged(guest) && (changesRequirements(guest) || changesReplicas(guest))),
   );
   const hasFailover = !probe.api.onlyMyGuests && nodes.length > 1 && ha.resources?.length !== 0;
   const unchanged = { consequences: [], effects: [], moves: [], transitions: requested };
@@ -60,7 +63,10 @@ export async function previewHa(
   const failover = await compareFailover(current, changed, transitions, proposal.failedNodes);
   return {
     consequences: [...failover.consequences, ...consequences],
-    effects: changesHa && failover.summary !== null ? [...effects, haEffect('', failover.summary)] : effects,
+    effects:
+      (changesHa || relevant.some(changesReplicas)) && failover.summary !== null
+        ? [...effects, haEffect('', failover.summary)]
+        : effects,
     moves: moves.map(({ resource, to, blocker }) => ({ sid: resource.sid, to, blocker })),
     transitions,
   };

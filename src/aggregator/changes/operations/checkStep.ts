@@ -220,11 +220,13 @@ async function commonBlocker(
     ...(await operation.subjectKind.conditions?.(subject, api)),
   });
   if (blocker !== null) return { code: blocker.code, message: blockerMessage(blocker, subject) };
-  const requirements = requiredPrivileges(name, subject, options).map(({ privileges, path }) => ({
-    privileges,
-    paths: [path] as const,
-    purpose: preflightMessages.forOperation(),
-  }));
+  const requirements = requiredPrivileges(name, subject, options).map(
+    ({ privileges, path, otherPath = path }) => ({
+      privileges,
+      paths: [path, otherPath] as const,
+      purpose: preflightMessages.forOperation(),
+    }),
+  );
   const [missingPrivilege = null] = await missingPrivilegeFindings(requirements, probe);
   return missingPrivilege;
 }

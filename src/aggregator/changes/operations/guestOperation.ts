@@ -26,6 +26,12 @@ export interface GuestOperationHooks<Options, Parameter extends string>
   > {
   /** Returns additional parameters for the call. Rejects with `HttpFailure` when a required read fails. */
   extraParams?(guest: GuestSubject, options: Options, context: CallContext): Promise<CallParams<Parameter>>;
+  /** Returns the values of the placeholders in the call's path that are not options. Rejects like `extraParams`. */
+  pathValues?(
+    guest: GuestSubject,
+    options: Options,
+    context: CallContext,
+  ): Promise<Readonly<Record<string, string>>>;
 }
 
 /**
@@ -34,7 +40,7 @@ export interface GuestOperationHooks<Options, Parameter extends string>
  */
 export function guestOperation<Declarations extends OptionDeclarations, Parameter extends string>(
   declaration: GuestOperationDeclaration<Declarations, Parameter>,
-  { extraParams, ...hooks }: GuestOperationHooks<OptionsOf<Declarations>, Parameter> = {},
+  { extraParams, pathValues, ...hooks }: GuestOperationHooks<OptionsOf<Declarations>, Parameter> = {},
 ): Operation<GuestSubject, OptionsOf<Declarations>> {
   const { call, isCancellable = false, permission = guests.permission } = declaration;
   return {
@@ -48,7 +54,13 @@ export function guestOperation<Declarations extends OptionDeclarations, Paramete
     isInDesiredState: () => false,
     blocker: (guest) => applicabilityBlocker(declaration, guest),
     call: async (guest, options, context) =>
-      buildCall(call, guest, options, await extraParams?.(guest, options, context)),
+      buildCall(
+        call,
+        guest,
+        options,
+        await pathValues?.(guest, options, context),
+        await extraParams?.(guest, options, context),
+      ),
     ...hooks,
   };
 }
@@ -88,10 +100,11 @@ function buildCall<Declarations, Parameter extends string>(
   { method, isDelete, path, buildParams }: GuestCall<Declarations, Parameter>,
   guest: GuestSubject,
   options: OptionsOf<Declarations>,
+  pathValues: Readonly<Record<string, string>> | undefined,
   extraParams: CallParams<Parameter> | undefined,
 ): OperationCall {
   const { node, kind, vmid } = guest;
-  const optionValues: Readonly<Record<string, unknown>> = { ...options };
+  const optionValues: Readonly<Record<string, unknown>> = { ...options, ...pathValues };
   const resolvedPath = (typeof path === 'string' ? path : path[kind])
     .replace('{guest}', guestPath(node, kind, vmid))
     .replace('{node}', nodePath(node))

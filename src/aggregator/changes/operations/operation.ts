@@ -52,7 +52,7 @@ export interface CallContext {
   /** Reserves a free VMID until the step ends. */
   reserveVmid(requested?: number): Promise<number>;
   /** Stores what was decided for the call, where other steps and a recovery can read it. */
-  saveChoice(choice: Pick<SentRecord, 'claimedMacs' | 'remark'>): Promise<void>;
+  saveChoice(choice: Pick<SentRecord, 'claimedMacs' | 'remark' | 'replicationJob'>): Promise<void>;
 }
 
 /** The services available for the further calls of a step. */
@@ -69,7 +69,7 @@ export interface FollowUpContext extends TaskContext {
     /** Stores a progress message. Rejects if another process has taken over the run. */
     report(message: string): Promise<void>;
     /** Checks another operation as for a step of the same user, and returns why it is refused. */
-    findRefusal(name: OperationName, operation: Operation<Subject, unknown>): Promise<string | null>;
+    findRefusal(name: OperationName, options?: object): Promise<string | null>;
     /** Requests the deletion of a test copy in the user's name, and returns its ID. Rejects with `ChangeRejectedError`. */
     requestDeletion(guest: GuestAddress, reason: string): Promise<number>;
   } | null;
@@ -181,6 +181,8 @@ export interface Operation<Target extends Subject, Options> {
   readonly choices?: Readonly<
     Record<string, (subject: Target, context: ChoiceContext) => Promise<OptionChoices>>
   >;
+  /** Checks the result this many times less often, for work that takes minutes and has no task. */
+  readonly pollFactor?: number;
   /** How long it may take after Proxmox accepted it. Default: the task runner's timeout. */
   readonly timeoutMs?: number;
 }

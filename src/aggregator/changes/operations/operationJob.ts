@@ -51,6 +51,7 @@ const lostRacePattern = /^can't lock file|\bis locked \(|^(?:CT|VM) \d+ (?:alrea
 export class OperationJob<Target extends Subject, Options> implements TaskJob<ChangeResult> {
   readonly task: TaskQuery | null;
   readonly timeoutMs: number | undefined;
+  readonly pollFactor: number | undefined;
   readonly taskSearchTimeoutMs: number | undefined;
   readonly stopTask?: (upid: string) => Promise<unknown>;
   readonly #options: OperationJobOptions<Target, Options>;
@@ -66,6 +67,7 @@ export class OperationJob<Target extends Subject, Options> implements TaskJob<Ch
     const types = operation.taskTypes;
     this.task = types.length === 0 || node === null || vmid === null ? null : { node, vmid, types };
     this.timeoutMs = operation.timeoutMs;
+    this.pollFactor = operation.pollFactor;
     this.taskSearchTimeoutMs =
       jobOptions.isRecovery && operation.isIdempotent === true ? idempotentTaskSearchTimeoutMs : undefined;
     if (operation.isCancellable === true)

@@ -20,6 +20,12 @@ import type { NodeOperation, NodeOperationOptions } from '../../../contract/oper
 import type { OperationName } from '../../../contract/operate/operationNames.ts';
 import type { PveHaGroup, PveHaRule } from '../../../pve/haConfig.ts';
 import { backup } from './definitions/backup.ts';
+import {
+  disableReplication,
+  enableReplication,
+  scheduleReplication,
+  syncReplication,
+} from './definitions/changeReplication.ts';
 import { clone } from './definitions/clone.ts';
 import { configure } from './definitions/configure.ts';
 import { downloadOperation } from './definitions/download.ts';
@@ -38,6 +44,8 @@ import { migrate } from './definitions/migrate.ts';
 import { moveDisk } from './definitions/moveDisk.ts';
 import { rebootNode, shutDownNode, wakeNode } from './definitions/nodePower.ts';
 import { reboot, resume, shutdown, start, stop, suspend } from './definitions/power.ts';
+import { removeReplication, repairReplication } from './definitions/removeReplication.ts';
+import { replicate } from './definitions/replicate.ts';
 import { restore } from './definitions/restore.ts';
 import { revert } from './definitions/revert.ts';
 import { setPool } from './definitions/setPool.ts';
@@ -74,6 +82,13 @@ const guestTable: {
   clone,
   move_disk: moveDisk,
   grow_disk: growDisk,
+  replicate,
+  sync_replication: syncReplication,
+  schedule_replication: scheduleReplication,
+  enable_replication: enableReplication,
+  disable_replication: disableReplication,
+  repair_replication: repairReplication,
+  remove_replication: removeReplication,
 };
 
 const nodeTable: { readonly [Name in NodeOperation]: Operation<NodeSubject, NodeOperationOptions<Name>> } = {

@@ -8,6 +8,7 @@ import { isOperationName, operationOptionsSchema } from '../../../contract/opera
 import type { OperationStep, StepCheck } from '../../../contract/operate/operationRoutes.ts';
 import { toWireStep } from '../../../contract/operate/operationRoutes.ts';
 import type { OptionChoices } from '../../../contract/operate/optionChoices.ts';
+import type { ReplicationLog } from '../../../contract/operate/replicationLog.ts';
 import type {
   BackupList,
   BackupQuery,
@@ -54,6 +55,7 @@ import { executeOperationStep, recoverStep } from './operationStep.ts';
 import { operationStepMessages } from './operationStepMessages.ts';
 import { createOperationWork, type OperationWorkOptions } from './operationWork.ts';
 import { queueOperations } from './queueOperations.ts';
+import { readReplicationLog } from './replication/readReplicationLog.ts';
 import { guestSourceOf, requireValidReferences } from './stepReferences.ts';
 import { VmidAllocator } from './vmidAllocator.ts';
 
@@ -300,6 +302,11 @@ export class OperationService {
       'node_unknown',
       operationStepMessages.nodeUnknown({ cluster: cluster.key, node }),
     );
+  }
+
+  /** Reads the log of a replication job's last run. Rejects with a 404 or 502 {@link ChangeRejectedError}. */
+  replicationLog(cluster: IntentCluster, vmid: number, target: string): Promise<ReplicationLog> {
+    return mapReadErrors(cluster, readReplicationLog(cluster.api, vmid, target));
   }
 
   /** Lists the backups that can be restored. Rejects with a 502 {@link ChangeRejectedError} when the cluster cannot be read. */

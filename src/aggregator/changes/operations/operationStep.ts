@@ -22,6 +22,7 @@ import { taskRunnerMessages } from '../tasks/taskRunnerMessages.ts';
 import { type CheckOptions, checkStep, describeRefusal, type ParsedStep } from './checkStep.ts';
 import type { CallContext, FollowUpContext } from './operation.ts';
 import { OperationJob } from './operationJob.ts';
+import { operationByName } from './operationRegistry.ts';
 import { notSentResult, rejectedResult } from './operationResults.ts';
 import { formatProxmoxError } from './proxmoxErrorText.ts';
 import { type OperationCall, sendOperationCall } from './sendOperationCall.ts';
@@ -87,6 +88,7 @@ export async function executeOperationStep(
   return runAudited(item, auditFields, options, async (onTask, update) => {
     const { cluster, isStopped, isCancelled } = options;
     let upid: string | null = null;
+    let sentJson = item.sent_json;
     const context: TaskContext = {
       cluster,
       isStopped,
@@ -97,15 +99,16 @@ export async function executeOperationStep(
       },
     };
     const stepId = stepIdOf(item);
-    const result = await send({ ...step, stepId }, subject, decision, options, context, (record) =>
-      update({ sent_json: JSON.stringify(record) }),
-    );
+    const result = await send({ ...step, stepId }, subject, decision, options, context, (record) => {
+      sentJson = JSON.stringify(record);
+      return update({ sent_json: sentJson });
+    });
     if (step.operation.followUp === undefined) return result;
     const live = liveFollowUp(item, options, update);
     return step.operation.followUp(result, step.options, {
       ...options,
       ...context,
-      item: { ...item, upid },
+      item: { ...item, upid, sent_json: sentJson },
       stepId,
       live,
     });
@@ -127,9 +130,12 @@ function liveFollowUp(
       await options.assertOwnership();
       await update({ message, progress: null });
     },
-    async findRefusal(name, operation) {
+    async findRefusal(name, stepOptions = {}) {
       const subject = { vmid, node, name: null };
-      const result = await checkStep({ name, operation, options: {}, subject, expectedName: null }, options);
+      const result = await checkStep(
+        { name, operation: operationByName(name), options: stepOptions, subject, expectedName: null },
+        options,
+      );
       return 'subject' in result ? null : describeRefusal(result);
     },
     async requestDeletion(guest, reason) {

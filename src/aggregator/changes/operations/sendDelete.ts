@@ -3,12 +3,13 @@ import type { IntentCluster } from '../clusterAccess.ts';
 
 /** Sends the DELETE requests of operations, restricted to an allowlist. */
 
-/** The paths that operations may delete: snapshots, running tasks and HA configuration, but never a guest. */
+/** The paths that operations may delete: snapshots, running tasks, HA configuration and replication jobs, but never a guest. */
 const deletablePaths = [
   /^\/nodes\/[^/]+\/(?:qemu|lxc)\/\d+\/snapshot\/[^/?]+$/,
   /^\/nodes\/[^/]+\/tasks\/UPID[^/?]+$/,
   /^\/cluster\/ha\/resources\/(?:vm|ct):\d+$/,
   /^\/cluster\/ha\/(?:groups|rules)\/[^/?]+$/,
+  /^\/cluster\/replication\/\d+-\d+$/,
 ];
 
 /** Sends an allowed DELETE request and returns Proxmox's response. Rejects with `HttpFailure`. */

@@ -20,7 +20,10 @@ function guestCalls({ isDelete, path, parameters = [] }: GuestOperationDeclarati
   if (isDelete === true) return [];
   return (typeof path === 'string' ? [path] : Object.values(path)).map((template) => [
     new RegExp(
-      `^${template.replace('{guest}', '/nodes/[^/]+/(?:qemu|lxc)/\\d+').replace('{node}', '/nodes/[^/]+')}$`,
+      `^${template
+        .replace('{guest}', '/nodes/[^/]+/(?:qemu|lxc)/\\d+')
+        .replace('{node}', '/nodes/[^/]+')
+        .replace(/\{\w+\}/, '[^/?]+')}$`,
     ),
     parameters,
   ]);

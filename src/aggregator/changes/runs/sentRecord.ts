@@ -17,6 +17,8 @@ const sentRecordSchema = z.object({
   claimedMacs: z.array(z.string()).readonly().optional(),
   /** A sentence about a choice that was made for the call, which is added to a successful result. */
   remark: z.string().optional(),
+  /** The settings of the replication job that a repair removes and creates again. */
+  replicationJob: z.record(z.string(), z.union([z.string(), z.number()])).optional(),
   /** The guest that the step created, for the steps that depend on it. `lost`: it was gone when the step ended. */
   createdGuest: guestIdentitySchema.or(z.literal('lost')).optional(),
   /** The result of the outage check. If it was enforced and the call was sent, the caller had accepted the risks. */

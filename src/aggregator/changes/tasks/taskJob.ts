@@ -57,6 +57,8 @@ export interface TaskJob<Result extends object> {
   unverifiedResult(call: CallResult, reason: string): Result | PendingVerification;
   /** How long Proxmox may be unreachable, and how long the effect may lag behind the task. Default: that of the runner. */
   readonly timeoutMs?: number | undefined;
+  /** The pause between two verifications, in poll intervals. Default: 1. */
+  readonly pollFactor?: number | undefined;
   /** How long to look for the task of an unconfirmed call. Default: a few polls if `lost`, `maxStartDelayMs` if `interrupted`. */
   readonly taskSearchTimeoutMs?: number | undefined;
 }

@@ -248,7 +248,7 @@ export class TaskRunner {
       });
       if (result === 'progressing') sinceMs = clock.monotonicMs();
       else if (result !== 'pending') return result;
-      await this.pause(context);
+      await this.pause(context, job.pollFactor);
     }
   }
 

@@ -4,7 +4,11 @@ import { pveApi } from '../../../pve/api/pveApi.ts';
 import { fingerprintsByNode, type NodeCertificates } from '../../../pve/nodeCertificates.ts';
 import type { PvePermissions } from '../../../pve/permissions.ts';
 import { hasPrivilege } from '../../../pve/permissions.ts';
-import { missingOperationPrivileges, missingReadPrivileges } from '../model/missingPrivileges.ts';
+import {
+  missingOperationPrivileges,
+  missingOptionalPrivileges,
+  missingReadPrivileges,
+} from '../model/missingPrivileges.ts';
 import type { KnownMetadata } from '../model/recordInputs.ts';
 import { SlowPoller } from '../polling/slowPoller.ts';
 import type { Subject, SubjectContext, SubjectInputs } from '../subject.ts';
@@ -25,6 +29,7 @@ interface Privileges {
   readonly permissions: PvePermissions;
   readonly missingReadPrivileges: NonNullable<KnownMetadata['missingReadPrivileges']>;
   readonly missingPrivileges: readonly string[];
+  readonly missingOptionalPrivileges: readonly string[];
 }
 
 /** Tracks what access to a cluster depends on: the credential, its privileges, and the nodes' certificates. */
@@ -48,6 +53,7 @@ export class AccessSubject implements Subject {
           permissions,
           missingReadPrivileges: missingReadPrivileges(permissions),
           missingPrivileges: missingOperationPrivileges(permissions),
+          missingOptionalPrivileges: missingOptionalPrivileges(permissions),
         };
       },
     });
@@ -116,6 +122,7 @@ export class AccessSubject implements Subject {
       metadata: {
         missingReadPrivileges: this.#privileges.value?.missingReadPrivileges ?? null,
         missingPrivileges: this.#privileges.value?.missingPrivileges ?? [],
+        missingOptionalPrivileges: this.#privileges.value?.missingOptionalPrivileges ?? [],
         certificates: this.#certificates.value,
       },
     };

@@ -61,6 +61,9 @@ export function buildCluster(
     ...(context.metadata.failedStarts?.length ? { failedStarts: context.metadata.failedStarts } : {}),
     unexpectedStops: [...context.metadata.unexpectedStops],
     missingPrivileges: [...context.metadata.missingPrivileges],
+    ...(context.metadata.missingOptionalPrivileges.length > 0 && {
+      missingOptionalPrivileges: [...context.metadata.missingOptionalPrivileges],
+    }),
     unexplainedStops: [...context.metadata.unexplainedStops],
     taskListError: context.metadata.taskListError,
     missedStarts: [...context.metadata.missedStarts],

@@ -1,3 +1,4 @@
+import { optionalRoleOf } from '../../../contract/config/pveumCommands.ts';
 import type { HiddenDataKind, MissingPrivilege } from '../../../contract/model/missingPrivilege.ts';
 import { operationNames } from '../../../contract/operate/operationNames.ts';
 import { requiredPrivileges } from '../../../contract/operate/privileges.ts';
@@ -40,6 +41,15 @@ export function missingReadPrivileges(permissions: PvePermissions): MissingPrivi
  * of several privileges, they are listed only if all of them are missing.
  */
 export function missingOperationPrivileges(permissions: PvePermissions): string[] {
+  return findMissing(permissions).filter((privilege) => optionalRoleOf(privilege) === undefined);
+}
+
+/** Like {@link missingOperationPrivileges}, for the privileges of the optional roles. */
+export function missingOptionalPrivileges(permissions: PvePermissions): string[] {
+  return findMissing(permissions).filter((privilege) => optionalRoleOf(privilege) !== undefined);
+}
+
+function findMissing(permissions: PvePermissions): string[] {
   const required = operationNames.flatMap((operation) =>
     requiredPrivileges(operation, { vmid: null, node: null }),
   );

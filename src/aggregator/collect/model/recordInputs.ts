@@ -21,6 +21,7 @@ export interface KnownMetadata {
   readonly missingReadPrivileges: readonly MissingPrivilege[] | null;
   /** The privileges that the credential lacks for operations. */
   readonly missingPrivileges: readonly string[];
+  readonly missingOptionalPrivileges: readonly string[];
   readonly certificates: {
     /** The fingerprint of the cluster's CA. */
     readonly caFingerprint: string | null;
@@ -45,6 +46,7 @@ export interface KnownMetadata {
 export const emptyMetadata: KnownMetadata = {
   missingReadPrivileges: null,
   missingPrivileges: [],
+  missingOptionalPrivileges: [],
   certificates: null,
   failedBackups: null,
   backups: null,

@@ -29,7 +29,9 @@ type SavedReplication = z.infer<typeof savedReplicationSchema>;
 type Context = Pick<SubjectContext, 'get' | 'clock' | 'changed' | 'publishNow' | 'internalError'>;
 
 /** Healthy jobs rarely change. Proxmox runs the due ones once a minute, so a problem can end that often. */
-const intervalsMs = { healthy: 5 * 60_000, withProblem: 60_000, retryDue: 30_000 };
+const intervalsMs = { healthy: 5 * 60_000, withProblem: 60_000, retryDue: 30_000, edited: 10_000 };
+/** The scheduler acts on an edit at the next full minute. A job that it has started is followed until it ends. */
+const editWatchMs = 3 * 60_000;
 /** The delay after a node first fails to report its states. It doubles up to the interval. */
 const statesRetryMs = 15_000;
 /** How often all guests are visited while none is watched, as in most large clusters. */
@@ -55,6 +57,7 @@ export class ReplicationSubject implements Subject<SavedReplication> {
   #replicas: ReadonlyMap<number, readonly Replica[]> | null = null;
   #idleUntilMs = 0;
   #isEnabled = false;
+  #editedAtMs = Number.NEGATIVE_INFINITY;
   #requestedAtMs = Number.NEGATIVE_INFINITY;
   /** The facts that the last read was based on. A new one calls for another read. */
   #coveredFacts: ReadonlySet<string> = new Set();
@@ -124,6 +127,12 @@ export class ReplicationSubject implements Subject<SavedReplication> {
       this.#context.publishNow();
   }
 
+  /** Follows the jobs closely, because the aggregator has just edited or started one. */
+  recordEdit(): void {
+    this.#editedAtMs = this.#context.clock.monotonicMs();
+    this.invalidate();
+  }
+
   invalidate(): void {
     if (this.#poller.isStarted) void this.#poller.pollNow();
   }
@@ -185,6 +194,17 @@ export class ReplicationSubject implements Subject<SavedReplication> {
 
   #intervalMs(): number {
     const { jobs = [], failovers = [], unreplicatedVmids = [] } = this.#known.record ?? {};
+    const monotonicMs = this.#context.clock.monotonicMs();
+    if (monotonicMs - this.#editedAtMs < editWatchMs) {
+      if (
+        jobs.some(
+          ({ runningSinceMs, lastSyncMs, failCount }) =>
+            runningSinceMs !== null && (lastSyncMs === null || failCount),
+        )
+      )
+        this.#editedAtMs = monotonicMs;
+      return intervalsMs.edited;
+    }
     const failing = jobs.filter((job) => hasJobFailed(job) && this.#layout.isOnline(job.target));
     const soonMs = this.#context.clock.now() + intervalsMs.retryDue;
     if (failing.some(({ nextSyncMs }) => nextSyncMs !== null && nextSyncMs < soonMs))

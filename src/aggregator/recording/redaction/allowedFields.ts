@@ -77,7 +77,7 @@ const storageUsage: AllowedFields = {
   storage: 'storage',
 };
 const guestStatus: AllowedFields = {
-  plain: `vmid status qmpstatus lock template ha managed uptime cpu cpus mem maxmem maxdisk balloon pressurecpusome
+  plain: `vmid status qmpstatus lock template ha managed uptime cpu cpus mem maxmem disk maxdisk balloon pressurecpusome
     pressureiosome pressurememorysome`,
   version: 'running-machine running-qemu',
   guest: 'name',
@@ -115,6 +115,7 @@ export const allowedFields: Readonly<Record<keyof typeof pveApi, AllowedFields |
     opaque: 'script',
   },
   replicationJobs: replication,
+  replicationJob: null,
   pools: null,
   mappings: { plain: 'map live-migration-capable', name: 'id' },
 

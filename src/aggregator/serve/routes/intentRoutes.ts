@@ -159,6 +159,13 @@ export function registerIntentRoutes(registrar: RouteRegistrar, options: IntentR
   );
 
   registrar.route(
+    operationRoutes.replicationLog,
+    translateErrors(async ({ params }, request) =>
+      intent.operate.replicationLog(clusterOf(params, request), params.vmid, params.target),
+    ),
+  );
+
+  registrar.route(
     operationRoutes.backups,
     translateErrors(async ({ params, query }, request) =>
       intent.operate.backups(clusterOf(params, request), query),

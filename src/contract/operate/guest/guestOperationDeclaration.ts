@@ -13,8 +13,8 @@ export interface CallTarget {
   readonly status: string | null;
 }
 
-/** Path template of a call. `{guest}` and `{node}` are the guest's and node's paths; other placeholders are options. */
-export type GuestCallPath = `{${'guest' | 'node'}}/${string}` | '/pools';
+/** Path template of a call. `{guest}` and `{node}` are the guest's and node's paths; other placeholders are options, or come from the operation's live checks. */
+export type GuestCallPath = `{${'guest' | 'node'}}/${string}` | `/cluster/${string}` | '/pools';
 
 /** The Proxmox API call that performs an operation. */
 export interface GuestCall<Declarations, Parameter extends string> {
@@ -90,6 +90,8 @@ export interface GuestOperationDeclaration<
   readonly permission?: Permission;
   /** The token needs one of these Proxmox privileges on the guest. */
   readonly privileges: readonly string[];
+  /** Another path on which those privileges are sufficient. */
+  readonly otherPrivilegePath?: string;
   /** Whether several guests are processed in descending VMID order, because dependencies usually have lower VMIDs. */
   readonly runsInReverseOrder?: true;
 

@@ -6,6 +6,15 @@ import type { GuestOperationDeclaration } from './guestOperationDeclaration.ts';
 import { migrate } from './migrate.ts';
 import { moveDisk } from './moveDisk.ts';
 import { reboot, reset, resume, shutdown, start, stop, suspend } from './power.ts';
+import {
+  disableReplication,
+  enableReplication,
+  removeReplication,
+  repairReplication,
+  replicate,
+  scheduleReplication,
+  syncReplication,
+} from './replication.ts';
 import { revert } from './revert.ts';
 import { setPool } from './setPool.ts';
 import { deleteSnapshot, snapshot } from './snapshots.ts';
@@ -28,6 +37,13 @@ export const guestOperations = {
   clone,
   move_disk: moveDisk,
   grow_disk: growDisk,
+  replicate,
+  sync_replication: syncReplication,
+  schedule_replication: scheduleReplication,
+  enable_replication: enableReplication,
+  disable_replication: disableReplication,
+  repair_replication: repairReplication,
+  remove_replication: removeReplication,
 } as const satisfies Readonly<Record<string, GuestOperationDeclaration>>;
 
 export type GuestOperation = keyof typeof guestOperations;

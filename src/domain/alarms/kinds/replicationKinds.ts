@@ -30,7 +30,9 @@ export const replicationKinds = {
     name: 'Replication failed',
     description: 'The last attempt of a replication job failed.',
     severities: ['warning'],
-    remedy: remedy.command('Fix the cause that the alarm quotes.', 'pvesr status'),
+    remedy: remedy.operation(
+      'Fix the cause that the alarm quotes, and sync now. Repair a job that has no common snapshot.',
+    ),
     area: 'replication',
     order: 320,
     outageRole: 'sideEffect',
@@ -74,7 +76,7 @@ export const replicationKinds = {
     description:
       'Proxmox reports no next sync, and the schedule cannot be interpreted or never triggers again.',
     severities: ['warning'],
-    remedy: remedy.step('Correct the schedule of the job.'),
+    remedy: remedy.operation('Change the schedule of the job.'),
     area: 'replication',
     order: 390,
     outageRole: 'independent',
@@ -88,7 +90,7 @@ export const replicationKinds = {
     description:
       'The replication job of an HA guest is disabled, so HA may restart the guest from an outdated replica.',
     severities: ['warning'],
-    remedy: remedy.step('Enable the job.'),
+    remedy: remedy.operation('Enable the job.'),
     area: 'replication',
     order: 400,
     outageRole: 'independent',
@@ -117,7 +119,7 @@ export const replicationKinds = {
     shortLabel: 'Not replicated',
     description: 'The last replication job of an HA guest with local disks was removed.',
     severities: ['warning'],
-    remedy: remedy.step('Create a replication job for the guest.'),
+    remedy: remedy.operation('Replicate the guest again.'),
     area: 'replication',
     order: 405,
     outageRole: 'independent',
@@ -131,7 +133,7 @@ export const replicationKinds = {
     shortLabel: 'Older data',
     description: 'A guest failed over to its replica, and its former node still has newer data.',
     severities: ['warning'],
-    remedy: remedy.step(
+    remedy: remedy.operation(
       'To keep the newer data, disable the job before the former node returns, and copy its volumes.',
     ),
     area: 'replication',

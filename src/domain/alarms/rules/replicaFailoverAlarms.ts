@@ -8,13 +8,18 @@ import { nameText } from '../../text/labels.ts';
 import { type Alarm, type AlarmDetails, clusterAlarm } from '../alarm.ts';
 import type { AlarmContext } from '../alarmContext.ts';
 import { alarmIdOf } from '../alarmIds.ts';
+import { alarmMessages } from '../alarmMessages.ts';
 import { guestsWithVmids } from '../guestNames.ts';
 import { replicaFailoverMessages as messages } from './replicaFailoverMessages.ts';
 import { describeReplicas } from './replicaText.ts';
+import { jobButtons } from './replicationButtons.ts';
 
 const maxCommands = 8;
 
-type Description = Pick<AlarmDetails, 'kind' | 'condition' | 'impact' | 'explanation' | 'nextStep'>;
+type Description = Pick<
+  AlarmDetails,
+  'kind' | 'condition' | 'impact' | 'explanation' | 'nextStep' | 'actions'
+>;
 
 /** Returns an alarm for each failed node that holds newer data than its former guests, and for each that has lost it. */
 export function replicaFailoverAlarms(input: AlarmContext): Alarm[] {
@@ -68,13 +73,15 @@ function toAlarms(
 function describeNewerData(
   from: string,
   failovers: readonly ReplicaFailover[],
-  { source, entry }: AlarmContext,
+  input: AlarmContext,
 ): Description {
+  const { source, entry } = input;
   const node = nameText(from);
   const atRisk = failovers.filter(({ newerData }) => newerData === 'atRisk');
-  const ids = (entry.record.replication?.jobs ?? [])
-    .filter((job) => job.target === from && atRisk.some(({ vmid }) => vmid === job.vmid))
-    .map(({ jobId }) => jobId);
+  const jobs = (entry.record.replication?.jobs ?? []).filter(
+    (job) => job.target === from && atRisk.some(({ vmid }) => vmid === job.vmid),
+  );
+  const ids = jobs.map(({ jobId }) => jobId);
   const risk = source.isOffline(entry.id, from)
     ? messages.overwrittenOnReturn({ node })
     : messages.overwrittenSoon();
@@ -87,6 +94,9 @@ function describeNewerData(
       : messages.disableManyJobs();
   return {
     kind: 'replicaFailover',
+    actions: jobButtons(input, 'disable_replication', jobs).map((button) =>
+      button.action.kind === 'operate' ? { ...button, label: alarmMessages.keepNewerData() } : button,
+    ),
     condition: messages.failedOver.message({ count: failovers.length }),
     impact: messages.newerDataOn.message({ node }),
     explanation: joinSentences(messages.newerData({ node }), ids.length > 0 ? risk : messages.kept()),

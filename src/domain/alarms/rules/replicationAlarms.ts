@@ -6,8 +6,10 @@ import { holdsNewerData, jobsWithProblems, noReplication } from '../../../contra
 import { formatReplicationError, hasDiverged } from '../../../contract/model/storage/replicationError.ts';
 import type { ReplicationJob } from '../../../contract/model/storage/replicationJob.ts';
 import { hasJobFailed } from '../../../contract/model/storage/replicationJobState.ts';
+import type { ActionButton } from '../../../contract/pageElements.ts';
 import type { StateLabel } from '../../states/states.ts';
 import { nameText } from '../../text/labels.ts';
+import { operationButton } from '../../text/operationButtons.ts';
 import { type Alarm, clusterAlarm } from '../alarm.ts';
 import type { AlarmContext } from '../alarmContext.ts';
 import { alarmIdOf } from '../alarmIds.ts';
@@ -15,6 +17,7 @@ import type { AlarmKind } from '../alarmKinds.ts';
 import { guestsWithVmids } from '../guestNames.ts';
 import { dataProtectionAlarmMessages as messages } from './dataProtectionAlarmMessages.ts';
 import { isExcusedByRestart } from './failedNodes.ts';
+import { jobButtons, logButtons } from './replicationButtons.ts';
 
 /** The alarm rules for storage replication jobs. */
 
@@ -28,6 +31,7 @@ interface Description {
   readonly risk: readonly string[];
   readonly cause: string | null;
   readonly nextStep: string;
+  readonly actions?: readonly ActionButton[];
 }
 
 /** Returns one alarm per target node and problem of replication jobs. An offline target has its own alarm. */
@@ -53,6 +57,18 @@ export function replicationAlarms(input: AlarmContext): Alarm[] {
       condition: messages.failed,
       cause: describeCauses(jobs),
       nextStep: describeRepair(input, jobs),
+      actions: [
+        ...jobButtons(
+          input,
+          'repair_replication',
+          jobs.filter((job) => hasDiverged(job) && repairable.includes(job)),
+        ),
+        ...jobButtons(
+          input,
+          'sync_replication',
+          jobs.filter((job) => !hasDiverged(job) && repairable.includes(job)),
+        ),
+      ],
     })),
     ...alarmsByTarget(input, jobsWithProblem('stalled'), (jobs) => ({
       kind: 'replicationStalled',
@@ -79,6 +95,7 @@ export function replicationAlarms(input: AlarmContext): Alarm[] {
       condition: messages.replicationNotScheduled,
       cause: messages.noNextSync(),
       nextStep: messages.noNextSyncNextStep(),
+      actions: jobButtons(input, 'schedule_replication', jobs),
     })),
     ...alarmsByTarget(input, jobsWithProblem('neverCompleted'), (jobs) => {
       const isRunning = jobs.some(({ runningSinceMs }) => runningSinceMs !== null);
@@ -90,12 +107,13 @@ export function replicationAlarms(input: AlarmContext): Alarm[] {
         nextStep: isRunning ? messages.firstSyncNextStep() : messages.schedulerNextStep(),
       };
     }),
-    ...alarmsByTarget(input, disabled, () => ({
+    ...alarmsByTarget(input, disabled, (jobs) => ({
       kind: 'replicationDisabled',
       risk: [messages.disabledRisk()],
       condition: messages.replicationDisabled,
       cause: null,
       nextStep: messages.replicationDisabledNextStep(),
+      actions: jobButtons(input, 'enable_replication', jobs),
     })),
   ];
 }
@@ -109,7 +127,7 @@ function alarmsByTarget(
   const targets = new Set(allJobs.map(({ target }) => target));
   return [...targets].map((target) => {
     const jobs = allJobs.filter((job) => job.target === target);
-    const { kind, condition, risk, cause, nextStep } = describe(jobs);
+    const { kind, condition, risk, cause, nextStep, actions = [] } = describe(jobs);
     return clusterAlarm(entry, {
       kind,
       id: alarmIdOf(kind, entry.id, target),
@@ -121,6 +139,7 @@ function alarmsByTarget(
       impact: messages.notReplicated.message({ count: jobs.length }),
       explanation: [...risk, ...(cause === null ? [] : [cause])].join(' '),
       nextStep,
+      actions: [...actions, ...logButtons(input, jobs)],
       guests: guestsWithVmids(
         input,
         jobs.map(({ vmid }) => vmid),
@@ -148,6 +167,13 @@ function removedJobAlarms(input: AlarmContext): Alarm[] {
       explanation: messages.replicationRemoved({ count: guests.length }),
       nextStep: messages.replicationRemovedNextStep(),
       guests,
+      // Guests on different nodes need different targets.
+      actions: [
+        operationButton(
+          'replicate',
+          guests.slice(0, 1).map(({ id }) => id),
+        ),
+      ],
       headlineIncludesGuest: true,
     }),
   ];

@@ -18,6 +18,6 @@ export function startServiceButtons(nodeId: string, service: string): ActionButt
     ...(isStartableService(service)
       ? [{ ...presetButton('start_service', [nodeId], { service }), label }]
       : []),
-    ...commandButtons(nodeId, command, alarmMessages.showStartCommand()),
+    ...commandButtons(nodeId, command, alarmMessages.runAsRoot()),
   ];
 }

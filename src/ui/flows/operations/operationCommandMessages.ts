@@ -73,6 +73,8 @@ export const operationCommandMessages = defineMessages('operationCommand', {
   locked: '{guest} is locked ({lock})',
   unlockAdvice: 'Unlock the guest only if no task is running on it.',
   startServiceTitle: 'Start {service} on {node}',
+  replicationLogName: 'Replication {job}',
+  jobHasNotRun: 'The job has not run on this node yet.',
   runAsRoot: 'Run this command as root on {node}',
   copyCommand: 'Copy',
   commandTerminalName: 'root@{node}',

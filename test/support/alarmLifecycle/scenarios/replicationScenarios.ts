@@ -100,6 +100,7 @@ export const replicationScenarios: ScenariosOf<typeof replicationKinds> = {
     ...aboutJob,
     harmless: [sync('timeout'), sync()],
     fault: sync('out of space'),
+    remedy: { before: ({ actualState }) => delete actualState.replications[0]?.fault },
     worse: { 'the source fails': powerOff(1) },
   },
   replicationStalled: {
@@ -112,12 +113,17 @@ export const replicationScenarios: ScenariosOf<typeof replicationKinds> = {
     ...aboutJob,
     harmless: reportJob({ schedule: 'sat 02:00', next_sync: 0 }),
     fault: reportJob({ schedule: '2020-01-01', next_sync: 0 }),
+    remedy: {
+      options: { schedule: '*/5' },
+      after: ({ responseEdits }) => responseEdits.clear(),
+    },
   },
   replicationDisabled: {
     ...aboutJob,
     site: { ...aboutJob.site, ha: 2 },
     harmless: reportJob({ disable: 0 }),
-    fault: [reportJob({ disable: 1 }), skipSettleTime],
+    fault: [setJob({ isDisabled: true }), skipSettleTime],
+    recovery: [setJob({ isDisabled: false }), sync()],
     evidence: ['replicationJobs'],
     move: rename(101),
     worse: nodeFailure,
@@ -137,9 +143,21 @@ export const replicationScenarios: ScenariosOf<typeof replicationKinds> = {
     move: rename(101),
     worse: nodeFailure,
     recovery: addJob,
+    remedy: {
+      // Proxmox deletes the replica with its job.
+      before: ({ actualState: { volumes } }) => {
+        for (const volume of volumes.listByGuest(101)) if (volume.node === 'sim-n03') volumes.free(volume);
+      },
+      options: { target: 'sim-n03' },
+    },
     removal: removeFromHa(101),
   },
-  replicaFailover: { ...aboutFailover, fault: failOver, recovery: overwrite },
+  replicaFailover: {
+    ...aboutFailover,
+    fault: failOver,
+    recovery: overwrite,
+    remedy: { fault: [powerOff(1), wait(4 * minuteMs)], after: [powerOn(1), wait(3 * minuteMs), overwrite] },
+  },
   failoverDataLost: { ...aboutFailover, fault: [failOver, overwrite], recovery: skipTime(dayMs) },
   replicationIncomplete: {
     ...aboutJob,

@@ -56,20 +56,29 @@ describe('the ability to destroy a guest', () => {
     });
     // When you add an operation, check here that its call cannot destroy, overwrite or roll back a guest.
     assert.deepEqual(calls.sort(), [
+      '/cluster/replication id type target schedule rate comment',
+      '/cluster/replication/{job} disable digest',
+      '/cluster/replication/{job} disable digest',
+      '/cluster/replication/{job} schedule digest',
       // `delete` removes the guest from the pool.
       '/pools poolid vms allow-move delete',
+      // Repairing and removing a job are refused if its replica may be the only or the newest copy.
+      'removes /cluster/replication/{job}',
+      'removes /cluster/replication/{job}',
       'removes {guest}/snapshot/{name}',
       '{guest}/clone newid name hostname full pool storage',
       '{guest}/config revert',
       '{guest}/migrate target online restart with-local-disks with-conntrack-state targetstorage target-storage',
       // Deletes the source disk after copying it.
       '{guest}/move_disk {guest}/move_volume disk volume storage delete',
+      '{guest}/resize disk size',
       '{guest}/snapshot snapname description vmstate',
       ...['reboot', 'reset', 'resume', 'shutdown timeout', 'start'].map(
         (operation) => `{guest}/status/${operation}`,
       ),
       '{guest}/status/stop overrule-shutdown',
       '{guest}/status/suspend',
+      '{node}/replication/{job}/schedule_now',
       '{node}/vzdump vmid storage mode remove protected compress',
     ]);
     const cluster = new FakeCluster();

@@ -27,6 +27,7 @@ describe('capacity alarms', () => {
       buildStorage('ceph', { node: null, usedRatio: 0.91 }),
       buildStorage('local-zfs', { usedRatio: 0.4 }),
       buildStorage('local-zfs', { node: 'pve3', usedRatio: 0.99 }),
+      buildStorage('spare', { node: 'pve3', nodes: ['pve3'], content: ['images'], usedRatio: 0.1 }),
     ];
     const guests = [102, 103].map((vmid) => buildGuest(vmid, { node: 'pve3', localResources: onLocal }));
     await fixture.change({}, { storages, guests });

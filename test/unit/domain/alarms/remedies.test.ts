@@ -56,7 +56,7 @@ describe('actions of an alarm', () => {
     const node = 'node:c0.prod/pve2';
     const [alarm] = fixture.alarms();
     assert.equal(alarm?.kind, 'nodeExhausted');
-    assert.deepEqual(actionsOf(alarm), [`migrate ${node}`, 'drain']);
+    assert.deepEqual(actionsOf(alarm), [`migrate ${node}`, 'drain', 'nodeCommand']);
 
     const buttons = () =>
       alarmButtons(fixture.model, alarm).map(({ label, disabledReason }) => [label, disabledReason]);
@@ -74,6 +74,7 @@ describe('actions of an alarm', () => {
     assert.deepEqual(buttons(), [
       [alarmMessages.migrateGuest(), reason],
       [operationLabelMessages.drainNode(), reason],
+      [operationLabelMessages.diagnose(), undefined],
       [commonMessages.acknowledge(), undefined],
       [alarmViewMessages.silence(), undefined],
     ]);
@@ -86,7 +87,7 @@ describe('actions of an alarm', () => {
     await fixture.change({ quorum: { state: 'notQuorate', votes: 1 } }, { nodes: away });
     const [alarm] = fixture.alarms();
     assert.equal(alarm?.kind, 'quorumLost');
-    assert.deepEqual(actionsOf(alarm), ['wake_node node:c0.prod/pve2 node:c0.prod/pve3']);
+    assert.deepEqual(actionsOf(alarm), ['wake_node node:c0.prod/pve2 node:c0.prod/pve3', 'nodeCommand']);
     fixture.close();
   });
 
@@ -96,7 +97,7 @@ describe('actions of an alarm', () => {
     const stuck = buildResource(102, { state: 'recovery', node: 'pve1', stateSinceMs: 0 });
     await fixture.change({}, { rules, resources: [stuck] });
     const alarm = fixture.alarms().find(({ kind }) => kind === 'resourceStuck');
-    assert.deepEqual(actionsOf(alarm), ['open', 'change_ha_rule rule:c0.prod/dongle']);
+    assert.deepEqual(actionsOf(alarm), ['open', 'change_ha_rule rule:c0.prod/dongle', 'nodeCommand']);
     fixture.close();
   });
 

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { meSchema } from '../../../../src/contract/intent/identity.ts';
+import { declarationOf, isGuestOperation } from '../../../../src/contract/operate/guest/guestOperations.ts';
 import type { OperationName } from '../../../../src/contract/operate/operationNames.ts';
 import type { ActionButton } from '../../../../src/contract/pageElements.ts';
 import { operationButton } from '../../../../src/domain/text/operationButtons.ts';
@@ -58,14 +59,19 @@ describe('the buttons of a guest', () => {
     model.setPermissions('demo', permissions);
     return [model, guestId, guest] as const;
   }
-  const buttons = (...args: Parameters<typeof setUp>) => describeButtons(guestButtons(...setUp(...args)));
+  const editsJob = ({ action }: ActionButton) =>
+    action.kind === 'operate' &&
+    isGuestOperation(action.operation) &&
+    declarationOf(action.operation).permission === 'manage_jobs';
+  const buttons = (...args: Parameters<typeof setUp>) =>
+    describeButtons(guestButtons(...setUp(...args)).filter((button) => !editsJob(button)));
   const noQuorum = { clusters: [buildCluster('prod', { quorum: { state: 'notQuorate' } })] };
 
   it("are disabled with a reason if they do not apply to the guest's state", () => {
     assert.deepEqual(buttons({ status: 'running', haManaged: 'notManaged' }), [
       ...disabled(hasStatus('running'), 'start'),
       ...enabled('shutdown', 'reboot', 'stop', 'suspend', 'reset', 'migrate', 'snapshot'),
-      ...enabled('delete_snapshot', 'revert', 'set_pool', 'backup', 'clone', 'move_disk'),
+      ...enabled('delete_snapshot', 'revert', 'set_pool', 'backup', 'clone', 'move_disk', 'grow_disk'),
     ]);
     assert.deepEqual(buttons({ status: 'paused' }).slice(0, 2), [
       ...enabled('resume'),
@@ -91,7 +97,7 @@ describe('the buttons of a guest', () => {
       ...disabled(locked, 'shutdown', 'reboot', 'stop', 'suspend', 'reset', 'migrate', 'snapshot'),
       ...disabled(locked, 'delete_snapshot', 'revert'),
       ...enabled('set_pool'),
-      ...disabled(locked, 'backup', 'clone', 'move_disk'),
+      ...disabled(locked, 'backup', 'clone', 'move_disk', 'grow_disk'),
     ]);
     assert.deepEqual(buttons({ status: 'stopped', lock: 'suspended' }).slice(0, 1), enabled('start'));
     assert.deepEqual(
@@ -109,11 +115,25 @@ describe('the buttons of a guest', () => {
       { status: 'unknown', haManaged: 'managed' },
       { nodes: [buildNode('pve1', { online: false })] },
     );
-    const all = [...guestButtons(...offline), ...guestHaButtons(...offline)];
+    const all = [
+      ...guestButtons(...offline).filter((button) => !editsJob(button)),
+      ...guestHaButtons(...offline),
+    ];
     assert.deepEqual(
       describeButtons(all).filter((label) => !label.endsWith(availabilityMessages.guestNodeOffline())),
       enabled('set_ha_state', 'remove_from_ha'),
     );
+  });
+
+  it('edit jobs only with that permission and the optional role of the token', () => {
+    const isEnabled = (permissions: string[], missingOptionalPrivileges: string[]) => {
+      const clusters = [buildCluster('prod', { missingOptionalPrivileges })];
+      const jobButtons = guestButtons(...setUp({}, { clusters }, snapshot({ permissions }))).filter(editsJob);
+      return [...new Set(jobButtons.map(({ disabledReason }) => disabledReason == null))];
+    };
+    assert.deepEqual(isEnabled(['manage_jobs'], []), [true]);
+    assert.deepEqual(isEnabled(all, []), [false]);
+    assert.deepEqual(isEnabled(['manage_jobs'], ['Datastore.Allocate', 'VM.Replicate']), [false]);
   });
 
   it('show the reason when all of them are disabled', () => {
@@ -164,6 +184,7 @@ describe('the buttons of a guest', () => {
       'backup',
       'clone',
       'move_disk',
+      'grow_disk',
     );
     assert.deepEqual(reasons('guest:demo.prod/150', snapshot()), [
       availabilityMessages.someUnavailable({ commands, reason: locked }),

@@ -8,8 +8,7 @@ import { connectedNics, startRefusal } from '../../restore/copySafety.ts';
 import { memoryBlocker } from '../../restore/testRestoreFindings.ts';
 import { testRestoreMessages as messages } from '../../restore/testRestoreMessages.ts';
 import { start } from '../definitions/power.ts';
-import type { FollowUpContext, Operation } from '../operation.ts';
-import type { Subject } from '../subject.ts';
+import type { FollowUpContext } from '../operation.ts';
 import { type CopyState, TestAbortedError, type TestCopy } from './testCopy.ts';
 
 /** Disconnects a restored copy, starts it if that is safe, and watches it boot. */
@@ -83,7 +82,7 @@ async function findObstacle(
   if ((await isCancelled?.()) === true) return messages.canceled();
   const reason =
     (await memoryBlocker(new ClusterProbe(cluster.api), guest.node, guest.kind, settings))?.message ??
-    (await live.findRefusal('start', start as unknown as Operation<Subject, unknown>));
+    (await live.findRefusal('start'));
   return reason === null ? null : messages.stepFailed({ reason });
 }
 

@@ -13,10 +13,9 @@ import { connectedNics } from '../../restore/copySafety.ts';
 import { findMissingImages } from '../../restore/missingFiles.ts';
 import { copyMarks } from '../../restore/testRestoreFindings.ts';
 import { testRestoreMessages as messages } from '../../restore/testRestoreMessages.ts';
-import { unsentRecord } from '../../runs/sentRecord.ts';
+import { runFurtherCall } from '../furtherCall.ts';
 import { type GuestSubject, readGuestSubject } from '../guestSubject.ts';
 import type { FollowUpContext, Operation } from '../operation.ts';
-import { OperationJob } from '../operationJob.ts';
 import { sendOperationCall } from '../sendOperationCall.ts';
 
 /** Reads and changes the copy of one test restore. No call is sent to a guest that lacks the ID of this test. */
@@ -109,32 +108,8 @@ export class TestCopy {
     operation: Operation<GuestSubject, Options>,
     options: Options,
   ): Promise<ChangeResult> {
-    const { cluster, clock, taskRunner, stepId, isStopped, onTask } = this.#context;
-    const unsupported = () => Promise.reject(new Error('A power operation creates no guest'));
-    const call = await operation.call(guest, options, {
-      api: cluster.api,
-      stepId,
-      reserveVmid: unsupported,
-      saveChoice: unsupported,
-    });
     await this.#requireWrites();
-    let record = { ...unsentRecord, statusBefore: guest.status };
-    const context = { cluster, isStopped, onTask };
-    const job = new OperationJob({
-      operation,
-      options,
-      subject: guest,
-      clock,
-      context,
-      record: () => record,
-      isRecovery: false,
-    });
-    return taskRunner.run(job, () => sendOperationCall(cluster, call), {
-      ...context,
-      async onSending(sent) {
-        record = { ...record, ...sent };
-      },
-    });
+    return runFurtherCall(this.#context, guest, operation, options);
   }
 
   async #readAnyGuest(): Promise<CopyState | null> {

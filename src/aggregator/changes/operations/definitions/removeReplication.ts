@@ -1,0 +1,145 @@
+import { joinSentences } from '../../../../base/text.ts';
+import { guestLabel } from '../../../../contract/guestName.ts';
+import * as declarations from '../../../../contract/operate/guest/replication.ts';
+import { HttpFailure } from '../../../../http/httpFailure.ts';
+import { pveApi } from '../../../../pve/api/pveApi.ts';
+import { type ChangeResult, changeResult } from '../../changeResult.ts';
+import type { ClusterApi } from '../../clusterAccess.ts';
+import { ClusterProbe } from '../../probe/clusterProbe.ts';
+import { parseSentRecord } from '../../runs/sentRecord.ts';
+import { runFurtherCall } from '../furtherCall.ts';
+import { guestOperation } from '../guestOperation.ts';
+import { type GuestSubject, readGuestSubject } from '../guestSubject.ts';
+import type { FollowUpContext, SentOperation, StepBlocker } from '../operation.ts';
+import { unknownResult } from '../operationResults.ts';
+import { failure, findRunFailure, waitsForScheduler } from '../replication/followSync.ts';
+import { checkJob, findJob, listJobTargets, requireJob, targetBlocker } from '../replication/guestJobs.ts';
+import { replicationStepMessages as messages } from '../replication/replicationStepMessages.ts';
+import { findReplicaRisk, planReplica } from '../replication/replicaVolumes.ts';
+import { replicate } from './replicate.ts';
+
+/** The operations that delete a replica. Both are refused if it may be the only or the newest copy. */
+
+interface Options {
+  readonly target: string;
+}
+
+async function removalBlocker(
+  guest: GuestSubject,
+  { target }: Options,
+  api: ClusterApi,
+): Promise<StepBlocker | null> {
+  const probe = new ClusterProbe(api);
+  const checked = await checkJob(api, guest, target);
+  if ('code' in checked) return checked;
+  const blocker = await targetBlocker(probe, target);
+  if (blocker !== null) return blocker;
+  const risk = await findReplicaRisk(probe, guest, checked.job);
+  return risk === null
+    ? null
+    : { code: 'approval_required', message: joinSentences(risk, messages.approvalRequired()) };
+}
+
+/** @param describe says what will change */
+function notesOf(describe: (params: { guest: string; job: string; target: string }) => string) {
+  return async (guest: GuestSubject, api: ClusterApi, options: Options | undefined): Promise<string[]> => {
+    const job = options && (await findJob(api, guest, options.target));
+    return job === undefined ? [] : [describe({ guest: guestLabel(guest), job: job.id, target: job.target })];
+  };
+}
+
+const removalHooks = {
+  ...waitsForScheduler,
+  choices: { target: listJobTargets },
+  // The call only marks the job. Its node removes it at the next full minute.
+  async findFailure(guest: GuestSubject, { target }: Options, api: ClusterApi, sent: SentOperation) {
+    const job = await findJob(api, guest, target);
+    if (job === undefined) return null;
+    return job.remove_job === null
+      ? failure(messages.notMarked({ job: job.id }))
+      : findRunFailure(api, guest, job, sent, messages.removalFailed);
+  },
+  recoveryHint: (_guest: GuestSubject, _options: Options, { isConfirmed }: SentOperation) =>
+    isConfirmed ? messages.removalPending() : null,
+};
+
+export const removeReplication = guestOperation(declarations.removeReplication, {
+  ...removalHooks,
+  notes: notesOf(messages.willRemove),
+  blocker: removalBlocker,
+  isInDesiredState: async (guest, { target }, api) => (await findJob(api, guest, target)) === undefined,
+  pathValues: async (guest, { target }, { api }) => ({ job: (await requireJob(api, guest, target)).id }),
+});
+
+export const repairReplication = guestOperation(declarations.repairReplication, {
+  ...removalHooks,
+  notes: notesOf(messages.willRepair),
+
+  async blocker(guest, options, api) {
+    const plan =
+      (await removalBlocker(guest, options, api)) ??
+      (await planReplica(new ClusterProbe(api), guest, options.target, true));
+    return 'code' in plan ? plan : null;
+  },
+
+  // Without a reply, a job that is not being removed is the old one or the new one. The follow-up reports its state.
+  async isInDesiredState(guest, { target }, api, sent) {
+    if (sent === null) return false;
+    const job = await findJob(api, guest, target);
+    return job === undefined || (!sent.isConfirmed && job.remove_job === null);
+  },
+
+  async pathValues(guest, { target }, { api, saveChoice }) {
+    const { id } = await requireJob(api, guest, target);
+    const { schedule, rate, comment } = await pveApi.replicationJob.read(api, { id });
+    const replicationJob = {
+      id,
+      ...(schedule && { schedule }),
+      ...(rate && { rate }),
+      ...(comment && { comment }),
+    };
+    await saveChoice({ replicationJob });
+    return { job: id };
+  },
+
+  async followUp(result, { target }, context) {
+    if (result.status !== 'succeeded') return result;
+    try {
+      return await createAgain(result, target, context);
+    } catch (error) {
+      if (!(error instanceof HttpFailure)) throw error;
+      return unknownResult(messages.repairUnreadable({ target, error: error.message }));
+    }
+  },
+});
+
+async function createAgain(
+  success: ChangeResult,
+  target: string,
+  context: FollowUpContext,
+): Promise<ChangeResult> {
+  const { cluster, item, live } = context;
+  const notCreated = (reason: string): ChangeResult =>
+    changeResult('partial', 'error', messages.notRecreated({ reason, target }));
+  const guest = await readGuestSubject(cluster.api, item.vmid ?? 0);
+  const job = guest && (await findJob(cluster.api, guest, target));
+  if (job != null)
+    return job.last_sync && !job.fail_count
+      ? changeResult('all', 'noReply', messages.repairInterruptedSynced({ target }))
+      : unknownResult(messages.repairUnfinished({ target }));
+  if (live === null || guest === null) return notCreated(messages.repairInterrupted());
+  const settings = parseSentRecord(item.sent_json)?.replicationJob;
+  const operation: typeof replicate = {
+    ...replicate,
+    async call(...args) {
+      const call = await replicate.call(...args);
+      return 'params' in call ? { ...call, params: { ...call.params, ...settings } } : call;
+    },
+  };
+  const refusal = await live.findRefusal('replicate', { target });
+  if (refusal !== null) return notCreated(refusal);
+  await live.report(messages.fullSyncRunning({ target }));
+  const created = await runFurtherCall(context, guest, operation, { target });
+  if (created.status === 'succeeded') return success;
+  return created.outcome === 'refused' ? notCreated(created.message ?? '') : created;
+}

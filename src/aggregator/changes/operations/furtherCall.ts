@@ -1,0 +1,42 @@
+import type { ChangeResult } from '../changeResult.ts';
+import { unsentRecord } from '../runs/sentRecord.ts';
+import type { GuestSubject } from './guestSubject.ts';
+import type { FollowUpContext, Operation } from './operation.ts';
+import { OperationJob } from './operationJob.ts';
+import { sendOperationCall } from './sendOperationCall.ts';
+
+/**
+ * Sends a further call of a step, and verifies its effect. It stores no send time, and the caller checks the preconditions.
+ * Rejects with `HttpFailure` if the call cannot be built.
+ */
+export async function runFurtherCall<Options>(
+  { cluster, clock, taskRunner, stepId, isStopped, onTask }: FollowUpContext,
+  guest: GuestSubject,
+  operation: Operation<GuestSubject, Options>,
+  options: Options,
+): Promise<ChangeResult> {
+  const unsupported = () => Promise.reject(new Error('A further call cannot store a choice'));
+  const call = await operation.call(guest, options, {
+    api: cluster.api,
+    stepId,
+    reserveVmid: unsupported,
+    saveChoice: unsupported,
+  });
+  let record = { ...unsentRecord, statusBefore: guest.status };
+  const context = { cluster, isStopped, onTask };
+  const job = new OperationJob({
+    operation,
+    options,
+    subject: guest,
+    clock,
+    context,
+    record: () => record,
+    isRecovery: false,
+  });
+  return taskRunner.run(job, () => sendOperationCall(cluster, call), {
+    ...context,
+    async onSending(sent) {
+      record = { ...record, ...sent };
+    },
+  });
+}

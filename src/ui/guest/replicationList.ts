@@ -1,0 +1,58 @@
+import type { GuestReplication } from '../../contract/model/guests/guestFacts.ts';
+import type { ListBlock, Span } from '../../contract/page.ts';
+import type { ActionButton } from '../../contract/pageElements.ts';
+import type { StateView } from '../../contract/stateView.ts';
+import { alarmMessages } from '../../domain/alarms/alarmMessages.ts';
+import { nameText } from '../../domain/text/labels.ts';
+import { commonMessages } from '../text/commonMessages.ts';
+import { buttonsFor, type GuestActions } from './guestActions.ts';
+import { guestPageMessages as messages } from './guestPageMessages.ts';
+
+/** Lists a guest's replication jobs, each with its operations. */
+export function replicationList(
+  id: string,
+  jobs: readonly { readonly job: GuestReplication; readonly state: StateView }[],
+  actions: GuestActions | null,
+): Omit<ListBlock, 'kind'> {
+  return {
+    caption: messages.replication(),
+    columns: [
+      { title: messages.replicationTarget() },
+      { title: commonMessages.state() },
+      { title: messages.replicationSchedule() },
+      { title: messages.actionsColumn() },
+    ],
+    rows: jobs.map(({ job, state }) => ({
+      cells: [
+        nameText(job.target),
+        [{ state }],
+        [{ code: nameText(job.schedule ?? '*/15') }],
+        [jobActions(id, job, actions)],
+      ],
+    })),
+  };
+}
+
+function jobActions(
+  id: string,
+  { target, isDisabled, lastSyncSeconds }: GuestReplication,
+  actions: GuestActions | null,
+): Span {
+  const buttons = (options: Readonly<Record<string, string>>, ...names: string[]): ActionButton[] =>
+    buttonsFor(actions, ...names).map((button) =>
+      button.action.kind === 'operate' ? { ...button, action: { ...button.action, options } } : button,
+    );
+  // The confirmation then says what a sync may overwrite. Everywhere else, such a sync is refused.
+  const syncOptions = { target, ...(lastSyncSeconds === null && { newer_data: 'overwrite' }) };
+  return {
+    button: buttons(syncOptions, isDisabled ? 'enable_replication' : 'sync_replication')[0] ?? null,
+    menu: {
+      label: messages.replicationActions({ target: nameText(target) }),
+      groups: [
+        [{ label: alarmMessages.showJobLog(), action: { kind: 'replicationLog', id, target } }],
+        buttons({ target }, 'schedule_replication', ...(isDisabled ? [] : ['disable_replication'])),
+        buttons({ target }, 'repair_replication', 'remove_replication'),
+      ],
+    },
+  };
+}

@@ -1,0 +1,170 @@
+import assert from 'node:assert/strict';
+import { commonBaseError } from '../../../../src/simulator/world/replication.ts';
+import { enableWrites } from '../../../support/alarmLifecycle/contradictions.ts';
+import { beginRun, finishRun, operate } from '../../../support/alarmLifecycle/operate.ts';
+import { perform } from '../../../support/alarmLifecycle/scenario.ts';
+import { Site } from '../../../support/alarmLifecycle/site.ts';
+import type { SiteOptions } from '../../../support/alarmLifecycle/siteOptions.ts';
+import { command, minuteMs, powerOff, powerOn, wait } from '../../../support/alarmLifecycle/steps.ts';
+import { clusterKey } from '../../../support/alarmSimulation/simulatedCluster.ts';
+
+const vmid = 101;
+const source = 'sim-n02';
+const target = 'sim-n03';
+
+describe('the operations on replication jobs', () => {
+  let site: Site;
+  afterEach(() => site.dispose());
+
+  async function open(options: SiteOptions = {}): Promise<void> {
+    site = new Site({ storage: 'local-zfs', ...options });
+    await site.start();
+    await site.run(minuteMs);
+    await enableWrites(site);
+  }
+  const openWithJob = () => open({ replications: [{ guest: vmid, target }] });
+  const jobs = () => site.actualState.replications;
+  const job = () => jobs()[0] ?? assert.fail('no job');
+  const volumesOn = (node: string) =>
+    site.actualState.volumes
+      .listByGuest(vmid)
+      .filter((volume) => volume.node === node && volume.storage === 'local-zfs');
+  const step = (verb: string, options: object = {}) => ({ verb, vmid, options: { target, ...options } });
+  async function run(verb: string, options: object = {}) {
+    const { results } = await operate(site, [step(verb, options)]);
+    return results[0] ?? assert.fail('no result');
+  }
+  async function succeed(verb: string, options: object = {}): Promise<void> {
+    const { status, message } = await run(verb, options);
+    assert.equal(status, 'succeeded', message ?? '');
+  }
+  /** Returns the code of a refusal, and checks that no job and no replica has changed. */
+  async function refusalOf(verb: string, options: object = {}): Promise<string | null | undefined> {
+    const state = () =>
+      JSON.stringify([
+        jobs().map(({ removal, isDisabled, settings }) => [removal, isDisabled, settings]),
+        volumesOn(target),
+      ]);
+    const before = state();
+    const { status, reason } = await run(verb, options);
+    assert.notEqual(status, 'succeeded');
+    assert.equal(state(), before);
+    return reason;
+  }
+
+  describe('replicate', () => {
+    for (const release of ['8.4', '9.2'] as const)
+      it(`succeeds once the replica exists on ${release}, and changes nothing when repeated`, async () => {
+        await open({ release });
+        await succeed('replicate', { schedule: '*/5' });
+        assert.equal(volumesOn(target).length, volumesOn(source).length);
+        assert.equal(job().settings?.schedule, '*/5');
+        await run('replicate', { schedule: '*/5' });
+        assert.equal(jobs().length, 1);
+      });
+
+    it('fails with the cause if the first sync fails', async () => {
+      await open();
+      const read = beginRun(site, [step('replicate')]);
+      await read();
+      while (jobs().length === 0) await site.clock.advance(100);
+      job().fault = 'cannot receive new filesystem stream: out of space';
+      const [result] = (await finishRun(site, read)).results;
+      assert.equal(result?.status, 'failed');
+      assert.match(result?.message ?? '', /out of space/);
+    });
+
+    it('refuses a target that is offline, unknown or the own node', async () => {
+      await open();
+      await perform(site, [powerOff(2), wait(minuteMs)]);
+      assert.equal(await refusalOf('replicate'), 'target_offline');
+      assert.equal(await refusalOf('replicate', { target: 'other' }), 'target_unknown');
+      assert.equal(await refusalOf('replicate', { target: source }), 'target_is_source');
+    });
+
+    it('refuses a guest whose disks are not on ZFS', async () => {
+      await open({ storage: 'local-lvm' });
+      assert.equal(await refusalOf('replicate'), 'disk_not_replicable');
+    });
+
+    it('keeps the volumes that an earlier job has left on the target', async () => {
+      await openWithJob();
+      jobs().splice(0);
+      assert.equal(await refusalOf('replicate'), 'replica_exists');
+    });
+  });
+
+  it('changes only the named setting of a job', async () => {
+    await openWithJob();
+    job().settings = { schedule: '*/15', rate: '10', comment: 'kept' };
+    await succeed('schedule_replication', { schedule: '*/30' });
+    await succeed('disable_replication');
+    assert.deepEqual(
+      [job().settings, job().isDisabled],
+      [{ schedule: '*/30', rate: '10', comment: 'kept' }, true],
+    );
+    assert.equal(await refusalOf('sync_replication'), 'job_disabled');
+    await succeed('enable_replication');
+    assert.equal(job().isDisabled, false);
+  });
+
+  it('runs a job now, and shows its log', async () => {
+    await openWithJob();
+    const before = job().lastSync;
+    await succeed('sync_replication');
+    assert.ok(job().lastSync > before);
+    const url = `/operate/clusters/${clusterKey}/guests/${vmid}/replication`;
+    const { lines } = await site.request<{ lines: string[] }>('GET', `${url}/${target}/log`);
+    assert.deepEqual(lines, job().logs?.[source]);
+    assert.equal((await site.send('GET', `${url}/sim-n01/log`)).statusCode, 404);
+  });
+
+  it('reports a scheduler that does not run the job', async () => {
+    await openWithJob();
+    job().isStalled = true;
+    assert.match((await run('sync_replication')).message ?? '', /pvescheduler/);
+  });
+
+  it('removes a job with its replica, and keeps the original', async () => {
+    await openWithJob();
+    const originals = volumesOn(source);
+    await succeed('remove_replication');
+    assert.deepEqual([jobs(), volumesOn(target), volumesOn(source)], [[], [], originals]);
+  });
+
+  it('repairs a job without a common snapshot, and keeps its settings', async () => {
+    await openWithJob();
+    const settings = { schedule: '*/30', rate: '10', comment: 'kept' };
+    job().settings = settings;
+    for (const volume of volumesOn(target))
+      site.actualState.volumes.put({ ...volume, ctime: volume.ctime - 1 });
+    assert.equal((await run('sync_replication')).status, 'failed');
+    await succeed('repair_replication');
+    assert.deepEqual([job().settings, job().failCount], [settings, 0]);
+    assert.equal(commonBaseError(site.actualState, job(), site.guest(vmid)), null);
+  });
+
+  it('keeps a replica that is the only copy', async () => {
+    await openWithJob();
+    for (const volume of volumesOn(source)) site.actualState.volumes.free(volume);
+    assert.equal(await refusalOf('remove_replication'), 'approval_required');
+    assert.equal(await refusalOf('repair_replication'), 'approval_required');
+  });
+
+  it('keeps the newer data that a failover has left behind, unless told to overwrite it', async () => {
+    await open({ nodes: 2, guests: 2, ha: 2, replications: [{ guest: vmid, target: 'sim-n01' }] });
+    await perform(site, [
+      command((world, nowMs) => world.setQdevice('connected', nowMs)),
+      powerOff(1),
+      wait(4 * minuteMs),
+    ]);
+    const formerNode = { target: source };
+    await succeed('disable_replication', formerNode);
+    await perform(site, [powerOn(1), wait(3 * minuteMs)]);
+    const newer = JSON.stringify(volumesOn(source));
+    assert.equal(await refusalOf('remove_replication', formerNode), 'approval_required');
+    assert.equal(await refusalOf('enable_replication', formerNode), 'replica_may_be_newer');
+    assert.equal(JSON.stringify(volumesOn(source)), newer);
+    await succeed('enable_replication', { ...formerNode, newer_data: 'overwrite' });
+  });
+});
