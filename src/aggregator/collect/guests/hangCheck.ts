@@ -71,7 +71,8 @@ export class HangCheck implements BackgroundCheck {
       const status = await pveApi.guestStatus.read(get, { node: node ?? '', kind: 'qemu', vmid });
       const nowMs = clock.monotonicMs();
       suspect.error = null;
-      if (status['running-qemu'] !== null) {
+      // The resource list does not show that a VM has stopped while its node sends no statistics.
+      if (status['running-qemu'] !== null || status.status === 'stopped') {
         suspect.silentSinceMs = null;
         suspect.dueAtMs = nowMs + intervalsMs.responsive;
         this.hung.delete(vmid);

@@ -11,6 +11,8 @@ type OwnReport = ClusterNode['ownReport'];
 
 /** A request that Proxmox forwards to a dead node would otherwise wait for 30s. */
 const timeoutMs = 3_000;
+/** A member is not asked again after a failure, and a busy one needs seconds to list its guests. */
+const memberTimeoutMs = 10_000;
 const intervalMs = 10_000;
 /** A node that has not responded this many times in a row is asked less often. */
 const maxQuickAttempts = 30;
@@ -96,10 +98,12 @@ export class OwnReports {
     const previous = inquiry.report;
     let hasFailed = false;
     const get: PveGet = (path) =>
-      endpoints.getFromNode(node, path, timeoutMs).catch((error: unknown) => {
-        hasFailed = true;
-        throw error;
-      });
+      endpoints
+        .getFromNode(node, path, inquiry.isMember ? memberTimeoutMs : timeoutMs)
+        .catch((error: unknown) => {
+          hasFailed = true;
+          throw error;
+        });
     // pveproxy serves the status itself, so it shows that a node is running even if pvedaemon cannot list the guests.
     const readUptime = async () =>
       (await pveApi.nodeStatus.read(get, { node }).catch(() => null))?.uptime ?? null;

@@ -78,6 +78,37 @@ describe('data that Proxmox or Ceph only repeats', function () {
     ]);
   });
 
+  it('ends the alarm of a hung VM that is stopped while its node sends no statistics', async () => {
+    await watch();
+    const vm =
+      cluster.guestsOn('sim-n03').find(({ type, startedAtMs }) => type === 'qemu' && startedAtMs !== null) ??
+      assert.fail();
+    vm.isHung = true;
+    await cluster.run(240_000);
+    cluster.node(2).isPvestatdStopped = true;
+    await cluster.run(60_000);
+    assert.equal(cluster.alarms('guestUnresponsive').length, 1);
+    Object.assign(vm, { isHung: false, status: 'stopped', startedAtMs: null });
+    await cluster.run(60_000);
+    assert.deepEqual(cluster.alarms('guestUnresponsive'), []);
+    assert.ok(!statesOn('sim-n03').includes('down'));
+  });
+
+  it('waits for the guests of a busy node without statistics', async () => {
+    await watch();
+    const latencyMs = 4_000;
+    for (const endpoint of cluster.endpoints) {
+      const get = endpoint.get.bind(endpoint);
+      endpoint.get = (path: string, timeoutMs = latencyMs) =>
+        path === '/nodes/sim-n03/qemu' && timeoutMs < latencyMs
+          ? Promise.reject(new HttpFailure('timeout', endpoint.endpoint, 'timeout'))
+          : get(path);
+    }
+    cluster.node(2).isPvestatdStopped = true;
+    await cluster.run(400_000);
+    assert.deepEqual(statesOn('sim-n03'), ['running']);
+  });
+
   it('stops asking a node without statistics once it has failed to list its guests', async () => {
     await watch();
     let attempts = 0;

@@ -66,6 +66,15 @@ describe('a recording of real nodes', function () {
     assert.deepEqual(moments.get(120)?.guests, allRunning);
   });
 
+  it("follows a node's guests while its pvestatd is stopped, and reports a crash afterward", async () => {
+    const { moments, raisedKinds } = await replayFixture('pvestatd-stopped');
+    const statesAt = (seconds: number) => [110, 112, 113].map((vmid) => moments.get(seconds)?.guests[vmid]);
+    assert.deepEqual(statesAt(110), ['running', 'running', 'running']);
+    assert.deepEqual(statesAt(320), ['running', 'running', 'stopped']);
+    assert.deepEqual(statesAt(410), ['running', 'down', 'stopped']);
+    assert.deepEqual([raisedKinds.has('nodeUnresponsive'), raisedKinds.has('nodeLost')], [true, false]);
+  });
+
   it('reports a VM and a container as down after their starts failed, with the cause', async () => {
     const { firstSent, moments } = await replayFixture('start-fails');
     assert.match(firstSent('guestStopped')?.explanation ?? '', /bridge 'vmbr9' does not exist/);
