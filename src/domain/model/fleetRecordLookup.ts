@@ -139,6 +139,11 @@ export class FleetRecordLookup {
     return `guest:${clusterId.slice('cluster:'.length)}/${vmid}`;
   }
 
+  /** @param node the node of a local storage, or `null` for a shared one */
+  storageId(clusterId: string, name: string, node: string | null): string {
+    return `storage:${clusterId.slice('cluster:'.length)}/${name}${node === null ? '' : `@${node}`}`;
+  }
+
   clockOffsetMs(connectionId: string): number {
     return this.openConnections.get(connectionId)?.clockOffsetMs ?? 0;
   }

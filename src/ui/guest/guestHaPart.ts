@@ -4,6 +4,7 @@ import type { GuestBackups } from '../../contract/model/guests/guestFacts.ts';
 import type { HaResource, HaRule } from '../../contract/model/placement.ts';
 import type { Cell, Fact, PageAction } from '../../contract/pageElements.ts';
 import type { StateView } from '../../contract/stateView.ts';
+import { chooseRecovery } from '../../domain/effective/chooseRecovery.ts';
 import { displayedResourceState, displayedState } from '../../domain/effective/displayedState.ts';
 import { outagesWithoutQuorum } from '../../domain/effective/quorumLoss.ts';
 import { clusterDisplayName } from '../../domain/fleet/clusterNames.ts';
@@ -63,6 +64,10 @@ export function guestHaPart(
     context === undefined ||
     context.staleReason !== null ||
     staleRecordScope('ha', context.cluster) !== 'none';
+  const advice =
+    entry !== undefined && guest !== null && model.isOffline(entry.id, guest.node)
+      ? outageAdvice(chooseRecovery(model, entry, guest, backups), guest.node ?? '')
+      : null;
   if (resource !== null) {
     const management = (isStale ? guestPageMessages.wasManagedOnCluster : guestPageMessages.managedOnCluster)(
       {
@@ -75,7 +80,7 @@ export function guestHaPart(
         : outagesWithoutQuorum(model, clusterId).get(model.guestId(clusterId, resource.vmid));
     const failover =
       outage === undefined
-        ? failoverFact(model, clusterId, resource)
+        ? failoverFact(model, clusterId, resource, advice)
         : { label: guestPageMessages.failover(), value: outage.explanation };
     return {
       managed: 'yes',
@@ -120,17 +125,15 @@ export function guestHaPart(
   const isUnmanaged = guest?.haManaged === 'notManaged';
   if (isUnmanaged && !isOutdated(context) && incompleteReason(context) === null) {
     const node = guest.node === null ? guestPageMessages.unnamedNode() : nameText(guest.node);
-    const isGuestNodeOffline = entry !== undefined && model.isOffline(entry.id, guest.node);
     const part = withoutResource(
       'no',
-      isGuestNodeOffline
-        ? outageAdvice(model, entry, guest, backups)
-        : guest.status === 'stopped'
+      advice ??
+        (guest.status === 'stopped'
           ? guestPageMessages.unmanagedStopped()
-          : guestPageMessages.unmanaged({ node }),
+          : guestPageMessages.unmanaged({ node })),
     );
     // The banner of the node's outage has the same advice.
-    return isGuestNodeOffline && context?.staleReason === null
+    return advice !== null && context?.staleReason === null
       ? { ...part, keyFacts: part.keyFacts.slice(0, 1) }
       : part;
   }
@@ -151,8 +154,15 @@ function incompleteReason(context: ClusterContext | undefined): string | null {
     : (describeMissingSections(context.cluster, ['haStatus', 'haResources'])[0] ?? null);
 }
 
-function failoverFact(model: FleetModel, clusterId: string | null, resource: HaResource): Fact {
+/** @param advice how to recover the guest without HA; `null` while its node is online */
+function failoverFact(
+  model: FleetModel,
+  clusterId: string | null,
+  resource: HaResource,
+  advice: string | null,
+): Fact {
   const label = guestPageMessages.failover();
+  if (advice !== null && requestedStateOf(resource) === 'ignored') return { label, value: advice };
   const requested = requestedStateText(resource);
   if (requested !== null) return { label, value: requested };
   const { text, staysDown } = failoverPredictionText(model, clusterId, resource);

@@ -57,9 +57,20 @@ export const guestPageMessages = defineMessages('guestPage', {
     'HA will not restart this guest. Bring {node} back online. If that is not possible, power {node} off and move the configuration file from /etc/pve/nodes/{node} to {target}.',
   unmanagedWithBothSources:
     'HA will not restart this guest. Bring {node} back online. If that is not possible, power {node} off and choose between the replica and the backup from {time}, which is newer than the last known sync. To use the replica, move the configuration file from /etc/pve/nodes/{node} to {target}.',
+  unmanagedWithSharedDisks:
+    'HA will not restart this guest. Its disks are on shared storage, so another node can run it without losing data. Bring {node} back online, or power {node} off and move the configuration file from /etc/pve/nodes/{node} to a node with that storage.',
+  unmanagedWithLocalDisks:
+    'HA will not restart this guest. Bring {node} back online, because it has the newest data on a local disk. If that is not possible, power {node} off and restore a backup.',
+  unmanagedWithoutCopy:
+    'HA will not restart this guest. It has a local disk on {node}, and no usable replica or backup was found. Bring {node} back online, and do not reinstall it or erase its disks.',
+  keepNewerData:
+    'After the move, replication will overwrite the newer data on {node} when that node returns. To keep it, first run "pvesr disable {job}".',
+  replicaLacksDisks:
+    '{disks} {count:is|are} not replicated, so the guest will start from the replica only after you take {count:that disk|those disks} out of its configuration.',
+  backupTime: '{storage} has a backup from {time}.',
   restorePrecautions:
     'Restore only to a new VMID, because overwriting the guest can erase disks that have survived. After a restore, set "onboot: 0" in the original configuration file before {node} returns, or both guests may run at once.',
-  newerBackupUnchecked: 'The content of the backup could not be checked.',
+  backupUnchecked: 'The content of the backup could not be checked.',
   backupLacksDisks: 'The backup lacks {disks}, which the replication job includes.',
   mayHaveSyncedLater: 'A later sync may have completed, so check the times of the ZFS snapshots on {target}.',
   replicaTime: '{target} has a replica from {time}.',
@@ -70,7 +81,7 @@ export const guestPageMessages = defineMessages('guestPage', {
   unmanagedNodeUnreachable:
     'HA will not restart this guest. It may still be running on {node}, so restore quorum before you consider restoring a backup.',
   unmanagedNodeOffline:
-    'HA will not restart this guest. Bring {node} back online. If the disks are on shared storage, you can instead power {node} off and move the configuration file from /etc/pve/nodes/{node} to another node, which loses no data. Otherwise, restore a backup.',
+    'HA will not restart this guest. Bring {node} back online. If that is not possible, power {node} off. If the disks are on shared storage, move the configuration file from /etc/pve/nodes/{node} to another node, which loses no data. Otherwise, restore a backup.',
   unmanaged: 'If {node} fails, this guest will stay down because HA does not manage it.',
   unmanagedStopped: 'HA does not manage this guest and will not start or move it.',
   clusterUnreachable: 'The cluster is unreachable.',

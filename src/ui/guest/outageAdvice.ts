@@ -1,60 +1,71 @@
 import { formatDayAndTime } from '../../base/formatTime.ts';
 import { joinSentences } from '../../base/text.ts';
-import type { Guest } from '../../contract/model/guests/guest.ts';
-import type { GuestBackups } from '../../contract/model/guests/guestFacts.ts';
-import {
-  isReplicaConfirmed,
-  isReplicaOlderThan,
-  newestUsableReplica,
-} from '../../contract/model/replicationOf.ts';
+import { isReplicaConfirmed } from '../../contract/model/replicationOf.ts';
 import type { ReplicationJob } from '../../contract/model/storage/replicationJob.ts';
-import { disksOnlyInReplica } from '../../domain/backups/backupDisks.ts';
-import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
-import { isIsolated } from '../../domain/states/nodeStates.ts';
+import type { Recovery, RecoveryBackup, ReplicaRecovery } from '../../domain/effective/chooseRecovery.ts';
 import { nameText } from '../../domain/text/labels.ts';
 import { listText } from '../table/tableCells.ts';
 import { guestPageMessages as messages } from './guestPageMessages.ts';
 
-/** Says how to get a guest back whose node is offline, and that HA does not manage. */
-export function outageAdvice(
-  model: FleetModel,
-  { id, record }: ClusterEntry,
-  guest: Guest,
-  backups: GuestBackups | null,
-): string {
-  const node = nameText(guest.node ?? '');
-  const replica = newestUsableReplica(record, guest.vmid, (target) => !model.isOffline(id, target));
-  // A restore could duplicate a guest that is still running.
-  if (isIsolated(model.node(model.nodeId(id, guest.node ?? ''))))
-    return messages.unmanagedNodeUnreachable({ node });
-  if (model.staleReason(id) !== null)
-    return joinSentences(
-      messages.unmanagedNodeUnreachable({ node }),
-      replica === undefined ? null : describeReplica(replica),
-    );
-  if (replica === undefined)
-    return joinSentences(messages.unmanagedNodeOffline({ node }), messages.restorePrecautions({ node }));
-  return joinSentences(chooseSource(node, replica, backups), describeReplica(replica));
+/** Says how to get a guest back whose node is offline, and that HA will not restart. */
+export function outageAdvice(recovery: Recovery, nodeName: string): string {
+  const node = nameText(nodeName);
+  switch (recovery.kind) {
+    case 'wait':
+      return joinSentences(
+        messages.unmanagedNodeUnreachable({ node }),
+        recovery.replica && describeReplica(recovery.replica),
+      );
+    case 'sharedDisks':
+      return messages.unmanagedWithSharedDisks({ node });
+    case 'replica':
+      return replicaAdvice(recovery, node);
+    case 'backup':
+      return joinSentences(
+        messages.unmanagedWithLocalDisks({ node }),
+        recovery.backup && describeBackup(recovery.backup),
+        messages.restorePrecautions({ node }),
+      );
+    case 'noCopy':
+      return joinSentences(
+        messages.unmanagedWithoutCopy({ node }),
+        recovery.hasAllBackups ? null : messages.backupsIncomplete(),
+      );
+    case 'unknownDisks':
+      return joinSentences(messages.unmanagedNodeOffline({ node }), messages.restorePrecautions({ node }));
+  }
 }
 
-/** Advises the replica, or names both sources if a backup is newer than the last known sync. */
-function chooseSource(node: string, replica: ReplicationJob, backups: GuestBackups | null): string {
+function replicaAdvice(
+  { replica, excludedDisks, newerBackup, olderBackup }: ReplicaRecovery,
+  node: string,
+): string {
   const target = nameText(replica.target);
-  const syncMs = replica.lastSyncMs ?? Number.POSITIVE_INFINITY;
-  const newer = backups?.backups?.filter(({ takenAtSeconds }) => (takenAtSeconds ?? 0) * 1000 > syncMs);
-  const usable = newer?.find(({ verdict }) => verdict === 'usable');
-  // A backup cannot be compared with a configuration that was not read before the node failed.
-  const backup = usable ?? newer?.find(({ verdict }) => verdict === 'unknown');
-  if (backup === undefined) return messages.unmanagedWithReplica({ node, target });
-  const backupMs = (backup.takenAtSeconds ?? 0) * 1000;
-  const time = formatDayAndTime(backupMs);
-  const lacking = backups?.coverage ? disksOnlyInReplica(backups.coverage, backup.storage, replica) : [];
   return joinSentences(
-    messages.unmanagedWithBothSources({ node, target, time }),
-    usable ? null : messages.newerBackupUnchecked(),
-    lacking.length === 0 ? null : messages.backupLacksDisks({ disks: listText(lacking) }),
-    isReplicaOlderThan(replica, backupMs) ? null : messages.mayHaveSyncedLater({ target }),
-    messages.restorePrecautions({ node }),
+    newerBackup === null
+      ? messages.unmanagedWithReplica({ node, target })
+      : joinSentences(
+          messages.unmanagedWithBothSources({ node, target, time: formatDayAndTime(newerBackup.timeMs) }),
+          newerBackup.isChecked ? null : messages.backupUnchecked(),
+          newerBackup.lackingDisks.length === 0
+            ? null
+            : messages.backupLacksDisks({ disks: listText(newerBackup.lackingDisks) }),
+          newerBackup.mayHaveSyncedLater ? messages.mayHaveSyncedLater({ target }) : null,
+        ),
+    describeReplica(replica),
+    excludedDisks.length === 0
+      ? null
+      : messages.replicaLacksDisks({ count: excludedDisks.length, disks: listText(excludedDisks) }),
+    replica.isEnabled ? messages.keepNewerData({ node, job: nameText(replica.jobId) }) : null,
+    olderBackup && describeBackup(olderBackup),
+    (newerBackup ?? olderBackup) && messages.restorePrecautions({ node }),
+  );
+}
+
+function describeBackup({ storage, timeMs, isChecked }: RecoveryBackup): string {
+  return joinSentences(
+    messages.backupTime({ storage: nameText(storage), time: formatDayAndTime(timeMs) }),
+    isChecked ? null : messages.backupUnchecked(),
   );
 }
 

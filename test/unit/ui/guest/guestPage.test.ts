@@ -226,6 +226,15 @@ describe('guest page', () => {
       assert.ok(summary.startsWith(expected), summary);
     });
 
+  it("advises on a dead node's guest that HA ignores as on one without HA", () => {
+    const { summary } = page(101, {
+      ...buildFleet(),
+      nodes: [buildOfflineNode('pve1', builtAtMs), buildNode('pve2'), buildNode('pve3')],
+      resources: [buildResource(101, { requestState: 'ignored' })],
+    }).ha;
+    assert.ok(summary.includes(restore), summary);
+  });
+
   it('describes an unmanaged guest on an offline node, without inventing its usage', () => {
     const unread = { cpuRatio: null, maxCpu: null, memoryBytes: null, maxMemoryBytes: 4 * 1024 ** 3 };
     const lost = page(103, {
