@@ -93,7 +93,7 @@ function isBeingChecked({
   cluster: { isForecastPending, backups, configProgress },
 }: ClusterContext): boolean {
   // An older server may never report backups.
-  const areBackupsPending = isForecastPending !== undefined && backups === null;
+  const areBackupsPending = backups === null ? isForecastPending !== undefined : backups.isPending === true;
   return isForecastPending === true || areBackupsPending || configProgress !== undefined;
 }
 

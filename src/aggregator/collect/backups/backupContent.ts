@@ -152,6 +152,12 @@ export class BackupContent {
     return failing[0]?.error ?? null;
   }
 
+  /** Whether a storage can be listed, but the first attempt has not ended. */
+  awaitsFirstList(storage: string): boolean {
+    const isUnread = (key: string | null): boolean => key !== null && this.#lists.resultOf(key) === undefined;
+    return this.#keys.get(storage)?.some(isUnread) === true && this.#needsOwnList(storage);
+  }
+
   /** Reads the lists that are not current. Never rejects. */
   read(records: FleetRecords): Promise<void> {
     this.selectNodes(records);

@@ -140,6 +140,15 @@ export class BackupInspector {
     );
   }
 
+  /** Whether a guest can be inspected, but the first attempt has not ended. */
+  awaitsFirstInspection(guest: Guest): boolean {
+    return (
+      guest.kind !== 'unknown' &&
+      this.#inspectionOf(guest.vmid) === undefined &&
+      this.#isDue(guest, this.#options.listingsOf(guest.vmid))
+    );
+  }
+
   /** Ends the pause, because a list has changed. */
   wake(): void {
     if (Number.isFinite(this.#nextPollMs)) this.#nextPollMs = Number.NEGATIVE_INFINITY;

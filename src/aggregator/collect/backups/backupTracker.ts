@@ -16,7 +16,7 @@ import type { GuestProfiles } from './guestProfiles.ts';
 import { type JobMembership, observeMembership } from './jobMembership.ts';
 import type { JudgedBackup } from './judgeBackups.ts';
 import { judgeBackups } from './judgeBackups.ts';
-import { jobMembers, storagesToList, summarizeCluster } from './summarizeCluster.ts';
+import { awaitsFirstReads, jobMembers, storagesToList, summarizeCluster } from './summarizeCluster.ts';
 
 /** How long the first result waits for the content of the storages. A backup server can take minutes. */
 const firstContentTimeoutMs = 2_000;
@@ -139,7 +139,9 @@ export class BackupTracker implements Disposable {
     // A task that arrived meanwhile has no log yet. The next update reads it.
     if (this.#isDisposed || tasksVersion !== reader.tasksVersion) return;
     const source = backups ?? reader.revision;
-    if (source !== this.#published) this.#publish(backups);
+    // A first inspection that fails changes no record.
+    const hasSettled = backups !== null && this.#summary.status?.isPending && !awaitsFirstReads(backups);
+    if (source !== this.#published || hasSettled) this.#publish(backups);
     this.#published = source;
     this.#publishedTasksVersion = tasksVersion;
   }

@@ -51,6 +51,18 @@ export function storagesToList({ inputs, guests }: ClusterBackups): Map<string, 
   return storages;
 }
 
+/** Whether a guest's result is unknown and awaits the first list of a storage or its own first inspection. */
+export function awaitsFirstReads(backups: ClusterBackups): boolean {
+  const { content, inspector } = backups.inputs.reader;
+  const open = backups.guests.filter(
+    ({ guest, record }) => record.backup.health === 'unknown' && needsBackup(guest),
+  );
+  return (
+    open.some(({ guest }) => inspector.awaitsFirstInspection(guest)) ||
+    [...storagesToList({ ...backups, guests: open }).keys()].some((name) => content.awaitsFirstList(name))
+  );
+}
+
 /** Returns whether an enabled job includes each guest that needs backups, by VMID; `null` if that is unknown. */
 export function jobMembers(
   { guests }: ClusterBackups,
@@ -116,6 +128,7 @@ export function summarizeCluster(
     ),
     withoutBackupCount: results.filter((isUsable) => isUsable === false).length,
     ...(readFailure !== null && { readFailure }),
+    ...(awaitsFirstReads({ inputs, guests }) && { isPending: true }),
     uncheckedCount: results.filter((isUsable) => isUsable === null).length,
     healthCounts: countHealths(
       guests.flatMap(({ guest, record }) => (needsBackup(guest) ? (record.backup.health ?? 'unknown') : [])),

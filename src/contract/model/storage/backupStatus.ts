@@ -109,6 +109,11 @@ export const backupStatusSchema = lazyObject(() => ({
     .optional()
     .catch(undefined)
     .describe('Why the jobs or the backups cannot be listed, although that should work.'),
+  isPending: z
+    .boolean()
+    .optional()
+    .catch(undefined)
+    .describe("Set while a guest's result awaits the first list of a storage or its first inspection."),
   uncheckedCount: z
     .number()
     .optional()

@@ -261,6 +261,13 @@ describe('the Overview', () => {
     assert.ok(summarizeQuorum(model, builtAtMs).text.endsWith(summaryMessages.loading()));
   });
 
+  it('is not green while the backups of a cluster await their first check', () => {
+    const backups = buildBackups({ uncheckedCount: 12, isPending: true });
+    const view = openOverview(buildSite('a', { cluster: { backups } }));
+    assert.ok(summarizeQuorum(view.model, builtAtMs).text.endsWith(summaryMessages.loading()));
+    assert.deepEqual(view.verdicts(messages.backups()), [messages.checking()]);
+  });
+
   it('counts the guests that have a backup, and links each figure', () => {
     const backups = buildBackups({ withoutBackupCount: 1, uncheckedCount: 2 });
     const view = openOverview(buildSite('a', { cluster: { backups } }));
