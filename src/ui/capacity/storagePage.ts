@@ -69,7 +69,7 @@ class StoragePage extends BasePage implements PageController {
     this.#usage = this.disposables.add(
       new PagePoller({
         clock,
-        intervalMs: (usage) => (usage === null ? pollIntervalMs : usageIntervalMs),
+        intervalMs: (usage) => (usage?.error === null ? usageIntervalMs : pollIntervalMs),
         onChange: () => this.changed.fire(),
         read: () => this.#readUsage(),
       }),

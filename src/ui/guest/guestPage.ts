@@ -1,5 +1,6 @@
 import type * as z from 'zod';
 import { toFleetError } from '../../client/clientError.ts';
+import type { Guest } from '../../contract/model/guests/guest.ts';
 import type { GuestBackups, GuestFacts } from '../../contract/model/guests/guestFacts.ts';
 import { type LoadTimeframe, loadTimeframes } from '../../contract/model/loadTimeframe.ts';
 import type { PageInput } from '../../contract/page.ts';
@@ -66,6 +67,8 @@ class GuestPage extends BasePage implements PageController {
   #lastRun = '';
   /** The guest's status and node at the last check; `null` before the first one. */
   #lastStatus: string | null = null;
+  /** The guest's record at the last check of its backups. */
+  #lastGuest: Guest | undefined;
 
   constructor(
     guestId: string,
@@ -100,6 +103,7 @@ class GuestPage extends BasePage implements PageController {
       new LostGuest(services, guestId, this.#view.clusterId ?? '', () => this.changed.fire()),
     );
     this.#checkStatus();
+    this.#checkBackups();
     this.disposables.add(
       services.model.onDidChange((change) => {
         if (!this.#view.isAffectedBy(change)) return;
@@ -107,6 +111,7 @@ class GuestPage extends BasePage implements PageController {
         if (change.removed.has(guestId)) this.#detail.refreshIfVisible();
         this.changed.fire();
         this.#checkStatus();
+        this.#checkBackups();
       }),
     );
   }
@@ -234,6 +239,16 @@ class GuestPage extends BasePage implements PageController {
     if (previousStatus === null || status === null || status === previousStatus) return;
     this.#detail.refreshIfVisible();
     this.#facts.refreshIfVisible();
+  }
+
+  /** Reloads the backups after one has ended, or when the guest's result changes. */
+  #checkBackups(): void {
+    const before = this.#lastGuest;
+    const guest = this.#services.model.guest(this.pageKey);
+    this.#lastGuest = guest;
+    if (before === undefined || guest === undefined) return;
+    const hasEnded = before.lock === 'backup' && guest.lock !== 'backup';
+    if (hasEnded || before.backup?.health !== guest.backup?.health) this.#backups.refreshIfVisible();
   }
 
   #actions(): GuestActions | null {

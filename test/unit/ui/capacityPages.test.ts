@@ -14,6 +14,7 @@ import { commonMessages } from '../../../src/ui/text/commonMessages.ts';
 import { settle } from '../../support/fakeClock.ts';
 import {
   buildCluster,
+  buildError,
   buildFleet,
   buildGuest,
   buildNode,
@@ -200,6 +201,39 @@ describe('the storage page', () => {
     page.setVisible?.(true);
     await settle();
     assert.doesNotMatch(pageText(page.build(builtAtMs)), messagePattern(capacityMessages.loadFailed));
+    page.dispose();
+  });
+
+  it('loads without an error as soon as its storage arrives, if it was opened earlier', async () => {
+    const fixture = openModel({ demo: { ...buildFleet('prod'), storages: [] } });
+    const paths: string[] = [];
+    onlyConnection(fixture).responder = (path) => {
+      paths.push(path);
+      return { serverTimeMs: builtAtMs, loadedGuests: 0, totalGuests: 0, consumers: [], error: null };
+    };
+    const page = open('storage:demo.prod/local-lvm@pve1', fixture);
+    page.setVisible?.(true);
+    await settle();
+    onlyConnection(fixture).change({ storages: [buildStorage('local-lvm')] });
+    await fixture.clock.advance(250);
+    assert.ok(paths.some((path) => path.endsWith('/local-lvm')));
+    assert.doesNotMatch(pageText(page.build(builtAtMs)), messagePattern(capacityMessages.loadFailed));
+    page.dispose();
+  });
+
+  it('lists what fills the storage again within a minute if Proxmox failed to', async () => {
+    const fixture = openModel({ demo: { ...buildFleet('prod'), storages: [buildStorage('local-lvm')] } });
+    let count = 0;
+    onlyConnection(fixture).responder = (path) => {
+      if (!path.endsWith('/usage')) throw new Error('not now');
+      count += 1;
+      return { consumers: [], error: count === 1 ? buildError() : null };
+    };
+    const page = open('storage:demo.prod/local-lvm@pve1', fixture);
+    page.setVisible?.(true);
+    await settle();
+    await fixture.clock.advance(180_000);
+    assert.equal(count, 2);
     page.dispose();
   });
 

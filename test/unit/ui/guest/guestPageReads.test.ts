@@ -50,6 +50,31 @@ describe('polling of the guest page', () => {
     page?.dispose();
   });
 
+  it("reloads the backups when one ends or the guest's result changes", async () => {
+    const fixture = openModel({ demo: { ...buildFleet(), guests: [buildGuest(101)] } });
+    let count = 0;
+    onlyConnection(fixture).responder = (path) => {
+      if (path.endsWith('/101/backups')) count += 1;
+      throw new Error('not now');
+    };
+    const page = openGuestPage(
+      'guest:demo.prod/101',
+      { model: fixture.model, clock: fixture.clock, run: async () => undefined, copy: async () => undefined },
+      { snapshot: () => undefined, onDidChange: new Emitter<void>().event },
+    );
+    page?.setVisible?.(true);
+    await settle();
+    const backup = { state: 'corrupt', reason: null, health: 'missing' } as const;
+    const counts = [count];
+    for (const change of [{ lock: 'backup' }, { lock: null }, { backup }, { backup, cpuRatio: 0.9 }]) {
+      onlyConnection(fixture).change({ guests: [buildGuest(101, change)] });
+      await fixture.clock.advance(250);
+      counts.push(count);
+    }
+    assert.deepEqual(counts, [1, 1, 2, 3, 3]);
+    page?.dispose();
+  });
+
   it('shows only a notice once its connection is removed', async () => {
     const { model, clock } = openModel({ demo: buildFleet() });
     const page = openGuestPage(
