@@ -5,6 +5,7 @@ import { runOperatorCommandLine } from '../../src/cli/operator/operatorCommands.
 import { documentToDiffs, intentDocumentSchema } from '../../src/contract/intent/intentDocument.ts';
 import { pollingEventName } from '../../src/contract/model/fleetEvent.ts';
 import { type History, type HistoryEntry, historySchema } from '../../src/contract/model/history.ts';
+import { writeSettingMessages } from '../../src/ui/history/writeSettingMessages.ts';
 import { parseResponse } from '../support/parseResponse.ts';
 import { runCommand } from '../support/runCommand.ts';
 import { enableWrites, type IntentService, people, startIntentService } from './intentHarness.ts';
@@ -175,7 +176,8 @@ describe('GET /fleet/history', () => {
     );
     assert.match(stdout, /mira.*7100.*Create/);
     assert.match(stdout, /mira.*7100.*Add to HA: state set to started/);
-    assert.match(stdout, /lab\.allow_writes false → true/);
+    assert.ok(stdout.includes(`${writeSettingMessages.clusterWriteAccess({ cluster: 'lab' })} off → on`));
+    assert.doesNotMatch(stdout, /allow_writes|netbox_to_proxmox/);
     assert.match(stdout, /cores . → 3 +Saved as pending/);
     assert.match(stderr, /records begin/);
     assert.equal(code, 0);

@@ -14,6 +14,7 @@ import { settingText, withMemoryUnits } from '../plans/changesText.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { actionLabelMessages as labels } from './actionLabelMessages.ts';
 import { historyPageMessages as messages } from './historyPageMessages.ts';
+import { labelWriteSettings } from './writeSettingText.ts';
 
 /** Describes the entries of the history that a user can cause: tasks, changed settings and actions. */
 
@@ -37,7 +38,7 @@ export function whoText(entry: HistoryEntry): string {
 export function describeChange({ kind, detail, settings, node, targetNode }: HistoryEntry): string {
   if (settings !== undefined) {
     const isPartlyPending = settings.some(({ isPending }) => !isPending);
-    const values = settings
+    const values = (detail === 'settings_change' ? labelWriteSettings(settings) : settings)
       .map((change) =>
         isPartlyPending && change.isPending
           ? messages.pendingSetting({ change: describeSetting(change) })
