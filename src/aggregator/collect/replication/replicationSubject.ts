@@ -211,7 +211,7 @@ export class ReplicationSubject implements Subject<SavedReplication> {
       return intervalsMs.retryDue;
     const hasProblem =
       failing.length + unreplicatedVmids.length > 0 ||
-      jobs.some(({ delay }) => delay === 'stale' || delay === 'stalled') ||
+      jobs.some(({ delay }) => delay !== null && delay !== 'unknown') ||
       failovers.some(({ endedAtMs }) => endedAtMs === null);
     return hasProblem ? intervalsMs.withProblem : intervalsMs.healthy;
   }

@@ -81,6 +81,21 @@ describe('replication polling', () => {
     fixture.subject.dispose();
   });
 
+  it('sees the first sync of a new job within a minute', async () => {
+    const fixture = new Fixture();
+    const job = { id: '101-0', guest: 101, target: 'pve2', fail_count: 0, last_sync: 0 };
+    fixture.answer = (path) => (path.endsWith('/replication') ? [job] : []);
+    fixture.subject.setEnabled(true);
+    fixture.subject.afterRound(snapshot([buildGuest(101)]));
+    const delay = () => fixture.subject.inputs().replication?.record?.jobs[0]?.delay;
+    await fixture.clock.advance(10_000);
+    assert.equal(delay(), 'neverCompleted');
+    job.last_sync = Math.floor(fixture.clock.now() / 1000);
+    await fixture.clock.advance(minute);
+    assert.equal(delay(), null);
+    fixture.subject.dispose();
+  });
+
   it('reports failing jobs, and keeps the last state of an unresponsive node', async () => {
     const fixture = new Fixture();
     const state = (vmid: number, fail_count: number) => ({
