@@ -61,6 +61,9 @@ export function contradictsCoverage(
 ): boolean {
   if (backups === null || coverage === undefined) return false;
   if (backups[0]?.verdict === 'damaged' && !hasCorruptBackup(coverage)) return true;
-  const isUsable = backups.some(({ verdict }) => verdict === 'usable');
+  const newest = backups.find(({ verdict }) => verdict === 'usable');
+  // A node that has failed no longer reports the task of its last backup.
+  if ((newest?.takenAtSeconds ?? 0) * 1000 > (coverage.usableMs ?? Number.POSITIVE_INFINITY)) return true;
+  const isUsable = newest !== undefined;
   return (isUsable || hasAllBackups === true) && hasUsableBackup(coverage) === !isUsable;
 }
