@@ -53,19 +53,22 @@ export function holdsDisk(
   return isOnlyDisk || disk.key === 'rootfs' ? true : null;
 }
 
+/** Returns the disks that the newest usable backup on a storage lacks. Without its content, today's flags decide. */
+export function disksNotInBackup({ profile, copies }: GuestCoverage, storage: string): ProfileDisk[] {
+  const disks = profile?.disks ?? [];
+  const copy = copies?.find((other) => other.storage === storage);
+  return disks.filter((disk) => !((copy && holdsDisk(copy, disk, disks)) ?? disk.isBackedUp));
+}
+
 /** Returns the keys of the disks that a replica may hold, and that the newest usable backup on a storage lacks. */
 export function disksOnlyInReplica(
-  { profile, copies }: GuestCoverage,
+  coverage: GuestCoverage,
   storage: string,
   { targetVolumes }: ReplicationJob,
 ): string[] {
-  const disks = profile?.disks ?? [];
-  const copy = copies?.find((other) => other.storage === storage);
-  return disks.flatMap((disk) => {
+  return disksNotInBackup(coverage, storage).flatMap((disk) => {
     const listed = targetVolumes[disk.storage ?? ''];
-    const isInReplica = disk.isReplicated && (listed === null || listed?.includes(disk.volume));
-    const isInBackup = (copy && holdsDisk(copy, disk, disks)) ?? disk.isBackedUp;
-    return isInReplica && !isInBackup ? disk.key : [];
+    return disk.isReplicated && (listed === null || listed?.includes(disk.volume)) ? disk.key : [];
   });
 }
 

@@ -3,9 +3,11 @@ import type { GuestBackups } from '../../contract/model/guests/guestFacts.ts';
 import type { ProfileDisk } from '../../contract/model/guests/guestProfile.ts';
 import { isReplicaOlderThan, newestUsableReplica } from '../../contract/model/replicationOf.ts';
 import type { ReplicationJob } from '../../contract/model/storage/replicationJob.ts';
-import { disksOnlyInReplica } from '../backups/backupDisks.ts';
+import { disksNotInBackup, disksOnlyInReplica } from '../backups/backupDisks.ts';
 import type { ClusterEntry, FleetModel } from '../fleet/fleetModel.ts';
 import { isIsolated } from '../states/nodeStates.ts';
+import { type LocatedDisks, locateDisks } from './locateDisks.ts';
+import { hasLostQuorum } from './quorumLoss.ts';
 
 /** Chooses how to get back a guest whose node is offline, and that HA will not restart. */
 
@@ -17,8 +19,25 @@ export interface RecoveryBackup {
   readonly isChecked: boolean;
 }
 
+/** What the guest needs on another node, apart from its data disks. */
+export interface NodeDependencies {
+  /** The keys of the directories, devices and disks marked as shared, which that node may lack. */
+  readonly uncheckedKeys: readonly string[];
+  /** Whether the guest starts there only with a new EFI disk. */
+  readonly needsEfiDisk: boolean;
+}
+
+/** The guest has local disks without a replica. All lists hold keys. */
+export interface LocalDisks {
+  readonly localDisks: readonly string[];
+  /** The disks that have survived on shared storage. */
+  readonly sharedDisks: readonly string[];
+  /** Whether it may be able to run from those alone. A container cannot run without its root disk. */
+  readonly mayRunWithoutLocal: boolean;
+}
+
 /** The guest can move to the target of a replication job. */
-export interface ReplicaRecovery {
+export interface ReplicaRecovery extends NodeDependencies {
   readonly kind: 'replica';
   readonly replica: ReplicationJob;
   /** The keys of the local disks that are excluded from replication. The guest cannot start while it has them. */
@@ -33,15 +52,19 @@ export interface ReplicaRecovery {
 
 /** What to do if the guest's node does not return. */
 export type Recovery =
-  /** The guest may still run, so starting a copy could duplicate it. */
-  | { readonly kind: 'wait'; readonly replica: ReplicationJob | null }
-  /** Another node has all of its disks. */
-  | { readonly kind: 'sharedDisks' }
+  /** The guest may still run, so starting a copy could duplicate it. `survivor`: the only other voter of the cluster. */
+  | { readonly kind: 'wait'; readonly replica: ReplicationJob | null; readonly survivor: string | null }
+  /** Another node has all of its data disks. */
+  | ({ readonly kind: 'sharedDisks' } & NodeDependencies)
   | ReplicaRecovery
-  /** It has a local disk without a replica. `backup` is `null` if the backups are not known. */
-  | { readonly kind: 'backup'; readonly backup: RecoveryBackup | null }
-  /** It has a local disk, and neither a replica nor a listed backup. */
-  | { readonly kind: 'noCopy'; readonly hasAllBackups: boolean }
+  /** `backup` is `null` if the backups are not known. `lackingDisks`: what it lacks of the data on the node. */
+  | ({
+      readonly kind: 'backup';
+      readonly backup: RecoveryBackup | null;
+      readonly lackingDisks: readonly string[];
+    } & LocalDisks)
+  /** No backup of any local disk is listed. */
+  | ({ readonly kind: 'noCopy'; readonly hasAllBackups: boolean } & LocalDisks)
   /** It has no replica, and the location of its disks is not known. */
   | { readonly kind: 'unknownDisks' };
 
@@ -55,37 +78,58 @@ export function chooseRecovery(
   const node = guest.node ?? '';
   const isOnline = (name: string): boolean => !model.isOffline(id, name);
   const replica = newestUsableReplica(record, guest.vmid, isOnline) ?? null;
-  if (isIsolated(model.node(model.nodeId(id, node)))) return { kind: 'wait', replica: null };
-  if (model.staleReason(id) !== null) return { kind: 'wait', replica };
-  const disks = backups?.coverage?.profile?.disks ?? [];
-  const localDisks = disks.filter(
-    ({ storage }) => storage !== null && model.storage(model.storageId(id, storage, node)) !== undefined,
-  );
-  const isElsewhere = ({ storage }: ProfileDisk): boolean => {
-    const shared = storage === null ? undefined : model.storage(model.storageId(id, storage, null));
-    return shared?.nodes.some((name) => isOnline(name) && !shared.unresponsiveNodes.includes(name)) === true;
+  if (isIsolated(model.node(model.nodeId(id, node)))) return { kind: 'wait', replica: null, survivor: null };
+  if (model.staleReason(id) !== null) {
+    const { votes, expectedVotes, respondingNode, isCorosyncStopped } = record.quorum;
+    const isHalf = hasLostQuorum(model, id) && votes === 1 && expectedVotes === 2 && !isCorosyncStopped;
+    return { kind: 'wait', replica, survivor: isHalf ? respondingNode : null };
+  }
+  const profile = backups?.coverage?.profile;
+  const disks = locateDisks(model, id, guest, profile, replica !== null);
+  const uncheckedKeys = [...keysOf([...disks.declared, ...disks.directory]), ...(profile?.hostDevices ?? [])];
+  const { localEfiDisk } = disks;
+  if (disks.local.length + disks.unknown.length === 0 && disks.shared.length + disks.declared.length > 0)
+    return { kind: 'sharedDisks', uncheckedKeys, needsEfiDisk: localEfiDisk !== null };
+  if (replica !== null) {
+    const needsEfiDisk = localEfiDisk?.isReplicated === false;
+    return { ...fromReplica(replica, disks.local, backups), uncheckedKeys, needsEfiDisk };
+  }
+  return backups === null || disks.local.length === 0 ? { kind: 'unknownDisks' } : fromBackup(disks, backups);
+}
+
+function keysOf(disks: readonly ProfileDisk[]): string[] {
+  return disks.map(({ key }) => key);
+}
+
+function fromBackup({ local, shared, declared, directory }: LocatedDisks, backups: GuestBackups): Recovery {
+  const localDisks = keysOf(local);
+  const sharedDisks = keysOf([...shared, ...declared]);
+  const disks: LocalDisks = {
+    localDisks,
+    sharedDisks,
+    mayRunWithoutLocal: sharedDisks.length > 0 && !localDisks.includes('rootfs'),
   };
-  if (disks.length > 0 && disks.every(isElsewhere)) return { kind: 'sharedDisks' };
-  if (replica !== null) return fromReplica(replica, localDisks, backups);
-  if (backups === null || localDisks.length === 0) return { kind: 'unknownDisks' };
   const backup = newestBackup(backups, 0);
-  return backup !== null || backups.backups === null || backups.isHidden === true
-    ? { kind: 'backup', backup }
-    : { kind: 'noCopy', hasAllBackups: backups.hasAllBackups === true };
+  const lacking = backups.coverage ? keysOf(disksNotInBackup(backups.coverage, backup?.storage ?? '')) : [];
+  const mayHaveBackup = backup !== null || backups.backups === null || backups.isHidden === true;
+  if (!mayHaveBackup || local.every(({ key, isBackedUp }) => !isBackedUp && lacking.includes(key)))
+    return { kind: 'noCopy', hasAllBackups: backups.hasAllBackups === true, ...disks };
+  const lackingDisks = keysOf([...local, ...directory]).filter((key) => lacking.includes(key));
+  return { kind: 'backup', backup, lackingDisks, ...disks };
 }
 
 function fromReplica(
   replica: ReplicationJob,
   localDisks: readonly ProfileDisk[],
   backups: GuestBackups | null,
-): ReplicaRecovery {
-  const excluded = localDisks.filter(({ isReplicated }) => !isReplicated);
+): Omit<ReplicaRecovery, keyof NodeDependencies> {
+  const excluded = localDisks.filter(({ storage, isReplicated }) => storage === null || !isReplicated);
   const newer = newestBackup(backups, replica.lastSyncMs ?? Number.POSITIVE_INFINITY);
   const needsOlder = newer === null && excluded.some(({ isBackedUp }) => isBackedUp);
   return {
     kind: 'replica',
     replica,
-    excludedDisks: excluded.map(({ key }) => key),
+    excludedDisks: keysOf(excluded),
     newerBackup: newer && {
       ...newer,
       lackingDisks: backups?.coverage ? disksOnlyInReplica(backups.coverage, newer.storage, replica) : [],

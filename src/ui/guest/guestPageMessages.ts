@@ -62,7 +62,20 @@ export const guestPageMessages = defineMessages('guestPage', {
   unmanagedWithLocalDisks:
     'HA will not restart this guest. Bring {node} back online, because it has the newest data on a local disk. If that is not possible, power {node} off and restore a backup.',
   unmanagedWithoutCopy:
-    'HA will not restart this guest. It has a local disk on {node}, and no usable replica or backup was found. Bring {node} back online, and do not reinstall it or erase its disks.',
+    'HA will not restart this guest. It has a local disk on {node}, and no usable replica or backup of that disk was found. Bring {node} back online, and do not reinstall it or erase its disks.',
+  unmanagedWithSharedDataDisks:
+    'HA will not restart this guest. Bring {node} back online. If that is not possible, power {node} off and move the configuration file from /etc/pve/nodes/{node} to a node with its shared storage.',
+  replaceEfiDisk:
+    'Its EFI disk is only on {node}, so replace it with a new one before you start the guest. That resets its boot entries.',
+  checkDependencies:
+    '{keys} {count:uses|use} a directory, device or local storage of {node}. Before you start the guest, check that its new node has the same data or device.',
+  sharedDisksSurvived:
+    '{disks} {count:is|are} on shared storage with the newest data, so do not delete the original guest.',
+  runWithoutLocalDisks:
+    'If the guest can run without {disks}, you can instead power {node} off, move the configuration file to another node, and take {count:that disk|those disks} out of it.',
+  backupLacksLocalData: 'The backup lacks {disks}, so do not reinstall {node} or erase its disks.',
+  forceQuorum:
+    'If {node} cannot be brought back, power it off, and only then run "pvecm expected 1" on {survivor}. This page will then show how to recover the guest.',
   keepNewerData:
     'After the move, replication will overwrite the newer data on {node} when that node returns. To keep it, first run "pvesr disable {job}".',
   replicaLacksDisks:

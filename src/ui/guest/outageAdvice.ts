@@ -2,7 +2,13 @@ import { formatDayAndTime } from '../../base/formatTime.ts';
 import { joinSentences } from '../../base/text.ts';
 import { isReplicaConfirmed } from '../../contract/model/replicationOf.ts';
 import type { ReplicationJob } from '../../contract/model/storage/replicationJob.ts';
-import type { Recovery, RecoveryBackup, ReplicaRecovery } from '../../domain/effective/chooseRecovery.ts';
+import type {
+  LocalDisks,
+  NodeDependencies,
+  Recovery,
+  RecoveryBackup,
+  ReplicaRecovery,
+} from '../../domain/effective/chooseRecovery.ts';
 import { nameText } from '../../domain/text/labels.ts';
 import { listText } from '../table/tableCells.ts';
 import { guestPageMessages as messages } from './guestPageMessages.ts';
@@ -14,32 +20,64 @@ export function outageAdvice(recovery: Recovery, nodeName: string): string {
     case 'wait':
       return joinSentences(
         messages.unmanagedNodeUnreachable({ node }),
+        recovery.survivor && messages.forceQuorum({ node, survivor: nameText(recovery.survivor) }),
         recovery.replica && describeReplica(recovery.replica),
       );
     case 'sharedDisks':
-      return messages.unmanagedWithSharedDisks({ node });
+      return joinSentences(
+        recovery.uncheckedKeys.length === 0 && !recovery.needsEfiDisk
+          ? messages.unmanagedWithSharedDisks({ node })
+          : messages.unmanagedWithSharedDataDisks({ node }),
+        describeDependencies(recovery, node),
+      );
     case 'replica':
       return replicaAdvice(recovery, node);
     case 'backup':
       return joinSentences(
         messages.unmanagedWithLocalDisks({ node }),
         recovery.backup && describeBackup(recovery.backup),
+        recovery.lackingDisks.length === 0
+          ? null
+          : messages.backupLacksLocalData({ node, disks: listText(recovery.lackingDisks) }),
         messages.restorePrecautions({ node }),
+        describeSharedDisks(recovery, node),
       );
     case 'noCopy':
       return joinSentences(
         messages.unmanagedWithoutCopy({ node }),
         recovery.hasAllBackups ? null : messages.backupsIncomplete(),
+        describeSharedDisks(recovery, node),
       );
     case 'unknownDisks':
       return joinSentences(messages.unmanagedNodeOffline({ node }), messages.restorePrecautions({ node }));
   }
 }
 
-function replicaAdvice(
-  { replica, excludedDisks, newerBackup, olderBackup }: ReplicaRecovery,
+function describeDependencies({ uncheckedKeys, needsEfiDisk }: NodeDependencies, node: string): string {
+  return joinSentences(
+    needsEfiDisk ? messages.replaceEfiDisk({ node }) : null,
+    uncheckedKeys.length === 0
+      ? null
+      : messages.checkDependencies({ node, count: uncheckedKeys.length, keys: listText(uncheckedKeys) }),
+  );
+}
+
+function describeSharedDisks(
+  { localDisks, sharedDisks, mayRunWithoutLocal }: LocalDisks,
   node: string,
 ): string {
+  return joinSentences(
+    sharedDisks.length === 0
+      ? null
+      : messages.sharedDisksSurvived({ count: sharedDisks.length, disks: listText(sharedDisks) }),
+    mayRunWithoutLocal
+      ? messages.runWithoutLocalDisks({ node, count: localDisks.length, disks: listText(localDisks) })
+      : null,
+  );
+}
+
+function replicaAdvice(recovery: ReplicaRecovery, node: string): string {
+  const { replica, excludedDisks, newerBackup, olderBackup } = recovery;
   const target = nameText(replica.target);
   return joinSentences(
     newerBackup === null
@@ -56,6 +94,7 @@ function replicaAdvice(
     excludedDisks.length === 0
       ? null
       : messages.replicaLacksDisks({ count: excludedDisks.length, disks: listText(excludedDisks) }),
+    describeDependencies(recovery, node),
     replica.isEnabled ? messages.keepNewerData({ node, job: nameText(replica.jobId) }) : null,
     olderBackup && describeBackup(olderBackup),
     (newerBackup ?? olderBackup) && messages.restorePrecautions({ node }),

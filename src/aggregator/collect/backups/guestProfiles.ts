@@ -56,6 +56,7 @@ export function toGuestProfile(kind: 'qemu' | 'lxc', config: RawRow): GuestProfi
     Object.entries(values)
       .flatMap(([key, value]) => (matches(key, value) ? key : []))
       .sort();
+  const efiDisk = disks.find(({ role }) => role === 'efi' && values.bios === 'ovmf');
   return {
     // A restored VM can boot without its EFI disk, but BitLocker needs the TPM state.
     disks: [
@@ -70,6 +71,7 @@ export function toGuestProfile(kind: 'qemu' | 'lxc', config: RawRow): GuestProfi
         return toHostDirectory(key, head ?? pairs.get('dirid') ?? '');
       }),
     ],
+    ...(efiDisk && { efiDisk: toProfileDisk(efiDisk) }),
     unusedDisks: disks.filter(({ role }) => role === 'unused').map(toProfileDisk),
     networks: nics.map(({ key, bridge, mac, options }) => ({
       key,
@@ -103,10 +105,20 @@ function toProfileDisk({
   sizeBytes,
   isBackedUp,
   isReplicated,
+  isMarkedShared,
   options,
 }: GuestDisk): ProfileDisk {
   const mountPath = key === 'rootfs' ? '/' : (options.get('mp') ?? null);
-  return { key, volume, storage, sizeBytes, mountPath, isBackedUp, isReplicated };
+  return {
+    key,
+    volume,
+    storage,
+    sizeBytes,
+    mountPath,
+    isBackedUp,
+    isReplicated,
+    ...(isMarkedShared && { isMarkedShared }),
+  };
 }
 
 function toHostDirectory(key: string, volume: string): ProfileDisk {

@@ -15,12 +15,18 @@ export const profileDiskSchema = lazyObject(() => ({
   mountPath: lenientText.describe('Where a container mounts it.'),
   isBackedUp: z.boolean().catch(false).describe('Whether the next backup will include it.'),
   isReplicated: z.boolean().catch(false).describe('Whether a replication job would include it.'),
+  isMarkedShared: z
+    .boolean()
+    .optional()
+    .catch(undefined)
+    .describe('Set if `shared=1` declares that all nodes have it. Proxmox does not check that.'),
 }));
 export type ProfileDisk = z.infer<typeof profileDiskSchema>;
 
 /** The part that comes from the guest's configuration. */
 export const guestProfileSchema = lazyObject(() => ({
   disks: z.array(profileDiskSchema),
+  efiDisk: profileDiskSchema.optional().catch(undefined).describe('The EFI disk of a VM that uses OVMF.'),
   unusedDisks: lenientRows(profileDiskSchema).describe('The detached volumes, which backups omit.'),
   networks: lenientRows(
     z.object({
