@@ -56,7 +56,31 @@ export const pveBackupJob = z.object({
   script: pveText,
   pool: pveText,
   comment: pveText,
+  /** A target directory instead of a storage. */
+  dumpdir: pveText.optional(),
+  mode: pveText.optional(),
+  /** The job's own retention as a property string. Proxmox sends an object, except for a job in `vzdump.cron`. */
+  'prune-backups': z
+    .record(z.string(), z.unknown())
+    .transform((counts) =>
+      Object.entries(counts)
+        .map(([name, count]) => `${name}=${count}`)
+        .sort()
+        .join(','),
+    )
+    .or(pveText)
+    .optional(),
+  /** The retention of old jobs, which means `keep-last`. */
+  maxfiles: pveNumber.optional(),
+  /** False if the job never prunes. */
+  remove: pveFlag.optional(),
+  /** In epoch seconds. Absent for a schedule that has ended, and for a job in `vzdump.cron`. */
+  'next-run': pveNumber.optional(),
 });
+
+/** Row of `/cluster/jobs/schedule-analyze`. The time is in epoch seconds. */
+export const pveScheduledRun = z.object({ timestamp: z.number() });
+
 /** A backup job (`/cluster/backup`). */
 export type BackupJobRecord = z.infer<typeof pveBackupJob>;
 

@@ -130,6 +130,19 @@ export const auditedCalls: Readonly<Record<string, AuditedCall>> = {
   'DELETE /nodes/{node}/tasks/{upid}': {},
   'POST /nodes/{node}/status': { sends: ['command'] },
   'POST /nodes/{node}/wakeonlan': {},
+  'POST /cluster/backup': {
+    sends: ['compress', 'mode', 'notes-template', 'schedule'],
+    // The job would otherwise prune by the storage's retention, and a repeated call would create a second job.
+    requires: { 'prune-backups': /^keep-all=1$/, id: anyValue, storage: anyValue, vmid: anyValue },
+    omits: ['all', 'comment', 'enabled', 'exclude', 'node', 'pool', 'remove', 'script', 'tmpdir'],
+  },
+  'PUT /cluster/backup/{id}': {
+    sends: ['delete', 'enabled', 'exclude', 'vmid'],
+    omits:
+      'all comment compress mode node notes-template pool prune-backups remove schedule script storage tmpdir'.split(
+        ' ',
+      ),
+  },
   'POST /cluster/replication': {
     sends: ['comment', 'id', 'rate', 'schedule', 'target', 'type'],
     omits: ['disable'],

@@ -49,6 +49,7 @@ class WriteExerciser {
     await Promise.all([this.#guests(), this.#haRulesAndArming()]);
     await this.#variants();
     await this.#replication();
+    await this.#backupJobs();
     await this.#restores();
     await this.#downloads();
     await this.#interruptions();
@@ -100,6 +101,24 @@ class WriteExerciser {
       applyRequest(this.#service, { op: 'delete', kind: 'qemu', payload: { vmid } }),
       'delete',
     );
+  }
+
+  async #backupJobs(): Promise<void> {
+    const world = worldOf(this.#service, 'lab');
+    const first = this.#put({});
+    const second = this.#put({});
+    const options = { job: 'audit' };
+    world.backupJobs = [];
+    await this.#operate('lab', [
+      {
+        operation: 'create_backup_job',
+        vmid: first,
+        options: { ...options, storage: 'nas', schedule: '02:00' },
+      },
+      { operation: 'add_to_backup_job', vmid: second, options },
+    ]);
+    world.backupJobs = world.backupJobs.map((job) => ({ ...job, isDisabled: true }));
+    await this.#operate('lab', [{ operation: 'enable_backup_job', vmid: first, options }]);
   }
 
   async #replication(): Promise<void> {

@@ -19,6 +19,9 @@ export const requestedStatePrefix = 'wanted:';
 export const replicationPrefix = 'replication:';
 export const failoverPrefix = 'failover:';
 
+/** The stored prefix of the subject for the settings of a backup job. */
+export const backupJobPrefix = 'backup-job:';
+
 /**
  * The kinds of timeline event:
  * - `service`: the state, node or requested state of an HA resource
@@ -26,7 +29,7 @@ export const failoverPrefix = 'failover:';
  * - `node`: a node's membership, HA state or LRM state
  * - `fencing`: a node enters or leaves the `fence` state
  * - `arming`: HA is armed or disarmed
- * - `rule`: HA rules and groups
+ * - `rule`: HA rules and groups, and backup jobs
  * - `reading`: whether the aggregator can poll the cluster, which implies nothing about the cluster's health
  * - `task`: a Proxmox task
  */
@@ -57,7 +60,7 @@ export const fleetEventSchema = lazyObject(() => ({
   kind: openEnum(fleetEventKinds),
   /**
    * The object that changed: `vm:105`, `wanted:vm:105` (its requested state), `guest:105`, `node:pve1`, `lrm:pve1`,
-   * `restart:pve1`, `replication:105-0`, `failover:105`,
+   * `restart:pve1`, `replication:105-0`, `failover:105`, `backup-job:x`,
    * `rule:x`, `group:x`, `task:<UPID>`, `quorum`, `master`, …
    */
   subject: z.string(),

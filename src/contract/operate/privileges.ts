@@ -49,9 +49,14 @@ export function requiredPrivileges(
         : [{ privileges: ['Sys.AccessNetwork', 'Sys.Modify'], path: `/nodes/${node}` }]),
     ];
   if (!isGuestOperation(operation)) return [{ privileges: ['Sys.Console'], path: '/' }];
-  const { privileges, otherPrivilegePath: otherPath } = declarationOf(operation);
+  const {
+    privileges,
+    privilegePath,
+    storagePrivilege,
+    otherPrivilegePath: otherPath,
+  } = declarationOf(operation);
   return [
-    { privileges, path: guestPath, ...(otherPath !== undefined && { otherPath }) },
+    { privileges, path: privilegePath ?? guestPath, ...(otherPath !== undefined && { otherPath }) },
     ...(typeof pool === 'string' && pool !== noPool
       ? [{ privileges: ['Pool.Allocate'], path: `/pool/${pool}` }]
       : []),
@@ -59,7 +64,11 @@ export function requiredPrivileges(
       ? [{ privileges: ['VM.Config.Disk'], path: guestPath }]
       : []),
     ...(typeof storage === 'string'
-      ? [{ privileges: ['Datastore.AllocateSpace'], path: `/storage/${storage}` }]
+      ? [{ privileges: [storagePrivilege ?? 'Datastore.AllocateSpace'], path: `/storage/${storage}` }]
+      : []),
+    // For a given guest, the operation's own checks find the storage.
+    ...(storagePrivilege !== undefined && storage === undefined && vmid === null
+      ? [{ privileges: [storagePrivilege], path: '/storage' }]
       : []),
   ];
 }

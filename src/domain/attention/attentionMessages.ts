@@ -53,7 +53,7 @@ export const attentionRemedyMessages = defineMessages('attentionRemedy', {
   showCluster: 'Show Cluster',
   showFixes: 'Show Fixes',
   editJobs: 'Open Backup Jobs',
-  addToJob: 'In Proxmox, add or edit a job so that it selects every guest.',
+  addToJob: 'Also add the guests to a backup job, so that they keep getting backups.',
   oneAtATime: 'The form opens the first of them.',
   pruneDatastore:
     'On the backup server, lower the retention under Prune & GC Jobs, and run a garbage collection.',

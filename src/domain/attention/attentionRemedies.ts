@@ -1,6 +1,7 @@
 import type { AttentionItem, AttentionKind } from '../../contract/attentionRoutes.ts';
 import type { ActionButton } from '../../contract/pageElements.ts';
 import { type RemedyDeclaration, remedy } from '../alarms/kinds/kindDefinition.ts';
+import { backupJobButtons } from '../alarms/rules/backupJobButtons.ts';
 import { failedNodes } from '../alarms/rules/failedNodes.ts';
 import type { FleetModel } from '../fleet/fleetModel.ts';
 import type { ClusterEntry } from '../model/fleetRecordLookup.ts';
@@ -55,13 +56,14 @@ export const attentionRemedies: Readonly<Record<AttentionKind, AttentionRemedy>>
   },
   noBackup: {
     ...remedy.operation('Back up the guests, and add them to a backup job.'),
-    offer: ({ model, clusterId, ids }) =>
-      model.cluster(clusterId)?.backups?.uncoveredCount
-        ? {
-            buttons: [operationButton('backup', ids), backupJobsButton(clusterId)],
-            instruction: messages.addToJob(),
-          }
-        : only(operationButton('backup', ids)),
+    offer({ model, clusterId, item, ids }) {
+      const { jobs, uncoveredVmids = [] } = model.cluster(clusterId)?.backups ?? {};
+      const vmids = uncoveredVmids.filter((vmid) => item.vmids.includes(vmid));
+      return {
+        buttons: [operationButton('backup', ids), ...backupJobButtons(model, clusterId, jobs ?? [], vmids)],
+        ...(vmids.length > 0 && { instruction: messages.addToJob() }),
+      };
+    },
   },
   backupOnSameHardware: {
     ...remedy.step('Add a backup job that writes to other hardware.'),

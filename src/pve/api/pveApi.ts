@@ -15,6 +15,7 @@ import {
   pveMapping,
   pveReplicationJob,
   pveReplicationState,
+  pveScheduledRun,
 } from '../clusterRecords.ts';
 import { pveNodeRow } from '../clusterResources.ts';
 import { pveClusterStatusRow, pveConfigNode, pveQdevice } from '../clusterStatus.ts';
@@ -82,6 +83,11 @@ export const pveApi = {
   /** Newest first, and 50 lines by default. Omits the lines of other users without `Sys.Syslog` on `/`. */
   clusterLog: defineListReader('/cluster/log', pveClusterLogRow, ['max']),
   backupJobs: defineListReader('/cluster/backup', pveBackupJob),
+  /** The next runs of a schedule. Fails with 400 if the schedule is invalid. */
+  scheduledRuns: defineListReader('/cluster/jobs/schedule-analyze', pveScheduledRun, [
+    'schedule',
+    'iterations',
+  ]),
   /** Omits the jobs of guests that the token may not audit. */
   replicationJobs: defineListReader('/cluster/replication', pveReplicationJob),
   /** Only this reply has the digest, which covers all jobs. */

@@ -1,4 +1,4 @@
-import { allowedValues, flag, integer, type Rules, text } from '../parameters.ts';
+import { allowedValues, flag, integer, type Rules, required, text } from '../parameters.ts';
 
 /** Validation rules for the query parameters of the simulator's GET routes. */
 
@@ -15,6 +15,11 @@ const byTemplate: Readonly<Record<string, Rules>> = {
   '/cluster/config/join': { node: text() },
   '/cluster/ha/resources': { type: allowedValues('ct', 'vm') },
   '/cluster/ha/rules': { resource: text(), type: allowedValues('node-affinity', 'resource-affinity') },
+  '/cluster/jobs/schedule-analyze': {
+    schedule: required(text({ maxLength: 128 })),
+    starttime: integer(),
+    iterations: integer(1, 100),
+  },
   '/cluster/log': { max: integer(1) },
   '/cluster/nextid': { vmid: integer(100, 999_999_999) },
   '/cluster/resources': { type: allowedValues('vm', 'storage', 'node', 'sdn') },

@@ -1,4 +1,5 @@
 import { backedUpDisks, storeBackup } from './backups.ts';
+import { nextRunMs } from './calendar.ts';
 import { disksOf, isCloudInit } from './guestDisks.ts';
 import { freezeLines } from './guestFreeze.ts';
 import type { SimBackupJob, SimCluster, SimGuest } from './model.ts';
@@ -43,10 +44,24 @@ export function createBackupJobs(storages: SimCluster['storages'], lastRunMs: nu
 export function stepBackupJobs(cluster: SimCluster, nowMs: number): void {
   for (const job of cluster.backupJobs) {
     if (nowMs < job.nextRunMs) continue;
-    job.nextRunMs += (Math.floor((nowMs - job.nextRunMs) / dayMs) + 1) * dayMs;
+    job.nextRunMs =
+      nextRunMs(job.schedule ?? '', nowMs, cluster.utcOffsetMinutes) ??
+      job.nextRunMs + (Math.floor((nowMs - job.nextRunMs) / dayMs) + 1) * dayMs;
+    if (job.isDisabled) continue;
     for (const { name, power } of cluster.nodes.values())
       if (power === 'on') runBackupJob(cluster, name, { job, startMs: nowMs, endMs: nowMs });
   }
+}
+
+/** Removes a purged guest from the lists of all jobs. A job that named no other guest is deleted. */
+export function removeFromBackupJobs(cluster: SimCluster, vmid: number): void {
+  const without = (vmids: readonly number[]) => vmids.filter((other) => other !== vmid);
+  cluster.backupJobs = cluster.backupJobs
+    .map((job) => {
+      if (job.vmids?.includes(vmid)) return { ...job, vmids: without(job.vmids) };
+      return job.excludedVmids?.includes(vmid) ? { ...job, excludedVmids: without(job.excludedVmids) } : job;
+    })
+    .filter(({ vmids }) => vmids?.length !== 0);
 }
 
 /** Records a run of each job that started at its previous due time. */
@@ -82,7 +97,10 @@ export function runBackupJob(
   if (warning !== undefined) warn(task, warning);
   const guests = [...(cluster.guestsByNode.get(node) ?? [])].filter(
     ({ vmid, pool }) =>
-      (job.pool ?? pool) === pool && !skippedVmids.includes(vmid) && !job.excludedVmids?.includes(vmid),
+      (job.pool ?? pool) === pool &&
+      (job.vmids?.includes(vmid) ?? true) &&
+      !skippedVmids.includes(vmid) &&
+      !job.excludedVmids?.includes(vmid),
   );
   for (const guest of guests) {
     const error = errors?.get(guest.vmid);
@@ -109,9 +127,9 @@ export function runBackupJob(
   return task;
 }
 
-function commandLine({ storage, pool, excludedVmids = [], retention }: SimBackupJob): string {
+function commandLine({ storage, pool, vmids, excludedVmids = [], retention }: SimBackupJob): string {
   const target = storage === null ? `--dumpdir ${dumpDirectory}` : `--storage ${storage}`;
-  const selection = pool === undefined ? '--all 1' : `--pool ${pool}`;
+  const selection = pool === undefined ? (vmids?.join(' ') ?? '--all 1') : `--pool ${pool}`;
   const parts = [`vzdump ${selection} ${target} --mode snapshot --quiet 1`];
   if (excludedVmids.length > 0) parts.push(`--exclude ${excludedVmids.join(',')}`);
   if (retention !== undefined) parts.push(`--prune-backups '${retention}'`);

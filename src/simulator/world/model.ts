@@ -324,13 +324,19 @@ export function timingsFor(speed: number): Timings {
   };
 }
 
-/** A cluster's daily backup job. */
+/** A scheduled backup job. */
 export interface SimBackupJob {
   readonly id: string;
   /** The name of the target storage; `null` if the job writes to a plain directory. */
   readonly storage: string | null;
-  /** When it is due next, in epoch milliseconds. It repeats daily at the same time. */
+  /** When it is due next, in epoch milliseconds. Without `schedule`, it repeats daily at the same time. */
   nextRunMs: number;
+  readonly schedule?: string;
+  readonly isDisabled?: boolean;
+  /** The settings that do not affect a simulated run, once the job has been written through the API. */
+  readonly settings?: Readonly<Record<string, string>>;
+  /** Selects these guests instead of all guests. */
+  readonly vmids?: readonly number[];
   /** Limits the job to one node. */
   readonly node?: string;
   /** Selects the guests of a pool instead of all guests. */

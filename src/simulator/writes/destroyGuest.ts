@@ -1,6 +1,7 @@
 import { flag, type Rules } from '../parameters.ts';
 import { PveError } from '../pveError.ts';
 import { guestFromPath } from '../routes/route.ts';
+import { removeFromBackupJobs } from '../world/backupJobs.ts';
 import { disksOf, unusedVolumes } from '../world/guestDisks.ts';
 import { stopGuest } from '../world/guestJobs.ts';
 import { removeGuest } from '../world/guestLifecycle.ts';
@@ -141,6 +142,7 @@ function pendingValues({ pending }: SimGuest): Map<string, string> {
 function purge({ view }: WriteContext, guest: SimGuest, task: Task): void {
   const name = `${guestTypeLabel(guest.type)} ${guest.vmid}`;
   task.log.push(`purging ${name} from related configurations..`);
+  removeFromBackupJobs(view.cluster, guest.vmid);
   const { replications } = view.cluster;
   replications.splice(0, replications.length, ...replications.filter((job) => job.guest !== guest.vmid));
   const sid = sidOf(guest);

@@ -1,6 +1,7 @@
 import { consoleRoutes } from '../consoles/consoleRoutes.ts';
 import { findRoute, prepareRoutes, type RouteMatch } from '../routes/routeTable.ts';
 import { backupRoute } from './backup.ts';
+import { backupJobRoutes } from './backupJobs.ts';
 import { bulkRoutes } from './bulk.ts';
 import { cephFlagRoute } from './cephFlags.ts';
 import { cloneRoutes } from './cloneGuest.ts';
@@ -49,6 +50,7 @@ export const writeRoutes: readonly WriteRoute[] = [
   ...nodePowerRoutes,
   ...startServiceRoutes,
   ...replicationJobRoutes,
+  ...backupJobRoutes,
   cephFlagRoute,
   ...haArmingRoutes,
   ...poolWriteRoutes,

@@ -27,6 +27,7 @@ import {
 } from './backupProblemTable.ts';
 import { clusterPageMessages as messages } from './clusterPageMessages.ts';
 import type { ClusterTabView, ClusterView } from './clusterTabView.ts';
+import { jobButtons } from './jobButtons.ts';
 import { guestLink } from './recordLinks.ts';
 
 /** The Backups tab of the cluster page. */
@@ -52,6 +53,11 @@ export function backupsTab(services: PageServices, clusterId: string, onChange: 
     blocks: (view) => {
       const guests = data.view([view.entry]);
       const notice = tableNotice(guests.notices);
+      const jobActions = jobButtons(
+        model,
+        view.entry,
+        guests.rows.map(({ guest }) => guest),
+      );
       const overview = [
         columns(
           'coverage',
@@ -78,6 +84,7 @@ export function backupsTab(services: PageServices, clusterId: string, onChange: 
           ),
         ),
         liveTable('backupJobs', clusterId, jobs),
+        ...(jobActions.length === 0 ? [] : [{ id: 'jobActions', ...buttons(...jobActions) }]),
       ];
       const guestSection = section(
         'guestBackups',

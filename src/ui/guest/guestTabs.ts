@@ -179,7 +179,7 @@ export function backupsTab(page: GuestPageModel, actions: GuestActions | null): 
             writeActionButton(actions, 'restore', messages.restoreBackup()),
             writeActionButton(actions, 'testRestore', messages.testRestore()),
           ]),
-      ...buttonsFor(actions, 'replicate'),
+      ...buttonsFor(actions, 'add_to_backup_job', 'create_backup_job', 'replicate'),
     ]),
     columns('facts', {
       kind: 'facts',

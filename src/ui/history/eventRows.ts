@@ -84,9 +84,10 @@ export function subjectText(
       return plainText(kind === 'task' ? (event.node ?? commonMessages.cluster()) : subject, 80);
     return guestLabel(recordedGuest(vmid, event.name, guestOf(vmid)));
   }
-  const [, prefix, name = ''] = /^(node|lrm|restart|rule|group):(.*)$/s.exec(subject) ?? [];
+  const [, prefix, name = ''] = /^(node|lrm|restart|rule|group|backup-job):(.*)$/s.exec(subject) ?? [];
   if (prefix === 'node' || prefix === 'lrm' || prefix === 'restart')
     return plainText(changeTextMessages.node({ name }), 80);
+  if (prefix === 'backup-job') return plainText(historyPageMessages.backupJob({ name }), 80);
   if (prefix === 'rule' || prefix === 'group') return plainText(changeTextMessages[prefix]({ name }), 80);
   return plainText(clusterSubjectLabels[subject]?.() ?? subject.replace(':', ' '), 80);
 }

@@ -1,4 +1,4 @@
-import { pollingEventName, requestedStatePrefix } from '../../contract/model/fleetEvent.ts';
+import { backupJobPrefix, pollingEventName, requestedStatePrefix } from '../../contract/model/fleetEvent.ts';
 import { explainsStop, type StoppingTask } from '../../contract/model/guests/unexpectedStop.ts';
 import type { HistoryEntry } from '../../contract/model/history.ts';
 import { historyKinds } from '../../contract/model/history.ts';
@@ -206,7 +206,8 @@ function recordIdForEvent(
   const qualifyName = (name: string): string => `${entry.record.key}/${name}`;
   if (kind === 'service') return existingId(`ha:${qualifyName(subject.replace(requestedStatePrefix, ''))}`);
   if (vmid !== null) return existingId(`guest:${qualifyName(String(vmid))}`);
-  if (kind === 'rule') return existingId(subject.replace(':', `:${entry.record.key}/`));
+  if (kind === 'rule' && !subject.startsWith(backupJobPrefix))
+    return existingId(subject.replace(':', `:${entry.record.key}/`));
   if ((kind === 'node' || kind === 'fencing' || isChange({ kind })) && node !== null)
     return existingId(`node:${qualifyName(node)}`);
   return entry.id;

@@ -13,7 +13,7 @@ export const recordedStateMessages = defineMessages('recordedState', {
   newerDataAbandoned: 'Newer data on {node} no longer tracked',
   restarted: 'Restarted without a shutdown',
   rule: 'Rule configuration',
-  ruleExplanation: 'The configuration of the rule or group.',
+  ruleExplanation: 'The configuration of the rule, group or backup job.',
   downNodeOffline: 'Down ({node} offline)',
   downUnknownNodeOffline: 'Down (node offline)',
   downNodeOfflineExplanation:

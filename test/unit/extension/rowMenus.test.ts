@@ -200,7 +200,7 @@ describe('a row menu disables operations that are currently unavailable', () => 
         // Like Create VM beside them, downloads explain an obstacle when they are run.
         if (operation.startsWith('download_')) return [];
         // Only a problem or a job offers these.
-        if (operation === 'start_service' || operation.includes('replicat')) return [];
+        if (operation === 'start_service' || /replicat|backup_job/.test(operation)) return [];
         const { enablement = '' } =
           manifest.contributes.commands.find((one) => one.command === command) ?? {};
         const source = [...enablement.matchAll(/=~ \/(.*?)\/\)/g)][side]?.[1];

@@ -173,6 +173,11 @@ export interface Operation<Target extends Subject, Options> {
   readonly isVerifiedByTask?: boolean;
   /** Whether a second, identical call has no further effect. Such a step is sent again if a restart left no trace of it. */
   readonly isIdempotent?: boolean;
+  /**
+   * Names a list in Proxmox that has no digest, and that the call replaces in part. Such steps run one at a time in each
+   * cluster, and their call is built again at the last moment.
+   */
+  readonly sharedList?: string;
   /** Whether its task can be stopped without harm. */
   readonly isCancellable?: boolean;
   /** Describes the possible leftovers of a canceled task, as a whole sentence. */

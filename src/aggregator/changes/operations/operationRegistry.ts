@@ -19,6 +19,7 @@ import type {
 import type { NodeOperation, NodeOperationOptions } from '../../../contract/operate/nodeOperations.ts';
 import type { OperationName } from '../../../contract/operate/operationNames.ts';
 import type { PveHaGroup, PveHaRule } from '../../../pve/haConfig.ts';
+import { addToBackupJob } from './definitions/addToBackupJob.ts';
 import { backup } from './definitions/backup.ts';
 import {
   disableReplication,
@@ -28,7 +29,9 @@ import {
 } from './definitions/changeReplication.ts';
 import { clone } from './definitions/clone.ts';
 import { configure } from './definitions/configure.ts';
+import { createBackupJob } from './definitions/createBackupJob.ts';
 import { downloadOperation } from './definitions/download.ts';
+import { enableBackupJob } from './definitions/enableBackupJob.ts';
 import { growDisk } from './definitions/growDisk.ts';
 import {
   addToHa,
@@ -89,6 +92,9 @@ const guestTable: {
   disable_replication: disableReplication,
   repair_replication: repairReplication,
   remove_replication: removeReplication,
+  add_to_backup_job: addToBackupJob,
+  create_backup_job: createBackupJob,
+  enable_backup_job: enableBackupJob,
 };
 
 const nodeTable: { readonly [Name in NodeOperation]: Operation<NodeSubject, NodeOperationOptions<Name>> } = {

@@ -1,5 +1,6 @@
 import { createHash } from 'node:crypto';
 import type { Clock } from '../../../base/clock.ts';
+import { KeyedQueue } from '../../../base/keyedQueue.ts';
 import { guestLabel } from '../../../contract/guestName.ts';
 import { reasonCodes } from '../../../contract/intent/reasonCodes.ts';
 import type { DrainPlan } from '../../../contract/operate/drain.ts';
@@ -94,6 +95,7 @@ export interface OptionQuery {
 export class OperationService {
   readonly #options: OperationServiceOptions;
   readonly #plannedVmids: PlannedVmids;
+  readonly #listEdits = new KeyedQueue();
   readonly #vmids = new VmidAllocator();
 
   constructor(options: OperationServiceOptions) {
@@ -216,14 +218,19 @@ export class OperationService {
     cluster: IntentCluster,
     actor: IntentActor,
   ): Promise<RunItemRecord> {
-    return executeOperationStep(item, step, {
-      ...this.#options,
-      ...control,
-      cluster,
-      actor,
-      runUuid: item.run_uuid,
-      vmids: this.#vmids,
-    });
+    const execute = () =>
+      executeOperationStep(item, step, {
+        ...this.#options,
+        ...control,
+        cluster,
+        actor,
+        runUuid: item.run_uuid,
+        vmids: this.#vmids,
+      });
+    const { sharedList } = step.operation;
+    return sharedList === undefined
+      ? execute()
+      : this.#listEdits.run(`${cluster.key} ${sharedList}`, execute);
   }
 
   /**

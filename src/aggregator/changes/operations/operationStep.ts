@@ -49,6 +49,9 @@ export type RequestDeletion = (
 
 class OutdatedCheckError extends Error {}
 
+/** A read that a call depends on has failed. The task runner would take an `HttpFailure` for the result of the call. */
+class UnbuiltCallError extends Error {}
+
 /** Runs one step and returns the finished item. Proxmox errors become results, not rejections. */
 export async function executeOperationStep(
   queued: RunItemRecord,
@@ -184,16 +187,15 @@ async function send(
     record = { ...record, ...choice };
     return saveRecord(record);
   };
-  try {
-    let call: OperationCall;
+  const buildCall = async (): Promise<OperationCall> => {
     try {
-      call = await operation.call(subject, options, { api: cluster.api, stepId, reserveVmid, saveChoice });
+      return await operation.call(subject, options, { api: cluster.api, stepId, reserveVmid, saveChoice });
     } catch (error) {
-      if (!(error instanceof HttpFailure)) throw error;
-      return rejectedResult(
-        `${formatProxmoxError(error.message)} ${changeServiceMessages.stepChangedNothing()}`,
-      );
+      throw error instanceof HttpFailure ? new UnbuiltCallError(error.message) : error;
     }
+  };
+  try {
+    const call = await buildCall();
     const job = new OperationJob({
       operation,
       options,
@@ -203,10 +205,11 @@ async function send(
       record: () => record,
       isRecovery: false,
     });
-    const sendIfCurrent = (): Promise<unknown> =>
-      decision?.isOutdated() === true
-        ? Promise.reject(new OutdatedCheckError())
-        : sendOperationCall(cluster, call);
+    const sendIfCurrent = async (): Promise<unknown> => {
+      if (decision?.isOutdated() === true) throw new OutdatedCheckError();
+      // Storing the send time can take long, and another administrator may edit the list meanwhile.
+      return sendOperationCall(cluster, operation.sharedList === undefined ? call : await buildCall());
+    };
     const result = await taskRunner.run(job, sendIfCurrent, {
       ...context,
       onSending(sent) {
@@ -216,6 +219,10 @@ async function send(
     });
     return withSentDetails(result, record);
   } catch (error) {
+    if (error instanceof UnbuiltCallError)
+      return rejectedResult(
+        `${formatProxmoxError(error.message)} ${changeServiceMessages.stepChangedNothing()}`,
+      );
     if (!(error instanceof OutdatedCheckError)) throw error;
     return { ...notSentResult(), message: outageMessages.checkOutdated() };
   } finally {

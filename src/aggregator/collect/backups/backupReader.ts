@@ -355,6 +355,11 @@ export class BackupReader implements Disposable {
     });
   }
 
+  /** Marks the jobs for reloading. */
+  invalidateJobs(): void {
+    this.#jobs.invalidate();
+  }
+
   /** Marks the jobs, the nodes' task histories and the storage content for reloading. */
   invalidate(): void {
     this.#jobs.invalidate();

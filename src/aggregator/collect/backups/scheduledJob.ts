@@ -43,7 +43,12 @@ export interface BackupCandidate {
 
 /** A backup job with its parsed schedule. */
 export interface ScheduledJob
-  extends Pick<BackupJobRecord, 'id' | 'schedule' | 'storage' | 'node' | 'comment'> {
+  extends Pick<
+    BackupJobRecord,
+    'id' | 'schedule' | 'storage' | 'node' | 'comment' | 'dumpdir' | 'mode' | 'prune-backups'
+  > {
+  /** Whether the job is disabled in Proxmox. */
+  readonly isTurnedOff?: boolean;
   /** False if the job is disabled, or if its schedule never triggers again. */
   readonly isEnabled: boolean;
   readonly selection: BackupSelection;
@@ -53,7 +58,7 @@ export interface ScheduledJob
 
 /** Parses the schedule and the selection of a job. */
 export function toScheduledJob(record: BackupJobRecord, nowMs: number): ScheduledJob {
-  const { id, schedule, storage, node, comment, enabled } = record;
+  const { id, schedule, storage, node, comment, enabled, dumpdir, mode } = record;
   const event = parseCalendarEvent(schedule ?? '');
   const hasEnded = event !== null && nextOccurrence(event, 'UTC', nowMs - finalRunMarginMs) === null;
   return {
@@ -62,7 +67,11 @@ export function toScheduledJob(record: BackupJobRecord, nowMs: number): Schedule
     storage,
     node,
     comment,
+    dumpdir,
+    mode,
+    'prune-backups': record['prune-backups'],
     event,
+    isTurnedOff: enabled === false,
     isEnabled: enabled !== false && !hasEnded,
     selection: selectionOfJob(record),
   };

@@ -9,6 +9,7 @@ import {
 import type { ClusterBackups } from './backupRecords.ts';
 import type { GuestJobState } from './guestJobState.ts';
 import { worstState } from './jobCoverage.ts';
+import { jobDefinition } from './jobDefinition.ts';
 import { type JobMembership, recentlyLostVmids } from './jobMembership.ts';
 import type { ScheduledJob } from './scheduledJob.ts';
 
@@ -91,7 +92,9 @@ export function summarizeCluster(
       job,
       lastRunMs,
       guests.flatMap(({ guest, record }) =>
-        record.jobs.flatMap((state) => (state.id === job.id ? [{ ...state, vmid: guest.vmid }] : [])),
+        record.jobs.flatMap((state) =>
+          state.id === job.id ? [{ ...state, vmid: guest.vmid, hasNoJob: record.state === 'noJob' }] : [],
+        ),
       ),
       job.selection.pool !== null && !isPoolVisible(job.selection.pool) ? selectionProblem : null,
     ),
@@ -154,11 +157,12 @@ function earliest(times: readonly (number | null)[]): number | null {
 
 /** @param selectionProblem why the job's guests are not known. */
 function summarizeJob(
-  { id, comment, schedule, storage, isEnabled }: ScheduledJob,
+  job: ScheduledJob,
   lastRunMs: number | null,
-  guests: readonly (GuestJobState & { readonly vmid: number })[],
+  guests: readonly (GuestJobState & { readonly vmid: number; readonly hasNoJob: boolean })[],
   selectionProblem: string | null,
 ): BackupJob {
+  const { id, comment, schedule, storage, isEnabled, isTurnedOff, node, selection, mode, dumpdir } = job;
   const missed = guests.filter(({ missedAtMs }) => missedAtMs !== null);
   // A guest that was added after the last run does not change the state of the job.
   const guestsWithResult = guests.filter(({ state }) => state !== 'notRun');
@@ -170,6 +174,16 @@ function summarizeJob(
     comment,
     schedule,
     storage,
+    definition: jobDefinition(job),
+    ...(node !== null && { node }),
+    ...(selection.pool !== null && { pool: selection.pool }),
+    ...((mode === 'stop' || mode === 'suspend') && { mode }),
+    ...(dumpdir != null && { isRootOnly: true }),
+    ...(isTurnedOff === true && {
+      uncoveredVmids: guests
+        .flatMap(({ vmid, hasNoJob }) => (hasNoJob ? vmid : []))
+        .slice(0, maxUncoveredVmids),
+    }),
     state: isEnabled ? (worstState(guestsWithResult) ?? idleState) : 'disabled',
     reason: guests.find(({ state }) => state === 'unknown')?.reason ?? selectionProblem,
     guestCount: guests.length,

@@ -154,6 +154,7 @@ export class ClusterEventRecorder implements Disposable {
       computeCompleteness(cluster),
       cluster.unlisted?.vmids,
       cluster.replication?.jobs.map(({ jobId }) => jobId),
+      cluster.backups?.jobs?.map(({ id }) => id),
       ...offlineNodes,
     ]);
     const isFull = this.#needsFullComparison || completenessKey !== this.#completenessKey;

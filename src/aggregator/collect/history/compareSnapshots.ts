@@ -19,6 +19,7 @@ import {
   observeRule,
   observeService,
 } from './observe.ts';
+import { observeBackupJobs } from './observeBackupJobs.ts';
 import { observeFailovers, observeJobs } from './observeReplication.ts';
 
 /** Derives timeline changes by comparing a cluster's records with the last known states. */
@@ -53,6 +54,7 @@ interface ObservedList {
 }
 
 const replicationBaseline = 'all:replication';
+const backupJobBaseline = 'all:backupJobs';
 
 const listsByPrefix: ReadonlyMap<string, WatchedList> = new Map([
   ['node:', 'nodes'],
@@ -106,6 +108,13 @@ export function compareCluster(known: KnownStates, comparison: ComparisonInput):
       record(observed, isFirst, null);
     for (const observed of observeFailovers(cluster.replication)) record(observed, false, null);
     if (isFirst) changes.push(baselineMarker(replicationBaseline, atMs));
+  }
+  const backupJobs = cluster.backups?.jobs;
+  if (backupJobs != null && completeness.isQuorate === true) {
+    const isFirst = !known.has(backupJobBaseline);
+    for (const observed of observeBackupJobs(backupJobs, known, comparison.isFull))
+      record(observed, isFirst, null);
+    if (isFirst) changes.push(baselineMarker(backupJobBaseline, atMs));
   }
   // The first LRM state or requested state is not an event either, because a new node or resource has its own event.
   for (const node of comparison.records.nodes) record(observeLrm(node, completeness), true, afterMs);

@@ -1,4 +1,3 @@
-import { createHash } from 'node:crypto';
 import type { Cluster } from '../../../contract/model/cluster.ts';
 import { haMasterSchema } from '../../../contract/model/cluster.ts';
 import type { FleetEventKind } from '../../../contract/model/fleetEvent.ts';
@@ -10,6 +9,7 @@ import { lrmSchema } from '../../../contract/model/node.ts';
 import type { HaGroup, HaResource, HaRule, PrioritizedNode } from '../../../contract/model/placement.ts';
 import { wireValue } from '../../../contract/wireNames.ts';
 import type { Completeness } from '../model/completeness.ts';
+import { formatDefinition } from '../model/formatDefinition.ts';
 import { historyEventMessages } from './historyEventMessages.ts';
 import type { KnownStates } from './knownStates.ts';
 
@@ -204,17 +204,4 @@ function nodeList(nodes: readonly PrioritizedNode[]): string {
     .map(({ name, priority }) => (priority === null ? name : `${name}:${priority}`))
     .sort()
     .join(', ');
-}
-
-const maxDefinitionLength = 400;
-
-/**
- * Joins a definition into one line. A truncated definition gets a hash, so that changes beyond the limit are still
- * detected.
- */
-function formatDefinition(parts: readonly (string | null)[]): string {
-  const text = parts.filter((part) => part !== null).join('; ');
-  if (text.length <= maxDefinitionLength) return text;
-  const hash = createHash('sha256').update(text).digest('hex').slice(0, 8);
-  return `${text.slice(0, maxDefinitionLength)}… (${hash})`;
 }

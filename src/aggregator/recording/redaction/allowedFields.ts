@@ -108,12 +108,14 @@ export const allowedFields: Readonly<Record<keyof typeof pveApi, AllowedFields |
   clusterTasks: task,
   clusterLog: { plain: 'time uid', node: 'node', user: 'user', log: 'msg' },
   backupJobs: {
-    plain: 'enabled schedule vmid all exclude mode',
+    plain: `enabled schedule vmid all exclude mode maxfiles remove next-run prune-backups
+      keep-all keep-last keep-hourly keep-daily keep-weekly keep-monthly keep-yearly`,
     node: 'node',
     storage: 'storage',
     name: 'id pool',
-    opaque: 'script',
+    opaque: 'script dumpdir',
   },
+  scheduledRuns: null,
   replicationJobs: replication,
   replicationJob: null,
   pools: null,

@@ -39,6 +39,20 @@ export const backupJobSchema = lazyObject(() => ({
   comment: lenientText,
   schedule: lenientText.describe('Its calendar event.'),
   storage: lenientText.describe('The target storage.'),
+  definition: z
+    .string()
+    .optional()
+    .catch(undefined)
+    .describe('Its main settings and guests, as History shows them.'),
+  node: z.string().optional().catch(undefined).describe('Present if the job runs on only one node.'),
+  pool: z.string().optional().catch(undefined).describe('Present if the job selects a pool.'),
+  mode: z.string().optional().catch(undefined).describe('Present if the mode is `stop` or `suspend`.'),
+  isRootOnly: z.boolean().optional().catch(undefined).describe('Present if only `root` can edit the job.'),
+  uncoveredVmids: z
+    .array(z.number())
+    .optional()
+    .catch(undefined)
+    .describe('For a job that is turned off, the first 100 of its guests that are in no enabled job.'),
   state: backupJobStateSchema.describe('The worst state that the job has for any of its guests.'),
   reason: lenientText.describe('Why the state is unknown for some of its guests.'),
   guestCount: z.number().catch(0).describe('The number of guests that it covers.'),

@@ -90,6 +90,10 @@ export interface GuestOperationDeclaration<
   readonly permission?: Permission;
   /** The token needs one of these Proxmox privileges on the guest. */
   readonly privileges: readonly string[];
+  /** The path on which it needs them instead of the guest's. */
+  readonly privilegePath?: string;
+  /** The privilege that it needs on the storage that the operation concerns. Default: `Datastore.AllocateSpace`. */
+  readonly storagePrivilege?: string;
   /** Another path on which those privileges are sufficient. */
   readonly otherPrivilegePath?: string;
   /** Whether several guests are processed in descending VMID order, because dependencies usually have lower VMIDs. */

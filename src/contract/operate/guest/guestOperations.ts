@@ -1,5 +1,6 @@
 import type { OptionsOf } from '../optionDeclarations.ts';
 import { backup } from './backup.ts';
+import { addToBackupJob, createBackupJob, enableBackupJob } from './backupJobs.ts';
 import { clone } from './clone.ts';
 import { growDisk } from './growDisk.ts';
 import type { GuestOperationDeclaration } from './guestOperationDeclaration.ts';
@@ -44,6 +45,9 @@ export const guestOperations = {
   disable_replication: disableReplication,
   repair_replication: repairReplication,
   remove_replication: removeReplication,
+  add_to_backup_job: addToBackupJob,
+  create_backup_job: createBackupJob,
+  enable_backup_job: enableBackupJob,
 } as const satisfies Readonly<Record<string, GuestOperationDeclaration>>;
 
 export type GuestOperation = keyof typeof guestOperations;

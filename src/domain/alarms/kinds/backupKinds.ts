@@ -113,7 +113,7 @@ export const backupKinds = {
     description:
       'A guest was in an enabled backup job, and is now in none. After seven days, only `noBackupJob` lists it.',
     severities: ['warning'],
-    remedy: remedy.step('Add the guests to a backup job in Proxmox.'),
+    remedy: remedy.operation('Enable their backup job, add the guests to a job, or create one.'),
     area: 'backups',
     order: 361,
     outageRole: 'independent',
@@ -141,7 +141,7 @@ export const backupKinds = {
     description:
       'Some guests are not included in any enabled backup job. Templates are ignored. The alarm names the first 100.',
     severities: ['info'],
-    remedy: remedy.step('Add the guests to a backup job in Proxmox.'),
+    remedy: remedy.operation('Enable their backup job, add the guests to a job, or create one.'),
     area: 'backups',
     order: 530,
     outageRole: 'independent',

@@ -13,6 +13,7 @@ import { alarmIdOf } from '../alarmIds.ts';
 import { alarmMessages } from '../alarmMessages.ts';
 import { guestsWithVmids } from '../guestNames.ts';
 import { backupAlarmMessages as messages } from './backupAlarmMessages.ts';
+import { backupJobButtons } from './backupJobButtons.ts';
 import { dataProtectionAlarmMessages } from './dataProtectionAlarmMessages.ts';
 
 /**
@@ -165,7 +166,7 @@ function backupAgeAlarms(input: AlarmContext, { tooOldVmids, tooOldHours }: Back
   ];
 }
 
-function lostJobAlarms(input: AlarmContext, { lostJobVmids = [] }: BackupStatus): Alarm[] {
+function lostJobAlarms(input: AlarmContext, { lostJobVmids = [], jobs }: BackupStatus): Alarm[] {
   const guests = guestsWithVmids(input, lostJobVmids);
   const count = guests.length;
   if (count === 0) return [];
@@ -178,13 +179,14 @@ function lostJobAlarms(input: AlarmContext, { lostJobVmids = [] }: BackupStatus)
       explanation: messages.jobLostExplanation({ count }),
       nextStep: messages.jobLostNextStep({ count }),
       guests,
+      actions: backupJobButtons(input.source, input.entry.id, jobs ?? [], lostJobVmids),
     }),
   ];
 }
 
 function noBackupJobAlarms(
   input: AlarmContext,
-  { uncoveredCount: count, uncoveredVmids }: BackupStatus,
+  { uncoveredCount: count, uncoveredVmids, jobs }: BackupStatus,
 ): Alarm[] {
   if (count === null || count === 0) return [];
   return [
@@ -196,6 +198,7 @@ function noBackupJobAlarms(
       explanation: messages.uncoveredExplanation({ count }),
       nextStep: messages.uncoveredNextStep(),
       guests: guestsWithVmids(input, uncoveredVmids),
+      actions: backupJobButtons(input.source, input.entry.id, jobs ?? [], uncoveredVmids),
     }),
   ];
 }

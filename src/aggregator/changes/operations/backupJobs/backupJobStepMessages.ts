@@ -1,0 +1,40 @@
+import { defineMessages } from '../../../../base/messageCatalog.ts';
+
+/** Texts of the steps that edit backup jobs. */
+export const backupJobStepMessages = defineMessages('backupJobStep', {
+  unknownJob: 'There is no backup job {job}.',
+  noJobs: 'The cluster has no backup job. Create one.',
+  noDisabledJob: 'No disabled backup job selects this guest.',
+  disabled: 'The job {job} is disabled. Enable it first, or choose another job.',
+  ended: 'The schedule of the job {job} has no further run. Choose another job.',
+  selectsPool: 'The job {job} selects the pool {pool}. Move {guest} into that pool, or choose another job.',
+  otherNode: 'The job {job} runs only on {node}, and {guest} is on another node. Choose another job.',
+  rootOnly: 'The job {job} writes to a directory instead of a storage, so only root can edit it in Proxmox.',
+  alreadyIncluded: 'The job {job} already includes {guest}.',
+  notSelected: 'The job {job} does not select {guest}.',
+  storageMissing: 'The storage {storage} does not accept backups on {node}, where {guest} is.',
+  sharedRetention:
+    'The job {other} already backs up {guest} to the same storage. Retention applies to all backups of a guest there, so one job would remove the backups of the other. Use another storage.',
+  idInUse: 'A job {job} with other settings already exists. Choose another ID with the option job.',
+  invalidSchedule: 'Proxmox does not accept the schedule {schedule}: {error}',
+  noRun: 'The schedule {schedule} has no future run. Enter another one.',
+  overwritten:
+    'Proxmox accepted the change, but the job {job} does not have it. Another administrator may have saved the job at the same time. Check the job, and try again.',
+  choice: 'To {storage}, on the schedule {schedule}',
+  willAdd: '{guest} will be added to the job {job}.',
+  willCreate: 'The job {job} will be created.',
+  willEnable:
+    'The job {job} will be enabled. It selects {count} {count:guest|guests} that the API token can see.',
+  willResume: 'The job will back up {guests}.',
+  jobSettings: 'The job writes to {storage} on the schedule {schedule}.',
+  defaultStorage: "the node's default storage",
+  nextRuns: 'The next runs are at {times} ({zone}).',
+  keepsAll: 'The job will keep all backups. Set a retention in Proxmox before {storage} fills up.',
+  prunes:
+    "Each run will apply the retention {retention} to all of a guest's backups on {storage}, including those that exist now, unless they are protected.",
+  retentionUnknown:
+    "The job's retention could not be read. Its runs may remove existing backups on {storage}.",
+  interrupts: 'The job uses the mode {mode}, which interrupts a running guest for each backup.',
+  onlyOnNode: 'The job runs only on {node}, so it will skip a guest that moves to another node.',
+  storageInactive: 'The storage {storage} is not active on {node} now.',
+});

@@ -1,0 +1,120 @@
+import { guestLabel } from '../../../../contract/guestName.ts';
+import type { OptionChoice } from '../../../../contract/operate/optionChoices.ts';
+import { pveApi } from '../../../../pve/api/pveApi.ts';
+import type { BackupJobRecord } from '../../../../pve/clusterRecords.ts';
+import type { ClusterApi } from '../../clusterAccess.ts';
+import { preflightMessages } from '../../preflight/preflightMessages.ts';
+import { missingPrivilegeFindings } from '../../preflight/privilegeFindings.ts';
+import type { ClusterProbe } from '../../probe/clusterProbe.ts';
+import type { OperationFailure } from '../../tasks/haTasks.ts';
+import type { GuestSubject } from '../guestSubject.ts';
+import type { SentOperation, StepBlocker } from '../operation.ts';
+import { backupJobStepMessages as messages } from './backupJobStepMessages.ts';
+import { type JobGuest, keepAll, readRetention } from './jobRetention.ts';
+
+/** The checks and descriptions that the operations on backup jobs share. Functions reject with `HttpFailure`. */
+
+/** The properties of every operation that edits a backup job. Proxmox makes the edit before it replies. */
+export const editsBackupJob = { isIdempotent: true, sharedList: 'backupJobs', timeoutMs: 60_000 } as const;
+
+/** Reads the current jobs, and one of them. */
+export async function readJob(
+  api: ClusterApi,
+  id: string,
+): Promise<{ readonly job: BackupJobRecord | undefined; readonly jobs: readonly BackupJobRecord[] }> {
+  const jobs = await pveApi.backupJobs.readAll(api);
+  return { job: jobs.find((job) => job.id === id), jobs };
+}
+
+/** Adds the guest's pool. */
+export async function toJobGuest(probe: ClusterProbe, guest: GuestSubject): Promise<JobGuest> {
+  return { ...guest, pool: (await probe.facts()).guests.get(guest.vmid)?.pool ?? null };
+}
+
+export function unknownJob(job: string): StepBlocker {
+  return { code: 'job_unknown', message: messages.unknownJob({ job }) };
+}
+
+/** Returns why the token cannot edit a job. Proxmox checks the privilege on `local` for a job without a storage. */
+export async function findEditBlocker(
+  probe: ClusterProbe,
+  job: BackupJobRecord,
+): Promise<StepBlocker | null> {
+  if (job.dumpdir) return { code: 'job_root_only', message: messages.rootOnly({ job: job.id }) };
+  const paths = [`/storage/${job.storage ?? 'local'}`] as const;
+  const [missing = null] = await missingPrivilegeFindings(
+    [{ privileges: ['Datastore.Allocate'], paths, purpose: preflightMessages.forOperation() }],
+    probe,
+  );
+  return missing;
+}
+
+/** Returns a blocker if a guest's node lacks a backup storage. Proxmox accepts such a job, and then fails every run. */
+export async function findStorageBlocker(
+  probe: ClusterProbe,
+  guest: JobGuest,
+  storage: string | null,
+): Promise<StepBlocker | null> {
+  if (storage === null) return null;
+  const { node } = guest;
+  const row = (await probe.facts()).storages.find((each) => each.node === node && each.storage === storage);
+  return row !== undefined && (row.content.length === 0 || row.content.includes('backup'))
+    ? null
+    : {
+        code: 'storage_unusable',
+        message: messages.storageMissing({ storage, node, guest: guestLabel(guest) }),
+      };
+}
+
+/** Returns a warning if a storage is not active on a node. */
+export async function storageWarnings(probe: ClusterProbe, node: string, storage: string | null) {
+  const row = (await probe.facts()).storages.find((each) => each.node === node && each.storage === storage);
+  return row?.available === false ? [messages.storageInactive({ storage: row.storage, node })] : [];
+}
+
+function settingsOf({ storage, dumpdir, schedule }: BackupJobRecord) {
+  return { storage: storage ?? dumpdir ?? messages.defaultStorage(), schedule: schedule ?? '' };
+}
+
+/** Says what the runs of a job will do to a guest on this node. */
+export async function describeRuns(
+  probe: ClusterProbe,
+  job: BackupJobRecord,
+  node: string,
+): Promise<string[]> {
+  const settings = settingsOf(job);
+  const { storage } = settings;
+  const retention = await readRetention(probe.api, job, node);
+  const pruning =
+    retention === null ? messages.retentionUnknown({ storage }) : messages.prunes({ retention, storage });
+  return [
+    messages.jobSettings(settings),
+    ...(retention === keepAll ? [] : [pruning]),
+    ...(job.mode === 'stop' || job.mode === 'suspend' ? [messages.interrupts({ mode: job.mode })] : []),
+    ...(job.node !== null && (await probe.facts()).nodes.length > 1
+      ? [messages.onlyOnNode({ node: job.node })]
+      : []),
+    ...(await storageWarnings(probe, node, job.storage)),
+  ];
+}
+
+/** Lists jobs as choices, the usable ones first. */
+export async function toJobChoices(
+  jobs: readonly BackupJobRecord[],
+  findBlocker: (job: BackupJobRecord) => Promise<StepBlocker | null>,
+): Promise<OptionChoice[]> {
+  const choices: OptionChoice[] = [];
+  for (const job of jobs)
+    choices.push({
+      value: job.id,
+      detail: [job.comment ?? [], messages.choice(settingsOf(job))].flat().join(' · '),
+      hasWarning: false,
+      unavailableReason: (await findBlocker(job))?.message ?? null,
+    });
+  return choices.sort((a, b) => Number(a.unavailableReason !== null) - Number(b.unavailableReason !== null));
+}
+
+/** Returns the failure for an edit that Proxmox confirmed, but that the job does not show. */
+export function findLostEdit(job: string, { isConfirmed }: SentOperation): OperationFailure | null {
+  return isConfirmed ? { upid: null, message: messages.overwritten({ job }) } : null;
+}

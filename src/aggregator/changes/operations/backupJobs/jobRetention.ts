@@ -1,0 +1,66 @@
+import { parsePropertyString } from '../../../../base/propertyString.ts';
+import { guestLabel } from '../../../../contract/guestName.ts';
+import { orNull } from '../../../../http/orNull.ts';
+import { pveApi } from '../../../../pve/api/pveApi.ts';
+import { isSelected, selectionOfJob } from '../../../../pve/backupSelection.ts';
+import type { BackupJobRecord } from '../../../../pve/clusterRecords.ts';
+import { mayBeSameStorage } from '../../../collect/backups/scheduledJob.ts';
+import type { ClusterApi } from '../../clusterAccess.ts';
+import type { GuestFacts } from '../../probe/clusterFacts.ts';
+import type { StepBlocker } from '../operation.ts';
+import { backupJobStepMessages as messages } from './backupJobStepMessages.ts';
+
+/** Determines which backups the runs of a job remove. */
+
+/** A guest, with the fields by which jobs select it. */
+export type JobGuest = Pick<GuestFacts, 'vmid' | 'kind' | 'name' | 'pool'> & { readonly node: string };
+
+/** The fields of an existing or planned job that determine what it removes. */
+export type PruningJob = Pick<BackupJobRecord, 'id' | 'storage' | 'prune-backups' | 'remove' | 'maxfiles'>;
+
+/** The retention of a job that removes nothing. */
+export const keepAll = 'keep-all=1';
+
+/** Returns whether a job selects a guest on its current node, even if the job is disabled. */
+export function includesGuest(job: BackupJobRecord, guest: JobGuest): boolean {
+  return (job.node ?? guest.node) === guest.node && isSelected(selectionOfJob(job), guest);
+}
+
+/** Returns a job's retention, which defaults to that of its storage and then of the node; `null` if it is unknown. */
+export async function readRetention(api: ClusterApi, job: PruningJob, node: string): Promise<string | null> {
+  if (job.remove === false) return keepAll;
+  let retention = job['prune-backups'] ?? (job.maxfiles == null ? null : `keep-last=${job.maxfiles}`);
+  if (retention === null) {
+    const storage = job.storage === null ? {} : { storage: job.storage };
+    const defaults = await orNull(pveApi.backupDefaults.read(api, { node, ...storage }));
+    if (defaults === null) return null;
+    retention = defaults['prune-backups'] ?? keepAll;
+  }
+  const { pairs } = parsePropertyString(retention);
+  const prunes = pairs.get('keep-all') !== '1' && [...pairs.values()].some((count) => Number(count) > 0);
+  return prunes ? retention : keepAll;
+}
+
+/**
+ * Refuses a second job for a guest on the same storage, unless both keep everything. Proxmox prunes by guest and
+ * storage, so even a job that removes nothing would push the other job's backups out of its `keep-last`.
+ */
+export async function findSharedRetention(
+  api: ClusterApi,
+  job: PruningJob,
+  jobs: readonly BackupJobRecord[],
+  guests: readonly JobGuest[],
+): Promise<StepBlocker | null> {
+  for (const other of jobs) {
+    if (other.id === job.id || other.enabled === false || other.dumpdir) continue;
+    const guest = guests.find((candidate) => includesGuest(other, candidate));
+    if (guest === undefined || !mayBeSameStorage(job.storage, other.storage)) continue;
+    const retentions = await Promise.all([job, other].map((each) => readRetention(api, each, guest.node)));
+    if (retentions.some((retention) => retention !== keepAll))
+      return {
+        code: 'shared_retention',
+        message: messages.sharedRetention({ other: other.id, guest: guestLabel(guest) }),
+      };
+  }
+  return null;
+}

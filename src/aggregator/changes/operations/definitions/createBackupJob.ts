@@ -1,0 +1,136 @@
+import { createHash } from 'node:crypto';
+import { formatUtc } from '../../../../base/formatTime.ts';
+import { guestLabel } from '../../../../contract/guestName.ts';
+import { createBackupJob as declaration } from '../../../../contract/operate/guest/backupJobs.ts';
+import type { GuestOperationOptions } from '../../../../contract/operate/guest/guestOperations.ts';
+import { HttpFailure } from '../../../../http/httpFailure.ts';
+import { orNull } from '../../../../http/orNull.ts';
+import { pveApi } from '../../../../pve/api/pveApi.ts';
+import { selectionOfJob } from '../../../../pve/backupSelection.ts';
+import { isTimeZone, utcOffsetMs } from '../../../../pve/calendarEvent.ts';
+import type { BackupJobRecord } from '../../../../pve/clusterRecords.ts';
+import type { ClusterApi } from '../../clusterAccess.ts';
+import { ClusterProbe } from '../../probe/clusterProbe.ts';
+import { backupJobStepMessages as messages } from '../backupJobs/backupJobStepMessages.ts';
+import {
+  editsBackupJob,
+  findLostEdit,
+  findStorageBlocker,
+  readJob,
+  storageWarnings,
+  toJobGuest,
+} from '../backupJobs/jobChecks.ts';
+import { findSharedRetention, keepAll } from '../backupJobs/jobRetention.ts';
+import { readCompression } from '../backupSettings.ts';
+import { guestOperation } from '../guestOperation.ts';
+import type { StepBlocker } from '../operation.ts';
+import { listStorages } from '../storageChoices.ts';
+import { selectionChange } from './addToBackupJob.ts';
+
+type Options = GuestOperationOptions<'create_backup_job'>;
+
+const shownRuns = 3;
+
+/** The same options give the same ID, so the guests of a run share one job, and a repeated step creates no second one. */
+function jobIdOf({ job, storage, schedule }: Options): string {
+  return job ?? `backup-${createHash('sha256').update(`${storage} ${schedule}`).digest('hex').slice(0, 8)}`;
+}
+
+/** Returns whether a job is one that these options create, and that has since changed only in its list of guests. */
+function isCreatedBy(job: BackupJobRecord, { storage, schedule }: Options): boolean {
+  return (
+    job.storage === storage &&
+    job.schedule === schedule &&
+    job['prune-backups'] === keepAll &&
+    job.mode === 'snapshot' &&
+    job.enabled !== false &&
+    job.node === null &&
+    selectionOfJob(job).vmids.length > 0
+  );
+}
+
+async function readNextRuns(api: ClusterApi, schedule: string): Promise<readonly number[]> {
+  const runs = await pveApi.scheduledRuns.readAll(api, { schedule, iterations: shownRuns });
+  return runs.map(({ timestamp }) => timestamp * 1000);
+}
+
+async function findScheduleBlocker(api: ClusterApi, schedule: string): Promise<StepBlocker | null> {
+  const code = 'invalid_schedule';
+  try {
+    return (await readNextRuns(api, schedule)).length > 0
+      ? null
+      : { code, message: messages.noRun({ schedule }) };
+  } catch (error) {
+    if (!(error instanceof HttpFailure) || error.httpStatus !== 400) throw error;
+    return { code, message: messages.invalidSchedule({ schedule, error: error.message }) };
+  }
+}
+
+/** Names the next runs in the node's time zone, in which the schedule applies. */
+async function describeNextRuns(api: ClusterApi, node: string, schedule: string): Promise<string> {
+  const reported = (await orNull(pveApi.nodeTime.read(api, { node })))?.timezone;
+  const zone = reported != null && isTimeZone(reported) ? reported : 'UTC';
+  const times = (await readNextRuns(api, schedule)).map((atMs) =>
+    formatUtc(atMs + utcOffsetMs(zone, atMs)).replace(' UTC', ''),
+  );
+  return messages.nextRuns({ times: times.join(', '), zone });
+}
+
+const firstGuest = guestOperation(declaration, {
+  ...editsBackupJob,
+
+  async isInDesiredState({ vmid }, options, api) {
+    const { job } = await readJob(api, jobIdOf(options));
+    return job !== undefined && isCreatedBy(job, options) && selectionOfJob(job).vmids.includes(vmid);
+  },
+
+  async blocker(subject, options, api) {
+    const { storage, schedule } = options;
+    const id = jobIdOf(options);
+    const { job, jobs } = await readJob(api, id);
+    if (job !== undefined && !isCreatedBy(job, options))
+      return { code: 'job_exists', message: messages.idInUse({ job: id }) };
+    const probe = new ClusterProbe(api);
+    const guest = await toJobGuest(probe, subject);
+    return (
+      (await findScheduleBlocker(api, schedule)) ??
+      (await findStorageBlocker(probe, guest, storage)) ??
+      findSharedRetention(api, { id, storage, 'prune-backups': keepAll }, jobs, [guest])
+    );
+  },
+
+  async notes(guest, api, options, probe) {
+    if (options === undefined) return [];
+    const { storage, schedule } = options;
+    const job = jobIdOf(options);
+    const exists = (await probe.backupJobs())?.some(({ id }) => id === job) === true;
+    return [
+      ...(exists ? [] : [messages.willCreate({ job })]),
+      messages.jobSettings({ storage, schedule }),
+      await describeNextRuns(api, guest.node, schedule),
+      messages.keepsAll({ storage }),
+      ...(await storageWarnings(probe, guest.node, storage)),
+      messages.willAdd({ guest: guestLabel(guest), job }),
+    ];
+  },
+
+  extraParams: async ({ node }, options, { api }) => ({
+    id: jobIdOf(options),
+    compress: await readCompression(api, node, options.storage),
+  }),
+
+  findFailure: (_guest, options, _api, sent) => findLostEdit(jobIdOf(options), sent),
+  choices: { storage: ({ node }, { api }) => listStorages(api, node, 'backup') },
+});
+
+/** The operation that creates a job for its first guest, and adds the others to it. */
+export const createBackupJob: typeof firstGuest = {
+  ...firstGuest,
+  async call(guest, options, context) {
+    const id = jobIdOf(options);
+    const { job } = await readJob(context.api, id);
+    // Proxmox refuses to create a job whose ID is in use.
+    if (job === undefined || !isCreatedBy(job, options)) return firstGuest.call(guest, options, context);
+    return { method: 'PUT', path: `/cluster/backup/${id}`, params: selectionChange(job, guest.vmid) };
+  },
+};
