@@ -247,6 +247,13 @@ export class BackupContent {
     return isCompared && lists.every(({ listedAtMs }) => listedAtMs > backedUpAtMs) ? 'missing' : 'outdated';
   }
 
+  /** Whether a list of a guest's backups on a storage was requested before this time. */
+  isListedBefore(storage: string, vmid: number, timeMs: number): boolean {
+    return this.#guestLists(storage, vmid).some(
+      ({ listing, listedAtMs }) => listing !== undefined && listedAtMs <= timeMs,
+    );
+  }
+
   /** Returns the cached lists that have a backup with this VMID, and a node that can read it. */
   listingsOf(vmid: number): BackupListing[] {
     return this.storages

@@ -97,6 +97,12 @@ export function evaluateGuest(inputs: GuestInputs): BackupRecord {
   }
   const state = stateWithContent({ state: schedule.state, jobs, storages, backup });
   const health = backupHealthOf({ backup, state, reason: schedule.reason, copies, isTemplate });
+  // A new backup may end a problem, so it must not wait for the next regular list.
+  const hasProblem =
+    backup.unsavedDisks !== undefined || storages.some(({ verdict = 'usable' }) => verdict !== 'usable');
+  const behind = inputs.storages.flatMap(({ storage, isListBehind }) =>
+    hasProblem && isListBehind ? storage : [],
+  );
   return {
     state,
     reason: schedule.reason,
@@ -104,7 +110,7 @@ export function evaluateGuest(inputs: GuestInputs): BackupRecord {
     lastSuccessMs,
     jobs,
     storages,
-    outdated,
+    outdated: [...new Set([...outdated, ...behind])],
     copies,
     backup: internJson({ ...backup, health }),
     timeline: toTimeline(places),

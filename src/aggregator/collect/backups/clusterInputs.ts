@@ -130,6 +130,7 @@ export class ClusterInputs {
       isUsed,
       listState: content.listState(storage, vmid, permissions),
       presence: runs.length === 0 ? null : this.#presence(storage, vmid, runs),
+      isListBehind: content.isListedBefore(storage, vmid, this.#lastEndMs(runs) ?? 0),
       lastTaskMs: latest(saved.map((backup) => (backup.storage === storage ? backup.run.startMs : null))),
       isPresumedOwn: this.isPresumedOwn(guest, storage),
       lists: content.lastKnownLists(storage, vmid).map(({ listing, staleReason }) => ({
@@ -146,10 +147,15 @@ export class ClusterInputs {
     const { permissions, content } = this.reader;
     const isHidden = permissions !== null && !canSeeBackups(permissions, storage, vmid);
     if (isHidden && content.servers?.covers(storage, vmid) !== true) return 'hidden';
+    return content.checkPresence(storage, vmid, this.#lastEndMs(runs));
+  }
+
+  /** Returns when the last of these tasks had ended, on the aggregator's clock; `null` if one is still running. */
+  #lastEndMs(runs: readonly BackupRun[]): number | null {
     const endsMs = runs.flatMap(({ node, endMs }) =>
       endMs === null ? [] : endMs - (this.reader.clockOf(node)?.value?.clockOffsetMs ?? 0) + clockMarginMs,
     );
-    return content.checkPresence(storage, vmid, endsMs.length === runs.length ? Math.max(...endsMs) : null);
+    return endsMs.length === runs.length ? Math.max(...endsMs) : null;
   }
 
   #nodeState(node: string, isOnline: boolean): NodeTaskState {

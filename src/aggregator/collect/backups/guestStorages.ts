@@ -17,6 +17,8 @@ export interface StorageInputs {
   readonly listState: Pick<GuestBackupStorage, 'content' | 'reason'>;
   /** `null` if no task may have backed up the guest to it. */
   readonly presence: BackupPresence | null;
+  /** Whether it was listed before the guest's latest backup to it ended. */
+  readonly isListBehind: boolean;
   /** When the last successful task started. */
   readonly lastTaskMs: number | null;
   readonly isPresumedOwn: boolean;
