@@ -10,6 +10,10 @@ export const consequenceSchema = planFindingSchema.extend({
   topic: openEnum(['ha', 'failover', 'backup', 'replication', 'address']).describe('What is affected.'),
   vmid: lenientNumber.describe('The guest that causes or suffers it; `null` for the changes as a whole.'),
   job: z.string().optional().describe('The backup or replication job that a deletion changes.'),
+  replica_target: z
+    .string()
+    .optional()
+    .describe('The node on which a replica would let HA restart the guest.'),
 });
 export type Consequence = z.infer<typeof consequenceSchema>;
 

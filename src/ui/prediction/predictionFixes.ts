@@ -7,6 +7,7 @@ import type { Consequence } from '../../contract/operate/consequences.ts';
 import type { ActionButton } from '../../contract/pageElements.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { snapshotForPrediction } from '../../domain/prediction/modelSnapshot.ts';
+import { wouldReplicaHelp } from '../../domain/prediction/plannedReplica.ts';
 import { nameText } from '../../domain/text/labels.ts';
 import { operationButton, recoverButton } from '../../domain/text/operationButtons.ts';
 import { expectedBlockReasons } from '../../ha/ceph/ioVerdict.ts';
@@ -69,19 +70,22 @@ export function predictionFixes(
     ...resources
       .filter(({ outcome }) => isFailingOutcome(outcome) && outcome !== 'waits')
       .map((resource) => resourceFix(model, entry.id, withStartProblem(resource))),
-    ...unmanagedFixes(
-      model,
-      entry.id,
-      problems.unmanaged,
-      preview,
-      targets.map(({ node }) => node),
-    ),
+    ...unmanagedFixes(model, entry.id, problems.unmanaged, preview),
     ...targets.flatMap((target) => memoryFix(model, entry, target, resources)),
   ];
 }
 
 function open(label: string, id: string, tab: string): ActionButton {
   return { label, action: { kind: 'open', id, tab } };
+}
+
+/** Returns the fix for a guest that cannot start on the node that HA selects. */
+function startFix(model: FleetModel, clusterId: string, vmid: number, node: string | null): ActionButton {
+  const guestId = model.guestId(clusterId, vmid);
+  const snapshot = snapshotForPrediction(model, clusterId);
+  return node !== null && snapshot !== null && wouldReplicaHelp(snapshot, vmid, node)
+    ? replicateButton(guestId, node)
+    : open(messages.openHardware(), guestId, 'hardware');
 }
 
 function resourceFix(model: FleetModel, clusterId: string, predicted: ResourceOutcome): Fix {
@@ -92,9 +96,7 @@ function resourceFix(model: FleetModel, clusterId: string, predicted: ResourceOu
   const button = isInError
     ? recoverButton([guestId])
     : outcome === 'fails'
-      ? // HA chooses the node without regard to replicas.
-        (replicateButton(model, clusterId, vmid, to === null ? [] : [to]) ??
-        open(messages.openHardware(), guestId, 'hardware'))
+      ? startFix(model, clusterId, vmid, to)
       : ((outcome === 'stuck' ? placementButton(model, clusterId, sid) : null) ??
         open(messages.openPlacement(), guestId, 'ha'));
   const problem = messages.guest({ guest: sidLabel(sid, name), reason: plainText(reason ?? '', 400) });

@@ -15,8 +15,6 @@ import { replicateButton } from './replicationFix.ts';
 
 /** More guests with the same remedy are listed as one problem. */
 const maxRows = 3;
-/** Each guest is tried on every node. */
-const maxReplicationFixes = 50;
 
 type UnmanagedGuest = PredictedProblems['unmanaged'][number];
 type Remedy = 'add_to_ha' | 'set_ha_state' | 'move_disk' | 'inspect';
@@ -45,14 +43,12 @@ function managingOperation(model: FleetModel, clusterId: string, guest: Unmanage
  * Offers HA only for the guests that it is predicted to restart.
  *
  * @param preview the consequences of {@link managingSteps}; `null` if they are unknown.
- * @param survivors the nodes that remain.
  */
 export function unmanagedFixes(
   model: FleetModel,
   clusterId: string,
   guests: readonly UnmanagedGuest[],
   preview: readonly Consequence[] | null,
-  survivors: readonly string[],
 ): Fix[] {
   const obstacles = groupBy(
     preview?.filter(({ topic }) => topic === 'failover' || topic === 'unknown') ?? [],
@@ -96,13 +92,11 @@ export function unmanagedFixes(
         : operationButton(remedy, group.map(idOf)),
   });
   const replicable = new Map(
-    guests.slice(0, maxReplicationFixes).flatMap((guest): [UnmanagedGuest, Fix][] => {
-      const button =
-        obstacleOf(guest)?.code === failoverCodes.localDisk &&
-        replicateButton(model, clusterId, guest.vmid, survivors);
-      return button
-        ? [[guest, { tone: 'fail', problem: messages.needsReplica({ guest: guestLabel(guest) }), button }]]
-        : [];
+    guests.flatMap((guest): [UnmanagedGuest, Fix][] => {
+      const target = obstacleOf(guest)?.replica_target;
+      if (target === undefined) return [];
+      const problem = messages.needsReplica({ guest: guestLabel(guest) });
+      return [[guest, { tone: 'fail', problem, button: replicateButton(idOf(guest), target) }]];
     }),
   );
   const others = guests.slice(0, maxSteps).filter((guest) => !replicable.has(guest));

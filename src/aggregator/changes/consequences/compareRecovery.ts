@@ -2,6 +2,7 @@ import { deepEqual } from '../../../base/deepEqual.ts';
 import { sidLabel } from '../../../contract/guestName.ts';
 import type { HaResource } from '../../../contract/model/placement.ts';
 import { type Consequence, failoverCodes } from '../../../contract/operate/consequences.ts';
+import { wouldReplicaHelp } from '../../../domain/prediction/plannedReplica.ts';
 import { bestStart } from '../../../ha/localResources/bestStart.ts';
 import { LocalResourceChecker } from '../../../ha/localResources/localResourceChecker.ts';
 import { isIgnored } from '../../../ha/prediction/clusterSnapshot.ts';
@@ -57,7 +58,11 @@ export function compareRecovery(
       toConsequence('failover', vmid, warning(code, text, at));
     if (!obstacle.isCertain) return report(failoverCodes.unknown, messages.mayNotFailOver(params));
     const text = messages.cannotFailOver(params);
-    if (checker.isBoundByDisks(sid)) return report(failoverCodes.localDisk, text);
+    if (checker.isBoundByDisks(sid)) {
+      const target = after.outcomes.get(sid)?.to;
+      const helps = vmid !== null && target != null && wouldReplicaHelp(after.snapshot, vmid, target);
+      return { ...report(failoverCodes.localDisk, text), ...(helps && { replica_target: target }) };
+    }
     return old && guest && isGrowing(guest)
       ? report(failoverCodes.capacity, text, 'cores')
       : report(failoverCodes.impossible, text);

@@ -6,7 +6,7 @@ import { configureOperations } from '../../../contract/operate/configure.ts';
 import { mayHaveConsequences } from '../../../contract/operate/consequences.ts';
 import { noPool } from '../../../contract/operate/guest/setPool.ts';
 import type { OperationStep } from '../../../contract/operate/operationRoutes.ts';
-import { plannedReplica } from '../../../domain/prediction/replicationTargets.ts';
+import { plannedReplica } from '../../../domain/prediction/plannedReplica.ts';
 import { orNull } from '../../../http/orNull.ts';
 import { parseLocalResources } from '../../../pve/localResources.ts';
 import { mergeNic } from '../guest/mergeDevice.ts';
