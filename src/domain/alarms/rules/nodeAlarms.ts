@@ -14,7 +14,7 @@ import {
 } from '../../states/nodeStates.ts';
 import { stateMessages } from '../../states/stateMessages.ts';
 import { nameText } from '../../text/labels.ts';
-import { drainButton, operationButton } from '../../text/operationButtons.ts';
+import { drainButton } from '../../text/operationButtons.ts';
 import { type Alarm, type AlarmDetails, clusterAlarm } from '../alarm.ts';
 import type { AlarmContext } from '../alarmContext.ts';
 import { alarmMessages } from '../alarmMessages.ts';
@@ -31,6 +31,7 @@ import {
   offlineNodeGuests,
 } from './offlineNodeGuests.ts';
 import { describeRecovery } from './recoveryText.ts';
+import { wakeButtons } from './replicationButtons.ts';
 import { describeSelfFencing, selfFencingNodes } from './selfFencing.ts';
 
 /**
@@ -121,7 +122,7 @@ function offlineNodeAlarm(input: AlarmContext, id: string, node: ClusterNode, ou
     guests: mayBeRunning ? withUnknownStatus(affectedGuests(affected)) : affectedGuests(affected),
     actions: [
       { label: alarmMessages.whatIf(), action: { kind: 'whatIf', id } },
-      operationButton('wake_node', [id]),
+      ...wakeButtons(input, node.name),
     ],
   });
 }

@@ -13,7 +13,6 @@ import { shouldBeRunning } from '../../states/haResourceStates.ts';
 import { isMaintenanceRequested, plannedOfflineState } from '../../states/nodeStates.ts';
 import { intentionallyOffMessages } from '../../states/stateMessages.ts';
 import { nameText } from '../../text/labels.ts';
-import { operationButton } from '../../text/operationButtons.ts';
 import { type Alarm, type AlarmDetails, type AlarmGuest, clusterAlarm } from '../alarm.ts';
 import type { AlarmContext } from '../alarmContext.ts';
 import { alarmMessages } from '../alarmMessages.ts';
@@ -28,6 +27,7 @@ import {
 } from './offlineNodeGuests.ts';
 import { describeRecovery } from './recoveryText.ts';
 import { guestsAwaitingStart } from './rejoinedNodeAlarms.ts';
+import { wakeButtons } from './replicationButtons.ts';
 
 /** The alarm rules for nodes that are shutting down, rebooting or powered off for maintenance. */
 
@@ -163,7 +163,7 @@ function offlineDetails(
     guests: affectedGuests(affected),
     textIncludesAllGuests:
       down.length <= maxNames && unknown.length + moved.starting === 0 && outcomes !== null,
-    actions: [operationButton('wake_node', [id])],
+    actions: wakeButtons(input, node.name),
   };
 }
 

@@ -8,11 +8,10 @@ import { nameText } from '../../text/labels.ts';
 import { type Alarm, type AlarmDetails, clusterAlarm } from '../alarm.ts';
 import type { AlarmContext } from '../alarmContext.ts';
 import { alarmIdOf } from '../alarmIds.ts';
-import { alarmMessages } from '../alarmMessages.ts';
 import { guestsWithVmids } from '../guestNames.ts';
 import { replicaFailoverMessages as messages } from './replicaFailoverMessages.ts';
 import { describeReplicas } from './replicaText.ts';
-import { jobButtons } from './replicationButtons.ts';
+import { jobsThatOverwrite, keepNewerDataButtons } from './replicationButtons.ts';
 
 const maxCommands = 8;
 
@@ -78,10 +77,7 @@ function describeNewerData(
   const { source, entry } = input;
   const node = nameText(from);
   const atRisk = failovers.filter(({ newerData }) => newerData === 'atRisk');
-  const jobs = (entry.record.replication?.jobs ?? []).filter(
-    (job) => job.target === from && atRisk.some(({ vmid }) => vmid === job.vmid),
-  );
-  const ids = jobs.map(({ jobId }) => jobId);
+  const ids = jobsThatOverwrite(input, from).map(({ jobId }) => jobId);
   const risk = source.isOffline(entry.id, from)
     ? messages.overwrittenOnReturn({ node })
     : messages.overwrittenSoon();
@@ -94,9 +90,7 @@ function describeNewerData(
       : messages.disableManyJobs();
   return {
     kind: 'replicaFailover',
-    actions: jobButtons(input, 'disable_replication', jobs).map((button) =>
-      button.action.kind === 'operate' ? { ...button, label: alarmMessages.keepNewerData() } : button,
-    ),
+    actions: keepNewerDataButtons(input, from),
     condition: messages.failedOver.message({ count: failovers.length }),
     impact: messages.newerDataOn.message({ node }),
     explanation: joinSentences(messages.newerData({ node }), ids.length > 0 ? risk : messages.kept()),

@@ -1,7 +1,7 @@
 import { shellLine } from '../../../base/shellLine.ts';
 import type { ReplicationJob } from '../../../contract/model/storage/replicationJob.ts';
 import type { ActionButton } from '../../../contract/pageElements.ts';
-import { commandButtons, presetButton } from '../../text/operationButtons.ts';
+import { commandButtons, operationButton, presetButton } from '../../text/operationButtons.ts';
 import type { AlarmContext } from '../alarmContext.ts';
 import { alarmMessages } from '../alarmMessages.ts';
 
@@ -55,4 +55,28 @@ export function logButtons(
     target: job.target,
   } as const;
   return [{ label: alarmMessages.showJobLog(), action }];
+}
+
+/** Returns the jobs whose next sync will overwrite the newer data that a failover has left on a node. */
+export function jobsThatOverwrite({ entry }: AlarmContext, node: string): ReplicationJob[] {
+  const { jobs = [], failovers = [] } = entry.record.replication ?? {};
+  const vmids = new Set(
+    failovers.flatMap(({ vmid, from, newerData, endedAtMs }) =>
+      from === node && newerData === 'atRisk' && endedAtMs === null ? vmid : [],
+    ),
+  );
+  return jobs.filter(({ vmid, target }) => target === node && vmids.has(vmid));
+}
+
+/** Returns the buttons that disable {@link jobsThatOverwrite}. */
+export function keepNewerDataButtons(input: AlarmContext, node: string): ActionButton[] {
+  return jobButtons(input, 'disable_replication', jobsThatOverwrite(input, node)).map((button) =>
+    button.action.kind === 'operate' ? { ...button, label: alarmMessages.keepNewerData() } : button,
+  );
+}
+
+/** Returns the button that wakes a node. While its return would destroy data, the buttons that prevent that replace it. */
+export function wakeButtons(input: AlarmContext, node: string): ActionButton[] {
+  const keep = keepNewerDataButtons(input, node);
+  return keep.length > 0 ? keep : [operationButton('wake_node', [input.source.nodeId(input.entry.id, node)])];
 }
