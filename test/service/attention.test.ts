@@ -122,7 +122,7 @@ describe('what needs attention, through the aggregator', () => {
       await mira.until(() => shown().includes(text));
       assert.ok(
         JSON.stringify(page.build(Date.now())).includes(
-          JSON.stringify({ kind: 'drain', id: 'node:main.lab/pve2' }),
+          JSON.stringify({ kind: 'rollingReboot', id: 'cluster:main.lab', nodes: ['pve2'] }),
         ),
       );
       await press('attention.dismiss');

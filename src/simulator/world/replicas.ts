@@ -29,6 +29,8 @@ export interface SimReplicationJob {
   removal?: 'full' | 'local';
   /** The scheduler's next round after an edit, in epoch milliseconds. */
   notBeforeMs?: number;
+  /** Whether its snapshots on the target were destroyed. Proxmox then keeps the replica when it removes the job. */
+  hasLostTargetSnapshots?: boolean;
   /** Whether the scheduler skips the job. */
   isStalled?: boolean;
 }

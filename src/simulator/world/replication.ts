@@ -81,7 +81,7 @@ function attemptRemoval(cluster: SimCluster, job: SimReplicationJob, nowMs: numb
   }
   for (const volume of volumes.listByGuest(job.guest)) {
     if (volume.node !== job.target || volumes.storage(volume.storage)?.type !== 'zfspool') continue;
-    if (job.removal === 'full') volumes.free(volume);
+    if (job.removal === 'full' && !job.hasLostTargetSnapshots) volumes.free(volume);
     else volumes.put({ ...volume, ctime: volume.ctime - 1 });
   }
   deleteJob(cluster, job);

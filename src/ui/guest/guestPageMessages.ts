@@ -17,7 +17,7 @@ export const guestPageMessages = defineMessages('guestPage', {
   haTab: 'HA',
   haResource: 'HA resource',
   protectionTitle: 'Replication and snapshots',
-  replicationTarget: 'Target',
+  replicationTarget: 'Replicated to',
   replicationSchedule: 'Schedule',
   replicationActions: 'More actions for the job to {target}',
   netboxTitle: 'NetBox',

@@ -87,7 +87,7 @@ export const overviewMessages = defineMessages('overview', {
   attentionCount: '{count} {count:needs|need} attention',
   awaitingBackup: '{count} awaiting a first backup',
   backupsUnknown: 'The backups have not been read.',
-  jobProblems: 'A job has a problem',
+  jobProblems: 'job problems',
   nodeDetails: 'Node Details',
   uptime: 'Up {age}',
   moreStorages: 'Other storages',

@@ -139,7 +139,7 @@ function liveFollowUp(
         { name, operation: operationByName(name), options: stepOptions, subject, expectedName: null },
         options,
       );
-      return 'subject' in result ? null : describeRefusal(result);
+      return 'subject' in result ? null : { code: result.reason ?? '', message: describeRefusal(result) };
     },
     async requestDeletion(guest, reason) {
       const { id } = await options.withStoreRetry(() =>

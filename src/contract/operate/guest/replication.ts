@@ -42,7 +42,7 @@ const jobPath = '/cluster/replication/{job}';
 /** Creates a job, and waits for its first sync. */
 export const replicate = declareGuestOperation({
   ...common,
-  title: 'Replicate To',
+  title: 'Replicate',
   commandTitle: 'Replicate Guest',
   progressTitle: messages.replicateProgress(),
   command: 'proxbox.guest.replicate',

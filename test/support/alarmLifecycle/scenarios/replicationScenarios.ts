@@ -115,7 +115,7 @@ export const replicationScenarios: ScenariosOf<typeof replicationKinds> = {
     fault: reportJob({ schedule: '2020-01-01', next_sync: 0 }),
     remedy: {
       options: { schedule: '*/5' },
-      after: ({ responseEdits }) => responseEdits.clear(),
+      before: ({ responseEdits }) => responseEdits.clear(),
     },
   },
   replicationDisabled: {

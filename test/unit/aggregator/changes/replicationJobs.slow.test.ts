@@ -1,4 +1,6 @@
 import assert from 'node:assert/strict';
+import type { Preview } from '../../../../src/contract/operate/consequences.ts';
+import { operationRoutes } from '../../../../src/contract/operate/operationRoutes.ts';
 import { commonBaseError } from '../../../../src/simulator/world/replication.ts';
 import { enableWrites } from '../../../support/alarmLifecycle/contradictions.ts';
 import { beginRun, finishRun, operate } from '../../../support/alarmLifecycle/operate.ts';
@@ -62,6 +64,25 @@ describe('the operations on replication jobs', () => {
         await run('replicate', { schedule: '*/5' });
         assert.equal(jobs().length, 1);
       });
+
+    it('is suggested for a guest without HA only if its disks are on ZFS', async () => {
+      const suggestion = async () => {
+        const body = {
+          cluster: clusterKey,
+          steps: [{ verb: 'add_to_ha', vmid, options: {} }],
+          failed_nodes: [source],
+        };
+        const { consequences } = await site.request<Preview>('POST', operationRoutes.preview.path, body);
+        return consequences.find(({ topic }) => topic === 'failover')?.replica_target;
+      };
+      await open({ storage: 'local-lvm' });
+      assert.equal(await suggestion(), undefined);
+      await site.dispose();
+      await open();
+      await succeed('replicate', { target: (await suggestion()) ?? assert.fail('no suggestion') });
+      await site.run(minuteMs);
+      assert.equal(await suggestion(), undefined);
+    });
 
     it('fails with the cause if the first sync fails', async () => {
       await open();
@@ -144,6 +165,18 @@ describe('the operations on replication jobs', () => {
     assert.equal(commonBaseError(site.actualState, job(), site.guest(vmid)), null);
   });
 
+  for (const [verb, jobCount] of [
+    ['remove_replication', 0],
+    ['repair_replication', 1],
+  ] as const)
+    it(`names the volume that Proxmox keeps in ${verb}`, async () => {
+      await openWithJob();
+      job().hasLostTargetSnapshots = true;
+      const { status, message } = await run(verb);
+      assert.deepEqual([status, jobs().length], ['failed', jobCount]);
+      assert.ok(message?.includes(volumesOn(target)[0]?.volid ?? assert.fail('no leftover')));
+    });
+
   it('keeps a replica that is the only copy', async () => {
     await openWithJob();
     for (const volume of volumesOn(source)) site.actualState.volumes.free(volume);
@@ -159,7 +192,15 @@ describe('the operations on replication jobs', () => {
       wait(4 * minuteMs),
     ]);
     const formerNode = { target: source };
+    const offered = () =>
+      site.aggregator.alarms
+        .all()
+        .find(({ kind }) => kind === 'nodeLost')
+        ?.remedies?.flatMap(({ verb }) => verb ?? []);
+    assert.deepEqual(offered(), ['disable_replication']);
     await succeed('disable_replication', formerNode);
+    await site.run(minuteMs);
+    assert.deepEqual(offered(), ['wake_node']);
     await perform(site, [powerOn(1), wait(3 * minuteMs)]);
     const newer = JSON.stringify(volumesOn(source));
     assert.equal(await refusalOf('remove_replication', formerNode), 'approval_required');

@@ -1,7 +1,9 @@
+import { formatNameList } from '../../../../base/format.ts';
 import { joinSentences } from '../../../../base/text.ts';
 import { guestLabel } from '../../../../contract/guestName.ts';
 import * as declarations from '../../../../contract/operate/guest/replication.ts';
 import { HttpFailure } from '../../../../http/httpFailure.ts';
+import { orNull } from '../../../../http/orNull.ts';
 import { pveApi } from '../../../../pve/api/pveApi.ts';
 import { type ChangeResult, changeResult } from '../../changeResult.ts';
 import type { ClusterApi } from '../../clusterAccess.ts';
@@ -15,7 +17,7 @@ import { unknownResult } from '../operationResults.ts';
 import { failure, findRunFailure, waitsForScheduler } from '../replication/followSync.ts';
 import { checkJob, findJob, listJobTargets, requireJob, targetBlocker } from '../replication/guestJobs.ts';
 import { replicationStepMessages as messages } from '../replication/replicationStepMessages.ts';
-import { findReplicaRisk, planReplica } from '../replication/replicaVolumes.ts';
+import { findReplicaRisk, listLeftovers, planReplica } from '../replication/replicaVolumes.ts';
 import { replicate } from './replicate.ts';
 
 /** The operations that delete a replica. Both are refused if it may be the only or the newest copy. */
@@ -69,7 +71,25 @@ export const removeReplication = guestOperation(declarations.removeReplication, 
   blocker: removalBlocker,
   isInDesiredState: async (guest, { target }, api) => (await findJob(api, guest, target)) === undefined,
   pathValues: async (guest, { target }, { api }) => ({ job: (await requireJob(api, guest, target)).id }),
+
+  async followUp(result, { target }, { cluster: { api }, item }) {
+    if (result.status !== 'succeeded') return result;
+    const guest = await orNull(readGuestSubject(api, item.vmid ?? 0));
+    const volumes = guest && (await orNull(listLeftovers(new ClusterProbe(api), guest, target)));
+    if (volumes === null) return changeResult('all', 'warnings', messages.removedUnchecked({ target }));
+    return volumes.length === 0
+      ? result
+      : changeResult(
+          'partial',
+          'error',
+          joinSentences(messages.jobRemoved(), describeLeftovers(target, volumes)),
+        );
+  },
 });
+
+function describeLeftovers(target: string, volumes: readonly string[]): string {
+  return messages.volumesKept({ target, volumes: formatNameList(volumes, 3) });
+}
 
 export const repairReplication = guestOperation(declarations.repairReplication, {
   ...removalHooks,
@@ -137,9 +157,18 @@ async function createAgain(
     },
   };
   const refusal = await live.findRefusal('replicate', { target });
-  if (refusal !== null) return notCreated(refusal);
+  // Without the job, its settings and its alarm would be lost while the leftovers remain.
+  const hasLeftovers = refusal?.code === 'replica_exists';
+  if (refusal !== null && !hasLeftovers) return notCreated(refusal.message);
+  const leftovers = hasLeftovers ? await listLeftovers(new ClusterProbe(cluster.api), guest, target) : null;
   await live.report(messages.fullSyncRunning({ target }));
   const created = await runFurtherCall(context, guest, operation, { target });
   if (created.status === 'succeeded') return success;
+  if (leftovers !== null && (await findJob(cluster.api, guest, target)) !== undefined)
+    return changeResult(
+      'partial',
+      'error',
+      joinSentences(messages.recreatedButFailing(), describeLeftovers(target, leftovers)),
+    );
   return created.outcome === 'refused' ? notCreated(created.message ?? '') : created;
 }

@@ -86,6 +86,18 @@ export async function findReplicaRisk(
     : messages.mayBeOnly({ node, target, volumes: formatNameList(missing, 3) });
 }
 
+/**
+ * Returns the volumes of a guest that a removed job has left on its target; `null` if they cannot be listed. Proxmox
+ * deletes only those that have a snapshot of the job.
+ */
+export async function listLeftovers(
+  probe: ClusterProbe,
+  guest: Guest,
+  target: string,
+): Promise<string[] | null> {
+  return listZfsVolumes(probe, target, guest.vmid, storagesOf(await readLocalDisks(probe, guest)));
+}
+
 /** What a new job would copy, and what the user should know about it. */
 export interface ReplicaPlan {
   readonly bytes: number;

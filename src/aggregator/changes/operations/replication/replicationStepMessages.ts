@@ -34,7 +34,8 @@ export const replicationStepMessages = defineMessages('replicationStep', {
   confirmOverwrite:
     'Copy that data first if you need it. To overwrite it, use the button on the Backups tab of the guest, or set newer_data to overwrite.',
   willOverwrite: 'The next sync will overwrite that data.',
-  approvalRequired: 'Deleting this replica needs an approved request.',
+  approvalRequired:
+    'Proxbox does not delete such a replica. If you do not need its data, remove the job in Proxmox.',
   willReplicate:
     '{guest} will be copied to {target}, which needs up to {size} there. The job will then run on the schedule {schedule}.',
   diskSkipped: '{disk} is excluded from replication, so {guest} cannot start on {target} after a failure.',
@@ -57,6 +58,11 @@ export const replicationStepMessages = defineMessages('replicationStep', {
   notMarked: 'Job {job} is not marked for removal. Try again.',
   notRecreated:
     'The job and its replica were removed, but the job was not created again. {reason} Replicate the guest to {target}.',
+  jobRemoved: 'The job was removed.',
+  removedUnchecked: 'The job was removed, but {target} could not be checked for leftover volumes.',
+  recreatedButFailing: 'The job was created again, but it still cannot sync.',
+  volumesKept:
+    'Proxmox has kept {volumes} on {target}, because it deletes only volumes with a snapshot of the job. If that data is not needed, delete it there with "pvesm free".',
   repairInterrupted: 'The repair was interrupted.',
   repairInterruptedSynced: 'The repair was interrupted, but the last sync to {target} has succeeded.',
   repairUnreadable: 'The old job was removed, but the new job to {target} could not be checked: {error}',

@@ -82,7 +82,8 @@ async function findObstacle(
   if ((await isCancelled?.()) === true) return messages.canceled();
   const reason =
     (await memoryBlocker(new ClusterProbe(cluster.api), guest.node, guest.kind, settings))?.message ??
-    (await live.findRefusal('start'));
+    (await live.findRefusal('start'))?.message ??
+    null;
   return reason === null ? null : messages.stepFailed({ reason });
 }
 
