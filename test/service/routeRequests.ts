@@ -31,6 +31,7 @@ const commonInputs = (path: string, target: Inputs, guest: TargetGuest): Inputs 
   sid: `vm:${guest.vmid}`,
   verb: 'migrate',
   option: 'target',
+  target: guest.node,
   steps: [{ verb: 'start', vmid: guest.vmid }],
   diffs: [],
   group: 'any',
