@@ -12,7 +12,7 @@ import { operationNames } from './operationNames.ts';
 import { optionChoicesSchema } from './optionChoices.ts';
 import { replicationLogSchema } from './replicationLog.ts';
 import { restoreRoutes } from './restore.ts';
-import { startableServices } from './startService.ts';
+import { startableServices } from './startableServices.ts';
 import { testRestoreRoutes } from './testRestore.ts';
 
 /** Route definitions for running and checking operations. */

@@ -1,7 +1,7 @@
 import { declarationOf, isGuestOperation } from './guest/guestOperations.ts';
 import { noPool } from './guest/setPool.ts';
 import type { OperationName } from './operationNames.ts';
-import { osdIdOf } from './startService.ts';
+import { osdIdOf } from './startableServices.ts';
 
 /** The Proxmox privileges that each operation requires. */
 

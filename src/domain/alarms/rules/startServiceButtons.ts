@@ -1,5 +1,5 @@
 import { shellLine } from '../../../base/shellLine.ts';
-import { isStartableService, osdIdOf } from '../../../contract/operate/startService.ts';
+import { isStartableService, osdIdOf } from '../../../contract/operate/startableServices.ts';
 import type { ActionButton } from '../../../contract/pageElements.ts';
 import { nameText } from '../../text/labels.ts';
 import { commandButtons, presetButton } from '../../text/operationButtons.ts';

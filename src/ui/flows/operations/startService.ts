@@ -1,5 +1,5 @@
 import { plainText } from '../../../base/text.ts';
-import { isStartableService } from '../../../contract/operate/startService.ts';
+import { isStartableService } from '../../../contract/operate/startableServices.ts';
 import { nameText } from '../../../domain/text/labels.ts';
 import { operationLabels } from '../../../domain/text/operationLabels.ts';
 import { presetOptionsOf } from '../commandArguments.ts';

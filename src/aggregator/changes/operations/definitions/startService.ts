@@ -1,4 +1,5 @@
-import { osdIdOf, type StartServiceOptions } from '../../../../contract/operate/startService.ts';
+import { osdIdOf } from '../../../../contract/operate/startableServices.ts';
+import type { StartServiceOptions } from '../../../../contract/operate/startService.ts';
 import { nodePath } from '../../../../pve/api/paths.ts';
 import { pveApi } from '../../../../pve/api/pveApi.ts';
 import type { ClusterApi } from '../../clusterAccess.ts';
