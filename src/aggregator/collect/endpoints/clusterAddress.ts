@@ -140,7 +140,7 @@ export class ClusterAddress<Reader extends PveReader> {
         );
       const corrected = await this.#memberList.correct(list.parsed, this.#identity.lastStatus, timeoutMs);
       const mismatch =
-        (corrected === null
+        (corrected === null || corrected.some(({ quorate }) => quorate)
           ? this.#identity.verify(this, list.parsed)
           : this.#identity.verifyMember(this, list.parsed)) ?? (await this.#checkCa(list.parsed.rows));
       this.#wrongClusterFailure =

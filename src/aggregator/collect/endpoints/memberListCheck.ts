@@ -1,9 +1,11 @@
 import type { Clock } from '../../../base/clock.ts';
 import { waitWithTimeout } from '../../../base/waitWithTimeout.ts';
+import { orNull } from '../../../http/orNull.ts';
 import { pveApi } from '../../../pve/api/pveApi.ts';
 import type { PveGet } from '../../../pve/api/reader.ts';
 import { readPveList } from '../../../pve/clusterLists.ts';
 import { isStandalone, type PveClusterStatusRow } from '../../../pve/clusterStatus.ts';
+import type { PveHaStatusRow } from '../../../pve/haStatus.ts';
 import type { PveRows } from '../../../pve/values.ts';
 
 /** The loss of quorum is published only after the requests of this check, so the wait for each must be short. */
@@ -31,15 +33,16 @@ const emptyRow = {
 /**
  * Corrects the member list of a node on which Corosync is not running. If Corosync has stopped, that list is frozen,
  * usually with its quorum flag, which each pvedaemon worker caches. If Corosync has not run since the boot, there is no
- * list, and the node describes itself exactly as a standalone host does.
+ * list, and the node describes itself exactly as a standalone host does. The cached flag is also outdated if quorum has
+ * changed while the members have not, as after `pvecm expected 1` or with the vote of a QDevice.
  */
 export class MemberListCheck {
   readonly #get: PveGet;
   readonly #clock: Clock;
   #isConfirmedStandalone = false;
   #service: { isStopped: boolean | null; wait: Promise<void> | null; dueMs: number } | null = null;
-  /** The responding node, if the last HA status from this address reported no quorum. */
-  #nodeWithoutQuorum: string | null = null;
+  /** The quorum row of the last HA status from this address. */
+  #haQuorum: Pick<PveHaStatusRow, 'node' | 'quorate'> | undefined;
 
   /** @param get reads from the address whose status is checked. */
   constructor(get: PveGet, clock: Clock) {
@@ -49,12 +52,11 @@ export class MemberListCheck {
 
   /** Processes an HA status from this address. Its quorum flag is never cached. */
   recordHaStatus(data: unknown): void {
-    const row = readPveList('haStatus', data)?.parsed.rows.find(({ type }) => type === 'quorum');
-    this.#nodeWithoutQuorum = row?.quorate === false ? row.node : null;
+    this.#haQuorum = readPveList('haStatus', data)?.parsed.rows.find(({ type }) => type === 'quorum');
   }
 
   /**
-   * Returns the status of a member that has no quorum, or `null` if the reported one needs no correction.
+   * Returns the corrected status, or `null` if the reported one needs no correction.
    * Rejects if a known member looks standalone and its configuration is unreadable.
    *
    * @param known the last complete status from any address of the cluster.
@@ -68,12 +70,12 @@ export class MemberListCheck {
     if (local?.name == null || dropped > 0) return null;
     if (isStandalone(rows, dropped)) return this.#fromConfiguration(local, known, timeoutMs);
     this.#isConfirmedStandalone = false;
-    if (rows.some(({ quorate }) => quorate === false))
+    if (rows.some(({ quorate }) => quorate === false)) {
+      if (await this.#hasRegainedQuorum(local.name)) return withQuorum(rows, true);
       return (await this.#isCorosyncStopped(local.name)) ? asAlone(rows) : null;
+    }
     if (await this.#isQuorumFlagOutdated(local.name, known))
-      return (await this.#isCorosyncStopped(local.name)) === false
-        ? rows.map((row) => (row.type === 'cluster' ? { ...row, quorate: false } : row))
-        : asAlone(rows);
+      return (await this.#isCorosyncStopped(local.name)) === false ? withQuorum(rows, false) : asAlone(rows);
     this.#service = null;
     return null;
   }
@@ -81,13 +83,24 @@ export class MemberListCheck {
   /** Sends a request only if the node's last HA status or another node's member list contradicts the flag. */
   async #isQuorumFlagOutdated(node: string, known: Status): Promise<boolean> {
     const isListedOffline = known.some(({ name, online }) => name === node && online === false);
-    if (this.#nodeWithoutQuorum !== node && !isListedOffline) return false;
+    if (this.#haQuorumOf(node) !== false && !isListedOffline) return false;
     try {
       this.recordHaStatus(await this.#get(pveApi.haStatus.template, maxWaitMs));
-      return this.#nodeWithoutQuorum === node;
+      return this.#haQuorumOf(node) === false;
     } catch {
       return this.#service?.isStopped === true;
     }
+  }
+
+  /** The last HA status may be from before a loss of quorum, so only a new one can overrule the flag. */
+  async #hasRegainedQuorum(node: string): Promise<boolean> {
+    if (this.#haQuorumOf(node) !== true) return false;
+    this.recordHaStatus(await orNull(this.#get(pveApi.haStatus.template, maxWaitMs)));
+    return this.#haQuorumOf(node) === true;
+  }
+
+  #haQuorumOf(node: string): boolean | null {
+    return this.#haQuorum?.node === node ? this.#haQuorum.quorate : null;
   }
 
   async #fromConfiguration(
@@ -144,6 +157,10 @@ export class MemberListCheck {
     if (service.isStopped === null) await service.wait;
     return service.isStopped;
   }
+}
+
+function withQuorum(rows: Status, quorate: boolean): Status {
+  return rows.map((row) => (row.type === 'cluster' ? { ...row, quorate } : row));
 }
 
 function asAlone(rows: Status): Status {

@@ -265,11 +265,13 @@ export class ClusterRounds {
     }
   }
 
-  /** A frozen member list is recognized only after the HA status has contradicted it. The first alarm needs the correction. */
+  /** An outdated quorum flag is recognized only after the HA status has contradicted it. The first alarm needs the correction. */
   async #rereadContradictedStatus(reads: RoundReads): Promise<void> {
-    const { status } = reads.results;
-    if (status === undefined || !reportedQuorum({ status }).quorate || reportedQuorum(reads.results).quorate)
-      return;
+    const { status, haStatus } = reads.results;
+    const flags = [status && reportedQuorum({ status }), haStatus && reportedQuorum({ haStatus })].map(
+      (report) => report?.quorate,
+    );
+    if (!flags.includes(true) || !flags.includes(false)) return;
     const current = await this.#readList('status');
     if (current?.state === 'read') reads.replaceStatus(current);
   }

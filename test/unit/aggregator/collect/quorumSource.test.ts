@@ -8,6 +8,17 @@ function setQuorate(cluster: CollectedCluster, path: ListPath, quorate: 0 | 1): 
     if (row.type === 'cluster' || row.type === 'quorum') row.quorate = quorate;
 }
 
+describe('quorum that returns without a change of members', () => {
+  it('is reported in the next round, although the status keeps its cached flag', async () => {
+    const cluster = new CollectedCluster();
+    for (const path of Object.values(paths)) setQuorate(cluster, path, 0);
+    await cluster.round();
+    setQuorate(cluster, paths.haStatus, 1);
+    await cluster.round();
+    assert.equal(cluster.cluster.quorum.state, 'quorate');
+  });
+});
+
 describe('quorum while a status list is failing', () => {
   for (const [failing, working] of [
     ['status', 'haStatus'],
@@ -15,10 +26,11 @@ describe('quorum while a status list is failing', () => {
   ] as const) {
     it(`comes from ${working} while ${failing} fails`, async () => {
       const cluster = new CollectedCluster();
-      setQuorate(cluster, paths[failing], 0);
+      for (const path of Object.values(paths)) setQuorate(cluster, path, 0);
       await cluster.round();
       assert.equal(cluster.cluster.quorum.state, 'notQuorate');
       cluster.lists[paths[failing]] = failure('timeout');
+      setQuorate(cluster, paths[working], 1);
       await cluster.round();
       const { quorum, sections } = cluster.cluster;
       assert.deepEqual([quorum.state, quorum.provenance.quorate], ['quorate', paths[working]]);
@@ -62,7 +74,7 @@ describe('quorum while a status list is failing', () => {
     await cluster.round();
     const beforeMs = cluster.clock.now();
     cluster.lists['/cluster/resources'] = failure('timeout');
-    setQuorate(cluster, '/cluster/status', 0);
+    for (const path of Object.values(paths)) setQuorate(cluster, path, 0);
     await cluster.round();
     const { sections, quorum } = cluster.cluster;
     assert.equal(quorum.state, 'notQuorate');

@@ -132,6 +132,7 @@ describe('the mode badge', () => {
     const cluster = new CollectedCluster();
     const status = rowsOf(cluster.lists['/cluster/status']).slice(0, 2);
     cluster.lists['/cluster/status'] = [{ ...status[0], nodes: 1, quorate: 0 }, status[1]];
+    cluster.lists['/cluster/ha/status/current'] = [{ id: 'quorum', type: 'quorum', node: 'n1', quorate: 0 }];
     cluster.lists['/cluster/config/nodes'] = [{ node: 'n1', quorum_votes: '1' }];
     await cluster.round();
     const { mode, quorum } = cluster.cluster;

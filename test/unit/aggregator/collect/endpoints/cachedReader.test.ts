@@ -190,6 +190,8 @@ describe('CachedReader', () => {
     const { clock, proxmox, ask, round, calls } = cluster({ isWatched: true });
     await ask();
     for (const row of rowsOf(proxmox.lists['/cluster/status'])) if (row.type === 'cluster') row.quorate = 0;
+    for (const row of rowsOf(proxmox.lists['/cluster/ha/status/current']))
+      if (row.type === 'quorum') row.quorate = 0;
     await clock.advance(5_000);
     await round();
     calls();
