@@ -25,7 +25,7 @@ import { notListedText } from './guestDetailParts.ts';
 import type { GuestPageModel } from './guestModel.ts';
 import type { GuestPageInput } from './guestPageInput.ts';
 import { guestPageMessages } from './guestPageMessages.ts';
-import { outageAdvice } from './outageAdvice.ts';
+import { forceQuorumAdvice, outageAdvice } from './outageAdvice.ts';
 
 /** Builds the HA status and settings in the guest page's view model. */
 
@@ -64,10 +64,11 @@ export function guestHaPart(
     context === undefined ||
     context.staleReason !== null ||
     staleRecordScope('ha', context.cluster) !== 'none';
-  const advice =
+  const recovery =
     entry !== undefined && guest !== null && model.isOffline(entry.id, guest.node)
-      ? outageAdvice(chooseRecovery(model, entry, guest, backups), guest.node ?? '')
+      ? chooseRecovery(model, entry, guest, backups)
       : null;
+  const advice = recovery && outageAdvice(recovery, guest?.node ?? '');
   if (resource !== null) {
     const management = (isStale ? guestPageMessages.wasManagedOnCluster : guestPageMessages.managedOnCluster)(
       {
@@ -81,7 +82,13 @@ export function guestHaPart(
     const failover =
       outage === undefined
         ? failoverFact(model, clusterId, resource, advice)
-        : { label: guestPageMessages.failover(), value: outage.explanation };
+        : {
+            label: guestPageMessages.failover(),
+            value: joinSentences(
+              outage.explanation,
+              recovery && forceQuorumAdvice(recovery, guest?.node ?? ''),
+            ),
+          };
     return {
       managed: 'yes',
       summary: joinSentences(management, failover.value),

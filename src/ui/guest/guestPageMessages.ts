@@ -75,7 +75,7 @@ export const guestPageMessages = defineMessages('guestPage', {
     'If the guest can run without {disks}, you can instead power {node} off, move the configuration file to another node, and take {count:that disk|those disks} out of it.',
   backupLacksLocalData: 'The backup lacks {disks}, so do not reinstall {node} or erase its disks.',
   forceQuorum:
-    'If {node} cannot be brought back, power it off, and only then run "pvecm expected 1" on {survivor}. This page will then show how to recover the guest.',
+    'If {node} cannot be brought back, power it off, and only then run "pvecm expected 1" on {survivor}. HA will then try to restart the guests that it manages, and this page will show the next steps.',
   keepNewerData:
     'After the move, replication will overwrite the newer data on {node} when that node returns. To keep it, first run "pvesr disable {job}".',
   replicaLacksDisks:

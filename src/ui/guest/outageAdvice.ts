@@ -20,7 +20,7 @@ export function outageAdvice(recovery: Recovery, nodeName: string): string {
     case 'wait':
       return joinSentences(
         messages.unmanagedNodeUnreachable({ node }),
-        recovery.survivor && messages.forceQuorum({ node, survivor: nameText(recovery.survivor) }),
+        forceQuorumAdvice(recovery, nodeName),
         recovery.replica && describeReplica(recovery.replica),
       );
     case 'sharedDisks':
@@ -51,6 +51,13 @@ export function outageAdvice(recovery: Recovery, nodeName: string): string {
     case 'unknownDisks':
       return joinSentences(messages.unmanagedNodeOffline({ node }), messages.restorePrecautions({ node }));
   }
+}
+
+/** Says how to regain quorum without the offline node; `null` unless one of two votes is left. */
+export function forceQuorumAdvice(recovery: Recovery, nodeName: string): string | null {
+  return recovery.kind === 'wait' && recovery.survivor !== null
+    ? messages.forceQuorum({ node: nameText(nodeName), survivor: nameText(recovery.survivor) })
+    : null;
 }
 
 function describeDependencies({ uncheckedKeys, needsEfiDisk }: NodeDependencies, node: string): string {

@@ -491,6 +491,14 @@ describe('guest page', () => {
     assert.equal(page(101, { ...fleet, guests, resources }).guest.state.tone, 'unknown');
   });
 
+  it('explains how to regain quorum for an HA guest if one of two votes is left', () => {
+    const quorum = { state: 'notQuorate', votes: 1, expectedVotes: 2, respondingNode: 'pve2' } as const;
+    const nodes = [buildOfflineNode('pve1', builtAtMs), buildNode('pve2')];
+    const { ha } = page(101, { ...buildFleet('prod', { quorum }), nodes });
+    assert.equal(ha.managed, 'yes');
+    assert.ok(ha.failover.endsWith(guestPageMessages.forceQuorum({ node: 'pve1', survivor: 'pve2' })));
+  });
+
   it('reports a missing HA status if only the guest list marks the guest as managed', () => {
     const model = page(101, { ...buildFleet(), resources: [] }, read({ resource: null }));
     assert.equal(model.ha.managed, 'yes');
