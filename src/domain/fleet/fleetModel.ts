@@ -46,6 +46,7 @@ const maxClustersPerBatch = 20;
  * The records of all connections with their health, alarms and background results. Every view reads from this model.
  */
 export class FleetModel extends EvaluatedRecords implements Disposable {
+  #expectsFailureTolerance = false;
   readonly #events: ChangeEvents;
   /** The active alarms. */
   readonly alarms: AlarmRegistry;
@@ -135,6 +136,20 @@ export class FleetModel extends EvaluatedRecords implements Disposable {
     change.changed.add(clusterId);
     this.indexer.reevaluate(affected, change);
     this.#events.publish(change);
+  }
+
+  /** Declares that the failure tolerance is computed for this model, so a missing result is pending. */
+  expectFailureTolerance(): void {
+    this.#expectsFailureTolerance = true;
+  }
+
+  /** Whether a cluster's failure tolerance has yet to be computed, as after connecting or after a node's return. */
+  awaitsFailureTolerance(clusterId: string): boolean {
+    return (
+      this.#expectsFailureTolerance &&
+      this.cluster(clusterId)?.mode === 'cluster' &&
+      this.failureTolerance(clusterId) === undefined
+    );
   }
 
   /** Stores the failure tolerance of a cluster; `null` if it does not apply. */

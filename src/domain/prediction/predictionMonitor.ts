@@ -107,6 +107,7 @@ export class PredictionMonitor implements Disposable {
   /** @param options.startsEarly skips the delay before a loaded cluster's first evaluation, for a user who waits for it. */
   constructor(model: FleetModel, clock: Clock, { startsEarly = false } = {}) {
     this.#model = model;
+    model.expectFailureTolerance();
     this.#startsEarly = startsEarly;
     this.#clock = clock;
     this.#changeDetector = new PredictionChangeDetector(model);

@@ -63,7 +63,7 @@ export function clusterHealth(
       ...stateView(summaryMessages.needsAttention, 'warn', icons.needsAttention, gaps),
       health: 'needsAttention',
     };
-  if (health === 'ok' && isBeingChecked(context))
+  if (health === 'ok' && isBeingChecked(model, clusterId, context))
     return {
       ...stateView(summaryMessages.loading, 'busy', icons.loading, summaryMessages.beingChecked()),
       health: 'loading',
@@ -89,9 +89,9 @@ function ownGuestsHealth(model: FleetModel, clusterId: string, state: StateView)
 }
 
 /** Whether an input of `describeGaps` awaits its first read. */
-function isBeingChecked({
-  cluster: { isForecastPending, backups, configProgress },
-}: ClusterContext): boolean {
+function isBeingChecked(model: FleetModel, clusterId: string, { cluster }: ClusterContext): boolean {
+  if (model.awaitsFailureTolerance(clusterId)) return true;
+  const { isForecastPending, backups, configProgress } = cluster;
   // An older server may never report backups.
   const areBackupsPending = backups === null ? isForecastPending !== undefined : backups.isPending === true;
   return isForecastPending === true || areBackupsPending || configProgress !== undefined;

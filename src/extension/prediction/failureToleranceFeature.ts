@@ -9,6 +9,8 @@ export class FailureToleranceFeature implements Disposable {
 
   constructor(services: Services) {
     this.#services = services;
+    // The first clusters are displayed before the monitor has been loaded.
+    services.model.expectFailureTolerance();
     const firstClusterListener = this.#disposables.add(
       services.model.onDidChange(() => {
         if (services.model.clusters().length === 0) return;

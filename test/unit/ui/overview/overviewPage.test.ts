@@ -261,6 +261,17 @@ describe('the Overview', () => {
     assert.ok(summarizeQuorum(model, builtAtMs).text.endsWith(summaryMessages.loading()));
   });
 
+  it('is not green before the first result of the failure tolerance', async () => {
+    const { model, clock } = openOverview(buildSite('a'));
+    const isChecking = (): boolean =>
+      summarizeQuorum(model, builtAtMs).text.endsWith(summaryMessages.loading());
+    const monitor = new PredictionMonitor(model, clock);
+    assert.ok(isChecking());
+    await clock.advance(5_000);
+    assert.ok(!isChecking());
+    monitor.dispose();
+  });
+
   it('is not green while the backups of a cluster await their first check', () => {
     const backups = buildBackups({ uncheckedCount: 12, isPending: true });
     const view = openOverview(buildSite('a', { cluster: { backups } }));
