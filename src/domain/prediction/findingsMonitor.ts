@@ -8,6 +8,7 @@ import { stabilitySignature } from '../../ha/checks/resourceActivity.ts';
 import { runChecks } from '../../ha/checks/runChecks.ts';
 import type { FleetModel, ModelChange } from '../fleet/fleetModel.ts';
 import { RecordChangeDetector } from '../fleet/recordChangeDetector.ts';
+import { clustersToRecheck } from './clustersToRecheck.ts';
 import { clusterSnapshotOf } from './modelSnapshot.ts';
 import { relevantFields } from './relevantFields.ts';
 
@@ -93,6 +94,8 @@ export class FindingsMonitor implements Disposable {
     for (const [id, { staleReason }] of this.#states)
       if (staleReason !== this.#model.staleReason(id)) this.#schedule(id, 0);
     for (const id of clusters) this.#schedule(id, debounceMs);
+    for (const id of clustersToRecheck(this.#model, change))
+      if (this.#model.findings(id) === undefined) this.#schedule(id, debounceMs);
   }
 
   #schedule(clusterId: string, delayMs: number): void {

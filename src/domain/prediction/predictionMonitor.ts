@@ -12,6 +12,7 @@ import { createFailurePredictor, whatIf } from '../../ha/prediction/whatIf.ts';
 import type { FleetModel } from '../fleet/fleetModel.ts';
 import type { RecoveryPrediction } from '../model/recoveryPrediction.ts';
 import { evaluateFailureTolerance, loadingTolerance, nodesToSimulate } from '../states/failureTolerance.ts';
+import { clustersToRecheck } from './clustersToRecheck.ts';
 import { clusterSnapshotOf } from './modelSnapshot.ts';
 import { PredictionChangeDetector } from './predictionChangeDetector.ts';
 
@@ -113,6 +114,8 @@ export class PredictionMonitor implements Disposable {
     this.#changeDetector = new PredictionChangeDetector(model);
     this.#subscription = model.onDidChange((change) => {
       for (const id of this.#changeDetector.changedClusters(change)) this.#schedule(id);
+      for (const id of clustersToRecheck(model, change))
+        if (model.awaitsFailureTolerance(id) && !this.#steps.has(id)) this.#schedule(id);
     });
     for (const { id } of model.clusters()) this.#schedule(id);
   }

@@ -3,6 +3,7 @@ import type { Clock } from '../../../src/base/clock.ts';
 import type { Guest } from '../../../src/contract/model/guests/guest.ts';
 import type { GuestLocalResources } from '../../../src/contract/model/guests/guestLocalResources.ts';
 import { FleetModel } from '../../../src/domain/fleet/fleetModel.ts';
+import { FindingsMonitor } from '../../../src/domain/prediction/findingsMonitor.ts';
 import { snapshotForPrediction } from '../../../src/domain/prediction/modelSnapshot.ts';
 import { PredictionChangeDetector } from '../../../src/domain/prediction/predictionChangeDetector.ts';
 import { PredictionMonitor } from '../../../src/domain/prediction/predictionMonitor.ts';
@@ -223,6 +224,27 @@ describe('node failure tolerance', () => {
     watch.dispose();
     model.dispose();
     assert.equal(clock.pendingTimers, 0);
+  });
+
+  it('is evaluated again, like the findings, after its connection is replaced by an equal one', async () => {
+    const clock = new FakeClock(builtAtMs);
+    const model = new FleetModel(clock);
+    const { cluster, nodes, resources, guests } = snapshotWith();
+    new PredictionMonitor(model, clock);
+    new FindingsMonitor(model, clock, () => 3_600_000);
+    for (const attempt of ['first', 'second']) {
+      const connection = new FakeConnection({
+        clusters: [cluster],
+        nodes: [...nodes],
+        resources: [...resources],
+        guests: [...guests],
+      });
+      model.setConnections([{ id: 'c0', name: 'c0', kind: 'proxmox', tls: null, connection }]);
+      await clock.advance(4_000);
+      const [id = ''] = model.clusterIds();
+      assert.notEqual(model.failureTolerance(id), undefined, attempt);
+      assert.notEqual(model.findings(id), undefined, attempt);
+    }
   });
 
   it('is evaluated early on request, but only for a cluster that has loaded', async () => {
