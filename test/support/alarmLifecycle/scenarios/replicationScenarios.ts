@@ -121,7 +121,7 @@ export const replicationScenarios: ScenariosOf<typeof replicationKinds> = {
   replicationDisabled: {
     ...aboutJob,
     site: { ...aboutJob.site, ha: 2 },
-    harmless: reportJob({ disable: 0 }),
+    harmless: setJob({ isDisabled: false }),
     fault: [setJob({ isDisabled: true }), skipSettleTime],
     recovery: [setJob({ isDisabled: false }), sync()],
     evidence: ['replicationJobs'],
