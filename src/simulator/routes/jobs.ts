@@ -38,7 +38,7 @@ export const jobRoutes: readonly Route[] = [
     let afterMs = integerParameter(query, 'starttime', view.nowMs / 1000) * 1000;
     return reply(
       Array.from({ length: integerParameter(query, 'iterations', 10, 1) }, () => {
-        const atMs = nextRunMs(query.get('schedule') ?? '', afterMs, view.cluster.utcOffsetMinutes);
+        const atMs = nextRunMs(query.get('schedule') ?? '', afterMs);
         if (atMs === null) throw parameterError({ schedule: 'invalid format - invalid calendar event\n' });
         afterMs = atMs;
         return { timestamp: atMs / 1000, utc: new Date(atMs).toUTCString() };

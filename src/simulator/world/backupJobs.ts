@@ -45,7 +45,7 @@ export function stepBackupJobs(cluster: SimCluster, nowMs: number): void {
   for (const job of cluster.backupJobs) {
     if (nowMs < job.nextRunMs) continue;
     job.nextRunMs =
-      nextRunMs(job.schedule ?? '', nowMs, cluster.utcOffsetMinutes) ??
+      nextRunMs(job.schedule ?? '', nowMs) ??
       job.nextRunMs + (Math.floor((nowMs - job.nextRunMs) / dayMs) + 1) * dayMs;
     if (job.isDisabled) continue;
     for (const { name, power } of cluster.nodes.values())

@@ -4,8 +4,8 @@ const minuteMs = 60_000;
 const weekdays = ['mon', 'tue', 'wed', 'thu', 'fri', 'sat', 'sun'];
 const shorthands: Readonly<Record<string, string>> = { hourly: '*:00', daily: '00:00', weekly: 'mon 00:00' };
 
-/** Returns the first run after a time, or `null` for a schedule that is invalid or outside the subset. */
-export function nextRunMs(schedule: string, afterMs: number, utcOffsetMinutes: number): number | null {
+/** Returns the first run after a time in UTC, the zone that nodes report, or `null` for a schedule that is invalid or outside the subset. */
+export function nextRunMs(schedule: string, afterMs: number): number | null {
   const text = Object.hasOwn(shorthands, schedule) ? (shorthands[schedule] ?? '') : schedule;
   const match = /^(?:([a-z.,]+)(?: |$))?(?:(?:([\d*.,/]+):)?([\d*.,/]+))?$/.exec(text);
   if (match === null || text === '') return null;
@@ -18,7 +18,7 @@ export function nextRunMs(schedule: string, afterMs: number, utcOffsetMinutes: n
   const minutes = expand(minuteList ?? '0', 59);
   if (days === null || hours === null || minutes === null) return null;
   for (let atMs = (Math.floor(afterMs / minuteMs) + 1) * minuteMs; ; atMs += minuteMs) {
-    const local = new Date(atMs + utcOffsetMinutes * minuteMs);
+    const local = new Date(atMs);
     const day = (local.getUTCDay() + 6) % 7;
     if (days.has(day) && hours.has(local.getUTCHours()) && minutes.has(local.getUTCMinutes())) return atMs;
   }

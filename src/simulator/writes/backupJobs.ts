@@ -26,7 +26,7 @@ const rules: Rules = {
   enabled: flag,
   schedule: text({
     maxLength: 128,
-    format: (value) => (nextRunMs(value, 0, 0) === null ? 'invalid calendar event' : null),
+    format: (value) => (nextRunMs(value, 0) === null ? 'invalid calendar event' : null),
   }),
 };
 const privileges = [{ path: '/', privileges: ['Sys.Modify'] }];
@@ -87,9 +87,7 @@ function applyRequest(job: SimBackupJob, before: Params, { params, view }: Write
   return {
     id: job.id,
     storage: storage ?? (job.storage === null ? null : 'local'),
-    nextRunMs:
-      (isRescheduled && nextRunMs(schedule ?? '', view.nowMs, view.cluster.utcOffsetMinutes)) ||
-      job.nextRunMs,
+    nextRunMs: (isRescheduled && nextRunMs(schedule ?? '', view.nowMs)) || job.nextRunMs,
     isDisabled: enabled === undefined ? job.isDisabled === true : enabled === '0',
     settings: Object.fromEntries([...fields].filter(([name]) => otherSettings.includes(name))),
     ...(schedule !== undefined && { schedule }),
