@@ -22,8 +22,8 @@ const maxUncoveredVmids = 100;
 export function storagesToList({ inputs, guests }: ClusterBackups): Map<string, boolean> {
   const storages = new Map<string, boolean>();
   for (const record of new Set(guests.map((entry) => entry.record))) {
-    const scheduled = record.jobs.flatMap(({ storage, presence }) =>
-      storage === null || presence === null || presence === 'hidden' ? [] : storage,
+    const scheduled = record.jobs.flatMap(({ storage, presence, state }) =>
+      storage === null || presence === 'hidden' || (presence === null && state !== 'notRun') ? [] : storage,
     );
     // Other storages matter only for a guest that has no reliable backup from a job.
     const isSearching =

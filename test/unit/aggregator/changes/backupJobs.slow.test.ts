@@ -94,6 +94,16 @@ describe('the operations on backup jobs', () => {
     });
   }
 
+  it('keep a guest backed up when it gets a job to a storage that was never listed', async () => {
+    const health = () =>
+      site.aggregator.collector.records(cluster)?.guests.find(({ vmid }) => vmid === 101)?.backup?.health;
+    await site.run(5 * minuteMs);
+    assert.equal(health(), 'ok');
+    assert.deepEqual(await outcomes(create(101, { storage: 'local' })), ['succeeded']);
+    await site.run(minuteMs);
+    assert.equal(health(), 'ok');
+  });
+
   it('give only the named guests a job, for every type of selection', async () => {
     site.guest(100).pool = pool;
     const seen = new Set<unknown>();
