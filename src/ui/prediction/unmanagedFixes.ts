@@ -94,7 +94,8 @@ export function unmanagedFixes(
   const replicable = new Map(
     guests.flatMap((guest): [UnmanagedGuest, Fix][] => {
       const target = obstacleOf(guest)?.replica_target;
-      if (target === undefined) return [];
+      // Shared storage loses no data in a failover, so moving the disk comes first.
+      if (target === undefined || remedyOf(guest) !== 'inspect') return [];
       const problem = messages.needsReplica({ guest: guestLabel(guest) });
       return [[guest, { tone: 'fail', problem, button: replicateButton(idOf(guest), target) }]];
     }),
