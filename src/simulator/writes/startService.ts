@@ -4,22 +4,29 @@ import { nodeFromPath } from '../routes/route.ts';
 import { services } from '../routes/services.ts';
 import type { WriteContext, WriteRoute } from './writeContext.ts';
 
-function startTask(context: WriteContext, id: string, start: () => void): string {
+function startTask(context: WriteContext, id: string, run: () => void, type = 'srvstart'): string {
   const { live, view, user } = context;
   const task = {
     node: nodeFromPath(context).name,
     user,
-    type: 'srvstart',
+    type,
     id,
     lockedVmids: [],
     isLocal: true,
     durationMs: view.cluster.timings.secondMs,
-    stages: [{ fraction: 1, run: start }],
+    stages: [{ fraction: 1, run }],
   };
   return live.workers.start(task, view.nowMs).upid;
 }
 
-/** Routes that start a system service or the OSDs of a node. Starting one that is running succeeds. */
+function serviceFromPath({ parameters: { service = '' } }: WriteContext): string {
+  if (Object.hasOwn(services, service)) return service;
+  throw parameterError({
+    service: `value '${service}' does not have a value in the enumeration '${Object.keys(services).join(', ')}'`,
+  });
+}
+
+/** Routes that start and stop a system service, and start the OSDs of a node. Starting one that is running succeeds. */
 export const startServiceRoutes: readonly WriteRoute[] = [
   {
     method: 'POST',
@@ -27,15 +34,27 @@ export const startServiceRoutes: readonly WriteRoute[] = [
     rules: {},
     privileges: [{ path: '/nodes/{node}', privileges: ['Sys.Modify'] }],
     handle(context) {
-      const { service = '' } = context.parameters;
       const node = nodeFromPath(context);
-      if (!Object.hasOwn(services, service))
-        throw parameterError({
-          service: `value '${service}' does not have a value in the enumeration '${Object.keys(services).join(', ')}'`,
-        });
+      const service = serviceFromPath(context);
       return startTask(context, service, () => {
         node.stoppedServices = node.stoppedServices?.filter((name) => name !== service) ?? [];
       });
+    },
+  },
+  {
+    method: 'POST',
+    template: '/nodes/{node}/services/{service}/stop',
+    rules: {},
+    privileges: [{ path: '/nodes/{node}', privileges: ['Sys.Modify'] }],
+    handle(context) {
+      const node = nodeFromPath(context);
+      const service = serviceFromPath(context);
+      if (service !== 'cron' && service !== 'pvescheduler')
+        throw new PveError(501, `The simulator cannot stop ${service}\n`);
+      const stop = (): void => {
+        node.stoppedServices = [...new Set([...(node.stoppedServices ?? []), service])];
+      };
+      return startTask(context, service, stop, 'srvstop');
     },
   },
   {

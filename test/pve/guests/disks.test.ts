@@ -37,6 +37,14 @@ function defineTests(lab: Lab): void {
     ['VM', 'scsi0'],
     ['container', 'rootfs'],
   ] as const) {
+    it(`grows the disk of a ${label}, and does not shrink it`, async () => {
+      guest = await (label === 'VM' ? lab.createVm(layout.nodeB) : lab.createContainer(layout.nodeB));
+      const { vmid } = guest;
+      await aggregator.expectSuccess({ operation: 'grow_disk', vmid, options: { disk, size: '2' } });
+      await aggregator.expectRejected({ operation: 'grow_disk', vmid, options: { disk, size: '1' } });
+      assert.match(String((await guest.config())[disk]), /size=2G/);
+    });
+
     it(`moves the disk of a ${label} to another storage`, async () => {
       guest = await (label === 'VM' ? lab.createVm(layout.nodeB) : lab.createContainer(layout.nodeB));
       await aggregator.expectSuccess({

@@ -7,7 +7,7 @@ import * as z from 'zod';
 export class RefusedError extends Error {}
 
 /** Smallest VMID range that holds all guests of a full run. */
-const minRangeSize = 80;
+const minRangeSize = 90;
 const prefix = 'PROXBOX_TEST_PVE_';
 
 const token = z.string().regex(/^[^\s!]+@[^\s!]+![^\s=]+=\S+$/, 'expected user@realm!name=secret');

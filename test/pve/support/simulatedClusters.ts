@@ -24,6 +24,8 @@ function clusterSpec(release: ReleaseName): ClusterSpec {
 export async function startSimulatedClusters(releases: readonly ReleaseName[]): Promise<Simulator> {
   const simulator = await startSimulator({ specs: releases.map(clusterSpec), noActivity: true, speed: 50 });
   for (const { world } of simulator.world.clusters.values()) {
+    // A job for all guests would keep the tests from creating their own.
+    world.backupJobs = [];
     world.bridgeNodes.set('vmbr1', ['pve1']);
     world.bridgeNodes.set(missingBridge, []);
   }
@@ -38,7 +40,7 @@ export function simulatedSettings({ name, url, token, authority }: SimulatedClus
     ca: authority ?? undefined,
     token,
     aggregatorToken: token,
-    vmids: { first: 9000, last: 9079 },
+    vmids: { first: 9000, last: 9089 },
     sharedStorage: nfs.storage,
     localStorage: localZfs.storage,
     backupStorage: nfs.storage,
