@@ -4,7 +4,7 @@ import { printNotes } from '../commandLine.ts';
 import type { CommonOptions } from './operatorCommand.ts';
 import { operatorMessages as messages } from './operatorMessages.ts';
 
-/** Prints the command that fixes each problem. It goes to standard error, so that scripts read the same table as before. */
+/** Prints the command that fixes each problem, if standard error is a terminal. Scripts find the commands in the JSON. */
 export function printRemedies(
   { json }: CommonOptions,
   problems: readonly { readonly text: string; readonly remedies?: readonly Remedy[] | undefined }[],
@@ -20,5 +20,5 @@ export function printRemedies(
       `  ${command}`,
     ];
   });
-  if (json !== true && lines.length > 0) printNotes('', ...lines);
+  if (json !== true && process.stderr.isTTY && lines.length > 0) printNotes('', ...lines);
 }
