@@ -27,7 +27,7 @@ export function permissionsPage(): string[] {
   return [
     '# Permissions and roles',
     '[Access](../admin/access.md) explains how to assign them, and [HTTP API](http-api.md) lists what each route requires. Some permissions can [lose data without an approval](security-model.md#what-a-single-key-can-destroy).',
-    'A refusal describes the missing permission in words. If a route or an operation needs it, the 403 response also has `permissions`, a list of IDs of which one is enough.',
+    'A refusal says what the user may not do. If a route or an operation needs it, the 403 response also has `permissions`, a list of IDs of which one is enough.',
     table(
       ['Permission', 'Allows', ...roles.map((role) => `\`${role}\``)],
       permissions.map((permission) => [

@@ -2,7 +2,7 @@ import { plainText } from '../../base/text.ts';
 import type { SettingChange } from '../../contract/model/history.ts';
 import { writeSettingMessages as messages } from './writeSettingMessages.ts';
 
-/** Puts the changes of the aggregator's write settings into words. */
+/** Formats the changes of the aggregator's write settings. */
 
 const labels: ReadonlyMap<string, () => string> = new Map([
   ['netbox_to_proxmox_enabled', messages.writeAccess],
@@ -16,7 +16,7 @@ const switchStates: ReadonlyMap<string | null, () => string> = new Map([
   ['false', messages.off],
 ]);
 
-/** Replaces the keys and values of the API with words. It omits the confirmation phrase, which is not a setting. */
+/** Replaces the keys and values of the API with labels. It omits the confirmation phrase, which is not a setting. */
 export function labelWriteSettings(settings: readonly SettingChange[]): SettingChange[] {
   return settings
     .filter(({ key }) => key !== 'netbox_to_proxmox_typed_confirmation')

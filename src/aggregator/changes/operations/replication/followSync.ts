@@ -52,7 +52,7 @@ export async function readCause(
 /**
  * Returns why the run that a call has asked for has failed or will not start; `null` while it may still succeed.
  *
- * @param describeFailure words the failure of the run
+ * @param describeFailure formats the message for a failed run
  */
 export async function findRunFailure(
   api: ClusterApi,
