@@ -3,7 +3,8 @@
 /** Matches a line that cannot run by being pasted, and that shows all of its characters. */
 export const safeLinePattern = /^[^\p{C}\p{Zl}\p{Zp}]{1,2000}$/u;
 
-const plainWord = /^[\w.:/@][\w.:=/@,-]*$/;
+/** Zsh expands a leading `=`. */
+const plainWord = /^[\w@%+:,./-][\w@%+=:,./-]*$/;
 
 /** Returns a value as one word of a command line. */
 export function shellWord(value: string | number): string {

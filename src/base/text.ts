@@ -57,3 +57,8 @@ export function joinSentences(...sentences: readonly (string | null | undefined)
 export function splitWords(text: string): string[] {
   return text.split(/[\s,;]+/).filter((word) => word !== '');
 }
+
+/** Converts the name of an operation or option to its spelling on the command line. */
+export function toKebabCase(name: string): string {
+  return name.replaceAll('_', '-');
+}

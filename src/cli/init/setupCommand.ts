@@ -1,3 +1,4 @@
+import { shellWord } from '../../base/shellLine.ts';
 import {
   defaultConfigFile,
   type InitOptions,
@@ -25,6 +26,6 @@ export function setupCommand(
 /** Returns the command line of a next step, for the user to copy. */
 export function nextCommand({ config = defaultConfigFile }: InitOptions, ...args: string[]): string {
   return ['proxbox-aggregator', ...args, ...(serviceDirectory() === null ? ['--config', config] : [])]
-    .map((word) => (/^[\w.:/-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`))
+    .map(shellWord)
     .join(' ');
 }

@@ -1,3 +1,4 @@
+import { toKebabCase } from '../../base/text.ts';
 import {
   declarationOf,
   type GuestOperation,
@@ -110,7 +111,7 @@ function entry(name: string, summary: string, load: CommandEntry['load']): [stri
 function guestEntry(operation: GuestOperation): [string, CommandEntry] {
   const { title, commandTitle = title } = declarationOf(operation);
   const summary = commandTitle.toLowerCase();
-  return entry(operation.replaceAll('_', '-'), summary, async () =>
+  return entry(toKebabCase(operation), summary, async () =>
     (await import('./guestCommands.ts')).guestCommand(operation, summary),
   );
 }

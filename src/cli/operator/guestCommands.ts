@@ -1,5 +1,5 @@
 import { Option } from 'commander';
-import { joinSentences } from '../../base/text.ts';
+import { joinSentences, toKebabCase } from '../../base/text.ts';
 import type { GuestState } from '../../contract/model/fleetQueries.ts';
 import { mayHaveConsequences } from '../../contract/operate/consequences.ts';
 import { declarationOf, type GuestOperation } from '../../contract/operate/guest/guestOperations.ts';
@@ -26,8 +26,6 @@ import {
 import { operatorMessages as messages } from './operatorMessages.ts';
 import { printResult } from './output.ts';
 import { resolveGuest } from './targets.ts';
-
-const toKebabCase = (name: string): string => name.replaceAll('_', '-');
 
 /** Creates the command for a guest operation, with one flag for each of its options. */
 export function guestCommand(operation: GuestOperation, summary: string): OperatorCommand {

@@ -1,6 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { systemClock } from '../../base/clock.ts';
 import { formatTime } from '../../base/formatTime.ts';
+import { shellWord } from '../../base/shellLine.ts';
 import { plainText } from '../../base/text.ts';
 import { rollingRoutes } from '../../contract/rolling/rollingRoutes.ts';
 import type { RollingUpdate } from '../../contract/rolling/rollingUpdate.ts';
@@ -176,8 +177,6 @@ function formatStatus(
   { program, server: name, url, keyFile, caFile, fingerprint, exec }: RollingArguments,
   run: RollingUpdate,
 ): string[] {
-  const quote = (word: string): string =>
-    /^[\w./:@=-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`;
   const server = Object.entries({
     '--server': name,
     '--url': url,
@@ -194,7 +193,7 @@ function formatStatus(
       ...server,
       ...(action === 'resume' && exec !== undefined ? ['--exec', exec] : []),
     ]
-      .map(quote)
+      .map(shellWord)
       .join(' '),
   );
 }

@@ -1,4 +1,5 @@
 import { shellWord } from '../../base/shellLine.ts';
+import { toKebabCase } from '../../base/text.ts';
 import type { Remedy } from '../../contract/model/alarms/remedy.ts';
 import { declarationOf, isGuestOperation } from '../../contract/operate/guest/guestOperations.ts';
 import { findMissingPrivilege } from '../../contract/operate/privileges.ts';
@@ -43,7 +44,7 @@ export function describeRemedies({ record }: ClusterEntry, buttons: readonly Act
 
 function describeAction(cluster: string, action: PageAction): Partial<Remedy> {
   const proxbox = (name: string, ...words: readonly (string | number)[]): string =>
-    ['proxbox', name, '--cluster', ...[cluster, ...words].map(toWord)].join(' ');
+    ['proxbox', name, '--cluster', ...[cluster, ...words].map(shellWord)].join(' ');
   switch (action.kind) {
     case 'nodeCommand':
       return { type: 'command', command: action.command, node: nameOf(action.id) };
@@ -82,8 +83,5 @@ function describeAction(cluster: string, action: PageAction): Partial<Remedy> {
   }
 }
 
-const toKebabCase = (name: string): string => name.replaceAll('_', '-');
-const toWord = (word: string | number): string =>
-  /^--[a-z-]+$/.test(String(word)) ? String(word) : shellWord(word);
 const nameOf = (id: string): string => id.slice(id.lastIndexOf('/') + 1);
 const vmidsOf = (ids: readonly string[]): number[] => ids.filter((id) => id.startsWith('guest:')).map(vmidOf);

@@ -1,6 +1,7 @@
 import type { OverwriteFlags } from '../../contract/config/netboxConfig.ts';
 import type { Cluster } from '../../contract/model/cluster.ts';
 import type { Guest } from '../../contract/model/guests/guest.ts';
+import { defaultReplicationSchedule } from '../../contract/model/storage/replicationSchedule.ts';
 import { type NetBoxKind, optionalGuestFields } from '../kinds.ts';
 import { netboxChangeMessages } from '../netboxChangeMessages.ts';
 import type { ClusterExtras, EpochSeconds, FleetSource, GuestParts } from '../source.ts';
@@ -228,7 +229,7 @@ export class PluginRecords {
           target,
           jobnum: number,
           source,
-          schedule: schedule ?? '*/15',
+          schedule: schedule ?? defaultReplicationSchedule,
           comment: comment ?? '',
           disable: isDisabled,
           status: 'active',

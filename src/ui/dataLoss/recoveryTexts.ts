@@ -1,5 +1,6 @@
 import { formatBytes } from '../../base/format.ts';
 import { formatDayAndTime } from '../../base/formatTime.ts';
+import { shellWord } from '../../base/shellLine.ts';
 import type { StorageSite } from '../../contract/model/storage/backupCopy.ts';
 import type { DataLoss, GuestLoss } from '../../contract/model/storage/dataLoss.ts';
 import { placeLabel } from '../../domain/backups/backupHealth.ts';
@@ -139,10 +140,6 @@ export function attachCommand(storage: StorageSite): string | null {
   // Without a value, pvesm prompts for the password.
   const password = type === 'nfs' ? [] : ['--password'];
   return ['pvesm', 'add', type ?? '', `old-${name.replaceAll(':', '-')}`, ...words, ...password]
-    .map(quoteForShell)
+    .map(shellWord)
     .join(' ');
-}
-
-function quoteForShell(word: string): string {
-  return /^[\w@%+=:,./-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`;
 }

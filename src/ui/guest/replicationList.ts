@@ -1,4 +1,5 @@
 import type { GuestReplication } from '../../contract/model/guests/guestFacts.ts';
+import { defaultReplicationSchedule } from '../../contract/model/storage/replicationSchedule.ts';
 import type { ListBlock, Span } from '../../contract/page.ts';
 import type { ActionButton } from '../../contract/pageElements.ts';
 import type { StateView } from '../../contract/stateView.ts';
@@ -26,7 +27,7 @@ export function replicationList(
       cells: [
         nameText(job.target),
         [{ state }],
-        [{ code: nameText(job.schedule ?? '*/15') }],
+        [{ code: nameText(job.schedule ?? defaultReplicationSchedule) }],
         [jobActions(id, job, actions)],
       ],
     })),

@@ -1,12 +1,11 @@
 import type { DelayedReplication, Replica } from '../../../contract/model/storage/replication.ts';
+import { defaultReplicationSchedule } from '../../../contract/model/storage/replicationSchedule.ts';
 import { nextOccurrence, parseCalendarEvent } from '../../../pve/calendarEvent.ts';
 import type { ReplicationState } from '../../../pve/clusterRecords.ts';
 
 /** Determines whether replication jobs are failing or late. */
 
 const hourMs = 3_600_000;
-
-const defaultSchedule = '*/15';
 
 /** The offsets of all time zones from UTC, in steps of 15 minutes. */
 const utcOffsetsMs = Array.from({ length: 105 }, (_, step) => (step / 4 - 12) * hourMs);
@@ -86,7 +85,7 @@ export function toReplica(state: ReplicationState, readAtMs: number | null): Rep
 
 /** Returns whether a schedule can be parsed and triggers after this time. */
 function isScheduledAfter(schedule: string | null, afterMs: number): boolean {
-  const event = parseCalendarEvent(schedule ?? defaultSchedule);
+  const event = parseCalendarEvent(schedule ?? defaultReplicationSchedule);
   return event !== null && nextOccurrence(event, 'UTC', afterMs) !== null;
 }
 
@@ -95,7 +94,8 @@ function isScheduledAfter(schedule: string | null, afterMs: number): boolean {
  * the later attempts were killed, because Proxmox counts those neither as syncs nor as failures.
  */
 function hasSkippedSync(schedule: string | null, lastSyncMs: number, nowMs: number): boolean {
-  const event = nowMs - lastSyncMs > graceMs ? parseCalendarEvent(schedule ?? defaultSchedule) : null;
+  const event =
+    nowMs - lastSyncMs > graceMs ? parseCalendarEvent(schedule ?? defaultReplicationSchedule) : null;
   if (event === null) return false;
   return utcOffsetsMs.every((offsetMs) => {
     const dueMs = nextOccurrence({ ...event, isUtc: true }, 'UTC', lastSyncMs + offsetMs);

@@ -1,3 +1,4 @@
+import { defaultReplicationSchedule } from '../../model/storage/replicationSchedule.ts';
 import { declareGuestOperation } from './guestOperationDeclaration.ts';
 import { replicationMessages as messages } from './replicationMessages.ts';
 
@@ -84,7 +85,7 @@ export const scheduleReplication = declareGuestOperation({
   command: 'proxbox.guest.scheduleReplication',
   ignoredLocks: 'any',
   options: { target, schedule, newer_data: newerData },
-  defaultOptions: () => ({ schedule: '*/15' }),
+  defaultOptions: () => ({ schedule: defaultReplicationSchedule }),
   successMessage: messages.scheduled,
   noOpMessage: messages.scheduled,
   call: {

@@ -1,5 +1,6 @@
 import { joinSentences } from '../../../../base/text.ts';
 import { guestLabel } from '../../../../contract/guestName.ts';
+import { defaultReplicationSchedule } from '../../../../contract/model/storage/replicationSchedule.ts';
 import * as declarations from '../../../../contract/operate/guest/replication.ts';
 import { pveApi } from '../../../../pve/api/pveApi.ts';
 import type { ReplicationState } from '../../../../pve/clusterRecords.ts';
@@ -61,7 +62,12 @@ function jobHooks<Own extends Options>(
       if (options === undefined || job === undefined) return [];
       const risk = startsSync(job) ? await findNewerData(api, guest, job) : null;
       return [
-        describe({ ...options, guest: guestLabel(guest), job: job.id, before: job.schedule ?? '*/15' }),
+        describe({
+          ...options,
+          guest: guestLabel(guest),
+          job: job.id,
+          before: job.schedule ?? defaultReplicationSchedule,
+        }),
         ...(risk === null ? [] : [joinSentences(risk, messages.willOverwrite())]),
       ];
     },
@@ -97,7 +103,7 @@ export const scheduleReplication = guestOperation(declarations.scheduleReplicati
   extraParams: withDigest,
   async isInDesiredState(guest, { target, schedule }, api) {
     const job = await findJob(api, guest, target);
-    return job !== undefined && (job.schedule ?? '*/15') === schedule;
+    return job !== undefined && (job.schedule ?? defaultReplicationSchedule) === schedule;
   },
 });
 

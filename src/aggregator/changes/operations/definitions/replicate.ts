@@ -1,6 +1,7 @@
 import { formatBytes } from '../../../../base/format.ts';
 import { compareNatural } from '../../../../base/text.ts';
 import { guestLabel } from '../../../../contract/guestName.ts';
+import { defaultReplicationSchedule } from '../../../../contract/model/storage/replicationSchedule.ts';
 import { replicate as declaration } from '../../../../contract/operate/guest/replication.ts';
 import type { OptionChoice } from '../../../../contract/operate/optionChoices.ts';
 import { ClusterProbe } from '../../probe/clusterProbe.ts';
@@ -36,7 +37,7 @@ export const replicate = guestOperation(declaration, {
     if (sent !== null) return hasSyncedSince(api, guest, target, sent);
     const job = await findJob(api, guest, target);
     if (!job?.last_sync || job.fail_count || job.disable || job.remove_job !== null) return false;
-    return schedule === undefined || schedule === (job.schedule ?? '*/15');
+    return schedule === undefined || schedule === (job.schedule ?? defaultReplicationSchedule);
   },
 
   async blocker(guest, { target }, api) {
@@ -48,7 +49,7 @@ export const replicate = guestOperation(declaration, {
   async notes(guest, _api, options, probe) {
     const plan = options && (await checkTarget(probe, guest, options.target));
     if (options === undefined || plan === undefined || 'code' in plan) return [];
-    const { target, schedule = '*/15' } = options;
+    const { target, schedule = defaultReplicationSchedule } = options;
     return [
       messages.willReplicate({ guest: guestLabel(guest), target, schedule, size: formatBytes(plan.bytes) }),
       ...plan.warnings,
