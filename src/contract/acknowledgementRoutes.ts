@@ -9,6 +9,7 @@ import {
   silenceSchema,
 } from './model/alarms/acknowledgement.ts';
 import { silenceScheduleSchema } from './model/alarms/silenceSchedule.ts';
+import { parseMountMarkName } from './model/alarms/suppressionScope.ts';
 import { noParams, noQuery, route, segment, vmid } from './routeDefinition.ts';
 
 /**
@@ -35,7 +36,13 @@ const commentAndExpiryFields = {
   /** Epoch milliseconds. It must be in the future. */
   expiresAtMs: time.nullish(),
 };
-const markedObject = { type: z.enum(intentionallyOffTypes), name: objectNameSchema };
+const markedObject = z
+  .strictObject({ type: z.enum(intentionallyOffTypes), name: z.string().max(265) })
+  .refine(
+    ({ type, name }) =>
+      type === 'mount' ? parseMountMarkName(name) !== null : objectNameSchema.safeParse(name).success,
+    { path: ['name'], error: 'expected the name of a node or a storage, or VMID:PATH for a mount' },
+  );
 const endedReplySchema = z.object({ ended: z.boolean() });
 const clusterRouteDefaults = {
   isPublic: false,
@@ -86,7 +93,7 @@ export type BackupServerSilenceRequest = z.infer<typeof backupServerSilenceReque
 const silenceList = z.object({ silences: lenientRows(silenceSchema) });
 const removeSilenceRequestSchema = z.strictObject({ id: z.uuid() });
 
-const intentionallyOffRequestSchema = z.strictObject({ ...markedObject, ...commentAndExpiryFields });
+const intentionallyOffRequestSchema = markedObject.safeExtend(commentAndExpiryFields);
 export type IntentionallyOffRequest = z.infer<typeof intentionallyOffRequestSchema>;
 
 export const acknowledgementRoutes = {
@@ -190,7 +197,8 @@ export const acknowledgementRoutes = {
     ...clusterRouteDefaults,
     method: 'GET',
     path: '/fleet/clusters/{cluster}/intentionally-off',
-    summary: 'Lists the nodes and storages that are marked as intentionally off',
+    summary:
+      'Lists the nodes and storages that are marked as intentionally off, and the ignored mount points',
     reply: z.object({ intentionallyOff: lenientRows(intentionallyOffMarkSchema) }),
   }),
   markIntentionallyOff: route({
@@ -198,7 +206,7 @@ export const acknowledgementRoutes = {
     method: 'POST',
     path: '/fleet/clusters/{cluster}/intentionally-off',
     oneOf: silencePermissions,
-    summary: 'Marks a node or a storage as intentionally off',
+    summary: 'Marks a node or a storage as intentionally off, or ignores a mount point of a guest',
     body: intentionallyOffRequestSchema,
     reply: intentionallyOffMarkSchema,
   }),
@@ -207,8 +215,8 @@ export const acknowledgementRoutes = {
     method: 'POST',
     path: '/fleet/clusters/{cluster}/intentionally-off/end',
     oneOf: silencePermissions,
-    summary: 'Removes the mark of a node or a storage',
-    body: z.strictObject(markedObject),
+    summary: 'Removes the mark of a node, a storage or a mount point',
+    body: markedObject,
     reply: endedReplySchema,
   }),
 } as const;

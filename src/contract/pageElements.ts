@@ -89,6 +89,12 @@ export const pageActionSchema = z.discriminatedUnion('kind', [
     id: z.string().max(400),
     nodes: z.array(z.string().max(63)).min(1).max(200),
   }),
+  /** Stops the alarms about one file system of a guest. */
+  z.strictObject({
+    kind: z.literal('ignoreMount'),
+    id: z.string().max(400),
+    mountPoint: z.string().max(4_096),
+  }),
   /** Shows a command for `root` on a node, which the user can copy or have typed into a terminal. It is never run. */
   z.strictObject({
     kind: z.literal('nodeCommand'),

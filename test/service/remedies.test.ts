@@ -7,6 +7,7 @@ import { startServiceButtons } from '../../src/domain/alarms/rules/startServiceB
 import { rebootButton } from '../../src/domain/attention/attentionRemedies.ts';
 import { presetButton } from '../../src/domain/text/operationButtons.ts';
 import { runPageAction } from '../../src/ui/flows/pageAction.ts';
+import { silenceUiMessages } from '../../src/ui/silences/silenceUiMessages.ts';
 import { type FlowHarness, openFlows } from '../support/flows/flowHarness.ts';
 import type { Answer } from '../support/flows/scriptedHost.ts';
 import { putGuest } from '../support/putGuest.ts';
@@ -142,6 +143,17 @@ describe('remedies', () => {
         );
       assert.deepEqual(new Map(vm.config), before);
     });
+  });
+
+  it('ignores a mount point from its row, which the command line undoes', async () => {
+    const { vmid } = await put('qemu');
+    await select(
+      { kind: 'ignoreMount', id: guestId(vmid), mountPoint: 'd:\\' },
+      silenceUiMessages.untilRemoved(),
+    );
+    await flows.until(() => entry().record.intentionallyOff.length === 1);
+    assert.equal((await cli(`ignore-mount ${vmid} D: --cluster lab --undo`)).code, exitCodes.ok);
+    await flows.until(() => entry().record.intentionallyOff.length === 0);
   });
 
   it('asks before a backup whose storage the button has chosen', async () => {

@@ -9,6 +9,7 @@ import { limitedKeyReason } from '../../contract/clusterLimit.ts';
 import { sharedAcknowledgementSchema, silenceSchema } from '../../contract/model/alarms/acknowledgement.ts';
 import { type AlarmSeverity, alarmSeverities, isAtLeast } from '../../contract/model/alarms/alarmSeverity.ts';
 import type { FleetAlarm } from '../../contract/model/alarms/fleetAlarm.ts';
+import { mountMarkName } from '../../contract/model/alarms/suppressionScope.ts';
 import { dataStatusSchema } from '../../contract/model/fleetQueries.ts';
 import { queryRoutes } from '../../contract/queryRoutes.ts';
 import { toWire } from '../../contract/wireNames.ts';
@@ -190,6 +191,27 @@ export const unsilenceCommand = defineCommand(
     if (silence === undefined) throw new CommandError(messages.silenceNotFound({ id }));
     await server.removeSilence(silence.cluster, id);
     printResult(options, silence, () => [messages.unsilenced()]);
+    return exitCodes.ok;
+  },
+);
+
+export const ignoreMountCommand = defineCommand<{ readonly undo?: boolean }>(
+  messages.ignoreMount(),
+  (command) =>
+    withCluster(command)
+      .argument('<GUEST>', messages.guestArgument())
+      .argument('<PATH>')
+      .option('--undo', messages.undoIgnoreOption()),
+  async (server, [guest = '', mountPoint = ''], options) => {
+    const { cluster, vmid } = await resolveGuest(server, guest, options.cluster);
+    const mark = { type: 'mount', name: mountMarkName(vmid, mountPoint) } as const;
+    const isIgnored = options.undo !== true;
+    await (isIgnored
+      ? server.markIntentionallyOff(cluster, mark)
+      : server.unmarkIntentionallyOff(cluster, mark));
+    printResult(options, { cluster, vmid, mountPoint, isIgnored }, () => [
+      (isIgnored ? messages.mountIgnored : messages.mountWatched)({ mountPoint }),
+    ]);
     return exitCodes.ok;
   },
 );

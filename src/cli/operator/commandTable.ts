@@ -44,6 +44,11 @@ export const operatorCommands: ReadonlyMap<string, CommandEntry> = new Map<strin
   entry('silence', messages.silence(), async () => (await import('./alarmCommands.ts')).silenceCommand),
   entry('silences', messages.silences(), async () => (await import('./alarmCommands.ts')).silencesCommand),
   entry('unsilence', messages.unsilence(), async () => (await import('./alarmCommands.ts')).unsilenceCommand),
+  entry(
+    'ignore-mount',
+    messages.ignoreMount(),
+    async () => (await import('./alarmCommands.ts')).ignoreMountCommand,
+  ),
   entry('what-if', messages.whatIf(), async () => (await import('./predictionCommands.ts')).whatIfCommand),
   entry(
     'what-if-lost',

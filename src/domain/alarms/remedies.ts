@@ -16,6 +16,7 @@ const remedyKinds: ReadonlySet<PageAction['kind']> = new Set([
   'rollingReboot',
   'editGuest',
   'nodeCommand',
+  'ignoreMount',
 ]);
 
 /** Whether a button changes something or shows a command, rather than only opening a page. */
@@ -53,6 +54,12 @@ function describeAction(cluster: string, action: PageAction): Partial<Remedy> {
     case 'rollingReboot': {
       const nodes = action.nodes.flatMap((node) => ['--node', node]);
       return { command: proxbox('rolling-update start', '--reboot-only', ...nodes) };
+    }
+    case 'ignoreMount': {
+      const vmid = vmidOf(action.id);
+      // The guest chooses this text, which must not be read as an option.
+      const isPlain = /^[^-\p{Cc}]\P{Cc}*$/u.test(action.mountPoint);
+      return { vmids: [vmid], command: isPlain ? proxbox('ignore-mount', vmid, action.mountPoint) : null };
     }
     case 'recover':
     case 'editGuest':

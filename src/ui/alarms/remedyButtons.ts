@@ -34,6 +34,9 @@ export function prepareButtons(
 
 /** Returns the button for the row: the first remedy that is available, or else the first other button. */
 export function chooseFix(list: readonly ActionButton[]): ActionButton | undefined {
-  const available = list.filter(({ disabledReason }) => disabledReason == null);
+  // Ignoring a problem is never the suggested fix.
+  const available = list.filter(
+    ({ disabledReason, action }) => disabledReason == null && action.kind !== 'ignoreMount',
+  );
   return available.find(isRemedy) ?? available[0];
 }

@@ -5,6 +5,7 @@ import { toTaskReference } from '../../domain/model/taskReference.ts';
 import { operationLabels } from '../../domain/text/operationLabels.ts';
 import { guestEdits } from '../drafts/editActions.ts';
 import { guestsViewOf } from '../guestTable/guestsPage.ts';
+import { ignoreMount } from './alarms/ignoreMount.ts';
 import type { FlowContext } from './flowContext.ts';
 import { showNodeCommand } from './operations/showNodeCommand.ts';
 import { showReplicationLog } from './operations/showReplicationLog.ts';
@@ -67,6 +68,9 @@ export async function runPageAction(
       return;
     case 'rollingReboot':
       await previewReboot(context, action.id, action.nodes);
+      return;
+    case 'ignoreMount':
+      await ignoreMount(context, action.id, action.mountPoint);
       return;
     case 'copy':
       await context.host.copy(action.text);

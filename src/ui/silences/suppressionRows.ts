@@ -5,7 +5,7 @@ import type {
   SharedAcknowledgement,
   Silence,
 } from '../../contract/model/alarms/acknowledgement.ts';
-import { baseAlarmId } from '../../contract/model/alarms/suppressionScope.ts';
+import { baseAlarmId, parseMountMarkName } from '../../contract/model/alarms/suppressionScope.ts';
 import type { Alarm } from '../../domain/alarms/alarm.ts';
 import { alarmKind, isAlarmKind } from '../../domain/alarms/alarmKinds.ts';
 import { alarmStatusMessages } from '../../domain/alarms/alarmMessages.ts';
@@ -58,6 +58,18 @@ export function scopeText(model: FleetModel, entry: ClusterEntry, criteria: Sile
     cluster: clusterDisplayName(model, entry),
     criteria: criteriaText(criteria, guest),
   });
+}
+
+/** Describes what a mark applies to. */
+export function markScopeText(
+  model: FleetModel,
+  entry: ClusterEntry,
+  { type, name }: Pick<IntentionallyOffMark, 'type' | 'name'>,
+): string {
+  const mount = type === 'mount' ? parseMountMarkName(name) : null;
+  return mount === null
+    ? scopeText(model, entry, { [type]: name })
+    : messages.mount({ scope: scopeText(model, entry, mount), mountPoint: nameText(mount.mountPoint) });
 }
 
 /** Describes the criteria of a silence without its cluster. */
@@ -188,8 +200,8 @@ function clusterRows(model: FleetModel, entry: ClusterEntry, nowMs: number): Sup
   const marks = record.intentionallyOff.map(
     (item): SuppressionRow => ({
       id: `mark ${entry.id} ${item.type} ${item.name} ${item.atMs}`,
-      label: scopeText(model, entry, { [item.type]: item.name }),
-      description: messages.markType(),
+      label: markScopeText(model, entry, item),
+      description: item.type === 'mount' ? messages.mountType() : messages.markType(),
       detail: markText(item, toLocal),
       target: { type: 'mark', entry, item },
     }),

@@ -1,3 +1,4 @@
+import { normalizeMountPoint } from '../../../contract/model/alarms/suppressionScope.ts';
 import type { FullFilesystem } from '../../../contract/model/healthChecks.ts';
 import type { UsageLevels } from '../../../contract/model/thresholds.ts';
 import { usageLevel } from '../../../contract/model/usageLevel.ts';
@@ -95,7 +96,5 @@ function mayBeMounted(
 }
 
 function isIgnored(mountPoint: string, ignored: readonly string[]): boolean {
-  const normalize = (path: string): string =>
-    (path.startsWith('/') ? path : path.toUpperCase()).replace(/[\\/]$/, '');
-  return ignored.some((path) => normalize(path) === normalize(mountPoint));
+  return ignored.some((path) => normalizeMountPoint(path) === normalizeMountPoint(mountPoint));
 }

@@ -427,7 +427,7 @@ export interface SilencesTable {
 /** The nodes and storages that are marked as intentionally off. */
 export interface IntentionallyOffTable {
   cluster: string;
-  type: 'node' | 'storage';
+  type: 'node' | 'storage' | 'mount';
   name: string;
   actor: string;
   at_ms: number;

@@ -112,7 +112,9 @@ export const guestKinds = {
     description:
       "A container's root disk, or a file system that a VM's guest agent reports, is above a threshold. Each file system has its own alarm. A boot partition is at most a warning.",
     severities: ['warning', 'critical'],
-    remedy: remedy.operation('Grow the disk. In a VM, also extend the partition and the file system.'),
+    remedy: remedy.operation(
+      'Grow the disk. In a VM, also extend the partition and the file system. Ignore a mount point that is meant to be full.',
+    ),
     area: 'guests',
     order: 235,
     outageRole: 'independent',

@@ -6,7 +6,8 @@ export const checkAlarmMessages = defineMessages('checkAlarm', {
   filesystemExplanation:
     'Programs in the guest cannot write to a full file system, even if its storage has free space.',
   filesystemNextStep:
-    'Delete files in the guest, or resize its disk. If the file system is meant to be full, add it to the ignored mount points in the thresholds.',
+    'Delete files in the guest, or grow its disk. If the file system is meant to be full, ignore its mount point.',
+  ignoreMount: 'Ignore Mount Point…',
   taskOfGuest: 'Task "{task}" of {guest}',
   taskOnNode: 'Task "{task}" on {node}',
   taskFailing: 'keeps failing',

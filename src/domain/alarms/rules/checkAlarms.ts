@@ -1,6 +1,7 @@
 import { formatAge, formatDuration, formatNameList, formatPercent } from '../../../base/format.ts';
 import { shellLine } from '../../../base/shellLine.ts';
 import { joinSentences, plainText } from '../../../base/text.ts';
+import { mountMarkName, parseMountMarkName } from '../../../contract/model/alarms/suppressionScope.ts';
 import type { FailingTask, HealthChecks } from '../../../contract/model/healthChecks.ts';
 import type { ActionButton } from '../../../contract/pageElements.ts';
 import { nameText } from '../../text/labels.ts';
@@ -48,7 +49,16 @@ export function checkAlarms(input: AlarmContext): Alarm[] {
 }
 
 function filesystemAlarms(input: AlarmContext, { fullFilesystems }: HealthChecks): Alarm[] {
-  return fullFilesystems.flatMap(({ vmid, mountPoint, usedRatio, isCritical, isAdditional }) =>
+  const ignored = new Set(
+    input.entry.record.intentionallyOff.flatMap(({ type, name }) => {
+      const mount = type === 'mount' ? parseMountMarkName(name) : null;
+      return mount === null ? [] : mountMarkName(mount.vmid, mount.mountPoint);
+    }),
+  );
+  const watched = fullFilesystems.filter(
+    ({ vmid, mountPoint }) => !ignored.has(mountMarkName(vmid, mountPoint)),
+  );
+  return watched.flatMap(({ vmid, mountPoint, usedRatio, isCritical, isAdditional }) =>
     guestsWithVmids(input, [vmid]).map((guest) =>
       clusterAlarm(input.entry, {
         kind: 'guestDiskFull',
@@ -62,6 +72,7 @@ function filesystemAlarms(input: AlarmContext, { fullFilesystems }: HealthChecks
             [guest.id],
             input.source.guest(guest.id)?.kind === 'lxc' ? { disk: 'rootfs' } : {},
           ),
+          { label: messages.ignoreMount(), action: { kind: 'ignoreMount', id: guest.id, mountPoint } },
         ]),
         subject: messages.filesystem({ mountPoint: nameText(mountPoint), guest: guest.label }),
         condition: capacityAlarmMessages.storageFull.message({ percent: formatPercent(usedRatio) }),

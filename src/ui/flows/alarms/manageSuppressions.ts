@@ -36,8 +36,10 @@ export async function manageSuppressions(context: FlowContext, argument: unknown
 export async function unmarkIntentionallyOff(context: FlowContext, argument: unknown): Promise<void> {
   const { model } = context;
   const id = knownRecordId(model, argument) ?? '';
-  const names = { node: model.node(id)?.name, storage: model.storage(id)?.name };
-  const marks = rowsFor(context, argument).filter(({ target }) => target.type === 'mark');
+  const names = { node: model.node(id)?.name, storage: model.storage(id)?.name, mount: undefined };
+  const marks = rowsFor(context, argument).filter(
+    ({ target }) => target.type === 'mark' && target.item.type !== 'mount',
+  );
   if (marks.length === 0) return void context.host.notify('info', messages.noMarks());
   const row =
     marks.find(({ target }) => target.type === 'mark' && names[target.item.type] === target.item.name) ??
