@@ -156,6 +156,21 @@ describe('remedies', () => {
     await flows.until(() => entry().record.intentionallyOff.length === 0);
   });
 
+  it('creates a backup job in a form that shows its next runs', async () => {
+    const vmids = [(await put('qemu')).vmid, (await put('lxc')).vmid];
+    world().backupJobs.splice(0);
+    await flows.run('guest.createBackupJob', vmids.map(guestId));
+    const form = await flows.form().fill({ storage: 'nas', schedule: 'sometimes' });
+    assert.notEqual(form.block?.submit.disabledReason, null);
+    await form.fill({ schedule: '03:17' });
+    assert.equal(form.text.match(/\d 03:17/g)?.length, 3);
+    await form.submit({ job: 'nightly' });
+    assert.deepEqual(
+      world().backupJobs.map((job) => [job.id, job.vmids]),
+      [['nightly', vmids]],
+    );
+  });
+
   it('asks before a backup whose storage the button has chosen', async () => {
     const vm = await put('qemu');
     await select(presetButton('backup', [guestId(vm.vmid)], { storage: 'nas' }).action, null);

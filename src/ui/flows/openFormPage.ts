@@ -5,6 +5,7 @@ import { FormPage } from '../forms/formPage.ts';
 import { type FormKind, parseFormPageKey } from '../forms/formRequest.ts';
 import type { PageController } from '../pages/pageController.ts';
 import type { FlowContext } from './flowContext.ts';
+import { loadBackupJobForm } from './forms/backupJobForm.ts';
 import { loadCloneForm } from './forms/cloneForm.ts';
 import { loadCreationForm } from './forms/creationForm.ts';
 import type { FormLoader } from './forms/formTarget.ts';
@@ -27,6 +28,7 @@ const forms: Readonly<Record<FormKind, FormDefinition>> = {
   hardware: { title: () => editMessages.hardwareTitle(), load: loadHardwareForm },
   snapshot: { title: () => operationLabels.snapshot.title, load: loadSnapshotForm },
   restore: { title: () => operationLabels.restore.title, load: loadRestoreForm },
+  'backup-job': { title: () => operationLabels.create_backup_job.title, load: loadBackupJobForm },
   'ha-rule': {
     title: (id) => (id.startsWith('rule:') ? change_ha_rule : create_ha_rule).title,
     load: loadHaRuleForm,

@@ -1,7 +1,9 @@
 import { plainText } from '../../../base/text.ts';
 import type { Preview } from '../../../contract/operate/consequences.ts';
 import { maxCheckedSteps, type OperationStep } from '../../../contract/operate/operationRoutes.ts';
+import { validateText } from '../../../contract/operate/optionDeclarations.ts';
 import type { PlanNotice } from '../../forms/form.ts';
+import type { InputParser } from '../../forms/formFields.ts';
 import { formMessages } from '../../forms/formMessages.ts';
 import { failureText } from '../../forms/formPlanner.ts';
 import { fetchPreview, isWarning } from '../../operations/consequenceText.ts';
@@ -61,4 +63,12 @@ function consequenceNotices({ consequences }: Preview): PlanNotice[] {
     tone: isWarning(consequence) ? 'warn' : 'neutral',
     text,
   }));
+}
+
+/** Returns the parser for a field that holds a text option of an operation. */
+export function textOption(option: Parameters<typeof validateText>[0]): InputParser<string> {
+  return (text) => {
+    const error = validateText(option, text.trim());
+    return error === null ? { value: text.trim() } : { error };
+  };
 }

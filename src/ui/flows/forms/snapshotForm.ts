@@ -2,7 +2,6 @@ import { formatNameList } from '../../../base/format.ts';
 import { groupBy } from '../../../base/groupBy.ts';
 import type { Guest } from '../../../contract/model/guests/guest.ts';
 import { snapshot as declaration } from '../../../contract/operate/guest/snapshots.ts';
-import { validateText } from '../../../contract/operate/optionDeclarations.ts';
 import { removalDateIn, withRemovalDate } from '../../../domain/snapshots/removalDate.ts';
 import { formatGuestLabel } from '../../changes/planText.ts';
 import { planHeading, summaryFacts } from '../../drafts/planSummary.ts';
@@ -13,7 +12,7 @@ import { formMessages } from '../../forms/formMessages.ts';
 import { UserFacingError } from '../../host/userFacingError.ts';
 import { operationCommandMessages } from '../operations/operationCommandMessages.ts';
 import { startAndTrackRun } from '../operations/trackRun.ts';
-import { checkSteps } from './checkedSteps.ts';
+import { checkSteps, textOption } from './checkedSteps.ts';
 import { type FormLoader, type FormTarget, formTarget } from './formTarget.ts';
 import { snapshotMessages as messages } from './snapshotMessages.ts';
 
@@ -79,10 +78,7 @@ function snapshotFields(
   const name = fields.text('name', {
     label: messages.name(),
     initial: initialName,
-    parse(text) {
-      const error = validateText(declaration.options.name, text.trim());
-      return error === null ? { value: text.trim() } : { error };
-    },
+    parse: textOption(declaration.options.name),
   });
   const days = fields.text('days', {
     label: messages.removeAfter(),

@@ -176,6 +176,10 @@ async function runOnCluster(
   );
   const [only] = guests;
   if (access === null || only === undefined) return;
+  if (operation === 'create_backup_job') {
+    const presets = { guests: guests.map(({ vmid }) => vmid).join(' ') };
+    return context.host.form({ kind: 'backup-job', subject: clusterId, presets });
+  }
   const steps = await batch.prompts.run('', async () => {
     if (batch.isCanceled) return null;
     const answer = await promptForSteps(context, operation, { clusterId, access }, guests, batch);

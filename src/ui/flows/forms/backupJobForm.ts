@@ -1,0 +1,104 @@
+import { plainText } from '../../../base/text.ts';
+import {
+  createBackupJob as declaration,
+  defaultBackupSchedule,
+} from '../../../contract/operate/guest/backupJobs.ts';
+import type { GuestOperationOptions } from '../../../contract/operate/guest/guestOperations.ts';
+import { formatGuestLabel } from '../../changes/planText.ts';
+import { planHeading } from '../../drafts/planSummary.ts';
+import { optional } from '../../drafts/settingInputs.ts';
+import type { Form, FormPlan } from '../../forms/form.ts';
+import { formMessages } from '../../forms/formMessages.ts';
+import { UserFacingError } from '../../host/userFacingError.ts';
+import { fetchFrom } from '../drafts/prompts.ts';
+import { operationCommandMessages } from '../operations/operationCommandMessages.ts';
+import { startAndTrackRun } from '../operations/trackRun.ts';
+import { backupJobFormMessages as messages } from './backupJobFormMessages.ts';
+import { checkSteps, textOption } from './checkedSteps.ts';
+import { type FormLoader, type FormTarget, formTarget } from './formTarget.ts';
+
+interface NewJob {
+  readonly guests: readonly { readonly vmid: number; readonly name: string | null }[];
+  readonly options: GuestOperationOptions<'create_backup_job'>;
+}
+
+/** Loads the form of Create Backup Job. Its subject is a cluster, and the preset `guests` lists VMIDs. */
+export const loadBackupJobForm: FormLoader = async (context, clusterId, presets) => {
+  const { model } = context;
+  const target = formTarget(context, clusterId);
+  if (target === null) return null;
+  const selected = presets.guests?.split(' ').map(Number) ?? [];
+  const uncovered = target.entry.record.backups?.uncoveredVmids ?? [];
+  const guests = [...new Set([...selected, ...uncovered])].flatMap(
+    (vmid) => model.guest(model.guestId(clusterId, vmid)) ?? [],
+  );
+  const [first] = guests;
+  if (first === undefined) throw new UserFacingError(messages.noGuests());
+  const { choices, unavailableReason } = await fetchFrom(target.access, (client) =>
+    client.optionChoices(first, 'create_backup_job', 'storage', {}),
+  );
+  if (unavailableReason !== null) throw new UserFacingError(unavailableReason);
+  return {
+    subtitle: target.cluster,
+    submitLabel: declaration.title,
+    read(fields) {
+      const storage = fields.select('storage', {
+        label: messages.storage(),
+        options: choices.map(({ value, detail }) => ({
+          value,
+          label: plainText(value, 100),
+          ...(detail !== null && { detail }),
+        })),
+      });
+      const job = fields.text('job', {
+        label: messages.job(),
+        placeholder: formMessages.optional(),
+        parse: optional(textOption(declaration.options.job)),
+      });
+      const schedule = fields.text('schedule', {
+        label: messages.schedule(),
+        hint: declaration.options.schedule.description,
+        width: 'full',
+        initial: defaultBackupSchedule,
+        parse: textOption(declaration.options.schedule),
+      });
+      const vmids = new Set(
+        fields.checklist('guests', {
+          label: messages.guests(),
+          options: guests.map((guest) => ({ value: String(guest.vmid), label: formatGuestLabel(guest) })),
+          initial: [],
+          minCount: 1,
+        }),
+      );
+      return {
+        guests: guests.flatMap(({ vmid, name }) => (vmids.has(String(vmid)) ? { vmid, name } : [])),
+        options: { storage: storage ?? '', schedule: schedule ?? '', ...(job !== undefined && { job }) },
+      };
+    },
+    plan: (job) => planJob(target, job),
+  } satisfies Form<NewJob>;
+};
+
+async function planJob(target: FormTarget, { guests, options }: NewJob): Promise<FormPlan> {
+  const { context, access } = target;
+  const count = guests.length;
+  const steps = guests.map((guest) => ({ operation: 'create_backup_job' as const, ...guest, options }));
+  const notices = await checkSteps(target, steps, { invalid_schedule: 'schedule', job_exists: 'job' });
+  return {
+    view: () => ({
+      blocks: [planHeading(messages.heading({ count }), null)],
+      // An invalid schedule is refused once for each guest.
+      notices: [...new Map(notices.map((notice) => [notice.text, notice])).values()],
+    }),
+    submit: (didStart) =>
+      startAndTrackRun(context, {
+        connection: access.connection,
+        cluster: access.cluster,
+        didStart,
+        steps,
+        progressTitle: declaration.progressTitle,
+        targetLabel: operationCommandMessages.guestCount({ count }),
+        isCancellable: count > 1,
+      }),
+  };
+}

@@ -1,0 +1,11 @@
+import { defineMessages } from '../../../base/messageCatalog.ts';
+
+/** Texts of the form that creates a backup job. */
+export const backupJobFormMessages = defineMessages('backupJobForm', {
+  storage: 'Storage',
+  schedule: 'Schedule',
+  job: 'Job ID',
+  guests: 'Guests',
+  heading: 'Backup job for {count} {count:guest|guests}',
+  noGuests: 'No guest is selected. Select Create Backup Job on the Backups tab of a guest.',
+});
