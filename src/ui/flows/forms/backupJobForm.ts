@@ -29,8 +29,9 @@ export const loadBackupJobForm: FormLoader = async (context, clusterId, presets)
   if (target === null) return null;
   const selected = presets.guests?.split(' ').map(Number) ?? [];
   const uncovered = target.entry.record.backups?.uncoveredVmids ?? [];
-  const guests = [...new Set([...selected, ...uncovered])].flatMap(
-    (vmid) => model.guest(model.guestId(clusterId, vmid)) ?? [],
+  const suggested = [...selected, ...uncovered].map((vmid) => model.guestId(clusterId, vmid));
+  const guests = [...new Set([...suggested, ...model.index(clusterId).ids.guest])].flatMap(
+    (id) => model.guest(id) ?? [],
   );
   const [first] = guests;
   if (first === undefined) throw new UserFacingError(messages.noGuests());

@@ -7,5 +7,5 @@ export const backupJobFormMessages = defineMessages('backupJobForm', {
   job: 'Job ID',
   guests: 'Guests',
   heading: 'Backup job for {count} {count:guest|guests}',
-  noGuests: 'No guest is selected. Select Create Backup Job on the Backups tab of a guest.',
+  noGuests: 'A backup job needs a guest, but none is listed. Create a guest first.',
 });
