@@ -66,7 +66,9 @@ export const storageRoutes: readonly Route[] = [
       .filter((volume) => content === null || volume.content === content)
       .filter((volume) => canViewVolume(context, volume))
       .filter((volume) => vmid === null || String(volume.vmid) === vmid);
-    return reply(volumes.sort((a, b) => (a.volid < b.volid ? -1 : 1)).map((volume) => contentRow(volume)));
+    return reply(
+      volumes.sort((a, b) => (a.volid < b.volid ? -1 : 1)).map((volume) => contentRow(volume, storage)),
+    );
   }),
   get('/nodes/{node}/aplinfo', null, () => reply(templateCatalog)),
   get('/nodes/{node}/vzdump/defaults', null, (context) => {
@@ -144,13 +146,13 @@ function statusRow(
   };
 }
 
-function contentRow(volume: Volume): Row {
+function contentRow(volume: Volume, { type: storageType }: SimStorage): Row {
   const row: Row = {
     volid: volume.volid,
     content: volume.content,
     format: volume.format,
     size: volume.sizeBytes,
-    ctime: volume.ctime,
+    ...(storageType !== 'zfspool' && { ctime: volume.ctime }),
   };
   if (volume.vmid !== null) row.vmid = volume.vmid;
   if (volume.parent !== null) row.parent = volume.parent.slice(volume.parent.indexOf(':') + 1);

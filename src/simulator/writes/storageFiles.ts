@@ -19,12 +19,12 @@ function removeVolume(context: WriteContext): string {
   const node = nodeFromPath(context).name;
   const volid = pathVolumeId(context);
   const volume = volumes.find(node, volid);
-  requireModifyPrivilege(context, volume);
+  requireDeletePrivilege(context, volume);
   return live.workers.start(
     {
       node,
       type: 'imgdel',
-      id: `${volume?.vmid ?? ''}@${storageOf(volid)}`,
+      id: volume?.vmid == null ? storageOf(volid) : `${volume.vmid}@${storageOf(volid)}`,
       user,
       lockedVmids: [],
       isLocal: true,
@@ -37,6 +37,10 @@ function removeVolume(context: WriteContext): string {
             if (existing?.backup?.isProtected === true)
               throw new Error(
                 `cannot remove protected volume '${volid.slice(volid.indexOf(':') + 1)}' on '${existing.storage}'`,
+              );
+            if (existing !== undefined && volumes.isBaseInUse(existing))
+              throw new Error(
+                `base volume '${volid.slice(volid.indexOf(':') + 1)}' is still in use by linked clones`,
               );
             if (existing !== undefined) volumes.free(existing);
             task.log.push(`Removed volume '${volid}'`);
@@ -66,6 +70,14 @@ function pathVolumeId(context: WriteContext): string {
   if (storageOf(volume) !== storage)
     throw new PveError(500, `storage ID missmatch (${storage} != ${storageOf(volume)})\n`);
   return volume;
+}
+
+/** A guest's backup needs Datastore.AllocateSpace and VM.Backup, and any other volume Datastore.Allocate. */
+function requireDeletePrivilege(context: WriteContext, volume: Volume | undefined): void {
+  const owner = volume?.content === 'backup' ? volume.vmid : null;
+  const privileges = [owner === null ? 'Datastore.Allocate' : 'Datastore.AllocateSpace'];
+  requirePrivileges(context, { path: '/storage/{storage}', privileges });
+  if (owner !== null) requirePrivileges(context, { path: `/vms/${owner}`, privileges: ['VM.Backup'] });
 }
 
 /** Requires Datastore.Allocate, or else Datastore.AllocateSpace and, for a backup, VM.Backup on its guest. */
