@@ -16,6 +16,7 @@ const descriptions: Readonly<Record<Permission, string>> = {
   operate_nodes: 'Reboot, shut down and wake nodes. A rolling update also needs `operate_guests`.',
   manage_ha: 'Change HA resources, rules and groups, and arm and disarm HA.',
   manage_jobs: 'Create and change backup and replication jobs.',
+  delete_volumes: 'Request the deletion of unused disks, images and backups, and execute it once approved.',
   open_console: 'Open the consoles of guests and nodes.',
   update_netbox: 'Write to NetBox.',
   netbox_plugin: 'Act as the NetBox plugin: register clusters, and sync its NetBox instance.',

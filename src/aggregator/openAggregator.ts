@@ -1,6 +1,7 @@
 import type { Clock } from '../base/clock.ts';
 import type { Logger } from '../base/logger.ts';
 import type { HistoryConfig } from '../contract/config/aggregatorConfig.ts';
+import type { ClusterReplication } from '../contract/model/storage/replicationJob.ts';
 import type { GuestConditions } from '../domain/states/guestConditions.ts';
 import type { AlarmEngine } from './alarms/engine/alarmEngine.ts';
 import { createMemoryAlarmStore } from './alarms/engine/memoryAlarmStore.ts';
@@ -147,6 +148,8 @@ export async function openAggregator(input: OpenAggregatorOptions): Promise<Open
       readWorkInProgress: async () => store && readWorkInProgress(store, key),
       storedEvidence: storedEvidence(key),
       readStorageConditions: (): Promise<GuestConditions> => readStorageConditions(collector, key),
+      knownReplication: (): ClusterReplication | undefined =>
+        collector.records(key)?.clusters[0]?.replication,
       readFleetMacs: () => macs.read(clusters.intentClusters, key),
       readClaimedMacs: () => readClaimedMacs(store?.runs, key),
       readLostVmids: (): Promise<number[]> => readLostVmids(collector, backups.sources.inventory, key),

@@ -9,8 +9,8 @@ import {
 import type {
   ApprovalRequest,
   ApprovalRequestInput,
-  ConfirmedTarget,
   RequestComparison,
+  RequestConfirmation,
   RequestPreview,
 } from '../contract/intent/approvalRequest.ts';
 import {
@@ -191,7 +191,7 @@ export interface IntentClient {
   followRun(runUuid: string, afterId: string, listeners: RunListeners): Disposable;
   /** @param query `action` is supported only by servers that report it. See {@link Me.guarded_actions}. */
   approvalRequests(query: {
-    readonly action?: 'any';
+    readonly action?: 'any' | 'all';
     readonly states?: readonly string[];
     readonly before?: number;
     readonly limit: number;
@@ -202,10 +202,10 @@ export interface IntentClient {
   /** Lists what a request would destroy, without creating it. */
   previewRequest(request: ApprovalRequestInput): Promise<RequestPreview>;
   compareRequest(id: number): Promise<RequestComparison>;
-  approveRequest(id: number, target: ConfirmedTarget): Promise<ApprovalRequest>;
+  approveRequest(id: number, target: RequestConfirmation): Promise<ApprovalRequest>;
   rejectRequest(id: number, reason: string): Promise<ApprovalRequest>;
   /** Starts the approved action in the background. The result appears in the request. */
-  executeRequest(id: number, target: ConfirmedTarget): Promise<void>;
+  executeRequest(id: number, target: RequestConfirmation): Promise<void>;
   /** Fetches the log of a Proxmox task. */
   taskLog(cluster: string, upid: string): Promise<TaskLog>;
   audit(query: AuditQuery): Promise<Page<AuditEntry>>;
@@ -361,8 +361,9 @@ export function createIntentClient(client: () => Promise<HttpClient>): IntentCli
     requestApproval: (body) => call(intentRoutes.createApprovalRequest, { body, timeoutMs: longTimeoutMs }),
     approvalRequest: (id) => call(intentRoutes.approvalRequest, { params: { id } }),
     previewRequest: (body) => call(intentRoutes.previewApprovalRequest, { body, timeoutMs: longTimeoutMs }),
-    compareRequest: (id) => call(intentRoutes.compareRequest, { params: { id } }),
-    approveRequest: (id, target) => call(intentRoutes.approveRequest, { params: { id }, body: target }),
+    compareRequest: (id) => call(intentRoutes.compareRequest, { params: { id }, timeoutMs: longTimeoutMs }),
+    approveRequest: (id, target) =>
+      call(intentRoutes.approveRequest, { params: { id }, body: target, timeoutMs: longTimeoutMs }),
     rejectRequest: (id, reason) => call(intentRoutes.rejectRequest, { params: { id }, body: { reason } }),
     async executeRequest(id, target) {
       await call(intentRoutes.executeRequest, {

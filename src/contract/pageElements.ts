@@ -81,6 +81,8 @@ export const pageActionSchema = z.discriminatedUnion('kind', [
   }),
   /** Opens the open approval request for a guest, or the guest if it has none. */
   z.strictObject({ kind: z.literal('request'), id: z.string().max(400) }),
+  /** Lists what can be deleted from a storage, and deletes the selection through an approval request. */
+  z.strictObject({ kind: z.literal('freeSpace'), id: z.string().max(400) }),
   /** Drains a node, after showing the plan for each guest. */
   z.strictObject({ kind: z.literal('drain'), id: z.string().max(400) }),
   /** Previews the rolling reboot of these nodes of a cluster. */

@@ -127,6 +127,7 @@ export const auditedCalls: Readonly<Record<string, AuditedCall>> = {
   [`DELETE ${vm}`]: { sends: ['purge'], omits: ['destroy-unreferenced-disks', 'skiplock'] },
   [`DELETE ${ct}`]: { sends: ['purge'], omits: ['destroy-unreferenced-disks', 'force'] },
 
+  'DELETE /nodes/{node}/storage/{storage}/content/{volume}': { omits: ['delay'] },
   'DELETE /nodes/{node}/tasks/{upid}': {},
   'POST /nodes/{node}/status': { sends: ['command'] },
   'POST /nodes/{node}/wakeonlan': {},

@@ -526,9 +526,13 @@ async function runResults(service: ServiceClient, uuid: string): Promise<readonl
 }
 
 /** Creates an approval request in `lab`, has it approved, and returns the request that executes it. */
-export async function approvedRequest(service: ServiceClient, target: object): Promise<ChangeRequest> {
-  const requested = await service.request('mira', 'POST', '/intent/deletion-requests', {
-    ...target,
+export async function approvedRequest(
+  service: ServiceClient,
+  target: object,
+  { route = '/intent/deletion-requests', body = target } = {},
+): Promise<ChangeRequest> {
+  const requested = await service.request('mira', 'POST', route, {
+    ...body,
     cluster: 'lab',
   });
   assert.equal(requested.status, 200, requested.text);

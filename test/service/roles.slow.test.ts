@@ -12,7 +12,8 @@ const operators: Role[] = ['operator', 'administrator'];
 const documented: readonly (readonly [RegExp, readonly Role[]])[] = [
   [/ \/auth\/|^PATCH \/intent\/settings|token-check|\/notifications\/test/, ['administrator']],
   [/\/(approve|reject)$/, ['approver', 'administrator']],
-  [/\/execute$/, ['approver', ...operators]],
+  [/\/execute$/, ['approver', 'storage_manager', ...operators]],
+  [/deletion-requests\/volumes$/, ['storage_manager']],
   [/ \/consoles/, operators],
   [
     /^GET|acknowledgements|attention\/dismissals|\/(mcp|refresh|what-if|maintenance-readiness|placement|plan|restore-preview|(rolling-updates|operate)\/preview)$/,

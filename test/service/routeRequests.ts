@@ -8,13 +8,19 @@ const anyUuid = '00000000-0000-4000-8000-000000000000';
 
 type TargetGuest = Pick<Guest, 'vmid' | 'node'>;
 
+interface BodySchema {
+  readonly properties?: object;
+  readonly required?: string[];
+  readonly oneOf?: BodySchema[];
+}
+
 /** The part of an OpenAPI operation from which requests are built. */
 export interface Operation {
   readonly 'x-cluster-scope': RouteScope;
   readonly security: readonly unknown[];
   readonly parameters: readonly { readonly name: string; readonly in: string; readonly required: boolean }[];
   readonly requestBody?: {
-    readonly content: { 'application/json': { schema: { properties?: object; required?: string[] } } };
+    readonly content: { 'application/json': { schema: BodySchema } };
   };
 }
 
@@ -37,6 +43,7 @@ const commonInputs = (path: string, target: Inputs, guest: TargetGuest): Inputs 
   group: 'any',
   snapshot: 'before',
   storage: 'local',
+  volumes: ['local:iso/absent.iso'],
   format: 'json',
   since: 0,
   address: '10.',
@@ -79,7 +86,8 @@ export function requestFor(
   const queryNames = operation.parameters
     .filter(({ name, required, in: place }) => place === 'query' && (required || name === selector))
     .map(({ name }) => name);
-  const schema = operation.requestBody?.content['application/json'].schema;
+  const declared = operation.requestBody?.content['application/json'].schema;
+  const schema = declared?.oneOf?.[0] ?? declared;
   const fields = Object.keys(schema?.properties ?? {}).filter(
     (name) =>
       schema?.required?.includes(name) || name === selector || name === 'vmid' || name === 'permissions',

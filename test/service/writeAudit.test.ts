@@ -3,7 +3,7 @@ import { createHash, randomUUID } from 'node:crypto';
 import { sendChange } from '../../src/aggregator/changes/guest/sendChange.ts';
 import { sendDelete } from '../../src/aggregator/changes/operations/sendDelete.ts';
 import { sendOperationCall } from '../../src/aggregator/changes/operations/sendOperationCall.ts';
-import { requestActions } from '../../src/contract/intent/approvalRequest.ts';
+import { allRequestActions } from '../../src/contract/intent/approvalRequest.ts';
 import { type IntentDiff, intentOps } from '../../src/contract/intent/diff.ts';
 import { operationNames } from '../../src/contract/operate/operationNames.ts';
 import type { OperationStep } from '../../src/contract/operate/operationRoutes.ts';
@@ -19,7 +19,14 @@ import { FakeCluster } from '../unit/aggregator/changes/fakeCluster.ts';
 import { type AuditedCall, auditedCalls, missingParameters } from './auditedCalls.ts';
 import { eventually, until } from './harness.ts';
 import { enableWrites, type IntentService, startIntentService } from './intentHarness.ts';
-import { applyRequest, type ChangeRequest, guestCallCases, runRequest, worldOf } from './proxmoxCallCases.ts';
+import {
+  applyRequest,
+  approvedRequest,
+  type ChangeRequest,
+  guestCallCases,
+  runRequest,
+  worldOf,
+} from './proxmoxCallCases.ts';
 
 const keyOf = ({ method, template }: { method: string; template: string }): string => `${method} ${template}`;
 
@@ -52,6 +59,7 @@ class WriteExerciser {
     await this.#backupJobs();
     await this.#restores();
     await this.#downloads();
+    await this.#volumes();
     await this.#interruptions();
     await this.#haGroups();
     await this.#consoles();
@@ -148,6 +156,16 @@ class WriteExerciser {
       { operation: 'download_iso', node, options: { storage, filename: 'a.iso', url, checksum } },
       { operation: 'download_template', node, options: { storage, filename: templateCatalog[0]?.template } },
     ]);
+  }
+
+  async #volumes(): Promise<void> {
+    const body = { storage: 'local', node: 'pve1', volumes: ['local:iso/a.iso'] };
+    const request = await approvedRequest(
+      this.#service,
+      { action: 'delete_volumes', storage: 'local' },
+      { route: '/intent/deletion-requests/volumes', body },
+    );
+    await this.#complete(request, 'delete volumes');
   }
 
   async #restores(): Promise<void> {
@@ -306,7 +324,7 @@ describe('the write calls that Proxmox receives', () => {
   it('are observed for every operation, every kind of plan and every action that needs approval', () => {
     assert.deepEqual(
       [...exerciser.performed].sort(),
-      [...operationNames, ...intentOps, ...requestActions.map((action) => `approved ${action}`)].sort(),
+      [...operationNames, ...intentOps, ...allRequestActions.map((action) => `approved ${action}`)].sort(),
     );
   });
 

@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict';
 import { sql } from 'kysely';
 import { removeExpiredRuns } from '../../src/aggregator/changes/runs/runRetention.ts';
-import type { ApprovalRequestRecord } from '../../src/aggregator/store/repositories/approvalRequestRepository.ts';
 import type { RunItemRecord, RunRecord } from '../../src/aggregator/store/repositories/runRepository.ts';
 import { storeMessages } from '../../src/aggregator/store/storeMessages.ts';
 import { firstStep, request } from './support/approvalRequestRecords.ts';
@@ -324,7 +323,7 @@ describeOnEngines('the plan, run and approval repositories', (stores) => {
       request({ vmid: 107, state: 'approved', expires_at_ms: 10 }),
       firstStep,
     ))!;
-    const ids = (records: readonly ApprovalRequestRecord[]): number[] => records.map(({ id }) => id);
+    const ids = (records: readonly { id: number }[]): number[] => records.map(({ id }) => id);
     assert.deepEqual(ids(await approvalRequests.expired(9)), []);
     assert.deepEqual(ids(await approvalRequests.expired(10)).sort(), [pending.id, approved.id]);
     await approvalRequests.change(approved, { state: 'rejected' });

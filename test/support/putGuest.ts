@@ -3,6 +3,7 @@ import { storeBackup } from '../../src/simulator/world/backups.ts';
 import { buildGuest, type GuestSpec } from '../../src/simulator/world/guestSpec.ts';
 import { moveGuest, type SimCluster, type SimGuest, sidOf } from '../../src/simulator/world/model.ts';
 import { createRandom } from '../../src/simulator/world/random.ts';
+import type { Volume } from '../../src/simulator/world/volumes.ts';
 
 /** Adds a small guest with a disk on `nas` to a running simulation, as if it had existed for a while. */
 export function putGuest(
@@ -34,4 +35,23 @@ export function putBackup(cluster: SimCluster, vmid: number, { storage = 'nas', 
     notes: null,
     isProtected: false,
   }).volid;
+}
+
+/** Creates a disk with a guest's VMID that its configuration does not list, unless `key` is given. */
+export function putDisk(
+  cluster: SimCluster,
+  vmid: number,
+  storage: string,
+  options: { readonly key?: string; readonly node?: string; readonly nowMs?: number } = {},
+): Volume {
+  const { key, node = cluster.store.guestNodes.get(vmid) ?? '', nowMs = Date.now() } = options;
+  const guest = cluster.guests.get(vmid);
+  const volume = cluster.volumes.allocate(node, storage, {
+    vmid,
+    type: guest?.type ?? 'qemu',
+    sizeBytes: 1024 ** 3,
+    nowMs,
+  });
+  if (key !== undefined) guest?.config.set(key, volume.volid);
+  return volume;
 }

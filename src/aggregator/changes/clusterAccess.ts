@@ -1,4 +1,5 @@
 import type { Quorum } from '../../contract/model/cluster.ts';
+import type { ClusterReplication } from '../../contract/model/storage/replicationJob.ts';
 import type { GuestConditions } from '../../domain/states/guestConditions.ts';
 import type { ActiveMigration } from '../../ha/prediction/checkOutage.ts';
 import type { PveDeleteClient, PveParams } from '../../pve/pveClient.ts';
@@ -49,6 +50,8 @@ export interface ClusterApi {
   readStorageConditions?(): Promise<GuestConditions>;
   /** Returns the last known VMIDs of the other clusters that are unreachable. Their guests may be restored here. */
   readLostVmids?(): Promise<readonly number[]>;
+  /** Returns the replication as last polled, with the failovers that Proxmox does not record. */
+  knownReplication?(): ClusterReplication | undefined;
   /** Reads the MAC addresses of the guests of all clusters, or else uses their last known ones. */
   readFleetMacs?(): Promise<FleetMacs>;
   /** Returns the MAC addresses that the unfinished restores of all clusters keep. Rejects if the store fails. */

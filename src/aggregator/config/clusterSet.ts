@@ -15,6 +15,7 @@ type StoreAccess = (
   | 'readWorkInProgress'
   | 'storedEvidence'
   | 'readLostVmids'
+  | 'knownReplication'
   | 'readFleetMacs'
   | 'readClaimedMacs'
   | 'readStorageConditions'

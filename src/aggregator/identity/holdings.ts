@@ -2,7 +2,7 @@ import type { KeyReference } from '../../contract/access/accessRoutes.ts';
 import { parseDelegatedActor } from '../../contract/intent/delegatedActor.ts';
 import { isUsable, type StoredKey } from '../store/accounts/keyRepository.ts';
 import type { Person } from '../store/accounts/personRepository.ts';
-import type { ApprovalRequestRecord } from '../store/repositories/approvalRequestRepository.ts';
+import type { AnyRequestRecord } from '../store/repositories/approvalRequestRepository.ts';
 import { isPluginKey, type KeyIdentity } from './apiKeys.ts';
 import { traceIssuers } from './keyIssuers.ts';
 import { belongsTo, isLinkedKey } from './samePerson.ts';
@@ -19,7 +19,7 @@ export interface ValidKey extends Pick<KeyIdentity, 'id' | 'actor' | 'permission
 export interface AccessInventory {
   readonly people: readonly Person[];
   readonly keys: readonly ValidKey[];
-  readonly requests: readonly ApprovalRequestRecord[];
+  readonly requests: readonly AnyRequestRecord[];
 }
 
 /** What a person has apart from their sessions, grouped by what revoking the person does with it. */
@@ -29,9 +29,9 @@ export interface Holdings {
   /** The keys that stay valid although the person may know them: configured, issued by them, or a namesake's. */
   readonly otherKeys: readonly ValidKey[];
   /** The requests that they approved, which return to pending. */
-  readonly approvals: readonly ApprovalRequestRecord[];
+  readonly approvals: readonly AnyRequestRecord[];
   /** The other open requests that they, or a key that they may know, created or approved. */
-  readonly otherRequests: readonly ApprovalRequestRecord[];
+  readonly otherRequests: readonly AnyRequestRecord[];
 }
 
 /** Lists the configured keys, and the stored keys that are neither revoked nor expired. */
@@ -62,7 +62,7 @@ export function holdingsOf(person: Person, { people, keys, requests }: AccessInv
   const approvals = requests.filter(
     ({ state, authorizer }) => state === 'approved' && isTheirs(authorizer ?? ''),
   );
-  const isInvolved = ({ requested_by: requester, authorizer }: ApprovalRequestRecord): boolean =>
+  const isInvolved = ({ requested_by: requester, authorizer }: AnyRequestRecord): boolean =>
     [
       requester,
       ...(parseDelegatedActor(requester)?.users ?? []),

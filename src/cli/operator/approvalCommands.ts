@@ -15,6 +15,7 @@ import {
 } from '../../ui/approvals/requestConfirmations.ts';
 import { isOpen } from '../../ui/approvals/requestContent.ts';
 import { isUnchangedCopy } from '../../ui/approvals/requestVerdict.ts';
+import { volumeRows } from '../../ui/approvals/requestVolumes.ts';
 import { readOpenRequests, reviewCopies } from '../../ui/approvals/testCopyCleanup.ts';
 import { testCopyMessages } from '../../ui/approvals/testCopyMessages.ts';
 import { permissionFor, requestResultText } from '../../ui/changes/approvalRequestStates.ts';
@@ -34,9 +35,9 @@ import { tableLines } from './table.ts';
 
 /** The commands that list, approve, reject and execute approval requests. */
 
-export const approvalsCommand = defineCommand(
+export const approvalsCommand = defineCommand<{ readonly all?: true }>(
   messages.approvals(),
-  (command) => command.argument('[ID]'),
+  (command) => command.argument('[ID]').option('--all', messages.allRequestsOption()),
   async (server, [id], options) => {
     if (id !== undefined) {
       const { request, details, blocker, comparison } = await review(server, id);
@@ -47,9 +48,14 @@ export const approvalsCommand = defineCommand(
       );
       return isOpen(request) && comparison.liveState === 'unknown' ? exitCodes.unknown : exitCodes.ok;
     }
-    const requests = await readOpenRequests(server);
+    const { guarded_actions: actions } = await server.me();
+    const open = await readOpenRequests(server, actions.includes('delete_volumes') ? 'all' : 'any');
+    // Released scripts expect a guest in every row.
+    const requests = open.filter(({ volumes }) => options.all === true || volumes === undefined);
     printResult(options, toWire(approvalRequestListSchema, { requests }), () => requestTable(requests));
-    if (requests.length === 0) printNotes(messages.noMatches());
+    if (open.length === 0) printNotes(messages.noMatches());
+    if (open.length > requests.length)
+      printNotes(messages.volumeRequestsOpen({ count: open.length - requests.length }));
     return exitCodes.ok;
   },
 );
@@ -171,7 +177,7 @@ async function confirmDecision(
   const refusal = (permission?.allowed === false ? permission.message : null) ?? blocker;
   if (refusal !== null) throw new CommandError(refusal);
   // The prompt for executing already includes the warning.
-  printNotes(...(decision === 'approve' ? details : losses));
+  printNotes(...volumeTable(request), ...(decision === 'approve' ? details : losses));
   await confirm(
     (decision === 'approve' ? approveConfirmation : executeConfirmation)(request, systemClock.now()),
     options,
@@ -180,7 +186,8 @@ async function confirmDecision(
   return request;
 }
 
-function printRequest(
+/** Prints a request with its state, followed by `details`. */
+export function printRequest(
   options: CommonOptions,
   request: ApprovalRequest,
   details: readonly string[] = [],
@@ -188,6 +195,7 @@ function printRequest(
   printResult(options, toWire(approvalRequestSchema, request), () => [
     ...requestTable([request]),
     '',
+    ...volumeTable(request),
     requestResultText(request),
     ...(request.state === 'approved' && request.expires_at !== null
       ? [
@@ -202,10 +210,19 @@ function printRequest(
 
 function requestTable(requests: readonly ApprovalRequest[]): string[] {
   return tableLines(
-    messages.requestColumns(),
+    requests.some(({ volumes }) => volumes !== undefined)
+      ? messages.storageRequestColumns()
+      : messages.requestColumns(),
     requests.map((request) => {
       const { id, state, action, cluster, requested_by, reason } = request;
-      return [id, state, action, cluster, formatGuestLabel(request), requested_by, reason];
+      const subject =
+        request.volumes === undefined ? formatGuestLabel(request) : `${request.name}@${request.node}`;
+      return [id, state, action, cluster, subject, requested_by, reason];
     }),
   );
+}
+
+function volumeTable(request: ApprovalRequest): string[] {
+  const rows = volumeRows(request, systemClock.now());
+  return rows.length === 0 ? [] : [...tableLines(messages.requestVolumeColumns(), rows, null), ''];
 }

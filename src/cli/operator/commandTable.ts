@@ -92,6 +92,16 @@ export const operatorCommands: ReadonlyMap<string, CommandEntry> = new Map<strin
   entry('plan', messages.plan(), async () => (await import('./planCommands.ts')).planCommand),
   entry('apply', messages.apply(), async () => (await import('./planCommands.ts')).applyCommand),
   entry(
+    'free-space',
+    messages.freeSpace(),
+    async () => (await import('./spaceCommands.ts')).freeSpaceCommand,
+  ),
+  entry(
+    'delete-volumes',
+    messages.deleteVolumes(),
+    async () => (await import('./spaceCommands.ts')).deleteVolumesCommand,
+  ),
+  entry(
     'approvals',
     messages.approvals(),
     async () => (await import('./approvalCommands.ts')).approvalsCommand,

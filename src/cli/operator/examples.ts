@@ -34,6 +34,8 @@ export const examples: Readonly<Record<string, readonly string[]>> = {
   export: ['--cluster lab --pool shop'],
   plan: ['shop.proxbox-intent.yaml', 'shop.proxbox-intent.yaml --read-only --markdown'],
   apply: ['shop.proxbox-intent.yaml --yes --fail-on-warning'],
+  'free-space': ['local-lvm --node pve1'],
+  'delete-volumes': ['local-lvm local-lvm:vm-101-disk-1 --node pve1'],
   approvals: ['', '12'],
   approve: ['12'],
   reject: ['12 --reason needed'],

@@ -71,6 +71,8 @@ export const operatorMessages = defineMessages('cliOperator', {
   approve: 'approve a request',
   reject: 'reject a request',
   execute: 'execute an approved request',
+  freeSpace: 'list what can be deleted from a storage',
+  deleteVolumes: 'request the deletion of unused volumes',
   deleteTestCopies: "approve and delete all copies of a request's test restore",
   completion: 'print the completion script for bash, zsh or fish',
 
@@ -135,6 +137,18 @@ export const operatorMessages = defineMessages('cliOperator', {
   outcomeColumns: 'GUEST,NAME,OUTCOME,TARGET,REASON',
   runColumns: 'GUEST,OPERATION,RESULT,MESSAGE',
   executeWithin: 'The approval expires in {duration}.',
+  storageNodeOption: 'the node of a local storage',
+  requestReasonOption: 'the reason, for the approver and the audit journal',
+  allRequestsOption: 'also list the requests to delete volumes',
+  volumeRequestsOpen:
+    '{count} {count:request|requests} to delete volumes {count:is|are} not listed. Add --all.',
+  deleteVolumesHint: 'To request their deletion, run "proxbox delete-volumes".',
+  volumeColumns: 'VOLUME,TYPE,SIZE,AGE,FREES',
+  keptVolumeColumns: 'NOT OFFERED,TYPE,SIZE,AGE,REASON',
+  requestVolumeColumns: 'VOLUME,TYPE,SIZE,AGE,RESULT',
+  rootCommandColumns: 'TOKEN LACKS,NODE,COMMAND FOR ROOT',
+  oldSnapshotColumns: 'OLD SNAPSHOT,VMID,AGE',
+  storageRequestColumns: 'ID,STATE,ACTION,CLUSTER,SUBJECT,REQUESTER,REASON',
   requestColumns: 'ID,STATE,ACTION,CLUSTER,GUEST,REQUESTER,REASON',
 
   usage: '{percent} of {size}',

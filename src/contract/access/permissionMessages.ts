@@ -15,6 +15,7 @@ export const permissionMessages = defineMessages('permission', {
   operate_nodes: 'operate nodes',
   manage_ha: 'manage HA',
   manage_jobs: 'edit backup and replication jobs',
+  delete_volumes: 'delete unused volumes',
   open_console: 'open consoles',
   update_netbox: 'write to NetBox',
   // No role has it, so an administrator must type its ID.

@@ -3,7 +3,14 @@ import { type Permission, permissions } from '../intent/permissions.ts';
 
 /** Roles: named sets of permissions, for keys and for the groups of an identity provider. */
 
-export const roles = ['viewer', 'operator', 'approver', 'administrator', 'job_manager'] as const;
+export const roles = [
+  'viewer',
+  'operator',
+  'approver',
+  'administrator',
+  'job_manager',
+  'storage_manager',
+] as const;
 export type Role = (typeof roles)[number];
 
 export const roleListSchema = z.array(z.enum(roles)).min(1).max(roles.length);
@@ -33,6 +40,7 @@ const rolePermissions: Readonly<Record<Role, readonly Permission[]>> = {
   approver: ['view', 'authorize_deletion_request'],
   administrator: [...operator, 'authorize_deletion_request', 'admin'],
   job_manager: ['view', 'manage_jobs'],
+  storage_manager: ['view', 'delete_volumes'],
 };
 
 /** Returns the listed permissions together with those of the listed roles. */
@@ -47,7 +55,14 @@ export function expandRoles(source: {
 /** Returns the shortest description of a set of permissions: the roles that it contains, then the remaining permissions. */
 export function summarizeAsRoles(granted: readonly Permission[]): (Role | Permission)[] {
   const found: Role[] = [];
-  for (const role of ['administrator', 'operator', 'approver', 'job_manager', 'viewer'] as const) {
+  for (const role of [
+    'administrator',
+    'operator',
+    'approver',
+    'job_manager',
+    'storage_manager',
+    'viewer',
+  ] as const) {
     const covered = expandRoles({ roles: found });
     const needed = rolePermissions[role];
     if (needed.every((item) => granted.includes(item)) && needed.some((item) => !covered.includes(item)))

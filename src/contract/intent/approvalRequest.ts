@@ -10,15 +10,19 @@ import { guestKindSchema, vmidSchema } from './guestPayload.ts';
 import { intentValidationMessages } from './intentValidationMessages.ts';
 import { outcomeSchema } from './outcome.ts';
 import { clusterSelector, haConsequenceSchema } from './plan.ts';
+import { maxRequestVolumes, requestVolumeSchema } from './reclaimableSpace.ts';
 
 /** Schemas of approval requests: deletions, rollbacks and restores that a second person must approve. */
 
 /**
- * Actions that need approval. `rollback` restores a snapshot and discards everything written since. `restore`
+ * Actions on a guest that need approval. `rollback` restores a snapshot and discards everything written since. `restore`
  * overwrites a guest with one of its backups.
  */
 export const requestActions = ['destroy', 'rollback', 'restore'] as const;
 export type RequestAction = (typeof requestActions)[number];
+
+/** The actions on a guest, and the deletion of volumes, whose subject is a storage. */
+export const allRequestActions = [...requestActions, 'delete_volumes'] as const;
 
 export const approvalRequestStates = [
   'pending',
@@ -111,11 +115,18 @@ export type RequestTarget = z.infer<typeof requestTargetSchema>;
 export const approvalRequestSchema = lazyObject(() => ({
   id: z.number(),
   /** Not in proxbox-api: the requested action. Aggregators that omit it support only deletions. */
-  action: openEnum(requestActions).default('destroy'),
+  action: openEnum(allRequestActions).default('destroy'),
   /** Not in proxbox-api: the snapshot of a rollback. */
   snapshot: requestSnapshotSchema.nullable().catch(null).default(null),
   /** Not in proxbox-api: the backup of a restore. */
   backup: optionalBackup,
+  volumes: z
+    .array(requestVolumeSchema)
+    .optional()
+    .catch(undefined)
+    .describe(
+      'Only for `delete_volumes`. Such a request has the storage as its `name`, and 0 as its `vmid`.',
+    ),
   endpoint_id: lenientNumber,
   cluster: lenientText,
   vmid: z.number(),
@@ -180,8 +191,11 @@ export const approvalRequestQuerySchema = lazyStrictObject(() => ({
     .transform((text) => text.split(',').map((word) => word.trim()))
     .pipe(z.array(z.enum(approvalRequestStates)))
     .optional(),
-  /** Not in proxbox-api. Defaults to deletions only, because older clients do not know rollbacks. */
-  action: z.enum([...requestActions, 'any']).optional(),
+  /**
+   * Not in proxbox-api. Defaults to deletions only, because older clients do not know rollbacks. `any` selects the
+   * actions on a guest, and `all` also those on a storage.
+   */
+  action: z.enum([...allRequestActions, 'any', 'all']).optional(),
   cluster: z.string().max(63).optional(),
   vmid: z.coerce.number().int().optional(),
   before: z.coerce.number().int().min(1).optional(),
@@ -237,6 +251,24 @@ export const confirmedTargetSchema = lazyStrictObject(() => ({
 }));
 export type ConfirmedTarget = z.infer<typeof confirmedTargetSchema>;
 
+/** The confirmed target of a request for a guest or for volumes. */
+export const confirmationSchema = z.discriminatedUnion('action', [
+  confirmedTargetSchema,
+  lazyStrictObject(() => ({ action: z.literal('delete_volumes'), storage: storageNameSchema })),
+]);
+export type RequestConfirmation = z.infer<typeof confirmationSchema>;
+
+/** Body of `POST /intent/deletion-requests/volumes`. */
+export const newVolumeRequestSchema = lazyStrictObject(() => ({
+  ...clusterSelector,
+  storage: storageNameSchema,
+  /** Required if several nodes have a local storage of this name. */
+  node: z.string().min(1).max(63).optional(),
+  volumes: z.array(z.string().min(1).max(400)).min(1).max(maxRequestVolumes),
+  reason: z.string().trim().max(255).pipe(plainLine).optional(),
+}));
+export type VolumeRequestInput = z.infer<typeof newVolumeRequestSchema>;
+
 export const requestRejectionSchema = z.strictObject({
   reason: z.string().trim().min(3).max(255).pipe(plainLine),
 });
@@ -278,6 +310,7 @@ export const requestPreviewSchema = approvalRequestSchema
     name: true,
     snapshot: true,
     backup: true,
+    volumes: true,
     metadata_snapshot: true,
   })
   .extend({

@@ -4,8 +4,9 @@ import {
   approvalRequestListSchema,
   approvalRequestQuerySchema,
   approvalRequestSchema,
-  confirmedTargetSchema,
+  confirmationSchema,
   newApprovalRequestSchema,
+  newVolumeRequestSchema,
   requestComparisonSchema,
   requestExecutionSchema,
   requestPreviewSchema,
@@ -13,6 +14,7 @@ import {
 } from './approvalRequest.ts';
 import { permissions } from './permissions.ts';
 import { planReplySchema, planRequestSchema } from './plan.ts';
+import { reclaimableSpaceSchema } from './reclaimableSpace.ts';
 import { applyQuerySchema, applyRequestSchema, runListSchema, runSchema } from './run.ts';
 import { taskLogSchema, upidSchema } from './taskLog.ts';
 
@@ -180,6 +182,31 @@ export const intentRoutes = {
     permissionRule: `Requires ${requestPermissionRule}.`,
     reply: requestPreviewSchema,
   }),
+  reclaimableSpace: route({
+    method: 'GET',
+    path: '/intent/clusters/{cluster}/storages/{storage}/reclaimable',
+    isPublic: false,
+    isCostly: true,
+    scope: 'cluster',
+    summary: 'Lists the volumes and snapshots that can be deleted from a storage',
+    params: z.strictObject({ cluster: z.string().min(1).max(63), storage: z.string().min(1).max(100) }),
+    query: z.strictObject({
+      node: z.string().min(1).max(63).optional().describe('The node of a local storage.'),
+    }),
+    reply: reclaimableSpaceSchema,
+  }),
+  createVolumeRequest: route({
+    method: 'POST',
+    path: '/intent/deletion-requests/volumes',
+    isPublic: false,
+    scope: 'filtered',
+    summary: 'Requests the deletion of unused volumes of a storage; nothing is changed yet',
+    params: noParams,
+    query: noQuery,
+    body: newVolumeRequestSchema,
+    oneOf: ['delete_volumes'],
+    reply: approvalRequestSchema,
+  }),
   approvalRequest: route({
     method: 'GET',
     path: '/intent/deletion-requests/{id}',
@@ -208,7 +235,7 @@ export const intentRoutes = {
     summary: 'Approves a request without executing it',
     params: requestId,
     query: noQuery,
-    body: confirmedTargetSchema,
+    body: confirmationSchema,
     oneOf: ['authorize_deletion_request'],
     reply: approvalRequestSchema,
   }),
@@ -233,9 +260,9 @@ export const intentRoutes = {
     summary: 'Starts the deletion, rollback or restore of an approved request',
     params: requestId,
     query: noQuery,
-    body: confirmedTargetSchema,
-    oneOf: [...requestPermissions, 'authorize_deletion_request'],
-    permissionRule: `Requires authorize_deletion_request, or else ${requestPermissionRule}. With netbox_plugin, the ID refers to a deletion request in NetBox.`,
+    body: confirmationSchema,
+    oneOf: [...requestPermissions, 'delete_volumes', 'authorize_deletion_request'],
+    permissionRule: `Requires authorize_deletion_request, or else ${requestPermissionRule}, or delete_volumes for volumes. With netbox_plugin, the ID refers to a deletion request in NetBox.`,
     reply: requestExecutionSchema,
   }),
   taskLog: route({

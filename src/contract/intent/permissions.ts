@@ -11,6 +11,7 @@ import { intentValidationMessages } from './intentValidationMessages.ts';
  * - `operate_guests` starts, stops and migrates guests. `operate_nodes` powers nodes off and on.
  * - `manage_ha` configures HA resources, and arms or disarms HA.
  * - `manage_jobs` edits backup and replication jobs.
+ * - `delete_volumes` requests the deletion of unused disks, images and backups.
  * - `open_console` opens guest and node consoles, with whatever access those provide.
  * - `authorize_deletion_request` is deliberately separate from `intent_delete_…`.
  * - `netbox_plugin` is for the NetBox plugin's key, which registers clusters and starts syncs of that NetBox.
@@ -28,6 +29,7 @@ export const permissions = [
   'operate_nodes',
   'manage_ha',
   'manage_jobs',
+  'delete_volumes',
   'open_console',
   'update_netbox',
   'netbox_plugin',

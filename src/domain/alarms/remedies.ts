@@ -13,6 +13,7 @@ const remedyKinds: ReadonlySet<PageAction['kind']> = new Set([
   'operate',
   'recover',
   'drain',
+  'freeSpace',
   'rollingReboot',
   'editGuest',
   'nodeCommand',
@@ -51,6 +52,14 @@ function describeAction(cluster: string, action: PageAction): Partial<Remedy> {
       return { type: 'command', command: action.command, node: nameOf(action.id) };
     case 'drain':
       return { command: proxbox('drain', nameOf(action.id)), node: nameOf(action.id) };
+    case 'freeSpace': {
+      const [storage = '', node = null] = nameOf(action.id).split('@');
+      return {
+        command: proxbox('free-space', storage, ...(node === null ? [] : ['--node', node])),
+        node,
+        options: { storage },
+      };
+    }
     case 'rollingReboot': {
       const nodes = action.nodes.flatMap((node) => ['--node', node]);
       return { command: proxbox('rolling-update start', '--reboot-only', ...nodes) };

@@ -6,7 +6,7 @@ import { failedNodes } from '../alarms/rules/failedNodes.ts';
 import type { FleetModel } from '../fleet/fleetModel.ts';
 import type { ClusterEntry } from '../model/fleetRecordLookup.ts';
 import { nameText } from '../text/labels.ts';
-import { operationButton, presetButton } from '../text/operationButtons.ts';
+import { freeSpaceButton, operationButton, presetButton } from '../text/operationButtons.ts';
 import { attentionRemedyMessages as messages } from './attentionMessages.ts';
 
 /** The remedy of each kind of attention item. */
@@ -51,7 +51,9 @@ function snapshotsButton({ clusterId, ids, item: { query } }: ItemContext): Acti
 
 export const attentionRemedies: Readonly<Record<AttentionKind, AttentionRemedy>> = {
   storageFilling: {
-    ...remedy.step('Delete data, move disks to another storage, or extend the storage.'),
+    ...remedy.operation(
+      'Delete unused volumes and old snapshots. Otherwise move disks, or extend the storage.',
+    ),
     offer: storageFix,
   },
   noBackup: {
@@ -150,7 +152,12 @@ function storageFix({ model, clusterId, item: { storage, nodes } }: ItemContext)
         ...only({ label: messages.showBackups(), action: { kind: 'open', id: clusterId, tab: 'backups' } }),
         instruction: messages.pruneDatastore(),
       }
-    : only({ label: messages.showStorage(), action: { kind: 'open', id, tab: 'storage' } });
+    : {
+        buttons: [
+          freeSpaceButton(id),
+          { label: messages.showStorage(), action: { kind: 'open', id, tab: 'storage' } },
+        ],
+      };
 }
 
 /** Offers to reboot a single host, or the nodes of a cluster one after another, with the HA master last. */

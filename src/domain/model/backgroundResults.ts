@@ -129,6 +129,7 @@ export class BackgroundResults {
               writes_enabled: me.writes_enabled,
               writable_clusters: me.writable_clusters,
               is_demo: me.is_demo,
+              guarded_actions: me.guarded_actions,
             },
     };
     if (JSON.stringify(this.#permissions.get(connectionId)) === JSON.stringify(permissions)) return false;

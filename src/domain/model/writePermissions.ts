@@ -7,5 +7,8 @@ export interface WritePermissions {
   readonly clusterNameOf: (key: string) => string;
   /** Whether the server supports changes at all; `null` if not known yet. */
   readonly supportsChanges: boolean | null;
-  readonly me: Pick<Me, 'permissions' | 'grants' | 'writes_enabled' | 'writable_clusters' | 'is_demo'> | null;
+  readonly me:
+    | (Pick<Me, 'permissions' | 'grants' | 'writes_enabled' | 'writable_clusters' | 'is_demo'> &
+        Partial<Pick<Me, 'guarded_actions'>>)
+    | null;
 }

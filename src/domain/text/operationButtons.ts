@@ -61,3 +61,12 @@ export function recoverButton(ids: readonly string[], disabledReason: string | n
     disabledReason,
   };
 }
+
+/** Creates the button that lists what can be deleted from a storage. Its label names `storage`, if that is given. */
+export function freeSpaceButton(id: string, storage?: string): ActionButton {
+  const label =
+    storage === undefined
+      ? operationLabelMessages.freeSpace()
+      : operationLabelMessages.freeSpaceOn({ storage });
+  return { label, action: { kind: 'freeSpace', id } };
+}

@@ -15,6 +15,8 @@ export const operationLabelMessages = defineMessages('operationLabel', {
   restoreProgress: 'Restoring',
   wakeNode: 'Wake Node',
   wakeNodeProgress: 'Waking',
+  freeSpace: 'Free Space…',
+  freeSpaceOn: 'Free Space on {storage}…',
   diagnose: 'Diagnose…',
   startService: 'Start Service',
   startServiceProgress: 'Starting a service on',

@@ -1,6 +1,6 @@
 import * as z from 'zod';
 import { plainText } from '../../base/text.ts';
-import { requestActions } from '../../contract/intent/approvalRequest.ts';
+import { allRequestActions } from '../../contract/intent/approvalRequest.ts';
 import { type AuditEntry, auditedChangeSchema } from '../../contract/intent/audit.ts';
 import type { StateView } from '../../contract/stateView.ts';
 import type { TaskReference } from '../../domain/model/taskReference.ts';
@@ -12,7 +12,7 @@ import { activityMessages } from './activityMessages.ts';
 /** Formats the actions and results of audit log entries. */
 
 const requestDetailsSchema = z.object({
-  action: z.enum(requestActions),
+  action: z.enum(allRequestActions),
   snapshot: z.string().nullable().default(null),
 });
 

@@ -1,7 +1,7 @@
 import type { ActionButton } from '../../contract/pageElements.ts';
 import { isRemedy } from '../../domain/alarms/remedies.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
-import { checkAvailability } from '../operations/availability.ts';
+import { checkAvailability, readOnlyServerReason } from '../operations/availability.ts';
 
 /** Prepares the buttons of a problem for its row. */
 
@@ -24,6 +24,8 @@ export function prepareButtons(
         return check('recover', action.ids);
       case 'drain':
         return check('drain', [action.id]);
+      case 'freeSpace':
+        return { ...button, disabledReason: readOnlyServerReason(model, action.id) };
       case 'nodeCommand':
         return advice === '' ? button : { ...button, action: { ...action, advice: advice.slice(0, 4_000) } };
       default:

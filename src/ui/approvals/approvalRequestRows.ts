@@ -1,7 +1,6 @@
 import { formatAge, formatCoarseDuration } from '../../base/format.ts';
 import { plainText } from '../../base/text.ts';
 import { hasPermissionAnywhere } from '../../contract/access/grants.ts';
-import { guestLabel } from '../../contract/guestName.ts';
 import type { ApprovalRequest } from '../../contract/intent/approvalRequest.ts';
 import type { StateView } from '../../contract/stateView.ts';
 import { stateView } from '../../domain/states/states.ts';
@@ -215,7 +214,7 @@ function groupRow({ id, state, isExpanded }: Group, children: readonly ListRow[]
 
 function requestRow({ snapshot, request }: GroupedRequest, nowMs: number): ListRow {
   const state = approvalRequestState(request);
-  const guest = guestLabel(request);
+  const guest = formatGuestLabel(request);
   const cluster = plainText(snapshot.clusterNameOf(request.cluster ?? ''), 60);
   const age = request.created_at === null ? null : formatCoarseDuration(nowMs - request.created_at * 1000);
   const remaining = timeLeft(request, nowMs);

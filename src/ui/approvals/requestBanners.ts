@@ -2,9 +2,9 @@ import { plainText } from '../../base/text.ts';
 import type { ApprovalRequest } from '../../contract/intent/approvalRequest.ts';
 import type { Banner } from '../../contract/pageElements.ts';
 import { nameText } from '../../domain/text/labels.ts';
+import { adviceBeforeRetry } from '../changes/approvalRequestStates.ts';
 import { changeTextMessages } from '../changes/changeTextMessages.ts';
 import { actionMessagesOf } from '../changes/requestActions.ts';
-import { requestStateMessages } from '../changes/requestStateMessages.ts';
 import { runStateMessages } from '../changes/runStateMessages.ts';
 import type { ComparisonResult } from './requestComparison.ts';
 import { requestPageMessages } from './requestPageMessages.ts';
@@ -21,9 +21,13 @@ export function requestBanners(
   failure: string | null,
   offlineNode: string | null = null,
 ): Banner[] {
-  return [
+  const general = [
     ...(failure === null ? [] : [banner('unknown', 'warning', requestPageMessages.stale(), failure, null)]),
     ...outcomeBanners(request),
+  ];
+  if (request.volumes !== undefined) return general;
+  return [
+    ...general,
     ...(offlineNode === null
       ? unreadableGuestBanners(request, comparison)
       : [offlineNodeBanner(nameText(offlineNode))]),
@@ -82,7 +86,7 @@ function outcomeBanners(request: ApprovalRequest): Banner[] {
         'error',
         request.outcome === 'partly_done' ? messages.partialExplanation() : messages.outcomeUnknown(),
         error === null ? null : plainText(error, 300),
-        requestStateMessages.checkGuestBeforeRetry(),
+        adviceBeforeRetry(request),
       ),
     ];
   if (state !== 'succeeded' || warning === null) return [];

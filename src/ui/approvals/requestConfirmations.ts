@@ -12,10 +12,12 @@ import { actionMessagesOf, dataLossWarning, withSnapshot } from '../changes/requ
 import { requestGuestLabel } from '../changes/requestGuestLabel.ts';
 import { requestStateMessages } from '../changes/requestStateMessages.ts';
 import { backupTargetLine } from '../changes/restoreImpact.ts';
+import { volumeMessages } from '../text/volumeMessages.ts';
 import { approvalViewMessages } from './approvalViewMessages.ts';
 import { backupCaveats, backupLine } from './requestImpact.ts';
 import { requestPageMessages } from './requestPageMessages.ts';
 import { excludedDiskKeys } from './requestVerdict.ts';
+import { volumeBlocker } from './requestVolumes.ts';
 
 /** Checks and confirmation prompts for approving and executing a request. */
 
@@ -24,6 +26,7 @@ import { excludedDiskKeys } from './requestVerdict.ts';
  * This ensures that the name or VMID that the user types belongs to the guest that will be affected.
  */
 export function approvalBlocker(request: ApprovalRequest, comparison: RequestComparison): string | null {
+  if (request.volumes !== undefined) return volumeBlocker(comparison);
   const guest = requestGuestLabel(request);
   const { liveState, changes, isSignificant, message } = comparison;
   switch (liveState) {
@@ -62,6 +65,31 @@ export function requestedByText(
     : requestPageMessages.requestedByWithAge({ user, age: formatAge(serverNowMs - createdAtSeconds * 1000) });
 }
 
+/** Returns what the user must type to confirm the subject of a request. */
+function challengeOf({ action, vmid, name }: RequestSubject, step: 'approve' | 'execute') {
+  if (action === 'delete_volumes')
+    return {
+      instruction: volumeMessages.typeStorage(),
+      expected: name ?? '',
+      mismatchMessage: volumeMessages.storageMismatch(),
+    };
+  const expected = plainText(name ?? '', 80);
+  if (step === 'execute' && expected !== '')
+    return {
+      instruction: approvalViewMessages.typeNameToConfirm(),
+      expected,
+      mismatchMessage: approvalViewMessages.nameMismatch(),
+    };
+  return {
+    instruction:
+      step === 'approve'
+        ? approvalViewMessages.typeVmidToApprove()
+        : approvalViewMessages.typeVmidToConfirm(),
+    expected: String(vmid),
+    mismatchMessage: approvalViewMessages.vmidMismatch(),
+  };
+}
+
 /**
  * Returns the confirmation for approving a request. The user must type the VMID at every protection level.
  *
@@ -69,6 +97,7 @@ export function requestedByText(
  */
 export function approveConfirmation(request: ApprovalRequest, serverNowMs: number): Confirmation {
   const messages = actionMessagesOf(request);
+  const { instruction, ...challenge } = challengeOf(request, 'approve');
   return {
     kind: 'typed',
     title: withSnapshot(messages.approveTitle({ guest: requestGuestLabel(request) }), request),
@@ -78,10 +107,9 @@ export function approveConfirmation(request: ApprovalRequest, serverNowMs: numbe
         ? []
         : [approvalViewMessages.quotedReason({ reason: plainText(request.reason, 120) })]),
       messages.pendingExecution(),
-      approvalViewMessages.typeVmidToApprove(),
+      instruction,
     ].join(' '),
-    expected: String(request.vmid),
-    mismatchMessage: approvalViewMessages.vmidMismatch(),
+    ...challenge,
   };
 }
 
@@ -91,9 +119,7 @@ export function executeConfirmation(
   serverNowMs: number,
   details: readonly string[] = [],
 ): Confirmation {
-  const name = plainText(request.name ?? '', 80);
-  const instruction =
-    name === '' ? approvalViewMessages.typeVmidToConfirm() : approvalViewMessages.typeNameToConfirm();
+  const { instruction, ...challenge } = challengeOf(request, 'execute');
   return {
     kind: 'typed',
     title: withSnapshot(actionMessagesOf(request).command({ guest: requestGuestLabel(request) }), request),
@@ -102,8 +128,7 @@ export function executeConfirmation(
       ...details,
       instruction,
     ),
-    expected: name === '' ? String(request.vmid) : name,
-    mismatchMessage: name === '' ? approvalViewMessages.vmidMismatch() : approvalViewMessages.nameMismatch(),
+    ...challenge,
   };
 }
 
@@ -112,6 +137,7 @@ const maxListedSettings = 3;
 /** Lists what an approver would read on the request's page, for a user who confirms without that page. */
 export function lossDetails(preview: Omit<RequestPreview, 'blocker'>, serverNowMs: number): string[] {
   const { action, backup, side_effects: effects } = preview;
+  if (action === 'delete_volumes') return (effects ?? []).map(({ message }) => plainText(message, 400));
   const excluded = excludedDiskKeys(preview) ?? [];
   const settings = (effects ?? []).filter(({ subject }) => subject === 'setting');
   // The warning of a rollback already states its data loss.

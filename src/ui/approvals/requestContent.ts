@@ -36,6 +36,7 @@ import { requestedByText } from './requestConfirmations.ts';
 import { impactLines, sideEffectLines } from './requestImpact.ts';
 import { requestPageMessages } from './requestPageMessages.ts';
 import { verdictBanners } from './requestVerdict.ts';
+import { volumeBlocker, volumeSection } from './requestVolumes.ts';
 
 /** The content of an approval request's page: its impact, changes to the guest, history and available actions. */
 
@@ -96,7 +97,8 @@ export function requestContent(input: RequestPageInput): PageContent {
   const state = approvalRequestState(request);
   const serverNowMs = input.nowMs - input.clockOffsetMs;
   const decision = decisionOf(request, input);
-  const impact = [...impactLines(request, serverNowMs), ...sideEffectLines(comparison)];
+  const isForGuest = request.volumes === undefined;
+  const impact = !isForGuest ? [] : [...impactLines(request, serverNowMs), ...sideEffectLines(comparison)];
   const remedies: Readonly<Record<string, ActionButton | null>> = {
     verdict: shutDownButton(input),
     backup: backUpButton(input),
@@ -121,10 +123,11 @@ export function requestContent(input: RequestPageInput): PageContent {
       ).map((banner) => bannerBlock({ ...banner, buttons: [remedies[banner.id] ?? []].flat() })),
       { id: 'requested', ...text(requestLine(request, serverNowMs, input.clockOffsetMs)) },
       ...(isOpen(request) ? [{ id: 'buttons', ...buttons(decision.button, rejectButton(request)) }] : []),
+      ...(isForGuest ? [] : [volumeSection(request, isOpen(request) ? comparison : null, serverNowMs)]),
       columns(
         'details',
         ...(impact.length === 0 ? [] : [section('impact', impactTitle(request), lines(impact))]),
-        comparisonSection(comparison),
+        isForGuest ? comparisonSection(comparison) : null,
         // The line above already says who made the request.
         request.history.every(
           ({ to_state: state, key_made_by: creator }) => state === 'pending' && creator === null,
@@ -193,7 +196,7 @@ function decisionOf(
     };
   const denial = disabledReason(permission);
   const offlineReason = offlineNode && requestPageMessages.nodeOffline({ node: nameText(offlineNode) });
-  const blocker = offlineReason ?? (isPending ? approvalBlockedReason(comparison) : null);
+  const blocker = offlineReason ?? (isPending ? approvalBlockedReason(request, comparison) : null);
   if (isPending && otherDemoActor !== undefined && permission?.code === 'self_approval_not_allowed')
     return {
       button: pageButton(
@@ -229,8 +232,9 @@ function rejectButton(request: ApprovalRequest): ActionButton {
 }
 
 /** Returns why the server would refuse an approval, according to the latest comparison with the guest. */
-function approvalBlockedReason(result: ComparisonResult): string | null {
+function approvalBlockedReason(request: ApprovalRequest, result: ComparisonResult): string | null {
   if (result.kind !== 'read') return null;
+  if (request.volumes !== undefined) return volumeBlocker(result.comparison);
   const { liveState, isSignificant } = result.comparison;
   if (liveState === 'unknown') return requestPageMessages.guestUnreadable();
   if (liveState === 'deleted') return requestPageMessages.guestDeleted();

@@ -19,6 +19,8 @@ import { isOpen, type RequestPageInput, requestContent } from './requestContent.
 
 /** How long a comparison with the live guest stays valid. */
 const comparisonTtlMs = 15_000;
+/** Checking volumes reads every guest. */
+const volumeComparisonTtlMs = 120_000;
 
 /** Returns the key that identifies the page of a request. */
 export function requestPageKey({ connectionId, requestId }: RequestReference): string {
@@ -174,10 +176,8 @@ class RequestPage extends BasePage implements PageController {
     this.#request = request;
     const version = `${request.state}/${request.updated_at}`;
     const nowMs = this.#services.clock.now();
-    if (
-      version === this.#comparedVersion &&
-      !(isOpen(request) && nowMs - this.#comparedAtMs >= comparisonTtlMs)
-    )
+    const ttlMs = request.volumes === undefined ? comparisonTtlMs : volumeComparisonTtlMs;
+    if (version === this.#comparedVersion && !(isOpen(request) && nowMs - this.#comparedAtMs >= ttlMs))
       return;
     this.#comparedVersion = version;
     this.#comparedAtMs = nowMs;

@@ -55,14 +55,16 @@ export function verdictBanners(
   });
   const isCopy = comparison.kind === 'read' && isUnchangedCopy(request, comparison.comparison);
   const excluded = isCopy ? [] : excludedDiskKeys(request);
+  const verdict = verdictBanner(
+    'verdict',
+    { tone: 'busy', icon: state.icon },
+    headline,
+    dataLossWarning(request, serverNowMs),
+    nextStep,
+  );
+  if (request.volumes !== undefined) return [verdict];
   return [
-    verdictBanner(
-      'verdict',
-      { tone: 'busy', icon: state.icon },
-      headline,
-      dataLossWarning(request, serverNowMs),
-      nextStep,
-    ),
+    verdict,
     ...sharedVolumeBanners(comparison),
     isCopy
       ? verdictBanner(

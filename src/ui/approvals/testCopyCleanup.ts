@@ -27,9 +27,12 @@ export interface CopyCleanup {
   readonly confirmation: Confirmation;
 }
 
-/** Returns all open requests of a server. */
-export async function readOpenRequests(client: IntentClient): Promise<ApprovalRequest[]> {
-  const query = { action: 'any', states: ['pending', 'approved', 'executing'], limit: pageSize } as const;
+/** Returns the open requests for guests, and with `all` also those for storages. */
+export async function readOpenRequests(
+  client: IntentClient,
+  action: 'any' | 'all' = 'any',
+): Promise<ApprovalRequest[]> {
+  const query = { action, states: ['pending', 'approved', 'executing'], limit: pageSize } as const;
   let page = await client.approvalRequests(query);
   const requests = [...page.rows];
   while (page.nextBefore !== null) {

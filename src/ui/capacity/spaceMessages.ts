@@ -17,8 +17,7 @@ export const spaceMessages = defineMessages('space', {
   unlistedGuest: 'VMID {vmid} (not in the guest list)',
   others: '{count} smaller {count:entry uses|entries use} {size}.',
   openInProxmox: 'Open in Proxmox',
-  advice:
-    'To free space, move a disk or delete old snapshots. To delete a backup or a file, select it in Proxmox and click Remove.',
+  advice: 'To free more space, move a disk to another storage, or remove a backup or a file in Proxmox.',
   limits:
     'Thin disks and deduplicated backups can use less than their size. Snapshots and volumes that the token may not see are not listed.',
 });

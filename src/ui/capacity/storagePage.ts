@@ -1,5 +1,8 @@
 import { formatBytes, formatPercent } from '../../base/format.ts';
 import { joinSentences } from '../../base/text.ts';
+import { longTimeoutMs } from '../../client/apiCaller.ts';
+import { intentRoutes } from '../../contract/intent/intentRoutes.ts';
+import type { ReclaimableSpace } from '../../contract/intent/reclaimableSpace.ts';
 import type { FleetError } from '../../contract/model/fleetError.ts';
 import { type LoadTimeframe, loadTimeframes } from '../../contract/model/loadTimeframe.ts';
 import type { StorageDetail, StorageUsage } from '../../contract/model/storage/storageDetail.ts';
@@ -18,14 +21,16 @@ import { alarmBanners } from '../banners/alarmBanners.ts';
 import { cephStorageFacts } from '../haStatus/cephCard.ts';
 import { readOnlyServerReason } from '../operations/availability.ts';
 import { BasePage } from '../pages/basePage.ts';
-import { section, text, timeframeDropdown } from '../pages/blocks.ts';
+import { buttons, pageButton, section, text, timeframeDropdown } from '../pages/blocks.ts';
 import type { PageContent, PageController, PageServices } from '../pages/pageController.ts';
 import { PagePoller } from '../pages/pagePoller.ts';
 import { guestNameLine } from '../table/guestNameCells.ts';
 import { clusterLabelMessages } from '../text/clusterLabelMessages.ts';
 import { commonMessages } from '../text/commonMessages.ts';
+import { volumeMessages } from '../text/volumeMessages.ts';
 import { capacityMessages } from './capacityMessages.ts';
 import { forecastText } from './forecastText.ts';
+import { reclaimableBlocks } from './reclaimableBlocks.ts';
 import { spaceBlock } from './spaceBlock.ts';
 
 /** The page of one storage, with its usage, growth and guests. */
@@ -35,6 +40,8 @@ const pollIntervalMs = 60_000;
 const scanningIntervalMs = 2_000;
 /** Listing all volumes can be slow. */
 const usageIntervalMs = 300_000;
+/** Finding unused volumes reads every guest, so a larger cluster is checked only on request. */
+const maxGuestsForAutomaticCheck = 100;
 
 /** Warning threshold for thin pool metadata. Full metadata stops every disk in the pool, and no other view shows it. */
 const metadataWarnRatio = 0.8;
@@ -49,6 +56,8 @@ class StoragePage extends BasePage implements PageController {
   readonly #services: PageServices;
   readonly #poller: PagePoller<StorageDetail>;
   readonly #usage: PagePoller<StorageUsage>;
+  readonly #reclaimable: PagePoller<ReclaimableSpace>;
+  #isCheckRequested = false;
   #timeframe: LoadTimeframe = 'week';
   #isVisible = false;
 
@@ -74,8 +83,20 @@ class StoragePage extends BasePage implements PageController {
         read: () => this.#readUsage(),
       }),
     );
+    this.#reclaimable = this.disposables.add(
+      new PagePoller({
+        clock,
+        intervalMs: () => usageIntervalMs,
+        onChange: () => this.changed.fire(),
+        read: () => this.#readReclaimable(),
+      }),
+    );
     if (services.onDidFinishRun !== undefined)
-      this.disposables.add(services.onDidFinishRun(() => this.#usage.refreshIfVisible()));
+      this.disposables.add(
+        services.onDidFinishRun(() => {
+          for (const poller of [this.#poller, this.#usage, this.#reclaimable]) poller.refreshIfVisible();
+        }),
+      );
     this.disposables.add(
       model.onDidChange(({ changed, removed, ticked }) => {
         this.#updateVisibility();
@@ -120,6 +141,9 @@ class StoragePage extends BasePage implements PageController {
         ...(usageError === null
           ? []
           : [{ id: 'usageError', ...text([{ muted: readErrorText(usageError) }]) }]),
+        ...(this.#canFreeSpace
+          ? [section('reclaimable', volumeMessages.title(), ...this.#reclaimableBlocks())]
+          : []),
         ...(consumers.length === 0 ? [] : [spaceBlock(model, this.pageKey, consumers)]),
         ...(detail === null
           ? []
@@ -134,6 +158,8 @@ class StoragePage extends BasePage implements PageController {
   handle({ name, value }: PageInput): void {
     if (name === 'timeframe')
       this.#timeframe = loadTimeframes.find((timeframe) => timeframe === value) ?? this.#timeframe;
+    if (name === 'checkVolumes') this.#isCheckRequested = true;
+    this.#updateVisibility();
     void this.#poller.readNow();
     this.changed.fire();
   }
@@ -148,6 +174,37 @@ class StoragePage extends BasePage implements PageController {
     const isReady = this.#isVisible && this.#services.model.storage(this.pageKey) !== undefined;
     this.#poller.setVisible(isReady);
     this.#usage.setVisible(isReady);
+    this.#reclaimable.setVisible(isReady && this.#canFreeSpace && this.#shouldCheckVolumes);
+  }
+
+  get #canFreeSpace(): boolean {
+    const { model } = this.#services;
+    const me = model.permissions(this.#entry?.connection.id ?? '')?.me;
+    return (
+      model.storage(this.pageKey) !== undefined && me?.guarded_actions?.includes('delete_volumes') === true
+    );
+  }
+
+  get #shouldCheckVolumes(): boolean {
+    return (
+      this.#isCheckRequested ||
+      this.#services.model.index(this.#entry?.id ?? '').ids.guest.size <= maxGuestsForAutomaticCheck
+    );
+  }
+
+  #reclaimableBlocks(): (Block | null)[] {
+    const { model, clock } = this.#services;
+    const { value, error } = this.#reclaimable;
+    if (!this.#shouldCheckVolumes) return [buttons(pageButton('checkVolumes', volumeMessages.check()))];
+    if (error !== null) return [text([{ muted: readErrorText(error) }])];
+    return value === null
+      ? [text([{ muted: commonMessages.checking() }])]
+      : reclaimableBlocks(model, this.pageKey, value, clock.now());
+  }
+
+  async #readReclaimable(): Promise<ReclaimableSpace> {
+    const { connection, params, query } = this.#request();
+    return connection.read(intentRoutes.reclaimableSpace, { params, query, timeoutMs: longTimeoutMs });
   }
 
   get #entry(): ClusterEntry | undefined {

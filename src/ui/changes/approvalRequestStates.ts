@@ -4,6 +4,7 @@ import type { Me } from '../../contract/intent/identity.ts';
 import type { StateView } from '../../contract/stateView.ts';
 import { notReportedState, stateView } from '../../domain/states/states.ts';
 import { actorName } from '../../domain/text/actorName.ts';
+import { volumeMessages } from '../text/volumeMessages.ts';
 import { actionMessagesOf } from './requestActions.ts';
 import { requestGuestLabel } from './requestGuestLabel.ts';
 import { requestStateMessages } from './requestStateMessages.ts';
@@ -59,7 +60,12 @@ export function approvalRequestState(request: ApprovalRequest): StateView {
             messages.warningsExplanation(),
             runStateMessages.seeTaskLog(),
           )
-        : stateView(messages.succeeded, 'off', 'pass', messages.succeededExplanation());
+        : stateView(
+            messages.succeeded,
+            'off',
+            'pass',
+            measuredResult(request) ?? messages.succeededExplanation(),
+          );
     case 'failed':
       return failedState(request);
     case 'rejected':
@@ -78,6 +84,12 @@ export function approvalRequestState(request: ApprovalRequest): StateView {
   }
 }
 
+/** The last step of a volume deletion says how much space it has freed. */
+function measuredResult({ volumes, history }: ApprovalRequest): string | null {
+  const note = volumes && history.at(-1)?.note;
+  return note ? plainText(note, 300) : null;
+}
+
 function failedState(request: ApprovalRequest): StateView {
   const messages = actionMessagesOf(request);
   if (request.outcome === 'partly_done')
@@ -86,7 +98,7 @@ function failedState(request: ApprovalRequest): StateView {
       'fail',
       'error',
       messages.partialExplanation(),
-      requestStateMessages.finishInProxmox(),
+      request.volumes === undefined ? requestStateMessages.finishInProxmox() : adviceBeforeRetry(request),
     );
   if (request.outcome === 'unknown')
     return stateView(
@@ -94,7 +106,7 @@ function failedState(request: ApprovalRequest): StateView {
       'unknown',
       'question',
       messages.outcomeUnknown(),
-      requestStateMessages.checkGuestBeforeRetry(),
+      adviceBeforeRetry(request),
     );
   return stateView(
     requestStateMessages.failed,
@@ -103,6 +115,11 @@ function failedState(request: ApprovalRequest): StateView {
     requestStateMessages.failedExplanation(),
     requestStateMessages.compareWithLiveGuest(),
   );
+}
+
+/** Says what to check after a request has failed. */
+export function adviceBeforeRetry({ volumes }: ApprovalRequest): string {
+  return volumes === undefined ? requestStateMessages.checkGuestBeforeRetry() : volumeMessages.checkStorage();
 }
 
 /** Formats the result of a request for a notification. The server's error or warning replaces the generic explanation. */

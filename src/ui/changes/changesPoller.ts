@@ -110,7 +110,8 @@ export class ChangesPoller extends ServerPoller<ChangesConnection, ChangesSnapsh
           },
         );
       // Older servers support only deletions and reject the `action` filter.
-      const actionFilter = me.guarded_actions.length > 1 ? { action: 'any' as const } : {};
+      const action = me.guarded_actions.includes('delete_volumes') ? 'all' : 'any';
+      const actionFilter = me.guarded_actions.length > 1 ? ({ action } as const) : {};
       const [open, closed, runs, entries, rollingUpdates] = await Promise.all([
         rowsOrPrevious(
           intent.approvalRequests({ ...actionFilter, states: openStates, limit: maxOpenRequests }),

@@ -14,7 +14,7 @@ export function formatGuestLabel({
   vmid,
   name,
 }: Pick<PlanVerdict | RunItem, 'kind' | 'vmid' | 'name'>): string {
-  // An HA group or rule has only a name.
+  // A storage, an HA group or an HA rule has only a name.
   if (!vmid && kind === 'unknown' && name) return plainText(name, 120);
   return guestLabel({ kind, vmid: vmid || changeTextMessages.missingVmid(), name });
 }

@@ -1,7 +1,9 @@
 import { formatAge } from '../../base/format.ts';
 import { joinSentences, plainText } from '../../base/text.ts';
 import type { ApprovalRequest, RequestSubject } from '../../contract/intent/approvalRequest.ts';
+import { volumeLossWarning } from '../text/volumeText.ts';
 import { changeTextMessages } from './changeTextMessages.ts';
+import { deleteVolumesMessages } from './deleteVolumesMessages.ts';
 import { destroyRequestMessages } from './destroyRequestMessages.ts';
 import { disksOf, disksText } from './disksText.ts';
 import { haChanges, haConsequenceText } from './planText.ts';
@@ -20,6 +22,7 @@ const messagesByAction: Readonly<Record<ApprovalRequest['action'], RequestAction
   destroy: destroyRequestMessages,
   rollback: rollbackRequestMessages,
   restore: restoreRequestMessages,
+  delete_volumes: deleteVolumesMessages,
   unknown: unknownRequestMessages,
 };
 
@@ -57,6 +60,8 @@ export function dataLossWarning(
     }
     case 'restore':
       return overwriteWarning(request.backup, serverNowMs);
+    case 'delete_volumes':
+      return volumeLossWarning(request.volumes ?? []);
     case 'unknown':
       return requestStateMessages.unknownLoss();
   }

@@ -5,7 +5,7 @@ import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { changeTextMessages } from './changeTextMessages.ts';
 import { formatGuestLabel } from './planText.ts';
 
-/** Formats the guest of an approval request: "VM 105 (db-01) on prod". */
+/** Formats the guest or storage of an approval request: "VM 105 (db-01) on prod". */
 export function requestGuestLabel(request: RequestSubject): string {
   const guest = formatGuestLabel(request);
   return request.cluster === null

@@ -6,6 +6,7 @@ import { operationLabels } from '../../domain/text/operationLabels.ts';
 import { guestEdits } from '../drafts/editActions.ts';
 import { guestsViewOf } from '../guestTable/guestsPage.ts';
 import { ignoreMount } from './alarms/ignoreMount.ts';
+import { freeSpace } from './approvals/freeSpace.ts';
 import type { FlowContext } from './flowContext.ts';
 import { showNodeCommand } from './operations/showNodeCommand.ts';
 import { showReplicationLog } from './operations/showReplicationLog.ts';
@@ -71,6 +72,9 @@ export async function runPageAction(
       return;
     case 'ignoreMount':
       await ignoreMount(context, action.id, action.mountPoint);
+      return;
+    case 'freeSpace':
+      await freeSpace(context, action.id);
       return;
     case 'copy':
       await context.host.copy(action.text);

@@ -12,6 +12,7 @@ export const actionLabelMessages = defineMessages('actionLabel', {
   changeSettings: 'Change write settings',
   reloadConfig: 'Reload configuration',
   deletion: 'deletion',
+  volumeDeletion: 'deletion of volumes',
   rollback: 'rollback',
   restore: 'restore',
   request: 'Request {action}',

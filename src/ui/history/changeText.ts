@@ -45,7 +45,7 @@ export function describeChange({ kind, detail, settings, node, targetNode }: His
           : describeSetting(change),
       )
       .join(', ');
-    return detail?.startsWith('operate_') || detail === 'settings_change'
+    return detail !== null && /^(?:operate_|delete_volumes_|settings_change$)/.test(detail)
       ? messages.actionWithValues({ action: actionLabel(detail), values })
       : values;
   }
@@ -115,10 +115,12 @@ const requestSteps = {
 function actionLabel(action: string): string {
   const operation = operationNames.find((name) => action === `operate_${name}`);
   if (operation !== undefined) return operationLabels[operation].title;
-  const [, subject, step] = /^(deletion|rollback|restore)_request_(\w+)$/.exec(action) ?? [];
+  const [, subject, step] = /^(\w+)_request_(\w+)$/.exec(action) ?? [];
   const format = Object.entries(requestSteps).find(([name]) => name === step)?.[1];
   if (format !== undefined && (subject === 'deletion' || subject === 'rollback' || subject === 'restore'))
     return format({ action: labels[subject]() });
+  if (format !== undefined && subject === 'delete_volumes')
+    return format({ action: labels.volumeDeletion() });
   const name = action.replace(/_(?:qemu|lxc)$/, '');
   return Object.hasOwn(actionLabels, name)
     ? (actionLabels[name]?.() ?? name)

@@ -1,5 +1,6 @@
 import { plainText } from '../../base/text.ts';
 import { hasPermission } from '../../contract/access/grants.ts';
+import { expandRoles, roles } from '../../contract/access/roles.ts';
 import { optionalRoleOf } from '../../contract/config/pveumCommands.ts';
 import type { Permission } from '../../contract/intent/permissions.ts';
 import type { Cluster } from '../../contract/model/cluster.ts';
@@ -56,7 +57,7 @@ export function checkWriteAccess(
       'notPermitted',
       availabilityMessages.missingPermission({
         connection: permissions.connectionName,
-        role: permission === 'manage_jobs' ? 'job_manager' : 'operator',
+        role: roles.find((role) => expandRoles({ roles: [role] }).includes(permission)) ?? 'operator',
       }),
     );
   if (me.writes_enabled === null) return null;

@@ -3,6 +3,7 @@ import type { Attention } from '../../../src/contract/attentionRoutes.ts';
 import type { Remedy } from '../../../src/contract/model/alarms/remedy.ts';
 import type { RemedyDeclaration } from '../../../src/domain/alarms/kinds/kindDefinition.ts';
 import { enableWrites } from './contradictions.ts';
+import { approveDeletion, executeDeletion, listReclaimable } from './freeSpace.ts';
 import { operate } from './operate.ts';
 import { perform, type Scenario } from './scenario.ts';
 import type { Site } from './site.ts';
@@ -49,9 +50,14 @@ async function readRemedies(site: Site, kind: string): Promise<readonly Remedy[]
 
 async function runRemedy(
   site: Site,
-  { verb, vmids, node, options }: Remedy,
+  { verb, vmids, node, options, command }: Remedy,
   chosen: object = {},
 ): Promise<void> {
+  if (command?.startsWith('proxbox free-space ')) {
+    const list = await listReclaimable(site, options.storage ?? '', node);
+    const { state, error } = await executeDeletion(site, await approveDeletion(site, list));
+    return assert.equal(state, 'succeeded', error ?? '');
+  }
   assert.ok(verb !== null, 'the remedy is not a single operation');
   const subjects = vmids.length > 0 ? vmids.map((vmid) => ({ vmid })) : [node === null ? {} : { node }];
   const steps = subjects.map((subject) => ({ verb, ...subject, options: { ...chosen, ...options } }));

@@ -86,7 +86,13 @@ export class Site extends SimulatedCluster {
           endpoints: this.endpoints.map(({ endpoint }) => ({ url: `https://${endpoint}`, token })),
         },
       ],
-      apiKeys: [{ key: apiKey, roles: ['operator', 'job_manager'], permissions: ['admin'] }],
+      apiKeys: [
+        {
+          key: apiKey,
+          roles: ['operator', 'job_manager', 'storage_manager', 'approver'],
+          permissions: ['admin'],
+        },
+      ],
       store: { sqlite: path.join(this.folder, 'store.sqlite') },
       notifications: { channels: [recordedChannel] },
       pollIntervalMs,

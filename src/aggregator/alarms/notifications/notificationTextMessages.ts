@@ -43,6 +43,9 @@ export const notificationTextMessages = defineMessages('notificationText', {
   stillRecovering: 'Still recovering: {alarms}. You will be notified if the problem persists.',
 
   destroyWaiting: 'Request {id} to destroy {guest} is waiting for approval',
+  volumesWaiting: 'Request {id} to delete volumes of storage {storage} is waiting for approval',
+  volumesRequest: 'Request {id} to delete volumes of storage {storage}',
+  failedVolumesNextStep: 'Open the request to see the result for each volume.',
   restoreWaiting: 'Request {id} to overwrite {guest} with a backup is waiting for approval',
   rollbackWaiting: 'Request {id} to roll back {guest} is waiting for approval',
   requestedBy: 'Requested by {actor}. The request expires at {time}.',

@@ -2,7 +2,7 @@ import type { ApprovalRequest, RequestTarget } from '../../../contract/intent/ap
 import { redactResponse } from '../../../pve/redactResponse.ts';
 import { pick, seconds } from '../../store/database/rowMapping.ts';
 import type { RequestHistoryRow } from '../../store/database/schema.ts';
-import type { ApprovalRequestRecord } from '../../store/repositories/approvalRequestRepository.ts';
+import type { AnyRequestRecord } from '../../store/repositories/approvalRequestRepository.ts';
 import { changeServiceMessages } from '../changeServiceMessages.ts';
 import type { IntentCluster } from '../clusterAccess.ts';
 import type { IntentActor } from '../intentActor.ts';
@@ -12,7 +12,7 @@ import { approvalDeadlineMs, withWindowAdvice } from './approvalWindow.ts';
 
 /** Converts an approval request to its API representation, including what the viewer may do with it now. */
 export function toWireApprovalRequest(
-  record: ApprovalRequestRecord,
+  record: AnyRequestRecord,
   history: readonly RequestHistoryRow[],
   viewer: {
     readonly actor: IntentActor;
@@ -33,7 +33,10 @@ export function toWireApprovalRequest(
 
   const isOpen = record.state === 'pending' || record.state === 'approved';
   return {
-    ...pick(record, 'id', 'action', 'endpoint_id', 'cluster', 'vmid', 'node', 'kind', 'name', 'state'),
+    ...pick(record, 'id', 'action', 'endpoint_id', 'cluster', 'vmid', 'node', 'name', 'state'),
+    ...(record.kind === 'storage'
+      ? { kind: 'unknown', volumes: [...record.volumes] }
+      : { kind: record.kind }),
     ...pick(record, 'requested_by', 'reason', 'authorizer', 'reject_reason', 'executed_by'),
     ...pick(record, 'run_uuid', 'executor_run_uuid', 'upid', 'error', 'outcome', 'warning'),
     created_at: seconds(record.created_at_ms),

@@ -1,8 +1,8 @@
 import type { ActionPermission } from '../../../contract/intent/approvalRequest.ts';
-import type { ApprovalRequestRecord } from '../../store/repositories/approvalRequestRepository.ts';
+import type { AnyRequestRecord } from '../../store/repositories/approvalRequestRepository.ts';
 import type { IntentActor } from '../intentActor.ts';
 import type { IntentSettings } from '../intentSettings.ts';
-import { actionOf } from './actions/guardedActions.ts';
+import { permissionOf } from './actions/guardedActions.ts';
 import { approvalRequestMessages } from './approvalRequestMessages.ts';
 import { sharedKeyRejection } from './keyTrust.ts';
 import {
@@ -26,7 +26,7 @@ export const decidePermission = 'authorize_deletion_request';
  * is enabled. The actor's identity comes from their key or session.
  */
 export function canDecide(
-  record: ApprovalRequestRecord,
+  record: AnyRequestRecord,
   actor: IntentActor,
   settings: IntentSettings,
 ): ActionPermission {
@@ -59,7 +59,7 @@ export function canDecide(
 
 /** Returns whether an actor may approve a request in its current state. */
 export function canApprove(
-  record: ApprovalRequestRecord,
+  record: AnyRequestRecord,
   actor: IntentActor,
   settings: IntentSettings,
 ): ActionPermission {
@@ -71,7 +71,7 @@ export function canApprove(
 
 /** Returns whether an actor may reject a request. Approvers can reject any request, and requesters their own. */
 export function canReject(
-  record: ApprovalRequestRecord,
+  record: AnyRequestRecord,
   actor: IntentActor,
   settings: IntentSettings,
 ): ActionPermission {
@@ -84,11 +84,11 @@ export function canReject(
 
 /** Returns whether an actor may execute a request. It checks again that the approver is not the requester. */
 export function canExecute(
-  record: ApprovalRequestRecord,
+  record: AnyRequestRecord,
   actor: IntentActor,
   settings: IntentSettings,
 ): ActionPermission {
-  const permission = actionOf(record).permission(record.kind);
+  const permission = permissionOf(record);
   if (!actor.has(permission) && !actor.has(decidePermission))
     return deny('permission_missing', approvalRequestMessages.cannotExecute());
   if (record.state !== 'approved')
@@ -98,7 +98,7 @@ export function canExecute(
 
 /** Returns whether an approval is still valid under the current settings. */
 export function hasApproval(
-  record: Pick<ApprovalRequestRecord, 'authorizer'> & RequestOrigin,
+  record: Pick<AnyRequestRecord, 'authorizer'> & RequestOrigin,
   settings: IntentSettings,
 ): ActionPermission {
   if (record.authorizer === null) return deny('not_authorized', approvalRequestMessages.approverMissing());

@@ -3,14 +3,18 @@ import type { Logger } from '../../../base/logger.ts';
 import { allClusters, type ClusterLimit, canAccessCluster } from '../../../contract/clusterLimit.ts';
 import { guestLabel } from '../../../contract/guestName.ts';
 import type {
-  ConfirmedTarget,
   RequestComparison,
+  RequestConfirmation,
   RequestPreview,
+  VolumeRequestInput,
 } from '../../../contract/intent/approvalRequest.ts';
 import type { AuditAction, AuditJournal } from '../../store/audit/auditJournal.ts';
-import type {
-  ApprovalRequestRecord,
-  ApprovalRequestStore,
+import {
+  type AnyRequestRecord,
+  type ApprovalRequestRecord,
+  type ApprovalRequestStore,
+  journalTarget,
+  type VolumeRequestRecord,
 } from '../../store/repositories/approvalRequestRepository.ts';
 import { ChangeRejectedError } from '../changeRejectedError.ts';
 import { changeServiceMessages } from '../changeServiceMessages.ts';
@@ -22,8 +26,9 @@ import type { ApprovalBlocker } from './actions/guardedAction.ts';
 import { actionOf } from './actions/guardedActions.ts';
 import { approvalRequestMessages } from './approvalRequestMessages.ts';
 import { canApprove, canReject } from './approvalRules.ts';
-import { serializeApprovedState } from './approvedState.ts';
+import { type ApprovedState, serializeApprovedState } from './approvedState.ts';
 import { createRequest, type NewApprovalRequest } from './createRequest.ts';
+import { createVolumeRequest } from './createVolumeRequest.ts';
 import { approvalFingerprint } from './guestSnapshot.ts';
 import { actorEntry } from './historyEntries.ts';
 import { LiveGuests } from './liveGuests.ts';
@@ -33,6 +38,7 @@ import { expiryTimeMs, RequestExpiry } from './requestExpiry.ts';
 import { requireTarget, targetFields } from './requestGuards.ts';
 import { type GuardedStep, snapshotInUseBlocker } from './snapshotGuard.ts';
 import { requireUnusedVolumes, volumeGaps } from './volumeGuard.ts';
+import { compareVolumes, requireDeletableVolume } from './volumes/checkVolumes.ts';
 
 /** Creates, approves and rejects approval requests. */
 
@@ -77,6 +83,15 @@ export class ApprovalService {
     return createRequest({ ...this.#options, guests, pendingTags }, cluster, actor, request);
   }
 
+  /** Creates a request to delete volumes; see {@link createVolumeRequest}. */
+  requestVolumes(
+    cluster: IntentCluster,
+    actor: IntentActor,
+    input: VolumeRequestInput,
+  ): Promise<VolumeRequestRecord> {
+    return createVolumeRequest(this.#options, cluster, actor, input);
+  }
+
   /** Lists what a request would destroy; see {@link previewRequest}. */
   preview(
     cluster: IntentCluster,
@@ -87,7 +102,7 @@ export class ApprovalService {
   }
 
   /** Approves a request without executing it, and tags the guest if the tag is missing. */
-  async approve(id: number, actor: IntentActor, target: ConfirmedTarget): Promise<ApprovalRequestRecord> {
+  async approve(id: number, actor: IntentActor, target: RequestConfirmation): Promise<AnyRequestRecord> {
     const { store, clock, journal } = this.#options;
     const record = await this.find(id);
     const cluster = this.clusterOf(record);
@@ -114,6 +129,43 @@ export class ApprovalService {
     // Approving again has no effect.
     if (record.state === 'approved') return record;
     await this.expiry.requireNotExpired(record, approvalRequestMessages.expiredBeforeApproval({ id }));
+    const reviewed = await this.#review(record, cluster, begin);
+    const entry = await begin();
+    const nowMs = clock.now();
+    const approved = await store.change(
+      record,
+      {
+        state: 'approved',
+        authorizer: actor.actor,
+        approved_at_ms: nowMs,
+        updated_at_ms: nowMs,
+        // The approver has just reviewed the guest, so the expiry period starts again.
+        expires_at_ms: expiryTimeMs(nowMs, settings),
+        approved_material: serializeApprovedState({
+          ...reviewed,
+          credential: actor.keyFingerprint ?? actor.keyId,
+        }),
+      },
+      actorEntry(actor, entry),
+    );
+    await journal.complete(entry, { result: approved === null ? 'blocked' : 'succeeded' });
+    if (approved === null) return this.throwConflict(id);
+    // Tagging may have failed earlier. The tag distinguishes a container from a later one with the same VMID.
+    return approved.kind === 'storage' ? approved : this.pendingTags.add(approved, cluster, actor);
+  }
+
+  /** Reads the state that an approval applies to. Throws a 409 if the subject is no longer as it was requested. */
+  async #review(
+    record: AnyRequestRecord,
+    cluster: IntentCluster,
+    begin: () => Promise<string>,
+  ): Promise<ApprovedState> {
+    const { clock, journal } = this.#options;
+    if (record.kind === 'storage') {
+      await requireDeletableVolume(record, cluster, clock.now());
+      // Each volume has its own fingerprint.
+      return { fingerprint: '', activity: null };
+    }
     const live = await this.guests.requireSameGuest(record, cluster);
     // An approval applies only to the guest as it was requested.
     const changed = this.guests.significantChanges(record, live);
@@ -136,34 +188,11 @@ export class ApprovalService {
     const volumeUse = await this.guests.volumeUse(actionOf(record), { ...record, node: live.node }, cluster);
     requireUnusedVolumes(volumeUse, approvalRequestMessages.notApprovedNow());
     const activity = await this.guests.readActivity(record, live, cluster);
-    const entry = await begin();
-    const nowMs = clock.now();
-    const approved = await store.change(
-      record,
-      {
-        state: 'approved',
-        authorizer: actor.actor,
-        approved_at_ms: nowMs,
-        updated_at_ms: nowMs,
-        // The approver has just reviewed the guest, so the expiry period starts again.
-        expires_at_ms: expiryTimeMs(nowMs, settings),
-        approved_material: serializeApprovedState({
-          fingerprint: approvalFingerprint(live.snapshot),
-          activity,
-          credential: actor.keyFingerprint ?? actor.keyId,
-          volumeGaps: volumeGaps(volumeUse),
-        }),
-      },
-      actorEntry(actor, entry),
-    );
-    await journal.complete(entry, { result: approved === null ? 'blocked' : 'succeeded' });
-    if (approved === null) return this.throwConflict(id);
-    // Tagging may have failed earlier. The tag distinguishes a container from a later one with the same VMID.
-    return this.pendingTags.add(approved, cluster, actor);
+    return { fingerprint: approvalFingerprint(live.snapshot), activity, volumeGaps: volumeGaps(volumeUse) };
   }
 
   /** Rejects or withdraws a request. This works without write access, because it preserves the guest. */
-  async reject(id: number, actor: IntentActor, reason: string): Promise<ApprovalRequestRecord> {
+  async reject(id: number, actor: IntentActor, reason: string): Promise<AnyRequestRecord> {
     const { store, clock, journal } = this.#options;
     const record = await this.find(id);
     const settings = await this.#options.settings();
@@ -192,7 +221,8 @@ export class ApprovalService {
       actorEntry(actor, entry, reason),
     );
     await journal.complete(entry, { result: rejected === null ? 'blocked' : 'succeeded' });
-    return rejected === null ? this.throwConflict(id) : this.pendingTags.remove(rejected);
+    if (rejected === null) return this.throwConflict(id);
+    return rejected.kind === 'storage' ? rejected : this.pendingTags.remove(rejected);
   }
 
   /** Returns why an open request rules out an operation, or `null` if none does. */
@@ -200,14 +230,17 @@ export class ApprovalService {
     return snapshotInUseBlocker(this.#options.store, cluster, step);
   }
 
-  /** Compares the guest with its state at the time of the request. */
+  /** Compares the subject with its state at the time of the request. */
   async compare(id: number): Promise<RequestComparison> {
     const record = await this.find(id);
-    return this.guests.compare(record, this.clusterOf(record));
+    const cluster = this.clusterOf(record);
+    return record.kind === 'storage'
+      ? compareVolumes(record, cluster, this.#options.clock.now())
+      : this.guests.compare(record, cluster);
   }
 
   /** Returns a request, after withdrawing an approval that has lapsed. Throws a 404 if it is unknown. */
-  async find(id: number, limit: ClusterLimit = allClusters): Promise<ApprovalRequestRecord> {
+  async find(id: number, limit: ClusterLimit = allClusters): Promise<AnyRequestRecord> {
     const record = await this.#options.store.find(id);
     if (record === null || !canAccessCluster(limit, record.cluster))
       throw new ChangeRejectedError(
@@ -218,7 +251,7 @@ export class ApprovalService {
     return this.expiry.withdrawIfLapsed(record);
   }
 
-  clusterOf(record: ApprovalRequestRecord): IntentCluster {
+  clusterOf(record: AnyRequestRecord): IntentCluster {
     const cluster = this.#options.clusterOf(record.cluster);
     if (cluster === null)
       throw new ChangeRejectedError(
@@ -241,7 +274,7 @@ export class ApprovalService {
 
   /** Requires write access for a step of a request, and records a blocked attempt in the audit log. */
   async requireWrites(
-    record: ApprovalRequestRecord,
+    record: AnyRequestRecord,
     cluster: IntentCluster,
     settings: IntentSettings,
     actor: IntentActor,
@@ -259,7 +292,7 @@ export class ApprovalService {
   }
 
   journalAction(
-    record: ApprovalRequestRecord,
+    record: AnyRequestRecord,
     actor: JournalActor,
     action: string,
     details: Readonly<Record<string, unknown>> = {},
@@ -269,11 +302,12 @@ export class ApprovalService {
       keyId: actor.keyId,
       action,
       cluster: record.cluster,
-      target: `${record.kind}/${record.vmid}`,
+      target: journalTarget(record),
       details: {
         deletion_request_id: record.id,
         action: record.action,
         ...targetFields(record.target),
+        ...(record.kind === 'storage' && { volumes: record.volumes.map(({ volume }) => volume) }),
         node: record.node,
         requested_by: record.requested_by,
         ...details,

@@ -1,5 +1,5 @@
 import { joinSentences } from '../../../base/text.ts';
-import type { ApprovalRequestRecord } from '../../store/repositories/approvalRequestRepository.ts';
+import type { AnyRequestRecord } from '../../store/repositories/approvalRequestRepository.ts';
 import type { ClusterApi } from '../clusterAccess.ts';
 import { approvalRequestMessages } from './approvalRequestMessages.ts';
 import type { canExecute } from './approvalRules.ts';
@@ -11,7 +11,7 @@ type ExecutionCheck = ReturnType<typeof canExecute>;
 
 /** Returns when an approval lapses, in epoch milliseconds. It is infinite if only the request's expiry applies. */
 export function approvalDeadlineMs(
-  { approved_at_ms: approvedAtMs }: ApprovalRequestRecord,
+  { approved_at_ms: approvedAtMs }: AnyRequestRecord,
   api: ClusterApi | undefined,
 ): number {
   return api?.onlyMyGuests && approvedAtMs !== null ? approvedAtMs + windowMs : Number.POSITIVE_INFINITY;
@@ -20,7 +20,7 @@ export function approvalDeadlineMs(
 /** Adds the time limit to the refusal of a pending request, whose approval may have lapsed. */
 export function withWindowAdvice(
   check: ExecutionCheck,
-  { state }: ApprovalRequestRecord,
+  { state }: AnyRequestRecord,
   api: ClusterApi | undefined,
 ): ExecutionCheck {
   return api?.onlyMyGuests && state === 'pending' && check.code === 'wrong_state'

@@ -1,6 +1,6 @@
 import * as z from 'zod';
 import { parseJson } from '../../../base/parseJson.ts';
-import type { ApprovalRequestRecord } from '../../store/repositories/approvalRequestRepository.ts';
+import type { AnyRequestRecord } from '../../store/repositories/approvalRequestRepository.ts';
 
 /** The state of a guest at its approval, which the request stores in `approved_material`. */
 
@@ -17,7 +17,8 @@ export type GuestActivity = z.infer<typeof activitySchema>;
 
 const stateSchema = z.object({
   fingerprint: z.string(),
-  activity: activitySchema,
+  /** `null` for a storage. */
+  activity: activitySchema.nullable(),
   /** The key or person that approved. Releases before 0.6.0 stored only the name. */
   credential: z.string().optional(),
   /** What could not be checked for shared volumes. Releases before 0.5.0 did not check. */
@@ -26,8 +27,10 @@ const stateSchema = z.object({
   replicationJobs: z.array(z.object({ job: z.string(), target: z.string() })).optional(),
 });
 
+export type ApprovedState = z.infer<typeof stateSchema>;
+
 /** Returns the value for `approved_material`. */
-export function serializeApprovedState(state: z.infer<typeof stateSchema>): string {
+export function serializeApprovedState(state: ApprovedState): string {
   return JSON.stringify(state);
 }
 
@@ -35,7 +38,7 @@ type ReplicationJobs = z.infer<typeof stateSchema>['replicationJobs'];
 
 /** Returns a request's `approved_material` with the guest's current replication jobs. */
 export function withReplicationJobs(
-  { approved_material: stored }: ApprovalRequestRecord,
+  { approved_material: stored }: AnyRequestRecord,
   replicationJobs: ReplicationJobs,
 ): string | null {
   const state = stateSchema.safeParse(parseJson(stored)).data;
@@ -43,7 +46,7 @@ export function withReplicationJobs(
 }
 
 /** Returns what was approved. Releases before 0.4.0 stored only the fingerprint. */
-export function approvedStateOf({ approved_material: stored }: ApprovalRequestRecord): {
+export function approvedStateOf({ approved_material: stored }: AnyRequestRecord): {
   readonly fingerprint: string | null;
   readonly activity: GuestActivity | null;
   readonly credential?: string | undefined;

@@ -4,7 +4,7 @@ import { keyActorOf } from '../../../contract/intent/delegatedActor.ts';
 import type { Person } from '../../store/accounts/personRepository.ts';
 import type { AuditJournal } from '../../store/audit/auditJournal.ts';
 import type {
-  ApprovalRequestRecord,
+  AnyRequestRecord,
   ApprovalRequestStore,
 } from '../../store/repositories/approvalRequestRepository.ts';
 import { storeMessages } from '../../store/storeMessages.ts';
@@ -34,7 +34,7 @@ export class ApproverCheck {
   }
 
   /** Returns a request to `pending` and throws a {@link ChangeRejectedError} if its approval is void. */
-  async requireValid(record: ApprovalRequestRecord): Promise<void> {
+  async requireValid(record: AnyRequestRecord): Promise<void> {
     const params = { actor: record.authorizer ?? '', id: record.id };
     if (await this.#withdrawIfVoid(record))
       throw new ChangeRejectedError(403, 'approver_revoked', approvalRequestMessages.approvalVoid(params));
@@ -51,7 +51,7 @@ export class ApproverCheck {
         await this.#withdrawIfVoid(record);
   }
 
-  async #withdrawIfVoid(record: ApprovalRequestRecord): Promise<boolean> {
+  async #withdrawIfVoid(record: AnyRequestRecord): Promise<boolean> {
     const { hasAnyPermission } = this.#options;
     const { authorizer, cluster, approved_at_ms: usedAtMs } = record;
     if (authorizer === null) return false;
@@ -66,7 +66,7 @@ export class ApproverCheck {
    * Whether the provider's last response about the approver was a refusal. An expired sign-in looks like a disabled
    * account, so only the execution checks this, and the approver can sign in again until then.
    */
-  async #isRefusedByProvider({ authorizer }: ApprovalRequestRecord): Promise<boolean> {
+  async #isRefusedByProvider({ authorizer }: AnyRequestRecord): Promise<boolean> {
     const { journal, listPeople } = this.#options;
     const person = (await listPeople()).find(({ actor }) => actor === authorizer);
     if (person === undefined) return false;
@@ -77,7 +77,7 @@ export class ApproverCheck {
     );
   }
 
-  async #withdraw(record: ApprovalRequestRecord, note: string): Promise<void> {
+  async #withdraw(record: AnyRequestRecord, note: string): Promise<void> {
     const { store, journal, clock } = this.#options;
     await withdrawApproval(
       { approvalRequests: store, audit: journal, clock },

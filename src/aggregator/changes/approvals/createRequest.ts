@@ -1,41 +1,33 @@
-import type { Clock } from '../../../base/clock.ts';
-import type { Logger } from '../../../base/logger.ts';
 import { guestLabel } from '../../../contract/guestName.ts';
 import type { RequestAction, RequestTarget } from '../../../contract/intent/approvalRequest.ts';
 import { HttpFailure } from '../../../http/httpFailure.ts';
-import type { AuditAction, AuditJournal } from '../../store/audit/auditJournal.ts';
-import type {
-  ApprovalRequestRecord,
-  ApprovalRequestStore,
-} from '../../store/repositories/approvalRequestRepository.ts';
+import type { ApprovalRequestRecord } from '../../store/repositories/approvalRequestRepository.ts';
 import { ChangeRejectedError } from '../changeRejectedError.ts';
-import { changeServiceMessages } from '../changeServiceMessages.ts';
 import type { IntentCluster } from '../clusterAccess.ts';
 import type { IntentActor } from '../intentActor.ts';
-import { type ReadIntentSettings, requireWrites } from '../intentSettings.ts';
 import { missingPrivilegeFindings } from '../preflight/privilegeFindings.ts';
 import { ClusterProbe } from '../probe/clusterProbe.ts';
 import type { ActionRequest, ApprovalBlocker } from './actions/guardedAction.ts';
 import { actionOf, guardedActions, privilegeRequirementOf } from './actions/guardedActions.ts';
 import { approvalRequestMessages } from './approvalRequestMessages.ts';
 import { actorEntry } from './historyEntries.ts';
-import { sharedKeyRejection } from './keyTrust.ts';
 import { guestUnreadable, type LiveGuests } from './liveGuests.ts';
+import {
+  beginAuditEntry,
+  completeAuditEntry,
+  type NewRequestOptions,
+  pendingFields,
+  requireRequester,
+} from './newRequest.ts';
 import type { PendingTagManager } from './pendingTagManager.ts';
-import { expiryTimeMs } from './requestExpiry.ts';
-import { requirePermission, targetFields } from './requestGuards.ts';
+import { targetFields } from './requestGuards.ts';
 import { requireUnusedVolumes } from './volumeGuard.ts';
 
 /** Checks and stores a new approval request. */
 
-export interface CreateRequestOptions {
-  readonly store: ApprovalRequestStore;
-  readonly journal: AuditJournal;
-  readonly settings: ReadIntentSettings;
+export interface CreateRequestOptions extends NewRequestOptions {
   readonly guests: LiveGuests;
   readonly pendingTags: PendingTagManager;
-  readonly clock: Clock;
-  readonly logger: Logger;
 }
 
 export interface NewApprovalRequest extends ActionRequest {
@@ -55,12 +47,8 @@ export async function checkNewRequest(
   request: Omit<NewApprovalRequest, 'reason' | 'runUuid'>,
 ) {
   const { guests } = options;
-  const settings = await options.settings();
-  requireWrites(settings, cluster);
   const action = guardedActions[request.action ?? 'destroy'];
-  requirePermission(actor, action.permission(request.kind));
-  const keyRejection = sharedKeyRejection(actor, settings);
-  if (keyRejection !== null) throw keyRejection;
+  const settings = await requireRequester(options, cluster, actor, action.permission(request.kind));
   const live = await guests.read(cluster, request);
   if (live === null)
     throw new ChangeRejectedError(
@@ -115,7 +103,7 @@ export async function createRequest(
   actor: IntentActor,
   request: NewApprovalRequest,
 ): Promise<ApprovalRequestRecord> {
-  const { store, clock, journal, logger, pendingTags } = options;
+  const { store, clock, journal, pendingTags } = options;
   const { settings, action, live, target, volumeUse } = await checkNewRequest(
     options,
     cluster,
@@ -138,23 +126,15 @@ export async function createRequest(
       ...(request.runUuid === null ? {} : { run_uuid: request.runUuid }),
     },
   });
-  const nowMs = clock.now();
   const created = await store.create(
     {
       action: action.name,
       target,
-      endpoint_id: cluster.endpointIds[0] ?? null,
-      cluster: cluster.key,
       vmid: request.vmid,
       node: request.node,
       kind: request.kind,
       name: live.snapshot.name,
-      state: 'pending',
-      created_at_ms: nowMs,
-      updated_at_ms: nowMs,
-      expires_at_ms: expiryTimeMs(nowMs, settings),
-      requested_by: actor.actor,
-      key_issuers_json: JSON.stringify(actor.keyIssuers),
+      ...pendingFields(cluster, actor, settings, clock.now()),
       reason: request.reason,
       run_uuid: request.runUuid,
       is_test_copy: request.isTestCopy === true ? 1 : 0,
@@ -182,30 +162,6 @@ export async function createRequest(
       { deletion_request_id: open?.id ?? null },
     );
   }
-  // The request has been created, so the call must succeed even if the audit log entry cannot be completed.
-  await journal
-    .complete(entry, { result: 'succeeded', outcome: { deletion_request_id: created.id } })
-    .catch((error: unknown) =>
-      logger.error('could not record a new approval request in the audit journal', {
-        request: created.id,
-        error,
-      }),
-    );
+  await completeAuditEntry(options, entry, created.id);
   return pendingTags.add(created, cluster, actor);
-}
-
-/** Starts an audit log entry. Throws a 503, which prevents the action, when the log cannot be written. */
-async function beginAuditEntry(
-  { journal, logger }: CreateRequestOptions,
-  action: AuditAction,
-): Promise<string> {
-  try {
-    return await journal.begin(action);
-  } catch (error) {
-    logger.error('could not write the audit journal; nothing was changed', {
-      action: action.action,
-      error,
-    });
-    throw new ChangeRejectedError(503, 'journal_unavailable', changeServiceMessages.auditLogUnavailable());
-  }
 }

@@ -12,6 +12,7 @@ const personalPermissions: readonly Permission[] = [
   'operate_nodes',
   'manage_ha',
   'manage_jobs',
+  'delete_volumes',
   'open_console',
   'admin',
 ];

@@ -1,11 +1,10 @@
 import { randomUUID } from 'node:crypto';
 import type { Clock } from '../../../base/clock.ts';
 import type { Logger } from '../../../base/logger.ts';
-import { guestLabel } from '../../../contract/guestName.ts';
-import type { ConfirmedTarget } from '../../../contract/intent/approvalRequest.ts';
+import type { RequestConfirmation } from '../../../contract/intent/approvalRequest.ts';
 import type { AuditJournal } from '../../store/audit/auditJournal.ts';
 import type {
-  ApprovalRequestRecord,
+  AnyRequestRecord,
   ApprovalRequestStore,
   RequestHistoryEntry,
 } from '../../store/repositories/approvalRequestRepository.ts';
@@ -13,23 +12,21 @@ import { ChangeRejectedError } from '../changeRejectedError.ts';
 import type { IntentCluster } from '../clusterAccess.ts';
 import type { IntentActor, PermissionCheck } from '../intentActor.ts';
 import { type ReadIntentSettings, requireWrites } from '../intentSettings.ts';
-import type { Dispatch } from '../tasks/taskJob.ts';
 import type { TaskRunner } from '../tasks/taskRunner.ts';
-import { taskRunnerMessages } from '../tasks/taskRunnerMessages.ts';
-import { actionOf } from './actions/guardedActions.ts';
+import { notPerformedText, permissionOf } from './actions/guardedActions.ts';
 import { approvalRequestMessages } from './approvalRequestMessages.ts';
 import { canExecute, decidePermission, hasApproval } from './approvalRules.ts';
 import type { ApprovalService, JournalActor } from './approvalService.ts';
 import { withWindowAdvice } from './approvalWindow.ts';
-import { withReplicationJobs } from './approvedState.ts';
 import type { ApproverCheck } from './approverCheck.ts';
-import { checkBeforeExecution, isTemporary } from './finalCheck.ts';
-import type { LiveGuest } from './guestSnapshot.ts';
+import { sendLeaseMs } from './claimedRequest.ts';
+import { isTemporary } from './finalCheck.ts';
+import { guestExecution } from './guestExecution.ts';
 import { actorEntry, systemEntry } from './historyEntries.ts';
-import { readGuestJobs } from './replicaResult.ts';
 import { requireTarget } from './requestGuards.ts';
-import { RequestTakenOverError, RequestTask } from './requestTask.ts';
 import { resetToApproved } from './resetToApproved.ts';
+import type { Send, SubjectExecution } from './subjectExecution.ts';
+import { volumeExecution } from './volumeExecution.ts';
 
 /** Executes approved deletions, rollbacks and restores, and recovers them after a crash. */
 
@@ -48,12 +45,6 @@ export interface RequestExecutorOptions {
   readonly taskRunner: TaskRunner;
 }
 
-/** A request that is about to be sent, and its guest at the final check. */
-interface PreparedExecution {
-  readonly record: ApprovalRequestRecord;
-  readonly live: LiveGuest;
-}
-
 interface Execution extends JournalActor {
   readonly requestedAtMs: number;
   /**
@@ -62,9 +53,6 @@ interface Execution extends JournalActor {
    */
   readonly canRetry: boolean;
 }
-
-/** Lease of a request while its call is being sent. It is longer than the timeout of any call. */
-const sendLeaseMs = 120_000;
 
 /** How long an execution that a stopped aggregator did not send may still be resumed. */
 const resumeWindowMs = 15 * 60_000;
@@ -86,7 +74,7 @@ export class RequestExecutor {
   }
 
   /** Executes a request and returns it once Proxmox has accepted the call. The result is stored in the request later. */
-  async execute(id: number, actor: IntentActor, target: ConfirmedTarget): Promise<ApprovalRequestRecord> {
+  async execute(id: number, actor: IntentActor, target: RequestConfirmation): Promise<AnyRequestRecord> {
     const { clock, journal, requests } = this.#options;
     const record = await requests.find(id);
     const cluster = requests.clusterOf(record);
@@ -114,7 +102,7 @@ export class RequestExecutor {
       );
     }
     await requests.expiry.requireNotExpired(record, approvalRequestMessages.expiredBeforeExecution({ id }));
-    await checkBeforeExecution(record, cluster, requests.guests);
+    await this.#executionOf(record, cluster).check();
 
     const requestedAtMs = clock.now();
     const execution = { ...actor, requestedAtMs, canRetry: false };
@@ -125,7 +113,7 @@ export class RequestExecutor {
    * Resumes an execution that a stopped aggregator did not send, once no temporary blocker remains. Any other blocker
    * ends the execution and leaves the request approved, with the reason.
    */
-  async resumeExecution(record: ApprovalRequestRecord): Promise<void> {
+  async resumeExecution(record: AnyRequestRecord): Promise<void> {
     const { store, clock, requests, settings } = this.#options;
     const { id, executed_by: actor, executed_at_ms: requestedAtMs, error: reason } = record;
     if (actor === null || requestedAtMs === null || this.#sending.has(id)) return;
@@ -151,11 +139,10 @@ export class RequestExecutor {
           code ?? 'not_authorized',
           message ?? approvalRequestMessages.notApproved(),
         );
-      const action = actionOf(record);
       if (
         !(await this.#options.hasAnyPermission(
           actor,
-          [action.permission(record.kind), decidePermission],
+          [permissionOf(record), decidePermission],
           record.cluster,
         ))
       )
@@ -164,11 +151,11 @@ export class RequestExecutor {
           'key_revoked',
           [
             approvalRequestMessages.executorKeyRevoked({ actor }),
-            action.notPerformedText,
+            notPerformedText(record),
             approvalRequestMessages.otherUserCanExecute(),
           ].join(' '),
         );
-      await checkBeforeExecution(record, cluster, requests.guests);
+      await this.#executionOf(record, cluster).check();
     } catch (error) {
       if (!(error instanceof ChangeRejectedError)) throw error;
       return this.#revertToApproved(record, error, true);
@@ -187,11 +174,11 @@ export class RequestExecutor {
 
   /** Claims a request, records the execution and sends the call. */
   async #claimAndSend(
-    record: ApprovalRequestRecord,
+    record: AnyRequestRecord,
     cluster: IntentCluster,
     execution: Execution,
     createHistoryEntry: (auditEntry: string) => RequestHistoryEntry,
-  ): Promise<ApprovalRequestRecord> {
+  ): Promise<AnyRequestRecord> {
     const { store, clock, requests, leaseMs } = this.#options;
     const { id } = record;
     const nowMs = clock.now();
@@ -217,19 +204,21 @@ export class RequestExecutor {
     if (claimed === null) return requests.throwConflict(id);
     this.#sending.add(id);
     try {
-      const prepared = await this.#prepare(claimed, execution, cluster).catch(async (error: unknown) => {
+      const send = await this.#prepare(claimed, execution, cluster).catch(async (error: unknown) => {
         if (error instanceof ChangeRejectedError)
           await this.#revertToApproved(claimed, error, execution.canRetry);
         throw error;
       });
-      return await this.#send(prepared, cluster);
+      const { record: sent, finished } = await send();
+      this.#track(sent, finished);
+      return sent;
     } finally {
       this.#sending.delete(id);
     }
   }
 
   /** Finishes a request whose process died. It never repeats a call that may have been sent. */
-  async recover(abandoned: ApprovalRequestRecord): Promise<void> {
+  async recover(abandoned: AnyRequestRecord): Promise<void> {
     const { store, clock, requests } = this.#options;
     // This process may still be working on a request whose lease it failed to renew.
     if (this.#sending.has(abandoned.id) || this.#running.has(abandoned.id)) return;
@@ -240,15 +229,7 @@ export class RequestExecutor {
     });
     if (record === null) return;
     if (record.destroy_sent_at_ms === null) return this.#recoverUnsent(record);
-    const task = this.#taskOf(record, requests.clusterOf(record));
-    this.#track(
-      record,
-      task.finish(
-        record.upid === null
-          ? task.unconfirmed(taskRunnerMessages.aggregatorStopped())
-          : { state: 'accepted', upid: record.upid, isAdopted: false },
-      ),
-    );
+    this.#track(record, this.#executionOf(record, requests.clusterOf(record)).recover());
     await this.waitUntilSettled(record.id);
   }
 
@@ -269,7 +250,7 @@ export class RequestExecutor {
   }
 
   /** Resets a request to `approved` after its process died before sending, then calls {@link resumeExecution}. */
-  async #recoverUnsent(abandoned: ApprovalRequestRecord): Promise<void> {
+  async #recoverUnsent(abandoned: AnyRequestRecord): Promise<void> {
     const { store, clock, journal } = this.#options;
     const note = approvalRequestMessages.stoppedBeforeSending();
     if (abandoned.audit_entry_id !== null)
@@ -285,7 +266,7 @@ export class RequestExecutor {
 
   /** Resets a request to `approved` when its call was not sent, and stores the reason. */
   async #revertToApproved(
-    expected: ApprovalRequestRecord,
+    expected: AnyRequestRecord,
     rejection: ChangeRejectedError,
     canRetry: boolean,
   ): Promise<void> {
@@ -315,11 +296,7 @@ export class RequestExecutor {
    * Performs the steps between the claim and the call: the audit log entry, the final check, and recording the time
    * of sending.
    */
-  async #prepare(
-    claimed: ApprovalRequestRecord,
-    actor: JournalActor,
-    cluster: IntentCluster,
-  ): Promise<PreparedExecution> {
+  async #prepare(claimed: AnyRequestRecord, actor: JournalActor, cluster: IntentCluster): Promise<Send> {
     const { clock, journal, requests } = this.#options;
     const { id, audit_entry_id: auditEntry } = claimed;
     try {
@@ -338,57 +315,36 @@ export class RequestExecutor {
       throw new ChangeRejectedError(
         503,
         'journal_unavailable',
-        `${approvalRequestMessages.auditLogUnavailable({ id })} ${actionOf(claimed).notPerformedText}`,
+        `${approvalRequestMessages.auditLogUnavailable({ id })} ${notPerformedText(claimed)}`,
       );
     }
-    const jobs = await readGuestJobs(cluster.api, claimed.vmid);
     // The final check comes after the claim, when no other process can work on this request.
-    const live = await checkBeforeExecution(claimed, cluster, requests.guests);
-    requireWrites(await this.#options.settings(), cluster);
-    await this.#options.approvers.requireValid(claimed);
-    const nowMs = clock.now();
-    const sent = await this.#options.store.change(claimed, {
-      destroy_sent_at_ms: nowMs,
-      approved_material: withReplicationJobs(claimed, jobs),
-      was_running: live.status === 'running' ? 1 : 0,
-      lease_expires_at_ms: nowMs + sendLeaseMs,
+    return this.#executionOf(claimed, cluster).prepare(async (record, patch) => {
+      await this.#requireAuthority(record, cluster);
+      const nowMs = clock.now();
+      const sent = await this.#options.store.change(record, {
+        ...patch,
+        destroy_sent_at_ms: nowMs,
+        lease_expires_at_ms: nowMs + sendLeaseMs,
+      });
+      return sent === null ? requests.throwConflict(id) : { ...record, ...sent };
     });
-    return { record: sent ?? (await requests.throwConflict(id)), live };
   }
 
-  async #send({ record, live }: PreparedExecution, cluster: IntentCluster): Promise<ApprovalRequestRecord> {
-    const action = actionOf(record);
-    const task = this.#taskOf(record, cluster);
-    let dispatch: Dispatch;
-    try {
-      dispatch = await task.dispatch(() => action.send(record, live, cluster));
-    } catch (error) {
-      if (error instanceof RequestTakenOverError) return this.#options.requests.find(record.id);
-      throw error;
-    }
-    if (dispatch.state === 'refused') {
-      const reason = dispatch.failure.message;
-      await task.revertToApproved(
-        `${approvalRequestMessages.rejectedByProxmox({ error: reason })} ${action.notPerformedText}`,
-      );
-      throw new ChangeRejectedError(
-        502,
-        'proxmox_error',
-        approvalRequestMessages.executionFailed({
-          action: action.label,
-          guest: guestLabel(record),
-          cluster: record.cluster,
-          error: reason,
-        }),
-      );
-    }
-    const sent = task.record;
-    this.#track(sent, task.finish(dispatch));
-    return sent;
+  /** Throws a `ChangeRejectedError` if writes were turned off, or the approver has lost access. */
+  async #requireAuthority(record: AnyRequestRecord, cluster: IntentCluster): Promise<void> {
+    requireWrites(await this.#options.settings(), cluster);
+    await this.#options.approvers.requireValid(record);
   }
 
-  #taskOf(record: ApprovalRequestRecord, cluster: IntentCluster): RequestTask {
-    return new RequestTask(record, cluster, { ...this.#options, isStopped: () => this.#isDisposed });
+  #executionOf(record: AnyRequestRecord, cluster: IntentCluster): SubjectExecution {
+    const options = { ...this.#options, isStopped: () => this.#isDisposed };
+    return record.kind === 'storage'
+      ? volumeExecution(record, cluster, {
+          ...options,
+          requireAuthority: () => this.#requireAuthority(record, cluster),
+        })
+      : guestExecution(record, cluster, options);
   }
 
   /** Returns a unique lease owner, which distinguishes this attempt from earlier ones in the same process. */
@@ -396,7 +352,7 @@ export class RequestExecutor {
     return `${this.#options.owner}/${randomUUID()}`;
   }
 
-  #track(record: ApprovalRequestRecord, work: Promise<void>): void {
+  #track(record: AnyRequestRecord, work: Promise<void>): void {
     const tracked = work
       .catch((error: unknown) =>
         this.#options.logger.error('could not track an approved request; it will be recovered later', {

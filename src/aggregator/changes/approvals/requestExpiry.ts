@@ -2,9 +2,10 @@ import type { Clock } from '../../../base/clock.ts';
 import { orNull } from '../../../http/orNull.ts';
 import { pveApi } from '../../../pve/api/pveApi.ts';
 import type { AuditJournal } from '../../store/audit/auditJournal.ts';
-import type {
-  ApprovalRequestRecord,
-  ApprovalRequestStore,
+import {
+  type AnyRequestRecord,
+  type ApprovalRequestStore,
+  journalTarget,
 } from '../../store/repositories/approvalRequestRepository.ts';
 import { withdrawApproval } from '../../store/withdrawApproval.ts';
 import { ChangeRejectedError } from '../changeRejectedError.ts';
@@ -12,7 +13,7 @@ import type { IntentCluster } from '../clusterAccess.ts';
 import { readClusterTime } from '../clusterTime.ts';
 import type { IntentSettings } from '../intentSettings.ts';
 import { isVmidFree } from '../probe/vmidAvailability.ts';
-import { actionOf } from './actions/guardedActions.ts';
+import { notPerformedText } from './actions/guardedActions.ts';
 import { approvalRequestMessages } from './approvalRequestMessages.ts';
 import { approvalDeadlineMs } from './approvalWindow.ts';
 import { systemEntry } from './historyEntries.ts';
@@ -50,12 +51,12 @@ export class RequestExpiry {
    * Rejects an expired request with the reason `TTL`. The cluster must confirm the time, so that an aggregator that
    * starts with a wrong clock does not reject valid requests.
    */
-  async expire(record: ApprovalRequestRecord): Promise<void> {
+  async expire(record: AnyRequestRecord): Promise<void> {
     if ((await this.#isExpired(record)) === true) await this.#reject(record, 'TTL');
   }
 
   /** Returns a request to `pending` if its approval has lapsed. Resolves to the request in its current state. */
-  async withdrawIfLapsed(record: ApprovalRequestRecord): Promise<ApprovalRequestRecord> {
+  async withdrawIfLapsed(record: AnyRequestRecord): Promise<AnyRequestRecord> {
     const { store, journal, clock, clusterOf } = this.#options;
     if (
       record.state !== 'approved' ||
@@ -72,7 +73,7 @@ export class RequestExpiry {
   }
 
   /** Rejects those requests of a cluster whose test copies were deleted in Proxmox. */
-  async closeForDeletedCopies(clusterKey: string, records: readonly ApprovalRequestRecord[]): Promise<void> {
+  async closeForDeletedCopies(clusterKey: string, records: readonly AnyRequestRecord[]): Promise<void> {
     const api = this.#options.clusterOf(clusterKey)?.api;
     const resources = api && (await orNull(pveApi.resources.read(api, { type: 'vm' })));
     if (api === undefined || resources == null) return;
@@ -83,7 +84,7 @@ export class RequestExpiry {
   }
 
   /** Rejects an expired request and throws a 409 that starts with `expiredText`. Does nothing for a valid request. */
-  async requireNotExpired(record: ApprovalRequestRecord, expiredText: string): Promise<void> {
+  async requireNotExpired(record: AnyRequestRecord, expiredText: string): Promise<void> {
     if (this.#options.clock.now() < record.expires_at_ms) return;
     const isExpired = await this.#isExpired(record);
     if (isExpired === false) return;
@@ -94,7 +95,7 @@ export class RequestExpiry {
       [
         expiredText,
         ...(isExpired === true ? [approvalRequestMessages.rejectedOnExpiry()] : []),
-        actionOf(record).notPerformedText,
+        notPerformedText(record),
         approvalRequestMessages.createNewRequest(),
       ].join(' '),
     );
@@ -104,21 +105,21 @@ export class RequestExpiry {
    * Returns whether a request has also expired by the cluster's clock; `null` when the cluster does not report its
    * time.
    */
-  async #isExpired(record: ApprovalRequestRecord): Promise<boolean | null> {
+  async #isExpired(record: AnyRequestRecord): Promise<boolean | null> {
     const cluster = this.#options.clusterOf(record.cluster);
     if (cluster === null) return true;
     const timeMs = await readClusterTime(cluster.api);
     return timeMs === null ? null : timeMs >= record.expires_at_ms - clockToleranceMs;
   }
 
-  async #reject(record: ApprovalRequestRecord, reason: string): Promise<void> {
+  async #reject(record: AnyRequestRecord, reason: string): Promise<void> {
     const { store, clock, journal } = this.#options;
     const entry = await journal.begin({
       actor: 'proxbox',
       keyId: null,
       action: 'deletion_request_reject',
       cluster: record.cluster,
-      target: `${record.kind}/${record.vmid}`,
+      target: journalTarget(record),
       details: { deletion_request_id: record.id, reason },
     });
     const nowMs = clock.now();
@@ -128,6 +129,6 @@ export class RequestExpiry {
       systemEntry(reason, entry),
     );
     await journal.complete(entry, { result: rejected === null ? 'skipped' : 'succeeded' });
-    if (rejected !== null) await this.#options.pendingTags.remove(rejected);
+    if (rejected !== null && rejected.kind !== 'storage') await this.#options.pendingTags.remove(rejected);
   }
 }

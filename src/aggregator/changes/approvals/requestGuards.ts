@@ -1,11 +1,16 @@
 import { permissionParams } from '../../../contract/access/permissionMessages.ts';
 import { guestLabel } from '../../../contract/guestName.ts';
-import type { ConfirmedTarget, RequestTarget } from '../../../contract/intent/approvalRequest.ts';
-import type { ApprovalRequestRecord } from '../../store/repositories/approvalRequestRepository.ts';
+import type {
+  ConfirmedTarget,
+  RequestConfirmation,
+  RequestTarget,
+} from '../../../contract/intent/approvalRequest.ts';
+import type { AnyRequestRecord } from '../../store/repositories/approvalRequestRepository.ts';
 import { ChangeRejectedError } from '../changeRejectedError.ts';
 import { changeServiceMessages } from '../changeServiceMessages.ts';
 import type { IntentActor } from '../intentActor.ts';
 import { approvalRequestMessages } from './approvalRequestMessages.ts';
+import { volumeRequestMessages } from './volumes/volumeRequestMessages.ts';
 
 /** Validates the caller's permissions and the confirmed target of an approval request. */
 
@@ -34,31 +39,37 @@ export function targetFields(target: RequestTarget | null): Pick<ConfirmedTarget
 }
 
 /** Throws a 409 when the target that the caller confirmed differs from the target of the request. */
-export function requireTarget(record: ApprovalRequestRecord, target: ConfirmedTarget): void {
-  const { snapshot, backup } = targetFields(record.target);
-  const isSameAction =
-    (target.action ?? 'destroy') === record.action &&
-    target.snapshot === snapshot &&
-    target.backup === backup;
-  if (
-    isSameAction &&
-    target.vmid === record.vmid &&
-    target.node === record.node &&
-    target.kind === record.kind
-  )
-    return;
+export function requireTarget(record: AnyRequestRecord, target: RequestConfirmation): void {
+  const expected: RequestConfirmation =
+    record.kind === 'storage'
+      ? { action: record.action, storage: record.name }
+      : {
+          action: record.action,
+          vmid: record.vmid,
+          node: record.node,
+          kind: record.kind,
+          ...targetFields(record.target),
+        };
+  if (keyOf(expected) === keyOf(target)) return;
   throw new ChangeRejectedError(
     409,
     'target_mismatch',
     approvalRequestMessages.targetMismatch({
       id: record.id,
-      expected: describeTarget({ ...record, snapshot, backup }),
+      expected: describeTarget(expected),
       actual: describeTarget(target),
     }),
   );
 }
 
-function describeTarget({ action = 'destroy', snapshot, backup, kind, vmid, node }: ConfirmedTarget): string {
+function keyOf(target: RequestConfirmation): string {
+  const fields = ['action', 'storage', 'vmid', 'node', 'kind', 'snapshot', 'backup'];
+  return JSON.stringify({ ...target, action: target.action ?? 'destroy' }, fields);
+}
+
+function describeTarget(target: RequestConfirmation): string {
+  if (target.action === 'delete_volumes') return volumeRequestMessages.target(target);
+  const { action = 'destroy', snapshot, backup, kind, vmid, node } = target;
   const guest = { guest: guestLabel({ kind, vmid }), node };
   if (action === 'restore')
     return backup === undefined

@@ -36,16 +36,19 @@ export function approvalNotice(request: PendingApprovalRequest): Notice {
     severity: 'warning',
     cluster: request.cluster,
     subject: name ?? String(vmid),
-    summary: messages[`${request.action}Waiting`]({
-      id,
-      guest,
-    }),
+    summary:
+      request.action === 'delete_volumes'
+        ? messages.volumesWaiting({ id, storage: name ?? '' })
+        : messages[`${request.action}Waiting`]({
+            id,
+            guest,
+          }),
     explanation: joinSentences(
       messages.requestedBy({ actor: request.requested_by, time: formatTimestamp(request.expires_at_ms) }),
       reason === null || reason === '' ? null : messages.requestReason({ reason }),
     ),
     nextStep: messages.approvalNextStep(),
-    guests: [{ vmid, name: name ?? String(vmid), label: guest }],
+    guests: request.kind === 'storage' ? [] : [{ vmid, name: name ?? String(vmid), label: guest }],
     sinceMs: request.created_at_ms,
     acknowledgement: null,
   };
@@ -83,7 +86,10 @@ function describeDecision(
 ): (Partial<Notice> & { readonly summary: string; readonly details: readonly (string | null)[] }) | null {
   const { id, vmid, name, kind, authorizer, reject_reason: reason } = record;
   const guest = guestLabel({ vmid, name, kind: kind === 'lxc' ? 'lxc' : 'qemu' });
-  const request = messages[`${record.action}Request`]({ id, guest });
+  const request =
+    record.action === 'delete_volumes'
+      ? messages.volumesRequest({ id, storage: name ?? '' })
+      : messages[`${record.action}Request`]({ id, guest });
   const execution = { request, actor: record.executed_by ?? stepActor };
   const approval = authorizer === null ? null : messages.approver({ actor: authorizer });
   switch (record.state) {
@@ -120,7 +126,7 @@ function describeDecision(
           execution,
         ),
         details: [approval, record.error],
-        nextStep: messages.failedRequestNextStep(),
+        nextStep: kind === 'storage' ? messages.failedVolumesNextStep() : messages.failedRequestNextStep(),
       };
     default:
       return null;

@@ -3,7 +3,7 @@ import { joinSentences, plainText } from '../../../base/text.ts';
 import { guestLabel } from '../../../contract/guestName.ts';
 import type { Notice } from '../../alarms/notifications/noticeKinds.ts';
 import { notificationTextMessages as messages } from '../../alarms/notifications/notificationTextMessages.ts';
-import type { ApprovalRequestRecord } from '../../store/repositories/approvalRequestRepository.ts';
+import type { AnyRequestRecord } from '../../store/repositories/approvalRequestRepository.ts';
 import type { Store } from '../../store/store.ts';
 import { approvalNotice } from './approvalNotice.ts';
 
@@ -16,7 +16,7 @@ const stopGraceMs = 60_000;
 /** Returns one notice for each run that has ended or paused, and has left these pending requests. */
 export async function cleanupNotices(
   runs: Store['runs'],
-  pending: readonly ApprovalRequestRecord[],
+  pending: readonly AnyRequestRecord[],
 ): Promise<Notice[]> {
   const notices: Notice[] = [];
   for (const [uuid, requests] of groupBy(pending, (request) => request.run_uuid ?? '')) {

@@ -92,7 +92,7 @@ export async function readVolumeUse(
 }
 
 /** Omits the guests that cannot be read. It gives up on a node that does not respond, to avoid one timeout per guest. */
-async function readGuests(probe: ClusterProbe, guests: readonly GuestFacts[]) {
+export async function readGuests(probe: ClusterProbe, guests: readonly GuestFacts[]) {
   const found = new Map<GuestFacts, Awaited<ReturnType<ClusterProbe['volumeReferences']>>>();
   const unreachableNodes = new Set<string>();
   await forEachBounded(guests, maxConcurrentReads, async (guest) => {
@@ -109,7 +109,7 @@ async function readGuests(probe: ClusterProbe, guests: readonly GuestFacts[]) {
 }
 
 /** A storage that is marked as local still reaches other nodes if it is an alias of a shared one. */
-function mayBeShared(name: string, facts: ClusterFacts, storages: readonly StorageRecord[]): boolean {
+export function mayBeShared(name: string, facts: ClusterFacts, storages: readonly StorageRecord[]): boolean {
   const roots = storages.filter((storage) => storage.name === name).flatMap(storageRoots);
   const aliases = storages.filter((storage) => storageRoots(storage).some((root) => roots.includes(root)));
   const rows = facts.storages.filter(
@@ -120,7 +120,8 @@ function mayBeShared(name: string, facts: ClusterFacts, storages: readonly Stora
   );
 }
 
-async function listsAllGuests(probe: ClusterProbe): Promise<boolean> {
+/** Returns whether the token is known to see every guest. */
+export async function listsAllGuests(probe: ClusterProbe): Promise<boolean> {
   const [{ guests, ha, hasMalformedGuests }, privileges] = await Promise.all([
     probe.facts(),
     probe.privileges(),

@@ -17,6 +17,8 @@ import { nodeForStorage, readStorageHistory } from './storageDetail.ts';
 const timeoutMs = 4_000;
 const maxAgeMs = 3_600_000;
 const retryMs = 60_000;
+/** A drop in usage of this share of the size updates the forecast at once. */
+const minCleanupRatio = 0.02;
 const concurrentReads = 2;
 
 interface CachedForecast {
@@ -105,6 +107,7 @@ function sizedStorages(records: FleetRecords | null): ClusterStorage[] {
 
 function isDue(cached: CachedForecast | undefined, storage: ClusterStorage, nowMs: number): boolean {
   if (cached === undefined) return true;
+  if ((cached.storage.usedRatio ?? 0) - (storage.usedRatio ?? 1) >= minCleanupRatio) return true;
   const hasChanged =
     cached.storage.maxBytes !== storage.maxBytes || cached.storage.usedRatio !== storage.usedRatio;
   const ageMs = Math.abs(nowMs - cached.readAtMs);

@@ -15,9 +15,10 @@ const settingActions: ReadonlySet<string | null> = new Set(
   ].map((name) => `operate_${name}`),
 );
 
-/** Returns the values that a journaled action set outside a guest's configuration: its pool, HA, or the write settings. */
+/** Returns the values that a journaled action set outside a guest's configuration: its pool, HA, the write settings, or the volumes of a request. */
 export function actionSettings({ action, details }: AuditEntry): SettingChange[] {
   if (!isJsonObject(details)) return [];
+  if (details.action === 'delete_volumes') return [{ key: 'volumes', after: toText(details.volumes) }];
   if (settingActions.has(action))
     return textEntries(details.options)
       .filter(([key]) => !/digest|^expected/.test(key))

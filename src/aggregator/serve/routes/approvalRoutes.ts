@@ -8,7 +8,8 @@ import { intentRoutes } from '../../../contract/intent/intentRoutes.ts';
 import { pluginRoutes } from '../../../contract/plugin/pluginRoutes.ts';
 import { toWireApprovalRequest } from '../../changes/approvals/approvalRequestView.ts';
 import type { IntentActor } from '../../changes/intentActor.ts';
-import type { ApprovalRequestRecord } from '../../store/repositories/approvalRequestRepository.ts';
+import { listReclaimable } from '../../changes/space/listReclaimable.ts';
+import type { AnyRequestRecord } from '../../store/repositories/approvalRequestRepository.ts';
 import type { RouteRegistrar } from '../routeRegistrar.ts';
 import {
   type ChangeRoutesOptions,
@@ -34,10 +35,10 @@ export interface ApprovalRoutesOptions extends ChangeRoutesOptions {
 /** Registers the routes for approval requests. The services check the permissions for writes. */
 export function registerApprovalRoutes(registrar: RouteRegistrar, options: ApprovalRoutesOptions): void {
   const { intent, actorOf } = options;
-  const { clusterAndActor } = createClusterResolver(options);
-  const findRequest = (id: number, request: FastifyRequest): Promise<ApprovalRequestRecord> =>
+  const { clusterOf, clusterAndActor } = createClusterResolver(options);
+  const findRequest = (id: number, request: FastifyRequest): Promise<AnyRequestRecord> =>
     intent.approvals.find(id, identityOf(request));
-  const toWire = async (record: ApprovalRequestRecord, request: FastifyRequest): Promise<ApprovalRequest> =>
+  const toWire = async (record: AnyRequestRecord, request: FastifyRequest): Promise<ApprovalRequest> =>
     toWireApprovalRequest(record, await intent.store.approvalRequests.history(record.id), {
       actor: actorOf(request, record.cluster),
       settings: await intent.settings(),
@@ -48,10 +49,12 @@ export function registerApprovalRoutes(registrar: RouteRegistrar, options: Appro
     intentRoutes.approvalRequests,
     translateErrors(async ({ query }, request) => {
       const limit = query.limit ?? defaultLimit;
-      const records = await intent.store.approvalRequests.list({
+      const { action = 'destroy' } = query;
+      const { list, listAll } = intent.store.approvalRequests;
+      const records = await (action === 'any' ? list : listAll)({
         limit,
         clusters: identityOf(request).clusters,
-        ...(query.action === 'any' ? {} : { action: query.action ?? 'destroy' }),
+        ...(action === 'any' || action === 'all' ? {} : { action }),
         ...(query.state === undefined ? {} : { states: query.state }),
         ...(query.cluster === undefined ? {} : { cluster: query.cluster }),
         ...(query.vmid === undefined ? {} : { vmid: query.vmid }),
@@ -90,6 +93,20 @@ export function registerApprovalRoutes(registrar: RouteRegistrar, options: Appro
   );
 
   registrar.route(
+    intentRoutes.reclaimableSpace,
+    translateErrors(async ({ params, query }, request) =>
+      listReclaimable(clusterOf(params, request), { ...params, ...query }, intent.clock.now()),
+    ),
+  );
+
+  registrar.route(
+    intentRoutes.createVolumeRequest,
+    translateErrors(async ({ body }, request) =>
+      toWire(await intent.approvals.requestVolumes(...clusterAndActor(body, request), body), request),
+    ),
+  );
+
+  registrar.route(
     intentRoutes.approvalRequest,
     translateErrors(async ({ params }, request) => {
       return toWire(await findRequest(params.id, request), request);
@@ -122,7 +139,7 @@ export function registerApprovalRoutes(registrar: RouteRegistrar, options: Appro
   registrar.route(
     intentRoutes.executeRequest,
     translateErrors(async ({ params, body }, request) => {
-      if (options.pluginDeletions !== undefined && isFromPlugin(request))
+      if (options.pluginDeletions !== undefined && isFromPlugin(request) && body.action !== 'delete_volumes')
         return options.pluginDeletions.execute(params.id, body, actorOf(request, null));
       const { id, cluster } = await findRequest(params.id, request);
       const record = await intent.executor.execute(id, actorOf(request, cluster), body);

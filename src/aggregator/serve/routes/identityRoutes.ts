@@ -2,7 +2,7 @@ import type { FastifyRequest } from 'fastify';
 import { waitWithTimeout } from '../../../base/waitWithTimeout.ts';
 import { expandRoles } from '../../../contract/access/roles.ts';
 import { canAccessCluster } from '../../../contract/clusterLimit.ts';
-import { requestActions } from '../../../contract/intent/approvalRequest.ts';
+import { allRequestActions } from '../../../contract/intent/approvalRequest.ts';
 import { identityRoutes } from '../../../contract/intent/identity.ts';
 import { actorSchema, permissionWarning } from '../../../contract/intent/permissions.ts';
 import type { PluginKeyRow } from '../../../contract/plugin/pluginKeys.ts';
@@ -69,7 +69,7 @@ export function registerIdentityRoutes(registrar: RouteRegistrar, options: Ident
       ...(options.isDemo && { is_demo: true }),
       intent_available: store !== null,
       four_eyes: store !== null,
-      guarded_actions: store === null ? [] : [...requestActions],
+      guarded_actions: store === null ? [] : [...allRequestActions],
       consoles_available: store !== null,
       self_approval_allowed: settings?.intent_apply_authorization_self_approve_allowed ?? null,
       writes_enabled: settings?.netbox_to_proxmox_enabled ?? null,

@@ -235,14 +235,17 @@ export interface IntentRunEventsTable {
 
 export interface ApprovalRequestsTable extends LeaseColumns {
   id: Generated<number>;
-  action: Immutable<RequestAction>;
+  action: Immutable<RequestAction | 'delete_volumes'>;
+  /** The volumes to delete, each with its progress. */
+  volumes_json: string | null;
   /** The parameters of the action, such as the snapshot to roll back to. */
   target_json: Immutable<string | null>;
   cluster: Immutable<string>;
   endpoint_id: number | null;
   vmid: Immutable<number>;
   node: string;
-  kind: Immutable<GuestKind>;
+  /** The subject. A storage has the VMID 0. */
+  kind: Immutable<GuestKind | 'storage'>;
   name: string | null;
   /** Changed only by `UPDATE … WHERE id = ? AND state = ? AND version = ?`. */
   state: Exclude<ApprovalRequestState, 'unknown'>;

@@ -4,9 +4,11 @@ import type { ClusterLimit } from '../../../contract/clusterLimit.ts';
 import {
   type GuestSnapshot,
   guestSnapshotSchema,
+  type RequestAction,
   type RequestTarget,
   requestTargetSchema,
 } from '../../../contract/intent/approvalRequest.ts';
+import { type RequestVolume, requestVolumeSchema } from '../../../contract/intent/reclaimableSpace.ts';
 import type {
   ApprovalRequestRow,
   ApprovalRequestsTable,
@@ -20,19 +22,53 @@ import { isLeaseExpired } from './leaseExpiry.ts';
 
 const openStates = ['pending', 'approved', 'executing'] as const;
 
-/** The fields of a request that are stored as JSON. */
-interface JsonFields {
+interface GuestFields {
+  readonly action: RequestAction;
+  readonly kind: 'qemu' | 'lxc';
   /** The state of the guest when the request was created. */
   readonly snapshot: GuestSnapshot;
   readonly target: RequestTarget | null;
+  readonly volumes?: undefined;
 }
 
-/** A stored request with its JSON columns parsed. */
-export type ApprovalRequestRecord = Omit<ApprovalRequestRow, 'snapshot_json' | 'target_json'> & JsonFields;
+interface StorageFields {
+  readonly action: 'delete_volumes';
+  readonly kind: 'storage';
+  /** The name of the storage. */
+  readonly name: string;
+  readonly snapshot: null;
+  readonly target: null;
+  readonly volumes: readonly RequestVolume[];
+}
+
+type SubjectColumn = 'action' | 'kind' | 'snapshot_json' | 'target_json' | 'volumes_json';
+type CommonFields = Omit<ApprovalRequestRow, SubjectColumn>;
+
+/** A stored request for a guest. */
+export type ApprovalRequestRecord = CommonFields & GuestFields;
+
+/** A stored request to delete volumes of a storage. */
+export type VolumeRequestRecord = CommonFields & StorageFields;
+
+export type AnyRequestRecord = ApprovalRequestRecord | VolumeRequestRecord;
 
 /** A new request. Omitted fields are `null`. */
-export type NewRequestRecord = Omit<Insertable<ApprovalRequestsTable>, 'snapshot_json' | 'target_json'> &
-  JsonFields;
+export type NewRequestRecord<Subject = GuestFields> = Omit<Insertable<ApprovalRequestsTable>, SubjectColumn> &
+  Subject;
+
+/** The record with the same kind of subject, which never changes. */
+type RecordLike<Request> = Request extends { readonly kind: 'storage' }
+  ? VolumeRequestRecord
+  : ApprovalRequestRecord;
+
+/** Returns the subject of a request as the audit journal names it, such as `qemu/105` or `storage/local`. */
+export function journalTarget({
+  kind,
+  vmid,
+  name,
+}: Pick<AnyRequestRecord, 'kind' | 'vmid' | 'name'>): string {
+  return `${kind}/${kind === 'storage' ? name : vmid}`;
+}
 
 /** The fields that can be updated. */
 export type ApprovalRequestPatch = Updateable<ApprovalRequestsTable>;
@@ -58,8 +94,8 @@ export type RequestHistoryEntry = Pick<
 >;
 
 interface ApprovalRequestFilter extends Partial<ClusterLimit> {
-  readonly action?: ApprovalRequestRecord['action'];
-  readonly states?: readonly ApprovalRequestRecord['state'][];
+  readonly action?: AnyRequestRecord['action'];
+  readonly states?: readonly AnyRequestRecord['state'][];
   readonly cluster?: string;
   readonly vmid?: number;
   readonly beforeId?: number;
@@ -77,12 +113,14 @@ export function approvalRequestRepository(db: Kysely<StoreSchema>, scrub: (text:
   const scrubOptional = <Text extends string | null | undefined>(text: Text) =>
     typeof text === 'string' ? scrub(text) : text;
   const select = () => db.selectFrom('deletion_requests').selectAll();
-  const records = async (query: ReturnType<typeof select>): Promise<ApprovalRequestRecord[]> =>
+  const records = async (query: ReturnType<typeof select>): Promise<AnyRequestRecord[]> =>
     (await query.execute()).map(toRecord);
+  const ofGuests = async (query: ReturnType<typeof select>): Promise<ApprovalRequestRecord[]> =>
+    (await records(query.where('kind', '!=', 'storage'))).filter((record) => record.kind !== 'storage');
   const addStep = async (
     tx: Kysely<StoreSchema>,
     { id, state, updated_at_ms }: ApprovalRequestRow,
-    from: ApprovalRequestRecord['state'] | null,
+    from: AnyRequestRecord['state'] | null,
     step: RequestHistoryEntry,
   ): Promise<void> => {
     const steps = tx.selectFrom('deletion_history').where('request_id', '=', id);
@@ -99,7 +137,7 @@ export function approvalRequestRepository(db: Kysely<StoreSchema>, scrub: (text:
       })
       .execute();
   };
-  const list = async (filter: ApprovalRequestFilter): Promise<ApprovalRequestRecord[]> => {
+  const filtered = (filter: ApprovalRequestFilter) => {
     const { action, states, clusters = null, cluster, vmid, beforeId, limit } = filter;
     let query = select().orderBy('id', 'desc').limit(limit);
     if (action !== undefined) query = query.where('action', '=', action);
@@ -108,19 +146,22 @@ export function approvalRequestRepository(db: Kysely<StoreSchema>, scrub: (text:
     if (clusters !== null) query = query.where('cluster', 'in', clusters);
     if (vmid !== undefined) query = query.where('vmid', '=', vmid);
     if (beforeId !== undefined) query = query.where('id', '<', beforeId);
-    return records(query);
+    return query;
   };
+  const list = (filter: ApprovalRequestFilter) => ofGuests(filtered(filter));
   return {
-    /** Creates a request. Returns `null` if the guest already has a pending, approved or executing one. */
-    async create(
-      { snapshot, target, ...fields }: NewRequestRecord,
+    /** Creates a request. Returns `null` if its subject already has a pending, approved or executing one. */
+    async create<Request extends NewRequestRecord<GuestFields | StorageFields>>(
+      request: Request,
       step: RequestHistoryEntry,
-    ): Promise<ApprovalRequestRecord | null> {
+    ): Promise<RecordLike<Request> | null> {
+      const { snapshot, target, volumes, ...fields }: NewRequestRecord<GuestFields | StorageFields> = request;
       const target_json = target === null ? null : JSON.stringify(target);
       const columns = {
         ...fields,
         reason: scrubOptional(fields.reason),
         snapshot_json: JSON.stringify(snapshot),
+        volumes_json: volumes === undefined ? null : JSON.stringify(volumes),
       };
       return db.transaction().execute(async (tx) => {
         const row = await tx
@@ -132,11 +173,11 @@ export function approvalRequestRepository(db: Kysely<StoreSchema>, scrub: (text:
           .executeTakeFirst();
         if (row === undefined) return null;
         await addStep(tx, row, null, step);
-        return toRecord(row);
+        return toRecord(row) as RecordLike<Request>;
       });
     },
 
-    find: async (id: number): Promise<ApprovalRequestRecord | null> =>
+    find: async (id: number): Promise<AnyRequestRecord | null> =>
       (await records(select().where('id', '=', id)))[0] ?? null,
 
     /** Returns the pending, approved or executing request of a guest. */
@@ -145,15 +186,16 @@ export function approvalRequestRepository(db: Kysely<StoreSchema>, scrub: (text:
 
     /** Returns the pending and approved requests for test copies. */
     listOpenTestCopies: (): Promise<ApprovalRequestRecord[]> =>
-      records(select().where('state', 'in', ['pending', 'approved']).where('is_test_copy', '=', 1)),
+      ofGuests(select().where('state', 'in', ['pending', 'approved']).where('is_test_copy', '=', 1)),
 
-    /** Returns requests newest first. */
+    /** Returns the requests for guests, newest first. */
     list,
 
+    /** Like `list`, including the requests for storages. */
+    listAll: (filter: ApprovalRequestFilter) => records(filtered(filter)),
+
     /** Returns the requests that have entered their current state since a time, each with the step that did that. */
-    async listChangedSince(
-      sinceMs: number,
-    ): Promise<(readonly [ApprovalRequestRecord, RequestHistoryRow])[]> {
+    async listChangedSince(sinceMs: number): Promise<(readonly [AnyRequestRecord, RequestHistoryRow])[]> {
       const changed = await records(
         select().where('updated_at_ms', '>=', sinceMs).orderBy('id', 'desc').limit(500),
       );
@@ -191,11 +233,11 @@ export function approvalRequestRepository(db: Kysely<StoreSchema>, scrub: (text:
      * Updates a request if its version is unchanged, and adds the step to its history if one is given. Returns `null`
      * and writes nothing after a concurrent update.
      */
-    async change(
-      expected: Pick<ApprovalRequestRecord, 'id' | 'version' | 'state'>,
+    async change<Request extends Pick<AnyRequestRecord, 'id' | 'version' | 'state'>>(
+      expected: Request,
       patch: ApprovalRequestPatch,
       step: RequestHistoryEntry | null = null,
-    ): Promise<ApprovalRequestRecord | null> {
+    ): Promise<RecordLike<Request> | null> {
       return db.transaction().execute(async (tx) => {
         const row = await tx
           .updateTable('deletion_requests')
@@ -206,12 +248,12 @@ export function approvalRequestRepository(db: Kysely<StoreSchema>, scrub: (text:
           .executeTakeFirst();
         if (row === undefined) return null;
         if (step !== null) await addStep(tx, row, expected.state, step);
-        return toRecord(row);
+        return toRecord(row) as RecordLike<Request>;
       });
     },
 
     /** Returns the pending, approved and executing requests, oldest first. */
-    listOpen: (): Promise<ApprovalRequestRecord[]> =>
+    listOpen: (): Promise<AnyRequestRecord[]> =>
       records(select().where('state', 'in', openStates).orderBy('id')),
 
     /**
@@ -238,26 +280,44 @@ export function approvalRequestRepository(db: Kysely<StoreSchema>, scrub: (text:
     },
 
     /** Returns the pending and approved requests that have expired. */
-    expired: (nowMs: number): Promise<ApprovalRequestRecord[]> =>
+    expired: (nowMs: number): Promise<AnyRequestRecord[]> =>
       records(select().where('state', 'in', ['pending', 'approved']).where('expires_at_ms', '<=', nowMs)),
 
     /** Returns the rejected and failed requests whose guest may still have the pending-deletion tag. */
     listTagged: (): Promise<ApprovalRequestRecord[]> =>
-      records(select().where('state', 'in', ['rejected', 'failed']).where('tagged', 'is distinct from', 0)),
+      ofGuests(select().where('state', 'in', ['rejected', 'failed']).where('tagged', 'is distinct from', 0)),
 
     /** Returns the approved requests whose execution started but had not reached Proxmox when an aggregator stopped. */
-    listUnsent: (): Promise<ApprovalRequestRecord[]> =>
+    listUnsent: (): Promise<AnyRequestRecord[]> =>
       records(select().where('state', '=', 'approved').where('executed_at_ms', 'is not', null)),
 
     /** Returns the executing requests whose lease has expired. */
-    abandoned: (nowMs: number): Promise<ApprovalRequestRecord[]> =>
+    abandoned: (nowMs: number): Promise<AnyRequestRecord[]> =>
       records(select().where('state', '=', 'executing').where(isLeaseExpired(nowMs))),
   };
 }
 
-function toRecord({ snapshot_json, target_json, ...row }: ApprovalRequestRow): ApprovalRequestRecord {
+function toRecord({
+  snapshot_json,
+  target_json,
+  volumes_json,
+  ...row
+}: ApprovalRequestRow): AnyRequestRecord {
+  const { action, kind } = row;
+  if (action === 'delete_volumes' || kind === 'storage')
+    return {
+      ...row,
+      action: 'delete_volumes',
+      kind: 'storage',
+      name: row.name ?? '',
+      snapshot: null,
+      target: null,
+      volumes: requestVolumeSchema.array().safeParse(parseJson(volumes_json)).data ?? [],
+    };
   return {
     ...row,
+    action,
+    kind,
     snapshot: guestSnapshotSchema.safeParse(parseJson(snapshot_json)).data ?? placeholderSnapshot(row),
     target: requestTargetSchema.safeParse(parseJson(target_json)).data ?? null,
   };
@@ -273,7 +333,7 @@ function placeholderSnapshot({
   node,
   name,
   created_at_ms,
-}: Omit<ApprovalRequestRecord, keyof JsonFields>) {
+}: CommonFields & Pick<ApprovalRequestRow, 'kind'>) {
   const message = storeMessages.unreadableGuestRecord();
   const id = `${kind === 'lxc' ? 'ct' : 'vm'}:${vmid}`;
   const ha = [{ subject: 'resource', id, effect: 'unknown', message }];

@@ -43,6 +43,7 @@ import { testedBackups } from './migrations/036TestedBackups.ts';
 import { testCopyRequests } from './migrations/037TestCopyRequests.ts';
 import { stepDependencies } from './migrations/038StepDependencies.ts';
 import { guestBackups } from './migrations/039GuestBackups.ts';
+import { volumeRequests } from './migrations/040VolumeRequests.ts';
 
 /** The schema migrations, applied in name order. Never edit a released migration. Add a new one instead. */
 function createMigrations(dialect: Dialect): Record<string, Migration> {
@@ -86,6 +87,7 @@ function createMigrations(dialect: Dialect): Record<string, Migration> {
     '037TestCopyRequests': { up: testCopyRequests },
     '038StepDependencies': { up: stepDependencies },
     '039GuestBackups': { up: guestBackups },
+    '040VolumeRequests': { up: volumeRequests },
   };
 }
 

@@ -105,7 +105,9 @@ export const storageKinds = {
     description:
       'A storage or its ZFS pool is above a threshold. The storages of a full pool share one alarm.',
     severities: ['warning', 'critical'],
-    remedy: remedy.step('Delete data, move disks to another storage, or extend the storage.'),
+    remedy: remedy.operation(
+      'Delete unused volumes and old snapshots. Otherwise move disks, or extend the storage.',
+    ),
     area: 'storage',
     order: 170,
     outageRole: 'independent',

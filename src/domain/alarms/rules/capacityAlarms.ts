@@ -16,7 +16,12 @@ import { isOnSystemDisk, systemDiskLevel } from '../../model/systemDisk.ts';
 import { isNodeOffline } from '../../states/nodeStates.ts';
 import type { StateLabel } from '../../states/states.ts';
 import { nameText, storageLabel } from '../../text/labels.ts';
-import { commandButtons, drainButton, operationButton } from '../../text/operationButtons.ts';
+import {
+  commandButtons,
+  drainButton,
+  freeSpaceButton,
+  operationButton,
+} from '../../text/operationButtons.ts';
 import { type Alarm, type AlarmDetails, type AlarmGuest, clusterAlarm, fieldsFromState } from '../alarm.ts';
 import type { AlarmContext } from '../alarmContext.ts';
 import { alarmMessages } from '../alarmMessages.ts';
@@ -111,6 +116,7 @@ function storageAlarm(
       )),
     guests,
     actions: [
+      ...(isFull ? [freeSpaceButton(id)] : []),
       ...(movable.length > 0
         ? [{ ...operationButton('move_disk', idsOf(movable)), label: alarmMessages.moveDisk() }]
         : []),
@@ -122,6 +128,9 @@ function storageAlarm(
             alarmMessages.findUsage(),
           )
         : []),
+      ...others.map(({ name }) =>
+        freeSpaceButton(input.source.storageId(input.entry.id, name, storage.node), nameText(name)),
+      ),
     ],
   });
 }

@@ -1,7 +1,7 @@
 import { deepEqual } from '../../../base/deepEqual.ts';
+import type { IntentClient } from '../../../client/intentClient.ts';
 import type {
   ApprovalRequest,
-  ApprovalRequestInput,
   RequestPreview,
   RequestSubject,
 } from '../../../contract/intent/approvalRequest.ts';
@@ -27,7 +27,7 @@ import { startExecution, trackExecution } from './requestExecution.ts';
 export async function confirmAndExecute(
   context: FlowContext,
   access: ClusterAccess,
-  input: ApprovalRequestInput,
+  create: (intent: IntentClient) => Promise<ApprovalRequest>,
   preview: RequestPreview,
 ): Promise<boolean> {
   const { model, clock, host } = context;
@@ -45,7 +45,7 @@ export async function confirmAndExecute(
   )
     return false;
 
-  const created = await callServer(active, (intent) => intent.requestApproval(input));
+  const created = await callServer(active, create);
   const request = withClusterDisplayName(model, active.id, created);
   const chosen = { request, reference: { connectionId: active.id, requestId: request.id } };
   try {
@@ -62,8 +62,13 @@ export async function confirmAndExecute(
 }
 
 /** The server compares the guest with the request, so the request must record the guest that the user saw. */
-function confirmedFacts({ metadata_snapshot: guest, snapshot, backup }: RequestSubject): unknown {
-  return { guest: { ...guest, taken_at: null }, snapshot, backup: backup?.fingerprint ?? null };
+function confirmedFacts({ metadata_snapshot: guest, snapshot, backup, volumes }: RequestSubject): unknown {
+  return {
+    guest: { ...guest, taken_at: null },
+    snapshot,
+    backup: backup?.fingerprint ?? null,
+    volumes: volumes?.map(({ fingerprint }) => fingerprint),
+  };
 }
 
 async function shutDown(

@@ -1,5 +1,5 @@
 import { type Disposable, DisposableStore } from '../../../base/lifecycle.ts';
-import type { ApprovalRequest, ConfirmedTarget } from '../../../contract/intent/approvalRequest.ts';
+import type { ApprovalRequest, RequestConfirmation } from '../../../contract/intent/approvalRequest.ts';
 import type { RequestReference } from '../../approvals/approvalRequestRows.ts';
 import { requestResultText } from '../../changes/approvalRequestStates.ts';
 import { actionMessagesOf } from '../../changes/requestActions.ts';
@@ -45,6 +45,8 @@ export async function trackExecution(
     },
   );
   execution.dispose();
+  // The page of the storage lists its volumes again.
+  if (request.volumes !== undefined) context.runFinished.fire();
   // The result is still unknown. The view and the page continue to show the request.
   if (watchResult === 'stopped') return;
   const finalRequest = context.poller.request(reference.connectionId, reference.requestId);
@@ -110,7 +112,16 @@ export function watchExecution(
 }
 
 /** Returns the target that the user saw and confirmed, so that the aggregator can detect a mismatch. */
-export function targetOf({ vmid, node, kind, action, snapshot, backup }: ApprovalRequest): ConfirmedTarget {
+export function targetOf({
+  vmid,
+  node,
+  kind,
+  action,
+  snapshot,
+  backup,
+  name,
+}: ApprovalRequest): RequestConfirmation {
+  if (action === 'delete_volumes') return { action, storage: name ?? '' };
   if (node === null || kind === 'unknown' || action === 'unknown')
     throw new UserFacingError(approvalCommandMessages.targetUnknown());
   // Older aggregators support only deletions and reject unknown fields.

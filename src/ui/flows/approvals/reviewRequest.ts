@@ -42,6 +42,7 @@ export async function compareRequest(context: FlowContext, argument: unknown): P
   const [request, comparison] = await callAggregator(context, reference, (intent) =>
     Promise.all([intent.approvalRequest(requestId), intent.compareRequest(requestId)]),
   );
+  if (request.volumes !== undefined) return openRequest(context, reference);
   const texts = comparisonTexts(request, comparison);
   const side = (name: 'requested' | 'current'): TextSource => ({
     kind: 'text',

@@ -1,4 +1,5 @@
 import { isUnsupportedRoute } from '../../../client/apiCaller.ts';
+import type { IntentClient } from '../../../client/intentClient.ts';
 import { hasPermission } from '../../../contract/access/grants.ts';
 import type {
   ApprovalRequest,
@@ -19,17 +20,38 @@ import { confirmAndExecute } from './confirmAndExecute.ts';
 
 const maxReasonLength = 255;
 
-/**
- * Starts a deletion, rollback or overwrite. A user who may approve their own requests confirms and executes it at once.
- * For other users, it creates a request and opens its page. Resolves to `false` if the user cancels.
- *
- * @param title the title of the prompt for a reason.
- */
-export async function submitRequest(
+/** A request that has not been created yet. */
+interface RequestDraft {
+  hasSameSubject(other: ApprovalRequest): boolean;
+  preview(): Promise<RequestPreview | null>;
+  create(intent: IntentClient, reason?: string): Promise<ApprovalRequest>;
+}
+
+/** Starts an action on a guest; see {@link submitDraft}. */
+export function submitRequest(
   context: FlowContext,
   access: ClusterAccess,
   input: ApprovalRequestInput,
   title: string,
+): Promise<boolean> {
+  return submitDraft(context, access, title, {
+    hasSameSubject: ({ vmid }) => vmid === input.vmid,
+    preview: () => readPreview(context, access.active, input),
+    create: (intent, reason = input.reason) => intent.requestApproval({ ...input, reason }),
+  });
+}
+
+/**
+ * Starts an action that needs approval. A user who may approve their own requests confirms and executes it at once.
+ * For other users, it creates a request and opens its page. Resolves to `false` if the user cancels.
+ *
+ * @param title the title of the prompt for a reason.
+ */
+export async function submitDraft(
+  context: FlowContext,
+  access: ClusterAccess,
+  title: string,
+  draft: RequestDraft,
 ): Promise<boolean> {
   const { active, cluster } = access;
   const [me] = await Promise.all([callServer(active, (intent) => intent.me()), context.poller.refresh()]);
@@ -38,7 +60,7 @@ export async function submitRequest(
     ?.requests.find(
       (request) =>
         request.cluster === cluster &&
-        request.vmid === input.vmid &&
+        draft.hasSameSubject(request) &&
         (isOpen(request) || request.state === 'executing'),
     );
   if (open !== undefined) {
@@ -49,8 +71,8 @@ export async function submitRequest(
   const canSelfApprove =
     me.self_approval_allowed === true && hasPermission(me, 'authorize_deletion_request', cluster);
   if (isDirect && !canSelfApprove && !(await offerSelfApproval(context, active))) return false;
-  const preview = isDirect || canSelfApprove ? await readPreview(context, active, input) : null;
-  if (preview !== null) return confirmAndExecute(context, access, input, preview);
+  const preview = isDirect || canSelfApprove ? await draft.preview() : null;
+  if (preview !== null) return confirmAndExecute(context, access, draft.create, preview);
 
   const text = await context.host.input({
     title,
@@ -60,7 +82,7 @@ export async function submitRequest(
   });
   if (text === undefined) return false;
   const reason = text.trim() || undefined;
-  const request = await callServer(active, (intent) => intent.requestApproval({ ...input, reason }));
+  const request = await callServer(active, (intent) => draft.create(intent, reason));
   // The page takes its title from the polled request.
   await context.poller.refresh();
   await showRequest(context, active, request, messages.requested);

@@ -1,5 +1,6 @@
 import type { storageKinds } from '../../../../src/domain/alarms/kinds/storageKinds.ts';
 import type { DiskFaults } from '../../../../src/simulator/world/model.ts';
+import { putDisk } from '../../putGuest.ts';
 import { attentionProbe } from '../probes.ts';
 import { reasons } from '../reasons.ts';
 import type { Scenario, ScenariosOf, Step } from '../scenario.ts';
@@ -23,6 +24,14 @@ const setDisabled =
   (name: string, isDisabled: boolean): Step =>
   (site) => {
     site.storage(name).configuration.disable = Number(isDisabled);
+  };
+
+/** Gives VM 102 a detached disk that occupies half of a storage. */
+const detachLargeDisk =
+  (name: string): Step =>
+  (site) => {
+    putDisk(site.actualState, 102, name, { key: 'unused0', nowMs: site.clock.now() }).allocatedBytes =
+      site.storage(name).totalBytes / 2;
   };
 
 const nodeFailure = { 'its node fails': powerOff(2) };
@@ -106,6 +115,7 @@ export const storageScenarios: ScenariosOf<typeof storageKinds> & { readonly sto
     site: { storage: 'local-lvm' },
     harmless: fill('local-lvm', 0.8),
     fault: fill('local-lvm', 0.92),
+    remedy: { fault: [detachLargeDisk('local-lvm'), fill('local-lvm', 0.92)] },
     evidence: ['resources'],
     move: reasons.storageName,
     worse: {
@@ -159,6 +169,7 @@ export const storageScenarios: ScenariosOf<typeof storageKinds> & { readonly sto
     prepare: fill('ceph-vm', 0.3),
     harmless: fill('ceph-vm', 0.6),
     fault: fill('ceph-vm', 0.8),
+    remedy: { fault: [detachLargeDisk('ceph-vm'), fill('ceph-vm', 0.8)] },
     evidence: ['storageLoad'],
     move: reasons.storageName,
     worse: { 'it fills up': fill('ceph-vm', 1), 'it goes offline': setReachable('ceph-vm', false) },

@@ -223,7 +223,7 @@ describe('an apply run', () => {
       [request?.state, request?.requested_by, request?.reason, request?.run_uuid, request?.tagged],
       ['pending', 'mira', 'decommissioned', 'run-1', 1],
     );
-    assert.equal(request?.snapshot.config.scsi0, 'local-lvm:vm-105-disk-0,size=32G');
+    assert.equal(request?.snapshot?.config.scsi0, 'local-lvm:vm-105-disk-0,size=32G');
   });
 
   it('continues with the other changes after one fails', async () => {

@@ -79,7 +79,7 @@ export class ApprovalHarness {
 
   async record(id = 1) {
     const record = await this.store.approvalRequests.find(id);
-    assert.ok(record);
+    assert.ok(record && record.kind !== 'storage');
     return record;
   }
 }

@@ -37,10 +37,11 @@ const forwardingFiles = [
 ];
 
 describe('the ability to destroy a guest', () => {
-  it('is limited to two modules, plus one that deletes snapshots and stops tasks', () => {
+  it('is limited to two modules, plus one for volumes and one that deletes snapshots and stops tasks', () => {
     assert.deepEqual(
       filesWith(destroySymbol).filter((file) => !forwardingFiles.includes(file)),
       [
+        'aggregator/changes/irreversible/deleteVolume.ts',
         'aggregator/changes/irreversible/destroyLxc.ts',
         'aggregator/changes/irreversible/destroyQemu.ts',
         'aggregator/changes/operations/sendDelete.ts',
@@ -166,17 +167,23 @@ describe('the ability to destroy a guest', () => {
   });
 
   it('is reached only from the executor of approved requests', () => {
-    assert.deepEqual(filesWith(/\bdestroy(Qemu|Lxc)\b|\bsend(Rollback|Overwrite)\b/), [
-      'aggregator/changes/approvals/actions/destroyGuest.ts',
-      'aggregator/changes/approvals/actions/overwriteGuest.ts',
-      'aggregator/changes/approvals/actions/rollBackGuest.ts',
-      'aggregator/changes/irreversible/destroyLxc.ts',
-      'aggregator/changes/irreversible/destroyQemu.ts',
-      'aggregator/changes/irreversible/sendOverwrite.ts',
-      'aggregator/changes/irreversible/sendRollback.ts',
-    ]);
+    assert.deepEqual(
+      filesWith(/\bdestroy(Qemu|Lxc)\b|\bsend(Rollback|Overwrite)\b|\bdelete(Volume|DetachedDisk)\(/),
+      [
+        'aggregator/changes/approvals/actions/destroyGuest.ts',
+        'aggregator/changes/approvals/actions/overwriteGuest.ts',
+        'aggregator/changes/approvals/actions/rollBackGuest.ts',
+        'aggregator/changes/approvals/volumeExecution.ts',
+        'aggregator/changes/irreversible/deleteVolume.ts',
+        'aggregator/changes/irreversible/destroyLxc.ts',
+        'aggregator/changes/irreversible/destroyQemu.ts',
+        'aggregator/changes/irreversible/sendOverwrite.ts',
+        'aggregator/changes/irreversible/sendRollback.ts',
+      ],
+    );
     assert.deepEqual(filesWith(/(?<!readonly )\bdeleteClient\b(?!:)/), [
       'aggregator/changes/approvals/actions/destroyGuest.ts',
+      'aggregator/changes/irreversible/deleteVolume.ts',
       'aggregator/changes/irreversible/destroyLxc.ts',
       'aggregator/changes/irreversible/destroyQemu.ts',
       'aggregator/changes/operations/sendDelete.ts',
@@ -190,20 +197,24 @@ describe('the ability to destroy a guest', () => {
         'aggregator/changes/approvals/actions/rollBackGuest.ts',
       ],
     );
+    assert.deepEqual(filesWith(/(?<!function )\b(guest|volume)Execution\(/), [
+      'aggregator/changes/approvals/requestExecutor.ts',
+    ]);
     assert.deepEqual(
       filesWith(/\.\s*send\s*\(/, (file) => file.startsWith('aggregator/changes/')),
       // The relay sends the frames of a WebSocket.
-      ['aggregator/changes/approvals/requestExecutor.ts', 'aggregator/changes/consoleProxy/consoleRelay.ts'],
+      ['aggregator/changes/approvals/guestExecution.ts', 'aggregator/changes/consoleProxy/consoleRelay.ts'],
     );
   });
 
-  it('is not available through writes, which only four modules send', () => {
+  it('is not available through writes, which only five modules send', () => {
     assert.deepEqual(
       filesWith(/(?<!\b(?:raw|process\.stdout|process\.stderr))\.\s*write\s*\(|['"`]write['"`]/, (file) =>
         /^aggregator\/(?!cli\.ts|serve\/stream\/)/.test(file),
       ),
       [
         'aggregator/changes/guest/sendChange.ts',
+        'aggregator/changes/irreversible/deleteVolume.ts',
         'aggregator/changes/irreversible/sendOverwrite.ts',
         'aggregator/changes/irreversible/sendRollback.ts',
         'aggregator/changes/operations/sendOperationCall.ts',

@@ -1,0 +1,88 @@
+import type { Clock } from '../../../base/clock.ts';
+import type { Logger } from '../../../base/logger.ts';
+import type { AuditAction, AuditJournal } from '../../store/audit/auditJournal.ts';
+import type { ApprovalRequestStore } from '../../store/repositories/approvalRequestRepository.ts';
+import { ChangeRejectedError } from '../changeRejectedError.ts';
+import { changeServiceMessages } from '../changeServiceMessages.ts';
+import type { IntentCluster } from '../clusterAccess.ts';
+import type { IntentActor } from '../intentActor.ts';
+import { type IntentSettings, type ReadIntentSettings, requireWrites } from '../intentSettings.ts';
+import { sharedKeyRejection } from './keyTrust.ts';
+import { expiryTimeMs } from './requestExpiry.ts';
+import { requirePermission } from './requestGuards.ts';
+
+/** The steps that every new request takes, whatever its subject. */
+
+export interface NewRequestOptions {
+  readonly store: ApprovalRequestStore;
+  readonly journal: AuditJournal;
+  readonly settings: ReadIntentSettings;
+  readonly clock: Clock;
+  readonly logger: Logger;
+}
+
+/** Returns the current settings. Throws a `ChangeRejectedError` unless the actor may create a request now. */
+export async function requireRequester(
+  options: Pick<NewRequestOptions, 'settings'>,
+  cluster: IntentCluster,
+  actor: IntentActor,
+  permission: string,
+): Promise<IntentSettings> {
+  const settings = await options.settings();
+  requireWrites(settings, cluster);
+  requirePermission(actor, permission);
+  const keyRejection = sharedKeyRejection(actor, settings);
+  if (keyRejection !== null) throw keyRejection;
+  return settings;
+}
+
+/** Returns the fields of a new request that do not depend on its subject. */
+export function pendingFields(
+  cluster: IntentCluster,
+  actor: IntentActor,
+  settings: IntentSettings,
+  nowMs: number,
+) {
+  return {
+    endpoint_id: cluster.endpointIds[0] ?? null,
+    cluster: cluster.key,
+    state: 'pending',
+    created_at_ms: nowMs,
+    updated_at_ms: nowMs,
+    expires_at_ms: expiryTimeMs(nowMs, settings),
+    requested_by: actor.actor,
+    key_issuers_json: JSON.stringify(actor.keyIssuers),
+  } as const;
+}
+
+/** Starts an audit log entry. Throws a 503, which prevents the action, when the log cannot be written. */
+export async function beginAuditEntry(
+  { journal, logger }: NewRequestOptions,
+  action: AuditAction,
+): Promise<string> {
+  try {
+    return await journal.begin(action);
+  } catch (error) {
+    logger.error('could not write the audit journal; nothing was changed', {
+      action: action.action,
+      error,
+    });
+    throw new ChangeRejectedError(503, 'journal_unavailable', changeServiceMessages.auditLogUnavailable());
+  }
+}
+
+/** Completes the entry of a stored request. It never rejects, because the request exists either way. */
+export async function completeAuditEntry(
+  { journal, logger }: NewRequestOptions,
+  entry: string,
+  id: number,
+): Promise<void> {
+  await journal
+    .complete(entry, { result: 'succeeded', outcome: { deletion_request_id: id } })
+    .catch((error: unknown) =>
+      logger.error('could not record a new approval request in the audit journal', {
+        request: id,
+        error,
+      }),
+    );
+}

@@ -1,0 +1,190 @@
+import { formatBytes } from '../../../base/format.ts';
+import { redactText } from '../../../base/redact.ts';
+import { joinSentences } from '../../../base/text.ts';
+import type { RequestVolume } from '../../../contract/intent/reclaimableSpace.ts';
+import { orNull } from '../../../http/orNull.ts';
+import { pveApi } from '../../../pve/api/pveApi.ts';
+import type {
+  ApprovalRequestPatch,
+  VolumeRequestRecord,
+} from '../../store/repositories/approvalRequestRepository.ts';
+import { ChangeRejectedError } from '../changeRejectedError.ts';
+import { deriveOutcome } from '../changeResult.ts';
+import type { IntentCluster } from '../clusterAccess.ts';
+import { deleteDetachedDisk, deleteVolume } from '../irreversible/deleteVolume.ts';
+import { scanStorage } from '../space/storageScan.ts';
+import type { Dispatch } from '../tasks/taskJob.ts';
+import { taskRunnerMessages } from '../tasks/taskRunnerMessages.ts';
+import type { ActionResult } from './actions/guardedAction.ts';
+import { approvalRequestMessages } from './approvalRequestMessages.ts';
+import { ClaimedRequest, type RequestTaskOptions, sendLeaseMs } from './claimedRequest.ts';
+import type { SubjectExecution } from './subjectExecution.ts';
+import { checkVolume, requireDeletableVolume } from './volumes/checkVolumes.ts';
+import { deletionJob, type VolumeResult } from './volumes/deletionJob.ts';
+import { volumeRequestMessages as messages } from './volumes/volumeRequestMessages.ts';
+
+interface Options extends RequestTaskOptions {
+  /** Throws a `ChangeRejectedError` if writes were turned off, or the approver has lost access. */
+  readonly requireAuthority: () => Promise<void>;
+}
+
+/** Returns the execution of a request to delete volumes, which is one check and one call for each. */
+export function volumeExecution(
+  record: VolumeRequestRecord,
+  cluster: IntentCluster,
+  options: Options,
+): SubjectExecution {
+  return {
+    async check() {
+      // Restoring the store from a backup removes the approved state.
+      if (record.approved_material === null)
+        throw new ChangeRejectedError(409, 'not_authorized', approvalRequestMessages.notApproved());
+      await requireDeletableVolume(record, cluster, options.clock.now());
+    },
+    async prepare(markSent) {
+      const volumes = record.volumes.map((volume) => ({ ...volume, state: 'requested', message: null }));
+      const sent = await markSent(record, { volumes_json: JSON.stringify(volumes) });
+      return async () => ({ record: sent, finished: new VolumeDeletion(sent, cluster, options).run() });
+    },
+    recover: () => new VolumeDeletion(record, cluster, options).recover(),
+  };
+}
+
+class VolumeDeletion extends ClaimedRequest<VolumeRequestRecord> {
+  readonly #options: Options;
+
+  constructor(record: VolumeRequestRecord, cluster: IntentCluster, options: Options) {
+    super(record, cluster, options);
+    this.#options = options;
+  }
+
+  /** Deletes the volumes in order. One that must be kept does not stop the others. */
+  run(): Promise<void> {
+    return this.conclude(async () => {
+      const before = await this.#readUsedBytes();
+      await this.#keepRemaining(await this.#deleteAll());
+      const after = await this.#readUsedBytes();
+      return summarize(this.record.volumes, before === null || after === null ? null : before - after);
+    });
+  }
+
+  /** Follows the call that may have been sent, and keeps the volumes after it. */
+  recover(): Promise<void> {
+    return this.conclude(async () => {
+      const { volumes, upid, destroy_sent_at_ms: sentMs } = this.record;
+      const volume = volumes.find(({ state }) => state === 'deleting');
+      if (volume !== undefined) {
+        const dispatch: Dispatch =
+          upid === null
+            ? {
+                state: 'lost',
+                reason: taskRunnerMessages.aggregatorStopped(),
+                sent: { sentMs: sentMs ?? 0, earlierTasks: null },
+              }
+            : { state: 'accepted', upid, isAdopted: false };
+        const job = deletionJob(this.context.cluster.api, this.record, volume);
+        await this.#save([volume], await this.#options.taskRunner.finish(job, dispatch, this.context));
+      }
+      await this.#keepRemaining(messages.interrupted());
+      return summarize(this.record.volumes, null);
+    });
+  }
+
+  /** Returns why it stopped early, or `null`. */
+  async #deleteAll(): Promise<string | null> {
+    try {
+      for (const volume of this.record.volumes) {
+        if (this.#options.isStopped()) return messages.interrupted();
+        const result = await this.#delete(volume);
+        await this.#save([volume], result);
+        if (result.state === 'unknown') return messages.earlierUnknown();
+      }
+      return null;
+    } catch (error) {
+      if (error instanceof ChangeRejectedError) return error.detail;
+      throw error;
+    }
+  }
+
+  async #delete(volume: RequestVolume): Promise<VolumeResult> {
+    const { clock, taskRunner, requireAuthority } = this.#options;
+    const { cluster } = this.context;
+    const { node, name: storage } = this.record;
+    const offer = await scanStorage(cluster, { storage, node }, clock.now(), (scan) =>
+      checkVolume(scan, volume),
+    );
+    if (typeof offer === 'string') return { state: 'kept', message: offer };
+    await requireAuthority();
+    return taskRunner.run(
+      deletionJob(cluster.api, { node: offer.node, name: storage }, volume),
+      () =>
+        offer.entry === undefined
+          ? deleteVolume(cluster, offer.node, offer.volume)
+          : deleteDetachedDisk(cluster, offer.entry),
+      {
+        ...this.context,
+        onSending: ({ sentMs }) =>
+          this.#save(
+            [volume],
+            { state: 'deleting', message: null },
+            { upid: null, destroy_sent_at_ms: sentMs },
+          ),
+      },
+    );
+  }
+
+  #keepRemaining(message: string | null): Promise<void> {
+    return this.#save(
+      this.record.volumes.filter(({ state }) => state === 'requested'),
+      { state: 'kept', message },
+    );
+  }
+
+  #save(
+    changed: readonly RequestVolume[],
+    { state, message }: VolumeResult,
+    patch: ApprovalRequestPatch = {},
+  ): Promise<void> {
+    const volumes = this.record.volumes.map((stored) =>
+      changed.some(({ volume }) => volume === stored.volume)
+        ? { ...stored, state, message: message && redactText(message) }
+        : stored,
+    );
+    return this.change({
+      ...patch,
+      volumes_json: JSON.stringify(volumes),
+      lease_expires_at_ms: this.#options.clock.now() + sendLeaseMs,
+    });
+  }
+
+  async #readUsedBytes(): Promise<number | null> {
+    const { node, name: storage } = this.record;
+    return (
+      (await orNull(pveApi.storageStatus.read(this.context.cluster.api, { node, storage })))?.used ?? null
+    );
+  }
+}
+
+function summarize(volumes: readonly RequestVolume[], freedBytes: number | null): ActionResult {
+  const unknown = volumes.filter(({ state }) => state === 'unknown');
+  const kept = volumes.filter(({ state }) => state === 'kept');
+  const deleted = volumes.filter(({ state }) => state === 'deleted').length;
+  const observed = deleted === 0 ? 'none' : kept.length === 0 ? 'all' : 'partial';
+  const freed = (bytes: number): string =>
+    bytes > 0 ? messages.freed({ size: formatBytes(bytes) }) : messages.notFreed();
+  return {
+    outcome: deriveOutcome(
+      unknown.length > 0 ? 'unknown' : observed,
+      observed === 'all' ? 'success' : 'error',
+    ),
+    message: joinSentences(
+      messages.deleted({ deleted, count: volumes.length }),
+      deleted === 0 || freedBytes === null ? null : freed(freedBytes),
+      ...[...unknown, ...kept]
+        .slice(0, 3)
+        .map(({ volume, state, message }) =>
+          (state === 'kept' ? messages.kept : messages.unknown)({ volume, reason: message ?? '' }),
+        ),
+    ),
+  };
+}

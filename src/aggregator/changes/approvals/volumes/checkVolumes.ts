@@ -1,0 +1,90 @@
+import { joinSentences } from '../../../../base/text.ts';
+import {
+  type RequestComparison,
+  requestComparisonSchema,
+} from '../../../../contract/intent/approvalRequest.ts';
+import type { VolumeRequestRecord } from '../../../store/repositories/approvalRequestRepository.ts';
+import { ChangeRejectedError } from '../../changeRejectedError.ts';
+import type { IntentCluster } from '../../clusterAccess.ts';
+import { judgeVolume, type Offer } from '../../space/judgeVolume.ts';
+import { type StorageScan, scanStorage } from '../../space/storageScan.ts';
+import { volumeRequestMessages as messages } from './volumeRequestMessages.ts';
+
+/** Checks the volumes of a request against the live cluster. */
+
+/** Returns how to delete a volume, or the sentences that say why it must be kept. Rejects with `HttpFailure`. */
+export async function checkVolume(
+  scan: StorageScan,
+  { volume, fingerprint }: { readonly volume: string; readonly fingerprint?: string },
+): Promise<Offer | string> {
+  const row = scan.volumes.find(({ volid }) => volid === volume);
+  if (row === undefined) return messages.notListed();
+  const verdict = await judgeVolume(scan, row);
+  if (verdict === null) return messages.inUse();
+  if ('code' in verdict) return verdict.message;
+  if (fingerprint !== undefined && fingerprint !== verdict.fingerprint) return messages.replaced();
+  const { missing_privilege: privilege, command, node } = verdict;
+  return privilege === null
+    ? verdict
+    : joinSentences(
+        messages.privilegeMissing({ privilege }),
+        command && messages.runAsRoot({ command, node }),
+      );
+}
+
+function listObstacles(
+  { name: storage, node, volumes }: VolumeRequestRecord,
+  cluster: IntentCluster,
+  nowMs: number,
+) {
+  return scanStorage(cluster, { storage, node }, nowMs, async (scan) => {
+    const obstacles: { readonly id: string; readonly message: string }[] = [];
+    for (const { volume, fingerprint } of volumes) {
+      const reason = await checkVolume(scan, { volume, fingerprint });
+      if (typeof reason === 'string')
+        obstacles.push({ id: volume, message: messages.cannotDelete({ volume, reason }) });
+    }
+    return obstacles;
+  });
+}
+
+/** Throws a `ChangeRejectedError` unless at least one volume of a request can be deleted now. */
+export async function requireDeletableVolume(
+  record: VolumeRequestRecord,
+  cluster: IntentCluster,
+  nowMs: number,
+): Promise<void> {
+  const obstacles = await listObstacles(record, cluster, nowMs);
+  if (obstacles.length < record.volumes.length) return;
+  throw new ChangeRejectedError(
+    409,
+    'volume_not_deletable',
+    joinSentences(messages.noneLeft(), ...obstacles.slice(0, 3).map(({ message }) => message)),
+  );
+}
+
+/** Compares the volumes of an open request with the storage. Each one that would be kept is a side effect. */
+export async function compareVolumes(
+  record: VolumeRequestRecord,
+  cluster: IntentCluster,
+  nowMs: number,
+): Promise<RequestComparison> {
+  const unknown = requestComparisonSchema.parse({ liveState: 'unknown', node: record.node });
+  if (record.state !== 'pending' && record.state !== 'approved') return unknown;
+  try {
+    const obstacles = await listObstacles(record, cluster, nowMs);
+    const count = obstacles.length;
+    const isSignificant = count === record.volumes.length;
+    const change = isSignificant ? messages.noneLeft() : messages.someBlocked({ count });
+    return {
+      ...unknown,
+      liveState: count === 0 ? 'same' : 'changed',
+      message: count === 0 ? messages.unchanged() : change,
+      isSignificant,
+      sideEffects: obstacles.map((obstacle) => ({ subject: 'state', ...obstacle })),
+    };
+  } catch (error) {
+    if (!(error instanceof ChangeRejectedError)) throw error;
+    return { ...unknown, message: error.detail };
+  }
+}

@@ -1,0 +1,34 @@
+import type { RequestVolume } from '../../../../contract/intent/reclaimableSpace.ts';
+import { pveApi } from '../../../../pve/api/pveApi.ts';
+import type { ClusterApi } from '../../clusterAccess.ts';
+import type { TaskJob } from '../../tasks/taskJob.ts';
+import { volumeRequestMessages as messages } from './volumeRequestMessages.ts';
+
+export type VolumeResult = Pick<RequestVolume, 'state' | 'message'>;
+
+/** Returns the job that follows the deletion of one volume. The storage's list decides the result. */
+export function deletionJob(
+  api: ClusterApi,
+  { node, name: storage }: { readonly node: string; readonly name: string },
+  { volume, category, vmid }: RequestVolume,
+): TaskJob<VolumeResult> {
+  const isGone = async (): Promise<boolean> => {
+    const rows = await pveApi.storageContent.readAll(api, { node, storage, vmid: vmid ?? undefined });
+    return rows.every(({ volid }) => volid !== volume);
+  };
+  return {
+    task:
+      category === 'detached_disk'
+        ? null
+        : { node, vmid: vmid === null ? storage : `${vmid}@${storage}`, types: ['imgdel'] },
+    isEffectVisible: isGone,
+    async verify(call, { hasTimedOut }) {
+      if (call.state !== 'refused' && (await isGone())) return { state: 'deleted', message: null };
+      if (call.state === 'refused' || call.state === 'failed')
+        return { state: 'kept', message: messages.proxmoxError({ error: call.message }) };
+      if (!hasTimedOut) return 'pending';
+      return { state: 'unknown', message: call.state === 'ok' ? messages.stillListed() : call.message };
+    },
+    unverifiedResult: (_call, message) => ({ state: 'unknown', message }),
+  };
+}

@@ -1,0 +1,70 @@
+import { shellWord } from '../../../base/shellLine.ts';
+import { storageOfVolume } from '../../../base/volumeId.ts';
+import type { ReclaimableSpace } from '../../../contract/intent/reclaimableSpace.ts';
+import { hasOldSnapshot } from '../../../domain/queries/guestFacets.ts';
+import { pveApi } from '../../../pve/api/pveApi.ts';
+import type { IntentCluster } from '../clusterAccess.ts';
+import { listsAllDisks } from './diskRules.ts';
+import { judgeVolume } from './judgeVolume.ts';
+import { spaceScanMessages as messages } from './spaceScanMessages.ts';
+import { type StorageAddress, type StorageScan, scanStorage } from './storageScan.ts';
+
+/** Lists what can be deleted from a storage. Rejects with `ChangeRejectedError`. */
+export function listReclaimable(
+  cluster: IntentCluster,
+  address: StorageAddress,
+  nowMs: number,
+): Promise<ReclaimableSpace> {
+  return scanStorage(cluster, address, nowMs, async (scan) => {
+    const { storage, type, content } = scan.storage;
+    const list: ReclaimableSpace = {
+      storage,
+      node: scan.node,
+      volumes: [],
+      kept: [],
+      snapshots: [],
+      notes: [],
+    };
+    for (const row of scan.volumes.toSorted((a, b) => (b.size ?? 0) - (a.size ?? 0))) {
+      const verdict = await judgeVolume(scan, row);
+      if (verdict === null) continue;
+      if ('code' in verdict) list.kept.push(verdict);
+      else {
+        const { entry, ...volume } = verdict;
+        list.volumes.push(volume);
+      }
+    }
+    if (list.volumes.some(({ freed_bytes: bytes }) => bytes === null))
+      list.notes.push(type === 'pbs' ? messages.deduplicated() : messages.thin());
+    if (!(await listsAllDisks(scan)))
+      list.notes.push(messages.mayBeHidden({ command: `pvesm list ${shellWord(storage)}` }));
+    if (content.includes('images') || content.includes('rootdir')) await addOldSnapshots(scan, list);
+    return list;
+  });
+}
+
+async function addOldSnapshots(
+  scan: StorageScan,
+  { storage, snapshots, notes }: ReclaimableSpace,
+): Promise<void> {
+  const { all, unreadable } = await scan.references();
+  const isInReach = ({ node }: { readonly node: string | null }): boolean =>
+    scan.storage.shared || node === scan.node;
+  const references = all.filter(
+    ({ guest, snapshot, role, volume }) =>
+      snapshot !== null && role !== 'cdrom' && storageOfVolume(volume) === storage && isInReach(guest),
+  );
+  for (const { node, kind, vmid } of new Set(references.map(({ guest }) => guest)))
+    for (const { name, snaptime } of (
+      await pveApi.snapshots.read(scan.probe.api, { node: node ?? '', kind, vmid })
+    ).rows)
+      if (
+        snaptime !== null &&
+        hasOldSnapshot({ oldestSnapshotMs: snaptime * 1000 }, scan.nowMs) &&
+        references.some(({ guest, snapshot }) => guest.vmid === vmid && snapshot === name)
+      )
+        snapshots.push({ vmid, name, created_at: snaptime });
+  snapshots.sort((a, b) => a.created_at - b.created_at);
+  const count = unreadable.filter(isInReach).length;
+  if (count > 0) notes.push(messages.snapshotsUnread({ count }));
+}

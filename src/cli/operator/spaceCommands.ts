@@ -1,0 +1,89 @@
+import type { Command } from 'commander';
+import { systemClock } from '../../base/clock.ts';
+import { formatAge } from '../../base/format.ts';
+import { longTimeoutMs } from '../../client/apiCaller.ts';
+import { intentRoutes } from '../../contract/intent/intentRoutes.ts';
+import type { ReclaimableSpace } from '../../contract/intent/reclaimableSpace.ts';
+import { volumeMessages } from '../../ui/text/volumeMessages.ts';
+import { freedText, sizeText, volumeCells, volumeLossWarning } from '../../ui/text/volumeText.ts';
+import { exitCodes } from '../exitCodes.ts';
+import { printRequest } from './approvalCommands.ts';
+import { defineCommand, withCluster } from './operatorCommand.ts';
+import { operatorMessages as messages } from './operatorMessages.ts';
+import { printResult } from './output.ts';
+import { tableLines } from './table.ts';
+import { clusterOfNodes } from './targets.ts';
+
+/** The commands that list unused volumes, and request their deletion. */
+
+interface Options {
+  readonly node?: string;
+  readonly reason?: string;
+}
+
+function withStorage(command: Command): Command {
+  return withCluster(command).argument('<STORAGE>').option('--node <NODE>', messages.storageNodeOption());
+}
+
+export const freeSpaceCommand = defineCommand<Options>(
+  messages.freeSpace(),
+  withStorage,
+  async (server, [storage = ''], options) => {
+    const { node } = options;
+    const cluster = await clusterOfNodes(server, node === undefined ? [] : [node], options.cluster);
+    const list = await server.call(intentRoutes.reclaimableSpace, {
+      params: { cluster, storage },
+      query: { node },
+      timeoutMs: longTimeoutMs,
+    });
+    printResult(options, list, () => describe(list, systemClock.now()));
+    return exitCodes.ok;
+  },
+);
+
+export const deleteVolumesCommand = defineCommand<Options>(
+  messages.deleteVolumes(),
+  (command) =>
+    withStorage(command).argument('<VOLUME...>').option('--reason <TEXT>', messages.requestReasonOption()),
+  async (server, [storage = '', ...volumes], options) => {
+    const { node, reason } = options;
+    const cluster = await clusterOfNodes(server, node === undefined ? [] : [node], options.cluster);
+    const request = await server.call(intentRoutes.createVolumeRequest, {
+      body: { cluster, storage, node, volumes, reason },
+      timeoutMs: longTimeoutMs,
+    });
+    printRequest(options, request, [volumeLossWarning(request.volumes ?? [])]);
+    return exitCodes.ok;
+  },
+);
+
+/** No table is fitted to the terminal, because a shortened ID or command cannot be copied. */
+function describe({ volumes, snapshots, kept, notes }: ReclaimableSpace, nowMs: number): string[] {
+  const paragraphs = [
+    tableLines(
+      messages.volumeColumns(),
+      volumes.map((volume) => [...volumeCells(volume, nowMs), sizeText(volume.freed_bytes)]),
+      null,
+    ),
+    volumes.length + snapshots.length === 0 ? [volumeMessages.nothing()] : [],
+    volumes.length === 0 ? notes : [freedText(volumes), ...notes, messages.deleteVolumesHint()],
+    tableLines(
+      messages.rootCommandColumns(),
+      volumes.flatMap(({ missing_privilege: privilege, node, command }) =>
+        privilege === null ? [] : [[privilege, node, command]],
+      ),
+      null,
+    ),
+    tableLines(
+      messages.oldSnapshotColumns(),
+      snapshots.map(({ name, vmid, created_at: at }) => [name, vmid, formatAge(nowMs - at * 1000)]),
+      null,
+    ),
+    tableLines(
+      messages.keptVolumeColumns(),
+      kept.map((volume) => [...volumeCells(volume, nowMs), volume.message]),
+      null,
+    ),
+  ];
+  return paragraphs.flatMap((lines) => (lines.length === 0 ? [] : ['', ...lines])).slice(1);
+}

@@ -1,0 +1,61 @@
+import { joinSentences, plainText } from '../../base/text.ts';
+import type { ApprovalRequest, RequestComparison } from '../../contract/intent/approvalRequest.ts';
+import type { PageBlock } from '../../contract/page.ts';
+import { lines, section, text } from '../pages/blocks.ts';
+import { commonMessages } from '../text/commonMessages.ts';
+import { volumeMessages as messages } from '../text/volumeMessages.ts';
+import { volumeCells, volumeColumns } from '../text/volumeText.ts';
+import { approvalViewMessages } from './approvalViewMessages.ts';
+import type { ComparisonResult } from './requestComparison.ts';
+import { sideEffectLines } from './requestImpact.ts';
+
+/** Shows the volumes of an approval request. */
+
+/** Returns why no volume can be deleted now, or `null`. */
+export function volumeBlocker({
+  liveState,
+  isSignificant,
+  message,
+  sideEffects,
+}: RequestComparison): string | null {
+  if (liveState !== 'unknown' && isSignificant !== true) return null;
+  return plainText(
+    joinSentences(message ?? approvalViewMessages.noClusterResponse(), sideEffects?.[0]?.message ?? null),
+    600,
+  );
+}
+
+/** Returns the cells of each volume, with its result. */
+export function volumeRows({ volumes = [] }: ApprovalRequest, nowMs: number): string[][] {
+  return volumes.map((volume) => {
+    const { state, message } = volume;
+    const label = state === 'unknown' ? commonMessages.unknown() : messages[state]();
+    return [...volumeCells(volume, nowMs), message === null ? label : `${label}. ${plainText(message, 300)}`];
+  });
+}
+
+/** Returns the table of a request's volumes. `comparison` is `null` once the request is no longer open. */
+export function volumeSection(
+  request: ApprovalRequest,
+  comparison: ComparisonResult | null,
+  nowMs: number,
+): PageBlock {
+  const obstacles = comparison === null ? [] : sideEffectLines(comparison);
+  return section(
+    'volumes',
+    messages.volumes(),
+    comparison && text(checkText(comparison)),
+    obstacles.length === 0 ? null : lines(obstacles),
+    {
+      kind: 'list',
+      caption: messages.volumes(),
+      columns: [...volumeColumns(), { title: messages.stateColumn() }],
+      rows: volumeRows(request, nowMs).map((cells) => ({ cells })),
+    },
+  );
+}
+
+function checkText(result: ComparisonResult): string {
+  if (result.kind === 'loading') return commonMessages.checking();
+  return result.kind === 'failed' ? result.message : plainText(result.comparison.message ?? '', 400);
+}

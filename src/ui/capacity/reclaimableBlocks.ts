@@ -1,0 +1,64 @@
+import { formatAge } from '../../base/format.ts';
+import { joinSentences, plainText } from '../../base/text.ts';
+import { guestLabel } from '../../contract/guestName.ts';
+import type { ReclaimableSpace } from '../../contract/intent/reclaimableSpace.ts';
+import type { Block } from '../../contract/page.ts';
+import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
+import { freeSpaceButton } from '../../domain/text/operationButtons.ts';
+import { buttons, section, text } from '../pages/blocks.ts';
+import { volumeMessages as messages } from '../text/volumeMessages.ts';
+import { freedText, sizeText, volumeCells, volumeColumns } from '../text/volumeText.ts';
+
+const maxRows = 50;
+
+/** Shows what can be deleted from a storage, and why other volumes are not offered. */
+export function reclaimableBlocks(
+  model: FleetModel,
+  storageId: string,
+  { volumes, snapshots, kept, notes }: ReclaimableSpace,
+  nowMs: number,
+): (Block | null)[] {
+  const rows = [
+    ...volumes.map((volume) => [...volumeCells(volume, nowMs), sizeText(volume.freed_bytes)]),
+    ...snapshots.map(({ vmid, name, created_at: createdAt }) => {
+      const guest = guestLabel(
+        model.guest(model.guestId(model.clusterIdOf(storageId) ?? '', vmid)) ?? { vmid },
+      );
+      return [
+        messages.snapshotOf({ name: plainText(name, 40), guest }),
+        messages.oldSnapshot(),
+        sizeText(null),
+        formatAge(nowMs - createdAt * 1000),
+        sizeText(null),
+      ];
+    }),
+  ];
+  const summary = joinSentences(volumes.length === 0 ? null : freedText(volumes), ...notes);
+  const keptTitle = messages.keptTitle({ count: kept.length });
+  const keptRows = kept.map((volume) => [...volumeCells(volume, nowMs), plainText(volume.message, 300)]);
+  return [
+    ...(rows.length === 0
+      ? [text(messages.nothing())]
+      : table(messages.title(), messages.freedColumn(), rows)),
+    summary === '' ? null : text([{ muted: summary }]),
+    rows.length === 0 ? null : buttons(freeSpaceButton(storageId)),
+    kept.length === 0
+      ? null
+      : {
+          ...section('kept', keptTitle, ...table(keptTitle, messages.reasonColumn(), keptRows)),
+          isCollapsed: true,
+        },
+  ];
+}
+
+function table(caption: string, lastColumn: string, rows: readonly (readonly string[])[]): (Block | null)[] {
+  return [
+    {
+      kind: 'list',
+      caption,
+      columns: [...volumeColumns(), { title: lastColumn, isTitleRequired: true }],
+      rows: rows.slice(0, maxRows).map((cells) => ({ cells })),
+    },
+    rows.length > maxRows ? text([{ muted: messages.more({ count: rows.length - maxRows }) }]) : null,
+  ];
+}

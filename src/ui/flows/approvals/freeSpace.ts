@@ -1,0 +1,144 @@
+import { formatAge } from '../../../base/format.ts';
+import { groupBy } from '../../../base/groupBy.ts';
+import { joinSentences } from '../../../base/text.ts';
+import { longTimeoutMs } from '../../../client/apiCaller.ts';
+import { guestLabel } from '../../../contract/guestName.ts';
+import { requestPreviewSchema } from '../../../contract/intent/approvalRequest.ts';
+import { intentRoutes } from '../../../contract/intent/intentRoutes.ts';
+import {
+  type DeletableVolume,
+  maxRequestVolumes,
+  type ReclaimableSpace,
+} from '../../../contract/intent/reclaimableSpace.ts';
+import { storageLabel } from '../../../domain/text/labels.ts';
+import { operationLabels } from '../../../domain/text/operationLabels.ts';
+import { capacityMessages } from '../../capacity/capacityMessages.ts';
+import type { PickItem } from '../../host/prompts.ts';
+import { UserFacingError } from '../../host/userFacingError.ts';
+import { escapeIcons } from '../../text/markdown.ts';
+import { volumeMessages as messages } from '../../text/volumeMessages.ts';
+import { sizeText, volumeLossWarning } from '../../text/volumeText.ts';
+import type { FlowContext } from '../flowContext.ts';
+import { checkClusterAccess, readAccessTo } from '../operations/clusterAccess.ts';
+import { showNodeCommand } from '../operations/showNodeCommand.ts';
+import { callServer } from '../pickServer.ts';
+import { submitDraft } from './submitRequest.ts';
+
+interface Choice extends PickItem {
+  readonly volume?: DeletableVolume;
+  readonly snapshot?: { readonly id: string; readonly options: { readonly name: string } };
+}
+
+/** Lets the user select what to delete from a storage. It shows the command for what the token may not delete. */
+export async function freeSpace(context: FlowContext, storageId: string): Promise<void> {
+  const { model, host } = context;
+  const storage = model.storage(storageId);
+  const entry = model.entryOf(storageId);
+  if (storage === undefined || entry === undefined)
+    throw new UserFacingError(capacityMessages.storageNotFound());
+  const { active, cluster } = readAccessTo(context, entry);
+  const me = await callServer(active, (intent) => intent.me());
+  if (!me.guarded_actions.includes('delete_volumes'))
+    throw new UserFacingError(messages.unsupported({ name: active.name }));
+  const request = {
+    params: { cluster, storage: storage.name },
+    query: { node: storage.node ?? undefined },
+    timeoutMs: longTimeoutMs,
+  };
+  const list = await host.progress(messages.checking(), () =>
+    callServer(active, (intent) => intent.call(intentRoutes.reclaimableSpace, request)),
+  );
+  const choices = toChoices(context, entry.id, list);
+  if (choices.length === 0) {
+    void host.notify('info', joinSentences(messages.nothing(), ...list.notes));
+    return host.runCommand('proxbox.cluster.capacity', storageId);
+  }
+  const title = messages.pickTitle({ storage: storageLabel(storage) });
+  const chosen =
+    (await host.pickMany(choices, { title, placeHolder: messages.pickPrompt(), matchOnDescription: true })) ??
+    [];
+  const volumes = chosen.flatMap(({ volume }) => volume ?? []);
+  const permitted = volumes.filter((volume) => volume.missing_privilege === null);
+  if (
+    permitted.length > 0 &&
+    !(await requestDeletion(context, entry.id, { ...list, volumes: permitted }, title))
+  )
+    return;
+  for (const [node, group] of groupBy(
+    volumes.filter((volume) => !permitted.includes(volume)),
+    (volume) => volume.node,
+  ))
+    await showNodeCommand(context, {
+      kind: 'nodeCommand',
+      id: model.nodeId(entry.id, node),
+      command: group.flatMap(({ command }) => command ?? []).join(' && '),
+      advice: joinSentences(
+        messages.commandAdvice({ privilege: group[0]?.missing_privilege ?? '' }),
+        volumeLossWarning(group),
+      ),
+    });
+  for (const { snapshot } of chosen)
+    if (snapshot !== undefined)
+      await host.runCommand(operationLabels.delete_snapshot.command, snapshot, [snapshot.id]);
+}
+
+function toChoices(
+  { model, clock }: FlowContext,
+  clusterId: string,
+  { volumes, snapshots }: ReclaimableSpace,
+): Choice[] {
+  const age = (seconds: number | null): string[] =>
+    seconds === null ? [] : [messages.age({ age: formatAge(clock.now() - seconds * 1000) })];
+  return [
+    ...volumes.map((volume) => ({
+      label: escapeIcons(volume.volume),
+      description: [messages[volume.category](), sizeText(volume.size_bytes), ...age(volume.created_at)].join(
+        ', ',
+      ),
+      ...(volume.missing_privilege !== null && {
+        detail: messages.needsRoot({ privilege: volume.missing_privilege }),
+      }),
+      volume,
+    })),
+    ...snapshots.map(({ vmid, name, created_at: createdAt }) => {
+      const id = model.guestId(clusterId, vmid);
+      return {
+        label: escapeIcons(messages.snapshotOf({ name, guest: guestLabel(model.guest(id) ?? { vmid }) })),
+        description: age(createdAt).join(),
+        snapshot: { id, options: { name } },
+      };
+    }),
+  ];
+}
+
+async function requestDeletion(
+  context: FlowContext,
+  clusterId: string,
+  { storage, node, volumes }: ReclaimableSpace,
+  title: string,
+): Promise<boolean> {
+  if (volumes.length > maxRequestVolumes)
+    throw new UserFacingError(messages.tooMany({ max: maxRequestVolumes }));
+  const access = await checkClusterAccess(context, clusterId, messages.operation(), 'delete_volumes');
+  if (access === null) return false;
+  const { cluster } = access;
+  return submitDraft(context, access, title, {
+    hasSameSubject: (other) =>
+      other.action === 'delete_volumes' && other.name === storage && other.node === node,
+    preview: async () =>
+      requestPreviewSchema.parse({
+        action: 'delete_volumes',
+        cluster,
+        vmid: 0,
+        kind: 'unknown',
+        name: storage,
+        blocker: null,
+        volumes: volumes.map((volume) => ({ ...volume, state: 'requested' })),
+      }),
+    create: (intent, reason) =>
+      intent.call(intentRoutes.createVolumeRequest, {
+        body: { cluster, storage, node, volumes: volumes.map(({ volume }) => volume), reason },
+        timeoutMs: longTimeoutMs,
+      }),
+  });
+}

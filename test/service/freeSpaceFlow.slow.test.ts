@@ -1,0 +1,77 @@
+import assert from 'node:assert/strict';
+import { parsePveToken } from '../../src/contract/config/pveToken.ts';
+import { runPageAction } from '../../src/ui/flows/pageAction.ts';
+import { createPage } from '../../src/ui/flows/pageKinds.ts';
+import type { PageType } from '../../src/ui/host/pageTypes.ts';
+import { pageText } from '../../src/ui/pages/pageText.ts';
+import { type FlowHarness, openFlows } from '../support/flows/flowHarness.ts';
+import type { Answer } from '../support/flows/scriptedHost.ts';
+import { putDisk, putGuest } from '../support/putGuest.ts';
+import { enableWrites, type IntentService, startIntentService } from './intentHarness.ts';
+
+const id = 'storage:main.lab/local-zfs@pve1';
+
+describe('Free Space', () => {
+  let service: IntentService;
+  let flows: FlowHarness;
+  let volume: string;
+  const world = () => service.simulator.world.cluster('lab').world;
+  const exists = () => world().volumes.find('pve1', volume) !== undefined;
+  beforeEach(async () => {
+    service = await startIntentService();
+    await enableWrites(service, ['lab']);
+    putGuest(world(), { vmid: 500, node: 'pve1' });
+    volume = putDisk(world(), 500, 'local-zfs', { key: 'unused0' }).volid;
+    flows = await openFlows(service, 'aggregator');
+  });
+  afterEach(async () => {
+    flows.dispose();
+    await service.stop();
+  });
+
+  async function freeSpace(...answers: Answer[]): Promise<void> {
+    flows.answers.push(volume, ...answers);
+    await runPageAction(flows.context, { kind: 'freeSpace', id });
+    assert.deepEqual(flows.answers, []);
+  }
+
+  async function expectVolumeOn(type: PageType, key: string): Promise<void> {
+    const page = createPage(flows.context, type, key) ?? assert.fail(key);
+    page.setVisible?.(true);
+    await flows.until(() => pageText(page.build(Date.now())).includes(volume)).finally(() => page.dispose());
+  }
+
+  it('needs one selection and one confirmation with self-approval', async () => {
+    await service.request('mira', 'PATCH', '/intent/settings', {
+      intent_apply_authorization_self_approve_allowed: true,
+    });
+    await expectVolumeOn('proxbox.capacity', id);
+    await freeSpace(null);
+    assert.ok(exists());
+    await freeSpace('local-zfs');
+    assert.ok(!exists());
+  });
+
+  it('otherwise creates a request that a second person approves and executes', async () => {
+    await freeSpace('not needed');
+    flows.dispose();
+    flows = await openFlows(service, 'aggregator', 'tom');
+    await expectVolumeOn('proxbox.deletion', 'main/1');
+    await flows.run('deletion.approve', 'request/main/1', 'local-zfs');
+    assert.ok(exists());
+    await flows.run('deletion.execute', 'request/main/1', 'local-zfs');
+    assert.ok(!exists());
+  });
+
+  it('shows the command for root if the token lacks the privilege', async () => {
+    await service.admin('/tokens', {
+      action: 'set',
+      ...parsePveToken(service.simulator.clusters[0]?.token ?? ''),
+      permissions: [
+        { path: '/', privileges: ['Sys.Audit', 'VM.Audit', 'Datastore.Audit', 'VM.Config.Disk'] },
+      ],
+    });
+    await freeSpace('copy');
+    assert.equal(flows.shown.clipboard, 'qm set 500 --delete unused0');
+  });
+});
