@@ -56,7 +56,7 @@ import { executeOperationStep, recoverStep } from './operationStep.ts';
 import { operationStepMessages } from './operationStepMessages.ts';
 import { createOperationWork, type OperationWorkOptions } from './operationWork.ts';
 import { queueOperations } from './queueOperations.ts';
-import { readReplicationLog } from './replication/readReplicationLog.ts';
+import { readReplicationLog } from './readReplicationLog.ts';
 import { guestSourceOf, requireValidReferences } from './stepReferences.ts';
 import { VmidAllocator } from './vmidAllocator.ts';
 

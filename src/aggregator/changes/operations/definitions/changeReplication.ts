@@ -6,13 +6,13 @@ import { pveApi } from '../../../../pve/api/pveApi.ts';
 import type { ReplicationState } from '../../../../pve/clusterRecords.ts';
 import type { ClusterApi } from '../../clusterAccess.ts';
 import { ClusterProbe } from '../../probe/clusterProbe.ts';
+import { findSyncFailure, hasSyncedSince, waitsForScheduler } from '../../replication/followSync.ts';
+import { checkJob, findJob, listJobTargets, requireJob, targetBlocker } from '../../replication/guestJobs.ts';
+import { replicationStepMessages as messages } from '../../replication/replicationStepMessages.ts';
+import { findReplicaRisk } from '../../replication/replicaVolumes.ts';
 import { guestOperation } from '../guestOperation.ts';
 import type { GuestSubject } from '../guestSubject.ts';
 import type { CallContext, StepBlocker } from '../operation.ts';
-import { findSyncFailure, hasSyncedSince, waitsForScheduler } from '../replication/followSync.ts';
-import { checkJob, findJob, listJobTargets, requireJob, targetBlocker } from '../replication/guestJobs.ts';
-import { replicationStepMessages as messages } from '../replication/replicationStepMessages.ts';
-import { findReplicaRisk } from '../replication/replicaVolumes.ts';
 
 /** The operations that run, reschedule, enable and disable a replication job. */
 

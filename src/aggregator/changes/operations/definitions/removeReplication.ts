@@ -8,16 +8,16 @@ import { pveApi } from '../../../../pve/api/pveApi.ts';
 import { type ChangeResult, changeResult } from '../../changeResult.ts';
 import type { ClusterApi } from '../../clusterAccess.ts';
 import { ClusterProbe } from '../../probe/clusterProbe.ts';
+import { failure, findRunFailure, waitsForScheduler } from '../../replication/followSync.ts';
+import { checkJob, findJob, listJobTargets, requireJob, targetBlocker } from '../../replication/guestJobs.ts';
+import { replicationStepMessages as messages } from '../../replication/replicationStepMessages.ts';
+import { findReplicaRisk, listLeftovers, planReplica } from '../../replication/replicaVolumes.ts';
 import { parseSentRecord } from '../../runs/sentRecord.ts';
 import { runFurtherCall } from '../furtherCall.ts';
 import { guestOperation } from '../guestOperation.ts';
 import { type GuestSubject, readGuestSubject } from '../guestSubject.ts';
 import type { FollowUpContext, SentOperation, StepBlocker } from '../operation.ts';
 import { unknownResult } from '../operationResults.ts';
-import { failure, findRunFailure, waitsForScheduler } from '../replication/followSync.ts';
-import { checkJob, findJob, listJobTargets, requireJob, targetBlocker } from '../replication/guestJobs.ts';
-import { replicationStepMessages as messages } from '../replication/replicationStepMessages.ts';
-import { findReplicaRisk, listLeftovers, planReplica } from '../replication/replicaVolumes.ts';
 import { replicate } from './replicate.ts';
 
 /** The operations that delete a replica. Both are refused if it may be the only or the newest copy. */

@@ -5,13 +5,13 @@ import { defaultReplicationSchedule } from '../../../../contract/model/storage/r
 import { replicate as declaration } from '../../../../contract/operate/guest/replication.ts';
 import type { OptionChoice } from '../../../../contract/operate/optionChoices.ts';
 import { ClusterProbe } from '../../probe/clusterProbe.ts';
+import { findSyncFailure, hasSyncedSince, waitsForScheduler } from '../../replication/followSync.ts';
+import { findJob, privilegeBlocker, readJobs, targetBlocker } from '../../replication/guestJobs.ts';
+import { replicationStepMessages as messages } from '../../replication/replicationStepMessages.ts';
+import { planReplica, type ReplicaPlan } from '../../replication/replicaVolumes.ts';
 import { guestOperation } from '../guestOperation.ts';
 import type { GuestSubject } from '../guestSubject.ts';
 import type { StepBlocker } from '../operation.ts';
-import { findSyncFailure, hasSyncedSince, waitsForScheduler } from '../replication/followSync.ts';
-import { findJob, privilegeBlocker, readJobs, targetBlocker } from '../replication/guestJobs.ts';
-import { replicationStepMessages as messages } from '../replication/replicationStepMessages.ts';
-import { planReplica, type ReplicaPlan } from '../replication/replicaVolumes.ts';
 
 async function checkTarget(
   probe: ClusterProbe,

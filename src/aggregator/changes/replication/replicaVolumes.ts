@@ -1,20 +1,18 @@
-import { formatBytes, formatNameList } from '../../../../base/format.ts';
-import { groupBy } from '../../../../base/groupBy.ts';
-import { type GuestDisk, holdsGuestData, parseDisks } from '../../../../base/guestDisk.ts';
-import { guestLabel, type NamedGuest } from '../../../../contract/guestName.ts';
-import { replicableTypes } from '../../../../ha/localResources/checkReplicas.ts';
-import type { GuestAddress } from '../../../../pve/api/paths.ts';
-import { pveApi } from '../../../../pve/api/pveApi.ts';
-import type { ReplicationState } from '../../../../pve/clusterRecords.ts';
-import { listNodeVolumes } from '../../../collect/replication/nodeVolumes.ts';
-import type { StorageFacts } from '../../probe/clusterFacts.ts';
-import type { ClusterProbe } from '../../probe/clusterProbe.ts';
-import type { StepBlocker } from '../operation.ts';
+import { formatBytes, formatNameList } from '../../../base/format.ts';
+import { groupBy } from '../../../base/groupBy.ts';
+import { type GuestDisk, holdsGuestData, parseDisks } from '../../../base/guestDisk.ts';
+import { guestLabel } from '../../../contract/guestName.ts';
+import { replicableTypes } from '../../../ha/localResources/checkReplicas.ts';
+import type { GuestAddress } from '../../../pve/api/paths.ts';
+import { pveApi } from '../../../pve/api/pveApi.ts';
+import type { ReplicationState } from '../../../pve/clusterRecords.ts';
+import { listNodeVolumes } from '../../collect/replication/nodeVolumes.ts';
+import type { StorageFacts } from '../probe/clusterFacts.ts';
+import type { ClusterProbe } from '../probe/clusterProbe.ts';
+import type { Guest, JobBlocker } from './guestJobs.ts';
 import { replicationStepMessages as messages } from './replicationStepMessages.ts';
 
 /** Compares a guest's local volumes with those on a replication target. Functions reject with `HttpFailure`. */
-
-type Guest = GuestAddress & NamedGuest;
 
 /** Returns the disks that a job would have to copy or skip. Shared disks and those of other guests are neither. */
 export async function readLocalDisks(
@@ -116,7 +114,7 @@ export async function planReplica(
   guest: Guest,
   target: string,
   isReplacing = false,
-): Promise<ReplicaPlan | StepBlocker> {
+): Promise<ReplicaPlan | JobBlocker> {
   const { node, vmid } = guest;
   const label = guestLabel(guest);
   const local = await readLocalDisks(probe, guest);

@@ -1,12 +1,12 @@
-import { redactText } from '../../../../base/redact.ts';
-import { guestLabel } from '../../../../contract/guestName.ts';
-import type { ReplicationLog } from '../../../../contract/operate/replicationLog.ts';
-import { pveApi } from '../../../../pve/api/pveApi.ts';
-import { ChangeRejectedError } from '../../changeRejectedError.ts';
-import type { ClusterApi } from '../../clusterAccess.ts';
-import { findGuest } from '../../probe/guestState.ts';
-import { findJob } from './guestJobs.ts';
-import { replicationStepMessages as messages } from './replicationStepMessages.ts';
+import { redactText } from '../../../base/redact.ts';
+import { guestLabel } from '../../../contract/guestName.ts';
+import type { ReplicationLog } from '../../../contract/operate/replicationLog.ts';
+import { pveApi } from '../../../pve/api/pveApi.ts';
+import { ChangeRejectedError } from '../changeRejectedError.ts';
+import type { ClusterApi } from '../clusterAccess.ts';
+import { findGuest } from '../probe/guestState.ts';
+import { findJob } from '../replication/guestJobs.ts';
+import { replicationStepMessages as messages } from '../replication/replicationStepMessages.ts';
 
 const maxLines = 5_000;
 

@@ -1,18 +1,24 @@
-import { optionalRoleOf } from '../../../../contract/config/pveumCommands.ts';
-import { guestLabel } from '../../../../contract/guestName.ts';
-import type { OptionChoices } from '../../../../contract/operate/optionChoices.ts';
-import { HttpFailure } from '../../../../http/httpFailure.ts';
-import type { GuestAddress } from '../../../../pve/api/paths.ts';
-import { pveApi } from '../../../../pve/api/pveApi.ts';
-import type { ReplicationState } from '../../../../pve/clusterRecords.ts';
-import type { ClusterApi } from '../../clusterAccess.ts';
-import { lacksPrivilege } from '../../preflight/privilegeFindings.ts';
-import { ClusterProbe } from '../../probe/clusterProbe.ts';
-import type { GuestSubject } from '../guestSubject.ts';
-import type { StepBlocker } from '../operation.ts';
+import { optionalRoleOf } from '../../../contract/config/pveumCommands.ts';
+import { guestLabel, type NamedGuest } from '../../../contract/guestName.ts';
+import type { OptionChoices } from '../../../contract/operate/optionChoices.ts';
+import { HttpFailure } from '../../../http/httpFailure.ts';
+import type { GuestAddress } from '../../../pve/api/paths.ts';
+import { pveApi } from '../../../pve/api/pveApi.ts';
+import type { ReplicationState } from '../../../pve/clusterRecords.ts';
+import type { ClusterApi } from '../clusterAccess.ts';
+import { lacksPrivilege } from '../preflight/privilegeFindings.ts';
+import { ClusterProbe } from '../probe/clusterProbe.ts';
 import { replicationStepMessages as messages } from './replicationStepMessages.ts';
 
 /** Reads a guest's replication jobs from its node. Functions reject with `HttpFailure`. */
+
+export type Guest = GuestAddress & NamedGuest;
+
+/** Why a job cannot be changed, as a code and a sentence. */
+export interface JobBlocker {
+  readonly code: string;
+  readonly message: string;
+}
 
 /** Returns the jobs of a guest. Only its node reports them with their current direction after a failover. */
 export function readJobs(
@@ -32,11 +38,7 @@ export async function findJob(
 }
 
 /** Like {@link findJob}, for a job that the checks have just seen. */
-export async function requireJob(
-  api: ClusterApi,
-  guest: GuestSubject,
-  target: string,
-): Promise<ReplicationState> {
+export async function requireJob(api: ClusterApi, guest: Guest, target: string): Promise<ReplicationState> {
   const job = await findJob(api, guest, target);
   if (job !== undefined) return job;
   throw new HttpFailure('unexpectedShape', guest.node, messages.noJob({ guest: guestLabel(guest), target }));
@@ -45,9 +47,9 @@ export async function requireJob(
 /** Returns the job if it can be changed, or else why not. */
 export async function checkJob(
   api: ClusterApi,
-  guest: GuestSubject,
+  guest: Guest,
   target: string,
-): Promise<{ readonly job: ReplicationState } | StepBlocker> {
+): Promise<{ readonly job: ReplicationState } | JobBlocker> {
   const job = await findJob(api, guest, target);
   if (job === undefined)
     return { code: 'job_unknown', message: messages.noJob({ guest: guestLabel(guest), target }) };
@@ -60,7 +62,7 @@ export async function checkJob(
 export async function privilegeBlocker(
   probe: ClusterProbe,
   { vmid }: Pick<GuestAddress, 'vmid'>,
-): Promise<StepBlocker | null> {
+): Promise<JobBlocker | null> {
   const major = await probe.majorVersion();
   if (major === null) return null;
   const [path, privilege] =
@@ -74,7 +76,7 @@ export async function privilegeBlocker(
 }
 
 /** Blocks work on a target that is not known to be online. Proxmox would accept it, and keep retrying. */
-export async function targetBlocker(probe: ClusterProbe, target: string): Promise<StepBlocker | null> {
+export async function targetBlocker(probe: ClusterProbe, target: string): Promise<JobBlocker | null> {
   const node = (await probe.facts()).nodes.find(({ name }) => name === target);
   if (node === undefined) return { code: 'target_unknown', message: messages.targetUnknown({ target }) };
   return node.online === true
@@ -84,7 +86,7 @@ export async function targetBlocker(probe: ClusterProbe, target: string): Promis
 
 /** Lists the targets of a guest's jobs. */
 export async function listJobTargets(
-  guest: GuestSubject,
+  guest: Guest,
   { api }: { readonly api: ClusterApi },
 ): Promise<OptionChoices> {
   const jobs = await readJobs(api, guest);

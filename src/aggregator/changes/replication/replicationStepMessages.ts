@@ -1,4 +1,4 @@
-import { defineMessages } from '../../../../base/messageCatalog.ts';
+import { defineMessages } from '../../../base/messageCatalog.ts';
 
 /** Refusals, previews and failures of the operations on replication jobs. */
 export const replicationStepMessages = defineMessages('replicationStep', {

@@ -1,18 +1,20 @@
-import { redactText } from '../../../../base/redact.ts';
-import { formatReplicationError } from '../../../../contract/model/storage/replicationError.ts';
-import { pveApi } from '../../../../pve/api/pveApi.ts';
-import type { ReplicationState } from '../../../../pve/clusterRecords.ts';
-import { findReplicationCause } from '../../../../pve/replicationLog.ts';
-import { readJobLog } from '../../../collect/replication/jobList.ts';
-import type { ClusterApi } from '../../clusterAccess.ts';
-import { readPastNodeTime } from '../../clusterTime.ts';
-import type { OperationFailure } from '../../tasks/haTasks.ts';
-import type { GuestSubject } from '../guestSubject.ts';
-import type { SentOperation } from '../operation.ts';
-import { findJob } from './guestJobs.ts';
+import { redactText } from '../../../base/redact.ts';
+import { formatReplicationError } from '../../../contract/model/storage/replicationError.ts';
+import { pveApi } from '../../../pve/api/pveApi.ts';
+import type { ReplicationState } from '../../../pve/clusterRecords.ts';
+import { findReplicationCause } from '../../../pve/replicationLog.ts';
+import { readJobLog } from '../../collect/replication/jobList.ts';
+import type { ClusterApi } from '../clusterAccess.ts';
+import { readPastNodeTime } from '../clusterTime.ts';
+import type { OperationFailure } from '../tasks/haTasks.ts';
+import { findJob, type Guest } from './guestJobs.ts';
 import { replicationStepMessages as messages } from './replicationStepMessages.ts';
 
 /** Follows the run of a replication job, which has no task. Functions reject with `HttpFailure`. */
+
+interface SentCall {
+  readonly elapsedSeconds: number;
+}
 
 /** The settings of an operation that waits for the scheduler. A first sync of a large guest takes hours. */
 export const waitsForScheduler = { timeoutMs: 24 * 3_600_000, pollFactor: 6 } as const;
@@ -23,7 +25,7 @@ const maxIdleSeconds = 5 * 60;
 const clockToleranceSeconds = 2;
 
 /** Returns the node's time of the call. A job keeps the state of an earlier job to the same target. */
-async function readSentTime(api: ClusterApi, node: string, sent: SentOperation): Promise<number> {
+async function readSentTime(api: ClusterApi, node: string, sent: SentCall): Promise<number> {
   const seconds = await readPastNodeTime(api, node, sent.elapsedSeconds);
   return seconds === null ? Number.POSITIVE_INFINITY : seconds - clockToleranceSeconds;
 }
@@ -31,9 +33,9 @@ async function readSentTime(api: ClusterApi, node: string, sent: SentOperation):
 /** Whether a sync that started after the call has completed. */
 export async function hasSyncedSince(
   api: ClusterApi,
-  guest: GuestSubject,
+  guest: Guest,
   target: string,
-  sent: SentOperation,
+  sent: SentCall,
 ): Promise<boolean> {
   const job = await findJob(api, guest, target);
   return job?.last_sync != null && job.last_sync >= (await readSentTime(api, guest.node, sent));
@@ -56,9 +58,9 @@ export async function readCause(
  */
 export async function findRunFailure(
   api: ClusterApi,
-  { node }: GuestSubject,
+  { node }: Guest,
   job: ReplicationState,
-  sent: SentOperation,
+  sent: SentCall,
   describeFailure: (params: { job: string; error: string }) => string,
 ): Promise<OperationFailure | null> {
   if (job.pid !== null) return null;
@@ -77,10 +79,10 @@ export async function findRunFailure(
 
 /** Returns why a guest's job will not complete the sync that a call has asked for. */
 export async function findSyncFailure(
-  guest: GuestSubject,
+  guest: Guest,
   { target }: { readonly target: string },
   api: ClusterApi,
-  sent: SentOperation,
+  sent: SentCall,
 ): Promise<OperationFailure | null> {
   const job = await findJob(api, guest, target);
   if (job === undefined || job.disable || job.remove_job !== null)
