@@ -1,14 +1,17 @@
 import assert from 'node:assert/strict';
 import { approvedActionMessages } from '../../src/aggregator/changes/approvals/actions/approvedActionMessages.ts';
 import { consequenceMessages } from '../../src/aggregator/changes/consequences/consequenceMessages.ts';
+import { runOperatorCommandLine } from '../../src/cli/operator/operatorCommands.ts';
 import { approvalRequestSchema, requestComparisonSchema } from '../../src/contract/intent/approvalRequest.ts';
 import { moveGuest } from '../../src/simulator/world/model.ts';
 import { seedReplicas } from '../../src/simulator/world/replication.ts';
+import { openFlows } from '../support/flows/flowHarness.ts';
 import { messagePattern } from '../support/messagePattern.ts';
 import { parseResponse } from '../support/parseResponse.ts';
 import { putBackup, putGuest } from '../support/putGuest.ts';
+import { runCommand } from '../support/runCommand.ts';
 import { eventually } from './harness.ts';
-import { enableWrites, type IntentService, startIntentService } from './intentHarness.ts';
+import { enableWrites, type IntentService, people, startIntentService } from './intentHarness.ts';
 
 const job = { job: '700-0', id: '700-0', target: 'px-05' };
 
@@ -50,7 +53,7 @@ describe('approval requests for a replicated guest', () => {
   }
 
   /** Requests, approves and executes an action. Returns the effects that the approver saw, and the result. */
-  async function execute(fields: object) {
+  async function execute(fields: object, afterApproval = () => {}) {
     const send = async (person: 'mira' | 'tom', route: string, body?: object) => {
       const reply = await service.request(
         person,
@@ -68,6 +71,7 @@ describe('approval requests for a replicated guest', () => {
     );
     const { sideEffects } = parseResponse(requestComparisonSchema, await send('tom', `/${id}/comparison`));
     await send('tom', `/${id}/approve`, target);
+    afterApproval();
     await send('tom', `/${id}/execute`, target);
     const result = await eventually(
       async () => parseResponse(approvalRequestSchema, await send('tom', `/${id}`)),
@@ -76,8 +80,74 @@ describe('approval requests for a replicated guest', () => {
     return { ...result, effects: sideEffects?.map(({ message }) => message).join(' ') ?? '' };
   }
 
+  const volumesOn = (node: string) =>
+    world()
+      .volumes.listByGuest(700)
+      .filter((volume) => volume.node === node);
+
+  for (const kind of ['qemu', 'lxc'] as const)
+    it(`name the replica of a deleted ${kind} guest, and delete it`, async () => {
+      putReplicated(kind);
+      const { volid } = volumesOn(job.target)[0] ?? assert.fail('no replica');
+      const { effects, outcome, warning, upid } = await execute({ kind });
+      assert.ok(effects.includes(volid), effects);
+      assert.deepEqual([outcome, warning, volumesOn(job.target)], ['done', null, []]);
+      assert.match(upid ?? '', /destroy/);
+    });
+
+  it('keep the replica of a deleted guest if it may hold newer data', async () => {
+    putReplicated('lxc');
+    Object.assign(world().replications.at(-1) ?? {}, { lastSync: 0 });
+    const { effects, outcome, warning } = await execute({ kind: 'lxc' });
+    assert.ok(effects.includes(consequenceMessages.replicationJobRemoved(job)), effects);
+    assert.deepEqual([outcome, warning], ['done', approvedActionMessages.replicaRemains(job)]);
+    assert.equal(volumesOn(job.target).length, 1);
+  });
+
+  it('keep a replica that another guest has attached since the approval', async () => {
+    putReplicated('qemu');
+    const { volid } = volumesOn(job.target)[0] ?? assert.fail('no replica');
+    const { outcome, warning } = await execute({ kind: 'qemu' }, () => {
+      putGuest(world(), { vmid: 701, node: job.target, storage: 'local-zfs' }).config.set('scsi1', volid);
+    });
+    assert.deepEqual([outcome, warning?.includes(volid), volumesOn(job.target).length], ['done', true, 1]);
+  });
+
+  it('delete no guest whose replica has become the only copy since the approval', async () => {
+    putReplicated('lxc');
+    const loseOriginals = () => {
+      for (const volume of volumesOn('px-04')) world().volumes.free(volume);
+    };
+    await assert.rejects(execute({ kind: 'lxc' }, loseOriginals), /replica_changed/);
+    assert.equal(volumesOn(job.target).length, 1);
+  });
+
+  it('replace the removal of a job whose replica is the only copy, also on the command line', async () => {
+    putReplicated('lxc');
+    for (const volume of volumesOn('px-04')) world().volumes.free(volume);
+    const flows = await openFlows(service, 'aggregator', 'mira', 'prod');
+    try {
+      await flows.until(() => flows.context.model.guest('guest:main.prod/700') !== undefined);
+      await flows.run('guest.removeReplication', 'guest:main.prod/700', 'obsolete');
+    } finally {
+      flows.dispose();
+    }
+    const environment = { PROXBOX_URL: service.urls[0] ?? '', PROXBOX_API_KEY: people.mira };
+    const cli = async (line: string) =>
+      JSON.parse(
+        (await runCommand([...line.split(' '), '--json'], environment, runOperatorCommandLine)).stdout,
+      );
+    assert.equal((await cli('reject 1 --reason needed')).action, 'remove_replication');
+    const { state, replicas } = await cli(
+      `remove-replication 700 --cluster prod --target ${job.target} --yes`,
+    );
+    assert.deepEqual(
+      [state, replicas[0].volumes],
+      ['pending', volumesOn(job.target).map(({ volid }) => volid)],
+    );
+  });
+
   for (const [action, kind, effect, result] of [
-    ['destroy', 'lxc', consequenceMessages.replicationJobRemoved, approvedActionMessages.replicaRemains],
     ['restore', 'qemu', consequenceMessages.replicaDiverges, approvedActionMessages.replicaDiverged],
     ['restore', 'lxc', consequenceMessages.replicaReplaced, consequenceMessages.replicaReplaced],
     ['rollback', 'qemu', consequenceMessages.replicaAfterRollback, consequenceMessages.replicaAfterRollback],

@@ -144,7 +144,9 @@ export class NetBoxDeletions {
         ? actor
         : onBehalfOf(actor, request?.requester ?? null, request?.authors);
     try {
-      return (await approvals.request(cluster, requester, { ...target, reason, runUuid: null })).id;
+      // NetBox shows its approver no replica.
+      const request = { ...target, reason, runUuid: null, keepsReplicas: true };
+      return (await approvals.request(cluster, requester, request)).id;
     } catch (error) {
       const existing = error instanceof ChangeRejectedError ? error.extra.deletion_request_id : null;
       if (!(error instanceof ChangeRejectedError) || typeof existing !== 'number') throw error;

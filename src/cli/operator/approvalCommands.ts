@@ -3,6 +3,7 @@ import { formatAge } from '../../base/format.ts';
 import { ServerRejectionError } from '../../client/apiCaller.ts';
 import {
   type ApprovalRequest,
+  type ApprovalRequestInput,
   approvalRequestListSchema,
   approvalRequestSchema,
 } from '../../contract/intent/approvalRequest.ts';
@@ -111,6 +112,18 @@ export const deleteTestCopiesCommand = defineCommand(
     return isComplete ? exitCodes.ok : exitCodes.incomplete;
   },
 );
+
+/** Creates the request that replaces an operation. The exit code says that the change has not been made. */
+export async function requestInstead(
+  server: ServerConnection,
+  input: ApprovalRequestInput,
+  options: CommonOptions,
+): Promise<number> {
+  const detail = dataLossWarning(await server.previewRequest(input), systemClock.now());
+  await confirm({ kind: 'modal', title: messages.requestInstead(), detail, button: '' }, options);
+  printRequest(options, await server.requestApproval(input), [detail]);
+  return exitCodes.incomplete;
+}
 
 /** A refusal does not keep the other copies from being deleted. */
 async function deleteCopy(server: ServerConnection, request: ApprovalRequest): Promise<ApprovalRequest> {

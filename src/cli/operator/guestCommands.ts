@@ -9,6 +9,7 @@ import { optionsSchema } from '../../contract/operate/optionsSchema.ts';
 import { readServerProtection } from '../../ui/flows/protection.ts';
 import { fetchPreview, isWarning, previewLines } from '../../ui/operations/consequenceText.ts';
 import { guestOperationImpact, operationConfirmation } from '../../ui/operations/operationConfirmation.ts';
+import { findRequiredRequest } from '../../ui/operations/replicaRequest.ts';
 import { sortForRun } from '../../ui/operations/runOrder.ts';
 import { readStepNotes } from '../../ui/operations/stepNotes.ts';
 import { CommandError, collect, printNotes, UsageError } from '../commandLine.ts';
@@ -56,6 +57,9 @@ export function guestCommand(operation: GuestOperation, summary: string): Operat
         options,
       }));
       if (given.dryRun === true) return dryRun(server, cluster, steps, given);
+      const request = await findRequiredRequest(server, operation, guests, options);
+      if (request !== null)
+        return (await import('./approvalCommands.ts')).requestInstead(server, request, given);
       const lines = previewLines(await fetchPreview(server, cluster, steps), Number.POSITIVE_INFINITY);
       // A warning adds no prompt, which would stop existing scripts.
       if (lines.length > 0) printNotes(...lines);

@@ -95,6 +95,7 @@ export const operatorMessages = defineMessages('cliOperator', {
   guestArgument: 'a VMID or an exact name',
   fileArgument: 'an intent document in YAML or JSON, or - for standard input',
   clusterOption: 'consider only this cluster',
+  requestInstead: 'This change needs approval. Create a request?',
   yesOption: 'do not ask for confirmation',
   confirmOption: 'identify the guest here instead of at the prompt',
   previewOption: 'print the consequences without changing anything',

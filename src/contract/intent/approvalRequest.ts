@@ -11,14 +11,15 @@ import { intentValidationMessages } from './intentValidationMessages.ts';
 import { outcomeSchema } from './outcome.ts';
 import { clusterSelector, haConsequenceSchema } from './plan.ts';
 import { maxRequestVolumes, requestVolumeSchema } from './reclaimableSpace.ts';
+import { isReplicaAction, replicaActions } from './replicaActions.ts';
 
 /** Schemas of approval requests: deletions, rollbacks and restores that a second person must approve. */
 
 /**
  * Actions on a guest that need approval. `rollback` restores a snapshot and discards everything written since. `restore`
- * overwrites a guest with one of its backups.
+ * overwrites a guest with one of its backups. The others delete a replica that may be the only or the newest copy.
  */
-export const requestActions = ['destroy', 'rollback', 'restore'] as const;
+export const requestActions = ['destroy', 'rollback', 'restore', ...replicaActions] as const;
 export type RequestAction = (typeof requestActions)[number];
 
 /** The actions on a guest, and the deletion of volumes, whose subject is a storage. */
@@ -108,8 +109,30 @@ const requestSnapshotSchema = lazyObject(() => ({
   with_memory: lenientFlag,
 }));
 
-/** The stored target of a request: a snapshot, or a backup whose volume ID is the `name`. */
-export const requestTargetSchema = requestSnapshotSchema.extend({ backup: optionalBackup });
+const requestReplicaSchema = lazyObject(() => ({
+  job: z.string().describe('The ID of its replication job.'),
+  target: z.string().describe('The node that holds it.'),
+  volumes: z.array(z.string()).describe('Its volumes on that node.'),
+  risk: lenientText.describe('Why it may be the only or the newest copy.'),
+  settings: z
+    .record(z.string(), z.union([z.string(), z.number()]))
+    .optional()
+    .describe('The settings with which a repair creates the job again.'),
+}));
+/** A replica that a request deletes, as it was at the time of the request. */
+export type RequestReplica = z.infer<typeof requestReplicaSchema>;
+
+const optionalReplicas = z
+  .array(requestReplicaSchema)
+  .optional()
+  .catch(undefined)
+  .describe('The replicas that the request deletes.');
+
+/** The stored target of a request: a snapshot, a backup whose volume ID is the `name`, or replicas without a name. */
+export const requestTargetSchema = requestSnapshotSchema.extend({
+  backup: optionalBackup,
+  replicas: optionalReplicas,
+});
 export type RequestTarget = z.infer<typeof requestTargetSchema>;
 
 export const approvalRequestSchema = lazyObject(() => ({
@@ -120,6 +143,7 @@ export const approvalRequestSchema = lazyObject(() => ({
   snapshot: requestSnapshotSchema.nullable().catch(null).default(null),
   /** Not in proxbox-api: the backup of a restore. */
   backup: optionalBackup,
+  replicas: optionalReplicas,
   volumes: z
     .array(requestVolumeSchema)
     .optional()
@@ -218,6 +242,8 @@ export const newApprovalRequestSchema = z
     backup: backupVolumeSchema.optional(),
     /** Not in proxbox-api: the storage for all disks of a `restore`. Default: the storages that the backup names. */
     storage: storageNameSchema.optional(),
+    /** Not in proxbox-api: the node of the replica; only for `remove_replication` and `repair_replication`. */
+    target: z.string().min(1).max(63).optional(),
     ...clusterSelector,
     vmid: vmidSchema,
     node: z.string().min(1).max(63),
@@ -231,6 +257,10 @@ export const newApprovalRequestSchema = z
   .refine(({ action, backup }) => (action === 'restore') === (backup !== undefined), {
     path: ['backup'],
     error: restoreValidationMessages.backupOnlyForRestore(),
+  })
+  .refine(({ action, target }) => isReplicaAction(action) === (target !== undefined), {
+    path: ['target'],
+    error: intentValidationMessages.targetOnlyForReplica(),
   })
   .refine(({ action, storage }) => action === 'restore' || storage === undefined, {
     path: ['storage'],
@@ -311,6 +341,7 @@ export const requestPreviewSchema = approvalRequestSchema
     snapshot: true,
     backup: true,
     volumes: true,
+    replicas: true,
     metadata_snapshot: true,
   })
   .extend({

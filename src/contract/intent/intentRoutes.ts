@@ -40,9 +40,10 @@ const requestPermissions = [
   'intent_delete_lxc',
   'intent_update_vm',
   'intent_update_lxc',
+  'manage_jobs',
 ] as const;
 const requestPermissionRule =
-  'intent_delete_vm or intent_delete_lxc for a deletion or restore, and intent_update_vm or intent_update_lxc for a rollback';
+  'intent_delete_vm or intent_delete_lxc for a deletion or restore, intent_update_vm or intent_update_lxc for a rollback, and manage_jobs for a replica';
 
 /** Routes for plan, apply, runs and approval requests. */
 export const intentRoutes = {

@@ -23,6 +23,7 @@ export const intentValidationMessages = defineMessages('intentValidation', {
   sectionMisplaced: 'HA groups and rules need the operation ensure, and must follow the guests',
   invalidTag: 'must contain only letters, digits and the characters _ + . -',
   invalidSnapshotName: 'must be a valid snapshot name',
+  targetOnlyForReplica: 'is required for removing or repairing a replication job, and not allowed otherwise',
   snapshotOnlyForRollback: 'is required for a rollback and not allowed for other actions',
   invalidUpid: 'must be a Proxmox task ID (UPID)',
   invalidKeyId: 'must be a valid key ID',

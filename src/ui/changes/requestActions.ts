@@ -7,6 +7,7 @@ import { deleteVolumesMessages } from './deleteVolumesMessages.ts';
 import { destroyRequestMessages } from './destroyRequestMessages.ts';
 import { disksOf, disksText } from './disksText.ts';
 import { haChanges, haConsequenceText } from './planText.ts';
+import { replicaRequestMessages } from './replicaRequestMessages.ts';
 import { requestStateMessages } from './requestStateMessages.ts';
 import { overwriteWarning } from './restoreImpact.ts';
 import { restoreRequestMessages } from './restoreRequestMessages.ts';
@@ -22,6 +23,8 @@ const messagesByAction: Readonly<Record<ApprovalRequest['action'], RequestAction
   destroy: destroyRequestMessages,
   rollback: rollbackRequestMessages,
   restore: restoreRequestMessages,
+  remove_replication: replicaRequestMessages,
+  repair_replication: replicaRequestMessages,
   delete_volumes: deleteVolumesMessages,
   unknown: unknownRequestMessages,
 };
@@ -60,6 +63,14 @@ export function dataLossWarning(
     }
     case 'restore':
       return overwriteWarning(request.backup, serverNowMs);
+    case 'remove_replication':
+    case 'repair_replication':
+      return joinSentences(
+        ...(request.replicas ?? []).flatMap(({ target, risk }) => [
+          requestStateMessages.replicaLoss({ target }),
+          risk,
+        ]),
+      );
     case 'delete_volumes':
       return volumeLossWarning(request.volumes ?? []);
     case 'unknown':

@@ -13,6 +13,7 @@ export const actionLabelMessages = defineMessages('actionLabel', {
   reloadConfig: 'Reload configuration',
   deletion: 'deletion',
   volumeDeletion: 'deletion of volumes',
+  replicaDeletion: 'replica deletion',
   rollback: 'rollback',
   restore: 'restore',
   request: 'Request {action}',

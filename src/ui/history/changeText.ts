@@ -1,4 +1,5 @@
 import { capitalize, plainText } from '../../base/text.ts';
+import { isReplicaAction } from '../../contract/intent/replicaActions.ts';
 import type { HistoryEntry, SettingChange } from '../../contract/model/history.ts';
 import { activationPrefix, isFreeTextKey } from '../../contract/model/history.ts';
 import { operationNames } from '../../contract/operate/operationNames.ts';
@@ -119,6 +120,7 @@ function actionLabel(action: string): string {
   const format = Object.entries(requestSteps).find(([name]) => name === step)?.[1];
   if (format !== undefined && (subject === 'deletion' || subject === 'rollback' || subject === 'restore'))
     return format({ action: labels[subject]() });
+  if (format !== undefined && isReplicaAction(subject)) return format({ action: labels.replicaDeletion() });
   if (format !== undefined && subject === 'delete_volumes')
     return format({ action: labels.volumeDeletion() });
   const name = action.replace(/_(?:qemu|lxc)$/, '');

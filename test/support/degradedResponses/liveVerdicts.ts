@@ -50,7 +50,10 @@ const deletionVerdict = {
   async isFavorable(cluster: WatchedCluster) {
     const { live, subject } = await readVm(cluster);
     const blocker = await destroyGuest.blocker(subject, live, cluster.intentCluster);
-    const sideEffects = await compareDeletions([subject.vmid], new ClusterProbe(cluster.intentCluster.api));
+    const sideEffects = await compareDeletions(
+      { deletedVmids: [subject.vmid] },
+      new ClusterProbe(cluster.intentCluster.api),
+    );
     const use = await readAffectedUse(destroyGuest, subject, cluster.intentCluster);
     return blocker === null && volumeFindings(use).length === 0 && sideEffects.length === 0;
   },

@@ -40,6 +40,7 @@ export const approvalRequestMessages = defineMessages('approvalRequest', {
   rollbackTarget: 'rollback of {guest} on {node} to snapshot {snapshot}',
   restoreTarget: 'restore of {guest} on {node} from {backup}',
   restoreTargetWithoutBackup: 'restore of {guest} on {node}',
+  replicaTarget: '{action} for {guest} on {node}',
   rollbackTargetWithoutSnapshot: 'rollback of {guest} on {node}',
   deletionTargetWithSnapshot: 'deletion of {guest} on {node} (snapshot {snapshot})',
   expiredBeforeApproval: 'Request {id} expired before it was approved.',

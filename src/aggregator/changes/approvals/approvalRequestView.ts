@@ -62,8 +62,11 @@ export function toWireApprovalRequest(
   };
 }
 
-/** Converts the target of a request to its `snapshot` and `backup` fields. */
-export function toWireTarget(target: RequestTarget | null): Pick<ApprovalRequest, 'snapshot' | 'backup'> {
+/** Converts the target of a request to its `snapshot`, `backup` and `replicas` fields. */
+export function toWireTarget(
+  target: RequestTarget | null,
+): Pick<ApprovalRequest, 'snapshot' | 'backup' | 'replicas'> {
+  if (target?.replicas !== undefined) return { snapshot: null, replicas: redactResponse(target.replicas) };
   // Earlier releases stored the snapshot's description unredacted.
   return target?.backup === undefined
     ? { snapshot: redactResponse(target) }

@@ -35,7 +35,7 @@ import { LiveGuests } from './liveGuests.ts';
 import { PendingTagManager } from './pendingTagManager.ts';
 import { previewRequest } from './previewRequest.ts';
 import { expiryTimeMs, RequestExpiry } from './requestExpiry.ts';
-import { requireTarget, targetFields } from './requestGuards.ts';
+import { journalFields, requireTarget } from './requestGuards.ts';
 import { type GuardedStep, snapshotInUseBlocker } from './snapshotGuard.ts';
 import { requireUnusedVolumes, volumeGaps } from './volumeGuard.ts';
 import { compareVolumes, requireDeletableVolume } from './volumes/checkVolumes.ts';
@@ -306,7 +306,7 @@ export class ApprovalService {
       details: {
         deletion_request_id: record.id,
         action: record.action,
-        ...targetFields(record.target),
+        ...journalFields(record.target),
         ...(record.kind === 'storage' && { volumes: record.volumes.map(({ volume }) => volume) }),
         node: record.node,
         requested_by: record.requested_by,

@@ -25,6 +25,8 @@ export interface RequestTaskOptions {
   readonly logger: Logger;
   readonly leaseMs: number;
   readonly isStopped: () => boolean;
+  /** Throws a `ChangeRejectedError` if writes were turned off, or the approver has lost access. */
+  readonly requireAuthority: () => Promise<void>;
 }
 
 /** A request that this process is executing. It renews the request's lease, and stores its progress and result. */

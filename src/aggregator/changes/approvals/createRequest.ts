@@ -20,7 +20,7 @@ import {
   requireRequester,
 } from './newRequest.ts';
 import type { PendingTagManager } from './pendingTagManager.ts';
-import { targetFields } from './requestGuards.ts';
+import { journalFields } from './requestGuards.ts';
 import { requireUnusedVolumes } from './volumeGuard.ts';
 
 /** Checks and stores a new approval request. */
@@ -79,7 +79,7 @@ export async function checkNewRequest(
     const { vmid, kind, node } = request;
     blocker = await action.requestBlocker({ cluster: cluster.key, vmid, kind, node, target }, live, cluster);
     const [missingPrivilege] = await missingPrivilegeFindings(
-      [privilegeRequirementOf(action, vmid)],
+      action.privileges.length === 0 ? [] : [privilegeRequirementOf(action, vmid)],
       new ClusterProbe(cluster.api),
     );
     blocker ??= missingPrivilege ?? null;
@@ -119,7 +119,7 @@ export async function createRequest(
     target: `${request.kind}/${request.vmid}`,
     details: {
       action: action.name,
-      ...targetFields(target),
+      ...journalFields(target),
       node: request.node,
       name: live.snapshot.name,
       reason: request.reason,

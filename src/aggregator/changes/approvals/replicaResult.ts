@@ -1,4 +1,5 @@
 import { joinSentences } from '../../../base/text.ts';
+import { isReplicaAction } from '../../../contract/intent/replicaActions.ts';
 import { orNull } from '../../../http/orNull.ts';
 import { pveApi } from '../../../pve/api/pveApi.ts';
 import type { ApprovalRequestRecord } from '../../store/repositories/approvalRequestRepository.ts';
@@ -19,10 +20,15 @@ export async function readGuestJobs(api: ClusterApi, vmid: number) {
 
 /** Adds a sentence for each job. The outcome stays that of the action itself, because scripts compare it. */
 export function withReplicaResult(record: ApprovalRequestRecord, result: ActionResult): ActionResult {
-  const { replicationJobs: jobs = [] } = approvedStateOf(record);
+  const { replicationJobs = [] } = approvedStateOf(record);
+  // The action itself reports on the replicas that it deletes.
+  const jobs = replicationJobs.filter(
+    ({ job, target }) =>
+      !record.target?.replicas?.some((replica) => replica.job === job && replica.target === target),
+  );
   const { name } = actionOf(record);
   const { outcome, message } = result;
-  if (jobs.length === 0) return result;
+  if (jobs.length === 0 || isReplicaAction(name)) return result;
   if (name === 'rollback' && /snapshot '[^']+' does not exist on/.test(message ?? ''))
     return {
       outcome,

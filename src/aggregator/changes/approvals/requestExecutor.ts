@@ -338,12 +338,13 @@ export class RequestExecutor {
   }
 
   #executionOf(record: AnyRequestRecord, cluster: IntentCluster): SubjectExecution {
-    const options = { ...this.#options, isStopped: () => this.#isDisposed };
+    const options = {
+      ...this.#options,
+      isStopped: () => this.#isDisposed,
+      requireAuthority: () => this.#requireAuthority(record, cluster),
+    };
     return record.kind === 'storage'
-      ? volumeExecution(record, cluster, {
-          ...options,
-          requireAuthority: () => this.#requireAuthority(record, cluster),
-        })
+      ? volumeExecution(record, cluster, options)
       : guestExecution(record, cluster, options);
   }
 

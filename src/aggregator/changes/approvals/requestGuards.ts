@@ -5,6 +5,7 @@ import type {
   RequestConfirmation,
   RequestTarget,
 } from '../../../contract/intent/approvalRequest.ts';
+import { isReplicaAction } from '../../../contract/intent/replicaActions.ts';
 import type { AnyRequestRecord } from '../../store/repositories/approvalRequestRepository.ts';
 import { ChangeRejectedError } from '../changeRejectedError.ts';
 import { changeServiceMessages } from '../changeServiceMessages.ts';
@@ -32,10 +33,16 @@ export function requireOneOf(actor: IntentActor, permissions: readonly string[])
   });
 }
 
-/** Returns the snapshot or backup name of a request, in the form used by confirmations and the audit journal. */
-export function targetFields(target: RequestTarget | null): Pick<ConfirmedTarget, 'snapshot' | 'backup'> {
-  if (target === null) return {};
+/** Returns the snapshot or backup name of a request, in the form used by confirmations. */
+function targetFields(target: RequestTarget | null): Pick<ConfirmedTarget, 'snapshot' | 'backup'> {
+  if (target === null || target.replicas !== undefined) return {};
   return target.backup === undefined ? { snapshot: target.name } : { backup: target.name };
+}
+
+/** Returns what the audit journal records about the target of a request. */
+export function journalFields(target: RequestTarget | null): object {
+  const replicas = target?.replicas?.map(({ job, target: node, volumes }) => ({ job, node, volumes }));
+  return replicas === undefined ? targetFields(target) : { replicas };
 }
 
 /** Throws a 409 when the target that the caller confirmed differs from the target of the request. */
@@ -71,6 +78,7 @@ function describeTarget(target: RequestConfirmation): string {
   if (target.action === 'delete_volumes') return volumeRequestMessages.target(target);
   const { action = 'destroy', snapshot, backup, kind, vmid, node } = target;
   const guest = { guest: guestLabel({ kind, vmid }), node };
+  if (isReplicaAction(action)) return approvalRequestMessages.replicaTarget({ ...guest, action });
   if (action === 'restore')
     return backup === undefined
       ? approvalRequestMessages.restoreTargetWithoutBackup(guest)

@@ -3,6 +3,7 @@ import type { ApprovalRequestRecord } from '../../store/repositories/approvalReq
 import { ChangeRejectedError } from '../changeRejectedError.ts';
 import type { IntentCluster } from '../clusterAccess.ts';
 import { isVmidFree } from '../probe/vmidAvailability.ts';
+import { waitsForScheduler } from '../replication/followSync.ts';
 import {
   type CallResult,
   type Dispatch,
@@ -14,7 +15,7 @@ import {
 import { approvedActionMessages } from './actions/approvedActionMessages.ts';
 import { type ActionResult, type FailureEvidence, unknownResult } from './actions/guardedAction.ts';
 import { actionOf } from './actions/guardedActions.ts';
-import { ClaimedRequest, type RequestTaskOptions } from './claimedRequest.ts';
+import { ClaimedRequest, type RequestTaskOptions, sendLeaseMs } from './claimedRequest.ts';
 import type { LiveGuest } from './guestSnapshot.ts';
 import { withReplicaResult } from './replicaResult.ts';
 
@@ -31,24 +32,29 @@ export class RequestTask extends ClaimedRequest<ApprovalRequestRecord> {
   readonly #options: RequestTaskOptions;
   readonly #cluster: IntentCluster;
   readonly #job: TaskJob<ActionResult>;
+  #hasSent = false;
 
   constructor(record: ApprovalRequestRecord, cluster: IntentCluster, options: RequestTaskOptions) {
     super(record, cluster, options);
     this.#options = options;
     this.#cluster = cluster;
     const { node, vmid, kind } = record;
+    const { taskTypes } = actionOf(record);
     this.#job = {
-      task: { node, vmid, types: actionOf(record).taskTypes[kind] },
+      task: taskTypes && { node, vmid, types: taskTypes[kind] },
       timeoutMs: nodeTimeoutMs,
-      taskSearchTimeoutMs: maxStartDelayMs,
+      taskSearchTimeoutMs: taskTypes === null ? 0 : maxStartDelayMs,
+      pollFactor: taskTypes === null ? waitsForScheduler.pollFactor : 1,
       isEffectVisible: () => isVmidFree(cluster.api, vmid),
       verify: (call, waitState) => this.#verify(call, waitState),
-      unverifiedResult: () => 'retry',
+      unverifiedResult: (_call, reason) =>
+        taskTypes === null ? unknownResult(record, actionOf(record), reason) : 'retry',
     };
   }
 
   /** Sends the call. It counts as rejected only if neither the task list nor the guest shows a trace of the action. */
   async dispatch(call: () => Promise<unknown>): Promise<Dispatch> {
+    this.#hasSent = true;
     const dispatch = await this.#options.taskRunner.dispatch(this.#job, call, this.context);
     if (dispatch.state !== 'refused' || !mayHaveStartedTask(dispatch.failure)) return dispatch;
     const live = await this.#readGuest();
@@ -70,12 +76,29 @@ export class RequestTask extends ClaimedRequest<ApprovalRequestRecord> {
 
   /** Waits for the result and stores it. */
   finish(dispatch: Dispatch): Promise<void> {
-    return this.conclude(async () =>
-      withReplicaResult(
+    return this.conclude(async () => {
+      const { taskRunner, clock } = this.#options;
+      const result = withReplicaResult(
         this.record,
-        await this.#options.taskRunner.finish(this.#job, dispatch, this.context),
-      ),
-    );
+        await taskRunner.finish(this.#job, dispatch, this.context),
+      );
+      if (result.outcome !== 'done' && result.outcome !== 'done_with_warnings') return result;
+      const context = { cluster: this.#cluster, clock, run: this.#runFurther.bind(this) };
+      return (await actionOf(this.record).followUp?.(this.record, result, context)) ?? result;
+    });
+  }
+
+  async #runFurther<Result extends object>(
+    job: TaskJob<Result>,
+    call: () => Promise<unknown>,
+  ): Promise<Result> {
+    const { taskRunner, clock, requireAuthority } = this.#options;
+    if (!this.#hasSent)
+      throw new ChangeRejectedError(409, 'interrupted', approvedActionMessages.interrupted());
+    await requireAuthority();
+    await this.change({ lease_expires_at_ms: clock.now() + sendLeaseMs });
+    // The request keeps the task of its first call.
+    return taskRunner.run(job, call, { ...this.context, onTask: () => Promise.resolve() });
   }
 
   async #verify(
@@ -84,13 +107,13 @@ export class RequestTask extends ClaimedRequest<ApprovalRequestRecord> {
   ): Promise<ActionResult | PendingVerification> {
     const record = this.record;
     const action = actionOf(record);
-    if (call.state === 'ok') {
+    if (call.state === 'ok' || action.taskTypes === null) {
       const { clock } = this.#options;
       const taskSuccess = {
         get elapsedSeconds() {
           return (clock.now() - (record.destroy_sent_at_ms ?? clock.now())) / 1000;
         },
-        warnings: call.warnings,
+        warnings: call.state === 'ok' ? call.warnings : 0,
         sinceFinishedSeconds: elapsedMs / 1000,
       };
       return (await action.successResult(record, taskSuccess, this.#cluster)) ?? 'pending';

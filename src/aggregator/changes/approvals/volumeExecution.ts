@@ -23,16 +23,11 @@ import { checkVolume, requireDeletableVolume } from './volumes/checkVolumes.ts';
 import { deletionJob, type VolumeResult } from './volumes/deletionJob.ts';
 import { volumeRequestMessages as messages } from './volumes/volumeRequestMessages.ts';
 
-interface Options extends RequestTaskOptions {
-  /** Throws a `ChangeRejectedError` if writes were turned off, or the approver has lost access. */
-  readonly requireAuthority: () => Promise<void>;
-}
-
 /** Returns the execution of a request to delete volumes, which is one check and one call for each. */
 export function volumeExecution(
   record: VolumeRequestRecord,
   cluster: IntentCluster,
-  options: Options,
+  options: RequestTaskOptions,
 ): SubjectExecution {
   return {
     async check() {
@@ -51,9 +46,9 @@ export function volumeExecution(
 }
 
 class VolumeDeletion extends ClaimedRequest<VolumeRequestRecord> {
-  readonly #options: Options;
+  readonly #options: RequestTaskOptions;
 
-  constructor(record: VolumeRequestRecord, cluster: IntentCluster, options: Options) {
+  constructor(record: VolumeRequestRecord, cluster: IntentCluster, options: RequestTaskOptions) {
     super(record, cluster, options);
     this.#options = options;
   }

@@ -3,12 +3,13 @@ import { orNull } from '../../../http/orNull.ts';
 import { splitList } from '../../../pve/haConfig.ts';
 import { note, warning } from '../preflight/findings.ts';
 import type { ClusterProbe } from '../probe/clusterProbe.ts';
+import { findDeletableReplicas } from '../replication/deletableReplicas.ts';
 import { consequenceMessages as messages } from './consequenceMessages.ts';
-import { toConsequence } from './proposal.ts';
+import { type Proposal, toConsequence } from './proposal.ts';
 
 /** Lists the jobs that Proxmox purges deleted guests from. It removes a backup job with its last listed guest. */
 export async function compareDeletions(
-  vmids: readonly number[],
+  { deletedVmids: vmids = [], deletedReplicas }: Pick<Proposal, 'deletedVmids' | 'deletedReplicas'>,
   probe: ClusterProbe,
 ): Promise<Consequence[]> {
   if (vmids.length === 0) return [];
@@ -21,9 +22,14 @@ export async function compareDeletions(
   const consequences: Consequence[] = [];
   for (const { id, guest, target } of replications) {
     if (!deleted.has(guest)) continue;
+    const replica = (deletedReplicas ?? (await findDeletableReplicas(probe, guest))).find(
+      (named) => named.job === id && named.target === target,
+    );
     const finding = note(
       'replication_changed',
-      messages.replicationJobRemoved({ id, target: String(target) }),
+      replica === undefined
+        ? messages.replicationJobRemoved({ id, target: String(target) })
+        : messages.replicaDeleted({ id, target: replica.target, volumes: replica.volumes.join(', ') }),
     );
     consequences.push({ ...toConsequence('replication', guest, finding), job: id });
   }

@@ -57,6 +57,8 @@ export const consequenceMessages = defineMessages('consequence', {
 
   replicationJobRemoved:
     'Replication job {id} will be removed, but its replica will stay on {target}. To delete the replica too, remove the job first and wait until it is gone.',
+  replicaDeleted:
+    'Replication job {id} will be removed, and its replica on {target} will be deleted: {volumes}.',
   backupJobRemoved: 'Backup job {id} will have no guests left, so it will be removed.',
   removedFromBackupJob: 'Backup job {id} will keep {remaining} of its {total} guests.',
   purgedJobsUnknown:

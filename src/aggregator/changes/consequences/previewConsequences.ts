@@ -22,7 +22,7 @@ import { resolveNewGuests } from './resolveNewGuests.ts';
 
 /** Compares the cluster before and after all changes together. A failed read becomes a warning. */
 export async function previewConsequences(request: Proposal, context: PreviewContext): Promise<Preview> {
-  const deletions = await compareDeletions(request.deletedVmids ?? [], context.probe);
+  const deletions = await compareDeletions(request, context.probe);
   if (request.guests.length === 0 && !request.steps.some(mayHaveConsequences))
     return { consequences: deletions, ha: [] };
   const { probe, sources, nowMs } = context;

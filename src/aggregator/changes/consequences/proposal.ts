@@ -1,3 +1,4 @@
+import type { RequestReplica } from '../../../contract/intent/approvalRequest.ts';
 import type { PlanFinding } from '../../../contract/intent/plan.ts';
 import type { Consequence, Preview } from '../../../contract/operate/consequences.ts';
 import type { OperationStep } from '../../../contract/operate/operationRoutes.ts';
@@ -35,6 +36,8 @@ export interface Proposal {
   readonly steps: readonly OperationStep[];
   /** Guests whose deletion is requested. They keep their memory and addresses, because the request may be rejected. */
   readonly deletedVmids?: readonly number[];
+  /** The replicas that their requests name. Default: those that new requests would name. */
+  readonly deletedReplicas?: readonly RequestReplica[];
   /** Nodes that fail together. Default: each node fails alone. */
   readonly failedNodes?: readonly string[] | undefined;
 }

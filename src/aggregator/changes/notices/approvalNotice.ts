@@ -1,5 +1,7 @@
 import { joinSentences } from '../../../base/text.ts';
 import { guestLabel } from '../../../contract/guestName.ts';
+import type { RequestAction } from '../../../contract/intent/approvalRequest.ts';
+import { isReplicaAction } from '../../../contract/intent/replicaActions.ts';
 import { actorName } from '../../../domain/text/actorName.ts';
 import type { Notice } from '../../alarms/notifications/noticeKinds.ts';
 import { formatTimestamp } from '../../alarms/notifications/notificationText.ts';
@@ -39,7 +41,7 @@ export function approvalNotice(request: PendingApprovalRequest): Notice {
     summary:
       request.action === 'delete_volumes'
         ? messages.volumesWaiting({ id, storage: name ?? '' })
-        : messages[`${request.action}Waiting`]({
+        : messages[`${topicOf(request.action)}Waiting`]({
             id,
             guest,
           }),
@@ -53,6 +55,8 @@ export function approvalNotice(request: PendingApprovalRequest): Notice {
     acknowledgement: null,
   };
 }
+
+const topicOf = (action: RequestAction) => (isReplicaAction(action) ? 'replica' : action);
 
 type UpdatedRequest = PendingApprovalRequest &
   Pick<
@@ -89,7 +93,7 @@ function describeDecision(
   const request =
     record.action === 'delete_volumes'
       ? messages.volumesRequest({ id, storage: name ?? '' })
-      : messages[`${record.action}Request`]({ id, guest });
+      : messages[`${topicOf(record.action)}Request`]({ id, guest });
   const execution = { request, actor: record.executed_by ?? stepActor };
   const approval = authorizer === null ? null : messages.approver({ actor: authorizer });
   switch (record.state) {

@@ -44,6 +44,12 @@ export async function requireJob(api: ClusterApi, guest: Guest, target: string):
   throw new HttpFailure('unexpectedShape', guest.node, messages.noJob({ guest: guestLabel(guest), target }));
 }
 
+/** Reads the parameters that create a job again. */
+export async function readJobSettings(api: ClusterApi, id: string) {
+  const { schedule, rate, comment } = await pveApi.replicationJob.read(api, { id });
+  return { id, ...(schedule && { schedule }), ...(rate && { rate }), ...(comment && { comment }) };
+}
+
 /** Returns the job if it can be changed, or else why not. */
 export async function checkJob(
   api: ClusterApi,

@@ -2,11 +2,14 @@ import { formatBytes, formatNameList } from '../../../base/format.ts';
 import { groupBy } from '../../../base/groupBy.ts';
 import { type GuestDisk, holdsGuestData, parseDisks } from '../../../base/guestDisk.ts';
 import { guestLabel } from '../../../contract/guestName.ts';
+import { volumeInUse } from '../../../contract/intent/approvalRequest.ts';
 import { replicableTypes } from '../../../ha/localResources/checkReplicas.ts';
 import type { GuestAddress } from '../../../pve/api/paths.ts';
 import { pveApi } from '../../../pve/api/pveApi.ts';
 import type { ReplicationState } from '../../../pve/clusterRecords.ts';
+import { refersTo, volumeLocations } from '../../../pve/volumeLocations.ts';
 import { listNodeVolumes } from '../../collect/replication/nodeVolumes.ts';
+import { readGuests } from '../preflight/volumeUse.ts';
 import type { StorageFacts } from '../probe/clusterFacts.ts';
 import type { ClusterProbe } from '../probe/clusterProbe.ts';
 import type { Guest, JobBlocker } from './guestJobs.ts';
@@ -67,8 +70,6 @@ export async function findReplicaRisk(
   const isOnline = nodes.some(({ name, online }) => name === target && online === true);
   const replicas = isOnline ? await listZfsVolumes(probe, target, vmid, storagesOf(disks)) : null;
   if (replicas?.length === 0) return null;
-  // A failover and a restore both reset the job's state.
-  if (!lastSync) return messages.mayBeNewer({ job, guest: guestLabel(guest), target });
   const originals = await listZfsVolumes(probe, node, vmid, storagesOf(disks));
   const isOnOtherType = ({ storage }: GuestDisk): boolean =>
     storages.some((row) => row.node === node && row.storage === storage && row.type !== null && !isZfs(row));
@@ -79,9 +80,9 @@ export async function findReplicaRisk(
   const missing: string[] = [];
   for (const disk of disks.filter((candidate) => !isOnOtherType(candidate)))
     if (originals?.includes(disk.volume) !== true || !(await isPoolUsable(disk))) missing.push(disk.volume);
-  return missing.length === 0
-    ? null
-    : messages.mayBeOnly({ node, target, volumes: formatNameList(missing, 3) });
+  if (missing.length > 0) return messages.mayBeOnly({ node, target, volumes: formatNameList(missing, 3) });
+  // A failover and a restore both reset the job's state.
+  return lastSync ? null : messages.mayBeNewer({ job, guest: guestLabel(guest), target });
 }
 
 /**
@@ -94,6 +95,32 @@ export async function listLeftovers(
   target: string,
 ): Promise<string[] | null> {
   return listZfsVolumes(probe, target, guest.vmid, storagesOf(await readLocalDisks(probe, guest)));
+}
+
+/** Blocks the deletion of a replica that a guest on its node has attached, such as one that rescues its data. */
+export async function findReplicaUser(
+  probe: ClusterProbe,
+  guest: Guest,
+  target: string,
+): Promise<JobBlocker | null> {
+  const [facts, configs] = await Promise.all([probe.facts(), probe.storageConfigs()]);
+  const locate = (volume: string) => volumeLocations(volume, configs ?? []);
+  const volumes =
+    (await listLeftovers(probe, guest, target)) ??
+    (await readLocalDisks(probe, guest)).map(({ volume }) => volume);
+  const locations = volumes.flatMap(locate);
+  const others = [...facts.guests.values()].filter(
+    ({ node, vmid }) => node === target && vmid !== guest.vmid,
+  );
+  for (const [user, { references }] of await readGuests(probe, others)) {
+    const used = references.find(({ volume }) => refersTo(locate(volume), locations));
+    if (used !== undefined)
+      return {
+        code: volumeInUse,
+        message: messages.replicaInUse({ guest: guestLabel(user), key: used.key, target }),
+      };
+  }
+  return null;
 }
 
 /** What a new job would copy, and what the user should know about it. */

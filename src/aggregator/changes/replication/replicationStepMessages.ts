@@ -31,11 +31,12 @@ export const replicationStepMessages = defineMessages('replicationStep', {
   mayBeNewer:
     'Job {job} has not synced since {guest} failed over or was restored, so {target} may hold its newest data.',
   mayBeOnly: '{node} has no readable copy of {volumes}, so {target} may hold the only one.',
+  replicaInUse:
+    '{guest} uses the replica on {target} as {key}. Remove that disk from its configuration first.',
   confirmOverwrite:
     'Copy that data first if you need it. To overwrite it, use the button on the Backups tab of the guest, or set newer_data to overwrite.',
   willOverwrite: 'The next sync will overwrite that data.',
-  approvalRequired:
-    'Proxbox does not delete such a replica. If you do not need its data, remove the job in Proxmox.',
+  approvalRequired: 'Deleting that replica needs an approval request for this guest.',
   willReplicate:
     '{guest} will be copied to {target}, which needs up to {size} there. The job will then run on the schedule {schedule}.',
   diskSkipped: '{disk} is excluded from replication, so {guest} cannot start on {target} after a failure.',

@@ -77,6 +77,7 @@ export function registerApprovalRoutes(registrar: RouteRegistrar, options: Appro
         reason: body.reason ?? null,
         runUuid: null,
         action: body.action ?? 'destroy',
+        ...(body.target === undefined ? {} : { target: body.target }),
         ...(body.snapshot === undefined ? {} : { snapshot: body.snapshot }),
         ...(body.backup === undefined ? {} : { backup: body.backup }),
         ...(body.storage === undefined ? {} : { storage: body.storage }),

@@ -62,9 +62,16 @@ export async function confirmAndExecute(
 }
 
 /** The server compares the guest with the request, so the request must record the guest that the user saw. */
-function confirmedFacts({ metadata_snapshot: guest, snapshot, backup, volumes }: RequestSubject): unknown {
+function confirmedFacts({
+  metadata_snapshot: guest,
+  replicas,
+  snapshot,
+  backup,
+  volumes,
+}: RequestSubject): unknown {
   return {
     guest: { ...guest, taken_at: null },
+    replicas,
     snapshot,
     backup: backup?.fingerprint ?? null,
     volumes: volumes?.map(({ fingerprint }) => fingerprint),

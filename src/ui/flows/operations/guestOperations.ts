@@ -5,6 +5,7 @@ import { clusterDisplayName } from '../../../domain/fleet/clusterNames.ts';
 import { operationLabels } from '../../../domain/text/operationLabels.ts';
 import { formatIntentError } from '../../changes/intentErrors.ts';
 import { formatGuestLabel } from '../../changes/planText.ts';
+import { replicaRequestMessages } from '../../changes/replicaRequestMessages.ts';
 import { UserFacingError } from '../../host/userFacingError.ts';
 import { fetchPreview, isWarning, previewLines } from '../../operations/consequenceText.ts';
 import { haImpact } from '../../operations/haImpact.ts';
@@ -16,8 +17,10 @@ import {
 } from '../../operations/operationChecks.ts';
 import { guestOperationImpact, operationConfirmation } from '../../operations/operationConfirmation.ts';
 import { placeholderGuest } from '../../operations/placeholderGuest.ts';
+import { findRequiredRequest } from '../../operations/replicaRequest.ts';
 import { sortForRun } from '../../operations/runOrder.ts';
 import { readStepNotes } from '../../operations/stepNotes.ts';
+import { submitRequest } from '../approvals/submitRequest.ts';
 import type { FlowContext } from '../flowContext.ts';
 import { readProtection } from '../protection.ts';
 import { type ClusterAccess, checkClusterAccess } from './clusterAccess.ts';
@@ -106,7 +109,7 @@ async function openOperationForm(
   );
 }
 
-/** Prompts for the options and the confirmation on one cluster. Resolves to `null` if the user cancels. */
+/** Prompts for the options and the confirmation on one cluster. Resolves to `null` if there is nothing to run. */
 async function promptForSteps(
   context: FlowContext,
   operation: GuestRowOperation,
@@ -132,6 +135,19 @@ async function promptForSteps(
       ? (presetOptions ?? {})
       : await runPrompt(() => prompt(active, [first, ...others]), connection.name);
   if (options === undefined) return null;
+  const request = await runPrompt(
+    () => findRequiredRequest(active.intent, operation, guests, options),
+    connection.name,
+  );
+  if (request !== null) {
+    await submitRequest(
+      context,
+      access,
+      request,
+      replicaRequestMessages.command({ guest: formatGuestLabel(first) }),
+    );
+    return null;
+  }
   const steps = baseSteps.map((baseStep) => ({ ...baseStep, options }));
   const preview = await fetchPreview(active.intent, access.cluster, steps);
   const notes = await runPrompt(() => readStepNotes(active.intent, access.cluster, steps), connection.name);

@@ -37,13 +37,14 @@ const forwardingFiles = [
 ];
 
 describe('the ability to destroy a guest', () => {
-  it('is limited to two modules, plus one for volumes and one that deletes snapshots and stops tasks', () => {
+  it('is limited to two modules, plus two for volumes and replicas, and one that deletes snapshots and stops tasks', () => {
     assert.deepEqual(
       filesWith(destroySymbol).filter((file) => !forwardingFiles.includes(file)),
       [
         'aggregator/changes/irreversible/deleteVolume.ts',
         'aggregator/changes/irreversible/destroyLxc.ts',
         'aggregator/changes/irreversible/destroyQemu.ts',
+        'aggregator/changes/irreversible/removeReplicationJob.ts',
         'aggregator/changes/operations/sendDelete.ts',
       ],
     );
@@ -168,15 +169,20 @@ describe('the ability to destroy a guest', () => {
 
   it('is reached only from the executor of approved requests', () => {
     assert.deepEqual(
-      filesWith(/\bdestroy(Qemu|Lxc)\b|\bsend(Rollback|Overwrite)\b|\bdelete(Volume|DetachedDisk)\(/),
+      filesWith(
+        /\bdestroy(Qemu|Lxc)\b|\bsend(Rollback|Overwrite)\b|\bdelete(Volume|DetachedDisk)\(|\bremoveReplicationJob\(/,
+      ),
       [
         'aggregator/changes/approvals/actions/destroyGuest.ts',
+        'aggregator/changes/approvals/actions/namedReplicas.ts',
         'aggregator/changes/approvals/actions/overwriteGuest.ts',
+        'aggregator/changes/approvals/actions/removeReplica.ts',
         'aggregator/changes/approvals/actions/rollBackGuest.ts',
         'aggregator/changes/approvals/volumeExecution.ts',
         'aggregator/changes/irreversible/deleteVolume.ts',
         'aggregator/changes/irreversible/destroyLxc.ts',
         'aggregator/changes/irreversible/destroyQemu.ts',
+        'aggregator/changes/irreversible/removeReplicationJob.ts',
         'aggregator/changes/irreversible/sendOverwrite.ts',
         'aggregator/changes/irreversible/sendRollback.ts',
       ],
@@ -186,6 +192,7 @@ describe('the ability to destroy a guest', () => {
       'aggregator/changes/irreversible/deleteVolume.ts',
       'aggregator/changes/irreversible/destroyLxc.ts',
       'aggregator/changes/irreversible/destroyQemu.ts',
+      'aggregator/changes/irreversible/removeReplicationJob.ts',
       'aggregator/changes/operations/sendDelete.ts',
     ]);
     assert.deepEqual(
@@ -207,7 +214,7 @@ describe('the ability to destroy a guest', () => {
     );
   });
 
-  it('is not available through writes, which only five modules send', () => {
+  it('is not available through writes, which only six modules send', () => {
     assert.deepEqual(
       filesWith(/(?<!\b(?:raw|process\.stdout|process\.stderr))\.\s*write\s*\(|['"`]write['"`]/, (file) =>
         /^aggregator\/(?!cli\.ts|serve\/stream\/)/.test(file),
@@ -215,6 +222,7 @@ describe('the ability to destroy a guest', () => {
       [
         'aggregator/changes/guest/sendChange.ts',
         'aggregator/changes/irreversible/deleteVolume.ts',
+        'aggregator/changes/irreversible/removeReplicationJob.ts',
         'aggregator/changes/irreversible/sendOverwrite.ts',
         'aggregator/changes/irreversible/sendRollback.ts',
         'aggregator/changes/operations/sendOperationCall.ts',

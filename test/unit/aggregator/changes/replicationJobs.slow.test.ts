@@ -1,8 +1,10 @@
 import assert from 'node:assert/strict';
+import type { ApprovalRequest } from '../../../../src/contract/intent/approvalRequest.ts';
 import type { Preview } from '../../../../src/contract/operate/consequences.ts';
 import { operationRoutes } from '../../../../src/contract/operate/operationRoutes.ts';
 import { commonBaseError } from '../../../../src/simulator/world/replication.ts';
 import { enableWrites } from '../../../support/alarmLifecycle/contradictions.ts';
+import { finishDeletion, requestsPath } from '../../../support/alarmLifecycle/freeSpace.ts';
 import { beginRun, finishRun, operate } from '../../../support/alarmLifecycle/operate.ts';
 import { perform } from '../../../support/alarmLifecycle/scenario.ts';
 import { Site } from '../../../support/alarmLifecycle/site.ts';
@@ -182,6 +184,64 @@ describe('the operations on replication jobs', () => {
     for (const volume of volumesOn(source)) site.actualState.volumes.free(volume);
     assert.equal(await refusalOf('remove_replication'), 'approval_required');
     assert.equal(await refusalOf('repair_replication'), 'approval_required');
+  });
+
+  it('keeps a replica that a guest on its node has attached', async () => {
+    await openWithJob();
+    site.guest(102).config.set('scsi5', volumesOn(target)[0]?.volid ?? '');
+    assert.equal(await refusalOf('remove_replication'), 'volume_in_use');
+  });
+
+  describe('an approved request for a replica that may be newer', () => {
+    const settings = { schedule: '*/30', rate: '10', comment: 'kept' };
+
+    async function approve(action: string) {
+      await openWithJob();
+      Object.assign(job(), { settings, lastSync: 0, isDisabled: true });
+      await site.request('PATCH', '/intent/settings', {
+        intent_apply_authorization_self_approve_allowed: true,
+      });
+      const subject = { action, vmid, node: source, kind: 'qemu' };
+      const request = await site.request<ApprovalRequest>('POST', requestsPath, {
+        ...subject,
+        target,
+        cluster: clusterKey,
+      });
+      const execute = () => site.send('POST', `${requestsPath}/${request.id}/execute`, subject);
+      assert.equal((await execute()).statusCode, 409);
+      await site.request('POST', `${requestsPath}/${request.id}/approve`, subject);
+      return { execute, finish: () => finishDeletion(site, request) };
+    }
+
+    it('removes the job with its replica', async () => {
+      const { execute, finish } = await approve('remove_replication');
+      await execute();
+      assert.deepEqual([(await finish()).outcome, jobs(), volumesOn(target)], ['done', [], []]);
+      assert.notDeepEqual(volumesOn(source), []);
+    });
+
+    it('repairs the job with its settings, and waits for the sync', async () => {
+      const { execute, finish } = await approve('repair_replication');
+      await execute();
+      assert.deepEqual(
+        [(await finish()).outcome, job().settings, job().lastSync > 0],
+        ['done', settings, true],
+      );
+    });
+
+    it('reports a repair that a restart has left without a job', async () => {
+      const { execute, finish } = await approve('repair_replication');
+      await execute();
+      await Promise.all([site.start(), site.clock.advance(10_000)]);
+      assert.deepEqual([(await finish()).state, jobs()], ['failed', []]);
+    });
+
+    it('is refused once the replica has become the only copy', async () => {
+      const { execute } = await approve('remove_replication');
+      for (const volume of volumesOn(source)) site.actualState.volumes.free(volume);
+      assert.match((await execute()).body, /replica_changed/);
+      assert.equal(job().removal, undefined);
+    });
   });
 
   it('keeps the newer data that a failover has left behind, unless told to overwrite it', async () => {

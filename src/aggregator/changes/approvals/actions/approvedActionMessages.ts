@@ -22,6 +22,13 @@ export const approvedActionMessages = defineMessages('approvedAction', {
   deletedWithWarnings: 'The guest was deleted with {count} {count:warning|warnings}.',
   replicaRemains:
     'Replication job {job} was removed with the guest, but its replica remains on {target}. Delete those volumes in Proxmox, or a new guest with this VMID cannot be replicated there.',
+  replicaKept: 'The replica {volume} may remain on {target}. {reason} Check the storage of that node.',
+  replicaRiskChanged: '{risk} That was not so at the time of the request. Reject it and create a new one.',
+  jobChanged: 'Replication job {job} has changed since the request. Reject it and create a new one.',
+  interrupted: 'The aggregator was restarted during the execution.',
+  replicaDeletion: 'replica deletion',
+  replicaNotDeleted: 'The replica was not deleted.',
+  jobNotMarked: 'job {job} exists and is not marked for removal',
   replicaDiverged:
     'The replica on {target} still has the data from before the restore, and HA could start it after a node failure. Remove replication job {job}, wait until it is gone, and create it again.',
   snapshotNotOnReplica:

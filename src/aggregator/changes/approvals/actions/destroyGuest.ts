@@ -12,10 +12,12 @@ import { removalFindings } from '../../preflight/diskAccessFindings.ts';
 import { destroyedVolumes } from '../../preflight/volumeFindings.ts';
 import { ClusterProbe } from '../../probe/clusterProbe.ts';
 import { linkedClones, linkedClonesText } from '../../probe/linkedClones.ts';
+import { findDeletableReplicas } from '../../replication/deletableReplicas.ts';
 import { firstBlocker } from '../../restore/restoreFindings.ts';
 import { replacementReason } from '../guestReplacement.ts';
 import { approvedActionMessages } from './approvedActionMessages.ts';
 import { type ActionResult, type GuardedAction, unknownResult } from './guardedAction.ts';
+import { deleteReplicas, findNewRisk, toReplicaTarget } from './namedReplicas.ts';
 import { checkRemainingVolumes } from './remainingVolumes.ts';
 
 /** The guarded action that deletes a guest. */
@@ -35,7 +37,8 @@ export const destroyGuest: GuardedAction = {
   lock: 'destroyed',
   shouldTagGuest: true,
 
-  findTarget: () => Promise.resolve(null),
+  findTarget: async ({ api }, { vmid, keepsReplicas }) =>
+    keepsReplicas ? null : toReplicaTarget(await findDeletableReplicas(new ClusterProbe(api), vmid)),
 
   affectedVolumes: ({ vmid }) => destroyedVolumes(vmid),
 
@@ -54,8 +57,12 @@ export const destroyGuest: GuardedAction = {
   },
 
   async blocker(subject, live, { api }) {
+    const probe = new ClusterProbe(api);
     if (live.status === 'stopped')
-      return firstBlocker(await removalFindings(new ClusterProbe(api), subject, live.snapshot.config));
+      return (
+        firstBlocker(await removalFindings(probe, subject, live.snapshot.config)) ??
+        findNewRisk(probe, subject)
+      );
     return {
       code: 'guest_not_stopped',
       message: approvedActionMessages.guestNotStopped({
@@ -66,7 +73,13 @@ export const destroyGuest: GuardedAction = {
     };
   },
 
-  predict: async ({ vmid }) => ({ effects: [], proposal: { guests: [], steps: [], deletedVmids: [vmid] } }),
+  predict: async ({ vmid, target }) => ({
+    effects: [],
+    proposal: { guests: [], steps: [], deletedVmids: [vmid], deletedReplicas: target?.replicas ?? [] },
+  }),
+
+  // Removing the job first would leave the guest without its replica if the deletion were then refused.
+  followUp: deleteReplicas,
 
   send: ({ kind, node, vmid }, _live, { deleteClient }) =>
     (kind === 'lxc' ? destroyLxc : destroyQemu)(deleteClient, node, vmid),

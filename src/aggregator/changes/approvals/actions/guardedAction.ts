@@ -1,3 +1,4 @@
+import type { Clock } from '../../../../base/clock.ts';
 import { guestLabel } from '../../../../contract/guestName.ts';
 import type {
   RequestAction,
@@ -10,6 +11,7 @@ import { deriveOutcome } from '../../changeResult.ts';
 import type { IntentCluster } from '../../clusterAccess.ts';
 import type { Proposal } from '../../consequences/proposal.ts';
 import type { VolumeFilter } from '../../preflight/volumeUse.ts';
+import type { TaskJob } from '../../tasks/taskJob.ts';
 import type { LiveGuest } from '../guestSnapshot.ts';
 import { approvedActionMessages } from './approvedActionMessages.ts';
 
@@ -58,15 +60,15 @@ export interface GuardedAction {
   readonly notPerformedText: string;
   /** Returns the permission needed to request and execute the action. */
   permission(kind: 'qemu' | 'lxc'): string;
-  /** The API token needs one of these privileges on the guest. */
+  /** The API token needs one of these privileges on the guest. Empty if the action checks its own. */
   readonly privileges: readonly string[];
-  /** Types of the Proxmox tasks that perform the action. */
-  readonly taskTypes: Readonly<Record<'qemu' | 'lxc', readonly string[]>>;
+  /** Types of the Proxmox tasks that perform the action. Without a task, `successResult` alone decides the result. */
+  readonly taskTypes: Readonly<Record<'qemu' | 'lxc', readonly string[]>> | null;
   /** The lock that Proxmox leaves on a guest when the action is interrupted. */
-  readonly lock: string;
+  readonly lock?: string;
   /** Whether the guest is tagged in Proxmox while the request is open. */
   readonly shouldTagGuest: boolean;
-  /** Reads the snapshot or backup that the action targets, if it has one. Rejects with `HttpFailure` or `ChangeRejectedError`. */
+  /** Reads the snapshot, backup or replicas that the action targets, if it has one. Rejects with `HttpFailure` or `ChangeRejectedError`. */
   findTarget(cluster: IntentCluster, request: ActionRequest, live: LiveGuest): Promise<RequestTarget | null>;
   /** Selects the volumes whose data the action destroys. Rejects with `HttpFailure`. */
   affectedVolumes(record: ActionSubject, cluster: IntentCluster): VolumeFilter | Promise<VolumeFilter>;
@@ -102,6 +104,19 @@ export interface GuardedAction {
     evidence: FailureEvidence,
     cluster: IntentCluster,
   ): ActionResult | Promise<ActionResult>;
+  /** Sends the calls that follow a successful first one, and returns the result of all of them. */
+  followUp?(
+    record: ApprovalRequestRecord,
+    result: ActionResult,
+    context: FollowUpContext,
+  ): Promise<ActionResult>;
+}
+
+export interface FollowUpContext {
+  readonly cluster: IntentCluster;
+  readonly clock: Clock;
+  /** Sends a call and verifies it. Rejects with `ChangeRejectedError` after a restart, or if the approval no longer holds. */
+  run<Result extends object>(job: TaskJob<Result>, call: () => Promise<unknown>): Promise<Result>;
 }
 
 /** The target of a new request. */
@@ -115,6 +130,10 @@ export interface ActionRequest {
   readonly backup?: string;
   /** Storage for the restored disks. */
   readonly storage?: string;
+  /** The node of the replica to delete. */
+  readonly target?: string;
+  /** Whether a deletion leaves the guest's replicas. */
+  readonly keepsReplicas?: boolean;
 }
 
 /** The fields that identify the guest and target of a request. They are known before the request is stored. */

@@ -6,6 +6,7 @@ import { approvedActionMessages } from './approvedActionMessages.ts';
 import { destroyGuest } from './destroyGuest.ts';
 import type { GuardedAction } from './guardedAction.ts';
 import { overwriteGuest } from './overwriteGuest.ts';
+import { removeReplica, repairReplica } from './removeReplica.ts';
 import { rollBackGuest } from './rollBackGuest.ts';
 
 /** All actions that require approval. */
@@ -13,6 +14,8 @@ export const guardedActions: Readonly<Record<RequestAction, GuardedAction>> = {
   destroy: destroyGuest,
   rollback: rollBackGuest,
   restore: overwriteGuest,
+  remove_replication: removeReplica,
+  repair_replication: repairReplica,
 };
 
 /** Returns the privileges that the cluster's API token needs for an action. */

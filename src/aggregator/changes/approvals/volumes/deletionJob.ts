@@ -10,7 +10,7 @@ export type VolumeResult = Pick<RequestVolume, 'state' | 'message'>;
 export function deletionJob(
   api: ClusterApi,
   { node, name: storage }: { readonly node: string; readonly name: string },
-  { volume, category, vmid }: RequestVolume,
+  { volume, category, vmid }: Pick<RequestVolume, 'volume' | 'category' | 'vmid'>,
 ): TaskJob<VolumeResult> {
   const isGone = async (): Promise<boolean> => {
     const rows = await pveApi.storageContent.readAll(api, { node, storage, vmid: vmid ?? undefined });

@@ -1,17 +1,29 @@
 import { formatNameList } from '../../../../base/format.ts';
 import { joinSentences } from '../../../../base/text.ts';
 import { guestLabel } from '../../../../contract/guestName.ts';
+import { approvalRequired } from '../../../../contract/intent/replicaActions.ts';
 import * as declarations from '../../../../contract/operate/guest/replication.ts';
 import { HttpFailure } from '../../../../http/httpFailure.ts';
 import { orNull } from '../../../../http/orNull.ts';
-import { pveApi } from '../../../../pve/api/pveApi.ts';
 import { type ChangeResult, changeResult } from '../../changeResult.ts';
 import type { ClusterApi } from '../../clusterAccess.ts';
 import { ClusterProbe } from '../../probe/clusterProbe.ts';
 import { failure, findRunFailure, waitsForScheduler } from '../../replication/followSync.ts';
-import { checkJob, findJob, listJobTargets, requireJob, targetBlocker } from '../../replication/guestJobs.ts';
+import {
+  checkJob,
+  findJob,
+  listJobTargets,
+  readJobSettings,
+  requireJob,
+  targetBlocker,
+} from '../../replication/guestJobs.ts';
 import { replicationStepMessages as messages } from '../../replication/replicationStepMessages.ts';
-import { findReplicaRisk, listLeftovers, planReplica } from '../../replication/replicaVolumes.ts';
+import {
+  findReplicaRisk,
+  findReplicaUser,
+  listLeftovers,
+  planReplica,
+} from '../../replication/replicaVolumes.ts';
 import { parseSentRecord } from '../../runs/sentRecord.ts';
 import { runFurtherCall } from '../furtherCall.ts';
 import { guestOperation } from '../guestOperation.ts';
@@ -20,7 +32,7 @@ import type { FollowUpContext, SentOperation, StepBlocker } from '../operation.t
 import { unknownResult } from '../operationResults.ts';
 import { replicate } from './replicate.ts';
 
-/** The operations that delete a replica. Both are refused if it may be the only or the newest copy. */
+/** The operations that delete a replica. If it may be the only or the newest copy, an approval request does that instead. */
 
 interface Options {
   readonly target: string;
@@ -34,12 +46,12 @@ async function removalBlocker(
   const probe = new ClusterProbe(api);
   const checked = await checkJob(api, guest, target);
   if ('code' in checked) return checked;
-  const blocker = await targetBlocker(probe, target);
+  const blocker = (await targetBlocker(probe, target)) ?? (await findReplicaUser(probe, guest, target));
   if (blocker !== null) return blocker;
   const risk = await findReplicaRisk(probe, guest, checked.job);
   return risk === null
     ? null
-    : { code: 'approval_required', message: joinSentences(risk, messages.approvalRequired()) };
+    : { code: approvalRequired, message: joinSentences(risk, messages.approvalRequired()) };
 }
 
 /** @param describe says what will change */
@@ -111,14 +123,7 @@ export const repairReplication = guestOperation(declarations.repairReplication, 
 
   async pathValues(guest, { target }, { api, saveChoice }) {
     const { id } = await requireJob(api, guest, target);
-    const { schedule, rate, comment } = await pveApi.replicationJob.read(api, { id });
-    const replicationJob = {
-      id,
-      ...(schedule && { schedule }),
-      ...(rate && { rate }),
-      ...(comment && { comment }),
-    };
-    await saveChoice({ replicationJob });
+    await saveChoice({ replicationJob: await readJobSettings(api, id) });
     return { job: id };
   },
 
