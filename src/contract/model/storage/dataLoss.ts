@@ -60,6 +60,11 @@ export const guestLossSchema = lazyObject(() => ({
     .optional()
     .catch(undefined)
     .describe('The last known size, pool and HA settings, unless the guest is intact.'),
+  recoveredAs: z
+    .object({ cluster: z.string(), vmid: z.number() })
+    .optional()
+    .catch(undefined)
+    .describe('The copy that a recovery has restored. `notes` names it too.'),
   lostMs: lenientNumber.describe('The period of changes that a restore loses, in milliseconds.'),
   notes: z.array(z.string()).catch([]).describe('Whole sentences.'),
 }));
