@@ -15,6 +15,7 @@ import {
   runCommand,
 } from './admin/adminRoute.ts';
 import { cephAdminRoutes } from './admin/cephRoutes.ts';
+import { disasterAdminRoutes } from './admin/disasterRoutes.ts';
 import { healthAdminRoutes } from './admin/healthRoutes.ts';
 import { packageAdminRoutes } from './admin/packageRoutes.ts';
 import { scenarioRoutes } from './admin/scenarioRoutes.ts';
@@ -160,6 +161,7 @@ const routes: readonly AdminRoute[] = [
   ...cephAdminRoutes,
   ...statusAdminRoutes,
   ...packageAdminRoutes,
+  ...disasterAdminRoutes,
   ...healthAdminRoutes,
   ...scenarioRoutes,
 ];

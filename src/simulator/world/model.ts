@@ -388,7 +388,7 @@ export interface SimCluster {
   readonly timings: Timings;
   readonly nodes: Map<string, SimNode>;
   readonly guests: Map<number, SimGuest>;
-  readonly storages: readonly SimStorage[];
+  readonly storages: SimStorage[];
   readonly volumes: VolumeStore;
   /** Null if no storage uses a Ceph cluster on its own nodes. */
   readonly ceph: SimCeph | null;

@@ -64,11 +64,15 @@ export interface NewVolume {
 
 /** All volumes of a cluster, and the free space on its storages. */
 export class VolumeStore {
-  readonly #storages: ReadonlyMap<string, SimStorage>;
+  readonly #storages: Map<string, SimStorage>;
   readonly #byKey = new Map<string, Volume>();
 
   constructor(storages: readonly SimStorage[]) {
     this.#storages = new Map(storages.map((storage) => [storage.storage, storage]));
+  }
+
+  addStorage(storage: SimStorage): void {
+    this.#storages.set(storage.storage, storage);
   }
 
   storage(name: string): SimStorage | undefined {

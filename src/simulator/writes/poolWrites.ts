@@ -15,6 +15,9 @@ export const poolWriteRoutes: readonly WriteRoute[] = [
       const { pools } = context.view.cluster;
       const pool = requestedPool(context);
       if (pools.has(pool)) throw new PveError(500, `create pool failed: pool '${pool}' already exists\n`);
+      const parent = /^(.*)\//.exec(pool)?.[1];
+      if (parent !== undefined && !pools.has(parent))
+        throw new PveError(500, `create pool failed: parent '${parent}' of pool '${pool}' does not exist\n`);
       pools.set(pool, '');
     },
   },

@@ -1,0 +1,23 @@
+import * as z from 'zod';
+import { attachBackups, reinstall } from '../world/disasters.ts';
+import { type AdminRoute, emptyBody, post, requireCluster, runCommand } from './adminRoute.ts';
+
+/** The admin routes that prepare a recovery. */
+export const disasterAdminRoutes: readonly AdminRoute[] = [
+  post(
+    '/clusters/{name}/attach-backups',
+    z.strictObject({ from: z.string(), storage: z.string() }),
+    (services, segments, { from, storage }) =>
+      runCommand(services, segments, () => {
+        requireCluster(services, from);
+        attachBackups(
+          services.world.cluster(segments.name ?? '').world,
+          services.world.cluster(from).world,
+          storage,
+        );
+      }),
+  ),
+  post('/clusters/{name}/reinstall', emptyBody, (services, segments) =>
+    runCommand(services, segments, () => reinstall(services.world.cluster(segments.name ?? '').world)),
+  ),
+];
