@@ -50,6 +50,14 @@ const savedGuestSchema = guestCoverageSchema.pick({
 /** The part of a guest's record that its recovery needs. */
 export type SavedGuest = z.infer<typeof savedGuestSchema>;
 
+const vanishedSchema = z.object({
+  storages: z.array(storageConfigSchema),
+  guests: z.array(savedGuestSchema.extend({ lastSeenMs: z.number() })),
+});
+
+/** The guests that a reinstalled host no longer has, and the storages that it had. */
+export type VanishedGuests = z.infer<typeof vanishedSchema>;
+
 /** What was last known about a cluster. */
 export interface SavedCluster {
   readonly storages: readonly StorageConfig[];
@@ -72,7 +80,7 @@ interface Entry {
 /** How often the store is updated only to record that an unchanged cluster is still current. */
 const confirmIntervalMs = 5 * 60_000;
 
-/** Loads each cluster once, and writes only what has changed. No method rejects. */
+/** Loads each cluster once, and writes only what has changed. Only `loadVanished` rejects. */
 export class BackupInventory {
   readonly #repository: BackupInventoryRepository;
   readonly #clock: Clock;
@@ -113,6 +121,36 @@ export class BackupInventory {
       this.#writes.run(cluster, () => this.#write(cluster, entry, current)),
       timeoutMs,
     );
+  }
+
+  /** Returns the guests that {@link keepVanished} has stored. Rejects if the store fails. */
+  async loadVanished(cluster: string): Promise<VanishedGuests> {
+    const stored = await this.#repository.load(`vanished:${cluster}`);
+    return vanishedSchema.safeParse(stored?.value).data ?? { storages: [], guests: [] };
+  }
+
+  /** Keeps rows that the next save will remove or replace. Returns whether they are stored. */
+  async keepVanished(
+    cluster: string,
+    saved: SavedCluster,
+    rows: readonly SavedGuest[],
+    timeoutMs: number,
+  ): Promise<boolean> {
+    let isStored = false;
+    const write = async (): Promise<void> => {
+      const before = await this.loadVanished(cluster);
+      const guests = [...before.guests, ...rows.map((row) => ({ ...row, lastSeenMs: saved.readAtMs }))];
+      const value: VanishedGuests = {
+        guests: [...new Map(guests.map((row) => [`${row.vmid} ${row.name}`, row])).values()],
+        storages: [
+          ...new Map([...before.storages, ...saved.storages].map((row) => [row.name, row])).values(),
+        ],
+      };
+      await this.#repository.save(`vanished:${cluster}`, saved.readAtMs, JSON.stringify(value));
+      isStored = true;
+    };
+    await this.#attempt(write(), timeoutMs);
+    return isStored;
   }
 
   /** Frees the memory of all other clusters. Their rows stay in the store. */

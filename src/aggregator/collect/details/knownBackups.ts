@@ -1,4 +1,5 @@
 import { deepEqual } from '../../../base/deepEqual.ts';
+import { groupBy } from '../../../base/groupBy.ts';
 import { internJson } from '../../../base/interner.ts';
 import type { FleetRecords } from '../../../contract/model/fleet.ts';
 import type { Guest } from '../../../contract/model/guests/guest.ts';
@@ -67,7 +68,10 @@ export async function updateKnownBackups(
   const readAtMs = records.clusters[0]?.sections.resources.readAtMs ?? null;
   const guests = identifyGuests(tracker, saved, readAtMs ?? 0);
   const unlisted = unlistedVmids(records.clusters[0]);
-  // Any other saved guest that is not listed was deleted, and loses its row.
+  const vanished = saved && readAtMs !== null ? findVanished(tracker, saved, guests) : [];
+  const isKept =
+    !saved || vanished.length === 0 || (await inventory.keepVanished(key, saved, vanished, storeTimeoutMs));
+  // Any other saved guest that is not listed loses its row.
   const absent = [...(saved?.guests.values() ?? [])].filter(
     ({ vmid }) => readAtMs === null || unlisted.has(vmid),
   );
@@ -83,7 +87,7 @@ export async function updateKnownBackups(
   const storages = sources.servers.storagesOf(key);
   const hardware = maps.evidenceOf(key);
   const isCurrent = problem === null && readAtMs !== null && isWhole && backups.inputs.jobs.isComplete;
-  if (isCurrent && storages && hardware && saved !== undefined) {
+  if (isCurrent && isKept && storages && hardware && saved !== undefined) {
     const rows = [...listed.filter(({ guest }) => !isTestCopy(guest)).map(({ row }) => row), ...absent];
     const byVmid = new Map(rows.map((row) => [row.vmid, row]));
     await inventory.save(
@@ -106,6 +110,21 @@ export async function updateKnownBackups(
     readAtMs: readAtMs ?? saved?.readAtMs,
     hasAllGuests,
   };
+}
+
+/** Returns the guests that are gone without a known deletion, if that is at least half of a node, as after a reinstallation. */
+function findVanished(
+  { reader }: BackupTracker,
+  saved: SavedCluster,
+  guests: readonly IdentifiedGuest[],
+): SavedGuest[] {
+  const listed = new Set(guests.map(({ before }) => before));
+  const hasVanished = (row: SavedGuest): boolean =>
+    !listed.has(row) && !reader.tasks.index.of(row.vmid)[0]?.type?.endsWith('destroy');
+  return [...groupBy([...saved.guests.values()], ({ node }) => node).values()].flatMap((rows) => {
+    const vanished = rows.filter(hasVanished);
+    return 2 * vanished.length >= rows.length ? vanished : [];
+  });
 }
 
 /** Returns why a cluster's list of guests is not current, or `null` if it is. */
