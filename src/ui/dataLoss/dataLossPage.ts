@@ -5,6 +5,7 @@ import { plainText } from '../../base/text.ts';
 import type { DataLoss, GuestLoss } from '../../contract/model/storage/dataLoss.ts';
 import type { ListBlock, ListRow, PageBlock, PageInput } from '../../contract/page.ts';
 import { routes } from '../../contract/routes.ts';
+import { attachCommand } from '../../domain/backups/attachCommand.ts';
 import { copyState } from '../../domain/backups/backupHealth.ts';
 import { lossState, lossVerdict, sourceLabel } from '../../domain/backups/lossStates.ts';
 import { clusterDisplayName, clusterNameByKey } from '../../domain/fleet/clusterNames.ts';
@@ -43,7 +44,7 @@ import { dataLossPageMessages as messages } from './dataLossPageMessages.ts';
 import { copyCommandInput, preparationBlock, recoveryList } from './recoveryBlocks.ts';
 import { toRecoveryCsv, toRecoveryReport } from './recoveryExport.ts';
 import { recoveryMessages } from './recoveryMessages.ts';
-import { attachCommand, guestsToRecover } from './recoveryTexts.ts';
+import { guestsToRecover } from './recoveryTexts.ts';
 
 /** The What If page for a lost cluster, node, storage or backup server. The server computes the prediction. */
 

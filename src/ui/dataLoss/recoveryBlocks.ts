@@ -2,6 +2,7 @@ import { formatBytes } from '../../base/format.ts';
 import { plainText } from '../../base/text.ts';
 import type { DataLoss, GuestLoss } from '../../contract/model/storage/dataLoss.ts';
 import type { Block, ListBlock, PageBlock } from '../../contract/page.ts';
+import { attachCommand } from '../../domain/backups/attachCommand.ts';
 import { lossState } from '../../domain/backups/lossStates.ts';
 import { clusterDisplayName } from '../../domain/fleet/clusterNames.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
@@ -9,7 +10,7 @@ import { buttons, lines, problemRowTone, section, text } from '../pages/blocks.t
 import { guestNameLine } from '../table/guestNameCells.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { recoveryMessages as messages } from './recoveryMessages.ts';
-import { attachCommand, describeRoom, recoveryColumns } from './recoveryTexts.ts';
+import { describeRoom, recoveryColumns } from './recoveryTexts.ts';
 
 /** Lays out the recovery list. */
 

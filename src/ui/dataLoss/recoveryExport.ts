@@ -1,4 +1,5 @@
 import type { DataLoss, GuestLoss } from '../../contract/model/storage/dataLoss.ts';
+import { attachCommand } from '../../domain/backups/attachCommand.ts';
 import { lossState, lossVerdict, sourceLabel } from '../../domain/backups/lossStates.ts';
 import { coveredGuestLabel } from '../backups/guestBackupList.ts';
 import { type CsvColumns, htmlLines, toCsv, toHtmlReport } from '../backups/reportFormats.ts';
@@ -6,7 +7,6 @@ import { commonMessages } from '../text/commonMessages.ts';
 import { dataLossPageMessages } from './dataLossPageMessages.ts';
 import { recoveryMessages as messages } from './recoveryMessages.ts';
 import {
-  attachCommand,
   describeRoom,
   diskBytesOf,
   diskLines,

@@ -1,7 +1,5 @@
 import { formatBytes } from '../../base/format.ts';
 import { formatDayAndTime } from '../../base/formatTime.ts';
-import { shellWord } from '../../base/shellLine.ts';
-import type { StorageSite } from '../../contract/model/storage/backupCopy.ts';
 import type { DataLoss, GuestLoss } from '../../contract/model/storage/dataLoss.ts';
 import { placeLabel } from '../../domain/backups/backupHealth.ts';
 import { sourceLabel } from '../../domain/backups/lossStates.ts';
@@ -100,46 +98,3 @@ export const recoveryColumns: readonly (readonly [() => string, (guest: GuestLos
   [messages.networks, networkLines],
   [messages.settings, settingLines],
 ];
-
-/** Returns the command that adds a storage to another cluster without letting it prune, or `null` if there is none. */
-export function attachCommand(storage: StorageSite): string | null {
-  const {
-    name,
-    type,
-    address,
-    port,
-    datastore,
-    namespace,
-    fingerprint,
-    exportPath,
-    share,
-    subdirectory,
-    key,
-  } = storage;
-  const optionsByType: Readonly<Record<string, Readonly<Record<string, string | number | null>>>> = {
-    pbs: {
-      port,
-      datastore,
-      namespace,
-      fingerprint: address === null ? 'FINGERPRINT' : fingerprint,
-      'encryption-key': key && 'KEY_FILE',
-      username: 'recovery@pbs!restore',
-    },
-    nfs: { export: exportPath },
-    cifs: { share, subdir: subdirectory, username: 'USER' },
-  };
-  const own = optionsByType[type ?? ''];
-  if (own === undefined) return null;
-  const options = Object.entries({
-    server: address ?? 'NEW_SERVER',
-    ...own,
-    content: 'backup',
-    'prune-backups': 'keep-all=1',
-  });
-  const words = options.flatMap(([option, value]) => (value ? [`--${option}`, String(value)] : []));
-  // Without a value, pvesm prompts for the password.
-  const password = type === 'nfs' ? [] : ['--password'];
-  return ['pvesm', 'add', type ?? '', `old-${name.replaceAll(':', '-')}`, ...words, ...password]
-    .map(shellWord)
-    .join(' ');
-}
