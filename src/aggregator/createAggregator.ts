@@ -19,6 +19,7 @@ import type { SuppressionPublisher } from './alarms/silences/suppressionPublishe
 import { toActor } from './changes/actorLookup.ts';
 import type { ConsoleService } from './changes/consoleProxy/consoleService.ts';
 import type { IntentService } from './changes/intentService.ts';
+import { RecoveryService } from './changes/recovery/recoveryService.ts';
 import type { RollingService } from './changes/rolling/rollingService.ts';
 import type { FleetCollector } from './collect/collector.ts';
 import { FillingStorages } from './collect/details/fillingStorages.ts';
@@ -71,6 +72,8 @@ import { type FindSyncService, registerNetBoxRoutes } from './serve/routes/netbo
 import { registerNodeMaintenanceRoutes } from './serve/routes/nodeMaintenanceRoutes.ts';
 import { registerQueryRoutes } from './serve/routes/queryRoutes.ts';
 import { readPredictionSnapshot } from './serve/routes/readPredictionSnapshot.ts';
+import { registerRecoveryRoutes } from './serve/routes/recoveryRoutes.ts';
+import { createRecoverySources } from './serve/routes/recoverySources.ts';
 import { registerRollingRoutes } from './serve/routes/rollingRoutes.ts';
 import { registerRunRoutes } from './serve/routes/runRoutes.ts';
 import { registerSettingsRoutes } from './serve/routes/settingsRoutes.ts';
@@ -376,6 +379,7 @@ export function createAggregator(options: AggregatorOptions): Aggregator {
   registerBackupRoutes(registrar, {
     ...snapshotSource,
     sources: options.backupSources,
+    recoveries: writeServices?.store.recoveries,
     backups,
     addressIndex,
     clock,
@@ -431,6 +435,12 @@ export function createAggregator(options: AggregatorOptions): Aggregator {
         intent,
         actorOf,
       });
+    if (alarms !== undefined && options.backupSources !== undefined) {
+      const sources = createRecoverySources({ ...options.backupSources, collector, alarms, backups, clock });
+      const recovery = new RecoveryService(intent, store, sources);
+      intent.duplicateBlocker = (cluster, step) => recovery.duplicateBlocker(cluster, step);
+      registerRecoveryRoutes(registrar, recovery, { intent, actorOf });
+    }
     registerSettingsRoutes(registrar, store.settings, intent.clusters);
     registerAuditRoutes(registrar, store.audit);
     if (alarms !== undefined && options.suppressions !== undefined) {

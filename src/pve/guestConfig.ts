@@ -98,3 +98,8 @@ export function parseRawMounts(options: unknown = []): string[] | null {
     name === 'lxc.mount.entry' ? (/^\/\S*/.exec(text.trim())?.[0] ?? []) : [],
   );
 }
+
+/** Whether a guest has network devices, and all of them are disconnected. */
+export function isDisconnected(nics: readonly GuestNic[]): boolean {
+  return nics.length > 0 && nics.every(({ isConnected }) => !isConnected);
+}

@@ -43,3 +43,8 @@ export function compareIdentities(
 export function generatedIdsOf({ uuid, macs }: GuestIdentity): string[] {
   return (uuid === null ? macs : [uuid]).map((id) => id.toLowerCase());
 }
+
+/** Whether two identities are those of one guest, or of a guest and its exact copy. */
+export function isSameIdentity(a: GuestIdentity, b: GuestIdentity): boolean {
+  return ['same', 'plausible'].includes(compareIdentities(a, b));
+}

@@ -40,6 +40,7 @@ const commonInputs = (path: string, target: Inputs, guest: TargetGuest): Inputs 
   target: guest.node,
   steps: [{ verb: 'start', vmid: guest.vmid }],
   diffs: [],
+  choices: { source: target.cluster, target: target.cluster },
   group: 'any',
   snapshot: 'before',
   storage: 'local',

@@ -102,6 +102,8 @@ class WriteExerciser {
           options: { target: 'pve2', storage: 'local-zfs' },
         }),
       ),
+      { operation: 'set_boot', vmid: this.#put({ onboot: true }), options: { start_at_boot: false } },
+      { operation: 'create_pool', vmid, options: { pool: 'audit' } },
       { operation: 'set_pool', vmid, options: { pool: 'tools' } },
       { operation: 'set_pool', vmid, options: { pool: '(none)' } },
     ]);
@@ -124,6 +126,7 @@ class WriteExerciser {
         options: { ...options, storage: 'nas', schedule: '02:00' },
       },
       { operation: 'add_to_backup_job', vmid: second, options },
+      { operation: 'remove_from_backup_job', vmid: second, options },
     ]);
     world.backupJobs = world.backupJobs.map((job) => ({ ...job, isDisabled: true }));
     await this.#operate('lab', [{ operation: 'enable_backup_job', vmid: first, options }]);

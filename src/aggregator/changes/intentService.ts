@@ -83,6 +83,8 @@ export class IntentService {
     readSnapshot: async () => null,
     readAddresses: async () => [],
   });
+  /** Refuses to start a second copy of a recovered guest. The server sets it too. */
+  duplicateBlocker: ConflictBlocker = async () => null;
   readonly #options: IntentServiceOptions;
   readonly #runChanged = new Emitter<string>();
 
@@ -128,7 +130,7 @@ export class IntentService {
       conflictBlocker: async (cluster, step) =>
         (await this.approvals.approvalBlocker(cluster, step)) ??
         (await options.conflictBlocker?.(cluster, step)) ??
-        null,
+        this.duplicateBlocker(cluster, step),
     });
     this.approvers = new ApproverCheck({
       ...shared,

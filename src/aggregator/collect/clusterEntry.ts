@@ -95,7 +95,9 @@ export function createClusterEntry(
     options.identities,
   );
   if (thresholds !== undefined) collector.setThresholds(thresholdsOf(thresholds, reader.key));
-  collector.backups.tracker.reader.stored.source = options.storedEvidence?.(reader.key) ?? null;
+  const evidence = options.storedEvidence?.(reader.key) ?? null;
+  collector.backups.tracker.reader.stored.source = evidence;
+  collector.guests.originals.readRecovered = async () => evidence?.originals?.() ?? [];
   const { placementRepository: repository } = options;
   if (repository !== undefined)
     collector.localResources.useArchive(

@@ -24,6 +24,7 @@ import { outboxRepository } from './repositories/outboxRepository.ts';
 import { placementRepository } from './repositories/placementRepository.ts';
 import { planRepository } from './repositories/planRepository.ts';
 import { pluginRepository } from './repositories/pluginRepository.ts';
+import { recoveryRepository } from './repositories/recoveryRepository.ts';
 import { restoreTestRepository } from './repositories/restoreTestRepository.ts';
 import { rollingRepository } from './repositories/rollingRepository.ts';
 import { runRepository } from './repositories/runRepository.ts';
@@ -88,6 +89,7 @@ export async function openDatabase(
     outbox: outboxRepository(db, clock),
     plans: planRepository(db),
     runs: runRepository(db, redact),
+    recoveries: recoveryRepository(db),
     restoreTests: restoreTestRepository(db),
     approvalRequests: approvalRequestRepository(db, (text) => redact(scrubText(text, secrets))),
     history: historyRepository(db, clock),

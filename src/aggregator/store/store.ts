@@ -21,6 +21,7 @@ import type { ClusterNameRepository } from './repositories/clusterNameRepository
 import type { DismissalRepository } from './repositories/dismissalRepository.ts';
 import type { IntentStore } from './repositories/intentStore.ts';
 import type { LeaseRepository } from './repositories/leaseRepository.ts';
+import type { RecoveryStore } from './repositories/recoveryRepository.ts';
 import type { RollingStore } from './repositories/rollingRepository.ts';
 import type { SettingsRepository } from './repositories/settingsRepository.ts';
 import type { SilenceRepository } from './repositories/silenceRepository.ts';
@@ -58,6 +59,7 @@ export interface Store extends IntentStore {
   readonly alarms: AlarmStore;
   readonly placement: PlacementRepository;
   readonly backupInventories: BackupInventoryRepository;
+  readonly recoveries: RecoveryStore;
   readonly kernels: KernelObservationStore;
   readonly dismissals: DismissalRepository;
   readonly leases: LeaseRepository;

@@ -131,6 +131,11 @@ export const healthChecksSchema = lazyObject(() => ({
     .optional()
     .catch(undefined)
     .describe('The VMs whose QEMU process does not respond.'),
+  returnedOriginals: z
+    .array(z.number())
+    .optional()
+    .catch(undefined)
+    .describe('The guests that run or will start, although they were recovered elsewhere.'),
   duplicateGuests: z
     .array(z.object({ vmid: z.number(), mac: z.string().describe('A MAC address that both guests use.') }))
     .optional()

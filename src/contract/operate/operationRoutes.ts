@@ -32,7 +32,10 @@ const optionDocs = guestOperationNames
     `- \`reboot_node\` and \`shut_down_node\`, \`accept_risks\` (optional): The accepted risks, out of ${outageRiskKinds.join(', ')}. Any other risk refuses the step. Pass an empty list to accept none.`,
     `- \`start_service\`, \`service\`: An OSD of the node, such as \`osd.3\`, or one of ${startableServices.join(', ')}.`,
     '- `configure`: `nics`, each with `key`, `bridge` (optional) and `tag` (optional; `none` removes it). Other options of a device are kept.',
-    '- `test_restore`: `backup`, `storage` (optional) and `agent_timeout_seconds` (optional, default 180). `vmid` and `node` are those of the copy.',
+    '- `test_restore`: `backup`, `storage` (optional) and `agent_timeout_seconds` (optional, default 180). `vmid` and `node` are those of the copy. `bridges` (optional) maps saved bridges to new ones. `foreign` (optional) marks the backup of a guest of another cluster.',
+    '- `set_boot`: `start_at_boot` (optional) and `eject_missing` (optional), which ejects the ISO images that the node lacks.',
+    '- `create_pool`: `pool`. `vmid` is the guest that is going to join it.',
+    '- `remove_from_backup_job`: `job`. A job that lists no other guest is disabled.',
     '- `download_iso` and `download_template`: `storage`, `filename`, `url` and `checksum` (optional). A template without `url` comes from the catalog of Proxmox.',
   )
   .join('\n');

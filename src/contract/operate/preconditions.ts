@@ -66,6 +66,7 @@ const requirementsByOperation: Readonly<Partial<Record<OperationName, Requiremen
   shut_down_node: nodePower,
   wake_node: nodePower,
   start_service: nodePower,
+  set_boot: { quorum: 'always', needsNode: true, ignoredLocks: undefined },
   configure: { quorum: 'always', needsNode: true, ignoredLocks: undefined },
 };
 

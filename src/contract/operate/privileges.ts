@@ -32,6 +32,8 @@ export function requiredPrivileges(
   }
   const guestPath = vmid === null ? '/vms' : `/vms/${vmid}`;
   if (operation === 'configure') return [{ privileges: ['VM.Config.Network'], path: guestPath }];
+  if (operation === 'set_boot') return [{ privileges: ['VM.Config.Options'], path: guestPath }];
+  if (operation === 'remove_from_backup_job') return [{ privileges: ['Sys.Modify'], path: '/' }];
   if (operation === 'restore') return [{ privileges: ['VM.Allocate'], path: guestPath }];
   if (operation === 'test_restore')
     return ['VM.Allocate', 'VM.PowerMgmt', 'VM.Config.Options', 'VM.Config.Network'].map((privilege) => ({
@@ -39,6 +41,8 @@ export function requiredPrivileges(
       path: guestPath,
     }));
   const { storage, url, pool }: { pool?: unknown; storage?: unknown; url?: unknown } = options ?? {};
+  if (operation === 'create_pool')
+    return pool === undefined ? [] : [{ privileges: ['Pool.Allocate'], path: `/pool/${pool}` }];
   if (operation === 'download_iso' || operation === 'download_template')
     return [
       ...(storage === undefined

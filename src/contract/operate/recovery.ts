@@ -3,14 +3,12 @@ import { vmidSchema } from '../intent/guestPayload.ts';
 import { planFindingSchema } from '../intent/plan.ts';
 import { lazyObject, lazyStrictObject } from '../lazyObject.ts';
 import { lenientNumber, lenientRows, lenientText, openEnum } from '../lenient.ts';
-import { backupVolumeSchema, storageNameSchema } from './restore.ts';
+import { backupVolumeSchema, bridgeMapSchema, storageNameSchema } from './restore.ts';
 
 /** Schemas for recovering many guests from their backups. Times are epoch seconds. */
 
 const maxGuests = 2_000;
 const placeName = z.string().min(1).max(63);
-const bridgeName = z.string().regex(/^[\w.-]{1,63}$/);
-const bridgeMap = z.record(bridgeName, bridgeName);
 const flag = (description: string) => z.boolean().optional().describe(description);
 const sentences = (description: string) => lenientRows(z.string()).describe(description);
 
@@ -23,7 +21,7 @@ const guestChoicesSchema = lazyStrictObject(() => ({
   new_vmid: vmidSchema.optional().describe('Default: its own VMID if that is free. A drill ignores it.'),
   node: placeName.optional().describe('The node of the target.'),
   storage: storageNameSchema.optional().describe('The storage for all of its disks.'),
-  bridges: bridgeMap.optional().describe('The new bridge for each bridge in the backup.'),
+  bridges: bridgeMapSchema.optional().describe('The new bridge for each bridge in the backup.'),
   start: flag('Default: whether it was in use. `false` also leaves Start at boot off.'),
   skip_bind_mounts: flag('Restores a container without the mount points that need root.'),
   use_existing: flag(
@@ -49,7 +47,7 @@ export const recoveryChoicesSchema = lazyStrictObject(() => ({
       'Also selects every guest that has a backup on this storage of the target, but no saved record.',
     ),
   storage: storageNameSchema.optional().describe('The storage for the disks of all guests.'),
-  bridges: bridgeMap.optional().describe('The new bridge for each bridge in the backups.'),
+  bridges: bridgeMapSchema.optional().describe('The new bridge for each bridge in the backups.'),
   backup_storage: storageNameSchema
     .nullable()
     .optional()

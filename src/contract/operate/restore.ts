@@ -20,6 +20,11 @@ export const backupVolumeSchema = z
   .max(255)
   .regex(/^[A-Za-z][A-Za-z0-9._-]*:backup\/[^\p{Cc}]+$/u, restoreValidationMessages.invalidBackup());
 
+const bridgeName = z.string().regex(/^[\w.-]{1,63}$/);
+
+/** The new bridge for each bridge in a backup. */
+export const bridgeMapSchema = z.record(bridgeName, bridgeName);
+
 const restoreOptionsSchema = lazyStrictObject(() => ({
   backup: backupVolumeSchema,
   /** Storage for all disks. Default: the storages that the guest used when it was backed up. */

@@ -4,7 +4,7 @@ import { lazyObject, lazyStrictObject } from '../lazyObject.ts';
 import { lenientNumber, lenientRows, lenientText } from '../lenient.ts';
 import { restoreTestSchema } from '../model/storage/restoreTest.ts';
 import { noParams, noQuery, route, segment } from '../routeDefinition.ts';
-import { backupVolumeSchema, storageNameSchema } from './restore.ts';
+import { backupVolumeSchema, bridgeMapSchema, storageNameSchema } from './restore.ts';
 
 /** Schemas and routes of test restores. */
 
@@ -18,6 +18,10 @@ const optionsSchema = lazyStrictObject(() => ({
   backup: backupVolumeSchema,
   /** Storage for all disks. Default: the storages that the guest used when it was backed up. */
   storage: storageNameSchema.optional(),
+  /** A container needs existing bridges even with its links down. */
+  bridges: bridgeMapSchema.optional(),
+  /** The backup is of another cluster's guest, so the result is not stored for the local guest with its VMID. */
+  foreign: z.boolean().optional(),
   agent_timeout_seconds: z.number().int().min(1).max(maxAgentTimeoutSeconds).optional(),
 }));
 export type TestRestoreOptions = z.output<typeof optionsSchema>;

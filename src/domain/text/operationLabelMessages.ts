@@ -57,6 +57,11 @@ export const operationLabelMessages = defineMessages('operationLabel', {
   downloadIso: 'Download ISO Image',
   downloadTemplate: 'Download Container Template',
   downloadProgress: 'Downloading',
+  setBoot: 'Set Boot Options',
+  createPool: 'Create Pool',
+  createPoolProgress: 'Creating a pool for',
+  removeFromBackupJob: 'Remove from Backup Job',
+  removeFromBackupJobProgress: 'Ending the backups of',
   configure: 'Configure',
   configureProgress: 'Configuring',
 });

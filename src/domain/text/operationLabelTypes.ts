@@ -7,7 +7,8 @@ export interface OperationLabels {
   /** The start of its progress notification, which is followed by the target: "Shutting down". */
   readonly progressTitle: string;
   readonly icon: string;
-  /** `configure` has no command of its own, and names the one that edits the same settings. */
+  /** Set if it has no command of its own. `command` then names a related one. */
+  readonly isStepOnly?: true;
   readonly command: OperationCommandId | 'proxbox.guest.editNetworkDevice';
   /** The disruption that it causes; `null` if there is none, in which case it needs no confirmation. */
   readonly warning: string | null;

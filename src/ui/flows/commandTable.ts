@@ -71,7 +71,7 @@ const edit = (setting: Parameters<typeof editSetting>[1]): Flow =>
 
 const operationCommands = Object.fromEntries(
   Object.entries(operationLabels)
-    .filter(([operation]) => operation !== 'configure')
+    .filter(([, { isStepOnly }]) => isStepOnly !== true)
     .map(([operation, { command }]): [SharedCommandId, Flow] => [
       command,
       (context, argument, selection) => runOperationCommand(context, operation, argument, selection),

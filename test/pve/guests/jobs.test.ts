@@ -61,6 +61,7 @@ function defineTests(lab: Lab): void {
         'create_backup_job',
         'add_to_backup_job',
         'enable_backup_job',
+        'remove_from_backup_job',
       ]);
     const first = await lab.createContainer(layout.nodeA);
     guests.push(first);
@@ -80,5 +81,14 @@ function defineTests(lab: Lab): void {
     const { vmid, enabled, 'prune-backups': retention } = await read();
     assert.deepEqual([vmid, enabled], [`${first.vmid},${second.vmid}`, 1]);
     assert.match(JSON.stringify(retention), /keep-all/);
+
+    for (const guest of [first, second])
+      await aggregator.expectSuccess({
+        operation: 'remove_from_backup_job',
+        vmid: guest.vmid,
+        options: { job },
+      });
+    const rest = await read();
+    assert.deepEqual([String(rest.vmid), rest.enabled], [String(second.vmid), 0]);
   });
 }

@@ -28,11 +28,25 @@ function defineTests(lab: Lab): void {
         ({ vmid }) => vmid === vm.vmid,
       )?.pool;
     if ((await aggregator.attempt(step(first))).reason === 'token_lacks_privilege')
-      lab.skip(this, "the aggregator's token lacks Pool.Allocate", ['set_pool']);
+      lab.skip(this, "the aggregator's token lacks Pool.Allocate", ['set_pool', 'create_pool']);
     assert.equal(await livePool(), first);
+    await pve.write('DELETE', '/pools', { poolid: second });
+    await aggregator.expectSuccess({ ...step(second), operation: 'create_pool' });
     await aggregator.expectSuccess(step(second));
     assert.equal(await livePool(), second);
     await aggregator.expectSuccess(step('(none)'));
     assert.equal(await livePool(), undefined);
+  });
+
+  it('turns Start at boot on and off', async () => {
+    for (const isOn of [true, false]) {
+      await aggregator.expectSuccess({
+        operation: 'set_boot',
+        vmid: vm.vmid,
+        options: { start_at_boot: isOn },
+      });
+      const { onboot } = await pve.get<{ onboot: number }>(`/nodes/${layout.nodeA}/qemu/${vm.vmid}/config`);
+      assert.equal(Number(onboot), Number(isOn));
+    }
   });
 }

@@ -10,6 +10,7 @@ export async function undoMigrations({ db }: Store, from: '004' | '006'): Promis
     'backup_inventories',
     'guest_backups',
     'cluster_addresses',
+    'recoveries',
     'restore_tests',
     'tested_backups',
     'guest_settings',

@@ -112,14 +112,14 @@ export class Site extends SimulatedCluster {
     return this.#spare ?? assert.fail('no second cluster');
   }
 
-  /** Adds a single node with stopped copies of the first two guests. The recorded channel does not cover it. */
-  addSpare(): void {
+  /** Adds a cluster, by default a single node with stopped copies of the first two guests. The recorded channel does not cover it. */
+  addSpare(options?: SiteOptions): void {
     this.#spare = new SimulatedCluster({
-      ...toClusterOptions({ nodes: 1, guests: 2 }),
+      ...toClusterOptions(options ?? { nodes: 1, guests: 2 }),
       clock: this.clock,
       name: 'spare',
     });
-    for (const guest of this.#spare.guests) {
+    for (const guest of options ? [] : this.#spare.guests) {
       stopGuest(guest);
       guest.config.set('meta', this.guest(guest.vmid).config.get('meta') ?? '');
     }
@@ -128,8 +128,9 @@ export class Site extends SimulatedCluster {
   }
 
   /** Starts the aggregator. One that is running is stopped first, so that only its store remains. */
-  async start(): Promise<void> {
+  async start(whileStopped?: () => void): Promise<void> {
     await this.#stop();
+    whileStopped?.();
     const file = this.config.store?.sqlite ?? assert.fail('no store');
     if (!existsSync(file)) await createStore(file, { clock: this.clock, logger: this.logger, secrets: [] });
     const dispose = () => undefined;
@@ -142,7 +143,7 @@ export class Site extends SimulatedCluster {
       clients: {
         pve: ({ origin }) =>
           origin === spareOrigin
-            ? this.spare.operatorApi
+            ? (this.spare.endpoints[0] ?? assert.fail(origin))
             : (this.endpoints.find(({ endpoint }) => origin.endsWith(endpoint)) ?? assert.fail(origin)),
         pbs: ({ origin }) => this.#connectBackupServer(new URL(origin).hostname),
       },
@@ -171,11 +172,12 @@ export class Site extends SimulatedCluster {
     method: 'GET' | 'POST' | 'PATCH' | 'DELETE',
     url: string,
     payload?: object,
+    key = apiKey,
   ): Promise<{ readonly statusCode: number; readonly body: string }> {
     const { app } = this.aggregator;
     await app.ready();
     return this.waitFor(
-      app.inject({ method, url, headers: { [apiKeyHeader]: apiKey }, ...(payload && { payload }) }),
+      app.inject({ method, url, headers: { [apiKeyHeader]: key }, ...(payload && { payload }) }),
     );
   }
 

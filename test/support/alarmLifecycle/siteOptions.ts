@@ -9,6 +9,8 @@ import type { SimulatedClusterOptions } from '../alarmSimulation/simulatedCluste
 export interface SiteOptions
   extends Pick<SimulatedClusterOptions, 'nodes' | 'guests' | 'ha' | 'release' | 'addressing'>,
     Pick<ClusterSpec, 'rules' | 'replications'> {
+  /** Replaces parts of the cluster's description. */
+  readonly spec?: Partial<ClusterSpec>;
   /** The storage of all guests. Default: `nas`. */
   readonly storage?: 'nas' | 'ceph-vm' | 'local-zfs' | 'local-lvm';
 }
@@ -25,6 +27,7 @@ export function toClusterOptions({
   storage = 'nas',
   rules = [],
   replications = [],
+  spec: overrides,
   ...size
 }: SiteOptions): SimulatedClusterOptions {
   const names = ['local', 'pbs', storage];
@@ -42,6 +45,7 @@ export function toClusterOptions({
         names.includes(candidate.storage),
       ),
       guests: spec.guests.map((guest) => ({ ...guest, storage })),
+      ...overrides,
     }),
   };
 }

@@ -192,9 +192,8 @@ describe('a row menu disables operations that are currently unavailable', () => 
     });
     const values = [createFleetTree(model, clock).row(id)?.contextValue ?? '', menuTags(model, id)];
     const [inTree, onPage] = values.map((value, side) => {
-      const operations = Object.entries(operationLabels).flatMap(([operation, { command }]) => {
-        // It is a step of the clone form, and has no menu item.
-        if (operation === 'configure') return [];
+      const operations = Object.entries(operationLabels).flatMap(([operation, { command, isStepOnly }]) => {
+        if (isStepOnly) return [];
         // A restore creates a guest, so it stays available for one that is locked or on an offline node.
         if (operation === 'restore' || operation === 'test_restore') return [];
         // Like Create VM beside them, downloads explain an obstacle when they are run.

@@ -28,7 +28,8 @@ export async function requireDependentPermissions(
     const kind =
       subject.kind ?? (source === undefined ? guests?.get(subject.vmid ?? 0)?.kind : kinds[source]);
     kinds.push(kind);
-    if (item?.dependencies_json == null) continue;
+    const needed = item && dependenciesOf(item);
+    if (needed === undefined || needed.steps.length + needed.clonedVmids.length === 0) continue;
     requirePermission(actor, operation.subjectKind.permission);
     const extra = kind && operation.extraPermission?.({ kind });
     if (extra !== undefined) requirePermission(actor, extra);

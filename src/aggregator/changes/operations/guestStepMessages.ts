@@ -34,6 +34,7 @@ export const guestStepMessages = defineMessages('guestStep', {
   diskMoveCanceled: 'The disk was not moved. Check the target storage for a partial copy.',
   containerNotStopped:
     '{guest} is {status}. Volumes can only be moved while the container is stopped. Shut it down first.',
+  poolExists: 'The pool {pool} exists.',
   poolHidden: 'The pool of {guest} is not known. Grant Pool.Audit on /pool to the API token.',
   diskNotGrowable: '{guest} has no disk {disk} that Proxmox can grow. Check the name of the disk.',
   noGrowableDisks: 'The guest has no disk that Proxmox can grow.',

@@ -145,7 +145,7 @@ export class OperationJob<Target extends Subject, Options> implements TaskJob<Ch
     return unsuccessfulResult(current, call, {
       waitedMs: waitState.elapsedMs,
       isRecovery: this.#options.isRecovery,
-      isRecorded,
+      isRecorded: this.#isRepeatableEdit ? false : isRecorded,
       hasVisibleEffect: operation.isVerifiedByTask !== true,
       recoveryHint,
       cancelHint: operation.cancelHint ?? null,
@@ -179,6 +179,13 @@ export class OperationJob<Target extends Subject, Options> implements TaskJob<Ch
     // The other task may have ended since the subject was read.
     const latest = await this.#read();
     return latest !== null && operation.isInDesiredState(latest, options, api, sent);
+  }
+
+  /** Whether an interrupted call would have taken effect at once, so that it can be sent again if it left no trace. */
+  get #isRepeatableEdit(): boolean {
+    const { isIdempotent, isRecorded, pollFactor, progress, taskTypes } = this.#options.operation;
+    const isImmediate = taskTypes.length === 0 && !(isRecorded || progress || pollFactor);
+    return this.#options.isRecovery && isIdempotent === true && isImmediate;
   }
 
   get #label(): string {

@@ -47,6 +47,7 @@ import { migrate } from './definitions/migrate.ts';
 import { moveDisk } from './definitions/moveDisk.ts';
 import { rebootNode, shutDownNode, wakeNode } from './definitions/nodePower.ts';
 import { reboot, resume, shutdown, start, stop, suspend } from './definitions/power.ts';
+import { createPool, removeFromBackupJob, setBoot } from './definitions/recoverySteps.ts';
 import { removeReplication, repairReplication } from './definitions/removeReplication.ts';
 import { replicate } from './definitions/replicate.ts';
 import { restore } from './definitions/restore.ts';
@@ -145,6 +146,9 @@ const otherOperations = {
   ...haRuleTable,
   restore,
   configure,
+  set_boot: setBoot,
+  create_pool: createPool,
+  remove_from_backup_job: removeFromBackupJob,
   start_service: startService,
   test_restore: testRestore,
   download_iso: downloadOperation('download_iso'),

@@ -55,7 +55,7 @@ import type { RequestDeletion } from './operationStep.ts';
 import { executeOperationStep, recoverStep } from './operationStep.ts';
 import { operationStepMessages } from './operationStepMessages.ts';
 import { createOperationWork, type OperationWorkOptions } from './operationWork.ts';
-import { queueOperations } from './queueOperations.ts';
+import { type OrderedStep, queueOperations } from './queueOperations.ts';
 import { readReplicationLog } from './readReplicationLog.ts';
 import { guestSourceOf, requireValidReferences } from './stepReferences.ts';
 import { VmidAllocator } from './vmidAllocator.ts';
@@ -77,7 +77,7 @@ export interface OperationServiceOptions {
 
 export interface OperationCommand {
   readonly runUuid: string;
-  readonly steps: readonly OperationStep[];
+  readonly steps: readonly OrderedStep[];
   readonly concurrency: number;
   /** The node that the run drains. */
   readonly drainNode?: string | null;
@@ -352,7 +352,7 @@ export class OperationService {
 }
 
 /** Turns a failure to read the cluster into a 502. */
-async function mapReadErrors<T>(cluster: IntentCluster, request: Promise<T>): Promise<T> {
+export async function mapReadErrors<T>(cluster: IntentCluster, request: Promise<T>): Promise<T> {
   try {
     return await request;
   } catch (error) {

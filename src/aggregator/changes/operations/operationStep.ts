@@ -107,7 +107,7 @@ export async function executeOperationStep(
       return update({ sent_json: sentJson });
     });
     if (step.operation.followUp === undefined) return result;
-    const live = liveFollowUp(item, options, update);
+    const live = liveFollowUp({ ...item, sent_json: sentJson }, options, update);
     return step.operation.followUp(result, step.options, {
       ...options,
       ...context,
@@ -123,7 +123,7 @@ function stepIdOf({ run_uuid: uuid, item_index: index }: RunItemRecord): string 
 }
 
 function liveFollowUp(
-  { vmid, node }: RunItemRecord,
+  { vmid, node, sent_json: sentJson }: RunItemRecord,
   options: StepOptions,
   update: (patch: Partial<RunItemRecord>) => Promise<void>,
 ): FollowUpContext['live'] {
@@ -133,6 +133,7 @@ function liveFollowUp(
       await options.assertOwnership();
       await update({ message, progress: null });
     },
+    recordUp: (upAtMs) => update({ sent_json: JSON.stringify({ ...parseSentRecord(sentJson), upAtMs }) }),
     async findRefusal(name, stepOptions = {}) {
       const subject = { vmid, node, name: null };
       const result = await checkStep(

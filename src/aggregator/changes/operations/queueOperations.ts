@@ -3,12 +3,15 @@ import type { OperationStep } from '../../../contract/operate/operationRoutes.ts
 import type { RunItemRecord } from '../../store/repositories/runRepository.ts';
 import type { ClusterApi } from '../clusterAccess.ts';
 import { ClusterProbe } from '../probe/clusterProbe.ts';
-import { providesGuest, usedVmidsOf, withDependencies } from '../runs/dependencies.ts';
+import { type Dependencies, providesGuest, usedVmidsOf, withDependencies } from '../runs/dependencies.ts';
 import { queuedItem } from '../runs/queuedItem.ts';
 import { operationByName } from './operationRegistry.ts';
 import { guestSourceOf } from './stepReferences.ts';
 
 /** Turns operations into the items of a run. */
+
+/** A step that the aggregator has planned, which may follow others without needing their success. */
+export type OrderedStep = OperationStep & Pick<Dependencies, 'after'>;
 
 /** Returns the item of a run that stands for an operation. */
 export function queuedOperation(runUuid: string, index: number, step: OperationStep): RunItemRecord {
@@ -30,13 +33,14 @@ export function queuedOperation(runUuid: string, index: number, step: OperationS
 /** Returns the items for the steps of a request, with their dependencies. Rejects with `HttpFailure`. */
 export function queueOperations(
   runUuid: string,
-  steps: readonly OperationStep[],
+  steps: readonly OrderedStep[],
   api: ClusterApi,
 ): Promise<RunItemRecord[]> {
   const items = steps.map((step, index) =>
     withDependencies(queuedOperation(runUuid, index, withNewGuest(step, steps)), {
       steps: step.depends_on ?? [],
       guestFrom: step.guest_from,
+      after: step.after,
     }),
   );
   return withClonedVmids(items, new ClusterProbe(api));

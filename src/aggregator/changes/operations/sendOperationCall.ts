@@ -63,6 +63,7 @@ const allowedCalls: readonly AllowedCall[] = [
   ],
   // Marks and disconnects the copy of a test restore, and ejects its images.
   [guestConfigPath, ['digest', 'delete', 'name', 'tags', 'description', emptyDrive, ...nicKeys, 'ipconfig0']],
+  [guestConfigPath, ['digest', 'onboot', emptyDrive]],
   [/^\/nodes\/[^/]+\/status$/, ['command']],
   [/^\/nodes\/[^/]+\/wakeonlan$/, []],
   [/^\/nodes\/[^/]+\/services\/[a-z-]+\/start$/, []],

@@ -116,7 +116,12 @@ async function unlistedBridgeFindings(
   return findings;
 }
 
-async function vcpuFindings(probe: ClusterProbe, node: string, vcpus: number | null): Promise<PlanFinding[]> {
+/** Blocks a VM with more vCPUs than its node has. */
+export async function vcpuFindings(
+  probe: ClusterProbe,
+  node: string,
+  vcpus: number | null,
+): Promise<PlanFinding[]> {
   if (vcpus === null) return [];
   const target = toPlacementNode(await probe.facts(), node);
   return checkCpu({

@@ -34,6 +34,8 @@ export interface GuestFacts {
   /** `null` without a pool, or without `Pool.Audit` on it. */
   readonly pool: string | null;
   readonly lock: string | null;
+  /** The state of its HA resource, if it has one. */
+  readonly haState?: string | null | undefined;
   /** Configured memory. */
   readonly memoryBytes: number | null;
   readonly memoryUsedBytes: number | null;
@@ -135,6 +137,7 @@ export function toClusterFacts({
           template: row.template === true,
           pool: row.pool,
           lock: row.lock,
+          haState: row.hastate,
           memoryBytes: row.maxmem,
           memoryUsedBytes: row.mem,
           cpus: row.maxcpu,

@@ -63,12 +63,20 @@ export function toListedBackups(
   );
 }
 
+/** Lists the backups that can be restored. Rejects with `HttpFailure` when the cluster cannot be read. */
+export async function listBackups(api: ClusterApi, query: BackupQuery): Promise<BackupList> {
+  const { listings, problems } = await readListings(new ClusterProbe(api), query);
+  const tests = await api.storedEvidence?.testedBackups(query.vmid);
+  const allBackups = listings.flatMap((listing) => toListedBackups(listing, listing.isShared, tests));
+  const backups = newestBackupsPerGuest(allBackups, maxBackups);
+  return { backups, omitted: allBackups.length - backups.length, problems };
+}
+
 /**
- * Lists backups, and reports each storage whose list may be incomplete. Proxmox silently omits the backups that the
+ * Reads the lists, and reports each storage whose list may be incomplete. Proxmox silently omits the backups that the
  * token may not restore. Rejects with `HttpFailure` when the cluster cannot be read.
  */
-export async function listBackups(api: ClusterApi, query: BackupQuery): Promise<BackupList> {
-  const probe = new ClusterProbe(api);
+export async function readListings(probe: ClusterProbe, query: BackupQuery) {
   const [facts, permissions] = await Promise.all([probe.facts(), probe.privileges()]);
   const candidates = facts.storages.filter(
     ({ storage, node, shared, content }) =>
@@ -92,10 +100,13 @@ export async function listBackups(api: ClusterApi, query: BackupQuery): Promise<
     if (isShared ? usable.length === 0 : nodes.length > 0)
       report('storage_unavailable', restoreMessages.storageNotListed({ storage, nodes: nodes.join(', ') }));
   }
-  const lists: ListedBackup[][] = [];
+  const listings: (BackupListing & { readonly isShared: boolean })[] = [];
   await forEachBounded(locations, maxConcurrentReads, async (location) => {
     try {
-      lists.push(await readLocationBackups(api, location, query.vmid));
+      listings.push({
+        ...(await readBackupListing(probe.api, location, query.vmid)),
+        isShared: location.shared,
+      });
     } catch (error) {
       if (!(error instanceof HttpFailure)) throw error;
       const { storage, node } = location;
@@ -105,9 +116,7 @@ export async function listBackups(api: ClusterApi, query: BackupQuery): Promise<
       );
     }
   });
-  const allBackups = lists.flat();
-  const backups = newestBackupsPerGuest(allBackups, maxBackups);
-  return { backups, omitted: allBackups.length - backups.length, problems };
+  return { listings, problems };
 }
 
 /**

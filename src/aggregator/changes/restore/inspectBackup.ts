@@ -44,12 +44,15 @@ export function backupStorageOf(volume: string): string {
 /**
  * Reads a backup through the node that will restore it, or returns why it cannot be restored. Rejects with
  * `HttpFailure` when the cluster does not respond.
+ *
+ * @param listed the backups with its VMID on its storage, if they have just been read
  */
 export async function inspectBackup(
   api: ClusterApi,
   probe: ClusterProbe,
   node: string,
   volume: string,
+  listed?: BackupListing,
 ): Promise<InspectedBackup | PlanFinding> {
   const storage = backupStorageOf(volume);
   const location = usableLocations(await probe.facts(), storage).find((row) => row.node === node);
@@ -64,7 +67,7 @@ export async function inspectBackup(
   if (permissions !== null && owner !== undefined && !canSeeBackups(permissions, storage, owner))
     return missingPrivilegeFinding;
 
-  const listing = await readBackupListing(api, location, owner);
+  const listing = listed ?? (await readBackupListing(api, location, owner));
   const listEntry = toListedBackups(listing, location.shared).find((backup) => backup.volume === volume);
   if (listEntry === undefined)
     return blocked('backup_not_found', restoreMessages.backupNotFound({ volume, node }));

@@ -7,6 +7,7 @@ import { parseBackupName } from '../../collect/backups/backupListing.ts';
 import { ChangeRejectedError } from '../changeRejectedError.ts';
 import { changeServiceMessages } from '../changeServiceMessages.ts';
 import type { IntentCluster } from '../clusterAccess.ts';
+import { guestSize } from '../guest/guestChanges.ts';
 import { warning } from '../preflight/findings.ts';
 import { reusedVmidFindings } from '../preflight/reusedVmidFindings.ts';
 import { volumeFindings } from '../preflight/volumeFindings.ts';
@@ -15,6 +16,7 @@ import type { ClusterFacts } from '../probe/clusterFacts.ts';
 import { ClusterProbe } from '../probe/clusterProbe.ts';
 import { readLocationBackups, usableLocations } from './backupList.ts';
 import { chooseMacs, chooseOverwriteMacs, type MacChoice } from './chooseMacs.ts';
+import { memoryFindings, readUncommittedMemory } from './freeMemory.ts';
 import {
   backupStorageOf,
   damageFindings,
@@ -113,6 +115,9 @@ export async function previewRestore(
   const storage = request.storage ?? suggestStorage(backup, measuredFacts, { vmid, node });
   const findings = await newGuestFindings({ backup, target: { vmid, node, storage }, probe, users }, request);
   findings.push(...damage.map(({ code, message }) => warning(code, message)));
+  const { memoryBytes } = guestSize(listEntry.kind, config.values);
+  if (config.values.template !== '1' && !api.onlyMyGuests)
+    findings.push(...memoryFindings(node, memoryBytes, await readUncommittedMemory(probe, node)));
   if (vmid !== listEntry.vmid && !facts.guests.has(vmid))
     findings.push(...reusedVmidFindings(vmid, backedUp));
   const macs = (await probe.isVmidFree(vmid))

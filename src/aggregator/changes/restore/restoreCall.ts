@@ -122,3 +122,19 @@ export function restoredNic(nic: string, shouldKeepMac: boolean, isDisconnected:
   }
   return formatPropertyString({ head, pairs: options });
 }
+
+/** Returns a backup as if its network devices had been saved with other bridges. */
+export function withBridges(
+  backup: InspectedBackup,
+  bridges: Readonly<Record<string, string>> = {},
+): InspectedBackup {
+  const values = { ...backup.config.values };
+  const replacements = new Map(Object.entries(bridges));
+  for (const key of Object.keys(values).filter(isNicKey)) {
+    const { head, pairs } = parsePropertyString(values[key] ?? '');
+    const bridge = replacements.get(pairs.get('bridge') ?? '');
+    if (bridge !== undefined)
+      values[key] = formatPropertyString({ head, pairs: new Map(pairs).set('bridge', bridge) });
+  }
+  return { ...backup, config: { ...backup.config, values } };
+}

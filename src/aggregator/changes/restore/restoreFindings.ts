@@ -4,6 +4,7 @@ import { groupBy } from '../../../base/groupBy.ts';
 import { parsePropertyString } from '../../../base/propertyString.ts';
 import { isThinType } from '../../../base/storageCapabilities.ts';
 import type { PlanFinding } from '../../../contract/intent/plan.ts';
+import type { MappingKind } from '../../../contract/model/nodeCapabilities.ts';
 import type { SavedDisk } from '../../../pve/savedConfig.ts';
 import { allocatedDisks, isUnmappedDevice } from '../../../pve/savedConfig.ts';
 import { blocked, warning } from '../preflight/findings.ts';
@@ -150,7 +151,16 @@ export function isPrivileged({ listEntry, config }: InspectedBackup): boolean {
   return listEntry.kind === 'lxc' && config.values.unprivileged !== '1';
 }
 
-const mappingTypes: Readonly<Record<string, string>> = { usb: 'usb', hostpci: 'pci', virtiofs: 'dir' };
+const mappingTypes: Readonly<Record<string, MappingKind>> = { usb: 'usb', hostpci: 'pci', virtiofs: 'dir' };
+
+/** Returns the resource mapping that a setting uses, or `null`. */
+export function mappingOf(key: string, value: string): { type: MappingKind; name: string } | null {
+  const type = mappingTypes[key.replace(/\d+$/, '')];
+  if (type === undefined) return null;
+  const { head, pairs } = parsePropertyString(value);
+  const name = type === 'dir' ? (head ?? pairs.get('dirid')) : pairs.get('mapping');
+  return name === undefined ? null : { type, name };
+}
 
 /**
  * Checks the token's privileges for a restore. The caller checks the privilege to create or overwrite the guest.
@@ -174,12 +184,10 @@ export async function restorePrivilegeFindings(
     ),
     ...Object.entries(backup.config.values).flatMap(([key, value]) => {
       if (isNicKey(key)) return bridgeRequirements(key, value);
-      const type = mappingTypes[key.replace(/\d+$/, '')];
-      const { head, pairs } = parsePropertyString(value);
-      const name = type === 'dir' ? (head ?? pairs.get('dirid')) : pairs.get('mapping');
-      return type === undefined || name === undefined
+      const mapping = mappingOf(key, value);
+      return mapping === null
         ? []
-        : [requirement('Mapping.Use', `/mapping/${type}/${name}`, key)];
+        : [requirement('Mapping.Use', `/mapping/${mapping.type}/${mapping.name}`, key)];
     }),
     ...Object.keys(params).flatMap((key) => {
       if (isNicKey(key) || key === 'hostname') return [requirement('VM.Config.Network', guest, key)];

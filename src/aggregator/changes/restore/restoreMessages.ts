@@ -33,6 +33,8 @@ export const restoreMessages = defineMessages('restore', {
 
   storageUnusable:
     'The disks cannot be restored to storage {storage} on {node}. Choose another storage or node.',
+  memoryShort: 'The guest needs {needed} of memory to run, but {node} has only {free} left.',
+  memoryUnknown: 'The free memory of {node} is not reported.',
   spaceUnknown:
     'The free space of {storage} is unknown. The restore will fail if the storage runs out of space.',
   storageFull:

@@ -7,6 +7,7 @@ import { guestSize } from '../guest/guestChanges.ts';
 import { blocked } from '../preflight/findings.ts';
 import type { ClusterProbe } from '../probe/clusterProbe.ts';
 import { startRefusal } from './copySafety.ts';
+import { readFreeMemory } from './freeMemory.ts';
 import type { InspectedBackup } from './inspectBackup.ts';
 import { findMissingImages } from './missingFiles.ts';
 import { newGuestFindings } from './newGuestFindings.ts';
@@ -15,12 +16,6 @@ import { firstBlocker, type RestoreCheck } from './restoreFindings.ts';
 import { testRestoreMessages as messages } from './testRestoreMessages.ts';
 
 /** Checks and builds the restore with which a test begins. */
-
-/** The share of a node's memory that a copy must leave free. */
-const memoryReserve = 0.05;
-
-/** By default, ZFS does not shrink its cache below this share of the memory. */
-const minCacheShare = 1 / 32;
 
 const copyOptions = { disconnect_network: true, keep_mac_addresses: false, skip_bind_mounts: true };
 
@@ -73,12 +68,8 @@ export async function memoryBlocker(
   kind: 'qemu' | 'lxc',
   settings: Readonly<Record<string, string>>,
 ): Promise<PlanFinding | null> {
-  const { memoryBytes, memoryUsedBytes } =
-    (await probe.facts()).nodes.find(({ name }) => name === node) ?? {};
-  if (!memoryBytes || memoryUsedBytes == null)
-    return blocked('memory_unknown', messages.memoryUnknown({ node }), 'node');
-  const cacheBytes = Math.max(0, ((await probe.zfsCacheBytes(node)) ?? 0) - memoryBytes * minCacheShare);
-  const freeBytes = Math.max(0, memoryBytes * (1 - memoryReserve) - memoryUsedBytes + cacheBytes);
+  const freeBytes = await readFreeMemory(probe, node);
+  if (freeBytes === null) return blocked('memory_unknown', messages.memoryUnknown({ node }), 'node');
   const neededBytes = guestSize(kind, settings).memoryBytes;
   if (neededBytes <= freeBytes) return null;
   const sizes = { needed: formatBytes(neededBytes), free: formatBytes(freeBytes) };

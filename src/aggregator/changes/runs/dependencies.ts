@@ -12,6 +12,8 @@ const dependenciesSchema = z.object({
   guestFrom: z.number().optional(),
   /** VMIDs that were free when the run began, and that one of its earlier clones must have received. */
   clonedVmids: z.array(z.number()).default([]),
+  /** The steps that must have ended, with any result, each with the time to wait after its success. */
+  after: z.array(z.object({ step: z.number(), delayMs: z.number().optional() })).optional(),
 });
 
 export type Dependencies = z.output<typeof dependenciesSchema>;
@@ -27,8 +29,9 @@ export function withDependencies(item: RunItemRecord, added: Partial<Dependencie
   const guestFrom = added.guestFrom ?? current.guestFrom;
   const steps = [...new Set(current.steps.concat(added.steps ?? [], guestFrom ?? []))].sort((a, b) => a - b);
   const clonedVmids = current.clonedVmids.concat(added.clonedVmids ?? []);
-  if (steps.length + clonedVmids.length === 0) return item;
-  return { ...item, dependencies_json: JSON.stringify({ steps, guestFrom, clonedVmids }) };
+  const after = added.after ?? current.after;
+  if (steps.length + clonedVmids.length === 0 && after === undefined) return item;
+  return { ...item, dependencies_json: JSON.stringify({ steps, guestFrom, clonedVmids, after }) };
 }
 
 /** Returns whether an item decides which guest has its VMID: a restore, or an entry of a document. */

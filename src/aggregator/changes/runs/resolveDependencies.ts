@@ -61,3 +61,17 @@ function describeFailure({ status, item_index: index }: RunItemRecord): string {
     status === 'outcome_unknown' ? runEngineMessages.dependencyUnknown : runEngineMessages.dependencyFailed;
   return format({ position: index + 1 });
 }
+
+/** Waits for the steps that an item only follows, and returns the earliest time for its start. */
+export async function awaitPredecessors(
+  item: RunItemRecord,
+  earlier: readonly StartedStep[],
+): Promise<number> {
+  let startMs = 0;
+  for (const { step, delayMs } of dependenciesOf(item).after ?? []) {
+    const result = await earlier[step]?.result;
+    if (delayMs && result?.status === 'succeeded')
+      startMs = Math.max(startMs, (result.ended_at_ms ?? 0) + delayMs);
+  }
+  return startMs;
+}

@@ -8,7 +8,12 @@ import { changeResult } from '../changeResult.ts';
 import type { ClusterApi } from '../clusterAccess.ts';
 import { RunInterruptedError, RunOwnershipLostError, RunStoreError } from '../runErrors.ts';
 import { findGuestMismatch, withCreatedGuest } from './createdGuest.ts';
-import { type ResolvedItem, resolveDependencies, type StartedStep } from './resolveDependencies.ts';
+import {
+  awaitPredecessors,
+  type ResolvedItem,
+  resolveDependencies,
+  type StartedStep,
+} from './resolveDependencies.ts';
 import { runEngineMessages } from './runEngineMessages.ts';
 import { keepLeaseAlive, maxInterruptionMs, renewLease } from './runLease.ts';
 import { doneEvent, overallResultOf, progressEvent, runCompletion } from './runView.ts';
@@ -164,9 +169,14 @@ export class RunWorker {
     const { blocker, shouldRetry } = this.#work;
     const recovered = await this.#recover(storedItem);
     if (recovered.ended_at_ms !== null) return recovered;
+    const startMs = await awaitPredecessors(recovered, earlier);
     const { item, refusal, creators } = await resolveDependencies(recovered, earlier);
     const wait = this.#createWaiter(item);
     while (await this.#waitUntilStartable(item)) {
+      if (this.#options.clock.now() < startMs) {
+        await delay(this.#options.clock, recheckMs);
+        continue;
+      }
       if (refusal !== null)
         return {
           ...item,

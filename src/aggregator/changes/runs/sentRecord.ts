@@ -21,6 +21,8 @@ const sentRecordSchema = z.object({
   replicationJob: z.record(z.string(), z.union([z.string(), z.number()])).optional(),
   /** The guest that the step created, for the steps that depend on it. `lost`: it was gone when the step ended. */
   createdGuest: guestIdentitySchema.or(z.literal('lost')).optional(),
+  /** When the copy of a test restore had started, or its agent had answered. */
+  upAtMs: z.number().optional(),
   /** The result of the outage check. If it was enforced and the call was sent, the caller had accepted the risks. */
   outage: z.object({ risks: z.array(outageRiskSchema), isEnforced: z.boolean() }).optional(),
 });

@@ -1,4 +1,5 @@
 import { parseJson } from '../../../base/parseJson.ts';
+import { originalsIn, type RecoveredGuest } from '../../store/repositories/recoveryRepository.ts';
 import type { StoredRestoreTest, TestedBackup } from '../../store/repositories/restoreTestRepository.ts';
 import type { Store } from '../../store/store.ts';
 import { fromStoredSettings, newVolumePrefix, type TrackedSettings } from '../guestConfigs/pendingChanges.ts';
@@ -18,6 +19,8 @@ export type NewVolumes = TrackedSettings['newVolumes'];
 
 /** What the store knows about one cluster's backups, and Proxmox does not. Methods reject if the store fails. */
 export interface StoredEvidence {
+  /** The guests that were recovered elsewhere. */
+  originals?(): Promise<RecoveredGuest[]>;
   lastTests(): Promise<StoredRestoreTest[]>;
   testedBackups(vmid?: number): Promise<TestedBackup[]>;
   saveTestedBackup(backup: TestedBackup): Promise<void>;
@@ -35,10 +38,16 @@ const idPattern = /(?:[\da-f]{2}:){5}[\da-f]{2}|(?<=uuid=)[\da-f-]+/g;
 
 /** Returns the stored evidence about a cluster. */
 export function storedEvidenceOf(
-  { restoreTests, history, backupInventories }: Pick<Store, 'restoreTests' | 'history' | 'backupInventories'>,
+  {
+    restoreTests,
+    history,
+    backupInventories,
+    recoveries,
+  }: Pick<Store, 'recoveries' | 'restoreTests' | 'history' | 'backupInventories'>,
   cluster: string,
 ): StoredEvidence {
   return {
+    originals: async () => originalsIn(cluster, await recoveries.listGuests(cluster)),
     lastTests: () => restoreTests.list(cluster),
     testedBackups: (vmid) => restoreTests.listBackups(cluster, vmid),
     saveTestedBackup: (backup) => restoreTests.saveBackup(cluster, backup),

@@ -1,7 +1,7 @@
 import type { FleetRecords } from '../../../contract/model/fleet.ts';
 import { unlistedVmids } from '../../../contract/model/unlistedObjects.ts';
 import { parseGuestConfig } from '../../../pve/guestConfig.ts';
-import { compareIdentities, type GuestIdentity, toGuestIdentity } from '../../../pve/guestIdentity.ts';
+import { type GuestIdentity, isSameIdentity, toGuestIdentity } from '../../../pve/guestIdentity.ts';
 import { type RawRow, readFlag } from '../../../pve/values.ts';
 
 /** A guest in one of the fleet's clusters. */
@@ -66,11 +66,7 @@ export class FleetIdentities {
         .filter((own) => own.cluster === cluster)
         .flatMap((own) =>
           users
-            .filter(
-              (other) =>
-                other.cluster !== cluster &&
-                ['same', 'plausible'].includes(compareIdentities(own.identity, other.identity)),
-            )
+            .filter((other) => other.cluster !== cluster && isSameIdentity(own.identity, other.identity))
             .map((other) => ({ own, other, mac })),
         );
     });

@@ -19,6 +19,7 @@ import type { FleetIdentities } from './fleetIdentities.ts';
 import { HangCheck } from './hangCheck.ts';
 import { LockCheck } from './lockCheck.ts';
 import { MissedStartDetector } from './missedStartDetector.ts';
+import { OriginalCheck } from './originalCheck.ts';
 import { StartCheck } from './startCheck.ts';
 import { StopCauses } from './stopCauses.ts';
 import { UnexpectedStopDetector } from './unexpectedStopDetector.ts';
@@ -46,6 +47,7 @@ export const savedGuestsSchema = z.object({
   fullFilesystems: z.array(fullFilesystemSchema).catch([]),
   crashes: z.array(guestCrashSchema).catch([]),
   hungVms: vmidsSchema,
+  returnedOriginals: vmidsSchema,
   duplicateGuests: z.array(duplicateGuestSchema).catch([]),
 });
 type SavedGuests = z.infer<typeof savedGuestsSchema>;
@@ -55,6 +57,7 @@ export class GuestSubject implements Subject<SavedGuests> {
   readonly checks: readonly BackgroundCheck[];
   readonly missedStarts: MissedStartDetector;
   readonly stops: UnexpectedStopDetector;
+  readonly originals: OriginalCheck;
   readonly #context: SubjectContext;
   readonly #starts: StartCheck;
   readonly #stopCauses: StopCauses;
@@ -90,9 +93,17 @@ export class GuestSubject implements Subject<SavedGuests> {
     this.#filesystems = new FilesystemCheck(context);
     this.#hangs = new HangCheck(context);
     this.#duplicates = new DuplicateGuestCheck(context, identities);
+    this.originals = new OriginalCheck(context, identities);
     // A token for some guests does not see the start tasks that reveal a crash.
     const taskChecks = reader.onlyMyGuests ? [] : [this.#crashes, this.#starts];
-    this.checks = [this.#locks, ...taskChecks, this.#filesystems, this.#hangs, this.#duplicates];
+    this.checks = [
+      this.#locks,
+      ...taskChecks,
+      this.#filesystems,
+      this.#hangs,
+      this.#duplicates,
+      this.originals,
+    ];
     tasks.onDidFail(({ message }) => this.#locks.recordTasks(message));
     tasks.onDidRead((list) => {
       this.#starts.observe(context.records());
@@ -154,6 +165,7 @@ export class GuestSubject implements Subject<SavedGuests> {
       stalledSnapshots: this.#locks.stalled,
       crashes: this.#crashes.crashes,
       hungVms: [...this.#hangs.hung],
+      ...(this.originals.vmids.length > 0 && { returnedOriginals: this.originals.vmids }),
       // A key that is limited to this cluster must not learn the name of the other one.
       duplicateGuests: this.#duplicates.duplicates.map(({ vmid, mac }) => ({ vmid, mac })),
     };
@@ -168,6 +180,7 @@ export class GuestSubject implements Subject<SavedGuests> {
       crashes: this.#crashes.crashes,
       hungVms: [...this.#hangs.hung],
       duplicateGuests: this.#duplicates.duplicates,
+      returnedOriginals: this.originals.vmids,
     };
   }
 
@@ -179,5 +192,6 @@ export class GuestSubject implements Subject<SavedGuests> {
     this.#crashes.crashes = saved.crashes;
     this.#hangs.hung = new Set(saved.hungVms);
     this.#duplicates.duplicates = saved.duplicateGuests;
+    this.originals.vmids = saved.returnedOriginals;
   }
 }

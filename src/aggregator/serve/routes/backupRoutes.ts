@@ -11,15 +11,18 @@ import { isRejection } from '../../../domain/states/freshnessStates.ts';
 import type { FleetCollector } from '../../collect/collector.ts';
 import type { FleetAddressIndex } from '../../collect/details/fleetAddressIndex.ts';
 import type { BackupSources, FleetBackupReader } from '../../collect/details/fleetBackups.ts';
+import type { RecoveryStore } from '../../store/repositories/recoveryRepository.ts';
 import { ensureVisibleClustersFresh, visibleClusters } from '../access/limitedFleet.ts';
 import { apiErrorMessages as messages } from '../apiErrorMessages.ts';
 import { ReplyError, unknownCluster } from '../replyError.ts';
 import type { RouteRegistrar } from '../routeRegistrar.ts';
 import { identityOf } from './identityRoutes.ts';
+import { markRecovered } from './markRecovered.ts';
 
 export interface BackupRoutesOptions {
   readonly collector: FleetCollector;
   readonly sources: BackupSources | undefined;
+  readonly recoveries: RecoveryStore | undefined;
   readonly backups: FleetBackupReader;
   readonly addressIndex: FleetAddressIndex;
   readonly clock: Clock;
@@ -113,7 +116,8 @@ export function registerBackupRoutes(registrar: RouteRegistrar, options: BackupR
         messages.nodeNotFound({ cluster, node }),
         messages.nodeNotFoundHint(),
       );
-    return predict({ cluster, storage, node }, [cluster], identityOf(request), known);
+    const prediction = await predict({ cluster, storage, node }, [cluster], identityOf(request), known);
+    return markRecovered(prediction, cluster, identityOf(request), options);
   });
 
   registrar.route(routes.backupServerLoss, async ({ params: { server } }, request) => {

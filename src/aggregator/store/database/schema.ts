@@ -514,6 +514,7 @@ export interface StoreSchema {
     record_json: string | null;
     inspection_json: string | null;
   };
+  recoveries: { run_uuid: string; source: string; is_drill: 0 | 1; plan_json: string };
   backup_inventories: { subject: string; read_at_ms: number; value_json: string };
   cluster_addresses: ClusterAddressRow;
   alarm_occurrences: AlarmOccurrencesTable;

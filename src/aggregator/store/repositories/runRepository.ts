@@ -241,7 +241,7 @@ export function runRepository(db: Kysely<StoreSchema>, redact: RedactText) {
 
     /**
      * Returns some of the runs that ended before a time and are no longer needed. An open journal entry needs its run, and a
-     * rolling update would repeat a step whose run is missing.
+     * rolling update would repeat a step whose run is missing. The originals of a recovery can return at any time.
      */
     async listRemovable(beforeMs: number): Promise<string[]> {
       const rows = await db
@@ -250,6 +250,7 @@ export function runRepository(db: Kysely<StoreSchema>, redact: RedactText) {
         .where('state', '=', 'done')
         .where('created_at_ms', '<', beforeMs)
         .where('ended_at_ms', '<', beforeMs)
+        .where('run_uuid', 'not in', db.selectFrom('recoveries').select('run_uuid').where('is_drill', '=', 0))
         .where(
           'cluster',
           'not in',
@@ -272,6 +273,7 @@ export function runRepository(db: Kysely<StoreSchema>, redact: RedactText) {
       await db.transaction().execute(async (tx) => {
         for (const table of [
           'migration_claims',
+          'recoveries',
           'intent_run_events',
           'intent_run_items',
           'intent_runs',

@@ -44,6 +44,7 @@ import { testCopyRequests } from './migrations/037TestCopyRequests.ts';
 import { stepDependencies } from './migrations/038StepDependencies.ts';
 import { guestBackups } from './migrations/039GuestBackups.ts';
 import { volumeRequests } from './migrations/040VolumeRequests.ts';
+import { recoveryTable } from './migrations/041Recoveries.ts';
 
 /** The schema migrations, applied in name order. Never edit a released migration. Add a new one instead. */
 function createMigrations(dialect: Dialect): Record<string, Migration> {
@@ -88,6 +89,7 @@ function createMigrations(dialect: Dialect): Record<string, Migration> {
     '038StepDependencies': { up: stepDependencies },
     '039GuestBackups': { up: guestBackups },
     '040VolumeRequests': { up: volumeRequests },
+    '041Recoveries': { up: recoveryTable },
   };
 }
 

@@ -75,6 +75,21 @@ export const guestKinds = {
     scope: 'guests',
     notification: { kind: 'resource', settleMs: 2_000 },
   },
+  originalReturned: {
+    name: 'Original of a recovered guest',
+    description:
+      'A guest was recovered elsewhere, and its original runs, has Start at boot, or will be started by HA. The alarm also ends if the copy is stopped.',
+    severities: ['critical'],
+    remedy: remedy.step(
+      'Retire the originals, which stops them and turns off their Start at boot, HA and backups.',
+    ),
+    area: 'guests',
+    order: 113,
+    outageRole: 'independent',
+    inputs: guestInputs,
+    scope: 'guests',
+    notification: { kind: 'resource', settleMs: 2_000 },
+  },
   guestRestarted: {
     name: 'Guest crashed',
     description:

@@ -36,6 +36,11 @@ export const checkAlarmMessages = defineMessages('checkAlarm', {
     'Another monitored cluster runs the same {count:guest|guests} with the MAC {count:address|addresses} {macs}, and has this alarm too. The copies can conflict on the network, and their data diverges.',
   duplicatedNextStep:
     'Stop the outdated copy, turn off its Start at boot, and remove it from HA. If both are meant to run, change the MAC address of one.',
+  originalReturned: 'recovered elsewhere and must stay off',
+  originalExplanation:
+    '{count:This guest was|These guests were} recovered from a backup, but the {count:original is|originals are} running or will start automatically. Two copies conflict on the network, and their data diverges.',
+  originalNextStep:
+    'Retire the originals, which stops them and turns off their Start at boot, HA and backups. To keep an original instead, stop its copy.',
   nodeClock: 'Clock of {node}',
   clusterClock: 'Proxmox clock',
   ahead: '{duration} ahead',

@@ -41,6 +41,7 @@ export function checkAlarms(input: AlarmContext): Alarm[] {
     taskAlarms,
     hangAlarms,
     duplicateAlarms,
+    originalAlarms,
     clockAlarms,
     serviceAlarms,
     restartAlarms,
@@ -217,6 +218,23 @@ function duplicateAlarms(input: AlarmContext, { duplicateGuests = [] }: HealthCh
       condition: messages.duplicated,
       explanation: messages.duplicatedExplanation({ count: guests.length, macs }),
       nextStep: messages.duplicatedNextStep(),
+    }),
+  ];
+}
+
+function originalAlarms(input: AlarmContext, { returnedOriginals = [] }: HealthChecks): Alarm[] {
+  const guests = guestsWithVmids(input, returnedOriginals);
+  if (guests.length === 0) return [];
+  return [
+    clusterAlarm(input.entry, {
+      kind: 'originalReturned',
+      id: alarmIdOf('originalReturned', input.entry.id),
+      tone: 'fail',
+      icon: 'copy',
+      ...aboutGuests(guests),
+      condition: messages.originalReturned,
+      explanation: messages.originalExplanation({ count: guests.length }),
+      nextStep: messages.originalNextStep(),
     }),
   ];
 }

@@ -1,5 +1,7 @@
 import type { guestKinds } from '../../../../src/domain/alarms/kinds/guestKinds.ts';
+import { attachBackups } from '../../../../src/simulator/world/disasters.ts';
 import { moveGuest } from '../../../../src/simulator/world/model.ts';
+import { enableAllWrites, recover } from '../../recovery/recover.ts';
 import type { ScenariosOf, Step } from '../scenario.ts';
 import {
   crash,
@@ -70,6 +72,31 @@ export const guestScenarios: ScenariosOf<typeof guestKinds> = {
       'its node fails': powerOff(1),
     },
     recovery: onSpare(101, 'status/stop'),
+    removal: destroy(101),
+  },
+  originalReturned: {
+    prepare: (site) => {
+      site.addSpare({ nodes: 1, guests: 0 });
+      site.guest(101).config.delete('onboot');
+      attachBackups(site.spare.actualState, site.actualState, 'pbs');
+    },
+    harmless: wait(minuteMs),
+    fault: [
+      operate(101, 'status/stop'),
+      enableAllWrites,
+      (site) =>
+        recover(site, {
+          source: 'sim',
+          target: 'spare',
+          only: [101],
+          guests: [{ vmid: 101, new_vmid: 201, start: true }],
+        }),
+      operate(101, 'status/start'),
+    ],
+    evidence: ['resources', 'guestConfig'],
+    move: renameAndMigrate(101),
+    worse: { 'its node fails': powerOff(1) },
+    recovery: operate(101, 'status/stop'),
     removal: destroy(101),
   },
   guestRestarted: {

@@ -7,6 +7,8 @@ export const backupJobStepMessages = defineMessages('backupJobStep', {
   noDisabledJob: 'No disabled backup job selects this guest.',
   disabled: 'The job {job} is disabled. Enable it first, or choose another job.',
   ended: 'The schedule of the job {job} has no further run. Choose another job.',
+  notInJob: 'The job {job} does not back up this guest.',
+  cannotExclude: 'The job {job} backs up a whole pool. Remove the guest from that pool instead.',
   selectsPool: 'The job {job} selects the pool {pool}. Move {guest} into that pool, or choose another job.',
   otherNode: 'The job {job} runs only on {node}, and {guest} is on another node. Choose another job.',
   rootOnly: 'The job {job} writes to a directory instead of a storage, so only root can edit it in Proxmox.',

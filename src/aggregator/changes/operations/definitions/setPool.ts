@@ -17,6 +17,7 @@ async function readPool(api: ClusterApi, vmid: number): Promise<string | null> {
 
 /** The operation that moves a guest to another pool. */
 export const setPool = guestOperation(declaration, {
+  isIdempotent: true,
   async isInDesiredState({ vmid }, { pool }, api, sent) {
     const current = await readPool(api, vmid);
     return current === null ? sent?.isConfirmed === true : current === pool;

@@ -2,6 +2,7 @@ import type { TestRestoreOptions } from '../../../../contract/operate/testRestor
 import { HttpFailure } from '../../../../http/httpFailure.ts';
 import { ClusterProbe } from '../../probe/clusterProbe.ts';
 import { inspectBackup } from '../../restore/inspectBackup.ts';
+import { withBridges } from '../../restore/restoreCall.ts';
 import { testRestoreBlocker, testRestoreCall } from '../../restore/testRestoreFindings.ts';
 import type { Operation } from '../operation.ts';
 import { finishRestoreTest } from '../testRestore/finishRestoreTest.ts';
@@ -26,7 +27,11 @@ export const testRestore: Operation<NewGuestSubject, TestRestoreOptions> = {
   async call({ vmid, node }, options, { api, stepId }) {
     const backup = await inspectBackup(api, new ClusterProbe(api), node, options.backup);
     if ('code' in backup) throw new HttpFailure('unexpectedShape', node, backup.message);
-    return testRestoreCall(backup, { vmid, node, storage: options.storage ?? null }, stepId);
+    return testRestoreCall(
+      withBridges(backup, options.bridges),
+      { vmid, node, storage: options.storage ?? null },
+      stepId,
+    );
   },
   followUp: finishRestoreTest,
 };

@@ -65,12 +65,14 @@ export async function finishRestoreTest(
     reachedAtMs === null || item.started_at_ms === null ? null : reachedAtMs - item.started_at_ms;
   const isSaved =
     restoreResult.status === 'cancelled' ||
+    options.foreign === true ||
     (await saveResult(
       { stage, hasFailed, problem, durationMs, backup: options.backup, copyVmid: item.vmid },
       original,
       context,
     ));
   const stopFailure = await stopCopy(copy, context);
+  if (problem === null && reachedAtMs !== null) await live?.recordUp(reachedAtMs);
   const state = await orNull(copy.find());
   const storeFailure = isRecorded && isSaved ? null : messages.resultNotStored();
   const label = guestLabel({ kind: item.kind, vmid: item.vmid });

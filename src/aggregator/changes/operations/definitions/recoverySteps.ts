@@ -1,0 +1,95 @@
+import type { RecoveryStepOptions } from '../../../../contract/operate/recoverySteps.ts';
+import { HttpFailure } from '../../../../http/httpFailure.ts';
+import { guestPath } from '../../../../pve/api/paths.ts';
+import { pveApi } from '../../../../pve/api/pveApi.ts';
+import { selectionOfJob } from '../../../../pve/backupSelection.ts';
+import type { BackupJobRecord } from '../../../../pve/clusterRecords.ts';
+import type { PveParams } from '../../../../pve/pveClient.ts';
+import type { ClusterApi } from '../../clusterAccess.ts';
+import { permissionFor } from '../../intentActor.ts';
+import { ClusterProbe } from '../../probe/clusterProbe.ts';
+import { findMissingImages } from '../../restore/missingFiles.ts';
+import { backupJobStepMessages } from '../backupJobs/backupJobStepMessages.ts';
+import { editsBackupJob, findEditBlocker, findLostEdit, readJob } from '../backupJobs/jobChecks.ts';
+import { includesGuest } from '../backupJobs/jobRetention.ts';
+import { guestStepMessages } from '../guestStepMessages.ts';
+import { type GuestSubject, guests } from '../guestSubject.ts';
+import type { Operation } from '../operation.ts';
+
+/** The operations that put back the settings of a recovered guest, or take its original out of service. */
+
+const immediateEdit = {
+  subjectKind: guests,
+  taskTypes: [],
+  isIdempotent: true,
+  blocker: () => null,
+} as const;
+
+async function readBootChanges(
+  { node, kind, vmid }: GuestSubject,
+  { start_at_boot: startsAtBoot, eject_missing: shouldEject }: RecoveryStepOptions<'set_boot'>,
+  api: ClusterApi,
+): Promise<{ readonly changes: PveParams; readonly digest: string | null }> {
+  const probe = new ClusterProbe(api);
+  const { values, digest } = await probe.guestConfig(node, kind, vmid);
+  const drives = shouldEject === true ? await findMissingImages(probe, node, values) : [];
+  const changes = Object.fromEntries(drives.map((key) => [key, 'none,media=cdrom']));
+  if (startsAtBoot === (values.onboot !== '1')) changes.onboot = startsAtBoot ? '1' : '0';
+  return { changes, digest };
+}
+
+export const setBoot: Operation<GuestSubject, RecoveryStepOptions<'set_boot'>> = {
+  ...immediateEdit,
+  extraPermission: ({ kind }) => permissionFor('update', kind),
+  successMessage: () => guestStepMessages.configured(),
+  noOpMessage: () => guestStepMessages.alreadyConfigured(),
+  isInDesiredState: async (guest, options, api) =>
+    Object.keys((await readBootChanges(guest, options, api)).changes).length === 0,
+  async call(guest, options, { api }) {
+    const { changes, digest } = await readBootChanges(guest, options, api);
+    const path = `${guestPath(guest.node, guest.kind, guest.vmid)}/config`;
+    return { method: 'PUT', path, params: { ...changes, ...(digest !== null && { digest }) } };
+  },
+};
+
+export const createPool: Operation<GuestSubject, RecoveryStepOptions<'create_pool'>> = {
+  ...immediateEdit,
+  sharedList: 'pools',
+  successMessage: guestStepMessages.poolExists,
+  noOpMessage: guestStepMessages.poolExists,
+  isInDesiredState: async (_guest, { pool }, api, sent) =>
+    sent?.isConfirmed === true || (await pveApi.pools.read(api)).rows.includes(pool),
+  call: (_guest, { pool }) => ({ path: '/pools', params: { poolid: pool } }),
+};
+
+/** Proxmox rejects a job without guests. */
+function withoutGuest(job: BackupJobRecord, vmid: number): PveParams {
+  const { all, exclude, vmids } = selectionOfJob(job);
+  if (all) return { exclude: [...new Set([...exclude, vmid])].join() };
+  const others = vmids.filter((other) => other !== vmid);
+  return others.length === 0 ? { enabled: 0 } : { vmid: others.join() };
+}
+
+export const removeFromBackupJob: Operation<GuestSubject, RecoveryStepOptions<'remove_from_backup_job'>> = {
+  ...immediateEdit,
+  ...editsBackupJob,
+  subjectKind: { ...guests, permission: 'manage_jobs' },
+  successMessage: backupJobStepMessages.notInJob,
+  noOpMessage: backupJobStepMessages.notInJob,
+  async isInDesiredState(guest, options, api) {
+    const { job } = await readJob(api, options.job);
+    return job === undefined || job.enabled === false || !includesGuest(job, { ...guest, pool: job.pool });
+  },
+  async blocker(_guest, options, api) {
+    const { job } = await readJob(api, options.job);
+    if (job?.pool) return { code: 'job_selects_pool', message: backupJobStepMessages.cannotExclude(options) };
+    return job === undefined ? null : findEditBlocker(new ClusterProbe(api), job);
+  },
+  async call({ vmid, node }, options, { api }) {
+    const { job } = await readJob(api, options.job);
+    if (job === undefined || job.pool)
+      throw new HttpFailure('unexpectedShape', node, backupJobStepMessages.overwritten(options));
+    return { method: 'PUT', path: `/cluster/backup/${job.id}`, params: withoutGuest(job, vmid) };
+  },
+  findFailure: (_guest, { job }, _api, sent) => findLostEdit(job, sent),
+};

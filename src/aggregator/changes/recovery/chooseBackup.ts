@@ -1,0 +1,135 @@
+import { formatUtc } from '../../../base/formatTime.ts';
+import { parseDisk } from '../../../base/guestDisk.ts';
+import type { PlanFinding } from '../../../contract/intent/plan.ts';
+import type { ListedBackup } from '../../../contract/operate/restore.ts';
+import { isOwnBackup } from '../../../domain/states/backupStates.ts';
+import { compareIdentities } from '../../../pve/guestIdentity.ts';
+import { backupNameOf } from '../../collect/backups/testedBackups.ts';
+import { blocked, warning } from '../preflight/findings.ts';
+import { toListedBackups } from '../restore/backupList.ts';
+import { type InspectedBackup, inspectBackup } from '../restore/inspectBackup.ts';
+import { restoreMessages } from '../restore/restoreMessages.ts';
+import { guestRecoveryMessages as messages } from './guestRecoveryMessages.ts';
+import { identityOf, savedIdentityOf } from './lostGuests.ts';
+import {
+  addFindings,
+  type GuestDraft,
+  type LostGuest,
+  type PlanContext,
+  type TargetListing,
+} from './planContext.ts';
+
+/** Finds a lost guest's backup on the target, and proves access by reading its configuration there. */
+
+/** How many backups on one storage are read to find a usable one, apart from those that the source knew as usable. */
+const maxAttempts = 3;
+
+/** Sets the backup of a guest and its alternatives, or blocks the guest. Rejects with `HttpFailure`. */
+export async function chooseBackup(context: PlanContext, draft: GuestDraft): Promise<void> {
+  const { guest } = draft;
+  const chosen = guest.choices.backup;
+  const found: InspectedBackup[] = [];
+  const problems: PlanFinding[] = [];
+  for (const listing of context.listings.get(guest.vmid) ?? []) {
+    const all = toListedBackups(listing, listing.isShared);
+    const rows = all.filter((row) => row.kind === guest.kind && isOwnBackup(row));
+    const attempts = rows.filter((row, index) =>
+      chosen === undefined ? index < maxAttempts || isKnownBackup(guest, row) : row.volume === chosen,
+    );
+    let isForeign = all[0]?.kind !== guest.kind;
+    for (const row of attempts) {
+      const result = await inspect(context, guest, listing, row);
+      if (!('code' in result)) {
+        found.push(result);
+        break;
+      }
+      isForeign ||= result.code === 'unrelated_guest';
+      problems.push(result);
+    }
+    draft.hasForeignBackups ||= isForeign;
+    if (!isForeign || found.at(-1)?.listing === listing)
+      draft.alternatives = [...draft.alternatives, ...rows].sort(byNewest);
+  }
+  const [backup] = found.sort((a, b) => byNewest(a.listEntry, b.listEntry));
+  if (backup !== undefined) {
+    draft.backup = backup;
+    return addFindings(draft, ...gapFindings(context, draft, backup));
+  }
+  const problem = problems.find(({ code }) => chosen !== undefined || code !== 'unrelated_guest');
+  const { target } = context.choices;
+  const isKnown = guest.copies.some((copy) => copy.backup !== null);
+  const absence = (isKnown ? messages.backupNotAttached : messages.noBackup)({ target });
+  const message = chosen === undefined ? absence : messages.backupUnknown({ volume: chosen, target });
+  addFindings(draft, { ...(problem ?? blocked('backup_not_found', message)), field: 'backup' });
+}
+
+function byNewest(a: ListedBackup, b: ListedBackup): number {
+  return (b.taken_at ?? 0) - (a.taken_at ?? 0);
+}
+
+function isKnownBackup({ copies }: LostGuest, { volume }: ListedBackup): boolean {
+  return copies.some(({ backup, usableMs }) => usableMs !== null && volume.endsWith(`:${backup}`));
+}
+
+function hasFailedTest({ tests }: PlanContext, { volume }: ListedBackup): boolean {
+  return tests.some(({ name, result }) => result === 'damaged' && name === backupNameOf(volume));
+}
+
+async function inspect(
+  context: PlanContext,
+  guest: LostGuest,
+  listing: TargetListing,
+  row: ListedBackup,
+): Promise<InspectedBackup | PlanFinding> {
+  const { probe } = context;
+  const { volume } = row;
+  const isChosen = guest.choices.backup !== undefined;
+  if (!isChosen && hasFailedTest(context, row))
+    return blocked('backup_corrupt', restoreMessages.testFailed({ volume }));
+  const backup = await inspectBackup(probe.api, probe, listing.node, volume, listing);
+  if ('code' in backup) return backup;
+  // Two clusters can back up the same VMID in the same second, so the name of a backup proves nothing by itself.
+  const match = compareIdentities(identityOf(guest), savedIdentityOf(backup));
+  if (match === 'different' || (match === 'similar' && !isChosen && !isKnownBackup(guest, row)))
+    return blocked('unrelated_guest', messages.otherGuest({ volume }));
+  const disks = backup.config.disks.filter(({ key }) => parseDisk(key, '').role === 'data');
+  const isEmpty = disks.length > 0 && !disks.some(({ hasData }) => hasData);
+  return isEmpty && !isChosen ? blocked('backup_empty', messages.noData({ volume })) : backup;
+}
+
+/** Warns of what the backup lacks, compared with the guest and its other backups. */
+function gapFindings(
+  context: PlanContext,
+  { guest, alternatives }: GuestDraft,
+  { listEntry, config }: InspectedBackup,
+): PlanFinding[] {
+  const findings: PlanFinding[] = [];
+  const { volume } = listEntry;
+  if (hasFailedTest(context, listEntry))
+    findings.push(warning('backup_corrupt', restoreMessages.testFailed({ volume }), 'backup'));
+  if (listEntry.verdict === 'doubtful')
+    findings.push(warning('backup_doubtful', restoreMessages.backupDoubtful({ volume }), 'backup'));
+  const [newest = listEntry] = alternatives;
+  if (byNewest(newest, listEntry) < 0)
+    findings.push(warning('backup_not_newest', messages.notNewest({ volume: newest.volume }), 'backup'));
+  const knownMs = Math.max(...guest.copies.map(({ usableMs }) => usableMs ?? 0));
+  if (knownMs > (newest.taken_at ?? 0) * 1000 && !isKnownAt(guest, newest, knownMs))
+    findings.push(
+      warning('newer_backup_elsewhere', messages.newerElsewhere({ time: formatUtc(knownMs) }), 'backup'),
+    );
+  const added =
+    guest.profile?.disks.filter(({ key, storage }) => storage !== null && !(key in config.values)) ?? [];
+  if (added.length > 0)
+    findings.push(
+      warning('disks_not_in_backup', messages.disksAdded({ keys: added.map(({ key }) => key).join(', ') })),
+    );
+  return findings;
+}
+
+/** The time of a file comes from its name, so nodes in different time zones disagree about it. */
+function isKnownAt(guest: LostGuest, backup: ListedBackup, timeMs: number): boolean {
+  return isKnownBackup(
+    { ...guest, copies: guest.copies.filter(({ usableMs }) => usableMs === timeMs) },
+    backup,
+  );
+}

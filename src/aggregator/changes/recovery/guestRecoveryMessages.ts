@@ -1,0 +1,133 @@
+import { defineMessages } from '../../../base/messageCatalog.ts';
+
+/** Texts of the plan, the run and the report of a recovery. */
+export const guestRecoveryMessages = defineMessages('guestRecovery', {
+  possible:
+    '{count} of {total} {total:guest|guests} can be recovered on {target}, with {memory} of memory and {disks} of disks.',
+  standbyCount:
+    '{count} {count:is|are} on standby, because {count:its original is|their originals are} still active.',
+  blockedCount: '{count} {count:guest is|guests are} blocked.',
+  recoveredCount: '{count} {count:guest is|guests are} already recovered.',
+  skippedCount: '{count} {count:guest is|guests are} left out.',
+  noGuests:
+    'No lost guest of {place} is known. Check the source and the target, or select guests by their backups with from_storage.',
+  nothingReady: 'No guest is ready to be recovered now.',
+  noQuorum:
+    '{target} has no quorum, so it cannot create guests. If its missing nodes are off and stay off, run "pvecm expected" with the number of remaining votes.',
+  alreadyRunning:
+    'Another run for the guests of {source} has not finished. Wait for it, resume it, or cancel it.',
+  confirm:
+    'The guests on {place} cannot be checked, and may still be running. Confirm that it is off and will stay off.',
+  typePhrase: 'Type "{phrase}".',
+  listIncomplete:
+    'The list of the guests of {source} may be incomplete. Add those that have backups with from_storage.',
+  sourceResponds:
+    '{source} rejects the connection, so a machine is running at its address. Make sure that its guests are off.',
+  guestUnknown: 'VMID {vmid} is not a lost guest of {source}. Correct or remove that entry.',
+  guestRepeated: 'VMID {vmid} has two entries. Merge them.',
+  vmidRepeated: 'The VMID {vmid} was chosen for several guests. Choose another one.',
+
+  readyStatus: 'Ready',
+  standbyStatus: 'Standby',
+  blockedStatus: 'Blocked',
+  rootStatus: 'Needs root',
+  skippedStatus: 'Skipped',
+  recoveredStatus: 'Recovered',
+  leftOutStatus: 'Left out',
+  waitingStatus: 'Waiting',
+  restoringStatus: 'Restoring',
+  restoredStatus: 'Restored',
+  startingStatus: 'Preparing',
+  runningStatus: 'Running',
+  passedStatus: 'Passed',
+  incompleteStatus: 'Incomplete',
+  failedStatus: 'Failed',
+
+  noBackup:
+    'No backup of this guest is known, and {target} lists none. If one exists, attach its storage there.',
+  backupNotAttached:
+    '{target} lists no backup of this guest. Attach its backup storage there, and plan again.',
+  backupUnknown: '{target} does not list {volume} as a backup of this guest. Choose another one.',
+  backupUnreadable: 'The backups of this guest could not be read. {error}',
+  otherGuest: '{volume} is the backup of another guest with this VMID. Choose another one.',
+  noData: '{volume} contains none of the disks. Choose it explicitly to restore only the settings.',
+  notNewest: 'The newer backup {volume} is not used.',
+  newerElsewhere:
+    'The target does not list the newer backup from {time}. Attach its storage if that has survived.',
+  disksAdded: 'The backup lacks {keys}, which the guest got later.',
+  disksSurvive:
+    'The remaining nodes have newer data of this guest than its backup. To use that, keep its node off and run "{command}" as root. To restore it anyway, choose a backup.',
+  createToken: 'On the backup server {server}, create a token that can only read, and note its secret.',
+  attachStorage: 'On a node of {target}, attach the backups of {storage}.',
+  attachKey: 'Replace KEY_FILE with the saved encryption key.',
+  attachDisk:
+    'The backups of {storage} were on disks of the source. If those have survived, mount them on {target}, and add them as a directory storage.',
+
+  running: '{guest} is running on {cluster}. Shut it down first.',
+  haStarts: 'HA is going to start {guest} on {cluster}. If it cannot, remove that guest from HA first.',
+  isolated: 'The node of {guest} has left {cluster}, but is still running. Power that node off first.',
+  otherCluster: 'another cluster',
+  secondCopy: 'This guest has two copies since a recovery, and only one may run.',
+  sourceLostMeanwhile:
+    'The original of this guest can no longer be checked. Repeat the recovery, and confirm that it is off.',
+  originalStartsAtBoot: 'The original is stopped, but has Start at boot. Retire it after the recovery.',
+  copyUnknown: 'The copy from an earlier recovery cannot be checked. Make sure that it is off too.',
+  copyExists: 'The target already has this guest as {guest}. Set use_existing to put back its settings.',
+  copyElsewhere: 'A copy of this guest is already running on another cluster.',
+  stoppedCopy:
+    '{guest} on the target is a copy of this guest, and may be outdated. Set use_existing to true to use it, or to false to restore the backup beside it.',
+  copyStartsAtBoot: 'Another copy of this guest has Start at boot. Turn that off first.',
+
+  nodeUnusable: '{node} is not available, or cannot read the storage {storage}. Choose another node.',
+  memoryAdvice: 'Leave some guests stopped, or set overcommit_memory.',
+  spaceAdvice: 'The disks of all guests count with their full size, unless you set overcommit_storage.',
+  bridgeReplaced:
+    'The target has no bridge {bridge}, so the guest will use {other}. Check that this is the right network.',
+  willEject: 'The ISO images that the node lacks will be ejected.',
+  cannotAdapt:
+    'Adapting this guest to the target needs the permission {permission}. Ask an administrator for it.',
+  mappingMissing: '{key} needs the resource mapping {name}, which was not found on {node}. Create it there.',
+  deviceUnchecked: 'The guest starts only if {node} has the device of {key}, which cannot be checked.',
+  restoreAsRoot:
+    'As root on {node}, run "{command}". Then repeat the recovery with use_existing for this guest.',
+
+  bootLabel: 'Start at boot',
+  poolLabel: 'Pool {pool}',
+  haLabel: 'HA',
+  ruleLabel: 'HA rule {name}',
+  jobLabel: 'Backup job to {storage}',
+  anyJobLabel: 'A backup job',
+  omitted: '{label} is not put back. {reason}',
+  permissionMissing: 'That needs the permission {permission}.',
+  cannotFailOver: 'No other node has the disks and bridges of this guest, so it could not fail over.',
+  ruleOmitted:
+    'The HA rule {name} is not put back, because it does not fit the nodes and guests of the target. Create a new one if you need it.',
+  groupOmitted:
+    'The guest does not join the HA group {name}, because the target has no such group that prefers its node.',
+  noJobStorage: 'Choose a storage of {node} for new backups with backup_storage.',
+  jobPrunes:
+    'The existing job {job} includes this VMID, and its retention will remove the old backups. To keep them, change that job or choose another VMID.',
+  jobKeepsAll:
+    'The new backup job keeps all backups. Give it a retention in Proxmox once you have checked the guests.',
+
+  result: '{count} of {total} {total:guest is|guests are} back on {target}.',
+  drillResult: '{count} of {total} {total:guest|guests} passed the drill on {target}.',
+  allUp: '{count} {count:guest was|guests were} up after {duration}.',
+  incompleteCount: '{count} {count:is|are} incomplete.',
+  failedCount: '{count} failed.',
+  repeat: 'Repeating the recovery does only what is left.',
+
+  recoveredAs: 'Recovered as {guest} on {cluster}.',
+  originalUnchecked: 'It is left alone, because it or its copy could not be identified.',
+  originalInUse: 'It is left alone, because it is running and its copy is not.',
+  mustStayOff:
+    '{count} {count:guest was|guests were} recovered elsewhere and must stay off here. No disk or backup will be deleted.',
+  uncheckedCount:
+    '{count} {count:original|originals} could not be checked. Try again when all nodes respond.',
+  nothingToRetire: 'No original needs a change.',
+  bootOffLabel: 'Turn off Start at boot',
+  haOffLabel: 'Remove from HA',
+  stopLabel: 'Shut down, or else stop',
+  jobOffLabel: 'Remove from the backup job {job}',
+  poolOffLabel: 'Remove from the pool {pool}, which {job} backs up',
+});

@@ -1,0 +1,255 @@
+import { holdsGuestData } from '../../../base/guestDisk.ts';
+import { shellWord } from '../../../base/shellLine.ts';
+import { joinSentences } from '../../../base/text.ts';
+import type { PlanFinding } from '../../../contract/intent/plan.ts';
+import { parseNics } from '../../../pve/guestConfig.ts';
+import { readMappings } from '../../collect/placement/nodeReads.ts';
+import { guestSize } from '../guest/guestChanges.ts';
+import { permissionFor } from '../intentActor.ts';
+import { blocked, note, warning } from '../preflight/findings.ts';
+import { machineFindings } from '../preflight/machineFindings.ts';
+import { nicFindings } from '../preflight/nicFindings.ts';
+import { preflightMessages } from '../preflight/preflightMessages.ts';
+import { missingPrivilegeFindings } from '../preflight/privilegeFindings.ts';
+import { settingConflicts } from '../preflight/settingConflicts.ts';
+import { vcpuFindings } from '../preflight/startFindings.ts';
+import type { ClusterProbe } from '../probe/clusterProbe.ts';
+import { usableLocations } from '../restore/backupList.ts';
+import type { InspectedBackup } from '../restore/inspectBackup.ts';
+import { findMissingImages } from '../restore/missingFiles.ts';
+import { newGuestFindings } from '../restore/newGuestFindings.ts';
+import { bindMountsOf, type RestoreTarget, targetStorageOf, withBridges } from '../restore/restoreCall.ts';
+import { disksByStorage, firstBlocker, mappingOf } from '../restore/restoreFindings.ts';
+import { testRestoreBlocker } from '../restore/testRestoreFindings.ts';
+import { guestRecoveryMessages as messages } from './guestRecoveryMessages.ts';
+import { violates } from './haRules.ts';
+import {
+  addFindings,
+  type InspectedDraft,
+  type NodeLookup,
+  type Placement,
+  type PlanContext,
+} from './planContext.ts';
+import type { TargetRoom } from './targetRoom.ts';
+
+/** Chooses the node, storage and bridges of a guest. */
+
+/** A single restore only warns of these, because it does not start its guest. */
+const startObstacles = new Set(['bridge_missing', 'hookscript_missing']);
+
+/** The plan deals with these findings of a single restore itself. */
+const handledCodes = new Set([
+  'onboot_off',
+  'duplicate_mac',
+  'duplicate_address',
+  'storage_may_fill',
+  'storage_space_unknown',
+]);
+
+interface Candidate {
+  readonly placement: Placement;
+  readonly findings: PlanFinding[];
+  /** Lower is better, and earlier entries matter more. */
+  readonly rank: readonly number[];
+}
+
+/**
+ * Places a guest and reserves its room, or blocks it with the findings of its best place. Rejects with `HttpFailure`.
+ */
+export async function placeGuest(
+  context: PlanContext,
+  room: TargetRoom,
+  draft: InspectedDraft,
+  vmid: number,
+  nodeOf: NodeLookup,
+): Promise<void> {
+  const { listEntry } = draft.backup;
+  const readers = usableLocations(context.facts, listEntry.storage)
+    .map(({ node }) => node)
+    .filter((node) => context.nodes.includes(node) && (listEntry.node ?? node) === node);
+  const chosen = draft.guest.choices.node;
+  const nodes = draft.existing ? [draft.existing.node] : readers.filter((node) => (chosen ?? node) === node);
+  const candidates = nodes
+    .flatMap((node) => candidatesOn(context, room, draft, { vmid, node }, nodeOf))
+    .sort((a, b) => a.rank.map((value, index) => value - (b.rank[index] ?? 0)).find(Boolean) ?? 0);
+  let best: Candidate | undefined;
+  for (const candidate of candidates) {
+    if (best !== undefined && firstBlocker(candidate.findings) !== null) break;
+    const others = await checkPlace(context, draft, candidate.placement);
+    const codes = new Set(
+      candidate.findings.flatMap(({ code, verdict }) => (verdict === 'blocked' ? code : [])),
+    );
+    candidate.findings.push(...others.filter(({ code }) => !codes.has(code)));
+    best ??= candidate;
+    if (firstBlocker(candidate.findings) !== null) continue;
+    best = candidate;
+    room.reserve(draft, candidate.placement);
+    break;
+  }
+  if (best === undefined) {
+    const message = messages.nodeUnusable({
+      node: chosen ?? context.choices.target,
+      storage: listEntry.storage,
+    });
+    return addFindings(draft, blocked('node_unusable', message, 'node'));
+  }
+  draft.placement = best.placement;
+  addFindings(draft, ...best.findings);
+}
+
+function candidatesOn(
+  context: PlanContext,
+  room: TargetRoom,
+  draft: InspectedDraft,
+  { vmid, node }: Omit<RestoreTarget, 'storage'>,
+  nodeOf: NodeLookup,
+): Candidate[] {
+  const { guest, backup, existing } = draft;
+  const { bridges, findings: guesses } = chooseBridges(context, draft, room.bridgesOf(node));
+  const [first = null, second] = disksByStorage(backup, null).keys();
+  const savedStorage = second === undefined ? first : null;
+  const chosen = existing ? null : (guest.choices.storage ?? context.choices.storage);
+  const storages =
+    chosen === undefined
+      ? [savedStorage, ...room.storagesOf(node, guest.kind).map(({ name }) => name)]
+      : [chosen];
+  const violations =
+    guest.setup?.haRules.filter((rule) => violates(context, rule, guest.vmid, node, nodeOf)).length ?? 0;
+  const isInMaintenance = context.facts.nodes.some((row) => row.name === node && row.maintenance === true);
+  return [...new Set(storages)].map((storage, index) => {
+    const used = existing
+      ? existing.config.disks.filter(holdsGuestData).map((disk) => disk.storage)
+      : [...disksByStorage(backup, storage).keys()];
+    const canTakeOver = (other: string): boolean =>
+      other !== node &&
+      Object.values(bridges).every((bridge) => room.bridgesOf(other).includes(bridge)) &&
+      used.every((name) =>
+        room.storagesOf(other, guest.kind).some((row) => row.name === name && row.node === null),
+      );
+    const canFailOver = guest.setup?.isHaManaged === true && context.nodes.some(canTakeOver);
+    const placement = { vmid, node, storage, bridges, canFailOver };
+    const findings = [...room.findings(draft, placement), ...guesses];
+    const has = (code: string): boolean => findings.some((found) => found.code === code);
+    const drawbacks = [
+      firstBlocker(findings) !== null,
+      has('storage_unavailable'),
+      findings.length,
+      isInMaintenance,
+      !canFailOver,
+      violations,
+    ];
+    return { placement, findings, rank: [...drawbacks.map(Number), -(room.freeMemory(node) ?? 0), index] };
+  });
+}
+
+/** A missing bridge is replaced only if the guest has no other one. Joining the networks of a router could disrupt both. */
+function chooseBridges(
+  { choices }: PlanContext,
+  { guest, backup, existing }: InspectedDraft,
+  available: readonly string[],
+) {
+  const chosen = new Map(Object.entries({ ...choices.bridges, ...guest.choices.bridges }));
+  const nics = parseNics(backup.config.values);
+  const isOnOneBridge = new Set(nics.map(({ bridge }) => bridge)).size === 1;
+  const bridges = new Map<string, string>();
+  const findings: PlanFinding[] = [];
+  for (const { key, bridge } of nics) {
+    if (bridge === null || bridges.has(bridge)) continue;
+    const current = existing?.config.nics.find((nic) => nic.key === key)?.bridge ?? bridge;
+    const isMissing = !chosen.has(bridge) && !available.includes(current);
+    const other =
+      isMissing && isOnOneBridge
+        ? (available.find((name) => name.startsWith('vmbr')) ?? available[0])
+        : undefined;
+    bridges.set(bridge, chosen.get(bridge) ?? other ?? current);
+    if (other !== undefined)
+      findings.push(warning('bridge_replaced', messages.bridgeReplaced({ bridge, other }), 'bridges'));
+  }
+  return { bridges: Object.fromEntries(bridges), findings };
+}
+
+/** Applies the checks of a single restore or test restore, and those of the start that follows. */
+async function checkPlace(
+  context: PlanContext,
+  draft: InspectedDraft,
+  target: Placement,
+): Promise<PlanFinding[]> {
+  const { probe, actor, isDrill } = context;
+  const { guest, existing, start } = draft;
+  const backup = withBridges(draft.backup, target.bridges);
+  const check = { backup, target, probe, users: context.target.users };
+  if (existing !== undefined) {
+    const drives = await findMissingImages(probe, target.node, existing.config.values);
+    return drives.length === 0 || existing.isRunning ? [] : [note('iso_missing', messages.willEject())];
+  }
+  const options = { keep_mac_addresses: true, skip_bind_mounts: isDrill || guest.choices.skip_bind_mounts };
+  const findings = (await newGuestFindings(check, options)).flatMap((found) => {
+    const { code, message } = found;
+    if (code === 'iso_missing') return note(code, messages.willEject());
+    if (code === 'root_only') return rootFinding(backup, target, message);
+    if (start && startObstacles.has(code))
+      return blocked(code, message, code === 'bridge_missing' ? 'bridges' : 'start');
+    return handledCodes.has(code)
+      ? []
+      : { ...found, field: found.field === 'vmid' ? 'new_vmid' : found.field };
+  });
+  if (start) findings.push(...(await startProblems(probe, backup, target)));
+  if (isDrill)
+    return firstBlocker(findings) === null
+      ? findings.concat((await testRestoreBlocker(check)) ?? [])
+      : findings;
+  const permission = permissionFor('update', guest.kind);
+  const isEdited =
+    findings.some(({ code }) => code === 'iso_missing') ||
+    Object.entries(target.bridges).some(([a, b]) => a !== b);
+  if (isEdited && !actor.has(permission))
+    findings.push(blocked('permission_missing', messages.cannotAdapt({ permission })));
+  return findings;
+}
+
+async function startProblems(
+  probe: ClusterProbe,
+  { config: { values }, listEntry: { kind } }: InspectedBackup,
+  { node, vmid }: Placement,
+): Promise<PlanFinding[]> {
+  const power = {
+    privileges: ['VM.PowerMgmt'],
+    paths: [`/vms/${vmid}`],
+    purpose: preflightMessages.forOperation(),
+  } as const;
+  const findings = [
+    ...settingConflicts(kind, values),
+    ...(await nicFindings(probe, node, parseNics(values))),
+    ...(await machineFindings(probe, node, values.machine)),
+    ...(await vcpuFindings(probe, node, guestSize(kind, values).vcpus)),
+    ...(await missingPrivilegeFindings([power], probe)),
+  ];
+  for (const [key, value] of Object.entries(values)) {
+    const mapping = mappingOf(key, value);
+    const mappings = mapping && (await readMappings(probe.api, mapping.type));
+    if (mapping !== null && !mappings?.get(node)?.some(({ id }) => id === `${mapping.type}/${mapping.name}`))
+      findings.push(
+        blocked('mapping_missing', messages.mappingMissing({ key, name: mapping.name, node }), 'start'),
+      );
+    if (/^dev\d+$/.test(key))
+      findings.push(warning('device_unchecked', messages.deviceUnchecked({ key, node })));
+  }
+  return findings;
+}
+
+function rootFinding(
+  backup: InspectedBackup,
+  { vmid, node, storage }: Placement,
+  reason: string,
+): PlanFinding {
+  const { kind, volume } = backup.listEntry;
+  const name = targetStorageOf(backup, storage);
+  const words =
+    kind === 'qemu' ? ['qmrestore', volume, String(vmid)] : ['pct', 'restore', String(vmid), volume];
+  const command = words
+    .concat(name === null ? [] : ['--storage', name])
+    .map(shellWord)
+    .join(' ');
+  const field = bindMountsOf(backup).length > 0 ? 'skip_bind_mounts' : null;
+  return blocked('root_only', joinSentences(reason, messages.restoreAsRoot({ node, command })), field);
+}

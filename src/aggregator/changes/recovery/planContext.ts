@@ -1,0 +1,127 @@
+import { parsePropertyString } from '../../../base/propertyString.ts';
+import type { PlanFinding } from '../../../contract/intent/plan.ts';
+import type { BackupCopy } from '../../../contract/model/storage/backupCopy.ts';
+import type { GuestCoverage } from '../../../contract/model/storage/backupCoverage.ts';
+import type { OperationStep } from '../../../contract/operate/operationRoutes.ts';
+import type { GuestChoices, PlannedGuest, RecoveryChoices } from '../../../contract/operate/recovery.ts';
+import type { ListedBackup } from '../../../contract/operate/restore.ts';
+import { allocatedDisks, type SavedDisk } from '../../../pve/savedConfig.ts';
+import { readNumber } from '../../../pve/values.ts';
+import type { SavedGuest } from '../../collect/backups/backupInventory.ts';
+import type { BackupListing } from '../../collect/backups/backupListing.ts';
+import type { RecoveredGuest } from '../../store/repositories/recoveryRepository.ts';
+import type { TestedBackup } from '../../store/repositories/restoreTestRepository.ts';
+import type { IntentCluster } from '../clusterAccess.ts';
+import { guestSize } from '../guest/guestChanges.ts';
+import type { IntentActor } from '../intentActor.ts';
+import type { ClusterFacts } from '../probe/clusterFacts.ts';
+import type { ClusterProbe } from '../probe/clusterProbe.ts';
+import type { InspectedBackup } from '../restore/inspectBackup.ts';
+import type { RestoreTarget } from '../restore/restoreCall.ts';
+import { firstBlocker } from '../restore/restoreFindings.ts';
+import type { CopyReader, FoundCopy } from './copyReader.ts';
+import type { RecoverySources, SavedSource } from './recoverySources.ts';
+
+/** The inputs and the working state of one recovery plan. */
+
+/** A guest to recover. */
+export interface LostGuest extends Pick<SavedGuest, 'vmid' | 'name' | 'node' | 'profile' | 'setup'> {
+  readonly kind: 'qemu' | 'lxc';
+  readonly copies: readonly BackupCopy[];
+  readonly lastSeenMs: number;
+  /** Its record, unless it has vanished from the source or is known only from a backup. */
+  readonly listed?: GuestCoverage;
+  readonly choices: GuestChoices;
+}
+
+/** The backups on one storage of the target. */
+export type TargetListing = BackupListing & { readonly isShared: boolean };
+
+export interface PlanContext {
+  readonly choices: RecoveryChoices;
+  readonly isDrill: boolean;
+  readonly actor: IntentActor;
+  readonly target: IntentCluster;
+  readonly probe: ClusterProbe;
+  readonly facts: ClusterFacts;
+  /** The nodes that may receive guests. */
+  readonly nodes: readonly string[];
+  readonly sources: RecoverySources;
+  readonly saved: SavedSource;
+  readonly copies: CopyReader;
+  /** By VMID. */
+  readonly listings: ReadonlyMap<number, readonly TargetListing[]>;
+  /** The test results of both clusters. */
+  readonly tests: readonly TestedBackup[];
+  /** What earlier recoveries have restored from the source, newest first. */
+  readonly earlier: readonly RecoveredGuest[];
+}
+
+/** Returns the node of the target on which a guest of the source is or will be. */
+export type NodeLookup = (vmid: number) => string | undefined;
+
+/** Where a guest goes. */
+export interface Placement extends RestoreTarget {
+  readonly bridges: Readonly<Record<string, string>>;
+  readonly canFailOver: boolean;
+}
+
+/** The plan for one guest, which each stage of the planner adds to. */
+export interface GuestDraft {
+  readonly guest: LostGuest;
+  readonly findings: PlanFinding[];
+  /** The steps that follow its start, with their labels. */
+  readonly settings: { readonly label: string; readonly steps: readonly OperationStep[] }[];
+  status: Exclude<PlannedGuest['status'], 'unknown'>;
+  alternatives: readonly ListedBackup[];
+  /** Whether the target has backups of another guest with its VMID. */
+  hasForeignBackups: boolean;
+  needsConfirmation: boolean;
+  start: boolean;
+  backup?: InspectedBackup;
+  /** Its copy on the target, if that exists already. */
+  existing?: FoundCopy & { readonly isRunning: boolean };
+  placement?: Placement;
+}
+
+export type InspectedDraft = GuestDraft & { readonly backup: InspectedBackup };
+export type PlacedDraft = InspectedDraft & { readonly placement: Placement };
+
+/** Whether a guest has a backup, and nothing has ruled it out so far. */
+export function isViable(draft: GuestDraft): draft is InspectedDraft {
+  return draft.backup !== undefined && (draft.status === 'ready' || draft.status === 'standby');
+}
+
+export function isPlaced(draft: GuestDraft): draft is PlacedDraft {
+  return isViable(draft) && draft.placement !== undefined;
+}
+
+/** Adds findings to a guest's plan, which a blocking one ends. */
+export function addFindings(draft: GuestDraft, ...findings: readonly PlanFinding[]): void {
+  draft.findings.push(...findings);
+  if (firstBlocker(findings) !== null) draft.status = 'blocked';
+}
+
+/** Returns the configured memory and the full disk size of the guest in a backup. */
+export function sizeOf({ listEntry: { kind }, config }: InspectedBackup): {
+  memoryBytes: number;
+  diskBytes: number;
+} {
+  return {
+    memoryBytes: guestSize(kind, config.values).memoryBytes,
+    diskBytes: totalBytes(allocatedDisks(kind, config)),
+  };
+}
+
+export function totalBytes(disks: readonly SavedDisk[]): number {
+  return disks.reduce((sum, { sizeBytes }) => sum + (sizeBytes ?? 0), 0);
+}
+
+/** Returns a guest's place in the start order, and how long the next group waits after its start. */
+export function startupOf({ guest, backup }: GuestDraft): { order: number; delayMs: number } {
+  const { head, pairs } = parsePropertyString(guest.profile?.startup ?? backup?.config.values.startup ?? '');
+  return {
+    order: readNumber(pairs.get('order') ?? head) ?? Number.MAX_SAFE_INTEGER,
+    delayMs: (readNumber(pairs.get('up')) ?? 0) * 1000,
+  };
+}

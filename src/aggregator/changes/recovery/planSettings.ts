@@ -1,0 +1,177 @@
+import { groupBy } from '../../../base/groupBy.ts';
+import { holdsGuestData } from '../../../base/guestDisk.ts';
+import { defaultBackupSchedule } from '../../../contract/operate/guest/backupJobs.ts';
+import type { OperationStep } from '../../../contract/operate/operationRoutes.ts';
+import { requiredPrivileges } from '../../../contract/operate/privileges.ts';
+import { storageAliases } from '../../../pve/restoreLog.ts';
+import { mayBeSameStorage } from '../../collect/backups/scheduledJob.ts';
+import {
+  includesGuest,
+  type JobGuest,
+  keepAll,
+  readRetention,
+} from '../operations/backupJobs/jobRetention.ts';
+import { operationByName } from '../operations/operationRegistry.ts';
+import { parseStep } from '../operations/operationService.ts';
+import { warning } from '../preflight/findings.ts';
+import { preflightMessages } from '../preflight/preflightMessages.ts';
+import { missingPrivilegeFindings } from '../preflight/privilegeFindings.ts';
+import { disksByStorage } from '../restore/restoreFindings.ts';
+import { guestRecoveryMessages as messages } from './guestRecoveryMessages.ts';
+import { parseHaArguments, planHaRules, violates } from './haRules.ts';
+import { startsAtBoot } from './lostGuests.ts';
+import {
+  addFindings,
+  type GuestDraft,
+  type NodeLookup,
+  type PlacedDraft,
+  type PlanContext,
+} from './planContext.ts';
+
+/** Plans the settings that are put back after a guest's start. One that cannot be put back does not block the guest. */
+
+/** Adds Start at boot, pools, HA and a backup job to the guests. Rejects with `HttpFailure`. */
+export async function planSettings(
+  context: PlanContext,
+  drafts: readonly PlacedDraft[],
+  nodeOf: NodeLookup,
+): Promise<void> {
+  const managed: PlacedDraft[] = [];
+  const configs = (await context.probe.storageConfigs()) ?? [];
+  const restoredFrom = new Set(
+    drafts.flatMap(({ backup }) => storageAliases(backup.listEntry.storage, configs)),
+  );
+  for (const draft of drafts) {
+    const { guest, backup, existing, start } = draft;
+    if (start && startsAtBoot(guest, backup) && existing?.config.values.onboot !== '1')
+      await addSetting(context, draft, messages.bootLabel(), [
+        { operation: 'set_boot', options: { start_at_boot: true } },
+      ]);
+    const pool = await planPool(context, draft);
+    if (await planHa(context, draft)) managed.push(draft);
+    await planBackupJob(context, draft, { ...guest, ...draft.placement, pool }, restoredFrom);
+  }
+  if (!context.actor.has('manage_ha')) return;
+  for (const members of groupBy(managed, ({ status }) => status).values())
+    await planHaRules(context, members, nodeOf);
+}
+
+function omit(draft: GuestDraft, label: string, reason: string, field: string | null = null): false {
+  addFindings(draft, warning('setting_omitted', messages.omitted({ label, reason }), field));
+  return false;
+}
+
+/** Returns false if the caller or the token lacks a right. */
+async function addSetting(
+  { actor, probe }: PlanContext,
+  draft: PlacedDraft,
+  label: string,
+  steps: readonly OperationStep[],
+): Promise<boolean> {
+  for (const { operation, options } of steps) {
+    const { subjectKind, extraPermission } = operationByName(operation);
+    const permission = [subjectKind.permission, extraPermission?.(draft.guest)].find(
+      (name) => name && !actor.has(name),
+    );
+    if (permission !== undefined) return omit(draft, label, messages.permissionMissing({ permission }));
+    const requirements = requiredPrivileges(operation, draft.placement, options).map(
+      ({ privileges, path }) => ({
+        privileges,
+        paths: [path] as const,
+        purpose: preflightMessages.forOperation(),
+      }),
+    );
+    const [missing] = await missingPrivilegeFindings(requirements, probe);
+    if (missing !== undefined) return omit(draft, label, missing.message);
+  }
+  draft.settings.push({ label, steps: steps.map((step) => ({ ...step, vmid: draft.placement.vmid })) });
+  return true;
+}
+
+/** Returns the pool that the guest will be in. */
+async function planPool(context: PlanContext, draft: PlacedDraft): Promise<string | null> {
+  const pool = draft.guest.setup?.pool;
+  if (pool == null || draft.existing?.pool != null) return draft.existing?.pool ?? null;
+  const known = (await context.probe.pools()) ?? [];
+  const steps = pool
+    .split('/')
+    .map((_, index, parts) => parts.slice(0, index + 1).join('/'))
+    .filter((name) => !known.includes(name))
+    .map((name): OperationStep => ({ operation: 'create_pool', options: { pool: name } }));
+  steps.push({ operation: 'set_pool', options: { pool } });
+  return (await addSetting(context, draft, messages.poolLabel({ pool }), steps)) ? pool : null;
+}
+
+/** Returns whether the guest will be in HA. */
+async function planHa(context: PlanContext, draft: PlacedDraft): Promise<boolean> {
+  const { setup } = draft.guest;
+  if (setup?.isHaManaged !== true) return false;
+  if (draft.existing?.isInHa) return true;
+  if (!draft.placement.canFailOver)
+    return omit(draft, messages.haLabel(), messages.cannotFailOver(), 'storage');
+  const { options: saved } = parseHaArguments(setup.haOptions);
+  const options: Record<string, unknown> = {};
+  // Without a state, the guest keeps its power state.
+  if (setup.haState === 'ignored') options.state = 'ignored';
+  for (const key of ['max_restart', 'max_relocate'])
+    if (saved.has(key)) options[key] = Math.min(100, Number(saved.get(key)));
+  if (saved.has('failback') && ((await context.probe.majorVersion()) ?? 0) >= 9) options.failback = false;
+  const [name = ''] = parseHaArguments(setup.haGroup).words;
+  const group = context.facts.ha.groups?.find((row) => row.group === name);
+  const fits =
+    group &&
+    !violates(context, `--nodes ${group.nodes}`, draft.guest.vmid, draft.placement.node, () => undefined);
+  if (fits) options.group = name;
+  else if (name !== '') addFindings(draft, warning('setting_omitted', messages.groupOmitted({ name })));
+  return addSetting(context, draft, messages.haLabel(), [{ operation: 'add_to_ha', options }]);
+}
+
+async function planBackupJob(
+  context: PlanContext,
+  draft: PlacedDraft,
+  guest: JobGuest,
+  restoredFrom: ReadonlySet<string>,
+): Promise<void> {
+  const { probe, choices, facts, listings } = context;
+  const hasBackupsOn = (storage: string | null): boolean =>
+    listings.get(guest.vmid)?.some((list) => mayBeSameStorage(list.storage, storage)) === true;
+  const jobs =
+    (await probe.backupJobs())?.filter((job) => job.enabled !== false && includesGuest(job, guest)) ?? [];
+  for (const job of draft.existing ? [] : jobs)
+    if (hasBackupsOn(job.storage) && (await readRetention(probe.api, job, guest.node)) !== keepAll)
+      addFindings(draft, warning('job_prunes', messages.jobPrunes({ job: job.id }), 'new_vmid'));
+  if (jobs.length > 0 || choices.backup_storage === null || draft.backup.config.values.template === '1')
+    return;
+
+  const rows = facts.storages.filter(
+    (row) => row.node === guest.node && row.available && row.content.includes('backup'),
+  );
+  const isOwn = (storage: string): boolean =>
+    choices.source === choices.target && draft.guest.copies.some((copy) => copy.storage === storage);
+  const disks = new Set(
+    draft.existing?.config.disks.filter(holdsGuestData).map((disk) => disk.storage) ??
+      disksByStorage(draft.backup, draft.placement.storage).keys(),
+  );
+  // A job that keeps everything would fill a node's system disk, or the storage of the guests.
+  const proposed =
+    rows.find((row) => isOwn(row.storage) && row.storage !== 'local') ??
+    rows.find(
+      (row) =>
+        row.shared && !disks.has(row.storage) && !restoredFrom.has(row.storage) && !hasBackupsOn(row.storage),
+    );
+  const storage = choices.backup_storage ?? proposed?.storage;
+  if (storage === undefined || !rows.some((row) => row.storage === storage))
+    return void omit(
+      draft,
+      messages.anyJobLabel(),
+      messages.noJobStorage({ node: guest.node }),
+      'backup_storage',
+    );
+  const step = {
+    operation: 'create_backup_job',
+    vmid: guest.vmid,
+    options: { storage, schedule: choices.backup_schedule ?? defaultBackupSchedule },
+  } as const;
+  parseStep(step);
+  await addSetting(context, draft, messages.jobLabel({ storage }), [step]);
+}

@@ -1,0 +1,179 @@
+import { formatBytes } from '../../../base/format.ts';
+import { joinSentences } from '../../../base/text.ts';
+import type { PlanFinding } from '../../../contract/intent/plan.ts';
+import type { GuestChoices, PlannedGuest, RecoveryPlan } from '../../../contract/operate/recovery.ts';
+import { attachCommand, readAccessCommands } from '../../../domain/backups/attachCommand.ts';
+import { isRejection } from '../../../domain/states/freshnessStates.ts';
+import { blocked } from '../preflight/findings.ts';
+import { guestRecoveryMessages as messages } from './guestRecoveryMessages.ts';
+import { savedIdentityOf } from './lostGuests.ts';
+import { type GuestDraft, isPlaced, sizeOf } from './planContext.ts';
+import type { DraftPlan } from './planRecovery.ts';
+
+/** Presents a plan to its caller. */
+
+const maxAlternatives = 30;
+const severities = ['blocked', 'unknown', 'warning', 'permitted'];
+const accessCodes = ['backup_not_found', 'backup_needs_key', 'newer_backup_elsewhere'];
+
+/** @param blockers what prevents any run, apart from the guests */
+export function toRecoveryPlan(plan: DraftPlan, blockers: readonly PlanFinding[]): RecoveryPlan {
+  const { context, room, drafts } = plan;
+  const { choices, facts, saved } = context;
+  const place = choices.source_node ?? choices.source;
+  const count = (status: GuestDraft['status']): number =>
+    drafts.filter((draft) => draft.status === status).length;
+  const planned = (rows: readonly { planned_bytes: number }[]): string =>
+    formatBytes(rows.reduce((sum, row) => sum + row.planned_bytes, 0));
+  const possible = count('ready') + count('standby');
+  const summary = joinSentences(
+    drafts.length === 0 ? messages.noGuests({ place }) : null,
+    possible === 0
+      ? null
+      : messages.possible({
+          count: possible,
+          total: drafts.length,
+          target: choices.target,
+          memory: planned(room.nodes),
+          disks: planned(room.storages),
+        }),
+    ...(['standby', 'blocked', 'recovered', 'skipped'] as const).map((status) =>
+      count(status) === 0 ? null : messages[`${status}Count`]({ count: count(status) }),
+    ),
+  );
+  const needsConfirmation = drafts.some(
+    (draft) => draft.status === 'ready' && draft.start && draft.needsConfirmation,
+  );
+  return {
+    summary,
+    is_complete: drafts.length > 0 && count('blocked') === 0 && saved.hasAllGuests,
+    blockers: [
+      ...blockers,
+      ...(facts.quorate === false
+        ? [blocked('no_quorum', messages.noQuorum({ target: choices.target }))]
+        : []),
+      ...(count('ready') === 0
+        ? [blocked('nothing_to_recover', joinSentences(messages.nothingReady(), summary))]
+        : []),
+    ],
+    warnings: warningsOf(plan),
+    confirmation: needsConfirmation
+      ? { prompt: messages.confirm({ place }), phrase: `${place} is off` }
+      : null,
+    guests: drafts.map(toPlannedGuest),
+    nodes: room.nodes,
+    storages: room.storages,
+    backup_storages: [
+      ...new Set(
+        facts.storages.flatMap((row) => (row.available && row.content.includes('backup') ? row.storage : [])),
+      ),
+    ].sort(),
+    attach: attachSteps(plan),
+    choices: { ...choices, guests: drafts.map((draft) => pinChoices(draft, context.isDrill)) },
+  };
+}
+
+function warningsOf({ context: { choices, saved, sources }, drafts, problems }: DraftPlan): string[] {
+  const { source } = choices;
+  const error = sources.errorOf(source);
+  const selected = new Set(drafts.map(({ guest }) => guest.vmid));
+  const unused = choices.only ? [] : (choices.guests ?? []).filter(({ vmid }) => !selected.has(vmid));
+  const hasJob = drafts.some(({ settings }) =>
+    settings.some(({ steps }) => steps[0]?.operation === 'create_backup_job'),
+  );
+  return [
+    ...(saved.hasAllGuests ? [] : [messages.listIncomplete({ source })]),
+    ...(error !== null && isRejection(error.code) ? [messages.sourceResponds({ source })] : []),
+    ...unused.map(({ vmid }) => messages.guestUnknown({ vmid, source })),
+    ...(drafts.some(lacksAccess) ? problems : []),
+    ...(hasJob ? [messages.jobKeepsAll()] : []),
+  ];
+}
+
+export function nameOf({ guest, backup }: GuestDraft): string | null {
+  return guest.name ?? (backup === undefined ? null : savedIdentityOf(backup).name);
+}
+
+function toPlannedGuest(draft: GuestDraft): PlannedGuest {
+  const { guest, status, placement, existing } = draft;
+  const size = draft.backup && sizeOf(draft.backup);
+  const backup = existing ? undefined : draft.backup?.listEntry;
+  const findings = draft.findings.toSorted(
+    (a, b) => severities.indexOf(a.verdict) - severities.indexOf(b.verdict),
+  );
+  return {
+    vmid: guest.vmid,
+    kind: guest.kind,
+    name: nameOf(draft),
+    status,
+    status_text: findings.some(({ code }) => code === 'root_only')
+      ? messages.rootStatus()
+      : messages[`${status}Status`](),
+    is_restored: existing !== undefined || status === 'recovered',
+    new_vmid: placement?.vmid ?? null,
+    node: placement?.node ?? null,
+    storage: placement?.storage ?? null,
+    bridges: placement?.bridges ?? {},
+    backup: backup?.volume ?? null,
+    taken_at: backup?.taken_at ?? null,
+    memory_bytes: size?.memoryBytes ?? guest.setup?.memoryBytes ?? null,
+    disk_bytes: size?.diskBytes ?? null,
+    start: draft.start,
+    settings: draft.settings.map(({ label }) => label),
+    findings: findings.filter(
+      ({ message }, index) => findings.findIndex((other) => other.message === message) === index,
+    ),
+    backups: draft.alternatives
+      .slice(0, maxAlternatives)
+      .map(({ volume, taken_at }) => ({ volume, taken_at })),
+  };
+}
+
+function pinChoices(draft: GuestDraft, isDrill: boolean): GuestChoices {
+  if (!isPlaced(draft)) return draft.guest.choices;
+  const { vmid, node, storage, bridges } = draft.placement;
+  const changed = Object.entries(bridges).filter(([saved, chosen]) => saved !== chosen);
+  return {
+    ...draft.guest.choices,
+    // No run follows for a guest on standby, and its backup would be outdated by the time of a loss.
+    ...(draft.status === 'ready' && { backup: draft.backup.listEntry.volume }),
+    ...(!isDrill && { new_vmid: vmid }),
+    node,
+    ...(storage !== null && { storage }),
+    ...(changed.length > 0 && { bridges }),
+    start: draft.start,
+  };
+}
+
+function lacksAccess({ findings }: GuestDraft): boolean {
+  return findings.some(({ code }) => accessCodes.includes(code));
+}
+
+function attachSteps({
+  context: {
+    saved,
+    choices: { target },
+  },
+  drafts,
+}: DraftPlan): RecoveryPlan['attach'] {
+  const names = drafts
+    .filter(lacksAccess)
+    .flatMap(({ guest }) =>
+      guest.copies.flatMap((copy) => (copy.backup === null ? [] : (copy.storage ?? []))),
+    );
+  return [...new Set(names)].flatMap((storage) => {
+    const site = saved.storages.find(({ name }) => name === storage);
+    const command = site && attachCommand(site);
+    if (site === undefined || command == null)
+      return { text: messages.attachDisk({ storage, target }), commands: [] };
+    const text = joinSentences(
+      messages.attachStorage({ storage, target }),
+      site.key === null ? null : messages.attachKey(),
+    );
+    const token = {
+      text: messages.createToken({ server: site.address ?? storage }),
+      commands: readAccessCommands(site),
+    };
+    return [...(site.type === 'pbs' ? [token] : []), { text, commands: [command] }];
+  });
+}

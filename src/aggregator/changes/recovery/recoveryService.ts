@@ -1,0 +1,246 @@
+import { createHash, randomUUID } from 'node:crypto';
+import { joinSentences } from '../../../base/text.ts';
+import { allClusters, type ClusterLimit, canAccessCluster } from '../../../contract/clusterLimit.ts';
+import type { RecoveryPlan, RecoveryProgress } from '../../../contract/operate/recovery.ts';
+import type { RecoveryPlanRequest, RecoveryRequest } from '../../../contract/operate/recoveryRoutes.ts';
+import { toGuestIdentity } from '../../../pve/guestIdentity.ts';
+import { originalsIn, type RecoveryRecord } from '../../store/repositories/recoveryRepository.ts';
+import type { RunWithItems } from '../../store/repositories/runRepository.ts';
+import type { Store } from '../../store/store.ts';
+import { requirePermission } from '../approvals/requestGuards.ts';
+import type { GuardedStep } from '../approvals/snapshotGuard.ts';
+import { ChangeRejectedError } from '../changeRejectedError.ts';
+import type { IntentCluster } from '../clusterAccess.ts';
+import type { IntentActor } from '../intentActor.ts';
+import type { IntentService } from '../intentService.ts';
+import { requireWrites, writeBlocker } from '../intentSettings.ts';
+import type { StepBlocker } from '../operations/operation.ts';
+import { mapReadErrors } from '../operations/operationService.ts';
+import { blocked } from '../preflight/findings.ts';
+import { firstBlocker } from '../restore/restoreFindings.ts';
+import { runEngineMessages } from '../runs/runEngineMessages.ts';
+import { CopyReader } from './copyReader.ts';
+import { findDuplicate, startsGuest } from './duplicateBlocker.ts';
+import { guestRecoveryMessages as messages } from './guestRecoveryMessages.ts';
+import { identityOf, savedIdentityOf } from './lostGuests.ts';
+import { type GuestDraft, isPlaced, type PlacedDraft, sizeOf } from './planContext.ts';
+import { type PlanInputs, planRecovery } from './planRecovery.ts';
+import { nameOf, toRecoveryPlan } from './planView.ts';
+import { toRecoveryProgress } from './progressView.ts';
+import type { RecoverySources } from './recoverySources.ts';
+import { planRetirement } from './retireOriginals.ts';
+import { drillSteps, recoverySteps } from './runSteps.ts';
+
+/** Implements the routes that recover many guests. A recovery is an ordinary run, with a record of its guests. */
+
+const defaultConcurrency = 3;
+const retireConcurrency = 10;
+const maxListed = 20;
+/** Covers the time from the last check for another recovery until the run is stored. */
+const startLeaseMs = 30_000;
+
+type RecoveryStores = Pick<Store, 'recoveries' | 'runs' | 'leases' | 'restoreTests'>;
+
+/** Methods reject with {@link ChangeRejectedError}. The routes check the caller's access to the source. */
+export class RecoveryService {
+  readonly #intent: IntentService;
+  readonly #store: RecoveryStores;
+  readonly #sources: RecoverySources;
+
+  constructor(intent: IntentService, store: RecoveryStores, sources: RecoverySources) {
+    this.#intent = intent;
+    this.#store = store;
+    this.#sources = sources;
+  }
+
+  async plan(target: IntentCluster, actor: IntentActor, request: RecoveryPlanRequest): Promise<RecoveryPlan> {
+    return (await this.#plan(target, actor, request)).view;
+  }
+
+  /** Starts what is left of a recovery, or returns the one that the same request has started. */
+  async start(
+    target: IntentCluster,
+    actor: IntentActor,
+    request: RecoveryRequest,
+  ): Promise<RecoveryProgress> {
+    const { recoveries, runs, leases } = this.#store;
+    const { run_uuid: runUuid, choices, drill: isDrill = false } = request;
+    const requestHash = createHash('sha256')
+      .update(JSON.stringify([actor.actor, choices, isDrill]))
+      .digest('hex');
+    if ((await runs.find(runUuid)) !== null) {
+      if ((await recoveries.list({ runUuid }))[0]?.requestHash === requestHash)
+        return this.progress(runUuid, allClusters);
+      throw new ChangeRejectedError(409, 'run_uuid_reused', runEngineMessages.uuidReused({ uuid: runUuid }));
+    }
+    requireWrites(await this.#intent.settings(), target);
+    const { drafts, view, latest } = await this.#plan(target, actor, request);
+    const {
+      blockers: [blocker],
+      confirmation,
+    } = view;
+    if (blocker !== undefined) throw new ChangeRejectedError(409, blocker.code, blocker.message);
+    if (confirmation !== null && request.confirmation?.trim() !== confirmation.phrase)
+      throw new ChangeRejectedError(
+        409,
+        'confirmation_required',
+        joinSentences(confirmation.prompt, messages.typePhrase(confirmation)),
+      );
+
+    const ready = drafts.filter(isPlaced).filter(({ status }) => status === 'ready');
+    const concurrency = choices.at_once ?? defaultConcurrency;
+    const steps = isDrill
+      ? drillSteps(ready, choices.source !== choices.target)
+      : recoverySteps(ready, concurrency);
+    const lease = [`recovery:${choices.source}`, randomUUID()] as const;
+    try {
+      if (
+        !(await leases.claim(...lease, startLeaseMs)) ||
+        (await this.#latest(request))?.runUuid !== latest?.runUuid
+      )
+        throw new ChangeRejectedError(409, 'recovery_running', messages.alreadyRunning(choices));
+      await recoveries.save({
+        runUuid,
+        requestHash,
+        isDrill,
+        source: choices.source,
+        sourceNode: choices.source_node ?? null,
+        isConfirmed: confirmation !== null,
+        guests: ready.map(toStoredGuest),
+        leftOut: drafts.flatMap(toLeftOut),
+      });
+      await this.#intent.operate.start(target, actor, { runUuid, steps, concurrency });
+    } finally {
+      await leases.release(...lease);
+    }
+    return this.progress(runUuid, allClusters);
+  }
+
+  async progress(runUuid: string, limit: ClusterLimit): Promise<RecoveryProgress> {
+    const [found] = await this.list({ runUuid }, limit);
+    if (found !== undefined) return found;
+    throw new ChangeRejectedError(404, 'run_unknown', runEngineMessages.runUnknown({ uuid: runUuid }));
+  }
+
+  /** Lists the recoveries whose source and target the caller may both view. */
+  async list(
+    filter: { source?: string | undefined; runUuid?: string },
+    limit: ClusterLimit,
+  ): Promise<RecoveryProgress[]> {
+    const records = (await this.#store.recoveries.list(filter)).filter(
+      ({ source, target }) =>
+        (filter.source ?? source) === source &&
+        canAccessCluster(limit, source) &&
+        canAccessCluster(limit, target),
+    );
+    const result: RecoveryProgress[] = [];
+    for (const record of records.slice(0, maxListed)) {
+      const run = await this.#store.runs.find(record.runUuid);
+      if (run !== null) result.push(toRecoveryProgress(record, run));
+    }
+    return result;
+  }
+
+  /** Lists the originals in a cluster, with the steps that retire them. */
+  async originals(
+    cluster: IntentCluster,
+    limit: ClusterLimit,
+    vmids?: readonly number[],
+  ): ReturnType<typeof planRetirement> {
+    const all = originalsIn(cluster.key, await this.#store.recoveries.listGuests(cluster.key));
+    const selected = all.filter(({ vmid }) => vmids?.includes(vmid) ?? true);
+    return mapReadErrors(cluster, planRetirement(cluster, selected, this.#newReader(), limit));
+  }
+
+  /** Starts the run that retires the originals in a cluster. */
+  async retire(
+    cluster: IntentCluster,
+    actor: IntentActor,
+    runUuid: string,
+    vmids?: readonly number[],
+  ): Promise<RunWithItems> {
+    const existing = await this.#store.runs.find(runUuid);
+    if (existing?.run.cluster === cluster.key && existing.run.actor === actor.actor) return existing;
+    const { steps, summary } = await this.originals(cluster, allClusters, vmids);
+    if (steps.length === 0) throw new ChangeRejectedError(409, 'nothing_to_retire', summary);
+    return this.#intent.operate.start(cluster, actor, { runUuid, steps, concurrency: retireConcurrency });
+  }
+
+  /** Returns why a step would start a second copy of a recovered guest, or `null`. */
+  async duplicateBlocker(cluster: string, step: GuardedStep): Promise<StepBlocker | null> {
+    if (step.vmid == null || !startsGuest(step)) return null;
+    return findDuplicate(
+      cluster,
+      step.vmid,
+      await this.#store.recoveries.listGuests(cluster),
+      this.#newReader(),
+    );
+  }
+
+  async #plan(target: IntentCluster, actor: IntentActor, request: RecoveryPlanRequest) {
+    requirePermission(actor, 'operate_guests');
+    const { choices, drill: isDrill = false } = request;
+    const { recoveries, runs, restoreTests } = this.#store;
+    const latest = await this.#latest(request);
+    const queued = await runs.listUnfinishedSteps(['restore', 'test_restore']);
+    const inputs: PlanInputs = {
+      choices,
+      isDrill,
+      actor,
+      target,
+      sources: this.#sources,
+      copies: this.#newReader(),
+      tests: [
+        ...(await restoreTests.listBackups(choices.source)),
+        ...(await restoreTests.listBackups(target.key)),
+      ],
+      earlier: (await recoveries.listGuests(choices.source)).filter(
+        ({ recovery }) => recovery.source === choices.source,
+      ),
+      queuedVmids: queued.filter(({ cluster }) => cluster === target.key).map(({ vmid }) => vmid),
+    };
+    const plan = await mapReadErrors(target, planRecovery(inputs));
+    const readOnly = writeBlocker(await this.#intent.settings(), target);
+    const blockers = [
+      ...(latest?.isRunning ? [blocked('recovery_running', messages.alreadyRunning(choices))] : []),
+      ...(readOnly === null ? [] : [blocked(readOnly.code, readOnly.message)]),
+    ];
+    return { drafts: plan.drafts, view: toRecoveryPlan(plan, blockers), latest };
+  }
+
+  /** A drill never delays a real recovery. */
+  async #latest({ choices, drill = false }: RecoveryPlanRequest): Promise<RecoveryRecord | undefined> {
+    return (await this.#store.recoveries.list()).find(
+      ({ source, isDrill }) => source === choices.source && isDrill === drill,
+    );
+  }
+
+  #newReader(): CopyReader {
+    return new CopyReader(this.#intent, this.#sources);
+  }
+}
+
+function toStoredGuest(draft: PlacedDraft): RecoveryRecord['guests'][number] {
+  const { guest, backup, placement, existing, start, findings } = draft;
+  return {
+    vmid: guest.vmid,
+    kind: guest.kind,
+    name: nameOf(draft),
+    identity: existing ? toGuestIdentity(existing.config) : savedIdentityOf(backup),
+    originalIdentity: identityOf(guest, backup),
+    newVmid: placement.vmid,
+    node: placement.node,
+    diskBytes: existing ? 0 : sizeOf(backup).diskBytes,
+    start,
+    isRestored: existing !== undefined,
+    omissions: findings.flatMap(({ code, message }) => (code === 'setting_omitted' ? message : [])),
+  };
+}
+
+function toLeftOut(draft: GuestDraft): RecoveryRecord['leftOut'] {
+  const { guest, findings, status } = draft;
+  const reason = (firstBlocker(findings) ?? findings.find(({ code }) => code === 'original_active'))?.message;
+  return reason === undefined || status === 'recovered'
+    ? []
+    : [{ vmid: guest.vmid, kind: guest.kind, name: nameOf(draft), reason }];
+}

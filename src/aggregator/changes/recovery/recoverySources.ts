@@ -1,0 +1,28 @@
+import type { FleetError } from '../../../contract/model/fleetError.ts';
+import type { StorageSite } from '../../../contract/model/storage/backupCopy.ts';
+import type { GuestCoverage } from '../../../contract/model/storage/backupCoverage.ts';
+import type { ListedBackup } from '../../../contract/operate/restore.ts';
+import type { Recovery } from '../../../domain/effective/chooseRecovery.ts';
+import type { SavedGuest, VanishedGuests } from '../../collect/backups/backupInventory.ts';
+
+/** What the collector has read or saved. None of it needs a reply from the cluster. */
+export interface RecoverySources {
+  /** Returns the last known guests of a cluster, including those that a reinstallation has removed. */
+  readSaved(cluster: string): Promise<SavedSource>;
+  /** Returns the last known guests of all clusters. */
+  fleetGuests(): readonly SavedGuest[];
+  /** Returns why the last poll of a cluster failed, or `null`. */
+  errorOf(cluster: string): FleetError | null;
+  /** Whether a node has left its cluster, but still responds. */
+  isIsolated(cluster: string, node: string): boolean;
+  /** Compares a backup with the other ways to get back a guest of a lost node. */
+  bestRecovery(guest: GuestCoverage, backup: ListedBackup): Recovery | null;
+}
+
+export interface SavedSource {
+  readonly guests: readonly GuestCoverage[];
+  readonly vanished: VanishedGuests['guests'];
+  readonly storages: readonly StorageSite[];
+  readonly hasAllGuests: boolean;
+  readonly lastSeenMs: number;
+}

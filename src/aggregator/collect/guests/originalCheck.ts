@@ -1,0 +1,88 @@
+import type { Guest } from '../../../contract/model/guests/guest.ts';
+import { pveApi } from '../../../pve/api/pveApi.ts';
+import { isDisconnected, parseGuestConfig } from '../../../pve/guestConfig.ts';
+import { isSameIdentity, toGuestIdentity } from '../../../pve/guestIdentity.ts';
+import type { RecoveredGuest } from '../../store/repositories/recoveryRepository.ts';
+import type { BackgroundCheck, CheckGap, CheckInput, CheckOptions } from '../checks/check.ts';
+import { KeyedPoller } from '../polling/keyedPoller.ts';
+import type { FleetIdentities } from './fleetIdentities.ts';
+
+const intervalMs = 30_000;
+const retiredIntervalMs = 10 * 60_000;
+
+/** `harmless`: another guest has the VMID, or the original has no connected network device left. */
+type Settings = 'harmless' | 'startsAtBoot' | 'staysOff';
+
+/** Finds the guests that run or will start by themselves, although their recovered copy is running. */
+export class OriginalCheck implements BackgroundCheck {
+  vmids: number[] = [];
+  /** Reads the cluster's guests that were recovered elsewhere. */
+  readRecovered: () => Promise<readonly RecoveredGuest[]> = async () => [];
+  readonly #options: CheckOptions;
+  readonly #fleet: FleetIdentities;
+  readonly #recovered: KeyedPoller<readonly RecoveredGuest[]>;
+  readonly #settings: KeyedPoller<Settings>;
+  readonly #suspects = new Map<string, readonly [Guest, RecoveredGuest]>();
+
+  constructor(options: CheckOptions, fleet: FleetIdentities) {
+    this.#options = options;
+    this.#fleet = fleet;
+    const polling = { clock: options.clock, changed: () => undefined, maxRetryMs: intervalMs };
+    this.#recovered = new KeyedPoller({
+      ...polling,
+      intervalMs: () => intervalMs,
+      read: () => this.readRecovered(),
+    });
+    this.#settings = new KeyedPoller({
+      ...polling,
+      intervalMs: (_settings, key) => (this.vmids.includes(Number(key)) ? intervalMs : retiredIntervalMs),
+      read: (key) => this.#read(key),
+    });
+  }
+
+  update({ records }: CheckInput): Promise<void> {
+    // A slow store must not delay the other checks.
+    void this.#recovered.readDue(['']);
+    const recovered = this.#recovered.value('');
+    this.#suspects.clear();
+    if (recovered !== null)
+      this.vmids = recovered
+        .filter((original) => this.#isAtRisk(original, records) ?? this.vmids.includes(original.vmid))
+        .map(({ vmid }) => vmid);
+    return this.#settings.readDue([...this.#suspects.keys()]);
+  }
+
+  /** Returns none, because a finding stays until it is disproved. */
+  gaps(): CheckGap[] {
+    return [];
+  }
+
+  /** Returns `null` if that is not known. */
+  #isAtRisk(original: RecoveredGuest, { guests, resources }: CheckInput['records']): boolean | null {
+    const { vmid, newVmid, recovery } = original;
+    if (this.#fleet.isRunning({ cluster: recovery.target, vmid: newVmid }) === false) return false;
+    const isRunning = this.#fleet.isRunning({ cluster: recovery.source, vmid });
+    const guest = guests.find((other) => other.vmid === vmid);
+    if (isRunning === null) return null;
+    if (guest?.kind !== original.kind) return false;
+    this.#suspects.set(String(vmid), [guest, original]);
+    const settings = this.#settings.value(String(vmid));
+    if (settings !== 'staysOff') return settings && settings === 'startsAtBoot';
+    if (isRunning || resources.some((row) => row.vmid === vmid && row.requestState === 'started'))
+      return true;
+    return guest.haManaged === 'unknown' ? null : false;
+  }
+
+  async #read(key: string): Promise<Settings | null> {
+    const [guest, original] = this.#suspects.get(key) ?? [];
+    if (guest?.node == null || original === undefined) return null;
+    const { kind, vmid, originalIdentity } = original;
+    const config = parseGuestConfig(
+      await pveApi.guestConfig.read(this.#options.get, { node: guest.node, kind, vmid }),
+    );
+    if (config.digest === null) return null;
+    if (isDisconnected(config.nics) || !isSameIdentity(originalIdentity, toGuestIdentity(config)))
+      return 'harmless';
+    return config.values.onboot === '1' ? 'startsAtBoot' : 'staysOff';
+  }
+}

@@ -1,0 +1,45 @@
+import type { Clock } from '../../../base/clock.ts';
+import { waitWithTimeout } from '../../../base/waitWithTimeout.ts';
+import { type ClusterLimit, canAccessCluster } from '../../../contract/clusterLimit.ts';
+import { guestLabel } from '../../../contract/guestName.ts';
+import type { DataLoss } from '../../../contract/model/storage/dataLoss.ts';
+import { copyOf } from '../../changes/recovery/copyReader.ts';
+import { guestRecoveryMessages as messages } from '../../changes/recovery/guestRecoveryMessages.ts';
+import type { FleetCollector } from '../../collect/collector.ts';
+import { originalsIn, type RecoveryStore } from '../../store/repositories/recoveryRepository.ts';
+
+/** The list must also be available while the store is not. */
+const storeTimeoutMs = 1_000;
+
+interface Options {
+  readonly recoveries: RecoveryStore | undefined;
+  readonly collector: FleetCollector;
+  readonly clock: Clock;
+}
+
+/** Marks the guests of a recovery list whose copy is listed in a cluster that the caller may view. */
+export async function markRecovered(
+  prediction: DataLoss,
+  source: string,
+  caller: ClusterLimit,
+  { recoveries, collector, clock }: Options,
+): Promise<DataLoss> {
+  if (recoveries === undefined) return prediction;
+  const reading = recoveries.listGuests(source).catch(() => []);
+  await waitWithTimeout(reading, clock, storeTimeoutMs);
+  const originals = new Map(
+    originalsIn(source, await Promise.race([reading, []])).map((row) => [row.vmid, row]),
+  );
+  const guests = prediction.guests.map((guest) => {
+    const row = originals.get(guest.vmid);
+    if (row === undefined || row.name !== (guest.name ?? row.name)) return guest;
+    const { cluster, vmid, kind } = copyOf(row);
+    const exists = collector
+      .records(cluster)
+      ?.guests.some((copy) => copy.vmid === vmid && copy.name === (row.identity.name ?? copy.name));
+    if (!exists || !canAccessCluster(caller, cluster)) return guest;
+    const text = messages.recoveredAs({ guest: guestLabel({ kind, vmid }), cluster });
+    return { ...guest, recoveredAs: { cluster, vmid }, notes: [text, ...guest.notes] };
+  });
+  return { ...prediction, guests };
+}

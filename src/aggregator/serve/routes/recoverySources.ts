@@ -1,0 +1,63 @@
+import type { Clock } from '../../../base/clock.ts';
+import { chooseRecovery } from '../../../domain/effective/chooseRecovery.ts';
+import { isIsolated } from '../../../domain/states/nodeStates.ts';
+import type { AlarmEngine } from '../../alarms/engine/alarmEngine.ts';
+import type { RecoverySources } from '../../changes/recovery/recoverySources.ts';
+import type { BackupInventory } from '../../collect/backups/backupInventory.ts';
+import type { FleetCollector } from '../../collect/collector.ts';
+import type { FleetBackupReader } from '../../collect/details/fleetBackups.ts';
+
+interface Options {
+  readonly collector: FleetCollector;
+  readonly alarms: AlarmEngine;
+  readonly backups: FleetBackupReader;
+  readonly inventory: BackupInventory;
+  readonly clock: Clock;
+}
+
+const replicationMaxAgeMs = 30_000;
+
+/** Gives recoveries access to what the collector has read and saved. */
+export function createRecoverySources({
+  collector,
+  alarms,
+  backups,
+  inventory,
+  clock,
+}: Options): RecoverySources {
+  const errorOf = (cluster: string) => collector.records(cluster)?.clusters[0]?.freshness.error ?? null;
+  return {
+    errorOf,
+    async readSaved(cluster) {
+      await alarms.ensureCurrent(cluster);
+      await Promise.all([
+        backups.load([cluster], { isPreview: true }),
+        errorOf(cluster) === null ? collector.loadReplication(cluster, replicationMaxAgeMs) : null,
+      ]);
+      const report = await backups.report(cluster, {});
+      const vanished = await inventory.loadVanished(cluster);
+      return {
+        guests: report?.guests ?? [],
+        vanished: vanished.guests,
+        storages: [...(report?.cluster.storages ?? []), ...vanished.storages],
+        hasAllGuests: report?.hasAllGuests === true,
+        lastSeenMs: report?.cluster.lastKnownAtMs ?? clock.now(),
+      };
+    },
+    fleetGuests: () =>
+      collector.readers.flatMap(({ key }) => [...(inventory.get(key)?.guests.values() ?? [])]),
+    isIsolated: (cluster, node) =>
+      isIsolated(collector.records(cluster)?.nodes.find(({ name }) => name === node)),
+    bestRecovery(coverage, { storage, taken_at: takenAtSeconds, size_bytes: sizeBytes, verification }) {
+      const entry = alarms.entries().find(({ record }) => record.key === coverage.cluster);
+      const guest = collector.records(coverage.cluster)?.guests.find(({ vmid }) => vmid === coverage.vmid);
+      if (entry === undefined || guest === undefined) return null;
+      return chooseRecovery(alarms.model, entry, guest, {
+        serverTimeMs: clock.now(),
+        backups: [{ storage, takenAtSeconds, sizeBytes, verification, verdict: 'usable' }],
+        hasAllBackups: false,
+        coverage,
+      });
+    },
+  };
+}

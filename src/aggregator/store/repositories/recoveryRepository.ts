@@ -1,0 +1,120 @@
+import type { Kysely } from 'kysely';
+import * as z from 'zod';
+import { guestIdentitySchema } from '../../../pve/guestIdentity.ts';
+import type { StoreSchema } from '../database/schema.ts';
+
+/** Stores which guests each recovery restores. Its progress is that of its run. */
+
+const guestSchema = z.object({
+  vmid: z.number(),
+  kind: z.enum(['qemu', 'lxc']),
+  name: z.string().nullable(),
+});
+
+const planSchema = z.object({
+  requestHash: z.string(),
+  sourceNode: z.string().nullable(),
+  /** Whether a person confirmed that the source is off. */
+  isConfirmed: z.boolean(),
+  guests: z.array(
+    guestSchema.extend({
+      /** The identity in the backup, which the copy has. */
+      identity: guestIdentitySchema,
+      /** The last known identity of the original. */
+      originalIdentity: guestIdentitySchema,
+      newVmid: z.number(),
+      node: z.string(),
+      diskBytes: z.number(),
+      start: z.boolean(),
+      /** Whether the copy existed before the run. */
+      isRestored: z.boolean(),
+      /** Why some of its settings are not put back. */
+      omissions: z.array(z.string()),
+    }),
+  ),
+  leftOut: z.array(guestSchema.extend({ reason: z.string() })),
+});
+
+/** A recovery or a drill. */
+export interface RecoveryRecord extends z.infer<typeof planSchema> {
+  readonly runUuid: string;
+  readonly source: string;
+  readonly target: string;
+  readonly isDrill: boolean;
+  readonly isRunning: boolean;
+}
+
+/** An original with the copy that a recovery has restored. Either may have been deleted since. */
+export type RecoveredGuest = RecoveryRecord['guests'][number] & { readonly recovery: RecoveryRecord };
+
+export type RecoveryStore = ReturnType<typeof recoveryRepository>;
+
+/** Creates the repository for a database. */
+export function recoveryRepository(db: Kysely<StoreSchema>) {
+  /** Returns the recoveries whose run has started, newest first. */
+  async function list(filter: { runUuid?: string; isDrill?: false } = {}): Promise<RecoveryRecord[]> {
+    let query = db
+      .selectFrom('recoveries as recovery')
+      .innerJoin('intent_runs as run', 'run.run_uuid', 'recovery.run_uuid')
+      .selectAll('recovery')
+      .select(['run.cluster', 'run.state'])
+      .orderBy('run.id', 'desc');
+    if (filter.runUuid !== undefined) query = query.where('run.run_uuid', '=', filter.runUuid);
+    if (filter.isDrill === false) query = query.where('is_drill', '=', 0);
+    return (await query.execute()).map((row) => ({
+      ...planSchema.parse(JSON.parse(row.plan_json)),
+      runUuid: row.run_uuid,
+      source: row.source,
+      target: row.cluster,
+      isDrill: row.is_drill === 1,
+      isRunning: row.state !== 'done',
+    }));
+  }
+
+  return {
+    list,
+
+    /** Stores a recovery before its run starts. It replaces one whose run never did. */
+    async save({
+      runUuid,
+      source,
+      isDrill,
+      ...plan
+    }: Omit<RecoveryRecord, 'target' | 'isRunning'>): Promise<void> {
+      const row = { source, is_drill: isDrill ? 1 : 0, plan_json: JSON.stringify(plan) } as const;
+      await db
+        .insertInto('recoveries')
+        .values({ run_uuid: runUuid, ...row })
+        .onConflict((conflict) => conflict.column('run_uuid').doUpdateSet(row))
+        .execute();
+    },
+
+    /** Returns the guests that were restored from or to a cluster, newest first. */
+    async listGuests(cluster: string): Promise<RecoveredGuest[]> {
+      const guests: RecoveredGuest[] = [];
+      for (const recovery of await list({ isDrill: false })) {
+        if (recovery.source !== cluster && recovery.target !== cluster) continue;
+        const restores = await db
+          .selectFrom('intent_run_items')
+          .select('vmid')
+          .where((eb) => eb.and({ run_uuid: recovery.runUuid, op: 'restore', status: 'succeeded' }))
+          .execute();
+        const restored = new Set(restores.map(({ vmid }) => vmid));
+        for (const guest of recovery.guests)
+          if (guest.isRestored || restored.has(guest.newVmid)) guests.push({ ...guest, recovery });
+      }
+      return guests;
+    },
+  };
+}
+
+/** Returns the guests of a cluster that a copy has replaced, unless a later recovery has put a copy in their place. */
+export function originalsIn(cluster: string, newestFirst: readonly RecoveredGuest[]): RecoveredGuest[] {
+  const seen = new Set<number>();
+  return newestFirst.filter(({ recovery, vmid, newVmid }) => {
+    if (recovery.target === cluster) seen.add(newVmid);
+    if (recovery.source !== cluster || seen.has(vmid)) return false;
+    seen.add(vmid);
+    return true;
+  });
+}

@@ -1,0 +1,282 @@
+import assert from 'node:assert/strict';
+import { hasCopySettings } from '../../src/aggregator/collect/testCopies/copyMark.ts';
+import type { DataLoss } from '../../src/contract/model/storage/dataLoss.ts';
+import type { Originals, RecoveryPlan, RecoveryProgress } from '../../src/contract/operate/recovery.ts';
+import type { RestorePreview } from '../../src/contract/operate/restore.ts';
+import { routePath } from '../../src/contract/routeDefinition.ts';
+import { routes } from '../../src/contract/routes.ts';
+import { pveApi } from '../../src/pve/api/pveApi.ts';
+import { selectionOfJob } from '../../src/pve/backupSelection.ts';
+import { sendDestroy } from '../../src/pve/pveClient.ts';
+import { storeBackup } from '../../src/simulator/world/backups.ts';
+import { attachBackups, reinstall } from '../../src/simulator/world/disasters.ts';
+import { operate } from '../support/alarmLifecycle/operate.ts';
+import { Site } from '../support/alarmLifecycle/site.ts';
+import type { SiteOptions } from '../support/alarmLifecycle/siteOptions.ts';
+import {
+  finishRecovery,
+  planFor,
+  recover,
+  retire,
+  setPower,
+  startPlan,
+  watchSite,
+} from '../support/recovery/recover.ts';
+
+const toSpare = { source: 'sim', target: 'spare' };
+const inPlace = { source: 'sim', target: 'sim' };
+
+describe('recovering many guests', function () {
+  this.timeout(300_000);
+  let site: Site;
+  afterEach(async () => {
+    await site.dispose();
+    assert.deepEqual(site.errors, []);
+  });
+
+  async function open(
+    source: SiteOptions = {},
+    spare: SiteOptions = {},
+    prepare?: () => void,
+  ): Promise<void> {
+    site = new Site({ nodes: 1, guests: 4, ...source });
+    site.addSpare({ nodes: 1, guests: 0, ...spare });
+    prepare?.();
+    attachBackups(site.spare.actualState, site.actualState, 'pbs');
+    await watchSite(site);
+  }
+  const backUp = (vmid: number) =>
+    storeBackup(site.actualState, {
+      guest: site.guest(vmid),
+      node: site.node(0).name,
+      storage: 'pbs',
+      startedMs: site.clock.now() - 60_000,
+      sizeBytes: 1024 ** 3,
+      notes: null,
+      isProtected: false,
+    });
+  const statusesOf = ({ guests }: RecoveryPlan | RecoveryProgress) =>
+    guests.toSorted((a, b) => a.vmid - b.vmid).map(({ status }) => status);
+  const guestOf = ({ guests }: RecoveryPlan, vmid: number) =>
+    guests.find((guest) => guest.vmid === vmid) ?? assert.fail();
+  const codesOf = (plan: RecoveryPlan, vmid: number) => guestOf(plan, vmid).findings.map(({ code }) => code);
+  const refusalOf = async (body: object) =>
+    JSON.parse(
+      (await site.send('POST', '/operate/recoveries', { run_uuid: 'run', choices: toSpare, ...body })).body,
+    ).reason;
+  const hasAlarm = async () => (await site.send('GET', '/fleet/alarms')).body.includes('originalReturned');
+
+  it('answers for a healthy source, and runs only once a person has confirmed its loss', async () => {
+    await open();
+    const plan = await planFor(site, toSpare);
+    assert.deepEqual([plan.is_complete, statusesOf(plan)], [true, Array(4).fill('standby')]);
+    assert.equal(await refusalOf({ confirmation: 'sim is off' }), 'nothing_to_recover');
+    await setPower(site, false);
+    assert.equal(await refusalOf({}), 'confirmation_required');
+    assert.equal(await refusalOf({ confirmation: 'yes' }), 'confirmation_required');
+    assert.equal(site.spare.guests.length, 0);
+    assert.equal(await refusalOf({ confirmation: 'sim is off' }), undefined);
+    assert.equal(await refusalOf({ confirmation: 'sim is off' }), undefined);
+    assert.equal(await refusalOf({ confirmation: 'sim is off', run_uuid: 'other' }), 'recovery_running');
+  });
+
+  it('gives the commands for access, and does not take the backups of other guests with the same VMIDs', async () => {
+    site = new Site({ nodes: 1, guests: 2 });
+    site.addSpare({
+      nodes: 1,
+      spec: { guests: [{ vmid: 100, name: 'other', node: 'spare-n01', storage: 'nas' }] },
+    });
+    await watchSite(site);
+    const plan = await planFor(site, toSpare);
+    assert.deepEqual(statusesOf(plan), ['blocked', 'blocked']);
+    assert.match(
+      plan.attach.flatMap(({ commands }) => commands).join('\n'),
+      /DatastoreReader.*pvesm add pbs old-pbs/s,
+    );
+    attachBackups(site.spare.actualState, site.actualState, 'pbs');
+    const next = await planFor(site, toSpare);
+    assert.deepEqual([next.attach, guestOf(next, 100).new_vmid, guestOf(next, 101).new_vmid], [[], 102, 101]);
+  });
+
+  it('starts in order despite a failure, and repeats only what is left', async () => {
+    await open({}, {}, () => {
+      for (const guest of site.guests) guest.config.set('startup', `order=${104 - guest.vmid},up=40`);
+      Object.assign(backUp(102).backup ?? {}, { damage: 'data' });
+    });
+    await setPower(site, false);
+    const first = await recover(site, toSpare);
+    assert.deepEqual(
+      [first.state, first.all_up_after_seconds, statusesOf(first)],
+      ['partial', null, ['succeeded', 'succeeded', 'failed', 'succeeded']],
+    );
+    const startOf = (vmid: number) => site.spare.guest(vmid).startedAtMs ?? assert.fail();
+    assert.ok(startOf(103) + 40_000 <= startOf(101) && startOf(101) + 40_000 <= startOf(100));
+    const second = await recover(site, toSpare);
+    assert.deepEqual(
+      second.guests.map(({ vmid, status }) => [vmid, status]),
+      [[102, 'succeeded']],
+    );
+  });
+
+  it('puts back HA with its rules and a job that prunes nothing, and retires the originals that return', async () => {
+    const rules = [
+      { type: 'resource-affinity', rule: 'apart', resources: ['vm:100', 'vm:101'], affinity: 'negative' },
+    ] as const;
+    await open({ nodes: 3, ha: 2, rules }, { nodes: 3, spec: { hasBackupJob: false } }, () =>
+      Object.assign(site.spare.storage('pbs').configuration, { namespace: 'spare' }),
+    );
+    await setPower(site, false);
+    const result = await recover(site, toSpare);
+    assert.equal(result.state, 'succeeded', JSON.stringify(result));
+    const { store } = site.spare.actualState;
+    assert.deepEqual(store.rules.get('apart')?.resources.toSorted(), ['vm:100', 'vm:101']);
+    const jobs = await pveApi.backupJobs.readAll(site.spare.operatorApi);
+    assert.deepEqual(
+      jobs.map((job) => [job.storage, job['prune-backups'], selectionOfJob(job).vmids]),
+      [['pbs', 'keep-all=1', [100, 101, 102, 103]]],
+    );
+    await site.run(60_000);
+    const list = await site.request<DataLoss>('GET', routePath(routes.dataLoss.path, { cluster: 'sim' }));
+    assert.deepEqual(
+      list.guests.map(({ recoveredAs }) => recoveredAs?.cluster),
+      Array(4).fill('spare'),
+    );
+    assert.equal(await hasAlarm(), false);
+
+    await setPower(site, true, site.nodes, 300_000);
+    assert.equal(await hasAlarm(), true);
+    assert.equal((await retire(site)).overall, 'succeeded');
+    await site.run(90_000);
+    assert.deepEqual(
+      site.guests.map(({ status, onboot }) => [status, onboot]),
+      Array(4).fill(['stopped', false]),
+    );
+    const [job] = await pveApi.backupJobs.readAll(site.operatorApi);
+    assert.deepEqual(
+      [site.actualState.store.resources.size, job && selectionOfJob(job).exclude, await hasAlarm()],
+      [0, [100, 101, 102, 103], false],
+    );
+    assert.equal(
+      (await operate(site, [{ verb: 'start', vmid: 102 }])).results[0]?.reason,
+      'other_copy_active',
+    );
+  });
+
+  it('neither starts nor enables a copy whose original returns during the run', async () => {
+    await open({ nodes: 3, ha: 1, guests: 1 }, { nodes: 3 });
+    await setPower(site, false);
+    const started = await startPlan(site, await planFor(site, toSpare));
+    await site.request('POST', `/intent/runs/${started.run_uuid}/pause`);
+    await setPower(site, true, site.nodes, 200_000);
+    await site.request('POST', `/intent/runs/${started.run_uuid}/resume`);
+    assert.equal((await finishRecovery(site, started)).state, 'failed');
+    const { status, onboot } = site.spare.guest(100);
+    assert.deepEqual([status, onboot, site.spare.actualState.store.resources.size], ['stopped', false, 0]);
+    const { originals } = await site.request<Originals>('GET', '/operate/clusters/sim/originals');
+    assert.deepEqual(
+      originals.map(({ actions }) => actions),
+      [[]],
+    );
+  });
+
+  it('leaves the guests of a lost node to HA, or to their disks on shared storage', async () => {
+    await open({ nodes: 3, guests: 6, ha: 2 });
+    await setPower(site, false, ['sim-n02'], 40_000);
+    const plan = await planFor(site, { ...inPlace, source_node: 'sim-n02' });
+    assert.deepEqual([statusesOf(plan), codesOf(plan, 104)[0]], [['standby', 'blocked'], 'disks_survive']);
+  });
+
+  it('names the guests that fit nowhere or need root, and follows the choices that resolve that', async () => {
+    await open({}, { spec: { nodes: [{ name: 'small', ip: '127.201.9.1', memoryGib: 16 }] } }, () => {
+      site.guest(103).config.set('mp0', '/srv/media,mp=/media');
+      site.guest(100).config.set('memory', '32768');
+      backUp(103);
+      backUp(100);
+    });
+    await setPower(site, false);
+    const plan = await planFor(site, toSpare);
+    assert.deepEqual(
+      [plan.is_complete, codesOf(plan, 100)[0], codesOf(plan, 103)[0]],
+      [false, 'memory_short', 'root_only'],
+    );
+    const [newest, earlier] = guestOf(plan, 100).backups;
+    const single = await site.request<RestorePreview>('POST', '/operate/restore-preview', {
+      cluster: 'spare',
+      backup: newest?.volume,
+    });
+    assert.ok(single.findings.some(({ code }) => code === 'memory_short'));
+    const guests = [
+      { vmid: 100, backup: earlier?.volume, new_vmid: 101 },
+      { vmid: 102, skip: true },
+      { vmid: 103, skip_bind_mounts: true },
+    ];
+    assert.equal((await recover(site, { ...toSpare, guests })).state, 'succeeded');
+    assert.deepEqual([site.spare.guest(101).name, site.spare.guests.length], [site.guest(100).name, 3]);
+  });
+
+  it('asks before it uses a stopped copy that it has not restored itself', async () => {
+    await open({ guests: 1 });
+    await setPower(site, false);
+    const archive = guestOf(await planFor(site, toSpare), 100).backup ?? '';
+    await site.spare.operatorApi.write('POST', '/nodes/spare-n01/qemu', { vmid: 500, archive });
+    await site.run(180_000);
+    assert.equal(codesOf(await planFor(site, toSpare), 100)[0], 'copy_exists');
+    await recover(site, { ...toSpare, guests: [{ vmid: 100, use_existing: true }] });
+    assert.deepEqual(
+      site.spare.guests.map(({ vmid, status }) => [vmid, status]),
+      [[500, 'running']],
+    );
+  });
+
+  it('recovers a host of which nothing was saved from its backups', async () => {
+    await open({ guests: 2 }, {}, () => reinstall(site.actualState));
+    assert.equal((await planFor(site, inPlace)).is_complete, false);
+    await recover(site, { ...inPlace, from_storage: 'pbs' });
+    assert.deepEqual(site.guests.map(({ vmid }) => vmid).sort(), [100, 101]);
+  });
+
+  it('does not offer a guest that was deleted on purpose', async () => {
+    await open({ guests: 1 });
+    await operate(site, [{ verb: 'stop', vmid: 100 }]);
+    await site.operatorApi[sendDestroy]('/nodes/sim-n01/qemu/100');
+    await site.run(180_000);
+    assert.deepEqual((await planFor(site, inPlace)).guests, []);
+  });
+
+  it('drills with disconnected copies beside the running originals, and requests their deletion', async () => {
+    await open();
+    const report = await recover(site, toSpare, true);
+    assert.equal(report.state, 'succeeded', JSON.stringify(report));
+    assert.ok((report.all_up_after_seconds ?? 0) > 0 && report.deletion_request_id !== null);
+    assert.deepEqual(
+      site.spare.guests.map(({ vmid, status, config }) => [
+        status,
+        hasCopySettings(vmid, Object.fromEntries(config)),
+      ]),
+      Array(4).fill(['stopped', true]),
+    );
+    assert.deepEqual(await site.store.restoreTests.list('spare'), []);
+    assert.deepEqual(statusesOf(await planFor(site, toSpare)), Array(4).fill('standby'));
+  });
+
+  it('needs rights on both places', async () => {
+    const keyOf = (name: string) => `key-that-is-limited-to-${name}-0123456789`;
+    await open({ guests: 1 }, {}, () => {
+      for (const name of ['sim', 'spare'])
+        site.config.apiKeys?.push({ key: keyOf(name), roles: ['operator'], clusters: [name] });
+      site.config.apiKeys?.push({ key: keyOf('viewing'), roles: ['viewer'] });
+    });
+    const { run_uuid: id } = await startPlan(site, await planFor(site, toSpare, true), true);
+    for (const name of ['sim', 'spare', 'viewing']) {
+      const replies = [
+        await site.send('POST', '/operate/recovery-plan', { choices: toSpare }, keyOf(name)),
+        await site.send('POST', '/operate/recoveries', { choices: toSpare, run_uuid: name }, keyOf(name)),
+        await site.send('GET', `/operate/recoveries/${id}`, undefined, keyOf(name)),
+      ];
+      assert.deepEqual(
+        replies.map(({ statusCode }) => statusCode),
+        [403, 403, name === 'viewing' ? 200 : 404],
+      );
+    }
+  });
+});
