@@ -12,6 +12,7 @@ import type { BackupListing } from './backupListing.ts';
 import type { GuestProfiles } from './guestProfiles.ts';
 import type { BackupEvidence } from './judgeBackups.ts';
 import { judgeBackups, judgeListings } from './judgeBackups.ts';
+import { unexpectedFailure } from './readFailure.ts';
 import { hashProfile, type SavedInspection } from './savedInspections.ts';
 import type { StoredEvidenceCache } from './storedEvidenceCache.ts';
 
@@ -30,6 +31,8 @@ const maxBatchMs = 15_000;
 const pausesMs = { urgent: 2_000, routine: 30_000 };
 /** When a guest is compared again although it has no new backup. */
 const maxAgesMs = { usable: 24 * 60 * minuteMs, other: 30 * minuteMs };
+/** A first failure is retried early, because only a second one is reported. */
+const retryMs = 2 * minuteMs;
 /** A request waits for this many guests at most. If more are due, it leaves all of them to the background. */
 const maxOnDemand = 50;
 /** How long the inspections continue after a request while the cluster is not polled. */
@@ -78,6 +81,8 @@ export class BackupInspector {
   readonly #singleFlight = new SingleFlight<void>();
   /** The inspections from before a restart that have not been compared with their guests yet. */
   readonly #restored = new Map<number, SavedInspection>();
+  /** The errors of the guests whose last two inspections have failed, by VMID. */
+  readonly failures = new Map<number, string>();
   #restoring: Promise<void> | null = null;
   #shareTimer: Disposable | null = null;
   #followUp: Disposable | null = null;
@@ -196,7 +201,13 @@ export class BackupInspector {
   /** Inspects a guest's backups if that is due. */
   inspect(guest: Guest, listings = this.#options.listingsOf(guest.vmid)): Promise<void> {
     return this.#singleFlight.run(String(guest.vmid), async () => {
-      const { get, clock, profiles } = this.#options;
+      const { clock, profiles } = this.#options;
+      let failure: string | null = null;
+      const get: PveGet = (...request) =>
+        this.#options.get(...request).catch((error: unknown) => {
+          failure = unexpectedFailure(error) ?? failure;
+          throw error;
+        });
       const { node, kind, vmid } = guest;
       if (node === null || kind === 'unknown' || !this.#isDue(guest, listings)) return;
       const replacedAtMs = this.#options.replacedAtMs(vmid);
@@ -244,15 +255,18 @@ export class BackupInspector {
               maxAgeMs,
             }
           : undefined;
+      const isRepeated = this.#inspectionOf(vmid)?.hasFailed === true;
+      const error = hasFailed ? failure : null;
       this.#record(guest, listings, {
         evidence,
         hasFailed,
         replacedAtMs,
         coversRestoresUntilMs,
         signature,
-        dueAtMs: clock.monotonicMs() + maxAgeMs,
+        dueAtMs: clock.monotonicMs() + (error !== null && !isRepeated ? retryMs : maxAgeMs),
         savedForm,
       });
+      if (error !== null && isRepeated) this.failures.set(vmid, error);
     });
   }
 
@@ -267,6 +281,7 @@ export class BackupInspector {
       kind !== 'unknown' && listings.some((listing) => hasBadNewestBackup(listing, { ...evidence, kind }));
     this.#inspections.set(vmid, { ...inspection, hasFinding: hasFinding || keepsFinding });
     this.#restored.delete(vmid);
+    this.failures.delete(vmid);
     this.#options.changed(vmid);
   }
 
@@ -404,6 +419,8 @@ export class BackupInspector {
     const { guests, clusters } = records();
     const vmids = new Set([...guests.map(({ vmid }) => vmid), ...(clusters[0]?.unlisted?.vmids ?? [])]);
     for (const vmid of this.#inspections.keys()) if (!vmids.has(vmid)) this.#inspections.delete(vmid);
+    for (const vmid of this.failures.keys())
+      if (this.#inspectionOf(vmid) === undefined) this.failures.delete(vmid);
     for (const vmid of this.#restored.keys())
       if (vmids.size > 0 && !vmids.has(vmid)) this.#restored.delete(vmid);
     for (const guest of guests)

@@ -7,6 +7,7 @@ import type { FailedThaws } from '../tasks/failedThaws.ts';
 import { problemRuns, unresolvedFailures, unresolvedThaws } from './backupFailures.ts';
 import { type BackupRun, hasSucceeded } from './backupHistory.ts';
 import type { BackupIndex } from './backupIndex.ts';
+import { unexpectedFailure } from './readFailure.ts';
 import { maxSearchedRuns, possibleRuns, selectsGuest, startedOnSchedule } from './scheduledJob.ts';
 
 /** Reads the logs of the backup tasks that determine the state of a backup job. */
@@ -35,11 +36,17 @@ export class BackupLogReader {
   /** When the log of each node's running task is due again. */
   readonly #runningLogDueMs = new Map<string, number>();
   #lastFailureMs = Number.NEGATIVE_INFINITY;
+  #repeatedFailure: { readonly run: BackupRun; readonly error: string | null } | null = null;
 
   constructor(get: (path: string) => Promise<unknown>, clock: Clock, thaws: FailedThaws) {
     this.#get = get;
     this.#thaws = thaws;
     this.#clock = clock;
+  }
+
+  /** The error of the last log that could not be read twice, unless it has been read since. */
+  get failure(): string | null {
+    return this.#repeatedFailure?.run.log === null ? this.#repeatedFailure.error : null;
   }
 
   /** Whether a log request failed recently, so that a retry may be pending. */
@@ -67,6 +74,7 @@ export class BackupLogReader {
       if (runs.length === 0) return;
       await forEachBounded(runs, maxConcurrency, async (run) => {
         const log = await readBackupLog(this.#get, run).catch((error: unknown) => {
+          if (this.#failures.has(run)) this.#repeatedFailure = { run, error: unexpectedFailure(error) };
           if (isNodeFailure(error))
             this.#pausedUntilMs.set(run.node, this.#clock.monotonicMs() + nodePauseMs);
           return null;

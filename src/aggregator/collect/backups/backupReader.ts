@@ -85,7 +85,7 @@ export class BackupReader implements Disposable {
   readonly #deletedGuests = new DeletedGuests();
   readonly #history = new BackupHistory();
   readonly #restores: FailedRestores;
-  readonly #logs: BackupLogReader;
+  readonly logs: BackupLogReader;
   readonly #jobs: KeyedPoller<readonly ScheduledJob[]>;
   readonly #nodeClocks: KeyedPoller<NodeClock>;
   #observations: readonly JobObservation[] | null = null;
@@ -143,7 +143,7 @@ export class BackupReader implements Disposable {
     });
     this.#restores = new FailedRestores({ get, clock, records: options.records, stored: this.stored });
     this.thaws = new FailedThaws(options.tasks);
-    this.#logs = new BackupLogReader(get, clock, this.thaws);
+    this.logs = new BackupLogReader(get, clock, this.thaws);
     this.#jobs = new KeyedPoller({
       clock,
       read: () => this.#readJobs(),
@@ -330,10 +330,10 @@ export class BackupReader implements Disposable {
   async readLogs(): Promise<void> {
     const { revision } = this;
     const nowMs = this.#options.clock.monotonicMs();
-    const isRetryDue = this.#logs.isRetrying && nowMs - this.#logsRead.atMs >= logRetryCheckMs;
-    if (revision === this.#logsRead.revision && !isRetryDue && !this.#logs.isRunningLogDue) return;
+    const isRetryDue = this.logs.isRetrying && nowMs - this.#logsRead.atMs >= logRetryCheckMs;
+    if (revision === this.#logsRead.revision && !isRetryDue && !this.logs.isRunningLogDue) return;
     this.#logsRead = { revision, atMs: nowMs };
-    await this.#logs.readNeeded(() => (this.#isDisposed ? null : this.index()), this.onlineNodes);
+    await this.logs.readNeeded(() => (this.#isDisposed ? null : this.index()), this.onlineNodes);
   }
 
   /** Joins the current tasks, jobs and guests. */

@@ -16,7 +16,13 @@ import type { GuestProfiles } from './guestProfiles.ts';
 import { type JobMembership, observeMembership } from './jobMembership.ts';
 import type { JudgedBackup } from './judgeBackups.ts';
 import { judgeBackups } from './judgeBackups.ts';
-import { awaitsFirstReads, jobMembers, storagesToList, summarizeCluster } from './summarizeCluster.ts';
+import {
+  awaitsFirstReads,
+  findReadFailure,
+  jobMembers,
+  storagesToList,
+  summarizeCluster,
+} from './summarizeCluster.ts';
 
 /** How long the first result waits for the content of the storages. A backup server can take minutes. */
 const firstContentTimeoutMs = 2_000;
@@ -139,9 +145,12 @@ export class BackupTracker implements Disposable {
     // A task that arrived meanwhile has no log yet. The next update reads it.
     if (this.#isDisposed || tasksVersion !== reader.tasksVersion) return;
     const source = backups ?? reader.revision;
-    // A first inspection that fails changes no record.
-    const hasSettled = backups !== null && this.#summary.status?.isPending && !awaitsFirstReads(backups);
-    if (source !== this.#published || hasSettled) this.#publish(backups);
+    // A read that fails changes no record.
+    const { isPending = false, readFailure = null } = this.#summary.status ?? {};
+    const haveReadsChanged =
+      backups !== null &&
+      ((isPending && !awaitsFirstReads(backups)) || readFailure !== findReadFailure(backups));
+    if (source !== this.#published || haveReadsChanged) this.#publish(backups);
     this.#published = source;
     this.#publishedTasksVersion = tasksVersion;
   }

@@ -31,7 +31,8 @@ export function storagesToList({ inputs, guests }: ClusterBackups): Map<string, 
         ({ presence }) => presence === null || presence === 'hidden' || presence === 'missing',
       ) ||
       record.storages.some(({ verdict = 'usable' }) => verdict !== 'usable') ||
-      (record.backup.sharedStorage ?? record.backup.possiblySharedStorage) !== undefined;
+      (record.backup.unsavedDisks ?? record.backup.sharedStorage ?? record.backup.possiblySharedStorage) !==
+        undefined;
     const others = record.storages.flatMap(({ storage, content }) =>
       isSearching && content !== 'notVisible' ? storage : [],
     );
@@ -64,6 +65,23 @@ export function awaitsFirstReads(backups: ClusterBackups): boolean {
   );
 }
 
+/** Returns the error of a read that keeps failing, if it may hide a problem of a guest. */
+export function findReadFailure({ inputs, guests }: ClusterBackups): string | null {
+  const { jobs, content, inspector, logs, onlineNodes } = inputs.reader;
+  if (jobs?.isFailing) return jobs.error;
+  const listFailure = content.failure;
+  if ((listFailure ?? logs.failure) === null && inspector.failures.size === 0) return null;
+  for (const { guest, record } of guests) {
+    if (!needsBackup(guest)) continue;
+    const isUsable = hasUsableBackup(record);
+    if (isUsable === null && listFailure !== null) return listFailure;
+    if (isUsable === false || !onlineNodes.includes(guest.node ?? '')) continue;
+    const failure = inspector.failures.get(guest.vmid) ?? (record.state === 'unknown' ? logs.failure : null);
+    if (failure !== null) return failure;
+  }
+  return null;
+}
+
 /** Returns whether an enabled job includes each guest that needs backups, by VMID; `null` if that is unknown. */
 export function jobMembers(
   { guests }: ClusterBackups,
@@ -85,7 +103,7 @@ export function summarizeCluster(
 ): BackupStatus {
   const { index, nodes, nodeState, jobsProblem, isPoolVisible } = inputs.jobs.inputs;
   const { evaluators, selectionProblem, stalledBackups } = inputs.jobs;
-  const { content, jobs: jobList } = inputs.reader;
+  const { content } = inputs.reader;
   const servers = content.servers?.servers ?? [];
   const jobs = [...evaluators].map(([job, { lastRunMs }]) =>
     summarizeJob(
@@ -107,8 +125,7 @@ export function summarizeCluster(
   const tooOld = covered.filter(({ record }) => record.exceededAgeHours !== null);
   const formerMembers = new Set(membership.lost.map(({ vmid }) => vmid));
   const lostJobVmids = recentlyLostVmids(membership, index.sources.nowMs);
-  const readFailure =
-    (jobList?.isFailing ? jobList.error : null) ?? (results.includes(null) ? content.failure : null);
+  const readFailure = findReadFailure({ inputs, guests });
   const problems = [
     jobsProblem,
     selectionProblem,

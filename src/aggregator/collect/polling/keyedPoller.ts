@@ -30,7 +30,7 @@ export interface KeyedPollerOptions<T> {
 const firstRetryMs = 30_000;
 const maxConcurrency = 3;
 /** The token lacks the privilege, or this version of Proxmox lacks the route. */
-const unavailableStatuses = [403, 404, 501];
+export const unavailableStatuses = [403, 404, 501];
 
 interface Schedule {
   readonly attemptedAtMs: number;

@@ -122,7 +122,7 @@ export const backupStatusSchema = lazyObject(() => ({
     .string()
     .optional()
     .catch(undefined)
-    .describe('Why the jobs or the backups cannot be listed, although that should work.'),
+    .describe('Why the jobs, their logs or the backups cannot be read, although that should work.'),
   isPending: z
     .boolean()
     .optional()

@@ -17,6 +17,7 @@ function createCluster(guestCount: number, throttle: GuestReadThrottle): BackupC
     guests.map(({ vmid }) => ({ volid: `pbs:${vmid}`, vmid, ctime: 20, format: 'pbs-vm' })),
   );
   for (const { vmid } of guests) cluster.responses.set(`/nodes/pve1/qemu/${vmid}/config`, { digest: 'd' });
+  cluster.responses.set('/nodes/pve1/vzdump/extractconfig', 'cores: 1\n');
   cluster.throttle = throttle;
   cluster.restart();
   return cluster;
