@@ -118,8 +118,13 @@ export class StartCheck implements BackgroundCheck {
     const later = tasks.slice(0, tasks.indexOf(task));
     const isLastRequest = !later.some((other) => isDeliberateStop(other) && !isMigrationTask(other));
     const known = this.#failed.get(guest.vmid);
-    // Only a running guest shows that another attempt has worked.
-    if (known?.verdict === 'down' && isLastRequest) return hasTaskFailed(task) ? { ...known, task } : known;
+    if (known?.verdict === 'down' && isLastRequest) {
+      if (hasTaskFailed(task)) return { ...known, task };
+      // Only a running guest shows that another attempt has worked. It may have run while the cluster was not polled.
+      if (!isStopped || readAtMs - task.endMs < outlivedMs) return known;
+      this.#onExited(guest);
+      return undefined;
+    }
     const ageMs = readAtMs - task.endMs;
     const shouldRun =
       isLastRequest &&
