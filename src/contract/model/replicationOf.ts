@@ -58,16 +58,22 @@ export function holdsNewerData(
   );
 }
 
-/** Returns the job with a guest's newest replica. Its time is unknown if the source node has never reported it. */
+/**
+ * Returns the job with a guest's newest replica. Its time is unknown if the source node has never reported it.
+ *
+ * @param optionalVolumes what the replica may lack if there is no complete one.
+ */
 export function newestUsableReplica(
   cluster: Cluster,
   vmid: number,
   isOnline: (node: string) => boolean,
+  optionalVolumes: readonly string[],
 ): ReplicationJob | undefined {
+  const missing = (job: ReplicationJob): readonly string[] => job.missingVolumes ?? [];
   return replicationOf(cluster)
     ?.jobs.filter((job) => job.vmid === vmid && isOnline(job.target))
-    .filter((job) => mayHaveSynced(job) && !job.missingVolumes?.length)
-    .sort((a, b) => (b.lastSyncMs ?? 0) - (a.lastSyncMs ?? 0))[0];
+    .filter((job) => mayHaveSynced(job) && missing(job).every((volume) => optionalVolumes.includes(volume)))
+    .sort((a, b) => missing(a).length - missing(b).length || (b.lastSyncMs ?? 0) - (a.lastSyncMs ?? 0))[0];
 }
 
 /** Whether a replica is known to come from a working job. Any other may be incomplete, or older than the last backup. */

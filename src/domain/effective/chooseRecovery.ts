@@ -40,7 +40,7 @@ export interface LocalDisks {
 export interface ReplicaRecovery extends NodeDependencies {
   readonly kind: 'replica';
   readonly replica: ReplicationJob;
-  /** The keys of the local disks that are excluded from replication. The guest cannot start while it has them. */
+  /** The keys of the local disks that the replica lacks. The guest cannot start while it has them. */
   readonly excludedDisks: readonly string[];
   /** A backup that is newer than the last known sync. */
   readonly newerBackup:
@@ -77,14 +77,16 @@ export function chooseRecovery(
 ): Recovery {
   const node = guest.node ?? '';
   const isOnline = (name: string): boolean => !model.isOffline(id, name);
-  const replica = newestUsableReplica(record, guest.vmid, isOnline) ?? null;
+  const profile = backups?.coverage?.profile;
+  const systemDisk = profile?.disks.find(({ key }) => key === 'rootfs') ?? profile?.disks[0];
+  const dataVolumes = (profile?.disks ?? []).flatMap((disk) => (disk === systemDisk ? [] : disk.volume));
+  const replica = newestUsableReplica(record, guest.vmid, isOnline, dataVolumes) ?? null;
   if (isIsolated(model.node(model.nodeId(id, node)))) return { kind: 'wait', replica: null, survivor: null };
   if (model.staleReason(id) !== null) {
     const { votes, expectedVotes, respondingNode, isCorosyncStopped } = record.quorum;
     const isHalf = hasLostQuorum(model, id) && votes === 1 && expectedVotes === 2 && !isCorosyncStopped;
     return { kind: 'wait', replica, survivor: isHalf ? respondingNode : null };
   }
-  const profile = backups?.coverage?.profile;
   const disks = locateDisks(model, id, guest, profile, replica !== null);
   const uncheckedKeys = [...keysOf([...disks.declared, ...disks.directory]), ...(profile?.hostDevices ?? [])];
   const { localEfiDisk } = disks;
@@ -123,7 +125,10 @@ function fromReplica(
   localDisks: readonly ProfileDisk[],
   backups: GuestBackups | null,
 ): Omit<ReplicaRecovery, keyof NodeDependencies> {
-  const excluded = localDisks.filter(({ storage, isReplicated }) => storage === null || !isReplicated);
+  const excluded = localDisks.filter(
+    ({ storage, isReplicated, volume }) =>
+      storage === null || !isReplicated || replica.missingVolumes?.includes(volume),
+  );
   const newer = newestBackup(backups, replica.lastSyncMs ?? Number.POSITIVE_INFINITY);
   const needsOlder = newer === null && excluded.some(({ isBackedUp }) => isBackedUp);
   return {

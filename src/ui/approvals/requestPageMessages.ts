@@ -82,7 +82,7 @@ export const requestPageMessages = defineMessages('requestPage', {
   comparisonTitle: 'Changes since the request',
   comparing: 'Comparing',
   comparingExplanation: "Loading the guest's current configuration.",
-  notCompared: 'Not compared',
+  notCompared: 'Not checked',
   unchanged: 'Configuration unchanged',
   changed: 'Configuration changed',
   changedNextStep: 'Review the changes. If in doubt, reject the request.',

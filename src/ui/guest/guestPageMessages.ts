@@ -62,7 +62,7 @@ export const guestPageMessages = defineMessages('guestPage', {
   unmanagedWithLocalDisks:
     'HA will not restart this guest. Bring {node} back online, because it has the newest data on a local disk. If that is not possible, power {node} off and restore a backup.',
   unmanagedWithoutCopy:
-    'HA will not restart this guest. It has a local disk on {node}, and no usable replica or backup of that disk was found. Bring {node} back online, and do not reinstall it or erase its disks.',
+    'HA will not restart this guest. It has a local disk on {node}, and no usable replica or backup of that disk was found outside that node. Bring {node} back online, and do not reinstall it or erase its disks.',
   unmanagedWithSharedDataDisks:
     'HA will not restart this guest. Bring {node} back online. If that is not possible, power {node} off and move the configuration file from /etc/pve/nodes/{node} to a node with its shared storage.',
   replaceEfiDisk:
@@ -79,7 +79,7 @@ export const guestPageMessages = defineMessages('guestPage', {
   keepNewerData:
     'After the move, replication will overwrite the newer data on {node} when that node returns. To keep it, first run "pvesr disable {job}".',
   replicaLacksDisks:
-    '{disks} {count:is|are} not replicated, so the guest will start from the replica only after you take {count:that disk|those disks} out of its configuration.',
+    '{disks} {count:is|are} not in the replica, so the guest will start from the replica only after you take {count:that disk|those disks} out of its configuration.',
   backupTime: '{storage} has a backup from {time}.',
   restorePrecautions:
     'Restore only to a new VMID, because overwriting the guest can erase disks that have survived. After a restore, set "onboot: 0" in the original configuration file before {node} returns, or both guests may run at once.',
@@ -170,7 +170,7 @@ export const guestPageMessages = defineMessages('guestPage', {
   corruptBackup: 'Verification failed',
   corruptBackupExplanation: 'The backup failed verification on the backup server.',
   noBackupExplanation: 'No backup of this guest was found on any storage.',
-  backupsNotVisible: 'Not visible',
+  backupsNotVisible: 'Not checked',
   backupsNotVisibleExplanation:
     'Proxmox lists backups only if the token has Datastore.AllocateSpace on the storage and VM.Backup on the guest.',
   backupResult: 'Backup result',

@@ -15,7 +15,7 @@ export const netboxViewMessages = defineMessages('netboxView', {
   updatingExplanation: 'The differences are being written to NetBox.',
   comparing: 'Comparing',
   comparingExplanation: 'Proxmox and NetBox are being compared.',
-  notCompared: 'Not compared',
+  notCompared: 'Not checked',
   notComparedExplanation: 'Proxmox and NetBox have not been compared yet.',
   comparedAt: 'Last compared at {time}.',
   updateFailed: 'Update failed',

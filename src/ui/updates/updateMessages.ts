@@ -31,7 +31,7 @@ export const updateMessages = defineMessages('updates', {
   available: '{count} {count:update|updates}',
   availableExplanation: "Pending updates as of the node's last package list refresh.",
   atLeast: 'At least {count} {count:update|updates}',
-  notVisible: 'Not visible',
+  notVisible: 'Not checked',
   needsSysModify:
     "Only Proxmox's main packages were checked. To list all updates, the API token needs Sys.Modify on the node.",
   listFailed: "Only Proxmox's main packages were checked because the full list could not be read: {reason}.",

@@ -82,6 +82,16 @@ function choose(
 describe("the recovery of a dead node's guest", () => {
   const usable = { backups: [listed('usable')] };
 
+  it('offers a replica that lacks a new data disk, but not one that lacks the root disk', () => {
+    const added = disk('mp0', 'tank');
+    assert.partialDeepStrictEqual(choose([added, local], usable, { missingVolumes: [added.volume] }), {
+      kind: 'replica',
+      excludedDisks: ['mp0'],
+      olderBackup: backup,
+    });
+    assert.equal(choose([added, local], usable, { missingVolumes: [local.volume] }).kind, 'backup');
+  });
+
   it('prefers shared disks to a backup and to a replication job', () => {
     assert.deepEqual(choose([shared], usable, {}), { kind: 'sharedDisks', ...noDependencies });
   });

@@ -31,5 +31,5 @@ export const replicaFailoverMessages = defineMessages('replicaFailover', {
   stranded:
     'The disk {volume} of {name} is on {count:node|one of the nodes} {nodes}. Only the configuration was moved to {node}.',
   strandedNextStep:
-    'Do not reinstall {nodes}. Once the node with the disk is online, take the stopped guest out of HA. Then move its configuration file to that node in /etc/pve/nodes, and add it to HA again. If the disk is lost, restore a backup.',
+    'Do not reinstall {nodes}. Once the node with the disk is online, take the stopped guest out of HA. Then move its configuration file to that node in /etc/pve/nodes, and add it to HA again. If the disk is lost, restore a backup to a new VMID.',
 });
