@@ -19,7 +19,7 @@ describe('a failed start', () => {
     site = new Site({});
     const { config } = site.guest(103);
     const alarms = async () => (await site.send('GET', '/fleet/alarms')).body;
-    config.set('onboot', '0');
+    await perform(site, operate(103, 'config', { onboot: 0 }));
     await perform(site, [restartAggregator, wait(minuteMs), operate(103, 'status/stop'), wait(minuteMs)]);
     config.set('hookscript', 'local:snippets/missing.sh');
     await perform(site, [operate(103, 'status/start'), wait(3 * minuteMs)]);
@@ -30,7 +30,10 @@ describe('a failed start', () => {
       [operate(103, 'status/start'), wait(15 * minuteMs)],
       [powerOff(0), wait(minuteMs), powerOn(0), wait(3 * minuteMs), restartAggregator, wait(3 * minuteMs)],
     ]);
-    assert.match(await alarms(), /guestStopped/);
+    for (let round = 0; round < 6; round++) {
+      assert.match(await alarms(), /guestStopped/);
+      await site.run(10_000);
+    }
     assert.doesNotMatch(await alarms(), /missing\.sh/);
   });
 });
