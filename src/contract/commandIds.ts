@@ -76,6 +76,7 @@ export type SharedCommandId =
   | 'proxbox.cluster.exportTimeline'
   | 'proxbox.cluster.capacity'
   | 'proxbox.cluster.whatIfLost'
+  | 'proxbox.cluster.recoverGuests'
   | 'proxbox.showBackups'
   | 'proxbox.cluster.failedTasks'
   | 'proxbox.cluster.setProtection'

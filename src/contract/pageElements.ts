@@ -91,6 +91,12 @@ export const pageActionSchema = z.discriminatedUnion('kind', [
     id: z.string().max(400),
     nodes: z.array(z.string().max(63)).min(1).max(200),
   }),
+  /** Plans the recovery of the guests of a cluster or a node. */
+  z.strictObject({ kind: z.literal('recoverGuests'), id: z.string().max(400) }),
+  /** Opens the progress or the report of a cluster's recovery. */
+  z.strictObject({ kind: z.literal('recovery'), id: z.string().max(400), runUuid: z.string().max(255) }),
+  /** Turns off the guests of a cluster that were recovered elsewhere, after a confirmation. */
+  z.strictObject({ kind: z.literal('retireOriginals'), id: z.string().max(400) }),
   /** Stops the alarms about one file system of a guest. */
   z.strictObject({
     kind: z.literal('ignoreMount'),

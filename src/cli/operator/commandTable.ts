@@ -7,6 +7,7 @@ import {
 import { rollingCliMessages } from '../rolling/rollingCliMessages.ts';
 import type { CommandEntry } from './operatorCommand.ts';
 import { operatorMessages as messages } from './operatorMessages.ts';
+import { recoveryCliMessages } from './recoveryCliMessages.ts';
 
 /** The commands of `proxbox` by name, in the order of its help. */
 export const operatorCommands: ReadonlyMap<string, CommandEntry> = new Map<string, CommandEntry>([
@@ -87,6 +88,21 @@ export const operatorCommands: ReadonlyMap<string, CommandEntry> = new Map<strin
     'test-restore',
     messages.testRestore(),
     async () => (await import('./testRestoreCommand.ts')).testRestoreCommand,
+  ),
+  entry(
+    'restore',
+    recoveryCliMessages.restore(),
+    async () => (await import('./restoreCommand.ts')).restoreCommand,
+  ),
+  entry(
+    'recover',
+    recoveryCliMessages.recover(),
+    async () => (await import('./recoverCommands.ts')).recoverCommand,
+  ),
+  entry(
+    'retire-originals',
+    recoveryCliMessages.retireOriginals(),
+    async () => (await import('./recoverCommands.ts')).retireOriginalsCommand,
   ),
   entry('export', messages.export(), async () => (await import('./exportCommand.ts')).exportCommand),
   entry('plan', messages.plan(), async () => (await import('./planCommands.ts')).planCommand),

@@ -1,4 +1,3 @@
-import { readFileSync } from 'node:fs';
 import { Option } from 'commander';
 import { ServerRejectionError } from '../../client/apiCaller.ts';
 import { documentToDiffs } from '../../contract/intent/intentDocument.ts';
@@ -9,9 +8,8 @@ import { countChanges, countVerdicts, hasOnlyRemainingDrift } from '../../ui/cha
 import { type IntentDiagnostic, parseIntent } from '../../ui/documents/parseIntent.ts';
 import { planDiagnostics, planWarnings } from '../../ui/plans/planDiagnostics.ts';
 import { serverConnectionMessages } from '../cliMessages.ts';
-import { CommandError, codeOf, printLines, printNotes } from '../commandLine.ts';
+import { CommandError, printLines, printNotes } from '../commandLine.ts';
 import { confirm } from '../confirm.ts';
-import { decodeConfig } from '../decodeConfig.ts';
 import { exitCodes } from '../exitCodes.ts';
 import type { ServerConnection } from '../serverConnection.ts';
 import { executeRun } from './executeRun.ts';
@@ -19,6 +17,7 @@ import { type CommonOptions, defineCommand, withYes } from './operatorCommand.ts
 import { operatorMessages as messages } from './operatorMessages.ts';
 import { printResult } from './output.ts';
 import { comparedVerdicts, formatDiagnostic, isBlocked, planLines, planMarkdown } from './planReport.ts';
+import { readDocument } from './readDocument.ts';
 
 /** The commands that plan and apply an intent document. */
 
@@ -118,14 +117,6 @@ function exemptionText({ exemption = 'unknown' }: ClassifiedFinding): string | n
     not_compared: messages.exemptNotCompared(),
     unknown: null,
   }[exemption];
-}
-
-function readDocument(file: string): string {
-  try {
-    return decodeConfig(readFileSync(file === '-' ? 0 : file));
-  } catch (error) {
-    throw new CommandError(messages.fileUnreadable({ file, code: codeOf(error) }));
-  }
 }
 
 function exitCodeOf(plan: PlanReply, diffCount: number): number {

@@ -28,7 +28,7 @@ const signs = { create: '+', update: '~', delete: '-', unknown: '?' } as const;
 export function formatDiagnostic(
   file: string,
   text: string,
-  { range, severity, message }: IntentDiagnostic,
+  { range, severity, message }: Pick<IntentDiagnostic, 'range' | 'severity' | 'message'>,
 ): string {
   const lines = text.slice(0, range.start).split('\n');
   return `${file}:${lines.length}:${(lines.at(-1)?.length ?? 0) + 1}: ${severity}: ${message}`;

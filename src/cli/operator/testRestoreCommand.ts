@@ -2,13 +2,11 @@ import { joinSentences } from '../../base/text.ts';
 import { longTimeoutMs } from '../../client/apiCaller.ts';
 import { operationRoutes } from '../../contract/operate/operationRoutes.ts';
 import { defaultAgentTimeoutSeconds, maxTestedGuests } from '../../contract/operate/testRestore.ts';
-import { readServerProtection } from '../../ui/flows/protection.ts';
-import { clusterConfirmation } from '../../ui/operations/operationConfirmation.ts';
 import { describeTests, toTestSteps } from '../../ui/restore/testRestorePlan.ts';
 import { testRestoreViewMessages } from '../../ui/restore/testRestoreViewMessages.ts';
 import { CommandError, printNotes, UsageError } from '../commandLine.ts';
-import { confirm } from '../confirm.ts';
 import { exitCodes } from '../exitCodes.ts';
+import { confirmOnCluster } from './confirmOnCluster.ts';
 import { executeRun } from './executeRun.ts';
 import { resolveGuests } from './guestCommands.ts';
 import { defineCommand, parseId, withCluster, withYes } from './operatorCommand.ts';
@@ -49,13 +47,8 @@ export const testRestoreCommand = defineCommand<Options>(
     const steps = toTestSteps(tests, timeoutSeconds);
     if (steps.length === 0) throw new CommandError(joinSentences(...lines));
     const action = testRestoreViewMessages.action({ count: steps.length });
-    const dialog = {
-      action,
-      lines: [testRestoreViewMessages.explanation()],
-      button: testRestoreViewMessages.confirm(),
-    };
     printNotes(...lines);
-    await confirm(clusterConfirmation(dialog, cluster, await readServerProtection(server, cluster)), options);
+    await confirmOnCluster(server, cluster, action, [testRestoreViewMessages.explanation()], options);
     let isComplete = steps.length === tests.length;
     const code = await executeRun(server, options, (runUuid) => server.operate(cluster, { runUuid, steps }), {
       onEnd({ results }) {

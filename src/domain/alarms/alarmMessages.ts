@@ -36,6 +36,7 @@ export const alarmMessages = defineMessages('alarm', {
   findUsage: 'Find Usage…',
   runAsRoot: 'Fix as root…',
   showJobLog: 'Show Log',
+  recoverGuests: 'Recover Guests…',
   keepNewerData: 'Keep Newer Data…',
   startNamedService: 'Start {service}…',
   backUpGuests: 'Back Up Guests…',

@@ -18,6 +18,7 @@ const remedyKinds: ReadonlySet<PageAction['kind']> = new Set([
   'editGuest',
   'nodeCommand',
   'ignoreMount',
+  'retireOriginals',
 ]);
 
 /** Whether a button changes something or shows a command, rather than only opening a page. */
@@ -64,6 +65,8 @@ function describeAction(cluster: string, action: PageAction): Partial<Remedy> {
       const nodes = action.nodes.flatMap((node) => ['--node', node]);
       return { command: proxbox('rolling-update start', '--reboot-only', ...nodes) };
     }
+    case 'retireOriginals':
+      return { command: proxbox('retire-originals') };
     case 'ignoreMount': {
       const vmid = vmidOf(action.id);
       // The guest chooses this text, which must not be read as an option.

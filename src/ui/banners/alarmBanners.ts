@@ -116,7 +116,12 @@ function primaryAlarmBanners(
   return [
     {
       ...common,
-      buttons: [...common.buttons, ...alarm.actions.filter(({ action }) => action.kind === 'dataLoss')],
+      buttons: [
+        ...common.buttons,
+        ...alarm.actions.filter(
+          ({ action }) => action.kind === 'dataLoss' || action.kind === 'recoverGuests',
+        ),
+      ],
       id,
       tone: alarmTone(alarm),
       icon: needsAttention(alarm) ? icon : 'info',

@@ -5,6 +5,7 @@ import { plainText } from '../../base/text.ts';
 import type { DataLoss, GuestLoss } from '../../contract/model/storage/dataLoss.ts';
 import type { ListBlock, ListRow, PageBlock, PageInput } from '../../contract/page.ts';
 import { routes } from '../../contract/routes.ts';
+import { recoverGuestsButton } from '../../domain/alarms/rules/recoverGuestsButton.ts';
 import { attachCommand } from '../../domain/backups/attachCommand.ts';
 import { copyState } from '../../domain/backups/backupHealth.ts';
 import { lossState, lossVerdict, sourceLabel } from '../../domain/backups/lossStates.ts';
@@ -141,6 +142,7 @@ class DataLossPage extends BasePage implements PageController {
     const { model } = this.#services;
     const entry = this.#entry;
     const { value, error } = this.#poller;
+    const { clusterId, storage, node, server } = this.#params;
     const clusters = model
       .clusters()
       .map((other) => ({ value: other.id, label: clusterDisplayName(model, other) }));
@@ -169,7 +171,10 @@ class DataLossPage extends BasePage implements PageController {
           : []),
         scenarioDropdown(model, this.#params.clusterId, this.#params),
       ],
-      buttons: [],
+      buttons:
+        canRecover && (storage ?? server) === undefined
+          ? [recoverGuestsButton(node === undefined ? clusterId : model.nodeId(clusterId, node))]
+          : [],
       ...(canRecover && {
         menus: [{ label: backupPageMessages.export(), groups: [formats] }],
         tabs: tabs(tab, { outcome: messages.outcome(), recovery: recoveryMessages.title() }),

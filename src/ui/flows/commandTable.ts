@@ -36,6 +36,7 @@ import { runOperationCommand } from './operations/operationCommand.ts';
 import { recoverResources } from './operations/recoverResource.ts';
 import { returnGuests } from './operations/returnGuests.ts';
 import { unlockGuest } from './operations/unlockGuest.ts';
+import { recoverGuests } from './recovery/openRecovery.ts';
 import { openRollingUpdate, startRollingUpdate } from './rolling/openRollingUpdate.ts';
 import { compareSnapshots } from './row/compareSnapshots.ts';
 import type { CopyFormat } from './row/copyRow.ts';
@@ -99,6 +100,7 @@ export const commandTable: Readonly<Record<SharedCommandId, Flow>> = {
   'proxbox.cluster.copySummary': copyClusterSummary,
   'proxbox.cluster.whatIf': openWhatIf,
   'proxbox.cluster.whatIfLost': whatIfLost,
+  'proxbox.cluster.recoverGuests': recoverGuests,
   'proxbox.cluster.timeline': openHistory,
   'proxbox.cluster.exportTimeline': exportHistory,
   'proxbox.cluster.capacity': showCapacity,

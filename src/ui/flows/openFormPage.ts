@@ -4,6 +4,7 @@ import { editMessages } from '../drafts/editMessages.ts';
 import { FormPage } from '../forms/formPage.ts';
 import { type FormKind, parseFormPageKey } from '../forms/formRequest.ts';
 import type { PageController } from '../pages/pageController.ts';
+import { recoveryViewMessages } from '../recovery/recoveryViewMessages.ts';
 import type { FlowContext } from './flowContext.ts';
 import { loadBackupJobForm } from './forms/backupJobForm.ts';
 import { loadCloneForm } from './forms/cloneForm.ts';
@@ -11,6 +12,7 @@ import { loadCreationForm } from './forms/creationForm.ts';
 import type { FormLoader } from './forms/formTarget.ts';
 import { loadHaGroupForm, loadHaRuleForm } from './forms/haForms.ts';
 import { loadHardwareForm } from './forms/hardwareForm.ts';
+import { loadRecoveryForm } from './forms/recoveryForm.ts';
 import { loadRestoreForm } from './forms/restoreForm.ts';
 import { loadSnapshotForm } from './forms/snapshotForm.ts';
 
@@ -29,6 +31,7 @@ const forms: Readonly<Record<FormKind, FormDefinition>> = {
   snapshot: { title: () => operationLabels.snapshot.title, load: loadSnapshotForm },
   restore: { title: () => operationLabels.restore.title, load: loadRestoreForm },
   'backup-job': { title: () => operationLabels.create_backup_job.title, load: loadBackupJobForm },
+  recovery: { title: () => recoveryViewMessages.title(), load: loadRecoveryForm },
   'ha-rule': {
     title: (id) => (id.startsWith('rule:') ? change_ha_rule : create_ha_rule).title,
     load: loadHaRuleForm,

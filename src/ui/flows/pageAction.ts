@@ -10,6 +10,8 @@ import { freeSpace } from './approvals/freeSpace.ts';
 import type { FlowContext } from './flowContext.ts';
 import { showNodeCommand } from './operations/showNodeCommand.ts';
 import { showReplicationLog } from './operations/showReplicationLog.ts';
+import { recoveryPageKey } from './recovery/openRecovery.ts';
+import { retireOriginals } from './recovery/retireOriginals.ts';
 import { previewReboot } from './rolling/openRollingUpdate.ts';
 
 /**
@@ -70,6 +72,14 @@ export async function runPageAction(
     case 'rollingReboot':
       await previewReboot(context, action.id, action.nodes);
       return;
+    case 'recovery': {
+      const connectionId = context.model.entryOf(action.id)?.connection.id ?? '';
+      await context.host.openPage('proxbox.plan', recoveryPageKey(connectionId, action.runUuid));
+      return;
+    }
+    case 'retireOriginals':
+      await retireOriginals(context, action.id);
+      return;
     case 'ignoreMount':
       await ignoreMount(context, action.id, action.mountPoint);
       return;
@@ -95,6 +105,7 @@ const commands = {
   updates: 'proxbox.showUpdates',
   whatIf: 'proxbox.cluster.whatIf',
   dataLoss: 'proxbox.cluster.whatIfLost',
+  recoverGuests: 'proxbox.cluster.recoverGuests',
   rollingUpdate: 'proxbox.rollingUpdate.open',
   openInNetBox: 'proxbox.row.openInNetBox',
   drain: 'proxbox.node.drain',

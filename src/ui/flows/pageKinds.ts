@@ -23,6 +23,7 @@ import { createAccessSource } from './access/manageAccess.ts';
 import { buildPage, type PageFactory } from './buildPage.ts';
 import type { FlowContext } from './flowContext.ts';
 import { openFormPage } from './openFormPage.ts';
+import { openRecoveryPage } from './recovery/openRecovery.ts';
 import { createRollingUpdateHost } from './rolling/rollingActions.ts';
 
 const pageKinds: Readonly<Record<PageType, PageFactory>> = {
@@ -31,7 +32,8 @@ const pageKinds: Readonly<Record<PageType, PageFactory>> = {
   'proxbox.guest': (key, services, { poller }) => openGuestPage(key, services, poller),
   'proxbox.node': (key, services, { poller }) => openNodePage(key, services, poller),
   'proxbox.plan': (key, services, context) => {
-    const openPlan = (planKey: string) => openPlanPage(planKey, services, context.plans, context.poller);
+    const openPlan = (planKey: string) =>
+      openRecoveryPage(planKey, context) ?? openPlanPage(planKey, services, context.plans, context.poller);
     return openFormPage(key, context, openPlan) ?? openPlan(key);
   },
   'proxbox.deletion': (key, services, { poller }) => openRequestPage(key, services, poller),

@@ -52,6 +52,8 @@ export interface FormPlanView {
   /** Problems of the whole cluster, which no value can resolve. */
   readonly banners?: readonly Banner[];
   readonly hasNoChanges?: boolean;
+  /** Names the state of a plan that has no changes today, but is worth saving. */
+  readonly idleLabel?: string;
   /** Replaces the form's label. */
   readonly submitLabel?: string | undefined;
   readonly isDestructive?: boolean;

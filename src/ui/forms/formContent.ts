@@ -94,8 +94,8 @@ function formBlock(planner: FormPlanner, page: FormPageState, submitLabel: strin
     !planner.isBusy && (failure !== null || planState.tone === 'fail' || planState.tone === 'unknown');
   const links: (ActionButton | false)[] = [
     isBlocked && pageButton('reload', messages.checkAgain()),
-    view?.hasNoChanges !== true &&
-      view !== null &&
+    view !== null &&
+      (view.hasNoChanges !== true || view.idleLabel !== undefined) &&
       planner.check?.plan?.save !== undefined &&
       pageButton('save', messages.saveAsDocument()),
     Object.keys(planner.draft.edits).length > 0 && pageButton('reset', messages.reset()),
@@ -172,7 +172,7 @@ function stateOf(
   if (planner.isBusy) return state(messages.checking(), 'busy', 'sync');
   if (view === null) return state(messages.notChecked(), 'unknown', 'question');
   if (view.notices.some(({ tone }) => tone === 'fail')) return state(messages.blocked(), 'fail', 'error');
-  if (view.hasNoChanges === true) return state(messages.noChanges(), 'off', 'dash');
+  if (view.hasNoChanges === true) return state(view.idleLabel ?? messages.noChanges(), 'off', 'dash');
   const count = view.notices.filter(({ tone }) => tone === 'warn').length;
   return count === 0
     ? state(messages.ready(), 'ok', 'pass')

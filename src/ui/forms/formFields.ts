@@ -52,6 +52,11 @@ export class FormFields {
     return this.#sections.filter(({ fields }) => fields.length > 0);
   }
 
+  /** The fields that the user has changed, including those that are not declared yet. */
+  get editedNames(): string[] {
+    return Object.keys(this.#draft.edits);
+  }
+
   /** Starts a section. It is omitted if no field follows. */
   section(title: string): void {
     this.#sections.push({ title, fields: [] });

@@ -7,6 +7,7 @@ export const formKinds = [
   'hardware',
   'snapshot',
   'restore',
+  'recovery',
   'backup-job',
   'ha-rule',
   'ha-group',

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import type { Attention } from '../../../src/contract/attentionRoutes.ts';
 import type { Remedy } from '../../../src/contract/model/alarms/remedy.ts';
 import type { RemedyDeclaration } from '../../../src/domain/alarms/kinds/kindDefinition.ts';
+import { retire } from '../recovery/recover.ts';
 import { enableWrites } from './contradictions.ts';
 import { approveDeletion, executeDeletion, listReclaimable } from './freeSpace.ts';
 import { operate } from './operate.ts';
@@ -58,6 +59,8 @@ async function runRemedy(
     const { state, error } = await executeDeletion(site, await approveDeletion(site, list));
     return assert.equal(state, 'succeeded', error ?? '');
   }
+  if (command?.startsWith('proxbox retire-originals '))
+    return assert.equal((await retire(site)).overall, 'succeeded');
   assert.ok(verb !== null, 'the remedy is not a single operation');
   const subjects = vmids.length > 0 ? vmids.map((vmid) => ({ vmid })) : [node === null ? {} : { node }];
   const steps = subjects.map((subject) => ({ verb, ...subject, options: { ...chosen, ...options } }));

@@ -52,9 +52,7 @@ export function toRecoveryPlan(plan: DraftPlan, blockers: readonly PlanFinding[]
       ...(facts.quorate === false
         ? [blocked('no_quorum', messages.noQuorum({ target: choices.target }))]
         : []),
-      ...(count('ready') === 0
-        ? [blocked('nothing_to_recover', joinSentences(messages.nothingReady(), summary))]
-        : []),
+      ...(count('ready') === 0 ? [blocked('nothing_to_recover', messages.nothingReady())] : []),
     ],
     warnings: warningsOf(plan),
     confirmation: needsConfirmation

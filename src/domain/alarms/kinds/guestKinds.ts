@@ -80,7 +80,7 @@ export const guestKinds = {
     description:
       'A guest was recovered elsewhere, and its original runs, has Start at boot, or will be started by HA. The alarm also ends if the copy is stopped.',
     severities: ['critical'],
-    remedy: remedy.step(
+    remedy: remedy.operation(
       'Retire the originals, which stops them and turns off their Start at boot, HA and backups.',
     ),
     area: 'guests',

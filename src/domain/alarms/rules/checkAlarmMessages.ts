@@ -41,6 +41,7 @@ export const checkAlarmMessages = defineMessages('checkAlarm', {
     '{count:This guest was|These guests were} recovered from a backup, but the {count:original is|originals are} running or will start automatically. Two copies conflict on the network, and their data diverges.',
   originalNextStep:
     'Retire the originals, which stops them and turns off their Start at boot, HA and backups. To keep an original instead, stop its copy.',
+  retireOriginals: 'Retire Originals…',
   nodeClock: 'Clock of {node}',
   clusterClock: 'Proxmox clock',
   ahead: '{duration} ahead',

@@ -235,6 +235,9 @@ function originalAlarms(input: AlarmContext, { returnedOriginals = [] }: HealthC
       condition: messages.originalReturned,
       explanation: messages.originalExplanation({ count: guests.length }),
       nextStep: messages.originalNextStep(),
+      actions: [
+        { label: messages.retireOriginals(), action: { kind: 'retireOriginals', id: input.entry.id } },
+      ],
     }),
   ];
 }

@@ -20,6 +20,7 @@ import { haSummaryRoute } from '../bannerBuilders.ts';
 import { connectivityAlarmMessages as messages } from './connectivityAlarmMessages.ts';
 import { expectedGuests } from './expectedGuests.ts';
 import { nodeAlarmMessages } from './nodeAlarmMessages.ts';
+import { recoverGuestsButton } from './recoverGuestsButton.ts';
 
 /** The alarm rules for clusters and servers that are unreachable or whose data is stale. */
 
@@ -141,7 +142,7 @@ function unreachableAlarm(input: AlarmContext, error: FleetError | null, isServe
       isDaemonDown ? messages.daemonDownNextStep() : nextStep,
       mayBeLost ? messages.recoveryNextStep({ cluster: record.key }) : null,
     ),
-    actions: mayBeLost ? [...buttons, recovery] : buttons,
+    actions: mayBeLost ? [...buttons, recovery, recoverGuestsButton(entry.id)] : buttons,
   });
 }
 

@@ -30,6 +30,7 @@ import {
   type OfflineNodeGuests,
   offlineNodeGuests,
 } from './offlineNodeGuests.ts';
+import { recoverGuestsButton } from './recoverGuestsButton.ts';
 import { describeRecovery } from './recoveryText.ts';
 import { wakeButtons } from './replicationButtons.ts';
 import { describeSelfFencing, selfFencingNodes } from './selfFencing.ts';
@@ -123,6 +124,7 @@ function offlineNodeAlarm(input: AlarmContext, id: string, node: ClusterNode, ou
     actions: [
       { label: alarmMessages.whatIf(), action: { kind: 'whatIf', id } },
       ...wakeButtons(input, node.name),
+      ...(down.length > 0 && !mayBeRunning && !affected.isWaiting ? [recoverGuestsButton(id)] : []),
     ],
   });
 }

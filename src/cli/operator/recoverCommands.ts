@@ -1,0 +1,227 @@
+import { randomUUID } from 'node:crypto';
+import { writeFileSync } from 'node:fs';
+import { formatDuration, formatNameList, formatPercent } from '../../base/format.ts';
+import { formatDayAndTime } from '../../base/formatTime.ts';
+import { groupBy } from '../../base/groupBy.ts';
+import { longTimeoutMs } from '../../client/apiCaller.ts';
+import type { RecoveryPlan, RecoveryProgress } from '../../contract/operate/recovery.ts';
+import { type RecoveryPlanRequest, recoveryRoutes as routes } from '../../contract/operate/recoveryRoutes.ts';
+import { formatGuestLabel } from '../../ui/changes/planText.ts';
+import {
+  findingsOf,
+  obstaclesOf,
+  originalLines,
+  placeText,
+  planTimeoutMs,
+  roomFacts,
+  runLabel,
+  sourceOffConfirmation,
+  takenText,
+  toPlanFile,
+  vmidsToRetire,
+} from '../../ui/recovery/recoveryText.ts';
+import { recoveryViewMessages } from '../../ui/recovery/recoveryViewMessages.ts';
+import { CommandError, codeOf, collect, printNotes } from '../commandLine.ts';
+import { confirm } from '../confirm.ts';
+import { exitCodes } from '../exitCodes.ts';
+import type { ServerConnection } from '../serverConnection.ts';
+import { confirmOnCluster } from './confirmOnCluster.ts';
+import { executeRun, trackChange } from './executeRun.ts';
+import { type CommonOptions, defineCommand, withYes } from './operatorCommand.ts';
+import { printResult } from './output.ts';
+import { type ChoiceOptions, readChoices } from './recoveryChoices.ts';
+import { recoveryCliMessages as messages } from './recoveryCliMessages.ts';
+import { tableLines } from './table.ts';
+
+interface Options extends ChoiceOptions {
+  readonly save?: string;
+  readonly drill?: true;
+  readonly dryRun?: true;
+  readonly confirmOff?: string;
+}
+
+/** Plans a recovery or a drill, and runs it. Repeating the command does only what is left. */
+export const recoverCommand = defineCommand<Options>(
+  messages.recover(),
+  (command) =>
+    withYes(command)
+      .argument('[VMID...]', messages.guestsArgument())
+      .option('--cluster <KEY>', messages.sourceOption())
+      .option('--node <NAME>', messages.nodeOption())
+      .option('--to <KEY>', messages.targetOption())
+      .option('--storage <NAME>', messages.storageOption())
+      .option('--bridge <OLD=NEW>', messages.bridgeOption(), collect)
+      .option('--backup-storage <NAME>', messages.backupStorageOption())
+      .option('--from-storage <NAME>', messages.fromStorageOption())
+      .option('--overcommit-memory', messages.overcommitMemoryOption())
+      .option('--overcommit-storage', messages.overcommitStorageOption())
+      .option('--file <FILE>', messages.fileOption())
+      .option('--save <FILE>', messages.saveOption())
+      .option('--drill', messages.drillOption())
+      .option('--dry-run', messages.dryRunOption())
+      .option('--confirm-off <PHRASE>', messages.confirmOption()),
+  async (server, vmids, options) => {
+    const { save, confirmOff, drill = false } = options;
+    const request = { choices: await readChoices(server, vmids, options), drill };
+    const onlyPlans = options.dryRun === true || save !== undefined;
+    const unfinished = onlyPlans ? undefined : await findUnfinished(server, request);
+    if (unfinished !== undefined) return continueRun(server, unfinished, options);
+    const plan = await server.call(routes.plan, { body: request, timeoutMs: planTimeoutMs });
+    if (save !== undefined) savePlan(save, toPlanFile(plan, request.choices));
+    const isDone = plan.guests.every(({ status }) => status === 'recovered' || status === 'skipped');
+    if (onlyPlans || isDone || plan.blockers.length > 0) {
+      printResult(options, plan, () => planLines(plan));
+      return plan.is_complete && (onlyPlans || isDone) ? exitCodes.ok : exitCodes.blocked;
+    }
+    printNotes(...planLines(plan));
+    const typed = sourceOffConfirmation(plan);
+    // `--yes` says nothing about the source.
+    if (typed !== null)
+      await confirm(typed, confirmOff === undefined ? {} : { confirm: confirmOff }, '--confirm-off');
+    await confirmOnCluster(server, plan.choices.target, runLabel(plan, drill), [], options);
+    const body = {
+      run_uuid: randomUUID(),
+      choices: plan.choices,
+      drill,
+      confirmation: plan.confirmation?.phrase,
+    };
+    return follow(server, body.run_uuid, options, () =>
+      server.call(routes.start, { body, timeoutMs: planTimeoutMs }),
+    );
+  },
+);
+
+/** Stops the originals on a cluster that has returned, and keeps them from starting again. */
+export const retireOriginalsCommand = defineCommand<{ readonly cluster: string; readonly dryRun?: true }>(
+  messages.retireOriginals(),
+  (command) =>
+    withYes(command)
+      .requiredOption('--cluster <KEY>', messages.returnedOption())
+      .option('--dry-run', messages.dryRunOption()),
+  async (server, _args, options) => {
+    const request = { params: { cluster: options.cluster }, timeoutMs: longTimeoutMs };
+    const found = await server.call(routes.originals, request);
+    const lines = [found.summary, ...originalLines(found)];
+    const vmids = vmidsToRetire(found);
+    if (options.dryRun === true || vmids.length === 0) {
+      printResult(options, found, () => lines);
+      return vmids.length === 0 ? exitCodes.ok : exitCodes.changes;
+    }
+    printNotes(...lines);
+    await confirmOnCluster(server, options.cluster, recoveryViewMessages.retire(), [], options);
+    return executeRun(server, options, (runUuid) =>
+      server.call(routes.retire, { ...request, body: { run_uuid: runUuid, vmids } }),
+    );
+  },
+);
+
+function savePlan(file: string, text: string): void {
+  try {
+    writeFileSync(file, text, { flag: 'wx' });
+  } catch (error) {
+    throw new CommandError(messages.notSaved({ file, code: codeOf(error) }));
+  }
+  printNotes(recoveryViewMessages.saved({ file }));
+}
+
+async function findUnfinished(
+  { call }: ServerConnection,
+  { choices, drill }: RecoveryPlanRequest,
+): Promise<RecoveryProgress | undefined> {
+  const { recoveries } = await call(routes.list, { query: { source: choices.source } });
+  return recoveries.find(
+    (run) =>
+      run.ended_at === null &&
+      run.drill === drill &&
+      run.target === choices.target &&
+      run.source_node === (choices.source_node ?? null),
+  );
+}
+
+async function continueRun(
+  server: ServerConnection,
+  run: RecoveryProgress,
+  options: CommonOptions,
+): Promise<number> {
+  const uuid = run.run_uuid;
+  printNotes(messages.unfinished({ uuid, time: formatDayAndTime(run.created_at * 1000) }));
+  if (run.state === 'paused') {
+    await confirmOnCluster(server, run.target, messages.resume(), [run.summary], options);
+    await server.resumeRun(uuid);
+  }
+  return follow(server, uuid, options);
+}
+
+async function follow(
+  server: ServerConnection,
+  uuid: string,
+  options: CommonOptions,
+  start?: () => Promise<RecoveryProgress>,
+): Promise<number> {
+  const read = () => server.call(routes.progress, { params: { run_uuid: uuid } });
+  const run = await trackChange(server, {
+    subject: `run ${uuid}`,
+    start: start ?? read,
+    read,
+    progress: progressText,
+  });
+  printResult(options, run, () => resultLines(run));
+  if (run.state === 'unknown') return exitCodes.unknown;
+  return run.state === 'succeeded' ? exitCodes.ok : exitCodes.incomplete;
+}
+
+function progressText({ state, progress, guests }: RecoveryProgress): string | null {
+  if (state !== 'running') return null;
+  const working = guests.filter(({ status }) => status === 'working');
+  return [
+    formatPercent(progress),
+    ...working.map(
+      (guest) => `${guest.name ?? guest.vmid}: ${guest.status_text} ${formatPercent(guest.progress)}`,
+    ),
+  ].join(', ');
+}
+
+function planLines(plan: RecoveryPlan): string[] {
+  const read = findingsOf(plan);
+  const findings = plan.guests.flatMap((guest) => read(guest).map((message) => ({ guest, message })));
+  return [
+    ...tableLines(
+      messages.planColumns(),
+      plan.guests.map((guest) => [
+        formatGuestLabel(guest),
+        guest.status_text,
+        takenText(guest),
+        placeText(guest),
+        guest.storage,
+        guest.settings.join(', ') || null,
+      ]),
+    ),
+    ...[...groupBy(findings, ({ message }) => message)].map(([message, rows]) => {
+      const labels = rows.map(({ guest }) => formatGuestLabel(guest));
+      return `${formatNameList(labels, 20)}: ${message}`;
+    }),
+    ...roomFacts(plan).map((fact) => fact.join(': ')),
+    ...plan.attach.flatMap(({ text, commands }) => [text, ...commands.map((command) => `  ${command}`)]),
+    ...plan.warnings,
+    plan.summary,
+    ...obstaclesOf(plan).map(({ message }) => message),
+  ];
+}
+
+function resultLines({ guests, summary, state, drill, deletion_request_id: id }: RecoveryProgress): string[] {
+  return [
+    ...tableLines(
+      messages.resultColumns(),
+      guests.map((guest) => [
+        formatGuestLabel(guest),
+        placeText(guest),
+        guest.status_text,
+        guest.up_after_seconds === null ? null : formatDuration(guest.up_after_seconds * 1000),
+        guest.messages.join(' ') || null,
+      ]),
+    ),
+    summary,
+    ...(state === 'succeeded' || drill ? [] : [messages.repeat()]),
+    ...(id === null ? [] : [messages.deleteCopies({ id })]),
+  ];
+}

@@ -1,0 +1,85 @@
+import { type RecoveryChoices, recoveryChoicesSchema } from '../../contract/operate/recovery.ts';
+import { schemaProblems } from '../../ui/documents/schemaProblems.ts';
+import { parseSource, type SourceError, type SourceTree } from '../../ui/documents/sourceTree.ts';
+import { CommandError, printNotes, UsageError } from '../commandLine.ts';
+import type { ServerConnection } from '../serverConnection.ts';
+import { parseId } from './operatorCommand.ts';
+import { formatDiagnostic } from './planReport.ts';
+import { readDocument } from './readDocument.ts';
+import { recoveryCliMessages as messages } from './recoveryCliMessages.ts';
+import { clusterOfNodes } from './targets.ts';
+
+/** The flags of `proxbox recover` that are choices of its plan. */
+export interface ChoiceOptions {
+  readonly cluster?: string;
+  readonly node?: string;
+  readonly to?: string;
+  readonly storage?: string;
+  readonly bridge?: readonly string[];
+  readonly backupStorage?: string;
+  readonly fromStorage?: string;
+  readonly overcommitMemory?: true;
+  readonly overcommitStorage?: true;
+  readonly file?: string;
+}
+
+/** Reads the choices from a plan file and from the flags, which replace its top-level values. */
+export async function readChoices(
+  server: ServerConnection,
+  vmids: readonly string[],
+  options: ChoiceOptions,
+): Promise<RecoveryChoices> {
+  const { file, node, bridge } = options;
+  const saved = file === undefined ? undefined : parsePlanFile(file, readDocument(file));
+  const source =
+    options.cluster ?? saved?.source ?? (node && (await clusterOfNodes(server, [node], undefined)));
+  if (source === undefined) throw new UsageError(messages.sourceRequired());
+  const pairs = bridge?.map((pair) => pair.split('='));
+  if (pairs?.some((pair) => pair.length !== 2)) throw new UsageError(messages.invalidBridge());
+  const given = Object.entries({
+    source,
+    source_node: node,
+    target: options.to ?? saved?.target ?? source,
+    only: vmids.length === 0 ? undefined : vmids.map(parseId),
+    storage: options.storage,
+    bridges: pairs && Object.fromEntries(pairs),
+    backup_storage: options.backupStorage,
+    from_storage: options.fromStorage,
+    overcommit_memory: options.overcommitMemory,
+    overcommit_storage: options.overcommitStorage,
+  }).filter(([, value]) => value !== undefined);
+  const { data, error } = recoveryChoicesSchema.safeParse({ ...saved, ...Object.fromEntries(given) });
+  if (error === undefined) return data;
+  const [issue] = error.issues;
+  throw new UsageError(
+    messages.invalidOption({ field: String(issue?.path[0]), reason: issue?.message ?? '' }),
+  );
+}
+
+/** Prints each error with its line. @throws CommandError */
+function parsePlanFile(file: string, text: string): RecoveryChoices {
+  const source = parseSource(text, /\.json$/i.test(file) ? 'json' : 'yaml');
+  const { data, error } = recoveryChoicesSchema.safeParse(source.value);
+  const invalid =
+    error === undefined
+      ? findDuplicates(data, source)
+      : schemaProblems(error, source.value).map(({ message, path, at }) => ({
+          message,
+          range: at === 'key' ? source.keyRange(path) : source.valueRange(path),
+        }));
+  const errors = source.errors.length > 0 ? source.errors : invalid;
+  if (data !== undefined && errors.length === 0) return data;
+  printNotes(
+    ...errors.slice(0, 50).map((found) => formatDiagnostic(file, text, { ...found, severity: 'error' })),
+  );
+  throw new CommandError(messages.invalidFile({ file }));
+}
+
+function findDuplicates({ guests = [] }: RecoveryChoices, source: SourceTree): SourceError[] {
+  const lastIndex = new Map(guests.map(({ vmid }, index) => [vmid, index]));
+  return guests.flatMap(({ vmid }, index) =>
+    lastIndex.get(vmid) === index
+      ? []
+      : { message: messages.duplicateGuest({ vmid }), range: source.valueRange(['guests', index, 'vmid']) },
+  );
+}

@@ -1,0 +1,128 @@
+import { formatDayAndTime } from '../../../base/formatTime.ts';
+import type { RecoveryPlan, RecoveryProgress } from '../../../contract/operate/recovery.ts';
+import {
+  type RecoveryPlanRequest,
+  recoveryRoutes as routes,
+} from '../../../contract/operate/recoveryRoutes.ts';
+import type { Banner } from '../../../contract/pageElements.ts';
+import { clusterDisplayName } from '../../../domain/fleet/clusterNames.ts';
+import { toFleetId } from '../../../domain/model/fleetIds.ts';
+import { isWritesDisabledCode } from '../../changes/intentErrors.ts';
+import { summaryFacts } from '../../drafts/planSummary.ts';
+import type { Form, FormPlanView, PlanNotice } from '../../forms/form.ts';
+import { text, verdictBanner } from '../../pages/blocks.ts';
+import { recoveryFields } from '../../recovery/recoveryFields.ts';
+import { recoveryStates } from '../../recovery/recoveryPage.ts';
+import { attachBlocks, plannedGuestsBlock } from '../../recovery/recoveryPlanBlocks.ts';
+import {
+  obstaclesOf,
+  planTimeoutMs,
+  roomFacts,
+  runLabel,
+  sourceOffConfirmation,
+  toPlanFile,
+} from '../../recovery/recoveryText.ts';
+import { recoveryViewMessages as messages } from '../../recovery/recoveryViewMessages.ts';
+import { fetchFrom } from '../drafts/prompts.ts';
+import type { FlowContext } from '../flowContext.ts';
+import { checkClusterAccess, confirmIfProtected, readAccessTo } from '../operations/clusterAccess.ts';
+import { recoveryPageKey } from '../recovery/openRecovery.ts';
+import type { FormLoader } from './formTarget.ts';
+import { findingNotice } from './intentPlan.ts';
+
+/** Loads the form of Recover Guests. Its subject is the lost cluster, which may never have responded. */
+export const loadRecoveryForm: FormLoader = async (context, clusterId) => {
+  const { model, host } = context;
+  const source = model.clusterEntry(clusterId);
+  if (source === undefined) return null;
+  const access = readAccessTo(context, source);
+  const { recoveries } = await fetchFrom(access, ({ call }, key) =>
+    call(routes.list, { query: { source: key } }),
+  );
+  const banners = recoveries.slice(0, 1).map((recovery) => lastRunBanner(clusterId, recovery));
+  let lastPlan: RecoveryPlan | null = null;
+  const prepare = async (body: RecoveryPlanRequest): Promise<RecoveryPlan> => {
+    lastPlan = await fetchFrom(access, ({ call }) => call(routes.plan, { body, timeoutMs: planTimeoutMs }));
+    return lastPlan;
+  };
+  return {
+    subtitle: clusterDisplayName(model, source),
+    submitLabel: messages.title(),
+    read: (fields) => recoveryFields(fields, model, source, lastPlan),
+    prepare,
+    async plan(request) {
+      const plan = await prepare(request);
+      const isDrill = request.drill === true;
+      const view = { ...planView(plan, isDrill), banners };
+      return {
+        view: () => view,
+        async submit(didStart) {
+          const runUuid = await start(context, source.connection.id, plan, isDrill);
+          if (runUuid !== null) didStart(recoveryPageKey(source.connection.id, runUuid));
+        },
+        async save() {
+          const file = await host.saveFile({
+            title: messages.title(),
+            fileName: `recover-${source.record.key}.yaml`,
+            formats: ['yaml'],
+            read: async () => toPlanFile(plan, request.choices),
+          });
+          if (file !== undefined) void host.notify('info', messages.saved({ file: file.name }));
+        },
+      };
+    },
+  } satisfies Form<RecoveryPlanRequest>;
+};
+
+function lastRunBanner(id: string, recovery: RecoveryProgress): Banner {
+  const time = formatDayAndTime(recovery.created_at * 1000);
+  const title = (recovery.drill ? messages.lastDrill : messages.lastRecovery)({ time });
+  return {
+    ...verdictBanner('recovery/last', recoveryStates[recovery.state], title, recovery.summary),
+    buttons: [{ label: messages.open(), action: { kind: 'recovery', id, runUuid: recovery.run_uuid } }],
+  };
+}
+
+function planView(plan: RecoveryPlan, isDrill: boolean): FormPlanView {
+  const warning = (message: string): PlanNotice => ({ tone: 'warn', text: message });
+  const hasWork = plan.guests.some(({ status }) => status === 'ready');
+  return {
+    blocks: [...(plan.is_complete ? [text(plan.summary)] : []), summaryFacts(roomFacts(plan))],
+    notices: [
+      ...(plan.is_complete ? [] : [warning(plan.summary)]),
+      // Submitting offers to turn on write access.
+      ...obstaclesOf(plan).map((blocker) =>
+        isWritesDisabledCode(blocker.code)
+          ? warning(blocker.message)
+          : findingNotice(blocker, blocker.field ?? undefined),
+      ),
+      ...plan.warnings.map(warning),
+    ],
+    hasNoChanges: !hasWork,
+    idleLabel: messages.nothingLost(),
+    details: attachBlocks(plan),
+    picture: plannedGuestsBlock(plan),
+    submitLabel: hasWork ? runLabel(plan, isDrill) : undefined,
+  };
+}
+
+/** Resolves to the run's UUID, or to `null` if the user cancels. */
+async function start(
+  context: FlowContext,
+  connectionId: string,
+  plan: RecoveryPlan,
+  drill: boolean,
+): Promise<string | null> {
+  const { choices } = plan;
+  const title = runLabel(plan, drill);
+  const targetId = toFleetId(connectionId, `cluster:${choices.target}`);
+  const access = await checkClusterAccess(context, targetId, title, 'operate_guests');
+  if (access === null) return null;
+  const typed = sourceOffConfirmation(plan);
+  if (typed !== null && !(await context.host.confirm(typed))) return null;
+  if (!(await confirmIfProtected(context, targetId, title))) return null;
+  const body = { run_uuid: context.newUuid(), choices, drill, confirmation: plan.confirmation?.phrase };
+  await fetchFrom(access, ({ call }) => call(routes.start, { body, timeoutMs: planTimeoutMs }));
+  void context.poller.refresh();
+  return body.run_uuid;
+}

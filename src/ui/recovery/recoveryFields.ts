@@ -1,0 +1,182 @@
+import type { FormOption } from '../../contract/form.ts';
+import type { GuestChoices, PlannedGuest, RecoveryPlan } from '../../contract/operate/recovery.ts';
+import type { RecoveryPlanRequest } from '../../contract/operate/recoveryRoutes.ts';
+import { clusterDisplayName } from '../../domain/fleet/clusterNames.ts';
+import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
+import { formatGuestLabel } from '../changes/planText.ts';
+import { optional, parseVmid } from '../drafts/settingInputs.ts';
+import { nameOptions } from '../drafts/sourceOptions.ts';
+import type { FormFields } from '../forms/formFields.ts';
+import { restoreViewMessages } from '../restore/restoreViewMessages.ts';
+import { takenText } from './recoveryText.ts';
+import { recoveryViewMessages as messages } from './recoveryViewMessages.ts';
+
+/** The fields of Recover Guests. An empty value leaves the choice to the server. */
+
+/** The field that selects a guest whose own fields are shown. */
+export const guestField = 'guest';
+/** No storage can have this name. */
+const noJob = '-';
+
+/**
+ * Declares the fields, and returns the request that they describe.
+ *
+ * @param plan the last plan, which lists the alternatives.
+ */
+export function recoveryFields(
+  fields: FormFields,
+  model: FleetModel,
+  source: ClusterEntry,
+  plan: RecoveryPlan | null,
+): RecoveryPlanRequest {
+  const { lostNode, target } = placeFields(fields, model, source);
+  const drill = fields.checkbox('drill', {
+    label: messages.drill(),
+    hint: messages.drillHint(),
+    width: 'full',
+  });
+  const guests = plan?.guests ?? [];
+  const backupStorages = [...model.index(target.id).ids.storage]
+    .flatMap((id) => model.storage(id) ?? [])
+    .flatMap(({ name, content }) => (content.includes('backup') ? name : []));
+  fields.section(messages.allGuests());
+  const storage = choose(
+    fields,
+    'storage',
+    messages.storage(),
+    unique(plan?.storages.map(({ name }) => name)),
+  );
+  const bridges = bridgeFields(fields, '', guests, plan);
+  const jobStorage = drill
+    ? undefined
+    : choose(fields, 'backup_storage', messages.backupStorage(), [
+        ...unique(plan?.backup_storages),
+        { value: noJob, label: messages.noJob() },
+      ]);
+  const choices = {
+    source: source.record.key,
+    source_node: lostNode,
+    target: target.record.key,
+    storage,
+    bridges,
+    backup_storage: jobStorage === noJob ? null : jobStorage,
+    from_storage: choose(
+      fields,
+      'from_storage',
+      messages.fromStorage(),
+      unique(backupStorages),
+      messages.none(),
+    ),
+  };
+  const guestOptions = guests.map((guest) => ({ value: String(guest.vmid), label: formatGuestLabel(guest) }));
+  const selected = choose(fields, guestField, messages.changeGuest(), guestOptions, messages.none());
+  const limits = {
+    overcommit_memory: flag(fields, 'overcommit_memory', messages.overcommitMemory()),
+    overcommit_storage: flag(fields, 'overcommit_storage', messages.overcommitStorage()),
+  };
+  const shown = new Set([selected, ...fields.editedNames.map((name) => name.split('.')[0])]);
+  const changed = guests.flatMap((guest) =>
+    shown.has(String(guest.vmid)) ? guestFields(fields, guest, plan) : [],
+  );
+  return { drill, choices: { ...choices, ...limits, guests: changed } };
+}
+
+function placeFields(fields: FormFields, model: FleetModel, source: ClusterEntry) {
+  const cluster = clusterDisplayName(model, source);
+  const nodes = [...model.index(source.id).ids.node].flatMap((id) => model.node(id)?.name ?? []);
+  const lostNode =
+    nodes.length > 1
+      ? choose(fields, 'lost', messages.lost(), unique(nodes), messages.everything({ cluster }))
+      : undefined;
+  const others = model
+    .clusters()
+    .filter(({ id, connection }) => connection.id === source.connection.id && id !== source.id);
+  const reachable = others.find(({ id }) => model.staleReason(id) === null);
+  const isReinstalled = model.staleReason(source.id) === null && model.index(source.id).ids.guest.size === 0;
+  const key = fields.select('target', {
+    label: messages.target(),
+    options: [
+      {
+        value: source.record.key,
+        label: (lostNode === undefined ? messages.reinstalled : messages.otherNodes)({ cluster }),
+      },
+      ...others.map((entry) => ({ value: entry.record.key, label: clusterDisplayName(model, entry) })),
+    ],
+    initial: lostNode === undefined && !isReinstalled ? reachable?.record.key : undefined,
+  });
+  return { lostNode, target: others.find(({ record }) => record.key === key) ?? source };
+}
+
+function guestFields(fields: FormFields, guest: PlannedGuest, plan: RecoveryPlan | null): GuestChoices {
+  const { vmid, kind, findings } = guest;
+  const prefix = `${vmid}.`;
+  /** Whether a rare choice would resolve a finding, or has been made. */
+  const isRelevant = (name: string): boolean =>
+    fields.chosen(prefix + name) !== undefined || findings.some(({ field }) => field === name);
+  const yesOrNo = (name: string, label: string): boolean | undefined => {
+    const value = choose(fields, prefix + name, label, [
+      { value: 'true', label: messages.yes() },
+      { value: 'false', label: messages.no() },
+    ]);
+    return value === undefined ? undefined : value === 'true';
+  };
+  fields.section(formatGuestLabel(guest));
+  if (fields.checkbox(`${prefix}skip`, { label: messages.skip(), width: 'full' }))
+    return { vmid, skip: true };
+  const backups = guest.backups.map(({ volume, ...backup }) => ({
+    value: volume,
+    label: `${takenText(backup) ?? restoreViewMessages.unknownTime()}, ${volume.split(':')[0]}`,
+  }));
+  const storages = plan?.storages.flatMap(({ name, kinds }) => (kinds.includes(kind) ? name : []));
+  return {
+    vmid,
+    backup: choose(fields, `${prefix}backup`, messages.backup(), backups, messages.newest()),
+    new_vmid: fields.text(`${prefix}new_vmid`, {
+      label: messages.vmid(),
+      placeholder: guest.new_vmid?.toString(),
+      parse: optional(parseVmid),
+    }),
+    node: choose(fields, `${prefix}node`, messages.node(), unique(plan?.nodes.map(({ name }) => name))),
+    storage: choose(fields, `${prefix}storage`, messages.storage(), unique(storages)),
+    bridges: bridgeFields(fields, prefix, [guest], plan),
+    start: yesOrNo('start', messages.start()),
+    use_existing: isRelevant('use_existing') ? yesOrNo('use_existing', messages.useExisting()) : undefined,
+    skip_bind_mounts: isRelevant('skip_bind_mounts')
+      ? flag(fields, `${prefix}skip_bind_mounts`, restoreViewMessages.skipBindMounts())
+      : undefined,
+  };
+}
+
+function bridgeFields(
+  fields: FormFields,
+  prefix: string,
+  guests: readonly PlannedGuest[],
+  plan: RecoveryPlan | null,
+): Record<string, string> | undefined {
+  const options = unique(plan?.nodes.flatMap(({ bridges }) => bridges));
+  const pairs = [...new Set(guests.flatMap(({ bridges }) => Object.keys(bridges)))]
+    .sort()
+    .flatMap((bridge) => {
+      const value = choose(fields, `${prefix}bridge.${bridge}`, messages.bridge({ bridge }), options);
+      return value === undefined ? [] : [[bridge, value] as const];
+    });
+  return pairs.length === 0 ? undefined : Object.fromEntries(pairs);
+}
+
+function choose(
+  fields: FormFields,
+  name: string,
+  label: string,
+  options: readonly FormOption[],
+  emptyLabel = messages.proposed(),
+): string | undefined {
+  return fields.select(name, { label, options: [{ value: '', label: emptyLabel }, ...options] }) || undefined;
+}
+
+function flag(fields: FormFields, name: string, label: string): true | undefined {
+  return fields.checkbox(name, { label }) || undefined;
+}
+
+function unique(names: readonly string[] = []): FormOption[] {
+  return nameOptions([...new Set(names)]);
+}

@@ -1,0 +1,115 @@
+import { Document } from 'yaml';
+import { formatBytes } from '../../base/format.ts';
+import { formatDayAndTime } from '../../base/formatTime.ts';
+import type {
+  Originals,
+  PlannedGuest,
+  RecoveryChoices,
+  RecoveryPlan,
+} from '../../contract/operate/recovery.ts';
+import type { Confirmation } from '../changes/applyConfirmation.ts';
+import { formatGuestLabel } from '../changes/planText.ts';
+import { restoreViewMessages } from '../restore/restoreViewMessages.ts';
+import { recoveryViewMessages as messages } from './recoveryViewMessages.ts';
+
+/** The texts of a recovery that the pages and the command line share. */
+
+/** A plan reads the configuration of every backup from the target. */
+export const planTimeoutMs = 10 * 60_000;
+
+/** Names what a run of a plan would do, such as "Recover 10 Guests". */
+export function runLabel({ guests }: RecoveryPlan, isDrill: boolean): string {
+  const count = guests.filter(({ status }) => status === 'ready').length;
+  return (isDrill ? messages.drillButton : messages.recoverButton)({ count });
+}
+
+/** Returns what prevents a run. It is no obstacle that all guests are still running or already back. */
+export function obstaclesOf({ blockers, is_complete: isComplete }: RecoveryPlan): RecoveryPlan['blockers'] {
+  return blockers.filter(({ code }) => !isComplete || code !== 'nothing_to_recover');
+}
+
+/** Returns the reader of a guest's findings. If no guest is ready, only the summary says that the originals are active. */
+export function findingsOf({ guests }: RecoveryPlan): (guest: PlannedGuest) => string[] {
+  const isRehearsal = guests.every(({ status }) => status !== 'ready');
+  return ({ findings }) =>
+    findings.flatMap(({ code, message }) => (isRehearsal && code === 'original_active' ? [] : message));
+}
+
+/** Returns the typed confirmation that the originals are off; `null` if the server has checked them. */
+export function sourceOffConfirmation({ confirmation }: RecoveryPlan): Confirmation | null {
+  return (
+    confirmation && {
+      kind: 'typed',
+      title: messages.title(),
+      prompt: messages.typePhrase(confirmation),
+      expected: confirmation.phrase,
+      mismatchMessage: messages.phraseMismatch(),
+    }
+  );
+}
+
+/** Formats a guest's VMID and node on the target; `null` if it has no place. */
+export function placeText({ new_vmid: vmid, node }: Pick<PlannedGuest, 'new_vmid' | 'node'>): string | null {
+  return vmid === null || node === null ? null : messages.placeText({ vmid, node });
+}
+
+/** Formats the time of a backup. */
+export function takenText({ taken_at: seconds }: Pick<PlannedGuest, 'taken_at'>): string | null {
+  return seconds === null ? null : formatDayAndTime(seconds * 1000);
+}
+
+/** Lists what a plan adds to each node and storage that it uses. */
+export function roomFacts({ nodes, storages }: RecoveryPlan): [label: string, value: string][] {
+  return [
+    ...nodes.map((room) => ({ ...room, label: messages.memoryOf({ node: room.name }) })),
+    ...storages.map(({ node, ...room }) => ({
+      ...room,
+      label: node === null ? room.name : restoreViewMessages.storageOnNode({ storage: room.name, node }),
+    })),
+  ]
+    .filter(({ planned_bytes: bytes }) => bytes > 0)
+    .map(({ label, planned_bytes: bytes, free_bytes: free }) => {
+      const planned = formatBytes(bytes);
+      return [
+        label,
+        free === null
+          ? messages.roomUnknown({ planned })
+          : messages.room({ planned, free: formatBytes(free) }),
+      ];
+    });
+}
+
+/** Returns a line for each original, with what turning it off will change. */
+export function originalLines({ originals }: Originals): string[] {
+  return originals.map(({ text, actions, ...original }) => {
+    const guest = formatGuestLabel(original);
+    return actions.length === 0
+      ? messages.original({ guest, text })
+      : messages.originalWithActions({ guest, text, actions: actions.join('; ') });
+  });
+}
+
+/** Returns the VMIDs of the originals that are not turned off yet. */
+export function vmidsToRetire({ originals }: Originals): number[] {
+  return originals.flatMap(({ vmid, actions }) => (actions.length > 0 ? vmid : []));
+}
+
+/**
+ * Formats a plan as YAML. The file may be used months later, so it keeps the proposed places, but only the user's own
+ * choice of guests, backups and starts.
+ */
+export function toPlanFile(plan: RecoveryPlan, own: RecoveryChoices): string {
+  const chosen = new Map(own.guests?.map((guest) => [guest.vmid, guest]));
+  const proposed = new Map(plan.choices.guests?.map((guest) => [guest.vmid, guest]));
+  const document = new Document(own);
+  const guests = plan.guests.map((guest) => {
+    const { vmid } = guest;
+    const { node, storage, bridges } = proposed.get(vmid) ?? {};
+    const entry = document.createNode({ vmid, node, storage, bridges, ...chosen.get(vmid) });
+    entry.commentBefore = ` ${formatGuestLabel(guest)}`;
+    return entry;
+  });
+  document.set('guests', document.createNode(guests));
+  document.commentBefore = messages.fileComment();
+  return document.toString();
+}

@@ -1,0 +1,147 @@
+import assert from 'node:assert/strict';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
+import { exitCodes } from '../../src/cli/exitCodes.ts';
+import { runOperatorCommandLine } from '../../src/cli/operator/operatorCommands.ts';
+import { backupServer, nfs } from '../../src/simulator/world/defaultWorld/commonSpecs.ts';
+import { generateClusterSpecs } from '../../src/simulator/world/generatedClusters.ts';
+import { runPageAction } from '../../src/ui/flows/pageAction.ts';
+import { type FlowHarness, openFlows } from '../support/flows/flowHarness.ts';
+import { putBackup } from '../support/putGuest.ts';
+import { runCommand } from '../support/runCommand.ts';
+import { eventually } from './harness.ts';
+import { enableWrites, type IntentService, people, startIntentService } from './intentHarness.ts';
+
+const host = (name: string, guests: number) =>
+  generateClusterSpecs({ clusterNames: [name], nodes: 1, guests, ha: 0, releases: ['9.2'] }).map((spec) => ({
+    ...spec,
+    hasCleanBackups: true,
+    storages: [nfs, backupServer],
+    guests: spec.guests.map((guest) => ({ ...guest, storage: nfs.storage })),
+  }));
+const toSpare = 'recover --cluster lab --to spare';
+
+describe('the clients of a recovery', () => {
+  const { isTTY } = process.stdin;
+  let service: IntentService;
+  let flows: FlowHarness;
+  let file: string;
+  const world = (name: string) => service.simulator.world.cluster(name).world;
+  const running = (name: string) =>
+    [...world(name).guests.values()]
+      .flatMap(({ vmid, startedAtMs }) => (startedAtMs === null ? [] : vmid))
+      .sort();
+
+  async function cli(expected: number, line: string, ...words: string[]) {
+    const environment = { PROXBOX_URL: service.urls[0] ?? '', PROXBOX_API_KEY: people.mira };
+    const result = await runCommand([...line.split(' '), ...words], environment, runOperatorCommandLine);
+    assert.equal(result.code, expected, `${result.stdout}${result.stderr}`);
+    return result;
+  }
+  async function setPower(isOn: boolean): Promise<void> {
+    await service.admin('/nodes/lab-n01/power', { on: isOn });
+    await flows.until(() => (flows.context.model.staleReason('cluster:main.lab') === null) === isOn);
+  }
+  async function selectInAlarm(kind: 'recoverGuests' | 'retireOriginals'): Promise<void> {
+    const find = () =>
+      flows.context.model.alarms
+        .all()
+        .flatMap(({ actions }) => actions)
+        .find(({ action }) => action.kind === kind)?.action;
+    await flows.until(() => find() !== undefined);
+    const action = find();
+    assert.ok(action?.kind === kind);
+    await runPageAction(flows.context, action);
+  }
+
+  beforeEach(async () => {
+    process.stdin.isTTY = false;
+    file = path.join(mkdtempSync(path.join(tmpdir(), 'proxbox-recover-')), 'plan.yaml');
+    service = await startIntentService({
+      specs: [...host('lab', 3), ...host('spare', 0)],
+      pollIntervalMs: 500,
+      callDeadlineMs: 2_000,
+    });
+    for (const vmid of world('lab').guests.keys()) putBackup(world('lab'), vmid, { storage: 'pbs' });
+    await service.admin('/attach-backups', { from: 'lab', storage: 'pbs' }, 'spare');
+    await enableWrites(service, ['lab', 'spare']);
+    flows = await openFlows(service, 'aggregator');
+    await service.request('mira', 'GET', '/fleet/backups');
+  });
+  afterEach(async () => {
+    process.stdin.isTTY = isTTY;
+    flows.dispose();
+    await service.stop();
+    rmSync(path.dirname(file), { recursive: true });
+  });
+
+  it('run an edited plan that was saved before the loss, but not on --yes alone', async () => {
+    await cli(exitCodes.ok, `${toSpare} --save ${file}`);
+    await cli(exitCodes.failed, `${toSpare} --save ${file}`);
+    await cli(exitCodes.blocked, `${toSpare} --yes`);
+    const saved = readFileSync(file, 'utf8');
+    assert.doesNotMatch(saved, /backup:|start:/);
+    writeFileSync(
+      file,
+      saved.replace('vmid: 101', 'vmid: 101\n    new_vmid: 501').replaceAll('\n', '\r\n'),
+      'utf16le',
+    );
+    await setPower(false);
+    await cli(exitCodes.failed, `recover --file ${file} --yes`);
+    await cli(exitCodes.failed, `recover --file ${file} --yes --confirm-off yes`);
+    assert.equal(world('spare').guests.size, 0);
+    for (const _attempt of ['first', 'repeated']) {
+      await cli(exitCodes.ok, `recover --file ${file} --yes --confirm-off`, 'lab is off');
+      assert.deepEqual(running('spare'), [100, 102, 501]);
+    }
+    await setPower(true);
+    await flows.until(() => running('lab').length === 3);
+    await cli(exitCodes.changes, 'retire-originals --cluster lab --dry-run');
+    await cli(exitCodes.ok, 'retire-originals --cluster lab --yes');
+    assert.deepEqual(running('lab'), []);
+  });
+
+  it('name the line of each mistake in a plan', async () => {
+    for (const rest of [
+      '    nod: pve1',
+      '    new_vmid: many',
+      '\tskip: true',
+      '  - vmid: 101\n  - vmid: 101',
+    ]) {
+      writeFileSync(file, `source: lab\ntarget: spare\nguests:\n  - vmid: 100\n${rest}\n`);
+      assert.match((await cli(exitCodes.failed, `recover --file ${file}`)).stderr, /plan\.yaml:5:/);
+    }
+  });
+
+  it('restore one guest beside its original', async () => {
+    await cli(exitCodes.blocked, 'restore 100 --cluster lab --vmid 101 --yes');
+    const { vmid } = JSON.parse((await cli(exitCodes.ok, 'restore 100 --dry-run --json')).stdout);
+    assert.equal(world('lab').guests.size, 3);
+    await cli(exitCodes.ok, 'restore 100 --disconnect-network --start --yes');
+    assert.ok(running('lab').includes(vmid));
+    assert.match(world('lab').guests.get(vmid)?.config.get('net0') ?? '', /link_down=1/);
+  });
+
+  it("lead from the outage to a form that changes single guests, and from the source's return to its retirement", async () => {
+    await setPower(false);
+    await selectInAlarm('recoverGuests');
+    const form = await flows.form().fill({ guest: '100', '100.new_vmid': '500' });
+    await form.fill({ guest: '101', '101.skip': 'true' });
+    flows.answers.push(null, 'lab is off');
+    await form.submit();
+    assert.equal(world('spare').guests.size, 0);
+    await form.submit();
+    await eventually(
+      async () => (await service.request('mira', 'GET', '/operate/recoveries')).text,
+      (text) => text.includes('"state":"succeeded"'),
+    );
+    assert.deepEqual(running('spare'), [102, 500]);
+    await flows.until(() => form.page.pageKey.startsWith('recovery:') && form.text.includes('500'));
+    await setPower(true);
+    await flows.until(() => running('lab').length === 3);
+    flows.answers.push('retire');
+    await selectInAlarm('retireOriginals');
+    await flows.until(() => running('lab').join() === '101');
+  });
+});
