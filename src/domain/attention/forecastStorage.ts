@@ -21,6 +21,8 @@ export const fillingWarningDays = 30;
 
 export interface ForecastOptions {
   readonly reservedBytes: number;
+  /** The least free space that the storage reports now. The month's history shows a cleanup only hours later. */
+  readonly minFreeBytes?: number;
   /** Whether the storage holds backups. Their usage falls whenever they are pruned, and rises again. */
   readonly hasBackups: boolean;
   readonly nowMs: number;
@@ -47,10 +49,11 @@ export function forecastStorage(points: readonly StoragePoint[], options: Foreca
     const age = Math.max(0, Math.floor(((latest.timeSeconds - timeSeconds) * 1000) / dayMs));
     lows.set(age, Math.min(freeBytes, lows.get(age) ?? freeBytes));
   }
+  const freeNow = Math.max(latest.freeBytes, options.minFreeBytes ?? 0);
   const threshold = latest.totalBytes * stableRatio;
   const monthly = monthlyGrowth(lows, options.hasBackups);
   const regrowth = growthSinceCleanup(lows);
-  const isUrgent = regrowth > 0 && latest.freeBytes - options.reservedBytes <= regrowth * urgentDays;
+  const isUrgent = regrowth > 0 && freeNow - options.reservedBytes <= regrowth * urgentDays;
   const recent = isUrgent ? regrowth : recentGrowth(lows, options.hasBackups);
   const isFaster = recent > Math.max(latest.totalBytes * minRecentRatio, 1.25 * (monthly ?? 0));
   const rate = isFaster ? recent : monthly;
@@ -61,7 +64,7 @@ export function forecastStorage(points: readonly StoragePoint[], options: Foreca
   const weekAgo =
     samples.find(({ timeSeconds }) => (latest.timeSeconds - timeSeconds) * 1000 < 7 * dayMs) ?? latest;
   const freeAtPeak = lowestOf(lows, 0, 7) + Math.max(0, latest.totalBytes - weekAgo.totalBytes);
-  const freeBytes = options.hasBackups ? Math.min(freeAtPeak, latest.freeBytes) : latest.freeBytes;
+  const freeBytes = options.hasBackups ? Math.min(freeAtPeak, freeNow) : freeNow;
   const daysLeft = Math.max(0, (freeBytes - options.reservedBytes) / rate);
   return {
     trend: 'growing',

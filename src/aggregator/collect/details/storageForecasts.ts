@@ -125,6 +125,8 @@ async function readForecast(
   try {
     return forecastStorage(await readStorageHistory(get, node, storage.name, 'month', 'MAX'), {
       reservedBytes: storage.reservedBytes ?? 0,
+      // The ratio is rounded, so it counts only after a clear drop.
+      minFreeBytes: (storage.maxBytes ?? 0) * (1 - minCleanupRatio - (storage.usedRatio ?? 1)),
       hasBackups: storage.content.includes('backup'),
       nowMs: clock.now(),
     });

@@ -34,6 +34,12 @@ const detachLargeDisk =
       site.storage(name).totalBytes / 2;
   };
 
+/** The simulator derives the history from the current usage, whereas a real one lags by hours. */
+const freezeHistory: Step = async (site) => {
+  const frozen = await site.operatorApi.get('/nodes/sim-n01/storage/ceph-vm/rrddata?timeframe=month&cf=MAX');
+  site.responseEdits.set('storageLoad', (rows, path) => (path.includes('ceph-vm') ? frozen : rows));
+};
+
 const nodeFailure = { 'its node fails': powerOff(2) };
 const aboutDisks = { site: { storage: 'local-zfs' }, recovery: setDisks({}), removal: retireNode } as const;
 const poolName = 'A pool that holds guests cannot be renamed.';
@@ -169,7 +175,7 @@ export const storageScenarios: ScenariosOf<typeof storageKinds> & { readonly sto
     prepare: fill('ceph-vm', 0.3),
     harmless: fill('ceph-vm', 0.6),
     fault: fill('ceph-vm', 0.8),
-    remedy: { fault: [detachLargeDisk('ceph-vm'), fill('ceph-vm', 0.8)] },
+    remedy: { fault: [detachLargeDisk('ceph-vm'), fill('ceph-vm', 0.8)], before: freezeHistory },
     evidence: ['storageLoad'],
     move: reasons.storageName,
     worse: { 'it fills up': fill('ceph-vm', 1), 'it goes offline': setReachable('ceph-vm', false) },
