@@ -12,6 +12,7 @@ import { table } from './markdownTable.ts';
 interface BodySchema {
   readonly properties?: object;
   readonly required?: readonly string[];
+  readonly oneOf?: readonly BodySchema[];
 }
 
 interface Operation {
@@ -67,14 +68,18 @@ export async function httpApiPage(): Promise<string[]> {
 function describeInputs({ parameters, requestBody }: Operation): string {
   const field = (name: string, isRequired: boolean): string =>
     isRequired ? `**\`${name}\`**` : `\`${name}\``;
-  const { properties = {}, required = [] } = requestBody?.content['application/json'].schema ?? {};
+  const schema = requestBody?.content['application/json'].schema ?? {};
   const query = parameters
     .filter((item) => item.in === 'query')
     .map((item) => field(item.name, item.required));
-  const body = Object.keys(properties).map((name) => field(name, required.includes(name)));
+  const body = (schema.oneOf ?? [schema]).map(({ properties = {}, required = [] }) =>
+    Object.keys(properties)
+      .map((name) => field(name, required.includes(name)))
+      .join(', '),
+  );
   return [
     ...(query.length === 0 ? [] : [`Query: ${query.join(', ')}.`]),
-    ...(requestBody === undefined ? [] : [`Body: ${body.join(', ') || 'JSON'}.`]),
+    ...(requestBody === undefined ? [] : [`Body: ${body.join('; or ') || 'JSON'}.`]),
   ].join(' ');
 }
 

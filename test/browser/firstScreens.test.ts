@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import type { Browser, Page } from 'playwright-core';
 import { launchBrowser } from '../../scripts/lib/browser.ts';
 import { attentionRemedyMessages } from '../../src/domain/attention/attentionMessages.ts';
+import { operationLabelMessages } from '../../src/domain/text/operationLabelMessages.ts';
 import type { ClusterSpec } from '../../src/simulator/world/clusterSpec.ts';
 import { withoutFaults } from '../../src/simulator/world/defaultWorld/withoutFaults.ts';
 import { defaultClusterSpecs } from '../../src/simulator/world/defaultWorld.ts';
@@ -65,12 +66,13 @@ describe('the first screen', () => {
 
   it('of three clusters has their maps, and leads to what fills a storage', async () => {
     const page = await open(defaultClusterSpecs(false));
-    const link = page.getByRole('link', { name: attentionRemedyMessages.showStorage() });
-    await link.waitFor();
+    const row = page.locator('#attention tr', { hasText: operationLabelMessages.freeSpace() });
+    await row.waitFor();
     assert.equal(await page.locator('#maps .map').count(), 2);
     await assertUsable(page, 'three-clusters');
     await page.setViewportSize(devices.desktop.viewport);
-    await link.click();
+    await row.locator('[aria-haspopup]').click();
+    await page.getByRole('menuitem', { name: attentionRemedyMessages.showStorage() }).click();
     await page.locator('#space tbody tr', { hasText: 'db-01' }).waitFor();
     await assertUsable(page, 'storage-usage');
   });

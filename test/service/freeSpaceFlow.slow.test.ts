@@ -63,6 +63,16 @@ describe('Free Space', () => {
     assert.ok(!exists());
   });
 
+  it('deletes an old snapshot without a request', async () => {
+    const snapshots = [{ name: 'forgotten', description: '', hoursAgo: 1_000 }];
+    const guest = putGuest(world(), { vmid: 501, node: 'pve1', storage: 'local-zfs', snapshots });
+    await flows.server.connection.refresh();
+    await flows.until(() => flows.context.model.guest('guest:main.lab/501') !== undefined);
+    flows.answers.push('forgotten', 'yes');
+    await runPageAction(flows.context, { kind: 'freeSpace', id });
+    assert.equal(guest.snapshots.size, 0);
+  });
+
   it('shows the command for root if the token lacks the privilege', async () => {
     await service.admin('/tokens', {
       action: 'set',

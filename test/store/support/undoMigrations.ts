@@ -41,6 +41,7 @@ export async function undoMigrations({ db }: Store, from: '004' | '006'): Promis
     await db.schema.dropTable(table).execute();
   await db.schema.dropIndex('intent_run_items_by_upid').execute();
   await db.schema.dropIndex('intent_run_items_by_vmid').execute();
+  await db.schema.dropIndex('deletion_requests_one_per_storage').execute();
   const later = {
     keys: ['earlier_rotations_json', 'clusters_json'],
     intent_runs: ['is_paused', ...Object.keys(emptyResumeColumns)],
@@ -53,6 +54,7 @@ export async function undoMigrations({ db }: Store, from: '004' | '006'): Promis
       'was_running',
       'key_issuers_json',
       'is_test_copy',
+      'volumes_json',
     ],
   };
   for (const [table, columns] of Object.entries(later))

@@ -4,6 +4,7 @@ import { capacityAlarmMessages } from '../../../../src/domain/alarms/rules/capac
 import { guestAlarmMessages } from '../../../../src/domain/alarms/rules/guestAlarmMessages.ts';
 import { storageStateMessages } from '../../../../src/domain/states/storageStateMessages.ts';
 import { labelMessages } from '../../../../src/domain/text/labelMessages.ts';
+import { operationLabelMessages } from '../../../../src/domain/text/operationLabelMessages.ts';
 import { inOrder } from '../../../support/expectedTexts.ts';
 import { buildGuest, buildLocalResources, buildNode, buildStorage } from '../../../support/fleetBuilders.ts';
 import { messagePattern } from '../../../support/messagePattern.ts';
@@ -41,7 +42,10 @@ describe('capacity alarms', () => {
     );
     assert.deepEqual(
       fixture.alarms().map(({ actions }) => actions.map(({ label }) => label)),
-      [[alarmMessages.moveDisk(), alarmMessages.openStorage()], [alarmMessages.openStorage()]],
+      [
+        [operationLabelMessages.freeSpace(), alarmMessages.moveDisk(), alarmMessages.openStorage()],
+        [operationLabelMessages.freeSpace(), alarmMessages.openStorage()],
+      ],
     );
     fixture.close();
   });
