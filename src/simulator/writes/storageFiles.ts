@@ -65,6 +65,7 @@ function updateBackup(context: WriteContext): null {
 /** Returns the volume ID from the path, where the storage prefix is optional. */
 function pathVolumeId(context: WriteContext): string {
   const { storage = '', volume = '' } = context.parameters;
+  if (/\s/.test(volume)) throw new PveError(501, 'Method not implemented');
   requireStorage(context, storage);
   if (!volume.includes(':')) return `${storage}:${volume}`;
   if (storageOf(volume) !== storage)

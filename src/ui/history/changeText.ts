@@ -37,6 +37,11 @@ export function whoText(entry: HistoryEntry): string {
 
 /** Returns what was changed: "memory 4 GiB → 8 GiB", "Snapshot". */
 export function describeChange({ kind, detail, settings, node, targetNode }: HistoryEntry): string {
+  if (detail?.startsWith('delete_volumes_'))
+    return messages.actionWithValues({
+      action: actionLabel(detail),
+      values: plainText(settings?.[0]?.after ?? '', 300),
+    });
   if (settings !== undefined) {
     const isPartlyPending = settings.some(({ isPending }) => !isPending);
     const values = (detail === 'settings_change' ? labelWriteSettings(settings) : settings)
@@ -46,7 +51,7 @@ export function describeChange({ kind, detail, settings, node, targetNode }: His
           : describeSetting(change),
       )
       .join(', ');
-    return detail !== null && /^(?:operate_|delete_volumes_|settings_change$)/.test(detail)
+    return detail?.startsWith('operate_') || detail === 'settings_change'
       ? messages.actionWithValues({ action: actionLabel(detail), values })
       : values;
   }

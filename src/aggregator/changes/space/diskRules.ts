@@ -186,7 +186,7 @@ function hasLostGuests({ volumes, facts, tasks }: StorageScan, exceptVmid: numbe
 /** A guest that has left this node without a migration, or that lacks the disk on its own node, may need this copy. */
 async function mayHoldNewestData(
   scan: StorageScan,
-  { vmid, volid }: Disk,
+  { vmid, volid, size }: Disk,
   owner: GuestFacts,
   isReplica: boolean,
 ): Promise<boolean> {
@@ -202,5 +202,9 @@ async function mayHoldNewestData(
     (row) => row.node === owner.node && row.storage === storage.storage,
   );
   if (source?.available !== true || (await probe.hasPoolFailed(source))) return true;
-  return (await scan.volumesOn(source.node, source.storage))?.some((row) => row.volid === volid) !== true;
+  return (
+    (await scan.volumesOn(source.node, source.storage))?.some(
+      (row) => row.volid === volid && row.size === size,
+    ) !== true
+  );
 }

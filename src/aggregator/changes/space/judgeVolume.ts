@@ -18,7 +18,8 @@ export type Offer = DeletableVolume & Pick<Ruling, 'entry'>;
 export async function judgeVolume(scan: StorageScan, row: PveVolume): Promise<Offer | KeptVolume | null> {
   const ruling = await applyRules(scan, row);
   if (ruling === null) return null;
-  const { category, obstacle, origin, entry } = ruling;
+  const { category, origin, entry } = ruling;
+  const obstacle = ruling.obstacle ?? (/[^!-~]/.test(row.volid) ? reasons.unusualName.message() : null);
   const fields = { volume: row.volid, category, vmid: row.vmid, size_bytes: row.size, created_at: row.ctime };
   if (obstacle !== null) {
     const code = obstacle.code

@@ -1,4 +1,5 @@
 import { formatNameList } from '../../../base/format.ts';
+import { groupBy } from '../../../base/groupBy.ts';
 import { HttpFailure } from '../../../http/httpFailure.ts';
 import { orNull } from '../../../http/orNull.ts';
 import { pveApi } from '../../../pve/api/pveApi.ts';
@@ -144,17 +145,33 @@ async function readReferences(probe: ClusterProbe, facts: ClusterFacts, configs:
     probe,
     guests.filter(({ node }) => isOnline(facts, node)),
   );
-  return {
-    all: [...found].flatMap(([guest, { references }]) =>
-      references.map(
-        (reference): GuestReference => ({
-          ...reference,
-          guest,
-          locations: volumeLocations(reference.volume, configs),
-        }),
-      ),
+  const all = [...found].flatMap(([guest, { references }]) =>
+    references.map(
+      (reference): GuestReference => ({
+        ...reference,
+        guest,
+        locations: volumeLocations(reference.volume, configs),
+      }),
     ),
+  );
+  const parts = all.flatMap((reference) =>
+    [...new Set([reference.volume, ...reference.locations].flatMap(partsOf))].map((part) => ({
+      part,
+      reference,
+    })),
+  );
+  const byPart = groupBy(parts, ({ part }) => part);
+  return {
+    all,
+    /** Returns the references that have a volume's file name in an address, which every reference to it has. */
+    naming: (volume: string): GuestReference[] =>
+      byPart.get(partsOf(volume).at(-1) ?? '')?.map(({ reference }) => reference) ?? [],
     // The scan is out of date for a guest that has just moved.
     unreadable: guests.filter((guest) => found.get(guest)?.node !== guest.node),
   };
+}
+
+/** Btrfs omits the extension in a path. */
+function partsOf(address: string): string[] {
+  return address.split(/[:/]/).map((part) => part.replace(/\.raw$/, ''));
 }

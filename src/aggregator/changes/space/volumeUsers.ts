@@ -1,4 +1,3 @@
-import { posix } from 'node:path';
 import type { Message } from '../../../base/messageCatalog.ts';
 import { parseVolumeId } from '../../../base/volumeId.ts';
 import { guestLabel } from '../../../contract/guestName.ts';
@@ -14,15 +13,12 @@ export function isDisk({ content }: PveVolume): boolean {
   return content === 'images' || content === 'rootdir';
 }
 
-/** Returns the references to a volume from the guests of all nodes. A path counts if it ends in the volume's name. */
+/** Returns the references to a volume from the guests of all nodes. A path counts if it contains the volume's name. */
 export async function findUsers(scan: StorageScan, { volid }: PveVolume): Promise<GuestReference[]> {
   const locations = volumeLocations(volid, scan.configs);
-  const name = fileName(volid);
-  return (await scan.references()).all.filter(
-    (reference) =>
-      refersTo(reference.locations, locations) ||
-      (reference.volume.startsWith('/') && reference.volume.split('/').includes(name)),
-  );
+  return (await scan.references())
+    .naming(volid)
+    .filter((reference) => refersTo(reference.locations, locations) || reference.volume.startsWith('/'));
 }
 
 /**
@@ -54,13 +50,13 @@ export async function findUnseenUse(
 ): Promise<Message | null> {
   const activity = findActivity(scan, volume, isNodeLocal);
   if (activity !== null) return activity;
-  const { all, unreadable } = await scan.references();
+  const { naming, unreadable } = await scan.references();
   const guest = unreadable.find(({ node }) => !isNodeLocal || !scan.tasks.unreadNodes.includes(node ?? ''));
   if (guest !== undefined) return reasons.guestUnreadable.message({ guest: guestLabel(guest) });
   const name = parseVolumeId(volume.volid)?.name;
   const clone = scan.volumes.find(({ volid }) => parseVolumeId(volid)?.base?.name === name);
   if (clone !== undefined) return reasons.linkedClone.message({ volume: clone.volid });
-  for (const reference of all)
+  for (const reference of naming(volume.volid))
     if (await mayBeAlias(scan, volume, reference))
       return reasons.mayBeAlias.message({ volume: reference.volume, guest: guestLabel(reference.guest) });
   return null;
@@ -86,8 +82,4 @@ async function mayBeAlias(
   if (twin === undefined || twin.ctime === ctime) return true;
   const again = await scan.volumesOn(scan.node, scan.storage.storage);
   return again?.find((row) => row.volid === volid)?.ctime !== ctime;
-}
-
-function fileName(volume: string): string {
-  return posix.basename(parseVolumeId(volume)?.name ?? volume);
 }

@@ -283,17 +283,21 @@ describe('freeing space', () => {
       });
     beforeEach(async () => {
       await open();
-      images = ['a.iso', 'b c.iso', 'd.iso'].map((name) => image(name));
+      images = ['a.iso', 'b(1).iso', 'd.iso'].map((name) => image(name));
     });
 
     it('is replaced by a command if the token lacks the privilege', async () => {
       site.setPermissions([{ path: '/', privileges: [...auditor, ...operatorPrivileges] }]);
       assert.partialDeepStrictEqual((await listImages()).volumes[1], {
         missing_privilege: 'Datastore.Allocate',
-        command: "pvesm free 'local:iso/b c.iso'",
+        command: "pvesm free 'local:iso/b(1).iso'",
         freed_bytes: 1_000,
       });
       assert.equal((await requestImage()).statusCode, 409);
+    });
+
+    it('is not offered for a name with a space, which Proxmox cannot route', async () => {
+      assert.equal(await verdictOn(image('a b.iso')), 'unusual_name');
     });
 
     it('needs a second person, and is the only open one of its storage', async () => {

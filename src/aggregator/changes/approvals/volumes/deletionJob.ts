@@ -23,7 +23,9 @@ export function deletionJob(
         : { node, vmid: vmid === null ? storage : `${vmid}@${storage}`, types: ['imgdel'] },
     isEffectVisible: isGone,
     async verify(call, { hasTimedOut }) {
-      if (call.state !== 'refused' && (await isGone())) return { state: 'deleted', message: null };
+      // Proxmox frees a detached disk before it writes the configuration, which can still fail.
+      const mayHaveRun = call.state !== 'refused' || call.failure.code === 'httpError';
+      if (mayHaveRun && (await isGone())) return { state: 'deleted', message: null };
       if (call.state === 'refused' || call.state === 'failed')
         return { state: 'kept', message: messages.proxmoxError({ error: call.message }) };
       if (!hasTimedOut) return 'pending';

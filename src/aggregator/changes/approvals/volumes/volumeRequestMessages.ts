@@ -13,7 +13,7 @@ export const volumeRequestMessages = defineMessages('volumeRequest', {
   runAsRoot: 'Run "{command}" as root on {node}.',
   noneLeft: 'None of the requested volumes can be deleted now.',
   unchanged: 'The volumes are unchanged, and no guest uses them.',
-  someBlocked: '{count} of the volumes cannot be deleted now, and will be kept.',
+  someBlocked: '{count} of the volumes cannot be deleted now. The execution will check each again.',
   interrupted: 'The aggregator stopped before it reached this volume.',
   earlierUnknown: 'The result for an earlier volume is unknown.',
   stillListed: 'Proxmox reported success, but still lists the volume.',
