@@ -12,7 +12,7 @@ const operators: Role[] = ['operator', 'administrator'];
 const documented: readonly (readonly [RegExp, readonly Role[]])[] = [
   [/ \/auth\/|^PATCH \/intent\/settings|token-check|\/notifications\/test/, ['administrator']],
   [/\/(approve|reject)$/, ['approver', 'administrator']],
-  [/\/execute$/, ['approver', 'storage_manager', ...operators]],
+  [/\/execute$/, ['approver', ...operators]],
   [/deletion-requests\/volumes$/, ['storage_manager']],
   [/ \/consoles/, operators],
   [

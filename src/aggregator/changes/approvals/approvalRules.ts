@@ -12,6 +12,7 @@ import {
   mayBeRequester,
   type RequestOrigin,
 } from './requester.ts';
+import { volumeRequestMessages } from './volumes/volumeRequestMessages.ts';
 
 /** The rules for who may approve, reject and execute a request. */
 
@@ -90,7 +91,10 @@ export function canExecute(
 ): ActionPermission {
   const permission = permissionOf(record);
   if (!actor.has(permission) && !actor.has(decidePermission))
-    return deny('permission_missing', approvalRequestMessages.cannotExecute());
+    return deny(
+      'permission_missing',
+      (record.kind === 'storage' ? volumeRequestMessages : approvalRequestMessages).cannotExecute(),
+    );
   if (record.state !== 'approved')
     return deny('wrong_state', approvalRequestMessages.notExecutable({ state: record.state }));
   return hasApproval(record, settings);

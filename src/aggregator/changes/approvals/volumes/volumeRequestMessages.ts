@@ -3,6 +3,7 @@ import { defineMessages } from '../../../../base/messageCatalog.ts';
 /** Refusals and results of requests to delete volumes. */
 export const volumeRequestMessages = defineMessages('volumeRequest', {
   target: 'deletion of volumes of storage {storage}',
+  cannotExecute: 'Executing this request requires the storage_manager or approver role.',
   nothingDeleted: 'No volume was deleted.',
   alreadyRequested: 'Storage {storage} already has an open request. Execute or reject that request first.',
   cannotDelete: '{volume} cannot be deleted. {reason}',
