@@ -37,7 +37,7 @@ const commentAndExpiryFields = {
   expiresAtMs: time.nullish(),
 };
 const markedObject = z
-  .strictObject({ type: z.enum(intentionallyOffTypes), name: z.string().max(265) })
+  .strictObject({ type: z.enum(intentionallyOffTypes), name: z.string() })
   .refine(
     ({ type, name }) =>
       type === 'mount' ? parseMountMarkName(name) !== null : objectNameSchema.safeParse(name).success,
