@@ -13,7 +13,7 @@ import {
   originalLines,
   placeText,
   planTimeoutMs,
-  roomFacts,
+  roomLines,
   runLabel,
   sourceOffConfirmation,
   takenText,
@@ -103,15 +103,17 @@ export const retireOriginalsCommand = defineCommand<{ readonly cluster: string; 
     const found = await server.call(routes.originals, request);
     const lines = [found.summary, ...originalLines(found)];
     const vmids = vmidsToRetire(found);
+    const success = found.unchecked_count === 0 ? exitCodes.ok : exitCodes.unknown;
     if (options.dryRun === true || vmids.length === 0) {
       printResult(options, found, () => lines);
-      return vmids.length === 0 ? exitCodes.ok : exitCodes.changes;
+      return vmids.length === 0 ? success : exitCodes.changes;
     }
     printNotes(...lines);
     await confirmOnCluster(server, options.cluster, recoveryViewMessages.retire(), [], options);
-    return executeRun(server, options, (runUuid) =>
+    const code = await executeRun(server, options, (runUuid) =>
       server.call(routes.retire, { ...request, body: { run_uuid: runUuid, vmids } }),
     );
+    return code === exitCodes.ok ? success : code;
   },
 );
 
@@ -200,7 +202,7 @@ function planLines(plan: RecoveryPlan): string[] {
       const labels = rows.map(({ guest }) => formatGuestLabel(guest));
       return `${formatNameList(labels, 20)}: ${message}`;
     }),
-    ...roomFacts(plan).map((fact) => fact.join(': ')),
+    ...roomLines(plan),
     ...plan.attach.flatMap(({ text, commands }) => [text, ...commands.map((command) => `  ${command}`)]),
     ...plan.warnings,
     plan.summary,
@@ -208,7 +210,7 @@ function planLines(plan: RecoveryPlan): string[] {
   ];
 }
 
-function resultLines({ guests, summary, state, drill, deletion_request_id: id }: RecoveryProgress): string[] {
+function resultLines({ guests, summary, state, deletion_request_id: id }: RecoveryProgress): string[] {
   return [
     ...tableLines(
       messages.resultColumns(),
@@ -221,7 +223,7 @@ function resultLines({ guests, summary, state, drill, deletion_request_id: id }:
       ]),
     ),
     summary,
-    ...(state === 'succeeded' || drill ? [] : [messages.repeat()]),
+    ...(state === 'paused' ? [messages.repeat()] : []),
     ...(id === null ? [] : [messages.deleteCopies({ id })]),
   ];
 }

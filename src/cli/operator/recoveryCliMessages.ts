@@ -28,7 +28,7 @@ export const recoveryCliMessages = defineMessages('cliRecovery', {
   resultColumns: 'GUEST,TARGET,RESULT,UP AFTER,MESSAGE',
   unfinished: 'Run {uuid}, which started on {time}, has not finished. It is continued with its own choices.',
   resume: 'Resume the Recovery',
-  repeat: 'Repeat the command to do what is left.',
+  repeat: 'Repeat the command to resume the run.',
   deleteCopies: 'To delete the copies, an approver runs "proxbox delete-test-copies {id}".',
 
   retireOriginals: 'turn off the guests that were recovered elsewhere',

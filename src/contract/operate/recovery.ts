@@ -174,6 +174,9 @@ export type RecoveryProgress = z.infer<typeof recoverySchema>;
 
 export const originalsSchema = lazyObject(() => ({
   summary: z.string().describe('What to do, as sentences.'),
+  unchecked_count: lenientNumber.describe(
+    'The originals that are left alone because they could not be checked.',
+  ),
   originals: lenientRows(
     z.object({
       vmid: z.number().describe('The VMID of the original.'),

@@ -1,6 +1,9 @@
 import { shellWord } from '../../base/shellLine.ts';
 import type { StorageSite } from '../../contract/model/storage/backupCopy.ts';
 
+/** Starts the name of a storage that is attached only to restore from it. */
+export const attachedPrefix = 'old-';
+
 const user = 'recovery@pbs';
 const token = `${user}!restore`;
 
@@ -42,7 +45,7 @@ export function attachCommand(storage: StorageSite): string | null {
   const words = options.flatMap(([option, value]) => (value ? [`--${option}`, String(value)] : []));
   // Without a value, pvesm prompts for the password.
   const password = type === 'nfs' ? [] : ['--password'];
-  return ['pvesm', 'add', type ?? '', `old-${name.replaceAll(':', '-')}`, ...words, ...password]
+  return ['pvesm', 'add', type ?? '', `${attachedPrefix}${name.replaceAll(':', '-')}`, ...words, ...password]
     .map(shellWord)
     .join(' ');
 }

@@ -52,7 +52,7 @@ export interface FormPlanView {
   /** Problems of the whole cluster, which no value can resolve. */
   readonly banners?: readonly Banner[];
   readonly hasNoChanges?: boolean;
-  /** Names the state of a plan that has no changes today, but is worth saving. */
+  /** Set for a plan that is worth saving and checking again even without changes. It then names the plan's state. */
   readonly idleLabel?: string;
   /** Replaces the form's label. */
   readonly submitLabel?: string | undefined;

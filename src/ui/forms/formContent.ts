@@ -93,7 +93,7 @@ function formBlock(planner: FormPlanner, page: FormPageState, submitLabel: strin
   const isBlocked =
     !planner.isBusy && (failure !== null || planState.tone === 'fail' || planState.tone === 'unknown');
   const links: (ActionButton | false)[] = [
-    isBlocked && pageButton('reload', messages.checkAgain()),
+    (isBlocked || view?.idleLabel !== undefined) && pageButton('reload', messages.checkAgain()),
     view !== null &&
       (view.hasNoChanges !== true || view.idleLabel !== undefined) &&
       planner.check?.plan?.save !== undefined &&

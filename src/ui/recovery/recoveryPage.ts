@@ -115,7 +115,7 @@ function buttonsOf({ state, drill, deletion_request_id: requestId }: RecoveryPro
   return [
     state === 'paused' && pageButton('resume', messages.resume()),
     !drill && (state === 'partial' || state === 'failed') && pageButton('planAgain', messages.planAgain()),
-    requestId !== null && pageButton('deleteCopies', messages.deleteCopies()),
+    requestId !== null && state !== 'running' && pageButton('deleteCopies', messages.deleteCopies()),
     pageButton('showSteps', messages.showSteps()),
   ].filter((button) => button !== false);
 }
@@ -146,7 +146,10 @@ function guestRow(guest: GuestProgress): ListRow {
     cells: [
       formatGuestLabel(guest),
       placeText(guest) ?? '',
-      [status === 'working' ? { ratio: progress, label } : { coloredText: label, tone: guestTones[status] }],
+      [
+        { coloredText: label, tone: guestTones[status] },
+        ...(status === 'working' ? [' ', { ratio: progress, label }] : []),
+      ],
       seconds === null ? '' : formatDuration(seconds * 1000),
       guest.messages.join(' '),
     ],

@@ -48,7 +48,6 @@ export function plannedGuestsBlock(plan: RecoveryPlan): Block | null {
       { title: messages.place() },
       { title: messages.storage(), priority: 2 },
       { title: messages.memory(), align: 'end', priority: 3 },
-      { title: messages.disks(), align: 'end', priority: 3 },
       { title: messages.notes(), isWrapped: true },
     ],
     rows: guests.map((guest) => guestRow(guest, read(guest))),
@@ -58,7 +57,6 @@ export function plannedGuestsBlock(plan: RecoveryPlan): Block | null {
 function guestRow(guest: PlannedGuest, findings: readonly string[]): ListRow {
   const id = String(guest.vmid);
   const label = formatGuestLabel(guest);
-  const size = (bytes: number | null): string => (bytes === null ? '' : formatBytes(bytes));
   const action = { kind: 'input', name: fieldInputPrefix + guestField, value: id } as const;
   const hasWarning =
     guest.status === 'ready' && guest.findings.some(({ verdict }) => verdict !== 'permitted');
@@ -71,8 +69,7 @@ function guestRow(guest: PlannedGuest, findings: readonly string[]): ListRow {
       takenText(guest) ?? '',
       placeText(guest) ?? '',
       guest.storage ?? '',
-      size(guest.memory_bytes),
-      size(guest.disk_bytes),
+      guest.memory_bytes === null ? '' : formatBytes(guest.memory_bytes),
       [...findings.map((message) => `${message} `), { muted: guest.settings.join(', ') }],
     ],
   };

@@ -59,7 +59,7 @@ export function takenText({ taken_at: seconds }: Pick<PlannedGuest, 'taken_at'>)
 }
 
 /** Lists what a plan adds to each node and storage that it uses. */
-export function roomFacts({ nodes, storages }: RecoveryPlan): [label: string, value: string][] {
+export function roomLines({ nodes, storages }: RecoveryPlan): string[] {
   return [
     ...nodes.map((room) => ({ ...room, label: messages.memoryOf({ node: room.name }) })),
     ...storages.map(({ node, ...room }) => ({
@@ -70,12 +70,9 @@ export function roomFacts({ nodes, storages }: RecoveryPlan): [label: string, va
     .filter(({ planned_bytes: bytes }) => bytes > 0)
     .map(({ label, planned_bytes: bytes, free_bytes: free }) => {
       const planned = formatBytes(bytes);
-      return [
-        label,
-        free === null
-          ? messages.roomUnknown({ planned })
-          : messages.room({ planned, free: formatBytes(free) }),
-      ];
+      return free === null
+        ? messages.roomUnknown({ label, planned })
+        : messages.room({ label, planned, free: formatBytes(free) });
     });
 }
 

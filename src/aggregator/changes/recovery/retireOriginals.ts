@@ -76,7 +76,12 @@ export async function planRetirement(
     ...row,
     actions: [...new Set(row.actions.map(([label]) => label))],
   }));
-  return { summary: summary || messages.nothingToRetire(), originals, steps };
+  return {
+    summary: summary || messages.nothingToRetire(),
+    unchecked_count: uncheckedCount,
+    originals,
+    steps,
+  };
 }
 
 function actionsFor(guest: FoundCopy, state: CopyState['state'], jobs: readonly BackupJobRecord[]): Action[] {

@@ -37,11 +37,11 @@ export function registerRecoveryRoutes(
   registrar.route(
     recoveryRoutes.originals,
     translateErrors(async ({ params }, request) => {
-      const { summary, originals } = await recovery.originals(
+      const { steps: _steps, ...originals } = await recovery.originals(
         clusterOf(params, request),
         identityOf(request),
       );
-      return { summary, originals };
+      return originals;
     }),
   );
   registrar.route(

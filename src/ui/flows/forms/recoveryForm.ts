@@ -8,16 +8,15 @@ import type { Banner } from '../../../contract/pageElements.ts';
 import { clusterDisplayName } from '../../../domain/fleet/clusterNames.ts';
 import { toFleetId } from '../../../domain/model/fleetIds.ts';
 import { isWritesDisabledCode } from '../../changes/intentErrors.ts';
-import { summaryFacts } from '../../drafts/planSummary.ts';
 import type { Form, FormPlanView, PlanNotice } from '../../forms/form.ts';
-import { text, verdictBanner } from '../../pages/blocks.ts';
+import { lines, text, verdictBanner } from '../../pages/blocks.ts';
 import { recoveryFields } from '../../recovery/recoveryFields.ts';
 import { recoveryStates } from '../../recovery/recoveryPage.ts';
 import { attachBlocks, plannedGuestsBlock } from '../../recovery/recoveryPlanBlocks.ts';
 import {
   obstaclesOf,
   planTimeoutMs,
-  roomFacts,
+  roomLines,
   runLabel,
   sourceOffConfirmation,
   toPlanFile,
@@ -87,7 +86,7 @@ function planView(plan: RecoveryPlan, isDrill: boolean): FormPlanView {
   const warning = (message: string): PlanNotice => ({ tone: 'warn', text: message });
   const hasWork = plan.guests.some(({ status }) => status === 'ready');
   return {
-    blocks: [...(plan.is_complete ? [text(plan.summary)] : []), summaryFacts(roomFacts(plan))],
+    blocks: plan.is_complete ? [text(plan.summary)] : [],
     notices: [
       ...(plan.is_complete ? [] : [warning(plan.summary)]),
       // Submitting offers to turn on write access.
@@ -98,9 +97,9 @@ function planView(plan: RecoveryPlan, isDrill: boolean): FormPlanView {
       ),
       ...plan.warnings.map(warning),
     ],
-    hasNoChanges: !hasWork,
+    hasNoChanges: !hasWork && plan.is_complete,
     idleLabel: messages.nothingLost(),
-    details: attachBlocks(plan),
+    details: [lines(roomLines(plan).map((muted) => [{ muted }])), ...attachBlocks(plan)],
     picture: plannedGuestsBlock(plan),
     submitLabel: hasWork ? runLabel(plan, isDrill) : undefined,
   };
