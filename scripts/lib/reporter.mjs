@@ -1,6 +1,7 @@
 // A mocha reporter that writes one JSON line per event to the file in PROXBOX_TEST_REPORT. This lets the runner read
 // all suites the same way, whether they run in Node, an extension host or a browser driver.
 import { appendFileSync } from 'node:fs';
+import nodeModule from 'node:module';
 import Mocha from 'mocha';
 
 const {
@@ -53,6 +54,10 @@ export default class JsonLinesReporter {
       if (suite.parent?.root && suite.file)
         write({ kind: 'timed', file: suite.file, durationMs: performance.now() - startedAt });
     });
-    runner.on(EVENT_RUN_END, () => write({ kind: 'end' }));
+    runner.on(EVENT_RUN_END, () => {
+      // Node would write its cache at exit, which on a busy machine takes so long that it looks like an open handle.
+      nodeModule.flushCompileCache?.();
+      write({ kind: 'end' });
+    });
   }
 }
