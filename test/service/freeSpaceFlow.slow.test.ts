@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { runOperatorCommandLine } from '../../src/cli/operator/operatorCommands.ts';
 import { parsePveToken } from '../../src/contract/config/pveToken.ts';
 import { runPageAction } from '../../src/ui/flows/pageAction.ts';
 import { createPage } from '../../src/ui/flows/pageKinds.ts';
@@ -7,7 +8,8 @@ import { pageText } from '../../src/ui/pages/pageText.ts';
 import { type FlowHarness, openFlows } from '../support/flows/flowHarness.ts';
 import type { Answer } from '../support/flows/scriptedHost.ts';
 import { putDisk, putGuest } from '../support/putGuest.ts';
-import { enableWrites, type IntentService, startIntentService } from './intentHarness.ts';
+import { runCommand } from '../support/runCommand.ts';
+import { enableWrites, type IntentService, people, startIntentService } from './intentHarness.ts';
 
 const id = 'storage:main.lab/local-zfs@pve1';
 
@@ -60,6 +62,21 @@ describe('Free Space', () => {
     await flows.run('deletion.approve', 'request/main/1', 'local-zfs');
     assert.ok(exists());
     await flows.run('deletion.execute', 'request/main/1', 'local-zfs');
+    assert.ok(!exists());
+  });
+
+  it('works on the command line', async () => {
+    async function cli(key: string, line: string): Promise<string> {
+      const environment = { PROXBOX_URL: service.urls[0] ?? '', PROXBOX_API_KEY: key };
+      const { code, stdout, stderr } = await runCommand(line.split(' '), environment, runOperatorCommandLine);
+      assert.equal(code, 0, stderr);
+      return stdout;
+    }
+    assert.ok((await cli(people.mira, 'free-space local-zfs --node pve1')).includes(volume));
+    await cli(people.mira, `delete-volumes local-zfs ${volume} --node pve1`);
+    await cli(people.tom, 'approve 1 --confirm local-zfs');
+    assert.ok(exists());
+    await cli(people.tom, 'execute 1 --confirm local-zfs');
     assert.ok(!exists());
   });
 
