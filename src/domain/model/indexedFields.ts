@@ -72,6 +72,7 @@ export function hasSameIndexedFields(before: FleetRecord | undefined, after: Fle
     earlier.haState === after.haState &&
     earlier.template === after.template &&
     earlier.lock === after.lock &&
+    earlier.isReplaced === after.isReplaced &&
     earlier.isCopyInUse === after.isCopyInUse &&
     earlier.pool === after.pool &&
     earlier.maxCpu === after.maxCpu &&

@@ -1,7 +1,12 @@
 import type { FleetRecords } from '../../../contract/model/fleet.ts';
 import { unlistedVmids } from '../../../contract/model/unlistedObjects.ts';
 import { parseGuestConfig } from '../../../pve/guestConfig.ts';
-import { type GuestIdentity, isSameIdentity, toGuestIdentity } from '../../../pve/guestIdentity.ts';
+import {
+  compareIdentities,
+  type GuestIdentity,
+  isSameIdentity,
+  toGuestIdentity,
+} from '../../../pve/guestIdentity.ts';
 import { type RawRow, readFlag } from '../../../pve/values.ts';
 
 /** A guest in one of the fleet's clusters. */
@@ -37,6 +42,12 @@ export class FleetIdentities {
   /** Whether a guest's configuration has been read. */
   has(guest: FleetGuest): boolean {
     return this.#guests.has(keyOf(guest));
+  }
+
+  /** Whether a VMID is known to belong to another guest than the expected one. */
+  isOtherGuest(guest: FleetGuest, expected: GuestIdentity): boolean {
+    const known = this.#guests.get(keyOf(guest));
+    return known !== undefined && compareIdentities(known.identity, expected) === 'different';
   }
 
   /** Processes a configuration, unless it is incomplete. */

@@ -48,6 +48,7 @@ export const savedGuestsSchema = z.object({
   crashes: z.array(guestCrashSchema).catch([]),
   hungVms: vmidsSchema,
   returnedOriginals: vmidsSchema,
+  replacedGuests: vmidsSchema,
   duplicateGuests: z.array(duplicateGuestSchema).catch([]),
 });
 type SavedGuests = z.infer<typeof savedGuestsSchema>;
@@ -144,6 +145,7 @@ export class GuestSubject implements Subject<SavedGuests> {
 
   inputs(): SubjectInputs {
     return {
+      replacedGuests: this.originals.replaced,
       metadata: {
         unexpectedStops: this.#stopCauses.describe(this.stops.list),
         failedStarts: this.#starts.failedStarts,
@@ -181,6 +183,7 @@ export class GuestSubject implements Subject<SavedGuests> {
       hungVms: [...this.#hangs.hung],
       duplicateGuests: this.#duplicates.duplicates,
       returnedOriginals: this.originals.vmids,
+      replacedGuests: [...this.originals.replaced],
     };
   }
 
@@ -193,5 +196,6 @@ export class GuestSubject implements Subject<SavedGuests> {
     this.#hangs.hung = new Set(saved.hungVms);
     this.#duplicates.duplicates = saved.duplicateGuests;
     this.originals.vmids = saved.returnedOriginals;
+    this.originals.replaced = new Set(saved.replacedGuests);
   }
 }

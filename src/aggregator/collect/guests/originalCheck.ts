@@ -16,6 +16,8 @@ type Settings = 'harmless' | 'startsAtBoot' | 'staysOff';
 /** Finds the guests that run or will start by themselves, although their recovered copy is running. */
 export class OriginalCheck implements BackgroundCheck {
   vmids: number[] = [];
+  /** All originals whose copy is running. The set is replaced when it changes. */
+  replaced: ReadonlySet<number> = new Set();
   /** Reads the cluster's guests that were recovered elsewhere. */
   readRecovered: () => Promise<readonly RecoveredGuest[]> = async () => [];
   readonly #options: CheckOptions;
@@ -45,10 +47,15 @@ export class OriginalCheck implements BackgroundCheck {
     void this.#recovered.readDue(['']);
     const recovered = this.#recovered.value('');
     this.#suspects.clear();
-    if (recovered !== null)
-      this.vmids = recovered
-        .filter((original) => this.#isAtRisk(original, records) ?? this.vmids.includes(original.vmid))
-        .map(({ vmid }) => vmid);
+    if (recovered === null) return Promise.resolve();
+    const replaced = recovered.filter(
+      (original) => this.#isReplaced(original, records.guests) ?? this.replaced.has(original.vmid),
+    );
+    if (replaced.length !== this.replaced.size || replaced.some(({ vmid }) => !this.replaced.has(vmid)))
+      this.replaced = new Set(replaced.map(({ vmid }) => vmid));
+    this.vmids = replaced
+      .filter((original) => this.#isActive(original, records) ?? this.vmids.includes(original.vmid))
+      .map(({ vmid }) => vmid);
     return this.#settings.readDue([...this.#suspects.keys()]);
   }
 
@@ -58,18 +65,25 @@ export class OriginalCheck implements BackgroundCheck {
   }
 
   /** Returns `null` if that is not known. */
-  #isAtRisk(original: RecoveredGuest, { guests, resources }: CheckInput['records']): boolean | null {
-    const { vmid, newVmid, recovery } = original;
-    if (this.#fleet.isRunning({ cluster: recovery.target, vmid: newVmid }) === false) return false;
-    const isRunning = this.#fleet.isRunning({ cluster: recovery.source, vmid });
+  #isReplaced(original: RecoveredGuest, guests: readonly Guest[]): boolean | null {
+    const { vmid, newVmid, recovery, identity } = original;
+    const copy = { cluster: recovery.target, vmid: newVmid };
+    if (this.#fleet.isRunning(copy) === false || this.#fleet.isOtherGuest(copy, identity)) return false;
+    if (this.#fleet.isRunning({ cluster: recovery.source, vmid }) === null) return null;
     const guest = guests.find((other) => other.vmid === vmid);
-    if (isRunning === null) return null;
     if (guest?.kind !== original.kind) return false;
     this.#suspects.set(String(vmid), [guest, original]);
     const settings = this.#settings.value(String(vmid));
-    if (settings !== 'staysOff') return settings && settings === 'startsAtBoot';
-    if (isRunning || resources.some((row) => row.vmid === vmid && row.requestState === 'started'))
-      return true;
+    return settings && settings !== 'harmless';
+  }
+
+  /** Whether an original runs or will start; `null` if that is not known. */
+  #isActive({ vmid }: RecoveredGuest, { resources }: CheckInput['records']): boolean | null {
+    const [guest] = this.#suspects.get(String(vmid)) ?? [];
+    const settings = this.#settings.value(String(vmid));
+    if (guest === undefined || settings === null) return null;
+    if (guest.status === 'running' || settings === 'startsAtBoot') return true;
+    if (resources.some((row) => row.vmid === vmid && row.requestState === 'started')) return true;
     return guest.haManaged === 'unknown' ? null : false;
   }
 

@@ -153,6 +153,7 @@ interface GuestSources extends LocalResourceSources {
   readonly managed: ReadonlySet<number | null>;
   readonly isHaConfigComplete: boolean;
   readonly backups: RecordInputs['guestBackups'];
+  readonly replacedGuests: RecordInputs['replacedGuests'];
   readonly copiesInUse: RecordInputs['copiesInUse'];
 }
 
@@ -187,6 +188,7 @@ export function buildGuests(
     managed,
     isHaConfigComplete,
     backups: context.guestBackups,
+    replacedGuests: context.replacedGuests,
     copiesInUse: context.copiesInUse,
     ...localResourceSources(context.localResources, shared),
   };
@@ -195,6 +197,7 @@ export function buildGuests(
   const changedVmids =
     before?.managed === managed &&
     before.backups === sources.backups &&
+    before.replacedGuests === sources.replacedGuests &&
     before.copiesInUse === sources.copiesInUse &&
     before.isHaConfigComplete === isHaConfigComplete
       ? changedLocalResources(before, sources)
@@ -224,9 +227,11 @@ export function buildGuests(
         ? known.localResources
         : reuseIfEqual(known?.localResources, guestLocalResources(row.vmid, context.localResources, shared));
     const backup = context.guestBackups?.get(row.vmid);
+    const isReplaced = context.replacedGuests?.has(row.vmid) === true;
     const isCopyInUse = context.copiesInUse?.has(row.vmid) === true;
     const isSame =
       known !== undefined &&
+      (known.isReplaced === true) === isReplaced &&
       (known.isCopyInUse === true) === isCopyInUse &&
       known.backup === backup &&
       known.haManaged === haManaged &&
@@ -260,6 +265,7 @@ export function buildGuests(
             maxDiskBytes: row.maxdisk,
             localResources,
             ...(backup && { backup }),
+            ...(isReplaced && { isReplaced }),
             ...(isCopyInUse && { isCopyInUse }),
           },
     );

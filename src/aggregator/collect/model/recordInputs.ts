@@ -102,6 +102,8 @@ export interface RecordInputs {
   readonly guestBackups?: ReadonlyMap<number, BackupAvailability>;
   /** The VMIDs that have the tag of a test restore, but are not unused copies. */
   readonly copiesInUse?: ReadonlySet<number>;
+  /** The VMIDs of the guests whose recovered copy runs in their place. */
+  readonly replacedGuests?: ReadonlySet<number>;
   /** The disk data by node name. */
   readonly disks?: ReadonlyMap<string, KnownNodeDisks>;
 }

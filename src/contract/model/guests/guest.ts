@@ -25,6 +25,11 @@ export const guestSchema = lazyObject(() => ({
   template: z.boolean().catch(false).default(false).describe('Whether it is a template.'),
   lock: lenientText.describe('Its configuration lock, such as `backup`.'),
   tags: z.array(z.string()).catch([]).default([]).describe('Its Proxmox tags.'),
+  isReplaced: z
+    .boolean()
+    .optional()
+    .catch(undefined)
+    .describe('Set if its recovered copy runs in its place. It must stay off, and needs no backup.'),
   isCopyInUse: z
     .boolean()
     .optional()

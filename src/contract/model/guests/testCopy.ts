@@ -4,6 +4,7 @@ export const testCopyTag = 'proxbox-test-restore';
 interface GuestMarks {
   readonly tags?: readonly string[];
   readonly isCopyInUse?: boolean | undefined;
+  readonly isReplaced?: boolean | undefined;
   readonly lock?: string | null;
   readonly template?: boolean;
 }
@@ -20,5 +21,5 @@ export function mayBeTestCopy(guest: GuestMarks): boolean {
 
 /** Whether a guest without a backup is a problem. */
 export function needsBackup(guest: GuestMarks): boolean {
-  return guest.template !== true && !mayBeTestCopy(guest);
+  return guest.template !== true && guest.isReplaced !== true && !mayBeTestCopy(guest);
 }

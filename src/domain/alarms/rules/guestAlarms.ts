@@ -170,7 +170,7 @@ function problemOf(
     return resource.state === 'started' ? notRunning : notStartedByHa;
   }
   const guest = source.guest(id);
-  if (guest !== undefined && isTestCopy(guest)) return null;
+  if (guest !== undefined && (isTestCopy(guest) || guest.isReplaced)) return null;
   const stopReason = guest === undefined ? null : unexpectedStopReason(guest, entry.record);
   if (entry.record.onlyMyGuests && guest?.haState === 'error') return inError;
   if (stopReason === 'haRecovery')
