@@ -5,6 +5,7 @@ import type { Originals, RecoveryPlan, RecoveryProgress } from '../../src/contra
 import type { RestorePreview } from '../../src/contract/operate/restore.ts';
 import { routePath } from '../../src/contract/routeDefinition.ts';
 import { routes } from '../../src/contract/routes.ts';
+import { HttpFailure } from '../../src/http/httpFailure.ts';
 import { pveApi } from '../../src/pve/api/pveApi.ts';
 import { selectionOfJob } from '../../src/pve/backupSelection.ts';
 import { sendDestroy } from '../../src/pve/pveClient.ts';
@@ -160,6 +161,36 @@ describe('recovering many guests', function () {
       (await operate(site, [{ verb: 'start', vmid: 102 }])).results[0]?.reason,
       'other_copy_active',
     );
+  });
+
+  it('does not ask to start or back up an original while its copy runs', async () => {
+    await open({ guests: 2 }, {}, () => {
+      site.guest(100).config.delete('onboot');
+      site.guest(100).onboot = false;
+    });
+    await setPower(site, false);
+    await recover(site, toSpare);
+    await setPower(site, true, site.nodes, 300_000);
+    await retire(site);
+    await site.run(300_000);
+    const kinds = () =>
+      site.aggregator.alarms.all().flatMap(({ cluster, kind }) => (cluster === 'sim' ? kind : []));
+    assert.doesNotMatch(kinds().join(), /guest|backup|original/i);
+    await site.spare.operatorApi.write('POST', '/nodes/spare-n01/qemu/100/status/stop', {});
+    await site.run(180_000);
+    assert.ok(kinds().includes('noBackupJob'));
+  });
+
+  it('waits longer for a target that is slow to reply', async () => {
+    await open({ guests: 1 });
+    await setPower(site, false);
+    const endpoint = site.spare.endpoints[0] ?? assert.fail();
+    const get = endpoint.get.bind(endpoint);
+    endpoint.get = (path, timeoutMs = 0) =>
+      path.startsWith('/cluster/nextid') && timeoutMs < 20_000
+        ? Promise.reject(new HttpFailure('timeout', endpoint.endpoint, 'timeout'))
+        : get(path);
+    assert.deepEqual(statusesOf(await recover(site, toSpare)), ['succeeded']);
   });
 
   it('neither starts nor enables a copy whose original returns during the run', async () => {

@@ -51,11 +51,15 @@ export function attachCommand(storage: StorageSite): string | null {
 }
 
 /** Returns the commands that create the read-only token for {@link attachCommand} on a backup server. */
-export function readAccessCommands({ datastore, namespace }: StorageSite): string[] {
+export function readAccessCommands({ datastore, namespace }: StorageSite, hasToken: boolean): string[] {
   const path = ['/datastore', datastore, namespace].filter(Boolean).join('/');
   return [
-    ['user', 'create', user],
-    ['user', 'generate-token', ...token.split('!')],
+    ...(hasToken
+      ? []
+      : [
+          ['user', 'create', user],
+          ['user', 'generate-token', ...token.split('!')],
+        ]),
     ...[user, token].map((id) => ['acl', 'update', path, 'DatastoreReader', '--auth-id', id]),
   ].map((words) => ['proxmox-backup-manager', ...words].map(shellWord).join(' '));
 }

@@ -23,6 +23,8 @@ export const guestRecoveryMessages = defineMessages('guestRecovery', {
     'The list of the guests of {source} may be incomplete. Add those that have backups with from_storage.',
   sourceResponds:
     '{source} rejects the connection, so a machine is running at its address. Make sure that its guests are off.',
+  haFailed:
+    'HA could not start {guest}, which is not in this plan. If its disks were lost, select it with "only".',
   guestUnknown: 'VMID {vmid} is not a lost guest of {source}. Correct or remove that entry.',
   guestRepeated: 'VMID {vmid} has two entries. Merge them.',
   vmidRepeated: 'The VMID {vmid} was chosen for several guests. Choose another one.',
@@ -57,7 +59,8 @@ export const guestRecoveryMessages = defineMessages('guestRecovery', {
   disksAdded: 'The backup lacks {keys}, which the guest got later.',
   disksSurvive:
     'The remaining nodes have newer data of this guest than its backup. To use that, keep its node off and run "{command}" as root. To restore it anyway, choose a backup.',
-  createToken: 'On the backup server {server}, create a token that can only read, and note its secret.',
+  createToken:
+    'On the backup server {server}, give a token read-only access. Note its secret when it is created.',
   attachStorage: 'On a node of {target}, attach the backups of {storage}.',
   attachKey: 'Replace KEY_FILE with the saved encryption key.',
   attachDisk:

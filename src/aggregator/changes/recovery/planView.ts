@@ -1,5 +1,6 @@
 import { formatBytes } from '../../../base/format.ts';
 import { joinSentences } from '../../../base/text.ts';
+import { guestLabel } from '../../../contract/guestName.ts';
 import type { PlanFinding } from '../../../contract/intent/plan.ts';
 import type { GuestChoices, PlannedGuest, RecoveryPlan } from '../../../contract/operate/recovery.ts';
 import { attachCommand, readAccessCommands } from '../../../domain/backups/attachCommand.ts';
@@ -71,17 +72,22 @@ export function toRecoveryPlan(plan: DraftPlan, blockers: readonly PlanFinding[]
   };
 }
 
-function warningsOf({ context: { choices, saved, sources }, drafts, problems }: DraftPlan): string[] {
+function warningsOf({ context: { choices, saved, sources, facts }, drafts, problems }: DraftPlan): string[] {
   const { source } = choices;
   const error = sources.errorOf(source);
   const selected = new Set(drafts.map(({ guest }) => guest.vmid));
   const unused = choices.only ? [] : (choices.guests ?? []).filter(({ vmid }) => !selected.has(vmid));
+  // HA moves a guest away from a lost node even if its disks were there.
+  const stranded = [...facts.guests.values()].filter(
+    ({ vmid, haState }) => source === choices.target && haState === 'error' && !selected.has(vmid),
+  );
   const hasJob = drafts.some(({ settings }) =>
     settings.some(({ steps }) => steps[0]?.operation === 'create_backup_job'),
   );
   return [
     ...(saved.hasAllGuests ? [] : [messages.listIncomplete({ source })]),
     ...(error !== null && isRejection(error.code) ? [messages.sourceResponds({ source })] : []),
+    ...stranded.map((guest) => messages.haFailed({ guest: guestLabel(guest) })),
     ...unused.map(({ vmid }) => messages.guestUnknown({ vmid, source })),
     ...(drafts.some(lacksAccess) ? problems : []),
     ...(hasJob ? [messages.jobKeepsAll()] : []),
@@ -159,6 +165,7 @@ function attachSteps({
     .flatMap(({ guest }) =>
       guest.copies.flatMap((copy) => (copy.backup === null ? [] : (copy.storage ?? []))),
     );
+  const servers = new Set<string | null>();
   return [...new Set(names)].flatMap((storage) => {
     const site = saved.storages.find(({ name }) => name === storage);
     const command = site && attachCommand(site);
@@ -170,8 +177,9 @@ function attachSteps({
     );
     const token = {
       text: messages.createToken({ server: site.address ?? storage }),
-      commands: readAccessCommands(site),
+      commands: readAccessCommands(site, servers.has(site.address)),
     };
+    if (site.type === 'pbs') servers.add(site.address);
     return [...(site.type === 'pbs' ? [token] : []), { text, commands: [command] }];
   });
 }
