@@ -29,11 +29,14 @@ export async function measureRecoveryPlan(): Promise<Figure[]> {
   const site = new Site({ nodes: 8, guests: 500, ha: 100, storage: 'ceph-vm' });
   const measure = async (name: string): Promise<Figure[]> => {
     const startedMs = performance.now();
+    const cpuBefore = process.cpuUsage();
     const requestCount = site.spare.requests.length;
     const plan = await planFor(site, { source: 'sim', target: 'spare', overcommit_storage: true });
+    const { user, system } = process.cpuUsage(cpuBefore);
     assert.ok(plan.is_complete && plan.guests.length === 500, plan.summary);
     return [
       { name: `plan for 500 guests, ${name}`, value: performance.now() - startedMs, unit: 'ms', goal: 5_000 },
+      { name: `CPU time, ${name}`, value: (user + system) / 1000, unit: 'ms' },
       { name: `requests to the target, ${name}`, value: site.spare.requests.length - requestCount, unit: '' },
     ];
   };
