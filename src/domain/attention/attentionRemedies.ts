@@ -69,7 +69,9 @@ export const attentionRemedies: Readonly<Record<AttentionKind, AttentionRemedy>>
   },
   backupOnSameHardware: {
     ...remedy.step('Add a backup job that writes to other hardware.'),
-    offer: ({ clusterId }) => only(backupJobsButton(clusterId)),
+    offer: ({ clusterId, ids }) => ({
+      buttons: [operationButton('create_backup_job', ids), backupJobsButton(clusterId)],
+    }),
   },
   stoppedCopies: { ...remedy.step('Restore the job that made the copy.'), offer: showBackups },
   failureTolerance: {

@@ -40,7 +40,8 @@ export const volumeMessages = defineMessages('volume', {
   check: 'Check Now',
   keptTitle: 'Not offered ({count})',
   more: '{count} more {count:is|are} not shown. Run "proxbox free-space" to list all.',
-  nothing: 'No volume or old snapshot was found that can be deleted safely.',
+  nothing:
+    'No volume or old snapshot was found that can be deleted safely. Move disks elsewhere, or extend the storage. On thin storage, trimming the guests also returns their free space.',
   operation: 'Free Space',
   pickTitle: 'Free Space on {storage}',
   pickPrompt: 'Select what to delete',

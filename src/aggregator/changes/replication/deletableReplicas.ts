@@ -3,10 +3,7 @@ import type { RequestReplica } from '../../../contract/intent/approvalRequest.ts
 import { orNull } from '../../../http/orNull.ts';
 import type { ClusterProbe } from '../probe/clusterProbe.ts';
 import { type Guest, readJobs, targetBlocker } from './guestJobs.ts';
-import { findReplicaRisk, listLeftovers, readLocalDisks } from './replicaVolumes.ts';
-
-/** A cloud-init drive or the memory of a snapshot, which a job copies along with the disks. */
-const generatedVolume = /:vm-\d+-(?:cloudinit|state-[\w-]+)$/;
+import { findReplicaRisk, generatedVolume, listLeftovers, readLocalDisks } from './replicaVolumes.ts';
 
 /**
  * Returns the replicas that the deletion of a guest would also delete. It omits those that may hold other data than the

@@ -35,6 +35,9 @@ export async function readLocalDisks(
   );
 }
 
+/** A cloud-init drive or the memory of a snapshot, which a job copies along with the disks. */
+export const generatedVolume = /:vm-\d+-(?:cloudinit|state-[\w-]+)$/;
+
 const isZfs = ({ type, shared }: StorageFacts): boolean => replicableTypes.has(type ?? '') && !shared;
 
 /** Returns the guest's volumes on the ZFS storages of a node; `null` unless all of those could be listed. */
@@ -77,7 +80,15 @@ export async function findReplicaRisk(
     const row = storages.find((candidate) => candidate.node === node && candidate.storage === storage);
     return row?.available === true && !(await probe.hasPoolFailed(row));
   };
-  const missing: string[] = [];
+  // A disk that was deleted or replaced since the last sync survives only in the replica.
+  const missing = (replicas ?? [])
+    .filter(
+      (volume) =>
+        !originals?.includes(volume) &&
+        !generatedVolume.test(volume) &&
+        disks.every((disk) => disk.volume !== volume),
+    )
+    .sort();
   for (const disk of disks.filter((candidate) => !isOnOtherType(candidate)))
     if (originals?.includes(disk.volume) !== true || !(await isPoolUsable(disk))) missing.push(disk.volume);
   if (missing.length > 0) return messages.mayBeOnly({ node, target, volumes: formatNameList(missing, 3) });

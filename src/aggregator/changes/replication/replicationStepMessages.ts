@@ -61,9 +61,9 @@ export const replicationStepMessages = defineMessages('replicationStep', {
     'The job and its replica were removed, but the job was not created again. {reason} Replicate the guest to {target}.',
   jobRemoved: 'The job was removed.',
   removedUnchecked: 'The job was removed, but {target} could not be checked for leftover volumes.',
-  recreatedButFailing: 'The job was created again, but it still cannot sync.',
+  recreatedButFailing: 'The job was created again, but it still cannot sync. Another repair will not help.',
   volumesKept:
-    'Proxmox has kept {volumes} on {target}, because it deletes only volumes with a snapshot of the job. If that data is not needed, delete it there with "pvesm free".',
+    'Proxmox has kept {volumes} on {target}, because it deletes only volumes with a snapshot of the job. If that data is not needed, delete it with Free Space on that storage, or with "pvesm free".',
   repairInterrupted: 'The repair was interrupted.',
   repairInterruptedSynced: 'The repair was interrupted, but the last sync to {target} has succeeded.',
   repairUnreadable: 'The old job was removed, but the new job to {target} could not be checked: {error}',

@@ -2,6 +2,7 @@ import type { Message } from '../../../base/messageCatalog.ts';
 import { guestLabel } from '../../../contract/guestName.ts';
 import type { DeletableVolume } from '../../../contract/intent/reclaimableSpace.ts';
 import { holdsNewerData, noReplication } from '../../../contract/model/replicationOf.ts';
+import { hasDiverged } from '../../../contract/model/storage/replicationError.ts';
 import { pveApi } from '../../../pve/api/pveApi.ts';
 import { parseGuestConfig } from '../../../pve/guestConfig.ts';
 import { toGuestIdentity } from '../../../pve/guestIdentity.ts';
@@ -10,6 +11,7 @@ import type { PveVolume } from '../../../pve/storageRecords.ts';
 import { hasTaskSucceeded } from '../../collect/tasks/taskTypes.ts';
 import type { DetachedEntry } from '../irreversible/deleteVolume.ts';
 import type { GuestFacts } from '../probe/clusterFacts.ts';
+import { findJob } from '../replication/guestJobs.ts';
 import { keepReasons as reasons } from './spaceScanMessages.ts';
 import type { GuestReference, StorageScan } from './storageScan.ts';
 import { findUnseenUse, findUsers, isDisk } from './volumeUsers.ts';
@@ -122,8 +124,11 @@ async function judgeLeftover(scan: StorageScan, disk: Disk, isReplica: boolean):
     )
   )
     return null;
+  const hasJob = (await scan.probe.replicationJobs()).some(
+    ({ guest, target }) => guest === vmid && target === scan.node,
+  );
   return {
-    category: isReplica ? 'replica' : 'leftover_disk',
+    category: isReplica || (hasJob && scan.storage.type === 'zfspool') ? 'replica' : 'leftover_disk',
     obstacle: scan.isShared
       ? reasons.sharedStorage.message()
       : ((await findUnseenUse(scan, disk, false)) ?? (await findLeftoverObstacle(scan, disk, isReplica))),
@@ -147,7 +152,7 @@ async function findLeftoverObstacle(
   const job = (await probe.replicationJobs()).find(
     ({ guest, target }) => guest === vmid && (target === node || target === owner?.node),
   );
-  if (job !== undefined && scan.storage.type === 'zfspool')
+  if (job !== undefined && scan.storage.type === 'zfspool' && !(await blocksItsJob(scan, disk)))
     return reasons.replicated.message({ job: job.id });
   const unknown = reasons.originUnknown.message({ vmid });
   if (ctime === null ? hasLostGuests(scan, vmid) : !tasks.isFromLastGuest(vmid, node, ctime)) return unknown;
@@ -162,8 +167,24 @@ async function findLeftoverObstacle(
   }
   if (owner.node !== node && (await mayHoldNewestData(scan, disk, owner, isReplica)))
     return reasons.mayBeNewest.message({ guest: guestLabel(owner) });
+  if (ctime === null && owner.node === node)
+    return reasons.adoptFirst.message({
+      vmid,
+      command: owner.kind === 'lxc' ? 'pct rescan' : 'qm disk rescan',
+    });
   if (ctime === null) return isReplica && !wasRestored(scan, vmid) ? null : unknown;
   return !isReplica && scan.nowMs / 1000 - ctime < minLeftoverAgeSeconds ? reasons.recent.message() : null;
+}
+
+/** Whether a job keeps failing because this replica has no common snapshot, so that only its deletion lets the job sync. */
+async function blocksItsJob(
+  { probe, facts, node: target }: StorageScan,
+  { vmid, volid }: Disk,
+): Promise<boolean> {
+  const node = facts.guests.get(vmid)?.node;
+  const job = node == null ? undefined : await findJob(probe.api, { node, vmid }, target);
+  if (job?.error == null || job.pid !== null || job.disable) return false;
+  return hasDiverged({ error: job.error }) && job.error.split(/[\s,]+/).includes(volid);
 }
 
 function wasRestored({ tasks }: StorageScan, vmid: number): boolean {

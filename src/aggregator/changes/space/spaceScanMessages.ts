@@ -27,7 +27,8 @@ export const keepReasons = defineMessages('keepReason', {
   linkedClone: 'The linked clone {volume} depends on it.',
   mayBeAlias: 'It may be the same volume as {volume}, which {guest} uses.',
   taskRunning: 'A task ({type}) that may use it is running on {node}.',
-  tasksHidden: 'The tasks of {node} cannot be read, so its use is unknown. The token needs Sys.Audit there.',
+  tasksHidden:
+    'The tasks of {node} cannot be read, so its use is unknown. Check that the node responds, and that the token has Sys.Audit there.',
   guestsHidden: 'A guest that the token cannot see may use it. The token needs VM.Audit on all guests.',
   guestUnreadable: '{guest} cannot be read, and may use it.',
   nodeOffline: '{node} is offline, and may need it.',
@@ -38,6 +39,8 @@ export const keepReasons = defineMessages('keepReason', {
     'The task log has no deletion of VMID {vmid}. The guest may have been lost in a reinstallation, or belong to another cluster.',
   originUnknown:
     'It may come from an earlier guest with VMID {vmid}, such as one that was lost in a reinstallation.',
+  adoptFirst:
+    'It may come from an earlier guest with VMID {vmid}. If it belongs to the current one, "{command} --vmid {vmid}" makes it a detached disk.',
   foreignBackup:
     "The task log does not show that this cluster created it. It may be a lost guest's or another cluster's.",
   unusualName:

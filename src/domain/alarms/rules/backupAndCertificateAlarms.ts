@@ -13,7 +13,7 @@ import type { AlarmContext } from '../alarmContext.ts';
 import { alarmIdOf } from '../alarmIds.ts';
 import { alarmMessages } from '../alarmMessages.ts';
 import { namesOf } from '../guestNames.ts';
-import { backupButton } from './backupJobAlarms.ts';
+import { retryButton } from './backupJobAlarms.ts';
 import { dataProtectionAlarmMessages as messages } from './dataProtectionAlarmMessages.ts';
 
 /** The alarm rules for failed backups and expiring certificates. */
@@ -54,7 +54,7 @@ export function backupAlarms(input: AlarmContext): Alarm[] {
         ...common.actions,
         ...(!hasFailed || isPruneFailure || (vmid === null && backup.guests === null) || guest === undefined
           ? []
-          : [backupButton(guests, backup.storage)]),
+          : [retryButton(input, guests, backup.storage)]),
       ],
     });
   });

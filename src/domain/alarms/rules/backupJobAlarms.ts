@@ -13,7 +13,7 @@ import { alarmIdOf } from '../alarmIds.ts';
 import { alarmMessages } from '../alarmMessages.ts';
 import { guestsWithVmids } from '../guestNames.ts';
 import { backupAlarmMessages as messages } from './backupAlarmMessages.ts';
-import { backupJobButtons } from './backupJobButtons.ts';
+import { backupJobButtons, isStorageUsable } from './backupJobButtons.ts';
 import { dataProtectionAlarmMessages } from './dataProtectionAlarmMessages.ts';
 
 /**
@@ -89,7 +89,7 @@ function missedRunAlarms(
       ].join(' '),
       nextStep: isOverrunning ? messages.overrunNextStep() : messages.missedNextStep(),
       guests,
-      actions: isOverrunning ? [] : [backupButton(guests, storage)],
+      actions: isOverrunning ? [] : [retryButton(input, guests, storage)],
     }),
   ];
 }
@@ -110,7 +110,7 @@ function missingBackupAlarms(input: AlarmContext, { id, storage, missingVmids }:
       explanation: messages.missingExplanation({ storage: nameText(storage ?? ''), count }),
       nextStep: messages.missingNextStep(),
       guests,
-      actions: [backupButton(guests, storage)],
+      actions: [retryButton(input, guests, storage)],
     }),
   ];
 }
@@ -207,6 +207,19 @@ function noBackupJobAlarms(
 export function backupButton(guests: readonly AlarmGuest[], storage: string | null = null): ActionButton {
   const ids = guests.slice(0, 100).map(({ id }) => id);
   return storage === null ? operationButton('backup', ids) : presetButton('backup', ids, { storage });
+}
+
+/** Returns the button that repeats a job's backups. While the job's storage does not work, it asks for another. */
+export function retryButton(
+  { source, entry }: AlarmContext,
+  guests: readonly AlarmGuest[],
+  storage: string | null = null,
+): ActionButton {
+  const node = source.guest(guests[0]?.id ?? '')?.node ?? null;
+  return backupButton(
+    guests,
+    storage !== null && isStorageUsable(source, entry.id, storage, node) ? storage : null,
+  );
 }
 
 function timeText({ source, entry }: AlarmContext, atMs: number): string {

@@ -8,9 +8,22 @@ import { alarmMessages } from '../alarmMessages.ts';
 
 /** The buttons that get guests into a backup job. */
 
-type Records = Pick<AlarmContext['source'], 'guest' | 'guestId' | 'nodeId'>;
+type Records = Pick<AlarmContext['source'], 'guest' | 'guestId' | 'nodeId' | 'storage' | 'storageId'>;
 
 const maxGuests = 100;
+
+/** Returns whether a storage is known to work on a node. */
+export function isStorageUsable(
+  records: Records,
+  clusterId: string,
+  name: string,
+  node: string | null,
+): boolean {
+  const storage =
+    records.storage(records.storageId(clusterId, name, node)) ??
+    records.storage(records.storageId(clusterId, name, null));
+  return storage !== undefined && !storage.unresponsiveNodes.includes(node ?? '');
+}
 
 /** Returns whether a guest on this node can be added to a job. */
 function takesGuest(job: BackupJob, node: string | null | undefined): boolean {
@@ -33,9 +46,16 @@ export function backupJobButtons(
   if (first === undefined) return [];
   const idOf = (vmid: number): string => records.guestId(clusterId, vmid);
   const nodeOf = (vmid: number) => records.guest(idOf(vmid))?.node;
-  const enable = jobs.flatMap(({ id: job, uncoveredVmids = [], isRootOnly }) => {
-    const vmid = uncoveredVmids.find((candidate) => shown.includes(candidate));
-    return vmid === undefined || isRootOnly ? [] : [presetButton('enable_backup_job', [idOf(vmid)], { job })];
+  const works = ({ storage }: BackupJob, vmid = first): boolean =>
+    storage === null || isStorageUsable(records, clusterId, storage, nodeOf(vmid) ?? null);
+  const [enable] = jobs.flatMap((paused) => {
+    const vmid = paused.uncoveredVmids?.find((candidate) => shown.includes(candidate));
+    if (vmid === undefined || paused.isRootOnly || !works(paused, vmid)) return [];
+    // If its other guests have a new job to the same storage, it was replaced rather than paused.
+    const isReplaced =
+      paused.guestCount > (paused.uncoveredVmids?.length ?? 0) &&
+      jobs.some(({ state, storage }) => state !== 'disabled' && storage === paused.storage);
+    return { isReplaced, button: presetButton('enable_backup_job', [idOf(vmid)], { job: paused.id }) };
   });
   const ids = shown.filter((vmid) => jobs.some((job) => takesGuest(job, nodeOf(vmid)))).map(idOf);
   const [job, otherJob] = jobs.filter((each) => shown.some((vmid) => takesGuest(each, nodeOf(vmid))));
@@ -43,13 +63,14 @@ export function backupJobButtons(
     job !== undefined && otherJob === undefined
       ? presetButton('add_to_backup_job', ids, { job: job.id })
       : operationButton('add_to_backup_job', ids);
-  const storage = jobs.find((each) => each.storage !== null)?.storage ?? 'local';
+  const storage = jobs.find((each) => each.storage !== null && works(each))?.storage ?? 'local';
   const node = nodeOf(first);
   const command = shellLine`pvesh create /cluster/backup --id ${`backup-${first}`} --vmid ${shown.join(',')} --storage ${storage} --schedule ${defaultBackupSchedule} --compress zstd --prune-backups keep-all=1`;
   return [
-    ...enable.slice(0, 1),
+    ...(enable?.isReplaced === false ? [enable.button] : []),
     ...(job === undefined ? [] : [add]),
     operationButton('create_backup_job', shown.map(idOf)),
+    ...(enable?.isReplaced ? [enable.button] : []),
     ...(node == null
       ? []
       : commandButtons(records.nodeId(clusterId, node), command, alarmMessages.runAsRoot())),

@@ -138,6 +138,7 @@ function storageAlarm(
 /** Returns the command that shows what uses the space that the storage's own content does not explain. */
 function usageCommand(storage: ClusterStorage, node: ClusterNode): string | null {
   if (storage.zfsPool !== undefined) return shellLine`zfs list -r -o space ${storage.zfsPool}`;
+  if (storage.type === 'lvmthin') return 'lvs -o lv_name,lv_size,data_percent,vg_free';
   return isOnSystemDisk(storage, node) ? 'du -xh -d 2 /' : null;
 }
 

@@ -9,6 +9,7 @@ import { beginRun, finishRun, operate } from '../../../support/alarmLifecycle/op
 import { Site } from '../../../support/alarmLifecycle/site.ts';
 import { dayMs, minuteMs } from '../../../support/alarmLifecycle/steps.ts';
 import { clusterKey as cluster } from '../../../support/alarmSimulation/simulatedCluster.ts';
+import { putBackup } from '../../../support/putGuest.ts';
 
 const vmids = [100, 101, 102, 103, 104, 105];
 const pool = 'team';
@@ -102,6 +103,39 @@ describe('the operations on backup jobs', () => {
     assert.deepEqual(await outcomes(create(101, { storage: 'local' })), ['succeeded']);
     await site.run(minuteMs);
     assert.equal(health(), 'ok');
+  });
+
+  async function offeredVerbs(): Promise<string[] | undefined> {
+    await site.run(5 * minuteMs);
+    return site.aggregator.alarms
+      .all()
+      .find(({ kind }) => kind === 'noBackupJob')
+      ?.remedies?.flatMap(({ verb }) => verb ?? []);
+  }
+
+  it('neither offer nor enable a job whose storage is gone', async () => {
+    setJobs({ storage: 'gone', isDisabled: true }, { vmids: [100] });
+    assert.deepEqual(await offeredVerbs(), ['add_to_backup_job', 'create_backup_job']);
+    assert.deepEqual(await outcomes(enable(101)), ['storage_unusable']);
+  });
+
+  it('prefer the job that has replaced a disabled one', async () => {
+    setJobs({ vmids: [100], retention: 'keep-last=7' }, { isDisabled: true, retention: 'keep-last=7' });
+    assert.equal((await offeredVerbs())?.[0], 'add_to_backup_job');
+    assert.deepEqual(await outcomes(add(101)), ['succeeded']);
+  });
+
+  it('add no guest to a job that would keep fewer of its backups', async () => {
+    setJobs(
+      { vmids: [100], retention: 'keep-last=1' },
+      { vmids: [101], isDisabled: true, retention: 'keep-last=30' },
+    );
+    putBackup(site.actualState, 102, { storage: 'pbs' });
+    assert.deepEqual(await outcomes(add(101), add(102), add(104)), [
+      'shorter_retention',
+      'shorter_retention',
+      'succeeded',
+    ]);
   });
 
   it('give only the named guests a job, for every type of selection', async () => {

@@ -4,13 +4,20 @@ import type { Preview } from '../../../../src/contract/operate/consequences.ts';
 import { operationRoutes } from '../../../../src/contract/operate/operationRoutes.ts';
 import { commonBaseError } from '../../../../src/simulator/world/replication.ts';
 import { enableWrites } from '../../../support/alarmLifecycle/contradictions.ts';
-import { finishDeletion, requestsPath } from '../../../support/alarmLifecycle/freeSpace.ts';
+import {
+  approveDeletion,
+  executeDeletion,
+  finishDeletion,
+  listReclaimable,
+  requestsPath,
+} from '../../../support/alarmLifecycle/freeSpace.ts';
 import { beginRun, finishRun, operate } from '../../../support/alarmLifecycle/operate.ts';
 import { perform } from '../../../support/alarmLifecycle/scenario.ts';
 import { Site } from '../../../support/alarmLifecycle/site.ts';
 import type { SiteOptions } from '../../../support/alarmLifecycle/siteOptions.ts';
 import { command, minuteMs, powerOff, powerOn, wait } from '../../../support/alarmLifecycle/steps.ts';
 import { clusterKey } from '../../../support/alarmSimulation/simulatedCluster.ts';
+import { putDisk } from '../../../support/putGuest.ts';
 
 const vmid = 101;
 const source = 'sim-n02';
@@ -184,6 +191,31 @@ describe('the operations on replication jobs', () => {
     for (const volume of volumesOn(source)) site.actualState.volumes.free(volume);
     assert.equal(await refusalOf('remove_replication'), 'approval_required');
     assert.equal(await refusalOf('repair_replication'), 'approval_required');
+  });
+
+  it('keeps the replica of a disk that was deleted since the last sync', async () => {
+    await openWithJob();
+    putDisk(site.actualState, vmid, 'local-zfs', { node: target });
+    assert.equal(await refusalOf('remove_replication'), 'approval_required');
+  });
+
+  it('syncs again once the volume that a repair has left is deleted', async () => {
+    await openWithJob();
+    const offered = () => listReclaimable(site, 'local-zfs', target);
+    assert.deepEqual((await offered()).volumes, []);
+    job().hasLostTargetSnapshots = true;
+    await run('repair_replication');
+    await executeDeletion(site, await approveDeletion(site, await offered()));
+    await succeed('sync_replication');
+  });
+
+  it('refuses an invalid schedule before any call', async () => {
+    await openWithJob();
+    assert.equal(await refusalOf('schedule_replication', { schedule: 'every day' }), 'invalid_schedule');
+    assert.equal(
+      await refusalOf('replicate', { target: 'sim-n01', schedule: 'every day' }),
+      'invalid_schedule',
+    );
   });
 
   it('keeps a replica that a guest on its node has attached', async () => {

@@ -17,6 +17,10 @@ export const backupJobStepMessages = defineMessages('backupJobStep', {
   storageMissing: 'The storage {storage} does not accept backups on {node}, where {guest} is.',
   sharedRetention:
     'The job {other} already backs up {guest} to the same storage. Retention applies to all backups of a guest there, so one job would remove the backups of the other. Use another storage.',
+  wouldPrune:
+    '{guest} has {count} backups on {storage}, which is more than the job {job} keeps ({retention}). Protect or delete the older ones first, or create a job for the guest.',
+  wouldShorten:
+    'The job {job} ({retention}) would remove backups of {guest} that the disabled job {other} keeps on {storage}. Enable that job, or create a job for the guest.',
   idInUse: 'A job {job} with other settings already exists. Choose another ID with the option job.',
   invalidSchedule: 'Proxmox does not accept the schedule {schedule}: {error}',
   noRun: 'The schedule {schedule} has no future run. Enter another one.',

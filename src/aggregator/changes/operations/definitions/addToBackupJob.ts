@@ -17,7 +17,12 @@ import {
   toJobGuest,
   unknownJob,
 } from '../backupJobs/jobChecks.ts';
-import { findSharedRetention, includesGuest, type JobGuest } from '../backupJobs/jobRetention.ts';
+import {
+  findSharedRetention,
+  findShorterRetention,
+  includesGuest,
+  type JobGuest,
+} from '../backupJobs/jobRetention.ts';
 import { guestOperation } from '../guestOperation.ts';
 import type { GuestSubject } from '../guestSubject.ts';
 import type { StepBlocker } from '../operation.ts';
@@ -48,7 +53,8 @@ async function findBlocker(
     findSelectionBlocker(job, guest) ??
     (await findEditBlocker(probe, job)) ??
     (await findStorageBlocker(probe, guest, job.storage)) ??
-    findSharedRetention(probe.api, job, jobs, [guest])
+    (await findSharedRetention(probe.api, job, jobs, [guest])) ??
+    findShorterRetention(probe.api, job, jobs, guest)
   );
 }
 

@@ -12,6 +12,7 @@ import { replicationStepMessages as messages } from '../../replication/replicati
 import { findReplicaRisk } from '../../replication/replicaVolumes.ts';
 import { guestOperation } from '../guestOperation.ts';
 import type { GuestSubject } from '../guestSubject.ts';
+import { findScheduleBlocker } from '../jobSchedule.ts';
 import type { CallContext, StepBlocker } from '../operation.ts';
 
 /** The operations that run, reschedule, enable and disable a replication job. */
@@ -39,7 +40,11 @@ function findNewerData(
 function jobHooks<Own extends Options>(
   describe: (params: Own & { guest: string; job: string; before: string }) => string,
   startsSync: (job: ReplicationState) => boolean,
-  findBlocker: (job: ReplicationState, api: ClusterApi) => Promise<StepBlocker | null> | null = () => null,
+  findBlocker: (
+    job: ReplicationState,
+    api: ClusterApi,
+    options: Own,
+  ) => Promise<StepBlocker | null> | null = () => null,
 ) {
   return {
     isIdempotent: true,
@@ -47,10 +52,11 @@ function jobHooks<Own extends Options>(
     pathValues: async (guest: GuestSubject, { target }: Own, { api }: CallContext) => ({
       job: (await requireJob(api, guest, target)).id,
     }),
-    async blocker(guest: GuestSubject, { target, newer_data: newerData }: Own, api: ClusterApi) {
+    async blocker(guest: GuestSubject, options: Own, api: ClusterApi) {
+      const { target, newer_data: newerData } = options;
       const checked = await checkJob(api, guest, target);
       if ('code' in checked) return checked;
-      const blocker = await findBlocker(checked.job, api);
+      const blocker = await findBlocker(checked.job, api, options);
       if (blocker !== null || newerData === 'overwrite' || !startsSync(checked.job)) return blocker;
       const risk = await findNewerData(api, guest, checked.job);
       return risk === null
@@ -99,7 +105,11 @@ export const syncReplication = guestOperation(declarations.syncReplication, {
 });
 
 export const scheduleReplication = guestOperation(declarations.scheduleReplication, {
-  ...jobHooks<Options & { readonly schedule: string }>(messages.willReschedule, ({ disable }) => !disable),
+  ...jobHooks<Options & { readonly schedule: string }>(
+    messages.willReschedule,
+    ({ disable }) => !disable,
+    (_job, api, { schedule }) => findScheduleBlocker(api, schedule),
+  ),
   extraParams: withDigest,
   async isInDesiredState(guest, { target, schedule }, api) {
     const job = await findJob(api, guest, target);

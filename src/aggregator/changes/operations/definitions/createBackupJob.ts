@@ -3,7 +3,6 @@ import { formatUtc } from '../../../../base/formatTime.ts';
 import { guestLabel } from '../../../../contract/guestName.ts';
 import { createBackupJob as declaration } from '../../../../contract/operate/guest/backupJobs.ts';
 import type { GuestOperationOptions } from '../../../../contract/operate/guest/guestOperations.ts';
-import { HttpFailure } from '../../../../http/httpFailure.ts';
 import { orNull } from '../../../../http/orNull.ts';
 import { pveApi } from '../../../../pve/api/pveApi.ts';
 import { selectionOfJob } from '../../../../pve/backupSelection.ts';
@@ -23,13 +22,11 @@ import {
 import { findSharedRetention, keepAll } from '../backupJobs/jobRetention.ts';
 import { readCompression } from '../backupSettings.ts';
 import { guestOperation } from '../guestOperation.ts';
-import type { StepBlocker } from '../operation.ts';
+import { findScheduleBlocker, readNextRuns } from '../jobSchedule.ts';
 import { listStorages } from '../storageChoices.ts';
 import { selectionChange } from './addToBackupJob.ts';
 
 type Options = GuestOperationOptions<'create_backup_job'>;
-
-const shownRuns = 3;
 
 /** The same options give the same ID, so the guests of a run share one job, and a repeated step creates no second one. */
 function jobIdOf({ job, storage, schedule }: Options): string {
@@ -47,23 +44,6 @@ function isCreatedBy(job: BackupJobRecord, { storage, schedule }: Options): bool
     job.node === null &&
     selectionOfJob(job).vmids.length > 0
   );
-}
-
-async function readNextRuns(api: ClusterApi, schedule: string): Promise<readonly number[]> {
-  const runs = await pveApi.scheduledRuns.readAll(api, { schedule, iterations: shownRuns });
-  return runs.map(({ timestamp }) => timestamp * 1000);
-}
-
-async function findScheduleBlocker(api: ClusterApi, schedule: string): Promise<StepBlocker | null> {
-  const code = 'invalid_schedule';
-  try {
-    return (await readNextRuns(api, schedule)).length > 0
-      ? null
-      : { code, message: messages.noRun({ schedule }) };
-  } catch (error) {
-    if (!(error instanceof HttpFailure) || error.httpStatus !== 400) throw error;
-    return { code, message: messages.invalidSchedule({ schedule, error: error.message }) };
-  }
 }
 
 /** Names the next runs in the node's time zone, in which the schedule applies. */

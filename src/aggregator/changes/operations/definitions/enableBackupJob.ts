@@ -9,6 +9,7 @@ import {
   editsBackupJob,
   findEditBlocker,
   findLostEdit,
+  findStorageBlocker,
   readJob,
   toJobChoices,
   toJobGuest,
@@ -30,11 +31,13 @@ async function listMembers(probe: ClusterProbe, job: BackupJobRecord): Promise<J
 
 async function findBlocker(
   probe: ClusterProbe,
+  guest: JobGuest,
   job: BackupJobRecord,
   jobs: readonly BackupJobRecord[],
 ): Promise<StepBlocker | null> {
   return (
     (await findEditBlocker(probe, job)) ??
+    (await findStorageBlocker(probe, guest, job.storage)) ??
     findSharedRetention(probe.api, job, jobs, await listMembers(probe, job))
   );
 }
@@ -53,7 +56,8 @@ export const enableBackupJob = guestOperation(declaration, {
     const probe = new ClusterProbe(api);
     const { job, jobs } = await readJob(api, options.job);
     if (job === undefined) return unknownJob(options.job);
-    if (includesGuest(job, await toJobGuest(probe, guest))) return findBlocker(probe, job, jobs);
+    const member = await toJobGuest(probe, guest);
+    if (includesGuest(job, member)) return findBlocker(probe, member, job, jobs);
     return { code: 'not_in_job', message: messages.notSelected({ job: job.id, guest: guestLabel(guest) }) };
   },
 
@@ -80,7 +84,7 @@ export const enableBackupJob = guestOperation(declaration, {
       const disabled = jobs.filter((job) => job.enabled === false && includesGuest(job, guest));
       return {
         unavailableReason: disabled.length === 0 ? messages.noDisabledJob() : null,
-        choices: await toJobChoices(disabled, (job) => findBlocker(probe, job, jobs)),
+        choices: await toJobChoices(disabled, (job) => findBlocker(probe, guest, job, jobs)),
       };
     },
   },

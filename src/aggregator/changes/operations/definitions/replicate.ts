@@ -11,6 +11,7 @@ import { replicationStepMessages as messages } from '../../replication/replicati
 import { planReplica, type ReplicaPlan } from '../../replication/replicaVolumes.ts';
 import { guestOperation } from '../guestOperation.ts';
 import type { GuestSubject } from '../guestSubject.ts';
+import { findScheduleBlocker } from '../jobSchedule.ts';
 import type { StepBlocker } from '../operation.ts';
 
 async function checkTarget(
@@ -40,10 +41,11 @@ export const replicate = guestOperation(declaration, {
     return schedule === undefined || schedule === (job.schedule ?? defaultReplicationSchedule);
   },
 
-  async blocker(guest, { target }, api) {
+  async blocker(guest, { target, schedule }, api) {
     const probe = new ClusterProbe(api);
     const plan = (await privilegeBlocker(probe, guest)) ?? (await checkTarget(probe, guest, target));
-    return 'code' in plan ? plan : null;
+    if ('code' in plan) return plan;
+    return schedule === undefined ? null : findScheduleBlocker(api, schedule);
   },
 
   async notes(guest, _api, options, probe) {
