@@ -79,8 +79,7 @@ export async function findShorterRetention(
   const { node, vmid } = guest;
   const retention = await readRetention(api, job, node);
   if (retention === null || retention === keepAll) return null;
-  const storage =
-    job.storage ?? (await orNull(pveApi.backupDefaults.read(api, { node })))?.storage ?? 'local';
+  const storage = job.storage ?? 'local';
   const listed = await orNull(
     pveApi.storageContent.readAll(api, { node, storage, content: 'backup', vmid }, backupReadTimeoutMs),
   );
@@ -94,7 +93,7 @@ export async function findShorterRetention(
       other.enabled !== false ||
       other.dumpdir ||
       !includesGuest(other, guest) ||
-      !mayBeSameStorage(storage, other.storage)
+      !mayBeSameStorage(job.storage, other.storage)
     )
       continue;
     const { pairs } = parsePropertyString((await readRetention(api, other, node)) ?? keepAll);
