@@ -19,6 +19,7 @@ x-vm: &vm
     - { key: scsi1, value: nas:cloudinit }
   nics: [{ key: net0, bridge: vmbr0, firewall: true }]
   boot_order: [scsi0]
+  password_secret: LAB_LOGIN # the apply asks for it
   start: true
 
 x-login: &login

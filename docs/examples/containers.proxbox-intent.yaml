@@ -13,6 +13,7 @@ x-container: &container
   cores: 1
   memory_mib: 512
   nesting: true
+  password_secret: LAB_LOGIN # the apply asks for it
   nics: [{ key: net0, bridge: vmbr0, ip: dhcp }]
   onboot: true
   start: true

@@ -1,3 +1,5 @@
+import { excludedOptions } from '../../src/contract/intent/options/excludedOptions.ts';
+import { exclusionMessages } from '../../src/contract/intent/options/exclusionMessages.ts';
 import { type GuestOption, guestOptions } from '../../src/contract/intent/options/guestOptions.ts';
 import { optionRisks } from '../../src/contract/intent/options/optionRisks.ts';
 import { table } from './markdownTable.ts';
@@ -11,9 +13,17 @@ export function guestOptionsPage(): string[] {
     '# Guest options',
     'An entry of an [intent document](../guide/documents.md) accepts these options when it creates, clones or updates a guest. The default is the value that Proxmox uses if the option is not set. Cloud-init settings are saved at once, and the VM reads them at its next start.',
     '## VMs',
-    table(head, guestOptions.qemu.map(toRow)),
+    table(head, guestOptions.qemu.filter(({ isRepetition }) => !isRepetition).map(toRow)),
     '## Containers',
     table(head, guestOptions.lxc.map(toRow)),
+    '## Settings that are not options',
+    table(
+      ['In Proxmox', 'Reason'],
+      Object.entries(excludedOptions).map(([reason, names]) => [
+        `\`${names.replaceAll(' ', '`, `')}\``,
+        exclusionMessages[reason as keyof typeof excludedOptions](),
+      ]),
+    ),
   ];
 }
 
@@ -22,8 +32,10 @@ function toRow(option: GuestOption): string[] {
   const { key, part, isMainPart, rootPrivilege } = option;
   const privileges = option.privileges.map(code).join(' or ');
   return [
-    code(option.field),
-    option.description,
+    [option.field, option.lastKey ?? []].flat().map(code).join(' to '),
+    option.reset === 'explicit'
+      ? `${option.description} Kept if a complete entry omits it.`
+      : option.description,
     part === undefined || isMainPart === true ? code(key) : `${code(part)} in ${code(key)}`,
     code(String(option.default ?? '')),
     takesEffect[option.applies],

@@ -300,13 +300,12 @@ export function createIntentClient(client: () => Promise<HttpClient>): IntentCli
     templateCatalog: (cluster, node) =>
       call(guidedChangeRoutes.templateCatalog, { params: { cluster, node }, timeoutMs: longTimeoutMs }),
     async exportDocument(cluster, selection, { isComplete } = {}) {
-      const request = (format?: { complete: 'true' } | { baseline: 'true' }) =>
+      const request = (format?: { baseline: 'true' }) =>
         call(guidedChangeRoutes.exportDocument, {
           params: { cluster },
-          query: { ...selection, ...format },
+          query: { ...selection, ...format, ...(isComplete && { complete: 'true' }) },
           timeoutMs: longTimeoutMs,
         });
-      if (isComplete) return (await request({ complete: 'true' })).text;
       try {
         return (await request({ baseline: 'true' })).text;
       } catch (error) {

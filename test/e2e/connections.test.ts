@@ -37,7 +37,7 @@ describe('a connection to Proxmox nodes', function () {
     vmid: ${vmid}
     node: pve1
     name: web-${vmid}
-    cores: 1
+    cpu_type: host
     memory_mib: 1024
     storage: nas
     disk_gb: 8`,

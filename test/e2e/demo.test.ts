@@ -60,7 +60,7 @@ describe('the demo in a workbench', function () {
     folder = mkdtempSync(path.join(tmpdir(), 'proxbox-e2e-demo-'));
     const creates = guests.map(
       (vmid) =>
-        `  - { op: create, kind: qemu, vmid: ${vmid}, node: pve1, name: web-${vmid}, cores: 1, memory_mib: 512, storage: nas, disk_gb: 8 }\n`,
+        `  - { op: create, kind: qemu, vmid: ${vmid}, node: pve1, name: web-${vmid}, cpu_type: host, memory_mib: 512, storage: nas, disk_gb: 8 }\n`,
     );
     writeFileSync(
       path.join(folder, 'shop.proxbox-intent.yaml'),

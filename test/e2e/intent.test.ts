@@ -45,7 +45,7 @@ guests:
     vmid: 160
     node: pve1
     name: web-4
-    cores: 2
+    cpu_type: host
     memory_mib: 2048
     storage: nas
     disk_gb: 8

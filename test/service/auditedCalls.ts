@@ -121,6 +121,8 @@ export const auditedCalls: Readonly<Record<string, AuditedCall>> = {
     settingsOf: 'qemu',
   },
   [`PUT ${ct}/config`]: { sends: ['delete', 'digest', 'revert'], settingsOf: 'lxc' },
+  [`POST ${vm}/template`]: { omits: ['disk'] },
+  [`POST ${ct}/template`]: {},
   'POST /pools': { sends: ['poolid'], omits: ['comment'] },
   'PUT /pools': { sends: ['allow-move', 'delete', 'poolid', 'vms'], omits: ['comment', 'storage'] },
   [`PUT ${vm}/resize`]: { sends: ['digest', 'disk', 'size'], omits: ['skiplock'] },

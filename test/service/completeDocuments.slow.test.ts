@@ -262,6 +262,13 @@ describe('documents that describe whole guests', () => {
     assert.equal((await documents.plan({ ...entry, unprivileged: false })).reason, 'field_not_changeable');
   });
 
+  it('blocks a mapping that the token may not use', async () => {
+    assert.equal(
+      (await documents.plan(guest('qemu', { usb0: 'mapping=zigbee' }))).reason,
+      'token_lacks_privilege',
+    );
+  });
+
   it('refuses to reset a disk, an unknown name, or a value that is also set', async () => {
     const entry = await create('qemu', { cores: 2 });
     for (const name of [
@@ -273,7 +280,7 @@ describe('documents that describe whole guests', () => {
       'swap',
       'name',
       'cores',
-      'protection',
+      'hookscript',
     ])
       assert.equal((await documents.plan({ ...entry, reset: [name] })).reason, 'reset_invalid', name);
   });

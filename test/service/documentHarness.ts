@@ -27,7 +27,7 @@ export async function startDocuments(options: IntentServiceOptions = {}) {
   const { api } =
     service.opened[0]?.writeServices?.intent.resolveCluster({ cluster: 'lab' }) ?? assert.fail('no store');
   const toDiffs = (entries: readonly Entry[]) =>
-    entries.map(({ op, kind, ...payload }) => ({ op, kind, payload }));
+    entries.map(({ op, kind, secret_value, ...payload }) => ({ op, kind, secret_value, payload }));
   const requestPlan = async (
     entries: readonly Entry[],
     key: string = people.mira,
@@ -60,6 +60,8 @@ export async function startDocuments(options: IntentServiceOptions = {}) {
     plan: (entry: Entry) => verdictOf(entry),
     compare: (entry: Entry) => verdictOf(entry, people.mira, true),
     planAsViewer: (entry: Entry) => verdictOf(entry, viewerKey),
+    requestPlan,
+    toDiffs,
     tryApply,
     /** Applies entries, and asserts that a second apply would change nothing. */
     async apply(...entries: Entry[]) {
@@ -76,7 +78,7 @@ export async function startDocuments(options: IntentServiceOptions = {}) {
       const { body } = await service.request(
         'mira',
         'GET',
-        `/intent/clusters/lab/document?complete=true${query}`,
+        `/intent/clusters/lab/document?complete=true&baseline=true${query}`,
       );
       const { document, findings } = parseIntent(String(body.text), 'yaml');
       return document?.guests ?? assert.fail(JSON.stringify(findings));

@@ -18,13 +18,13 @@ const templates = { qemu: 3_000, lxc: 3_001 };
 /** Settings that share a key with an option, or that no document can change. */
 const neighbors = {
   qemu: {
-    cpu: 'kvm64,hidden=1',
+    cpu: 'kvm64,phys-bits=36',
     agent: '0,type=isa',
     startup: '7,up=8,down=9',
     vga: 'std,memory=32',
-    tablet: 0,
+    autostart: 0,
   },
-  lxc: { startup: 'order=7,up=8,down=9', tty: 1 },
+  lxc: { startup: 'order=7,up=8,down=9' },
 };
 
 /** Returns what a guest has besides an option, without the values that are unique to each guest. */
@@ -48,6 +48,7 @@ describe('each option of the table', () => {
   let nextVmid = 3_100;
   before(async () => {
     documents = await startDocuments();
+
     for (const kind of ['qemu', 'lxc'] as const) {
       await documents.createTemplate(documents.newGuest(kind, templates[kind]));
       await documents.editInProxmox(templates[kind], neighbors[kind]);
@@ -70,9 +71,12 @@ describe('each option of the table', () => {
 
   for (const option of Object.values(guestOptions)
     .flat()
-    .filter(({ applies }) => applies !== 'creation')) {
+    .filter(({ applies, isRepetition }) => applies !== 'creation' && !isRepetition)) {
     const { kind, field } = option;
-    const samples = optionSamples(option);
+    // It cannot be set alone.
+    if (field === 'viommu_bits') continue;
+    // The template already has the only other type.
+    const samples = field === 'agent_type' ? ['virtio'] : optionSamples(option);
     const value = samples[Math.floor(random() * samples.length)] ?? assert.fail(field);
     const fields = fieldsOfOption(option, value);
     const failedCall = 1 + Math.floor(random() * 3);
@@ -126,7 +130,7 @@ describe('each option of the table', () => {
         const { no_change: isUnchanged, drift = [], codes } = await documents.compare(exported);
         assert.equal(isUnchanged, false);
         await documents.apply(exported);
-        if (option.reset === 'explicit') {
+        if (option.reset === 'explicit' && !(field in exported)) {
           assert.ok(codes.includes('drift_remains'));
           await assertValue(vmid);
           await documents.apply({ ...exported, reset: [field] });

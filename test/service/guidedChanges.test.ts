@@ -48,7 +48,7 @@ describe('the routes behind the guided flows', () => {
     const [{ value: node, storage } = assert.fail()] = nodes;
     assert.deepEqual([vmid, storage], [100, 'nas']);
     assert.equal(
-      (await plan('create', { ...request, vmid, node, storage, name: 'new' })).verdict,
+      (await plan('create', { ...request, vmid, node, storage, name: 'new', cpu_type: 'host' })).verdict,
       'permitted',
     );
   });

@@ -25,6 +25,7 @@ const create = {
     vmid: 160,
     node: 'pve1',
     name: 'web-4',
+    cpu_type: 'x86-64-v2-AES',
     cores: 2,
     memory_mib: 2048,
     storage: 'nas',

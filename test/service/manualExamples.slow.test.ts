@@ -46,6 +46,7 @@ describe('the examples in the manual', function () {
       LC_ALL: 'C.UTF-8',
       PROXBOX_URL: service.urls[0],
       PROXBOX_API_KEY: people.mira,
+      PROXBOX_GUEST_SECRET_LAB_LOGIN: 'plum-orchard-41',
       ANSIBLE_HOME: folder,
       ANSIBLE_REMOTE_TMP: folder,
       ANSIBLE_PIPELINING: '1',
@@ -67,6 +68,33 @@ describe('the examples in the manual', function () {
           ['running', node],
         );
     });
+
+  it('build on an empty host, but only with the password from its own variable', async () => {
+    const file = path.join(rootDir, 'docs/examples/empty-host.proxbox-intent.yaml');
+    const count = world().guests.size;
+    const refused = await shell(
+      `LAB_LOGIN=other-value PROXBOX_GUEST_SECRET_LAB_LOGIN= proxbox apply '${file}' --yes`,
+    );
+    assert.ok(
+      refused.code !== 0 && refused.output.includes('PROXBOX_GUEST_SECRET_LAB_LOGIN'),
+      refused.output,
+    );
+    assert.deepEqual(
+      [world().guests.size, world().volumes.find('pve1', 'local:import/debian-13.qcow2')],
+      [count, undefined],
+    );
+    const { code, output } = await shell(`proxbox apply '${file}' --yes && proxbox plan '${file}'`);
+    assert.equal(code, 0, output);
+    assert.ok(
+      !output.includes('plum-orchard-41') && !output.includes('newid') && output.includes('memory_mib 1024'),
+      output,
+    );
+    assert.equal(output.match(/not compared/gi)?.length, 1, output);
+    assert.deepEqual(
+      [801, 802, 803].map((vmid) => world().guests.get(vmid)?.status),
+      ['running', 'running', 'running'],
+    );
+  });
 
   it('plan and apply a document in a pipeline, and change nothing the second time', async () => {
     const jobs: Record<string, { script: string[] }> = parse(example('Plans in CI'));

@@ -282,7 +282,9 @@ describe('a connection for only my guests', () => {
       { verdict: 'blocked', message: preflightMessages.poolRequired({ pools: 'dev' }) },
     ]);
     assert.deepEqual(
-      (await plan({ pool: 'dev' })).verdicts.filter(({ verdict }) => verdict !== 'permitted'),
+      (await plan({ pool: 'dev', cpu_type: 'host' })).verdicts.filter(
+        ({ verdict }) => verdict !== 'permitted',
+      ),
       [],
     );
   });

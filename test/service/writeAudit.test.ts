@@ -77,6 +77,17 @@ class WriteExerciser {
 
   /** Options and guest types that change the call. */
   async #variants(): Promise<void> {
+    for (const kind of ['qemu', 'lxc'] as const) {
+      const source = this.#put({ type: kind, template: true });
+      const payload = {
+        vmid: this.#nextVmid++,
+        node: 'pve1',
+        name: 'base',
+        template_vmid: source,
+        make_template: true,
+      };
+      await this.#complete(applyRequest(this.#service, { op: 'create', kind, payload }), 'make_template');
+    }
     const template = this.#put({ template: true });
     const vmid = this.#put({ storage: 'local-zfs' });
     const container = this.#put({ type: 'lxc' });
@@ -156,6 +167,8 @@ class WriteExerciser {
     const url = 'https://images.example/a.iso';
     const checksum = createHash('sha512').update(url).digest('hex');
     return this.#operate('lab', [
+      { operation: 'ensure_pool', node, options: { pool: 'empty' } },
+      { operation: 'download_image', node, options: { storage, filename: 'a.qcow2', url, checksum } },
       { operation: 'download_iso', node, options: { storage, filename: 'a.iso', url, checksum } },
       { operation: 'download_template', node, options: { storage, filename: templateCatalog[0]?.template } },
     ]);

@@ -16,6 +16,24 @@ const samples: Readonly<Record<string, readonly OptionValue[]>> = {
   dns_servers: [['10.0.0.53'], ['10.0.0.53', '2001:db8::53']],
   search_domain: ['example.net'],
   user: ['deploy'],
+  hotplug: [['disk'], ['network', 'disk', 'usb', 'cpu']],
+  start_date: ['2026-06-17'],
+  cpu_flags: [['+aes', '-pcid']],
+  cpu_vendor_id: ['proxmox'],
+  cpu_phys_bits: ['40'],
+  viommu: ['virtio'],
+  viommu_bits: [39],
+  state_storage: ['nas'],
+  watchdog: ['model=i6300esb,action=reset'],
+  rng0: ['source=/dev/urandom'],
+  audio0: ['device=intel-hda,driver=none'],
+  'numa[n]': ['cpus=0,memory=128'],
+  'hostpci[n]': ['mapping=gpu,rombar=0'],
+  'usb[n]': ['mapping=zigbee', 'spice'],
+  'virtiofs[n]': ['dirid=media'],
+  'ipconfig[n]': ['ip=dhcp'],
+  timezone: ['Europe/Vienna'],
+  entrypoint: ['/bin/init'],
   ssh_keys: [[publicKey]],
   user_data: ['user=local:snippets/user.yaml'],
   network: ['ip=10.9.0.5/24,gw=10.9.0.1', 'ip6=auto'],
@@ -23,7 +41,8 @@ const samples: Readonly<Record<string, readonly OptionValue[]>> = {
 
 /** Returns values of an option other than its default. */
 export function optionSamples({ field, schema, default: fallback }: GuestOption): readonly OptionValue[] {
-  const listed = samples[field.replace('cloud_init.', '')];
+  const name = field.replace('cloud_init.', '');
+  const listed = samples[name] ?? samples[name.replace(/\d+$/, '[n]')];
   if (listed !== undefined) return listed;
   if (schema instanceof z.ZodBoolean) return [fallback !== true];
   if (schema instanceof z.ZodEnum) return schema.options.filter((value) => value !== fallback);

@@ -162,7 +162,9 @@ export class RandomGuests {
 
   /** @param disks the keys of the guest's existing disks. */
   #common(kind: 'qemu' | 'lxc', disks: readonly string[]): Fields {
-    const options = guestOptions[kind].filter(({ field }) => field !== 'name' && !field.includes('.'));
+    const options = guestOptions[kind].filter(
+      ({ field, isRepetition }) => field !== 'name' && !field.includes('.') && !isRepetition,
+    );
     return this.#randomFields({
       ...Object.fromEntries(
         options.map((option) => [option.field, [0.03, () => this.#pick(optionSamples(option))]]),

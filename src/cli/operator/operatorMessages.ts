@@ -58,6 +58,7 @@ export const operatorMessages = defineMessages('cliOperator', {
   failOnWarningOption:
     'change nothing and exit with 3 on a warning, unless it is about an existing state, allow_pending, an approval or an uncompared value',
   exemptConsented: '--fail-on-warning ignores this, because the document allows it.',
+  exemptAdvice: '--fail-on-warning ignores this, because it is advice for a new guest.',
   exemptExisting: '--fail-on-warning ignores this, because the apply does not cause it.',
   exemptNeedsApproval: '--fail-on-warning ignores this, because nothing is deleted without an approval.',
   exemptNotCompared: '--fail-on-warning ignores this, because it is reported even if the value is unchanged.',
@@ -195,6 +196,8 @@ export const operatorMessages = defineMessages('cliOperator', {
   invalidId: '"{text}" is not the ID of a request. List them with "proxbox approvals".',
   ambiguous:
     '"{name}" is ambiguous, so nothing was done. Use --cluster or a VMID to select one of these: {candidates}',
+  ambiguousVmid:
+    '"{name}" is ambiguous, so nothing was done. Use --cluster to select one of these: {candidates}',
   mayBeElsewhere:
     'Cannot look up "{name}" in {cluster}. {reason} If it is in another cluster, specify that with --cluster.',
   notFound: '"{name}" was not found. Check the spelling and the cluster.',

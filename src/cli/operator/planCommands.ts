@@ -6,6 +6,7 @@ import { toWire } from '../../contract/wireNames.ts';
 import { applyConfirmation } from '../../ui/changes/applyConfirmation.ts';
 import { countChanges, countVerdicts, hasOnlyRemainingDrift } from '../../ui/changes/planText.ts';
 import { type IntentDiagnostic, parseIntent } from '../../ui/documents/parseIntent.ts';
+import { neededSecrets, withSecretValues } from '../../ui/plans/documentSecrets.ts';
 import { planDiagnostics, planWarnings } from '../../ui/plans/planDiagnostics.ts';
 import { serverConnectionMessages } from '../cliMessages.ts';
 import { CommandError, printLines, printNotes } from '../commandLine.ts';
@@ -18,6 +19,7 @@ import { operatorMessages as messages } from './operatorMessages.ts';
 import { printResult } from './output.ts';
 import { comparedVerdicts, formatDiagnostic, isBlocked, planLines, planMarkdown } from './planReport.ts';
 import { readDocument } from './readDocument.ts';
+import { readGuestSecrets } from './readGuestSecrets.ts';
 
 /** The commands that plan and apply an intent document. */
 
@@ -58,11 +60,12 @@ export const applyCommand = defineCommand<Pick<PlanOptions, 'failOnWarning'>>(
       printPlan(options, report.plan);
       return report.code;
     }
-    const { plan, cluster, diffs } = report;
+    const { plan, cluster } = report;
     const planHash = plan.plan_hash;
     if (planHash === null)
       throw new CommandError(serverConnectionMessages.invalidReply({ server: server.origin }));
     printNotes(...planLines(plan));
+    const diffs = withSecretValues(report.diffs, await readGuestSecrets(neededSecrets(plan, report.diffs)));
     await confirm(applyConfirmation(plan, cluster, null, null), options);
     return executeRun(server, options, (runUuid) => server.apply(cluster, { runUuid, diffs, planHash }));
   },
@@ -115,6 +118,7 @@ function exemptionText({ exemption = 'unknown' }: ClassifiedFinding): string | n
     existing: messages.exemptExisting(),
     needs_approval: messages.exemptNeedsApproval(),
     not_compared: messages.exemptNotCompared(),
+    advice: messages.exemptAdvice(),
     unknown: null,
   }[exemption];
 }

@@ -9,6 +9,7 @@ import {
   isUnreadable,
 } from '../../ui/changes/planText.ts';
 import type { IntentDiagnostic } from '../../ui/documents/parseIntent.ts';
+import { fieldChanges } from '../../ui/plans/fieldChanges.ts';
 import { severityOf } from '../../ui/plans/planDiagnostics.ts';
 import { operatorMessages as messages } from './operatorMessages.ts';
 
@@ -86,7 +87,7 @@ function changeLines(plan: PlanReply): string[] {
       `${verdict.verdict === 'blocked' ? '!' : signs[verdict.op]} ${changeLine(verdict)}`,
       // A reviewer has no other view of the plan, so the values are not shortened.
       ...[
-        ...verdict.changes.map((change) => changeText(change, Number.POSITIVE_INFINITY)),
+        ...fieldChanges(verdict).map((change) => changeText(change, Number.POSITIVE_INFINITY)),
         ...haChanges(verdict).map(haConsequenceText),
         ...verdict.findings.flatMap((finding) => (severityOf(finding) === null ? finding.message : [])),
       ].map((line) => `    ${line}`),

@@ -72,7 +72,12 @@ function selectOne<Match extends { readonly cluster: string }>(
 ): Match {
   const [match] = matches;
   if (matches.length > 1)
-    throw new CommandError(messages.ambiguous({ name, candidates: matches.map(label).join(', ') }));
+    throw new CommandError(
+      (/^\d+$/.test(name) ? messages.ambiguousVmid : messages.ambiguous)({
+        name,
+        candidates: matches.map(label).join(', '),
+      }),
+    );
   const gap = searched.find(({ cluster, error }) => error !== null && cluster !== match?.cluster);
   if (gap !== undefined)
     throw new UnknownAnswerError(

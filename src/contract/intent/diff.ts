@@ -4,6 +4,7 @@ import { plainLine } from '../plainLine.ts';
 import { parseWithinLimits } from '../sizeLimits.ts';
 import { type GuestKind, type GuestPayload, guestPayloadSchema } from './guestPayload.ts';
 import { intentValidationMessages } from './intentValidationMessages.ts';
+import { oneLine } from './options/valueSchemas.ts';
 import { reasonCodes } from './reasonCodes.ts';
 
 /** The schema of a requested guest change (a diff), and its validation. */
@@ -12,7 +13,19 @@ export const intentOps = ['create', 'update', 'delete'] as const;
 export type IntentOp = (typeof intentOps)[number];
 
 /** `firewall` is part of the proxbox-api contract. It is parsed only so that it can be rejected with a specific error. */
-const wireKind = z.enum(['qemu', 'lxc', 'virtualmachine', 'firewall', 'ha_group', 'ha_rule']);
+const wireKind = z.enum([
+  'qemu',
+  'lxc',
+  'virtualmachine',
+  'firewall',
+  'ha_group',
+  'ha_rule',
+  'pool',
+  'download',
+]);
+
+/** A password that Proxmox accepts for a guest. */
+export const secretValueSchema = oneLine.min(5).max(128);
 
 const vmidOrNull = z.number().int().nullable().optional();
 const textOrNull = z.string().max(255).nullable().optional();
@@ -47,6 +60,8 @@ export const intentDiffSchema = lazyStrictObject(() => ({
   reason: z.string().trim().max(255).pipe(plainLine).optional(),
   /** Validated against {@link guestPayloadSchema} per diff, so that an invalid payload blocks only its own diff. */
   payload: anyFields.optional(),
+  /** The value of `payload.password_secret`. Only an apply that creates the guest needs it. */
+  secret_value: secretValueSchema.optional(),
 }));
 export type IntentDiff = z.infer<typeof intentDiffSchema>;
 
@@ -75,7 +90,7 @@ export interface InvalidDiff {
   readonly vmid: number | null;
   readonly name: string | null;
   readonly problem: {
-    readonly code: 'payload_invalid' | typeof reasonCodes.firewallUnsupported;
+    readonly code: string;
     readonly message: string;
     readonly path: string;
   };
@@ -105,7 +120,7 @@ export function parseDiff(diff: IntentDiff, index: number): ParsedDiff | Invalid
         path: 'kind',
       },
     };
-  if (diff.kind === 'ha_group' || diff.kind === 'ha_rule')
+  if (['ha_group', 'ha_rule', 'pool', 'download'].includes(diff.kind))
     return {
       ...commonFields,
       kind: null,

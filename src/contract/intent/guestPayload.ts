@@ -145,7 +145,9 @@ export const guestPayloadSchema = lazyStrictObject(() => ({
     .max(255)
     .regex(/^(?:[\w.-]+(?:\/[\w.-]+){0,2})?$/, intentValidationMessages.invalidName())
     .optional()
-    .describe('Existing pool of the guest. An empty string removes it from its pool.'),
+    .describe(
+      'Pool of the guest, which must exist or be listed under `pools`. An empty string removes it from its pool.',
+    ),
   full_clone: z
     .boolean()
     .optional()
@@ -225,6 +227,21 @@ export const guestPayloadSchema = lazyStrictObject(() => ({
     .describe('Settings that the guest must have before the update. If one differs, the update is blocked.'),
   /** Root password of a new container. It is never stored or logged. Prefer public keys. */
   password: z.string().min(5).max(128).optional(),
-  cloud_init: cloudInitSchema.optional().describe('Cloud-init settings. Passwords are not allowed.'),
+  password_secret: z
+    .string()
+    .regex(/^[A-Z][A-Z\d_]{0,63}$/, intentValidationMessages.invalidSecretName())
+    .optional()
+    .describe(
+      'Name of the secret with the password of a new guest: that of root in a container, or of the cloud-init user in a VM.',
+    ),
+  make_template: z
+    .boolean()
+    .optional()
+    .describe(
+      'Turn the new guest into a template, which later entries can clone. An existing guest is never converted.',
+    ),
+  cloud_init: cloudInitSchema
+    .optional()
+    .describe('Cloud-init settings. For a password, use `password_secret`.'),
 }));
 export type GuestPayload = z.infer<typeof guestPayloadSchema>;

@@ -219,7 +219,7 @@ export const guidedChangeRoutes = {
         .enum(['true', 'false'])
         .optional()
         .describe(
-          'Write all options and a `baseline`, so that a plan names later additions without removing them. Ignored with `complete`. Clients before 0.7.0 cannot read it.',
+          'Write all options and a `baseline`, so that a plan names later additions without removing them. With `complete`, it adds only the options that 0.6.0 lacked. Clients before 0.7.0 cannot read it.',
         ),
     }),
     reply: z.object({ text: z.string().describe('The document, in YAML.') }),

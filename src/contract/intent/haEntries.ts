@@ -2,6 +2,7 @@ import * as z from 'zod';
 import { lazyObject, lazyStrictObject } from '../lazyObject.ts';
 import { haGroupOperations, haRuleOperations } from '../operate/haConfigOperations.ts';
 import { haRequestedStates, haResourceOperations, haSectionName } from '../operate/haOperations.ts';
+import { optionValidationMessages } from '../operate/optionValidationMessages.ts';
 import { guestPayloadSchema } from './guestPayload.ts';
 import { intentValidationMessages } from './intentValidationMessages.ts';
 
@@ -45,7 +46,11 @@ const nodes = group.nodes.describe(
   'Nodes, such as `[{ name: pve1, priority: 2 }, { name: pve2 }]`. A higher priority is preferred.',
 );
 const disabled = nodeRule.disabled.describe('Keep the rule without applying it.');
-const resourcesDescription = 'HA resources, such as `[vm:101, ct:200]`.';
+const resources = z
+  .array(z.union([nodeRule.resources.element, z.string().regex(/^[A-Za-z\d][A-Za-z\d.-]{0,252}$/)]))
+  .max(1_000)
+  .refine((list) => new Set(list).size === list.length, optionValidationMessages.duplicateResource())
+  .describe('HA resources, or the names of guests in this document, such as `[vm:101, web-2]`.');
 
 /** An HA group in a document. Omitted fields stay unchanged. */
 export const documentGroupSchema = lazyStrictObject(() => ({
@@ -61,7 +66,7 @@ export const documentRuleSchema = z.discriminatedUnion('type', [
   z.strictObject({
     type: nodeRule.type.describe('Keep guests on certain nodes.'),
     ...common,
-    resources: nodeRule.resources.describe(resourcesDescription),
+    resources: resources.min(1),
     nodes,
     strict: nodeRule.strict.describe('Allow no other node.'),
     disabled,
@@ -69,7 +74,7 @@ export const documentRuleSchema = z.discriminatedUnion('type', [
   z.strictObject({
     type: resourceRule.type.describe('Keep guests together or apart.'),
     ...common,
-    resources: resourceRule.resources.describe(resourcesDescription),
+    resources: resources.min(2, optionValidationMessages.tooFewResources()),
     affinity: resourceRule.affinity.describe(
       '`positive` keeps them on one node, `negative` on separate nodes.',
     ),

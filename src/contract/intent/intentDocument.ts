@@ -2,9 +2,10 @@ import * as z from 'zod';
 import { lazyStrictObject } from '../lazyObject.ts';
 import { plainLine } from '../plainLine.ts';
 import type { IntentDiff } from './diff.ts';
-import { guestKindSchema, guestPayloadSchema, nodeSchema, optionFields } from './guestPayload.ts';
+import { guestKindSchema, guestPayloadSchema, nodeSchema, optionFields, vmidSchema } from './guestPayload.ts';
 import { documentGroupSchema, documentRuleSchema, membershipSchema } from './haEntries.ts';
 import { guestNameSchema } from './options/valueSchemas.ts';
+import { documentDownloadSchema, documentPoolSchema } from './preparationEntries.ts';
 
 /** The schema of intent documents, the YAML or JSON files that describe changes to guests. */
 
@@ -25,6 +26,13 @@ const creationFields = guestPayloadSchema.omit({
   identity: true,
 }).shape;
 
+const vmid = vmidSchema
+  .optional()
+  .describe('VMID of the guest. Without one, the guest is found by its name, or created with a free VMID.');
+const newVmidFields = {
+  vmid,
+  min_vmid: vmidSchema.optional().describe('Lowest VMID to choose for a new guest without `vmid`.'),
+};
 const start = z
   .boolean()
   .optional()
@@ -36,6 +44,7 @@ export const documentGuestSchema = z.discriminatedUnion('op', [
     op: z.literal('create').describe('Create a guest, unless it already exists with these settings.'),
     kind: guestKindSchema,
     ...creationFields,
+    ...newVmidFields,
     ...membershipSchema.shape,
     node: nodeSchema.describe('Node to create the guest on.'),
     start,
@@ -44,6 +53,7 @@ export const documentGuestSchema = z.discriminatedUnion('op', [
     op: z.literal('ensure').describe('Create a guest, or bring the listed fields in line if it exists.'),
     kind: guestKindSchema,
     ...creationFields,
+    ...newVmidFields,
     ...membershipSchema.shape,
     ...guestPayloadSchema.pick({ identity: true, allow_pending: true }).shape,
     start,
@@ -68,6 +78,7 @@ export const documentGuestSchema = z.discriminatedUnion('op', [
       expect: true,
       cloud_init: true,
     }).shape,
+    vmid,
     ...optionFields,
     ...membershipSchema.shape,
   }),
@@ -107,8 +118,21 @@ export const intentDocumentSchema = lazyStrictObject(() => ({
     .max(200)
     .optional()
     .describe('HA rules to create or update (Proxmox VE 9).'),
+  pools: z.array(documentPoolSchema).max(200).optional().describe('Pools to create before the guests.'),
+  downloads: z
+    .array(documentDownloadSchema)
+    .max(200)
+    .optional()
+    .describe('Images and container templates to download before the guests are created.'),
 }));
 export type IntentDocument = z.infer<typeof intentDocumentSchema>;
+
+const sections = [
+  ['ha_groups', 'ha_group'],
+  ['ha_rules', 'ha_rule'],
+  ['pools', 'pool'],
+  ['downloads', 'download'],
+] as const;
 
 /** Converts a document to diffs, in the order of {@link documentEntries}. */
 export function documentToDiffs(document: IntentDocument): IntentDiff[] {
@@ -116,22 +140,21 @@ export function documentToDiffs(document: IntentDocument): IntentDiff[] {
     const { reason, ...payload } = { reason: undefined, ...rest };
     return { op, kind, payload, ...(reason === undefined ? {} : { reason }) };
   });
-  const groups = (document.ha_groups ?? []).map(
-    (payload): IntentDiff => ({ op: 'ensure', kind: 'ha_group', payload }),
-  );
-  const rules = (document.ha_rules ?? []).map(
-    (payload): IntentDiff => ({ op: 'ensure', kind: 'ha_rule', payload }),
-  );
-  return [...guests, ...groups, ...rules];
+  return [
+    ...guests,
+    ...sections.flatMap(([list, kind]) =>
+      (document[list] ?? []).map((payload): IntentDiff => ({ op: 'ensure', kind, payload })),
+    ),
+  ];
 }
 
-/** Returns the guests, groups and rules of a document, each with its position and the field that identifies it. */
-export function documentEntries(document: Pick<IntentDocument, 'guests' | 'ha_groups' | 'ha_rules'>) {
-  return (['guests', 'ha_groups', 'ha_rules'] as const).flatMap((list) =>
+/** Returns the entries of a document, each with its position and the field that identifies it. */
+export function documentEntries(document: Omit<IntentDocument, 'version' | 'cluster'>) {
+  return (['guests', ...sections.map(([list]) => list)] as const).flatMap((list) =>
     (document[list] ?? []).map((entry, index) => ({
       entry,
       path: [list, index] as const,
-      idField: list === 'guests' ? 'vmid' : 'name',
+      idField: ['vmid', 'file'].find((field) => field in entry) ?? 'name',
     })),
   );
 }

@@ -2,6 +2,14 @@ import { defineMessages } from '../../base/messageCatalog.ts';
 
 /** Validation errors for intent documents, approval requests, keys and settings. */
 export const intentValidationMessages = defineMessages('intentValidation', {
+  expectedLike: 'must be a value such as {example}',
+  mappingRequired:
+    'must be a resource mapping, such as mapping=NAME. Only root@pam can pass a device through by its address, with "qm set VMID --{key} ADDRESS"',
+  invalidSecretName:
+    'must be a name in capital letters, digits and underscores, such as WEB_ROOT, and not the password itself',
+  invalidDownload:
+    'must be STORAGE:import/NAME.qcow2 (or .raw, .vmdk), STORAGE:vztmpl/NAME.tar.zst or STORAGE:iso/NAME.iso',
+  urlRequired: 'is required, except for a container template from the catalog, which takes no checksum',
   problemAtPath: '{problem} ({path})',
   firewallUnsupported: 'The aggregator does not support firewall changes. Make them in Proxmox.',
   conflictingField: 'conflicts with the value specified outside the payload',
@@ -20,7 +28,8 @@ export const intentValidationMessages = defineMessages('intentValidation', {
     'must be a .qcow2, .raw or .vmdk file on a storage with the content type Import, such as local:import/debian-13.qcow2',
   invalidIdentity: 'must be uuid=…, mac=… or name=…',
   unmanagedWithSettings: 'cannot have other settings if its state is unmanaged',
-  sectionMisplaced: 'HA groups and rules need the operation ensure, and must follow the guests',
+  sectionMisplaced:
+    'HA groups and rules, and then pools and downloads, need the operation ensure, and must follow the guests',
   invalidTag: 'must contain only letters, digits and the characters _ + . -',
   invalidSnapshotName: 'must be a valid snapshot name',
   targetOnlyForReplica: 'is required for removing or repairing a replication job, and not allowed otherwise',

@@ -40,7 +40,7 @@ export const planFindingSchema = lazyObject(() => ({
 }));
 export type PlanFinding = z.infer<typeof planFindingSchema>;
 
-const exemptions = ['consented', 'existing', 'needs_approval', 'not_compared'] as const;
+const exemptions = ['consented', 'existing', 'needs_approval', 'not_compared', 'advice'] as const;
 /** Why a warning is not a risk of applying its plan. */
 export type Exemption = (typeof exemptions)[number];
 
@@ -125,6 +125,11 @@ export const planVerdictSchema = lazyObject(() => ({
     .optional()
     .catch(undefined)
     .describe('In a read-only plan, the values that differ from the cluster.'),
+  not_compared: z
+    .array(z.string())
+    .optional()
+    .catch(undefined)
+    .describe('For an unchanged entry, its fields and the settings of its guest that were not compared.'),
   drift_only: z
     .boolean()
     .optional()

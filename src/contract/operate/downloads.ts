@@ -61,5 +61,6 @@ export type DownloadOptions = z.output<typeof downloadOperations.download_templa
 /** The storage content type that each download creates, and the permission that it requires. */
 export const downloadKinds = {
   download_iso: { content: 'iso', permission: 'intent_create_vm' },
+  download_image: { content: 'import', permission: 'intent_create_vm' },
   download_template: { content: 'vztmpl', permission: 'intent_create_lxc' },
 } as const;

@@ -11,6 +11,7 @@ import { haGroupOperations, haRuleOperations } from './haConfigOperations.ts';
 import { haResourceOperations, haStackOperations } from './haOperations.ts';
 import { nodeOperations } from './nodeOperations.ts';
 import { optionsSchema } from './optionsSchema.ts';
+import { preparationOperations } from './preparations.ts';
 import { recoveryOperations } from './recoverySteps.ts';
 import { restoreOperations } from './restore.ts';
 import { serviceOperations } from './startService.ts';
@@ -28,6 +29,7 @@ const otherOperations = {
   ...restoreOperations,
   ...testRestoreOperations,
   ...downloadOperations,
+  ...preparationOperations,
   ...configureOperations,
   ...recoveryOperations,
   ...serviceOperations,

@@ -36,7 +36,8 @@ const optionDocs = guestOperationNames
     '- `set_boot`: `start_at_boot` (optional) and `eject_missing` (optional), which ejects the ISO images that the node lacks.',
     '- `create_pool`: `pool`. `vmid` is the guest that is going to join it.',
     '- `remove_from_backup_job`: `job`. A job that lists no other guest is disabled.',
-    '- `download_iso` and `download_template`: `storage`, `filename`, `url` and `checksum` (optional). A template without `url` comes from the catalog of Proxmox.',
+    '- `ensure_pool`: `pool`. `node` is any node.',
+    '- `download_iso`, `download_image` and `download_template`: `storage`, `filename`, `url` and `checksum` (optional). A template without `url` comes from the catalog of Proxmox.',
   )
   .join('\n');
 

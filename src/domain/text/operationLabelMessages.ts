@@ -54,6 +54,7 @@ export const operationLabelMessages = defineMessages('operationLabel', {
   createProgress: 'Creating',
   changeProgress: 'Changing',
   deleteProgress: 'Deleting',
+  downloadImage: 'Download Disk Image',
   downloadIso: 'Download ISO Image',
   downloadTemplate: 'Download Container Template',
   downloadProgress: 'Downloading',

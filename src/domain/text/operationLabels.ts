@@ -75,6 +75,23 @@ export const operationLabels: Readonly<Record<OperationName, OperationLabels>> =
     warning: null,
     isStepOnly: true,
   },
+  ensure_pool: {
+    title: operationLabelMessages.createPool(),
+    progressTitle: operationLabelMessages.createPoolProgress(),
+    icon: 'folder',
+    command: 'proxbox.guest.setPool',
+    warning: null,
+    isStepOnly: true,
+  },
+  download_image: {
+    title: operationLabelMessages.downloadImage(),
+    progressTitle: operationLabelMessages.downloadProgress(),
+    icon: 'cloud-download',
+    command: 'proxbox.node.downloadIso',
+    isStepOnly: true,
+    warning: null,
+    isCancellable: true,
+  },
   create_pool: {
     title: operationLabelMessages.createPool(),
     progressTitle: operationLabelMessages.createPoolProgress(),

@@ -139,6 +139,7 @@ function createHost(
       terminal.show(preserveFocus);
       terminal.sendText(line, false);
     },
+    guestSecrets: services.secrets.guests,
     intentDocuments: {
       pick: async (argument, placeHolder) =>
         pickDocument(

@@ -1,4 +1,5 @@
 import type * as vscode from 'vscode';
+import type { GuestSecretStorage } from '../../ui/host/host.ts';
 import { hostMessages } from '../../ui/host/hostMessages.ts';
 import type { KnownSecrets } from '../logging/knownSecrets.ts';
 import type { ConnectionSecret } from './connectionSecret.ts';
@@ -87,6 +88,19 @@ export class ConnectionSecrets {
     this.#writeGuard?.recordWrite();
   }
 
+  /** The saved passwords of new guests. They share the write guard, but not the keys of connections. */
+  readonly guests: GuestSecretStorage = {
+    get: (key) => this.#storage.get(`${guestKeyPrefix}${key}`),
+    store: (key, value) => this.#write(() => this.#storage.store(`${guestKeyPrefix}${key}`, value)),
+    delete: (key) => this.#write(() => this.#storage.delete(`${guestKeyPrefix}${key}`)),
+  };
+
+  async #write(change: () => PromiseLike<void>): Promise<void> {
+    this.assertWritable();
+    await change();
+    this.#writeGuard?.recordWrite();
+  }
+
   /** Calls the listener with a connection's ID when its secret changes in any window. */
   onDidChange(listener: (connectionId: string) => void): vscode.Disposable {
     return this.#storage.onDidChange(({ key }) => {
@@ -95,6 +109,7 @@ export class ConnectionSecrets {
   }
 }
 
+const guestKeyPrefix = 'proxbox.guestSecret.';
 const keyPrefix = 'proxbox.connection.';
 
 function storageKey(connectionId: string): string {

@@ -1,6 +1,7 @@
 import { PveError } from '../pveError.ts';
 import { isCdrom, isDiskKey, parseDisk } from '../world/guestDisks.ts';
 import type { GuestType } from '../world/guestType.ts';
+import { requireDeviceAccess } from './devicePrivileges.ts';
 import { changedOptions } from './storedValues.ts';
 import { requirePrivileges, type WriteContext } from './writeContext.ts';
 
@@ -24,11 +25,11 @@ const byKey: Readonly<
   qemu: [
     [/^(?:cores|sockets|cpu|cpulimit|cpuunits|vcpus|smp|numa\d*)$/, ['VM.Config.CPU']],
     [/^(?:memory|balloon|shares|allow-ksm)$/, ['VM.Config.Memory']],
-    [/^(?:boot|bootdisk|vmstatestorage|unused\d+)$/, ['VM.Config.Disk']],
+    [/^(?:boot|bootdisk|vmstatestorage|virtiofs\d|unused\d+)$/, ['VM.Config.Disk']],
     [/^net\d+$/, ['VM.Config.Network']],
     [/^(?:ci\w+|nameserver|searchdomain|sshkeys|ipconfig\d+)$/, ['VM.Config.Cloudinit', 'VM.Config.Network']],
     [
-      /^(?:acpi|hotplug|kvm|machine|scsihw|smbios1|tablet|vga|watchdog|audio0|rng0|serial\d)$/,
+      /^(?:acpi|hotplug|kvm|machine|scsihw|smbios1|tablet|vga|watchdog|audio0|rng0|usb\d+|hostpci\d+|serial\d)$/,
       ['VM.Config.HWType'],
     ],
     [/^(?:freeze)$/, ['VM.PowerMgmt']],
@@ -82,6 +83,7 @@ export function requireConfigPrivileges(
     if (type === 'qemu') rejectRootOnlyVmSetting(target, key, value);
     else rejectRootOnlyContainerSetting(target, key, value);
     if (key === 'features' && changedOptions(current ?? '', value ?? '', '').length === 0) continue;
+    for (const text of [current, value]) if (text) requireDeviceAccess(context, new Map([[key, text]]));
     const isVmDrive = type === 'qemu' && isDiskKey(type, key);
     // A new VM's drives need only privileges on their storages.
     if (isVmDrive && config === null) continue;

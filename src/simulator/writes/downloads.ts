@@ -7,7 +7,11 @@ import type { Stage } from '../world/workers.ts';
 import { requireStorage } from './diskWrites.ts';
 import { requirePrivileges, type WriteContext, type WriteRoute } from './writeContext.ts';
 
-const extensions = { iso: /.\.(?:iso|img)$/i, vztmpl: /.\.tar(?:\.(?:gz|xz|zst|bz2))?$/i };
+const extensions = {
+  import: /.\.(?:ova|qcow2|raw|vmdk)$/,
+  iso: /.\.(?:iso|img)$/i,
+  vztmpl: /.\.tar(?:\.(?:gz|xz|zst|bz2))?$/i,
+};
 const sizeBytes = 200 * 1024 ** 2;
 
 /** Downloads of images and templates. Nothing is fetched. For checksums, the content of a file is its URL. */
@@ -17,7 +21,7 @@ export const downloadRoutes: readonly WriteRoute[] = [
     template: '/nodes/{node}/storage/{storage}/download-url',
     rules: {
       url: required(text({ pattern: /^https?:\/\/.*$/ })),
-      content: required(allowedValues('iso', 'vztmpl')),
+      content: required(allowedValues('iso', 'vztmpl', 'import')),
       filename: required(text({ maxLength: 255 })),
       checksum: text(),
       'checksum-algorithm': allowedValues('md5', 'sha1', 'sha224', 'sha256', 'sha384', 'sha512'),
@@ -32,7 +36,7 @@ export const downloadRoutes: readonly WriteRoute[] = [
       return startDownload(
         context,
         context.parameters.storage ?? '',
-        content === 'iso' ? 'iso' : 'vztmpl',
+        content === 'iso' || content === 'import' ? content : 'vztmpl',
         name,
         url,
       );
@@ -53,7 +57,7 @@ export const downloadRoutes: readonly WriteRoute[] = [
 function startDownload(
   context: WriteContext,
   storage: string,
-  content: 'iso' | 'vztmpl',
+  content: keyof typeof extensions,
   filename: string,
   url: string,
 ): string {
@@ -83,7 +87,7 @@ function startDownload(
       content,
       sizeBytes,
       node: target.shared ? '' : node,
-      format: content === 'iso' ? 'iso' : `t${filename.split('.').at(-1)}`,
+      format: content === 'iso' ? 'iso' : `${content === 'vztmpl' ? 't' : ''}${filename.split('.').at(-1)}`,
       vmid: null,
       parent: null,
       ctime: Math.floor(nowMs / 1000),

@@ -15,6 +15,7 @@ const shortOperationNames: Partial<Record<RunItem['op'], () => string>> = {
   shut_down_node: runStateMessages.shutDown,
   wake_node: runStateMessages.wake,
   restore: runStateMessages.restore,
+  download_image: runStateMessages.downloadTo,
   download_iso: runStateMessages.downloadTo,
   download_template: runStateMessages.downloadTo,
 };

@@ -16,9 +16,11 @@ export function findContradictions({
   guests,
   ha_groups: groups = [],
   ha_rules: rules = [],
+  pools = [],
+  downloads = [],
 }: IntentDocument): Contradiction[] {
   const found: Contradiction[] = [];
-  if (guests.length + groups.length + rules.length > maxDiffs)
+  if (guests.length + groups.length + rules.length + pools.length + downloads.length > maxDiffs)
     found.push({ path: ['cluster'], message: intentEditorMessages.tooManyInTotal({ max: maxDiffs }) });
   if (groups.length > 0 && rules.length > 0)
     found.push({ path: ['ha_rules', 0, 'name'], message: intentEditorMessages.groupsAndRules() });
@@ -26,11 +28,19 @@ export function findContradictions({
     for (const [index, { name }] of entries.entries())
       if (entries.findIndex((other) => other.name === name) < index)
         found.push({ path: [list, index, 'name'], message: intentEditorMessages.duplicateName({ name }) });
+  for (const [index, { vmid, name }] of guests.entries())
+    if ((vmid ?? name) === undefined)
+      found.push({ path: ['guests', index, 'vmid'], message: intentEditorMessages.vmidOrName() });
   const guestsByVmid = new Map(guests.map((guest) => [String(guest.vmid), guest]));
   for (const [index, rule] of rules.entries()) {
     const path = ['ha_rules', index, 'resources'];
     for (const [position, sid] of rule.resources.entries()) {
       const [type, vmid = ''] = sid.split(':');
+      if (vmid === '' && guests.filter(({ op, name }) => op !== 'delete' && name === sid).length !== 1)
+        found.push({
+          path: [...path, position],
+          message: intentEditorMessages.resourceUnknown({ name: sid }),
+        });
       const guest = guestsByVmid.get(vmid);
       if (
         guest !== undefined &&

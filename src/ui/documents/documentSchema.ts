@@ -1,5 +1,7 @@
 import * as z from 'zod';
 import { intentDocumentSchema } from '../../contract/intent/intentDocument.ts';
+import { cloudInitRows } from '../../contract/intent/options/optionTable.ts';
+import { intentEditorMessages } from './intentEditorMessages.ts';
 
 /** Provides the JSON schema of intent documents. */
 
@@ -29,7 +31,13 @@ export function intentJsonSchema(): SchemaNode & { readonly title: string } {
   const schema = z.toJSONSchema(intentDocumentSchema, {
     target: 'draft-7',
     io: 'input',
-    override: ({ jsonSchema }) => {
+    override: ({ jsonSchema, zodSchema }) => {
+      // Released schemas accept inline user data, so it is marked instead of rejected.
+      if (zodSchema === cloudInitRows.user_data.schema.options[1])
+        Object.assign(jsonSchema, {
+          doNotSuggest: true,
+          deprecationMessage: intentEditorMessages.inlineUserData(),
+        });
       // The editor shows `markdownDescription` in hovers. Other tools use `description`.
       if (jsonSchema.description !== undefined) jsonSchema.markdownDescription = jsonSchema.description;
     },

@@ -48,8 +48,18 @@ export const intentEditorMessages = defineMessages('intentEditor', {
   tooManyEntries: '{field} must have at most {limit} {limit:entry|entries}.',
   looksLikeBytes: 'The value appears to be in bytes, but the unit is {unit}. Did you mean {value}?',
   passwordKey:
-    '"{key}" is not allowed because documents are shared and stored. Use public keys in cloud_init.ssh_keys instead.',
-  rootOnlyKey: '"{key}" is not allowed because only root@pam can set it. Set it in Proxmox.',
+    '"{key}" is not allowed because documents are shared and stored. Name a secret in the password_secret field of the entry, or use cloud_init.ssh_keys.',
+  rootOnlyKey: '"{key}" is not allowed because only root@pam can set it. Run "{command}" on the node.',
+  rawContainerKey:
+    '"{key}" is not allowed because the API cannot set it. Add it to /etc/pve/lxc/VMID.conf on the node.',
+  excludedKey: '"{key}" is not a field of documents. {reason}',
+  useMakeTemplate:
+    '"template" names the template to clone. To turn a new guest into a template, use "make_template: true".',
+  inlineUserData:
+    'Proxmox accepts no inline user data. Specify a snippet, such as user=local:snippets/x.yaml.',
+  vmidOrName: 'The entry needs "vmid" or "name".',
+  resourceUnknown:
+    '"{name}" must be the name of exactly one guest in this document, or a resource such as vm:101.',
   proxmoxKey: '"{key}" is the name in Proxmox. In a document, use {fields}.',
   useReset: 'To return {field} to its default, write "reset: [{field}]" instead.',
   unknownKeyForOperation: 'Unknown key "{key}" for op "{op}".',

@@ -85,6 +85,7 @@ guests:
     vmid: ${vmid}
     node: ${node}
     name: new-guest
+    cpu_type: x86-64-v2-AES
     cores: 2
     memory_mib: 2048
     storage: ${storage}

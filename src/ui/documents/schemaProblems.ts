@@ -2,6 +2,8 @@ import type * as z from 'zod';
 import type { MessageFormat } from '../../base/messageCatalog.ts';
 import { plainText } from '../../base/text.ts';
 import { intentOps } from '../../contract/intent/diff.ts';
+import { exclusionOf } from '../../contract/intent/options/excludedOptions.ts';
+import { exclusionMessages } from '../../contract/intent/options/exclusionMessages.ts';
 import { optionOfField, optionsOfKey } from '../../contract/intent/options/guestOptions.ts';
 import { intentEditorMessages } from './intentEditorMessages.ts';
 import type { SourcePath } from './sourceTree.ts';
@@ -32,6 +34,8 @@ function problemsOf(issue: z.core.$ZodIssue, parentPath: SourcePath, value: unkn
   ];
   if (valueAt(value, path) === 'default' && isOption(field))
     return toProblems(intentEditorMessages.useReset({ field }));
+  if (field === 'template' && valueAt(value, path) === true)
+    return toProblems(intentEditorMessages.useMakeTemplate());
   const quoted = quotedValueError(issue, valueAt(value, path));
   if (quoted !== null) return toProblems(quoted({ field }));
   switch (issue.code) {
@@ -138,14 +142,22 @@ function isOption(field: string): boolean {
   return (optionOfField('qemu', field) ?? optionOfField('lxc', field)) !== undefined;
 }
 
-/** Settings that Proxmox accepts from no API token. */
-const rootOnlyKey = /^(?:args|hookscript|affinity|hugepages|ivshmem|keyctl|fuse|mknod|dev\d+|lxc(?:\..*)?)$/;
-
 function unknownKeyText(key: string, parent: unknown): string {
   const name = plainText(key, 60);
-  if (/passw/i.test(key)) return intentEditorMessages.passwordKey({ key: name });
+  if (/passw/i.test(key) && key !== 'password_secret') return intentEditorMessages.passwordKey({ key: name });
   const op = typeof parent === 'object' && parent !== null && 'op' in parent ? parent.op : undefined;
-  if (rootOnlyKey.test(key)) return intentEditorMessages.rootOnlyKey({ key: name });
+  const isFeature = exclusionOf(`features.${key}`) !== undefined;
+  const exclusion = isFeature ? 'rootOnly' : exclusionOf(key);
+  if (/^lxc(?:\.|$)/.test(key)) return intentEditorMessages.rawContainerKey({ key: name });
+  if (exclusion === 'rootOnly') {
+    const program = isFeature || valueAt(parent, ['kind']) === 'lxc' ? 'pct' : 'qm';
+    return intentEditorMessages.rootOnlyKey({
+      key: name,
+      command: `${program} set VMID --${isFeature ? `features ${name}=` : `${name} `}VALUE`,
+    });
+  }
+  if (exclusion !== undefined && exclusion !== 'template' && op !== undefined && op !== 'delete')
+    return intentEditorMessages.excludedKey({ key: name, reason: exclusionMessages[exclusion]() });
   const fields = new Set(
     [...optionsOfKey('qemu', key), ...optionsOfKey('lxc', key)].map(({ field }) => field),
   );

@@ -77,6 +77,8 @@ export interface Host {
   terminal?(name: string, line: string, preserveFocus: boolean): void;
   /** Present if the host can edit intent documents. */
   readonly intentDocuments?: IntentDocuments;
+  /** Present if the host can store the passwords that documents name. */
+  readonly guestSecrets?: GuestSecretStorage;
   /** Present if the user configures the connections. */
   changeConnection?(action: Extract<PageAction, { kind: 'connection' }>): Promise<void>;
 }
@@ -125,4 +127,11 @@ export interface IntentDocuments {
   pick(argument: unknown, placeHolder: string): Promise<string | undefined>;
   /** Opens an untitled document, which is planned through the given connection. Resolves to its key. */
   create(text: string, connectionId: string | undefined): Promise<string>;
+}
+
+/** The saved passwords of new guests. Its keys reach no other secret of the host. */
+export interface GuestSecretStorage {
+  get(key: string): PromiseLike<string | undefined>;
+  store(key: string, value: string): PromiseLike<void>;
+  delete(key: string): PromiseLike<void>;
 }

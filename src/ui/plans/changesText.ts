@@ -3,11 +3,13 @@ import type { PlanChange, PlanVerdict } from '../../contract/intent/plan.ts';
 import { changeTextMessages } from '../changes/changeTextMessages.ts';
 import { changeText } from '../changes/planText.ts';
 import { describeSetting } from '../hardware/guestHardware.ts';
+import { toFieldChanges } from './fieldChanges.ts';
 import { planPageMessages as messages } from './planPageMessages.ts';
 
 /** Formats a short summary of the settings that a plan changes on one guest. */
 
 const maxListedChanges = 6;
+const sizeKeys = ['memory', 'swap', 'balloon'];
 
 /** The label of a new guest already shows these settings. */
 const labelKeys = ['vmid', 'name', 'hostname', 'newid', 'target'];
@@ -20,7 +22,7 @@ const keyOptionPattern = /^(?:ip6?|gw6?|mp)=/;
 
 /** Proxmox stores these sizes in MiB. They are not rounded, because that could hide the change. */
 export function withMemoryUnits(change: PlanChange): PlanChange {
-  if (!['memory', 'swap', 'balloon'].includes(change.key)) return change;
+  if (!sizeKeys.includes(change.key)) return change;
   const format = (mib: string | null): string | null => {
     if (mib === null || !/^[1-9]\d*$/.test(mib)) return mib;
     return Number(mib) % 1024 === 0 ? `${Number(mib) / 1024} GiB` : `${mib} MiB`;
@@ -80,12 +82,24 @@ export function settingText(change: PlanChange): string {
 }
 
 /** Summarizes the settings that a planned change sets. The diff view shows the raw Proxmox parameters. */
-export function changesText({ op, changes }: Pick<PlanVerdict, 'op' | 'changes'>): string {
+export function changesText({
+  op,
+  changes,
+  kind = 'unknown',
+}: Pick<PlanVerdict, 'op' | 'changes'> & Partial<Pick<PlanVerdict, 'kind'>>): string {
   const clone = op === 'create' ? cloneText(changes) : null;
   const omitted = op === 'create' ? [...labelKeys, ...(clone === null ? [] : cloneKeys)] : [];
   const listed = [
     ...(clone === null ? [] : [clone]),
-    ...changes.filter(({ key }) => !omitted.includes(key)).map(settingText),
+    ...changes
+      .filter(({ key }) => !omitted.includes(key))
+      .flatMap((change) => {
+        const text = settingText(change);
+        // A setting that has no description in words gets the name of its field.
+        return text === changeText(change) && !sizeKeys.includes(change.key)
+          ? toFieldChanges(kind, change).map((field) => changeText(field))
+          : text;
+      }),
   ];
   const count = listed.length - maxListedChanges;
   const moreText = count > 0 ? ` ${changeTextMessages.andMore({ count })}` : '';

@@ -13,6 +13,7 @@ import type { IntentLanguage } from '../documents/intentFile.ts';
 import { type IntentDiagnostic, type ParsedIntent, parseIntent } from '../documents/parseIntent.ts';
 import { applyBlockerMessages } from './applyBlockerMessages.ts';
 import { type ApplyBlocker, applyBlockers } from './applyBlockers.ts';
+import { neededSecrets, withSecretValues } from './documentSecrets.ts';
 import type { DriftMonitorOptions } from './driftMonitor.ts';
 import { DriftMonitor } from './driftMonitor.ts';
 import { IntentTarget, type IntentTargetOptions } from './intentTarget.ts';
@@ -258,6 +259,12 @@ export class IntentSession implements Disposable {
     });
   }
 
+  /** Returns the names of the secrets that applying the plan needs. */
+  secretNames(): string[] {
+    const stored = this.#storedPlan;
+    return stored === null ? [] : neededSecrets(stored.plan, documentToDiffs(stored.document));
+  }
+
   /** Returns the time until the plan expires; `null` if it has no known expiration. */
   validForMs(): number | null {
     const end = this.#storedPlan?.expiresAtMs ?? null;
@@ -268,7 +275,7 @@ export class IntentSession implements Disposable {
    * Applies the plan. Rejects with a user-facing error if no changes were made. If the connection is lost after
    * sending, the run is looked up by its ID, so that it is neither lost nor started twice.
    */
-  async apply(): Promise<RunFollower> {
+  async apply(secrets: ReadonlyMap<string, string> = new Map()): Promise<RunFollower> {
     const [blocker] = this.blockers();
     const storedPlan = this.#storedPlan;
     if (blocker !== undefined || storedPlan?.plan.plan_hash == null)
@@ -278,7 +285,7 @@ export class IntentSession implements Disposable {
     const { runUuid } = location;
     const request = {
       runUuid,
-      diffs: this.#diffsOf(storedPlan.document),
+      diffs: withSecretValues(this.#diffsOf(storedPlan.document), secrets),
       planHash: storedPlan.plan.plan_hash,
     };
     this.#storedPlan = { ...storedPlan, applyState: 'sending' };

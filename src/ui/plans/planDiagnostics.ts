@@ -1,3 +1,4 @@
+import { formatNameList } from '../../base/format.ts';
 import { plainText } from '../../base/text.ts';
 import type { DocumentGuest, IntentDocument } from '../../contract/intent/intentDocument.ts';
 import { documentEntries } from '../../contract/intent/intentDocument.ts';
@@ -9,13 +10,14 @@ import { planPageMessages } from './planPageMessages.ts';
 /** Maps the verdicts of a plan to diagnostics in the intent document. */
 
 /** A plan and the guests it was created for. Verdict `i` belongs to guest `i`. */
-export interface PlannedGuests extends Pick<IntentDocument, 'ha_groups' | 'ha_rules'> {
+export interface PlannedGuests
+  extends Pick<IntentDocument, 'ha_groups' | 'ha_rules' | 'pools' | 'downloads'> {
   readonly plan: PlanReply;
   readonly guests: readonly DocumentGuest[];
 }
 
 /**
- * Maps each index of the plan to the guest's position in the current document, matched by VMID. Each entry also
+ * Maps each index of the plan to the guest's position in the current document, matched by VMID or name. Each entry also
  * reports whether the guest is unchanged since the plan was created.
  */
 export function locateGuests(
@@ -23,13 +25,15 @@ export function locateGuests(
   current: unknown,
 ): Map<number, { readonly index: number; readonly isUnchanged: boolean }> {
   const guests = guestList(current);
-  const byVmid = new Map<unknown, number>();
-  for (const [index, guest] of guests.entries())
-    if (typeof guest === 'object' && guest !== null && 'vmid' in guest && !byVmid.has(guest.vmid))
-      byVmid.set(guest.vmid, index);
+  const idOf = (guest: unknown): unknown => {
+    const { vmid, kind, name }: Record<string, unknown> = Object(guest);
+    return vmid ?? JSON.stringify([kind, name]);
+  };
+  const byId = new Map<unknown, number>();
+  for (const [index, guest] of guests.entries()) if (!byId.has(idOf(guest))) byId.set(idOf(guest), index);
   const locations = new Map<number, { index: number; isUnchanged: boolean }>();
   for (const [plannedIndex, guest] of planned.entries()) {
-    const index = byVmid.get(guest.vmid);
+    const index = byId.get(idOf(guest));
     if (index !== undefined)
       locations.set(plannedIndex, { index, isUnchanged: isJsonEqual(guest, guests[index]) });
   }
@@ -57,7 +61,11 @@ export function planDiagnostics(
     if (isUnchanged !== true) continue;
     for (const finding of findingsOf(verdict)) {
       const severity = severityOf(finding);
-      if (severity === null) continue;
+      if (
+        severity === null ||
+        (severity === 'information' && finding.code === 'not_compared' && verdict.not_compared !== undefined)
+      )
+        continue;
       const path: SourcePath = [list, location?.index ?? position, ...fieldPath(finding.field)];
       findings.push({
         severity,
@@ -73,6 +81,19 @@ export function planDiagnostics(
       });
     }
   }
+  const uncompared = [...new Set(plan.verdicts.flatMap((verdict) => verdict.not_compared ?? []))];
+  if (uncompared.length > 0)
+    findings.push({
+      severity: 'information',
+      code: 'not_compared',
+      message: planPageMessages.uncompared({
+        count: uncompared.length,
+        names: plainText(formatNameList(uncompared, 20), 600),
+      }),
+      path: ['cluster'],
+      range: source.valueRange(['cluster']),
+      origin: 'semantic',
+    });
   for (const blocker of plan.blockers)
     findings.push({
       severity: 'warning',

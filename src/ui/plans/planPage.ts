@@ -1,6 +1,7 @@
 import { Emitter, type Event } from '../../base/event.ts';
 import { DisposableStore } from '../../base/lifecycle.ts';
 import { ToggledSubscription } from '../../base/toggledSubscription.ts';
+import type { PlanVerdict } from '../../contract/intent/plan.ts';
 import type { IntentRun } from '../../contract/intent/run.ts';
 import type { PageInput } from '../../contract/page.ts';
 import type { ActionButton } from '../../contract/pageElements.ts';
@@ -14,6 +15,7 @@ import { isDrainIncomplete } from '../changes/runStates.ts';
 import { pageButton } from '../pages/blocks.ts';
 import type { PageContent, PageController, PageServices } from '../pages/pageController.ts';
 import type { IntentSession } from './intentSession.ts';
+import { itemsByEntry } from './itemsByEntry.ts';
 import { planContent } from './planContent.ts';
 import { PlanError } from './planError.ts';
 import { planPageMessages } from './planPageMessages.ts';
@@ -89,6 +91,8 @@ interface PageSource {
   location(): { readonly connectionId: string | undefined; readonly clusterId: string | undefined };
   run(): IntentRun | null;
   vmidOf(index: number): number | null;
+  /** Absent for a run without its plan. */
+  verdicts?(): readonly PlanVerdict[];
   /** Handles the inputs that are specific to this source. */
   handle(input: PageInput): void | Promise<void>;
   dispose(): void;
@@ -170,7 +174,7 @@ class PlanPage implements PageController {
     const index = Number(input.value);
     const { connectionId, clusterId } = this.#source.location();
     const currentRun = this.#source.run();
-    const item = currentRun?.results.find((result) => result.index === index);
+    const item = itemsByEntry(this.#source.verdicts?.() ?? [], currentRun?.results ?? []).get(index);
     const upid = item === undefined ? null : itemStatus(item, this.#requests()).upid;
     switch (input.name) {
       case 'openGuest': {
@@ -224,6 +228,7 @@ function planSource(pageKey: string, { run }: PageServices, document: OpenIntent
       clusterId: session.plannedCluster()?.id,
     }),
     run: () => session.follower?.run ?? null,
+    verdicts: () => session.plan?.verdicts ?? [],
     vmidOf: (index) => session.verdict(index)?.vmid ?? null,
     async handle({ name, value }) {
       await actions.find((action) => action.name === name)?.run();

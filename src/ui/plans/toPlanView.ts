@@ -15,6 +15,7 @@ import {
 import { runStateMessages } from '../changes/runStateMessages.ts';
 import { applyBlockerMessages } from './applyBlockerMessages.ts';
 import { changesText } from './changesText.ts';
+import { itemsByEntry } from './itemsByEntry.ts';
 import { isOutageBlocker, planBanners, planVerdict } from './planBanners.ts';
 import { planPageMessages } from './planPageMessages.ts';
 import { noChangeSign, operationSign, planState, verdictState } from './planStates.ts';
@@ -120,8 +121,8 @@ function groupOf(verdict: PlanVerdict): (typeof groupOrder)[number] {
 /** The rows of a run keep the plan's order, so that they do not move while the run progresses. */
 function runGroups(input: PlanViewInput, run: RunSnapshot): PlanGroup[] {
   const items = run.run?.results ?? [];
-  const byIndex = new Map(items.map((item) => [item.index, item]));
   const verdicts = input.plan?.verdicts ?? [];
+  const byIndex = itemsByEntry(verdicts, items);
   const rows =
     verdicts.length === 0
       ? items.map((item) => itemRow(item, run, input.requests))

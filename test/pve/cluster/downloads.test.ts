@@ -30,10 +30,18 @@ function defineTests(lab: Lab): void {
 
   for (const [operation, extension] of [
     ['download_iso', 'iso'],
+    ['download_image', 'raw'],
     ['download_template', 'tar.gz'],
   ] as const)
     it(`keeps a file only with the right checksum, and never overwrites it (${operation})`, async function () {
       const url = `${settings.downloadUrl ?? lab.skip(this, 'DOWNLOAD_URL is not set', [operation])}?x=hunter22`;
+      if (
+        operation === 'download_image' &&
+        !(await pve.get<{ content: string }>(`/nodes/${node}/storage/${storage}/status`)).content.includes(
+          'import',
+        )
+      )
+        lab.skip(this, `${storage} lacks the content type Import`, [operation]);
       const filename = `${lab.tag}.${extension}`;
       const step = (checksum?: string) => ({
         operation,

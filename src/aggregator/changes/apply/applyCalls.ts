@@ -15,7 +15,7 @@ import { wasReplacedAfter } from '../tasks/replacingTasks.ts';
 import type { TaskContext, TaskJob } from '../tasks/taskJob.ts';
 import type { TaskRunner } from '../tasks/taskRunner.ts';
 import { applyResultMessages } from './applyResultMessages.ts';
-import { creationJob, resizeJob, settingsJob } from './changeJobs.ts';
+import { completionJob, creationJob, resizeJob, settingsJob } from './changeJobs.ts';
 
 /** Sends the calls of one change in order, and stops at the first that does not succeed. */
 export async function sendCalls(
@@ -23,6 +23,7 @@ export async function sendCalls(
   calls: readonly PreparedCall[],
   taskRunner: TaskRunner,
   context: TaskContext,
+  secret?: string,
 ): Promise<ChangeResult> {
   const { api } = context.cluster;
   let firstUpid: string | null = null;
@@ -32,7 +33,10 @@ export async function sendCalls(
   };
   const run = async (job: TaskJob<ChangeResult>, call: PreparedCall): Promise<ChangeResult> => {
     try {
-      return await taskRunner.run(job, () => sendChange(api, call), { ...context, onTask });
+      return await taskRunner.run(job, () => sendChange(api, withSecret(call, secret)), {
+        ...context,
+        onTask,
+      });
     } catch (error) {
       if (!(error instanceof ForbiddenChangeError)) throw error;
       return changeResult('none', 'error', `${error.message}.`, 'change_forbidden');
@@ -54,7 +58,7 @@ export async function sendCalls(
       );
     const call =
       replacement ||
-      (creationResult === null && updateResult === null
+      (planned.completes !== undefined || (creationResult === null && updateResult === null)
         ? planned
         : await forCurrentGuest(api, diff, planned));
     if (call === null) continue;
@@ -66,9 +70,15 @@ export async function sendCalls(
       creationResult = await run(creationJob(api, diff, call.path), call);
       if (creationResult.status !== 'succeeded') return creationResult;
     } else {
-      const job = call.path.endsWith('/resize')
-        ? resizeJob(api, diff, call)
-        : settingsJob(api, diff, changedKeysOf(call), { hasTask: call.method === 'POST', part: 'settings' });
+      const job =
+        call.completes !== undefined
+          ? completionJob(api, diff, call.completes)
+          : call.path.endsWith('/resize')
+            ? resizeJob(api, diff, call)
+            : settingsJob(api, diff, changedKeysOf(call), {
+                hasTask: call.method === 'POST',
+                part: 'settings',
+              });
       const result = await run(job, call);
       updateResult = updateResult === null ? result : mergeResults(updateResult, result);
       if (result.status !== 'succeeded') break;
@@ -127,6 +137,13 @@ async function forCurrentGuest(
   } catch (error) {
     return toReadFailure(error);
   }
+}
+
+/** The secret joins its call only here, so that nothing that is planned or stored can contain it. */
+function withSecret(call: PreparedCall, secret: string | undefined): PreparedCall {
+  if (call.secretParameter === undefined) return call;
+  if (secret === undefined) throw new Error('A call that sets a password must have its value');
+  return { ...call, params: { ...call.params, [call.secretParameter]: secret } };
 }
 
 function toReadFailure(error: unknown): ChangeResult {

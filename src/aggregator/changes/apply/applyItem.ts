@@ -8,6 +8,7 @@ import type { ApprovalService } from '../approvals/approvalService.ts';
 import { ChangeRejectedError } from '../changeRejectedError.ts';
 import { changeServiceMessages } from '../changeServiceMessages.ts';
 import type { IntentCluster } from '../clusterAccess.ts';
+import { claimName } from '../documents/guestNames.ts';
 import type { IntentActor } from '../intentActor.ts';
 import type { ReadIntentSettings } from '../intentSettings.ts';
 import { fingerprintOf, makePlan, type PlannedChange } from '../plan/makePlan.ts';
@@ -35,6 +36,8 @@ export interface ApplyItemOptions extends RunControl {
   readonly taskRunner: TaskRunner;
   /** Fingerprint of the live state at planning time; `null` for a run that is not bound to a plan. */
   readonly fingerprint: string | null;
+  /** Whether the plan chose the VMID, so that only the name tells whether the guest exists. */
+  readonly isFoundByName?: boolean;
 }
 
 /**
@@ -89,6 +92,11 @@ export async function applyItem(
       replanned.verdict.message ?? changeServiceMessages.nothingToDo(),
     );
 
+  const conflict =
+    options.isFoundByName === true
+      ? await options.withStoreRetry(() => claimName(diff, options.cluster, options.store))
+      : null;
+  if (conflict !== null) return finish('failed', reasonCodes.planOutdated, conflict);
   // Planning may have taken longer than the lease.
   await options.assertOwnership();
   if (diff.op === 'delete') {
@@ -121,7 +129,11 @@ export async function applyItem(
     details: {
       node: diff.payload.node,
       changes: replanned.prepared.changes.map(({ key }) => key),
-      payload: { ...diff.payload, ...(diff.payload.description && { description: hiddenValue }) },
+      payload: {
+        ...diff.payload,
+        ...(diff.payload.description && { description: hiddenValue }),
+        ...(diff.payload.entrypoint && { entrypoint: hiddenValue }),
+      },
       ...(diff.op === 'update' && { settings: replanned.prepared.changes.map(withoutFreeText) }),
       proxmox_users: options.cluster.users,
     },
@@ -130,7 +142,13 @@ export async function applyItem(
   item = { ...item, options_json: serializeChange(resolved, replanned.prepared.calls) };
   const { cluster, isStopped, taskRunner } = options;
   return runAudited(item, auditFields, options, (onTask) =>
-    sendCalls(resolved, replanned.prepared.calls, taskRunner, { cluster, isStopped, onTask }),
+    sendCalls(
+      resolved,
+      replanned.prepared.calls,
+      taskRunner,
+      { cluster, isStopped, onTask },
+      planned.originalDiff.secret_value,
+    ),
   );
 }
 
@@ -140,6 +158,11 @@ function isAsPlanned(
   replanned: PlannedChange,
   fingerprint: string | null,
 ): boolean {
+  // A template that this run has created had no fingerprint.
+  if (prepared.hasNewTemplate === true)
+    return ['name', 'hostname'].every(
+      (key) => prepared.sourceConfig?.[key] === replanned.prepared.sourceConfig?.[key],
+    );
   if (prepared.templateUpdate === undefined)
     return fingerprint === null || fingerprintOf(replanned) === fingerprint;
   return isInLine(prepared.templateUpdate, replanned.prepared.calls[0]?.existingConfig ?? {});

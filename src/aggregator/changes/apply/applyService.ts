@@ -4,6 +4,7 @@ import { joinSentences } from '../../../base/text.ts';
 import type { IntentDiff } from '../../../contract/intent/diff.ts';
 import { parseDiff } from '../../../contract/intent/diff.ts';
 import { reasonCodes } from '../../../contract/intent/reasonCodes.ts';
+import { downloadKinds } from '../../../contract/operate/downloads.ts';
 import type { OperationStep } from '../../../contract/operate/operationRoutes.ts';
 import { isSameActor } from '../../store/accounts/actorNames.ts';
 import type { AuditJournal } from '../../store/audit/auditJournal.ts';
@@ -25,6 +26,7 @@ import { fingerprintOf, type Plan } from '../plan/makePlan.ts';
 import { diffsHash } from '../plan/planHash.ts';
 import { requestLookups } from '../plan/requestLookups.ts';
 import { resolveEntry } from '../plan/resolveEntry.ts';
+import { setupMessages } from '../plan/setupMessages.ts';
 import { ClusterProbe } from '../probe/clusterProbe.ts';
 import { finishItem } from '../runs/auditedItem.ts';
 import type { RunEngine } from '../runs/runEngine.ts';
@@ -99,6 +101,7 @@ export class ApplyService {
         blockedEntry.reason ?? 'blocked',
         joinSentences(blockedEntry.message, changeServiceMessages.nothingChanged()),
       );
+    requireSecrets(plan);
     return runs.begin(
       {
         uuid: command.runUuid,
@@ -113,7 +116,8 @@ export class ApplyService {
       {
         api: cluster.api,
         executeItem: async (item, control) => {
-          const step = plan.steps[item.item_index - plan.changes.length];
+          const index = item.item_index - plan.preparations.length;
+          const step = plan.preparations[item.item_index] ?? plan.steps[index - plan.changes.length];
           if (step !== undefined) {
             const vmid = await findReplacedGuest(step, plan, cluster);
             if (vmid === undefined)
@@ -126,7 +130,7 @@ export class ApplyService {
               documentMessages.guestNotApplied({ vmid }),
             );
           }
-          const planned = plan.changes[item.item_index];
+          const planned = plan.changes[index];
           if (planned === undefined) throw new Error('A run item must have a planned change');
           return applyItem(item, planned, {
             ...this.#options,
@@ -134,6 +138,7 @@ export class ApplyService {
             cluster,
             actor,
             runUuid: command.runUuid,
+            isFoundByName: plan.allocated.has(index),
             fingerprint: command.planHash === null ? null : fingerprintOf(planned),
           });
         },
@@ -186,9 +191,21 @@ export class ApplyService {
   }
 }
 
+function requireSecrets({ changes }: Plan): void {
+  for (const { prepared, originalDiff: diff } of changes)
+    if (diff.secret_value === undefined && prepared.calls.some((call) => call.secretParameter !== undefined))
+      throw new ChangeRejectedError(
+        409,
+        'secret_missing',
+        setupMessages.valueMissing({ name: String(diff.payload?.password_secret) }),
+      );
+}
+
 /** Returns the permissions of which a change needs one. */
 function permissionsOf({ op, kind }: IntentDiff): string[] {
   if (kind === 'firewall') return [];
+  if (kind === 'pool') return ['operate_guests'];
+  if (kind === 'download') return Object.values(downloadKinds).map(({ permission }) => permission);
   if (kind === 'ha_group' || kind === 'ha_rule') return ['manage_ha'];
   const ops = op === 'ensure' ? (['create', 'update'] as const) : [op];
   return ops.map((resolved) => permissionFor(resolved, kind === 'lxc' ? 'lxc' : 'qemu'));

@@ -5,6 +5,7 @@ import { changeServiceMessages } from '../changeServiceMessages.ts';
 import type { ClusterApi } from '../clusterAccess.ts';
 import { desiredName } from '../guest/optionChanges.ts';
 import { changedKeysOf, type PreparedCall } from '../guest/preparedChange.ts';
+import { setupMessages } from '../plan/setupMessages.ts';
 import { readGuestState } from '../probe/guestState.ts';
 import type { TaskJob } from '../tasks/taskJob.ts';
 import { applyResultMessages } from './applyResultMessages.ts';
@@ -74,6 +75,35 @@ export function settingsJob(
       unknownResult(
         call.state === 'ok' ? applyResultMessages.acceptedButUnreadable() : causeSentence(call.message),
       ),
+  };
+}
+
+/** Verifies the password or the conversion of a new guest. The key alone proves neither: a clone inherits a password, and the disks are converted last. */
+export function completionJob(
+  api: ClusterApi,
+  { kind, payload: { node, vmid } }: ParsedDiff,
+  key: NonNullable<PreparedCall['completes']>,
+): TaskJob<ChangeResult> {
+  const isTemplate = key === 'template';
+  const advice = isTemplate
+    ? setupMessages.notConverted({ vmid, program: kind === 'lxc' ? 'pct' : 'qm' })
+    : setupMessages.loginNotSet({ vmid });
+  return {
+    // Proxmox does not return the task that converts a container.
+    task: isTemplate && kind === 'qemu' ? { node, vmid, types: ['qmtemplate'] } : null,
+    async verify(call, { hasTimedOut }) {
+      if (call.state === 'refused' || call.state === 'failed')
+        return changeResult('partial', 'error', `${causeSentence(call.message)} ${advice}`);
+      if (call.state !== 'ok') return unknownResult(causeSentence(call.message), advice);
+      if (key in (await readGuestState(api, node, kind, vmid)).next)
+        return changeResult(
+          'all',
+          'success',
+          isTemplate ? setupMessages.converted() : setupMessages.loginSet(),
+        );
+      return hasTimedOut ? unknownResult(advice) : 'pending';
+    },
+    unverifiedResult: () => unknownResult(advice),
   };
 }
 

@@ -7,15 +7,16 @@ import { queuedItem } from '../runs/queuedItem.ts';
 
 /** Turns the plan of a document into the items of a run. The run engine ties each operation to the entries of its guests. */
 
-/** Returns the entries, followed by the operations. */
+/** Returns the pools and downloads, then the guests, and then the other operations. */
 export function queueDocument(runUuid: string, plan: DocumentPlan): RunItemRecord[] {
   // For each guest, the last item so far that its operations and clones need.
   const prerequisites = new Map<number | null, number>();
   const after = (item: RunItemRecord, vmids: readonly number[]): RunItemRecord =>
     withDependencies(item, { steps: vmids.flatMap((vmid) => prerequisites.get(vmid) ?? []) });
-  const items: RunItemRecord[] = [];
+  const items = plan.preparations.map((step, index) => queuedOperation(runUuid, index, step));
   for (const change of plan.changes) {
-    const { index, netboxId, op, kind } = change.diff;
+    const index = items.length;
+    const { netboxId, op, kind } = change.diff;
     const { vmid, name, node } = change.verdict;
     const item = queuedItem({
       run_uuid: runUuid,

@@ -53,6 +53,7 @@ export function serializeChange(diff: ParsedDiff, calls: readonly PreparedCall[]
       ...desiredNics(omitted),
     ].map(({ key }) => key),
   );
+  for (const { completes } of calls) if (completes !== undefined) hiddenKeys.add(completes);
   return JSON.stringify({
     payload,
     path: calls.find(createsGuest)?.path ?? null,

@@ -25,10 +25,11 @@ import type { PlanContext } from '../plan/makePlan.ts';
 import { planFindingMessages } from '../plan/planFindingMessages.ts';
 import { blocked, mostSevere, warning } from '../preflight/findings.ts';
 import { haSid } from '../preflight/haConsequences.ts';
-import { ClusterProbe } from '../probe/clusterProbe.ts';
+import type { ClusterProbe } from '../probe/clusterProbe.ts';
 import { addedMembershipFindings } from './addedMembership.ts';
 import { completeMembership } from './completeMembership.ts';
 import { documentMessages } from './documentMessages.ts';
+import { DocumentProbe } from './documentProbe.ts';
 import { haStateFindings } from './haStateFindings.ts';
 import { orderRuleWrites } from './orderRuleWrites.ts';
 import type { EntryOperations, OperationScope } from './planOperations.ts';
@@ -54,6 +55,8 @@ export interface DocumentOperations {
 
 type Context = Pick<PlanContext, 'cluster' | 'actor' | 'listCreationSteps'> & {
   readonly isReadOnly?: boolean;
+  /** The pools that the document creates. */
+  readonly newPools?: readonly string[];
 };
 
 /** Each operation finds what it refers to, and a guest leaves a group or rule before that is changed or it joins another. */
@@ -106,7 +109,8 @@ export async function addOperations(
   const hasCreationSteps = unfinished.size > 0 || prepared.some(({ relocation }) => relocation !== undefined);
   if (diffs.length === guestVerdicts.length && !diffs.some(hasMembership) && !hasCreationSteps)
     return { verdicts: guestVerdicts, steps: [] };
-  const probe = new ClusterProbe(context.cluster.api);
+  const probe = new DocumentProbe(context.cluster.api);
+  probe.newPools.push(...(context.newPools ?? []));
   const scope = await orNull(readScope(diffs, guestVerdicts, probe, context.cluster.api));
   const verdicts: PlanVerdict[] = [];
   const steps: OperationStep[] = [];
@@ -133,7 +137,7 @@ export async function addOperations(
       base.op !== 'create' && { drift: [...(base.drift ?? []), ...parts.flatMap((part) => part.drift)] };
     const verdict = isUnchanged
       ? base
-      : withFindings(
+      : withAddedFindings(
           {
             ...base,
             ...drift,
@@ -174,7 +178,7 @@ function withOrderedRules(
       const findings = writes.suspended
         .filter((name) => verdict.name === haStepMessages.sectionLabel({ section: 'rule', name }))
         .map((name) => warning('rule_suspended', documentMessages.ruleSuspended({ name })));
-      return findings.length === 0 ? verdict : withFindings(verdict, findings, context);
+      return findings.length === 0 ? verdict : withAddedFindings(verdict, findings, context);
     }),
   };
 }
@@ -256,7 +260,8 @@ async function planEntry(
   ];
 }
 
-function invalidEntry({ issues: [issue] }: z.ZodError): EntryOperations {
+/** Refuses an entry that does not match its schema. */
+export function invalidEntry({ issues: [issue] }: z.ZodError): EntryOperations {
   const path = ['payload', ...(issue?.path ?? [])].join('.');
   return refusal(
     'payload_invalid',
@@ -265,7 +270,8 @@ function invalidEntry({ issues: [issue] }: z.ZodError): EntryOperations {
   );
 }
 
-function sectionVerdict(
+/** Returns the verdict on an unchanged entry that is not a guest. */
+export function sectionVerdict(
   { kind, payload }: IntentDiff,
   index: number,
   [step]: readonly OperationStep[],
@@ -291,7 +297,8 @@ function sectionVerdict(
   };
 }
 
-function withFindings(
+/** Adds findings to a verdict, of which the worst decides it. */
+export function withAddedFindings(
   verdict: PlanVerdict,
   added: readonly PlanFinding[],
   { isReadOnly }: Context,

@@ -27,7 +27,7 @@ export interface ExportSelection {
   readonly pool?: string | undefined;
   /** Whether to write complete entries, which clients before 0.6.0 cannot read. */
   readonly isComplete?: boolean;
-  /** Whether entries that are not complete get all options and a `baseline`, which clients before 0.7.0 cannot read. */
+  /** Whether entries get all options and, unless they are complete, a `baseline`. Clients before 0.7.0 cannot read them. */
   readonly hasBaseline?: boolean;
 }
 
@@ -54,7 +54,7 @@ export async function exportDocument(
   const exported = guests.map((guest) => {
     const { kind, vmid } = guest;
     const config = settings.get(guest) ?? {};
-    const { fields, unmanaged } = exportGuest(guest, config, hasAllOptions);
+    const { fields, unmanaged } = exportGuest(guest, config, hasAllOptions, selection.hasBaseline);
     const entry = { op: 'ensure', kind, vmid, ...fields, ...exportMembership(facts, guest) };
     const raw = rawKeys.get(guest) ?? [];
     if (!hasAllOptions) return { entry, omitted: [...unmanaged, ...raw] };

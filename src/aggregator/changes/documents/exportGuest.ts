@@ -6,6 +6,7 @@ import {
   type GuestConfigValues,
   guestOptions,
   optionText,
+  proxmoxName,
 } from '../../../contract/intent/options/guestOptions.ts';
 import type { GuestAddress } from '../../../pve/api/paths.ts';
 import { redactedConfig } from '../../../pve/guestDetail.ts';
@@ -32,6 +33,7 @@ export function exportGuest(
   guest: GuestAddress,
   settings: GuestConfigValues,
   hasAllOptions: boolean,
+  hasExtendedOptions = false,
 ): { fields: Partial<GuestPayload>; unmanaged: string[] } {
   const { kind } = guest;
   const visible = redactedConfig(settings) ?? {};
@@ -46,6 +48,10 @@ export function exportGuest(
     else unmanaged.push(hasAllOptions ? name : key);
   };
   for (const option of guestOptions[kind]) {
+    if (option.isExtended === true && !hasExtendedOptions) {
+      if (optionText(option, settings) !== '') unmanaged.push(proxmoxName(option));
+      continue;
+    }
     const isExported = option.exported !== 'never' && (hasAllOptions || releasedKeys[kind].test(option.key));
     const value = isExported ? documentValue(option, settings) : null;
     if (optionText(option, settings) !== '' || (option.exported === 'always' && value !== null))

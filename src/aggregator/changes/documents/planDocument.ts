@@ -1,38 +1,59 @@
 import type { IntentDiff } from '../../../contract/intent/diff.ts';
+import type { OperationStep } from '../../../contract/operate/operationRoutes.ts';
 import type { Plan, PlanContext } from '../plan/makePlan.ts';
 import { makePlan } from '../plan/makePlan.ts';
 import { diffsHash, planHash } from '../plan/planHash.ts';
-import { ClusterProbe } from '../probe/clusterProbe.ts';
 import { withConsequences } from './documentConsequences.ts';
 import type { DocumentOperations } from './documentOperations.ts';
 import { addOperations, guestDiffsOf } from './documentOperations.ts';
+import { DocumentProbe } from './documentProbe.ts';
+import { withNewGuestAdvice } from './newGuestAdvice.ts';
+import { planPreparations } from './planPreparations.ts';
+import type { ResolvedNames } from './resolveNames.ts';
+import { resolveNames } from './resolveNames.ts';
 
 /** The plan of a whole document: the changes to its guests, followed by operations. */
-export interface DocumentPlan extends Plan, DocumentOperations {}
+export interface DocumentPlan extends Plan, DocumentOperations, Pick<ResolvedNames, 'allocated'> {
+  /** The operations that precede the changes to the guests. */
+  readonly preparations: readonly OperationStep[];
+}
 
 /** Plans a document. Without HA settings and pools, the hashes are those of {@link makePlan}. */
 export async function planDocument(
-  diffs: readonly IntentDiff[],
+  requested: readonly IntentDiff[],
   context: PlanContext,
   nowMs: number,
 ): Promise<DocumentPlan> {
-  const probe = new ClusterProbe(context.cluster.api);
-  const plan = await makePlan(guestDiffsOf(diffs), context, probe);
+  const probe = new DocumentProbe(context.cluster.api);
+  const {
+    others,
+    steps: preparations,
+    verdicts: lastVerdicts,
+  } = await planPreparations(requested, probe, context);
+  const names = await resolveNames(others, probe);
+  const { diffs, problems, allocated } = names;
+  const plan = await makePlan(guestDiffsOf(diffs), { ...context, problems }, probe);
   const guestVerdicts = plan.changes.map(({ verdict }) => verdict);
   const prepared = plan.changes.map((change) => change.prepared);
-  const operations = await addOperations(diffs, guestVerdicts, context, prepared);
+  const operations = await addOperations(
+    diffs,
+    guestVerdicts,
+    { ...context, newPools: probe.newPools },
+    prepared,
+  );
   const { steps } = operations;
   const sources = context.previewSources;
-  const verdicts = sources
+  const previewed = sources
     ? await withConsequences(operations, prepared, { probe, sources, nowMs })
     : operations.verdicts;
-  if (operations.verdicts === guestVerdicts) return { ...plan, verdicts, steps };
-  const digest = diffsHash(context.cluster.key, diffs);
+  const verdicts = [...(await withNewGuestAdvice(previewed, names, prepared, probe)), ...lastVerdicts];
+  const result = { ...plan, verdicts, steps, preparations, allocated };
+  if (operations.verdicts === guestVerdicts && requested.every((diff, index) => diff === diffs[index]))
+    return result;
+  const digest = diffsHash(context.cluster.key, requested);
   const seen = verdicts.map(({ verdict, changes }) => [verdict === 'blocked', changes]);
   return {
-    ...plan,
-    verdicts,
-    steps,
+    ...result,
     permitted: plan.permitted && verdicts.every(({ verdict }) => verdict !== 'blocked'),
     diffsHash: digest,
     hash: planHash(digest, [plan.hash, JSON.stringify([seen, steps])], plan.quorate),

@@ -104,6 +104,7 @@ export function planStart(
 ): EntryOperations {
   if (start == null || start === false) return noOperations;
   if (start !== true) return refusal('payload_invalid', documentMessages.startNotAFlag(), 'start');
+  if (ha?.state === 'started') return noOperations;
   if (ha?.state !== undefined && ha.state !== 'unmanaged')
     return refusal('start_with_ha_state', documentMessages.startWithHaState(), 'start');
   return facts.guests.has(vmid) ? noOperations : startOperations(vmid, null);

@@ -1,7 +1,6 @@
 import { forEachBounded } from '../../../base/forEachBounded.ts';
 import { guestLabel } from '../../../contract/guestName.ts';
 import type { IntentDiff, ParsedDiff } from '../../../contract/intent/diff.ts';
-import { parseDiff } from '../../../contract/intent/diff.ts';
 import type { PlanFinding, PlanReply, PlanVerdict } from '../../../contract/intent/plan.ts';
 import { reasonCodes } from '../../../contract/intent/reasonCodes.ts';
 import { HttpFailure } from '../../../http/httpFailure.ts';
@@ -24,7 +23,7 @@ import { harmfulValueFindings } from '../plan/harmfulValues.ts';
 import { withoutHiddenValues } from '../plan/hiddenValues.ts';
 import { identityFindings } from '../plan/identityFindings.ts';
 import type { PlanContext } from '../plan/makePlan.ts';
-import { invalidChange, toVerdict, withResolvedNode } from '../plan/makePlan.ts';
+import { invalidChange, parseEntry, toVerdict, withResolvedNode } from '../plan/makePlan.ts';
 import { nodeFindings } from '../plan/nodeFindings.ts';
 import { planFindingMessages } from '../plan/planFindingMessages.ts';
 import { predictCopy, templateDifferenceFindings } from '../plan/prepareClone.ts';
@@ -35,40 +34,48 @@ import type { ResolvedEntry } from '../plan/resolveEntry.ts';
 import { isInLine, maxConcurrentEntries, resolveEntry } from '../plan/resolveEntry.ts';
 import { blocked, mostSevere } from '../preflight/findings.ts';
 import type { ClusterFacts } from '../probe/clusterFacts.ts';
-import { ClusterProbe } from '../probe/clusterProbe.ts';
+import type { ClusterProbe } from '../probe/clusterProbe.ts';
 import { hasQuorumForChanges } from '../probe/membership.ts';
 import { withConsequences } from './documentConsequences.ts';
 import { documentMessages } from './documentMessages.ts';
 import { addOperations, guestDiffsOf } from './documentOperations.ts';
+import { DocumentProbe } from './documentProbe.ts';
 import { findDrift } from './findDrift.ts';
+import { withNewGuestAdvice } from './newGuestAdvice.ts';
+import { planPreparations } from './planPreparations.ts';
+import type { ResolvedNames } from './resolveNames.ts';
+import { resolveNames } from './resolveNames.ts';
 
 /**
  * Compares a document with the cluster for a caller who may only view it. It omits the checks of a full plan that
  * concern capacity, or that show files on storages and the privileges of the token.
  */
 
-type Context = Omit<PlanContext, 'settings'>;
+type Context = Omit<PlanContext, 'settings'> & Partial<Pick<ResolvedNames, 'templates'>>;
 
 /** Returns a plan that cannot be applied. Rejects with `ChangeRejectedError` if the cluster cannot be read. */
 export async function makeReadOnlyPlan(
-  diffs: readonly IntentDiff[],
+  entries: readonly IntentDiff[],
   context: Context,
   nowMs: number,
 ): Promise<PlanReply> {
   const { cluster, actor } = context;
-  const probe = new ClusterProbe(cluster.api);
+  const probe = new DocumentProbe(cluster.api);
   const facts = await probe.facts().catch((error: unknown) => {
     if (!(error instanceof HttpFailure)) throw error;
     throw clusterUnreadable(cluster.key, error);
   });
+  const preparations = await planPreparations(entries, probe, { ...context, isReadOnly: true });
+  const names = await resolveNames(preparations.others, probe);
+  const { diffs, templates } = names;
   const guestVerdicts: PlanVerdict[] = [];
   const results: PreparedChange[] = [];
   await forEachBounded(guestDiffsOf(diffs).entries(), maxConcurrentEntries, async ([index, requested]) => {
-    const diff = withResolvedNode(parseDiff(requested, index), facts);
+    const diff = withResolvedNode(parseEntry(requested, index, names), facts);
     const { verdict, result } =
       'problem' in diff
         ? { verdict: toVerdict(diff, invalidChange(diff)), result: invalidChange(diff) }
-        : await compareEntry(diff, probe, context);
+        : await compareEntry(diff, probe, { ...context, templates });
     guestVerdicts[index] = verdict;
     results[index] = result;
   });
@@ -80,7 +87,10 @@ export async function makeReadOnlyPlan(
   return {
     permitted: false,
     read_only: true,
-    ...classifyVerdicts(verdicts),
+    ...classifyVerdicts([
+      ...(await withNewGuestAdvice(verdicts, names, results, probe)),
+      ...preparations.verdicts,
+    ]),
     plan_hash: null,
     cluster: cluster.key,
     created_at: nowMs / 1000,
@@ -105,6 +115,7 @@ async function compareEntry(
     settings,
     settled,
     unapplied = [],
+    uncompared,
   } = await resolveEntry(visibleDiff, probe, context.wasDeleted);
   const problems = [
     ...fieldFindings(requested),
@@ -118,6 +129,7 @@ async function compareEntry(
   const verdict = toVerdict(diff, {
     ...result,
     isNoOp,
+    uncompared,
     findings: [
       ...problems,
       ...result.findings,
@@ -140,7 +152,7 @@ async function compare(
   diff: ParsedDiff,
   settings: ResolvedEntry['settings'],
   probe: ClusterProbe,
-  { findOpenRequest }: Context,
+  { findOpenRequest, templates }: Context,
 ): Promise<PreparedChange> {
   const { vmid, node } = diff.payload;
   const facts = await probe.facts();
@@ -152,9 +164,17 @@ async function compare(
       return withFindings(
         blocked('vmid_taken', planFindingMessages.otherGuest({ vmid, guest: guestLabel(guest) }), 'vmid'),
       );
-    const problems = [...unknownNameFindings(diff, facts), ...networkFindings(diff)];
+    const { template_vmid: source = 0 } = diff.payload;
+    const hasNewTemplate = templates?.has(source) === true && !facts.guests.has(source);
+    const problems = [
+      ...unknownNameFindings(diff, facts).filter(
+        ({ code }) => !hasNewTemplate || code !== 'template_missing',
+      ),
+      ...networkFindings(diff),
+    ];
     const isValid = mostSevere([...problems, ...deviceFindings(diff)])?.verdict !== 'blocked';
-    const { findings, ...configs } = isValid ? await checkCreation(diff, probe) : { findings: [] };
+    const { findings, ...configs } =
+      isValid && !hasNewTemplate ? await checkCreation(diff, probe) : { findings: [] };
     return {
       ...withFindings(...problems, ...findings.map(toAdvisory)),
       ...configs,

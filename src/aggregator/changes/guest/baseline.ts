@@ -8,6 +8,7 @@ import {
   guestOptions,
   haveSameEffect,
   optionText,
+  proxmoxName,
 } from '../../../contract/intent/options/guestOptions.ts';
 import { snippetsOf } from './cloudInit.ts';
 import { removedOptions } from './deviceResets.ts';
@@ -28,6 +29,8 @@ export interface NamedSetting {
   readonly name: string;
   /** The device or the key in Proxmox that holds it. */
   readonly parent?: string | undefined;
+  /** Its name in exports from before it became an option, such as `cpu.flags`. */
+  readonly alias?: string;
   /** `null` if it may hold a secret. */
   readonly value: string | null;
 }
@@ -39,7 +42,12 @@ export function configSettings(kind: GuestKind, config: GuestConfigValues): Name
     const text = optionText(option, config);
     if (haveSameEffect(option, text, '') || (key === 'tags' && text === pendingTag)) return [];
     return [
-      { name: field, parent: key, value: option.exported === 'never' ? null : displayValue(key, text) },
+      {
+        name: field,
+        parent: key,
+        ...(option.isExtended && { alias: proxmoxName(option) }),
+        value: option.exported === 'never' ? null : displayValue(key, text),
+      },
     ];
   });
   const devices = Object.entries(config).flatMap(([key, text]): NamedSetting[] => {
@@ -108,5 +116,7 @@ export function addedSettings(
 }
 
 function except(settings: readonly NamedSetting[], names: readonly string[]): NamedSetting[] {
-  return settings.filter(({ name, parent = name }) => !names.includes(name) && !names.includes(parent));
+  return settings.filter(
+    ({ name, parent = name, alias = name }) => ![name, parent, alias].some((known) => names.includes(known)),
+  );
 }

@@ -142,6 +142,7 @@ export function displayValue(key: string, value: string | null): string | null {
   if (key === 'cipassword' || key === 'password') return guestSettingMessages.hiddenPassword();
   if (key === 'cicustom' && !snippetReferencePattern.test(value))
     return guestSettingMessages.hiddenUserData();
+  if (key === 'entrypoint') return value.replace(/\s.*/, ' …');
   if (key === 'description') return redactFreeText(value);
   return redactText(key === 'sshkeys' ? decodeSshKeys(value) : value);
 }

@@ -27,6 +27,10 @@ export function networkFindings(diff: Pick<ParsedDiff, 'kind' | 'payload'>): Pla
       : [...ipConfigProblems(ipconfig0), ...addressProblems(ipconfig0)])
       blocked('cloud_init.network', problem);
   }
+  for (const [field, value] of Object.entries(kind === 'qemu' ? (payload.cloud_init ?? {}) : {}))
+    if (field.startsWith('ipconfig') && typeof value === 'string')
+      for (const problem of [...ipConfigProblems(value), ...addressProblems(value)])
+        blocked(`cloud_init.${field}`, problem);
   if (kind === 'qemu')
     for (const server of payload.cloud_init?.dns_servers ?? []) {
       if (isAddress(server)) continue;

@@ -9,6 +9,7 @@ import {
   guestOptions,
   haveSameEffect,
   optionText,
+  proxmoxName,
   withOptionText,
 } from '../../../contract/intent/options/guestOptions.ts';
 import { codecs, type OptionValue } from '../../../contract/intent/options/optionCodecs.ts';
@@ -32,9 +33,11 @@ export function listedValue({ kind, payload }: Entry, { field }: GuestOption): O
       return ipConfigOf(payload.cloud_init?.network ?? {});
     default:
       // The payload was parsed with the schema of this option.
-      return field.split('.').reduce<unknown>((parent, name) => Reflect.get(Object(parent), name), payload) as
-        | OptionValue
-        | undefined;
+      return (
+        field.startsWith('cloud_init.')
+          ? Reflect.get(payload.cloud_init ?? {}, field.slice('cloud_init.'.length))
+          : Reflect.get(payload, field)
+      ) as OptionValue | undefined;
   }
 }
 
@@ -52,11 +55,10 @@ export function desiredName({
 /** Returns whether a complete entry declares that an option is not set, by omitting it. */
 export function isOmitted(entry: Entry, option: GuestOption): boolean {
   const { complete, unmanaged = [] } = entry.payload;
-  const names = [option.field, option.key, `${option.key}.${option.part}`];
   return (
     complete === true &&
     listedValue(entry, option) === undefined &&
-    !names.some((name) => unmanaged.includes(name))
+    ![option.field, option.key, proxmoxName(option)].some((name) => unmanaged.includes(name))
   );
 }
 
@@ -78,7 +80,7 @@ function desiredText(entry: Entry, option: GuestOption, config: GuestConfigValue
     case 'tags':
       return preservePendingTag(config.tags ?? '', text);
     case 'machine':
-      return keepsMachineVersion(entry, text, config) ? null : text;
+      return option.isMainPart === true && keepsMachineVersion(entry, text, config) ? null : text;
     default:
       return entry.payload.complete === true
         ? text

@@ -12,6 +12,10 @@ export interface PreparedCall {
   readonly method: 'POST' | 'PUT';
   readonly path: string;
   readonly params: PveParams;
+  /** The parameter that gets the entry's secret when the call is sent. Until then, it is empty. */
+  readonly secretParameter?: 'password' | 'cipassword';
+  /** For a call that only ever follows a creation, the key that it adds to the configuration. */
+  readonly completes?: 'cipassword' | 'template';
   /** Settings to remove. They are never part of `params`. */
   readonly cleared?: readonly string[];
   /** Those of `cleared` that a container has only as pending values, which `delete` would keep. */
@@ -24,8 +28,8 @@ export interface PreparedCall {
 }
 
 /** Returns whether a call creates or clones a guest. */
-export function createsGuest({ method, path }: PreparedCall): boolean {
-  return method === 'POST' && !path.endsWith('/config');
+export function createsGuest({ method, path, completes }: PreparedCall): boolean {
+  return method === 'POST' && !path.endsWith('/config') && completes === undefined;
 }
 
 /** Returns the method for a configuration call. Allocating a disk can take minutes, and only VMs have a task for it. */
@@ -37,7 +41,8 @@ export function configMethod(kind: 'qemu' | 'lxc', params: PveParams): PreparedC
 }
 
 /** Returns the settings that a call changes. */
-export function changedKeysOf({ path, params, cleared = [] }: PreparedCall): string[] {
+export function changedKeysOf({ path, params, cleared = [], completes }: PreparedCall): string[] {
+  if (completes !== undefined) return [completes];
   return path.endsWith('/resize')
     ? [String(params.disk)]
     : [...Object.keys(params).filter((key) => key !== 'digest'), ...cleared];
@@ -71,6 +76,10 @@ export interface PreparedChange {
   readonly sourceConfig?: GuestConfigValues;
   /** For a clone, the update that the same plan makes to its template before. */
   readonly templateUpdate?: ParsedDiff;
+  /** For a clone, whether the same plan creates its template. */
+  readonly hasNewTemplate?: boolean;
+  /** The fields of the entry and the settings of its guest that were not compared. */
+  readonly uncompared?: readonly string[] | undefined;
   readonly isNoOp: boolean;
   /** The guest's name and node for display, which the diff may omit. */
   readonly name: string | null;

@@ -29,6 +29,11 @@ export function requiresStop(
     )
   )
     return false;
+  if (/^(?:tablet|usb\d+)$/.test(key)) return !hasHotplug(config, 'usb');
+  if (key === 'hotplug')
+    return (['cpu', 'memory'] as const).some(
+      (feature) => hasHotplug(config, feature) !== hasHotplug({ hotplug: value }, feature),
+    );
   if (key === 'balloon') return (config.balloon === '0') !== (value === '0');
   if (isNicKey(key)) return value === '' && kind === 'qemu' && !hasHotplug(config, 'network');
   if (!isDiskKey(kind, key))
@@ -56,7 +61,9 @@ function fixedDiskOptions(disk: string): string {
 /** Returns whether a hotplug feature is enabled for a VM. The default, `1`, includes disks and network devices but not memory. */
 export function hasHotplug(
   { hotplug = '1' }: Readonly<Record<string, string>>,
-  feature: 'disk' | 'network' | 'memory',
+  feature: 'disk' | 'network' | 'memory' | 'cpu' | 'usb',
 ): boolean {
-  return hotplug === '1' ? feature !== 'memory' : hotplug.split(/[,; ]+/).includes(feature);
+  return hotplug === '1'
+    ? feature !== 'memory' && feature !== 'cpu'
+    : hotplug.split(/[,; ]+/).includes(feature);
 }

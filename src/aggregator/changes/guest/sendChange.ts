@@ -2,11 +2,15 @@ import { isDiskKey, isNicKey } from '../../../base/deviceKeys.ts';
 import type { PveParams } from '../../../pve/pveClient.ts';
 import type { ClusterApi } from '../clusterAccess.ts';
 import { guestSettingMessages } from './guestSettingMessages.ts';
+import { isRootOnlyDevice } from './hostDevices.ts';
 import { configMethod, type PreparedCall } from './preparedChange.ts';
 
 /** Sends the Proxmox API calls that create or reconfigure a guest, after checking them against an allowlist. */
 
 type Kind = 'qemu' | 'lxc';
+
+const numbered = (prefix: string, count: number): string[] =>
+  Array.from({ length: count }, (_, index) => `${prefix}${index}`);
 
 /** The settings other than devices that may be set or removed. As a guard, this list is not derived from the option table. */
 const settings: Readonly<Record<Kind, readonly string[]>> = {
@@ -27,7 +31,7 @@ const settings: Readonly<Record<Kind, readonly string[]>> = {
     'machine',
     'scsihw',
     'vga',
-    'serial0',
+    ...numbered('serial', 4),
     'agent',
     'onboot',
     'startup',
@@ -36,10 +40,16 @@ const settings: Readonly<Record<Kind, readonly string[]>> = {
     'ciuser',
     'sshkeys',
     'cicustom',
-    'ipconfig0',
+    ...numbered('ipconfig', 32),
     'searchdomain',
     'nameserver',
     'ciupgrade',
+    ...'citype protection tablet hotplug acpi kvm keyboard localtime startdate tdf reboot freeze'.split(' '),
+    ...'shares allow-ksm migrate_downtime migrate_speed vmstatestorage watchdog rng0 audio0'.split(' '),
+    ...numbered('numa', 8),
+    ...numbered('hostpci', 16),
+    ...numbered('usb', 14),
+    ...numbered('virtiofs', 10),
   ],
   lxc: [
     'hostname',
@@ -51,6 +61,7 @@ const settings: Readonly<Record<Kind, readonly string[]>> = {
     'swap',
     'ostype',
     'features',
+    ...'protection console cmode tty timezone debug entrypoint'.split(' '),
     'nameserver',
     'searchdomain',
     'onboot',
@@ -65,6 +76,12 @@ const createParameters: Readonly<Record<Kind, readonly string[]>> = {
 const cloneParameters: Readonly<Record<Kind, readonly string[]>> = {
   qemu: ['newid', 'target', 'full', 'storage', 'pool', 'name', 'format'],
   lxc: ['newid', 'target', 'full', 'storage', 'pool', 'hostname'],
+};
+
+/** The calls that only follow a creation, as method, path and parameters. */
+const completionCalls = {
+  cipassword: /^PUT \/nodes\/[\w.-]+\/qemu\/\d+\/config cipassword$/,
+  template: /^POST \/nodes\/[\w.-]+\/(?:qemu|lxc)\/\d+\/template $/,
 };
 
 /** Values that may span lines. In any other value, a line break would start another property. */
@@ -89,7 +106,18 @@ export async function sendChange(api: ClusterApi, call: PreparedCall): Promise<u
   return api.write(call.method, call.path, allowedParams(call));
 }
 
-function allowedParams({ method, path, params, cleared = [], reverted = [] }: PreparedCall): PveParams {
+function allowedParams({
+  method,
+  path,
+  params,
+  cleared = [],
+  reverted = [],
+  completes,
+}: PreparedCall): PveParams {
+  if (completes !== undefined) {
+    if (completionCalls[completes].test(`${method} ${path} ${Object.keys(params)}`)) return params;
+    throw new ForbiddenChangeError(`${method} ${path}`);
+  }
   const match = /^\/nodes\/[A-Za-z0-9._-]+\/(qemu|lxc)(?:\/\d+\/(clone|config|resize))?$/.exec(path);
   const kind = match?.[1] as Kind | undefined;
   const callType = match?.[2] ?? 'create';
@@ -106,9 +134,7 @@ function allowedParams({ method, path, params, cleared = [], reverted = [] }: Pr
     const isDevice =
       (callType === 'create' || callType === 'config') && (isDiskKey(kind, name) || isNicKey(name));
     if (!names.includes(name) && !isDevice) throw new ForbiddenChangeError(`${method} ${path} (${name})`);
-    // Any other value passes a device of the host through.
-    if (name === 'serial0' && value !== 'socket')
-      throw new ForbiddenChangeError(`${method} ${path} (${name})`);
+    if (isRootOnlyDevice(name, String(value))) throw new ForbiddenChangeError(`${method} ${path} (${name})`);
     if (!multiline.has(name) && /\p{Cc}/u.test(String(value)))
       throw new ForbiddenChangeError(`${method} ${path} (control characters in ${name})`);
   }

@@ -15,6 +15,7 @@ export const sourceFields = [
   'iso',
   'ostemplate',
   'password',
+  'password_secret',
 ] as const;
 
 /** Returns the update that brings an existing guest in line with a creation. */
@@ -25,6 +26,7 @@ export function toUpdate(creation: ParsedDiff, node: string, settings: GuestConf
     disk_total_mb: _total,
     rootfs: _root,
     pool: _pool,
+    make_template: _template,
     ...payload
   } = creation.payload;
   for (const field of sourceFields) delete payload[field];
@@ -46,6 +48,8 @@ function unmanagedField({ kind, payload }: ParsedDiff): Pick<GuestPayload, 'unma
   const unmanaged = guestOptions[kind].flatMap(({ isGenerated, field }) =>
     isGenerated === true ? field : [],
   );
+  if (payload.make_template === true) unmanaged.push('template');
+  if (payload.password_secret !== undefined) unmanaged.push('cipassword');
   if (payload.iso !== undefined) unmanaged.push(isoDriveKey(false));
   return { unmanaged: [...(payload.unmanaged ?? []), ...unmanaged] };
 }

@@ -26,9 +26,9 @@ export async function accessFindings(
   },
 ): Promise<PlanFinding[]> {
   const findings = new Map<string, PlanFinding>();
-  for (const { operation, vmid = null, options } of steps) {
+  for (const { operation, vmid = null, node = null, options } of steps) {
     const { permission } = operationByName(operation).subjectKind;
-    const requirements = requiredPrivileges(operation, { vmid, node: null }, options)
+    const requirements = requiredPrivileges(operation, { vmid, node }, options)
       .filter(({ path }) => path !== '/vms' && (operation !== 'set_pool' || creationPool === undefined))
       .map(({ privileges, path }) => ({
         privileges,

@@ -32,6 +32,7 @@ import { configure } from './definitions/configure.ts';
 import { createBackupJob } from './definitions/createBackupJob.ts';
 import { downloadOperation } from './definitions/download.ts';
 import { enableBackupJob } from './definitions/enableBackupJob.ts';
+import { ensurePool } from './definitions/ensurePool.ts';
 import { growDisk } from './definitions/growDisk.ts';
 import {
   addToHa,
@@ -151,6 +152,8 @@ const otherOperations = {
   remove_from_backup_job: removeFromBackupJob,
   start_service: startService,
   test_restore: testRestore,
+  ensure_pool: ensurePool,
+  download_image: downloadOperation('download_image'),
   download_iso: downloadOperation('download_iso'),
   download_template: downloadOperation('download_template'),
 };

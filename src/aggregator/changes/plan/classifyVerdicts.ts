@@ -5,7 +5,12 @@ import { planSummary } from './makePlan.ts';
 /** Separates the risks of a change from other warnings. A warning is a risk unless it is exempted here. */
 
 const exemptionsByOp: Readonly<Record<PlanVerdict['op'], Readonly<Record<string, Exemption>>>> = {
-  create: { not_compared: 'not_compared' },
+  create: {
+    not_compared: 'not_compared',
+    no_login: 'advice',
+    outdated_default: 'advice',
+    inherited_snippet: 'advice',
+  },
   update: {
     not_compared: 'not_compared',
     saved_as_pending: 'consented',

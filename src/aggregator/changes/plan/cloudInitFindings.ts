@@ -2,6 +2,7 @@ import { isDiskKey } from '../../../base/deviceKeys.ts';
 import { parseDisk } from '../../../base/guestDisk.ts';
 import type { ParsedDiff } from '../../../contract/intent/diff.ts';
 import type { GuestPayload } from '../../../contract/intent/guestPayload.ts';
+import type { GuestConfigValues } from '../../../contract/intent/options/guestOptions.ts';
 import type { PlanFinding } from '../../../contract/intent/plan.ts';
 import { reasonCodes } from '../../../contract/intent/reasonCodes.ts';
 import { HttpFailure } from '../../../http/httpFailure.ts';
@@ -9,6 +10,7 @@ import type { PveParams } from '../../../pve/pveClient.ts';
 import { inspectUserData, snippetsOf } from '../guest/cloudInit.ts';
 import { blocked, warning } from '../preflight/findings.ts';
 import type { ClusterProbe } from '../probe/clusterProbe.ts';
+import { optionFindingMessages } from './optionFindingMessages.ts';
 import { planFindingMessages } from './planFindingMessages.ts';
 
 /** Plan checks for cloud-init settings, drives and snippets. */
@@ -61,7 +63,7 @@ export function driveFindings(
   { kind, payload }: Pick<ParsedDiff, 'kind' | 'payload'>,
   config: PveParams,
 ): PlanFinding[] {
-  if (kind === 'lxc' || payload.cloud_init === undefined) return [];
+  if (kind === 'lxc' || (payload.cloud_init ?? payload.password_secret) === undefined) return [];
   return Object.entries(config).some(
     ([key, value]) => isDiskKey(kind, key) && parseDisk(key, String(value)).role === 'cloudInit',
   )
@@ -97,7 +99,12 @@ export async function snippetFindings(
     seenNames.add(snippetType);
     try {
       const files = await probe.storageFiles(node, storage, 'snippets');
-      if (files.length === 0)
+      const row = (await probe.facts()).storages.find(
+        (other) => other.node === node && other.storage === storage,
+      );
+      if (files.length === 0 && row?.content.includes('snippets') === false)
+        findings.push(unknown(optionFindingMessages.noSnippetContent({ storage, volume: volid })));
+      else if (files.length === 0)
         findings.push(unknown(planFindingMessages.snippetsHidden({ volume: volid, node, storage })));
       else if (!files.some((file) => file.volid === volid))
         findings.push(
@@ -111,4 +118,26 @@ export async function snippetFindings(
     }
   }
   return findings;
+}
+
+/** Checks the snippets in the configuration of a clone that its entry does not list. */
+export async function inheritedSnippetFindings(
+  { kind, payload }: ParsedDiff,
+  { cicustom = '' }: GuestConfigValues,
+  probe: ClusterProbe,
+): Promise<PlanFinding[]> {
+  const listed = snippetsOf(payload.cloud_init ?? {})?.split(',') ?? [];
+  const inherited = cicustom
+    .split(',')
+    .filter((part) => !listed.includes(part))
+    .join();
+  if (inherited === '') return [];
+  const findings = await snippetFindings(
+    { kind, payload: { ...payload, cloud_init: { user_data: inherited } } },
+    payload.node,
+    probe,
+  );
+  return findings.map(({ message }) =>
+    warning('inherited_snippet', optionFindingMessages.inheritedSnippet({ problem: message })),
+  );
 }

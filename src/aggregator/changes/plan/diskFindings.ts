@@ -9,6 +9,7 @@ import { isFirmwareDisk } from '../guest/devices.ts';
 import { blocked, note, warning } from '../preflight/findings.ts';
 import type { ClusterFacts } from '../probe/clusterFacts.ts';
 import type { ClusterProbe } from '../probe/clusterProbe.ts';
+import { optionFindingMessages } from './optionFindingMessages.ts';
 import { planFindingMessages } from './planFindingMessages.ts';
 import { diskContent, fileFindings, type StorageBudget } from './storageFindings.ts';
 
@@ -74,7 +75,13 @@ export async function newDiskFindings(
       return [
         blocked(
           reasonCodes.volumeUnsupported,
-          planFindingMessages.existingVolume({ disk: disk.key, volume: source.volid }),
+          source.volid.startsWith('/')
+            ? optionFindingMessages.rootOnlyPath({
+                key: disk.key,
+                vmid: payload.vmid,
+                program: kind === 'lxc' ? 'pct' : 'qm',
+              })
+            : planFindingMessages.existingVolume({ disk: disk.key, volume: source.volid }),
           field,
         ),
       ];

@@ -3,6 +3,7 @@ import type { GuestKind } from '../../../contract/intent/guestPayload.ts';
 import { fieldValue, type GuestConfigValues } from '../../../contract/intent/options/guestOptions.ts';
 import type { PlanFinding } from '../../../contract/intent/plan.ts';
 import { guestSize } from '../guest/guestChanges.ts';
+import { isRootOnlyDevice } from '../guest/hostDevices.ts';
 import { blocked, warning } from '../preflight/findings.ts';
 import { memoryConflicts } from '../preflight/settingConflicts.ts';
 import { optionFindingMessages } from './optionFindingMessages.ts';
@@ -24,10 +25,10 @@ export function existingSettingFindings(kind: GuestKind, owner: string, change: 
   return (kind === 'qemu' ? vmFindings : containerFindings)(owner, change);
 }
 
-function containerFindings(guest: string, { after, written }: ConfigChange): PlanFinding[] {
+function containerFindings(guest: string, { before, after, written }: ConfigChange): PlanFinding[] {
   const findings: PlanFinding[] = [];
   // Protection does not prevent resizing, which is a separate call.
-  if (after.protection === '1' && [...written].some((key) => isDiskKey('lxc', key)))
+  if (before.protection === '1' && [...written].some((key) => isDiskKey('lxc', key)))
     findings.push(blocked('guest_protected', planFindingMessages.protectedVolumes({ guest }), 'disks'));
   if (written.has('features') && fieldValue('lxc', 'unprivileged', after) !== true)
     findings.push(blocked('field_not_applied', optionFindingMessages.rootOnlyNesting(), 'nesting'));
@@ -46,7 +47,7 @@ function vmFindings(guest: string, { before, after, written }: ConfigChange): Pl
         writes('memory') ? 'memory_mib' : 'balloon_mib',
       ),
     );
-  if (writes('memory', 'numa', 'sockets')) findings.push(...memoryConflicts(after));
+  if (writes('memory', 'numa', 'sockets', 'hotplug')) findings.push(...memoryConflicts(after));
   const vcpus = Number(after.vcpus ?? 0);
   const total = guestSize('qemu', after).vcpus ?? 0;
   if (writes('cores', 'sockets', 'vcpus') && vcpus > total)
@@ -55,6 +56,13 @@ function vmFindings(guest: string, { before, after, written }: ConfigChange): Pl
     );
   if (writes('machine') && after.machine?.includes('viommu=intel') && !after.machine.includes('q35'))
     findings.push(blocked('machine_conflict', optionFindingMessages.viommuNeedsQ35(), 'machine'));
+  if (writes('machine') && after.machine?.includes('aw-bits=') && !after.machine.includes('viommu='))
+    findings.push(blocked('machine_conflict', optionFindingMessages.bitsNeedViommu(), 'viommu_bits'));
+  if (writes('vga') && after.vga?.includes('clipboard=') && /none|serial/.test(after.vga))
+    findings.push(blocked('field_not_applied', optionFindingMessages.clipboardNeedsScreen(), 'clipboard'));
+  for (const key of written)
+    if (key !== 'serial0' && key in before && isRootOnlyDevice(key, before[key] ?? ''))
+      findings.push(blocked('field_not_applied', optionFindingMessages.rootOnlyDevice({ key }), key));
   if (writes('serial0') && fieldValue('qemu', 'serial_socket', before) === null)
     findings.push(blocked('field_not_applied', optionFindingMessages.rootOnlySerial(), 'serial_socket'));
   return findings;

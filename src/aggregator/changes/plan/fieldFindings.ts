@@ -39,6 +39,8 @@ const scopes: Readonly<Record<Exclude<Field, keyof typeof optionRows>, FieldScop
   ostemplate: { kind: 'lxc', modes: ['create'] },
   rootfs: { kind: 'lxc', modes: ['create'] },
   password: { kind: 'lxc', modes: ['create'] },
+  password_secret: { modes: ['create', 'clone'] },
+  make_template: { modes: ['create', 'clone'] },
   disk_total_mb: { modes: ['clone', 'update'] },
   cpu_total: { modes: ['update'] },
   notes_title: { modes: ['update'] },
@@ -58,8 +60,8 @@ interface FieldScope {
 function takesEffect(field: Field, kind: GuestKind, mode: ChangeMode): boolean {
   const scope: FieldScope | undefined = Reflect.get(scopes, field);
   if (scope === undefined) return optionOfField(kind, field) !== undefined;
-  // A container gets its SSH keys when its root disk is unpacked.
-  if (field === 'cloud_init' && kind === 'lxc') return mode === 'create';
+  // A container gets its SSH keys and its password when its root disk is unpacked.
+  if ((field === 'cloud_init' || field === 'password_secret') && kind === 'lxc') return mode === 'create';
   return (scope.kind ?? kind) === kind && scope.modes?.includes(mode) !== false;
 }
 
@@ -108,6 +110,7 @@ export function fieldFindings({
           field,
         }),
       );
+  if (has('password') && has('password_secret')) reportOverridden('password', 'password_secret');
   if (has('template') && has('template_vmid')) reportOverridden('template', 'template_vmid');
 
   const checkConflict = (field: Field, other: Field): void => {

@@ -30,6 +30,7 @@ import type { ClusterFacts } from '../probe/clusterFacts.ts';
 import { ClusterProbe } from '../probe/clusterProbe.ts';
 import { hasQuorumForChanges } from '../probe/membership.ts';
 import { createBudgets, type PlanBudgets } from './budgets.ts';
+import { completeCreation } from './completeCreation.ts';
 import { fieldFindings } from './fieldFindings.ts';
 import { harmfulValueFindings } from './harmfulValues.ts';
 import { withoutHiddenValues } from './hiddenValues.ts';
@@ -54,6 +55,8 @@ export interface PlanContext {
   /** Finds the open approval request for a guest in this cluster. */
   readonly findOpenRequest: (vmid: number) => Promise<OpenRequest | null>;
   readonly wasDeleted?: WasDeleted | undefined;
+  /** The entries that the document as a whole rules out, by index. */
+  readonly problems?: ReadonlyMap<number, InvalidDiff['problem']>;
   /** Lists the run items that were to create, migrate or start these guests, oldest first. */
   readonly listCreationSteps?: ((vmids: readonly number[]) => Promise<RunItemRecord[]>) | undefined;
   /** Enables the preview of a document's consequences. An apply omits it, because warnings do not affect the plan's hash. */
@@ -85,7 +88,7 @@ export async function makePlan(
   probe = new ClusterProbe(context.cluster.api),
 ): Promise<Plan> {
   const { cluster, settings } = context;
-  let parsed = diffs.map((diff, index) => parseDiff(diff, index));
+  let parsed = diffs.map((diff, index) => parseEntry(diff, index, context));
   const blockers: PlanBlocker[] = [];
   const readOnlyBlocker = writeBlocker(settings, cluster);
   if (readOnlyBlocker !== null) blockers.push(readOnlyBlocker);
@@ -146,6 +149,20 @@ export async function makePlan(
       quorate,
     ),
   };
+}
+
+/** Parses an entry, which is invalid if its document rules it out. */
+export function parseEntry(
+  diff: IntentDiff,
+  index: number,
+  { problems }: Pick<PlanContext, 'problems'>,
+): ParsedDiff | InvalidDiff {
+  const parsed = parseDiff(diff, index);
+  const problem = problems?.get(index);
+  if (problem === undefined) return parsed;
+  return 'problem' in parsed
+    ? { ...parsed, problem }
+    : { ...parsed, vmid: parsed.payload.vmid, name: desiredName(parsed), problem };
 }
 
 /** A caller who may not make a change learns no more from its plan than from a read-only plan. */
@@ -240,6 +257,7 @@ async function prepare(
   return {
     ...prepared,
     findings: [...earlyFindings, ...prepared.findings, ...(entry?.unapplied ?? [])],
+    uncompared: entry?.uncompared,
     // A blocked field was not compared, so the change cannot count as a no-op.
     isNoOp: prepared.isNoOp && earlyFindings.every(({ verdict }) => verdict !== 'blocked'),
   };
@@ -260,12 +278,10 @@ export async function prepareChange(
   const { node } = diff.payload;
   try {
     if (diff.op === 'delete') return await prepareDelete(diff, probe, request);
-    const prepared = await (diff.op === 'create' ? prepareCreate : prepareUpdate)(
-      diff,
-      probe,
-      budgets,
-      warnPlaintextPassword,
-    );
+    const prepared =
+      diff.op === 'create'
+        ? completeCreation(diff, await prepareCreate(diff, probe, budgets, warnPlaintextPassword), budgets)
+        : await prepareUpdate(diff, probe, budgets, warnPlaintextPassword);
     const { findings, calls } = prepared;
     const nicIssues = await nicFindings(
       probe,
@@ -309,6 +325,7 @@ export function toVerdict(diff: ParsedDiff | InvalidDiff, prepared: PreparedChan
     changes: [...prepared.changes],
     ha: [...prepared.ha],
     no_change: prepared.isNoOp,
+    ...(prepared.isNoOp && prepared.uncompared?.length ? { not_compared: [...prepared.uncompared] } : {}),
   };
 }
 

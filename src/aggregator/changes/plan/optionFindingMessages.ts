@@ -1,6 +1,15 @@
 import { defineMessages } from '../../../base/messageCatalog.ts';
 /** Plan findings about guest options, complete entries and booting. */
 export const optionFindingMessages = defineMessages('optionFinding', {
+  bitsNeedViommu: '"viommu_bits" needs a virtual IOMMU. Set "viommu", or reset "viommu_bits".',
+  clipboardNeedsScreen: 'The clipboard needs a screen. Choose another "display", or reset "clipboard".',
+  rootOnlyDevice:
+    'Only root@pam can change {key}, because it is a device of the node. Run "qm set VMID --delete {key}" there first.',
+  rootOnlyPath:
+    'Only root@pam can attach a path of the node. Remove {key} from the entry, and run "{program} set {vmid} --{key} VALUE" on the node.',
+  noSnippetContent:
+    'The storage {storage} lacks the content type Snippets, so the VM may not start with {volume}. Add that type to the storage in Proxmox.',
+  inheritedSnippet: 'The clone inherits a snippet, which it needs at every start. {problem}',
   creationOnly: 'Not compared, because Proxmox does not record how a guest was created: {fields}.',
   containerKeysNotCompared:
     'The SSH keys were not compared. Proxmox installs them only when it creates a container, so change them inside the container.',

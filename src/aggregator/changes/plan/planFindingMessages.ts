@@ -51,7 +51,7 @@ export const planFindingMessages = defineMessages('planFinding', {
     'The user data contains a plaintext password ({paths}). Use a hash or a public key instead.',
   plainTextRootPassword: 'The root password is sent in plain text. Use a public key instead.',
   userDataNeedsSnippet:
-    'Proxmox accepts user data only as a snippet file. Upload it to a snippets storage and specify user=STORAGE:snippets/FILE.',
+    'Proxmox accepts user data only as a snippet file, which its API cannot upload. Run "scp FILE root@NODE:/var/lib/vz/snippets/", and specify user=local:snippets/FILE.',
   userDataNotYaml: 'The user data is not valid YAML ({error}).',
   noCloudInitDrive:
     'The cloud-init settings have no effect without a cloud-init drive. Add an entry under disks with the key ide0 and the value "STORAGE:cloudinit".',

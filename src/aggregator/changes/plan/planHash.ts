@@ -5,7 +5,10 @@ import type { IntentDiff } from '../../../contract/intent/diff.ts';
 
 /** Hashes a set of changes. Passwords are excluded, because short ones could be recovered from the hash. */
 export function diffsHash(cluster: string, diffs: readonly IntentDiff[]): string {
-  return sha256({ cluster, diffs: diffs.map(withoutPasswords) });
+  return sha256({
+    cluster,
+    diffs: diffs.map((diff) => withoutPasswords({ ...diff, secret_value: undefined })),
+  });
 }
 
 /** Hashes a plan: its changes, and the live state that each was checked against. */

@@ -39,6 +39,7 @@ import {
   onOtherStorage,
   planCopy,
 } from './cloneCopy.ts';
+import { inheritedSnippetFindings } from './cloudInitFindings.ts';
 import { formatFindings } from './diskFindings.ts';
 import { cpuFindings } from './nodeFindings.ts';
 import { optionFindingMessages } from './optionFindingMessages.ts';
@@ -62,6 +63,7 @@ type PreparedClone = Pick<
   | 'sourceConfig'
   | 'relocation'
   | 'templateUpdate'
+  | 'hasNewTemplate'
 > & { readonly templateDigest: string };
 
 /** Size of a cloud-init drive, GiB. */
@@ -78,7 +80,9 @@ export async function prepareClone(
 ): Promise<PreparedClone> {
   const { kind, payload } = diff;
   const facts = await probe.facts();
-  const stored = await readTemplate(diff, probe, facts);
+  const planned = budgets.newTemplates.get(payload.template_vmid ?? 0);
+  const hasNewTemplate = planned?.kind === kind;
+  const stored = hasNewTemplate ? planned : await readTemplate(diff, probe, facts);
   if ('code' in stored) return refusedClone(stored);
   const templateUpdate = budgets.templateUpdates.get(stored.vmid);
   const template =
@@ -93,7 +97,7 @@ export async function prepareClone(
   const isLinked = payload.full_clone === false;
   const space = { kind, isLinked, probe, budgets };
   const findings = [
-    ...(await templateFindings(template, isLinked, probe)),
+    ...(await templateFindings(template, isLinked && !hasNewTemplate, probe)),
     ...(await spaceFindings(config, copy.node, space)),
   ];
   const checked = await checkUpdate(update, state, { owner, node: payload.node, probe, budgets });
@@ -120,6 +124,7 @@ export async function prepareClone(
     findings.push(...(await budgets.memory.add(probe, payload.node, size.memoryBytes / 1024 ** 2)));
   findings.push(
     ...(await inheritedFindings(diff, checked, probe)),
+    ...(await inheritedSnippetFindings(diff, checked.config, probe)),
     ...templateDifferenceFindings(update, config, checked.config),
   );
   const finalStorage = copy.relocation?.storage;
@@ -149,6 +154,7 @@ export async function prepareClone(
     sourceConfig: template.config,
     ...(copy.relocation && { relocation: copy.relocation }),
     ...(templateUpdate && { templateUpdate }),
+    hasNewTemplate,
     templateDigest: template.digest,
   };
 }

@@ -23,7 +23,7 @@ import type { GuestState } from '../probe/guestState.ts';
 import { isBeingBuilt } from '../probe/guestState.ts';
 import { planFindingMessages } from './planFindingMessages.ts';
 import { findTemplate } from './readTemplate.ts';
-import { unappliedFindings } from './unappliedFindings.ts';
+import { unappliedFindings, uncomparedNames } from './unappliedFindings.ts';
 
 /** Decides what an entry means for the guest that has its VMID now, so that a document can be applied again and again. */
 
@@ -35,6 +35,8 @@ export interface ResolvedEntry {
   readonly settings?: GuestState['next'];
   /** What an apply will neither compare nor change on that guest. */
   readonly unapplied?: readonly PlanFinding[];
+  /** The names of the fields and settings that are not compared. */
+  readonly uncompared?: readonly string[];
   /** The result, if no further check is needed. */
   readonly settled?: PreparedChange;
 }
@@ -53,7 +55,11 @@ export async function resolveEntry(
 ): Promise<ResolvedEntry> {
   const entry = await matchGuest(diff, probe, wasDeleted);
   if (entry.settings === undefined || entry.diff.op !== 'update') return entry;
-  return { ...entry, unapplied: unappliedFindings(diff, entry.diff, entry.settings) };
+  return {
+    ...entry,
+    unapplied: unappliedFindings(diff, entry.diff, entry.settings),
+    uncompared: uncomparedNames(diff, entry.diff, entry.settings),
+  };
 }
 
 async function matchGuest(

@@ -2,6 +2,11 @@ import { defineMessages } from '../../../base/messageCatalog.ts';
 
 /** Warnings about changes that can cut a guest off, expose it or keep it from booting. */
 export const riskMessages = defineMessages('changeRisk', {
+  protectionOff: 'Protection will be turned off, so the guest and its disks can be deleted.',
+  platform: '{name} will change from {before} to {after}. Check that the installed system can run with that.',
+  hostDevice:
+    '{name} will change from {before} to {after}. The VM loses a device that is removed, and starts only on a node that has its mappings.',
+  consoleShell: 'The console will open a root shell without asking for a password.',
   cpuUpgrade: 'The VM will not start on a node whose CPU does not support {after}.',
   memory:
     'The memory will be reduced from {before} MiB to {after} MiB, which may be too little for the system to start.',

@@ -1,6 +1,6 @@
 /** Names what an apply leaves as it is on an existing guest: fields that cannot be compared, and differences that remain. */
 
-import { busOf, isDiskKey } from '../../../base/deviceKeys.ts';
+import { busOf, isDiskKey, isNicKey } from '../../../base/deviceKeys.ts';
 import { formatBytes } from '../../../base/format.ts';
 import { parseDisk, sizeGibOf } from '../../../base/guestDisk.ts';
 import { plainText } from '../../../base/text.ts';
@@ -24,6 +24,7 @@ import { otherSettings } from '../guest/otherSettings.ts';
 import { sourceFields } from '../guest/toUpdate.ts';
 import { note, warning } from '../preflight/findings.ts';
 import { optionFindingMessages as messages } from './optionFindingMessages.ts';
+import { setupMessages } from './setupMessages.ts';
 
 /**
  * @param entry the entry as it was written
@@ -50,13 +51,49 @@ export function addedFinding({ name, value }: NamedSetting): PlanFinding {
   return warning(reasonCodes.driftRemains, messages.addedSinceExport({ setting, name }), 'baseline');
 }
 
-function uncomparedFindings({ op, kind, payload }: ParsedDiff, settings: GuestConfigValues): PlanFinding[] {
-  const findings: PlanFinding[] = [];
+/** Names the fields that describe only the creation, and the guest's settings on which the entry is silent. */
+export function uncomparedNames(
+  entry: ParsedDiff,
+  update: ParsedDiff,
+  settings: GuestConfigValues,
+): string[] {
+  const { complete, unmanaged = [], reset = [] } = update.payload;
+  const listed = new Set([...listedSettings(update), ...reset]);
+  const omitted = configSettings(update.kind, settings).filter(
+    ({ name, parent = '' }) =>
+      !listed.has(name) && name !== 'template' && !isNicKey(parent) && !isDiskKey(update.kind, parent),
+  );
+  const names = [
+    ...unmanaged.filter((name) => !listed.has(name)),
+    ...(complete === true ? [] : omitted.map(({ name }) => name)),
+  ];
+  return [...new Set([...creationOnlyFields(entry, settings), ...names])];
+}
+
+function creationOnlyFields({ op, kind, payload }: ParsedDiff, settings: GuestConfigValues): string[] {
   const fields: string[] = [];
   if (op === 'create')
     fields.push(...([...sourceFields, 'rootfs'] as const).filter((field) => payload[field] !== undefined));
   if (desiredDisks(kind, payload).some((disk) => importedImage(disk) !== undefined && disk.key in settings))
     fields.push('import_from');
+  return fields;
+}
+
+function uncomparedFindings(entry: ParsedDiff, settings: GuestConfigValues): PlanFinding[] {
+  const { op, kind, payload } = entry;
+  const { vmid } = payload;
+  const findings: PlanFinding[] = [];
+  const fields = creationOnlyFields(entry, settings);
+  if (kind === 'qemu' && payload.password_secret !== undefined && settings.cipassword === undefined)
+    findings.push(warning(reasonCodes.driftRemains, setupMessages.loginNotSet({ vmid }), 'password_secret'));
+  if (payload.make_template === true && settings.template !== '1')
+    findings.push(
+      warning(
+        reasonCodes.driftRemains,
+        setupMessages.notConverted({ vmid, program: kind === 'lxc' ? 'pct' : 'qm' }),
+        'make_template',
+      ),
+    );
   if (fields.length > 0)
     findings.push(note('not_compared', messages.creationOnly({ fields: fields.join(', ') })));
   if (op === 'create' && kind === 'lxc' && payload.cloud_init !== undefined)

@@ -6,6 +6,7 @@ import type { PlanFinding } from '../../../contract/intent/plan.ts';
 import type { PvePermissions } from '../../../pve/permissions.ts';
 import { sourceOf } from '../guest/devices.ts';
 import { isSettingKey } from '../guest/guestParams.ts';
+import { mappingPath } from '../guest/hostDevices.ts';
 import type { PreparedCall } from '../guest/preparedChange.ts';
 import type { ClusterProbe } from '../probe/clusterProbe.ts';
 import { blocked } from './findings.ts';
@@ -42,7 +43,25 @@ export async function privilegeFindings(
       purpose: preflightMessages.forPrivilegedContainer(),
     });
   const poolFinding = poolPaths.length === 0 ? await missingPoolFinding(requirements, probe) : null;
-  return poolFinding === null ? missingPrivilegeFindings(requirements, probe) : [poolFinding];
+  if (poolFinding !== null) return [poolFinding];
+  return [...(await missingPrivilegeFindings(requirements, probe)), ...(await mappingFindings(calls, probe))];
+}
+
+/** Proxmox does not list the privileges that mappings inherit, so each path is read by itself. */
+async function mappingFindings(calls: readonly PreparedCall[], probe: ClusterProbe): Promise<PlanFinding[]> {
+  const findings: PlanFinding[] = [];
+  for (const [key, value] of calls.flatMap(({ params }) => Object.entries(params))) {
+    const path = mappingPath(key, String(value));
+    if (path !== undefined && !(await probe.holdsPrivilege(path, 'Mapping.Use')))
+      findings.push(
+        blocked(
+          'token_lacks_privilege',
+          preflightMessages.privilegeMissing({ privileges: 'Mapping.Use', path, purposes: key }),
+          key,
+        ),
+      );
+  }
+  return findings;
 }
 
 /** Returns a finding if the token can create the guest only in a pool. */
@@ -112,7 +131,8 @@ function requirementsOf(
   { path, params, cleared = [], existingConfig = {} }: PreparedCall,
   poolPaths: readonly string[],
 ): PrivilegeRequirement[] {
-  const [, vmid = String(params.vmid), call = 'create'] = /\/(\d+)\/(config|resize|clone)$/.exec(path) ?? [];
+  const [, vmid = String(params.vmid), call = 'create'] =
+    /\/(\d+)\/(config|resize|clone|template)$/.exec(path) ?? [];
   const guestRequirement = (purpose: string, ...privileges: string[]): PrivilegeRequirement => ({
     privileges,
     paths: [`/vms/${vmid}`, ...(call === 'clone' ? [] : poolPaths)],
@@ -130,6 +150,7 @@ function requirementsOf(
     if (option?.applies === 'creation') return [];
     if (option !== undefined) {
       const requirements = [guestRequirement(key, ...option.privileges)];
+
       if (option.rootPrivilege !== undefined)
         requirements.push({ privileges: [option.rootPrivilege], paths: ['/'], purpose: key });
       return requirements;
@@ -171,6 +192,9 @@ function requirementsOf(
       const hasDefaultRoot = call === 'create' && kind === 'lxc' && params.rootfs === undefined;
       return [
         ...(call === 'create' ? [guestRequirement(preflightMessages.forNewGuest(), 'VM.Allocate')] : []),
+        ...('cipassword' in params
+          ? [guestRequirement('password_secret', 'VM.Config.Cloudinit', 'VM.Config.Network')]
+          : []),
         ...(hasDefaultRoot ? settingRequirements('rootfs', `${params.storage ?? 'local'}:4`) : []),
         ...Object.entries(params)
           .concat(cleared.map((key) => [key, '']))

@@ -156,14 +156,17 @@ export class ClusterProbe {
    * Returns the next free VMID that has no backups. The result is cached, so later checks with this probe agree with it.
    * If none is found, returns a used VMID, which those checks then reject. Rejects with `HttpFailure`.
    */
-  async nextVmid(excluded: Pick<ReadonlySet<number | null>, 'has'> = new Set()): Promise<number> {
+  async nextVmid(
+    excluded: Pick<ReadonlySet<number | null>, 'has'> = new Set(),
+    minimum = 0,
+  ): Promise<number> {
     const [lowest, { guests }, backedUp, unconfirmed] = await Promise.all([
-      readNextVmid(this.api),
+      this.#memoize('lowest VMID', () => readNextVmid(this.api)),
       this.facts(),
       this.backedUpVmids(),
       this.#memoize('unconfirmed VMIDs', async () => readUnconfirmedVmids(this.api, await this.facts())),
     ]);
-    let vmid = lowest;
+    let vmid = Math.max(lowest, minimum);
     for (let checks = 0; checks < maxVmidChecks; checks += 1, vmid += 1) {
       while (excluded.has(vmid) || guests.has(vmid) || backedUp.has(vmid) || unconfirmed.has(vmid)) vmid += 1;
       if (await this.isVmidFree(vmid)) return vmid;

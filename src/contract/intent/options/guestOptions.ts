@@ -1,5 +1,6 @@
 /** Looks up the rows of the option table for one kind of guest, and reads and writes their values in a configuration. */
 
+import { groupBy } from '../../../base/groupBy.ts';
 import { formatPropertyString, parsePropertyString } from '../../../base/propertyString.ts';
 import type { GuestKind } from '../guestPayload.ts';
 import type { OptionValue } from './optionCodecs.ts';
@@ -42,9 +43,19 @@ export function optionOfField(kind: GuestKind, field: string): GuestOption | und
   return guestOptions[kind].find((option) => option.field === field);
 }
 
+const optionsByKey = {
+  qemu: groupBy(guestOptions.qemu, ({ key }) => key),
+  lxc: groupBy(guestOptions.lxc, ({ key }) => key),
+};
+
+/** Returns the name of an option in Proxmox, such as `cmode` or `cpu.flags`. */
+export function proxmoxName({ key, part }: GuestOption): string {
+  return part === undefined ? key : `${key}.${part}`;
+}
+
 /** Returns the options that Proxmox stores under a key. */
-export function optionsOfKey(kind: GuestKind, key: string): GuestOption[] {
-  return guestOptions[kind].filter((option) => option.key === key);
+export function optionsOfKey(kind: GuestKind, key: string): readonly GuestOption[] {
+  return optionsByKey[kind].get(key) ?? [];
 }
 
 /** Returns the text of an option in a configuration; empty if it is not set. */

@@ -27,6 +27,10 @@ export function decodeSshKeys(text: string): string {
   }
 }
 
+function hotplugFeatures(text: string): string[] {
+  return text === '0' ? [] : splitWords(text === '1' ? 'network,disk,usb' : text);
+}
+
 /** The formats of guest options. */
 export const codecs = {
   text: { encode: String, decode: (text) => text },
@@ -41,6 +45,11 @@ export const codecs = {
     normalize: (text) => [...new Set(splitWords(text.toLowerCase()))].sort().join(';'),
   },
   properties: { encode: String, decode: (text) => text, normalize: (text) => text.split(',').sort().join() },
+  hotplug: {
+    encode: (value) => join(value, ',') || '0',
+    decode: hotplugFeatures,
+    normalize: (text) => hotplugFeatures(text).sort().join(),
+  },
   bootOrder: {
     encode: (value) => `order=${join(value, ';')}`,
     decode: (text) => parsePropertyString(text).pairs.get('order')?.split(';') ?? null,

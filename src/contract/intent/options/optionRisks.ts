@@ -19,6 +19,10 @@ export const optionRisks = {
   dns: 'it changes',
   login: 'it changes',
   address: 'it changes',
+  protection: 'it is turned off',
+  platform: 'it changes',
+  hostDevice: 'it changes',
+  consoleShell: 'it becomes `shell`',
 } as const;
 
 /** The name of a rule by which a plan warns about a changed option. */

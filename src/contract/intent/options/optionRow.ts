@@ -32,6 +32,12 @@ export interface OptionTraits {
   readonly isGenerated?: boolean;
   /** By default, an export has the option if it is set. */
   readonly exported?: 'always' | 'never';
+  /** Whether release 0.6.0 lacked the option. Its clients reject the field, and its exports have Proxmox's name under `unmanaged`. */
+  readonly isExtended?: boolean;
+  /** For the first of several numbered options, the key of the last. */
+  readonly lastKey?: string;
+  /** Whether the option differs from the previous one only in its number. */
+  readonly isRepetition?: boolean;
   /** Puts the option among the advanced options of the hardware form. */
   readonly formLabel?: string | undefined;
 }

@@ -1,10 +1,11 @@
 /**
  * The one table of guest options. Schemas, plans, exports, drift and the hardware form are derived from it. A new option
- * needs a row here, and its key in the allowlist of `sendChange.ts`.
+ * needs a row in `extendedOptions.ts`, and its key in the allowlist of `sendChange.ts`.
  */
 
 import * as z from 'zod';
 import { intentValidationMessages } from '../intentValidationMessages.ts';
+import { extendedCloudInitRows, extendedRows } from './extendedOptions.ts';
 import { codecs } from './optionCodecs.ts';
 import type { OptionRow } from './optionRow.ts';
 import { bootDevicePattern, guestNameSchema, maxNotesLength, oneLine } from './valueSchemas.ts';
@@ -454,6 +455,7 @@ export const optionRows = {
     applies: 'restart',
     isGenerated: true,
   },
+  ...extendedRows,
 } satisfies Record<string, OptionRow>;
 
 const cloudInit = {
@@ -487,9 +489,12 @@ export const cloudInitRows = {
   },
   user_data: {
     ...cloudInit,
+    // Inline user data is parsed only so that the plan can say how to upload it.
     schema: z
       .union([z.string().max(65_536), z.record(z.string(), z.unknown())])
-      .describe('`user=local:snippets/x.yaml`, or a cloud-config as YAML text or as an object.'),
+      .describe(
+        'Snippets that are already on a storage, such as `user=local:snippets/x.yaml,vendor=local:snippets/y.yaml`.',
+      ),
     codec: codecs.properties,
     key: 'cicustom',
     default: null,
@@ -540,4 +545,5 @@ export const cloudInitRows = {
     default: true,
     risks: [],
   },
+  ...extendedCloudInitRows,
 } satisfies Record<string, OptionRow>;

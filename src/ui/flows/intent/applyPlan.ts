@@ -17,6 +17,7 @@ import type { PlanDocument } from '../planRegistry.ts';
 import { isDraftKey } from '../planRegistry.ts';
 import { readProtection } from '../protection.ts';
 import { watchWithProgress } from '../watchWithProgress.ts';
+import { askGuestSecrets } from './askGuestSecrets.ts';
 import { intentCommandMessages } from './intentCommandMessages.ts';
 import { chooseDocument } from './planDocument.ts';
 import { turnOnWrites } from './toggleWrites.ts';
@@ -94,13 +95,19 @@ export async function applyConfirmedPlan(
   plan: PlanReply,
 ): Promise<IntentRun | null> {
   const { session } = intentDocument;
+  const secrets = await askGuestSecrets(
+    context.host,
+    session.plannedCluster()?.id ?? '',
+    session.secretNames(),
+  );
+  if (secrets === null) return null;
   // The plan may have been replaced while the dialog was open. Apply only the plan that was confirmed.
   if (session.plan !== plan)
     throw new PlanError(intentCommandMessages.planReplaced({ document: documentLabel(intentDocument) }));
   if (await reportIfBlocked(context, intentDocument)) return null;
   let follower: RunFollower;
   try {
-    follower = await session.apply();
+    follower = await session.apply(secrets);
   } catch (error) {
     await showFailure(
       context,

@@ -81,7 +81,7 @@ export class FakeCluster implements IntentCluster {
       { type: 'lxc', id: 'lxc/201', vmid: 201, name: 'dns', node: 'pve2', status: 'running', template: 0 },
       storage('local-lvm', 'pve1', 0, 100, 'images,rootdir'),
       storage('local-lvm', 'pve2', 0, 100, 'images,rootdir'),
-      storage('local', 'pve1', 0, 100, 'iso,vztmpl'),
+      storage('local', 'pve1', 0, 100, 'iso,vztmpl,snippets'),
       storage('ceph', 'pve1', 1, 40, 'images,rootdir'),
       storage('ceph', 'pve2', 1, 40, 'images,rootdir'),
     ]);

@@ -44,6 +44,8 @@ const desired: Readonly<Record<string, unknown>> = {
   expect: { name: 'earlier' },
   identity: 'name=earlier',
   password: 'never shown',
+  password_secret: 'LOGIN',
+  make_template: true,
   cloud_init: { ssh_keys: [publicKey] },
 };
 

@@ -48,6 +48,8 @@ const samples: Readonly<Record<string, unknown>> = {
   expect: { name: 'earlier' },
   identity: 'name=earlier',
   password: 'never shown',
+  password_secret: 'LOGIN',
+  make_template: true,
   cloud_init: {
     user: 'ops',
     ssh_keys: [publicKey],
@@ -61,7 +63,7 @@ const samples: Readonly<Record<string, unknown>> = {
 /** Parameters that an intent must never be able to set. */
 const forbiddenParams = [
   ...['delete', 'vmid', 'newid', 'target', 'archive', 'force', 'unique', 'restore', 'args', 'hookscript'],
-  ...['cipassword', 'template', 'protection', 'skiplock', 'revert', 'lock', 'unused0', 'hostpci0', 'usb0'],
+  ...['cipassword', 'template', 'skiplock', 'revert', 'lock', 'unused0', 'hostpci0', 'usb0'],
   ...['serial0', 'parallel0', 'features', 'lxc.init', 'dev0', 'digest', 'scsi31', 'virtio16', 'scsi00'],
   ...['net32', 'Scsi0', 'scsi0 ', 'toString', 'constructor0', 'rootfs0', '__proto__'],
 ];

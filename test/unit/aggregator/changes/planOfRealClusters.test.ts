@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { normalizeNetBoxDiff } from '../../../../src/aggregator/changes/normalizeNetBoxDiff.ts';
 import { makePlan } from '../../../../src/aggregator/changes/plan/makePlan.ts';
+import { optionFindingMessages } from '../../../../src/aggregator/changes/plan/optionFindingMessages.ts';
 import { planFindingMessages } from '../../../../src/aggregator/changes/plan/planFindingMessages.ts';
 import { preflightMessages } from '../../../../src/aggregator/changes/preflight/preflightMessages.ts';
 import type { IntentDiff } from '../../../../src/contract/intent/diff.ts';
@@ -398,6 +399,12 @@ describe('a plan', () => {
       const [change] = await plan(update({ cloud_init: { user_data: 'user=local:snippets/web.yaml' } }));
       assert.deepEqual([change?.verdict, change?.reason], ['warning', 'snippet_unknown']);
       assert.match(change?.message ?? '', messagePattern(planFindingMessages.snippetsHidden));
+    });
+
+    it('names the content type that the storage of a snippet lacks', async () => {
+      cluster.set('/nodes/pve1/storage/ceph/content?content=snippets', []);
+      const [change] = await plan(update({ cloud_init: { user_data: 'user=ceph:snippets/web.yaml' } }));
+      assert.match(change?.message ?? '', messagePattern(optionFindingMessages.noSnippetContent));
     });
 
     it('blocks user data that is not a valid snippet reference', async () => {

@@ -38,7 +38,7 @@ describe('warnings about risky changes', () => {
   for (const kind of ['qemu', 'lxc'] as const) {
     it(`cover every option of ${kind} that is not known to be harmless`, () => {
       const harmless =
-        /^(?:name|description|tags|cores|sockets|vcpus|numa|cpu_limit|cpu_units|balloon_mib|swap|display_memory_mib|agent_trim|unprivileged|start_order|start_delay|shutdown_timeout|cloud_init.upgrade)$/;
+        /^(?:name|description|tags|cores|sockets|vcpus|numa|cpu_limit|cpu_units|balloon_mib|swap|display_memory_mib|agent_trim|unprivileged|start_order|start_delay|shutdown_timeout|cloud_init.upgrade|tablet|hotplug|keyboard|localtime|time_drift_fix|cpu_hidden|cpu_vendor_id|enable_s[34]|agent_freeze|clipboard|memory_shares|allow_ksm|migrate_\w+|state_storage|watchdog|rng0|audio0|console|tty|timezone|debug)$/;
       for (const option of guestOptions[kind]) {
         const warns = optionSamples(option).some((value) =>
           warnsEitherWay(kind, option.key, '', withOptionText(option, '', option.codec.encode(value))),

@@ -34,8 +34,23 @@ const head = 'version: 1\ncluster: lab\nguests:\n';
 
 describe('completion in an intent document', () => {
   it('suggests the top-level keys that are missing', () => {
-    assert.deepEqual(labelsAt('|'), ['version', 'cluster', 'guests', 'ha_groups', 'ha_rules']);
-    assert.deepEqual(labelsAt('version: 1\nc|\n'), ['cluster', 'guests', 'ha_groups', 'ha_rules']);
+    assert.deepEqual(labelsAt('|'), [
+      'version',
+      'cluster',
+      'guests',
+      'ha_groups',
+      'ha_rules',
+      'pools',
+      'downloads',
+    ]);
+    assert.deepEqual(labelsAt('version: 1\nc|\n'), [
+      'cluster',
+      'guests',
+      'ha_groups',
+      'ha_rules',
+      'pools',
+      'downloads',
+    ]);
   });
 
   it("suggests the keys of the entry's operation", () => {

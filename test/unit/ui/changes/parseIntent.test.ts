@@ -63,7 +63,10 @@ describe('parsing an intent document', () => {
         `version: 1\ncluster: lab\nguests: [{ op: update, kind: qemu, vmid: 105, ${field} }]`,
         'yaml',
       ).findings[0]?.message;
-    assert.equal(problem('args: x'), intentEditorMessages.rootOnlyKey({ key: 'args' }));
+    assert.equal(
+      problem('args: x'),
+      intentEditorMessages.rootOnlyKey({ key: 'args', command: 'qm set VMID --args VALUE' }),
+    );
     assert.equal(
       problem('scsihw: lsi'),
       intentEditorMessages.proxmoxKey({ key: 'scsihw', fields: 'scsi_controller' }),

@@ -1,14 +1,12 @@
 import { redactedPath, redactUrls } from '../../../../base/redactUrls.ts';
 import {
   checksumAlgorithms,
-  type DownloadOperation,
   type DownloadOptions,
   downloadKinds,
 } from '../../../../contract/operate/downloads.ts';
 import { downloadMessages } from '../../../../contract/operate/optionValidationMessages.ts';
 import { nodePath } from '../../../../pve/api/paths.ts';
 import type { PveParams } from '../../../../pve/pveClient.ts';
-import type { ClusterApi } from '../../clusterAccess.ts';
 import { ClusterProbe } from '../../probe/clusterProbe.ts';
 import { listRunningTasks } from '../../tasks/listTasks.ts';
 import { type NodeSubject, nodes } from '../nodeSubject.ts';
@@ -19,7 +17,7 @@ import { offlineBlocker } from './nodePower.ts';
 const taskTypes = ['download'];
 
 /** Returns an operation that makes a node download a file. */
-export function downloadOperation(name: DownloadOperation): Operation<NodeSubject, DownloadOptions> {
+export function downloadOperation(name: keyof typeof downloadKinds): Operation<NodeSubject, DownloadOptions> {
   const { content, permission } = downloadKinds[name];
   return {
     subjectKind: { ...nodes, permission },
@@ -34,7 +32,7 @@ export function downloadOperation(name: DownloadOperation): Operation<NodeSubjec
     blocker: (subject, options, api) =>
       options.url?.endsWith(redactedPath) === true
         ? { code: 'url_not_stored', message: downloadMessages.urlNotStored() }
-        : (offlineBlocker(subject) ?? targetBlocker(subject.node, content, options, api)),
+        : (offlineBlocker(subject) ?? targetBlocker(subject.node, content, options, new ClusterProbe(api))),
     call({ node }, { storage, filename, url, checksum }): OperationCall {
       const path = nodePath(node);
       if (url === undefined) return { path: `${path}/aplinfo`, params: { storage, template: filename } };
@@ -50,13 +48,14 @@ export function downloadOperation(name: DownloadOperation): Operation<NodeSubjec
   };
 }
 
-async function targetBlocker(
+/** Returns why a file cannot be downloaded to a storage now. Rejects with `HttpFailure`. */
+export async function targetBlocker(
   node: string,
-  content: 'iso' | 'vztmpl',
+  content: 'iso' | 'vztmpl' | 'import',
   { storage, filename }: DownloadOptions,
-  api: ClusterApi,
+  probe: ClusterProbe,
 ): Promise<StepBlocker | null> {
-  const probe = new ClusterProbe(api);
+  const { api } = probe;
   const facts = await probe.facts();
   const target = facts.storages.find((row) => row.node === node && row.storage === storage);
   if (target?.available !== true || !target.content.includes(content))

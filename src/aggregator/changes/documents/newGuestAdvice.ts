@@ -1,0 +1,92 @@
+import { parseDisks } from '../../../base/guestDisk.ts';
+import type { ParsedDiff } from '../../../contract/intent/diff.ts';
+import { parseDiff } from '../../../contract/intent/diff.ts';
+import type { GuestConfigValues } from '../../../contract/intent/options/guestOptions.ts';
+import type { PlanVerdict } from '../../../contract/intent/plan.ts';
+import { orNull } from '../../../http/orNull.ts';
+import { isClone } from '../guest/guestParams.ts';
+import type { PreparedChange } from '../guest/preparedChange.ts';
+import { setupMessages } from '../plan/setupMessages.ts';
+import { note, warning } from '../preflight/findings.ts';
+import type { ClusterFacts } from '../probe/clusterFacts.ts';
+import { hasArmCpu } from '../probe/clusterFacts.ts';
+import type { ClusterProbe } from '../probe/clusterProbe.ts';
+import { guestDiffsOf } from './documentOperations.ts';
+import type { ResolvedNames } from './resolveNames.ts';
+
+/** Adds to the verdicts on new guests what their entries left open: the VMID, the login, and outdated defaults of the API. */
+export async function withNewGuestAdvice(
+  verdicts: readonly PlanVerdict[],
+  { diffs, allocated }: ResolvedNames,
+  prepared: readonly PreparedChange[],
+  probe: ClusterProbe,
+): Promise<PlanVerdict[]> {
+  const facts = await orNull(probe.facts());
+  const guests = guestDiffsOf(diffs);
+  return verdicts.map((verdict) => {
+    const { index, op, name, vmid } = verdict;
+    const requested = guests[index];
+    const change = prepared[index];
+    if (op !== 'create' || verdict.verdict === 'blocked' || !requested || !change || !facts) return verdict;
+    const diff = parseDiff(requested, index);
+    // NetBox has no fields with which a user could follow the advice.
+    if ('problem' in diff || diff.netboxId !== null) return verdict;
+    const findings = [
+      ...verdict.findings,
+      ...(allocated.has(index)
+        ? [note('vmid_chosen', setupMessages.vmidChosen({ name: name ?? '', vmid: vmid ?? 0 }), 'name')]
+        : []),
+      ...(lacksLogin(diff, change) ? [warning('no_login', setupMessages.noLogin())] : []),
+      ...outdatedDefaults(diff, change.plannedConfig ?? {}, facts).map((message) =>
+        warning('outdated_default', message),
+      ),
+    ];
+    const first =
+      verdict.verdict === 'permitted' && findings.find((finding) => finding.verdict === 'warning');
+    return {
+      ...verdict,
+      findings,
+      ...(first && { verdict: first.verdict, reason: first.code, message: first.message }),
+    };
+  });
+}
+
+/** An installer asks for a password, and an existing template may contain a login, although not for a new user. */
+function lacksLogin(
+  { kind, payload }: ParsedDiff,
+  { plannedConfig: config = {}, sourceConfig, hasNewTemplate }: PreparedChange,
+): boolean {
+  if (payload.password ?? payload.password_secret ?? payload.cloud_init?.ssh_keys?.length) return false;
+  if (kind === 'lxc') return !isClone(payload) && config.cmode !== 'shell';
+  if (
+    payload.make_template === true ||
+    config.sshkeys ||
+    config.cipassword ||
+    /(?:user|vendor)=/.test(config.cicustom ?? '')
+  )
+    return false;
+  const disks = parseDisks(config);
+  return (
+    disks.some(({ role }) => role === 'cloudInit') &&
+    (hasNewTemplate === true ||
+      config.ciuser !== sourceConfig?.ciuser ||
+      disks.some(({ options }) => options.has('import-from')))
+  );
+}
+
+function outdatedDefaults(
+  { kind, payload }: ParsedDiff,
+  config: GuestConfigValues,
+  facts: ClusterFacts,
+): string[] {
+  const messages: string[] = [];
+  if (config.ostype === 'win11' && config.tpmstate0?.includes('version=') === false)
+    messages.push(setupMessages.defaultTpm());
+  if (isClone(payload)) return messages;
+  if (kind === 'qemu' && payload.cpu_type === undefined && !hasArmCpu(facts, payload.node))
+    messages.push(setupMessages.defaultCpu());
+  const mayUseSystemd = kind === 'lxc' && !/alpine|devuan|openrc|openwrt/.test(payload.ostemplate ?? '');
+  if (mayUseSystemd && payload.nesting === undefined && payload.unprivileged !== false)
+    messages.push(setupMessages.defaultNesting());
+  return messages;
+}

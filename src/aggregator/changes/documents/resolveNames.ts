@@ -1,0 +1,165 @@
+/** Replaces the names in a document with VMIDs, so that the rest of a plan and an apply knows only those. */
+
+import { deepEqual } from '../../../base/deepEqual.ts';
+import { forEachBounded } from '../../../base/forEachBounded.ts';
+import { formatNameList } from '../../../base/format.ts';
+import { groupBy } from '../../../base/groupBy.ts';
+import type { IntentDiff, InvalidDiff } from '../../../contract/intent/diff.ts';
+import type { GuestKind } from '../../../contract/intent/guestPayload.ts';
+import { guestPayloadSchema, vmidSchema } from '../../../contract/intent/guestPayload.ts';
+import { guestNameSchema } from '../../../contract/intent/options/valueSchemas.ts';
+import { HttpFailure } from '../../../http/httpFailure.ts';
+import { orNull } from '../../../http/orNull.ts';
+import { planFindingMessages } from '../plan/planFindingMessages.ts';
+import { maxConcurrentEntries } from '../plan/resolveEntry.ts';
+import { setupMessages } from '../plan/setupMessages.ts';
+import { haSid } from '../preflight/haConsequences.ts';
+import type { ClusterProbe } from '../probe/clusterProbe.ts';
+import { findGuestsByName } from './guestNames.ts';
+
+type Problem = InvalidDiff['problem'];
+
+/** The entries of a document with their VMIDs. */
+export interface ResolvedNames {
+  readonly diffs: readonly IntentDiff[];
+  readonly problems: ReadonlyMap<number, Problem>;
+  /** The indexes of the entries whose VMIDs the plan chose. */
+  readonly allocated: ReadonlySet<number>;
+  /** The VMIDs of the entries with `make_template`. */
+  readonly templates: ReadonlySet<unknown>;
+}
+
+interface GuestEntry {
+  readonly index: number;
+  readonly op: IntentDiff['op'];
+  readonly kind: GuestKind;
+  readonly name: string | undefined;
+  readonly payload: Record<string, unknown>;
+}
+
+/** Resolves the names of guests, of templates that the document makes, and of HA resources. Other entries stay the same objects. */
+export async function resolveNames(
+  diffs: readonly IntentDiff[],
+  probe: ClusterProbe,
+): Promise<ResolvedNames> {
+  const entries = diffs.flatMap(
+    ({ op, kind, payload, netbox_id: netboxId, desired_vmid: vmid }, index): GuestEntry[] =>
+      (kind === 'qemu' || kind === 'lxc') && op !== 'delete' && (netboxId ?? vmid) == null
+        ? [{ index, op, kind, name: guestNameSchema.safeParse(payload?.name).data, payload: { ...payload } }]
+        : [],
+  );
+  const byName = groupBy(entries, ({ name }) => name);
+  const used = new Set(diffs.map((diff) => diff.payload?.vmid ?? diff.desired_vmid));
+  const problems = new Map<number, Problem>();
+  const allocated = new Set<number>();
+  const unnumbered = entries.filter(({ name, payload }) => payload.vmid === undefined && name !== undefined);
+  // The probe caches these reads for the loop below, which must choose VMIDs in order.
+  await forEachBounded(unnumbered, maxConcurrentEntries, async ({ kind, name = '' }) => {
+    await orNull(findGuestsByName(probe, kind, name));
+  });
+  for (const entry of unnumbered) {
+    const { index, payload } = entry;
+    try {
+      const found = await findVmid(entry, byName.get(entry.name) ?? [], probe);
+      if (found === null) {
+        payload.vmid = await probe.nextVmid(used, vmidSchema.safeParse(payload.min_vmid).data);
+        used.add(payload.vmid);
+        allocated.add(index);
+      } else if (typeof found === 'number') payload.vmid = found;
+      else problems.set(index, found);
+    } catch (error) {
+      if (!(error instanceof HttpFailure)) throw error;
+      problems.set(
+        index,
+        nameProblem('not_readable', planFindingMessages.dependencyUnreadable({ error: error.message })),
+      );
+    }
+  }
+  const templates = entries.filter(({ payload }) => payload.make_template === true);
+  for (const { index, payload } of templates)
+    if (payload.start === true || payload.ha != null)
+      problems.set(index, {
+        code: 'field_not_applied',
+        message: setupMessages.templateCannotRun(),
+        path: 'make_template',
+      });
+  const resolved = diffs.map((diff) => withResourceIds(diff, byName));
+  for (const entry of entries) {
+    const { index, payload } = entry;
+    if (vmidSchema.safeParse(payload.min_vmid).success) delete payload.min_vmid;
+    pinTemplate(entry, templates);
+    const diff = diffs[index];
+    if (diff !== undefined && !deepEqual(diff.payload ?? {}, payload)) resolved[index] = { ...diff, payload };
+  }
+  return {
+    diffs: resolved,
+    problems,
+    allocated,
+    templates: new Set(templates.flatMap(({ payload }) => payload.vmid ?? [])),
+  };
+}
+
+function nameProblem(code: string, message: string): Problem {
+  return { code, message, path: 'name' };
+}
+
+/** Returns the VMID of an entry's guest, or `null` if it is certain that the guest must be created. */
+async function findVmid(
+  { op, kind, name = '', payload }: GuestEntry,
+  namesakes: readonly GuestEntry[],
+  probe: ClusterProbe,
+): Promise<number | Problem | null> {
+  if (namesakes.filter((other) => other.kind === kind).length > 1)
+    return nameProblem('name_ambiguous', setupMessages.nameRepeated({ name }));
+  const { matches, unknownVmid } = await findGuestsByName(probe, kind, name);
+  const [match] = matches;
+  if (matches.length > 1)
+    return nameProblem(
+      'name_ambiguous',
+      setupMessages.nameAmbiguous({
+        name,
+        vmids: formatNameList(
+          matches.map(({ vmid }) => String(vmid)),
+          10,
+        ),
+      }),
+    );
+  if (match?.isTemplate && op !== 'update' && payload.make_template !== true)
+    return nameProblem('name_ambiguous', setupMessages.nameOfTemplate({ name, vmid: match.vmid }));
+  if (unknownVmid !== undefined)
+    return nameProblem('not_readable', setupMessages.nameUnknown({ name, vmid: unknownVmid }));
+  if (match !== undefined) return match.vmid;
+  if (op === 'update') return nameProblem('guest_missing', setupMessages.nameMissing({ name }));
+  // A token that cannot see the new guest would create it at every apply.
+  const pool = guestPayloadSchema.shape.pool.safeParse(payload.pool).data;
+  const isVisible =
+    (await probe.holdsPrivilege('/vms', 'VM.Audit')) ||
+    (pool && (await probe.holdsPrivilege(`/pool/${pool}`, 'VM.Audit')));
+  return isVisible ? null : nameProblem('not_readable', setupMessages.guestsHidden({ name }));
+}
+
+/** The resource list shows a new template only after several seconds, so its clones select it by VMID. */
+function pinTemplate({ index, kind, payload }: GuestEntry, templates: readonly GuestEntry[]): void {
+  if (payload.template === undefined || payload.template_vmid !== undefined) return;
+  const named = templates.filter(
+    (other) => other.index < index && other.kind === kind && other.name === payload.template,
+  );
+  const [template, second] =
+    named.length > 1 ? named.filter((other) => other.payload.node === payload.node) : named;
+  if (template?.payload.vmid === undefined || second !== undefined) return;
+  payload.template_vmid = template.payload.vmid;
+  delete payload.template;
+}
+
+/** A name that selects no single entry stays, and is then refused as a resource that HA does not manage. */
+function withResourceIds(diff: IntentDiff, byName: ReadonlyMap<unknown, readonly GuestEntry[]>): IntentDiff {
+  const listed = diff.payload?.resources;
+  if (diff.kind !== 'ha_rule' || !Array.isArray(listed)) return diff;
+  const resources = listed.map((name: unknown) => {
+    const [entry, second] = byName.get(name) ?? [];
+    return typeof entry?.payload.vmid === 'number' && second === undefined
+      ? haSid(entry.kind, entry.payload.vmid)
+      : name;
+  });
+  return { ...diff, payload: { ...diff.payload, resources } };
+}

@@ -1,0 +1,43 @@
+import { defineMessages } from '../../../base/messageCatalog.ts';
+
+/** Texts about names, passwords, downloads, pools and templates in documents. */
+export const setupMessages = defineMessages('documentSetup', {
+  nameAmbiguous: 'Several guests are named {name}: {vmids}. Add "vmid" to the entry.',
+  nameOfTemplate: '{name} is the name of template {vmid}. Choose another name, or add "vmid" to the entry.',
+  nameRepeated: 'Another entry also has the name {name}. Rename one, or give both a "vmid".',
+  nameMissing:
+    'No guest of this kind is named {name}. Check the name, or use the operation ensure to create it.',
+  nameUnknown:
+    'Cannot check whether {name} exists, because guest {vmid} cannot be read or is still being created. Try again later, or add "vmid" to the entry.',
+  guestsHidden:
+    'Cannot check whether {name} exists, because the API token lacks VM.Audit on /vms. Add "vmid" or "pool" to the entry.',
+  nameClaimed:
+    '{name} was not created, because another guest with this name exists or was being created within the last 4 minutes. Plan the document again.',
+  vmidChosen: 'No guest is named {name}, so it will get the free VMID {vmid}.',
+  valueMissing:
+    'The request has no value for {name}, which a new guest needs as its password. Nothing was changed. Send it as secret_value.',
+  loginSet: 'The password was set.',
+  converted: 'The guest is now a template.',
+  loginNotSet:
+    'The password of the VM is not known to be set, and an apply sets it only at creation. Run "qm set {vmid} --cipassword" on its node.',
+  notConverted:
+    'The guest is not known to be a template, and an apply converts only a guest that it creates. Run "{program} template {vmid}" on its node.',
+  templateCannotRun: 'A template cannot run. Remove "start" and "ha" from the entry.',
+  templateRelocated:
+    'This clone would have to be migrated, so it cannot become a template. Create it on the node of its own template.',
+  noLogin:
+    'The guest gets neither a password nor an SSH key, so you may be unable to sign in. Add "password_secret" or "cloud_init.ssh_keys".',
+  defaultCpu:
+    'Without "cpu_type", the VM gets kvm64, on which RHEL 9 and related systems do not boot. Set it, for example to x86-64-v2-AES.',
+  defaultNesting:
+    'Without "nesting", the services of a recent systemd can fail, as in Debian 13. Set it to true, or to false if the system does not need it.',
+  defaultTpm: 'Without "version", the TPM has version 1.2, but Windows 11 needs 2.0. Set it to v2.0.',
+  poolLabel: 'pool {name}',
+  fileLabel: 'file {file}',
+  parentMissing: 'The pool {parent} does not exist. List it before this pool.',
+  poolsUnreadable:
+    'Cannot check whether the pool exists. Check the connection, and that the API token has Pool.Audit on it.',
+  notInCatalog:
+    'The catalog of {node} has no template {filename}. Run "pveam update" and "pveam available" there to list the current names.',
+  noChecksum: 'The download will not be verified. Add the "checksum" that its publisher lists.',
+});

@@ -1,0 +1,235 @@
+import assert from 'node:assert/strict';
+import { randomUUID } from 'node:crypto';
+import { resolveNames } from '../../src/aggregator/changes/documents/resolveNames.ts';
+import { ClusterProbe } from '../../src/aggregator/changes/probe/clusterProbe.ts';
+import type { IntentDiff } from '../../src/contract/intent/diff.ts';
+import { HttpFailure } from '../../src/http/httpFailure.ts';
+import { parseIntent } from '../../src/ui/documents/parseIntent.ts';
+import { type Documents, type Entry, startDocuments } from './documentHarness.ts';
+
+describe('whole set-ups in a document', () => {
+  let documents: Documents;
+  before(async () => {
+    documents = await startDocuments();
+  });
+  after(() => documents.service.stop());
+
+  const named = (name: string, kind: 'qemu' | 'lxc' = 'qemu'): Entry => ({
+    ...documents.newGuest(kind, 0),
+    vmid: undefined,
+    name,
+  });
+  const vmidsOf = (name: string) =>
+    [...documents.world.guests.values()].filter((guest) => guest.name === name).map(({ vmid }) => vmid);
+  const applyUnplanned = (...entries: Entry[]) =>
+    documents.service.request('mira', 'POST', '/intent/apply?cluster=lab', {
+      run_uuid: randomUUID(),
+      diffs: documents.toDiffs(entries),
+    });
+  async function withWrites<T>(
+    observe: (path: string, params: string) => void,
+    action: () => Promise<T>,
+  ): Promise<T> {
+    const { api } = documents;
+    const { write } = api;
+    api.write = async (...args) => {
+      observe(args[1], JSON.stringify(args[2]));
+      return write.apply(api, args);
+    };
+    try {
+      return await action();
+    } finally {
+      api.write = write;
+    }
+  }
+
+  for (const kind of ['qemu', 'lxc'] as const) {
+    it(`sends a password once, and stores it nowhere (${kind})`, async () => {
+      const value = 'plum-orchard-41';
+      const entry = { ...named(`login-${kind}`, kind), password_secret: 'LOGIN', secret_value: value };
+      const plan = await documents.requestPlan([entry]);
+      assert.equal(
+        plan.plan_hash,
+        (await documents.requestPlan([{ ...entry, secret_value: undefined }])).plan_hash,
+      );
+      const sent: string[] = [];
+      await withWrites(
+        (_path, params) => sent.push(params),
+        async () => {
+          await documents.apply(entry);
+          await documents.apply({ ...entry, cores: 2 });
+        },
+      );
+      assert.equal(sent.filter((params) => params.includes(value)).length, 1);
+      const items = await documents.service.opened[0]?.writeServices?.intent.store.runs.listCreationSteps(
+        'lab',
+        vmidsOf(`login-${kind}`),
+      );
+      const journal = await documents.service.request('mira', 'GET', '/audit');
+      assert.deepEqual([items?.length, journal.status], [1, 200]);
+      assert.ok(
+        !JSON.stringify([plan, items, journal.text, await documents.exportEntries()]).includes(value),
+      );
+    });
+
+    it(`clones a template that the same document makes (${kind})`, async () => {
+      const entries = [
+        { ...named(`base-${kind}`, kind), make_template: true },
+        { op: 'ensure', kind, node: 'pve1', name: `copy-${kind}`, template: `base-${kind}`, disk_gb: 2 },
+      ];
+      assert.ok(
+        (await documents.requestPlan(entries, undefined, true)).verdicts.every(
+          ({ verdict }) => verdict !== 'blocked',
+        ),
+      );
+      await documents.apply(...entries);
+      assert.equal(vmidsOf(`copy-${kind}`).length, 1);
+    });
+
+    it(`warns when protection is turned off, and never resets it by omission (${kind})`, async () => {
+      await documents.apply({ ...named(`safe-${kind}`, kind), protection: true });
+      const [vmid = 0] = vmidsOf(`safe-${kind}`);
+      const exported = await documents.exportEntry(vmid);
+      for (const fields of [{ protection: false }, { reset: ['protection'] }])
+        assert.ok(
+          (await documents.plan({ op: 'update', kind, vmid, ...fields })).codes.includes('may_expose'),
+        );
+      assert.deepEqual((await documents.plan({ ...exported, protection: undefined })).changes, []);
+      assert.ok((await documents.compare({ op: 'update', kind, vmid })).not_compared?.includes('protection'));
+      await documents.editInProxmox(vmid, { protection: 0 });
+      assert.equal((await documents.compare(exported)).no_change, false);
+    });
+  }
+
+  it('changes nothing if a password is missing', async () => {
+    const { status } = await applyUnplanned(named('first'), { ...named('second'), password_secret: 'LOGIN' });
+    assert.deepEqual([status, vmidsOf('first')], [409, []]);
+  });
+
+  it('creates a guest once if simultaneous applies choose the same or different VMIDs', async () => {
+    await Promise.all(
+      [4000, 4000, 4100, 4200].map((min_vmid) => applyUnplanned({ ...named('raced'), min_vmid })),
+    );
+    assert.equal(vmidsOf('raced').length, 1);
+  });
+
+  it('finds the guest of a failed apply, and names the steps that only a creation makes', async () => {
+    const entry = {
+      ...named('halted'),
+      make_template: true,
+      password_secret: 'LOGIN',
+      secret_value: 'plum-orchard-41',
+    };
+    const refuse = (path: string): void => {
+      if (path.endsWith('/config'))
+        throw new HttpFailure('forbidden', 'simulator', 'refused', { httpStatus: 403 });
+    };
+    assert.equal((await withWrites(refuse, () => documents.tryApply(entry)))[0]?.status, 'failed');
+    await documents.apply(entry);
+    assert.equal(vmidsOf('halted').length, 1);
+    const { findings } = await documents.plan(entry);
+    assert.deepEqual(
+      findings.filter(({ code }) => code === 'drift_remains').map(({ field }) => field),
+      ['password_secret', 'make_template'],
+    );
+  });
+
+  it('blocks an ambiguous name, and a deletion by name', async () => {
+    await documents.apply({ ...named('twin'), vmid: 4300 }, { ...named('twin'), vmid: 4301 });
+    assert.equal((await documents.plan(named('twin'))).reason, 'name_ambiguous');
+    assert.equal((await documents.requestPlan([named('pair'), named('pair')])).permitted, false);
+    assert.equal(
+      (await documents.plan({ op: 'delete', kind: 'qemu', name: 'twin' })).reason,
+      'payload_invalid',
+    );
+  });
+
+  it('resolves the guests of an HA rule by name', async () => {
+    const diffs: IntentDiff[] = [
+      { op: 'ensure', kind: 'lxc', payload: { name: 'ruled', min_vmid: 4400 } },
+      { op: 'ensure', kind: 'ha_rule', payload: { resources: ['ruled', 'vm:101'] } },
+    ];
+    assert.deepEqual(
+      (await resolveNames(diffs, new ClusterProbe(documents.api))).diffs[1]?.payload?.resources,
+      ['ct:4400', 'vm:101'],
+    );
+  });
+
+  it('creates no guest from an image with a wrong checksum, and hides the query of its URL', async () => {
+    const file = 'local:import/wrong.qcow2';
+    const entries = [
+      { ...named('imported'), disk_gb: undefined, disks: [{ import_from: file }] },
+      {
+        op: 'ensure',
+        kind: 'download',
+        node: 'pve1',
+        file,
+        url: 'https://images.example/a?sig=hunter22',
+        checksum: '0'.repeat(64),
+      },
+    ];
+    const results = await documents.tryApply(...entries);
+    assert.deepEqual([results.map(({ status }) => status), vmidsOf('imported')], [['failed', 'failed'], []]);
+    assert.ok(!JSON.stringify([results, await documents.requestPlan(entries)]).includes('hunter22'));
+  });
+
+  it('advises on the login and the defaults of a new guest, without counting them as risks', async () => {
+    const advice = async (entry: Entry) =>
+      (await documents.plan(entry)).findings
+        .filter(({ exemption }) => exemption === 'advice')
+        .map(({ code }) => code);
+    assert.deepEqual(
+      await advice({
+        ...named('bare', 'lxc'),
+        start: true,
+        ostemplate: 'local:vztmpl/debian-13-standard_13.1-2_amd64.tar.zst',
+      }),
+      ['no_login', 'outdated_default'],
+    );
+    assert.deepEqual(await advice({ ...named('bare', 'lxc'), nesting: true, password_secret: 'LOGIN' }), []);
+    assert.deepEqual(
+      await advice({ ...named('bare'), os_type: 'win11', disk_gb: undefined, disks: [{ key: 'tpmstate0' }] }),
+      ['outdated_default', 'outdated_default'],
+    );
+    await documents.apply({ ...named('vendor'), make_template: true });
+    await documents.editInProxmox(vmidsOf('vendor')[0] ?? 0, {
+      cicustom: 'vendor=local:snippets/absent.yaml',
+    });
+    assert.deepEqual(await advice({ ...named('heir'), template_vmid: vmidsOf('vendor')[0] }), [
+      'inherited_snippet',
+    ]);
+  });
+
+  it('blocks the options that Proxmox would refuse', async () => {
+    for (const [fields, reason] of [
+      [{ hostpci0: '0000:01:00' }, 'payload_invalid'],
+      [{ viommu_bits: 39 }, 'machine_conflict'],
+      [{ clipboard: 'vnc', display: 'none' }, 'field_not_applied'],
+    ] as const)
+      assert.equal((await documents.plan({ ...named('refused'), ...fields })).reason, reason);
+  });
+
+  it('adds USB devices to a running VM', async () => {
+    await documents.apply({ op: 'update', kind: 'qemu', vmid: 101, usb10: 'mapping=zigbee', usb11: 'spice' });
+    assert.equal((await documents.state(101)).live.usb10, 'mapping=zigbee');
+  });
+
+  it('accepts start with the HA state started', async () => {
+    assert.notEqual(
+      (await documents.plan({ ...named('portal'), start: true, ha: { state: 'started' } })).verdict,
+      'blocked',
+    );
+  });
+
+  it('keeps the new options out of the exports of earlier clients', async () => {
+    await documents.apply({ ...named('flags'), vmid: 4500, cpu_flags: ['+aes'], tablet: false });
+    const { body } = await documents.service.request(
+      'mira',
+      'GET',
+      '/intent/clusters/lab/document?complete=true&vmids=4500',
+    );
+    const entry: Entry = parseIntent(String(body.text), 'yaml').document?.guests[0] ?? {};
+    assert.deepEqual([entry.tablet, entry.unmanaged], [undefined, ['cpu.flags', 'tablet']]);
+    assert.equal((await documents.compare(entry)).no_change, true);
+  });
+});
