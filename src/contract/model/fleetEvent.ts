@@ -19,6 +19,9 @@ export const requestedStatePrefix = 'wanted:';
 export const replicationPrefix = 'replication:';
 export const failoverPrefix = 'failover:';
 
+/** The stored prefix of the subject whose state is the schedule of a replication job. */
+export const replicationSchedulePrefix = 'replication-schedule:';
+
 /** The stored prefix of the subject for the settings of a backup job. */
 export const backupJobPrefix = 'backup-job:';
 

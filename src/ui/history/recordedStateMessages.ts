@@ -7,6 +7,7 @@ export const recordedStateMessages = defineMessages('recordedState', {
   jobAdded: 'Replication job added',
   jobEnabled: 'Replication job enabled',
   jobDisabled: 'Replication job disabled',
+  jobScheduled: 'Replication schedule set to {schedule}',
   jobRemoved: 'Replication job removed',
   onReplica: 'Failed over to a replica, with newer data left on {node}',
   newerDataOverwritten: 'Newer data on {node} overwritten',

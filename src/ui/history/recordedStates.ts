@@ -23,7 +23,7 @@ export type RecordedState = Pick<HistoryEntry, 'kind' | 'subject'> & {
 
 /** Returns the display state for a recorded state. Unrecognized states are shown verbatim. */
 export function formatRecordedState({ kind, subject, state, node }: RecordedState): StateView {
-  if (isReplicationSubject(subject)) return recordedReplicationState(state, node);
+  if (isReplicationSubject(subject)) return recordedReplicationState(subject, state, node);
   if (state === 'removed') return removedState(kind);
   switch (kind) {
     case 'service':

@@ -1,4 +1,8 @@
-import { failoverPrefix, replicationPrefix } from '../../contract/model/fleetEvent.ts';
+import {
+  failoverPrefix,
+  replicationPrefix,
+  replicationSchedulePrefix,
+} from '../../contract/model/fleetEvent.ts';
 import type { StateView } from '../../contract/stateView.ts';
 import { stateView, unrecognizedState } from '../../domain/states/states.ts';
 import { nameText } from '../../domain/text/labels.ts';
@@ -8,11 +12,19 @@ import { recordedStateMessages as messages } from './recordedStateMessages.ts';
 
 /** Returns whether a timeline subject is a replication job or a failover. */
 export function isReplicationSubject(subject: string): boolean {
-  return subject.startsWith(replicationPrefix) || subject.startsWith(failoverPrefix);
+  return [replicationPrefix, replicationSchedulePrefix, failoverPrefix].some((prefix) =>
+    subject.startsWith(prefix),
+  );
 }
 
 /** Returns the display state. `failedNode` is the node that a failover has left. */
-export function recordedReplicationState(state: string, failedNode: string | null): StateView {
+export function recordedReplicationState(
+  subject: string,
+  state: string,
+  failedNode: string | null,
+): StateView {
+  if (subject.startsWith(replicationSchedulePrefix))
+    return stateView(messages.jobScheduled.message({ schedule: nameText(state) }), 'ok', 'sync', '');
   const node = nameText(failedNode ?? '');
   switch (state) {
     case 'enabled':

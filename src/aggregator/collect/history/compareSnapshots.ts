@@ -20,7 +20,7 @@ import {
   observeService,
 } from './observe.ts';
 import { observeBackupJobs } from './observeBackupJobs.ts';
-import { observeFailovers, observeJobs } from './observeReplication.ts';
+import { observeFailovers, observeJobs, observeSchedules } from './observeReplication.ts';
 
 /** Derives timeline changes by comparing a cluster's records with the last known states. */
 
@@ -106,6 +106,8 @@ export function compareCluster(known: KnownStates, comparison: ComparisonInput):
     // Jobs are read less often than the cluster, so the previous round does not bound their changes.
     for (const observed of observeJobs(cluster.replication, known, comparison.isFull))
       record(observed, isFirst, null);
+    // A job's first schedule is not an event, because a new job has its own.
+    for (const observed of observeSchedules(cluster.replication)) record(observed, true, null);
     for (const observed of observeFailovers(cluster.replication)) record(observed, false, null);
     if (isFirst) changes.push(baselineMarker(replicationBaseline, atMs));
   }

@@ -1,6 +1,11 @@
 import { formatUtc } from '../../../base/formatTime.ts';
-import { failoverPrefix, replicationPrefix } from '../../../contract/model/fleetEvent.ts';
+import {
+  failoverPrefix,
+  replicationPrefix,
+  replicationSchedulePrefix,
+} from '../../../contract/model/fleetEvent.ts';
 import type { ClusterReplication } from '../../../contract/model/storage/replicationJob.ts';
+import { defaultReplicationSchedule } from '../../../contract/model/storage/replicationSchedule.ts';
 import { historyEventMessages as messages } from './historyEventMessages.ts';
 import type { KnownStates } from './knownStates.ts';
 import type { Observation } from './observe.ts';
@@ -41,6 +46,17 @@ export function observeJobs(
     });
   }
   return observed;
+}
+
+/** Observes the schedule of each job. */
+export function observeSchedules({ jobs }: ClusterReplication): Observation[] {
+  return jobs.map(({ jobId: id, vmid, target, schedule }) => ({
+    ...defaults,
+    subject: replicationSchedulePrefix + id,
+    state: schedule ?? defaultReplicationSchedule,
+    vmid,
+    detail: messages.jobWithTarget({ id, target }),
+  }));
 }
 
 /** Observes each guest's latest failover, and what has become of its newer data. */

@@ -248,6 +248,15 @@ describe('replicated guests on two nodes', () => {
     );
   });
 
+  it("record a change of a job's schedule, but not its first one", async () => {
+    await run(start, () => Object.assign(job(), { settings: { schedule: '*/5' } }), refresh);
+    const events = await history(`replication-schedule:${job().guest}-0`);
+    assert.deepEqual(
+      events.map(({ to }) => to),
+      ['*/5'],
+    );
+  });
+
   it('warn of the old replica after a restore over a VM, but not over a container', async () => {
     await run(
       removeFromHa(101),
