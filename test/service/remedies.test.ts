@@ -171,6 +171,49 @@ describe('remedies', () => {
     );
   });
 
+  it('runs a backup job for exactly its guests, unless it is disabled', async () => {
+    const vmids = [(await put('qemu')).vmid, (await put('lxc')).vmid];
+    await cli(
+      `create-backup-job ${vmids.join(' ')} --cluster lab --job now --storage nas --schedule 03:17 --yes`,
+    );
+    const job = () => entry().record.backups?.jobs?.find(({ id }) => id === 'now');
+    await flows.until(() => job()?.guestCount === 2);
+    const before = new Set(world().tasks.all);
+    const { code, stderr } = await cli('run-backup-job now --cluster lab --yes');
+    assert.equal(code, exitCodes.ok, stderr);
+    Object.assign(world().backupJobs.at(-1) ?? {}, { isDisabled: true });
+    await service.request('mira', 'POST', '/fleet/refresh');
+    await flows.until(() => job()?.state === 'disabled');
+    for (const name of ['now', 'missing'])
+      assert.equal((await cli(`run-backup-job ${name} --cluster lab --yes`)).code, exitCodes.failed);
+    const backups = [...world().tasks.all].filter((task) => task.type === 'vzdump' && !before.has(task));
+    assert.deepEqual(backups.map(({ id }) => Number(id)).sort(), vmids);
+  });
+
+  it('adds a guest to HA with the command that what-if prints on a terminal, and recovers it only from an error', async () => {
+    const { vmid } = putGuest(world(), { vmid: nextVmid++, node: 'pve2', type: 'qemu' });
+    await flows.until(() => flows.context.model.guest(guestId(vmid))?.status === 'running');
+    const { isTTY } = process.stderr;
+    const whatIf = (isTerminal: boolean) => {
+      Object.assign(process.stderr, { isTTY: isTerminal });
+      return cli('what-if pve2 --cluster lab').finally(() => Object.assign(process.stderr, { isTTY }));
+    };
+    assert.equal((await whatIf(false)).stderr, '');
+    const { stderr } = await whatIf(true);
+    const command = new RegExp(`add-to-ha .*${vmid}.*`).exec(stderr)?.[0] ?? assert.fail(stderr);
+    assert.equal((await cli(`${command} --yes`)).code, exitCodes.ok);
+    const state = () => flows.context.model.resource(`ha:main.lab/vm:${vmid}`)?.state;
+    await flows.until(() => state() === 'started');
+    const recover = `recover-ha ${vmid} --cluster lab --yes`;
+    assert.equal((await cli(recover)).code, exitCodes.failed);
+    service.simulator.world.command('lab', (behavior, nowMs) =>
+      behavior.setHaResource(`vm:${vmid}`, { crmState: 'error' }, nowMs),
+    );
+    await flows.until(() => state() === 'error');
+    assert.equal((await cli(recover)).code, exitCodes.ok);
+    await flows.until(() => state() === 'started');
+  });
+
   it('asks before a backup whose storage the button has chosen', async () => {
     const vm = await put('qemu');
     await select(presetButton('backup', [guestId(vm.vmid)], { storage: 'nas' }).action, null);
@@ -186,5 +229,19 @@ describe('remedies', () => {
       id: clusterId,
       nodes: [other, master],
     });
+  });
+
+  it('refuses a reboot that would lose quorum, and runs it once the other node has been woken', async () => {
+    Object.assign(world().nodes.get('pve3') ?? {}, { wakeOnLanMac: '02:00:00:00:00:03' });
+    service.simulator.world.command('lab', (behavior, nowMs) => behavior.setNodePower('pve3', false, nowMs));
+    await flows.until(() => flows.context.model.node('node:main.lab/pve3')?.online === false);
+    const bootTime = () => world().nodes.get('pve2')?.bootedAtMs;
+    const before = bootTime();
+    assert.equal((await cli('reboot-node pve2 --cluster lab --yes')).code, exitCodes.blocked);
+    assert.equal((await cli('wake-node pve3 --cluster lab')).code, exitCodes.ok);
+    assert.equal(bootTime(), before);
+    const { code, stdout } = await cli('reboot-node pve2 --cluster lab --accept-risks --yes');
+    assert.equal(code, exitCodes.ok, stdout);
+    assert.notEqual(bootTime(), before);
   });
 });

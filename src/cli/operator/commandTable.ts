@@ -78,7 +78,24 @@ export const operatorCommands: ReadonlyMap<string, CommandEntry> = new Map<strin
     rollingCliMessages.summary(),
     async () => (await import('./rollingUpdateCommand.ts')).rollingUpdateCommand,
   ),
+  entry(
+    'wake-node',
+    messages.wakeNode(),
+    async () => (await import('./nodePowerCommands.ts')).wakeNodeCommand,
+  ),
+  entry(
+    'reboot-node',
+    messages.rebootNode(),
+    async () => (await import('./nodePowerCommands.ts')).rebootNodeCommand,
+  ),
+  entry('add-to-ha', messages.addToHa(), async () => (await import('./haCommands.ts')).addToHaCommand),
+  entry('recover-ha', messages.recoverHa(), async () => (await import('./haCommands.ts')).recoverHaCommand),
   ...guestOperationNames.map(guestEntry),
+  entry(
+    'run-backup-job',
+    messages.runBackupJob(),
+    async () => (await import('./runBackupJobCommand.ts')).runBackupJobCommand,
+  ),
   entry(
     'replication-log',
     messages.replicationLog(),

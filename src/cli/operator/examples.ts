@@ -34,6 +34,8 @@ export const examples: Readonly<Record<string, readonly string[]>> = {
   'ok-to-stop': ['px-04', 'px-04 --ignore-guests --wait'],
   drain: ['px-04 --dry-run', 'px-04 --allow-shutdown 104 --yes'],
   return: ['px-04'],
+  'add-to-ha': ['web-1 --dry-run'],
+  'run-backup-job': ['nightly --cluster prod'],
   start: ['web-1 web-2'],
   shutdown: ['web-1 --yes'],
   migrate: ['web-1 --target px-02'],

@@ -48,38 +48,53 @@ export function guestCommand(operation: GuestOperation, summary: string): Operat
       const [issue] = optionsSchema(declared).safeParse(options).error?.issues ?? [];
       if (issue !== undefined)
         throw new UsageError(`--${toKebabCase(String(issue.path[0]))}: ${issue.message}`);
-      const { cluster, guests } = await resolveGuests(server, names, given.cluster);
-      const reported = guests.map(({ kind, reportedStatus: status }) => ({ kind, status }));
-      const steps = sortForRun(operation, guests).map(({ vmid, name }) => ({
+      return runGuestOperation(
+        server,
         operation,
-        vmid,
-        name,
+        await resolveGuests(server, names, given.cluster),
         options,
-      }));
-      if (given.dryRun === true) return dryRun(server, cluster, steps, given);
-      const request = await findRequiredRequest(server, operation, guests, options);
-      if (request !== null)
-        return (await import('./approvalCommands.ts')).requestInstead(server, request, given);
-      const lines = previewLines(await fetchPreview(server, cluster, steps), Number.POSITIVE_INFINITY);
-      // A warning adds no prompt, which would stop existing scripts.
-      if (lines.length > 0) printNotes(...lines);
-      const impact = guestOperationImpact(operation, reported, options);
-      const notes = await readStepNotes(server, cluster, steps);
-      const confirmation = operationConfirmation(
-        operation,
-        guests,
-        cluster,
-        await readServerProtection(server, cluster),
-        { ...impact, ...(notes && { sideEffects: notes, hasWarnings: true }) },
+        given,
       );
-      if (confirmation !== null) await confirm(confirmation, given);
-      return executeRun(server, given, (runUuid) => server.operate(cluster, { runUuid, steps }));
     },
   );
 }
 
+/** Previews, confirms and runs an operation on guests, and returns the exit code. */
+export async function runGuestOperation(
+  server: ServerConnection,
+  operation: GuestOperation,
+  { cluster, guests }: { readonly cluster: string; readonly guests: readonly GuestState[] },
+  options: Readonly<Record<string, unknown>>,
+  given: CommonOptions & { readonly dryRun?: unknown },
+): Promise<number> {
+  const reported = guests.map(({ kind, reportedStatus: status }) => ({ kind, status }));
+  const steps = sortForRun(operation, guests).map(({ vmid, name }) => ({
+    operation,
+    vmid,
+    name,
+    options,
+  }));
+  if (given.dryRun === true) return dryRun(server, cluster, steps, given);
+  const request = await findRequiredRequest(server, operation, guests, options);
+  if (request !== null) return (await import('./approvalCommands.ts')).requestInstead(server, request, given);
+  const lines = previewLines(await fetchPreview(server, cluster, steps), Number.POSITIVE_INFINITY);
+  // A warning adds no prompt, which would stop existing scripts.
+  if (lines.length > 0) printNotes(...lines);
+  const impact = guestOperationImpact(operation, reported, options);
+  const notes = await readStepNotes(server, cluster, steps);
+  const confirmation = operationConfirmation(
+    operation,
+    guests,
+    cluster,
+    await readServerProtection(server, cluster),
+    { ...impact, ...(notes && { sideEffects: notes, hasWarnings: true }) },
+  );
+  if (confirmation !== null) await confirm(confirmation, given);
+  return executeRun(server, given, (runUuid) => server.operate(cluster, { runUuid, steps }));
+}
+
 /** Prints the refusals and the consequences of steps. Unlike a real run, it fails if the server offers no preview. */
-async function dryRun(
+export async function dryRun(
   server: ServerConnection,
   cluster: string,
   steps: readonly OperationStep[],

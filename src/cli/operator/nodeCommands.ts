@@ -117,7 +117,8 @@ export const startServiceCommand = defineCommand(
   },
 );
 
-function confirmNode(title: string, node: string, options: NodeOptions): Promise<void> {
+/** Asks for the node's name. @throws CommandError */
+export function confirmNode(title: string, node: string, options: NodeOptions): Promise<void> {
   const { typeNodeName, nodeNameMismatch } = operationCommandMessages;
   return confirm(
     {

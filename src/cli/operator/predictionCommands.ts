@@ -14,6 +14,7 @@ import { isTransient } from '../retryDuringOutage.ts';
 import { defineCommand, withCluster } from './operatorCommand.ts';
 import { operatorMessages as messages } from './operatorMessages.ts';
 import { printResult, showProgress } from './output.ts';
+import { showsRemedies } from './remedyNotes.ts';
 import { tableLines } from './table.ts';
 import { clusterOfNodes } from './targets.ts';
 
@@ -44,6 +45,8 @@ export const whatIfCommand = defineCommand(
       ...details,
       ...outcomeLines(prediction, unmanaged),
     ]);
+    if (tone !== 'ok' && showsRemedies(options))
+      await (await import('./predictionRemedies.ts')).printPredictionRemedies(server, prediction);
     if (tone === 'fail') return exitCodes.blocked;
     return tone === 'unknown' ? exitCodes.unknown : exitCodes.ok;
   },

@@ -64,10 +64,11 @@ export async function clusterOfNodes(
   return selectOne(nodes.join(', '), matches, unlisted, (match) => match.cluster).cluster;
 }
 
-function selectOne<Match extends { readonly cluster: string }>(
+/** Returns the only match, unless a cluster that could not be searched may have another. */
+export function selectOne<Match extends { readonly cluster: string }>(
   name: string,
   matches: readonly Match[],
-  searched: readonly DataStatus[],
+  searched: readonly Pick<DataStatus, 'cluster' | 'error'>[],
   label: (match: Match) => string,
 ): Match {
   const [match] = matches;

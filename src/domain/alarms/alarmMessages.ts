@@ -34,6 +34,10 @@ export const alarmMessages = defineMessages('alarm', {
   enable: 'Enable…',
   scrub: 'Scrub…',
   findUsage: 'Find Usage…',
+  operationAsRoot: '{operation} as root…',
+  diskCommandAdvice:
+    'Copy DISK and all of its SETTINGS except "backup" from "{tool} config {vmid}". Proxmox resets any setting that you omit.',
+  listCommandAdvice: 'The new list replaces the current one.',
   runAsRoot: 'Fix as root…',
   showJobLog: 'Show Log',
   recoverGuests: 'Recover Guests…',

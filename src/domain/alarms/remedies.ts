@@ -6,6 +6,7 @@ import { findMissingPrivilege } from '../../contract/operate/privileges.ts';
 import type { ActionButton, PageAction } from '../../contract/pageElements.ts';
 import type { ClusterEntry } from '../model/fleetRecordLookup.ts';
 import { vmidOf } from './guestNames.ts';
+import { rootEquivalent } from './rootEquivalent.ts';
 
 /** Decides which buttons of a problem are remedies, and describes them for scripts and assistants. */
 
@@ -27,11 +28,13 @@ export function isRemedy({ action }: ActionButton): boolean {
 }
 
 /** Describes the remedies among these buttons. An operation that the cluster's token cannot run comes last. */
-export function describeRemedies({ record }: ClusterEntry, buttons: readonly ActionButton[]): Remedy[] {
+export function describeRemedies(entry: ClusterEntry, buttons: readonly ActionButton[]): Remedy[] {
+  const { record } = entry;
   const lacksPrivilege = ({ action }: ActionButton): number =>
     Number(action.kind === 'operate' && findMissingPrivilege(action.operation, record) !== undefined);
   return buttons
     .filter(isRemedy)
+    .flatMap((button) => [button, ...rootEquivalent(entry, button)])
     .sort((a, b) => lacksPrivilege(a) - lacksPrivilege(b))
     .map(({ label, action }) => ({
       type: 'operation',
@@ -50,7 +53,12 @@ function describeAction(cluster: string, action: PageAction): Partial<Remedy> {
     ['proxbox', name, '--cluster', ...[cluster, ...words].map(shellWord)].join(' ');
   switch (action.kind) {
     case 'nodeCommand':
-      return { type: 'command', command: action.command, node: nameOf(action.id) };
+      return {
+        type: 'command',
+        command: action.command,
+        node: nameOf(action.id),
+        ...(action.advice !== undefined && { advice: action.advice }),
+      };
     case 'drain':
       return { command: proxbox('drain', nameOf(action.id)), node: nameOf(action.id) };
     case 'freeSpace': {
@@ -74,6 +82,7 @@ function describeAction(cluster: string, action: PageAction): Partial<Remedy> {
       return { vmids: [vmid], command: isPlain ? proxbox('ignore-mount', vmid, action.mountPoint) : null };
     }
     case 'recover':
+      return { vmids: vmidsOf(action.ids), command: proxbox('recover-ha', ...vmidsOf(action.ids)) };
     case 'editGuest':
       return { vmids: vmidsOf(action.ids) };
     case 'operate': {
@@ -84,6 +93,8 @@ function describeAction(cluster: string, action: PageAction): Partial<Remedy> {
       const fields = { verb, vmids, node, options };
       if (verb === 'start_service' && node !== null)
         return { ...fields, command: proxbox('start-service', node, options.service ?? 'SERVICE') };
+      if (verb === 'add_to_ha' || verb === 'wake_node' || verb === 'reboot_node')
+        return { ...fields, command: proxbox(toKebabCase(verb), ...ids.map(nameOf)) };
       if (!isGuestOperation(verb)) return fields;
       const { options: declared, singleGuestReason } = declarationOf(verb);
       const flags = Object.entries(declared).flatMap(([name, { isOptional }]) =>

@@ -1,3 +1,4 @@
+import { joinSentences } from '../../base/text.ts';
 import type { ActionButton } from '../../contract/pageElements.ts';
 import { isRemedy } from '../../domain/alarms/remedies.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
@@ -27,7 +28,12 @@ export function prepareButtons(
       case 'freeSpace':
         return { ...button, disabledReason: readOnlyServerReason(model, action.id) };
       case 'nodeCommand':
-        return advice === '' ? button : { ...button, action: { ...action, advice: advice.slice(0, 4_000) } };
+        return advice === ''
+          ? button
+          : {
+              ...button,
+              action: { ...action, advice: joinSentences(action.advice ?? null, advice).slice(0, 4_000) },
+            };
       default:
         return button;
     }

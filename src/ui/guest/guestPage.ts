@@ -18,6 +18,7 @@ import { guestTargetOf, readOnlyServerReason } from '../operations/availability.
 import { fitsTopology, menuTags } from '../operations/hiddenOperations.ts';
 import { guestButtons, guestHaButtons } from '../operations/operationButtons.ts';
 import { assumeWriteAccess } from '../operations/operationChecks.ts';
+import { replicationFallback } from '../operations/replicationFallback.ts';
 import { BasePage } from '../pages/basePage.ts';
 import { tabInput, text } from '../pages/blocks.ts';
 import type { PageContent, PageController, PageServices } from '../pages/pageController.ts';
@@ -261,6 +262,7 @@ class GuestPage extends BasePage implements PageController {
       consoleUnavailableReason: this.#consoleDisabledReason(),
       readOnlyReason: readOnlyServerReason(model, this.pageKey),
       operations: guestButtons(model, this.pageKey, guest).filter(isOffered),
+      asRoot: (operation, target) => replicationFallback(model, this.pageKey, operation, target),
       ha: guestHaButtons(model, this.pageKey, guest).filter(isOffered),
     };
   }

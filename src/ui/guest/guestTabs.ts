@@ -179,7 +179,8 @@ export function backupsTab(page: GuestPageModel, actions: GuestActions | null): 
             writeActionButton(actions, 'restore', messages.restoreBackup()),
             writeActionButton(actions, 'testRestore', messages.testRestore()),
           ]),
-      ...buttonsFor(actions, 'add_to_backup_job', 'create_backup_job', 'replicate'),
+      ...buttonsFor(actions, 'add_to_backup_job', 'create_backup_job'),
+      ...buttonsFor(actions, 'replicate').map((button) => actions?.asRoot?.('replicate')[0] ?? button),
     ]),
     columns('facts', {
       kind: 'facts',

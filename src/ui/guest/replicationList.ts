@@ -1,5 +1,6 @@
 import type { GuestReplication } from '../../contract/model/guests/guestFacts.ts';
 import { defaultReplicationSchedule } from '../../contract/model/storage/replicationSchedule.ts';
+import type { GuestOperation } from '../../contract/operate/guest/guestOperations.ts';
 import type { ListBlock, Span } from '../../contract/page.ts';
 import type { ActionButton } from '../../contract/pageElements.ts';
 import type { StateView } from '../../contract/stateView.ts';
@@ -39,9 +40,13 @@ function jobActions(
   { target, isDisabled, lastSyncSeconds }: GuestReplication,
   actions: GuestActions | null,
 ): Span {
-  const buttons = (options: Readonly<Record<string, string>>, ...names: string[]): ActionButton[] =>
-    buttonsFor(actions, ...names).map((button) =>
-      button.action.kind === 'operate' ? { ...button, action: { ...button.action, options } } : button,
+  const buttons = (options: Readonly<Record<string, string>>, ...names: GuestOperation[]): ActionButton[] =>
+    names.flatMap((name) =>
+      buttonsFor(actions, name).map(
+        (button) =>
+          actions?.asRoot?.(name, target)[0] ??
+          (button.action.kind === 'operate' ? { ...button, action: { ...button.action, options } } : button),
+      ),
     );
   // The confirmation then says what a sync may overwrite. Everywhere else, such a sync is refused.
   const syncOptions = { target, ...(lastSyncSeconds === null && { newer_data: 'overwrite' }) };
@@ -51,7 +56,7 @@ function jobActions(
       label: messages.replicationActions({ target: nameText(target) }),
       groups: [
         [{ label: alarmMessages.showJobLog(), action: { kind: 'replicationLog', id, target } }],
-        buttons({ target }, 'schedule_replication', ...(isDisabled ? [] : ['disable_replication'])),
+        buttons({ target }, 'schedule_replication', ...(isDisabled ? [] : ['disable_replication' as const])),
         buttons({ target }, 'repair_replication', 'remove_replication'),
       ],
     },

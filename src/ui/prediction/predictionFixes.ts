@@ -84,7 +84,7 @@ function startFix(model: FleetModel, clusterId: string, vmid: number, node: stri
   const guestId = model.guestId(clusterId, vmid);
   const snapshot = snapshotForPrediction(model, clusterId);
   return node !== null && snapshot !== null && wouldReplicaHelp(snapshot, vmid, node)
-    ? replicateButton(guestId, node)
+    ? replicateButton(model, guestId, node)
     : open(messages.openHardware(), guestId, 'hardware');
 }
 

@@ -97,7 +97,7 @@ export function unmanagedFixes(
       // Shared storage loses no data in a failover, so moving the disk comes first.
       if (target === undefined || remedyOf(guest) !== 'inspect') return [];
       const problem = messages.needsReplica({ guest: guestLabel(guest) });
-      return [[guest, { tone: 'fail', problem, button: replicateButton(idOf(guest), target) }]];
+      return [[guest, { tone: 'fail', problem, button: replicateButton(model, idOf(guest), target) }]];
     }),
   );
   const others = guests.slice(0, maxSteps).filter((guest) => !replicable.has(guest));

@@ -9,6 +9,7 @@ describe('the remedies that proxbox prints', () => {
     type: 'command',
     title: 'Fix',
     command,
+    advice: 'It deletes data.',
     node: 'pve1',
     verb: null,
     vmids: [],
@@ -25,6 +26,7 @@ describe('the remedies that proxbox prints', () => {
   it("appear on a terminal's standard error", async () => {
     const { stdout, stderr } = await print(true);
     assert.deepEqual([stdout, stderr.includes(command)], ['', true]);
+    assert.match(stderr, /It deletes data/);
   });
 
   it("leave a script's output unchanged", async () => {

@@ -23,6 +23,7 @@ import { preflightMessages } from '../preflight/preflightMessages.ts';
 import { missingPrivilegeFindings } from '../preflight/privilegeFindings.ts';
 import { ClusterProbe } from '../probe/clusterProbe.ts';
 import { type Membership, readMembership } from '../probe/membership.ts';
+import { describeRootCommand } from '../replication/describeRootCommand.ts';
 import type { RetryOnStoreOutage } from '../runs/storeRetry.ts';
 import { NodeOfflineError, readGuestSubject } from './guestSubject.ts';
 import type { Operation, StepBlocker } from './operation.ts';
@@ -140,9 +141,12 @@ export async function checkStep(
           (await selfStopBlocker(step, subject, api)) ??
           (await withStoreRetry(async () => conflictBlocker?.(cluster.key, guardedStep))) ??
           null));
-    return blocker === null
-      ? { subject }
-      : { ...rejectStep(blocker.code, blocker.message), rejectedSubject: subject };
+    if (blocker === null) return { subject };
+    const nextStep =
+      blocker.code === 'token_lacks_privilege'
+        ? await describeRootCommand(api, step.name, subject, options)
+        : undefined;
+    return { ...rejectStep(blocker.code, blocker.message, nextStep), rejectedSubject: subject };
   } catch (error) {
     if (error instanceof NodeOfflineError)
       return rejectStep(

@@ -11,6 +11,13 @@ export const remedySchema = lazyObject(() => ({
   command: lenientText.describe(
     'The command line: that of `proxbox` for an operation. A word in capitals is a value to choose. `null` if `proxbox` has no such command.',
   ),
+  advice: z
+    .string()
+    .optional()
+    .catch(undefined)
+    .describe(
+      'What to consider before running the command, such as the data that it deletes. Show it with the command.',
+    ),
   node: lenientText.describe('The node that it acts on, if it does not act on guests.'),
   verb: lenientText.describe('The operation, as in a step of `POST /operate`.'),
   vmids: lenientRows(z.number()).describe('The guests that the operation acts on.'),

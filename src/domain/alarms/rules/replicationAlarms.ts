@@ -14,10 +14,10 @@ import { type Alarm, clusterAlarm } from '../alarm.ts';
 import type { AlarmContext } from '../alarmContext.ts';
 import { alarmIdOf } from '../alarmIds.ts';
 import type { AlarmKind } from '../alarmKinds.ts';
-import { guestsWithVmids } from '../guestNames.ts';
+import { guestsWithVmids, vmidOf } from '../guestNames.ts';
 import { dataProtectionAlarmMessages as messages } from './dataProtectionAlarmMessages.ts';
 import { isExcusedByRestart } from './failedNodes.ts';
-import { jobButtons, logButtons } from './replicationButtons.ts';
+import { jobButtons, logButtons, replicationCommandButtons } from './replicationButtons.ts';
 
 /** The alarm rules for storage replication jobs. */
 
@@ -172,6 +172,11 @@ function removedJobAlarms(input: AlarmContext): Alarm[] {
         operationButton(
           'replicate',
           guests.slice(0, 1).map(({ id }) => id),
+        ),
+        ...replicationCommandButtons(
+          input,
+          'replicate',
+          guests.slice(0, 1).map(({ id }) => vmidOf(id)),
         ),
       ],
       headlineIncludesGuest: true,

@@ -1,7 +1,9 @@
-import { shellLine } from '../../../base/shellLine.ts';
+import { safeLinePattern } from '../../../base/shellLine.ts';
 import type { ReplicationJob } from '../../../contract/model/storage/replicationJob.ts';
+import type { GuestOperation } from '../../../contract/operate/guest/guestOperations.ts';
+import { replicationCommand } from '../../../contract/operate/replicationCommands.ts';
 import type { ActionButton } from '../../../contract/pageElements.ts';
-import { commandButtons, operationButton, presetButton } from '../../text/operationButtons.ts';
+import { operationButton, presetButton } from '../../text/operationButtons.ts';
 import type { AlarmContext } from '../alarmContext.ts';
 import { alarmMessages } from '../alarmMessages.ts';
 
@@ -9,37 +11,41 @@ import { alarmMessages } from '../alarmMessages.ts';
 
 const maxCommands = 8;
 
-/** The subcommands of `pvesr` that `root` can run instead of an operation. */
-const subcommands = {
-  sync_replication: 'schedule-now',
-  enable_replication: 'enable',
-  disable_replication: 'disable',
-  schedule_replication: null,
-  repair_replication: null,
-} as const;
+/** Returns the button with the command for `root` that replaces an operation on these guests' jobs to one node. */
+export function replicationCommandButtons(
+  { source, entry }: Pick<AlarmContext, 'source' | 'entry'>,
+  operation: GuestOperation,
+  vmids: readonly number[],
+  target?: string,
+): ActionButton[] {
+  const nodeOf = (vmid: number) => source.guest(source.guestId(entry.id, vmid))?.node;
+  const jobsOf = (vmid: number) => entry.record.replication?.jobs.filter((job) => job.vmid === vmid) ?? [];
+  const node = nodeOf(vmids[0] ?? 0);
+  // A job is started on the node of its guest, and edited on any node.
+  const reachable = vmids.filter((vmid) => operation !== 'sync_replication' || nodeOf(vmid) === node);
+  if (node == null || reachable.length > maxCommands) return [];
+  const lines = reachable.flatMap(
+    (vmid) => replicationCommand(operation, vmid, { target }, jobsOf(vmid)) ?? [],
+  );
+  const command = lines.map((line) => line.command).join(' && ');
+  if (lines.length < reachable.length || !safeLinePattern.test(command)) return [];
+  const id = source.nodeId(entry.id, node);
+  return [{ label: alarmMessages.runAsRoot(), action: { kind: 'nodeCommand', id, ...lines[0], command } }];
+}
 
 /** Returns the buttons that apply an operation to jobs with the same target: the operation, and the command for `root`. */
 export function jobButtons(
-  { source, entry }: AlarmContext,
-  operation: keyof typeof subcommands,
+  input: AlarmContext,
+  operation: GuestOperation,
   jobs: readonly ReplicationJob[],
 ): ActionButton[] {
-  const [first] = jobs;
-  if (first === undefined) return [];
-  const idOf = ({ vmid }: ReplicationJob): string => source.guestId(entry.id, vmid);
-  const node = source.guest(idOf(first))?.node ?? null;
-  const subcommand = subcommands[operation];
-  // A job is started on the node of its guest, and edited on any node.
-  const reachable = jobs.filter(
-    (job) => operation !== 'sync_replication' || source.guest(idOf(job))?.node === node,
-  );
-  const lines = reachable.map(({ jobId }) => subcommand && shellLine`pvesr ${subcommand} ${jobId}`);
-  const command = lines.includes(null) || lines.length > maxCommands ? null : lines.join(' && ');
+  const target = jobs[0]?.target;
+  if (target === undefined) return [];
+  const vmids = jobs.map(({ vmid }) => vmid);
+  const ids = vmids.slice(0, 100).map((vmid) => input.source.guestId(input.entry.id, vmid));
   return [
-    presetButton(operation, jobs.slice(0, 100).map(idOf), { target: first.target }),
-    ...(node === null
-      ? []
-      : commandButtons(source.nodeId(entry.id, node), command, alarmMessages.runAsRoot())),
+    presetButton(operation, ids, { target }),
+    ...replicationCommandButtons(input, operation, vmids, target),
   ];
 }
 

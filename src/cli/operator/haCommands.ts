@@ -1,0 +1,59 @@
+import type { Command } from 'commander';
+import { longTimeoutMs } from '../../client/apiCaller.ts';
+import { routes } from '../../contract/routes.ts';
+import { formatGuestLabel } from '../../ui/changes/planText.ts';
+import { haCommandMessages } from '../../ui/flows/operations/haCommandMessages.ts';
+import { fetchPreview, previewLines } from '../../ui/operations/consequenceText.ts';
+import { recoverySteps } from '../../ui/operations/recovery.ts';
+import { CommandError, printNotes } from '../commandLine.ts';
+import { confirm } from '../confirm.ts';
+import { executeRun } from './executeRun.ts';
+import { dryRun, resolveGuests } from './guestCommands.ts';
+import { defineCommand, withCluster, withYes } from './operatorCommand.ts';
+import { operatorMessages as messages } from './operatorMessages.ts';
+
+/** The commands that add guests to HA, and clear their HA error state. */
+
+const withGuests = (command: Command): Command =>
+  withYes(withCluster(command)).argument('<GUEST...>', messages.guestArgument());
+
+export const addToHaCommand = defineCommand<{ readonly dryRun?: true }>(
+  messages.addToHa(),
+  (command) => withGuests(command).option('--dry-run', messages.previewOption()),
+  async (server, names, given) => {
+    const { cluster, guests } = await resolveGuests(server, names, given.cluster);
+    const steps = guests.map(({ vmid, name }) => ({
+      operation: 'add_to_ha' as const,
+      vmid,
+      name,
+      options: {},
+    }));
+    if (given.dryRun) return dryRun(server, cluster, steps, given);
+    printNotes(...previewLines(await fetchPreview(server, cluster, steps), Number.POSITIVE_INFINITY));
+    const title = messages.addToHaQuestion({ guests: guests.map(formatGuestLabel).join(', ') });
+    await confirm({ kind: 'modal', title, detail: messages.addToHaEffect(), button: '' }, given);
+    return executeRun(server, given, (runUuid) => server.operate(cluster, { runUuid, steps }));
+  },
+);
+
+export const recoverHaCommand = defineCommand(
+  messages.recoverHa(),
+  withGuests,
+  async (server, names, given) => {
+    const { cluster, guests } = await resolveGuests(server, names, given.cluster);
+    const readSteps = async () => {
+      const { resources } = await server.call(routes.fleet, { timeoutMs: longTimeoutMs });
+      return guests.flatMap((guest) => {
+        const resource = resources.find((each) => each.cluster === cluster && each.vmid === guest.vmid);
+        if (resource?.state === 'error') return recoverySteps(resource, guest);
+        throw new CommandError(messages.notInHaError({ guest: formatGuestLabel(guest) }));
+      });
+    };
+    await readSteps();
+    const title = haCommandMessages.recoverQuestion({ guests: guests.map(formatGuestLabel).join(', ') });
+    await confirm({ kind: 'modal', title, detail: messages.recoverHaEffect(), button: '' }, given);
+    // The steps would shut down a guest that another user has recovered during the prompt.
+    const steps = await readSteps();
+    return executeRun(server, given, (runUuid) => server.operate(cluster, { runUuid, steps }));
+  },
+);

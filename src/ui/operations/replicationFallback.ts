@@ -1,0 +1,23 @@
+import type { GuestOperation } from '../../contract/operate/guest/guestOperations.ts';
+import { findMissingPrivilege } from '../../contract/operate/privileges.ts';
+import type { ActionButton } from '../../contract/pageElements.ts';
+import { alarmMessages } from '../../domain/alarms/alarmMessages.ts';
+import { vmidOf } from '../../domain/alarms/guestNames.ts';
+import { replicationCommandButtons } from '../../domain/alarms/rules/replicationButtons.ts';
+import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
+import { operationLabels } from '../../domain/text/operationLabels.ts';
+
+/** Returns the button with the command for `root`, if the token lacks the privilege for a replication operation. */
+export function replicationFallback(
+  model: FleetModel,
+  guestId: string,
+  operation: GuestOperation,
+  target?: string,
+): ActionButton[] {
+  const entry = model.entryOf(guestId);
+  if (entry === undefined || findMissingPrivilege(operation, entry.record) === undefined) return [];
+  const label = alarmMessages.operationAsRoot({ operation: operationLabels[operation].title });
+  return replicationCommandButtons({ source: model, entry }, operation, [vmidOf(guestId)], target).map(
+    ({ action }) => ({ label, action }),
+  );
+}
