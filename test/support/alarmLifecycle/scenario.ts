@@ -20,6 +20,10 @@ export interface RemedyTrial {
   readonly fault?: Step;
   /** Removes the cause first, as the problem's next step says. */
   readonly before?: Step;
+  /** The guest or the HA rule, if the remedy names none. */
+  readonly subject?: { readonly vmid: number } | { readonly name: string };
+  /** What the operator changes in the guest's form. */
+  readonly edit?: object;
   /** The options that the operator chooses. */
   readonly options?: Readonly<Record<string, unknown>>;
   /** What remains to be done outside Proxbox. */
@@ -48,7 +52,7 @@ export interface Scenario {
   /** Deliberately removes the object, or the check. */
   readonly removal: Step | Reason;
   /** How `checkRemedy.ts` applies the operation that the problem offers. By default, the operation alone must end it. */
-  readonly remedy?: RemedyTrial | Reason;
+  readonly remedy?: RemedyTrial;
   /** Set if channels get no message about it. */
   readonly silent?: Reason;
   /** Set if it ends by itself. A check starts at most this long after it was raised, and otherwise stages it again. */

@@ -126,7 +126,6 @@ export const attentionScenarios: Readonly<
     worse: { 'another kernel is installed': update(true) },
     recovery: reboot(2),
     removal: retireNode,
-    remedy: 'The tests of rolling updates run the reboot, which has manual steps.',
   },
   unsavedDisks: {
     ...aboutBackups,
@@ -142,7 +141,7 @@ export const attentionScenarios: Readonly<
     fault: operate(101, 'config', { scsi1: 'nas:1,backup=0' }),
     evidence: ['guestConfig'],
     recovery: setDiskBackup(101, 'scsi1', true),
-    remedy: 'The operator edits the disk in a form, which the tests of forms submit.',
+    remedy: { edit: { disks: [{ key: 'scsi1', backup: true }] } },
   },
   testCopies: {
     ...aboutVm,

@@ -2,7 +2,7 @@ import type { haKinds } from '../../../../src/domain/alarms/kinds/haKinds.ts';
 import type { WorldBehavior } from '../../../../src/simulator/world/behavior.ts';
 import type { HaRule, QdeviceState } from '../../../../src/simulator/world/model.ts';
 import { reasons } from '../reasons.ts';
-import type { ScenariosOf, Step } from '../scenario.ts';
+import type { RemedyTrial, ScenariosOf, Step } from '../scenario.ts';
 import {
   clearEdits,
   command,
@@ -53,6 +53,10 @@ export const setRules =
     actualState.store.rules = new Map(rules.map((rule) => [rule.rule, rule]));
   };
 
+const changeApart = (options: object = {}): RemedyTrial => ({
+  subject: { name: apart.rule },
+  options: { type: apart.type, affinity: 'negative', resources: apart.resources, ...options },
+});
 const setQdevice = (state: QdeviceState): Step => command((world, nowMs) => world.setQdevice(state, nowMs));
 const setResource = (change: Parameters<WorldBehavior['setHaResource']>[1]): Step => [
   command((world, nowMs) => world.setHaResource('vm:101', change, nowMs)),
@@ -91,7 +95,6 @@ export const haScenarios: ScenariosOf<typeof haKinds> = {
     worse: { 'its node fails': powerOff(1) },
     recovery: [setResource({ state: 'disabled' }), setResource({ state: 'started' })],
     removal: destroy(101),
-    remedy: 'A recovery is a flow of several operations, which the tests of that flow run.',
   },
   resourceStuck: {
     site: { nodes: 5, ha: 3, rules: [pinnedTo('sim-n03')] },
@@ -102,7 +105,10 @@ export const haScenarios: ScenariosOf<typeof haKinds> = {
     worse: { 'its node fails again': powerOff(2) },
     recovery: setRules(),
     removal: destroy(102),
-    remedy: 'The operator edits the rule in a form, which the tests of HA rules submit.',
+    remedy: {
+      subject: { name: 'pin' },
+      options: { type: 'node-affinity', resources: ['vm:102'], nodes: [{ name: 'sim-n01' }], strict: true },
+    },
   },
   haInactive: {
     site: { ha: 1 },
@@ -160,7 +166,7 @@ export const haScenarios: ScenariosOf<typeof haKinds> = {
     },
     recovery: clearEdits,
     removal: setRules(),
-    remedy: 'The violation exists only in an edited response, which no operation changes.',
+    remedy: changeApart({ affinity: 'positive', disabled: true }),
   },
   ruleIgnored: {
     site: { ha: 4 },
@@ -171,7 +177,7 @@ export const haScenarios: ScenariosOf<typeof haKinds> = {
     worse: { 'a node fails': powerOff(2) },
     recovery: setRules(apart),
     removal: setRules(),
-    remedy: 'The operator edits the rule in a form, which the tests of HA rules submit.',
+    remedy: changeApart(),
   },
   finding: {
     site: { ha: 2 },

@@ -139,7 +139,11 @@ export const nodeScenarios: ScenariosOf<typeof nodeKinds> = {
       ...aboutThirdNode.worse,
     },
     recovery: clearEdits,
-    remedy: 'The usage exists only in an edited response, which no migration changes.',
+    remedy: {
+      fault: (site) => Object.assign(site.node(2), { memoryBytes: site.node(2).usedMemoryBytes }),
+      subject: { vmid: 102 },
+      options: { target: 'sim-n01' },
+    },
   },
   nodeUnresponsive: {
     ...aboutThirdNode,

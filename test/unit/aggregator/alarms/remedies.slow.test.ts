@@ -13,7 +13,7 @@ describe('the remedy of an alarm or attention item', () => {
   for (const [kind, scenario] of Object.entries(scenarioTable)) {
     const remedy = declarations[kind];
     if (remedy === undefined || remedy.type === 'step') continue;
-    const isApplied = remedy.type === 'operation' && typeof scenario.remedy !== 'string';
+    const isApplied = remedy.type === 'operation';
     it(`${kind} offers its ${remedy.type}${isApplied ? ', which ends it' : ''}`, () =>
       checkRemedy(kind, scenario, remedy));
   }
