@@ -89,7 +89,13 @@ function definePlanTests(hasPast: boolean): void {
       const created = new RandomGuests(createSeededRandom(seed), knownState());
       const diffs = Array.from({ length: guestsEach }, (_, index) => {
         const { op, kind, reason, ...payload } = created.next(1_000 + seed * 10 + index);
-        return { op, kind, payload, ...(reason === undefined ? {} : { reason }) };
+        return {
+          op,
+          kind,
+          payload,
+          ...('password_secret' in payload && { secret_value: 'a-password' }),
+          ...(reason === undefined ? {} : { reason }),
+        };
       });
       const response = await service.request('mira', 'POST', '/intent/plan', { cluster: 'lab', diffs });
       if (response.status === 400 || response.status === 422) continue;

@@ -158,7 +158,15 @@ class WriteExerciser {
           'remove_replication',
         ] as const
       ).map((operation) => ({ operation, vmid, options })),
+      { operation: 'replicate', vmid, options },
     ]);
+    for (const action of ['repair_replication', 'remove_replication']) {
+      const target = { action, vmid, node: 'pve1', kind: 'qemu' };
+      await this.#complete(
+        await approvedRequest(this.#service, target, { body: { ...target, ...options } }),
+        action,
+      );
+    }
   }
 
   #downloads(): Promise<void> {

@@ -93,7 +93,12 @@ export class RandomGuests {
       node: this.#value(this.#known.nodes, ['pve9']),
       name: this.#value([`n${vmid}`, `n${vmid}.example.org`], [`n_${vmid}`, `n ${vmid}`, '-n', '']),
       ...this.#common(kind, []),
-      ...this.#randomFields({ start: [0.15, () => this.#value([true, false], ['yes'])] }),
+      ...this.#randomFields({
+        start: [0.15, () => this.#value([true, false], ['yes'])],
+        password_secret: [0.1, () => this.#value(['ROOT'], ['two words'])],
+        make_template: [0.05, () => true],
+      }),
+      ...(this.#maybe(0.05) && { vmid: undefined, min_vmid: vmid + 100_000 }),
       ...(isClone
         ? this.#randomFields({
             template_vmid: [1, () => this.#value([template.vmid], [101, 9999])],
@@ -162,9 +167,7 @@ export class RandomGuests {
 
   /** @param disks the keys of the guest's existing disks. */
   #common(kind: 'qemu' | 'lxc', disks: readonly string[]): Fields {
-    const options = guestOptions[kind].filter(
-      ({ field, isRepetition }) => field !== 'name' && !field.includes('.') && !isRepetition,
-    );
+    const options = guestOptions[kind].filter(({ field }) => field !== 'name' && !field.includes('.'));
     return this.#randomFields({
       ...Object.fromEntries(
         options.map((option) => [option.field, [0.03, () => this.#pick(optionSamples(option))]]),
