@@ -1,5 +1,6 @@
 import * as z from 'zod';
 import { type Permission, permissions } from '../intent/permissions.ts';
+import { rolePermissions } from './rolePermissions.ts';
 
 /** Roles: named sets of permissions, for keys and for the groups of an identity provider. */
 
@@ -14,34 +15,6 @@ export const roles = [
 export type Role = (typeof roles)[number];
 
 export const roleListSchema = z.array(z.enum(roles)).min(1).max(roles.length);
-
-const operator: readonly Permission[] = [
-  'view',
-  'intent_create_vm',
-  'intent_update_vm',
-  'intent_delete_vm',
-  'intent_create_lxc',
-  'intent_update_lxc',
-  'intent_delete_lxc',
-  'operate_guests',
-  'operate_nodes',
-  'manage_ha',
-  'open_console',
-  'update_netbox',
-];
-
-/**
- * No role has `netbox_plugin`, so a signed-in person is never taken for NetBox. A released role never gains a permission,
- * because the keys in a configuration file would gain it too.
- */
-const rolePermissions: Readonly<Record<Role, readonly Permission[]>> = {
-  viewer: ['view'],
-  operator,
-  approver: ['view', 'authorize_deletion_request'],
-  administrator: [...operator, 'authorize_deletion_request', 'admin'],
-  job_manager: ['view', 'manage_jobs'],
-  storage_manager: ['view', 'delete_volumes'],
-};
 
 /** Returns the listed permissions together with those of the listed roles. */
 export function expandRoles(source: {

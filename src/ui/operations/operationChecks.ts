@@ -1,6 +1,6 @@
 import { plainText } from '../../base/text.ts';
 import { hasPermission } from '../../contract/access/grants.ts';
-import { expandRoles, roles } from '../../contract/access/roles.ts';
+import { roleWith } from '../../contract/access/rolePermissions.ts';
 import { optionalRoleOf } from '../../contract/config/pveumCommands.ts';
 import type { Permission } from '../../contract/intent/permissions.ts';
 import type { Cluster } from '../../contract/model/cluster.ts';
@@ -57,7 +57,7 @@ export function checkWriteAccess(
       'notPermitted',
       availabilityMessages.missingPermission({
         connection: permissions.connectionName,
-        role: roles.find((role) => expandRoles({ roles: [role] }).includes(permission)) ?? 'operator',
+        role: roleWith(permission) ?? 'operator',
       }),
     );
   if (me.writes_enabled === null) return null;
