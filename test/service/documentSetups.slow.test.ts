@@ -125,9 +125,9 @@ describe('whole set-ups in a document', () => {
         throw new HttpFailure('forbidden', 'simulator', 'refused', { httpStatus: 403 });
     };
     assert.equal((await withWrites(refuse, () => documents.tryApply(entry)))[0]?.status, 'failed');
-    await documents.apply(entry);
+    await applyUnplanned(entry);
     assert.equal(vmidsOf('halted').length, 1);
-    const { findings } = await documents.plan(entry);
+    const { findings } = await documents.plan({ ...entry, vmid: vmidsOf('halted')[0] });
     assert.deepEqual(
       findings.filter(({ code }) => code === 'drift_remains').map(({ field }) => field),
       ['password_secret', 'make_template'],
@@ -142,6 +142,33 @@ describe('whole set-ups in a document', () => {
       (await documents.plan({ op: 'delete', kind: 'qemu', name: 'twin' })).reason,
       'payload_invalid',
     );
+  });
+
+  it('does not silently change a namesake that the entry cannot have created', async () => {
+    await documents.apply({ ...named('namesake'), vmid: 4350, pool: 'tools' });
+    for (const fields of [{ min_vmid: 4351 }, { pool: 'staging' }, { make_template: true }])
+      assert.equal((await documents.plan({ ...named('namesake'), ...fields })).reason, 'name_ambiguous');
+    const change = { ...named('namesake'), description: 'changed' };
+    const { findings } = await documents.plan({ ...change, node: 'pve2' });
+    const found = findings.find(({ code }) => code === 'name_elsewhere');
+    assert.deepEqual([found?.verdict, found?.exemption], ['warning', undefined]);
+    assert.equal((await documents.plan(change)).verdict, 'permitted');
+  });
+
+  it('makes one template of a name on each node', async () => {
+    await documents.apply(
+      ...['pve1', 'pve2'].map((node) => ({ ...named('each'), node, make_template: true })),
+    );
+    assert.equal(vmidsOf('each').length, 2);
+  });
+
+  it('blocks the download of a compressed disk image', async () => {
+    const entry = { op: 'ensure', kind: 'download', node: 'pve1', file: 'local:import/packed.raw' };
+    for (const name of ['a.raw.gz', 'a.qcow2.XZ?sig=1'])
+      assert.equal(
+        (await documents.plan({ ...entry, url: `https://images.example/${name}` })).reason,
+        'image_compressed',
+      );
   });
 
   it('resolves the guests of an HA rule by name', async () => {

@@ -46,7 +46,13 @@ describe('a document on a cluster with a past', () => {
     ).next;
   };
   const toDiffs = (entries: readonly Entry[]) =>
-    entries.map(({ op, kind, reason, ...payload }) => ({ op, kind, reason, payload }));
+    entries.map(({ op, kind, reason, ...payload }) => ({
+      op,
+      kind,
+      reason,
+      payload,
+      ...('password_secret' in payload && { secret_value: 'a-password' }),
+    }));
   const plan = async (...entries: Entry[]) =>
     planReplySchema.parse(
       (await service.request('mira', 'POST', '/intent/plan', { cluster: 'lab', diffs: toDiffs(entries) }))
@@ -119,7 +125,7 @@ describe('a document on a cluster with a past', () => {
         // A complete entry never detaches a drive of its template, and its first plan says so.
         const announced = verdict.findings
           .filter(({ code }) => code === 'drift_remains')
-          .map(({ message }) => `${entry.vmid}: ${message} []`);
+          .map(({ message }) => `${verdict.vmid}: ${message} []`);
         for (const reply of [await plan(entry), await compare(entry)])
           assert.deepEqual(
             remaining(reply).filter((line) => !announced.includes(line)),

@@ -146,6 +146,9 @@ function unknownKeyText(key: string, parent: unknown): string {
   const name = plainText(key, 60);
   if (/passw/i.test(key) && key !== 'password_secret') return intentEditorMessages.passwordKey({ key: name });
   const op = typeof parent === 'object' && parent !== null && 'op' in parent ? parent.op : undefined;
+  const features = key === 'features' ? JSON.stringify(valueAt(parent, [key]) ?? '').match(/\w+/g) : null;
+  const rootFeature = features?.find((word) => exclusionOf(`features.${word}`) !== undefined);
+  if (rootFeature !== undefined) return unknownKeyText(rootFeature, parent);
   const isFeature = exclusionOf(`features.${key}`) !== undefined;
   const exclusion = isFeature ? 'rootOnly' : exclusionOf(key);
   if (/^lxc(?:\.|$)/.test(key)) return intentEditorMessages.rawContainerKey({ key: name });

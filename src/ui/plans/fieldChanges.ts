@@ -16,6 +16,8 @@ export function toFieldChanges(kind: PlanVerdict['kind'], change: PlanChange): P
   const { key, before, after } = change;
   if (kind === 'unknown') return [change];
   if (key === 'full') return [{ key: 'full_clone', before, after: String(after === '1') }];
+  if (key === 'status' && after === 'running')
+    return [{ key: 'start', before: before && 'false', after: 'true' }];
   if (key === 'template') return [{ ...change, key: 'template_vmid' }];
   if (key === 'ssh-public-keys') return [{ ...change, key: 'cloud_init.ssh_keys' }];
   const options = optionsOfKey(kind, key);

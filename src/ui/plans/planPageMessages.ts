@@ -2,7 +2,7 @@ import { defineMessages } from '../../base/messageCatalog.ts';
 
 /** Texts of the page that shows a plan and its run. */
 export const planPageMessages = defineMessages('planPage', {
-  uncompared: '{count} {count:setting was|settings were} not compared: {names}.',
+  uncompared: '{count} {count:setting was|settings were} not compared in some entries: {names}.',
   planTitle: 'Plan',
   runTitle: 'Run',
   planButton: 'Plan',

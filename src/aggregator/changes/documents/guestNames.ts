@@ -29,6 +29,7 @@ export async function findGuestsByName(
   probe: ClusterProbe,
   kind: GuestKind,
   name: string,
+  onlyNode?: unknown,
 ): Promise<NameMatches> {
   const { guests, nodes } = await probe.facts();
   const matches: NameMatches['matches'][number][] = [];
@@ -36,6 +37,7 @@ export async function findGuestsByName(
   const candidates = [...guests.values()].filter(
     (guest) =>
       guest.kind === kind &&
+      (onlyNode ?? guest.node) === guest.node &&
       (!guest.name ||
         guest.name === name ||
         /^(?:VM|CT) ?\d+$/.test(guest.name) ||
@@ -53,6 +55,11 @@ export async function findGuestsByName(
   return { matches: matches.sort((a, b) => a.vmid - b.vmid), unknownVmid };
 }
 
+/** Returns the node to which an entry's name is limited. Each node can have its own template of one name. */
+export function nameScope(payload: { readonly make_template?: unknown; readonly node?: unknown }): unknown {
+  return payload.make_template === true ? payload.node : undefined;
+}
+
 /** Covers the time until Proxmox lists the new guest, even if the response to its creation is lost. */
 const claimMs = 4 * 60_000;
 
@@ -67,7 +74,7 @@ export async function claimName(
 ): Promise<string | null> {
   const name = desiredName(diff) ?? '';
   const digest = createHash('sha256')
-    .update(`${cluster.key}/${diff.kind}/${name}`)
+    .update(`${cluster.key}/${diff.kind}/${name}/${nameScope(diff.payload) ?? ''}`)
     .digest('hex')
     .slice(0, 32);
   const claim = (): Promise<boolean> =>
@@ -78,6 +85,7 @@ export async function claimName(
       new ClusterProbe(cluster.api),
       diff.kind,
       name,
+      nameScope(diff.payload),
     );
     // The reads may have used up much of the claim.
     if (matches.length > 0 || !(await claim())) return setupMessages.nameClaimed({ name });

@@ -1,8 +1,8 @@
 import { parseDisks } from '../../../base/guestDisk.ts';
-import type { ParsedDiff } from '../../../contract/intent/diff.ts';
+import type { IntentDiff, ParsedDiff } from '../../../contract/intent/diff.ts';
 import { parseDiff } from '../../../contract/intent/diff.ts';
 import type { GuestConfigValues } from '../../../contract/intent/options/guestOptions.ts';
-import type { PlanVerdict } from '../../../contract/intent/plan.ts';
+import type { PlanFinding, PlanVerdict } from '../../../contract/intent/plan.ts';
 import { orNull } from '../../../http/orNull.ts';
 import { isClone } from '../guest/guestParams.ts';
 import type { PreparedChange } from '../guest/preparedChange.ts';
@@ -14,10 +14,10 @@ import type { ClusterProbe } from '../probe/clusterProbe.ts';
 import { guestDiffsOf } from './documentOperations.ts';
 import type { ResolvedNames } from './resolveNames.ts';
 
-/** Adds to the verdicts on new guests what their entries left open: the VMID, the login, and outdated defaults of the API. */
+/** Adds to the verdicts what their entries left open: the VMID, and a new guest's login and outdated defaults. */
 export async function withNewGuestAdvice(
   verdicts: readonly PlanVerdict[],
-  { diffs, allocated }: ResolvedNames,
+  { diffs, allocated, named }: ResolvedNames,
   prepared: readonly PreparedChange[],
   probe: ClusterProbe,
 ): Promise<PlanVerdict[]> {
@@ -27,12 +27,13 @@ export async function withNewGuestAdvice(
     const { index, op, name, vmid } = verdict;
     const requested = guests[index];
     const change = prepared[index];
+    if (op === 'update' && named.has(index) && !verdict.no_change && requested && facts)
+      return withFindings(verdict, [matchFinding(requested, facts)]);
     if (op !== 'create' || verdict.verdict === 'blocked' || !requested || !change || !facts) return verdict;
     const diff = parseDiff(requested, index);
     // NetBox has no fields with which a user could follow the advice.
     if ('problem' in diff || diff.netboxId !== null) return verdict;
-    const findings = [
-      ...verdict.findings,
+    return withFindings(verdict, [
       ...(allocated.has(index)
         ? [note('vmid_chosen', setupMessages.vmidChosen({ name: name ?? '', vmid: vmid ?? 0 }), 'name')]
         : []),
@@ -40,18 +41,33 @@ export async function withNewGuestAdvice(
       ...outdatedDefaults(diff, change.plannedConfig ?? {}, facts).map((message) =>
         warning('outdated_default', message),
       ),
-    ];
-    const first =
-      verdict.verdict === 'permitted' && findings.find((finding) => finding.verdict === 'warning');
-    return {
-      ...verdict,
-      findings,
-      ...(first && { verdict: first.verdict, reason: first.code, message: first.message }),
-    };
+    ]);
   });
 }
 
-/** An installer asks for a password, and an existing template may contain a login, although not for a new user. */
+/** A guest may have moved since its creation, but a namesake in another place may also be unrelated. */
+function matchFinding({ op, payload }: IntentDiff, { guests }: ClusterFacts): PlanFinding {
+  const vmid = Number(payload?.vmid);
+  const guest = guests.get(vmid);
+  const isElsewhere = (['node', 'pool'] as const).some(
+    (field) => payload?.[field] && payload[field] !== guest?.[field],
+  );
+  return isElsewhere && op !== 'update'
+    ? warning('name_elsewhere', setupMessages.foundElsewhere({ vmid }), 'name')
+    : note('found_by_name', setupMessages.foundByName({ vmid }), 'name');
+}
+
+function withFindings(verdict: PlanVerdict, added: readonly PlanFinding[]): PlanVerdict {
+  const findings = [...verdict.findings, ...added];
+  const first = verdict.verdict === 'permitted' && findings.find((finding) => finding.verdict === 'warning');
+  return {
+    ...verdict,
+    findings,
+    ...(first && { verdict: first.verdict, reason: first.code, message: first.message }),
+  };
+}
+
+/** An installer asks for a password, and an existing template may contain a login, although probably not if the entry relies on cloud-init. */
 function lacksLogin(
   { kind, payload }: ParsedDiff,
   { plannedConfig: config = {}, sourceConfig, hasNewTemplate }: PreparedChange,
@@ -69,6 +85,7 @@ function lacksLogin(
   return (
     disks.some(({ role }) => role === 'cloudInit') &&
     (hasNewTemplate === true ||
+      payload.cloud_init !== undefined ||
       config.ciuser !== sourceConfig?.ciuser ||
       disks.some(({ options }) => options.has('import-from')))
   );

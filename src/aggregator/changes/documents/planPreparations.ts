@@ -113,6 +113,8 @@ async function planDownload(
   const blocker = await targetBlocker(node, downloadKinds[operation].content, options, probe);
   if (blocker?.code === 'file_exists') return noOperations;
   if (blocker !== null) return refusal(blocker.code, blocker.message, 'file');
+  if (folder !== 'vztmpl' && /\.(?:t?gz|xz|zstd?|bz2|lzo|zip|7z|tar|ova)(?:[?#&]|$)/i.test(url ?? ''))
+    return refusal('image_compressed', setupMessages.compressedImage({ node, file }), 'url');
   if (
     url === undefined &&
     !(await pveApi.templateCatalog.read(probe.api, { node })).rows.some(

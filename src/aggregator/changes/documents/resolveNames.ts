@@ -15,7 +15,7 @@ import { maxConcurrentEntries } from '../plan/resolveEntry.ts';
 import { setupMessages } from '../plan/setupMessages.ts';
 import { haSid } from '../preflight/haConsequences.ts';
 import type { ClusterProbe } from '../probe/clusterProbe.ts';
-import { findGuestsByName } from './guestNames.ts';
+import { findGuestsByName, type NameMatches, nameScope } from './guestNames.ts';
 
 type Problem = InvalidDiff['problem'];
 
@@ -25,6 +25,8 @@ export interface ResolvedNames {
   readonly problems: ReadonlyMap<number, Problem>;
   /** The indexes of the entries whose VMIDs the plan chose. */
   readonly allocated: ReadonlySet<number>;
+  /** The indexes of the entries that have only a name. */
+  readonly named: ReadonlySet<number>;
   /** The VMIDs of the entries with `make_template`. */
   readonly templates: ReadonlySet<unknown>;
 }
@@ -95,6 +97,7 @@ export async function resolveNames(
     diffs: resolved,
     problems,
     allocated,
+    named: new Set(unnumbered.map(({ index }) => index)),
     templates: new Set(templates.flatMap(({ payload }) => payload.vmid ?? [])),
   };
 }
@@ -109,9 +112,12 @@ async function findVmid(
   namesakes: readonly GuestEntry[],
   probe: ClusterProbe,
 ): Promise<number | Problem | null> {
-  if (namesakes.filter((other) => other.kind === kind).length > 1)
+  const scope = nameScope(payload);
+  const isInScope = (other: GuestEntry): boolean =>
+    scope === undefined || (nameScope(other.payload) ?? scope) === scope;
+  if (namesakes.filter((other) => other.kind === kind && isInScope(other)).length > 1)
     return nameProblem('name_ambiguous', setupMessages.nameRepeated({ name }));
-  const { matches, unknownVmid } = await findGuestsByName(probe, kind, name);
+  const { matches, unknownVmid } = await findGuestsByName(probe, kind, name, scope);
   const [match] = matches;
   if (matches.length > 1)
     return nameProblem(
@@ -128,7 +134,12 @@ async function findVmid(
     return nameProblem('name_ambiguous', setupMessages.nameOfTemplate({ name, vmid: match.vmid }));
   if (unknownVmid !== undefined)
     return nameProblem('not_readable', setupMessages.nameUnknown({ name, vmid: unknownVmid }));
-  if (match !== undefined) return match.vmid;
+  if (match !== undefined) {
+    const field = op === 'update' ? null : await findContradiction(payload, match, probe);
+    return field === null
+      ? match.vmid
+      : nameProblem('name_ambiguous', setupMessages.nameContradicted({ name, vmid: match.vmid, field }));
+  }
   if (op === 'update') return nameProblem('guest_missing', setupMessages.nameMissing({ name }));
   // A token that cannot see the new guest would create it at every apply.
   const pool = guestPayloadSchema.shape.pool.safeParse(payload.pool).data;
@@ -136,6 +147,18 @@ async function findVmid(
     (await probe.holdsPrivilege('/vms', 'VM.Audit')) ||
     (pool && (await probe.holdsPrivilege(`/pool/${pool}`, 'VM.Audit')));
   return isVisible ? null : nameProblem('not_readable', setupMessages.guestsHidden({ name }));
+}
+
+/** Returns the field which shows that the entry cannot have created the guest with its name. */
+async function findContradiction(
+  payload: GuestEntry['payload'],
+  { vmid, isTemplate }: NameMatches['matches'][number],
+  probe: ClusterProbe,
+): Promise<string | null> {
+  const pool = (await probe.facts()).guests.get(vmid)?.pool;
+  if (payload.make_template === true && !isTemplate) return 'make_template';
+  if (vmid < (vmidSchema.safeParse(payload.min_vmid).data ?? 0)) return 'min_vmid';
+  return pool && payload.pool && pool !== payload.pool ? 'pool' : null;
 }
 
 /** The resource list shows a new template only after several seconds, so its clones select it by VMID. */

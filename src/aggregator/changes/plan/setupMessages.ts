@@ -4,6 +4,13 @@ import { defineMessages } from '../../../base/messageCatalog.ts';
 export const setupMessages = defineMessages('documentSetup', {
   nameAmbiguous: 'Several guests are named {name}: {vmids}. Add "vmid" to the entry.',
   nameOfTemplate: '{name} is the name of template {vmid}. Choose another name, or add "vmid" to the entry.',
+  nameContradicted:
+    'Guest {vmid} is named {name}, but does not fit the "{field}" of the entry. Choose another name, or add "vmid" if you mean that guest.',
+  foundByName: 'Guest {vmid} was found by its name.',
+  foundElsewhere:
+    'Guest {vmid} has this name, but another node or pool than the entry, so it may be unrelated. Choose another name, or add "vmid" if you mean that guest.',
+  compressedImage:
+    'This URL is a compressed file, which the download would not unpack. Use the URL of an uncompressed image, or unpack it on {node} to the path that "pvesm path {file}" prints.',
   nameRepeated: 'Another entry also has the name {name}. Rename one, or give both a "vmid".',
   nameMissing:
     'No guest of this kind is named {name}. Check the name, or use the operation ensure to create it.',
