@@ -436,7 +436,14 @@ export function createAggregator(options: AggregatorOptions): Aggregator {
         actorOf,
       });
     if (alarms !== undefined && options.backupSources !== undefined) {
-      const sources = createRecoverySources({ ...options.backupSources, collector, alarms, backups, clock });
+      const sources = createRecoverySources({
+        ...options.backupSources,
+        collector,
+        alarms,
+        backups,
+        addressIndex,
+        clock,
+      });
       const recovery = new RecoveryService(intent, store, sources);
       intent.duplicateBlocker = (cluster, step) => recovery.duplicateBlocker(cluster, step);
       registerRecoveryRoutes(registrar, recovery, { intent, actorOf });

@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { parse } from 'yaml';
 import { hasCopySettings } from '../../src/aggregator/collect/testCopies/copyMark.ts';
 import type { DataLoss } from '../../src/contract/model/storage/dataLoss.ts';
 import type { Originals, RecoveryPlan, RecoveryProgress } from '../../src/contract/operate/recovery.ts';
@@ -11,6 +12,7 @@ import { selectionOfJob } from '../../src/pve/backupSelection.ts';
 import { sendDestroy } from '../../src/pve/pveClient.ts';
 import { storeBackup } from '../../src/simulator/world/backups.ts';
 import { attachBackups, reinstall } from '../../src/simulator/world/disasters.ts';
+import { toPlanFile } from '../../src/ui/recovery/recoveryText.ts';
 import { operate } from '../support/alarmLifecycle/operate.ts';
 import { Site } from '../support/alarmLifecycle/site.ts';
 import type { SiteOptions } from '../support/alarmLifecycle/siteOptions.ts';
@@ -46,12 +48,12 @@ describe('recovering many guests', function () {
     attachBackups(site.spare.actualState, site.actualState, 'pbs');
     await watchSite(site);
   }
-  const backUp = (vmid: number) =>
+  const backUp = (vmid: number, ageDays = 0, changes = {}) =>
     storeBackup(site.actualState, {
-      guest: site.guest(vmid),
+      guest: { ...site.guest(vmid), ...changes },
       node: site.node(0).name,
       storage: 'pbs',
-      startedMs: site.clock.now() - 60_000,
+      startedMs: site.clock.now() - 60_000 - ageDays * 86_400_000,
       sizeBytes: 1024 ** 3,
       notes: null,
       isProtected: false,
@@ -260,7 +262,7 @@ describe('recovering many guests', function () {
   });
 
   it('recovers a host of which nothing was saved from its backups', async () => {
-    await open({ guests: 2 }, {}, () => reinstall(site.actualState));
+    await open({ guests: 2, storage: 'local-zfs' }, {}, () => reinstall(site.actualState));
     assert.equal((await planFor(site, inPlace)).is_complete, false);
     await recover(site, { ...inPlace, from_storage: 'pbs' });
     assert.deepEqual(site.guests.map(({ vmid }) => vmid).sort(), [100, 101]);
@@ -288,6 +290,123 @@ describe('recovering many guests', function () {
     );
     assert.deepEqual(await site.store.restoreTests.list('spare'), []);
     assert.deepEqual(statusesOf(await planFor(site, toSpare)), Array(4).fill('standby'));
+  });
+
+  async function reinstallHost(): Promise<void> {
+    await setPower(site, false);
+    reinstall(site.actualState);
+    await setPower(site, true, site.nodes, 200_000);
+  }
+  async function stop({ operatorApi, nodes }: Site | Site['spare'], vmid: number): Promise<void> {
+    await operatorApi.write('POST', `/nodes/${nodes[0]}/qemu/${vmid}/status/stop`, {});
+    await site.run(30_000);
+  }
+
+  describe('with a past', () => {
+    it('points to the disks that survive a reinstallation, and never restores onto their VMID', async () => {
+      await open({ guests: 1 });
+      await reinstallHost();
+      const plan = await planFor(site, inPlace);
+      assert.deepEqual([statusesOf(plan), codesOf(plan, 100)[0]], [['blocked'], 'disks_survive']);
+      const chosen = { vmid: 100, backup: guestOf(plan, 100).backups[0]?.volume };
+      assert.equal(guestOf(await planFor(site, { ...inPlace, guests: [chosen] }), 100).new_vmid, 101);
+      const forced = await planFor(site, { ...inPlace, guests: [{ ...chosen, new_vmid: 100 }] });
+      assert.deepEqual([statusesOf(forced), codesOf(forced, 100)[0]], [['blocked'], 'vmid_has_volumes']);
+    });
+
+    it('is not ready if the backup server runs on the source', async () => {
+      await open({ guests: 1 }, {}, () => {
+        const pbs = site.storage('pbs');
+        Object.assign(pbs, { configuration: { ...pbs.configuration, server: site.node(0).ip } });
+      });
+      const plan = await planFor(site, toSpare);
+      assert.deepEqual([plan.is_complete, codesOf(plan, 100)[0]], [false, 'backup_on_source']);
+      assert.deepEqual(statusesOf(await planFor(site, inPlace, true)), ['ready']);
+    });
+
+    it('recovers a renumbered guest only once', async () => {
+      await open({ guests: 1, storage: 'local-zfs' }, {}, () => {
+        backUp(100, 20, { vmid: 50_000 });
+        reinstall(site.actualState);
+      });
+      await recover(site, { ...inPlace, from_storage: 'pbs' });
+      assert.deepEqual(
+        site.guests.map(({ vmid }) => vmid),
+        [100],
+      );
+    });
+
+    it('prefers the copy from a lost node to its original when the cluster is lost', async () => {
+      await open({ nodes: 3, guests: 3, storage: 'local-zfs' });
+      await setPower(site, false, ['sim-n02']);
+      await recover(site, { ...inPlace, source_node: 'sim-n02' });
+      await site.run(120_000);
+      backUp(103);
+      attachBackups(site.spare.actualState, site.actualState, 'pbs');
+      await site.refresh();
+      await site.run(90_000);
+      await setPower(site, false, ['sim-n01', 'sim-n03']);
+      assert.deepEqual(statusesOf(await planFor(site, toSpare)), ['ready', 'skipped', 'ready', 'ready']);
+    });
+
+    it('does not move a guest back from the backup before its recovery', async () => {
+      await open({ guests: 1 });
+      await setPower(site, false);
+      await recover(site, toSpare);
+      await reinstallHost();
+      await stop(site.spare, 100);
+      assert.equal(codesOf(await planFor(site, inPlace), 100)[0], 'copy_is_newer');
+    });
+
+    it('asks before it uses a copy whose original has run since', async () => {
+      await open({ guests: 1 });
+      await setPower(site, false);
+      await recover(site, toSpare);
+      await stop(site.spare, 100);
+      await setPower(site, true, site.nodes, 400_000);
+      await setPower(site, false);
+      assert.equal(codesOf(await planFor(site, toSpare), 100)[0], 'copy_exists');
+    });
+
+    it('leaves recovered guests stopped or deleted, until the next loss', async () => {
+      await open({ guests: 3, storage: 'local-zfs' });
+      await reinstallHost();
+      await recover(site, inPlace);
+      await stop(site, 100);
+      await stop(site, 101);
+      await site.operatorApi[sendDestroy]('/nodes/sim-n01/qemu/101');
+      await site.run(120_000);
+      assert.deepEqual(statusesOf(await planFor(site, inPlace)), ['skipped', 'skipped', 'recovered']);
+      assert.deepEqual(statusesOf(await planFor(site, { ...inPlace, only: [101] })), ['ready']);
+      await reinstallHost();
+      assert.deepEqual(statusesOf(await planFor(site, inPlace)), Array(3).fill('ready'));
+    });
+
+    it('warns of an outdated backup, and adds no job to the old backups', async () => {
+      await open({ guests: 1 }, { spec: { hasBackupJob: false } }, () => {
+        const { volumes } = site.actualState;
+        for (const volume of [...volumes.all]) if (volume.backup) volumes.free(volume);
+        backUp(100, 40);
+        const { config } = site.guest(100);
+        config.set('net0', `${config.get('net0')},tag=30`);
+      });
+      await setPower(site, false);
+      const choices = { ...toSpare, backup_storage: 'old-pbs' };
+      const plan = await planFor(site, choices);
+      assert.deepEqual(codesOf(plan, 100), [
+        'backup_old',
+        'network_changed',
+        'disks_may_survive',
+        'setting_omitted',
+      ]);
+      assert.ok(!plan.backup_storages.includes('old-pbs'));
+      assert.deepEqual(parse(toPlanFile(plan, choices)), { ...choices, guests: [{ vmid: 100 }] });
+      await recover(site, choices);
+      assert.deepEqual(
+        [site.spare.actualState.backupJobs, (await planFor(site, choices)).is_complete],
+        [[], false],
+      );
+    });
   });
 
   it('needs rights on both places', async () => {

@@ -55,6 +55,7 @@ export const recoverCommand = defineCommand<Options>(
       .option('--from-storage <NAME>', messages.fromStorageOption())
       .option('--overcommit-memory', messages.overcommitMemoryOption())
       .option('--overcommit-storage', messages.overcommitStorageOption())
+      .option('--use-existing', messages.useExistingOption())
       .option('--file <FILE>', messages.fileOption())
       .option('--save <FILE>', messages.saveOption())
       .option('--drill', messages.drillOption())

@@ -20,6 +20,7 @@ export interface ChoiceOptions {
   readonly fromStorage?: string;
   readonly overcommitMemory?: true;
   readonly overcommitStorage?: true;
+  readonly useExisting?: true;
   readonly file?: string;
 }
 
@@ -36,11 +37,19 @@ export async function readChoices(
   if (source === undefined) throw new UsageError(messages.sourceRequired());
   const pairs = bridge?.map((pair) => pair.split('='));
   if (pairs?.some((pair) => pair.length !== 2)) throw new UsageError(messages.invalidBridge());
+  if (options.useExisting && vmids.length === 0) throw new UsageError(messages.vmidsRequired());
   const given = Object.entries({
     source,
     source_node: node,
     target: options.to ?? saved?.target ?? source,
     only: vmids.length === 0 ? undefined : vmids.map(parseId),
+    guests:
+      options.useExisting &&
+      vmids.map(parseId).map((vmid) => ({
+        ...saved?.guests?.find((guest) => guest.vmid === vmid),
+        vmid,
+        use_existing: true,
+      })),
     storage: options.storage,
     bridges: pairs && Object.fromEntries(pairs),
     backup_storage: options.backupStorage,

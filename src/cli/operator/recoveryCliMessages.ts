@@ -13,6 +13,8 @@ export const recoveryCliMessages = defineMessages('cliRecovery', {
   fromStorageOption: 'also recover unlisted guests that have a backup here',
   overcommitMemoryOption: 'start guests beyond the free memory',
   overcommitStorageOption: 'restore disks beyond the free space of a thin storage',
+  useExistingOption: 'continue with the copies of the named guests that the target already has',
+  vmidsRequired: '--use-existing applies only to named guests. Add their old VMIDs.',
   fileOption: 'read the choices from a saved plan',
   saveOption: 'save the plan as a new file instead of running it',
   drillOption: 'restore disconnected copies, and measure the time',

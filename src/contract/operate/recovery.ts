@@ -103,7 +103,12 @@ const roomFields = () => ({
 
 export const recoveryPlanSchema = lazyObject(() => ({
   summary: z.string().describe('The answer and the totals, as sentences.'),
-  is_complete: z.boolean().catch(false).describe('Whether all guests are known, and none is blocked.'),
+  is_complete: z
+    .boolean()
+    .catch(false)
+    .describe(
+      'Whether all guests are known, and none is blocked or was recovered without one of its settings.',
+    ),
   blockers: lenientRows(planFindingSchema).describe('Why no run can start now.'),
   warnings: sentences('What concerns the whole plan.'),
   confirmation: z

@@ -92,8 +92,8 @@ export function vmidsToRetire({ originals }: Originals): number[] {
 }
 
 /**
- * Formats a plan as YAML. The file may be used months later, so it keeps the proposed places, but only the user's own
- * choice of guests, backups and starts.
+ * Formats a plan as YAML. The file may be used months later, so only the user's own choices are values.
+ * Proposals are comments, which cannot override a later choice.
  */
 export function toPlanFile(plan: RecoveryPlan, own: RecoveryChoices): string {
   const chosen = new Map(own.guests?.map((guest) => [guest.vmid, guest]));
@@ -102,7 +102,11 @@ export function toPlanFile(plan: RecoveryPlan, own: RecoveryChoices): string {
   const guests = plan.guests.map((guest) => {
     const { vmid } = guest;
     const { node, storage, bridges } = proposed.get(vmid) ?? {};
-    const entry = document.createNode({ vmid, node, storage, bridges, ...chosen.get(vmid) });
+    const entry = document.createNode({ vmid, ...chosen.get(vmid) });
+    const proposals = Object.entries({ node, storage, bridges }).filter(
+      ([key, value]) => value !== undefined && !entry.has(key),
+    );
+    entry.comment = proposals.map(([key, value]) => ` ${key}: ${JSON.stringify(value)}`).join('\n');
     entry.commentBefore = ` ${formatGuestLabel(guest)}`;
     return entry;
   });

@@ -1,3 +1,4 @@
+import { groupBy } from '../../../base/groupBy.ts';
 import { compareNatural } from '../../../base/text.ts';
 import type { NodeCpu } from '../../../contract/model/nodeCapabilities.ts';
 import type { Replica } from '../../../contract/model/storage/replication.ts';
@@ -395,10 +396,24 @@ export class ClusterProbe {
 
   /** Returns whether a node is known to have a VM's volume. */
   async hasVolume(node: string, storage: string, volume: string): Promise<boolean> {
-    const list = await this.#memoize(`images ${node} ${storage}`, () =>
-      orNull(pveApi.storageContent.read(this.api, { node, storage, content: 'images' })),
-    );
-    return list?.rows.some(({ volid }) => volid === volume) === true;
+    return (await this.#images(node, storage))?.rows.some(({ volid }) => volid === volume) === true;
+  }
+
+  /** Lists a node's volumes whose VMID has no guest. Proxmox lists them as images, even those of a container. */
+  orphanedVolumes(node: string): Promise<OrphanedVolumes> {
+    return this.#memoize(`orphans ${node}`, async () => {
+      const { storages, guests } = await this.facts();
+      const names = storages.flatMap((row) =>
+        row.node === node && row.available && row.content.includes('images') ? row.storage : [],
+      );
+      const lists = await Promise.all(names.map((storage) => this.#images(node, storage)));
+      const rows = lists.flatMap((list) => list?.rows ?? []).filter(({ vmid }) => !guests.has(vmid ?? 0));
+      return {
+        node,
+        byVmid: groupBy(rows, ({ vmid }) => vmid),
+        unreadStorages: names.filter((_, index) => lists[index] === null),
+      };
+    });
   }
 
   /** Returns the replicas of a guest on a node; `null` when they cannot be read. */
@@ -455,6 +470,12 @@ export class ClusterProbe {
     });
   }
 
+  #images(node: string, storage: string) {
+    return this.#memoize(`images ${node} ${storage}`, () =>
+      orNull(pveApi.storageContent.read(this.api, { node, storage, content: 'images' })),
+    );
+  }
+
   #storageStatus(node: string, storage: string): ReturnType<typeof readStorageStatus> {
     return this.#memoize(`storage ${node} ${storage}`, () => readStorageStatus(this.api, node, storage));
   }
@@ -468,6 +489,13 @@ export class ClusterProbe {
     this.#cache.set(key, promise);
     return promise;
   }
+}
+
+/** The volumes that deleted or lost guests have left on a node. */
+export interface OrphanedVolumes {
+  readonly node: string;
+  readonly byVmid: ReadonlyMap<number | null, readonly { readonly volid: string }[]>;
+  readonly unreadStorages: readonly string[];
 }
 
 /** Returns an empty list for an endpoint that this Proxmox version lacks, and `null` for any other failure. */

@@ -1,17 +1,13 @@
 import { guestLabel } from '../../../contract/guestName.ts';
 import { isSameIdentity } from '../../../pve/guestIdentity.ts';
 import type { SavedGuest } from '../../collect/backups/backupInventory.ts';
+import type { RecoveredGuest } from '../../store/repositories/recoveryRepository.ts';
 import { blocked, note, warning } from '../preflight/findings.ts';
 import { type CopyAddress, type CopyState, copyOf, describeConflict } from './copyReader.ts';
 import { guestRecoveryMessages as messages } from './guestRecoveryMessages.ts';
 import { identityOf, savedIdentityOf } from './lostGuests.ts';
-import {
-  addFindings,
-  type GuestDraft,
-  type InspectedDraft,
-  isViable,
-  type PlanContext,
-} from './planContext.ts';
+import { addFindings, type GuestDraft, isViable, type PlanContext } from './planContext.ts';
+import { checkSurvivingDisks } from './survivingDisks.ts';
 
 /** Decides what a guest's original and its existing copies mean for its recovery. */
 
@@ -26,15 +22,20 @@ export async function checkCopies(
   const { vmid, kind } = guest;
   const identity = identityOf(guest, backup);
   const original = { cluster: choices.source, vmid, kind, identity };
-  const own = context.earlier
-    .filter((row) => row.vmid === vmid && isSameIdentity(row.originalIdentity, identity))
-    .map(copyOf);
+  const rows = context.earlier.filter(
+    (row) => row.vmid === vmid && isSameIdentity(row.originalIdentity, identity),
+  );
+  if (await skipIfFinished(context, draft, rows)) return;
+  // If the original has run since a recovery, that copy is as doubtful as any other.
+  const isWholeSource = choices.source !== choices.target && choices.source_node === undefined;
+  const lastRanMs = isWholeSource && guest.setup?.wasRunning === true ? guest.lastSeenMs : 0;
+  const own = rows.filter(({ recovery }) => recovery.createdAtMs >= lastRanMs).map(copyOf);
   // On a reinstalled host, a guest with the old VMID can only be a copy.
   const hasVanishedHere = guest.listed === undefined && choices.source === choices.target;
   const isOriginal = (other: CopyAddress): boolean =>
     !hasVanishedHere && other.cluster === original.cluster && other.vmid === vmid;
   const seen = new Set<string>();
-  for (const address of [...own, ...findLookalikes(context, draft, fleetByMac)]) {
+  for (const address of [...own, ...rows.map(copyOf), ...findLookalikes(context, draft, fleetByMac)]) {
     const key = `${address.cluster}/${address.vmid}`;
     if (isOriginal(address) || seen.has(key)) continue;
     seen.add(key);
@@ -51,7 +52,7 @@ export async function checkCopies(
     addFindings(draft, note('original_active', conflict));
   } else if (state.found?.config.values.onboot === '1')
     addFindings(draft, warning('original_starts_at_boot', messages.originalStartsAtBoot()));
-  if (state.state === 'unknown') checkSurvivingDisks(context, draft);
+  if (state.state === 'unknown' || state.state === 'gone') checkSurvivingDisks(context, draft);
 }
 
 /** Returns the guests that may have been restored by other means. */
@@ -100,20 +101,39 @@ function applyCopy(
   }
   if (isOnTarget && shouldUse === undefined && draft.existing === undefined)
     addFindings(draft, blocked('copy_exists', messages.stoppedCopy({ guest }), 'use_existing'));
+  else if (isOwn && !isOnTarget && draft.existing === undefined && draft.guest.choices.backup === undefined)
+    addFindings(draft, blocked('copy_is_newer', messages.copyIsNewer(), 'backup'));
   else if (found?.config.values.onboot === '1')
     addFindings(draft, blocked('copy_starts_at_boot', messages.copyStartsAtBoot()));
   return false;
 }
 
-/** A restore would discard newer data that the remaining nodes still have. */
-function checkSurvivingDisks({ sources }: PlanContext, draft: InspectedDraft): void {
-  const { listed, choices, vmid, kind, node } = draft.guest;
-  const best =
-    listed && draft.existing === undefined ? sources.bestRecovery(listed, draft.backup.listEntry) : null;
-  if (best?.kind !== 'sharedDisks' && (best?.kind !== 'replica' || best.newerBackup !== null)) return;
-  const folder = kind === 'qemu' ? 'qemu-server' : 'lxc';
-  const newNode = best.kind === 'replica' ? best.replica.target : 'NODE';
-  const command = `mv /etc/pve/nodes/${node}/${folder}/${vmid}.conf /etc/pve/nodes/${newNode}/${folder}/`;
-  const report = choices.backup === undefined ? blocked : warning;
-  addFindings(draft, report('disks_survive', messages.disksSurvive({ command }), 'backup'));
+/** Leaves out a guest whose copy has run since its loss, and was then stopped or deleted. Returns whether it did. */
+async function skipIfFinished(
+  context: PlanContext,
+  draft: GuestDraft,
+  rows: readonly RecoveredGuest[],
+): Promise<boolean> {
+  const { choices, lastSeenMs } = draft.guest;
+  const started = rows.find(({ wasStarted }) => wasStarted);
+  const isRequested =
+    (context.choices.only ?? choices.backup ?? choices.start ?? choices.use_existing) !== undefined;
+  if (
+    isRequested ||
+    started?.recovery.target !== context.choices.target ||
+    started.recovery.createdAtMs < lastSeenMs
+  )
+    return false;
+  const { state } = await context.copies.read(copyOf(started));
+  // If all copies are gone, the target may have been lost too.
+  const wasDeleted =
+    state === 'gone' && started.recovery.guests.some(({ newVmid }) => context.facts.guests.has(newVmid));
+  if (!wasDeleted && state !== 'stopped') return false;
+  draft.status = 'skipped';
+  draft.findings.splice(
+    0,
+    Number.POSITIVE_INFINITY,
+    warning('recovered_earlier', messages.recoveredEarlier(), 'start'),
+  );
+  return true;
 }

@@ -3,7 +3,9 @@ import { parseDisk } from '../../../base/guestDisk.ts';
 import type { PlanFinding } from '../../../contract/intent/plan.ts';
 import type { ListedBackup } from '../../../contract/operate/restore.ts';
 import { isOwnBackup } from '../../../domain/states/backupStates.ts';
+import { parseNics } from '../../../pve/guestConfig.ts';
 import { compareIdentities } from '../../../pve/guestIdentity.ts';
+import { readNumber } from '../../../pve/values.ts';
 import { backupNameOf } from '../../collect/backups/testedBackups.ts';
 import { blocked, warning } from '../preflight/findings.ts';
 import { toListedBackups } from '../restore/backupList.ts';
@@ -23,6 +25,9 @@ import {
 
 /** How many backups on one storage are read to find a usable one, apart from those that the source knew as usable. */
 const maxAttempts = 3;
+
+/** A weekly job stays below this. */
+const maxUsualAgeMs = 8 * 86_400_000;
 
 /** Sets the backup of a guest and its alternatives, or blocks the guest. Rejects with `HttpFailure`. */
 export async function chooseBackup(context: PlanContext, draft: GuestDraft): Promise<void> {
@@ -116,6 +121,28 @@ function gapFindings(
   if (knownMs > (newest.taken_at ?? 0) * 1000 && !isKnownAt(guest, newest, knownMs))
     findings.push(
       warning('newer_backup_elsewhere', messages.newerElsewhere({ time: formatUtc(knownMs) }), 'backup'),
+    );
+  const usedUntilMs =
+    guest.setup?.wasRunning === false
+      ? guest.setup.stoppedAtMs
+      : guest.lastSeenMs || context.saved.lastSeenMs;
+  const ageMs =
+    usedUntilMs === null || listEntry.taken_at === null ? 0 : usedUntilMs - listEntry.taken_at * 1000;
+  if (ageMs > maxUsualAgeMs)
+    findings.push(
+      warning('backup_old', messages.backupOld({ days: Math.floor(ageMs / 86_400_000) }), 'backup'),
+    );
+  const nics = parseNics(config.values);
+  const changed = (guest.profile?.networks ?? []).flatMap(({ key, bridge, vlan }) =>
+    nics.some(
+      (nic) => nic.key === key && nic.bridge === bridge && readNumber(nic.options.get('tag')) === vlan,
+    )
+      ? []
+      : key,
+  );
+  if (changed.length > 0)
+    findings.push(
+      warning('network_changed', messages.networkChanged({ keys: changed.join(', ') }), 'bridges'),
     );
   const added =
     guest.profile?.disks.filter(({ key, storage }) => storage !== null && !(key in config.values)) ?? [];

@@ -48,7 +48,7 @@ export const guestRecoveryMessages = defineMessages('guestRecovery', {
   noBackup:
     'No backup of this guest is known, and {target} lists none. If one exists, attach its storage there.',
   backupNotAttached:
-    '{target} lists no backup of this guest. Attach its backup storage there, and plan again.',
+    '{target} lists no backup of this guest. Attach its backup storage there, wait ten seconds, and plan again.',
   backupUnknown: '{target} does not list {volume} as a backup of this guest. Choose another one.',
   backupUnreadable: 'The backups of this guest could not be read. {error}',
   otherGuest: '{volume} is the backup of another guest with this VMID. Choose another one.',
@@ -59,6 +59,22 @@ export const guestRecoveryMessages = defineMessages('guestRecovery', {
   disksAdded: 'The backup lacks {keys}, which the guest got later.',
   disksSurvive:
     'The remaining nodes have newer data of this guest than its backup. To use that, keep its node off and run "{command}" as root. To restore it anyway, choose a backup.',
+  orphansSurvive:
+    '{node} still has {volumes}, which may be newer than the backup. To use that data, run "{command}" there as root, check the disks in that file, and repeat the recovery with use_existing. To restore the guest under another VMID, choose a backup.',
+  disksMaySurvive:
+    'If {storages} has survived, it has newer data than the backup. Attach it to the target, and plan again.',
+  disksNotChecked: '{storages} could not be searched for surviving disks. Plan again when it responds.',
+  backupOld: 'The backup lacks the last {days} days of changes.',
+  networkChanged: 'The bridge or VLAN of {keys} has changed since the backup. Correct it after the restore.',
+  backupOnSource:
+    '{storage} depends on the source, so it could not be read after a loss. Keep a copy of the backups elsewhere, and attach that instead.',
+  backupMayBeOnSource: '{storage} may depend on the source. Check that it could be read after a loss.',
+  superseded:
+    'It is an older copy of VMID {vmid}, so it will not be started. To restore it beside that guest, set start to false.',
+  recoveredEarlier:
+    'It was recovered, and has been stopped or deleted since. To recover it again, name its VMID or set start.',
+  copyIsNewer:
+    'Its copy from an earlier recovery has newer data. Back that up, and recover from its cluster. To discard that data, choose a backup.',
   createToken:
     'On the backup server {server}, give a token read-only access. Note its secret when it is created.',
   attachStorage: 'On a node of {target}, attach the backups of {storage}.',
@@ -74,7 +90,8 @@ export const guestRecoveryMessages = defineMessages('guestRecovery', {
   sourceLostMeanwhile:
     'The original of this guest can no longer be checked. Repeat the recovery, and confirm that it is off.',
   originalStartsAtBoot: 'The original is stopped, but has Start at boot. Retire it after the recovery.',
-  copyUnknown: 'The copy from an earlier recovery cannot be checked. Make sure that it is off too.',
+  copyUnknown:
+    'The copy from an earlier recovery cannot be checked. Make sure that it is off too. If it has newer backups, recover from its cluster instead.',
   copyExists: 'The target already has this guest as {guest}. Set use_existing to put back its settings.',
   copyElsewhere: 'A copy of this guest is already running on another cluster.',
   stoppedCopy:
@@ -107,7 +124,8 @@ export const guestRecoveryMessages = defineMessages('guestRecovery', {
     'The HA rule {name} is not put back, because it does not fit the nodes and guests of the target. Create a new one if you need it.',
   groupOmitted:
     'The guest does not join the HA group {name}, because the target has no such group that prefers its node.',
-  noJobStorage: 'Choose a storage of {node} for new backups with backup_storage.',
+  noJobStorage:
+    'Set backup_storage to a storage of {node} for new backups. The one that is attached to read the old backups cannot be used.',
   jobPrunes:
     'The existing job {job} includes this VMID, and its retention will remove the old backups. To keep them, change that job or choose another VMID.',
   jobKeepsAll:

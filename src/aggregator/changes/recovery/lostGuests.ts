@@ -34,7 +34,7 @@ export function selectLostGuests(context: PlanContext): LostGuest[] {
     )
     .sort((a, b) => Number(hasBackup(a)) - Number(hasBackup(b)) || a.lastSeenMs - b.lastSeenMs);
   const listed = saved.guests
-    .filter(({ node }) => !isInPlace || only !== undefined || !nodes.includes(node ?? ''))
+    .filter(({ node }) => !isInPlace || context.isDrill || only !== undefined || !nodes.includes(node ?? ''))
     .map((row) => ({ ...row, listed: row, lastSeenMs: saved.lastSeenMs }));
   // Of the guests that have had one VMID, the last in this list is selected.
   const candidates: Candidate[] = [

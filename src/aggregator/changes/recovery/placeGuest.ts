@@ -186,6 +186,7 @@ async function checkPlace(
   const findings = (await newGuestFindings(check, options)).flatMap((found) => {
     const { code, message } = found;
     if (code === 'iso_missing') return note(code, messages.willEject());
+    if (code === 'vmid_has_volumes') return blocked(code, message, 'new_vmid');
     if (code === 'root_only') return rootFinding(backup, target, message);
     if (start && startObstacles.has(code))
       return blocked(code, message, code === 'bridge_missing' ? 'bridges' : 'start');

@@ -5,6 +5,7 @@ import type { GuestCoverage } from '../../../contract/model/storage/backupCovera
 import type { OperationStep } from '../../../contract/operate/operationRoutes.ts';
 import type { GuestChoices, PlannedGuest, RecoveryChoices } from '../../../contract/operate/recovery.ts';
 import type { ListedBackup } from '../../../contract/operate/restore.ts';
+import type { LostHardware } from '../../../domain/hardware/lostHardware.ts';
 import { allocatedDisks, type SavedDisk } from '../../../pve/savedConfig.ts';
 import { readNumber } from '../../../pve/values.ts';
 import type { SavedGuest } from '../../collect/backups/backupInventory.ts';
@@ -15,7 +16,7 @@ import type { IntentCluster } from '../clusterAccess.ts';
 import { guestSize } from '../guest/guestChanges.ts';
 import type { IntentActor } from '../intentActor.ts';
 import type { ClusterFacts } from '../probe/clusterFacts.ts';
-import type { ClusterProbe } from '../probe/clusterProbe.ts';
+import type { ClusterProbe, OrphanedVolumes } from '../probe/clusterProbe.ts';
 import type { InspectedBackup } from '../restore/inspectBackup.ts';
 import type { RestoreTarget } from '../restore/restoreCall.ts';
 import { firstBlocker } from '../restore/restoreFindings.ts';
@@ -48,6 +49,10 @@ export interface PlanContext {
   readonly nodes: readonly string[];
   readonly sources: RecoverySources;
   readonly saved: SavedSource;
+  /** What is lost with the source; `null` if its storages are not known. */
+  readonly hardware: LostHardware | null;
+  /** For each of `nodes`. */
+  readonly orphans: readonly OrphanedVolumes[];
   readonly copies: CopyReader;
   /** By VMID. */
   readonly listings: ReadonlyMap<number, readonly TargetListing[]>;

@@ -1,12 +1,15 @@
 import { forEachBounded } from '../../../base/forEachBounded.ts';
 import { groupBy } from '../../../base/groupBy.ts';
+import { LostHardware } from '../../../domain/hardware/lostHardware.ts';
 import { HttpFailure } from '../../../http/httpFailure.ts';
+import { storageAliases } from '../../../pve/restoreLog.ts';
 import type { SavedGuest } from '../../collect/backups/backupInventory.ts';
 import { listingsByVmid } from '../../collect/backups/backupListing.ts';
 import { blocked } from '../preflight/findings.ts';
 import { ClusterProbe } from '../probe/clusterProbe.ts';
 import { readListings } from '../restore/backupList.ts';
 import { haStateOf } from '../restore/restoreFindings.ts';
+import { checkBackupSurvival } from './backupSurvival.ts';
 import { checkCopies } from './checkCopies.ts';
 import { chooseBackup } from './chooseBackup.ts';
 import { guestRecoveryMessages as messages } from './guestRecoveryMessages.ts';
@@ -26,6 +29,7 @@ import {
 } from './planContext.ts';
 import { planSettings } from './planSettings.ts';
 import { isFinished } from './runSteps.ts';
+import { markSuperseded } from './supersededGuests.ts';
 import { TargetRoom } from './targetRoom.ts';
 
 /** Plans the recovery of many guests, without changing anything. */
@@ -37,6 +41,8 @@ export interface DraftPlan {
   readonly room: TargetRoom;
   /** In their start order. */
   readonly drafts: readonly GuestDraft[];
+  /** The storages of the target that show the old backups. */
+  readonly restoredFrom: ReadonlySet<string>;
   /** Why the target's list of backups may be incomplete. */
   readonly problems: readonly string[];
 }
@@ -69,7 +75,9 @@ export async function planRecovery(inputs: PlanInputs): Promise<DraftPlan> {
   for (const list of lists.listings.filter(({ isShared, node }) => isShared || !isLost(node)))
     for (const [vmid, own] of listingsByVmid(list))
       listings.set(vmid, [...(listings.get(vmid) ?? []), { ...list, ...own }]);
-  const context: PlanContext = { ...inputs, probe, facts, saved, nodes, listings };
+  const hardware = saved.map && new LostHardware({ node: choices.source_node }, saved.map);
+  const orphans = await Promise.all(nodes.map((node) => probe.orphanedVolumes(node)));
+  const context: PlanContext = { ...inputs, probe, facts, saved, hardware, orphans, nodes, listings };
 
   const [room, drafts] = await Promise.all([TargetRoom.read(context), inspectGuests(context)]);
   const placedOn = new Map<number, string>();
@@ -83,9 +91,13 @@ export async function planRecovery(inputs: PlanInputs): Promise<DraftPlan> {
     if (isPlaced(draft)) placedOn.set(draft.guest.vmid, draft.placement.node);
   }
   const placed = drafts.filter(isPlaced);
-  if (!isDrill) await planSettings(context, placed, nodeOf);
+  const configs = (await probe.storageConfigs()) ?? [];
+  const restoredFrom = new Set(
+    drafts.flatMap(({ backup }) => (backup ? storageAliases(backup.listEntry.storage, configs) : [])),
+  );
+  if (!isDrill) await planSettings(context, placed, nodeOf, restoredFrom);
   for (const draft of placed) if (isFinished(draft)) draft.status = 'recovered';
-  return { context, room, drafts, problems: lists.problems.map(({ message }) => message) };
+  return { context, room, drafts, restoredFrom, problems: lists.problems.map(({ message }) => message) };
 }
 
 async function inspectGuests(context: PlanContext): Promise<GuestDraft[]> {
@@ -124,7 +136,15 @@ async function inspectGuests(context: PlanContext): Promise<GuestDraft[]> {
       const { guest, backup } = draft;
       if (backup !== undefined && backup.config.values.template !== '1')
         draft.start = guest.choices.start ?? wasInUse(guest, backup);
+    },
+  );
+  markSuperseded(context, drafts.filter(isViable));
+  await forEachBounded(
+    drafts.filter(({ status }) => status !== 'skipped'),
+    maxConcurrentGuests,
+    async (draft) => {
       if (!context.isDrill) await checkCopies(context, draft, fleetByMac);
+      if (isViable(draft)) await checkBackupSurvival(context, draft);
     },
   );
   // Within a group, small guests come first, so that they do not wait for a long restore.
@@ -140,18 +160,23 @@ async function inspectGuests(context: PlanContext): Promise<GuestDraft[]> {
 
 /** Returns the guests to place with their VMIDs. Those with a fixed node, an early start or much memory choose first. */
 async function assignVmids(
-  { probe, facts, listings, isDrill, saved }: PlanContext,
+  { probe, facts, listings, isDrill, saved, orphans }: PlanContext,
   drafts: readonly GuestDraft[],
   queued: PlanInputs['queuedVmids'],
 ): Promise<[InspectedDraft, number][]> {
   const requested = groupBy(drafts.filter(isViable), ({ guest }) => guest.choices.new_vmid ?? null);
   const lost = [...saved.guests, ...saved.vanished].map(({ vmid }) => vmid);
-  const reserved = new Set([...queued, ...requested.keys(), ...listings.keys(), ...lost]);
+  const withVolumes = new Set(orphans.flatMap(({ byVmid }) => [...byVmid.keys()]));
+  const reserved = new Set([...queued, ...withVolumes, ...requested.keys(), ...listings.keys(), ...lost]);
   const assigned: [InspectedDraft, number][] = [];
   for (const draft of drafts.filter(isViable)) {
     const { vmid: own, choices } = draft.guest;
     const isContested =
-      draft.hasForeignBackups || requested.has(own) || queued.includes(own) || haStateOf(facts, own) != null;
+      draft.hasForeignBackups ||
+      withVolumes.has(own) ||
+      requested.has(own) ||
+      queued.includes(own) ||
+      haStateOf(facts, own) != null;
     let vmid = isDrill ? undefined : (draft.existing?.vmid ?? choices.new_vmid);
     if (vmid !== undefined && (requested.get(vmid)?.length ?? 0) > 1) {
       addFindings(draft, blocked('vmid_taken', messages.vmidRepeated({ vmid }), 'new_vmid'));

@@ -3,7 +3,7 @@ import { holdsGuestData } from '../../../base/guestDisk.ts';
 import { defaultBackupSchedule } from '../../../contract/operate/guest/backupJobs.ts';
 import type { OperationStep } from '../../../contract/operate/operationRoutes.ts';
 import { requiredPrivileges } from '../../../contract/operate/privileges.ts';
-import { storageAliases } from '../../../pve/restoreLog.ts';
+import { attachedPrefix } from '../../../domain/backups/attachCommand.ts';
 import { mayBeSameStorage } from '../../collect/backups/scheduledJob.ts';
 import {
   includesGuest,
@@ -16,6 +16,7 @@ import { parseStep } from '../operations/operationService.ts';
 import { warning } from '../preflight/findings.ts';
 import { preflightMessages } from '../preflight/preflightMessages.ts';
 import { missingPrivilegeFindings } from '../preflight/privilegeFindings.ts';
+import type { StorageFacts } from '../probe/clusterFacts.ts';
 import { disksByStorage } from '../restore/restoreFindings.ts';
 import { guestRecoveryMessages as messages } from './guestRecoveryMessages.ts';
 import { parseHaArguments, planHaRules, violates } from './haRules.ts';
@@ -35,12 +36,9 @@ export async function planSettings(
   context: PlanContext,
   drafts: readonly PlacedDraft[],
   nodeOf: NodeLookup,
+  restoredFrom: ReadonlySet<string>,
 ): Promise<void> {
   const managed: PlacedDraft[] = [];
-  const configs = (await context.probe.storageConfigs()) ?? [];
-  const restoredFrom = new Set(
-    drafts.flatMap(({ backup }) => storageAliases(backup.listEntry.storage, configs)),
-  );
   for (const draft of drafts) {
     const { guest, backup, existing, start } = draft;
     if (start && startsAtBoot(guest, backup) && existing?.config.values.onboot !== '1')
@@ -54,6 +52,17 @@ export async function planSettings(
   if (!context.actor.has('manage_ha')) return;
   for (const members of groupBy(managed, ({ status }) => status).values())
     await planHaRules(context, members, nodeOf);
+}
+
+/** Whether a new job may write to a storage. Only the source itself may add to its old backups. */
+export function acceptsNewBackups(
+  { choices }: PlanContext,
+  { storage, available, content }: StorageFacts,
+  restoredFrom: ReadonlySet<string>,
+): boolean {
+  const isForReading =
+    restoredFrom.has(storage) && (choices.source !== choices.target || storage.startsWith(attachedPrefix));
+  return available && content.includes('backup') && !isForReading;
 }
 
 function omit(draft: GuestDraft, label: string, reason: string, field: string | null = null): false {
@@ -144,7 +153,7 @@ async function planBackupJob(
     return;
 
   const rows = facts.storages.filter(
-    (row) => row.node === guest.node && row.available && row.content.includes('backup'),
+    (row) => row.node === guest.node && acceptsNewBackups(context, row, restoredFrom),
   );
   const isOwn = (storage: string): boolean =>
     choices.source === choices.target && draft.guest.copies.some((copy) => copy.storage === storage);

@@ -10,6 +10,7 @@ import { guestRecoveryMessages as messages } from './guestRecoveryMessages.ts';
 import { savedIdentityOf } from './lostGuests.ts';
 import { type GuestDraft, isPlaced, sizeOf } from './planContext.ts';
 import type { DraftPlan } from './planRecovery.ts';
+import { acceptsNewBackups } from './planSettings.ts';
 
 /** Presents a plan to its caller. */
 
@@ -27,6 +28,7 @@ export function toRecoveryPlan(plan: DraftPlan, blockers: readonly PlanFinding[]
   const planned = (rows: readonly { planned_bytes: number }[]): string =>
     formatBytes(rows.reduce((sum, row) => sum + row.planned_bytes, 0));
   const possible = count('ready') + count('standby');
+  const incomplete = drafts.filter(isIncomplete).length;
   const summary = joinSentences(
     drafts.length === 0 ? messages.noGuests({ place }) : null,
     possible === 0
@@ -41,13 +43,14 @@ export function toRecoveryPlan(plan: DraftPlan, blockers: readonly PlanFinding[]
     ...(['standby', 'blocked', 'recovered', 'skipped'] as const).map((status) =>
       count(status) === 0 ? null : messages[`${status}Count`]({ count: count(status) }),
     ),
+    incomplete === 0 ? null : messages.incompleteCount({ count: incomplete }),
   );
   const needsConfirmation = drafts.some(
     (draft) => draft.status === 'ready' && draft.start && draft.needsConfirmation,
   );
   return {
     summary,
-    is_complete: drafts.length > 0 && count('blocked') === 0 && saved.hasAllGuests,
+    is_complete: drafts.length > 0 && count('blocked') + incomplete === 0 && saved.hasAllGuests,
     blockers: [
       ...blockers,
       ...(facts.quorate === false
@@ -64,7 +67,9 @@ export function toRecoveryPlan(plan: DraftPlan, blockers: readonly PlanFinding[]
     storages: room.storages,
     backup_storages: [
       ...new Set(
-        facts.storages.flatMap((row) => (row.available && row.content.includes('backup') ? row.storage : [])),
+        facts.storages.flatMap((row) =>
+          acceptsNewBackups(context, row, plan.restoredFrom) ? row.storage : [],
+        ),
       ),
     ].sort(),
     attach: attachSteps(plan),
@@ -72,7 +77,11 @@ export function toRecoveryPlan(plan: DraftPlan, blockers: readonly PlanFinding[]
   };
 }
 
-function warningsOf({ context: { choices, saved, sources, facts }, drafts, problems }: DraftPlan): string[] {
+function warningsOf({
+  context: { choices, saved, sources, facts, orphans },
+  drafts,
+  problems,
+}: DraftPlan): string[] {
   const { source } = choices;
   const error = sources.errorOf(source);
   const selected = new Set(drafts.map(({ guest }) => guest.vmid));
@@ -84,7 +93,9 @@ function warningsOf({ context: { choices, saved, sources, facts }, drafts, probl
   const hasJob = drafts.some(({ settings }) =>
     settings.some(({ steps }) => steps[0]?.operation === 'create_backup_job'),
   );
+  const unread = [...new Set(orphans.flatMap(({ unreadStorages }) => unreadStorages))].join(', ');
   return [
+    ...(unread === '' ? [] : [messages.disksNotChecked({ storages: unread })]),
     ...(saved.hasAllGuests ? [] : [messages.listIncomplete({ source })]),
     ...(error !== null && isRejection(error.code) ? [messages.sourceResponds({ source })] : []),
     ...stranded.map((guest) => messages.haFailed({ guest: guestLabel(guest) })),
@@ -112,7 +123,7 @@ function toPlannedGuest(draft: GuestDraft): PlannedGuest {
     status,
     status_text: findings.some(({ code }) => code === 'root_only')
       ? messages.rootStatus()
-      : messages[`${status}Status`](),
+      : messages[`${isIncomplete(draft) ? 'incomplete' : status}Status`](),
     is_restored: existing !== undefined || status === 'recovered',
     new_vmid: placement?.vmid ?? null,
     node: placement?.node ?? null,
@@ -147,6 +158,10 @@ function pinChoices(draft: GuestDraft, isDrill: boolean): GuestChoices {
     ...(changed.length > 0 && { bridges }),
     start: draft.start,
   };
+}
+
+function isIncomplete({ status, findings }: GuestDraft): boolean {
+  return status === 'recovered' && findings.some(({ code }) => code === 'setting_omitted');
 }
 
 function lacksAccess({ findings }: GuestDraft): boolean {

@@ -104,6 +104,7 @@ export class RecoveryService {
       await recoveries.save({
         runUuid,
         requestHash,
+        createdAtMs: this.#intent.clock.now(),
         isDrill,
         source: choices.source,
         sourceNode: choices.source_node ?? null,

@@ -3,6 +3,7 @@ import type { StorageSite } from '../../../contract/model/storage/backupCopy.ts'
 import type { GuestCoverage } from '../../../contract/model/storage/backupCoverage.ts';
 import type { ListedBackup } from '../../../contract/operate/restore.ts';
 import type { Recovery } from '../../../domain/effective/chooseRecovery.ts';
+import type { StorageMap } from '../../../domain/hardware/storageMap.ts';
 import type { SavedGuest, VanishedGuests } from '../../collect/backups/backupInventory.ts';
 
 /** What the collector has read or saved. None of it needs a reply from the cluster. */
@@ -23,6 +24,7 @@ export interface SavedSource {
   readonly guests: readonly GuestCoverage[];
   readonly vanished: VanishedGuests['guests'];
   readonly storages: readonly StorageSite[];
+  readonly map: StorageMap | null;
   readonly hasAllGuests: boolean;
   readonly lastSeenMs: number;
 }

@@ -29,9 +29,10 @@ export async function newGuestFindings(
   const { listEntry, config } = backup;
   const skippedKeys = options.skip_bind_mounts === true ? bindMountsOf(backup) : [];
   const allocateRequirement = { privileges: ['VM.Allocate'], paths: [`/vms/${vmid}`] } as const;
-  const [facts, isFree, ...checkResults] = await Promise.all([
+  const [facts, isFree, orphans, ...checkResults] = await Promise.all([
     readRestoreFacts(probe, target.node),
     probe.isVmidFree(vmid),
+    probe.orphanedVolumes(target.node),
     outageFindings(probe, target.node),
     missingPrivilegeFindings([{ ...allocateRequirement, purpose: preflightMessages.forNewGuest() }], probe),
     restorePrivilegeFindings(check, call, isPrivileged(backup)),
@@ -42,6 +43,12 @@ export async function newGuestFindings(
   if (!isFree) findings.push(blocked('vmid_taken', restoreMessages.vmidTaken({ vmid }), 'vmid'));
   else if (haState === undefined) findings.push(warning('ha_unknown', restoreMessages.haUnknown({ vmid })));
   else if (haState !== null) findings.push(blocked('vmid_in_ha', restoreMessages.vmidInHa({ vmid }), 'vmid'));
+  const volumes = orphans.byVmid
+    .get(vmid)
+    ?.map(({ volid }) => volid)
+    .join(', ');
+  if (isFree && volumes !== undefined)
+    findings.push(warning('vmid_has_volumes', restoreMessages.vmidHasVolumes({ vmid, volumes }), 'vmid'));
   findings.push(...checkResults.flat(), ...spaceFindings(backup, target, facts));
 
   if (skippedKeys.length > 0)

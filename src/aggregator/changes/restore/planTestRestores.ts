@@ -105,6 +105,8 @@ async function placeCopy(
   backup: InspectedBackup,
   nodes: readonly string[],
 ): Promise<PlannedTest['copy'] | string> {
+  for (const { byVmid } of await Promise.all(nodes.map((node) => probe.orphanedVolumes(node))))
+    for (const owner of byVmid.keys()) reserved.add(owner);
   const vmid = await planned.take(intentCluster.key, probe, reserved);
   let refusal: string | undefined;
   for (const node of nodes) {

@@ -71,6 +71,8 @@ export const restoreMessages = defineMessages('restore', {
     'Bridge {bridge} is missing on {node}. The guest will not start until you change its network settings.',
 
   vmidTaken: 'VMID {vmid} is in use. Choose another VMID.',
+  vmidHasVolumes:
+    'An earlier guest with VMID {vmid} has left {volumes}. That data may be deleted along with the restored guest. Choose another VMID.',
   vmidInHa: 'An HA resource still exists for VMID {vmid}. Remove the resource, or choose another VMID.',
   haUnknown: 'The HA resources could not be read. If one exists for VMID {vmid}, HA may start the guest.',
   disksNotInBackup: 'The backup does not contain {keys}. The restored VM will not have that data.',

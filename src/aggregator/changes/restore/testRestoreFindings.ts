@@ -28,6 +28,9 @@ export async function testRestoreBlocker(check: RestoreCheck): Promise<PlanFindi
   const findings = await newGuestFindings(check, copyOptions, testRestoreCall(backup, target, ''));
   const blocker = firstBlocker(findings);
   if (blocker !== null) return blocker;
+  // A restore attaches such volumes, so they would be deleted with the copy.
+  const orphans = findings.find(({ code }) => code === 'vmid_has_volumes');
+  if (orphans !== undefined) return { ...orphans, verdict: 'blocked' };
   const risk = findings.find(({ code }) => spaceRisks.includes(code));
   if (risk !== undefined)
     return blocked(risk.code, joinSentences(risk.message, messages.spaceRequired()), 'storage');

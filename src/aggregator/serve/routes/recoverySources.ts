@@ -5,9 +5,11 @@ import type { AlarmEngine } from '../../alarms/engine/alarmEngine.ts';
 import type { RecoverySources } from '../../changes/recovery/recoverySources.ts';
 import type { BackupInventory } from '../../collect/backups/backupInventory.ts';
 import type { FleetCollector } from '../../collect/collector.ts';
-import type { FleetBackupReader } from '../../collect/details/fleetBackups.ts';
+import type { FleetAddressIndex } from '../../collect/details/fleetAddressIndex.ts';
+import type { BackupSources, FleetBackupReader } from '../../collect/details/fleetBackups.ts';
 
-interface Options {
+interface Options extends Pick<BackupSources, 'maps'> {
+  readonly addressIndex: FleetAddressIndex;
   readonly collector: FleetCollector;
   readonly alarms: AlarmEngine;
   readonly backups: FleetBackupReader;
@@ -16,6 +18,7 @@ interface Options {
 }
 
 const replicationMaxAgeMs = 30_000;
+const addressWaitMs = 2_000;
 
 /** Gives recoveries access to what the collector has read and saved. */
 export function createRecoverySources({
@@ -23,6 +26,8 @@ export function createRecoverySources({
   alarms,
   backups,
   inventory,
+  maps,
+  addressIndex,
   clock,
 }: Options): RecoverySources {
   const errorOf = (cluster: string) => collector.records(cluster)?.clusters[0]?.freshness.error ?? null;
@@ -30,16 +35,20 @@ export function createRecoverySources({
     errorOf,
     async readSaved(cluster) {
       await alarms.ensureCurrent(cluster);
-      await Promise.all([
+      const [addresses] = await Promise.all([
+        errorOf(cluster) === null ? addressIndex.list(cluster, addressWaitMs) : null,
         backups.load([cluster], { isPreview: true }),
         errorOf(cluster) === null ? collector.loadReplication(cluster, replicationMaxAgeMs) : null,
       ]);
+      // They show whether a guest is the backup server.
+      maps.recordAddresses(cluster, addresses?.guests ?? []);
       const report = await backups.report(cluster, {});
       const vanished = await inventory.loadVanished(cluster);
       return {
         guests: report?.guests ?? [],
         vanished: vanished.guests,
         storages: [...(report?.cluster.storages ?? []), ...vanished.storages],
+        map: report?.map ?? null,
         hasAllGuests: report?.hasAllGuests === true,
         lastSeenMs: report?.cluster.lastKnownAtMs ?? clock.now(),
       };

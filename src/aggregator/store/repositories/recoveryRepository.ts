@@ -13,6 +13,8 @@ const guestSchema = z.object({
 
 const planSchema = z.object({
   requestHash: z.string(),
+  /** By the aggregator's clock, which also dates the saved guests. */
+  createdAtMs: z.number().default(0),
   sourceNode: z.string().nullable(),
   /** Whether a person confirmed that the source is off. */
   isConfirmed: z.boolean(),
@@ -45,7 +47,10 @@ export interface RecoveryRecord extends z.infer<typeof planSchema> {
 }
 
 /** An original with the copy that a recovery has restored. Either may have been deleted since. */
-export type RecoveredGuest = RecoveryRecord['guests'][number] & { readonly recovery: RecoveryRecord };
+export type RecoveredGuest = RecoveryRecord['guests'][number] & {
+  readonly recovery: RecoveryRecord;
+  readonly wasStarted: boolean;
+};
 
 export type RecoveryStore = ReturnType<typeof recoveryRepository>;
 
@@ -94,14 +99,15 @@ export function recoveryRepository(db: Kysely<StoreSchema>) {
       const guests: RecoveredGuest[] = [];
       for (const recovery of await list({ isDrill: false })) {
         if (recovery.source !== cluster && recovery.target !== cluster) continue;
-        const restores = await db
+        const steps = await db
           .selectFrom('intent_run_items')
-          .select('vmid')
-          .where((eb) => eb.and({ run_uuid: recovery.runUuid, op: 'restore', status: 'succeeded' }))
+          .select(['op', 'vmid'])
+          .where((eb) => eb.and({ run_uuid: recovery.runUuid, status: 'succeeded' }))
           .execute();
-        const restored = new Set(restores.map(({ vmid }) => vmid));
+        const done = new Set(steps.map(({ op, vmid }) => `${op} ${vmid}`));
         for (const guest of recovery.guests)
-          if (guest.isRestored || restored.has(guest.newVmid)) guests.push({ ...guest, recovery });
+          if (guest.isRestored || done.has(`restore ${guest.newVmid}`))
+            guests.push({ ...guest, recovery, wasStarted: done.has(`start ${guest.newVmid}`) });
       }
       return guests;
     },

@@ -1,0 +1,39 @@
+import { groupBy } from '../../../base/groupBy.ts';
+import { generatedIdsOf } from '../../../pve/guestIdentity.ts';
+import { warning } from '../preflight/findings.ts';
+import { guestRecoveryMessages as messages } from './guestRecoveryMessages.ts';
+import { savedIdentityOf } from './lostGuests.ts';
+import { addFindings, type InspectedDraft, type PlanContext } from './planContext.ts';
+
+/**
+ * Keeps a plan from starting one guest under two VMIDs, as after a renumbering or an earlier recovery. Guests that
+ * the source ran side by side are not affected.
+ */
+export function markSuperseded({ earlier, choices }: PlanContext, drafts: readonly InspectedDraft[]): void {
+  const replaced = new Set(
+    earlier.flatMap(({ recovery, vmid, newVmid }) =>
+      recovery.target === choices.source && newVmid !== vmid ? vmid : [],
+    ),
+  );
+  const isCurrent = ({ guest }: InspectedDraft): boolean =>
+    guest.listed !== undefined && !replaced.has(guest.vmid);
+  const ran = ({ guest }: InspectedDraft): number => Number(guest.setup?.wasRunning === true);
+  for (const [id, group] of groupBy(drafts, ({ backup }) => generatedIdsOf(savedIdentityOf(backup))[0])) {
+    const [kept, ...others] = group.toSorted(
+      (a, b) =>
+        b.guest.lastSeenMs - a.guest.lastSeenMs ||
+        ran(b) - ran(a) ||
+        Number(isCurrent(b)) - Number(isCurrent(a)) ||
+        (b.backup.listEntry.taken_at ?? 0) - (a.backup.listEntry.taken_at ?? 0),
+    );
+    if (id === undefined || kept === undefined) continue;
+    for (const draft of others) {
+      const { vmid, lastSeenMs, choices: own } = draft.guest;
+      const hasCoexisted = lastSeenMs > 0 && lastSeenMs === kept.guest.lastSeenMs && !replaced.has(vmid);
+      if (hasCoexisted && (ran(draft) === 1 || !draft.start)) continue;
+      draft.start = false;
+      if (!hasCoexisted && own.start !== false) draft.status = 'skipped';
+      addFindings(draft, warning('superseded', messages.superseded({ vmid: kept.guest.vmid }), 'start'));
+    }
+  }
+}
