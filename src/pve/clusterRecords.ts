@@ -93,9 +93,13 @@ export const pveMapping = z.object({
 
 /** A node's `vzdump.conf`, merged with the retention of a storage. */
 export const pveBackupDefaults = z.object({
+  storage: pveText,
   compress: pveText,
   /** A hook script. Omitted without `Sys.Audit` on the node. */
   script: pveText,
   protected: pveFlag,
   'prune-backups': pveText,
 });
+
+/** What a retention would do with one backup: `keep`, `remove`, `protected` or `renamed`. */
+export const pvePruneMark = z.object({ vmid: pveNumber, type: pveText, mark: z.string() });

@@ -94,7 +94,11 @@ class WriteExerciser {
     worldOf(this.#service, 'lab').guests.get(container)?.pending.set('swap', '1');
     await this.#operate('lab', [
       { operation: 'clone', vmid: template, options: { name: 'linked', linked: true } },
-      { operation: 'backup', vmid, options: { storage: 'nas', mode: 'stop', protected: true } },
+      {
+        operation: 'backup',
+        vmid,
+        options: { storage: 'nas', mode: 'stop', protected: true, at_limit: 'exceed' },
+      },
       { operation: 'migrate', vmid, options: { target: 'pve2' } },
       { operation: 'move_disk', vmid, options: { disk: 'scsi0', storage: 'nas', keep_original: true } },
       {

@@ -6,7 +6,7 @@ export const failureToleranceMessages = defineMessages('failureTolerance', {
   toleratedBadge: 'Tolerates one node failure',
   toleratedShortBadge: 'Tolerated',
   toleratedExplanation:
-    'If any single node fails, the cluster will keep quorum and all HA resources can start on other nodes. Non-HA guests will stay down.',
+    'If any single node fails, the cluster will keep quorum and all running HA resources can start on other nodes. Non-HA guests will stay down.',
   quorumOnlyBadge: 'Quorum only (no HA guests)',
   probablyTolerated: 'Yes, based on the available data',
   probablyToleratedBadge: 'Probably tolerates one node failure',

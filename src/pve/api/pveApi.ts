@@ -13,6 +13,7 @@ import {
   pveBackupDefaults,
   pveBackupJob,
   pveMapping,
+  pvePruneMark,
   pveReplicationJob,
   pveReplicationState,
   pveScheduledRun,
@@ -160,6 +161,11 @@ export const pveApi = {
   storageLoad: defineSeriesReader('/nodes/{node}/storage/{storage}/rrddata', pveStorageUsage),
   /** Omits the volumes that the token may not use. For backups, see `canSeeBackups`. */
   storageContent: defineListReader('/nodes/{node}/storage/{storage}/content', pveVolume, ['content', 'vmid']),
+  /** Only `DELETE` on this path prunes. */
+  prunePreview: defineListReader('/nodes/{node}/storage/{storage}/prunebackups', pvePruneMark, [
+    'prune-backups',
+    'vmid',
+  ]),
   backupDefaults: defineReader('/nodes/{node}/vzdump/defaults', pveBackupDefaults, ['storage']),
   savedConfig: defineReader('/nodes/{node}/vzdump/extractconfig', readText, ['volume']),
 

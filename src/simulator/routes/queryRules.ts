@@ -53,6 +53,11 @@ const byTemplate: Readonly<Record<string, Rules>> = {
   '/nodes/{node}/storage': { content: text(), enabled: flag, format: flag, storage: text(), target: text() },
   '/nodes/{node}/storage/{storage}/rrddata': rrdRules,
   '/nodes/{node}/storage/{storage}/content': { content: text(), vmid: integer(100, 999_999_999) },
+  '/nodes/{node}/storage/{storage}/prunebackups': {
+    'prune-backups': text(),
+    type: allowedValues('qemu', 'lxc'),
+    vmid: integer(100, 999_999_999),
+  },
   '/nodes/{node}/vzdump/defaults': { storage: text() },
   '/nodes/{node}/vzdump/extractconfig': { volume: { ...text(), required: true } },
   '/nodes/{node}/tasks': {

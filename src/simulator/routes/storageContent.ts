@@ -1,5 +1,7 @@
+import { groupBy } from '../../base/groupBy.ts';
 import { PveError, parameterError } from '../pveError.ts';
 import { extractConfig } from '../world/backups.ts';
+import { parseRetention, prunedBackups } from '../world/retention.ts';
 import { isOnNode, type SimStorage, totalBytesOn } from '../world/storage.ts';
 import { templateCatalog } from '../world/templateCatalog.ts';
 import { StorageError, type Volume } from '../world/volumes.ts';
@@ -68,6 +70,31 @@ export const storageRoutes: readonly Route[] = [
       .filter((volume) => vmid === null || String(volume.vmid) === vmid);
     return reply(
       volumes.sort((a, b) => (a.volid < b.volid ? -1 : 1)).map((volume) => contentRow(volume, storage)),
+    );
+  }),
+  get('/nodes/{node}/storage/{storage}/prunebackups', null, (context) => {
+    const { storage, configuration } = storageFromPath(context);
+    const { query, view } = context;
+    const retention = parseRetention(
+      query.get('prune-backups') ?? String(configuration['prune-backups'] ?? ''),
+    );
+    const backups = view.cluster.volumes
+      .listByStorage(nodeFromPath(context).name, storage)
+      .filter(
+        ({ vmid, backup }) =>
+          backup &&
+          Number(query.get('vmid') ?? vmid) === vmid &&
+          (query.get('type') ?? backup.type) === backup.type,
+      )
+      .sort((a, b) => b.ctime - a.ctime);
+    const groups = groupBy(backups, ({ vmid, backup }) => `${backup?.type}/${vmid}`);
+    const removed = new Set([...groups.values()].flatMap((group) => prunedBackups(group, retention)));
+    return reply(
+      backups.map((volume) => {
+        const { volid, vmid, ctime, backup } = volume;
+        const mark = removed.has(volume) ? 'remove' : backup?.isProtected ? 'protected' : 'keep';
+        return { volid, vmid, ctime, type: backup?.type, mark };
+      }),
     );
   }),
   get('/nodes/{node}/aplinfo', null, () => reply(templateCatalog)),

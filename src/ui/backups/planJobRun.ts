@@ -9,7 +9,11 @@ import { maxSteps } from '../../contract/operate/operationRoutes.ts';
 export function planJobRun(job: BackupJob, guests: readonly Pick<GuestCoverage, 'vmid' | 'jobs'>[]) {
   const { storage, mode } = job;
   const vmids = guests.filter(({ jobs }) => jobs.some(({ id }) => id === job.id)).map(({ vmid }) => vmid);
-  const options = { ...(storage !== null && { storage }), ...(mode !== undefined && { mode }) };
+  const options = {
+    at_limit: 'exceed',
+    ...(storage !== null && { storage }),
+    ...(mode !== undefined && { mode }),
+  };
   return { vmids, options, obstacle: findObstacle(job, vmids.length) } as const;
 }
 

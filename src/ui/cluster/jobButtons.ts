@@ -1,3 +1,4 @@
+import { compareNatural } from '../../base/text.ts';
 import type { GuestCoverage } from '../../contract/model/storage/backupCoverage.ts';
 import type { ActionButton } from '../../contract/pageElements.ts';
 import { backupJobButtons } from '../../domain/alarms/rules/backupJobButtons.ts';
@@ -14,9 +15,12 @@ import { clusterPageMessages as messages } from './clusterPageMessages.ts';
  */
 export function jobButtons(
   model: FleetModel,
-  { id: clusterId, record: { backups } }: ClusterEntry,
+  { id: clusterId, record: { backups }, connection: { connection } }: ClusterEntry,
   guests: readonly Pick<GuestCoverage, 'vmid' | 'jobs'>[],
 ): ActionButton[] {
+  // An older aggregator neither edits jobs nor reports their modes.
+  const version = connection.capabilities?.version;
+  if (version != null && compareNatural(version, '0.7') < 0) return [];
   const jobs = backups?.jobs ?? [];
   const perJob = jobs.flatMap((record): ActionButton[] => {
     const { vmids, options, obstacle } = planJobRun(record, guests);

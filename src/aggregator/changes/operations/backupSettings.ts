@@ -34,9 +34,11 @@ export async function findBackupLimit(
   { node, kind, vmid, name }: GuestSubject,
   storage: string,
   isProtectionRequested = false,
+  ignoresRetention = false,
 ): Promise<StepBlocker | null> {
   const defaults = await readDefaults(api, node, storage);
   const isProtected = isProtectionRequested || defaults?.protected === true;
+  if (ignoresRetention && !isProtected) return null;
   const limit = isProtected
     ? await readProtectedLimit(api, storage)
     : retentionLimit(defaults?.['prune-backups'] ?? '');
@@ -59,6 +61,17 @@ export async function findBackupLimit(
         code: 'backup_limit',
         message: guestStepMessages.backupLimit({ guest: guestLabel({ kind, vmid, name }), storage, limit }),
       };
+}
+
+/** Whether a backup may override the retention of its storage with one that keeps everything. */
+export async function mayExceedLimit(
+  api: ClusterApi,
+  storage: string,
+  atLimit: string | undefined,
+): Promise<boolean> {
+  return (
+    atLimit === 'exceed' && new ClusterProbe(api).holdsPrivilege(`/storage/${storage}`, 'Datastore.Allocate')
+  );
 }
 
 /** Without pruning, vzdump allows as many backups as the sum of the `keep-*` values. */

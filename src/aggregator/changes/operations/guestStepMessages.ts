@@ -20,7 +20,7 @@ export const guestStepMessages = defineMessages('guestStep', {
 
   backupCanceled: 'No backup was created.',
   backupLimit:
-    '{guest} has reached the retention limit of {limit} {limit:backup|backups} on {storage}. Create a protected backup, which does not count toward the limit, or choose another storage.',
+    '{guest} has reached the retention limit of {limit} {limit:backup|backups} on {storage}. Create a protected backup, which does not count toward the limit, choose another storage, or run its job in Proxmox.',
   protectedBackupLimit:
     '{guest} has reached the limit of {limit} protected {limit:backup|backups} on {storage}. Delete one in Proxmox, or choose another storage.',
   stopModeBlockedByHa:

@@ -195,7 +195,8 @@ export const allowedFields: Readonly<Record<keyof typeof pveApi, AllowedFields |
   storageContent: {
     plain: 'volid vmid ctime size used content format subtype protected encrypted verification state upid',
   },
-  backupDefaults: { plain: 'compress protected prune-backups', opaque: 'script' },
+  prunePreview: { plain: 'vmid type mark' },
+  backupDefaults: { plain: 'storage compress protected prune-backups', opaque: 'script' },
   savedConfig: { configFile: '$' },
 
   nodeGuests: guestStatus,

@@ -23,6 +23,12 @@ export const backup = declareGuestOperation({
       description: guestOperationMessages.backupModeOption(),
       isOptional: true,
     },
+    at_limit: {
+      type: 'enum',
+      values: ['refuse', 'exceed'],
+      description: guestOperationMessages.backupLimitOption(),
+      isOptional: true,
+    },
     protected: {
       type: 'flag',
       description: guestOperationMessages.backupProtectedOption(),
@@ -34,7 +40,7 @@ export const backup = declareGuestOperation({
   successMessage: ({ storage }) => guestOperationMessages.backedUp({ storage }),
   call: {
     path: '{node}/vzdump',
-    parameters: ['vmid', 'storage', 'mode', 'remove', 'protected', 'compress'],
+    parameters: ['vmid', 'storage', 'mode', 'remove', 'protected', 'compress', 'prune-backups'],
     // Without `remove=0`, Proxmox prunes the guest's older backups according to the storage's retention settings.
     buildParams: ({ storage, mode = 'snapshot', protected: isProtected }, { vmid }) => ({
       vmid,

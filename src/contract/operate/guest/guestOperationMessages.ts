@@ -65,6 +65,8 @@ export const guestOperationMessages = defineMessages('guestOperation', {
   backupStorageOption: 'Target storage for the backup.',
   backupModeOption:
     'Backup mode for a running guest. In `snapshot` mode (the default), the guest keeps running. A container is suspended briefly if its storage does not support snapshots.',
+  backupLimitOption:
+    "What to do at the storage's backup limit. Exceeding it needs Datastore.Allocate. Default: refuse.",
   backupProtectedOption:
     "Protects the backup from pruning. A protected backup does not count toward the storage's backup limit.",
   backedUp: 'Backed up to {storage}.',

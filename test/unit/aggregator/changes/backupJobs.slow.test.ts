@@ -138,6 +138,31 @@ describe('the operations on backup jobs', () => {
     ]);
   });
 
+  it('keep every backup of a day, whether they add a guest or enable a job', async () => {
+    const { volumes } = site.actualState;
+    const [first = assert.fail()] = volumes.listByGuest(102).filter(({ backup }) => backup);
+    volumes.put({ ...first, volid: `${first.volid}-2`, ctime: first.ctime + 1 });
+    setJobs({ vmids: [100], retention: 'keep-daily=7' });
+    assert.deepEqual(await outcomes(add(102)), ['shorter_retention']);
+    setJobs({ vmids: [101, 102], isDisabled: true, retention: 'keep-daily=7' });
+    assert.deepEqual(await outcomes(enable(101)), ['shorter_retention']);
+    volumes.free(first);
+    assert.deepEqual(await outcomes(enable(101)), ['succeeded']);
+  });
+
+  it("keep all backups in a run beyond the storage's limit", async () => {
+    site.storage('pbs').configuration['prune-backups'] = 'keep-last=1';
+    const count = () => site.actualState.volumes.listByGuest(101).filter(({ backup }) => backup).length;
+    const before = count();
+    const step = (options: object) => ({
+      verb: 'backup' as const,
+      vmid: 101,
+      options: { storage: 'pbs', ...options },
+    });
+    assert.deepEqual(await outcomes(step({})), ['backup_limit']);
+    assert.deepEqual([await outcomes(step({ at_limit: 'exceed' })), count()], [['succeeded'], before + 1]);
+  });
+
   it('give only the named guests a job, for every type of selection', async () => {
     site.guest(100).pool = pool;
     const seen = new Set<unknown>();

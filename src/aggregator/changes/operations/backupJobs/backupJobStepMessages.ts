@@ -18,7 +18,9 @@ export const backupJobStepMessages = defineMessages('backupJobStep', {
   sharedRetention:
     'The job {other} already backs up {guest} to the same storage. Retention applies to all backups of a guest there, so one job would remove the backups of the other. Use another storage.',
   wouldPrune:
-    '{guest} has {count} backups on {storage}, which is more than the job {job} keeps ({retention}). Protect or delete the older ones first, or create a job for the guest.',
+    'The job {job} ({retention}) would remove {count} existing {count:backup|backups} of {guest} on {storage}. Protect or delete the older ones first, or create a job for the guest.',
+  pruningNotChecked:
+    '{node} could not report which backups the job {job} would remove. Check that node and the storage, or change the job in Proxmox.',
   wouldShorten:
     'The job {job} ({retention}) would remove backups of {guest} that the disabled job {other} keeps on {storage}. Enable that job, or create a job for the guest.',
   idInUse: 'A job {job} with other settings already exists. Choose another ID with the option job.',

@@ -4,7 +4,6 @@ import { orNull } from '../../../../http/orNull.ts';
 import { pveApi } from '../../../../pve/api/pveApi.ts';
 import { isSelected, selectionOfJob } from '../../../../pve/backupSelection.ts';
 import type { BackupJobRecord } from '../../../../pve/clusterRecords.ts';
-import { backupReadTimeoutMs } from '../../../collect/backups/backupListing.ts';
 import { mayBeSameStorage } from '../../../collect/backups/scheduledJob.ts';
 import type { ClusterApi } from '../../clusterAccess.ts';
 import type { GuestFacts } from '../../probe/clusterFacts.ts';
@@ -62,43 +61,6 @@ export async function findSharedRetention(
         code: 'shared_retention',
         message: messages.sharedRetention({ other: other.id, guest: guestLabel(guest) }),
       };
-  }
-  return null;
-}
-
-/**
- * Refuses to add a guest to a job that would keep its existing backups for a shorter time: it has more of them than the
- * job keeps, or its disabled job to the same storage has a longer rule.
- */
-export async function findShorterRetention(
-  api: ClusterApi,
-  job: PruningJob,
-  jobs: readonly BackupJobRecord[],
-  guest: JobGuest,
-): Promise<StepBlocker | null> {
-  const { node, vmid } = guest;
-  const retention = await readRetention(api, job, node);
-  if (retention === null || retention === keepAll) return null;
-  const storage = job.storage ?? 'local';
-  const listed = await orNull(
-    pveApi.storageContent.readAll(api, { node, storage, content: 'backup', vmid }, backupReadTimeoutMs),
-  );
-  const count = listed?.filter((backup) => backup.protected !== true).length ?? 0;
-  const kept = parsePropertyString(retention).pairs;
-  const params = { guest: guestLabel(guest), job: job.id, storage, retention };
-  if (count > [...kept.values()].reduce((sum, value) => sum + Number(value), 0))
-    return { code: 'shorter_retention', message: messages.wouldPrune({ ...params, count }) };
-  for (const other of jobs) {
-    if (
-      other.enabled !== false ||
-      other.dumpdir ||
-      !includesGuest(other, guest) ||
-      !mayBeSameStorage(job.storage, other.storage)
-    )
-      continue;
-    const { pairs } = parsePropertyString((await readRetention(api, other, node)) ?? keepAll);
-    if ([...pairs].some(([rule, value]) => Number(value) > Number(kept.get(rule) ?? 0)))
-      return { code: 'shorter_retention', message: messages.wouldShorten({ ...params, other: other.id }) };
   }
   return null;
 }

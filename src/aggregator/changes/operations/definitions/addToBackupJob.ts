@@ -6,6 +6,7 @@ import { selectionOfJob } from '../../../../pve/backupSelection.ts';
 import type { BackupJobRecord } from '../../../../pve/clusterRecords.ts';
 import { ClusterProbe } from '../../probe/clusterProbe.ts';
 import { backupJobStepMessages as messages } from '../backupJobs/backupJobStepMessages.ts';
+import { findShorterRetention } from '../backupJobs/findShorterRetention.ts';
 import {
   describeRuns,
   editsBackupJob,
@@ -17,12 +18,7 @@ import {
   toJobGuest,
   unknownJob,
 } from '../backupJobs/jobChecks.ts';
-import {
-  findSharedRetention,
-  findShorterRetention,
-  includesGuest,
-  type JobGuest,
-} from '../backupJobs/jobRetention.ts';
+import { findSharedRetention, includesGuest, type JobGuest } from '../backupJobs/jobRetention.ts';
 import { guestOperation } from '../guestOperation.ts';
 import type { GuestSubject } from '../guestSubject.ts';
 import type { StepBlocker } from '../operation.ts';
@@ -54,7 +50,7 @@ async function findBlocker(
     (await findEditBlocker(probe, job)) ??
     (await findStorageBlocker(probe, guest, job.storage)) ??
     (await findSharedRetention(probe.api, job, jobs, [guest])) ??
-    findShorterRetention(probe.api, job, jobs, guest)
+    findShorterRetention(probe, job, jobs, [guest])
   );
 }
 

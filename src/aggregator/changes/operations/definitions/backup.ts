@@ -1,7 +1,8 @@
 import { guestLabel } from '../../../../contract/guestName.ts';
 import { backup as declaration } from '../../../../contract/operate/guest/backup.ts';
 import { readLogLines } from '../../../../pve/taskLog.ts';
-import { findBackupLimit, readCompression } from '../backupSettings.ts';
+import { keepAll } from '../backupJobs/jobRetention.ts';
+import { findBackupLimit, mayExceedLimit, readCompression } from '../backupSettings.ts';
 import { applicabilityBlocker, guestOperation } from '../guestOperation.ts';
 import { guestStepMessages } from '../guestStepMessages.ts';
 import { listStorages } from '../storageChoices.ts';
@@ -25,17 +26,18 @@ export const backup = guestOperation(declaration, {
     return matching.length === 1 ? (matching[0] ?? null) : null;
   },
 
-  blocker: (guest, { mode, storage, protected: isProtected }, api) =>
+  blocker: async (guest, { mode, storage, protected: isProtected, at_limit: atLimit }, api) =>
     applicabilityBlocker(declaration, guest) ??
     (mode === 'stop' && guest.isManaged === true && guest.status !== 'stopped'
       ? {
           code: 'ha_managed',
           message: guestStepMessages.stopModeBlockedByHa({ guest: guestLabel(guest) }),
         }
-      : findBackupLimit(api, guest, storage, isProtected)),
+      : findBackupLimit(api, guest, storage, isProtected, await mayExceedLimit(api, storage, atLimit))),
 
-  extraParams: async ({ node }, { storage }, { api }) => ({
+  extraParams: async ({ node }, { storage, at_limit: atLimit }, { api }) => ({
     compress: await readCompression(api, node, storage),
+    ...((await mayExceedLimit(api, storage, atLimit)) && { 'prune-backups': keepAll }),
   }),
 
   choices: {

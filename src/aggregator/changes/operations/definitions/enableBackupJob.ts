@@ -4,6 +4,7 @@ import { pveApi } from '../../../../pve/api/pveApi.ts';
 import type { BackupJobRecord } from '../../../../pve/clusterRecords.ts';
 import { ClusterProbe } from '../../probe/clusterProbe.ts';
 import { backupJobStepMessages as messages } from '../backupJobs/backupJobStepMessages.ts';
+import { findShorterRetention } from '../backupJobs/findShorterRetention.ts';
 import {
   describeRuns,
   editsBackupJob,
@@ -35,10 +36,12 @@ async function findBlocker(
   job: BackupJobRecord,
   jobs: readonly BackupJobRecord[],
 ): Promise<StepBlocker | null> {
+  const members = await listMembers(probe, job);
   return (
     (await findEditBlocker(probe, job)) ??
     (await findStorageBlocker(probe, guest, job.storage)) ??
-    findSharedRetention(probe.api, job, jobs, await listMembers(probe, job))
+    (await findSharedRetention(probe.api, job, jobs, members)) ??
+    findShorterRetention(probe, job, jobs, members)
   );
 }
 
