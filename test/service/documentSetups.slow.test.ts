@@ -148,6 +148,9 @@ describe('whole set-ups in a document', () => {
     await documents.apply({ ...named('namesake'), vmid: 4350, pool: 'tools' });
     for (const fields of [{ min_vmid: 4351 }, { pool: 'staging' }, { make_template: true }])
       assert.equal((await documents.plan({ ...named('namesake'), ...fields })).reason, 'name_ambiguous');
+    assert.ok(
+      (await documents.plan({ ...named('namesake'), node: 'pve2' })).codes.includes('name_elsewhere'),
+    );
     const change = { ...named('namesake'), description: 'changed' };
     const { findings } = await documents.plan({ ...change, node: 'pve2' });
     const found = findings.find(({ code }) => code === 'name_elsewhere');

@@ -17,7 +17,14 @@ import { executeRun } from './executeRun.ts';
 import { type CommonOptions, defineCommand, withYes } from './operatorCommand.ts';
 import { operatorMessages as messages } from './operatorMessages.ts';
 import { printResult } from './output.ts';
-import { comparedVerdicts, formatDiagnostic, isBlocked, planLines, planMarkdown } from './planReport.ts';
+import {
+  comparedVerdicts,
+  formatDiagnostic,
+  isBlocked,
+  type PlanReport,
+  planLines,
+  planMarkdown,
+} from './planReport.ts';
 import { readDocument } from './readDocument.ts';
 import { readGuestSecrets } from './readGuestSecrets.ts';
 
@@ -39,7 +46,7 @@ export const planCommand = defineCommand<PlanOptions & { readonly markdown?: tru
   async (server, [file = ''], options) => {
     const report = await planFile(server, file, options);
     if (options.markdown) printLines(planMarkdown(report));
-    else printPlan(options, report.plan);
+    else printPlan(options, report);
     const differs =
       report.code === exitCodes.ok &&
       report.plan !== null &&
@@ -57,14 +64,14 @@ export const applyCommand = defineCommand<Pick<PlanOptions, 'failOnWarning'>>(
   async (server, [file = ''], options) => {
     const report = await planFile(server, file, options);
     if (report.plan === null || report.code !== exitCodes.changes) {
-      printPlan(options, report.plan);
+      printPlan(options, report);
       return report.code;
     }
     const { plan, cluster } = report;
     const planHash = plan.plan_hash;
     if (planHash === null)
       throw new CommandError(serverConnectionMessages.invalidReply({ server: server.origin }));
-    printNotes(...planLines(plan));
+    printNotes(...planLines(plan, report.diffs));
     const diffs = withSecretValues(report.diffs, await readGuestSecrets(neededSecrets(plan, report.diffs)));
     await confirm(applyConfirmation(plan, cluster, null, null), options);
     return executeRun(server, options, (runUuid) => server.apply(cluster, { runUuid, diffs, planHash }));
@@ -131,8 +138,8 @@ function exitCodeOf(plan: PlanReply, diffCount: number): number {
   return countChanges(counts) === 0 ? exitCodes.ok : exitCodes.changes;
 }
 
-function printPlan(options: CommonOptions & PlanOptions, plan: PlanReply | null): void {
+function printPlan(options: CommonOptions & PlanOptions, { plan, diffs }: PlanReport): void {
   if (plan === null) return;
   const printed = { ...plan, ...(options.failOnWarning && { warnings: planWarnings(plan) }) };
-  printResult(options, toWire(planReplySchema, printed), () => planLines(plan));
+  printResult(options, toWire(planReplySchema, printed), () => planLines(plan, diffs));
 }

@@ -1,3 +1,4 @@
+import type { IntentDiff } from '../../contract/intent/diff.ts';
 import type { PlanReply, PlanVerdict } from '../../contract/intent/plan.ts';
 import { changeLine } from '../../ui/changes/applyConfirmation.ts';
 import { changeTextMessages } from '../../ui/changes/changeTextMessages.ts';
@@ -19,6 +20,7 @@ export interface PlanReport {
   readonly file: string;
   /** `null` if the document is not valid. */
   readonly plan: PlanReply | null;
+  readonly diffs?: readonly IntentDiff[];
   /** Each starts with `file:line:column`. */
   readonly problems: readonly string[];
 }
@@ -36,14 +38,14 @@ export function formatDiagnostic(
 }
 
 /** Returns each change and the totals. */
-export function planLines(plan: PlanReply): string[] {
-  return [...changeLines(plan), `${plan.cluster}: ${totals(plan)}`];
+export function planLines(plan: PlanReply, diffs: PlanReport['diffs']): string[] {
+  return [...changeLines(plan, diffs), `${plan.cluster}: ${totals(plan)}`];
 }
 
 /** Returns a comment for a merge request. Outside text stays in a code block, where it cannot add links or commands. */
-export function planMarkdown({ file, plan, problems }: PlanReport): string[] {
+export function planMarkdown({ file, plan, diffs, problems }: PlanReport): string[] {
   const lines = [
-    ...(plan === null ? [] : [`# ${file} (${plan.cluster})`, ...changeLines(plan)]),
+    ...(plan === null ? [] : [`# ${file} (${plan.cluster})`, ...changeLines(plan, diffs)]),
     ...problems.map((problem) => `! ${problem}`),
   ];
   const longestRun = (lines.join().match(/`+/g) ?? []).reduce(
@@ -80,14 +82,16 @@ export function comparedVerdicts({ verdicts, read_only: isReadOnly }: PlanReply)
     .map((verdict) => (verdict.drift_only ? { ...verdict, no_change: true } : verdict));
 }
 
-function changeLines(plan: PlanReply): string[] {
+function changeLines(plan: PlanReply, diffs: PlanReport['diffs']): string[] {
   return comparedVerdicts(plan)
     .filter(({ no_change }) => !no_change)
     .flatMap((verdict) => [
       `${verdict.verdict === 'blocked' ? '!' : signs[verdict.op]} ${changeLine(verdict)}`,
       // A reviewer has no other view of the plan, so the values are not shortened.
       ...[
-        ...fieldChanges(verdict).map((change) => changeText(change, Number.POSITIVE_INFINITY)),
+        ...fieldChanges(verdict, diffs?.[verdict.index]).map((change) =>
+          changeText(change, Number.POSITIVE_INFINITY),
+        ),
         ...haChanges(verdict).map(haConsequenceText),
         ...verdict.findings.flatMap((finding) => (severityOf(finding) === null ? finding.message : [])),
       ].map((line) => `    ${line}`),

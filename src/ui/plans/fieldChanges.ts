@@ -1,14 +1,20 @@
 /** Names the changes of a plan as a document does. The API reports them by Proxmox's keys. */
 
+import type { IntentDiff } from '../../contract/intent/diff.ts';
 import type { GuestOption } from '../../contract/intent/options/guestOptions.ts';
 import { optionsOfKey, optionText } from '../../contract/intent/options/guestOptions.ts';
 import type { PlanChange, PlanVerdict } from '../../contract/intent/plan.ts';
 
 /** Returns all changes of an entry. The heading of a new guest already has its VMID and its final node. */
-export function fieldChanges({ op, kind, changes }: PlanVerdict): PlanChange[] {
+export function fieldChanges({ op, kind, changes }: PlanVerdict, entry?: IntentDiff): PlanChange[] {
+  const name = entry?.payload?.template;
   return changes
     .filter(({ key }) => op !== 'create' || !['vmid', 'newid', 'target', 'node'].includes(key))
-    .flatMap((change) => toFieldChanges(kind, change));
+    .flatMap((change) =>
+      change.key === 'template' && typeof name === 'string'
+        ? { ...change, after: `${name} (${change.after})` }
+        : toFieldChanges(kind, change),
+    );
 }
 
 /** Returns the fields that the change of one key affects. Devices keep their keys, which documents use too. */

@@ -1,3 +1,5 @@
+import { joinSentences } from '../../../base/text.ts';
+import { setupMessages } from '../plan/setupMessages.ts';
 import { guestLabel } from '../../../contract/guestName.ts';
 import { parseUpid } from '../../../pve/upid.ts';
 import type { RunItemRecord } from '../../store/repositories/runRepository.ts';
@@ -18,6 +20,22 @@ import type { RecordedChange } from './recordedChange.ts';
  * state. It makes no write calls, so settings that had not been sent to a new guest stay unapplied.
  */
 export async function interruptedChangeResult(
+  ...args: Parameters<typeof verifyChange>
+): Promise<ChangeResult> {
+  const [{ diff, completions }] = args;
+  const result = await verifyChange(...args);
+  if (completions.length === 0) return result;
+  const params = { vmid: diff.payload.vmid, program: diff.kind === 'lxc' ? 'pct' : 'qm' };
+  const advice = completions.map((step) =>
+    step === 'template' ? setupMessages.notConverted(params) : setupMessages.loginNotSet(params),
+  );
+  const message = joinSentences(result.message, ...advice);
+  if (result.status === 'succeeded') return changeResult('unknown', 'noReply', message, 'interrupted');
+  // Otherwise, the guest with this VMID may be another one.
+  return result.outcome === 'partly_done' ? { ...result, message } : result;
+}
+
+async function verifyChange(
   recorded: RecordedChange,
   { upid, started_at_ms: startedMs }: Pick<RunItemRecord, 'upid' | 'started_at_ms'>,
   taskRunner: TaskRunner,

@@ -17,6 +17,7 @@ const schema = z.object({
   keys: z.array(z.string()),
   /** Holds `unverifiableKeys`. The field keeps this name for compatibility with stored runs. */
   hidden: z.array(z.string()),
+  completions: z.array(z.enum(['cipassword', 'template'])).default([]),
 });
 
 /** A change as it was recorded before it was sent to Proxmox. */
@@ -28,6 +29,8 @@ export interface RecordedChange {
   readonly keys: readonly string[];
   /** Keys of additional settings whose values contain a secret, and so are not recorded and cannot be verified. */
   readonly unverifiableKeys: readonly string[];
+  /** The steps that only a creation makes, so that a later apply does not repeat them. */
+  readonly completions: z.output<typeof schema>['completions'];
 }
 
 /** Serializes the planned calls without secrets. */
@@ -38,7 +41,7 @@ export function serializeChange(diff: ParsedDiff, calls: readonly PreparedCall[]
   });
   const { vmid, node } = diff.payload;
   const payload = { ...Object.fromEntries(fields), vmid, node };
-  const settings = calls.filter((call) => !createsGuest(call));
+  const settings = calls.filter((call) => !createsGuest(call) && call.completes === undefined);
   const keys = [...new Set(settings.flatMap(changedKeysOf))];
   const { kind } = diff;
   const omitted = {
@@ -53,12 +56,12 @@ export function serializeChange(diff: ParsedDiff, calls: readonly PreparedCall[]
       ...desiredNics(omitted),
     ].map(({ key }) => key),
   );
-  for (const { completes } of calls) if (completes !== undefined) hiddenKeys.add(completes);
   return JSON.stringify({
     payload,
     path: calls.find(createsGuest)?.path ?? null,
     keys: keys.filter((key) => !hiddenKeys.has(key)),
     hidden: keys.filter((key) => hiddenKeys.has(key)),
+    completions: calls.flatMap(({ completes }) => completes ?? []),
   });
 }
 
@@ -68,12 +71,13 @@ export function parseRecordedChange(item: RunItemRecord): RecordedChange | null 
   if (text === null || kind === null || (op !== 'create' && op !== 'update')) return null;
   const parsed = schema.safeParse(JSON.parse(text));
   if (!parsed.success) return null;
-  const { payload, path, keys, hidden: unverifiableKeys } = parsed.data;
+  const { payload, path, keys, hidden: unverifiableKeys, completions } = parsed.data;
   const diffFields = { index: item.item_index, op, kind, netboxId: item.netbox_id, reason: null };
   return {
     diff: { ...diffFields, payload: { ...payload, node: payload.node ?? item.node ?? '' } },
     path,
     keys,
     unverifiableKeys,
+    completions,
   };
 }

@@ -27,8 +27,12 @@ export async function withNewGuestAdvice(
     const { index, op, name, vmid } = verdict;
     const requested = guests[index];
     const change = prepared[index];
-    if (op === 'update' && named.has(index) && !verdict.no_change && requested && facts)
-      return withFindings(verdict, [matchFinding(requested, facts)]);
+    if (op === 'update' && named.has(index) && requested && facts) {
+      const finding = matchFinding(requested, facts);
+      return verdict.no_change && finding.verdict === 'permitted'
+        ? verdict
+        : withFindings(verdict, [finding]);
+    }
     if (op !== 'create' || verdict.verdict === 'blocked' || !requested || !change || !facts) return verdict;
     const diff = parseDiff(requested, index);
     // NetBox has no fields with which a user could follow the advice.

@@ -67,7 +67,12 @@ export function uncomparedNames(
     ...unmanaged.filter((name) => !listed.has(name)),
     ...(complete === true ? [] : omitted.map(({ name }) => name)),
   ];
-  return [...new Set([...creationOnlyFields(entry, settings), ...names])];
+  return [
+    ...new Set([
+      ...creationOnlyFields(entry, settings),
+      ...names.map((name) => (name === 'cipassword' ? 'password_secret' : name)),
+    ]),
+  ];
 }
 
 function creationOnlyFields({ op, kind, payload }: ParsedDiff, settings: GuestConfigValues): string[] {

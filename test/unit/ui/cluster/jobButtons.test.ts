@@ -23,6 +23,8 @@ describe("the buttons below a cluster's backup jobs", () => {
     });
     const guests = [guest(100, 'nightly'), guest(101, 'nightly', 'weekly'), guest(102, 'partlyLoaded')];
     const idsOf = (...vmids: number[]) => vmids.map((vmid) => model.guestId(entry.id, vmid));
+    assert.deepEqual(jobButtons(model, entry, guests), []);
+    Object.assign(entry.connection.connection.capabilities ?? {}, { version: '0.7.0' });
     assert.deepEqual(
       jobButtons(model, entry, guests).map(({ action }) => action),
       [
@@ -30,7 +32,7 @@ describe("the buttons below a cluster's backup jobs", () => {
           kind: 'operate',
           operation: 'backup',
           ids: idsOf(100, 101),
-          options: { storage: 'pbs', mode: 'stop' },
+          options: { storage: 'pbs', mode: 'stop', at_limit: 'exceed' },
         },
         { kind: 'operate', operation: 'enable_backup_job', ids: idsOf(101), options: { job: 'weekly' } },
       ],
