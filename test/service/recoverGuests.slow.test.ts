@@ -11,6 +11,7 @@ import { pveApi } from '../../src/pve/api/pveApi.ts';
 import { selectionOfJob } from '../../src/pve/backupSelection.ts';
 import { sendDestroy } from '../../src/pve/pveClient.ts';
 import { storeBackup } from '../../src/simulator/world/backups.ts';
+import { backupServer, local, localZfs, nfs } from '../../src/simulator/world/defaultWorld/commonSpecs.ts';
 import { attachBackups, reinstall } from '../../src/simulator/world/disasters.ts';
 import { toPlanFile } from '../../src/ui/recovery/recoveryText.ts';
 import { operate } from '../support/alarmLifecycle/operate.ts';
@@ -308,11 +309,35 @@ describe('recovering many guests', function () {
       await reinstallHost();
       const plan = await planFor(site, inPlace);
       assert.deepEqual([statusesOf(plan), codesOf(plan, 100)[0]], [['blocked'], 'disks_survive']);
+      assert.match(guestOf(plan, 100).findings[0]?.message ?? '', /extractconfig/);
       const chosen = { vmid: 100, backup: guestOf(plan, 100).backups[0]?.volume };
       assert.equal(guestOf(await planFor(site, { ...inPlace, guests: [chosen] }), 100).new_vmid, 101);
       const forced = await planFor(site, { ...inPlace, guests: [{ ...chosen, new_vmid: 100 }] });
       assert.deepEqual([statusesOf(forced), codesOf(forced, 100)[0]], [['blocked'], 'vmid_has_volumes']);
     });
+
+    const withDataDisks = (node: string): SiteOptions['spec'] => ({
+      storages: [local, localZfs, nfs, backupServer],
+      guests: [100, 101].map((vmid) => ({
+        vmid,
+        name: `files-${vmid}`,
+        node,
+        storage: 'local-zfs',
+        isNew: vmid === 101,
+        foreignDisk: { storage: 'nas', owner: vmid, suffix: 'disk-0' },
+      })),
+    });
+    for (const loss of ['host', 'node'])
+      it(`attaches only the data disk that survives a lost ${loss}, even without a backup`, async () => {
+        await open(
+          loss === 'host' ? { spec: withDataDisks('sim-n01') } : { nodes: 3, spec: withDataDisks('sim-n02') },
+        );
+        await (loss === 'host' ? reinstallHost() : setPower(site, false, ['sim-n02']));
+        const plan = await planFor(site, inPlace);
+        assert.deepEqual(statusesOf(plan), ['blocked', 'blocked']);
+        for (const { findings } of plan.guests)
+          assert.match(findings.map(({ message }) => message).join(), /"qm set NEW_VMID --scsi1 '?nas:\S+"/);
+      });
 
     it('is not ready if the backup server runs on the source', async () => {
       await open({ guests: 1 }, {}, () => {

@@ -41,9 +41,11 @@ export async function checkCopies(
     seen.add(key);
     if (applyCopy(context, draft, address, await copies.read(address), own.includes(address))) return;
   }
-  if (!isViable(draft)) return;
 
   const state = await copies.read(original);
+  const wasViable = isViable(draft);
+  if (state.state === 'unknown' || state.state === 'gone') checkSurvivingDisks(context, draft);
+  if (!wasViable) return;
   if (hasVanishedHere && state.found !== undefined) return;
   draft.needsConfirmation ||= state.state === 'unknown';
   const conflict = describeConflict(state, original);
@@ -52,7 +54,6 @@ export async function checkCopies(
     addFindings(draft, note('original_active', conflict));
   } else if (state.found?.config.values.onboot === '1')
     addFindings(draft, warning('original_starts_at_boot', messages.originalStartsAtBoot()));
-  if (state.state === 'unknown' || state.state === 'gone') checkSurvivingDisks(context, draft);
 }
 
 /** Returns the guests that may have been restored by other means. */
@@ -90,6 +91,8 @@ function applyCopy(
   const shouldUse = draft.guest.choices.use_existing ?? (isOwn || undefined);
   if (isOnTarget && found !== undefined && shouldUse && isViable(draft) && draft.existing === undefined) {
     draft.existing = { ...found, isRunning: state === 'running' };
+    if (draft.guest.choices.backup !== undefined)
+      addFindings(draft, warning('backup_ignored', messages.backupIgnored(), 'use_existing'));
     return false;
   }
   if (state !== 'stopped' || (isOnTarget && shouldUse && !isViable(draft))) {

@@ -59,10 +59,20 @@ export const guestRecoveryMessages = defineMessages('guestRecovery', {
   disksAdded: 'The backup lacks {keys}, which the guest got later.',
   disksSurvive:
     'The remaining nodes have newer data of this guest than its backup. To use that, keep its node off and run "{command}" as root. To restore it anyway, choose a backup.',
-  orphansSurvive:
-    '{node} still has {volumes}, which may be newer than the backup. To use that data, run "{command}" there as root, check the disks in that file, and repeat the recovery with use_existing. To restore the guest under another VMID, choose a backup.',
+  volumesSurvive:
+    '{node} still has {volumes}, which may be newer than any backup. Deleting a guest with VMID {vmid} would delete that data.',
+  useSavedConfig:
+    'To use it, run "{command}" there as root, and repeat the recovery with use_existing. To restore the guest under another VMID, choose a backup.',
+  attachToRestored:
+    'To use it, choose a backup and that node, and set start to false. After the restore, run "{command}" there as root, and repeat the recovery without these choices.',
+  attachToNew:
+    'To use it without a backup, create a guest with another VMID there, and run "{command}" as root.',
+  notSearched:
+    '{storage} could not be searched for the old disks of VMID {vmid}. Look for them on the node, because they would be newer than the backup.',
+  backupIgnored:
+    'The chosen backup is not restored, because the target has a copy. To restore it, stop that copy and set use_existing to false.',
   disksMaySurvive:
-    'If {storages} has survived, it has newer data than the backup. Attach it to the target, and plan again.',
+    'If {storage} has survived, it has newer data than the backup. Attach it to the target, and plan again.',
   disksNotChecked: '{storages} could not be searched for surviving disks. Plan again when it responds.',
   backupOld: 'The backup lacks the last {days} days of changes.',
   networkChanged: 'The bridge or VLAN of {keys} has changed since the backup. Correct it after the restore.',

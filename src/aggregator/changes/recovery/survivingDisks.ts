@@ -1,67 +1,146 @@
 import { shellWord } from '../../../base/shellLine.ts';
+import { joinSentences } from '../../../base/text.ts';
 import { blocked, warning } from '../preflight/findings.ts';
 import { guestRecoveryMessages as messages } from './guestRecoveryMessages.ts';
-import { addFindings, type InspectedDraft, type PlanContext } from './planContext.ts';
+import { addFindings, type GuestDraft, type PlanContext } from './planContext.ts';
 
 /** Finds the disks that have outlived their guest. They have newer data than its backup. */
 
 /** The installer creates these anew. */
 const installerStorages = ['local', 'local-lvm', 'local-zfs', 'local-btrfs'];
 
-/** Blocks a lost guest whose disks the target has, unless a backup was chosen. Warns if they may be elsewhere. */
-export function checkSurvivingDisks(context: PlanContext, draft: InspectedDraft): void {
-  if (draft.existing !== undefined) return;
-  const message = findOnRemainingNodes(context, draft) ?? findOrphans(context, draft);
-  const report = draft.guest.choices.backup === undefined ? blocked : warning;
-  const storages = findUnattached(context, draft).join(', ');
-  if (message !== null) addFindings(draft, report('disks_survive', message, 'backup'));
-  else if (storages !== '')
-    addFindings(draft, warning('disks_may_survive', messages.disksMaySurvive({ storages })));
+interface KnownDisk {
+  readonly key: string;
+  readonly volume: string;
+  /** The rest of its setting, with a leading comma. */
+  readonly options: string;
 }
 
-function configPath({ guest: { kind, vmid } }: InspectedDraft, node: string | null): string {
+/** Blocks a lost guest whose disks the target has, unless a backup was chosen. Warns if others may have survived. */
+export function checkSurvivingDisks(context: PlanContext, draft: GuestDraft): void {
+  if (draft.existing !== undefined) return;
+  const { guest, backup } = draft;
+  const report = (message: string): void =>
+    addFindings(
+      draft,
+      (guest.choices.backup === undefined ? blocked : warning)('disks_survive', message, 'backup'),
+    );
+  const best = guest.listed && backup && context.sources.bestRecovery(guest.listed, backup.listEntry);
+  if (best?.kind === 'sharedDisks' || (best?.kind === 'replica' && best.newerBackup === null)) {
+    const newNode = best.kind === 'replica' ? best.replica.target : 'NODE';
+    report(
+      messages.disksSurvive({ command: `mv ${configPath(draft, guest.node)} ${configPath(draft, newNode)}` }),
+    );
+    return;
+  }
+  const disks = knownDisks(draft);
+  const { node, found } = locate(context, draft, disks);
+  if (found.length > 0) {
+    const volumes = found.map(({ volume }) => volume).join(', ');
+    const isWhole = found.length === disks.length && !context.facts.guests.has(guest.vmid);
+    report(
+      joinSentences(
+        messages.volumesSurvive({ node, volumes, vmid: guest.vmid }),
+        adviseOn(draft, node, found, isWhole),
+      ),
+    );
+  }
+  const others = disks.filter(({ key }) => !found.some((disk) => disk.key === key));
+  for (const storage of new Set(others.map(storageOf))) {
+    const doubt = describeDoubt(context, draft, storage);
+    if (doubt !== null) addFindings(draft, warning('disks_may_survive', doubt));
+  }
+}
+
+function storageOf({ volume }: KnownDisk): string {
+  return volume.slice(0, volume.indexOf(':'));
+}
+
+function configPath({ guest: { kind, vmid } }: GuestDraft, node: string | null): string {
   return shellWord(`/etc/pve/nodes/${node}/${kind === 'qemu' ? 'qemu-server' : 'lxc'}/${vmid}.conf`);
 }
 
-function findOnRemainingNodes({ sources }: PlanContext, draft: InspectedDraft): string | null {
-  const { listed, node } = draft.guest;
-  const best = listed && sources.bestRecovery(listed, draft.backup.listEntry);
-  if (best?.kind !== 'sharedDisks' && (best?.kind !== 'replica' || best.newerBackup !== null)) return null;
-  const newNode = best.kind === 'replica' ? best.replica.target : 'NODE';
-  return messages.disksSurvive({ command: `mv ${configPath(draft, node)} ${configPath(draft, newNode)}` });
+/** Returns the volumes in the backup's configuration, updated with those that the guest had last. */
+function knownDisks({ guest: { profile }, backup }: GuestDraft): KnownDisk[] {
+  const disks = new Map<string, KnownDisk>();
+  for (const { key, volume, storage } of backup?.config.disks ?? []) {
+    const value = backup?.config.values[key] ?? '';
+    if (storage !== null) disks.set(key, { key, volume, options: value.replace(/^[^,]*/, '') });
+  }
+  for (const { key, volume, storage, mountPath, isBackedUp } of profile?.disks ?? []) {
+    const options =
+      key === 'rootfs' || key.startsWith('tpm')
+        ? ''
+        : `${mountPath ? `,mp=${mountPath}` : ''},backup=${Number(isBackedUp)}`;
+    if (storage !== null) disks.set(key, { key, options, ...disks.get(key), volume });
+  }
+  return [...disks.values()];
 }
 
-function findOrphans({ orphans }: PlanContext, draft: InspectedDraft): string | null {
+/** Returns the disks that one node has, with their volume IDs there. The guest's own node comes before any replica. */
+function locate(
+  { orphans, facts, choices }: PlanContext,
+  { guest }: GuestDraft,
+  disks: readonly KnownDisk[],
+) {
+  const isOnLostNode = guest.listed !== undefined && choices.source === choices.target;
+  // A storage may have been attached under another name, but two storages can also have volumes of one name.
+  const isAlias = (volid: string, disk: KnownDisk): boolean =>
+    volid.endsWith(disk.volume.slice(storageOf(disk).length)) &&
+    !installerStorages.includes(storageOf(disk)) &&
+    !disks.some(({ volume }) => volume === volid);
+  for (const { node, byVmid } of orphans.toSorted(
+    (a, b) => Number(b.node === guest.node) - Number(a.node === guest.node),
+  )) {
+    const listed = byVmid.get(guest.vmid)?.map(({ volid }) => volid) ?? [];
+    const found = disks.flatMap((disk) => {
+      const isShared = facts.storages.some(
+        (row) => row.node === node && row.storage === storageOf(disk) && row.shared && row.available,
+      );
+      if (listed.includes(disk.volume) || (isOnLostNode && isShared)) return disk;
+      const volume = listed.find((volid) => isAlias(volid, disk));
+      return volume === undefined ? [] : { ...disk, volume };
+    });
+    if (found.length > 0) return { node, found };
+  }
+  return { node: '', found: [] };
+}
+
+/** The saved configuration is offered only if it works as it is. A guest that cannot start invites its deletion. */
+function adviseOn(draft: GuestDraft, node: string, found: readonly KnownDisk[], isWhole: boolean): string {
   const { guest, backup } = draft;
-  // A storage may have been attached under another name.
-  const nameOf = (volume: string) => /^[^:,]+:([^,]+)/.exec(volume)?.[1];
-  const known = [
-    ...(guest.profile?.disks ?? []).map(({ volume }) => volume),
-    ...backup.config.disks.map(({ key }) => backup.config.values[key] ?? ''),
-  ].map(nameOf);
-  for (const { node, byVmid } of orphans) {
-    const volumes = (byVmid.get(guest.vmid) ?? []).flatMap(({ volid }) =>
-      known.includes(nameOf(volid)) ? volid : [],
-    );
+  if (
+    backup &&
+    isWhole &&
+    found.every(({ key, volume }) =>
+      backup.config.disks.some((disk) => disk.key === key && disk.volume === volume),
+    )
+  ) {
     // `set -C` keeps the command from replacing a guest that gets the VMID in the meantime.
     const command = `(set -C; pvesm extractconfig ${shellWord(backup.listEntry.volume)} | grep -v '^#qmdump' > ${configPath(draft, node)})`;
-    if (volumes.length > 0) return messages.orphansSurvive({ node, volumes: volumes.join(', '), command });
+    return messages.useSavedConfig({ command });
   }
-  return null;
+  const settings = found.flatMap(({ key, volume, options }) => [`--${key}`, volume + options]);
+  const command = [guest.kind === 'qemu' ? 'qm' : 'pct', 'set', 'NEW_VMID', ...settings]
+    .map(shellWord)
+    .join(' ');
+  return (backup ? messages.attachToRestored : messages.attachToNew)({ command });
 }
 
-/** Returns the storages of a guest that may have outlived its host, and that the target has not searched. */
-function findUnattached({ choices, facts, saved }: PlanContext, { guest, backup }: InspectedDraft): string[] {
-  const names = new Set((guest.profile ?? backup.config).disks.flatMap(({ storage }) => storage ?? []));
-  const wasReinstalled = guest.listed === undefined;
-  return [...names].filter((name) => {
-    if (
-      choices.source === choices.target &&
-      facts.storages.some((row) => row.storage === name && row.available)
-    )
-      return false;
-    return wasReinstalled
-      ? !installerStorages.includes(name)
-      : saved.storages.some((site) => site.name === name && site.hardware === 'remote');
-  });
+/** Returns why a storage on which no disk was found may still have one. */
+function describeDoubt(
+  { choices, facts, saved }: PlanContext,
+  { guest }: GuestDraft,
+  storage: string,
+): string | null {
+  const maySurvive =
+    guest.listed === undefined
+      ? !installerStorages.includes(storage)
+      : saved.storages.some(({ name, hardware }) => name === storage && hardware === 'remote');
+  if (!maySurvive) return null;
+  const row = facts.storages.find((each) => each.storage === storage && each.available);
+  if (row === undefined || choices.source !== choices.target) return messages.disksMaySurvive({ storage });
+  return row.content.includes('images') && !facts.guests.has(guest.vmid)
+    ? null
+    : messages.notSearched({ storage, vmid: guest.vmid });
 }
