@@ -225,7 +225,7 @@ describe('freeing space', () => {
       assert.deepEqual(await verdicts(), ['not_deleted', 'not_deleted']);
       await site.run(5_000);
       await create(300);
-      assert.deepEqual(await verdicts(), ['origin_unknown', null]);
+      assert.deepEqual(await verdicts(), [type === 'local-zfs' ? 'adopt_first' : 'origin_unknown', null]);
       await destroy(300);
       assert.deepEqual(await verdicts(), ['origin_unknown', 'foreign_backup']);
     });
