@@ -43,7 +43,12 @@ describe('capacity alarms', () => {
     assert.deepEqual(
       fixture.alarms().map(({ actions }) => actions.map(({ label }) => label)),
       [
-        [operationLabelMessages.freeSpace(), alarmMessages.moveDisk(), alarmMessages.openStorage()],
+        [
+          operationLabelMessages.freeSpace(),
+          alarmMessages.moveDisk(),
+          alarmMessages.openStorage(),
+          alarmMessages.findUsage(),
+        ],
         [operationLabelMessages.freeSpace(), alarmMessages.openStorage()],
       ],
     );
