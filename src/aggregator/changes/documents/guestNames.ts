@@ -1,5 +1,6 @@
 import { createHash } from 'node:crypto';
 import { forEachBounded } from '../../../base/forEachBounded.ts';
+import { guestLabel } from '../../../contract/guestName.ts';
 import type { ParsedDiff } from '../../../contract/intent/diff.ts';
 import type { GuestKind } from '../../../contract/intent/guestPayload.ts';
 import { HttpFailure } from '../../../http/httpFailure.ts';
@@ -89,7 +90,9 @@ export async function claimName(
     );
     // The reads may have used up much of the claim.
     if (matches.length > 0 || !(await claim())) return setupMessages.nameClaimed({ name });
-    return vmid === undefined ? null : setupMessages.nameUnknown({ name, vmid });
+    return vmid === undefined
+      ? null
+      : setupMessages.nameUnknown({ name, guest: guestLabel({ kind: diff.kind, vmid }) });
   } catch (error) {
     if (!(error instanceof HttpFailure)) throw error;
     return planFindingMessages.dependencyUnreadable({ error: error.message });

@@ -1,4 +1,5 @@
 import { parseDisks } from '../../../base/guestDisk.ts';
+import { guestLabel } from '../../../contract/guestName.ts';
 import type { IntentDiff, ParsedDiff } from '../../../contract/intent/diff.ts';
 import { parseDiff } from '../../../contract/intent/diff.ts';
 import type { GuestConfigValues } from '../../../contract/intent/options/guestOptions.ts';
@@ -53,12 +54,13 @@ export async function withNewGuestAdvice(
 function matchFinding({ op, payload }: IntentDiff, { guests }: ClusterFacts): PlanFinding {
   const vmid = Number(payload?.vmid);
   const guest = guests.get(vmid);
+  const params = { guest: guestLabel({ vmid, kind: guest?.kind ?? 'unknown' }) };
   const isElsewhere = (['node', 'pool'] as const).some(
     (field) => payload?.[field] && payload[field] !== guest?.[field],
   );
   return isElsewhere && op !== 'update'
-    ? warning('name_elsewhere', setupMessages.foundElsewhere({ vmid }), 'name')
-    : note('found_by_name', setupMessages.foundByName({ vmid }), 'name');
+    ? warning('name_elsewhere', setupMessages.foundElsewhere(params), 'name')
+    : note('found_by_name', setupMessages.foundByName(params), 'name');
 }
 
 function withFindings(verdict: PlanVerdict, added: readonly PlanFinding[]): PlanVerdict {

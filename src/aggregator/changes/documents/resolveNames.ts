@@ -1,3 +1,4 @@
+import { guestLabel } from '../../../contract/guestName.ts';
 /** Replaces the names in a document with VMIDs, so that the rest of a plan and an apply knows only those. */
 
 import { deepEqual } from '../../../base/deepEqual.ts';
@@ -133,12 +134,18 @@ async function findVmid(
   if (match?.isTemplate && op !== 'update' && payload.make_template !== true)
     return nameProblem('name_ambiguous', setupMessages.nameOfTemplate({ name, vmid: match.vmid }));
   if (unknownVmid !== undefined)
-    return nameProblem('not_readable', setupMessages.nameUnknown({ name, vmid: unknownVmid }));
+    return nameProblem(
+      'not_readable',
+      setupMessages.nameUnknown({ name, guest: guestLabel({ kind, vmid: unknownVmid }) }),
+    );
   if (match !== undefined) {
     const field = op === 'update' ? null : await findContradiction(payload, match, probe);
     return field === null
       ? match.vmid
-      : nameProblem('name_ambiguous', setupMessages.nameContradicted({ name, vmid: match.vmid, field }));
+      : nameProblem(
+          'name_ambiguous',
+          setupMessages.nameContradicted({ name, guest: guestLabel({ kind, vmid: match.vmid }), field }),
+        );
   }
   if (op === 'update') return nameProblem('guest_missing', setupMessages.nameMissing({ name }));
   // A token that cannot see the new guest would create it at every apply.

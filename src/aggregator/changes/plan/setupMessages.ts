@@ -5,17 +5,17 @@ export const setupMessages = defineMessages('documentSetup', {
   nameAmbiguous: 'Several guests are named {name}: {vmids}. Add "vmid" to the entry.',
   nameOfTemplate: '{name} is the name of template {vmid}. Choose another name, or add "vmid" to the entry.',
   nameContradicted:
-    'Guest {vmid} is named {name}, but does not fit the "{field}" of the entry. Choose another name, or add "vmid" if you mean that guest.',
-  foundByName: 'Guest {vmid} was found by its name.',
+    '{guest} is named {name}, but does not fit the "{field}" of the entry. Choose another name, or add "vmid" if you mean that guest.',
+  foundByName: '{guest} was found by its name.',
   foundElsewhere:
-    'Guest {vmid} has this name, but another node or pool than the entry, so it may be unrelated. Choose another name, or add "vmid" if you mean that guest.',
+    '{guest} has this name, but another node or pool than the entry, so it may be unrelated. Choose another name, or add "vmid" if you mean that guest.',
   compressedImage:
     'This URL is a compressed file, which the download would not unpack. Use the URL of an uncompressed image, or unpack it on {node} to the path that "pvesm path {file}" prints.',
   nameRepeated: 'Another entry also has the name {name}. Rename one, or give both a "vmid".',
   nameMissing:
     'No guest of this kind is named {name}. Check the name, or use the operation ensure to create it.',
   nameUnknown:
-    'Cannot check whether {name} exists, because guest {vmid} cannot be read or is still being created. Try again later, or add "vmid" to the entry.',
+    'Cannot check whether {name} exists, because {guest} cannot be read or is still being created. Try again later, or add "vmid" to the entry.',
   guestsHidden:
     'Cannot check whether {name} exists, because the API token lacks VM.Audit on /vms. Add "vmid" or "pool" to the entry.',
   nameClaimed:
