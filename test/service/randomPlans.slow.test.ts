@@ -69,7 +69,7 @@ function definePlanTests(hasPast: boolean): void {
   it('is tested with every document field', () => {
     const random = createSeededRandom(1);
     const created = new RandomGuests(random, knownState());
-    const tried = new Set(Array.from({ length: 2_000 }, () => Object.keys(created.next(1_000))).flat());
+    const tried = new Set(Array.from({ length: 20_000 }, () => Object.keys(created.next(1_000))).flat());
     const fields = documentGuestSchema.options.flatMap(({ shape }) => Object.keys(shape));
     assert.deepEqual(
       [...new Set(fields)].filter((field) => !tried.has(field)),

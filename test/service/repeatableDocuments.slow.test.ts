@@ -117,9 +117,11 @@ describe('a document on a cluster with a past', () => {
       for (let index = 0; index < 6; index += 1) {
         const entry: Entry = random.next(2_000 + seed * 10 + index);
         if (entry.op === 'create' && index % 2 === 0) entry.op = 'ensure';
+        // No export writes a baseline for a clone. An invented one makes its inherited settings drift.
+        if (entry.template_vmid !== undefined) delete entry.baseline;
         const [verdict] = (await plan(entry)).verdicts;
         if (entry.op === 'delete' || verdict === undefined || verdict.verdict === 'blocked') continue;
-        const before = entry.op === 'update' ? await settingsOf(Number(entry.vmid)) : {};
+        const before = entry.op === 'update' ? await settingsOf(Number(verdict.vmid)) : {};
         await apply([entry]);
         appliedCount += 1;
         // A complete entry never detaches a drive of its template, and its first plan says so.
@@ -132,7 +134,7 @@ describe('a document on a cluster with a past', () => {
             [],
             JSON.stringify(entry),
           );
-        const after = await settingsOf(Number(entry.vmid));
+        const after = await settingsOf(Number(verdict.vmid));
         const unplanned = Object.keys(before).filter(
           (key) => before[key] !== after[key] && !verdict.changes.some((change) => change.key === key),
         );

@@ -6,9 +6,9 @@ import { approvalRequestSchema, requestComparisonSchema } from '../../src/contra
 import type { RunItem } from '../../src/contract/intent/run.ts';
 import { backupListSchema, restorePreviewSchema } from '../../src/contract/operate/restore.ts';
 import { disksOf } from '../../src/simulator/world/guestDisks.ts';
-import { removeGuest } from '../../src/simulator/world/guestLifecycle.ts';
 import type { GuestSpec } from '../../src/simulator/world/guestSpec.ts';
 import type { SimCluster, SimGuest } from '../../src/simulator/world/model.ts';
+import { deleteGuest } from '../support/deleteGuest.ts';
 import { messagePattern } from '../support/messagePattern.ts';
 import { parseResponse } from '../support/parseResponse.ts';
 import { putBackup, putGuest } from '../support/putGuest.ts';
@@ -115,7 +115,7 @@ describe('restoring backups', () => {
 
     it('lists the backups of a deleted guest, and gives it its VMID and identity back', async () => {
       const { guest, vmid, backup } = backedUp();
-      removeGuest(world, guest);
+      deleteGuest(world, guest);
       world.revision += 1;
       const { backups, problems } = await list('storage=nas');
       assert.deepEqual([backups.find(({ volume }) => volume === backup)?.vmid, problems], [vmid, []]);
@@ -134,7 +134,7 @@ describe('restoring backups', () => {
     it('does not suggest the VMID of another deleted guest, and warns about it', async () => {
       const { backup } = backedUp({ type: 'lxc' });
       const { vmid } = await preview({ backup });
-      removeGuest(world, backedUp({ vmid }).guest);
+      deleteGuest(world, backedUp({ vmid }).guest);
       world.revision += 1;
       assert.ok((await preview({ backup })).vmid > vmid);
       assert.deepEqual(await codesOf({ backup, vmid }), ['vmid_has_backups']);
@@ -143,7 +143,7 @@ describe('restoring backups', () => {
     it('keeps creations and clones from the VMID of a deleted guest that has backups', async () => {
       const { vmid: source, backup } = backedUp();
       const { vmid } = await preview({ backup });
-      removeGuest(world, backedUp({ vmid }).guest);
+      deleteGuest(world, backedUp({ vmid }).guest);
       world.revision += 1;
       const diffs = [{ op: 'create', kind: 'qemu', payload: { vmid, node, name: 'typed' } }];
       await eventually(

@@ -3,8 +3,8 @@ import { randomUUID } from 'node:crypto';
 import { restoreMessages } from '../../src/aggregator/changes/restore/restoreMessages.ts';
 import { runSchema } from '../../src/contract/intent/run.ts';
 import { defaultClusterSpecs } from '../../src/simulator/world/defaultWorld.ts';
-import { removeGuest } from '../../src/simulator/world/guestLifecycle.ts';
 import type { SimGuest } from '../../src/simulator/world/model.ts';
+import { deleteGuest } from '../support/deleteGuest.ts';
 import { parseResponse } from '../support/parseResponse.ts';
 import { putBackup, putGuest } from '../support/putGuest.ts';
 import { eventually } from './harness.ts';
@@ -35,7 +35,7 @@ describe('the MAC addresses of a restore without keep_mac_addresses', () => {
     const guest = putGuest(world, { vmid, node, type, status: 'stopped' });
     if (mac !== undefined) guest.config.set('net0', `virtio=${mac},bridge=vmbr0`);
     const lost = { vmid, backup: putBackup(world, vmid), mac: macOf(vmid, cluster) };
-    removeGuest(world, guest);
+    deleteGuest(world, guest);
     world.revision += 1;
     return lost;
   }

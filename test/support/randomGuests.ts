@@ -170,7 +170,10 @@ export class RandomGuests {
     const options = guestOptions[kind].filter(({ field }) => field !== 'name' && !field.includes('.'));
     return this.#randomFields({
       ...Object.fromEntries(
-        options.map((option) => [option.field, [0.03, () => this.#pick(optionSamples(option))]]),
+        options.map((option) => [
+          option.field,
+          [option.isRepetition ? 0.002 : 0.03, () => this.#pick(optionSamples(option))],
+        ]),
       ),
       reset: [
         0.05,
