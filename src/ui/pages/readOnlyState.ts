@@ -1,5 +1,5 @@
-import { downloadOperations } from '../../contract/operate/downloads.ts';
 import { operationNames } from '../../contract/operate/operationNames.ts';
+import { requiredPrivileges } from '../../contract/operate/privileges.ts';
 import type { Span } from '../../contract/page.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { stateView } from '../../domain/states/states.ts';
@@ -22,8 +22,10 @@ export function readOnlyState(model: FleetModel, recordId: string): Span[] {
   if (entry === undefined) return [];
   const permissions = model.permissions(entry.connection.id);
   const tokenRejection: OperationRejection | null = operationNames.every(
-    // The privileges of a download are known only once its storage and source are chosen.
-    (name) => name in downloadOperations || checkPrivileges(name, entry.record) !== null,
+    // The privileges of some operations, such as downloads, are known only once their options are chosen.
+    (name) =>
+      requiredPrivileges(name, { vmid: null, node: null }).length === 0 ||
+      checkPrivileges(name, entry.record) !== null,
   )
     ? { reason: 'notPermitted', text: availabilityMessages.tokenReadOnly(), remedy: 'turnOnWrites' }
     : null;

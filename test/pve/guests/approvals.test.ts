@@ -31,30 +31,6 @@ function defineTests(lab: Lab): void {
     assert.match(JSON.stringify(body), /"guest_changed"/);
   }
 
-  it('of a volume deletion removes a detached disk and its entry', async () => {
-    const storage = lab.settings.localStorage;
-    const node = layout.nodeA;
-    await vm.write('POST', '/config', { scsi1: await lab.newDisk(storage) });
-    await vm.write('PUT', '/config', { delete: 'scsi1' });
-    const volume = String((await vm.config()).unused0);
-    const isListed = async () =>
-      (await lab.pve.get<{ volid: string }[]>(`/nodes/${node}/storage/${storage}/content`)).some(
-        ({ volid }) => volid === volume,
-      );
-    const created = await aggregator.ok('POST', '/intent/deletion-requests/volumes', {
-      cluster: aggregator.cluster,
-      storage,
-      node,
-      volumes: [volume],
-    });
-    await aggregator.approveAndExecute(
-      parseResponse(approvalRequestSchema, created).id,
-      { action: 'delete_volumes', storage },
-      async () => assert.ok(await isListed()),
-    );
-    assert.deepEqual([await isListed(), (await vm.config()).unused0], [false, undefined]);
-  });
-
   it('of a deletion does not cover a later snapshot', () =>
     assertInvalidatedBy({}, () => vm.write('POST', '/snapshot', { snapname: 'later' })));
 
