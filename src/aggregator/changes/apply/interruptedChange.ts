@@ -1,10 +1,10 @@
 import { joinSentences } from '../../../base/text.ts';
-import { setupMessages } from '../plan/setupMessages.ts';
 import { guestLabel } from '../../../contract/guestName.ts';
 import { parseUpid } from '../../../pve/upid.ts';
 import type { RunItemRecord } from '../../store/repositories/runRepository.ts';
 import { type ChangeResult, changeResult } from '../changeResult.ts';
 import { changeServiceMessages } from '../changeServiceMessages.ts';
+import { setupMessages } from '../plan/setupMessages.ts';
 import { isVmidFree } from '../probe/vmidAvailability.ts';
 import type { TaskContext, TaskJob } from '../tasks/taskJob.ts';
 import type { TaskRunner } from '../tasks/taskRunner.ts';
