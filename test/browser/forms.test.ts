@@ -27,7 +27,7 @@ const forms: Record<FormKind, readonly [subject: string, values: Record<string, 
   recovery: ['cluster:server.prod', { drill: true }],
   snapshot: ['guest:server.lab/103', { days: '7' }],
   restore: ['cluster:server.lab/150', { vmid: '777' }],
-  'backup-job': ['cluster:server.lab', { schedule: 'sun 01:00', 'guests input >> nth=0': true }],
+  'backup-job': ['cluster:server.lab', { schedule: 'sun 01:00', 'guests [type=checkbox] >> nth=0': true }],
   'ha-rule': [
     'cluster:server.prod',
     { 'resources input[type=checkbox] >> nth=0': true, 'resources input[type=checkbox] >> nth=4': true },
