@@ -16,6 +16,8 @@ export interface Degradation {
   readonly reader: ReaderName;
   readonly mode: 'failed' | 'forbidden' | 'malformed' | 'stale' | 'missingField';
   readonly field?: string;
+  /** Limits it to one request, such as that for one guest. */
+  readonly path?: string;
 }
 
 const templates = [
@@ -70,7 +72,7 @@ export class Degrader {
       return respond();
     }
     const { current } = this;
-    if (current?.reader !== reader) {
+    if (current?.reader !== reader || (current.path ?? path) !== path) {
       const data = await respond();
       if (current === null)
         this.#fields.set(reader, collectFields(data, this.#fields.get(reader) ?? new Set()));
@@ -95,6 +97,11 @@ export class Degrader {
   /** Keeps the mode `stale` from repeating the responses so far, which would describe the time before a fault. */
   forgetResponses(): void {
     this.#lastResponses.clear();
+  }
+
+  /** The paths that were answered since {@link forgetResponses}. */
+  get answeredPaths(): string[] {
+    return [...this.#lastResponses.keys()];
   }
 
   /** Returns the degradations of every endpoint that has been read. */
