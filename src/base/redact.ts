@@ -52,14 +52,14 @@ const valueAfterColonPattern = new RegExp(
 /** The word after "token:" may be part of a sentence, so it is redacted only if it looks randomly generated. */
 const randomTokenPattern = new RegExp(`${notRedacted}(?=[^\\s"',;]{0,100}\\d)[^\\s"',;]{6,}`, 'y');
 
-/** A command-line option and its value: `--password X`, `-cipassword X`, `'--token' 'X'`. */
-const optionPattern = /(?<![\w.-])(--?[a-z][\w.-]*)['"]?[ \t]+/gi;
+/** A command-line option and its value: `--password X`, `-cipassword X`, `'--token' 'X'`. A quote that the option did not open ends the command. */
+const optionPattern = /(['"]?)(?<![\w.-])(--?[a-z][\w.-]*)\1?[ \t]+/gi;
 const optionValuePattern = new RegExp(`${notRedacted}(?!--|<hidden>)(?:${quotedValue}|\\S+)`, 'y');
 
 function redactOptionValues(text: string): string {
   let result = '';
   let copiedUpTo = 0;
-  for (const { 0: head, 1: name = '', index } of text.matchAll(optionPattern)) {
+  for (const { 0: head, 2: name = '', index } of text.matchAll(optionPattern)) {
     if (index < copiedUpTo || classifySecretSuffix(name) === null) continue;
     optionValuePattern.lastIndex = index + head.length;
     if (!optionValuePattern.test(text)) continue;
@@ -87,6 +87,13 @@ export function redactText(text: string): string {
     truncateForSearch(text),
   );
   return replaceValues(redactOptionValues(withoutKnownFormats), valuePatternFor, redacted);
+}
+
+/** Removes the passwords among a request's parameters from an outside text, which may quote them in any wording. */
+export function redactPasswords(text: string, params: Readonly<Record<string, unknown>>): string {
+  return Object.entries(params)
+    .filter(([name, value]) => name.endsWith('password') && value !== '')
+    .reduce((result, [, value]) => result.replaceAll(String(value), redacted), text);
 }
 
 /** Returns a deep copy of plain data, with the values of secret keys and the secrets inside strings redacted. */

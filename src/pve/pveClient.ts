@@ -2,7 +2,7 @@ import type { Clock } from '../base/clock.ts';
 import { busOf } from '../base/deviceKeys.ts';
 import type { Disposable } from '../base/lifecycle.ts';
 import { parseJson } from '../base/parseJson.ts';
-import { redactText } from '../base/redact.ts';
+import { redactPasswords, redactText } from '../base/redact.ts';
 import { plainText } from '../base/text.ts';
 import { htmlTitle, looksLikeHtml } from '../http/html.ts';
 import { HttpConnection, type RawReply, type RawRequest } from '../http/httpConnection.ts';
@@ -197,7 +197,7 @@ export class PveClient implements PveEndpoint {
       timeoutMs,
     });
     const scanned = reply.status === 200 ? scan?.(reply.chunks) : null;
-    return scanned ?? this.#parseData(reply);
+    return scanned ?? this.#parseData(reply, body);
   }
 
   async #authHeaders(method: RawRequest['method']): Promise<Record<string, string>> {
@@ -221,19 +221,20 @@ export class PveClient implements PveEndpoint {
   }
 
   async #logIn(credential: Extract<PveCredential, { kind: 'password' }>): Promise<Ticket> {
+    const body = new URLSearchParams({
+      username: credential.username,
+      password: credential.password,
+    }).toString();
     const reply = await this.#http.request({
       method: 'POST',
       path: `${apiBase}/access/ticket`,
       headers: { 'content-type': 'application/x-www-form-urlencoded' },
-      body: new URLSearchParams({
-        username: credential.username,
-        password: credential.password,
-      }).toString(),
+      body,
       timeoutMs: this.#options.timeoutMs,
     });
     try {
       const ticket = {
-        ...this.#parseTicket(this.#parseData(reply)),
+        ...this.#parseTicket(this.#parseData(reply, body)),
         expiresAtMs: this.#options.clock.monotonicMs() + ticketLifetimeMs,
       };
       this.#loginFailure = null;
@@ -273,7 +274,7 @@ export class PveClient implements PveEndpoint {
     });
   }
 
-  #parseData(reply: RawReply): unknown {
+  #parseData(reply: RawReply, requestBody = ''): unknown {
     // pveproxy redirects plain HTTP to HTTPS on the same port.
     if (isRedirectToTls(reply, this.#options.origin))
       throw new HttpFailure('plainToTlsPort', this.endpoint, httpMessages.httpsExpected(), {
@@ -282,7 +283,10 @@ export class PveClient implements PveEndpoint {
     if (reply.status >= 300 && reply.status < 400)
       throw new HttpFailure('redirected', this.endpoint, httpMessages.redirected({ status: reply.status }));
     const body = parseJson(reply.body);
-    if (reply.status !== 200) throw this.#toFailure(reply, body);
+    if (reply.status !== 200)
+      throw new HttpFailure(failureCode(reply), this.endpoint, errorText(reply, body, requestBody), {
+        httpStatus: reply.status,
+      });
     if (body === undefined) {
       if (looksLikeHtml(reply.contentType, reply.body))
         throw new HttpFailure('htmlInsteadOfJson', this.endpoint, htmlResponseText(htmlTitle(reply.body)));
@@ -291,11 +295,6 @@ export class PveClient implements PveEndpoint {
     if (typeof body !== 'object' || body === null || !('data' in body))
       throw new HttpFailure('unexpectedShape', this.endpoint, pveMessages.dataMissing());
     return body.data;
-  }
-
-  #toFailure(reply: RawReply, body: unknown): HttpFailure {
-    const code = failureCode(reply);
-    return new HttpFailure(code, this.endpoint, errorText(reply, body), { httpStatus: reply.status });
   }
 }
 
@@ -313,14 +312,15 @@ function failureCode(reply: RawReply): HttpFailureCode {
  * Returns Proxmox's error message: the body's `message` (API server 5.2 and later) and its `errors` by field, or the
  * reason phrase of the status line, which is all that older servers send.
  */
-function errorText(reply: RawReply, body: unknown): string {
+function errorText(reply: RawReply, body: unknown, requestBody: string): string {
   const fields: Readonly<Record<string, unknown>> =
     typeof body === 'object' && body !== null ? { ...body } : {};
   const message = typeof fields.message === 'string' ? fields.message.trim() : '';
   const text = message !== '' ? message : reply.statusText.trim();
   const parts = [text === '' ? `HTTP ${reply.status}` : text, ...fieldErrors(fields.errors)];
+  const params = Object.fromEntries(new URLSearchParams(requestBody));
   // Proxmox's messages can span several lines.
-  return plainText(redactText(parts.join(' ')).replace(/\s+/g, ' '));
+  return plainText(redactText(redactPasswords(parts.join(' '), params)).replace(/\s+/g, ' '));
 }
 
 /** Returns `field: reason` for every field that Proxmox rejected. */

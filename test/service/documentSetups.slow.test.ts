@@ -141,6 +141,26 @@ describe('whole set-ups in a document', () => {
     );
   });
 
+  it('omits a password that a failed task quotes', async () => {
+    const value = 'plum-orchard-41';
+    const { api } = documents;
+    const { get } = api;
+    api.get = async (path) =>
+      /vzcreate.*\/status$/.test(path)
+        ? Object.assign({}, await get(path), { exitstatus: `cannot use ${value}` })
+        : get(path);
+    try {
+      const [result] = await documents.tryApply({
+        ...named('quoted', 'lxc'),
+        password_secret: 'LOGIN',
+        secret_value: value,
+      });
+      assert.match(result?.message ?? '', /cannot use \[redacted\]/);
+    } finally {
+      api.get = get;
+    }
+  });
+
   it('blocks an ambiguous name, and a deletion by name', async () => {
     await documents.apply({ ...named('twin'), vmid: 4300 }, { ...named('twin'), vmid: 4301 });
     assert.equal((await documents.plan(named('twin'))).reason, 'name_ambiguous');

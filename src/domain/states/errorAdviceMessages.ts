@@ -91,7 +91,7 @@ export const errorAdviceMessages = defineMessages('errorAdvice', {
   linkedClone:
     'A linked clone needs its template on the target. Replicate the template first, or use a full clone.',
   volumeExists:
-    'The target already has a volume of that name, which may hold newer data. If no guest or replication job uses it, rename it there, and keep it until you have checked it.',
+    'The target already has a volume of that name, which may hold newer data. If no guest or replication job uses it, rename it there so that it starts with "rescue-", and check it. Proxmox can delete a volume whose name starts with "vm-" or "subvol-".',
   localCdrom: 'Set the VM\'s CD/DVD drive to "Do not use any media", or use an image on a shared storage.',
   localDevice:
     'Detach these devices, or replace them with resource mappings that cover both nodes and migrate the VM while it is stopped.',

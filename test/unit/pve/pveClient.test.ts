@@ -55,6 +55,15 @@ describe('a failed Proxmox call', () => {
     });
   });
 
+  it('omits a password that the reply quotes', async () => {
+    const value = 'plum  orchard&41'.repeat(50);
+    reply = { status: 500, body: { message: `cannot use '${value}' for web` } };
+    for (const name of ['password', 'cipassword'])
+      await assert.rejects(client.write('POST', '/nodes/a/lxc', { [name]: value, hostname: 'web' }), {
+        message: "cannot use '[redacted]' for web",
+      });
+  });
+
   it('uses its own timeout instead of the default', async () => {
     reply = null;
     await assert.rejects(client.get('/cluster/resources', 50), {

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { type Catalog, loadCatalogs, snapshotDir, wordingSnapshots } from '../../../scripts/lib/userTexts.ts';
+import { scrubText } from '../../../src/aggregator/store/audit/scrub.ts';
 import { parseTemplate } from '../../../src/base/messageCatalog.ts';
 
 describe('the message catalogs', () => {
@@ -46,6 +47,28 @@ describe('the message catalogs', () => {
     );
     assert.deepEqual(
       offenders.map(({ code }) => code),
+      [],
+    );
+  });
+
+  it('name a safe prefix wherever they advise a new name for a volume', () => {
+    const offenders = messages().filter(
+      ({ template }) =>
+        /\bvolumes?\b.*\b(?:rename|new names?)\b/i.test(template) && !template.includes('rescue-'),
+    );
+    assert.deepEqual(
+      offenders.map(({ code }) => code),
+      [],
+    );
+  });
+
+  it('contain nothing that is mistaken for a secret', () => {
+    // The texts about the set-up show the formats of credentials, and are not stored.
+    const texts = messages()
+      .map(({ template }) => template)
+      .filter((text) => !/user@realm!tokenid|user:password@|^secretsFile:/.test(text));
+    assert.deepEqual(
+      texts.filter((text) => scrubText(text) !== text),
       [],
     );
   });

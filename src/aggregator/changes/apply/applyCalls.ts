@@ -1,3 +1,4 @@
+import { redactPasswords } from '../../../base/redact.ts';
 import { guestLabel } from '../../../contract/guestName.ts';
 import type { ParsedDiff } from '../../../contract/intent/diff.ts';
 import { HttpFailure } from '../../../http/httpFailure.ts';
@@ -32,11 +33,15 @@ export async function sendCalls(
     return context.onTask(upid, progress);
   };
   const run = async (job: TaskJob<ChangeResult>, call: PreparedCall): Promise<ChangeResult> => {
+    const sent = withSecret(call, secret);
+    // The client removes the password from the reply to the call, but a task can quote it too.
+    const verify: typeof job.verify = (result, waitState) =>
+      job.verify(
+        'message' in result ? { ...result, message: redactPasswords(result.message, sent.params) } : result,
+        waitState,
+      );
     try {
-      return await taskRunner.run(job, () => sendChange(api, withSecret(call, secret)), {
-        ...context,
-        onTask,
-      });
+      return await taskRunner.run({ ...job, verify }, () => sendChange(api, sent), { ...context, onTask });
     } catch (error) {
       if (!(error instanceof ForbiddenChangeError)) throw error;
       return changeResult('none', 'error', `${error.message}.`, 'change_forbidden');

@@ -24,7 +24,7 @@ export const replicaFailoverMessages = defineMessages('replicaFailover', {
   avoidMigration:
     'Turn off HA failback, and do not migrate these guests to {node}, because a migration runs even a disabled job. Do not remove the jobs, which deletes the data.',
   copyData:
-    'On {node}, copy the volumes to new names with "zfs snapshot", "zfs send" and "zfs receive", without starting the guests there. Then enable the jobs again.',
+    'On {node}, copy the volumes to new names that start with "rescue-". Use "zfs snapshot", "zfs send" and "zfs receive", without starting the guests there. Then enable the jobs again.',
   overwritten: 'Replication has since overwritten the newer data on {node}, which failed by {time}.',
   checkData:
     'Check what the applications are missing from that period. Snapshots from that period are still listed, but cannot be rolled back to.',
