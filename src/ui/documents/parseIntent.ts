@@ -1,12 +1,11 @@
 import type * as z from 'zod';
 import { type IntentDocument, intentDocumentSchema } from '../../contract/intent/intentDocument.ts';
-import { findPasteArtifacts } from '../../contract/pastedText.ts';
 import { findContradictions } from './contradictions.ts';
 import { intentEditorMessages } from './intentEditorMessages.ts';
 import type { IntentLanguage } from './intentFile.ts';
 import { schemaProblems } from './schemaProblems.ts';
 import {
-  maxTextLength,
+  findPasteErrors,
   parseSource,
   type SourcePath,
   type SourceRange,
@@ -46,16 +45,15 @@ export interface ParsedIntent {
 /** Parses a document and runs all checks that do not need a server. */
 export function parseIntent(text: string, language: IntentLanguage): ParsedIntent {
   const parsed = validate(parseSource(text, language));
-  const artifacts = parsed.document === null && text.length <= maxTextLength ? findPasteArtifacts(text) : [];
+  const artifacts = parsed.document === null ? findPasteErrors(text) : [];
   if (artifacts.length === 0) return parsed;
-  // The errors that follow from such characters would be misleading.
   const findings = artifacts.map(
-    ({ start, end, message }): IntentDiagnostic => ({
+    ({ range, message }): IntentDiagnostic => ({
       severity: 'error',
       code: 'syntax',
       message,
       path: [],
-      range: { start, end },
+      range,
       origin: 'semantic',
     }),
   );

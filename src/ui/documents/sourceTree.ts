@@ -12,6 +12,8 @@ import {
   type YAMLError,
 } from 'yaml';
 import { plainText } from '../../base/text.ts';
+import { findPasteArtifacts } from '../../contract/pastedText.ts';
+import { findExceededLimit } from '../../contract/yamlLimits.ts';
 import { intentEditorMessages } from './intentEditorMessages.ts';
 import type { IntentLanguage } from './intentFile.ts';
 
@@ -60,6 +62,8 @@ export const maxTextLength = 2_000_000;
  */
 const maxAliases = 10_000;
 
+const limits = { depth: 100, keys: 1_000 };
+
 /**
  * Parses YAML or JSON. JSON goes through the YAML parser plus a strict JSON check, so that both behave the same.
  * Merge keys (`<<`) are resolved, and parsing continues after an error where possible.
@@ -70,6 +74,15 @@ export function parseSource(text: string, language: IntentLanguage): SourceTree 
       message: intentEditorMessages.tooLong({ length: text.length, max: maxTextLength }),
       range: { start: 0, end: 0 },
     });
+  const exceeded = findExceededLimit(text, limits);
+  if (exceeded !== null) {
+    const { limit, offset } = exceeded;
+    const describe = limit === 'depth' ? intentEditorMessages.tooDeep : intentEditorMessages.tooManyKeys;
+    return emptyTree({
+      message: describe({ max: limits[limit] }),
+      range: { start: offset, end: offset + 1 },
+    });
+  }
   const document = parseDocument(text, { uniqueKeys: true, merge: true, prettyErrors: false });
   // Treat warnings as errors: an unknown tag, for example, would change the meaning of a value.
   const errors = [...document.errors, ...document.warnings].map((error) => toSourceError(error, text));
@@ -94,6 +107,12 @@ export function parseSource(text: string, language: IntentLanguage): SourceTree 
     keyRange: (path) => rangeOf(root, path, 'key', text),
     at: (offset) => (isNode(root) ? locationAt(root, offset, [], text) : null),
   };
+}
+
+/** Returns the pasted characters that explain why a text is invalid. The errors that follow from them would be misleading. */
+export function findPasteErrors(text: string): SourceError[] {
+  if (text.length > maxTextLength) return [];
+  return findPasteArtifacts(text).map(({ start, end, message }) => ({ message, range: { start, end } }));
 }
 
 function emptyTree(error: SourceError): SourceTree {

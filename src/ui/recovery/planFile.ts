@@ -6,7 +6,7 @@ import {
 } from '../../contract/operate/recovery.ts';
 import { formatGuestLabel } from '../changes/planText.ts';
 import { schemaProblems } from '../documents/schemaProblems.ts';
-import { parseSource, type SourceError, type SourceTree } from '../documents/sourceTree.ts';
+import { findPasteErrors, parseSource, type SourceError, type SourceTree } from '../documents/sourceTree.ts';
 import { recoveryViewMessages as messages } from './recoveryViewMessages.ts';
 
 /** Writes and reads the file of a recovery plan. */
@@ -47,7 +47,9 @@ export function parsePlanFile(file: string, text: string): RecoveryChoices | Sou
           range: at === 'key' ? source.keyRange(path) : source.valueRange(path),
         }));
   const errors = source.errors.length > 0 ? source.errors : invalid;
-  return data !== undefined && errors.length === 0 ? data : [...errors];
+  if (data !== undefined && errors.length === 0) return data;
+  const artifacts = findPasteErrors(text);
+  return artifacts.length > 0 ? artifacts : [...errors];
 }
 
 function findDuplicates({ guests = [] }: RecoveryChoices, source: SourceTree): SourceError[] {

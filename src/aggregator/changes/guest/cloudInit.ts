@@ -1,7 +1,8 @@
 import { isIPv6 } from 'node:net';
-import { type Document, isScalar, Lexer, parseDocument, stringify, visit } from 'yaml';
+import { type Document, isScalar, parseDocument, stringify, visit } from 'yaml';
 import { formatPropertyString, parsePropertyString } from '../../../base/propertyString.ts';
 import type { CloudInitPayload } from '../../../contract/intent/guestPayload.ts';
+import { findExceededLimit } from '../../../contract/yamlLimits.ts';
 import { dropUnusedGateways } from './mergeDevice.ts';
 
 /** Converts cloud-init settings to Proxmox parameters, and inspects user data. */
@@ -60,7 +61,7 @@ export function inspectUserData(settings: CloudInitPayload): UserDataFindings | 
   if (text === null) return null;
   if (customPart.test(text) || /^[A-Za-z0-9][\w.-]*:snippets\/\S+$/.test(text))
     return { isSnippet: true, yamlError: null, plaintextPasswords: [] };
-  if (isTooDeep(text))
+  if (findExceededLimit(text, { depth: maxDepth, keys: Number.POSITIVE_INFINITY }) !== null)
     return { isSnippet: false, yamlError: 'TOO_DEEP', plaintextPasswords: findPlaintextPasswords(text) };
   // The parser's own uniqueness check is quadratic and would take minutes for many keys.
   const document = parseDocument(text, { prettyErrors: false, uniqueKeys: false });
@@ -78,20 +79,6 @@ export function inspectUserData(settings: CloudInitPayload): UserDataFindings | 
 
 /** Maximum nesting depth of a cloud-config. Real ones have only a few levels. */
 const maxDepth = 64;
-
-/** Returns whether the YAML is nested so deeply that parsing it would take seconds. */
-function isTooDeep(text: string): boolean {
-  let openBrackets = 0;
-  let lineDepth = 0;
-  for (const token of new Lexer().lex(text)) {
-    if (token === '[' || token === '{') openBrackets += 1;
-    else if (token === ']' || token === '}') openBrackets -= 1;
-    else if (openBrackets === 0 && (token === '-' || token === '?')) lineDepth += 1;
-    else if (token.endsWith('\n')) lineDepth = 0;
-    if (openBrackets + lineDepth > maxDepth) return true;
-  }
-  return false;
-}
 
 function hasRepeatedKey(document: Document): boolean {
   let isRepeated = false;
