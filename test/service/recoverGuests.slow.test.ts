@@ -219,6 +219,29 @@ describe('recovering many guests', function () {
     );
   });
 
+  it('says which steps of a retirement will fail', async () => {
+    const key = 'key-of-an-administrator-0123456789';
+    await open({ guests: 1 }, {}, () => site.config.apiKeys?.push({ key, roles: ['administrator'] }));
+    await setPower(site, false);
+    await recover(site, toSpare);
+    await setPower(site, true, site.nodes, 300_000);
+    const failing = async (caller?: string) => {
+      const { originals } = await site.request<Originals>(
+        'GET',
+        '/operate/clusters/sim/originals',
+        undefined,
+        caller,
+      );
+      return originals[0]?.actions.map((label) => label.includes('will fail'));
+    };
+    assert.deepEqual(await failing(), [false, false, false]);
+    assert.deepEqual(await failing(key), [false, false, true]);
+    site.responseEdits.set('backupJobs', (jobs) =>
+      (jobs as object[]).map((job) => ({ ...job, dumpdir: '/mnt' })),
+    );
+    assert.deepEqual(await failing(), [false, false, true]);
+  });
+
   it('does not ask to start or back up an original while its copy runs', async () => {
     await open({ guests: 2 }, {}, () => {
       site.guest(100).config.delete('onboot');

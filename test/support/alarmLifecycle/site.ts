@@ -143,8 +143,15 @@ export class Site extends SimulatedCluster {
     whileStopped?.();
     const file = this.config.store?.sqlite ?? assert.fail('no store');
     if (!existsSync(file)) await createStore(file, { clock: this.clock, logger: this.logger, secrets: [] });
+    this.#aggregator = await this.openAggregator();
+    await sql`pragma synchronous = off`.execute(this.store.db);
+    await this.onDidStart();
+  }
+
+  /** Opens an aggregator on the site's store. The caller disposes of it. */
+  openAggregator(): Promise<OpenedAggregator> {
     const dispose = () => undefined;
-    this.#aggregator = await openAggregator({
+    return openAggregator({
       config: this.#resolveConfig(),
       clock: this.clock,
       logger: this.logger,
@@ -162,8 +169,6 @@ export class Site extends SimulatedCluster {
         heartbeatReceiver: { request: () => this.#receive('heartbeat', []), dispose },
       },
     });
-    await sql`pragma synchronous = off`.execute(this.store.db);
-    await this.onDidStart();
   }
 
   /** Changes the configuration, and reloads it. */

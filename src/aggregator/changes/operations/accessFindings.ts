@@ -18,16 +18,21 @@ export async function accessFindings(
   probe: ClusterProbe,
   {
     actor,
+    kind,
     creationPool,
   }: {
     readonly actor: IntentActor;
+    readonly kind?: 'qemu' | 'lxc';
     /** The pool that the guest of these steps is created in, and whose privileges it will have. */
     readonly creationPool?: string | undefined;
   },
 ): Promise<PlanFinding[]> {
   const findings = new Map<string, PlanFinding>();
   for (const { operation, vmid = null, node = null, options } of steps) {
-    const { permission } = operationByName(operation).subjectKind;
+    const { subjectKind, extraPermission } = operationByName(operation);
+    const permission = [subjectKind.permission, kind && extraPermission?.({ kind })].find(
+      (needed) => needed && !actor.has(needed),
+    );
     const requirements = requiredPrivileges(operation, { vmid, node }, options)
       .filter(({ path }) => path !== '/vms' && (operation !== 'set_pool' || creationPool === undefined))
       .map(({ privileges, path }) => ({
@@ -38,14 +43,15 @@ export async function accessFindings(
         ] as const,
         purpose: preflightMessages.forOperation(),
       }));
-    const found = actor.has(permission)
-      ? await missingPrivilegeFindings(requirements, probe)
-      : [
-          blocked(
-            'permission_missing',
-            changeServiceMessages.permissionMissing(permissionParams(permission)),
-          ),
-        ];
+    const found =
+      permission === undefined
+        ? await missingPrivilegeFindings(requirements, probe)
+        : [
+            blocked(
+              'permission_missing',
+              changeServiceMessages.permissionMissing(permissionParams(permission)),
+            ),
+          ];
     for (const finding of found) findings.set(finding.message, finding);
     const pool = options?.pool;
     if (typeof pool === 'string' && pool !== noPool && (await probe.pools())?.includes(pool) === false)

@@ -8,12 +8,15 @@ import { sendOperationCall } from './sendOperationCall.ts';
 /**
  * Sends a further call of a step, and verifies its effect. It stores no send time, and the caller checks the preconditions.
  * Rejects with `HttpFailure` if the call cannot be built.
+ *
+ * @param sentMs when a process that has since stopped sent the call, which is then only verified
  */
 export async function runFurtherCall<Options>(
   { cluster, clock, taskRunner, stepId, isStopped, onTask }: FollowUpContext,
   guest: GuestSubject,
   operation: Operation<GuestSubject, Options>,
   options: Options,
+  sentMs: number | null = null,
 ): Promise<ChangeResult> {
   const unsupported = () => Promise.reject(new Error('A further call cannot store a choice'));
   const call = await operation.call(guest, options, {
@@ -22,7 +25,7 @@ export async function runFurtherCall<Options>(
     reserveVmid: unsupported,
     saveChoice: unsupported,
   });
-  let record = { ...unsentRecord, statusBefore: guest.status };
+  let record = { ...unsentRecord, sentMs, statusBefore: guest.status };
   const context = { cluster, isStopped, onTask };
   const job = new OperationJob({
     operation,
@@ -33,6 +36,8 @@ export async function runFurtherCall<Options>(
     record: () => record,
     isRecovery: false,
   });
+  if (sentMs !== null)
+    return taskRunner.finish(job, { state: 'accepted', upid: null, isAdopted: false }, context);
   return taskRunner.run(job, () => sendOperationCall(cluster, call), {
     ...context,
     async onSending(sent) {

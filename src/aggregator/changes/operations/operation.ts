@@ -64,18 +64,21 @@ export interface FollowUpContext extends TaskContext {
   /** The step as it was last stored. */
   readonly item: RunItemRecord;
   readonly stepId: string;
-  /** `null` after a restart, when the step may only clean up. */
+  /** Checks another operation as for a step of the same user, and returns why it is refused. */
+  findRefusal(name: OperationName, options?: object): Promise<StepBlocker | null>;
+  /** `null` after a restart, when the step may only clean up, or put back what it has removed. */
   readonly live: {
     /** Stores a progress message. Rejects if another process has taken over the run. */
     report(message: string): Promise<void>;
     /** Stores how far the step's guest has come. */
     record(
-      patch: Pick<SentRecord, 'upAtMs' | 'nextStartMs' | 'isChecked' | 'copyContents' | 'copyFingerprint'>,
+      patch: Pick<
+        SentRecord,
+        'upAtMs' | 'nextStartMs' | 'isChecked' | 'copyContents' | 'copyFingerprint' | 'recreatedAtMs'
+      >,
     ): Promise<void>;
     /** Lets the run's next step begin, and returns all of its steps. Throws if the run is interrupted. */
     releaseWorker(): readonly RunItemRecord[];
-    /** Checks another operation as for a step of the same user, and returns why it is refused. */
-    findRefusal(name: OperationName, options?: object): Promise<StepBlocker | null>;
     /** Requests the deletion of a test copy in the user's name, and returns its ID. Rejects with `ChangeRejectedError`. */
     requestDeletion(guest: GuestAddress, reason: string): Promise<number>;
   } | null;
@@ -181,7 +184,7 @@ export interface Operation<Target extends Subject, Options> {
   readonly isIdempotent?: boolean;
   /**
    * Names a list in Proxmox that has no digest, and that the call replaces in part. Such steps run one at a time in each
-   * cluster, and their call is built again at the last moment.
+   * cluster, across all aggregators on the store. Their call is built again at the last moment.
    */
   readonly sharedList?: string;
   /** Whether its task can be stopped without harm. */

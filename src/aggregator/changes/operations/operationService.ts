@@ -1,6 +1,5 @@
 import { createHash } from 'node:crypto';
-import type { Clock } from '../../../base/clock.ts';
-import { KeyedQueue } from '../../../base/keyedQueue.ts';
+import { type Clock, delay } from '../../../base/clock.ts';
 import { guestLabel } from '../../../contract/guestName.ts';
 import { reasonCodes } from '../../../contract/intent/reasonCodes.ts';
 import type { DrainPlan } from '../../../contract/operate/drain.ts';
@@ -21,6 +20,7 @@ import { parseWithinLimits } from '../../../contract/sizeLimits.ts';
 import type { ClusterSnapshot } from '../../../ha/prediction/clusterSnapshot.ts';
 import { HttpFailure } from '../../../http/httpFailure.ts';
 import type { AuditJournal } from '../../store/audit/auditJournal.ts';
+import { RenewedLease } from '../../store/renewedLease.ts';
 import type { IntentStore } from '../../store/repositories/intentStore.ts';
 import type { RunItemRecord, RunRecord, RunWithItems } from '../../store/repositories/runRepository.ts';
 import type { DrillCopies } from '../approvals/createVolumeRequest.ts';
@@ -40,6 +40,7 @@ import { ClusterProbe } from '../probe/clusterProbe.ts';
 import { listBackups } from '../restore/backupList.ts';
 import { PlannedVmids } from '../restore/plannedVmids.ts';
 import { planTestRestores } from '../restore/planTestRestores.ts';
+import { RunInterruptedError } from '../runErrors.ts';
 import { finishItem } from '../runs/auditedItem.ts';
 import { dependenciesOf, withImplicitDependencies } from '../runs/dependencies.ts';
 import type { RunEngine } from '../runs/runEngine.ts';
@@ -54,7 +55,7 @@ import { planDrain } from './drainPlan.ts';
 import { readGuestSubject } from './guestSubject.ts';
 import { operationByName } from './operationRegistry.ts';
 import type { RequestDeletion } from './operationStep.ts';
-import { executeOperationStep, recoverStep, stepIdOf } from './operationStep.ts';
+import { checkFurtherCall, executeOperationStep, recoverStep, stepIdOf } from './operationStep.ts';
 import { operationStepMessages } from './operationStepMessages.ts';
 import { createOperationWork, type OperationWorkOptions } from './operationWork.ts';
 import { type OrderedStep, queueOperations } from './queueOperations.ts';
@@ -95,11 +96,12 @@ export interface OptionQuery {
   readonly chosen: Readonly<Record<string, string>>;
 }
 
+const leaseRetryMs = 250;
+
 /** Starts and checks runs of operations, and recovers their steps after a crash. */
 export class OperationService {
   readonly #options: OperationServiceOptions;
   readonly #plannedVmids: PlannedVmids;
-  readonly #listEdits = new KeyedQueue();
   readonly #vmids = new VmidAllocator();
 
   constructor(options: OperationServiceOptions) {
@@ -245,26 +247,39 @@ export class OperationService {
     };
   }
 
-  #executeStep(
+  async #executeStep(
     item: RunItemRecord,
     step: ParsedStep,
     control: RunControl,
     cluster: IntentCluster,
     actor: IntentActor,
   ): Promise<RunItemRecord> {
-    const execute = () =>
-      executeOperationStep(item, step, {
+    const { sharedList } = step.operation;
+    const listLease =
+      sharedList === undefined ? null : await this.#waitForLease(`${sharedList}:${cluster.key}`, control);
+    try {
+      return await executeOperationStep(item, step, {
         ...this.#options,
         ...control,
         cluster,
         actor,
         runUuid: item.run_uuid,
         vmids: this.#vmids,
+        listLease,
       });
-    const { sharedList } = step.operation;
-    return sharedList === undefined
-      ? execute()
-      : this.#listEdits.run(`${cluster.key} ${sharedList}`, execute);
+    } finally {
+      await listLease?.release();
+    }
+  }
+
+  async #waitForLease(name: string, { withStoreRetry, isStopped }: RunControl): Promise<RenewedLease> {
+    const { store, clock } = this.#options;
+    while (!isStopped()) {
+      const lease = await withStoreRetry(() => RenewedLease.tryAcquire(name, store.leases, clock));
+      if (lease !== null) return lease;
+      await delay(clock, leaseRetryMs);
+    }
+    throw new RunInterruptedError(`a step that waits for ${name}`);
   }
 
   /**
@@ -314,7 +329,7 @@ export class OperationService {
       steps.map(({ operation }) => operationByName(operation).subjectKind.permission),
     );
     requireValidReferences(steps);
-    const options: CheckOptions = { ...this.#options, cluster, actor, withStoreRetry: (work) => work() };
+    const options = this.#checkOptions(cluster, actor);
     const results = await checkSteps(
       steps.filter((step) => step.guest_from === undefined).map(parseForCheck),
       options,
@@ -381,7 +396,34 @@ export class OperationService {
   ): Promise<ChangeResult | null> {
     if (!isOperationName(item.op) || item.started_at_ms === null) return null;
     const { clock, taskRunner, store, settings } = this.#options;
-    return recoverStep(item, storedStep(item), { ...options, cluster, clock, taskRunner, store, settings });
+    return recoverStep(item, storedStep(item), {
+      ...options,
+      cluster,
+      clock,
+      taskRunner,
+      store,
+      settings,
+      findRefusal: async (...further) => {
+        const actor = await this.#findActorOf(item, cluster);
+        return actor === null
+          ? { code: 'key_revoked', message: operationStepMessages.accessEnded() }
+          : checkFurtherCall(item, this.#checkOptions(cluster, actor), ...further);
+      },
+    });
+  }
+
+  /** Uses the journal, because a run of one step stores no key. */
+  async #findActorOf(item: RunItemRecord, { key }: IntentCluster): Promise<IntentActor | null> {
+    const { journal, findActorByKey } = this.#options;
+    const { entries } = await journal.list({ cluster: key, targets: [`${item.kind}/${item.vmid}`] });
+    const entry = entries.find(({ entry_id: id }) => id === item.audit_entry_id);
+    return entry?.key_id == null || entry.actor === null
+      ? null
+      : findActorByKey(entry.key_id, entry.actor, key);
+  }
+
+  #checkOptions(cluster: IntentCluster, actor: IntentActor): CheckOptions {
+    return { ...this.#options, cluster, actor, withStoreRetry: (work) => work() };
   }
 }
 

@@ -1,10 +1,12 @@
 import { createHash } from 'node:crypto';
 import type { Disposable } from '../../../base/lifecycle.ts';
 import { riskNotAccepted } from '../../../contract/operate/nodeOperations.ts';
+import type { OperationName } from '../../../contract/operate/operationNames.ts';
 import { HttpFailure } from '../../../http/httpFailure.ts';
 import type { GuestAddress } from '../../../pve/api/paths.ts';
 import { parseUpid } from '../../../pve/upid.ts';
 import type { AuditJournal } from '../../store/audit/auditJournal.ts';
+import type { RenewedLease } from '../../store/renewedLease.ts';
 import type { IntentStore } from '../../store/repositories/intentStore.ts';
 import type { RunItemRecord } from '../../store/repositories/runRepository.ts';
 import type { ChangeResult } from '../changeResult.ts';
@@ -20,7 +22,7 @@ import type { Dispatch, TaskContext } from '../tasks/taskJob.ts';
 import type { TaskRunner } from '../tasks/taskRunner.ts';
 import { taskRunnerMessages } from '../tasks/taskRunnerMessages.ts';
 import { type CheckOptions, checkStep, describeRefusal, type ParsedStep } from './checkStep.ts';
-import type { CallContext, FollowUpContext } from './operation.ts';
+import type { CallContext, FollowUpContext, StepBlocker } from './operation.ts';
 import { OperationJob } from './operationJob.ts';
 import { operationByName } from './operationRegistry.ts';
 import { notSentResult, rejectedResult } from './operationResults.ts';
@@ -38,6 +40,8 @@ export interface StepOptions extends RunControl, CheckOptions {
   readonly taskRunner: TaskRunner;
   readonly vmids: VmidAllocator;
   readonly requestDeletion: RequestDeletion;
+  /** The lease on the operation's shared list. */
+  readonly listLease: RenewedLease | null;
 }
 
 /** Files a deletion request and returns its ID. Rejects with `ChangeRejectedError`. */
@@ -114,6 +118,7 @@ export async function executeOperationStep(
       item: { ...item, upid, sent_json: sentJson },
       stepId,
       live,
+      findRefusal: (...further) => checkFurtherCall({ ...item, name: null }, options, ...further),
     });
   });
 }
@@ -123,8 +128,23 @@ export function stepIdOf({ run_uuid: uuid, item_index: index }: RunItemRecord): 
   return createHash('sha256').update(`${uuid}/${index}`).digest('hex').slice(0, 24);
 }
 
+/** Returns why another operation on the guest of a step is refused. The guest must have the name, if one is given. */
+export async function checkFurtherCall(
+  { vmid, node, name: expectedName }: RunItemRecord,
+  checkOptions: CheckOptions,
+  name: OperationName,
+  options: object = {},
+): Promise<StepBlocker | null> {
+  const subject = { vmid, node, name: null };
+  const result = await checkStep(
+    { name, operation: operationByName(name), options, subject, expectedName },
+    checkOptions,
+  );
+  return 'subject' in result ? null : { code: result.reason, message: describeRefusal(result) };
+}
+
 function liveFollowUp(
-  { vmid, node, item_index: index, sent_json: sentJson }: RunItemRecord,
+  { item_index: index, sent_json: sentJson }: RunItemRecord,
   options: StepOptions,
   update: (patch: Partial<RunItemRecord>) => Promise<void>,
 ): FollowUpContext['live'] {
@@ -137,14 +157,6 @@ function liveFollowUp(
     },
     record: (patch) => update({ sent_json: JSON.stringify(Object.assign(record, patch)) }),
     releaseWorker: () => options.releaseWorker?.(index) ?? [],
-    async findRefusal(name, stepOptions = {}) {
-      const subject = { vmid, node, name: null };
-      const result = await checkStep(
-        { name, operation: operationByName(name), options: stepOptions, subject, expectedName: null },
-        options,
-      );
-      return 'subject' in result ? null : { code: result.reason ?? '', message: describeRefusal(result) };
-    },
     async requestDeletion(guest, reason) {
       const { id } = await options.withStoreRetry(() =>
         options.requestDeletion(cluster, actor, { ...guest, reason, runUuid, isTestCopy: true }),
@@ -174,7 +186,7 @@ async function send(
   { operation, options, stepId }: ParsedStep & { readonly stepId: string },
   subject: Subject,
   decision: OutageDecision | undefined,
-  { clock, taskRunner, vmids }: StepOptions,
+  { clock, taskRunner, vmids, listLease }: StepOptions,
   context: TaskContext,
   saveRecord: (record: SentRecord) => Promise<void>,
 ): Promise<ChangeResult> {
@@ -211,8 +223,10 @@ async function send(
     });
     const sendIfCurrent = async (): Promise<unknown> => {
       if (decision?.isOutdated() === true) throw new OutdatedCheckError();
+      if (listLease === null) return sendOperationCall(cluster, call);
+      if (!(await listLease.confirm())) throw new OutdatedCheckError();
       // Storing the send time can take long, and another administrator may edit the list meanwhile.
-      return sendOperationCall(cluster, operation.sharedList === undefined ? call : await buildCall());
+      return sendOperationCall(cluster, await buildCall());
     };
     const result = await taskRunner.run(job, sendIfCurrent, {
       ...context,
@@ -235,7 +249,7 @@ async function send(
 }
 
 /**
- * Determines the result of a step whose process died after journaling it. Only a follow-up that cleans up sends calls. The reason `not_sent` means that it is
+ * Determines the result of a step whose process died after journaling it. Only a follow-up sends calls. The reason `not_sent` means that it is
  * safe to run the step again.
  */
 export async function recoverStep(
@@ -247,7 +261,7 @@ export async function recoverStep(
     store,
     settings,
     ...context
-  }: TaskContext & Pick<StepOptions, 'clock' | 'taskRunner' | 'store' | 'settings'>,
+  }: TaskContext & Pick<FollowUpContext, 'clock' | 'taskRunner' | 'store' | 'settings' | 'findRefusal'>,
 ): Promise<ChangeResult> {
   const { vmid, node, name, upid } = item;
   const record = parseSentRecord(item.sent_json) ?? { ...unsentRecord, sentMs: item.started_at_ms };

@@ -9,6 +9,9 @@ export const operationStepMessages = defineMessages('operationStep', {
   nodeStatus: 'The node is {state}.',
 
   keyRevoked: 'The key or role of {actor} is no longer valid.',
+  accessEnded: 'The key that started the step is no longer valid.',
+  willFailLabel: '{label} (will fail)',
+  stepsWillFail: 'Some steps will fail, and can be repeated later.',
   permissionMissing: '{actor} lacks the permission to {action}.',
   subjectNotFound: 'Cannot find {subject} in {cluster}.',
   renamed: 'The name of {subject} in {cluster} has changed from {expected} to {name}.',

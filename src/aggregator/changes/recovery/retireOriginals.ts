@@ -10,16 +10,29 @@ import { pveApi } from '../../../pve/api/pveApi.ts';
 import type { BackupJobRecord } from '../../../pve/clusterRecords.ts';
 import type { RecoveredGuest } from '../../store/repositories/recoveryRepository.ts';
 import type { IntentCluster } from '../clusterAccess.ts';
+import type { IntentActor } from '../intentActor.ts';
+import { accessFindings } from '../operations/accessFindings.ts';
+import { findEditBlocker } from '../operations/backupJobs/jobChecks.ts';
 import { includesGuest } from '../operations/backupJobs/jobRetention.ts';
+import { operationStepMessages } from '../operations/operationStepMessages.ts';
 import type { OrderedStep } from '../operations/queueOperations.ts';
+import { ClusterProbe } from '../probe/clusterProbe.ts';
 import { type CopyReader, type CopyState, copyOf, type FoundCopy, originalOf } from './copyReader.ts';
 import { guestRecoveryMessages as messages } from './guestRecoveryMessages.ts';
 
 /** Plans the run that keeps the originals of recovered guests off. It deletes no guest and no backup. */
 
 const maxConcurrentGuests = 8;
+const maxObstacles = 5;
 
 type Action = readonly [label: string, step: OperationStep];
+
+interface Retirement {
+  readonly summary: string;
+  readonly steps: OrderedStep[];
+  /** Lists the originals, and says which steps would fail for this caller. */
+  preview(actor: IntentActor): Promise<Originals>;
+}
 
 /** Returns the originals that may still exist, and the steps for those that need any. Rejects with `HttpFailure`. */
 export async function planRetirement(
@@ -27,9 +40,10 @@ export async function planRetirement(
   recovered: readonly RecoveredGuest[],
   copies: CopyReader,
   limit: ClusterLimit,
-): Promise<Originals & { readonly steps: OrderedStep[] }> {
+): Promise<Retirement> {
   const jobs = recovered.length === 0 ? [] : await pveApi.backupJobs.readAll(api);
-  const rows: (Omit<Originals['originals'][number], 'actions'> & { actions: Action[] })[] = [];
+  const rows: (Omit<Originals['originals'][number], 'actions'> &
+    Pick<RecoveredGuest, 'kind'> & { actions: Action[] })[] = [];
   let uncheckedCount = 0;
   await forEachBounded(recovered, maxConcurrentGuests, async (guest) => {
     const {
@@ -68,20 +82,37 @@ export async function planRetirement(
       if (next !== undefined)
         previous.set(vmid, steps.push({ ...next, ...(step !== undefined && { after: [{ step }] }) }) - 1);
     }
-  const summary = joinSentences(
-    previous.size > 0 ? messages.mustStayOff({ count: previous.size }) : null,
-    uncheckedCount > 0 ? messages.uncheckedCount({ count: uncheckedCount }) : null,
-  );
-  const originals = rows.map((row) => ({
-    ...row,
-    actions: [...new Set(row.actions.map(([label]) => label))],
-  }));
-  return {
-    summary: summary || messages.nothingToRetire(),
-    unchecked_count: uncheckedCount,
-    originals,
-    steps,
+  const summary =
+    joinSentences(
+      previous.size > 0 ? messages.mustStayOff({ count: previous.size }) : null,
+      uncheckedCount > 0 ? messages.uncheckedCount({ count: uncheckedCount }) : null,
+    ) || messages.nothingToRetire();
+  const preview = async (actor: IntentActor): Promise<Originals> => {
+    const probe = new ClusterProbe(api);
+    const obstacles = new Set<string>();
+    const originals: Originals['originals'] = [];
+    for (const row of rows) {
+      const labels = new Set<string>();
+      for (const [label, step] of row.actions) {
+        const job = jobs.find(({ id }) => id === step.options?.job);
+        // The other preconditions depend on the earlier steps.
+        const [obstacle = job && (await findEditBlocker(probe, job))] = await accessFindings([step], probe, {
+          actor,
+          kind: row.kind,
+        });
+        if (obstacle) obstacles.add(obstacle.message);
+        labels.add(obstacle ? operationStepMessages.willFailLabel({ label }) : label);
+      }
+      originals.push({ ...row, actions: [...labels] });
+    }
+    const warning = obstacles.size > 0 ? operationStepMessages.stepsWillFail() : null;
+    return {
+      summary: joinSentences(summary, warning, ...[...obstacles].slice(0, maxObstacles)),
+      unchecked_count: uncheckedCount,
+      originals,
+    };
   };
+  return { summary, steps, preview };
 }
 
 function actionsFor(guest: FoundCopy, state: CopyState['state'], jobs: readonly BackupJobRecord[]): Action[] {

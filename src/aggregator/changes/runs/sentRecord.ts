@@ -19,6 +19,8 @@ const sentRecordSchema = z.object({
   remark: z.string().optional(),
   /** The settings of the replication job that a repair removes and creates again. */
   replicationJob: z.record(z.string(), z.union([z.string(), z.number()])).optional(),
+  /** When that repair was about to create the job. */
+  recreatedAtMs: z.number().optional(),
   /** The guest that the step created, for the steps that depend on it. `lost`: it was gone when the step ended. */
   createdGuest: guestIdentitySchema.or(z.literal('lost')).optional(),
   /** When the copy of a test restore had started, or its agent had answered. */

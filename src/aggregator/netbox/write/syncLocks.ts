@@ -1,6 +1,7 @@
 import type { Clock } from '../../../base/clock.ts';
+import { RenewedLease } from '../../store/renewedLease.ts';
 import type { LeaseRepository } from '../../store/repositories/leaseRepository.ts';
-import { SyncLease } from './syncLease.ts';
+import { netboxSyncMessages } from '../netboxSyncMessages.ts';
 import { tryAcquireLockFile } from './syncLockFile.ts';
 
 /** The exclusive right to sync a NetBox. */
@@ -35,7 +36,9 @@ export class SyncLocks {
     }
     let released: Promise<void> | undefined;
     const lock: SyncLock = {
-      confirm: () => acquired.confirm(),
+      async confirm() {
+        if (!(await acquired.confirm())) throw new Error(netboxSyncMessages.leaseLost());
+      },
       release: () => {
         released ??= acquired.release().finally(() => this.#held.delete(lock));
         return released;
@@ -51,9 +54,10 @@ export class SyncLocks {
     await Promise.all([...this.#held].map((lock) => lock.release()));
   }
 
-  async #acquire(netboxUrl: string): Promise<SyncLock | null> {
-    if (this.#leases !== null) return SyncLease.tryAcquire(this.#leases, this.#clock);
+  async #acquire(netboxUrl: string): Promise<Pick<RenewedLease, 'confirm' | 'release'> | null> {
+    // The name has no URL, because two aggregators may reach the same NetBox at different addresses.
+    if (this.#leases !== null) return RenewedLease.tryAcquire('netbox-sync', this.#leases, this.#clock);
     const file = tryAcquireLockFile(netboxUrl, this.#clock);
-    return file && { confirm: () => Promise.resolve(), release: async () => file.dispose() };
+    return file && { confirm: () => Promise.resolve(true), release: async () => file.dispose() };
   }
 }

@@ -37,11 +37,8 @@ export function registerRecoveryRoutes(
   registrar.route(
     recoveryRoutes.originals,
     translateErrors(async ({ params }, request) => {
-      const { steps: _steps, ...originals } = await recovery.originals(
-        clusterOf(params, request),
-        identityOf(request),
-      );
-      return originals;
+      const [cluster, actor] = clusterAndActor(params, request);
+      return (await recovery.originals(cluster, identityOf(request))).preview(actor);
     }),
   );
   registrar.route(

@@ -11,7 +11,7 @@ import type { RunStore } from './runRepository.ts';
 export interface IntentStore {
   readonly plans: PlanStore;
   readonly runs: RunStore;
-  readonly leases: Pick<LeaseRepository, 'claim'>;
+  readonly leases: LeaseRepository;
   readonly approvalRequests: ApprovalRequestStore;
   readonly restoreTests: RestoreTestStore;
 }

@@ -1,6 +1,9 @@
 import assert from 'node:assert/strict';
+import { randomUUID } from 'node:crypto';
+import { delay } from '../../../../src/base/clock.ts';
 import type { FleetEvents } from '../../../../src/contract/model/fleetEvent.ts';
 import type { StepCheck } from '../../../../src/contract/operate/operationRoutes.ts';
+import { apiKeyHeader } from '../../../../src/contract/routeDefinition.ts';
 import { runBackupJob } from '../../../../src/simulator/world/backupJobs.ts';
 import type { SimBackupJob } from '../../../../src/simulator/world/model.ts';
 import { createRandom, type Random } from '../../../../src/simulator/world/random.ts';
@@ -94,6 +97,28 @@ describe('the operations on backup jobs', () => {
       return data;
     });
   }
+
+  it('keep the edits of two aggregators when the first write is slow', async () => {
+    setJobs({ vmids: [100] });
+    const { api } = site.aggregator.writeServices?.intent.resolveCluster({ cluster }) ?? assert.fail();
+    const { write } = api;
+    api.write = (...call) => delay(site.clock, 5_000).then(() => write(...call));
+    const other = await site.openAggregator();
+    try {
+      await other.app.ready();
+      const first = beginRun(site, [add(101)]);
+      await first();
+      const payload = { run_uuid: randomUUID(), cluster, steps: [add(102)] };
+      const headers = { [apiKeyHeader]: site.apiKey };
+      await site.waitFor(other.app.inject({ method: 'POST', url: '/operate', headers, payload }));
+      assert.deepEqual(jobs()[0]?.vmids, [100]);
+      await finishRun(site, first);
+      await finishRun(site, () => site.request('POST', '/operate', payload));
+      assert.deepEqual(jobs()[0]?.vmids, [100, 101, 102]);
+    } finally {
+      await site.waitFor(other.dispose());
+    }
+  });
 
   it('keep a guest backed up when it gets a job to a storage that was never listed', async () => {
     const health = () =>

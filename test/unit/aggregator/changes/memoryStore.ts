@@ -28,6 +28,8 @@ function openEmpty(): DatabaseSync {
 export class MemoryStore implements IntentStore {
   readonly #leaseOwners = new Map<string, string>();
   readonly leases: IntentStore['leases'] = {
+    isHeld: async (name) => this.#leaseOwners.has(name),
+    release: async (name) => void this.#leaseOwners.delete(name),
     claim: async (name, owner) => {
       if (!this.#leaseOwners.has(name)) this.#leaseOwners.set(name, owner);
       return this.#leaseOwners.get(name) === owner;

@@ -211,6 +211,45 @@ describe('the operations on replication jobs', () => {
     assert.equal(commonBaseError(site.actualState, job(), site.guest(vmid)), null);
   });
 
+  describe('a repair that a restart interrupts', () => {
+    const settings = { schedule: '*/30', rate: '10', comment: 'kept' };
+    const isMarked = () => jobs()[0]?.removal !== undefined;
+
+    async function interrupt(phases: readonly (() => boolean)[], meanwhile?: () => unknown) {
+      await openWithJob();
+      job().settings = settings;
+      const read = beginRun(site, [step('repair_replication')]);
+      const { run_uuid: uuid } = await read();
+      for (const isReached of phases) while (!isReached()) await site.clock.advance(250);
+      await meanwhile?.();
+      await site.start();
+      return (await finishRun(site, () => site.request('GET', `/intent/runs/${uuid}`))).results[0];
+    }
+
+    for (const [phase, phases] of [
+      ['removal', [isMarked]],
+      ['full sync', [isMarked, () => jobs().length === 1 && !isMarked()]],
+    ] as const)
+      it(`is finished from its ${phase}`, async () => {
+        const result = await interrupt(phases);
+        assert.equal(result?.status, 'succeeded', result?.message ?? '');
+        assert.deepEqual([jobs().length, job().settings], [1, settings]);
+        assert.equal(volumesOn(target).length, volumesOn(source).length);
+      });
+
+    for (const [cause, change] of Object.entries({
+      'its key has lost the permission': () => {
+        site.config.apiKeys = [{ key: site.apiKey, roles: ['operator'] }];
+      },
+      'the target has volumes of the guest': () => {
+        job().hasLostTargetSnapshots = true;
+      },
+    }))
+      it(`creates no job if ${cause}`, async () => {
+        assert.deepEqual([(await interrupt([isMarked], change))?.status, jobs()], ['failed', []]);
+      });
+  });
+
   for (const [verb, jobCount] of [
     ['remove_replication', 0],
     ['repair_replication', 1],

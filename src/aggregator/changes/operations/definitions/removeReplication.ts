@@ -143,17 +143,23 @@ async function createAgain(
   target: string,
   context: FollowUpContext,
 ): Promise<ChangeResult> {
-  const { cluster, item, live } = context;
+  const { cluster, clock, item, live } = context;
   const notCreated = (reason: string): ChangeResult =>
     changeResult('partial', 'error', messages.notRecreated({ reason, target }));
   const guest = await readGuestSubject(cluster.api, item.vmid ?? 0);
   const job = guest && (await findJob(cluster.api, guest, target));
+  const { replicationJob: settings, recreatedAtMs } = parseSentRecord(item.sent_json) ?? {};
+  if (guest !== null && job != null && recreatedAtMs !== undefined) {
+    const synced = await runFurtherCall(context, guest, replicate, { target }, recreatedAtMs);
+    return synced.status === 'succeeded' ? success : synced;
+  }
   if (job != null)
     return job.last_sync && !job.fail_count
       ? changeResult('all', 'noReply', messages.repairInterruptedSynced({ target }))
       : unknownResult(messages.repairUnfinished({ target }));
-  if (live === null || guest === null) return notCreated(messages.repairInterrupted());
-  const settings = parseSentRecord(item.sent_json)?.replicationJob;
+  // Much later, as from a restored store, the job may be absent on purpose.
+  const isOutdated = live === null && clock.now() - (item.started_at_ms ?? 0) > waitsForScheduler.timeoutMs;
+  if (isOutdated || guest === null) return notCreated(messages.repairInterrupted());
   const operation: typeof replicate = {
     ...replicate,
     async call(...args) {
@@ -161,12 +167,14 @@ async function createAgain(
       return 'params' in call ? { ...call, params: { ...call.params, ...settings } } : call;
     },
   };
-  const refusal = await live.findRefusal('replicate', { target });
+  const refusal = await context.findRefusal('replicate', { target });
   // Without the job, its settings and its alarm would be lost while the leftovers remain.
-  const hasLeftovers = refusal?.code === 'replica_exists';
+  // After a restart, such volumes may have been put there since the check.
+  const hasLeftovers = live !== null && refusal?.code === 'replica_exists';
   if (refusal !== null && !hasLeftovers) return notCreated(refusal.message);
   const leftovers = hasLeftovers ? await listLeftovers(new ClusterProbe(cluster.api), guest, target) : null;
-  await live.report(messages.fullSyncRunning({ target }));
+  await live?.report(messages.fullSyncRunning({ target }));
+  await live?.record({ recreatedAtMs: clock.now() });
   const created = await runFurtherCall(context, guest, operation, { target });
   if (created.status === 'succeeded') return success;
   if (leftovers !== null && (await findJob(cluster.api, guest, target)) !== undefined)

@@ -105,13 +105,13 @@ function findHazard({ guest, settings }: CopyState, volumes: readonly string[]):
 
 async function findObstacle(
   state: CopyState,
-  { cluster, live, isCancelled }: LiveContext,
+  { cluster, findRefusal, isCancelled }: LiveContext,
 ): Promise<string | null> {
   const { guest, settings } = state;
   if ((await isCancelled?.()) === true) return messages.canceled();
   const reason =
     (await memoryBlocker(new ClusterProbe(cluster.api), guest.node, guest.kind, settings))?.message ??
-    (await live.findRefusal('start'))?.message ??
+    (await findRefusal('start'))?.message ??
     null;
   return reason === null ? null : messages.stepFailed({ reason });
 }
