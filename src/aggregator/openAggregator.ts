@@ -13,7 +13,8 @@ import {
   startHistory,
 } from './backgroundServices.ts';
 import { readMonitoredClusters } from './changes/backupOwners/monitoredClusters.ts';
-import { readOutageInputs } from './changes/outage/readOutageInputs.ts';
+import type { CopySources } from './changes/clusterAccess.ts';
+import { readOutageInputs } from './changes/guards/nodes/readOutageInputs.ts';
 import { FleetMacReader, readClaimedMacs } from './changes/restore/fleetMacs.ts';
 import { readWorkInProgress } from './changes/rolling/workInProgress.ts';
 import { storedEvidenceOf } from './collect/backups/storedEvidence.ts';
@@ -104,11 +105,20 @@ export async function openAggregator(input: OpenAggregatorOptions): Promise<Open
     isUnreachable: (key) => collector.records(key)?.clusters[0]?.freshness.error != null,
     readLastKnown: (key) => readLastKnownMacs(collector, backups.sources.inventory, store?.history, key),
   });
+  const copySources: Omit<CopySources, 'ownKey'> = {
+    clock,
+    listRecovered: async () => store?.recoveries.listGuests() ?? [],
+    apiOf: (cluster) => clusters.intentClusters.find(({ key }) => key === cluster)?.api,
+    recordsOf: (cluster) => collector.records(cluster),
+    readSaved: (cluster) => backups.sources.inventory.loadLatest(cluster, config.callDeadlineMs),
+  };
   const clusters: ClusterSet = new ClusterSet(
     config,
     clock,
     (key) => ({
       readWorkInProgress: async () => store && readWorkInProgress(store, key),
+      findOpenRequest: async (vmid) => store?.approvalRequests.findOpen(key, vmid),
+      copySources: { ...copySources, ownKey: key },
       storedEvidence: storedEvidence(key),
       readStorageConditions: (): Promise<GuestConditions> => readStorageConditions(collector, key),
       knownReplication: (): ClusterReplication | undefined =>

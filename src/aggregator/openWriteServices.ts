@@ -6,7 +6,6 @@ import { createActorLookup, createPermissionCheck } from './changes/actorLookup.
 import { ConsoleService } from './changes/consoleProxy/consoleService.ts';
 import { IntentService } from './changes/intentService.ts';
 import type { ReadIntentSettings } from './changes/intentSettings.ts';
-import { createRollingUpdateBlocker } from './changes/rolling/rollingUpdateBlocker.ts';
 import type { ClusterSet } from './config/clusterSet.ts';
 import type { ResolvedConfig } from './config/config.ts';
 import type { ConfiguredKeys } from './identity/apiKeys.ts';
@@ -51,7 +50,6 @@ export async function openWriteServices(
     hasAnyPermission: createPermissionCheck(configuredKeys, store.keys, provider, clock),
     clock,
     findActorByKey: createActorLookup(configuredKeys, store.keys, provider, clock),
-    conflictBlocker: createRollingUpdateBlocker(store.rolling),
     syncClock: () => clock.sync(),
     logger,
     owner: store.processId,

@@ -71,7 +71,6 @@ export function registerWriteRoutes(
       clock,
     });
     const recovery = new RecoveryService(intent, store, sources);
-    intent.duplicateBlocker = (cluster, step) => recovery.duplicateBlocker(cluster, step);
     registerRecoveryRoutes(registrar, recovery, { intent, actorOf });
     registerLostGuestRoutes(registrar, {
       collector,

@@ -27,6 +27,7 @@ export function toActor(
     keyIssuer: issuedBy,
     keyIssuers: issuers,
     has: (permission) => authorize(identity, permission, { cluster }),
+    canView: (other) => canAccessCluster(identity, other),
     refresh: async () => {
       const current = await findOwner();
       const isValid = current?.id === keyId && current.actor === actor && canAccessCluster(current, cluster);

@@ -1,3 +1,4 @@
+import type { Clock } from '../../base/clock.ts';
 import type { Quorum } from '../../contract/model/cluster.ts';
 import type { FleetRecords } from '../../contract/model/fleet.ts';
 import type { ClusterReplication } from '../../contract/model/storage/replicationJob.ts';
@@ -6,6 +7,8 @@ import type { ActiveMigration } from '../../ha/prediction/checkOutage.ts';
 import type { PveDeleteClient, PveParams } from '../../pve/pveClient.ts';
 import type { SavedCluster, VanishedGuests } from '../collect/backups/backupInventory.ts';
 import type { StoredEvidence } from '../collect/backups/storedEvidence.ts';
+import type { ApprovalRequestRecord } from '../store/repositories/approvalRequestRepository.ts';
+import type { RecoveredGuest } from '../store/repositories/recoveryRepository.ts';
 
 /** Interfaces for reading and changing a cluster. Used by plans, operations and approval requests. */
 
@@ -13,6 +16,8 @@ import type { StoredEvidence } from '../collect/backups/storedEvidence.ts';
 export interface WorkInProgress {
   /** The node that a rolling update has taken out of service. */
   readonly updatingNode: string | null;
+  /** The rolling update, unless it is paused so that the user can handle an emergency. */
+  readonly runningUpdate?: { readonly actor: string; readonly node: string } | undefined;
   readonly shuttingDownNodes: readonly string[];
   readonly migrations: readonly ActiveMigration[];
 }
@@ -41,6 +46,17 @@ export interface MonitoredCluster {
   readonly isUnreachable: boolean;
   readonly saved: SavedCluster | null;
   readonly vanished: VanishedGuests['guests'];
+}
+
+/** Finds the originals and copies of recovered guests in all clusters. */
+export interface CopySources {
+  readonly ownKey: string;
+  readonly clock: Clock;
+  /** Newest first. Rejects if the store fails. */
+  listRecovered(): Promise<readonly RecoveredGuest[]>;
+  apiOf(cluster: string): ClusterApi | undefined;
+  recordsOf(cluster: string): FleetRecords | null;
+  readSaved(cluster: string): Promise<SavedCluster | null | undefined>;
 }
 
 /** Reads and changes one cluster through any reachable endpoint. Methods reject with `HttpFailure`. */
@@ -72,6 +88,11 @@ export interface ClusterApi {
   readClaimedMacs?(): Promise<readonly MacOwner[]>;
   /** Returns all clusters, including this one. Returns `null` or rejects if the store fails. */
   readMonitoredClusters?(): Promise<readonly MonitoredCluster[] | null>;
+  /** Returns the open approval request of a guest. Rejects if the store fails. */
+  findOpenRequest?(vmid: number): Promise<ApprovalRequestRecord | null | undefined>;
+  readonly copySources?: CopySources;
+  /** Whether a message may name another cluster. Only set if the message goes to the caller alone. */
+  readonly canView?: ((cluster: string) => boolean) | undefined;
   /** Whether the token is deliberately limited to some guests, so that it cannot read quorum, HA or others' tasks. */
   readonly onlyMyGuests?: boolean;
   /** `null` without a store. */

@@ -14,6 +14,7 @@ export interface IntentActor {
   readonly keyIssuers: readonly string[];
   /** The result of `authorize` for this actor and cluster. */
   has(permission: string): boolean;
+  readonly canView?: (cluster: string) => boolean;
   /**
    * Looks the key up again, for work that outlives its request. Returns `null` once it is revoked, rotated or
    * expired.

@@ -22,7 +22,6 @@ import { planDocument } from './documents/planDocument.ts';
 import { makeReadOnlyPlan } from './documents/readOnlyPlan.ts';
 import type { ActorLookup, IntentActor, PermissionCheck } from './intentActor.ts';
 import type { ReadIntentSettings } from './intentSettings.ts';
-import type { ConflictBlocker } from './operations/checkStep.ts';
 import { OperationService, parseStep } from './operations/operationService.ts';
 import { requireValidReferences } from './operations/stepReferences.ts';
 import { classifyVerdicts } from './plan/classifyVerdicts.ts';
@@ -44,8 +43,6 @@ export interface IntentServiceOptions {
   readonly hasAnyPermission: PermissionCheck;
   /** Looks up the API key that started an interrupted run, so that it can be resumed. Default: finds no key. */
   readonly findActorByKey?: ActorLookup;
-  /** Blocks operations that conflict with work outside this service. */
-  readonly conflictBlocker?: ConflictBlocker;
   /** The clock shared by all processes that use the store. */
   readonly clock: Clock;
   /** Synchronizes that clock with the store. It is called before any lease is checked. */
@@ -83,8 +80,6 @@ export class IntentService {
     readSnapshot: async () => null,
     readAddresses: async () => [],
   });
-  /** Refuses to start a second copy of a recovered guest. The server sets it too. */
-  duplicateBlocker: ConflictBlocker = async () => null;
   readonly #options: IntentServiceOptions;
   readonly #runChanged = new Emitter<string>();
 
@@ -128,10 +123,6 @@ export class IntentService {
       findActorByKey: options.findActorByKey ?? (() => Promise.resolve(null)),
       requestCopies: (...args) => this.approvals.requestCopies(...args),
       requestDeletion: (...args) => this.approvals.request(...args),
-      conflictBlocker: async (cluster, step) =>
-        (await this.approvals.approvalBlocker(cluster, step)) ??
-        (await options.conflictBlocker?.(cluster, step)) ??
-        this.duplicateBlocker(cluster, step),
     });
     this.approvers = new ApproverCheck({
       ...shared,
@@ -226,7 +217,7 @@ export class IntentService {
     const plan = await planDocument(
       diffs,
       {
-        cluster,
+        cluster: { ...cluster, api: { ...cluster.api, canView: actor.canView } },
         actor,
         settings,
         ...requestLookups(store, cluster.key),

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import type { Clock } from '../../base/clock.ts';
 import type { ClusterApi, IntentCluster } from '../changes/clusterAccess.ts';
-import { readLocalMacAddresses } from '../changes/preflight/ownGuest.ts';
+import { readLocalMacAddresses } from '../changes/guards/ownGuest.ts';
 import { BackedUpVmids } from '../changes/probe/backedUpVmids.ts';
 import type { PveClusterReader } from '../collect/endpoints/clusterReader.ts';
 import type { MutableFleetCollector } from '../collect/fleetCollector.ts';
@@ -13,6 +13,8 @@ type StoreAccess = (
 ) => Pick<
   ClusterApi,
   | 'readWorkInProgress'
+  | 'findOpenRequest'
+  | 'copySources'
   | 'storedEvidence'
   | 'readLostVmids'
   | 'knownReplication'

@@ -49,7 +49,10 @@ function jobActions(
       ),
     );
   // The confirmation then says what a sync may overwrite. Everywhere else, such a sync is refused.
-  const syncOptions = { target, ...(lastSyncSeconds === null && { newer_data: 'overwrite' }) };
+  const syncOptions = {
+    target,
+    ...((lastSyncSeconds === null || isDisabled) && { newer_data: 'overwrite' }),
+  };
   return {
     button: buttons(syncOptions, isDisabled ? 'enable_replication' : 'sync_replication')[0] ?? null,
     menu: {

@@ -4,7 +4,7 @@ import { readLiveGuest } from '../../../src/aggregator/changes/approvals/guestSn
 import { readLastBackup } from '../../../src/aggregator/changes/approvals/readLastBackup.ts';
 import { readAffectedUse } from '../../../src/aggregator/changes/approvals/volumeGuard.ts';
 import { compareDeletions } from '../../../src/aggregator/changes/consequences/compareDeletions.ts';
-import { readOutageInputs } from '../../../src/aggregator/changes/outage/readOutageInputs.ts';
+import { readOutageInputs } from '../../../src/aggregator/changes/guards/nodes/readOutageInputs.ts';
 import { volumeFindings } from '../../../src/aggregator/changes/preflight/volumeFindings.ts';
 import { ClusterProbe } from '../../../src/aggregator/changes/probe/clusterProbe.ts';
 import { checkOutage } from '../../../src/ha/prediction/checkOutage.ts';

@@ -6,7 +6,6 @@ import { listNotices } from '../../../src/aggregator/changes/notices/listNotices
 import { createClusterLookup } from '../../../src/aggregator/changes/rolling/rollingClusters.ts';
 import type { RollingControl } from '../../../src/aggregator/changes/rolling/rollingControl.ts';
 import { RollingService } from '../../../src/aggregator/changes/rolling/rollingService.ts';
-import { createRollingUpdateBlocker } from '../../../src/aggregator/changes/rolling/rollingUpdateBlocker.ts';
 import { toWireRollingUpdate } from '../../../src/aggregator/changes/rolling/rollingView.ts';
 import { readWorkInProgress } from '../../../src/aggregator/changes/rolling/workInProgress.ts';
 import { readPredictionSnapshot } from '../../../src/aggregator/serve/routes/readPredictionSnapshot.ts';
@@ -173,7 +172,6 @@ export class RollingRig {
       },
       settings: async () => settingsWith({ writesEnabled: this.writesEnabled }),
       hasAnyPermission: async () => true,
-      conflictBlocker: createRollingUpdateBlocker(store.rolling),
       taskPollMs: 2_000,
     });
     this.service = new RollingService({

@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict';
 import type { IntentCluster } from '../../../src/aggregator/changes/clusterAccess.ts';
 import { IntentService } from '../../../src/aggregator/changes/intentService.ts';
-import { createRollingUpdateBlocker } from '../../../src/aggregator/changes/rolling/rollingUpdateBlocker.ts';
 import { readWorkInProgress } from '../../../src/aggregator/changes/rolling/workInProgress.ts';
 import { toWireRun } from '../../../src/aggregator/changes/runs/runView.ts';
 import type { RunItem } from '../../../src/contract/intent/run.ts';
@@ -53,7 +52,6 @@ export class SecondAggregator {
       taskPollMs: 2_000,
       settings: async () => settingsWith({ enforcesNodeSafety: this.enforcesNodeSafety }),
       hasAnyPermission: async () => true,
-      conflictBlocker: createRollingUpdateBlocker(store.rolling),
     });
   }
 

@@ -96,10 +96,6 @@ export const approvalRequestMessages = defineMessages('approvalRequest', {
   executionFailed:
     'The {action} of {guest} in {cluster} failed. Proxmox reported: {error}. The request remains approved.',
 
-  snapshotNeeded:
-    'Snapshot {snapshot} is required by rollback request {id} from {requester}. Execute or reject that request first.',
-  snapshotInUse:
-    'Snapshot {snapshot} is required by rollback request {id} from {requester}. Wait for the rollback to finish.',
   choiceRequiredByRollback: 'is required by an open rollback request',
   approvalVoid:
     'The approval by {actor} is void, because that access was revoked or replaced. Nothing was changed. Request {id} needs a new approval.',

@@ -22,7 +22,6 @@ import type { IntentCluster } from '../clusterAccess.ts';
 import type { Previewer } from '../consequences/proposal.ts';
 import type { IntentActor } from '../intentActor.ts';
 import { type IntentSettings, type ReadIntentSettings, requireWrites } from '../intentSettings.ts';
-import type { ApprovalBlocker } from './actions/guardedAction.ts';
 import { actionOf } from './actions/guardedActions.ts';
 import { approvalRequestMessages } from './approvalRequestMessages.ts';
 import { canApprove, canReject } from './approvalRules.ts';
@@ -36,7 +35,6 @@ import { PendingTagManager } from './pendingTagManager.ts';
 import { previewRequest } from './previewRequest.ts';
 import { expiryTimeMs, RequestExpiry } from './requestExpiry.ts';
 import { journalFields, requireTarget } from './requestGuards.ts';
-import { type GuardedStep, snapshotInUseBlocker } from './snapshotGuard.ts';
 import { requireUnusedVolumes, volumeGaps } from './volumeGuard.ts';
 import { compareVolumes, requireDeletableVolume } from './volumes/checkVolumes.ts';
 
@@ -228,11 +226,6 @@ export class ApprovalService {
     await journal.complete(entry, { result: rejected === null ? 'blocked' : 'succeeded' });
     if (rejected === null) return this.throwConflict(id);
     return rejected.kind === 'storage' ? rejected : this.pendingTags.remove(rejected);
-  }
-
-  /** Returns why an open request rules out an operation, or `null` if none does. */
-  approvalBlocker(cluster: string, step: GuardedStep): Promise<ApprovalBlocker | null> {
-    return snapshotInUseBlocker(this.#options.store, cluster, step);
   }
 
   /** Compares the subject with its state at the time of the request. */

@@ -1,9 +1,9 @@
 import type { Consequence } from '../../../contract/operate/consequences.ts';
 import { orNull } from '../../../http/orNull.ts';
 import { splitList } from '../../../pve/haConfig.ts';
+import { findDeletableReplicas } from '../guards/replicas/deletableReplicas.ts';
 import { note, warning } from '../preflight/findings.ts';
 import type { ClusterProbe } from '../probe/clusterProbe.ts';
-import { findDeletableReplicas } from '../replication/deletableReplicas.ts';
 import { consequenceMessages as messages } from './consequenceMessages.ts';
 import { type Proposal, toConsequence } from './proposal.ts';
 

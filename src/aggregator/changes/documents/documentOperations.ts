@@ -9,14 +9,17 @@ import {
 } from '../../../contract/intent/haEntries.ts';
 import { intentValidationMessages } from '../../../contract/intent/intentValidationMessages.ts';
 import type { PlanFinding, PlanVerdict } from '../../../contract/intent/plan.ts';
+import { effectsOf } from '../../../contract/operate/effects.ts';
 import type { OperationName } from '../../../contract/operate/operationNames.ts';
 import type { OperationStep } from '../../../contract/operate/operationRoutes.ts';
 import { parseWithinLimits } from '../../../contract/sizeLimits.ts';
+import { HttpFailure } from '../../../http/httpFailure.ts';
 import { orNull } from '../../../http/orNull.ts';
 import { readText } from '../../../pve/values.ts';
 import { GuestTasks } from '../../collect/tasks/guestTasks.ts';
 import { changeServiceMessages } from '../changeServiceMessages.ts';
 import type { ClusterApi } from '../clusterAccess.ts';
+import { guardEffects } from '../guards/guardEffects.ts';
 import { cloneSourceOf } from '../guest/cloneSource.ts';
 import type { PreparedChange } from '../guest/preparedChange.ts';
 import { accessFindings } from '../operations/accessFindings.ts';
@@ -126,6 +129,7 @@ export async function addOperations(
     const findings = [
       ...parts.flatMap((part) => part.findings),
       ...(context.isReadOnly ? [] : await accessFindings(entrySteps, probe, { ...context, creationPool })),
+      ...(context.isReadOnly || scope === null ? [] : await guardFindings(entrySteps, scope)),
     ];
     const base = own ?? sectionVerdict(diff, index, entrySteps);
     if (own === undefined && verdicts.some(({ name }) => name === base.name))
@@ -159,6 +163,23 @@ export async function addOperations(
   }
   steps.sort((a, b) => order.indexOf(a.operation) - order.indexOf(b.operation));
   return scope === null ? { verdicts, steps } : withOrderedRules({ verdicts, steps }, scope, context);
+}
+
+/** Applies the guards before any part of an entry is sent. Each step is checked again when it runs. */
+async function guardFindings(
+  steps: readonly OperationStep[],
+  { facts, probe }: OperationScope,
+): Promise<PlanFinding[]> {
+  const guest = facts.guests.get(steps[0]?.vmid ?? 0);
+  if (guest?.node == null) return [];
+  const effects = steps.flatMap(({ operation, options }) => effectsOf(operation, options));
+  try {
+    const found = await guardEffects(effects, guest, probe);
+    return found === null ? [] : [blocked(found.code, found.message)];
+  } catch (error) {
+    if (!(error instanceof HttpFailure)) throw error;
+    return [blocked('not_readable', planFindingMessages.dependencyUnreadable({ error: error.message }))];
+  }
 }
 
 /** Replaces the writes of rules, which are adjacent, with a sequence that Proxmox accepts. */

@@ -4,7 +4,7 @@ import { notificationTextMessages as messages } from '../../alarms/notifications
 import type { OutageStep } from '../../store/repositories/outageClaims.ts';
 import type { RollingRecord } from '../../store/repositories/rollingRepository.ts';
 import type { Store } from '../../store/store.ts';
-import { describeRisks } from '../outage/outageGuard.ts';
+import { describeRisks } from '../guards/nodes/outageGuard.ts';
 import { hasExecutor } from '../rolling/rollingExecutors.ts';
 import { currentStep, parseRunState } from '../rolling/rollingState.ts';
 import { toWireRollingUpdate } from '../rolling/rollingView.ts';

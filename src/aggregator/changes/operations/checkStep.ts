@@ -3,6 +3,7 @@ import { forEachBounded } from '../../../base/forEachBounded.ts';
 import { redactText } from '../../../base/redact.ts';
 import { permissionParams } from '../../../contract/access/permissionMessages.ts';
 import { reasonCodes } from '../../../contract/intent/reasonCodes.ts';
+import { effectsOf } from '../../../contract/operate/effects.ts';
 import { riskNotAccepted } from '../../../contract/operate/nodeOperations.ts';
 import type { OperationName } from '../../../contract/operate/operationNames.ts';
 import type { StepCheck } from '../../../contract/operate/operationRoutes.ts';
@@ -10,15 +11,14 @@ import { blockerMessage, operationBlocker } from '../../../contract/operate/prec
 import { requiredPrivileges } from '../../../contract/operate/privileges.ts';
 import { HttpFailure } from '../../../http/httpFailure.ts';
 import { orNull } from '../../../http/orNull.ts';
-import type { GuardedStep } from '../approvals/snapshotGuard.ts';
 import { changeServiceMessages } from '../changeServiceMessages.ts';
 import type { ClusterApi, IntentCluster } from '../clusterAccess.ts';
 import { adviceForFailedRead } from '../clusterUnreadable.ts';
+import { guardEffects } from '../guards/guardEffects.ts';
+import { decideOutage, describeRisks, outageOf } from '../guards/nodes/outageGuard.ts';
+import { outageMessages } from '../guards/nodes/outageMessages.ts';
 import type { IntentActor } from '../intentActor.ts';
 import { type ReadIntentSettings, writeBlocker } from '../intentSettings.ts';
-import { decideOutage, describeRisks } from '../outage/outageGuard.ts';
-import { outageMessages } from '../outage/outageMessages.ts';
-import { ownGuestBlocker } from '../preflight/ownGuest.ts';
 import { preflightMessages } from '../preflight/preflightMessages.ts';
 import { missingPrivilegeFindings } from '../preflight/privilegeFindings.ts';
 import { ClusterProbe } from '../probe/clusterProbe.ts';
@@ -44,16 +44,12 @@ export interface ParsedStep {
   readonly expectedName: string | null;
 }
 
-/** Returns why other work, such as an open approval request, prevents a step; `null` if none does. */
-export type ConflictBlocker = (cluster: string, step: GuardedStep) => Promise<StepBlocker | null>;
-
 export interface CheckOptions {
   readonly cluster: IntentCluster;
   readonly actor: IntentActor;
   readonly clock: Clock;
   readonly settings: ReadIntentSettings;
   readonly withStoreRetry: RetryOnStoreOutage;
-  readonly conflictBlocker?: ConflictBlocker;
 }
 
 /** Why a step is not sent: it cannot work, or there is nothing to do. */
@@ -68,7 +64,7 @@ export interface StepRejection {
 /** Checks every precondition of a step against the live cluster, and returns its subject if the step may be sent. */
 export async function checkStep(
   step: ParsedStep,
-  { cluster, actor, settings, withStoreRetry, conflictBlocker }: CheckOptions,
+  { cluster, actor, settings, withStoreRetry }: CheckOptions,
 ): Promise<{ readonly subject: Subject } | StepRejection> {
   const { operation, options, expectedName } = step;
   const api: ClusterApi = {
@@ -127,20 +123,12 @@ export async function checkStep(
         reason: reasonCodes.alreadyInState,
         rejectedSubject: subject,
       };
-    const guardedStep: GuardedStep = {
-      operation: step.name,
-      vmid: subject.vmid,
-      node: subject.node,
-      options,
-    };
     const blocker =
       (await commonBlocker(step, subject, membership, api, probe)) ??
       (options === undefined
         ? null
         : ((await operation.blocker(subject, options, api, cluster.users)) ??
-          (await selfStopBlocker(step, subject, api)) ??
-          (await withStoreRetry(async () => conflictBlocker?.(cluster.key, guardedStep))) ??
-          null));
+          (await withStoreRetry(() => guardEffects(effectsOf(step.name, options), subject, probe)))));
     if (blocker === null) return { subject };
     const nextStep =
       blocker.code === 'token_lacks_privilege'
@@ -190,7 +178,7 @@ export async function checkSteps(steps: readonly ParsedStep[], options: CheckOpt
 
 /** Returns the result for a step whose preconditions hold, with its risks and side effects. */
 async function checkEffects(
-  { operation, options }: ParsedStep,
+  { name, operation, options }: ParsedStep,
   subject: Subject,
   checkOptions: CheckOptions,
   probe: ClusterProbe,
@@ -202,8 +190,9 @@ async function checkEffects(
     message: null,
     ...(notes && (notes.length > 0 || subject.vmid === null) ? { notes } : {}),
   };
-  if (operation.outage === undefined) return { ...ready, message: notes?.join(' ') || null };
-  const { risks, isEnforced, refusal } = await decideOutage(operation.outage(subject, options), checkOptions);
+  const outage = options === undefined ? undefined : outageOf(effectsOf(name, options), subject.node);
+  if (outage === undefined) return { ...ready, message: notes?.join(' ') || null };
+  const { risks, isEnforced, refusal } = await decideOutage(outage, checkOptions);
   if (refusal !== null)
     return { ...ready, risks, verdict: 'refused', reason: riskNotAccepted, message: refusal };
   if (isEnforced || risks.length === 0) return { ...ready, risks };
@@ -233,19 +222,6 @@ async function commonBlocker(
   );
   const [missingPrivilege = null] = await missingPrivilegeFindings(requirements, probe);
   return missingPrivilege;
-}
-
-async function selfStopBlocker(
-  { operation, options }: ParsedStep,
-  { vmid }: Subject,
-  api: ClusterApi,
-): Promise<StepBlocker | null> {
-  if (vmid === null || operation.stopsGuest?.(options) !== true || api.localMacAddresses === undefined)
-    return null;
-  // An HA state can also be set for a guest on an offline node, which cannot be the aggregator's.
-  const guest = await orNull(readGuestSubject(api, vmid));
-  if (guest === null || guest.status !== 'running') return null;
-  return ownGuestBlocker(api, guest);
 }
 
 /** Returns why a step cannot run, for a check that has not tried to run it. */

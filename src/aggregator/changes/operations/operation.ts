@@ -7,7 +7,6 @@ import type { RunItemRecord } from '../../store/repositories/runRepository.ts';
 import type { ChangeResult } from '../changeResult.ts';
 import type { ClusterApi } from '../clusterAccess.ts';
 import type { ReadIntentSettings } from '../intentSettings.ts';
-import type { OutageRequest } from '../outage/outageGuard.ts';
 import type { ClusterProbe } from '../probe/clusterProbe.ts';
 import type { SentRecord } from '../runs/sentRecord.ts';
 import type { OperationFailure } from '../tasks/haTasks.ts';
@@ -126,10 +125,6 @@ export interface Operation<Target extends Subject, Options> {
     api: ClusterApi,
     users?: readonly string[],
   ): StepBlocker | null | Promise<StepBlocker | null>;
-  /** Whether the operation leaves its guest stopped or paused. */
-  stopsGuest?(options: Options): boolean;
-  /** For an operation that powers off a node: returns what the outage check must allow just before the call. */
-  outage?(subject: Target, options: Options): OutageRequest;
   /** Returns the side effects that a user should know before confirming the operation, as sentences. All steps of a check share `probe`. */
   notes?(
     subject: Target,

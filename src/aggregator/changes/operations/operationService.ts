@@ -3,6 +3,7 @@ import { type Clock, delay } from '../../../base/clock.ts';
 import { guestLabel } from '../../../contract/guestName.ts';
 import { reasonCodes } from '../../../contract/intent/reasonCodes.ts';
 import type { DrainPlan } from '../../../contract/operate/drain.ts';
+import { effectsOf } from '../../../contract/operate/effects.ts';
 import type { GuestOperation } from '../../../contract/operate/guest/guestOperations.ts';
 import { isOperationName, operationOptionsSchema } from '../../../contract/operate/operationNames.ts';
 import type { OperationStep, StepCheck } from '../../../contract/operate/operationRoutes.ts';
@@ -26,7 +27,6 @@ import type { RunItemRecord, RunRecord, RunWithItems } from '../../store/reposit
 import type { DrillCopies } from '../approvals/createVolumeRequest.ts';
 import { guestUnreadable } from '../approvals/liveGuests.ts';
 import { requireOneOf } from '../approvals/requestGuards.ts';
-import { withApprovalBlockers } from '../approvals/snapshotGuard.ts';
 import { ChangeRejectedError } from '../changeRejectedError.ts';
 import type { ChangeResult } from '../changeResult.ts';
 import { changeServiceMessages } from '../changeServiceMessages.ts';
@@ -49,7 +49,7 @@ import { parseSentRecord } from '../runs/sentRecord.ts';
 import type { TaskContext } from '../tasks/taskJob.ts';
 import type { TaskRunner } from '../tasks/taskRunner.ts';
 import { checkFutureStep } from './checkFutureStep.ts';
-import { type CheckOptions, type ConflictBlocker, checkSteps, type ParsedStep } from './checkStep.ts';
+import { type CheckOptions, checkSteps, type ParsedStep } from './checkStep.ts';
 import { requireDependentPermissions } from './dependentPermissions.ts';
 import { planDrain } from './drainPlan.ts';
 import { readGuestSubject } from './guestSubject.ts';
@@ -71,7 +71,6 @@ export interface OperationServiceOptions {
   readonly runs: RunEngine;
   readonly store: IntentStore;
   readonly findActorByKey: ActorLookup;
-  readonly conflictBlocker: ConflictBlocker;
   readonly requestDeletion: RequestDeletion;
   readonly requestCopies: (cluster: IntentCluster, actor: IntentActor, drill: DrillCopies) => Promise<void>;
   readonly journal: AuditJournal;
@@ -305,14 +304,7 @@ export class OperationService {
           reasonCodes.guestDeleted,
           changeServiceMessages.guestNoLongerExists({ guest: guestLabel({ vmid }), cluster: cluster.key }),
         );
-      const choices = await list(guest, { api: cluster.api, chosen, nowMs: this.#options.clock.now() });
-      return await withApprovalBlockers(choices, (value) =>
-        this.#options.conflictBlocker(cluster.key, {
-          operation,
-          vmid,
-          options: { ...chosen, [option]: value },
-        }),
-      );
+      return await list(guest, { api: cluster.api, chosen, nowMs: this.#options.clock.now() });
     } catch (error) {
       throw error instanceof HttpFailure ? guestUnreadable(cluster, { vmid }, error) : error;
     }
@@ -476,7 +468,8 @@ export function parseStep(step: OperationStep): ParsedStep {
 
 function parseForCheck(step: OperationStep): ParsedStep {
   // Powering off a node needs no options, so none of its checks is skipped.
-  return step.options === undefined && operationByName(step.operation).outage === undefined
+  return step.options === undefined &&
+    !effectsOf(step.operation, {}).some(({ kind }) => kind === 'takeNodeAway')
     ? withOptions(step, undefined)
     : parseStep(step);
 }

@@ -1,5 +1,6 @@
 import { createHash } from 'node:crypto';
 import type { Disposable } from '../../../base/lifecycle.ts';
+import { effectsOf } from '../../../contract/operate/effects.ts';
 import { riskNotAccepted } from '../../../contract/operate/nodeOperations.ts';
 import type { OperationName } from '../../../contract/operate/operationNames.ts';
 import { HttpFailure } from '../../../http/httpFailure.ts';
@@ -12,9 +13,9 @@ import type { RunItemRecord } from '../../store/repositories/runRepository.ts';
 import type { ChangeResult } from '../changeResult.ts';
 import { changeServiceMessages } from '../changeServiceMessages.ts';
 import type { IntentCluster } from '../clusterAccess.ts';
+import { claimOutage, describeRisks, type OutageDecision, outageOf } from '../guards/nodes/outageGuard.ts';
+import { outageMessages } from '../guards/nodes/outageMessages.ts';
 import type { IntentActor } from '../intentActor.ts';
-import { claimOutage, describeRisks, type OutageDecision } from '../outage/outageGuard.ts';
-import { outageMessages } from '../outage/outageMessages.ts';
 import { finishItem, runAudited } from '../runs/auditedItem.ts';
 import type { RunControl } from '../runs/runEngine.ts';
 import { parseSentRecord, type SentRecord, unsentRecord } from '../runs/sentRecord.ts';
@@ -72,7 +73,7 @@ export async function executeOperationStep(
   }
   const { subject } = checkResult;
   const { kind, vmid, node, name } = subject;
-  const request = step.operation.outage?.(subject, step.options);
+  const request = outageOf(effectsOf(step.name, step.options), subject.node);
   const decision = request && (await claimOutage(request, queued, options.store.runs, options));
   const item = { ...started, kind, vmid, node, name, sent_json: JSON.stringify(initialRecord(decision)) };
   if (decision?.refusal != null) {

@@ -38,7 +38,7 @@ export function volumeBlocker({ users }: VolumeUse): PlanFinding | null {
 }
 
 /** For an operation without an approver, a failed read blocks as well, because it can simply be repeated. */
-export function unreadableGuestsBlocker({ unreadable }: VolumeUse): PlanFinding | null {
+export function unreadableGuestsBlocker({ unreadable }: Pick<VolumeUse, 'unreadable'>): PlanFinding | null {
   return unreadable.length === 0
     ? null
     : blocked(volumeUseUnknown, volumeUseMessages.guestsUnreadable({ guests: listGuests(unreadable) }));

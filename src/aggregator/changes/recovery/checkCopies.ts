@@ -2,8 +2,13 @@ import { guestLabel } from '../../../contract/guestName.ts';
 import { isSameIdentity } from '../../../pve/guestIdentity.ts';
 import type { SavedGuest } from '../../collect/backups/backupInventory.ts';
 import type { RecoveredGuest } from '../../store/repositories/recoveryRepository.ts';
+import {
+  type CopyAddress,
+  type CopyState,
+  copyOf,
+  describeConflict,
+} from '../guards/duplicates/copyReader.ts';
 import { blocked, note, warning } from '../preflight/findings.ts';
-import { type CopyAddress, type CopyState, copyOf, describeConflict } from './copyReader.ts';
 import { guestRecoveryMessages as messages } from './guestRecoveryMessages.ts';
 import { identityOf, savedIdentityOf } from './lostGuests.ts';
 import { addFindings, type GuestDraft, isViable, type PlanContext } from './planContext.ts';

@@ -104,14 +104,7 @@ export const guestRecoveryMessages = defineMessages('guestRecovery', {
   attachDisk:
     'The backups of {storage} were on disks of the source. If those have survived, mount them on {target}, and add them as a directory storage.',
 
-  running: '{guest} is running on {cluster}. Shut it down first.',
-  haStarts:
-    'HA is going to start {guest} on {cluster}, which needs quorum. If the start fails, remove that guest from HA first.',
-  isolated: 'The node of {guest} has left {cluster}, but is still running. Power that node off first.',
   otherCluster: 'another cluster',
-  secondCopy: 'This guest has two copies since a recovery, and only one may run.',
-  sourceLostMeanwhile:
-    'The original of this guest can no longer be checked. Repeat the recovery, and confirm that it is off.',
   originalMayBeNewer:
     'The stopped original still exists, and may have newer data than the backup. To keep that data, back it up first.',
   originalStartsAtBoot: 'The original is stopped, but has Start at boot. Retire it after the recovery.',

@@ -13,6 +13,7 @@ import type { BackupListing } from '../../collect/backups/backupListing.ts';
 import type { RecoveredGuest } from '../../store/repositories/recoveryRepository.ts';
 import type { TestedBackup } from '../../store/repositories/restoreTestRepository.ts';
 import type { IntentCluster } from '../clusterAccess.ts';
+import type { CopyReader, FoundCopy } from '../guards/duplicates/copyReader.ts';
 import { guestSize } from '../guest/guestChanges.ts';
 import type { IntentActor } from '../intentActor.ts';
 import type { ClusterFacts } from '../probe/clusterFacts.ts';
@@ -20,7 +21,6 @@ import type { ClusterProbe, OrphanedVolumes } from '../probe/clusterProbe.ts';
 import type { InspectedBackup } from '../restore/inspectBackup.ts';
 import type { RestoreTarget } from '../restore/restoreCall.ts';
 import { firstBlocker } from '../restore/restoreFindings.ts';
-import type { CopyReader, FoundCopy } from './copyReader.ts';
 import type { RecoverySources, SavedSource } from './recoverySources.ts';
 
 /** The inputs and the working state of one recovery plan. */

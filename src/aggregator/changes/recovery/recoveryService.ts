@@ -8,20 +8,17 @@ import { originalsIn, type RecoveryRecord } from '../../store/repositories/recov
 import type { RunWithItems } from '../../store/repositories/runRepository.ts';
 import type { Store } from '../../store/store.ts';
 import { requirePermission } from '../approvals/requestGuards.ts';
-import type { GuardedStep } from '../approvals/snapshotGuard.ts';
 import { ChangeRejectedError } from '../changeRejectedError.ts';
 import type { IntentCluster } from '../clusterAccess.ts';
+import { CopyReader } from '../guards/duplicates/copyReader.ts';
 import type { IntentActor } from '../intentActor.ts';
 import type { IntentService } from '../intentService.ts';
 import { requireWrites, writeBlocker } from '../intentSettings.ts';
-import type { StepBlocker } from '../operations/operation.ts';
 import { mapReadErrors } from '../operations/operationService.ts';
 import { blocked } from '../preflight/findings.ts';
 import { firstBlocker } from '../restore/restoreFindings.ts';
 import { runEngineMessages } from '../runs/runEngineMessages.ts';
 import { withReadRetry } from '../withReadRetry.ts';
-import { CopyReader } from './copyReader.ts';
-import { findDuplicate, startsGuest } from './duplicateBlocker.ts';
 import { guestRecoveryMessages as messages } from './guestRecoveryMessages.ts';
 import { hashChoices } from './hashChoices.ts';
 import { identityOf, savedIdentityOf } from './lostGuests.ts';
@@ -157,7 +154,10 @@ export class RecoveryService {
   ): ReturnType<typeof planRetirement> {
     const all = originalsIn(cluster.key, await this.#store.recoveries.listGuests(cluster.key));
     const selected = all.filter(({ vmid }) => vmids?.includes(vmid) ?? true);
-    return mapReadErrors(cluster, planRetirement(cluster, selected, this.#newReader(), limit));
+    return mapReadErrors(
+      cluster,
+      planRetirement(cluster, selected, new CopyReader(cluster.api.copySources), limit),
+    );
   }
 
   /** Starts the run that retires the originals in a cluster. */
@@ -174,17 +174,6 @@ export class RecoveryService {
     return this.#intent.operate.start(cluster, actor, { runUuid, steps, concurrency: retireConcurrency });
   }
 
-  /** Returns why a step would start a second copy of a recovered guest, or `null`. */
-  async duplicateBlocker(cluster: string, step: GuardedStep): Promise<StepBlocker | null> {
-    if (step.vmid == null || !startsGuest(step)) return null;
-    return findDuplicate(
-      cluster,
-      step.vmid,
-      await this.#store.recoveries.listGuests(cluster),
-      this.#newReader(),
-    );
-  }
-
   async #plan(target: IntentCluster, actor: IntentActor, request: RecoveryPlanRequest) {
     requirePermission(actor, 'operate_guests');
     const { choices, drill: isDrill = false } = request;
@@ -197,7 +186,7 @@ export class RecoveryService {
       actor,
       target: withReadRetry(target),
       sources: this.#sources,
-      copies: this.#newReader(),
+      copies: new CopyReader(target.api.copySources),
       tests: [
         ...(await restoreTests.listBackups(choices.source)),
         ...(await restoreTests.listBackups(target.key)),
@@ -221,10 +210,6 @@ export class RecoveryService {
     return (await this.#store.recoveries.list()).find(
       ({ source, isDrill }) => source === choices.source && isDrill === drill,
     );
-  }
-
-  #newReader(): CopyReader {
-    return new CopyReader(this.#intent, this.#sources);
   }
 }
 

@@ -15,8 +15,6 @@ export interface RecoverySources {
   fleetGuests(): readonly SavedGuest[];
   /** Returns why the last poll of a cluster failed, or `null`. */
   errorOf(cluster: string): FleetError | null;
-  /** Whether a node has left its cluster, but still responds. */
-  isIsolated(cluster: string, node: string): boolean;
   /** Lists the replication jobs of a guest, with whether their target is known to be online; `null` if unknown. */
   replicas(guest: GuestCoverage): { readonly job: ReplicationJob; readonly isOnline: boolean }[] | null;
   /** Compares a backup with the other ways to get back a guest of a lost node. */

@@ -13,11 +13,17 @@ import type { IntentCluster } from '../clusterAccess.ts';
 import type { IntentActor } from '../intentActor.ts';
 import { accessFindings } from '../operations/accessFindings.ts';
 import { findEditBlocker } from '../operations/backupJobs/jobChecks.ts';
+import {
+  type CopyReader,
+  type CopyState,
+  copyOf,
+  type FoundCopy,
+  originalOf,
+} from '../guards/duplicates/copyReader.ts';
 import { includesGuest } from '../operations/backupJobs/jobRetention.ts';
 import { operationStepMessages } from '../operations/operationStepMessages.ts';
 import type { OrderedStep } from '../operations/queueOperations.ts';
 import { ClusterProbe } from '../probe/clusterProbe.ts';
-import { type CopyReader, type CopyState, copyOf, type FoundCopy, originalOf } from './copyReader.ts';
 import { guestRecoveryMessages as messages } from './guestRecoveryMessages.ts';
 
 /** Plans the run that keeps the originals of recovered guests off. It deletes no guest and no backup. */

@@ -31,10 +31,16 @@ export const replicationStepMessages = defineMessages('replicationStep', {
   mayBeNewer:
     'Job {job} has not synced since {guest} failed over or was restored, so {target} may hold its newest data.',
   mayBeOnly: '{node} has no readable copy of {volumes}, so {target} may hold the only one.',
+  replicaUnlisted:
+    'The replica may hold the only copy of a deleted disk. Checking that needs {target} online, and VM.Config.Disk on the guest.',
   replicaInUse:
     '{guest} uses the replica on {target} as {key}. Remove that disk from its configuration first.',
   confirmOverwrite:
     'Copy that data first if you need it. To overwrite it, use the button on the Backups tab of the guest, or set newer_data to overwrite.',
+  enableFirst:
+    'A migration runs the disabled job. Copy that data first if you need it, and then enable the job.',
+  requestRepair:
+    'A sync would delete it. Copy it first if you need it. Then request Repair Replication, which needs an approval.',
   willOverwrite: 'The next sync will overwrite that data.',
   approvalRequired: 'Deleting that replica needs an approval request for this guest.',
   willReplicate:

@@ -4,7 +4,7 @@ import type { FleetAlarm } from '../../../contract/model/alarms/fleetAlarm.ts';
 import type { OutageCheck, OutageRisk } from '../../../contract/model/nodeOutage.ts';
 import { checkOutage, type OutageInputs } from '../../../ha/prediction/checkOutage.ts';
 import { lrmState, masterState, parseHaStatusText } from '../../../pve/haStatus.ts';
-import { readOutageInputs } from '../outage/readOutageInputs.ts';
+import { readOutageInputs } from '../guards/nodes/readOutageInputs.ts';
 import { readRunningTasks } from '../probe/nodeActivity.ts';
 import { cephHealthWaitReasons, readCephStatus } from './cephGate.ts';
 import { isInMaintenance, type LiveState, type RollingCluster } from './liveState.ts';

@@ -1,7 +1,7 @@
 import type { RollingMode } from '../../../contract/rolling/rollingPreview.ts';
 import type { HaOptions } from '../../../pve/datacenterOptions.ts';
+import { requestedHaState, stoppedHaGuests } from '../guards/nodes/stoppedGuests.ts';
 import { LiveHaRules } from '../operations/liveHaRules.ts';
-import { requestedHaState, stoppedHaGuests } from '../outage/stoppedGuests.ts';
 import { haSid } from '../preflight/haConsequences.ts';
 import type { ClusterFacts } from '../probe/clusterFacts.ts';
 import type { GuestState, NodeState } from './rollingState.ts';

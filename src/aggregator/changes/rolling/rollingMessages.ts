@@ -94,8 +94,6 @@ export const previewMessages = defineMessages('rollingPreview', {
   consentRequired:
     'The rolling update must shut down {count:VMID|VMIDs} {vmids}. Allow the shutdown, or migrate or stop {count:it|them} and request a new preview.',
   runUnknown: 'Rolling update {uuid} was not found.',
-  otherNodeInProgress:
-    'A rolling update started by {actor} is in progress on {node}, so two nodes could be down at once. Pause or cancel the rolling update first.',
   runEnded: 'Rolling update {uuid} has already ended or is being canceled.',
   executorActive:
     'Another process is performing the manual steps of this run. If it has stopped, try again in {seconds} seconds.',

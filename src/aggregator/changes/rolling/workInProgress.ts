@@ -1,7 +1,7 @@
 import type { Store } from '../../store/store.ts';
 import type { WorkInProgress } from '../clusterAccess.ts';
 import { migrationTargetOf } from '../runs/runView.ts';
-import { parseRunState, updatingNode } from './rollingState.ts';
+import { currentStep, parseRunState, updatingNode } from './rollingState.ts';
 
 /** Reads a cluster's unfinished rolling update, reboots, shutdowns and migrations from the store. */
 export async function readWorkInProgress(
@@ -13,8 +13,11 @@ export async function readWorkInProgress(
     runs.listActiveOutages(cluster),
     runs.listActiveMigrations(cluster),
   ]);
+  const state = update && parseRunState(update);
+  const current = state?.pause === null ? currentStep(state) : null;
   return {
-    updatingNode: update === undefined ? null : updatingNode(parseRunState(update)),
+    updatingNode: state === undefined ? null : updatingNode(state),
+    runningUpdate: state && current ? { actor: state.actor, node: current.node.name } : undefined,
     shuttingDownNodes: outages.flatMap(({ node }) => node ?? []),
     migrations: migrations.flatMap((item) =>
       item.vmid === null ? [] : { vmid: item.vmid, source: item.node, target: migrationTargetOf(item) },

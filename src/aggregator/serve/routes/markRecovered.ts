@@ -3,7 +3,7 @@ import { waitWithTimeout } from '../../../base/waitWithTimeout.ts';
 import { type ClusterLimit, canAccessCluster } from '../../../contract/clusterLimit.ts';
 import { guestLabel } from '../../../contract/guestName.ts';
 import type { DataLoss } from '../../../contract/model/storage/dataLoss.ts';
-import { copyOf } from '../../changes/recovery/copyReader.ts';
+import { copyOf } from '../../changes/guards/duplicates/copyReader.ts';
 import { guestRecoveryMessages as messages } from '../../changes/recovery/guestRecoveryMessages.ts';
 import type { FleetCollector } from '../../collect/collector.ts';
 import { originalsIn, type RecoveryStore } from '../../store/repositories/recoveryRepository.ts';

@@ -1,7 +1,6 @@
 import type { Clock } from '../../../base/clock.ts';
 import { replicationOf } from '../../../contract/model/replicationOf.ts';
 import { chooseRecovery } from '../../../domain/effective/chooseRecovery.ts';
-import { isIsolated } from '../../../domain/states/nodeStates.ts';
 import type { AlarmEngine } from '../../alarms/engine/alarmEngine.ts';
 import type { RecoverySources } from '../../changes/recovery/recoverySources.ts';
 import type { BackupInventory } from '../../collect/backups/backupInventory.ts';
@@ -57,8 +56,6 @@ export function createRecoverySources({
     },
     fleetGuests: () =>
       collector.readers.flatMap(({ key }) => [...(inventory.get(key)?.guests.values() ?? [])]),
-    isIsolated: (cluster, node) =>
-      isIsolated(collector.records(cluster)?.nodes.find(({ name }) => name === node)),
     replicas({ cluster, vmid }) {
       const records = collector.records(cluster);
       const record = records?.clusters[0];

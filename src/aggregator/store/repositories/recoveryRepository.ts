@@ -96,11 +96,11 @@ export function recoveryRepository(db: Kysely<StoreSchema>) {
         .execute();
     },
 
-    /** Returns the guests that were restored from or to a cluster, newest first. */
-    async listGuests(cluster: string): Promise<RecoveredGuest[]> {
+    /** Returns the guests that were restored from or to a cluster, or any cluster, newest first. */
+    async listGuests(cluster?: string): Promise<RecoveredGuest[]> {
       const guests: RecoveredGuest[] = [];
       for (const recovery of await list({ isDrill: false })) {
-        if (recovery.source !== cluster && recovery.target !== cluster) continue;
+        if (cluster !== undefined && recovery.source !== cluster && recovery.target !== cluster) continue;
         const steps = await db
           .selectFrom('intent_run_items')
           .select(['op', 'vmid'])

@@ -2,10 +2,10 @@ import { joinSentences } from '../../../../base/text.ts';
 import { storageOfVolume } from '../../../../base/volumeId.ts';
 import type { RequestReplica, RequestTarget } from '../../../../contract/intent/approvalRequest.ts';
 import { ChangeRejectedError } from '../../changeRejectedError.ts';
+import { findReplicaRisk } from '../../guards/replicas/replicaRisk.ts';
 import { deleteVolume } from '../../irreversible/deleteVolume.ts';
 import type { ClusterProbe } from '../../probe/clusterProbe.ts';
 import { findJob } from '../../replication/guestJobs.ts';
-import { findReplicaRisk } from '../../replication/replicaVolumes.ts';
 import { scanStorage } from '../../space/storageScan.ts';
 import { findUnseenUse, findUsers } from '../../space/volumeUsers.ts';
 import { deletionJob } from '../volumes/deletionJob.ts';
@@ -33,8 +33,8 @@ export async function findNewRisk(
   const guest = { vmid, kind, node };
   for (const replica of target?.replicas ?? []) {
     const job = await findJob(probe.api, guest, replica.target);
-    const risk = job === undefined ? null : await findReplicaRisk(probe, guest, job);
-    if (risk !== null && risk !== replica.risk)
+    const risk = job && (await findReplicaRisk(probe, guest, job))?.text;
+    if (risk !== undefined && risk !== replica.risk)
       return { code: 'replica_changed', message: messages.replicaRiskChanged({ risk }) };
   }
   return null;

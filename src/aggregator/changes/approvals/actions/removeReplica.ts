@@ -7,6 +7,9 @@ import { orNull } from '../../../../http/orNull.ts';
 import { ChangeRejectedError } from '../../changeRejectedError.ts';
 import { deriveOutcome } from '../../changeResult.ts';
 import type { ClusterApi } from '../../clusterAccess.ts';
+import { findReplicaRisk } from '../../guards/replicas/replicaRisk.ts';
+import { replicaRemovalRules } from '../../guards/replicas/replicaRules.ts';
+import { firstRefusal } from '../../guards/rules.ts';
 import { recreateReplicationJob, removeReplicationJob } from '../../irreversible/removeReplicationJob.ts';
 import { ClusterProbe } from '../../probe/clusterProbe.ts';
 import {
@@ -15,20 +18,9 @@ import {
   hasSyncedSince,
   waitsForScheduler,
 } from '../../replication/followSync.ts';
-import {
-  checkJob,
-  findJob,
-  type Guest,
-  readJobSettings,
-  targetBlocker,
-} from '../../replication/guestJobs.ts';
+import { checkJob, findJob, type Guest, readJobSettings } from '../../replication/guestJobs.ts';
 import { replicationStepMessages as messages } from '../../replication/replicationStepMessages.ts';
-import {
-  findReplicaRisk,
-  findReplicaUser,
-  listLeftovers,
-  planReplica,
-} from '../../replication/replicaVolumes.ts';
+import { listLeftovers, planReplica } from '../../replication/replicaVolumes.ts';
 import type { TaskJob } from '../../tasks/taskJob.ts';
 import { approvedActionMessages } from './approvedActionMessages.ts';
 import {
@@ -56,15 +48,14 @@ async function readReplica(
   const guest = { vmid, kind, node };
   const probe = new ClusterProbe(api);
   const checked =
-    (await targetBlocker(probe, target)) ??
-    (await findReplicaUser(probe, guest, target)) ??
+    (await firstRefusal(replicaRemovalRules, { probe, guest, target })) ??
     (await checkJob(api, guest, target));
   if ('code' in checked) return checked;
   return {
     job: checked.job.id,
     target,
     volumes: ((await listLeftovers(probe, guest, target)) ?? []).sort(),
-    risk: await findReplicaRisk(probe, guest, checked.job),
+    risk: (await findReplicaRisk(probe, guest, checked.job))?.text ?? null,
     settings: await readJobSettings(api, checked.job.id),
   };
 }
@@ -141,7 +132,7 @@ export const repairReplica: GuardedAction = {
   predict: predictWith(messages.willRepair),
 
   async requestBlocker(subject, _live, { api }) {
-    const plan = await planReplica(new ClusterProbe(api), subject, replicaOf(subject).target, true);
+    const plan = await planReplica(new ClusterProbe(api), subject, replicaOf(subject).target);
     return 'code' in plan ? plan : null;
   },
 

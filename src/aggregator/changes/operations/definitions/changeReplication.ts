@@ -5,11 +5,11 @@ import * as declarations from '../../../../contract/operate/guest/replication.ts
 import { pveApi } from '../../../../pve/api/pveApi.ts';
 import type { ReplicationState } from '../../../../pve/clusterRecords.ts';
 import type { ClusterApi } from '../../clusterAccess.ts';
+import { findReplicaRisk } from '../../guards/replicas/replicaRisk.ts';
 import { ClusterProbe } from '../../probe/clusterProbe.ts';
 import { findSyncFailure, hasSyncedSince, waitsForScheduler } from '../../replication/followSync.ts';
 import { checkJob, findJob, listJobTargets, requireJob, targetBlocker } from '../../replication/guestJobs.ts';
 import { replicationStepMessages as messages } from '../../replication/replicationStepMessages.ts';
-import { findReplicaRisk } from '../../replication/replicaVolumes.ts';
 import { guestOperation } from '../guestOperation.ts';
 import type { GuestSubject } from '../guestSubject.ts';
 import { findScheduleBlocker } from '../jobSchedule.ts';
@@ -20,15 +20,6 @@ import type { CallContext, StepBlocker } from '../operation.ts';
 interface Options {
   readonly target: string;
   readonly newer_data?: 'overwrite' | undefined;
-}
-
-/** Returns why the job's next sync may destroy the guest's newest data. A sync never removes a volume that its source lacks. */
-function findNewerData(
-  api: ClusterApi,
-  guest: GuestSubject,
-  job: ReplicationState,
-): Promise<string | null> | null {
-  return job.last_sync ? null : findReplicaRisk(new ClusterProbe(api), guest, job);
 }
 
 /**
@@ -53,20 +44,13 @@ function jobHooks<Own extends Options>(
       job: (await requireJob(api, guest, target)).id,
     }),
     async blocker(guest: GuestSubject, options: Own, api: ClusterApi) {
-      const { target, newer_data: newerData } = options;
-      const checked = await checkJob(api, guest, target);
-      if ('code' in checked) return checked;
-      const blocker = await findBlocker(checked.job, api, options);
-      if (blocker !== null || newerData === 'overwrite' || !startsSync(checked.job)) return blocker;
-      const risk = await findNewerData(api, guest, checked.job);
-      return risk === null
-        ? null
-        : { code: 'replica_may_be_newer', message: joinSentences(risk, messages.confirmOverwrite()) };
+      const checked = await checkJob(api, guest, options.target);
+      return 'code' in checked ? checked : findBlocker(checked.job, api, options);
     },
     async notes(guest: GuestSubject, api: ClusterApi, options: Own | undefined) {
       const job = options && (await findJob(api, guest, options.target));
       if (options === undefined || job === undefined) return [];
-      const risk = startsSync(job) ? await findNewerData(api, guest, job) : null;
+      const risk = startsSync(job) ? await findReplicaRisk(new ClusterProbe(api), guest, job) : null;
       return [
         describe({
           ...options,
@@ -74,7 +58,7 @@ function jobHooks<Own extends Options>(
           job: job.id,
           before: job.schedule ?? defaultReplicationSchedule,
         }),
-        ...(risk === null ? [] : [joinSentences(risk, messages.willOverwrite())]),
+        ...(risk === null ? [] : [joinSentences(risk.text, messages.willOverwrite())]),
       ];
     },
   };

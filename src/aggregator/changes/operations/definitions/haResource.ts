@@ -86,7 +86,6 @@ function settingsParams({ max_restart, max_relocate, group, failback, comment }:
 export const addToHa: Operation<HaResourceSubject, HaResourceOperationOptions<'add_to_ha'>> = {
   ...resourceOperation,
   successMessage: () => haStepMessages.added(),
-  stopsGuest: ({ state }) => state === 'stopped' || state === 'disabled',
   noOpMessage: () => haStepMessages.alreadyManaged(),
   isRecorded: ({ entry }) => entry !== null,
   findFailure: (resource, _options, api, sent) => findHaFailure(resource, resource.haState, api, sent),
@@ -126,7 +125,6 @@ export const removeFromHa: Operation<HaResourceSubject, HaResourceOperationOptio
 export const setHaState: Operation<HaResourceSubject, HaResourceOperationOptions<'set_ha_state'>> = {
   ...resourceOperation,
   successMessage: ({ state }) => haStepMessages.stateSet({ state }),
-  stopsGuest: ({ state }) => state === 'stopped' || state === 'disabled',
   noOpMessage: ({ state }) => haStepMessages.stateAlreadySet({ state }),
   isRecorded: ({ entry }, { state }) => entry !== null && requestedStateOf(entry) === state,
   findFailure: (resource, { state }, api, sent) =>

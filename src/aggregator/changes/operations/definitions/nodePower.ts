@@ -5,9 +5,14 @@ import { orNull } from '../../../../http/orNull.ts';
 import { nodePath } from '../../../../pve/api/paths.ts';
 import type { PveParams } from '../../../../pve/pveClient.ts';
 import type { ClusterApi } from '../../clusterAccess.ts';
-import { outageMessages } from '../../outage/outageMessages.ts';
-import { bootWarnings, formatGuests, readBootGuests, stoppedHaGuests } from '../../outage/stoppedGuests.ts';
-import { ownGuestBlocker } from '../../preflight/ownGuest.ts';
+import { outageMessages } from '../../guards/nodes/outageMessages.ts';
+import {
+  bootWarnings,
+  formatGuests,
+  readBootGuests,
+  stoppedHaGuests,
+} from '../../guards/nodes/stoppedGuests.ts';
+import { ownGuestBlocker } from '../../guards/ownGuest.ts';
 import { preflightMessages } from '../../preflight/preflightMessages.ts';
 import type { ClusterFacts } from '../../probe/clusterFacts.ts';
 import { ClusterProbe } from '../../probe/clusterProbe.ts';
@@ -46,7 +51,6 @@ function powerOff(
     taskTypes: [],
     timeoutMs,
     blocker: offlineBlocker,
-    outage: ({ node }, { accept_risks: acceptedRisks }) => ({ node, acceptedRisks }),
     async notes({ node }, api) {
       const probe = new ClusterProbe(api);
       const [facts, options] = await Promise.all([probe.facts(), readHaOptions(api)]);

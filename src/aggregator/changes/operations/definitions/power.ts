@@ -132,7 +132,6 @@ export const start = guestOperation(declarations.start, {
 });
 
 export const shutdown = guestOperation(declarations.shutdown, {
-  stopsGuest: () => true,
   ...haAwareHooks,
   isInDesiredState: (guest, _options, api, sent) => staysStopped(guest, api, sent),
   isOverruled: (guest, api) => hasRunningTask(guest, api, 'qmstop', 'vzstop'),
@@ -158,7 +157,6 @@ export const shutdown = guestOperation(declarations.shutdown, {
 });
 
 export const stop = guestOperation(declarations.stop, {
-  stopsGuest: () => true,
   ...haAwareHooks,
   isInDesiredState: (guest, _options, api, sent) => staysStopped(guest, api, sent),
   blocker: (guest) => (isStopped(guest) ? null : applicabilityBlocker(declarations.stop, guest)),
@@ -213,7 +211,6 @@ export const reboot = guestOperation(declarations.reboot, {
 });
 
 export const suspend = guestOperation(declarations.suspend, {
-  stopsGuest: () => true,
   isIdempotent: true,
   isInDesiredState: ({ status }) => status === 'paused',
 });

@@ -1,7 +1,6 @@
 import { formatNameList } from '../../../../base/format.ts';
 import { joinSentences } from '../../../../base/text.ts';
 import { guestLabel } from '../../../../contract/guestName.ts';
-import { approvalRequired } from '../../../../contract/intent/replicaActions.ts';
 import * as declarations from '../../../../contract/operate/guest/replication.ts';
 import { HttpFailure } from '../../../../http/httpFailure.ts';
 import { orNull } from '../../../../http/orNull.ts';
@@ -18,12 +17,7 @@ import {
   targetBlocker,
 } from '../../replication/guestJobs.ts';
 import { replicationStepMessages as messages } from '../../replication/replicationStepMessages.ts';
-import {
-  findReplicaRisk,
-  findReplicaUser,
-  listLeftovers,
-  planReplica,
-} from '../../replication/replicaVolumes.ts';
+import { listLeftovers, planReplica } from '../../replication/replicaVolumes.ts';
 import { parseSentRecord } from '../../runs/sentRecord.ts';
 import { runFurtherCall } from '../furtherCall.ts';
 import { guestOperation } from '../guestOperation.ts';
@@ -43,15 +37,8 @@ async function removalBlocker(
   { target }: Options,
   api: ClusterApi,
 ): Promise<StepBlocker | null> {
-  const probe = new ClusterProbe(api);
   const checked = await checkJob(api, guest, target);
-  if ('code' in checked) return checked;
-  const blocker = (await targetBlocker(probe, target)) ?? (await findReplicaUser(probe, guest, target));
-  if (blocker !== null) return blocker;
-  const risk = await findReplicaRisk(probe, guest, checked.job);
-  return risk === null
-    ? null
-    : { code: approvalRequired, message: joinSentences(risk, messages.approvalRequired()) };
+  return 'code' in checked ? checked : targetBlocker(new ClusterProbe(api), target);
 }
 
 /** @param describe says what will change */
@@ -110,7 +97,7 @@ export const repairReplication = guestOperation(declarations.repairReplication, 
   async blocker(guest, options, api) {
     const plan =
       (await removalBlocker(guest, options, api)) ??
-      (await planReplica(new ClusterProbe(api), guest, options.target, true));
+      (await planReplica(new ClusterProbe(api), guest, options.target));
     return 'code' in plan ? plan : null;
   },
 

@@ -4,6 +4,7 @@ import { guestLabel } from '../../../../contract/guestName.ts';
 import { defaultReplicationSchedule } from '../../../../contract/model/storage/replicationSchedule.ts';
 import { replicate as declaration } from '../../../../contract/operate/guest/replication.ts';
 import type { OptionChoice } from '../../../../contract/operate/optionChoices.ts';
+import { guardNewReplica } from '../../guards/replicas/replicaRules.ts';
 import { ClusterProbe } from '../../probe/clusterProbe.ts';
 import { findSyncFailure, hasSyncedSince, waitsForScheduler } from '../../replication/followSync.ts';
 import { findJob, privilegeBlocker, readJobs, targetBlocker } from '../../replication/guestJobs.ts';
@@ -76,7 +77,8 @@ export const replicate = guestOperation(declaration, {
         .filter((name) => name !== guest.node);
       const choices: OptionChoice[] = [];
       for (const value of others.sort(compareNatural)) {
-        const plan = await checkTarget(probe, guest, value);
+        const checked = await checkTarget(probe, guest, value);
+        const plan = 'code' in checked ? checked : ((await guardNewReplica(probe, guest, value)) ?? checked);
         if ('code' in plan)
           choices.push({ value, detail: null, hasWarning: false, unavailableReason: plan.message });
         else {

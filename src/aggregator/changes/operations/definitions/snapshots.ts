@@ -6,6 +6,8 @@ import { guestLabel } from '../../../../contract/guestName.ts';
 import { reasonCodes } from '../../../../contract/intent/reasonCodes.ts';
 import * as declarations from '../../../../contract/operate/guest/snapshots.ts';
 import { orNull } from '../../../../http/orNull.ts';
+import { approvalRequestMessages } from '../../approvals/approvalRequestMessages.ts';
+import { snapshotWorkRules } from '../../guards/otherWorkRules.ts';
 import { ClusterProbe } from '../../probe/clusterProbe.ts';
 import { readSnapshots } from '../../probe/guestSnapshots.ts';
 import { supportsFeature } from '../../probe/guestState.ts';
@@ -95,6 +97,7 @@ export const deleteSnapshot = guestOperation(declarations.deleteSnapshot, {
       const snapshots = [...(await readSnapshots(api, guest))].sort(
         (a, b) => (b.snaptime ?? 0) - (a.snaptime ?? 0),
       );
+      const request = await api.findOpenRequest?.(guest.vmid);
       return {
         unavailableReason: snapshots.length === 0 ? guestStepMessages.noSnapshots() : null,
         choices: snapshots.map(({ name, snaptime, description, vmstate }) => ({
@@ -107,7 +110,9 @@ export const deleteSnapshot = guestOperation(declarations.deleteSnapshot, {
             ...(description?.trim() ? [description.trim()] : []),
           ].join(' · '),
           hasWarning: false,
-          unavailableReason: null,
+          unavailableReason: snapshotWorkRules.rollbackNeedsSnapshot({ name, request })
+            ? approvalRequestMessages.choiceRequiredByRollback()
+            : null,
         })),
       };
     },

@@ -1,7 +1,7 @@
 import type { Message } from '../../../../base/messageCatalog.ts';
 import type { NodeUpdates } from '../../../../contract/model/updateStatus.ts';
 import type { ClusterApi } from '../../clusterAccess.ts';
-import { formatGuests, readBootGuests } from '../../outage/stoppedGuests.ts';
+import { formatGuests, readBootGuests } from '../../guards/nodes/stoppedGuests.ts';
 import { ClusterProbe } from '../../probe/clusterProbe.ts';
 import { isBootStartPending, readRunningTasks, readUptime } from '../../probe/nodeActivity.ts';
 import { isNooutSet, needsCephRestart, readCephStatus, readOutdatedDaemons } from '../cephGate.ts';

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { outageMessages } from '../../../../../src/aggregator/changes/outage/outageMessages.ts';
+import { outageMessages } from '../../../../../src/aggregator/changes/guards/nodes/outageMessages.ts';
 import {
   gateMessages,
   previewMessages,

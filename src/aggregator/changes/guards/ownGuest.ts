@@ -1,12 +1,16 @@
 import { networkInterfaces } from 'node:os';
 import { guestLabel } from '../../../contract/guestName.ts';
 import type { PlanFinding } from '../../../contract/intent/plan.ts';
+import { orNull } from '../../../http/orNull.ts';
 import type { GuestAddress } from '../../../pve/api/paths.ts';
 import { pveApi } from '../../../pve/api/pveApi.ts';
 import { parseGuestConfig } from '../../../pve/guestConfig.ts';
 import type { ClusterApi } from '../clusterAccess.ts';
-import { blocked } from './findings.ts';
-import { preflightMessages } from './preflightMessages.ts';
+import { blocked } from '../preflight/findings.ts';
+import { preflightMessages } from '../preflight/preflightMessages.ts';
+import type { ClusterProbe } from '../probe/clusterProbe.ts';
+import { readMembership } from '../probe/membership.ts';
+import type { Rules } from './rules.ts';
 
 /** Recognizes the guest that this aggregator runs in. After stopping it, nothing could finish the run or start it again. */
 
@@ -37,3 +41,16 @@ export async function ownGuestBlocker(
     ? blocked('own_guest', preflightMessages.ownGuest({ guest: guestLabel({ kind, vmid, name }) }))
     : null;
 }
+
+/** The rules for stopping or pausing a guest. */
+export const stopRules = {
+  async hostsAggregator({ probe, guest }) {
+    const { api } = probe;
+    if (((await api.localMacAddresses?.()) ?? []).length === 0) return null;
+    const { node, kind, vmid } = guest;
+    const state = await orNull(probe.guestStatus(node, kind, vmid));
+    // An HA state can also be set for a guest on an offline node, which cannot be the aggregator's.
+    if (state === null && (await readMembership(api)).offlineNodes.has(node)) return null;
+    return state?.status !== 'stopped' && ownGuestBlocker(api, guest);
+  },
+} satisfies Rules<{ readonly probe: ClusterProbe; readonly guest: GuestAddress }>;

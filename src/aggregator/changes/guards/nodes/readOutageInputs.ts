@@ -1,13 +1,13 @@
-import type { Clock } from '../../../base/clock.ts';
-import type { OutageInputs } from '../../../ha/prediction/checkOutage.ts';
-import type { VoteSnapshot } from '../../../ha/prediction/quorumAfter.ts';
-import { orNull } from '../../../http/orNull.ts';
-import { pveApi } from '../../../pve/api/pveApi.ts';
-import { isStandalone } from '../../../pve/clusterStatus.ts';
-import { CephPoller, type ObservedRecords } from '../../collect/ceph/cephPoller.ts';
-import { computeQuorum } from '../../collect/model/quorum.ts';
-import type { ClusterApi, IntentCluster, WorkInProgress } from '../clusterAccess.ts';
-import { isShuttingDown, readTime, readUptime } from '../probe/nodeActivity.ts';
+import type { Clock } from '../../../../base/clock.ts';
+import type { OutageInputs } from '../../../../ha/prediction/checkOutage.ts';
+import type { VoteSnapshot } from '../../../../ha/prediction/quorumAfter.ts';
+import { orNull } from '../../../../http/orNull.ts';
+import { pveApi } from '../../../../pve/api/pveApi.ts';
+import { isStandalone } from '../../../../pve/clusterStatus.ts';
+import { CephPoller, type ObservedRecords } from '../../../collect/ceph/cephPoller.ts';
+import { computeQuorum } from '../../../collect/model/quorum.ts';
+import type { ClusterApi, IntentCluster, WorkInProgress } from '../../clusterAccess.ts';
+import { isShuttingDown, readTime, readUptime } from '../../probe/nodeActivity.ts';
 import { mergeMigrations, readHaMigrations, readMigrationsFrom } from './readMigrations.ts';
 
 /** Reads the inputs of `checkOutage` from the live cluster and the store. */

@@ -1,12 +1,12 @@
-import { forEachBounded } from '../../../base/forEachBounded.ts';
-import { formatNameList } from '../../../base/format.ts';
-import type { Message } from '../../../base/messageCatalog.ts';
-import { guestLabel } from '../../../contract/guestName.ts';
-import { orNull } from '../../../http/orNull.ts';
-import { readFlag } from '../../../pve/values.ts';
-import { haSid } from '../preflight/haConsequences.ts';
-import type { ClusterFacts, GuestFacts } from '../probe/clusterFacts.ts';
-import type { ClusterProbe } from '../probe/clusterProbe.ts';
+import { forEachBounded } from '../../../../base/forEachBounded.ts';
+import { formatNameList } from '../../../../base/format.ts';
+import type { Message } from '../../../../base/messageCatalog.ts';
+import { guestLabel } from '../../../../contract/guestName.ts';
+import { orNull } from '../../../../http/orNull.ts';
+import { readFlag } from '../../../../pve/values.ts';
+import { haSid } from '../../preflight/haConsequences.ts';
+import type { ClusterFacts, GuestFacts } from '../../probe/clusterFacts.ts';
+import type { ClusterProbe } from '../../probe/clusterProbe.ts';
 import { outageMessages as messages } from './outageMessages.ts';
 
 /** Finds the stopped guests that an outage of their node will start or move. */

@@ -1,4 +1,4 @@
-import { defineMessages } from '../../../base/messageCatalog.ts';
+import { defineMessages } from '../../../../base/messageCatalog.ts';
 
 /** Texts about the risks and side effects of rebooting or shutting down a node. */
 export const outageMessages = defineMessages('nodeOutage', {

@@ -1,16 +1,16 @@
-import type { Clock } from '../../../base/clock.ts';
-import { waitWithTimeout } from '../../../base/waitWithTimeout.ts';
-import { guestLabel } from '../../../contract/guestName.ts';
-import { orNull } from '../../../http/orNull.ts';
-import type { ParsedGuestConfig } from '../../../pve/guestConfig.ts';
-import { compareIdentities, type GuestIdentity, toGuestIdentity } from '../../../pve/guestIdentity.ts';
-import type { RecoveredGuest } from '../../store/repositories/recoveryRepository.ts';
-import type { IntentCluster } from '../clusterAccess.ts';
-import type { GuestFacts } from '../probe/clusterFacts.ts';
-import { ClusterProbe } from '../probe/clusterProbe.ts';
-import { haStateOf } from '../restore/restoreFindings.ts';
-import { guestRecoveryMessages as messages } from './guestRecoveryMessages.ts';
-import type { RecoverySources } from './recoverySources.ts';
+import { waitWithTimeout } from '../../../../base/waitWithTimeout.ts';
+import { guestLabel } from '../../../../contract/guestName.ts';
+import { isIsolated } from '../../../../domain/states/nodeStates.ts';
+import { HttpFailure } from '../../../../http/httpFailure.ts';
+import { orNull } from '../../../../http/orNull.ts';
+import type { ParsedGuestConfig } from '../../../../pve/guestConfig.ts';
+import { compareIdentities, type GuestIdentity, toGuestIdentity } from '../../../../pve/guestIdentity.ts';
+import type { RecoveredGuest } from '../../../store/repositories/recoveryRepository.ts';
+import type { CopySources } from '../../clusterAccess.ts';
+import type { GuestFacts } from '../../probe/clusterFacts.ts';
+import { ClusterProbe } from '../../probe/clusterProbe.ts';
+import { haStateOf } from '../../restore/restoreFindings.ts';
+import { guardMessages as messages } from '../guardMessages.ts';
 
 /** Reads whether a particular guest, an original or a copy, exists and runs. */
 
@@ -33,6 +33,8 @@ export interface FoundCopy extends Pick<GuestFacts, 'vmid' | 'kind' | 'name' | '
 export interface CopyState {
   /** `haStarts`: HA will start or recover it. `isolated`: its node responds, but has left the cluster. */
   readonly state: 'gone' | 'unknown' | 'stopped' | 'running' | 'haStarts' | 'isolated';
+  /** Whether its state is unknown because its node or cluster is down, rather than because a read failed. */
+  readonly isOffline?: boolean;
   /** Set if it was read, and has exactly the expected identity. */
   readonly found?: FoundCopy;
 }
@@ -51,19 +53,13 @@ export function copyOf({ recovery, newVmid, kind, identity }: RecoveredGuest): C
   return { cluster: recovery.target, vmid: newVmid, kind, identity };
 }
 
-interface Clusters {
-  readonly clock: Clock;
-  clusterOf(key: string): IntentCluster | null;
-}
-
 /** Caches its reads, so it must not outlive one plan or check. */
 export class CopyReader {
-  readonly #intent: Clusters;
-  readonly #sources: RecoverySources;
+  readonly #sources: CopySources | undefined;
   readonly #probes = new Map<string, Promise<ClusterProbe | null>>();
+  readonly #failures = new Map<string, HttpFailure>();
 
-  constructor(intent: Clusters, sources: RecoverySources) {
-    this.#intent = intent;
+  constructor(sources: CopySources | undefined) {
     this.#sources = sources;
   }
 
@@ -76,7 +72,7 @@ export class CopyReader {
 
   async read(address: CopyAddress): Promise<CopyState> {
     const probe = await this.probeOf(address.cluster);
-    if (probe === null) return { state: 'unknown' };
+    if (probe === null) return { state: 'unknown', isOffline: this.#isDown(address.cluster) };
     const guest = (await probe.facts()).guests.get(address.vmid);
     if (guest === undefined)
       return { state: (await orNull(probe.isVmidFree(address.vmid))) ? 'gone' : 'unknown' };
@@ -100,9 +96,16 @@ export class CopyReader {
     const mayBeRequested =
       requested === undefined ? guest.haState != null : /^(?:started|enabled)$/.test(requested ?? '');
     const willStart = mayBeRequested && guest.haState !== 'error';
-    if (!facts.nodes.some(({ name, online }) => name === node && online === true)) {
+    const member = facts.nodes.find(({ name }) => name === node);
+    if (member?.online !== true) {
       if (willStart) return { state: 'haStarts' };
-      return { state: this.#sources.isIsolated(cluster, node) ? 'isolated' : 'unknown' };
+      if (isIsolated(this.#sources?.recordsOf(cluster)?.nodes.find(({ name }) => name === node)))
+        return { state: 'isolated' };
+      // A node that was removed from the cluster keeps its guests.
+      return {
+        state: 'unknown',
+        isOffline: member === undefined ? guest.status !== 'running' : member.online === false,
+      };
     }
     const [config, { status }] = await Promise.all([
       probe.guestConfig(node, kind, vmid),
@@ -118,13 +121,26 @@ export class CopyReader {
     };
   }
 
+  /** A reinstalled host rejects the connection. A cluster that accepts the token and then fails is still there. */
+  #isDown(cluster: string): boolean {
+    const failure = this.#failures.get(cluster);
+    return failure?.code !== 'unexpectedShape' && ![403, 500].includes(failure?.httpStatus ?? 0);
+  }
+
   async #connect(cluster: string): Promise<ClusterProbe | null> {
-    const api = this.#intent.clusterOf(cluster)?.api;
-    if (api === undefined) return null;
+    const api = this.#sources?.apiOf(cluster);
+    if (this.#sources === undefined || api === undefined) return null;
     const probe = new ClusterProbe(api);
-    const reading = orNull(probe.facts().then(() => probe));
-    if (this.#sources.errorOf(cluster) === null) return reading;
-    await waitWithTimeout(reading, this.#intent.clock, lostClusterTimeoutMs);
+    const reading = probe.facts().then(
+      () => probe,
+      (error: unknown) => {
+        if (!(error instanceof HttpFailure)) throw error;
+        this.#failures.set(cluster, error);
+        return null;
+      },
+    );
+    if (this.#sources.recordsOf(cluster)?.clusters[0]?.freshness.error == null) return reading;
+    await waitWithTimeout(reading, this.#sources.clock, lostClusterTimeoutMs);
     return Promise.race([reading, null]);
   }
 }

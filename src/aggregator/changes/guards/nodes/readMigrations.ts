@@ -1,10 +1,10 @@
-import type { ActiveMigration } from '../../../ha/prediction/checkOutage.ts';
-import { orNull } from '../../../http/orNull.ts';
-import { pveApi } from '../../../pve/api/pveApi.ts';
-import { readLogLines } from '../../../pve/taskLog.ts';
-import { parseUpid } from '../../../pve/upid.ts';
-import type { ClusterApi } from '../clusterAccess.ts';
-import { readRunningTasks } from '../probe/nodeActivity.ts';
+import type { ActiveMigration } from '../../../../ha/prediction/checkOutage.ts';
+import { orNull } from '../../../../http/orNull.ts';
+import { pveApi } from '../../../../pve/api/pveApi.ts';
+import { readLogLines } from '../../../../pve/taskLog.ts';
+import { parseUpid } from '../../../../pve/upid.ts';
+import type { ClusterApi } from '../../clusterAccess.ts';
+import { readRunningTasks } from '../../probe/nodeActivity.ts';
 
 /** Finds the migrations that are in progress in a cluster. */
 

@@ -1,11 +1,12 @@
-import type { Clock } from '../../../base/clock.ts';
-import { joinSentences } from '../../../base/text.ts';
-import type { OutageRisk, OutageRiskKind } from '../../../contract/model/nodeOutage.ts';
-import { checkOutage } from '../../../ha/prediction/checkOutage.ts';
-import type { RunItemRecord, RunStore } from '../../store/repositories/runRepository.ts';
-import type { IntentCluster, WorkInProgress } from '../clusterAccess.ts';
-import type { ReadIntentSettings } from '../intentSettings.ts';
-import type { RetryOnStoreOutage } from '../runs/storeRetry.ts';
+import type { Clock } from '../../../../base/clock.ts';
+import { joinSentences } from '../../../../base/text.ts';
+import type { OutageRisk, OutageRiskKind } from '../../../../contract/model/nodeOutage.ts';
+import type { Effect } from '../../../../contract/operate/effects.ts';
+import { checkOutage } from '../../../../ha/prediction/checkOutage.ts';
+import type { RunItemRecord, RunStore } from '../../../store/repositories/runRepository.ts';
+import type { IntentCluster, WorkInProgress } from '../../clusterAccess.ts';
+import type { ReadIntentSettings } from '../../intentSettings.ts';
+import type { RetryOnStoreOutage } from '../../runs/storeRetry.ts';
 import { outageMessages as messages } from './outageMessages.ts';
 import { readOutageInputs, withWorkInProgress } from './readOutageInputs.ts';
 
@@ -34,6 +35,12 @@ export interface OutageDecision {
 }
 
 const maxDecisionAgeMs = 10_000;
+
+/** Returns what must be decided for a change with these effects, if it takes its node away. */
+export function outageOf(effects: readonly Effect[], node: string | null): OutageRequest | undefined {
+  const effect = effects.find((candidate) => candidate.kind === 'takeNodeAway');
+  return effect && node !== null ? { node, acceptedRisks: effect.acceptedRisks } : undefined;
+}
 
 /** Returns the decision that a step would get now. */
 export async function decideOutage(

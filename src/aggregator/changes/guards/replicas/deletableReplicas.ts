@@ -1,9 +1,10 @@
-import { storageOfVolume } from '../../../base/volumeId.ts';
-import type { RequestReplica } from '../../../contract/intent/approvalRequest.ts';
-import { orNull } from '../../../http/orNull.ts';
-import type { ClusterProbe } from '../probe/clusterProbe.ts';
-import { type Guest, readJobs, targetBlocker } from './guestJobs.ts';
-import { findReplicaRisk, generatedVolume, listLeftovers, readLocalDisks } from './replicaVolumes.ts';
+import { storageOfVolume } from '../../../../base/volumeId.ts';
+import type { RequestReplica } from '../../../../contract/intent/approvalRequest.ts';
+import { orNull } from '../../../../http/orNull.ts';
+import type { ClusterProbe } from '../../probe/clusterProbe.ts';
+import { type Guest, readJobs, targetBlocker } from '../../replication/guestJobs.ts';
+import { generatedVolume, listLeftovers, readLocalDisks } from '../../replication/replicaVolumes.ts';
+import { findReplicaRisk } from './replicaRisk.ts';
 
 /**
  * Returns the replicas that the deletion of a guest would also delete. It omits those that may hold other data than the

@@ -1,0 +1,58 @@
+import type { Effect } from '../../../contract/operate/effects.ts';
+import type { ClusterProbe } from '../probe/clusterProbe.ts';
+import type { Guest } from '../replication/guestJobs.ts';
+import { guardRun } from './duplicates/runRules.ts';
+import { nodeWorkRules, snapshotWorkRules } from './otherWorkRules.ts';
+import { stopRules } from './ownGuest.ts';
+import { guardNewReplica, guardReplicaOverwrite, guardReplicaRemoval } from './replicas/replicaRules.ts';
+import { firstRefusal, type Refusal } from './rules.ts';
+
+/** The entry to the safety rules, for operations, documents, approval requests and commands for root. */
+
+/** The guest or node that a change acts on. */
+export interface EffectSubject {
+  readonly kind: 'qemu' | 'lxc' | null;
+  readonly vmid: number | null;
+  readonly node: string | null;
+  readonly name?: string | null;
+}
+
+/** Returns why a change with these effects is unsafe, or `null`. Rejects with `HttpFailure`, and if the store fails. */
+export async function guardEffects(
+  effects: readonly Effect[],
+  subject: EffectSubject,
+  probe: ClusterProbe,
+): Promise<Refusal | null> {
+  for (const effect of effects) {
+    const refusal = await guardEffect(effect, subject, probe);
+    if (refusal !== null) return refusal;
+  }
+  return null;
+}
+
+async function guardEffect(
+  effect: Effect,
+  { kind, vmid, node, name = null }: EffectSubject,
+  probe: ClusterProbe,
+): Promise<Refusal | null> {
+  const { api } = probe;
+  // Its risks are decided by `nodes/outageGuard.ts`, together with the claim of the node.
+  if (effect.kind === 'takeNodeAway')
+    return firstRefusal(nodeWorkRules, { node, update: (await api.readWorkInProgress?.())?.runningUpdate });
+  if (kind === null || vmid === null) throw new Error(`${effect.kind} needs a guest`);
+  const guest: Guest = { kind, vmid, node: node ?? '', name };
+  switch (effect.kind) {
+    case 'runGuest':
+      return guardRun(probe, vmid, effect);
+    case 'stopGuest':
+      return firstRefusal(stopRules, { probe, guest });
+    case 'removeSnapshot':
+      return firstRefusal(snapshotWorkRules, { ...effect, request: await api.findOpenRequest?.(vmid) });
+    case 'createReplica':
+      return guardNewReplica(probe, guest, effect.target);
+    case 'overwriteReplica':
+      return guardReplicaOverwrite(probe, guest, effect);
+    case 'removeReplica':
+      return guardReplicaRemoval(probe, guest, effect.target);
+  }
+}

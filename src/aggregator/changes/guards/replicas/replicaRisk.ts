@@ -1,0 +1,82 @@
+import { formatNameList } from '../../../../base/format.ts';
+import { guestLabel } from '../../../../contract/guestName.ts';
+import type { ReplicationState } from '../../../../pve/clusterRecords.ts';
+import type { ClusterProbe } from '../../probe/clusterProbe.ts';
+import type { Guest } from '../../replication/guestJobs.ts';
+import { replicationStepMessages as messages } from '../../replication/replicationStepMessages.ts';
+import {
+  generatedVolume,
+  isZfs,
+  listZfsVolumes,
+  readLocalDisks,
+  storagesOf,
+} from '../../replication/replicaVolumes.ts';
+import { firstRefusal, type Rules } from '../rules.ts';
+
+/** Decides whether a replica holds data that its guest does not have. Functions reject with `HttpFailure`. */
+
+interface ReplicaFacts {
+  readonly guest: Guest;
+  readonly job: ReplicationState;
+  readonly isListed: boolean;
+  /** The replicas of disks that were deleted or replaced since the last sync. */
+  readonly deleted: readonly string[];
+  /** The disks that the guest's node does not list, or has on a failed pool. */
+  readonly unreadable: readonly string[];
+}
+
+/** `isOnlyCopy`: the replica is known to have a volume that the guest's node lacks. */
+export interface ReplicaRisk {
+  readonly text: string;
+  readonly isOnlyCopy?: true;
+}
+
+const mayBeOnly = ({ guest: { node }, job: { target }, deleted, unreadable }: ReplicaFacts): string =>
+  messages.mayBeOnly({ node, target, volumes: formatNameList([...deleted, ...unreadable], 3) });
+
+/** Why a replica may be the only or the newest copy. */
+export const replicaRisks = {
+  diskDeleted: (facts) => facts.deleted.length > 0 && { text: mayBeOnly(facts), isOnlyCopy: true },
+  originalUnreadable: (facts) => facts.unreadable.length > 0 && { text: mayBeOnly(facts) },
+  // A failover and a restore both reset the job's state.
+  notSynced: ({ guest, job: { id, target, last_sync: lastSync } }) =>
+    !lastSync && { text: messages.mayBeNewer({ job: id, guest: guestLabel(guest), target }) },
+  replicaUnlisted: ({ isListed, job }) =>
+    !isListed && { text: messages.replicaUnlisted({ target: job.target }) },
+} satisfies Rules<ReplicaFacts, ReplicaRisk>;
+
+/** Returns `null` only if the guest's own node is known to have all data of a job's replica. */
+export async function findReplicaRisk(
+  probe: ClusterProbe,
+  guest: Guest,
+  job: ReplicationState,
+): Promise<ReplicaRisk | null> {
+  const { node, vmid } = guest;
+  const disks = (await readLocalDisks(probe, guest)).filter(
+    ({ isReplicated, isHostPath }) => isReplicated && !isHostPath,
+  );
+  const { nodes, storages } = await probe.facts();
+  const isOnline = nodes.some(({ name, online }) => name === job.target && online === true);
+  const replicas = isOnline ? await listZfsVolumes(probe, job.target, vmid, storagesOf(disks)) : null;
+  if (replicas?.length === 0) return null;
+  const originals = (await listZfsVolumes(probe, node, vmid, storagesOf(disks))) ?? [];
+  const unreadable: string[] = [];
+  for (const { storage, volume } of disks) {
+    const row = storages.find((candidate) => candidate.node === node && candidate.storage === storage);
+    if (row?.type != null && !isZfs(row)) continue;
+    if (!originals.includes(volume) || !row?.available || (await probe.hasPoolFailed(row)))
+      unreadable.push(volume);
+  }
+  const isKept = (volume: string): boolean =>
+    originals.includes(volume) ||
+    generatedVolume.test(volume) ||
+    disks.some((disk) => disk.volume === volume);
+  const deleted = (replicas ?? []).filter((volume) => !isKept(volume)).sort();
+  return firstRefusal<ReplicaFacts, ReplicaRisk>(replicaRisks, {
+    guest,
+    job,
+    isListed: replicas !== null,
+    deleted,
+    unreadable,
+  });
+}

@@ -1,0 +1,112 @@
+import { formatNameList } from '../../../../base/format.ts';
+import { guestLabel } from '../../../../contract/guestName.ts';
+import { volumeInUse } from '../../../../contract/intent/approvalRequest.ts';
+import { approvalRequired } from '../../../../contract/intent/replicaActions.ts';
+import type { Effect } from '../../../../contract/operate/effects.ts';
+import { orNull } from '../../../../http/orNull.ts';
+import { refersTo, volumeLocations } from '../../../../pve/volumeLocations.ts';
+import { unreadableGuestsBlocker } from '../../preflight/volumeFindings.ts';
+import { listsAllGuests, readGuests } from '../../preflight/volumeUse.ts';
+import { volumeUseMessages } from '../../preflight/volumeUseMessages.ts';
+import type { ClusterProbe } from '../../probe/clusterProbe.ts';
+import { findJob, type Guest, requireJob, targetBlocker } from '../../replication/guestJobs.ts';
+import { replicationStepMessages as messages } from '../../replication/replicationStepMessages.ts';
+import { listLeftovers, readLocalDisks } from '../../replication/replicaVolumes.ts';
+import { firstRefusal, type Refusal, type Rules, refuse } from '../rules.ts';
+import { findReplicaRisk } from './replicaRisk.ts';
+
+/** The rules for creating, overwriting and removing a replica. Functions reject with `HttpFailure`. */
+
+interface Replica {
+  readonly probe: ClusterProbe;
+  readonly guest: Guest;
+  readonly target: string;
+}
+
+/** The first sync of a job fails on the guest's volumes on its target, or deletes them. */
+export const newReplicaRules = {
+  volumesUnlisted: ({ volumes, guest, target: node }) =>
+    volumes === null && {
+      code: 'volumes_unknown',
+      message: messages.volumesHidden({ guest: guestLabel(guest), node }),
+    },
+  volumesExist: ({ volumes, target }) =>
+    volumes !== null &&
+    volumes.length > 0 && {
+      code: 'replica_exists',
+      message: messages.leftoverVolumes({ target, volumes: formatNameList(volumes, 3) }),
+    },
+} satisfies Rules<Omit<Replica, 'probe'> & { readonly volumes: readonly string[] | null }>;
+
+/** These apply even with an approval. */
+export const replicaRemovalRules = {
+  targetOffline: ({ probe, target }) => targetBlocker(probe, target),
+  attached: findReplicaUser,
+} satisfies Rules<Replica>;
+
+/** Returns why a guest must not get a job to a node. */
+export async function guardNewReplica(
+  probe: ClusterProbe,
+  guest: Guest,
+  target: string,
+): Promise<Refusal | null> {
+  return firstRefusal(newReplicaRules, { guest, target, volumes: await listLeftovers(probe, guest, target) });
+}
+
+/** Returns why a replica must not be removed without an approval. */
+export async function guardReplicaRemoval(
+  probe: ClusterProbe,
+  guest: Guest,
+  target: string,
+): Promise<Refusal | null> {
+  const refusal = await firstRefusal(replicaRemovalRules, { probe, guest, target });
+  if (refusal !== null) return refusal;
+  const risk = await findReplicaRisk(probe, guest, await requireJob(probe.api, guest, target));
+  const text = risk?.text ?? ((await listsAllGuests(probe)) ? null : volumeUseMessages.guestsHidden());
+  return text === null ? null : refuse(approvalRequired, text, messages.approvalRequired());
+}
+
+/** Returns why a job must not run. A sync also deletes the replicas of disks that the guest no longer has. */
+export async function guardReplicaOverwrite(
+  probe: ClusterProbe,
+  guest: Guest,
+  { target, ifJobIs, acceptsNewerData }: Extract<Effect, { kind: 'overwriteReplica' }>,
+): Promise<Refusal | null> {
+  // Most migrations have no job, and must not depend on a further read from the node.
+  if ((await orNull(probe.replicationJobs()))?.every((row) => row.guest !== guest.vmid)) return null;
+  const job = await findJob(probe.api, guest, target);
+  if (job === undefined || ifJobIs === (job.disable ? 'enabled' : 'disabled')) return null;
+  const user =
+    job.disable &&
+    (await targetBlocker(probe, target)) === null &&
+    (await findReplicaUser({ probe, guest, target }));
+  if (user) return user;
+  const risk = await findReplicaRisk(probe, guest, job);
+  if (risk?.isOnlyCopy) return refuse(approvalRequired, risk.text, messages.requestRepair());
+  if (risk === null || acceptsNewerData) return null;
+  const advice = ifJobIs === 'disabled' ? messages.enableFirst() : messages.confirmOverwrite();
+  return refuse('replica_may_be_newer', risk.text, advice);
+}
+
+/** Finds a guest on the target that has the replica attached, such as one that rescues its data. */
+async function findReplicaUser({ probe, guest, target }: Replica): Promise<Refusal | null> {
+  const [facts, configs] = await Promise.all([probe.facts(), probe.storageConfigs()]);
+  const locate = (volume: string) => volumeLocations(volume, configs ?? []);
+  const volumes =
+    (await listLeftovers(probe, guest, target)) ??
+    (await readLocalDisks(probe, guest)).map(({ volume }) => volume);
+  const locations = volumes.flatMap(locate);
+  const others = [...facts.guests.values()].filter(
+    ({ node, vmid }) => node === target && vmid !== guest.vmid,
+  );
+  const found = await readGuests(probe, others);
+  for (const [user, { references }] of found) {
+    const used = references.find(({ volume }) => refersTo(locate(volume), locations));
+    if (used !== undefined)
+      return {
+        code: volumeInUse,
+        message: messages.replicaInUse({ guest: guestLabel(user), key: used.key, target }),
+      };
+  }
+  return unreadableGuestsBlocker({ unreadable: others.filter((other) => !found.has(other)) });
+}
