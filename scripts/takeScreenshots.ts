@@ -6,10 +6,10 @@ import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { Frame } from 'playwright-core';
 import { haStepMessages } from '../src/aggregator/changes/operations/haStepMessages.ts';
+import { operations } from '../src/contract/operate/operations.ts';
 import { recoveryMessages } from '../src/domain/alarms/rules/recoveryMessages.ts';
 import { fixMessages } from '../src/domain/fixes/fixMessages.ts';
 import { quorumStateMessages } from '../src/domain/states/quorumStateMessages.ts';
-import { operationLabels } from '../src/domain/text/operationLabels.ts';
 import { rollingTitle } from '../src/domain/text/rollingLabels.ts';
 import { requestPageMessages } from '../src/ui/approvals/requestPageMessages.ts';
 import { attentionListMessages } from '../src/ui/attention/attentionListMessages.ts';
@@ -138,7 +138,7 @@ async function recordFailure(): Promise<void> {
   await workbench.choose(/ceph-vm/);
   const confirm = workbench.page
     .locator('.monaco-dialog-box')
-    .getByRole('button', { name: operationLabels.move_disk.title });
+    .getByRole('button', { name: operations.move_disk.title });
   await confirm.waitFor();
   // The dialog blocks the command that clears notifications.
   frames.push({

@@ -33,7 +33,8 @@ const onPage = 'webviewId =~ /^proxbox\\./';
 
 function commandOf(operation: GuestOperation): Entry {
   const { title, commandTitle = title, icon, command, options, warning } = declarationOf(operation);
-  const prompts = warning !== null || Object.values(options).some(({ isOptional }) => isOptional !== true);
+  const prompts =
+    warning !== undefined || Object.values(options).some(({ isOptional }) => isOptional !== true);
   return {
     command,
     title: `${commandTitle}${prompts ? '…' : ''}`,

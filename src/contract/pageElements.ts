@@ -3,7 +3,7 @@ import { safeLinePattern } from '../base/shellLine.ts';
 import type { ColumnPriority } from './columnPriority.ts';
 import type { CountdownMilestone } from './countdown.ts';
 import { maxFieldLength } from './fieldLength.ts';
-import { operationNames } from './operate/operationNames.ts';
+import { operationNames } from './operate/operations.ts';
 import type { StateView, Tone } from './stateView.ts';
 import type { TimedText } from './timedText.ts';
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import type { Page } from 'playwright-core';
 import { harmfulValueMessages } from '../../src/aggregator/changes/plan/harmfulValueMessages.ts';
-import { operationLabels } from '../../src/domain/text/operationLabels.ts';
+import { operations } from '../../src/contract/operate/operations.ts';
 import { creationMessages } from '../../src/ui/drafts/creationMessages.ts';
 import { editMessages } from '../../src/ui/drafts/editMessages.ts';
 import type { FormKind } from '../../src/ui/forms/formRequest.ts';
@@ -129,7 +129,7 @@ describe('the forms of the browser console', () => {
     await filter('cluster:lab ci-runner');
     await selectAll();
     await page.locator('tr[aria-selected=true]').nth(1).locator('td').last().click({ button: 'right' });
-    await page.getByRole('dialog').getByRole('option', { name: operationLabels.snapshot.title }).click();
+    await page.getByRole('dialog').getByRole('option', { name: operations.snapshot.title }).click();
     await page.locator('#field-name').fill('pre-patch');
     await page.locator('.form-plan-content:not(.stale)').getByText('pre-patch').waitFor();
     await page.keyboard.press('Enter');
@@ -143,7 +143,7 @@ describe('the forms of the browser console', () => {
     await page.locator('tr[data-id]').nth(2).waitFor();
     await filter('snapshot:pre-patch');
     await selectAll();
-    const { title } = operationLabels.delete_snapshot;
+    const { title } = operations.delete_snapshot;
     await page.locator('vscode-button:not([disabled])', { hasText: title }).click();
     await page.getByRole('dialog').getByRole('button', { name: title }).click();
     await eventually(

@@ -4,9 +4,9 @@ import { consequenceMessages } from '../../src/aggregator/changes/consequences/c
 import { haStepMessages } from '../../src/aggregator/changes/operations/haStepMessages.ts';
 import { migrationCheckMessages } from '../../src/aggregator/changes/operations/migrationCheckMessages.ts';
 import { guestOperationMessages } from '../../src/contract/operate/guest/guestOperationMessages.ts';
+import { operations } from '../../src/contract/operate/operations.ts';
 import { guestStateMessages } from '../../src/domain/states/guestStateMessages.ts';
 import { nodeStateMessages } from '../../src/domain/states/nodeStateMessages.ts';
-import { operationLabels } from '../../src/domain/text/operationLabels.ts';
 import { type Simulator, startSimulator } from '../../src/simulator/simulator.ts';
 import { capacityMessages } from '../../src/ui/capacity/capacityMessages.ts';
 import { runStateMessages } from '../../src/ui/changes/runStateMessages.ts';
@@ -107,7 +107,7 @@ describe('everyday jobs, started from a row of the tree', function () {
     await workbench.choose(label);
   };
   const submitSnapshot = async (subject: string): Promise<void> => {
-    const { title } = operationLabels.snapshot;
+    const { title } = operations.snapshot;
     const frame = await workbench.webviewFrame(
       `${title}: ${formMessages.onCluster({ subject, cluster: 'lab' })}`,
     );
@@ -123,7 +123,7 @@ describe('everyday jobs, started from a row of the tree', function () {
 
   it('shuts a guest down', async () => {
     await menu('CT 251 (netbox)', 'Power > Shut Down Guest…');
-    await answer(messagePattern(guestOperationMessages.shutdownWarning), operationLabels.shutdown.title);
+    await answer(messagePattern(guestOperationMessages.shutdownWarning), operations.shutdown.title);
     await expectNotification(inOrder(`${netbox}: ${guestOperationMessages.shutDown()}`));
     await expectState('CT 251 (netbox)', guestStateMessages.stopped());
   });
@@ -136,7 +136,7 @@ describe('everyday jobs, started from a row of the tree', function () {
 
   it('restarts a guest', async () => {
     await menu('CT 251 (netbox)', 'Power > Reboot Guest…');
-    await answer(messagePattern(guestOperationMessages.rebootWarning), operationLabels.reboot.title);
+    await answer(messagePattern(guestOperationMessages.rebootWarning), operations.reboot.title);
     await expectNotification(inOrder(`${netbox}: ${guestOperationMessages.rebooted()}`));
   });
 
@@ -164,7 +164,7 @@ describe('everyday jobs, started from a row of the tree', function () {
     await workbench.saveForReview('operate-migrate');
     steps += 1;
     await workbench.page.keyboard.press('Enter');
-    await answer(messagePattern(haImpactMessages.restartSingle), operationLabels.migrate.title);
+    await answer(messagePattern(haImpactMessages.restartSingle), operations.migrate.title);
     await expectNotification(
       inOrder(`${netbox}: `, messagePattern(guestOperationMessages.migrated, { target: /pve\d/ })),
     );
@@ -180,7 +180,7 @@ describe('everyday jobs, started from a row of the tree', function () {
   it('adds a guest to HA', async () => {
     await menu('CT 251 (netbox)', 'High Availability > Add Guest to HA…');
     await pick(messagePattern(haCommandMessages.noGroup));
-    await answer(messagePattern(consequenceMessages.cannotFailOver), operationLabels.add_to_ha.title);
+    await answer(messagePattern(consequenceMessages.cannotFailOver), operations.add_to_ha.title);
     await expectNotification(inOrder(`${netbox}: ${haStepMessages.added()}`));
   });
 

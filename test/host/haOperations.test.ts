@@ -2,7 +2,7 @@ import { strict as assert } from 'node:assert';
 import * as vscode from 'vscode';
 import { haStepMessages } from '../../src/aggregator/changes/operations/haStepMessages.ts';
 import { guestOperationMessages } from '../../src/contract/operate/guest/guestOperationMessages.ts';
-import { operationLabels } from '../../src/domain/text/operationLabels.ts';
+import { operations } from '../../src/contract/operate/operations.ts';
 import type { TestApi } from '../../src/extension/extension.ts';
 import { haCommandMessages } from '../../src/ui/flows/operations/haCommandMessages.ts';
 import { haImpactMessages } from '../../src/ui/operations/haImpactMessages.ts';
@@ -49,13 +49,13 @@ describe('HA operations in a real extension host', () => {
       'proxbox.ha.add',
       'guest:ha.lab/150',
       [haCommandMessages.noGroup()],
-      operationLabels.add_to_ha.title,
+      operations.add_to_ha.title,
     );
     assert.deepEqual(added.slice(1), [`${vmLabel(150, 'scratch')}: ${haStepMessages.added()}\n`]);
     await eventually('the guest to be managed', () =>
       parts.services.model.guest('guest:ha.lab/150')?.haManaged === 'managed' ? true : undefined,
     );
-    const { title, warning: stops } = operationLabels.remove_from_ha;
+    const { title, warning: stops } = operations.remove_from_ha;
     assert.ok(stops);
     const removed = await run('proxbox.ha.remove', 'guest:ha.lab/150', [], title);
     assert.match(
@@ -89,7 +89,7 @@ describe('HA operations in a real extension host', () => {
     const id = 'ha:ha.lab/vm:104';
     const state = () => parts.services.model.resource(id)?.state;
     await admin('/tasks/fault', { kind: 'fail', type: 'qmstart', vmid: 104, error: 'no such dongle' });
-    await run('proxbox.ha.setState', id, ['stopped'], operationLabels.set_ha_state.title);
+    await run('proxbox.ha.setState', id, ['stopped'], operations.set_ha_state.title);
     await run('proxbox.ha.setState', id, ['started'], null);
     await eventually('the error', () => (state() === 'error' ? true : undefined), state);
     await admin('/tasks/faults/clear', {});

@@ -6,10 +6,10 @@ import * as vscode from 'vscode';
 import { approvalRequestMessages } from '../../src/aggregator/changes/approvals/approvalRequestMessages.ts';
 import { haStepMessages } from '../../src/aggregator/changes/operations/haStepMessages.ts';
 import { operationStepMessages } from '../../src/aggregator/changes/operations/operationStepMessages.ts';
+import { operations } from '../../src/contract/operate/operations.ts';
 import { guestStateMessages } from '../../src/domain/states/guestStateMessages.ts';
 import { haResourceStateMessages } from '../../src/domain/states/haResourceStateMessages.ts';
 import { nodeStateMessages } from '../../src/domain/states/nodeStateMessages.ts';
-import { operationLabels } from '../../src/domain/text/operationLabels.ts';
 import { type EmbeddedAggregator, startEmbeddedAggregator } from '../../src/extension/aggregatorHost.ts';
 import { textSchemes } from '../../src/extension/documentSchemes.ts';
 import type { TestApi } from '../../src/extension/extension.ts';
@@ -210,7 +210,7 @@ describe("an operator's day", function () {
     await admin('/tasks/fault', { kind: 'fail', type: 'qmstart', vmid: 104, error: 'no such dongle' });
     await runCommand('proxbox.ha.setState', licence, {
       picks: ['stopped'],
-      buttons: [operationLabels.set_ha_state.title],
+      buttons: [operations.set_ha_state.title],
     });
     await runCommand('proxbox.ha.setState', licence, { picks: ['started'] });
     await shows(licence, messagePattern(haResourceStateMessages.error));

@@ -1,4 +1,5 @@
 // Runs the acceptance suite. Usage: node run.ts (cluster | simulator) [--grep TEXT] [--clean] [TEST FILES…]
+
 import assert from 'node:assert/strict';
 import { EventEmitter } from 'node:events';
 import { readdirSync } from 'node:fs';
@@ -6,7 +7,7 @@ import path from 'node:path';
 import { parseArgs } from 'node:util';
 import JsonLinesReporter from '../../scripts/lib/reporter.mjs';
 import { enableWritesPhrase } from '../../src/contract/intent/settings.ts';
-import { operationNames } from '../../src/contract/operate/operationNames.ts';
+import { operationNames } from '../../src/contract/operate/operations.ts';
 import { armHa, findLeftoverTags, removeRun } from './support/cleanup.ts';
 import { Lab } from './support/lab.ts';
 import { checkUnused, inspectCluster } from './support/preflight.ts';

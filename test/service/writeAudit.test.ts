@@ -5,9 +5,8 @@ import { sendDelete } from '../../src/aggregator/changes/operations/sendDelete.t
 import { sendOperationCall } from '../../src/aggregator/changes/operations/sendOperationCall.ts';
 import { allRequestActions } from '../../src/contract/intent/approvalRequest.ts';
 import { type IntentDiff, intentOps } from '../../src/contract/intent/diff.ts';
-import { operationNames } from '../../src/contract/operate/operationNames.ts';
-import type { OperationStep } from '../../src/contract/operate/operationRoutes.ts';
-import { toWireStep } from '../../src/contract/operate/operationRoutes.ts';
+import { type OperationStep, toWireStep } from '../../src/contract/operate/operationRoutes.ts';
+import { operationNames } from '../../src/contract/operate/operations.ts';
 import { ruleFor } from '../../src/simulator/parameters.ts';
 import { isManaged } from '../../src/simulator/world/ha/isManaged.ts';
 import { templateCatalog } from '../../src/simulator/world/templateCatalog.ts';

@@ -1,4 +1,4 @@
-import { isOperationName } from '../../contract/operate/operationNames.ts';
+import { isOperationName } from '../../contract/operate/operations.ts';
 import type { RunItemRecord, RunWithItems } from '../store/repositories/runRepository.ts';
 import { requirePermission } from './approvals/requestGuards.ts';
 import { type IntentActor, permissionFor } from './intentActor.ts';

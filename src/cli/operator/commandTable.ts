@@ -1,9 +1,9 @@
-import { toKebabCase } from '../../base/text.ts';
 import {
-  declarationOf,
-  type GuestOperation,
-  guestOperationNames,
-} from '../../contract/operate/guest/guestOperations.ts';
+  cliCommandOf,
+  type OperationName,
+  operationNames,
+  operations,
+} from '../../contract/operate/operations.ts';
 import { rollingCliMessages } from '../rolling/rollingCliMessages.ts';
 import type { CommandEntry } from './operatorCommand.ts';
 import { operatorMessages as messages } from './operatorMessages.ts';
@@ -74,28 +74,12 @@ export const operatorCommands: ReadonlyMap<string, CommandEntry> = new Map<strin
   entry('drain', messages.drain(), async () => (await import('./nodeCommands.ts')).drainCommand),
   entry('return', messages.return(), async () => (await import('./nodeCommands.ts')).returnCommand),
   entry(
-    'start-service',
-    messages.startService(),
-    async () => (await import('./nodeCommands.ts')).startServiceCommand,
-  ),
-  entry(
     'rolling-update',
     rollingCliMessages.summary(),
     async () => (await import('./rollingUpdateCommand.ts')).rollingUpdateCommand,
   ),
-  entry(
-    'wake-node',
-    messages.wakeNode(),
-    async () => (await import('./nodePowerCommands.ts')).wakeNodeCommand,
-  ),
-  entry(
-    'reboot-node',
-    messages.rebootNode(),
-    async () => (await import('./nodePowerCommands.ts')).rebootNodeCommand,
-  ),
-  entry('add-to-ha', messages.addToHa(), async () => (await import('./haCommands.ts')).addToHaCommand),
+  ...operationNames.flatMap(operationEntries),
   entry('recover-ha', messages.recoverHa(), async () => (await import('./haCommands.ts')).recoverHaCommand),
-  ...guestOperationNames.map(guestEntry),
   entry(
     'run-backup-job',
     messages.runBackupJob(),
@@ -166,9 +150,8 @@ function entry(name: string, summary: string, load: CommandEntry['load']): [stri
   return [name, { name, summary, load }];
 }
 
-function guestEntry(operation: GuestOperation): [string, CommandEntry] {
-  const { title, commandTitle = title } = declarationOf(operation);
-  return entry(toKebabCase(operation), commandTitle.toLowerCase(), async () =>
-    (await import('./guestCommands.ts')).guestCommand(operation),
-  );
+function operationEntries(operation: OperationName): [string, CommandEntry][] {
+  const { cli } = operations[operation];
+  const load = async () => (await import('./operationCommand.ts')).operationCommand(operation);
+  return 'stepOf' in cli ? [] : [entry(cliCommandOf(operation), cli.summary, load)];
 }

@@ -3,38 +3,18 @@ import { longTimeoutMs } from '../../client/apiCaller.ts';
 import { routes } from '../../contract/routes.ts';
 import { formatGuestLabel } from '../../ui/changes/planText.ts';
 import { haCommandMessages } from '../../ui/flows/operations/haCommandMessages.ts';
-import { fetchPreview, previewLines } from '../../ui/operations/consequenceText.ts';
 import { recoverySteps } from '../../ui/operations/recovery.ts';
-import { CommandError, printNotes } from '../commandLine.ts';
+import { CommandError } from '../commandLine.ts';
 import { confirm } from '../confirm.ts';
 import { executeRun } from './executeRun.ts';
-import { dryRun, resolveGuests } from './guestCommands.ts';
+import { resolveGuests } from './guestCommands.ts';
 import { defineCommand, withCluster, withYes } from './operatorCommand.ts';
 import { operatorMessages as messages } from './operatorMessages.ts';
-
-/** The commands that add guests to HA, and clear their HA error state. */
 
 const withGuests = (command: Command): Command =>
   withYes(withCluster(command)).argument('<GUEST...>', messages.guestArgument());
 
-export const addToHaCommand = defineCommand<{ readonly dryRun?: true }>(
-  (command) => withGuests(command).option('--dry-run', messages.previewOption()),
-  async (server, names, given) => {
-    const { cluster, guests } = await resolveGuests(server, names, given.cluster);
-    const steps = guests.map(({ vmid, name }) => ({
-      operation: 'add_to_ha' as const,
-      vmid,
-      name,
-      options: {},
-    }));
-    if (given.dryRun) return dryRun(server, cluster, steps, given);
-    printNotes(...previewLines(await fetchPreview(server, cluster, steps), Number.POSITIVE_INFINITY));
-    const title = messages.addToHaQuestion({ guests: guests.map(formatGuestLabel).join(', ') });
-    await confirm({ kind: 'modal', title, detail: messages.addToHaEffect(), button: '' }, given);
-    return executeRun(server, given, (runUuid) => server.operate(cluster, { runUuid, steps }));
-  },
-);
-
+/** Clears the HA error state of guests. */
 export const recoverHaCommand = defineCommand(withGuests, async (server, names, given) => {
   const { cluster, guests } = await resolveGuests(server, names, given.cluster);
   const readSteps = async () => {

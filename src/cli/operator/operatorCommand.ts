@@ -32,6 +32,7 @@ export interface CommonOptions extends ServerOptions {
   readonly json?: true;
   readonly cluster?: string;
   readonly yes?: true;
+  readonly dryRun?: true;
 }
 
 /** Creates a command whose help ends with its examples. */
@@ -76,6 +77,11 @@ export function withCluster(command: Command): Command {
 /** Adds `--yes`. */
 export function withYes(command: Command): Command {
   return command.option('--yes', messages.yesOption());
+}
+
+/** Adds `--dry-run`, `--cluster` and `--yes`. */
+export function withRunOptions(command: Command): Command {
+  return withYes(withCluster(command.option('--dry-run', messages.previewOption())));
 }
 
 /** Parses an ID. @throws UsageError */

@@ -20,7 +20,6 @@ interface Options {
   readonly disconnectNetwork?: true;
   readonly skipBindMounts?: true;
   readonly start?: true;
-  readonly dryRun?: true;
 }
 
 /** Restores a backup to a free VMID. It never overwrites a guest. */

@@ -2,9 +2,10 @@ import { longTimeoutMs } from '../../client/apiCaller.ts';
 import { routes } from '../../contract/routes.ts';
 import { planJobRun } from '../../ui/backups/planJobRun.ts';
 import { CommandError } from '../commandLine.ts';
-import { runGuestOperation } from './guestCommands.ts';
-import { defineCommand, withCluster, withYes } from './operatorCommand.ts';
+import { planGuestSteps } from './guestCommands.ts';
+import { defineCommand, withRunOptions } from './operatorCommand.ts';
 import { operatorMessages as messages } from './operatorMessages.ts';
+import { runSteps } from './runSteps.ts';
 import { readGuests, selectOne } from './targets.ts';
 
 const refusals = {
@@ -17,7 +18,7 @@ const refusals = {
 
 /** Backs up the guests of a job, as its Run Now button does. */
 export const runBackupJobCommand = defineCommand(
-  (command) => withYes(withCluster(command)).argument('<JOB>', messages.jobArgument()),
+  (command) => withRunOptions(command).argument('<JOB>', messages.jobArgument()),
   async (server, [name = ''], given) => {
     const backups = await server.call(routes.fleetBackups, {
       query: { cluster: given.cluster },
@@ -44,6 +45,6 @@ export const runBackupJobCommand = defineCommand(
     if (refusal !== null) throw new CommandError(refusals[refusal]({ name }));
     const guests = (await readGuests(server, '', cluster)).guests.filter(({ vmid }) => vmids.includes(vmid));
     if (guests.length < vmids.length) throw new CommandError(refusals.incomplete({ name }));
-    return runGuestOperation(server, 'backup', { cluster, guests }, options, given);
+    return runSteps(server, planGuestSteps(server, 'backup', { cluster, guests }, options, given), given);
   },
 );

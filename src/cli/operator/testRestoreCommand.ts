@@ -9,8 +9,9 @@ import { exitCodes } from '../exitCodes.ts';
 import { confirmOnCluster } from './confirmOnCluster.ts';
 import { executeRun } from './executeRun.ts';
 import { resolveGuests } from './guestCommands.ts';
-import { defineCommand, parseId, withCluster, withYes } from './operatorCommand.ts';
+import { defineCommand, parseId, withRunOptions } from './operatorCommand.ts';
 import { operatorMessages as messages } from './operatorMessages.ts';
+import { printResult } from './output.ts';
 
 interface Options {
   readonly node?: string;
@@ -21,7 +22,7 @@ interface Options {
 /** Tests the newest backup of each guest. It exits with 0 only if every guest got as far as it can. */
 export const testRestoreCommand = defineCommand<Options>(
   (command) =>
-    withYes(withCluster(command))
+    withRunOptions(command)
       .argument('<GUEST...>', messages.guestArgument())
       .option('--node <NAME>', messages.copyNodeOption())
       .option('--storage <NAME>', messages.copyStorageOption())
@@ -44,6 +45,10 @@ export const testRestoreCommand = defineCommand<Options>(
     const { tests } = await server.call(operationRoutes.testRestorePlan, { body, timeoutMs });
     const lines = describeTests(tests, guests);
     const steps = toTestSteps(tests, timeoutSeconds);
+    if (options.dryRun) {
+      printResult(options, { tests }, () => lines);
+      return steps.length === tests.length ? exitCodes.ok : exitCodes.blocked;
+    }
     if (steps.length === 0) throw new CommandError(joinSentences(...lines));
     const action = testRestoreViewMessages.action({ count: steps.length });
     printNotes(...lines);

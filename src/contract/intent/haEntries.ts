@@ -1,16 +1,17 @@
 import * as z from 'zod';
 import { lazyObject, lazyStrictObject } from '../lazyObject.ts';
-import { haGroupOperations, haRuleOperations } from '../operate/haConfigOperations.ts';
-import { haRequestedStates, haResourceOperations, haSectionName } from '../operate/haOperations.ts';
+import { haOperations, haRequestedStates } from '../operate/haOperations.ts';
+import { haRuleOptionsSchema, haSectionName } from '../operate/haSchemas.ts';
+import { optionsSchema } from '../operate/optionsSchema.ts';
 import { optionValidationMessages } from '../operate/optionValidationMessages.ts';
 import { guestPayloadSchema } from './guestPayload.ts';
 import { intentValidationMessages } from './intentValidationMessages.ts';
 
 /** The parts of a document that operations apply: HA settings, pools, HA groups and HA rules. */
 
-const resource = haResourceOperations.add_to_ha.shape;
-const group = haGroupOperations.create_ha_group.shape;
-const [{ shape: nodeRule }, { shape: resourceRule }] = haRuleOperations.create_ha_rule.options;
+const resource = optionsSchema(haOperations.add_to_ha.options).shape;
+const group = optionsSchema(haOperations.create_ha_group.options).shape;
+const [{ shape: nodeRule }, { shape: resourceRule }] = haRuleOptionsSchema.options;
 
 /** The fields of a guest's entry that are not part of the guest's own configuration. */
 export const membershipSchema = lazyObject(() => ({

@@ -3,15 +3,13 @@
 import * as z from 'zod';
 import { lazyStrictObject } from '../lazyObject.ts';
 import { downloadInputs } from '../operate/downloads.ts';
-import { preparationOperations } from '../operate/preparations.ts';
+import { optionTypes } from '../operate/optionTypes.ts';
 import { nodeSchema } from './guestPayload.ts';
 import { intentValidationMessages } from './intentValidationMessages.ts';
 
 /** A pool in a document. */
 export const documentPoolSchema = lazyStrictObject(() => ({
-  name: preparationOperations.ensure_pool.shape.pool.describe(
-    'Name of the pool. List a nested pool after its parent.',
-  ),
+  name: optionTypes.pool.describe('Name of the pool. List a nested pool after its parent.'),
 }));
 
 /** A file that a node downloads, unless it already has one with this name. */

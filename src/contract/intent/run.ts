@@ -2,7 +2,7 @@ import * as z from 'zod';
 import { lazyObject, lazyStrictObject } from '../lazyObject.ts';
 import { lenientNumber, lenientRows, lenientText, openEnum } from '../lenient.ts';
 import { outageRiskSchema } from '../model/nodeOutage.ts';
-import { operationNames } from '../operate/operationNames.ts';
+import { operationNames } from '../operate/operations.ts';
 import { plainLine } from '../plainLine.ts';
 import { intentDiffSchema, intentOps, maxDiffs } from './diff.ts';
 import { outcomeSchema } from './outcome.ts';

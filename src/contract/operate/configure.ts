@@ -17,8 +17,8 @@ const address = z
   .describe('The IPv4 address of `net0`. A VM gets it through cloud-init.');
 
 /** The options are a part of an update's payload. They are stored, so no field may be able to hold a secret. */
-export const configureOperations = {
-  configure: z.strictObject({ nics: z.array(nic).min(1).max(32), address: address.optional() }),
-} as const;
-
-export type ConfigureOptions = z.output<typeof configureOperations.configure>;
+export const configureOptionsSchema = z.strictObject({
+  nics: z.array(nic).min(1).max(32),
+  address: address.optional(),
+});
+export type ConfigureOptions = z.output<typeof configureOptionsSchema>;

@@ -1,7 +1,7 @@
 import * as z from 'zod';
 import { haConsequenceSchema, planFindingSchema } from '../intent/plan.ts';
 import { lenientNumber, lenientText, openEnum } from '../lenient.ts';
-import type { OperationName } from './operationNames.ts';
+import { type OperationName, operations } from './operations.ts';
 
 /** What a change does to the protection of guests, beyond its purpose. */
 
@@ -44,39 +44,12 @@ export const failoverCodes = {
   unknown: 'failover_capacity_unknown',
 } as const;
 
-const haConfigOperations: ReadonlySet<OperationName> = new Set([
-  'add_to_ha',
-  'remove_from_ha',
-  'set_ha_state',
-  'change_ha_resource',
-  'create_ha_group',
-  'change_ha_group',
-  'delete_ha_group',
-  'create_ha_rule',
-  'change_ha_rule',
-  'delete_ha_rule',
-]);
-
-const placingOperations: ReadonlySet<OperationName> = new Set([
-  'migrate',
-  'migrate_with_ha',
-  'relocate_with_ha',
-  'move_disk',
-  'set_pool',
-  'clone',
-  'configure',
-  'restore',
-  'start',
-  'replicate',
-  'remove_replication',
-]);
-
 /** Returns whether a step changes an HA resource, group or rule. */
 export function changesHaConfig({ operation }: { readonly operation: OperationName }): boolean {
-  return haConfigOperations.has(operation);
+  return operations[operation].preview === 'haConfig';
 }
 
 /** Returns whether the preview can report anything about a step. A stop only frees memory and addresses for others. */
 export function mayHaveConsequences(step: { readonly operation: OperationName }): boolean {
-  return changesHaConfig(step) || placingOperations.has(step.operation);
+  return operations[step.operation].preview !== undefined;
 }

@@ -37,40 +37,9 @@ export const downloadInputs = {
     ),
   iso: filename('iso|img', downloadMessages.invalidIsoName()),
   vztmpl: filename('tar(?:\\.(?:gz|xz|zst|bz2))?', downloadMessages.invalidTemplateName()),
-};
-
-/** The formats that Proxmox can unpack after a download. It does so only for ISO images. */
-export const isoCompressions = ['gz', 'lzo', 'zst', 'bz2'] as const;
-
-const common = {
+  diskImage: z
+    .string()
+    .max(200)
+    .regex(/^\w[\w.-]*\.(?:qcow2|raw|vmdk)$/),
   storage: z.string().regex(/^[A-Za-z][\w.-]{0,62}$/, intentValidationMessages.invalidName()),
-  checksum: downloadInputs.checksum.optional(),
 };
-
-/** The operations that make a node download a file to a storage, each with its option schema. */
-export const downloadOperations = {
-  download_iso: z.strictObject({
-    ...common,
-    filename: downloadInputs.iso,
-    url: downloadInputs.url,
-    compression: z.enum(isoCompressions).optional(),
-  }),
-  /** Without `url`, `filename` names a template in Proxmox's catalog. */
-  download_template: z
-    .strictObject({ ...common, filename: downloadInputs.vztmpl, url: downloadInputs.url.optional() })
-    .refine(
-      ({ url, checksum }) => url !== undefined || checksum === undefined,
-      downloadMessages.checksumWithoutUrl(),
-    ),
-} as const;
-export type DownloadOperation = keyof typeof downloadOperations;
-export type DownloadOptions = z.output<typeof downloadOperations.download_template> & {
-  compression?: string | undefined;
-};
-
-/** The storage content type that each download creates, and the permission that it requires. */
-export const downloadKinds = {
-  download_iso: { content: 'iso', permission: 'intent_create_vm' },
-  download_image: { content: 'import', permission: 'intent_create_vm' },
-  download_template: { content: 'vztmpl', permission: 'intent_create_lxc' },
-} as const;

@@ -1,5 +1,5 @@
 import type { OutageRiskKind } from '../model/nodeOutage.ts';
-import type { OperationName } from './operationNames.ts';
+import type { OperationName } from './operations.ts';
 
 /** What a change would do to its subject. The aggregator's guards judge these, whichever path the change takes. */
 export type Effect =

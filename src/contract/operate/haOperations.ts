@@ -1,76 +1,203 @@
-import * as z from 'zod';
-import { plainLine } from '../plainLine.ts';
 import { targetNode } from './guest/migrate.ts';
-import type { HaResourceOperation } from './haOperationNames.ts';
-import { textSchema } from './optionsSchema.ts';
+import { type OperationTable, privilegesOn } from './operationDeclaration.ts';
+import { operationMessages as messages } from './operationMessages.ts';
+import type { OptionsOf } from './optionDeclarations.ts';
 import { optionValidationMessages } from './optionValidationMessages.ts';
-
-/** Option schemas of the operations on HA resources and on the HA stack. */
-
-const noOptions = z.strictObject({});
-
-export const nodeName = textSchema(targetNode);
 
 /** States that can be requested for an HA resource. */
 export const haRequestedStates = ['started', 'stopped', 'disabled', 'ignored'] as const;
 export type HaRequestedState = (typeof haRequestedStates)[number];
 
-export const haComment = z.string().max(500).pipe(plainLine);
-
-/** Maximum number of restart or relocate attempts. Proxmox's default is 1. */
-const attempts = z.number().int().min(0).max(100);
-
-/** A valid name for an HA group or rule. */
-export const haSectionName = z
-  .string()
-  .max(100)
-  .regex(/^[A-Za-z][A-Za-z0-9_-]+$/, optionValidationMessages.invalidSectionName());
+const clearable = { isOptional: true, isClearable: true } as const;
+const state = { type: 'enum', values: haRequestedStates, description: messages.stateOption() } as const;
+const comment = { type: 'haComment', description: messages.commentOption(), ...clearable } as const;
+const digest = {
+  type: 'haDigest',
+  description: messages.digestOption(),
+  isOptional: true,
+  cli: 'derived',
+} as const;
+const nodes = { type: 'haNodes', description: messages.nodesOption() } as const;
+const onlyNodes = { type: 'flag', description: messages.onlyNodesOption(), ...clearable } as const;
 
 const settings = {
-  max_restart: attempts.optional(),
-  max_relocate: attempts.optional(),
-  /** HA group (Proxmox VE 8). An empty string removes the resource from its group. */
-  group: z.union([z.literal(''), haSectionName]).optional(),
-  /**
-   * Whether the resource automatically returns to a higher-priority node. Before Proxmox VE 9, this is a group
-   * setting.
-   */
-  failback: z.boolean().optional(),
-  comment: haComment.optional(),
-};
+  max_restart: { type: 'haAttempts', description: messages.maxRestartOption(), isOptional: true },
+  max_relocate: { type: 'haAttempts', description: messages.maxRelocateOption(), isOptional: true },
+  group: { type: 'haGroup', description: messages.groupOption(), ...clearable },
+  failback: { type: 'flag', description: messages.failbackOption(), ...clearable },
+  comment,
+} as const;
 
-/** Operations on the HA resource of a guest, each with its option schema. */
-export const haResourceOperations = {
-  /** Adds a guest to HA. Without `state`, the guest keeps its current power state. */
-  add_to_ha: z.strictObject({ ...settings, state: z.enum(haRequestedStates).optional() }),
-  /** Removes a guest from HA and from its rules. The guest keeps running. */
-  remove_from_ha: noOptions,
-  /** Sets the requested state. */
-  set_ha_state: z.strictObject({ state: z.enum(haRequestedStates) }),
-  change_ha_resource: z
-    .strictObject(settings)
-    .refine((options) => Object.keys(options).length > 0, optionValidationMessages.noSettings()),
-  /** Migrates a guest through HA. A container is restarted. */
-  migrate_with_ha: z.strictObject({ target: nodeName }),
-  /** Stops a guest through HA and starts it on another node. */
-  relocate_with_ha: z.strictObject({ target: nodeName }),
-} as const satisfies Readonly<Record<HaResourceOperation, z.ZodType>>;
+const onCluster = {
+  subject: 'cluster',
+  options: {},
+  permission: 'manage_ha',
+  requiredPrivileges: () => privilegesOn('/', 'Sys.Console'),
+  preconditions: { quorum: 'always', ignoredLocks: 'any' },
+} as const;
 
-/** Operations on the HA stack as a whole. */
-export const haStackOperations = {
-  arm_ha: noOptions,
-  /**
-   * Disables fencing and recovery. `freeze`: guests keep their state; `ignore`: guests can be started and stopped
-   * without HA.
-   */
-  disarm_ha: z.strictObject({ mode: z.enum(['freeze', 'ignore']) }),
-} as const satisfies Readonly<Record<string, z.ZodType>>;
+const onResource = { ...onCluster, subject: 'haResource', preview: 'haConfig' } as const;
 
-export type HaStackOperation = keyof typeof haStackOperations;
-export type HaStackOperationOptions<Name extends HaStackOperation> = z.output<
-  (typeof haStackOperations)[Name]
->;
+const move = {
+  ...onResource,
+  options: { target: targetNode },
+  preconditions: { quorum: 'always', needsNode: true, needsHa: 'always', isBlockedByHaError: true },
+  preview: 'placement',
+} as const;
 
-export type HaResourceOperationOptions<Name extends HaResourceOperation> = z.output<
-  (typeof haResourceOperations)[Name]
->;
+/** The step's `name` identifies a group or rule, and its options replace all settings. */
+const onGroup = {
+  ...onCluster,
+  subject: 'group',
+  preview: 'haConfig',
+  options: {
+    digest,
+    nodes,
+    restricted: onlyNodes,
+    nofailback: { type: 'flag', description: messages.nofailbackOption(), ...clearable },
+    comment,
+  },
+} as const;
+export type HaGroupOptions = OptionsOf<typeof onGroup.options>;
+
+/** `haRuleOptionsSchema` decides which options belong to which type of rule. */
+const onRule = {
+  ...onGroup,
+  subject: 'rule',
+  options: {
+    digest,
+    resources: { type: 'haResources', description: messages.resourcesOption() },
+    nodes: { ...nodes, isOptional: true },
+    strict: onlyNodes,
+    affinity: {
+      type: 'enum',
+      values: ['positive', 'negative'],
+      description: messages.affinityOption(),
+      isOptional: true,
+    },
+    disabled: { type: 'flag', description: messages.disabledOption(), ...clearable },
+    comment,
+  },
+} as const;
+
+/** The operations on HA resources, groups and rules, and on a cluster's HA as a whole. */
+export const haOperations = {
+  add_to_ha: {
+    ...onResource,
+    title: messages.addToHa(),
+    progressTitle: messages.addToHaProgress(),
+    command: 'proxbox.ha.add',
+    cli: { summary: messages.addToHaSummary() },
+    options: {
+      ...settings,
+      state: { ...state, description: messages.initialStateOption(), isOptional: true },
+    },
+    preconditions: { ...onResource.preconditions, needsHa: 'always' },
+  },
+  remove_from_ha: {
+    ...onResource,
+    title: messages.removeFromHa(),
+    progressTitle: messages.removeFromHaProgress(),
+    command: 'proxbox.ha.remove',
+    cli: { summary: messages.removeFromHaSummary() },
+    warning: messages.removeFromHaWarning(),
+  },
+  set_ha_state: {
+    ...onResource,
+    title: messages.setHaState(),
+    progressTitle: messages.setHaStateProgress(),
+    command: 'proxbox.ha.setState',
+    cli: { summary: messages.setHaStateSummary() },
+    options: { state },
+    // A resource in the HA error state can still be set to `disabled`.
+    preconditions: { ...onResource.preconditions, needsHa: 'always' },
+  },
+  change_ha_resource: {
+    ...onResource,
+    title: messages.changeHaResource(),
+    progressTitle: messages.changeHaResourceProgress(),
+    command: 'proxbox.ha.change',
+    cli: { summary: messages.changeHaResourceSummary() },
+    options: settings,
+    validate: (options) => (Object.keys(options).length > 0 ? null : optionValidationMessages.noSettings()),
+    preconditions: { ...onResource.preconditions, isBlockedByHaError: true },
+  },
+  migrate_with_ha: {
+    ...move,
+    title: messages.migrateWithHa(),
+    progressTitle: messages.migrateWithHaProgress(),
+    command: 'proxbox.ha.migrate',
+    cli: { summary: messages.migrateWithHaSummary() },
+  },
+  relocate_with_ha: {
+    ...move,
+    title: messages.relocateWithHa(),
+    progressTitle: messages.relocateWithHaProgress(),
+    command: 'proxbox.ha.relocate',
+    cli: { summary: messages.relocateWithHaSummary() },
+    warning: messages.relocateWithHaWarning(),
+  },
+  arm_ha: {
+    ...onCluster,
+    title: messages.armHa(),
+    progressTitle: messages.armHaProgress(),
+    command: 'proxbox.ha.arm',
+    cli: { summary: messages.armHaSummary() },
+    isImmediate: true,
+  },
+  disarm_ha: {
+    ...onCluster,
+    title: messages.disarmHa(),
+    progressTitle: messages.disarmHaProgress(),
+    command: 'proxbox.ha.disarm',
+    cli: { summary: messages.disarmHaSummary() },
+    options: {
+      mode: { type: 'enum', values: ['freeze', 'ignore'], description: messages.disarmModeOption() },
+    },
+    warning: messages.disarmHaWarning(),
+  },
+  create_ha_group: {
+    ...onGroup,
+    title: messages.createHaGroup(),
+    progressTitle: messages.createProgress(),
+    command: 'proxbox.ha.createGroup',
+    cli: { summary: messages.createHaGroupSummary() },
+  },
+  change_ha_group: {
+    ...onGroup,
+    title: messages.changeHaGroup(),
+    progressTitle: messages.changeProgress(),
+    command: 'proxbox.ha.changeGroup',
+    cli: { summary: messages.changeHaGroupSummary() },
+  },
+  delete_ha_group: {
+    ...onGroup,
+    title: messages.deleteHaGroup(),
+    progressTitle: messages.deleteProgress(),
+    command: 'proxbox.ha.deleteGroup',
+    cli: { summary: messages.deleteHaGroupSummary() },
+    options: { digest },
+  },
+  create_ha_rule: {
+    ...onRule,
+    title: messages.createHaRule(),
+    progressTitle: messages.createProgress(),
+    command: 'proxbox.ha.createRule',
+    cli: { summary: messages.createHaRuleSummary() },
+  },
+  change_ha_rule: {
+    ...onRule,
+    title: messages.changeHaRule(),
+    progressTitle: messages.changeProgress(),
+    command: 'proxbox.ha.changeRule',
+    cli: { summary: messages.changeHaRuleSummary() },
+  },
+  delete_ha_rule: {
+    ...onRule,
+    title: messages.deleteHaRule(),
+    progressTitle: messages.deleteProgress(),
+    command: 'proxbox.ha.deleteRule',
+    cli: { summary: messages.deleteHaRuleSummary() },
+    options: { digest },
+  },
+} as const satisfies OperationTable;

@@ -1,24 +1,71 @@
-import * as z from 'zod';
-import { outageRiskKinds } from '../model/nodeOutage.ts';
-
-const noOptions = z.strictObject({});
-
-const powerOffOptions = z.strictObject({
-  /** The risks that the caller accepts. If it is present, even as an empty list, any other risk refuses the step. */
-  accept_risks: z.array(z.enum(outageRiskKinds)).max(outageRiskKinds.length).optional(),
-});
+import { type OperationDeclaration, type OperationTable, privilegesOn } from './operationDeclaration.ts';
+import { operationMessages as messages } from './operationMessages.ts';
+import { optionValidationMessages } from './optionValidationMessages.ts';
+import { isStartableService, osdIdOf, startableServices } from './startableServices.ts';
 
 /** The `reason` of a step that has a risk which the caller has not accepted. */
 export const riskNotAccepted = 'risk_not_accepted';
 
-/** Power operations on a node, each with its option schema. */
-export const nodeOperations = {
-  /** Shuts down the node's guests and reboots the node. */
-  reboot_node: powerOffOptions,
-  shut_down_node: powerOffOptions,
-  /** Sends a Wake-on-LAN packet. */
-  wake_node: noOptions,
-} as const satisfies Readonly<Record<string, z.ZodType>>;
+const onNode = { subject: 'node', permission: 'operate_nodes', preconditions: { quorum: 'never' } } as const;
 
-export type NodeOperation = keyof typeof nodeOperations;
-export type NodeOperationOptions<Name extends NodeOperation> = z.output<(typeof nodeOperations)[Name]>;
+const powerOff = {
+  ...onNode,
+  nodePower: 'off',
+  requiredPrivileges: ({ nodePath }) => privilegesOn(nodePath, 'Sys.PowerMgmt'),
+  options: {
+    accept_risks: { type: 'risks', description: messages.risksOption(), isOptional: true, cli: 'derived' },
+  },
+} as const satisfies Partial<OperationDeclaration>;
+
+const services = startableServices.join(', ');
+
+/** The operations on a node. */
+export const nodeOperations = {
+  reboot_node: {
+    ...powerOff,
+    title: messages.rebootNode(),
+    shortTitle: messages.reboot(),
+    progressTitle: messages.rebootNodeProgress(),
+    command: 'proxbox.node.reboot',
+    cli: { summary: messages.rebootNodeSummary() },
+  },
+  shut_down_node: {
+    ...powerOff,
+    title: messages.shutDownNode(),
+    shortTitle: messages.shutDown(),
+    progressTitle: messages.shutDownNodeProgress(),
+    command: 'proxbox.node.shutDown',
+    cli: { name: 'shutdown-node', summary: messages.shutDownNodeSummary() },
+  },
+  wake_node: {
+    ...onNode,
+    title: messages.wakeNode(),
+    shortTitle: messages.wake(),
+    progressTitle: messages.wakeNodeProgress(),
+    command: 'proxbox.node.wake',
+    cli: { summary: messages.wakeNodeSummary() },
+    options: {},
+    requiredPrivileges: powerOff.requiredPrivileges,
+    nodePower: 'on',
+    isImmediate: true,
+  },
+  start_service: {
+    ...onNode,
+    title: messages.startService(),
+    progressTitle: messages.startServiceProgress(),
+    command: 'proxbox.node.startService',
+    cli: { summary: messages.startServiceSummary() },
+    options: {
+      service: {
+        type: 'text',
+        description: messages.serviceOption({ services }),
+        validate: (name) =>
+          isStartableService(name) ? null : optionValidationMessages.invalidService({ services }),
+        cli: 'argument',
+      },
+    },
+    requiredPrivileges: ({ nodePath, options }) =>
+      privilegesOn(osdIdOf(String(options.service)) === null ? nodePath : '/', 'Sys.Modify'),
+    confirmationTitle: (node, { service }) => messages.startServiceTitle({ service: String(service), node }),
+  },
+} as const satisfies OperationTable;

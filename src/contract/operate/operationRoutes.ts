@@ -7,12 +7,11 @@ import { plainLine } from '../plainLine.ts';
 import { noParams, noQuery, route, segment, vmid } from '../routeDefinition.ts';
 import { previewSchema } from './consequences.ts';
 import { drainPlanSchema } from './drain.ts';
-import { declarationOf, guestOperationNames } from './guest/guestOperations.ts';
-import { operationNames } from './operationNames.ts';
+import { guestOperationNames } from './guest/guestOperations.ts';
+import { operationNames, operations } from './operations.ts';
 import { optionChoicesSchema } from './optionChoices.ts';
 import { replicationLogSchema } from './replicationLog.ts';
 import { restoreRoutes } from './restore.ts';
-import { startableServices } from './startableServices.ts';
 import { testRestoreRoutes } from './testRestore.ts';
 
 /** Route definitions for running and checking operations. */
@@ -20,23 +19,19 @@ import { testRestoreRoutes } from './testRestore.ts';
 /** Maximum number of steps in one request. */
 export const maxSteps = 1_000;
 
-/** Describes the options of the guest and node operations for the OpenAPI document. */
-const optionDocs = guestOperationNames
+/** Describes the options of the operations for the OpenAPI document. */
+const optionDocs = operationNames
   .flatMap((operation) =>
-    Object.entries(declarationOf(operation).options).map(
+    Object.entries(operations[operation].options).map(
       ([option, { description, isOptional }]) =>
         `- \`${operation}\`, \`${option}\`${isOptional === true ? ' (optional)' : ''}: ${description}`,
     ),
   )
   .concat(
-    `- \`reboot_node\` and \`shut_down_node\`, \`accept_risks\` (optional): The accepted risks, out of ${outageRiskKinds.join(', ')}. Any other risk refuses the step. Pass an empty list to accept none.`,
-    `- \`start_service\`, \`service\`: An OSD of the node, such as \`osd.3\`, or one of ${startableServices.join(', ')}.`,
+    `- The risks in \`accept_risks\` are ${outageRiskKinds.join(', ')}.`,
+    '- An HA rule also has a `type`: `node-affinity` or `resource-affinity`. Each of its `nodes` has a `name` and a `priority` (optional).',
     '- `configure`: `nics`, each with `key`, `bridge` (optional) and `tag` (optional; `none` removes it). Other options of a device are kept.',
     '- `test_restore`: `backup`, `storage` (optional) and `agent_timeout_seconds` (optional, default 180). `vmid` and `node` are those of the copy. `bridges` (optional) maps saved bridges to new ones. `foreign` (optional) marks the backup of a guest of another cluster.',
-    '- `set_boot`: `start_at_boot` (optional) and `eject_missing` (optional), which ejects the ISO images that the node lacks.',
-    '- `remove_from_backup_job`: `job`. A job that lists no other guest is disabled.',
-    '- `ensure_pool`: `pool`. `node` is any node.',
-    '- `download_iso`, `download_image` and `download_template`: `storage`, `filename`, `url` and `checksum` (optional). A template without `url` comes from the catalog of Proxmox. `compression` (optional; gz, lzo, zst or bz2) unpacks an ISO image.',
   )
   .join('\n');
 

@@ -1,3 +1,6 @@
+import type * as z from 'zod';
+import { toKebabCase } from '../../base/text.ts';
+import type { optionTypes } from './optionTypes.ts';
 import { optionValidationMessages } from './optionValidationMessages.ts';
 
 /** Types for declaring the options of an operation. */
@@ -8,6 +11,10 @@ interface BaseOption {
   readonly description: string;
   /** Commands do not prompt for optional options. */
   readonly isOptional?: true;
+  /** How `proxbox` gets the value, unless from a flag with the option's name. */
+  readonly cli?: 'argument' | 'derived' | `--${string}`;
+  /** Whether `proxbox` also has a `--no-` flag, which sends `false` or an empty text. */
+  readonly isClearable?: true;
 }
 
 /** The validation of a text option. */
@@ -39,18 +46,27 @@ export interface FlagOption extends BaseOption {
   readonly type: 'flag';
 }
 
-export type OptionDeclaration = TextOption | TextListOption | EnumOption | FlagOption;
+interface SchemaOption extends BaseOption {
+  readonly type: keyof typeof optionTypes;
+}
+
+export type OptionDeclaration = TextOption | TextListOption | EnumOption | FlagOption | SchemaOption;
+
+/** The options of an operation that is known only at run time. */
+export type OptionValues = Readonly<Record<string, unknown>>;
 
 /** The options of an operation, by name. */
 export type OptionDeclarations = Readonly<Record<string, OptionDeclaration>>;
 
-type ValueOf<Option> = Option extends { readonly type: 'flag' }
+export type ValueOf<Option> = Option extends { readonly type: 'flag' }
   ? boolean
   : Option extends { readonly type: 'textList' }
     ? readonly string[]
     : Option extends { readonly type: 'enum'; readonly values: readonly (infer Value)[] }
       ? Value
-      : string;
+      : Option extends SchemaOption
+        ? z.output<(typeof optionTypes)[Option['type']]>
+        : string;
 
 type OptionalKeys<Declarations> = {
   [Name in keyof Declarations]: Declarations[Name] extends { readonly isOptional: true } ? Name : never;
@@ -60,6 +76,11 @@ type OptionalKeys<Declarations> = {
 export type OptionsOf<Declarations> = {
   readonly [Name in Exclude<keyof Declarations, OptionalKeys<Declarations>>]: ValueOf<Declarations[Name]>;
 } & { readonly [Name in OptionalKeys<Declarations>]?: ValueOf<Declarations[Name]> | undefined };
+
+/** Returns the flag of an option in `proxbox`, or `null` if it has none. */
+export function flagOf(name: string, { cli }: OptionDeclaration): string | null {
+  return cli === 'argument' || cli === 'derived' ? null : (cli ?? `--${toKebabCase(name)}`);
+}
 
 const shortLine = /^[^\p{Cc}\p{Cf}\p{Zl}\p{Zp}]{1,100}$/u;
 

@@ -2,15 +2,23 @@ import * as z from 'zod';
 import {
   type OptionDeclaration,
   type OptionDeclarations,
-  type TextListOption,
   type TextOption,
+  type ValueOf,
   validateText,
 } from './optionDeclarations.ts';
+import { optionTypes } from './optionTypes.ts';
 
 /** Builds zod schemas from the option declarations of an operation. */
 
+type ShapeOf<Declarations> = {
+  -readonly [Name in keyof Declarations]: Declarations[Name] extends { readonly isOptional: true }
+    ? z.ZodOptional<SchemaOf<Declarations[Name]>>
+    : SchemaOf<Declarations[Name]>;
+};
+type SchemaOf<Option> = z.ZodType<ValueOf<Option>, ValueOf<Option>>;
+
 /** Returns the schema of a text option. It reports the same validation messages as the forms. */
-export function textSchema(option: Pick<TextOption | TextListOption, 'validate'>): z.ZodString {
+function textSchema(option: Pick<TextOption, 'validate'>): z.ZodString {
   return z.string().superRefine((text, context) => {
     const message = validateText(option, text);
     if (message !== null) context.addIssue({ code: 'custom', message });
@@ -27,17 +35,16 @@ function valueSchema(option: OptionDeclaration): z.ZodType {
       return z.enum(option.values);
     case 'flag':
       return z.boolean();
+    default:
+      return optionTypes[option.type];
   }
 }
 
 /** Returns a strict schema for an operation's options. */
-export function optionsSchema(options: OptionDeclarations): z.ZodObject {
-  return z.strictObject(
-    Object.fromEntries(
-      Object.entries(options).map(([name, option]) => {
-        const value = valueSchema(option);
-        return [name, option.isOptional === true ? value.optional() : value];
-      }),
-    ),
-  );
+export function optionsSchema<Declarations extends OptionDeclarations>(options: Declarations) {
+  const fields = Object.entries(options).map(([name, option]) => {
+    const value = valueSchema(option);
+    return [name, option.isOptional === true ? value.optional() : value];
+  });
+  return z.strictObject(Object.fromEntries(fields) as ShapeOf<Declarations>);
 }

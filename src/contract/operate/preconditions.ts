@@ -1,7 +1,6 @@
 import { plainText } from '../../base/text.ts';
 import { guestLabel, type NamedGuest } from '../guestName.ts';
-import { declarationOf, isGuestOperation } from './guest/guestOperations.ts';
-import type { OperationName } from './operationNames.ts';
+import { type OperationName, operations } from './operations.ts';
 import { preconditionMessages } from './optionValidationMessages.ts';
 
 /** Determines whether the state of a cluster or guest blocks an operation. */
@@ -31,53 +30,6 @@ export type OperationBlocker =
   | { readonly code: 'ha_error' }
   | { readonly code: 'guest_locked'; readonly lock: string };
 
-interface Requirements {
-  /** `ifManaged`: only for an HA guest. */
-  readonly quorum: 'always' | 'ifManaged' | 'never';
-  readonly needsNode?: boolean;
-  /**
-   * `always`: HA performs the operation. `ifManaged`: Proxmox forwards it to HA for an HA guest, unless HA is
-   * disarmed in ignore mode.
-   */
-  readonly needsHa?: 'always' | 'ifManaged';
-  readonly isBlockedByHaError?: boolean;
-  /** Guest locks that the operation ignores. */
-  readonly ignoredLocks: string | undefined;
-}
-
-const haConfiguration: Requirements = { quorum: 'always', ignoredLocks: 'any' };
-const haMove: Requirements = {
-  quorum: 'always',
-  needsNode: true,
-  needsHa: 'always',
-  isBlockedByHaError: true,
-  ignoredLocks: undefined,
-};
-const nodePower: Requirements = { quorum: 'never', ignoredLocks: 'any' };
-
-const requirementsByOperation: Readonly<Partial<Record<OperationName, Requirements>>> = {
-  add_to_ha: { ...haConfiguration, needsHa: 'always' },
-  // `isBlockedByHaError` is not set, because a resource in the HA error state can still be set to `disabled`.
-  set_ha_state: { ...haConfiguration, needsHa: 'always' },
-  change_ha_resource: { ...haConfiguration, isBlockedByHaError: true },
-  migrate_with_ha: haMove,
-  relocate_with_ha: haMove,
-  reboot_node: nodePower,
-  shut_down_node: nodePower,
-  wake_node: nodePower,
-  start_service: nodePower,
-  set_boot: { quorum: 'always', needsNode: true, ignoredLocks: undefined },
-  configure: { quorum: 'always', needsNode: true, ignoredLocks: undefined },
-};
-
-function requirementsOf(operation: OperationName): Requirements {
-  if (!isGuestOperation(operation)) return requirementsByOperation[operation] ?? haConfiguration;
-  const { needsQuorum = 'always', isForwardedToHa, ignoredLocks } = declarationOf(operation);
-  const haRequirements =
-    isForwardedToHa === true ? ({ needsHa: 'ifManaged', isBlockedByHaError: true } as const) : {};
-  return { quorum: needsQuorum, needsNode: true, ignoredLocks, ...haRequirements };
-}
-
 /**
  * Returns what blocks an operation, or `null`. The aggregator applies this to the live cluster before each step, and the extension
  * to the latest snapshot for its menus and pages.
@@ -86,7 +38,8 @@ export function operationBlocker(
   operation: OperationName,
   { isQuorate, disarmed, guest }: OperationConditions,
 ): OperationBlocker | null {
-  const { quorum, needsNode, needsHa, isBlockedByHaError, ignoredLocks } = requirementsOf(operation);
+  const { quorum, needsNode, needsHa, isBlockedByHaError, ignoredLocks } =
+    operations[operation].preconditions;
   const isHaInControl = guest?.isHaManaged === true && disarmed?.mode !== 'ignore';
   if (needsNode === true && guest?.offlineNode != null)
     return { code: 'node_offline', node: guest.offlineNode };

@@ -1,13 +1,73 @@
-import * as z from 'zod';
+import { addToBackupJob } from './guest/backupJobs.ts';
+import { type OperationTable, privilegesOn } from './operationDeclaration.ts';
+import { operationMessages as messages } from './operationMessages.ts';
 
-/** Option schemas of the operations on a guest that recoveries use, and that have no command of their own. */
-export const recoveryOperations = {
-  /** Sets Start at boot, and ejects the ISO images that would prevent a start. */
-  set_boot: z.strictObject({ start_at_boot: z.boolean().optional(), eject_missing: z.boolean().optional() }),
-  /** Ends a job's backups of the guest. A job that lists no other guest is disabled. */
-  remove_from_backup_job: z.strictObject({ job: z.string().regex(/^\w[\w:.-]{0,63}$/) }),
+/** A step needs a free `vmid` and a `node`. The options have their own schemas. */
+const restore = {
+  subject: 'newGuest',
+  options: {},
+  permission: 'operate_guests',
+  preconditions: { quorum: 'always' },
+  isCancellable: true,
 } as const;
 
-export type RecoveryStepOptions<Name extends keyof typeof recoveryOperations> = z.output<
-  (typeof recoveryOperations)[Name]
->;
+const edit = {
+  subject: 'guest',
+  progressTitle: messages.configureProgress(),
+  command: null,
+  cli: { stepOf: 'recover' },
+  permission: 'operate_guests',
+  preconditions: { quorum: 'always', needsNode: true },
+} as const;
+
+/** The operations that restore a guest, put back its settings, and take its original out of service. */
+export const recoveryOperations = {
+  /** Restores a backup as a new, stopped guest. */
+  restore: {
+    ...restore,
+    title: messages.restoreBackup(),
+    shortTitle: messages.restore(),
+    progressTitle: messages.restoreProgress(),
+    command: 'proxbox.guest.restoreBackup',
+    cli: { stepOf: 'restore' },
+    requiredPrivileges: ({ guestPath }) => privilegesOn(guestPath, 'VM.Allocate'),
+    preview: 'placement',
+  },
+  /** Restores a backup as a disconnected copy, starts it and stops it. */
+  test_restore: {
+    ...restore,
+    title: messages.testRestore(),
+    progressTitle: messages.testRestoreProgress(),
+    command: 'proxbox.guest.testRestore',
+    cli: { stepOf: 'test-restore' },
+    requiredPrivileges: ({ guestPath }) =>
+      privilegesOn(guestPath, 'VM.Allocate', 'VM.PowerMgmt', 'VM.Config.Options', 'VM.Config.Network'),
+  },
+  configure: {
+    ...edit,
+    title: messages.configure(),
+    options: {},
+    requiredPrivileges: ({ guestPath }) => privilegesOn(guestPath, 'VM.Config.Network'),
+    preview: 'placement',
+  },
+  set_boot: {
+    ...edit,
+    title: messages.setBoot(),
+    options: {
+      start_at_boot: { type: 'flag', description: messages.startAtBootOption(), isOptional: true },
+      eject_missing: { type: 'flag', description: messages.ejectOption(), isOptional: true },
+    },
+    requiredPrivileges: ({ guestPath }) => privilegesOn(guestPath, 'VM.Config.Options'),
+  },
+  remove_from_backup_job: {
+    subject: 'guest',
+    title: messages.removeFromBackupJob(),
+    progressTitle: messages.removeFromBackupJobProgress(),
+    command: null,
+    cli: { stepOf: 'retire-originals' },
+    options: { job: { ...addToBackupJob.options.job, description: messages.leftJobOption() } },
+    permission: 'manage_jobs',
+    requiredPrivileges: () => privilegesOn('/', 'Sys.Modify'),
+    preconditions: { quorum: 'always', ignoredLocks: 'any' },
+  },
+} as const satisfies OperationTable;

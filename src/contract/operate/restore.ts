@@ -25,7 +25,7 @@ const bridgeName = z.string().regex(/^[\w.-]{1,63}$/);
 /** The new bridge for each bridge in a backup. */
 export const bridgeMapSchema = z.record(bridgeName, bridgeName);
 
-const restoreOptionsSchema = lazyStrictObject(() => ({
+export const restoreOptionsSchema = lazyStrictObject(() => ({
   backup: backupVolumeSchema,
   /** Storage for all disks. Default: the storages that the guest used when it was backed up. */
   storage: storageNameSchema.optional(),
@@ -37,9 +37,6 @@ const restoreOptionsSchema = lazyStrictObject(() => ({
   skip_bind_mounts: z.boolean().optional(),
 }));
 export type RestoreOptions = z.output<typeof restoreOptionsSchema>;
-
-/** The operation that restores a backup as a new, stopped guest. Its step needs a free `vmid` and a `node`. */
-export const restoreOperations = { restore: restoreOptionsSchema } as const;
 
 /** A backup of a guest on a storage. */
 export const listedBackupSchema = lazyObject(() => ({

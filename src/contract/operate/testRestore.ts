@@ -14,7 +14,7 @@ export const maxAgentTimeoutSeconds = 3_600;
 /** The maximum number of guests in one test. */
 export const maxTestedGuests = 100;
 
-const optionsSchema = lazyStrictObject(() => ({
+export const testRestoreOptionsSchema = lazyStrictObject(() => ({
   backup: backupVolumeSchema,
   /** Storage for all disks. Default: the storages that the guest used when it was backed up. */
   storage: storageNameSchema.optional(),
@@ -28,10 +28,7 @@ const optionsSchema = lazyStrictObject(() => ({
     .optional(),
   agent_timeout_seconds: z.number().int().min(1).max(maxAgentTimeoutSeconds).optional(),
 }));
-export type TestRestoreOptions = z.output<typeof optionsSchema>;
-
-/** The operation that restores a backup as a disconnected copy, starts it and stops it. Its step needs a free `vmid` and a `node`. */
-export const testRestoreOperations = { test_restore: optionsSchema } as const;
+export type TestRestoreOptions = z.output<typeof testRestoreOptionsSchema>;
 
 const planRequestSchema = lazyStrictObject(() => ({
   cluster: z.string().min(1).max(63),

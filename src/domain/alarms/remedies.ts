@@ -1,10 +1,11 @@
 import { shellWord } from '../../base/shellLine.ts';
-import { joinSentences, toKebabCase } from '../../base/text.ts';
+import { joinSentences } from '../../base/text.ts';
 import type { Remedy } from '../../contract/model/alarms/remedy.ts';
 import { declarationOf, isGuestOperation } from '../../contract/operate/guest/guestOperations.ts';
-import type { OperationName } from '../../contract/operate/operationNames.ts';
+import { actsOn, cliCommandOf, type OperationName, operations } from '../../contract/operate/operations.ts';
+import { flagOf } from '../../contract/operate/optionDeclarations.ts';
 import { findMissingPrivilege } from '../../contract/operate/privileges.ts';
-import type { ActionButton, PageAction } from '../../contract/pageElements.ts';
+import type { ActionButton, PageAction, PresetOptions } from '../../contract/pageElements.ts';
 import type { ClusterEntry } from '../model/fleetRecordLookup.ts';
 import { alarmMessages } from './alarmMessages.ts';
 import { vmidOf } from './guestNames.ts';
@@ -50,13 +51,13 @@ export function describeRemedies(entry: ClusterEntry, buttons: readonly ActionBu
       verb: null,
       vmids: [],
       options: {},
-      ...describeAction(record.key, action),
+      ...describeAction(entry, action),
     }));
 }
 
-function describeAction(cluster: string, action: PageAction): Partial<Remedy> {
+function describeAction(entry: ClusterEntry, action: PageAction): Partial<Remedy> {
   const proxbox = (name: string, ...words: readonly (string | number)[]): string =>
-    ['proxbox', name, '--cluster', ...[cluster, ...words].map(shellWord)].join(' ');
+    ['proxbox', name, '--cluster', ...[entry.record.key, ...words].map(shellWord)].join(' ');
   switch (action.kind) {
     case 'nodeCommand':
       return {
@@ -101,7 +102,7 @@ function describeAction(cluster: string, action: PageAction): Partial<Remedy> {
       const { operation: verb, ids, options = {}, followUp } = action;
       if (followUp !== undefined) {
         const [first, second] = [verb, followUp].map((operation) =>
-          describeAction(cluster, { kind: 'operate', operation, ids, options }),
+          describeAction(entry, { kind: 'operate', operation, ids, options }),
         );
         return { ...first, followUp, command: `${first?.command} && ${second?.command}` };
       }
@@ -109,33 +110,50 @@ function describeAction(cluster: string, action: PageAction): Partial<Remedy> {
       const nodeId = ids.find((id) => id.startsWith('node:'));
       const node = nodeId === undefined ? null : nameOf(nodeId);
       const advice = adviceFor(verb, options.storage);
-      const fields = { verb, vmids, node, options, ...(advice !== null && { advice }) };
-      if (verb === 'start_service' && node !== null)
-        return { ...fields, command: proxbox('start-service', node, options.service ?? 'SERVICE') };
-      if (verb === 'add_to_ha' || verb === 'wake_node' || verb === 'reboot_node')
-        return { ...fields, command: proxbox(toKebabCase(verb), ...ids.map(nameOf)) };
-      if (!isGuestOperation(verb)) return fields;
-      const { options: declared, singleGuestReason } = declarationOf(verb);
-      const flags = Object.entries(declared).flatMap(([name, { isOptional }]) =>
-        isOptional && !(name in options)
-          ? []
-          : [`--${toKebabCase(name)}`, options[name] ?? name.toUpperCase()],
-      );
-      const mustChoose = vmids.length === 0 || (vmids.length > 1 && singleGuestReason !== undefined);
-      return {
-        ...fields,
-        command: proxbox(toKebabCase(verb), ...(mustChoose ? ['GUEST'] : vmids), ...flags),
-      };
+      const flags = (action.options ? null : haFixWords(entry, verb, ids[0])) ?? optionWords(verb, options);
+      const command = proxbox(cliCommandOf(verb), ...subjectWords(verb, ids), ...flags);
+      return { verb, vmids, node, options, command, ...(advice !== null && { advice }) };
     }
     default:
       return {};
   }
 }
 
+function subjectWords(operation: OperationName, ids: readonly string[]): readonly (string | number)[] {
+  if (actsOn(operation, 'cluster')) return [];
+  if (!actsOn(operation, 'guest', 'newGuest', 'haResource')) return ids.map(nameOf);
+  const vmids = vmidsOf(ids);
+  const isSingle = isGuestOperation(operation) && declarationOf(operation).singleGuestReason !== undefined;
+  return vmids.length === 0 || (vmids.length > 1 && isSingle) ? ['GUEST'] : vmids;
+}
+
+function optionWords(operation: OperationName, presets: PresetOptions): string[] {
+  return Object.entries(operations[operation].options).flatMap(([name, option]) => {
+    if (option.isOptional && !(name in presets)) return [];
+    const flag = flagOf(name, option);
+    return [...(flag === null ? [] : [flag]), presets[name] ?? name.toUpperCase()];
+  });
+}
+
+/** Returns the flag that fixes an HA problem, where the required options do not determine it. */
+function haFixWords(
+  { record, connection }: ClusterEntry,
+  operation: OperationName,
+  id = '',
+): string[] | null {
+  if (operation === 'set_ha_state') return ['--state', 'started'];
+  if (operation === 'change_ha_resource') return ['--group', 'GROUP'];
+  if (operation !== 'change_ha_rule') return null;
+  const rule = connection.connection.store.list('rules').get(`rule:${record.key}/${nameOf(id)}`);
+  return rule?.kind === 'resourceAffinity' ? null : ['--nodes', 'NODES'];
+}
+
 /** A view shows the same in the operation's preview, which a script may never read. */
 function adviceFor(operation: OperationName, storage: string | undefined): string | null {
   if (operation === 'add_to_backup_job' || operation === 'enable_backup_job')
     return alarmMessages.jobMayKeepAll();
+  if (operation === 'change_ha_rule' || operation === 'change_ha_group')
+    return alarmMessages.listCommandAdvice();
   if (operation !== 'create_backup_job') return null;
   return joinSentences(
     storage === undefined ? alarmMessages.chooseJobStorage() : null,

@@ -1,11 +1,8 @@
-import type { OperationName } from '../../contract/operate/operationNames.ts';
+import { type OperationName, operations } from '../../contract/operate/operations.ts';
 import type { ActionButton, PresetOptions } from '../../contract/pageElements.ts';
 import { operationLabelMessages } from './operationLabelMessages.ts';
-import { operationLabels } from './operationLabels.ts';
 
 /** Creates the buttons that run operations from pages and alarms. */
-
-const immediateOperations: readonly OperationName[] = ['start', 'resume', 'wake_node', 'arm_ha'];
 
 /**
  * Creates a button that runs an operation on records. Its label ends in an ellipsis if the operation asks for
@@ -16,9 +13,9 @@ export function operationButton(
   ids: readonly string[],
   disabledReason: string | null = null,
 ): ActionButton {
-  const { title } = operationLabels[operation];
+  const { title, isImmediate } = operations[operation];
   return {
-    label: immediateOperations.includes(operation) ? title : `${title}…`,
+    label: isImmediate ? title : `${title}…`,
     action: { kind: 'operate', operation, ids: [...ids] },
     disabledReason,
   };

@@ -1,6 +1,7 @@
 import type { Guest } from '../../contract/model/guests/guest.ts';
 import type { HaGroup, HaResource, HaRule, PrioritizedNode } from '../../contract/model/placement.ts';
-import type { HaGroupOptions, HaRuleOptions } from '../../contract/operate/haConfigOperations.ts';
+import type { HaGroupOptions } from '../../contract/operate/haOperations.ts';
+import type { HaRuleOptions } from '../../contract/operate/haSchemas.ts';
 import { sidOf } from '../prediction/guestIds.ts';
 
 /** Builds the records that Proxmox would report after a change to the HA configuration. */

@@ -1,24 +1,12 @@
 import { plainText } from '../../base/text.ts';
 import type { IntentRun, RunItem } from '../../contract/intent/run.ts';
-import { isOperationName } from '../../contract/operate/operationNames.ts';
-import { operationLabels } from '../../domain/text/operationLabels.ts';
+import { actsOn, isOperationName, operations } from '../../contract/operate/operations.ts';
 import { changeTextMessages } from './changeTextMessages.ts';
 import { formatGuestLabel } from './planText.ts';
 import { runStateMessages } from './runStateMessages.ts';
 import { isItemFinished, isItemSuccessful, runItemState } from './runStates.ts';
 
 /** Formats the titles and results of operation runs, such as starting or migrating guests. */
-
-/** Names of operations for titles in which the subject follows: "Wake Node pve3". */
-const shortOperationNames: Partial<Record<RunItem['op'], () => string>> = {
-  reboot_node: runStateMessages.reboot,
-  shut_down_node: runStateMessages.shutDown,
-  wake_node: runStateMessages.wake,
-  restore: runStateMessages.restore,
-  download_image: runStateMessages.downloadTo,
-  download_iso: runStateMessages.downloadTo,
-  download_template: runStateMessages.downloadTo,
-};
 
 const changeNames = {
   create: runStateMessages.create,
@@ -41,7 +29,7 @@ export function runTitle({
   const subject = count === 1 ? itemLabel(firstItem) : formatCount({ count });
   const [first = '', second, third] = new Set(
     results.flatMap(({ op }) =>
-      isOperationName(op) ? [shortOperationNames[op]?.() ?? operationName(op)] : [],
+      isOperationName(op) ? [operations[op].shortTitle ?? operationName(op)] : [],
     ),
   );
   if (third !== undefined) return runStateMessages.multipleOperations({ subject });
@@ -50,16 +38,16 @@ export function runTitle({
 
 /** Returns the name of an item's operation: "Update", "Shut Down". */
 export function operationName(op: RunItem['op']): string {
-  return isOperationName(op) ? operationLabels[op].title : changeNames[op]();
+  return isOperationName(op) ? operations[op].title : changeNames[op]();
 }
 
 type ItemSubject = Pick<RunItem, 'op' | 'kind' | 'vmid' | 'name' | 'node'>;
 
 /** Formats the subject of a run item: "VM 105 (db-01)", "Node pve1", "Rule web-apart" or "HA". */
 export function itemLabel(item: ItemSubject): string {
-  const target = haTargetOf(item);
-  if (target === 'HA') return target;
-  if (target !== undefined) return changeTextMessages[target]({ name: plainText(item.name ?? '', 100) });
+  if (actsOn(item.op, 'cluster')) return 'HA';
+  if (actsOn(item.op, 'group')) return changeTextMessages.group({ name: plainText(item.name ?? '', 100) });
+  if (actsOn(item.op, 'rule')) return changeTextMessages.rule({ name: plainText(item.name ?? '', 100) });
   return isNodeItem(item)
     ? changeTextMessages.node({ name: plainText(item.node ?? '', 63) })
     : formatGuestLabel(item);
@@ -119,15 +107,8 @@ function creationResultText(results: IntentRun['results']): string {
   return texts.join(' ');
 }
 
-function haTargetOf({ op }: ItemSubject): 'HA' | 'rule' | 'group' | undefined {
-  return isOperationName(op) ? operationLabels[op].targetKind : undefined;
-}
-
-function isNodeItem(item: ItemSubject): boolean {
-  const { kind, vmid, node } = item;
-  return (
-    haTargetOf(item) === undefined && kind === 'unknown' && (vmid === null || vmid === 0) && node !== null
-  );
+function isNodeItem({ op, kind, vmid, node }: ItemSubject): boolean {
+  return !actsOn(op, 'cluster', 'group', 'rule') && kind === 'unknown' && !vmid && node !== null;
 }
 
 /** Counts the distinct guests or nodes of a run. */

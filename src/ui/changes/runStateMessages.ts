@@ -74,10 +74,6 @@ export const runStateMessages = defineMessages('runState', {
   update: 'Update',
   delete: 'Delete',
   unknownOperation: 'Unknown operation',
-  reboot: 'Reboot',
-  shutDown: 'Shut Down',
-  restore: 'Restore',
-  wake: 'Wake',
   drainTitle: 'Drain Node {node}',
   twoOperations: '{first} and {second}',
   multipleOperations: 'Multiple operations on {subject}',
@@ -92,7 +88,6 @@ export const runStateMessages = defineMessages('runState', {
   keepWaiting: 'Keep Waiting',
   stopWatching: 'Stop Watching',
   openTaskLog: 'Open Task Log',
-  downloadTo: 'Download to',
   stepsLeft: 'The new guest exists, but these steps were not completed: {steps}.',
   alsoNotCompleted: 'These were also skipped or failed: {names}.',
 });

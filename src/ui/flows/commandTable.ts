@@ -1,5 +1,5 @@
 import type { OperationCommandId, SharedCommandId } from '../../contract/commandIds.ts';
-import { operationLabels } from '../../domain/text/operationLabels.ts';
+import { operations } from '../../contract/operate/operations.ts';
 import { editMessages } from '../drafts/editMessages.ts';
 import { showAccess } from './access/manageAccess.ts';
 import { acknowledgeAlarm, acknowledgeImmediately } from './alarms/acknowledge.ts';
@@ -39,8 +39,7 @@ import { unlockGuest } from './operations/unlockGuest.ts';
 import { recoverGuests } from './recovery/openRecovery.ts';
 import { openRollingUpdate, startRollingUpdate } from './rolling/openRollingUpdate.ts';
 import { compareSnapshots } from './row/compareSnapshots.ts';
-import type { CopyFormat } from './row/copyRow.ts';
-import { copyClusterSummary, copyRows } from './row/copyRow.ts';
+import { type CopyFormat, copyClusterSummary, copyRows } from './row/copyRow.ts';
 import { manageInProxmox, openInNetBox, openInProxmox } from './row/openExternally.ts';
 import { showBackups, whatIfLost } from './view/backupCommands.ts';
 import { exportGuests, showGuests } from './view/guestTableCommands.ts';
@@ -71,12 +70,16 @@ const edit = (setting: Parameters<typeof editSetting>[1]): Flow =>
   );
 
 const operationCommands = Object.fromEntries(
-  Object.entries(operationLabels)
-    .filter(([, { isStepOnly }]) => isStepOnly !== true)
-    .map(([operation, { command }]): [SharedCommandId, Flow] => [
-      command,
-      (context, argument, selection) => runOperationCommand(context, operation, argument, selection),
-    ]),
+  Object.entries(operations).flatMap(([operation, { command }]): [SharedCommandId, Flow][] =>
+    command === null
+      ? []
+      : [
+          [
+            command,
+            (context, argument, selection) => runOperationCommand(context, operation, argument, selection),
+          ],
+        ],
+  ),
 ) as Record<OperationCommandId, Flow>;
 
 /**

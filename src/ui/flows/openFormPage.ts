@@ -1,4 +1,4 @@
-import { operationLabels } from '../../domain/text/operationLabels.ts';
+import { operations } from '../../contract/operate/operations.ts';
 import { creationMessages } from '../drafts/creationMessages.ts';
 import { editMessages } from '../drafts/editMessages.ts';
 import { FormPage } from '../forms/formPage.ts';
@@ -21,16 +21,16 @@ interface FormDefinition {
   readonly load: FormLoader;
 }
 
-const { create_ha_rule, change_ha_rule, create_ha_group, change_ha_group } = operationLabels;
+const { create_ha_rule, change_ha_rule, create_ha_group, change_ha_group } = operations;
 
 const forms: Readonly<Record<FormKind, FormDefinition>> = {
   'create-vm': { title: () => creationMessages.vmTitle(), load: loadCreationForm('qemu') },
   'create-container': { title: () => creationMessages.containerTitle(), load: loadCreationForm('lxc') },
   clone: { title: () => creationMessages.cloneTitle(), load: loadCloneForm },
   hardware: { title: () => editMessages.hardwareTitle(), load: loadHardwareForm },
-  snapshot: { title: () => operationLabels.snapshot.title, load: loadSnapshotForm },
-  restore: { title: () => operationLabels.restore.title, load: loadRestoreForm },
-  'backup-job': { title: () => operationLabels.create_backup_job.title, load: loadBackupJobForm },
+  snapshot: { title: () => operations.snapshot.title, load: loadSnapshotForm },
+  restore: { title: () => operations.restore.title, load: loadRestoreForm },
+  'backup-job': { title: () => operations.create_backup_job.title, load: loadBackupJobForm },
   recovery: { title: () => recoveryViewMessages.title(), load: loadRecoveryForm },
   'ha-rule': {
     title: (id) => (id.startsWith('rule:') ? change_ha_rule : create_ha_rule).title,

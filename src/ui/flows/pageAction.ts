@@ -1,8 +1,8 @@
 import type { CommandId } from '../../contract/commandIds.ts';
+import { operations } from '../../contract/operate/operations.ts';
 import type { PageInput } from '../../contract/page.ts';
 import type { PageAction } from '../../contract/pageElements.ts';
 import { toTaskReference } from '../../domain/model/taskReference.ts';
-import { operationLabels } from '../../domain/text/operationLabels.ts';
 import { guestEdits } from '../drafts/editActions.ts';
 import { guestsViewOf } from '../guestTable/guestsPage.ts';
 import { ignoreMount, ignoreWarnings } from './alarms/ignoreProblem.ts';
@@ -48,11 +48,9 @@ export async function runPageAction(
       return;
     case 'operate': {
       const { operation, ids, options, followUp } = action;
-      await run(
-        operationLabels[operation].command,
-        (options ?? followUp) === undefined ? ids[0] : { id: ids[0], options, followUp },
-        ids,
-      );
+      const { command } = operations[operation];
+      const argument = (options ?? followUp) === undefined ? ids[0] : { id: ids[0], options, followUp };
+      if (command !== null) await run(command, argument, ids);
       return;
     }
     case 'editGuest':

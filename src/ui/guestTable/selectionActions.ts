@@ -1,8 +1,8 @@
+import { operations } from '../../contract/operate/operations.ts';
 import type { ActionButton, ActionMenu } from '../../contract/pageElements.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { offersHa } from '../../domain/summary/fleetShape.ts';
 import { operationButton } from '../../domain/text/operationButtons.ts';
-import { operationLabels } from '../../domain/text/operationLabels.ts';
 import { editButton } from '../drafts/editActions.ts';
 import { availabilityOf, readOnlyServerReason } from '../operations/availability.ts';
 import {
@@ -90,7 +90,7 @@ export function selectionActions(
         options: { name: [...snapshotNames][0] ?? '' },
       };
     if (ids.length === 0 || ids.length === guests.length) return button;
-    const { title } = operationLabels[operation];
+    const { title } = operations[operation];
     const partial = messages.partialOperation({ operation: title, count: ids.length, total: guests.length });
     return { ...button, label: button.label.replace(title, partial) };
   };

@@ -1,12 +1,15 @@
 import { capitalize, plainText } from '../../base/text.ts';
 import { listActions } from '../../contract/intent/listActions.ts';
 import { isReplicaAction } from '../../contract/intent/replicaActions.ts';
-import type { HistoryEntry, SettingChange } from '../../contract/model/history.ts';
-import { activationPrefix, isFreeTextKey } from '../../contract/model/history.ts';
-import { operationNames } from '../../contract/operate/operationNames.ts';
+import {
+  activationPrefix,
+  type HistoryEntry,
+  isFreeTextKey,
+  type SettingChange,
+} from '../../contract/model/history.ts';
+import { operationNames, operations } from '../../contract/operate/operations.ts';
 import type { StateView } from '../../contract/stateView.ts';
 import { stateView } from '../../domain/states/states.ts';
-import { operationLabels } from '../../domain/text/operationLabels.ts';
 import { taskName } from '../../domain/text/taskNames.ts';
 import { activityMessages } from '../activity/activityMessages.ts';
 import { journalState } from '../activity/journalStates.ts';
@@ -121,7 +124,7 @@ const requestSteps = {
 
 function actionLabel(action: string): string {
   const operation = operationNames.find((name) => action === `operate_${name}`);
-  if (operation !== undefined) return operationLabels[operation].title;
+  if (operation !== undefined) return operations[operation].title;
   const [, subject, step] = /^(\w+)_request_(\w+)$/.exec(action) ?? [];
   const format = Object.entries(requestSteps).find(([name]) => name === step)?.[1];
   if (format !== undefined && (subject === 'deletion' || subject === 'rollback' || subject === 'restore'))

@@ -1,4 +1,5 @@
 import type { CommandId } from '../../contract/commandIds.ts';
+import { nodePowerOperationNames } from '../../contract/operate/operations.ts';
 import type { PageHead } from '../../contract/page.ts';
 import type { ActionButton } from '../../contract/pageElements.ts';
 import { isMaintenanceRequested } from '../../domain/states/nodeStates.ts';
@@ -42,7 +43,7 @@ export function nodeActions(
   const drain = { ...drainButton(id), disabledReason: checkAvailability(model, 'drain', [id])?.text ?? null };
   const isCluster = record.mode !== 'standalone';
   const hiddenOperations = hiddenNodeOperations(node);
-  const power = (['reboot_node', 'shut_down_node', 'wake_node'] as const)
+  const power = nodePowerOperationNames
     .filter((operation) => !hiddenOperations.includes(operation))
     .map((operation) => checkedButton(model, operation, id));
   const maintenance: ActionButton[] = [

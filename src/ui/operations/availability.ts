@@ -2,7 +2,7 @@ import type { Cluster } from '../../contract/model/cluster.ts';
 import type { ClusterNode } from '../../contract/model/node.ts';
 import type { HaResource } from '../../contract/model/placement.ts';
 import { isGuestOperation } from '../../contract/operate/guest/guestOperations.ts';
-import type { OperationName } from '../../contract/operate/operationNames.ts';
+import { isOperationName, type OperationName, operations } from '../../contract/operate/operations.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
 import type { WritePermissions } from '../../domain/model/writePermissions.ts';
 import { isNodeOffline } from '../../domain/states/nodeStates.ts';
@@ -18,7 +18,6 @@ import {
   isHaOperation,
   noQuorum,
   type OperationRejection,
-  permissionOf,
   rejection,
 } from './operationChecks.ts';
 import { placeholderGuest } from './placeholderGuest.ts';
@@ -78,7 +77,7 @@ export function availabilityOf(model: FleetModel, id: string, assumed?: WritePer
   };
   return (command) => {
     if (isGuestOperation(command)) {
-      const permission = permissionOf(command);
+      const { permission } = operations[command];
       return (
         (permission === 'operate_guests'
           ? accessRejection
@@ -153,10 +152,9 @@ function checkNodeOperation(
   );
   if (accessRejection !== null) return accessRejection;
   const isOffline = isNodeOffline(node);
-  if (command === 'wake_node' && isOffline === false)
-    return rejection('notApplicable', availabilityMessages.nodeOnline());
-  if (command !== 'wake_node' && isOffline === true)
-    return rejection('notApplicable', availabilityMessages.nodeOffline());
+  const powersOn = isOperationName(command) && operations[command].nodePower === 'on';
+  if (powersOn && isOffline === false) return rejection('notApplicable', availabilityMessages.nodeOnline());
+  if (!powersOn && isOffline === true) return rejection('notApplicable', availabilityMessages.nodeOffline());
   if (isForGuests && quorum.state === 'notQuorate') return noQuorum;
   return command === 'recover' ? null : checkPrivileges(command === 'drain' ? 'migrate' : command, cluster);
 }

@@ -3,8 +3,8 @@ import { plainText } from '../../base/text.ts';
 import { isUnsupportedRoute } from '../../client/apiCaller.ts';
 import type { IntentClient } from '../../client/intentClient.ts';
 import { type Consequence, mayHaveConsequences, type Preview } from '../../contract/operate/consequences.ts';
-import { haGroupOperations, haRuleOperations } from '../../contract/operate/haConfigOperations.ts';
 import type { OperationStep } from '../../contract/operate/operationRoutes.ts';
+import { actsOn, type OperationName } from '../../contract/operate/operations.ts';
 import { changeTextMessages } from '../changes/changeTextMessages.ts';
 import { haImpactMessages } from './haImpactMessages.ts';
 
@@ -26,10 +26,7 @@ export async function fetchPreview(
     return await client.previewSteps(cluster, steps);
   } catch (error) {
     const isUnsupported = isUnsupportedRoute(error);
-    if (
-      isUnsupported &&
-      !steps.some(({ operation }) => operation in haRuleOperations || operation in haGroupOperations)
-    )
+    if (isUnsupported && !steps.some(({ operation }) => actsOn(operation, 'group', 'rule')))
       return { consequences: [], ha: [] };
     const message = isUnsupported
       ? haImpactMessages.predictionUnavailable()
@@ -49,6 +46,14 @@ export async function fetchPreview(
 /** Returns whether a consequence is more than a note. */
 export function isWarning({ verdict }: Consequence): boolean {
   return verdict !== 'permitted';
+}
+
+/** Returns whether a preview is a reason to ask for confirmation. */
+export function needsConfirmation(operation: OperationName, { consequences, ha }: Preview): boolean {
+  // A new state names its effect, but a new group or failback setting can move guests unexpectedly.
+  return (
+    consequences.some(isWarning) || (operation === 'change_ha_resource' && ha.some(({ id }) => id !== ''))
+  );
 }
 
 /** Lists the warnings, what HA will do, and the notes. Each kind is shortened on its own, so that none is hidden. */

@@ -1,7 +1,10 @@
 import { declarationOf, guestOperationNames } from '../../contract/operate/guest/guestOperations.ts';
-import { haResourceOperationNames } from '../../contract/operate/haOperationNames.ts';
+import {
+  haResourceOperationNames,
+  nodePowerOperationNames,
+  operations,
+} from '../../contract/operate/operations.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
-import { operationLabels } from '../../domain/text/operationLabels.ts';
 import { availabilityOf, type OperationCommand } from './availability.ts';
 import { availabilityMessages } from './availabilityMessages.ts';
 import type { OperationRejection } from './operationChecks.ts';
@@ -18,7 +21,7 @@ const commandsByRecordKind: Readonly<Record<string, Readonly<Record<string, read
   {
     guest: { guests: menuOperations, ha: [...haResourceOperationNames, 'recover'] },
     ha: { guests: menuOperations, ha: [...haResourceOperationNames, 'recover'] },
-    node: { nodes: ['reboot_node', 'shut_down_node', 'wake_node'], guests: ['drain'] },
+    node: { nodes: nodePowerOperationNames, guests: ['drain'] },
     cluster: { ha: ['arm_ha'] },
     rule: { ha: ['change_ha_rule'] },
     group: { ha: ['change_ha_group'] },
@@ -84,5 +87,5 @@ export function disabledReasons(model: FleetModel, id: string): string[] {
 
 function commandTitle(command: OperationCommand): string {
   if (command === 'drain') return availabilityMessages.drainNode();
-  return command === 'recover' ? availabilityMessages.recover() : operationLabels[command].title;
+  return command === 'recover' ? availabilityMessages.recover() : operations[command].title;
 }

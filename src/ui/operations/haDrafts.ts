@@ -1,5 +1,6 @@
 import type { HaGroup, HaRule, PrioritizedNode } from '../../contract/model/placement.ts';
-import type { HaGroupOptions, HaRuleOptions } from '../../contract/operate/haConfigOperations.ts';
+import type { HaGroupOptions } from '../../contract/operate/haOperations.ts';
+import type { HaRuleOptions } from '../../contract/operate/haSchemas.ts';
 import { haImpactMessages } from './haImpactMessages.ts';
 
 /** Editable drafts of HA rules and groups, and their conversion to and from records and request options. */

@@ -1,7 +1,7 @@
 import type { Guest } from '../../contract/model/guests/guest.ts';
 import type { HaResource } from '../../contract/model/placement.ts';
-import type { HaResourceOperation } from '../../contract/operate/haOperationNames.ts';
 import { type HaRequestedState, haRequestedStates } from '../../contract/operate/haOperations.ts';
+import type { OperationOn } from '../../contract/operate/operations.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { sidOf } from '../../ha/prediction/guestIds.ts';
 import { haImpactMessages } from './haImpactMessages.ts';
@@ -53,18 +53,19 @@ export function resourceFor(model: FleetModel, clusterId: string, guest: Guest):
 
 /** Returns why an operation on HA resources needs a confirmation, apart from its predicted consequences. */
 export function haImpact(
-  operation: HaResourceOperation,
-  guests: readonly Guest[],
+  operation: OperationOn<'haResource'>,
+  guests: readonly Pick<Guest, 'kind' | 'status'>[],
   options: Readonly<Record<string, unknown>>,
 ): { readonly downtime?: string | null } {
   const count = guests.length;
   const bulkWarning = count > 1 ? haImpactMessages.largeBatch({ count }) : null;
   const requestState = haRequestedStates.find((item) => item === options.state);
+  const shutdown = requestState && stateChangeDowntime(requestState, guests);
   if (operation === 'remove_from_ha') return {};
-  if (operation === 'add_to_ha') return { downtime: haImpactMessages.willBeManaged({ count }) };
+  if (operation === 'add_to_ha') return { downtime: shutdown ?? haImpactMessages.willBeManaged({ count }) };
   if (operation === 'relocate_with_ha' || operation === 'migrate_with_ha')
     return { downtime: migrationDowntime(operation, guests) ?? bulkWarning };
-  return { downtime: (requestState && stateChangeDowntime(requestState, guests)) ?? bulkWarning };
+  return { downtime: shutdown ?? bulkWarning };
 }
 
 /** The ways to treat guests while HA is disarmed, each with its button and description. */

@@ -82,6 +82,8 @@ export const haImpactMessages = defineMessages('haImpact', {
   changeHaSettingsOf: 'Change the HA settings of {subject}',
   migrateWithHa: 'Migrate {subject} with HA',
   relocateWithHa: 'Relocate {subject} with HA',
+  typeNodeName: 'Type {node} to continue.',
+  nodeNameMismatch: 'The node name does not match.',
   typeClusterToContinue: '{cluster} is protected. Type {cluster} to continue.',
   containerRebootTimeout: 'If a container does not shut down within 60s, Proxmox will force it to stop.',
   keepStoppedSingle: 'HA will keep the guest stopped. Its requested state will change to "stopped".',

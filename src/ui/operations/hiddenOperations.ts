@@ -1,8 +1,12 @@
 import type { Cluster } from '../../contract/model/cluster.ts';
 import type { ClusterNode } from '../../contract/model/node.ts';
 import { guestOperationNames } from '../../contract/operate/guest/guestOperations.ts';
-import { haResourceOperationNames } from '../../contract/operate/haOperationNames.ts';
-import type { OperationName } from '../../contract/operate/operationNames.ts';
+import {
+  haResourceOperationNames,
+  nodePowerOperationNames,
+  type OperationName,
+  operations,
+} from '../../contract/operate/operations.ts';
 import type { ActionButton } from '../../contract/pageElements.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import type { ClusterEntry } from '../../domain/model/fleetRecordLookup.ts';
@@ -53,7 +57,7 @@ function hiddenGuestOperations(guest: GuestOperationState): string[] {
 export function hiddenNodeOperations(node: ClusterNode): OperationName[] {
   const isOffline = isNodeOffline(node);
   if (isOffline === null) return [];
-  return isOffline ? ['reboot_node', 'shut_down_node'] : ['wake_node'];
+  return nodePowerOperationNames.filter((name) => operations[name].nodePower === (isOffline ? 'off' : 'on'));
 }
 
 /** Returns the HA operations that do not apply to a cluster. */
@@ -124,6 +128,6 @@ export function hiddenGuestMenuTags(guest: GuestOperationState, resource: GuestT
 }
 
 /** Formats hidden operations for the context value of a tree row: "!start!resume". */
-export function hiddenTreeTags(operations: readonly string[]): string {
-  return operations.map((operation) => `!${operation}`).join('');
+export function hiddenTreeTags(hidden: readonly string[]): string {
+  return hidden.map((operation) => `!${operation}`).join('');
 }

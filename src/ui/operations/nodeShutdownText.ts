@@ -1,5 +1,5 @@
 import type { OutageRisk } from '../../contract/model/nodeOutage.ts';
-import type { NodeOperation } from '../../contract/operate/nodeOperations.ts';
+import type { OperationName } from '../../contract/operate/operations.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { clusterSnapshotOf } from '../../domain/prediction/modelSnapshot.ts';
 import { requestedStateOf } from '../../domain/states/haResourceStates.ts';
@@ -24,7 +24,7 @@ export function nodeShutdownLines(
   model: FleetModel,
   clusterId: string,
   node: string,
-  operation: NodeOperation,
+  operation: OperationName,
   liveRisks?: readonly OutageRisk[],
 ): string[] {
   const snapshot = clusterSnapshotOf(model, clusterId);
@@ -77,7 +77,7 @@ export function nodeShutdownLines(
 }
 
 /** The extension does not know the datacenter's shutdown policy, so this describes the default, `conditional`. */
-function haLines(count: number, operation: NodeOperation, canFailOver: boolean): string[] {
+function haLines(count: number, operation: OperationName, canFailOver: boolean): string[] {
   if (!canFailOver) return [nodeImpactMessages.haCannotRestart({ count })];
   return [
     operation === 'reboot_node'

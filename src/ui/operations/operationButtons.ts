@@ -1,6 +1,6 @@
 import type { Guest } from '../../contract/model/guests/guest.ts';
 import { declarationOf, guestOperationNames } from '../../contract/operate/guest/guestOperations.ts';
-import type { OperationName } from '../../contract/operate/operationNames.ts';
+import type { OperationName } from '../../contract/operate/operations.ts';
 import type { ActionButton } from '../../contract/pageElements.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import type { ClusterEntry } from '../../domain/model/fleetRecordLookup.ts';

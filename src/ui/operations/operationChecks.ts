@@ -5,13 +5,8 @@ import { optionalRoleOf } from '../../contract/config/pveumCommands.ts';
 import type { Permission } from '../../contract/intent/permissions.ts';
 import type { Cluster } from '../../contract/model/cluster.ts';
 import type { Guest } from '../../contract/model/guests/guest.ts';
-import { guestPermission } from '../../contract/operate/guest/guestOperationDeclaration.ts';
 import { declarationOf, type GuestOperation } from '../../contract/operate/guest/guestOperations.ts';
-import {
-  type HaResourceOperation,
-  haResourceOperationNames,
-} from '../../contract/operate/haOperationNames.ts';
-import type { OperationName } from '../../contract/operate/operationNames.ts';
+import { actsOn, type OperationName, type OperationOn } from '../../contract/operate/operations.ts';
 import { type OperationBlocker, operationBlocker } from '../../contract/operate/preconditions.ts';
 import { findMissingPrivilege, type TokenPrivileges } from '../../contract/operate/privileges.ts';
 import type { WritePermissions } from '../../domain/model/writePermissions.ts';
@@ -88,7 +83,7 @@ export function rejection(reason: DisabledReason, text: string): OperationReject
 }
 
 /** An operation that can be started from a guest's row. */
-export type GuestRowOperation = GuestOperation | HaResourceOperation;
+export type GuestRowOperation = GuestOperation | OperationOn<'haResource'>;
 
 /** The fields of a guest that determine which operations apply to it and which are blocked. */
 export type GuestOperationState = Pick<
@@ -97,13 +92,8 @@ export type GuestOperationState = Pick<
 >;
 
 /** Whether an operation acts on an HA resource. */
-export function isHaOperation(operation: string): operation is HaResourceOperation {
-  return haResourceOperationNames.some((name) => name === operation);
-}
-
-/** Returns the permission that an operation on a guest's row requires. */
-export function permissionOf(operation: GuestRowOperation): Permission {
-  return isHaOperation(operation) ? 'manage_ha' : (declarationOf(operation).permission ?? guestPermission);
+export function isHaOperation(operation: string): operation is OperationOn<'haResource'> {
+  return actsOn(operation, 'haResource');
 }
 
 /** Returns a rejection if the operation needs a privilege that the cluster's token does not have on any path. */

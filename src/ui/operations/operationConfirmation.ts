@@ -1,15 +1,16 @@
 import { plainText } from '../../base/text.ts';
 import type { ProtectionLevel } from '../../contract/intent/protection.ts';
 import type { Guest } from '../../contract/model/guests/guest.ts';
-import { declarationOf, type GuestOperation } from '../../contract/operate/guest/guestOperations.ts';
-import { operationLabels } from '../../domain/text/operationLabels.ts';
+import { declarationOf } from '../../contract/operate/guest/guestOperations.ts';
+import { type OperationName, operations } from '../../contract/operate/operations.ts';
+import type { OptionValues } from '../../contract/operate/optionDeclarations.ts';
 import type { Confirmation } from '../changes/applyConfirmation.ts';
 import { changeTextMessages } from '../changes/changeTextMessages.ts';
 import { formatGuestLabel } from '../changes/planText.ts';
 import { runStateMessages } from '../changes/runStateMessages.ts';
-import { migrationDowntime } from './haImpact.ts';
+import { haImpact, migrationDowntime } from './haImpact.ts';
 import { haImpactMessages } from './haImpactMessages.ts';
-import type { GuestRowOperation } from './operationChecks.ts';
+import { type GuestRowOperation, isHaOperation } from './operationChecks.ts';
 
 type ConfirmedGuest = Pick<Guest, 'kind' | 'vmid' | 'name' | 'haManaged'>;
 
@@ -42,6 +43,13 @@ const maxListed = 12;
 /** An operation that would run without any question is confirmed if at least this many guests are selected. */
 const largeBatchThreshold = 10;
 
+/** Returns the label of a single guest, or the number of guests. */
+export function guestsLabel([first, ...others]: readonly Omit<ConfirmedGuest, 'haManaged'>[]): string {
+  return first !== undefined && others.length === 0
+    ? formatGuestLabel(first)
+    : runStateMessages.guestCount({ count: others.length + 1 });
+}
+
 /**
  * Returns the confirmation for an operation on guests; `null` if the operation causes no downtime and has no warnings.
  *
@@ -53,18 +61,14 @@ export function operationConfirmation(
   cluster: string,
   level: ProtectionLevel | null,
   {
-    downtime = operationLabels[operation].warning,
+    downtime = operations[operation].warning ?? null,
     sideEffects = [] as readonly string[],
     hasWarnings = false,
   } = {},
 ): Confirmation | null {
-  const { title } = operationLabels[operation];
+  const { title } = operations[operation];
   if (downtime === null && !hasWarnings) return null;
-  const [firstGuest] = guests;
-  const subject =
-    guests.length === 1 && firstGuest !== undefined
-      ? formatGuestLabel(firstGuest)
-      : runStateMessages.guestCount({ count: guests.length });
+  const subject = guestsLabel(guests);
   const lines = [
     ...(downtime === null ? [] : [downtime]),
     ...impliedEffects(operation, guests),
@@ -106,17 +110,37 @@ export function clusterConfirmation(
       };
 }
 
+/** Returns the confirmation for which the user types a node's name. */
+export function nodeConfirmation(title: string, node: string, effects: readonly string[] = []): Confirmation {
+  const prompt = [...effects, haImpactMessages.typeNodeName({ node })].join(' ');
+  return {
+    kind: 'typed',
+    title,
+    prompt,
+    expected: node,
+    mismatchMessage: haImpactMessages.nodeNameMismatch(),
+  };
+}
+
+/** Returns the title of the confirmation of an operation on a node. */
+export function nodeAction(operation: OperationName, node: string, options: OptionValues): string {
+  const { title, confirmationTitle } = operations[operation];
+  return confirmationTitle?.(node, options) ?? `${title} ${node}`;
+}
+
 /**
  * Returns the last argument of {@link operationConfirmation}: the effects that depend on the options or the guests.
  *
  * @param selectedCount the number of guests in all clusters.
  */
 export function guestOperationImpact(
-  operation: GuestOperation,
+  operation: GuestRowOperation,
   guests: readonly Pick<Guest, 'kind' | 'status'>[],
-  { name, mode, storage, job, disk }: Readonly<Record<string, unknown>>,
+  options: OptionValues,
   selectedCount = guests.length,
 ): Parameters<typeof operationConfirmation>[4] {
+  if (isHaOperation(operation)) return haImpact(operation, guests, options);
+  const { name, mode, storage, job, disk } = options;
   // Containers cannot be migrated live.
   if (operation === 'migrate') return { downtime: migrationDowntime('migrate_with_ha', guests) };
   if (operation === 'delete_snapshot')
@@ -135,7 +159,7 @@ export function guestOperationImpact(
   const needsInput = Object.values(declarationOf(operation).options).some(
     ({ isOptional }) => isOptional !== true,
   );
-  if (selectedCount >= largeBatchThreshold && operationLabels[operation].warning === null && !needsInput)
+  if (selectedCount >= largeBatchThreshold && operations[operation].warning === undefined && !needsInput)
     return { downtime: haImpactMessages.largeBatch({ count: selectedCount }) };
   return {};
 }

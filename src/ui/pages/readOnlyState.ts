@@ -1,5 +1,5 @@
 import { optionalRoles } from '../../contract/config/pveumCommands.ts';
-import { operationNames } from '../../contract/operate/operationNames.ts';
+import { operationNames } from '../../contract/operate/operations.ts';
 import { requiredPrivileges } from '../../contract/operate/privileges.ts';
 import type { Span } from '../../contract/page.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
@@ -7,8 +7,7 @@ import { supportsRemedies } from '../../domain/model/writePermissions.ts';
 import { stateView } from '../../domain/states/states.ts';
 import { changeTextMessages } from '../changes/changeTextMessages.ts';
 import { availabilityMessages } from '../operations/availabilityMessages.ts';
-import type { OperationRejection } from '../operations/operationChecks.ts';
-import { checkPrivileges, checkWriteAccess } from '../operations/operationChecks.ts';
+import { checkPrivileges, checkWriteAccess, type OperationRejection } from '../operations/operationChecks.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 
 /** Builds the read-only indicator in the header of a page. */

@@ -1,10 +1,9 @@
 import type { IntentOp } from '../../contract/intent/diff.ts';
 import type { PlanVerdict } from '../../contract/intent/plan.ts';
-import { isOperationName, type OperationName } from '../../contract/operate/operationNames.ts';
+import { isOperationName, type OperationName, operations } from '../../contract/operate/operations.ts';
 import type { ChangeLine } from '../../contract/page.ts';
 import type { StateView } from '../../contract/stateView.ts';
 import { notReportedState, stateView } from '../../domain/states/states.ts';
-import { operationLabels } from '../../domain/text/operationLabels.ts';
 import { runStateMessages } from '../changes/runStateMessages.ts';
 import { planPageMessages } from './planPageMessages.ts';
 
@@ -135,7 +134,7 @@ export const noChangeSign: ChangeLine['sign'] = {
 
 /** Returns the sign for the operation of a change: + creates, ~ changes, and − requests a deletion. */
 export function operationSign(op: IntentOp | OperationName | 'unknown'): ChangeLine['sign'] {
-  if (isOperationName(op)) return { symbol: '~', label: operationLabels[op].title, tone: 'busy' };
+  if (isOperationName(op)) return { symbol: '~', label: operations[op].title, tone: 'busy' };
   switch (op) {
     case 'create':
       return { symbol: '+', label: runStateMessages.create(), tone: 'ok' };

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
-import type { OperationName } from '../../../src/contract/operate/operationNames.ts';
+import type { OperationName } from '../../../src/contract/operate/operations.ts';
 import { type AggregatorAccess, AggregatorApi } from './aggregatorApi.ts';
 import { type CleanupTarget, destroyGuest, findTagged, runTagPrefix } from './cleanup.ts';
 import { runningGuests } from './clusterState.ts';

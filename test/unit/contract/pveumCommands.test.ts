@@ -4,7 +4,7 @@ import {
   grantCommands,
   optionalRoleOf,
 } from '../../../src/contract/config/pveumCommands.ts';
-import { operationNames } from '../../../src/contract/operate/operationNames.ts';
+import { operationNames } from '../../../src/contract/operate/operations.ts';
 import { requiredPrivileges } from '../../../src/contract/operate/privileges.ts';
 
 describe('the pveum commands', () => {

@@ -2,11 +2,10 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { withGeneratedMenus } from '../../../scripts/lib/manifestMenus.ts';
 import type { FleetRecords } from '../../../src/contract/model/fleet.ts';
-import { guestOperationNames } from '../../../src/contract/operate/guest/guestOperations.ts';
+import { declarationOf, guestOperationNames } from '../../../src/contract/operate/guest/guestOperations.ts';
+import { operations } from '../../../src/contract/operate/operations.ts';
 import type { FleetModel } from '../../../src/domain/fleet/fleetModel.ts';
-import { operationLabels } from '../../../src/domain/text/operationLabels.ts';
-import type { MenuEntry } from '../../../src/ui/host/menus/pageMenu.ts';
-import { pageMenu } from '../../../src/ui/host/menus/pageMenu.ts';
+import { type MenuEntry, pageMenu } from '../../../src/ui/host/menus/pageMenu.ts';
 import { hiddenGuestMenuTags, menuTags } from '../../../src/ui/operations/hiddenOperations.ts';
 import { createFleetTree } from '../../../src/ui/tree/fleetTree.ts';
 import type { TreeRow } from '../../../src/ui/tree/treeRow.ts';
@@ -27,15 +26,15 @@ const manifest = JSON.parse(readFileSync('package.json', 'utf8')) as {
   };
 };
 
-const operations = new Set<string>(
-  guestOperationNames.map((operation) => operationLabels[operation].command),
+const guestCommands = new Set<string>(
+  guestOperationNames.map((operation) => declarationOf(operation).command),
 );
 
 /** Returns the guest operations that a row's menu offers, in the order of their declaration. */
 function offered(records: Partial<FleetRecords>, rowId: string): string {
   const { model, clock } = openModel({ demo: { ...buildFleet('prod'), ...records } });
   const commands = menuCommands('view/item/context', treeContext(createFleetTree(model, clock).row(rowId)));
-  return [...operations]
+  return [...guestCommands]
     .filter((command) => commands.includes(command))
     .map((command) => command.replace('proxbox.guest.', ''))
     .join(' ');
@@ -192,8 +191,8 @@ describe('a row menu disables operations that are currently unavailable', () => 
     });
     const values = [createFleetTree(model, clock).row(id)?.contextValue ?? '', menuTags(model, id)];
     const [inTree, onPage] = values.map((value, side) => {
-      const operations = Object.entries(operationLabels).flatMap(([operation, { command, isStepOnly }]) => {
-        if (isStepOnly) return [];
+      const disabled = Object.entries(operations).flatMap(([operation, { command }]) => {
+        if (command === null) return [];
         // A restore creates a guest, so it stays available for one that is locked or on an offline node.
         if (operation === 'restore' || operation === 'test_restore') return [];
         // Like Create VM beside them, downloads explain an obstacle when they are run.
@@ -214,7 +213,7 @@ describe('a row menu disables operations that are currently unavailable', () => 
           ? [command.slice(8)]
           : [];
       });
-      return `${operations.join(' ')}: ${reasons.join(' ')}`;
+      return `${disabled.join(' ')}: ${reasons.join(' ')}`;
     });
     assert.equal(inTree, onPage);
     return inTree ?? '';

@@ -1,11 +1,10 @@
 import { createHash } from 'node:crypto';
 import type { Clock } from '../../../base/clock.ts';
 import { joinSentences } from '../../../base/text.ts';
-import type { IntentDiff } from '../../../contract/intent/diff.ts';
-import { parseDiff } from '../../../contract/intent/diff.ts';
+import { type IntentDiff, parseDiff } from '../../../contract/intent/diff.ts';
 import { reasonCodes } from '../../../contract/intent/reasonCodes.ts';
-import { downloadKinds } from '../../../contract/operate/downloads.ts';
 import type { OperationStep } from '../../../contract/operate/operationRoutes.ts';
+import { downloadKinds } from '../../../contract/operate/preparations.ts';
 import { isSameActor } from '../../store/accounts/actorNames.ts';
 import type { AuditJournal } from '../../store/audit/auditJournal.ts';
 import type { IntentPlanRow } from '../../store/database/schema.ts';

@@ -1,7 +1,7 @@
 import type { Clock } from '../../../base/clock.ts';
 import { formatUtc } from '../../../base/formatTime.ts';
 import { joinSentences } from '../../../base/text.ts';
-import { isOperationName } from '../../../contract/operate/operationNames.ts';
+import { isOperationName } from '../../../contract/operate/operations.ts';
 import type { AuditJournal } from '../../store/audit/auditJournal.ts';
 import type { ApprovalRequestRecord } from '../../store/repositories/approvalRequestRepository.ts';
 import type { IntentStore } from '../../store/repositories/intentStore.ts';

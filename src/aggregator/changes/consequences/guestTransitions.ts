@@ -2,7 +2,7 @@ import { forEachBounded } from '../../../base/forEachBounded.ts';
 import { parseDisk, volumesOf } from '../../../base/guestDisk.ts';
 import type { HostDevice } from '../../../contract/model/guests/guestLocalResources.ts';
 import type { Replica } from '../../../contract/model/storage/replication.ts';
-import { configureOperations } from '../../../contract/operate/configure.ts';
+import { configureOptionsSchema } from '../../../contract/operate/configure.ts';
 import { mayHaveConsequences } from '../../../contract/operate/consequences.ts';
 import { noPool } from '../../../contract/operate/guest/setPool.ts';
 import type { OperationStep } from '../../../contract/operate/operationRoutes.ts';
@@ -164,7 +164,7 @@ function afterStep(
     case 'configure': {
       if (setup.config === null) return setup;
       const config = { ...setup.config };
-      const { nics, address } = configureOperations.configure.parse(options);
+      const { nics, address } = configureOptionsSchema.parse(options);
       if (address !== undefined && kind === 'qemu') config.ipconfig0 = `ip=${address.ip}`;
       if (address !== undefined && kind === 'lxc')
         config.net0 = mergeNic(config.net0 ?? '', `ip=${address.ip}`);

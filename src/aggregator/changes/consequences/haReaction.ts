@@ -1,8 +1,8 @@
 import type { Message } from '../../../base/messageCatalog.ts';
 import { sidLabel } from '../../../contract/guestName.ts';
 import type { HaConsequence, PlanFinding } from '../../../contract/intent/plan.ts';
-import { haRuleOperations } from '../../../contract/operate/haConfigOperations.ts';
 import type { OperationStep } from '../../../contract/operate/operationRoutes.ts';
+import { actsOn } from '../../../contract/operate/operations.ts';
 import { type PredictedMove, predictChange } from '../../../ha/checks/predictChange.ts';
 import type { ClusterSnapshot } from '../../../ha/prediction/clusterSnapshot.ts';
 import { guestsBySid } from '../../../ha/prediction/guestIds.ts';
@@ -31,9 +31,7 @@ export function predictHaReaction(
     after,
   );
   // Proxmox refuses only the rule that completes a conflict. The rules before it would move guests unannounced.
-  const written = new Set(
-    steps.flatMap(({ operation, name }) => (operation in haRuleOperations ? name : [])),
-  );
+  const written = new Set(steps.flatMap(({ operation, name }) => (actsOn(operation, 'rule') ? name : [])));
   const conflicts = added
     .filter(
       ({ code, subjects }) => code === 'rule-infeasible' && subjects.rules.some((name) => written.has(name)),

@@ -1,12 +1,17 @@
 import type { Guest } from '../../../contract/model/guests/guest.ts';
 import type { HaResource } from '../../../contract/model/placement.ts';
-import { haGroupOperations, haRuleOperations } from '../../../contract/operate/haConfigOperations.ts';
-import { haResourceOperations } from '../../../contract/operate/haOperations.ts';
+import { haOperations } from '../../../contract/operate/haOperations.ts';
+import { haRuleOptionsSchema } from '../../../contract/operate/haSchemas.ts';
 import type { OperationStep } from '../../../contract/operate/operationRoutes.ts';
+import { actsOn } from '../../../contract/operate/operations.ts';
+import { optionsSchema } from '../../../contract/operate/optionsSchema.ts';
 import { proposedGroup, proposedResource, proposedRule } from '../../../ha/checks/proposedRecords.ts';
 import type { ClusterSnapshot } from '../../../ha/prediction/clusterSnapshot.ts';
 
 /** Writes changes of the HA configuration into the records that predictions read. */
+
+const groupSchema = optionsSchema(haOperations.create_ha_group.options);
+const resourceSchema = optionsSchema(haOperations.add_to_ha.options);
 
 /** Returns the snapshot after these steps on HA resources, groups and rules, before HA reacts to them. */
 export function withHaSteps(snapshot: ClusterSnapshot, steps: readonly OperationStep[]): ClusterSnapshot {
@@ -47,10 +52,10 @@ export function withHaSteps(snapshot: ClusterSnapshot, steps: readonly Operation
     const { comment: _comment, digest: _digest, ...options } = step.options ?? {};
     if (operation === 'delete_ha_group') groups.delete(name);
     else if (operation === 'delete_ha_rule') rules.delete(name);
-    else if (operation in haGroupOperations)
-      groups.set(name, proposedGroup(key, name, haGroupOperations.create_ha_group.parse(options)));
-    else if (operation in haRuleOperations)
-      rules.set(name, proposedRule(key, name, haRuleOperations.create_ha_rule.parse(options)));
+    else if (actsOn(operation, 'group'))
+      groups.set(name, proposedGroup(key, name, groupSchema.parse(options)));
+    else if (actsOn(operation, 'rule'))
+      rules.set(name, proposedRule(key, name, haRuleOptionsSchema.parse(options)));
     else changeResource({ ...step, options });
   }
   return {
@@ -68,7 +73,7 @@ function statusIn(requestedState: unknown, { status }: Guest): string | null {
 }
 
 function withSettings(current: HaResource, options: OperationStep['options']): HaResource {
-  const { state, group, failback, max_restart, max_relocate } = haResourceOperations.add_to_ha.parse(options);
+  const { state, group, failback, max_restart, max_relocate } = resourceSchema.parse(options);
   const crmStates = { started: 'started', stopped: 'stopped', disabled: 'stopped', ignored: null };
   return {
     ...current,

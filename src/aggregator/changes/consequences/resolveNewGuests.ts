@@ -1,6 +1,6 @@
 import { volumesOf } from '../../../base/guestDisk.ts';
 import type { OperationStep } from '../../../contract/operate/operationRoutes.ts';
-import { restoreOperations } from '../../../contract/operate/restore.ts';
+import { restoreOptionsSchema } from '../../../contract/operate/restore.ts';
 import type { MacOwner } from '../clusterAccess.ts';
 import type { ClusterProbe } from '../probe/clusterProbe.ts';
 import { chooseMacs } from '../restore/chooseMacs.ts';
@@ -63,7 +63,7 @@ async function predictRestore(
   const { vmid, node } = step;
   const { guests } = await probe.facts();
   if (vmid === undefined || node === undefined || guests.has(vmid)) return null;
-  const options = restoreOperations.restore.parse(step.options);
+  const options = restoreOptionsSchema.parse(step.options);
   const backup = await inspectBackup(probe.api, probe, node, options.backup);
   if ('code' in backup) return null;
   const { shouldKeep } = await chooseMacs(

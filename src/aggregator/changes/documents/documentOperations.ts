@@ -10,8 +10,8 @@ import {
 import { intentValidationMessages } from '../../../contract/intent/intentValidationMessages.ts';
 import type { PlanFinding, PlanVerdict } from '../../../contract/intent/plan.ts';
 import { effectsOf } from '../../../contract/operate/effects.ts';
-import type { OperationName } from '../../../contract/operate/operationNames.ts';
 import type { OperationStep } from '../../../contract/operate/operationRoutes.ts';
+import type { OperationName } from '../../../contract/operate/operations.ts';
 import { parseWithinLimits } from '../../../contract/sizeLimits.ts';
 import { HttpFailure } from '../../../http/httpFailure.ts';
 import { orNull } from '../../../http/orNull.ts';
@@ -35,9 +35,10 @@ import { documentMessages } from './documentMessages.ts';
 import { DocumentProbe } from './documentProbe.ts';
 import { haStateFindings } from './haStateFindings.ts';
 import { orderRuleWrites } from './orderRuleWrites.ts';
-import type { EntryOperations, OperationScope } from './planOperations.ts';
 import {
+  type EntryOperations,
   noOperations,
+  type OperationScope,
   planHaResource,
   planPool,
   planRelocation,

@@ -5,8 +5,8 @@ import type { DocumentGroup, DocumentRule, GuestMembership } from '../../../cont
 import type { Drift, PlanChange, PlanFinding } from '../../../contract/intent/plan.ts';
 import { reasonCodes } from '../../../contract/intent/reasonCodes.ts';
 import { noPool } from '../../../contract/operate/guest/setPool.ts';
-import { operationOptionsSchema } from '../../../contract/operate/operationNames.ts';
 import type { OperationStep } from '../../../contract/operate/operationRoutes.ts';
+import { operationOptionsSchema } from '../../../contract/operate/operationSchemas.ts';
 import type { GuestTasks } from '../../collect/tasks/guestTasks.ts';
 import type { PreparedChange } from '../guest/preparedChange.ts';
 import { resourceCommentBlocker } from '../operations/definitions/haComment.ts';

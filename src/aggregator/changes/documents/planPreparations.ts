@@ -4,10 +4,13 @@ import { redactUrls } from '../../../base/redactUrls.ts';
 import { plainText } from '../../../base/text.ts';
 import type { IntentDiff } from '../../../contract/intent/diff.ts';
 import type { PlanVerdict } from '../../../contract/intent/plan.ts';
-import type { DocumentDownload } from '../../../contract/intent/preparationEntries.ts';
-import { documentDownloadSchema, documentPoolSchema } from '../../../contract/intent/preparationEntries.ts';
-import { downloadKinds, isoCompressions } from '../../../contract/operate/downloads.ts';
+import {
+  type DocumentDownload,
+  documentDownloadSchema,
+  documentPoolSchema,
+} from '../../../contract/intent/preparationEntries.ts';
 import type { OperationStep } from '../../../contract/operate/operationRoutes.ts';
+import { downloadKinds, isoCompressions } from '../../../contract/operate/preparations.ts';
 import { HttpFailure } from '../../../http/httpFailure.ts';
 import { pveApi } from '../../../pve/api/pveApi.ts';
 import { readText } from '../../../pve/values.ts';
@@ -17,11 +20,14 @@ import type { PlanContext } from '../plan/makePlan.ts';
 import { planFindingMessages } from '../plan/planFindingMessages.ts';
 import { setupMessages } from '../plan/setupMessages.ts';
 import { warning } from '../preflight/findings.ts';
-import type { DocumentOperations } from './documentOperations.ts';
-import { invalidEntry, sectionVerdict, withAddedFindings } from './documentOperations.ts';
+import {
+  type DocumentOperations,
+  invalidEntry,
+  sectionVerdict,
+  withAddedFindings,
+} from './documentOperations.ts';
 import type { DocumentProbe } from './documentProbe.ts';
-import type { EntryOperations } from './planOperations.ts';
-import { noOperations, refusal } from './planOperations.ts';
+import { type EntryOperations, noOperations, refusal } from './planOperations.ts';
 
 type Context = Pick<PlanContext, 'cluster' | 'actor'> & { readonly isReadOnly?: boolean };
 

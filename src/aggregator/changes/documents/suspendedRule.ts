@@ -1,5 +1,5 @@
 import type { DocumentRule } from '../../../contract/intent/haEntries.ts';
-import { haComment } from '../../../contract/operate/haOperations.ts';
+import { haComment } from '../../../contract/operate/haSchemas.ts';
 
 /** Marks a rule that an apply disables for a moment, so that the next apply enables it if the first one fails. */
 

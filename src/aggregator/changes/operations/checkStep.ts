@@ -5,8 +5,8 @@ import { permissionParams } from '../../../contract/access/permissionMessages.ts
 import { reasonCodes } from '../../../contract/intent/reasonCodes.ts';
 import { effectsOf } from '../../../contract/operate/effects.ts';
 import { riskNotAccepted } from '../../../contract/operate/nodeOperations.ts';
-import type { OperationName } from '../../../contract/operate/operationNames.ts';
 import type { StepCheck } from '../../../contract/operate/operationRoutes.ts';
+import type { OperationName } from '../../../contract/operate/operations.ts';
 import { blockerMessage, operationBlocker } from '../../../contract/operate/preconditions.ts';
 import { requiredPrivileges } from '../../../contract/operate/privileges.ts';
 import { HttpFailure } from '../../../http/httpFailure.ts';

@@ -42,9 +42,9 @@ export function guestOperation<Declarations extends OptionDeclarations, Paramete
   declaration: GuestOperationDeclaration<Declarations, Parameter>,
   { extraParams, pathValues, ...hooks }: GuestOperationHooks<OptionsOf<Declarations>, Parameter> = {},
 ): Operation<GuestSubject, OptionsOf<Declarations>> {
-  const { call, isCancellable = false, permission = guests.permission } = declaration;
+  const { call, isCancellable = false } = declaration;
   return {
-    subjectKind: { ...guests, permission },
+    subjectKind: guests,
     successMessage: (options) => declaration.successMessage(options),
     ...(declaration.noOpMessage === undefined ? {} : { noOpMessage: declaration.noOpMessage }),
     taskTypes: call.taskTypes,

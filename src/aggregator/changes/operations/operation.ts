@@ -1,5 +1,5 @@
 import type { Clock } from '../../../base/clock.ts';
-import type { OperationName } from '../../../contract/operate/operationNames.ts';
+import type { OperationName } from '../../../contract/operate/operations.ts';
 import type { OptionChoices } from '../../../contract/operate/optionChoices.ts';
 import type { GuestAddress } from '../../../pve/api/paths.ts';
 import type { IntentStore } from '../../store/repositories/intentStore.ts';

@@ -1,24 +1,13 @@
 import {
   declarationOf,
   type GuestOperation,
-  type GuestOperationOptions,
   isGuestOperation,
 } from '../../../contract/operate/guest/guestOperations.ts';
-import type {
-  HaGroupOperation,
-  HaGroupOperationOptions,
-  HaRuleOperation,
-  HaRuleOperationOptions,
-} from '../../../contract/operate/haConfigOperations.ts';
-import type { HaResourceOperation } from '../../../contract/operate/haOperationNames.ts';
-import type {
-  HaResourceOperationOptions,
-  HaStackOperation,
-  HaStackOperationOptions,
-} from '../../../contract/operate/haOperations.ts';
-import type { NodeOperation, NodeOperationOptions } from '../../../contract/operate/nodeOperations.ts';
-import type { OperationName } from '../../../contract/operate/operationNames.ts';
-import type { PveHaGroup, PveHaRule } from '../../../pve/haConfig.ts';
+import {
+  type OperationName,
+  type OperationOptions,
+  operations,
+} from '../../../contract/operate/operations.ts';
 import { addToBackupJob } from './definitions/addToBackupJob.ts';
 import { backup } from './definitions/backup.ts';
 import {
@@ -58,20 +47,15 @@ import { deleteSnapshot, snapshot } from './definitions/snapshots.ts';
 import { startService } from './definitions/startService.ts';
 import { testRestore } from './definitions/testRestore.ts';
 import { guestOperation } from './guestOperation.ts';
-import type { GuestSubject } from './guestSubject.ts';
-import type { HaResourceSubject } from './haResourceSubject.ts';
-import type { HaSectionSubject } from './haSectionSubject.ts';
-import type { HaStackSubject } from './haStackSubject.ts';
-import type { NodeSubject } from './nodeSubject.ts';
 import type { Operation } from './operation.ts';
 import type { Subject } from './subject.ts';
 
-/** Maps operation names to their implementations. */
+/** Each implementation must accept the options of its declaration. A guest operation without one runs as declared. */
+type Implementations = {
+  readonly [Name in OperationName]: Pick<Operation<never, OperationOptions<Name>>, 'successMessage'>;
+};
 
-/** Guest operations with live checks. The others run exactly as declared. */
-const guestTable: {
-  readonly [Name in GuestOperation]?: Operation<GuestSubject, GuestOperationOptions<Name>>;
-} = {
+const implementations: Partial<Implementations> & Omit<Implementations, GuestOperation> = {
   start,
   resume,
   shutdown,
@@ -97,54 +81,23 @@ const guestTable: {
   add_to_backup_job: addToBackupJob,
   create_backup_job: createBackupJob,
   enable_backup_job: enableBackupJob,
-};
-
-const nodeTable: { readonly [Name in NodeOperation]: Operation<NodeSubject, NodeOperationOptions<Name>> } = {
   reboot_node: rebootNode,
   shut_down_node: shutDownNode,
   wake_node: wakeNode,
-};
-
-const haResourceTable: {
-  readonly [Name in HaResourceOperation]: Operation<HaResourceSubject, HaResourceOperationOptions<Name>>;
-} = {
   add_to_ha: addToHa,
   remove_from_ha: removeFromHa,
   set_ha_state: setHaState,
   change_ha_resource: changeHaResource,
   migrate_with_ha: migrateWithHa,
   relocate_with_ha: relocateWithHa,
-};
-
-const haStackTable: {
-  readonly [Name in HaStackOperation]: Operation<HaStackSubject, HaStackOperationOptions<Name>>;
-} = {
   arm_ha: armHa,
   disarm_ha: disarmHa,
-};
-
-const haGroupTable: {
-  readonly [Name in HaGroupOperation]: Operation<HaSectionSubject<PveHaGroup>, HaGroupOperationOptions<Name>>;
-} = {
   create_ha_group: groupOperations.create,
   change_ha_group: groupOperations.change,
   delete_ha_group: groupOperations.remove,
-};
-
-const haRuleTable: {
-  readonly [Name in HaRuleOperation]: Operation<HaSectionSubject<PveHaRule>, HaRuleOperationOptions<Name>>;
-} = {
   create_ha_rule: ruleOperations.create,
   change_ha_rule: ruleOperations.change,
   delete_ha_rule: ruleOperations.remove,
-};
-
-const otherOperations = {
-  ...nodeTable,
-  ...haResourceTable,
-  ...haStackTable,
-  ...haGroupTable,
-  ...haRuleTable,
   restore,
   configure,
   set_boot: setBoot,
@@ -158,12 +111,14 @@ const otherOperations = {
 };
 
 /**
- * Returns the operation with this name. The cast is safe, because an operation reads its own subject and its options
- * were parsed with its own schema.
+ * Returns the operation with this name, which needs the permission of its declaration. The cast is safe, because an
+ * operation reads its own subject and its options were parsed with its own schema.
  */
 export function operationByName(name: OperationName): Operation<Subject, unknown> {
-  const operation = isGuestOperation(name)
-    ? (guestTable[name] ?? guestOperation(declarationOf(name)))
-    : otherOperations[name];
-  return operation as unknown as Operation<Subject, unknown>;
+  const operation = (
+    isGuestOperation(name)
+      ? (implementations[name] ?? guestOperation(declarationOf(name)))
+      : implementations[name]
+  ) as Operation<Subject, unknown>;
+  return { ...operation, subjectKind: { ...operation.subjectKind, permission: operations[name].permission } };
 }

@@ -5,9 +5,9 @@ import { reasonCodes } from '../../../contract/intent/reasonCodes.ts';
 import type { DrainPlan } from '../../../contract/operate/drain.ts';
 import { effectsOf } from '../../../contract/operate/effects.ts';
 import type { GuestOperation } from '../../../contract/operate/guest/guestOperations.ts';
-import { isOperationName, operationOptionsSchema } from '../../../contract/operate/operationNames.ts';
-import type { OperationStep, StepCheck } from '../../../contract/operate/operationRoutes.ts';
-import { toWireStep } from '../../../contract/operate/operationRoutes.ts';
+import { type OperationStep, type StepCheck, toWireStep } from '../../../contract/operate/operationRoutes.ts';
+import { operationOptionsSchema } from '../../../contract/operate/operationSchemas.ts';
+import { isOperationName } from '../../../contract/operate/operations.ts';
 import type { OptionChoices } from '../../../contract/operate/optionChoices.ts';
 import type { ReplicationLog } from '../../../contract/operate/replicationLog.ts';
 import type {
@@ -54,8 +54,13 @@ import { requireDependentPermissions } from './dependentPermissions.ts';
 import { planDrain } from './drainPlan.ts';
 import { readGuestSubject } from './guestSubject.ts';
 import { operationByName } from './operationRegistry.ts';
-import type { RequestDeletion } from './operationStep.ts';
-import { checkFurtherCall, executeOperationStep, recoverStep, stepIdOf } from './operationStep.ts';
+import {
+  checkFurtherCall,
+  executeOperationStep,
+  type RequestDeletion,
+  recoverStep,
+  stepIdOf,
+} from './operationStep.ts';
 import { operationStepMessages } from './operationStepMessages.ts';
 import { createOperationWork, type OperationWorkOptions } from './operationWork.ts';
 import { type OrderedStep, queueOperations } from './queueOperations.ts';

@@ -1,6 +1,6 @@
 import { isGuestOperation } from '../../../contract/operate/guest/guestOperations.ts';
-import { haResourceOperations } from '../../../contract/operate/haOperations.ts';
 import type { OperationStep } from '../../../contract/operate/operationRoutes.ts';
+import { actsOn } from '../../../contract/operate/operations.ts';
 import { ChangeRejectedError } from '../changeRejectedError.ts';
 import { operationStepMessages } from './operationStepMessages.ts';
 
@@ -30,6 +30,6 @@ function findProblem(step: OperationStep, index: number, steps: readonly Operati
   if (guestFrom >= index || (source !== 'clone' && source !== 'restore'))
     return operationStepMessages.guestSourceInvalid({ index });
   const actsOnGuest =
-    isGuestOperation(operation) || operation === 'configure' || operation in haResourceOperations;
+    isGuestOperation(operation) || operation === 'configure' || actsOn(operation, 'haResource');
   return actsOnGuest && vmid === undefined ? null : operationStepMessages.guestSourceNotAllowed({ index });
 }

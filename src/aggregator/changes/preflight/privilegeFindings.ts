@@ -244,6 +244,8 @@ function spaceRequirement(storage: string, purpose: string): PrivilegeRequiremen
  * propagate apply below them. Returns `null` if neither the path nor a parent is listed.
  */
 function hasPrivilege(privilegesByPath: PvePermissions, path: string, privilege: string): boolean | null {
+  // Downloads needed Sys.Modify on `/` before this privilege existed, and Proxmox still accepts that.
+  if (privilege === 'Sys.AccessNetwork' && privilegesByPath.get('/')?.has('Sys.Modify')) return true;
   // The bridge may be a VNet in another zone, and its zone is not known here.
   if (
     privilege === 'SDN.Use' &&

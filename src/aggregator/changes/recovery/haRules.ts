@@ -1,5 +1,5 @@
 import { groupBy } from '../../../base/groupBy.ts';
-import { haRuleOperations } from '../../../contract/operate/haConfigOperations.ts';
+import { haRuleOptionsSchema } from '../../../contract/operate/haSchemas.ts';
 import type { OperationStep } from '../../../contract/operate/operationRoutes.ts';
 import { type PveHaRule, parsePrioritizedNodes, splitList } from '../../../pve/haConfig.ts';
 import { warning } from '../preflight/findings.ts';
@@ -121,7 +121,7 @@ function toRuleStep(
   const nodes = parsePrioritizedNodes(current?.nodes ?? options.get('nodes') ?? null).filter((node) =>
     facts.nodes.some((row) => row.name === node.name),
   );
-  const { data } = haRuleOperations.create_ha_rule.safeParse({
+  const { data } = haRuleOptionsSchema.safeParse({
     type,
     resources: [...new Set([...listed.filter((sid) => !originals.includes(sid)), ...sids])],
     disabled: current?.disable ?? options.has('disable'),

@@ -1,7 +1,7 @@
 import { joinSentences } from '../../../base/text.ts';
 import { declarationOf, isGuestOperation } from '../../../contract/operate/guest/guestOperations.ts';
 import { replicationMessages as messages } from '../../../contract/operate/guest/replicationMessages.ts';
-import type { OperationName } from '../../../contract/operate/operationNames.ts';
+import type { OperationName } from '../../../contract/operate/operations.ts';
 import { replicationCommand } from '../../../contract/operate/replicationCommands.ts';
 import { orNull } from '../../../http/orNull.ts';
 import type { ClusterApi } from '../clusterAccess.ts';

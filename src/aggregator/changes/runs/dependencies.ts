@@ -1,6 +1,6 @@
 import * as z from 'zod';
 import { parseJson } from '../../../base/parseJson.ts';
-import { isOperationName } from '../../../contract/operate/operationNames.ts';
+import { isOperationName } from '../../../contract/operate/operations.ts';
 import type { RunItemRecord } from '../../store/repositories/runRepository.ts';
 
 /** Stores and derives what a step needs from the earlier steps of its run. */

@@ -1,19 +1,14 @@
 import type { AuditEntry } from '../../../contract/intent/audit.ts';
 import { isListAction } from '../../../contract/intent/listActions.ts';
 import type { SettingChange } from '../../../contract/model/history.ts';
-import { haGroupOperations, haRuleOperations } from '../../../contract/operate/haConfigOperations.ts';
+import { operationNames, operations } from '../../../contract/operate/operations.ts';
 import { isJsonObject } from '../../../pve/values.ts';
 
 /** The actions whose options are the values that they set. */
 const settingActions: ReadonlySet<string | null> = new Set(
-  [
-    'set_pool',
-    'add_to_ha',
-    'set_ha_state',
-    'change_ha_resource',
-    ...Object.keys(haGroupOperations),
-    ...Object.keys(haRuleOperations),
-  ].map((name) => `operate_${name}`),
+  operationNames
+    .filter((name) => name === 'set_pool' || operations[name].preview === 'haConfig')
+    .map((name) => `operate_${name}`),
 );
 
 /** Returns the values that a journaled action set outside a guest's configuration: its pool, HA, the write settings, or the volumes of a request. */

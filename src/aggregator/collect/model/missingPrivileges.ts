@@ -1,6 +1,6 @@
 import { optionalRoleOf } from '../../../contract/config/pveumCommands.ts';
 import type { HiddenDataKind, MissingPrivilege } from '../../../contract/model/missingPrivilege.ts';
-import { operationNames } from '../../../contract/operate/operationNames.ts';
+import { operationNames } from '../../../contract/operate/operations.ts';
 import { requiredPrivileges } from '../../../contract/operate/privileges.ts';
 import type { PvePermissions } from '../../../pve/permissions.ts';
 

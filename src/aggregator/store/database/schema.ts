@@ -7,7 +7,7 @@ import type { ListAction } from '../../../contract/intent/listActions.ts';
 import type { Outcome } from '../../../contract/intent/outcome.ts';
 import type { ItemStatus, overallResults, runStates } from '../../../contract/intent/run.ts';
 import type { FleetEventKind } from '../../../contract/model/fleetEvent.ts';
-import type { OperationName } from '../../../contract/operate/operationNames.ts';
+import type { OperationName } from '../../../contract/operate/operations.ts';
 
 /*
  * The tables of the aggregator's store, identical on SQLite and PostgreSQL. Columns that end in `_ms` hold epoch

@@ -38,7 +38,6 @@ export const backup = declareGuestOperation({
     },
   },
   supportsTemplates: true,
-  warning: null,
   successMessage: ({ storage }) => guestOperationMessages.backedUp({ storage }),
   call: {
     path: '{node}/vzdump',

@@ -13,7 +13,6 @@ const common = {
   supportsTemplates: true,
   ignoredLocks: 'any',
   confirmsWithNotes: true,
-  warning: null,
 } as const;
 
 const job = {

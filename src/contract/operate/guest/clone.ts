@@ -1,5 +1,6 @@
 import { declareGuestOperation } from './guestOperationDeclaration.ts';
 import { guestOperationMessages } from './guestOperationMessages.ts';
+import { poolPrivileges } from './setPool.ts';
 
 /** Clones a guest or template on its node. */
 export const clone = declareGuestOperation({
@@ -8,7 +9,9 @@ export const clone = declareGuestOperation({
   progressTitle: guestOperationMessages.cloneProgress(),
   icon: 'copy',
   command: 'proxbox.guest.clone',
+  preview: 'placement',
   privileges: ['VM.Clone'],
+  optionPrivileges: poolPrivileges,
   menu: 'manage@2',
   options: {
     name: {
@@ -49,7 +52,6 @@ export const clone = declareGuestOperation({
   defaultOptions: ({ name }) => ({ name: `${name ?? 'guest'}-copy` }),
   singleGuestReason: guestOperationMessages.cloneOneAtATime(),
   supportsTemplates: true,
-  warning: null,
   successMessage: ({ name }) => guestOperationMessages.cloned({ name }),
   call: {
     path: '{guest}/clone',

@@ -1,5 +1,11 @@
 import type { OperationCommandId } from '../../commandIds.ts';
 import type { Permission } from '../../intent/permissions.ts';
+import {
+  type OperationDeclaration,
+  type PrivilegeTarget,
+  privilegesOn,
+  type RequiredPrivilege,
+} from '../operationDeclaration.ts';
 import type { OptionDeclarations, OptionsOf } from '../optionDeclarations.ts';
 
 /** Types for declaring an operation on a guest. */
@@ -38,27 +44,21 @@ export interface GuestCall<Declarations, Parameter extends string> {
   readonly taskTypes: readonly string[];
 }
 
-/**
- * Declares an operation on a guest: its labels, options, preconditions and Proxmox API call. Request schemas, forms,
- * menus, buttons and the allowlist of Proxmox calls are derived from it. Checks that need the live cluster are in
- * `aggregator/changes/operations`.
- */
+/** The fields that {@link declareGuestOperation} derives. */
+type DerivedField = 'subject' | 'cli' | 'permission' | 'requiredPrivileges' | 'preconditions';
+
+/** Declares an operation on a guest. Its menus and the allowlist of Proxmox calls are also derived from this. */
 export interface GuestOperationDeclaration<
   Declarations extends OptionDeclarations = OptionDeclarations,
   Parameter extends string = string,
-> {
-  /** Title of the button, such as "Shut Down". */
-  readonly title: string;
+> extends Omit<OperationDeclaration<Declarations>, DerivedField> {
   /** The Command Palette title, such as "Shut Down Guest". Needed if `title` is only a verb. */
   readonly commandTitle?: string;
-  /** Start of the progress notification, which is followed by the guest, such as "Shutting down". */
-  readonly progressTitle: string;
   readonly icon: string;
   readonly command: OperationCommandId;
   /** Position in a guest's context menu or one of its submenus. `null` if the operation is not in the menu. */
   readonly menu: `${'top' | 'power' | 'snapshots' | 'manage'}@${number}` | null;
 
-  readonly options: Declarations;
   /** Returns the initial values of the form. */
   defaultOptions?(guest: { readonly name: string | null }, now: Date): Partial<OptionsOf<Declarations>>;
   /** Why the operation cannot apply to several guests. If set, the user picks one guest from the selection. */
@@ -96,11 +96,11 @@ export interface GuestOperationDeclaration<
   readonly storagePrivilege?: string;
   /** Another path on which those privileges are sufficient. */
   readonly otherPrivilegePath?: string;
+  /** Returns the further privileges that some options need. */
+  optionPrivileges?(target: PrivilegeTarget): RequiredPrivilege[];
   /** Whether several guests are processed in descending VMID order, because dependencies usually have lower VMIDs. */
   readonly runsInReverseOrder?: true;
 
-  /** Warning about the impact on the guest's users; `null` when there is none, in which case no confirmation is shown. */
-  readonly warning: string | null;
   /** Whether the confirmation always appears, with the notes of the step's check, which say what will change. */
   readonly confirmsWithNotes?: true;
   /** Returns the success message, such as "Started." */
@@ -109,8 +109,6 @@ export interface GuestOperationDeclaration<
   noOpMessage?(options: OptionsOf<Declarations>): string;
 
   readonly call: GuestCall<Declarations, Parameter>;
-  /** Whether the task can safely be canceled. */
-  readonly isCancellable?: true;
   /** The lock that Proxmox sets during the operation and leaves behind if it is interrupted. */
   readonly lock?: string;
 }
@@ -124,6 +122,36 @@ export function declareGuestOperation<
   const Parameter extends string = never,
 >(
   declaration: GuestOperationDeclaration<Declarations, Parameter>,
-): GuestOperationDeclaration<Declarations, Parameter> {
-  return declaration;
+): GuestOperationDeclaration<Declarations, Parameter> &
+  Pick<OperationDeclaration, DerivedField> & { readonly subject: 'guest' } {
+  const { title, commandTitle = title, needsQuorum = 'always', isForwardedToHa, ignoredLocks } = declaration;
+  const forHa = isForwardedToHa && ({ needsHa: 'ifManaged', isBlockedByHaError: true } as const);
+  return {
+    subject: 'guest',
+    cli: { summary: commandTitle.toLowerCase() },
+    permission: guestPermission,
+    requiredPrivileges: (target) => guestPrivileges(declaration, target),
+    preconditions: { quorum: needsQuorum, needsNode: true, ignoredLocks, ...forHa },
+    ...declaration,
+  };
+}
+
+function guestPrivileges(
+  declaration: GuestOperationDeclaration,
+  target: PrivilegeTarget,
+): RequiredPrivilege[] {
+  const { privileges, privilegePath, storagePrivilege, otherPrivilegePath: otherPath } = declaration;
+  const { guestPath, options } = target;
+  const required = [
+    { privileges, path: privilegePath ?? guestPath, ...(otherPath !== undefined && { otherPath }) },
+    ...(declaration.optionPrivileges?.(target) ?? []),
+  ];
+  if (typeof options.storage === 'string')
+    required.push(
+      ...privilegesOn(`/storage/${options.storage}`, storagePrivilege ?? 'Datastore.AllocateSpace'),
+    );
+  // For a given guest, the operation's own checks find the storage.
+  else if (storagePrivilege !== undefined && guestPath === '/vms')
+    required.push(...privilegesOn('/storage', storagePrivilege));
+  return required;
 }

@@ -1,3 +1,5 @@
+import { isNodeName } from '../nodeName.ts';
+import { privilegesOn } from '../operationDeclaration.ts';
 import type { TextOption } from '../optionDeclarations.ts';
 import { declareGuestOperation } from './guestOperationDeclaration.ts';
 import { guestOperationMessages } from './guestOperationMessages.ts';
@@ -9,10 +11,7 @@ export const targetNode = {
   type: 'text',
   description: guestOperationMessages.targetNodeOption(),
   hasServerChoices: true,
-  validate: (name) =>
-    /^(?=.{1,63}$)[A-Za-z0-9](?:[A-Za-z0-9-]*[A-Za-z0-9])?$/.test(name)
-      ? null
-      : guestOperationMessages.invalidNodeName(),
+  validate: (name) => (isNodeName(name) ? null : guestOperationMessages.invalidNodeName()),
 } as const satisfies TextOption;
 
 /** Migrates a guest to another node. VMs keep running; containers are restarted. */
@@ -22,7 +21,10 @@ export const migrate = declareGuestOperation({
   progressTitle: guestOperationMessages.migrateProgress(),
   icon: 'arrow-swap',
   command: 'proxbox.guest.migrate',
+  preview: 'placement',
   privileges: ['VM.Migrate'],
+  optionPrivileges: ({ guestPath, options }) =>
+    options.storage === undefined ? [] : privilegesOn(guestPath, 'VM.Config.Disk'),
   menu: 'top@2',
   options: {
     target: targetNode,
@@ -37,7 +39,6 @@ export const migrate = declareGuestOperation({
   },
   allowedStates: ['running', 'stopped', 'paused'],
   isForwardedToHa: true,
-  warning: null,
   successMessage: ({ target }) => guestOperationMessages.migrated({ target }),
   noOpMessage: ({ target }) => guestOperationMessages.alreadyOnNode({ target }),
   call: {

@@ -7,6 +7,7 @@ export const moveDisk = declareGuestOperation({
   progressTitle: guestOperationMessages.moveDiskProgress(),
   icon: 'move',
   command: 'proxbox.guest.moveDisk',
+  preview: 'placement',
   privileges: ['VM.Config.Disk'],
   menu: 'manage@4',
   options: {
@@ -29,7 +30,6 @@ export const moveDisk = declareGuestOperation({
     },
   },
   singleGuestReason: guestOperationMessages.moveDiskOneAtATime(),
-  warning: null,
   successMessage: ({ disk, storage }) => guestOperationMessages.diskMoved({ disk, storage }),
   noOpMessage: ({ disk, storage }) => guestOperationMessages.diskAlreadyOnStorage({ disk, storage }),
   call: {

@@ -9,6 +9,8 @@ export const start = declareGuestOperation({
   progressTitle: guestOperationMessages.startProgress(),
   icon: 'play',
   command: 'proxbox.guest.start',
+  isImmediate: true,
+  preview: 'placement',
   privileges: ['VM.PowerMgmt'],
   menu: 'power@1',
   options: {},
@@ -16,7 +18,6 @@ export const start = declareGuestOperation({
   // A hibernated guest has this lock, and starting it resumes it.
   ignoredLocks: 'suspended',
   isForwardedToHa: true,
-  warning: null,
   successMessage: () => guestOperationMessages.started(),
   call: { path: '{guest}/status/start', taskTypes: ['qmstart', 'vzstart', 'hastart'] },
 });
@@ -27,13 +28,13 @@ export const resume = declareGuestOperation({
   progressTitle: guestOperationMessages.resumeProgress(),
   icon: 'debug-continue',
   command: 'proxbox.guest.resume',
+  isImmediate: true,
   privileges: ['VM.PowerMgmt'],
   menu: 'power@7',
   options: {},
   allowedStates: ['paused', 'io-error', 'suspended', 'prelaunch', 'postmigrate', 'watchdog'],
   ignoredLocks: 'any',
   needsQuorum: 'never',
-  warning: null,
   successMessage: () => guestOperationMessages.resumed(),
   call: { path: '{guest}/status/resume', taskTypes: ['qmresume', 'vzresume'] },
 });

@@ -13,7 +13,6 @@ const common = {
   otherPrivilegePath: '/storage',
   supportsTemplates: true,
   confirmsWithNotes: true,
-  warning: null,
 } as const;
 
 const target = {
@@ -47,6 +46,7 @@ export const replicate = declareGuestOperation({
   commandTitle: 'Replicate Guest',
   progressTitle: messages.replicateProgress(),
   command: 'proxbox.guest.replicate',
+  preview: 'placement',
   options: {
     target: { ...target, description: messages.newTargetOption() },
     schedule: { ...schedule, description: messages.newScheduleOption(), isOptional: true },
@@ -150,6 +150,7 @@ export const removeReplication = declareGuestOperation({
   title: 'Remove Replication',
   progressTitle: messages.removeProgress(),
   command: 'proxbox.guest.removeReplication',
+  preview: 'placement',
   options: { target },
   successMessage: messages.removed,
   noOpMessage: messages.noJob,

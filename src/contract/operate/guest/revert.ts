@@ -21,7 +21,6 @@ export const revert = declareGuestOperation({
   },
   singleGuestReason: guestOperationMessages.revertOneAtATime(),
   // No confirmation is needed, because the list of settings shows the effect of reverting each one.
-  warning: null,
   successMessage: ({ settings }) => guestOperationMessages.reverted({ settings: settings.join(', ') }),
   noOpMessage: ({ settings }) => guestOperationMessages.nothingPending({ settings: settings.join(', ') }),
   call: {

@@ -1,8 +1,14 @@
+import { type PrivilegeTarget, privilegesOn, type RequiredPrivilege } from '../operationDeclaration.ts';
 import { declareGuestOperation } from './guestOperationDeclaration.ts';
 import { guestOperationMessages } from './guestOperationMessages.ts';
 
 /** The value of `pool` that removes a guest from its pool. It is never sent to Proxmox. */
 export const noPool = '(none)';
+
+/** Returns the privilege for the pool that the option `pool` names. */
+export function poolPrivileges({ options: { pool } }: PrivilegeTarget): RequiredPrivilege[] {
+  return typeof pool === 'string' && pool !== noPool ? privilegesOn(`/pool/${pool}`, 'Pool.Allocate') : [];
+}
 
 /** Moves a guest to another pool. */
 export const setPool = declareGuestOperation({
@@ -10,7 +16,9 @@ export const setPool = declareGuestOperation({
   progressTitle: guestOperationMessages.setPoolProgress(),
   icon: 'folder',
   command: 'proxbox.guest.setPool',
+  preview: 'placement',
   privileges: ['VM.Allocate', 'Permissions.Modify'],
+  optionPrivileges: poolPrivileges,
   menu: null,
   supportsTemplates: true,
   ignoredLocks: 'any',

@@ -39,7 +39,6 @@ export const snapshot = declareGuestOperation({
     },
   },
   defaultOptions: (_guest, now) => ({ name: `before-${formatTimestamp(now)}` }),
-  warning: null,
   successMessage: ({ name }) => guestOperationMessages.snapshotTaken({ name }),
   call: {
     path: '{guest}/snapshot',

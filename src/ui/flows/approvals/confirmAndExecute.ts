@@ -5,7 +5,7 @@ import type {
   RequestPreview,
   RequestSubject,
 } from '../../../contract/intent/approvalRequest.ts';
-import { operationLabels } from '../../../domain/text/operationLabels.ts';
+import { operations } from '../../../contract/operate/operations.ts';
 import { executeConfirmation, lossDetails } from '../../approvals/requestConfirmations.ts';
 import { isOpen } from '../../approvals/requestContent.ts';
 import { formatGuestLabel } from '../../changes/planText.ts';
@@ -88,7 +88,7 @@ async function shutDown(
     connection,
     cluster,
     steps: [{ operation: 'shutdown', vmid: guest.vmid, name: guest.name }],
-    progressTitle: operationLabels.shutdown.progressTitle,
+    progressTitle: operations.shutdown.progressTitle,
     targetLabel: formatGuestLabel(guest),
     isCancellable: false,
     async report(run, summary) {

@@ -11,7 +11,6 @@ import {
   type ReclaimableSpace,
 } from '../../../contract/intent/reclaimableSpace.ts';
 import { storageLabel } from '../../../domain/text/labels.ts';
-import { operationLabels } from '../../../domain/text/operationLabels.ts';
 import { capacityMessages } from '../../capacity/capacityMessages.ts';
 import type { PickItem } from '../../host/prompts.ts';
 import { UserFacingError } from '../../host/userFacingError.ts';
@@ -79,7 +78,7 @@ export async function freeSpace(context: FlowContext, storageId: string): Promis
     });
   for (const { snapshot } of chosen)
     if (snapshot !== undefined)
-      await host.runCommand(operationLabels.delete_snapshot.command, snapshot, [snapshot.id]);
+      await host.runCommand('proxbox.guest.deleteSnapshot', snapshot, [snapshot.id]);
 }
 
 function toChoices(

@@ -1,11 +1,7 @@
 import type * as z from 'zod';
-import {
-  type DownloadOperation,
-  type DownloadOptions,
-  downloadInputs,
-  downloadKinds,
-} from '../../../contract/operate/downloads.ts';
-import { operationLabels } from '../../../domain/text/operationLabels.ts';
+import { downloadInputs } from '../../../contract/operate/downloads.ts';
+import { operations } from '../../../contract/operate/operations.ts';
+import { type DownloadOptions, downloadKinds } from '../../../contract/operate/preparations.ts';
 import { optional } from '../../drafts/settingInputs.ts';
 import type { InputParser } from '../../forms/formFields.ts';
 import { UserFacingError } from '../../host/userFacingError.ts';
@@ -19,6 +15,7 @@ import { type ClusterAccess, checkClusterAccess, confirmOnCluster } from '../ope
 import { preflightSteps } from '../operations/preflight.ts';
 import { startAndTrackRun } from '../operations/trackRun.ts';
 import { pickMonitoredClusterId } from '../pickCluster.ts';
+import { downloadLines } from './downloadLines.ts';
 import { downloadPromptMessages as messages } from './downloadPromptMessages.ts';
 
 type Source = Omit<DownloadOptions, 'storage'>;
@@ -30,10 +27,10 @@ type Source = Omit<DownloadOptions, 'storage'>;
  */
 export async function downloadFile(
   context: FlowContext,
-  operation: DownloadOperation,
+  operation: 'download_iso' | 'download_template',
   argument: unknown,
 ): Promise<void> {
-  const { title, progressTitle } = operationLabels[operation];
+  const { title, progressTitle } = operations[operation];
   const { content, permission } = downloadKinds[operation];
   const clusterId = await pickMonitoredClusterId(context, argument, messages.selectCluster());
   if (clusterId === undefined) return;
@@ -49,12 +46,7 @@ export async function downloadFile(
   if (source === null) return;
   const steps = [{ operation, node, options: { ...source, storage } }];
   await preflightSteps(access, title, steps);
-  const { filename, url, checksum } = source;
-  const lines = [
-    messages.summary({ node, filename, storage }),
-    ...(url === undefined ? [] : [messages.urlLogged()]),
-    ...(url !== undefined && checksum === undefined ? [messages.notVerified()] : []),
-  ];
+  const lines = downloadLines(node, { ...source, storage });
   if (
     (await confirmOnCluster(context, clusterId, { title, lines }, { download: messages.download() })) ===
     undefined
@@ -64,7 +56,7 @@ export async function downloadFile(
     ...access,
     steps,
     progressTitle,
-    targetLabel: filename,
+    targetLabel: source.filename,
     isCancellable: true,
   });
 }

@@ -1,9 +1,8 @@
 import { plainText } from '../../../base/text.ts';
 import type { FormOption } from '../../../contract/form.ts';
 import type { Guest } from '../../../contract/model/guests/guest.ts';
-import type { OperationName } from '../../../contract/operate/operationNames.ts';
 import type { OperationStep } from '../../../contract/operate/operationRoutes.ts';
-import { operationLabels } from '../../../domain/text/operationLabels.ts';
+import { type OperationName, operations } from '../../../contract/operate/operations.ts';
 import { formatGuestLabel } from '../../changes/planText.ts';
 import { creationMessages as messages } from '../../drafts/creationMessages.ts';
 import { editMessages } from '../../drafts/editMessages.ts';
@@ -52,7 +51,7 @@ export const loadCloneForm: FormLoader = async (context, id) => {
   const original = nic.get('bridge');
   return {
     subtitle: formMessages.onCluster({ subject: formatGuestLabel(guest), cluster: target.cluster }),
-    submitLabel: operationLabels.clone.title,
+    submitLabel: operations.clone.title,
     read(fields) {
       const name =
         fields.text('name', {
@@ -138,7 +137,7 @@ async function planClone(target: FormTarget, guest: Guest, clone: Clone): Promis
         cluster: access.cluster,
         steps,
         didStart,
-        progressTitle: operationLabels.clone.progressTitle,
+        progressTitle: operations.clone.progressTitle,
         targetLabel: label,
         isCancellable: true,
       });

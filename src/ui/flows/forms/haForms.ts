@@ -3,9 +3,9 @@ import { formatNameList } from '../../../base/format.ts';
 import { plainText } from '../../../base/text.ts';
 import type { Preview } from '../../../contract/operate/consequences.ts';
 import type { OperationStep } from '../../../contract/operate/operationRoutes.ts';
+import { operations } from '../../../contract/operate/operations.ts';
 import { clusterSnapshotOf } from '../../../domain/prediction/modelSnapshot.ts';
 import { resourceLabel } from '../../../domain/text/labels.ts';
-import { operationLabels } from '../../../domain/text/operationLabels.ts';
 import { planHeading, type SummaryFact, summaryFacts } from '../../drafts/planSummary.ts';
 import type { Form, FormPlan } from '../../forms/form.ts';
 import { FormFields } from '../../forms/formFields.ts';
@@ -173,7 +173,7 @@ async function planSection(
         cluster: access.cluster,
         didStart,
         steps: [step],
-        progressTitle: operationLabels[step.operation].progressTitle,
+        progressTitle: operations[step.operation].progressTitle,
         targetLabel: label,
         isCancellable: false,
       });

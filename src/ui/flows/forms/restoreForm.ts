@@ -1,6 +1,6 @@
 import { joinSentences } from '../../../base/text.ts';
+import { operations } from '../../../contract/operate/operations.ts';
 import type { ListedBackup, RestorePreview } from '../../../contract/operate/restore.ts';
-import { operationLabels } from '../../../domain/text/operationLabels.ts';
 import { formatGuestLabel } from '../../changes/planText.ts';
 import { planHeading, summaryFacts } from '../../drafts/planSummary.ts';
 import type { Form, FormPlan } from '../../forms/form.ts';
@@ -145,7 +145,7 @@ function runRestore(
       },
       ...(restore.shouldStart ? [{ operation: 'start', guest_from: 0, name } as const] : []),
     ],
-    progressTitle: operationLabels.restore.progressTitle,
+    progressTitle: operations.restore.progressTitle,
     targetLabel: formatGuestLabel(guest),
     isCancellable: true,
     async report({ results }, summary) {

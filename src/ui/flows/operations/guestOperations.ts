@@ -2,22 +2,24 @@ import { KeyedQueue } from '../../../base/keyedQueue.ts';
 import type { IntentRun } from '../../../contract/intent/run.ts';
 import type { Guest } from '../../../contract/model/guests/guest.ts';
 import { mayHaveConsequences } from '../../../contract/operate/consequences.ts';
+import { operations } from '../../../contract/operate/operations.ts';
 import { clusterDisplayName } from '../../../domain/fleet/clusterNames.ts';
 import { supportsRemedies } from '../../../domain/model/writePermissions.ts';
-import { operationLabels } from '../../../domain/text/operationLabels.ts';
 import { formatIntentError } from '../../changes/intentErrors.ts';
 import { formatGuestLabel } from '../../changes/planText.ts';
 import { replicaRequestMessages } from '../../changes/replicaRequestMessages.ts';
 import { UserFacingError } from '../../host/userFacingError.ts';
-import { fetchPreview, isWarning, previewLines } from '../../operations/consequenceText.ts';
-import { haImpact } from '../../operations/haImpact.ts';
+import { fetchPreview, needsConfirmation, previewLines } from '../../operations/consequenceText.ts';
 import {
   type GuestRowOperation,
   inapplicableReason,
   isHaOperation,
-  permissionOf,
 } from '../../operations/operationChecks.ts';
-import { guestOperationImpact, operationConfirmation } from '../../operations/operationConfirmation.ts';
+import {
+  guestOperationImpact,
+  guestsLabel,
+  operationConfirmation,
+} from '../../operations/operationConfirmation.ts';
 import { placeholderGuest } from '../../operations/placeholderGuest.ts';
 import { findRequiredRequest } from '../../operations/replicaRequest.ts';
 import { sortForRun } from '../../operations/runOrder.ts';
@@ -29,7 +31,7 @@ import { readProtection } from '../protection.ts';
 import { type ClusterAccess, checkClusterAccess } from './clusterAccess.ts';
 import { haOptionPrompts } from './haOptionPrompts.ts';
 import { operationCommandMessages } from './operationCommandMessages.ts';
-import { createOptionsPrompt, type UntypedOptionsPrompt } from './optionPrompts.ts';
+import { createOptionsPrompt, type OptionsPrompt } from './optionPrompts.ts';
 import { preflightSteps } from './preflight.ts';
 import { describeSkipped, reasonToSkip, type SkippedGuest } from './skippedGuests.ts';
 import { type RunRequest, startAndTrackRun } from './trackRun.ts';
@@ -101,8 +103,7 @@ async function openOperationForm(
   const { model, host } = context;
   const permitted = await Promise.all(
     [...byCluster].map(async ([clusterId, guests]) =>
-      (await checkClusterAccess(context, clusterId, operationLabels[operation].title, 'operate_guests')) ===
-      null
+      (await checkClusterAccess(context, clusterId, operations[operation].title, 'operate_guests')) === null
         ? []
         : guests.map(({ vmid }) => model.guestId(clusterId, vmid)),
     ),
@@ -131,14 +132,14 @@ async function promptForSteps(
   const name = clusterDisplayName(model, entry);
   const isHa = isHaOperation(operation);
   const { active, connection } = access;
-  const { title } = operationLabels[operation];
+  const { title } = operations[operation];
   const baseSteps = guests.map(({ vmid, name }) => ({ operation, vmid, name }));
   // An older server rejects `at_limit`.
   const { at_limit: _, ...olderPresets } = presetOptions ?? {};
   const knownPresets = supportsRemedies(model.permissions(entry.connection.id))
     ? presetOptions
     : olderPresets;
-  const prompt: UntypedOptionsPrompt | undefined = isHa
+  const prompt: OptionsPrompt | undefined = isHa
     ? haOptionPrompts(context, clusterId)[operation]
     : createOptionsPrompt(context, operation, title, knownPresets);
   if (prompt !== undefined) await preflightSteps(access, title, baseSteps);
@@ -162,9 +163,7 @@ async function promptForSteps(
   }
   const steps = baseSteps.map((baseStep) => ({ ...baseStep, options }));
   const withHa = followUp === 'add_to_ha' ? await withHaSteps(model, entry, active.intent, steps) : null;
-  const effects: ReturnType<typeof guestOperationImpact> = isHa
-    ? haImpact(operation, guests, options)
-    : guestOperationImpact(operation, guests, options, guestCount);
+  const effects = guestOperationImpact(operation, guests, options, guestCount);
   // A button that supplies the options must not start the operation unseen.
   const isAlwaysConfirmed =
     withHa !== null || confirmsWithNotes(operation) || (!isHa && presetOptions !== undefined);
@@ -181,8 +180,6 @@ async function promptForSteps(
     () => readStepNotes(active.intent, access.cluster, steps, review?.results),
     connection.name,
   );
-  // A new state names its effect, but a new group or failback setting can move guests unexpectedly.
-  const movesGuests = operation === 'change_ha_resource' && preview.ha.some(({ id }) => id !== '');
   const confirmation = operationConfirmation(
     operation,
     guests,
@@ -196,7 +193,7 @@ async function promptForSteps(
         ...(withHa ? [withHa.note] : []),
         ...previewLines(preview),
       ],
-      hasWarnings: isAlwaysConfirmed || movesGuests || preview.consequences.some(isWarning),
+      hasWarnings: isAlwaysConfirmed || needsConfirmation(operation, preview),
     },
   );
   if (confirmation === null) return steps;
@@ -211,14 +208,9 @@ async function runOnCluster(
   guests: readonly Guest[],
   batch: Batch,
 ): Promise<void> {
-  const access = await checkClusterAccess(
-    context,
-    clusterId,
-    operationLabels[operation].title,
-    permissionOf(operation),
-  );
-  const [only] = guests;
-  if (access === null || only === undefined) return;
+  const { title, progressTitle, permission, isCancellable } = operations[operation];
+  const access = await checkClusterAccess(context, clusterId, title, permission);
+  if (access === null) return;
   if (operation === 'create_backup_job') {
     const presets = {
       guests: guests.map(({ vmid }) => vmid).join(' '),
@@ -238,12 +230,9 @@ async function runOnCluster(
     connection,
     cluster,
     steps,
-    progressTitle: operationLabels[operation].progressTitle,
-    targetLabel:
-      guests.length === 1
-        ? formatGuestLabel(only)
-        : operationCommandMessages.guestCount({ count: guests.length }),
-    isCancellable: guests.length > 1 || operationLabels[operation].isCancellable === true,
+    progressTitle,
+    targetLabel: guestsLabel(guests),
+    isCancellable: guests.length > 1 || isCancellable === true,
   };
   await startAndTrackRun(context, {
     ...request,

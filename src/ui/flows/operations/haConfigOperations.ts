@@ -1,9 +1,8 @@
 import { plainText } from '../../../base/text.ts';
-import type { HaGroupOperation, HaRuleOperation } from '../../../contract/operate/haConfigOperations.ts';
+import { actsOn, type OperationOn, operations } from '../../../contract/operate/operations.ts';
 import { clusterDisplayName } from '../../../domain/fleet/clusterNames.ts';
 import type { FleetModel } from '../../../domain/fleet/fleetModel.ts';
 import { describeGroup, describeRule } from '../../../domain/states/placementStates.ts';
-import { operationLabels } from '../../../domain/text/operationLabels.ts';
 import { UserFacingError } from '../../host/userFacingError.ts';
 import { fetchPreview, previewLines } from '../../operations/consequenceText.ts';
 import { knownRecordId, rowIdsOf } from '../commandArguments.ts';
@@ -44,18 +43,18 @@ const sections = {
 /** Opens the form of a rule or group, or deletes one after showing the predicted effect. */
 export async function runHaConfigOperation(
   context: FlowContext,
-  operation: HaRuleOperation | HaGroupOperation,
+  operation: OperationOn<'group' | 'rule'>,
   argument: unknown,
   selection: unknown,
 ): Promise<void> {
   const { model, host } = context;
-  const kind = operation.endsWith('rule') ? 'rule' : 'group';
+  const kind = actsOn(operation, 'rule') ? 'rule' : 'group';
   const section = sections[kind];
-  const { title, progressTitle } = operationLabels[operation];
+  const { title, progressTitle, permission } = operations[operation];
   const entry = model.clusterEntry((await chooseCluster(context, argument, title)) ?? '');
   if (entry === undefined) return;
   if (entry.record.placementModel === section.otherModel) throw new UserFacingError(section.unsupported());
-  const access = await checkClusterAccess(context, entry.id, title, 'manage_ha');
+  const access = await checkClusterAccess(context, entry.id, title, permission);
   if (access === null) return;
   await preflightSteps(access, title, [{ operation, name: 'unnamed' }]);
   if (operation.startsWith('create')) {

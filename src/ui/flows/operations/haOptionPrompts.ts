@@ -1,28 +1,21 @@
 import { plainText } from '../../../base/text.ts';
 import type { Guest } from '../../../contract/model/guests/guest.ts';
 import type { HaResource } from '../../../contract/model/placement.ts';
-import type { HaResourceOperation } from '../../../contract/operate/haOperationNames.ts';
-import {
-  type HaResourceOperationOptions,
-  haRequestedStates,
-} from '../../../contract/operate/haOperations.ts';
+import { haRequestedStates } from '../../../contract/operate/haOperations.ts';
+import { type OperationOn, type OperationOptions, operations } from '../../../contract/operate/operations.ts';
 import { describeGroup } from '../../../domain/states/placementStates.ts';
-import { operationLabels } from '../../../domain/text/operationLabels.ts';
-import { formatGuestLabel } from '../../changes/planText.ts';
 import type { PickItem } from '../../host/prompts.ts';
 import { UserFacingError } from '../../host/userFacingError.ts';
 import { requestStateDescriptions, resourceFor } from '../../operations/haImpact.ts';
+import { guestsLabel } from '../../operations/operationConfirmation.ts';
 import type { FlowContext } from '../flowContext.ts';
 import { haCommandMessages } from './haCommandMessages.ts';
-import { operationCommandMessages } from './operationCommandMessages.ts';
 import { createOptionsPrompt, type OptionsPrompt } from './optionPrompts.ts';
 
 /** Prompts for the options of operations on HA resources. */
 
-type HaOptionPrompts = {
-  readonly [Name in HaResourceOperation]?: OptionsPrompt<HaResourceOperationOptions<Name>>;
-};
-type Settings = HaResourceOperationOptions<'change_ha_resource'>;
+type HaOptionPrompts = Partial<Record<OperationOn<'haResource'>, OptionsPrompt>>;
+type Settings = OperationOptions<'change_ha_resource'>;
 
 interface SettingPick extends PickItem {
   readonly key: keyof Settings;
@@ -39,7 +32,7 @@ export function haOptionPrompts(context: FlowContext, clusterId: string): HaOpti
       const group = await pickGroup(
         context,
         clusterId,
-        haCommandMessages.selectGroupForGuests({ guests: targetLabel(guests) }),
+        haCommandMessages.selectGroupForGuests({ guests: guestsLabel(guests) }),
       );
       return group === undefined ? undefined : group === '' ? {} : { group };
     },
@@ -55,7 +48,7 @@ export function haOptionPrompts(context: FlowContext, clusterId: string): HaOpti
               : requestStateDescriptions[state],
           state,
         })),
-        { placeHolder: haCommandMessages.selectState({ guests: targetLabel(guests) }) },
+        { placeHolder: haCommandMessages.selectState({ guests: guestsLabel(guests) }) },
       );
       return chosen === undefined ? undefined : { state: chosen.state };
     },
@@ -102,25 +95,14 @@ export function haOptionPrompts(context: FlowContext, clusterId: string): HaOpti
             detail: '',
           },
         ],
-        { placeHolder: haCommandMessages.selectSetting({ guests: targetLabel(guests) }) },
+        { placeHolder: haCommandMessages.selectSetting({ guests: guestsLabel(guests) }) },
       );
       return chosen === undefined ? undefined : promptForSetting(context, clusterId, chosen.key, current);
     },
 
-    migrate_with_ha: createTargetPrompt(context, 'migrate_with_ha'),
-    relocate_with_ha: createTargetPrompt(context, 'relocate_with_ha'),
-  };
-}
-
-/** HA can move a guest to the same nodes as a regular migration, so this reuses that prompt. */
-function createTargetPrompt(
-  context: FlowContext,
-  operation: 'migrate_with_ha' | 'relocate_with_ha',
-): OptionsPrompt<{ readonly target: string }> {
-  const prompt = createOptionsPrompt(context, 'migrate', operationLabels[operation].title);
-  return async (active, guests) => {
-    const options = await prompt(active, guests);
-    return options === undefined ? undefined : { target: String(options.target) };
+    // HA can move a guest to the same nodes as a regular migration.
+    migrate_with_ha: createOptionsPrompt(context, 'migrate', operations.migrate_with_ha.title),
+    relocate_with_ha: createOptionsPrompt(context, 'migrate', operations.relocate_with_ha.title),
   };
 }
 
@@ -194,12 +176,6 @@ async function pickGroup(
     { placeHolder },
   );
   return chosen?.name;
-}
-
-function targetLabel([first, ...others]: readonly [Guest, ...Guest[]]): string {
-  return others.length === 0
-    ? formatGuestLabel(first)
-    : operationCommandMessages.guestCount({ count: others.length + 1 });
 }
 
 function formatOptional(value: number | null | undefined): string {

@@ -1,7 +1,6 @@
 import { plainText } from '../../../base/text.ts';
-import type { HaStackOperation } from '../../../contract/operate/haOperations.ts';
+import { type OperationOn, operations } from '../../../contract/operate/operations.ts';
 import { clusterDisplayName } from '../../../domain/fleet/clusterNames.ts';
-import { operationLabels } from '../../../domain/text/operationLabels.ts';
 import { UserFacingError } from '../../host/userFacingError.ts';
 import { disarmLines, disarmModes } from '../../operations/haImpact.ts';
 import { knownRecordId } from '../commandArguments.ts';
@@ -37,10 +36,10 @@ export async function chooseCluster(
 /** Arms HA on a cluster, or disarms it after warning that its guests will be unprotected. */
 export async function runHaStackOperation(
   context: FlowContext,
-  operation: HaStackOperation,
+  operation: OperationOn<'cluster'>,
   argument: unknown,
 ): Promise<void> {
-  const { title, progressTitle } = operationLabels[operation];
+  const { title, progressTitle, permission } = operations[operation];
   const { model } = context;
   const clusterId = await chooseCluster(context, argument, title);
   const entry = clusterId === undefined ? undefined : model.clusterEntry(clusterId);
@@ -49,7 +48,7 @@ export async function runHaStackOperation(
   const { fencing } = entry.record;
   if (fencing.state === 'unsupported')
     throw new UserFacingError(haCommandMessages.disarmUnsupported({ cluster: name }));
-  const access = await checkClusterAccess(context, clusterId, title, 'manage_ha');
+  const access = await checkClusterAccess(context, clusterId, title, permission);
   if (access === null) return;
   const { connection, cluster } = access;
   let options = {};

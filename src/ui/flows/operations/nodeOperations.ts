@@ -1,8 +1,8 @@
 import { plainText } from '../../../base/text.ts';
 import type { DrainPlan, DrainStep } from '../../../contract/operate/drain.ts';
-import type { NodeOperation } from '../../../contract/operate/nodeOperations.ts';
+import { type OperationOn, operations } from '../../../contract/operate/operations.ts';
+import type { OptionValues } from '../../../contract/operate/optionDeclarations.ts';
 import { nameText } from '../../../domain/text/labels.ts';
-import { operationLabels } from '../../../domain/text/operationLabels.ts';
 import { formatIntentError } from '../../changes/intentErrors.ts';
 import { formatGuestLabel } from '../../changes/planText.ts';
 import { UserFacingError } from '../../host/userFacingError.ts';
@@ -15,17 +15,21 @@ import {
   undecidedSteps,
 } from '../../operations/drainText.ts';
 import { nodeShutdownLines } from '../../operations/nodeShutdownText.ts';
+import { nodeAction, nodeConfirmation } from '../../operations/operationConfirmation.ts';
 import { predictionPageKey } from '../../prediction/scenarioKeys.ts';
-import { knownRecordId, rowIdsOf } from '../commandArguments.ts';
+import { knownRecordId, presetOptionsOf, rowIdsOf } from '../commandArguments.ts';
 import type { FlowContext } from '../flowContext.ts';
 import { pickBySearch } from '../pickers.ts';
-import { type ClusterAccess, checkClusterAccess } from './clusterAccess.ts';
+import { type ClusterAccess, checkClusterAccess, confirmOnCluster } from './clusterAccess.ts';
 import { operationCommandMessages } from './operationCommandMessages.ts';
+import { promptForOptions } from './optionPrompts.ts';
 import { preflightSteps } from './preflight.ts';
 import { openSshTerminal } from './sshTerminal.ts';
 import { startAndTrackRun } from './trackRun.ts';
 
 /** Commands that reboot, shut down, wake and drain nodes, and that toggle their maintenance mode. */
+
+type ChosenNode = ClusterAccess & { readonly node: string; readonly clusterId: string };
 
 const maxConcurrentWakeUps = 10;
 /** VS Code truncates a notification after this many characters. */
@@ -37,7 +41,7 @@ export async function chooseNode(
   argument: unknown,
   placeholder: string,
   title: string,
-  operation: NodeOperation | 'start_service' | 'drain' = 'drain',
+  operation: OperationOn<'node'> | 'drain' = 'drain',
 ) {
   const { model } = context;
   const commandTarget = knownRecordId(model, argument) ?? '';
@@ -48,26 +52,23 @@ export async function chooseNode(
   const node = id === undefined ? undefined : model.node(id);
   const clusterId = id === undefined ? undefined : model.clusterIdOf(id);
   if (node === undefined || clusterId === undefined) return undefined;
-  const permission = operation === 'drain' ? 'operate_guests' : 'operate_nodes';
+  const permission = operation === 'drain' ? 'operate_guests' : operations[operation].permission;
   const access = await checkClusterAccess(context, clusterId, title, permission);
   return access === null ? undefined : { ...access, node: node.name, clusterId };
 }
 
-/**
- * Reboots, shuts down or wakes a node. Operations that stop guests require the node's name as confirmation. Only
- * waking accepts several nodes.
- */
+/** Runs an operation on a node. Only one that needs no confirmation accepts several nodes. */
 export async function runNodeOperation(
   context: FlowContext,
-  operation: NodeOperation,
+  operation: OperationOn<'node'>,
   argument: unknown,
   selection: unknown,
 ): Promise<void> {
-  const { title, progressTitle, warning } = operationLabels[operation];
+  const { title, progressTitle, isImmediate } = operations[operation];
   const { model } = context;
   const rows = rowIdsOf(argument, selection).flatMap((row) => knownRecordId(model, row) ?? []);
   const selected = rows.filter((id) => model.node(id) !== undefined);
-  if (warning !== null && selected.length > 1)
+  if (!isImmediate && selected.length > 1)
     throw new UserFacingError(operationCommandMessages.oneNodeAtATime({ operation: title }));
   const chosen = await chooseNode(
     context,
@@ -82,7 +83,7 @@ export async function runNodeOperation(
     model.clusterIdOf(id) === clusterId ? (model.node(id)?.name ?? []) : [],
   );
   const nodes = [...new Set([node, ...others])];
-  const options = warning === null ? {} : await confirmPowerOff(context, chosen, operation);
+  const options = isImmediate ? {} : await confirmOperation(context, chosen, operation, argument);
   if (options === undefined) return;
   await startAndTrackRun(context, {
     connection,
@@ -98,15 +99,35 @@ export async function runNodeOperation(
   });
 }
 
+/** Asks for the options and the confirmation. Returns the step's options, or `undefined` on cancel. */
+async function confirmOperation(
+  context: FlowContext,
+  chosen: ChosenNode,
+  operation: OperationOn<'node'>,
+  argument: unknown,
+): Promise<OptionValues | undefined> {
+  const { title, nodePower } = operations[operation];
+  if (nodePower === 'off') return confirmPowerOff(context, chosen, operation);
+  const { node, clusterId } = chosen;
+  const options = await promptForOptions(context, operation, { title, presets: presetOptionsOf(argument) });
+  if (options === undefined) return undefined;
+  const [check] = await preflightSteps(chosen, title, [{ operation, node, options }]);
+  const dialog = {
+    title: nodeAction(operation, nameText(node), options),
+    lines: (check?.notes ?? []).map((note) => plainText(note, 600)),
+  };
+  return (await confirmOnCluster(context, clusterId, dialog, { start: title })) && options;
+}
+
 /** Asks the user to accept any risks and to type the node's name. Returns the step's options, or `undefined` on cancel. */
 async function confirmPowerOff(
   context: FlowContext,
-  chosen: ClusterAccess & { readonly node: string; readonly clusterId: string },
-  operation: NodeOperation,
+  chosen: ChosenNode,
+  operation: OperationOn<'node'>,
 ): Promise<{ readonly accept_risks?: readonly string[] } | undefined> {
   const { model } = context;
   const { node, clusterId } = chosen;
-  const { title } = operationLabels[operation];
+  const { title } = operations[operation];
   // The check can take seconds while a node does not respond.
   const [check] = await context.host.progress(
     operationCommandMessages.checkingNode({ node: nameText(node) }),
@@ -126,14 +147,7 @@ async function confirmPowerOff(
     ...nodeShutdownLines(model, clusterId, node, operation, check?.risks),
     ...(check?.notes ?? []).map((note) => plainText(note, 600)),
   ];
-  const isConfirmed = await context.host.confirm({
-    kind: 'typed',
-    title: `${title} ${node}`,
-    prompt: `${effects.join(' ')} ${operationCommandMessages.typeNodeName({ node })}`,
-    expected: node,
-    mismatchMessage: operationCommandMessages.nodeNameMismatch(),
-  });
-  if (!isConfirmed) return undefined;
+  if (!(await context.host.confirm(nodeConfirmation(`${title} ${node}`, node, effects)))) return undefined;
   // An aggregator before 0.4.0 reports no risks, and rejects the option.
   const isOlderAggregator = check?.verdict === 'ready' && check.risks === undefined;
   return isOlderAggregator ? {} : { accept_risks: [...new Set(risks.map(({ kind }) => kind))] };
@@ -164,12 +178,7 @@ export async function drainNode(context: FlowContext, argument: unknown): Promis
 
 async function confirmAndDrain(
   context: FlowContext,
-  {
-    node,
-    connection,
-    cluster,
-    clusterId,
-  }: ClusterAccess & { readonly node: string; readonly clusterId: string },
+  { node, connection, cluster, clusterId }: ChosenNode,
   plan: DrainPlan,
 ): Promise<void> {
   const undecided = undecidedSteps(plan);
@@ -206,14 +215,8 @@ async function confirmAndDrain(
   if (vmidsToShutDown === undefined) return;
   const steps = drainSteps(plan, vmidsToShutDown, vmidsToMigrate);
   if (steps.length === 0) return;
-  const isConfirmed = await context.host.confirm({
-    kind: 'typed',
-    title: operationCommandMessages.drainTitle({ node }),
-    prompt: operationCommandMessages.typeNodeName({ node }),
-    expected: node,
-    mismatchMessage: operationCommandMessages.nodeNameMismatch(),
-  });
-  if (!isConfirmed) return;
+  const confirmation = nodeConfirmation(operationCommandMessages.drainTitle({ node }), node);
+  if (!(await context.host.confirm(confirmation))) return;
   await startAndTrackRun(context, {
     connection,
     cluster,

@@ -1,15 +1,11 @@
 import { formatBytes } from '../../../base/format.ts';
 import { plainText } from '../../../base/text.ts';
-import { downloadOperations } from '../../../contract/operate/downloads.ts';
 import {
   declarationOf,
   type GuestOperation,
   isGuestOperation,
 } from '../../../contract/operate/guest/guestOperations.ts';
-import { haGroupOperations, haRuleOperations } from '../../../contract/operate/haConfigOperations.ts';
-import { haStackOperations } from '../../../contract/operate/haOperations.ts';
-import { nodeOperations } from '../../../contract/operate/nodeOperations.ts';
-import { operationLabels } from '../../../domain/text/operationLabels.ts';
+import { actsOn, operations } from '../../../contract/operate/operations.ts';
 import { formatGuestLabel } from '../../changes/planText.ts';
 import { checkWriteAccess, isHaOperation } from '../../operations/operationChecks.ts';
 import { chooseGuests } from '../chooseGuests.ts';
@@ -25,7 +21,6 @@ import { runHaStackOperation } from './haStackOperations.ts';
 import { runNodeOperation } from './nodeOperations.ts';
 import { operationCommandMessages } from './operationCommandMessages.ts';
 import { pickSharedSnapshot } from './pickSharedSnapshot.ts';
-import { startService } from './startService.ts';
 
 /** Dispatches an operation's command to the handler for its kind of target: guests, nodes or HA configuration. */
 export async function runOperationCommand(
@@ -35,7 +30,7 @@ export async function runOperationCommand(
   selection: unknown,
 ): Promise<void> {
   if (isGuestOperation(operation) || isHaOperation(operation)) {
-    const placeholder = operationCommandMessages.selectGuest({ operation: operationLabels[operation].title });
+    const placeholder = operationCommandMessages.selectGuest({ operation: operations[operation].title });
     const ids = await chooseGuests(context, [argument, selection], 'is:guest', placeholder, operation);
     const targets = isGuestOperation(operation) ? await narrowTargets(context, operation, ids) : ids;
     if (targets.length === 0) return;
@@ -46,17 +41,15 @@ export async function runOperationCommand(
     else await runGuestOperation(context, operation, targets, presets, argumentText(argument, 'followUp'));
   } else if (operation === 'restore') {
     await restoreBackup(context, argument);
-  } else if (operation === 'start_service') {
-    await startService(context, argument);
   } else if (operation === 'test_restore') {
     await testRestore(context, argument, selection);
-  } else if (isKeyOf(downloadOperations, operation)) {
+  } else if (operation === 'download_iso' || operation === 'download_template') {
     await downloadFile(context, operation, argument);
-  } else if (isKeyOf(nodeOperations, operation)) {
+  } else if (actsOn(operation, 'node')) {
     await runNodeOperation(context, operation, argument, selection);
-  } else if (isKeyOf(haStackOperations, operation)) {
+  } else if (actsOn(operation, 'cluster')) {
     await runHaStackOperation(context, operation, argument);
-  } else if (isKeyOf(haRuleOperations, operation) || isKeyOf(haGroupOperations, operation)) {
+  } else if (actsOn(operation, 'group', 'rule')) {
     await runHaConfigOperation(context, operation, argument, selection);
   }
 }
@@ -123,11 +116,4 @@ async function narrowTargets(
     { title, placeHolder: operationCommandMessages.selectSingleGuest({ reason: singleGuestReason }) },
   );
   return chosen === undefined ? [] : [chosen.id];
-}
-
-function isKeyOf<Definitions extends object>(
-  definitions: Definitions,
-  operation: string,
-): operation is Extract<keyof Definitions, string> {
-  return Object.hasOwn(definitions, operation);
 }

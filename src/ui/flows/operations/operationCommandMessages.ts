@@ -26,10 +26,8 @@ export const operationCommandMessages = defineMessages('operationCommand', {
   availableAgain: 'These actions are available again.',
   protectedClusterPrompt: '{cluster} is protected. Type {cluster} to continue.',
   clusterNameMismatch: 'The cluster name does not match.',
-  typeNodeName: 'Type {node} to continue.',
   powerOffUnsafe: 'It is not safe to take {node} offline now.',
   acceptRisks: 'Accept {count:Risk|Risks}',
-  nodeNameMismatch: 'The node name does not match.',
   createProtectedBackup: 'Create Protected Backup',
   oneNodeAtATime:
     '{operation} can be run on only one node at a time. Check the cluster before you continue with the next node.',
@@ -72,7 +70,6 @@ export const operationCommandMessages = defineMessages('operationCommand', {
   notLocked: '{guest} is not locked.',
   locked: '{guest} is locked ({lock})',
   unlockAdvice: 'Unlock the guest only if no task is running on it.',
-  startServiceTitle: 'Start {service} on {node}',
   replicationLogName: 'Replication {job}',
   jobHasNotRun: 'The job has not run on this node yet.',
   runAsRoot: 'Run this command as root on {node}',

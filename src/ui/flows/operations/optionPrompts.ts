@@ -1,66 +1,75 @@
 import type { Guest } from '../../../contract/model/guests/guest.ts';
 import { declarationOf, type GuestOperation } from '../../../contract/operate/guest/guestOperations.ts';
-import { type OptionDeclaration, validateText } from '../../../contract/operate/optionDeclarations.ts';
+import { type OperationName, operations } from '../../../contract/operate/operations.ts';
+import {
+  type OptionDeclaration,
+  type OptionValues,
+  validateText,
+} from '../../../contract/operate/optionDeclarations.ts';
 import { formatGuestLabel } from '../../changes/planText.ts';
 import { UserFacingError } from '../../host/userFacingError.ts';
+import { guestsLabel } from '../../operations/operationConfirmation.ts';
 import { type OptionRow, optionRows } from '../../operations/optionRows.ts';
 import type { FlowContext } from '../flowContext.ts';
 import type { Server } from '../flowServices.ts';
 import { pickName } from '../pickers.ts';
 import { operationCommandMessages } from './operationCommandMessages.ts';
 
-/** Prompts for the options of a guest operation, based on the operation's definition. */
+/** Prompts for the options of an operation, based on its declaration. */
 
-/** Prompts for the options of an operation. Resolves to `undefined` if the user cancels. */
-export type OptionsPrompt<Options> = (
+/** Prompts for the options of an operation on guests. Resolves to `undefined` if the user cancels. */
+export type OptionsPrompt = (
   active: Server,
   guests: readonly [Guest, ...Guest[]],
-) => Promise<Options | undefined>;
+) => Promise<OptionValues | undefined>;
 
-/** A prompt for an operation that is known only at runtime. */
-export type UntypedOptionsPrompt = OptionsPrompt<Readonly<Record<string, unknown>>>;
-
-/** Creates a prompt that asks for each required option that is not preset, in the order of its definition. */
+/** Creates the prompt of a guest operation, with the defaults and choices of the first guest. */
 export function createOptionsPrompt(
   context: FlowContext,
   operation: GuestOperation,
-  title = declarationOf(operation).title,
-  presets: Readonly<Record<string, unknown>> = {},
-): UntypedOptionsPrompt {
-  const { options, defaultOptions } = declarationOf(operation);
-  return async (active, guests) => {
-    const [first] = guests;
-    const initial: Readonly<Record<string, unknown>> = {
-      ...defaultOptions?.(first, new Date(context.clock.now())),
-    };
-    const fullTitle = `${title}: ${guests.length === 1 ? formatGuestLabel(first) : operationCommandMessages.guestCount({ count: guests.length })}`;
-    const values: Record<string, unknown> = { ...presets };
-    for (const [name, option] of Object.entries(options)) {
-      if (option.isOptional === true || name in presets) continue;
-      const prompt: PromptContext = {
-        title: fullTitle,
-        initial: String(initial[name] ?? ''),
-        list: () => fetchChoices(active, first, { operation, option: name, values }),
-      };
-      values[name] = await promptForOption(context, option, prompt);
-      if (values[name] === undefined) return undefined;
-    }
-    return values;
-  };
+  title: string,
+  presets?: OptionValues,
+): OptionsPrompt {
+  return (active, guests) =>
+    promptForOptions(context, operation, {
+      title: `${title}: ${guestsLabel(guests)}`,
+      presets,
+      defaults: declarationOf(operation).defaultOptions?.(guests[0], new Date(context.clock.now())),
+      list: (option, values) => fetchChoices(active, guests[0], { operation, option, values }),
+    });
 }
 
 interface PromptContext {
   readonly title: string;
-  /** The prefilled text. */
-  readonly initial: string;
-  /** Fetches the available choices from the aggregator. */
-  readonly list: () => Promise<readonly OptionRow[]>;
+  readonly presets: OptionValues | undefined;
+  /** The prefilled texts. */
+  readonly defaults?: OptionValues | undefined;
+  /** Fetches the choices of an option from the aggregator. */
+  list?(option: string, values: OptionValues): Promise<readonly OptionRow[]>;
+}
+
+/** Asks for each required option that is not preset, in the declared order. Resolves to `undefined` on cancel. */
+export async function promptForOptions(
+  context: FlowContext,
+  operation: OperationName,
+  { title, presets, defaults, list }: PromptContext,
+): Promise<OptionValues | undefined> {
+  const values: Record<string, unknown> = { ...presets };
+  for (const [name, option] of Object.entries(operations[operation].options)) {
+    if (option.isOptional === true || name in values) continue;
+    const listChoices = async () => (await list?.(name, values)) ?? [];
+    values[name] = await promptForOption(context, option, title, String(defaults?.[name] ?? ''), listChoices);
+    if (values[name] === undefined) return undefined;
+  }
+  return values;
 }
 
 async function promptForOption(
   context: FlowContext,
   option: OptionDeclaration,
-  { title, initial, list }: PromptContext,
+  title: string,
+  initial: string,
+  list: () => Promise<readonly OptionRow[]>,
 ): Promise<unknown> {
   const pickOptions = { title, placeHolder: option.description };
   switch (option.type) {
@@ -95,6 +104,8 @@ async function promptForOption(
       );
       return chosen?.value;
     }
+    default:
+      return context.host.input({ title, prompt: option.description, value: initial });
   }
 }
 

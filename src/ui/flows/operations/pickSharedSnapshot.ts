@@ -1,7 +1,7 @@
 import { forEachBounded } from '../../../base/forEachBounded.ts';
 import { compareNatural, plainText } from '../../../base/text.ts';
 import type { Guest } from '../../../contract/model/guests/guest.ts';
-import { operationLabels } from '../../../domain/text/operationLabels.ts';
+import { operations } from '../../../contract/operate/operations.ts';
 import { formatIntentError } from '../../changes/intentErrors.ts';
 import { formatGuestLabel } from '../../changes/planText.ts';
 import { UserFacingError } from '../../host/userFacingError.ts';
@@ -46,7 +46,7 @@ export async function pickSharedSnapshot(
       description: messages.guestsWithSnapshot({ count: ids.length, total: guestIds.length }),
     }));
   return host.pick(items, {
-    title: `${operationLabels.delete_snapshot.title}: ${messages.guestCount({ count: guestIds.length })}`,
+    title: `${operations.delete_snapshot.title}: ${messages.guestCount({ count: guestIds.length })}`,
     placeHolder: messages.selectSnapshot(),
   });
 }

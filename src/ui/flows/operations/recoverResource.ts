@@ -8,7 +8,7 @@ import { formatIntentError } from '../../changes/intentErrors.ts';
 import { formatGuestLabel } from '../../changes/planText.ts';
 import { hostMessages } from '../../host/hostMessages.ts';
 import { UserFacingError } from '../../host/userFacingError.ts';
-import { operationConfirmation } from '../../operations/operationConfirmation.ts';
+import { guestsLabel, operationConfirmation } from '../../operations/operationConfirmation.ts';
 import {
   type FailedResource,
   failedTask,
@@ -20,7 +20,6 @@ import type { FlowContext } from '../flowContext.ts';
 import { readProtection } from '../protection.ts';
 import { type ClusterAccess, checkClusterAccess } from './clusterAccess.ts';
 import { haCommandMessages } from './haCommandMessages.ts';
-import { operationCommandMessages } from './operationCommandMessages.ts';
 import { preflightSteps } from './preflight.ts';
 import { startAndTrackRun } from './trackRun.ts';
 
@@ -44,8 +43,7 @@ export async function recoverResources(context: FlowContext, guestIds: readonly 
   const resourcesInError = guestIds
     .filter((id) => model.clusterIdOf(id) === clusterId)
     .flatMap((id) => findResourceInError(model, id) ?? []);
-  const [first] = resourcesInError;
-  if (first === undefined || clusterId === undefined)
+  if (resourcesInError.length === 0 || clusterId === undefined)
     throw new UserFacingError(nothingToRecoverText(guestIds.flatMap((id) => model.resource(id) ?? [])));
   const access = await checkClusterAccess(context, clusterId, haCommandMessages.recover(), 'manage_ha');
   if (access === null) return;
@@ -57,10 +55,7 @@ export async function recoverResources(context: FlowContext, guestIds: readonly 
   const failed = await fetchFailureDetails(access, resourcesInError).catch((error: unknown) => {
     throw new UserFacingError(formatIntentError(error, connection.name));
   });
-  const targetLabel =
-    resourcesInError.length === 1
-      ? formatGuestLabel(first.guest)
-      : operationCommandMessages.guestCount({ count: resourcesInError.length });
+  const targetLabel = guestsLabel(resourcesInError.map(({ guest }) => guest));
   const task = failed.find((resource) => resource.task !== null)?.task ?? null;
 
   const choice = await context.host.ask(

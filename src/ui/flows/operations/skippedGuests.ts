@@ -1,7 +1,7 @@
 import { groupBy } from '../../../base/groupBy.ts';
 import type { Guest } from '../../../contract/model/guests/guest.ts';
+import { operations } from '../../../contract/operate/operations.ts';
 import type { FleetModel } from '../../../domain/fleet/fleetModel.ts';
-import { operationLabels } from '../../../domain/text/operationLabels.ts';
 import { formatGuestLabel } from '../../changes/planText.ts';
 import { availabilityOf } from '../../operations/availability.ts';
 import type { GuestRowOperation } from '../../operations/operationChecks.ts';
@@ -27,7 +27,7 @@ export function describeSkipped(operation: GuestRowOperation, skipped: readonly 
   return [...groupBy(skipped, ({ reason }) => reason)]
     .map(([reason, group]) =>
       operationCommandMessages.notPossibleForGuest({
-        operation: operationLabels[operation].title,
+        operation: operations[operation].title,
         guest: group.map(({ guest }) => formatGuestLabel(guest)).join(', '),
         reason,
       }),

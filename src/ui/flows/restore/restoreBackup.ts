@@ -1,5 +1,5 @@
+import { operations } from '../../../contract/operate/operations.ts';
 import type { BackupQuery, ListedBackup } from '../../../contract/operate/restore.ts';
-import { operationLabels } from '../../../domain/text/operationLabels.ts';
 import { formatIntentError } from '../../changes/intentErrors.ts';
 import type { PickOptions } from '../../host/prompts.ts';
 import { UserFacingError } from '../../host/userFacingError.ts';
@@ -19,12 +19,7 @@ export async function restoreBackup(context: FlowContext, argument: unknown): Pr
   const { model } = context;
   const clusterId = await pickClusterId(context, argument, messages.selectCluster());
   if (clusterId === undefined) return;
-  const access = await checkClusterAccess(
-    context,
-    clusterId,
-    operationLabels.restore.title,
-    'operate_guests',
-  );
+  const access = await checkClusterAccess(context, clusterId, operations.restore.title, 'operate_guests');
   if (access === null) return;
   const { name } = access.connection;
   const me = await access.active.intent.me().catch((error: unknown) => {
@@ -85,7 +80,7 @@ async function pickBackup(
   const nowMs = context.clock.now() - model.clockOffsetMs(access.connection.id);
   const rows = backupRows(list, (vmid) => model.guest(model.guestId(clusterId, vmid)), nowMs);
   const options: PickOptions = {
-    title: operationLabels.restore.title,
+    title: operations.restore.title,
     placeHolder: messages.selectBackup(),
     matchOnDescription: true,
     matchOnDetail: true,

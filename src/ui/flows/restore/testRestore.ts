@@ -3,8 +3,8 @@ import { plainText } from '../../../base/text.ts';
 import { isUnsupportedRoute } from '../../../client/apiCaller.ts';
 import { guestLabel } from '../../../contract/guestName.ts';
 import type { Guest } from '../../../contract/model/guests/guest.ts';
+import { operations } from '../../../contract/operate/operations.ts';
 import { maxTestedGuests } from '../../../contract/operate/testRestore.ts';
-import { operationLabels } from '../../../domain/text/operationLabels.ts';
 import { formatIntentError } from '../../changes/intentErrors.ts';
 import { UserFacingError } from '../../host/userFacingError.ts';
 import { describeTests, toTestSteps } from '../../restore/testRestorePlan.ts';
@@ -43,7 +43,7 @@ async function confirmTests(
   clusterId: string,
   guests: readonly Guest[],
 ): Promise<RunRequest | null> {
-  const { title, progressTitle } = operationLabels.test_restore;
+  const { title, progressTitle } = operations.test_restore;
   const access = await checkClusterAccess(context, clusterId, title, 'operate_guests');
   if (access === null) return null;
   const { active, connection, cluster } = access;

@@ -13,7 +13,7 @@ import { startFindings } from '../../../../src/aggregator/changes/preflight/star
 import { ClusterProbe } from '../../../../src/aggregator/changes/probe/clusterProbe.ts';
 import type { ParsedDiff } from '../../../../src/contract/intent/diff.ts';
 import type { PlanFinding } from '../../../../src/contract/intent/plan.ts';
-import type { OperationName } from '../../../../src/contract/operate/operationNames.ts';
+import type { OperationName } from '../../../../src/contract/operate/operations.ts';
 import { appendCauseFromLog } from '../../../../src/pve/taskLog.ts';
 import { taskPath } from '../../../../src/pve/upid.ts';
 import { FakeClock } from '../../../support/fakeClock.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { failedBackupSchema } from '../../../../src/contract/model/storage/failedBackup.ts';
-import type { OperationName } from '../../../../src/contract/operate/operationNames.ts';
+import type { OperationName } from '../../../../src/contract/operate/operations.ts';
 import { downGuestMessages } from '../../../../src/domain/effective/displayedStateMessages.ts';
 import { backupStateMessages } from '../../../../src/domain/states/backupStateMessages.ts';
 import { guestStateMessages } from '../../../../src/domain/states/guestStateMessages.ts';

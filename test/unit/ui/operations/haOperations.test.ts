@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
 import { formatTime } from '../../../../src/base/formatTime.ts';
 import type { Guest } from '../../../../src/contract/model/guests/guest.ts';
-import { haGroupOperations, haRuleOperations } from '../../../../src/contract/operate/haConfigOperations.ts';
+import { haRuleOptionsSchema } from '../../../../src/contract/operate/haSchemas.ts';
+import { operationOptionsSchema } from '../../../../src/contract/operate/operationSchemas.ts';
 import { proposedGroup, proposedRule } from '../../../../src/ha/checks/proposedRecords.ts';
 import {
   groupOptions,
@@ -66,10 +67,7 @@ describe('drafts of HA rules and groups', () => {
     for (const rule of [buildRule('apart'), buildNodeRule('db', ['pve1', 'pve2'], ['vm:101'])]) {
       const draft = ruleToDraft(rule);
       assert.ok(draft);
-      assert.deepEqual(
-        haRuleOperations.change_ha_rule.parse(ruleOptions(draft, 'd')).resources,
-        rule.resources,
-      );
+      assert.deepEqual(haRuleOptionsSchema.parse(ruleOptions(draft, 'd')).resources, rule.resources);
       const {
         nodes: named,
         affinity,
@@ -85,7 +83,10 @@ describe('drafts of HA rules and groups', () => {
     const draft = groupToDraft(group);
     assert.ok(draft);
     assert.deepEqual(proposedGroup('prod', 'db', groupOptions(draft, null)), group);
-    assert.equal(haGroupOperations.change_ha_group.safeParse(groupOptions(draft, null)).success, true);
+    assert.equal(
+      operationOptionsSchema('change_ha_group').safeParse(groupOptions(draft, null)).success,
+      true,
+    );
   });
 
   it('are not created from unrecognized or incomplete records', () => {

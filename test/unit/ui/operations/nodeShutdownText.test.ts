@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import type { NodeOperation } from '../../../../src/contract/operate/nodeOperations.ts';
+import type { OperationOn } from '../../../../src/contract/operate/operations.ts';
 import { nodeImpactMessages } from '../../../../src/ui/operations/nodeImpactMessages.ts';
 import { nodeShutdownLines } from '../../../../src/ui/operations/nodeShutdownText.ts';
 import {
@@ -13,7 +13,7 @@ import { messagePattern } from '../../../support/messagePattern.ts';
 import { openModel } from '../support.ts';
 
 describe('the confirmation for shutting down a node', () => {
-  const lines = (quorum: object, overrides: object = {}, verb: NodeOperation = 'shut_down_node') => {
+  const lines = (quorum: object, overrides: object = {}, verb: OperationOn<'node'> = 'shut_down_node') => {
     const idle = { lrm: buildLrm({ state: 'idle', watchdog: 'standby' }) };
     const { model } = openModel({
       c0: {

@@ -1,10 +1,9 @@
 import assert from 'node:assert/strict';
 import { meSchema } from '../../../../src/contract/intent/identity.ts';
 import { declarationOf, isGuestOperation } from '../../../../src/contract/operate/guest/guestOperations.ts';
-import type { OperationName } from '../../../../src/contract/operate/operationNames.ts';
+import { type OperationName, operations } from '../../../../src/contract/operate/operations.ts';
 import type { ActionButton } from '../../../../src/contract/pageElements.ts';
 import { operationButton } from '../../../../src/domain/text/operationButtons.ts';
-import { operationLabels } from '../../../../src/domain/text/operationLabels.ts';
 import type { ChangesSnapshot } from '../../../../src/ui/changes/changesPoller.ts';
 import { availabilityMessages } from '../../../../src/ui/operations/availabilityMessages.ts';
 import { disabledReasons } from '../../../../src/ui/operations/disabledOperations.ts';
@@ -172,8 +171,8 @@ describe('the buttons of a guest', () => {
       model.setPermissions('demo', poller);
       return disabledReasons(model, rowId);
     };
-    const titles = (...operations: OperationName[]) =>
-      operations.map((operation) => operationLabels[operation].title).join(', ');
+    const titles = (...names: OperationName[]) =>
+      names.map((operation) => operations[operation].title).join(', ');
     assert.deepEqual(reasons('guest:demo.prod/101', snapshot()), []);
     const commands = titles(
       'start',

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { meSchema } from '../../../../src/contract/intent/identity.ts';
 import { guestSchema } from '../../../../src/contract/model/guests/guest.ts';
-import { operationLabels } from '../../../../src/domain/text/operationLabels.ts';
+import { operations } from '../../../../src/contract/operate/operations.ts';
 import { readOnlyMessages } from '../../../../src/ui/changes/changeTextMessages.ts';
 import { availabilityMessages } from '../../../../src/ui/operations/availabilityMessages.ts';
 import { haImpactMessages } from '../../../../src/ui/operations/haImpactMessages.ts';
@@ -95,7 +95,7 @@ describe('the checks before an operation', () => {
     assert.equal(
       button?.title,
       haImpactMessages.confirmQuestion({
-        action: `${operationLabels.shutdown.title} ${vmLabel(105, 'db-01')}`,
+        action: `${operations.shutdown.title} ${vmLabel(105, 'db-01')}`,
         cluster: 'lab',
       }),
     );

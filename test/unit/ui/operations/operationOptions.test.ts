@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { snapshot } from '../../../../src/contract/operate/guest/snapshots.ts';
-import { operationOptionsSchema } from '../../../../src/contract/operate/operationNames.ts';
+import { operationOptionsSchema } from '../../../../src/contract/operate/operationSchemas.ts';
 import { optionChoicesSchema } from '../../../../src/contract/operate/optionChoices.ts';
 import { validateText } from '../../../../src/contract/operate/optionDeclarations.ts';
 import { optionRows } from '../../../../src/ui/operations/optionRows.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { runSchema } from '../../../../src/contract/intent/run.ts';
-import { operationLabels } from '../../../../src/domain/text/operationLabels.ts';
+import { operations } from '../../../../src/contract/operate/operations.ts';
 import { changeTextMessages } from '../../../../src/ui/changes/changeTextMessages.ts';
 import { operationResultText, runTitle } from '../../../../src/ui/changes/operationText.ts';
 import { runStateMessages } from '../../../../src/ui/changes/runStateMessages.ts';
@@ -27,8 +27,8 @@ const guest = (vmid: number, rest: object = {}) => ({
 });
 const node = (name: string) => ({ op: 'wake_node', node: name, name, message: 'Awake.' });
 
-const shutDown = operationLabels.shutdown.title;
-const wake = runStateMessages.wake();
+const shutDown = operations.shutdown.title;
+const wake = operations.wake_node.shortTitle;
 
 describe('a run of operations', () => {
   it('is described by the result for its guest or node', () => {

@@ -1,10 +1,7 @@
 import { redactedPath, redactUrls } from '../../../../base/redactUrls.ts';
-import {
-  checksumAlgorithms,
-  type DownloadOptions,
-  downloadKinds,
-} from '../../../../contract/operate/downloads.ts';
+import { checksumAlgorithms } from '../../../../contract/operate/downloads.ts';
 import { downloadMessages } from '../../../../contract/operate/optionValidationMessages.ts';
+import { type DownloadOptions, downloadKinds } from '../../../../contract/operate/preparations.ts';
 import { nodePath } from '../../../../pve/api/paths.ts';
 import type { PveParams } from '../../../../pve/pveClient.ts';
 import { ClusterProbe } from '../../probe/clusterProbe.ts';

@@ -1,7 +1,7 @@
 import { guestLabel } from '../../../../contract/guestName.ts';
 import { reasonCodes } from '../../../../contract/intent/reasonCodes.ts';
 import { guestOperationMessages } from '../../../../contract/operate/guest/guestOperationMessages.ts';
-import type { HaResourceOperationOptions } from '../../../../contract/operate/haOperations.ts';
+import type { OperationOptions } from '../../../../contract/operate/operations.ts';
 import { blockerMessage } from '../../../../contract/operate/preconditions.ts';
 import type { PveParams } from '../../../../pve/pveClient.ts';
 import type { ClusterApi } from '../../clusterAccess.ts';
@@ -70,7 +70,7 @@ function notManagedBlocker(resource: HaResourceSubject): StepBlocker | null {
     : null;
 }
 
-type Settings = HaResourceOperationOptions<'change_ha_resource'>;
+type Settings = OperationOptions<'change_ha_resource'>;
 
 /** Converts settings to Proxmox parameters. An empty group or comment is removed separately, with `delete`. */
 function settingsParams({ max_restart, max_relocate, group, failback, comment }: Settings): PveParams {
@@ -83,7 +83,7 @@ function settingsParams({ max_restart, max_relocate, group, failback, comment }:
   };
 }
 
-export const addToHa: Operation<HaResourceSubject, HaResourceOperationOptions<'add_to_ha'>> = {
+export const addToHa: Operation<HaResourceSubject, OperationOptions<'add_to_ha'>> = {
   ...resourceOperation,
   successMessage: () => haStepMessages.added(),
   noOpMessage: () => haStepMessages.alreadyManaged(),
@@ -108,7 +108,7 @@ export const addToHa: Operation<HaResourceSubject, HaResourceOperationOptions<'a
   },
 };
 
-export const removeFromHa: Operation<HaResourceSubject, HaResourceOperationOptions<'remove_from_ha'>> = {
+export const removeFromHa: Operation<HaResourceSubject, OperationOptions<'remove_from_ha'>> = {
   ...resourceOperation,
   successMessage: () => haStepMessages.removed(),
   noOpMessage: () => haStepMessages.notManaged(),
@@ -122,7 +122,7 @@ export const removeFromHa: Operation<HaResourceSubject, HaResourceOperationOptio
   call: ({ sid }) => ({ deletePath: `/cluster/ha/resources/${sid}` }),
 };
 
-export const setHaState: Operation<HaResourceSubject, HaResourceOperationOptions<'set_ha_state'>> = {
+export const setHaState: Operation<HaResourceSubject, OperationOptions<'set_ha_state'>> = {
   ...resourceOperation,
   successMessage: ({ state }) => haStepMessages.stateSet({ state }),
   noOpMessage: ({ state }) => haStepMessages.stateAlreadySet({ state }),
@@ -191,7 +191,7 @@ export const changeHaResource: Operation<HaResourceSubject, Settings> = withPres
 
 function haMoveOperation(
   command: 'migrate' | 'relocate',
-): Operation<HaResourceSubject, HaResourceOperationOptions<'migrate_with_ha'>> {
+): Operation<HaResourceSubject, OperationOptions<'migrate_with_ha'>> {
   return {
     ...resourceOperation,
     successMessage: ({ target }) => guestOperationMessages.migrated({ target }),

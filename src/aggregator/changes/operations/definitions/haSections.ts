@@ -1,5 +1,6 @@
 import { reasonCodes } from '../../../../contract/intent/reasonCodes.ts';
-import type { HaGroupOptions, HaRuleOptions } from '../../../../contract/operate/haConfigOperations.ts';
+import type { HaGroupOptions } from '../../../../contract/operate/haOperations.ts';
+import type { HaRuleOptions } from '../../../../contract/operate/haSchemas.ts';
 import {
   type PveHaGroup,
   type PveHaRule,

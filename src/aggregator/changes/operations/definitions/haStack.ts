@@ -1,5 +1,5 @@
 import { reasonCodes } from '../../../../contract/intent/reasonCodes.ts';
-import type { HaStackOperationOptions } from '../../../../contract/operate/haOperations.ts';
+import type { OperationOptions } from '../../../../contract/operate/operations.ts';
 import { type HaStackSubject, haStacks } from '../haStackSubject.ts';
 import { haStepMessages } from '../haStepMessages.ts';
 import type { Operation, StepBlocker } from '../operation.ts';
@@ -11,7 +11,7 @@ const unsupportedBlocker: StepBlocker = {
   message: haStepMessages.disarmUnsupported(),
 };
 
-export const armHa: Operation<HaStackSubject, HaStackOperationOptions<'arm_ha'>> = {
+export const armHa: Operation<HaStackSubject, OperationOptions<'arm_ha'>> = {
   subjectKind: haStacks,
   successMessage: () => haStepMessages.armed(),
   noOpMessage: () => haStepMessages.alreadyArmed(),
@@ -21,7 +21,7 @@ export const armHa: Operation<HaStackSubject, HaStackOperationOptions<'arm_ha'>>
   call: () => ({ path: '/cluster/ha/status/arm-ha', params: {} }),
 };
 
-export const disarmHa: Operation<HaStackSubject, HaStackOperationOptions<'disarm_ha'>> = {
+export const disarmHa: Operation<HaStackSubject, OperationOptions<'disarm_ha'>> = {
   subjectKind: haStacks,
   successMessage: ({ mode }) => haStepMessages.disarmed({ mode }),
   noOpMessage: ({ mode }) => haStepMessages.alreadyDisarmed({ mode }),

@@ -1,6 +1,6 @@
 import { forEachBounded } from '../../../../base/forEachBounded.ts';
 import { guestLabel } from '../../../../contract/guestName.ts';
-import type { NodeOperationOptions } from '../../../../contract/operate/nodeOperations.ts';
+import type { OperationOptions } from '../../../../contract/operate/operations.ts';
 import { orNull } from '../../../../http/orNull.ts';
 import { nodePath } from '../../../../pve/api/paths.ts';
 import type { PveParams } from '../../../../pve/pveClient.ts';
@@ -24,7 +24,7 @@ import type { OperationCall } from '../sendOperationCall.ts';
 
 /** The operations that reboot, shut down and wake a node. */
 
-type PowerOffOperation = Operation<NodeSubject, NodeOperationOptions<'reboot_node'>>;
+type PowerOffOperation = Operation<NodeSubject, OperationOptions<'reboot_node'>>;
 
 /** The timeout is long because a node first shuts down its guests, and may test its memory when it boots. */
 const timeoutMs = 15 * 60_000;
@@ -84,7 +84,7 @@ export const shutDownNode: PowerOffOperation = {
   isInDesiredState: ({ isOnline }) => isOnline === false,
 };
 
-export const wakeNode: Operation<NodeSubject, NodeOperationOptions<'wake_node'>> = {
+export const wakeNode: Operation<NodeSubject, OperationOptions<'wake_node'>> = {
   subjectKind: nodes,
   successMessage: () => operationStepMessages.nodePoweredOn(),
   taskTypes: [],

@@ -1,4 +1,4 @@
-import type { RecoveryStepOptions } from '../../../../contract/operate/recoverySteps.ts';
+import type { OperationOptions } from '../../../../contract/operate/operations.ts';
 import { HttpFailure } from '../../../../http/httpFailure.ts';
 import { guestPath } from '../../../../pve/api/paths.ts';
 import { selectionOfJob } from '../../../../pve/backupSelection.ts';
@@ -26,7 +26,7 @@ const immediateEdit = {
 
 async function readBootChanges(
   { node, kind, vmid }: GuestSubject,
-  { start_at_boot: startsAtBoot, eject_missing: shouldEject }: RecoveryStepOptions<'set_boot'>,
+  { start_at_boot: startsAtBoot, eject_missing: shouldEject }: OperationOptions<'set_boot'>,
   api: ClusterApi,
 ): Promise<{ readonly changes: PveParams; readonly digest: string | null }> {
   const probe = new ClusterProbe(api);
@@ -37,7 +37,7 @@ async function readBootChanges(
   return { changes, digest };
 }
 
-export const setBoot: Operation<GuestSubject, RecoveryStepOptions<'set_boot'>> = {
+export const setBoot: Operation<GuestSubject, OperationOptions<'set_boot'>> = {
   ...immediateEdit,
   extraPermission: ({ kind }) => permissionFor('update', kind),
   successMessage: () => guestStepMessages.configured(),
@@ -59,7 +59,7 @@ function withoutGuest(job: BackupJobRecord, vmid: number): PveParams {
   return others.length === 0 ? { enabled: 0 } : { vmid: others.join() };
 }
 
-export const removeFromBackupJob: Operation<GuestSubject, RecoveryStepOptions<'remove_from_backup_job'>> = {
+export const removeFromBackupJob: Operation<GuestSubject, OperationOptions<'remove_from_backup_job'>> = {
   ...immediateEdit,
   ...editsBackupJob,
   subjectKind: { ...guests, permission: 'manage_jobs' },

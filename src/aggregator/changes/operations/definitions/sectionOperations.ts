@@ -1,5 +1,5 @@
 import { reasonCodes } from '../../../../contract/intent/reasonCodes.ts';
-import { haSectionName } from '../../../../contract/operate/haOperations.ts';
+import { haSectionName } from '../../../../contract/operate/haSchemas.ts';
 import type { PveParams } from '../../../../pve/pveClient.ts';
 import type { HaSectionSubject } from '../haSectionSubject.ts';
 import { haStepMessages } from '../haStepMessages.ts';

@@ -1,5 +1,5 @@
+import type { OperationOptions } from '../../../../contract/operate/operations.ts';
 import { osdIdOf } from '../../../../contract/operate/startableServices.ts';
-import type { StartServiceOptions } from '../../../../contract/operate/startService.ts';
 import { nodePath } from '../../../../pve/api/paths.ts';
 import { pveApi } from '../../../../pve/api/pveApi.ts';
 import type { ClusterApi } from '../../clusterAccess.ts';
@@ -33,7 +33,7 @@ async function readState(api: ClusterApi, node: string, service: string): Promis
 }
 
 /** The operation that starts a stopped service or OSD. It succeeds once the service runs, or Ceph reports the OSD as up. */
-export const startService: Operation<NodeSubject, StartServiceOptions> = {
+export const startService: Operation<NodeSubject, OperationOptions<'start_service'>> = {
   subjectKind: nodes,
   taskTypes: ['srvstart'],
   taskId: ({ service }) => service,

@@ -1,5 +1,8 @@
 import { parseJson } from '../../../../base/parseJson.ts';
-import { type TestRestoreOptions, testRestoreOperations } from '../../../../contract/operate/testRestore.ts';
+import {
+  type TestRestoreOptions,
+  testRestoreOptionsSchema,
+} from '../../../../contract/operate/testRestore.ts';
 import type { RunItemRecord } from '../../../store/repositories/runRepository.ts';
 import { parseSentRecord } from '../../runs/sentRecord.ts';
 import type { FollowUpContext } from '../operation.ts';
@@ -12,7 +15,7 @@ const maxConcurrent = 3;
 /** Returns the `drill` option of a step. */
 export function drillOf({ op, options_json: json }: RunItemRecord): TestRestoreOptions['drill'] {
   if (op !== 'test_restore') return undefined;
-  return testRestoreOperations.test_restore.safeParse(parseJson(json ?? '')).data?.drill;
+  return testRestoreOptionsSchema.safeParse(parseJson(json ?? '')).data?.drill;
 }
 
 function toPeer(item: RunItemRecord) {

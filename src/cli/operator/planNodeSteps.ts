@@ -1,0 +1,59 @@
+import { type OperationName, operations } from '../../contract/operate/operations.ts';
+import type { OptionValues } from '../../contract/operate/optionDeclarations.ts';
+import { downloadLines } from '../../ui/flows/downloads/downloadLines.ts';
+import { nodeShutdownLines } from '../../ui/operations/nodeShutdownText.ts';
+import { nodeAction, nodeConfirmation } from '../../ui/operations/operationConfirmation.ts';
+import { CommandError, printNotes } from '../commandLine.ts';
+import { confirm } from '../confirm.ts';
+import { exitCodes } from '../exitCodes.ts';
+import type { ServerConnection } from '../serverConnection.ts';
+import { confirmOnCluster } from './confirmOnCluster.ts';
+import type { CommonOptions } from './operatorCommand.ts';
+import { operatorMessages as messages } from './operatorMessages.ts';
+import type { StepPlan } from './runSteps.ts';
+import { clusterOfNodes } from './targets.ts';
+import { withModel } from './withModel.ts';
+
+/** Plans an operation on nodes or on a node's storage. Only one that needs no confirmation takes several nodes. */
+export async function planNodeSteps(
+  server: ServerConnection,
+  operation: OperationName,
+  nodes: readonly string[],
+  options: OptionValues,
+  given: CommonOptions & { readonly acceptRisks?: true },
+): Promise<StepPlan> {
+  const { subject, title, isImmediate, nodePower } = operations[operation];
+  const cluster = await clusterOfNodes(server, nodes, given.cluster);
+  const steps = [...new Set(nodes)].map((node) => ({ operation, node, options }));
+  if (isImmediate)
+    return { cluster, steps, concurrency: Math.min(steps.length, 10), notes: [], confirm: async () => null };
+  const [node = ''] = nodes;
+  if (subject === 'storage') {
+    const confirmDownload = () => confirmOnCluster(server, cluster, title, [], given).then(() => null);
+    return { cluster, steps, notes: downloadLines(node, options), confirm: confirmDownload };
+  }
+  const confirmNode = () =>
+    confirm(nodeConfirmation(nodeAction(operation, node, options), node), given).then(() => null);
+  const [check] = await server.checkSteps(cluster, steps);
+  const { notes = [], risks = [] } = check ?? {};
+  if (nodePower !== 'off') return { cluster, steps, notes, confirm: confirmNode };
+  const isRefused = check?.verdict === 'refused' && risks.length === 0;
+  if (isRefused && !given.dryRun) throw new CommandError(check.message ?? '');
+  const effects =
+    isRefused || check?.verdict === 'skipped'
+      ? []
+      : await withModel(server, cluster, (model, { id }) =>
+          nodeShutdownLines(model, id, node, operation, check?.risks),
+        );
+  const accepted = given.acceptRisks ? [...new Set(risks.map(({ kind }) => kind))] : [];
+  return {
+    cluster,
+    steps: [{ operation, node, options: { accept_risks: accepted } }],
+    notes: [...effects, ...notes, ...risks.map(({ text }) => text)],
+    async confirm() {
+      if (risks.length === 0 || given.acceptRisks) return confirmNode();
+      printNotes((operation === 'shut_down_node' ? messages.notShutDown : messages.notRebooted)({ node }));
+      return exitCodes.blocked;
+    },
+  };
+}

@@ -1,0 +1,60 @@
+import { mayHaveConsequences } from '../../contract/operate/consequences.ts';
+import { isGuestOperation } from '../../contract/operate/guest/guestOperations.ts';
+import type { OperationStep } from '../../contract/operate/operationRoutes.ts';
+import { isWarning, previewLines } from '../../ui/operations/consequenceText.ts';
+import { checkAllSteps, readStepNotes } from '../../ui/operations/stepNotes.ts';
+import { printNotes } from '../commandLine.ts';
+import { exitCodes } from '../exitCodes.ts';
+import type { ServerConnection } from '../serverConnection.ts';
+import { executeRun } from './executeRun.ts';
+import type { CommonOptions } from './operatorCommand.ts';
+import { operatorMessages as messages } from './operatorMessages.ts';
+import { printResult } from './output.ts';
+
+/** The steps that the command of an operation would run. */
+export interface StepPlan {
+  readonly cluster: string;
+  readonly steps: readonly OperationStep[];
+  readonly concurrency?: number;
+  /** What the steps will do, beyond their predicted consequences. */
+  readonly notes?: readonly string[];
+  /** Resolves to an exit code if the command ends without a run. @throws CommandError */
+  confirm(): Promise<number | null>;
+}
+
+/** Checks, or confirms and runs, the steps of any operation. Returns the exit code. */
+export async function runSteps(
+  server: ServerConnection,
+  plan: StepPlan,
+  given: CommonOptions,
+): Promise<number> {
+  const { cluster, steps, concurrency, notes = [] } = plan;
+  if (given.dryRun) return dryRun(server, plan, given);
+  printNotes(...notes);
+  return (
+    (await plan.confirm()) ??
+    executeRun(server, given, (runUuid) => server.operate(cluster, { runUuid, steps, concurrency }))
+  );
+}
+
+/** Prints the refusals and the consequences of steps. Unlike a real run, it fails if the server offers no preview. */
+async function dryRun(server: ServerConnection, plan: StepPlan, given: CommonOptions): Promise<number> {
+  const { cluster, steps } = plan;
+  const review = steps.some((step) => isGuestOperation(step.operation) || mayHaveConsequences(step))
+    ? await server.reviewSteps(cluster, steps)
+    : { preview: { consequences: [], ha: [] } };
+  const preview = review.preview ?? (await server.previewSteps(cluster, steps));
+  const checks = review.results ?? (await checkAllSteps(server, cluster, steps));
+  const refusals = checks
+    .filter(({ verdict }) => verdict === 'refused' || verdict === 'unknown')
+    .map(({ verdict, message }) => message ?? verdict);
+  const skipped = checks.flatMap(({ verdict, message }) => (verdict === 'skipped' ? (message ?? []) : []));
+  const notes = plan.notes
+    ? [...plan.notes, ...skipped, ...refusals]
+    : await readStepNotes(server, cluster, steps, checks);
+  const lines = [...(notes ?? refusals), ...previewLines(preview, Number.POSITIVE_INFINITY)];
+  printResult(given, { ...preview, refusals, ...(notes && { notes }) }, () =>
+    lines.length === 0 ? [plan.notes ? messages.checksPassed() : messages.noConsequences()] : lines,
+  );
+  return refusals.length > 0 || preview.consequences.some(isWarning) ? exitCodes.blocked : exitCodes.ok;
+}
