@@ -101,6 +101,8 @@ export const pveVolume = z.object({
   /** Bytes. Only some storage types report it. */
   used: z.number().optional().catch(undefined),
   content: z.string().optional().catch(undefined),
+  /** The backing file of an image, as an absolute or relative path. On ZFS and RBD, a clone's `volume@snapshot`. */
+  parent: z.string().optional().catch(undefined),
   format: pveText,
   subtype: pveText,
   protected: pveFlag,

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { approvedActionMessages } from '../../src/aggregator/changes/approvals/actions/approvedActionMessages.ts';
 import { approvalRequestMessages } from '../../src/aggregator/changes/approvals/approvalRequestMessages.ts';
 import { changeServiceMessages } from '../../src/aggregator/changes/changeServiceMessages.ts';
+import { guestDataMessages } from '../../src/aggregator/changes/guards/guestData/guestDataMessages.ts';
 import { preflightMessages } from '../../src/aggregator/changes/preflight/preflightMessages.ts';
 import type { ApprovalRequest } from '../../src/contract/intent/approvalRequest.ts';
 import { approvalRequestSchema, requestComparisonSchema } from '../../src/contract/intent/approvalRequest.ts';
@@ -98,7 +99,7 @@ describe('rolling back a snapshot with two people', () => {
     const missing = await send('mira', 'POST', '', { ...newRequest, snapshot: 'yesterday' });
     assert.match(
       missing.text,
-      messagePattern(approvedActionMessages.snapshotMissing, {
+      messagePattern(guestDataMessages.snapshotMissing, {
         snapshot: 'yesterday',
         guest: /VM 103.*?/,
         cluster: 'lab',
@@ -118,7 +119,7 @@ describe('rolling back a snapshot with two people', () => {
     assert.match(
       executed.text,
       patternSequence(
-        messagePattern(approvedActionMessages.snapshotRecreated),
+        messagePattern(guestDataMessages.snapshotRecreated),
         messagePattern(approvedActionMessages.notRolledBack),
       ),
     );
@@ -139,7 +140,7 @@ describe('rolling back a snapshot with two people', () => {
       refused.text,
       patternSequence(
         /snapshot_not_newest/,
-        messagePattern(approvedActionMessages.snapshotNotLatest, {
+        messagePattern(guestDataMessages.snapshotNotLatest, {
           disk: 'scsi0',
           storage: 'local-zfs',
           newer: 'newer',

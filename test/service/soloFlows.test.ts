@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { approvedActionMessages } from '../../src/aggregator/changes/approvals/actions/approvedActionMessages.ts';
+import { guestDataMessages } from '../../src/aggregator/changes/guards/guestData/guestDataMessages.ts';
 import { parsePveToken } from '../../src/contract/config/pveToken.ts';
 import { operatorPrivileges } from '../../src/contract/config/pveumCommands.ts';
 import { requestPageMessages } from '../../src/ui/approvals/requestPageMessages.ts';
@@ -173,7 +173,7 @@ describe('the flows of a direct connection', () => {
       world().guests.get(150)?.config.set('protection', '1');
       await assert.rejects(
         flows.run('guest.delete', guest(150)),
-        messagePattern(approvedActionMessages.guestProtected),
+        messagePattern(guestDataMessages.guestProtected),
       );
     });
 

@@ -80,7 +80,7 @@ async function withSite(
 
 /** Returns the paths that the attempt has read. */
 async function expectPermitted(site: RefusalSite, { attempt }: RefusalScenario): Promise<string[]> {
-  site.degrader.forgetResponses();
+  site.forgetResponses();
   const answer = await attempt(site);
   assert.ok(answer.code === null, `the harmless case was ${describeAnswer(answer)}`);
   return site.degrader.answeredPaths;
@@ -91,7 +91,7 @@ async function expectRefused(
   site: RefusalSite,
   { attempt, code, message }: RefusalScenario,
 ): Promise<string[]> {
-  site.degrader.forgetResponses();
+  site.forgetResponses();
   const answer = await attempt(site);
   const isExpected = answer.code === code && message?.test(answer.message ?? '') !== false;
   assert.ok(isExpected, `expected ${code}, but the change was ${describeAnswer(answer)}`);

@@ -14,6 +14,12 @@ export class RefusalSite extends Site {
     super.setPermissions(permissions);
   }
 
+  /** Starts a new record of the reads. The simulator's cache is cleared too, because steps edit its state directly. */
+  forgetResponses(): void {
+    this.degrader.forgetResponses();
+    this.actualState.revision += 1;
+  }
+
   override async waitFor<T>(work: Promise<T>): Promise<T> {
     const outcome = Promise.allSettled([work]);
     for (let turn = 0; turn < maxTurns; turn += 1) if (await Promise.race([outcome, settle()])) return work;

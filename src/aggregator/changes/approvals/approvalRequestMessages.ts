@@ -30,9 +30,11 @@ export const approvalRequestMessages = defineMessages('approvalRequest', {
 
   notCreated: 'No request was created.',
   guestMissing: 'VMID {vmid} does not exist in {cluster}.',
-  guestMismatch: '{guest} in {cluster} is {actualKind} on {actualNode}, not {kind} on {node}.',
-  alreadyRequested: '{guest} in {cluster} already has an open {action} request ({id}).',
-  otherRequestOpen: '{guest} in {cluster} already has an open request.',
+  guestMismatch:
+    '{guest} in {cluster} is {actualKind} on {actualNode}, not {kind} on {node}. Correct the type or the node.',
+  alreadyRequested:
+    '{guest} in {cluster} already has an open {action} request ({id}). Execute or reject it first.',
+  otherRequestOpen: '{guest} in {cluster} already has an open request. Execute or reject it first.',
   requestUnknown: 'Request {id} does not exist.',
   concurrentChange: 'Request {id} was modified by another operation. Its state is now "{state}".',
   targetMismatch: 'Request {id} is for the {expected}, not the {actual}. Nothing was changed.',
@@ -80,9 +82,8 @@ export const approvalRequestMessages = defineMessages('approvalRequest', {
   tagMissing:
     '{guest} in {cluster} no longer has the tag that this request added. It was recreated or restored, or the tag was removed.',
   tagRemoved: 'The tag that this request added was removed.',
-  quorumUnconfirmed: 'Cannot confirm that {cluster} has quorum.',
-  guestLocked: '{guest} in {cluster} is locked ({lock}).',
-  waitForLock: 'Wait for the lock to be released.',
+  quorumUnconfirmed: 'Cannot confirm that {cluster} has quorum. Try again when it reports quorum.',
+  guestLocked: '{guest} in {cluster} is locked ({lock}). Wait for the lock to be released.',
   haEffectUnknown: 'The effect on HA is unknown.',
 
   executionExpired: 'Execution did not start within {minutes} minutes. Execute the request again.',

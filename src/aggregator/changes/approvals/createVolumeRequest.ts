@@ -8,9 +8,9 @@ import {
 } from '../../store/repositories/approvalRequestRepository.ts';
 import { ChangeRejectedError } from '../changeRejectedError.ts';
 import type { IntentCluster } from '../clusterAccess.ts';
+import { scanStorage } from '../guards/volumes/storageScan.ts';
 import { type IntentActor, permissionFor } from '../intentActor.ts';
 import type { IntentSettings } from '../intentSettings.ts';
-import { scanStorage } from '../space/storageScan.ts';
 import { approvalRequestMessages } from './approvalRequestMessages.ts';
 import { actorEntry } from './historyEntries.ts';
 import {

@@ -5,17 +5,17 @@ import { HttpFailure } from '../../../http/httpFailure.ts';
 import type { ApprovalRequestRecord } from '../../store/repositories/approvalRequestRepository.ts';
 import { ChangeRejectedError } from '../changeRejectedError.ts';
 import type { IntentCluster } from '../clusterAccess.ts';
-import { volumeWarnings } from '../preflight/volumeFindings.ts';
+import { firstRefusal, type Refusal, type Rules, refuse } from '../guards/rules.ts';
+import { volumeBlocker, volumeWarnings } from '../preflight/volumeFindings.ts';
 import { volumeUseMessages } from '../preflight/volumeUseMessages.ts';
 import { hasQuorumForChanges } from '../probe/membership.ts';
-import type { ApprovalBlocker } from './actions/guardedAction.ts';
 import { actionOf } from './actions/guardedActions.ts';
-import { approvalRequestMessages } from './approvalRequestMessages.ts';
+import { approvalRequestMessages as messages } from './approvalRequestMessages.ts';
 import { approvedStateOf } from './approvedState.ts';
 import { hasLostTag } from './guestReplacement.ts';
 import { approvalFingerprint, type LiveGuest } from './guestSnapshot.ts';
 import { guestUnreadable, type LiveGuests } from './liveGuests.ts';
-import { requireUnusedVolumes, volumeGaps } from './volumeGuard.ts';
+import { volumeGaps } from './volumeGuard.ts';
 
 /** The final check of a guest before an approved request is sent to Proxmox. */
 
@@ -33,6 +33,47 @@ export function isTemporary({ reason }: ChangeRejectedError): boolean {
   return temporaryReasons.has(reason);
 }
 
+interface ExecutionFacts {
+  readonly record: ApprovalRequestRecord;
+  readonly live: LiveGuest;
+  readonly cluster: IntentCluster;
+  readonly guests: LiveGuests;
+}
+
+/** Why an approval no longer covers the execution. */
+export const executionRules = {
+  notQuorate: ({ live, cluster }) =>
+    !hasQuorumForChanges(live.quorate, cluster.api) && {
+      code: 'not_quorate',
+      message: messages.quorumUnconfirmed({ cluster: cluster.key }),
+    },
+  settingsChanged: ({ record, live }) =>
+    approvedStateOf(record).fingerprint !== approvalFingerprint(live.snapshot) && changed(record),
+  tagRemoved: ({ record, live }) => hasLostTag(record, live) && changed(record, messages.tagRemoved()),
+  guestLocked: ({ record, live: { lock } }) =>
+    lock !== null && {
+      code: 'guest_locked',
+      message: messages.guestLocked({ guest: guestLabel(record), cluster: record.cluster, lock }),
+    },
+  actionRefused: ({ record, live, cluster }) => actionOf(record).blocker(record, live, cluster),
+  async sharedVolumes({ record, cluster, guests }) {
+    const use = await guests.volumeUse(actionOf(record), record, cluster);
+    const acceptedGaps = new Set(approvedStateOf(record).volumeGaps);
+    const hasNewGap = volumeGaps(use).some((gap) => !acceptedGaps.has(gap));
+    const message = joinSentences(...volumeWarnings(use), volumeUseMessages.uncheckedSinceApproval());
+    return volumeBlocker(use) ?? (hasNewGap && { code: volumeUseUnknown, message });
+  },
+  async usedSinceApproval({ record, live, cluster, guests }) {
+    const activity = await guests.activitySinceApproval(record, live, cluster);
+    return activity.length > 0 && changed(record, ...activity.map(({ text }) => text));
+  },
+} satisfies Rules<ExecutionFacts>;
+
+function changed(record: ApprovalRequestRecord, ...details: string[]): Refusal {
+  const cause = messages.changedSinceApproval({ guest: guestLabel(record), cluster: record.cluster });
+  return refuse('guest_changed', joinSentences(cause, ...details), messages.reviewAndRecreate());
+}
+
 /**
  * Reads the guest right before execution. Throws a 409 when it differs from what was approved, or its state blocks
  * the action.
@@ -43,56 +84,10 @@ export async function checkBeforeExecution(
   guests: LiveGuests,
 ): Promise<LiveGuest> {
   const live = await guests.requireSameGuest(record, cluster);
-  const action = actionOf(record);
-  const notPerformed = action.notPerformedText;
-  const guest = { guest: guestLabel(record), cluster: record.cluster };
-  if (!hasQuorumForChanges(live.quorate, cluster.api))
-    throw new ChangeRejectedError(
-      409,
-      'not_quorate',
-      `${approvalRequestMessages.quorumUnconfirmed({ cluster: record.cluster })} ${notPerformed}`,
-    );
-  const changedError = (details: readonly string[]): ChangeRejectedError =>
-    new ChangeRejectedError(
-      409,
-      'guest_changed',
-      [
-        approvalRequestMessages.changedSinceApproval(guest),
-        ...details,
-        notPerformed,
-        approvalRequestMessages.reviewAndRecreate(),
-      ].join(' '),
-    );
-  if (approvedStateOf(record).fingerprint !== approvalFingerprint(live.snapshot)) throw changedError([]);
-  if (hasLostTag(record, live)) throw changedError([approvalRequestMessages.tagRemoved()]);
-  if (live.lock !== null)
-    throw new ChangeRejectedError(
-      409,
-      'guest_locked',
-      [
-        approvalRequestMessages.guestLocked({ ...guest, lock: live.lock }),
-        notPerformed,
-        approvalRequestMessages.waitForLock(),
-      ].join(' '),
-    );
-  let blocker: ApprovalBlocker | null;
-  try {
-    blocker = await action.blocker(record, live, cluster);
-  } catch (error) {
+  const facts = { record, live, cluster, guests };
+  const refusal = await firstRefusal(executionRules, facts).catch((error: unknown) => {
     throw error instanceof HttpFailure ? guestUnreadable(cluster, record, error) : error;
-  }
-  if (blocker !== null)
-    throw new ChangeRejectedError(409, blocker.code, `${blocker.message} ${notPerformed}`);
-  const use = await guests.volumeUse(action, record, cluster);
-  requireUnusedVolumes(use, notPerformed);
-  const acceptedGaps = new Set(approvedStateOf(record).volumeGaps);
-  if (volumeGaps(use).some((gap) => !acceptedGaps.has(gap)))
-    throw new ChangeRejectedError(
-      409,
-      volumeUseUnknown,
-      joinSentences(...volumeWarnings(use), notPerformed, volumeUseMessages.uncheckedSinceApproval()),
-    );
-  const activity = await guests.activitySinceApproval(record, live, cluster);
-  if (activity.length > 0) throw changedError(activity.map(({ text }) => text));
-  return live;
+  });
+  if (refusal === null) return live;
+  throw new ChangeRejectedError(409, refusal.code, `${refusal.message} ${actionOf(record).notPerformedText}`);
 }

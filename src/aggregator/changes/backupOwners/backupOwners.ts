@@ -51,7 +51,7 @@ export class BackupOwners {
   async isOfCurrentGuest(backup: Archive): Promise<boolean> {
     const tasks = await this.#readTasks();
     const isUnchanged = tasks.unreadNodes.length === 0 && tasks.nextReplacement(backup) === undefined;
-    return isUnchanged && tasks.hasCreatedBackup(backup);
+    return isUnchanged && (await tasks.hasCreatedBackup(backup)) === true;
   }
 
   /**
@@ -98,11 +98,12 @@ export class BackupOwners {
   /** Reads the last backup before a task. That one read serves all earlier ones, and has the IDs that a successor would have. */
   async #identityBefore({ startSeconds }: Task, backup: Archive, siblings: readonly Archive[]) {
     const tasks = await this.#readTasks();
-    const [newest = backup] = siblings
-      .filter(({ ctime }) => ctime < startSeconds)
-      .sort((a, b) => b.ctime - a.ctime);
-    const isFromThisCluster = newest.ctime > backup.ctime && (await tasks.hasCreatedBackup(newest));
-    return (isFromThisCluster ? await this.identityIn(newest) : null) ?? this.identityIn(backup);
+    const later = siblings.filter(({ ctime }) => backup.ctime < ctime && ctime < startSeconds);
+    for (const newest of later.sort((a, b) => b.ctime - a.ctime)) {
+      const isFromThisCluster = await tasks.hasCreatedBackup(newest);
+      if (isFromThisCluster !== false) return isFromThisCluster && this.identityIn(newest);
+    }
+    return this.identityIn(backup);
   }
 
   #readTasks(): Promise<TaskHistory> {

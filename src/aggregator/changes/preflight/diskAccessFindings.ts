@@ -46,8 +46,19 @@ export async function removalFindings(
   config: RawRow,
 ): Promise<PlanFinding[]> {
   const owned = kind === 'lxc' ? volumesOf(config).filter(({ owner }) => owner === vmid) : [];
-  const findings = await Promise.all(owned.map((disk) => storageAccessFinding(probe, node, disk)));
-  return findings.filter((found) => found !== null);
+  const findings = owned.map(
+    async (disk) => (await storageAccessFinding(probe, node, disk)) ?? unconfirmedFinding(probe, node, disk),
+  );
+  return (await Promise.all(findings)).filter((found) => found !== null);
+}
+
+/** A token for one pool can never read the ZFS pools. */
+async function unconfirmedFinding(probe: ClusterProbe, node: string, { storage }: GuestVolume) {
+  const row = (await probe.facts()).storages.find((each) => each.node === node && each.storage === storage);
+  const isActive = row?.available !== false || (await probe.isStorageActive(node, storage));
+  if (isActive && (!row?.zfsPool || probe.api.onlyMyGuests || (await probe.isZfsPoolWorking(row))))
+    return null;
+  return blocked('storage_unavailable', preflightMessages.storageUnconfirmed({ storage, node }));
 }
 
 /** Checks the disks of a guest that will be cloned. */

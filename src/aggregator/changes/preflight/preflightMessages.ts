@@ -31,6 +31,7 @@ export const preflightMessages = defineMessages('preflight', {
   storageDisabled: '{key} is on the storage {storage}, which is disabled. Enable the storage first.',
   storageNotOnNode:
     '{key} is on the storage {storage}, which is not enabled for {node}. Add the node to the storage first.',
+  storageUnconfirmed: '{node} did not confirm that the storage {storage} works. Check it, and try again.',
   poolFailed:
     '{key} is on the storage {storage}, whose pool on {node} is not working. Repair the pool first.',
   thinPoolFull:

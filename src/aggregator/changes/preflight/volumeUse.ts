@@ -126,9 +126,9 @@ export async function listsAllGuests(probe: ClusterProbe): Promise<boolean> {
     probe.facts(),
     probe.privileges(),
   ]);
-  if (privileges === null || hasMalformedGuests) return false;
+  if (privileges === null || ha.resources === null || hasMalformedGuests) return false;
   // The privileges omit a path with the NoAccess role. HA still lists such a guest, but also lists deleted ones.
-  for (const { sid } of ha.resources ?? []) {
+  for (const { sid } of ha.resources) {
     const vmid = Number(sid.split(':')[1]);
     if (!guests.has(vmid) && (await orNull(probe.isVmidFree(vmid))) !== true) return false;
   }

@@ -364,11 +364,22 @@ export class ClusterProbe {
     );
     const pool = zfsPool ?? known?.zfsPool;
     if (pool === undefined) return false;
+    const condition = await this.#zfsPoolCondition(node, pool);
+    return condition === undefined ? known !== undefined : condition === 'failed';
+  }
+
+  /** Returns whether the node of a ZFS storage confirms that its pool works. */
+  async isZfsPoolWorking({ node, zfsPool }: StorageFacts): Promise<boolean> {
+    const condition = await this.#zfsPoolCondition(node, zfsPool);
+    return condition === 'online' || condition === 'degraded';
+  }
+
+  async #zfsPoolCondition(node: string, pool: StorageFacts['zfsPool']) {
     const pools = await this.#memoize(`pools ${node}`, () =>
       orNull(pveApi.zfsPools.read(this.api, { node })),
     );
     const listed = pools?.rows.find(({ name }) => name === pool);
-    return listed === undefined ? known !== undefined : zfsPoolCondition(listed.health) === 'failed';
+    return listed && zfsPoolCondition(listed.health);
   }
 
   /** Returns the known outage of a Ceph storage, which Proxmox can still list as available. */

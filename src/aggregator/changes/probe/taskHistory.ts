@@ -185,15 +185,17 @@ export class TaskHistory {
     return !this.reachesBackTo(fromSeconds);
   }
 
-  /** Returns whether the log of a backup task names this archive and its storage. */
+  /** Returns whether the log of a backup task names this archive and its storage; `null` if a log is unreadable. */
   async hasCreatedBackup({
     volid,
     vmid,
     ctime,
-  }: Pick<PveVolume, 'volid' | 'vmid' | 'ctime'>): Promise<boolean> {
+  }: Pick<PveVolume, 'volid' | 'vmid' | 'ctime'>): Promise<boolean | null> {
+    let hasUnreadLog = false;
     const name = volid.slice(volid.indexOf('/') + 1);
     for (const task of ctime === null ? [] : this.#backupsBetween(vmid, ctime, ctime)) {
       const log = (await this.#readLog(task, maxLogLines)) ?? '';
+      hasUnreadLog ||= log === '';
       if (
         (/ --storage (\S+)/.exec(log)?.[1] ?? 'local') === storageOfVolume(volid) &&
         log.includes(`${name}'`) &&
@@ -201,7 +203,7 @@ export class TaskHistory {
       )
         return true;
     }
-    return false;
+    return hasUnreadLog ? null : false;
   }
 
   #replacementsOf(vmid: number): Task[] {

@@ -6,14 +6,9 @@ import type { OperationStep } from '../../../contract/operate/operationRoutes.ts
 import { requiredPrivileges } from '../../../contract/operate/privileges.ts';
 import { attachedPrefix } from '../../../domain/backups/attachCommand.ts';
 import { mayBeSameStorage } from '../../collect/backups/scheduledJob.ts';
-import { findExposingJob } from '../operations/backupJobs/findExposedBackups.ts';
+import { findExposingJob } from '../guards/backups/findExposedBackups.ts';
+import { includesGuest, type JobGuest, keepAll, readRetention } from '../guards/backups/jobRetention.ts';
 import { isSystemStorage } from '../operations/backupJobs/jobChecks.ts';
-import {
-  includesGuest,
-  type JobGuest,
-  keepAll,
-  readRetention,
-} from '../operations/backupJobs/jobRetention.ts';
 import { operationByName } from '../operations/operationRegistry.ts';
 import { parseStep } from '../operations/operationService.ts';
 import { blocked, warning } from '../preflight/findings.ts';
@@ -156,9 +151,7 @@ async function planBackupJob(
   const jobs =
     (await probe.backupJobs())?.filter((job) => job.enabled !== false && includesGuest(job, guest)) ?? [];
   const restored = { ...guest, restoredIdentity: savedIdentityOf(draft.backup) };
-  const exposed = draft.existing
-    ? null
-    : await findExposingJob(probe, jobs, restored, { permitsDoubt: true });
+  const exposed = draft.existing ? null : await findExposingJob(probe, jobs, restored);
   if (exposed !== null) return addFindings(draft, blocked(exposed.code, exposed.message, 'new_vmid'));
   for (const job of draft.existing ? [] : jobs)
     if (hasBackupsOn(job.storage) && (await readRetention(probe.api, job, guest.node)) !== keepAll)

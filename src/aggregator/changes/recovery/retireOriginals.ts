@@ -10,9 +10,7 @@ import { pveApi } from '../../../pve/api/pveApi.ts';
 import type { BackupJobRecord } from '../../../pve/clusterRecords.ts';
 import type { RecoveredGuest } from '../../store/repositories/recoveryRepository.ts';
 import type { IntentCluster } from '../clusterAccess.ts';
-import type { IntentActor } from '../intentActor.ts';
-import { accessFindings } from '../operations/accessFindings.ts';
-import { findEditBlocker } from '../operations/backupJobs/jobChecks.ts';
+import { includesGuest } from '../guards/backups/jobRetention.ts';
 import {
   type CopyReader,
   type CopyState,
@@ -20,7 +18,9 @@ import {
   type FoundCopy,
   originalOf,
 } from '../guards/duplicates/copyReader.ts';
-import { includesGuest } from '../operations/backupJobs/jobRetention.ts';
+import type { IntentActor } from '../intentActor.ts';
+import { accessFindings } from '../operations/accessFindings.ts';
+import { findEditBlocker } from '../operations/backupJobs/jobChecks.ts';
 import { operationStepMessages } from '../operations/operationStepMessages.ts';
 import type { OrderedStep } from '../operations/queueOperations.ts';
 import { ClusterProbe } from '../probe/clusterProbe.ts';

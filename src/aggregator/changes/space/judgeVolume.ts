@@ -1,15 +1,11 @@
 import { createHash } from 'node:crypto';
-import type { Message } from '../../../base/messageCatalog.ts';
 import { shellLine } from '../../../base/shellLine.ts';
 import type { DeletableVolume, KeptVolume } from '../../../contract/intent/reclaimableSpace.ts';
 import type { PveVolume } from '../../../pve/storageRecords.ts';
-import { backupKindOf } from '../../collect/backups/backupListing.ts';
-import { backupOwnerMessages } from '../backupOwners/backupOwnerMessages.ts';
-import type { Archive } from '../backupOwners/backupOwners.ts';
-import { judgeDisk, type Ruling } from './diskRules.ts';
-import { keepReasons as reasons } from './spaceScanMessages.ts';
-import type { StorageScan } from './storageScan.ts';
-import { findActivity, findUnseenUse, findUsers, isDisk } from './volumeUsers.ts';
+import type { Ruling } from '../guards/volumes/diskRules.ts';
+import type { StorageScan } from '../guards/volumes/storageScan.ts';
+import { guardVolumeDeletion } from '../guards/volumes/volumeRules.ts';
+import { isDisk } from '../guards/volumes/volumeUsers.ts';
 
 /** A volume that can be deleted. A detached disk is deleted through its `entry`. */
 export type Offer = DeletableVolume & Pick<Ruling, 'entry'>;
@@ -19,10 +15,9 @@ export type Offer = DeletableVolume & Pick<Ruling, 'entry'>;
  * is plainly in use, or of a type that is never offered. Rejects with `HttpFailure`.
  */
 export async function judgeVolume(scan: StorageScan, row: PveVolume): Promise<Offer | KeptVolume | null> {
-  const ruling = await applyRules(scan, row);
+  const ruling = await guardVolumeDeletion(scan, row);
   if (ruling === null) return null;
-  const { category, origin, entry } = ruling;
-  const obstacle = ruling.obstacle ?? (/[^!-~]/.test(row.volid) ? reasons.unusualName.message() : null);
+  const { category, obstacle, origin, entry } = ruling;
   const fields = { volume: row.volid, category, vmid: row.vmid, size_bytes: row.size, created_at: row.ctime };
   if (obstacle !== null) {
     const code = obstacle.code
@@ -45,42 +40,6 @@ export async function judgeVolume(scan: StorageScan, row: PveVolume): Promise<Of
         : shellLine`${entry.kind === 'qemu' ? 'qm' : 'pct'} set ${entry.vmid} --delete ${entry.key}`,
     ...(entry && { entry }),
   };
-}
-
-async function applyRules(scan: StorageScan, row: PveVolume): Promise<Ruling | null> {
-  const { vmid, content } = row;
-  if (content === 'iso' || content === 'import' || content === 'vztmpl') {
-    if ((await findUsers(scan, row)).length > 0) return null;
-    return {
-      category: content === 'vztmpl' ? 'template' : 'image',
-      obstacle: scan.isShared ? reasons.sharedStorage.message() : await findUnseenUse(scan, row, true),
-    };
-  }
-  // An iSCSI LUN has the VMID 0.
-  if (!vmid) return null;
-  if (isDisk(row)) return judgeDisk(scan, { ...row, vmid });
-  if (content !== 'backup' || scan.facts.guests.has(vmid)) return null;
-  return {
-    category: 'backup',
-    obstacle: await findBackupObstacle(scan, row, vmid),
-    origin: scan.tasks.deletionOf(vmid)?.upid,
-  };
-}
-
-/** A free VMID proves nothing. The guest in the backup must have been deleted, and must not live on elsewhere. */
-async function findBackupObstacle(scan: StorageScan, row: PveVolume, vmid: number): Promise<Message | null> {
-  const { tasks, probe, owners, volumes } = scan;
-  if (row.protected === true) return reasons.protected.message();
-  const activity = findActivity(scan, row, false);
-  if (activity !== null) return activity;
-  if (tasks.deletionOf(vmid) === undefined) return reasons.notDeleted.message({ vmid });
-  const kind = backupKindOf(row);
-  if (kind === null) return backupOwnerMessages.foreignBackup.message();
-  const toArchive = ({ volid, ctime }: PveVolume): Archive => ({ volid, kind, vmid, ctime: ctime ?? 0 });
-  const siblings = volumes.filter((other) => other.vmid === vmid && backupKindOf(other) === kind);
-  const claim = await owners.findClaim(toArchive(row), siblings.map(toArchive));
-  if (claim !== null) return claim;
-  return (await probe.isVmidFree(vmid)) ? null : reasons.guestsHidden.message();
 }
 
 /** Only files and thick logical volumes have space of their own. */

@@ -4,10 +4,10 @@ import type { ReclaimableSpace } from '../../../contract/intent/reclaimableSpace
 import { hasOldSnapshot } from '../../../domain/queries/guestFacets.ts';
 import { pveApi } from '../../../pve/api/pveApi.ts';
 import type { IntentCluster } from '../clusterAccess.ts';
-import { listsAllDisks } from './diskRules.ts';
+import { spaceScanMessages as messages } from '../guards/volumes/spaceScanMessages.ts';
+import { type StorageAddress, type StorageScan, scanStorage } from '../guards/volumes/storageScan.ts';
+import { listsAllDisks, mayBeBackingFile } from '../guards/volumes/volumeUsers.ts';
 import { judgeVolume } from './judgeVolume.ts';
-import { spaceScanMessages as messages } from './spaceScanMessages.ts';
-import { type StorageAddress, type StorageScan, scanStorage } from './storageScan.ts';
 
 /** Lists what can be deleted from a storage. Rejects with `ChangeRejectedError`. */
 export function listReclaimable(
@@ -38,6 +38,9 @@ export function listReclaimable(
       list.notes.push(type === 'pbs' ? messages.deduplicated() : messages.thin());
     if (!(await listsAllDisks(scan)))
       list.notes.push(messages.mayBeHidden({ command: `pvesm list ${shellWord(storage)}` }));
+    const offersImages = list.volumes.some(({ volume }) => mayBeBackingFile(volume));
+    if (offersImages && !(await scan.probe.holdsPrivilege('/vms', 'VM.Config.Disk')))
+      list.notes.push(messages.backingUnchecked());
     if (content.includes('images') || content.includes('rootdir')) await addOldSnapshots(scan, list);
     return list;
   });

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
-import { approvedActionMessages } from '../../../../src/aggregator/changes/approvals/actions/approvedActionMessages.ts';
 import { approvalRequestMessages } from '../../../../src/aggregator/changes/approvals/approvalRequestMessages.ts';
 import { changeServiceMessages } from '../../../../src/aggregator/changes/changeServiceMessages.ts';
+import { guestDataMessages } from '../../../../src/aggregator/changes/guards/guestData/guestDataMessages.ts';
 import { messagePattern } from '../../../support/messagePattern.ts';
 import { ApprovalHarness, assertRejected, mira, request, target, tom } from './approvalHarness.ts';
 import { actorNamed, settingsWith } from './fakeCluster.ts';
@@ -41,7 +41,7 @@ describe('the final check before a destroy', () => {
   it('fails when the guest was started', async () => {
     onClaim(() => harness.cluster.change(105, { status: 'running' }));
     await assertRejected(harness.service.executor.execute(1, tom, target), 409, 'guest_not_stopped');
-    await finished(messagePattern(approvedActionMessages.guestNotStopped, { status: 'running' }));
+    await finished(messagePattern(guestDataMessages.guestNotStopped, { status: 'running' }));
   });
 
   it('fails when the guest was changed', async () => {

@@ -3,6 +3,7 @@ import { applyResultMessages } from '../../../../src/aggregator/changes/apply/ap
 import { approvedActionMessages } from '../../../../src/aggregator/changes/approvals/actions/approvedActionMessages.ts';
 import { approvalRequestMessages } from '../../../../src/aggregator/changes/approvals/approvalRequestMessages.ts';
 import { changeServiceMessages } from '../../../../src/aggregator/changes/changeServiceMessages.ts';
+import { guestDataMessages } from '../../../../src/aggregator/changes/guards/guestData/guestDataMessages.ts';
 import { IntentService } from '../../../../src/aggregator/changes/intentService.ts';
 import { operationStepMessages } from '../../../../src/aggregator/changes/operations/operationStepMessages.ts';
 import { taskRunnerMessages } from '../../../../src/aggregator/changes/tasks/taskRunnerMessages.ts';
@@ -561,7 +562,7 @@ describe('the outcome of a destroy', () => {
     const stopped: readonly (readonly [string, RegExp, () => void, () => void])[] = [
       [
         'the guest is now running',
-        messagePattern(approvedActionMessages.guestNotStopped, { status: 'running' }),
+        messagePattern(guestDataMessages.guestNotStopped, { status: 'running' }),
         () => harness.cluster.change(105, { status: 'running' }),
         () => harness.cluster.change(105, { status: 'stopped' }),
       ],

@@ -16,8 +16,6 @@ export const approvedActionMessages = defineMessages('approvedAction', {
   guestStillListed: 'The cluster still lists the guest.',
   vmidReused: 'VMID {vmid} now appears to belong to another guest.',
 
-  guestProtected: '{guest} in {cluster} is protected from removal. Disable its protection in Proxmox first.',
-  guestNotStopped: '{guest} in {cluster} is {status}. Stop it first.',
   deleted: 'The guest was deleted.',
   deletedWithWarnings: 'The guest was deleted with {count} {count:warning|warnings}.',
   replicaRemains:
@@ -48,13 +46,6 @@ export const approvedActionMessages = defineMessages('approvedAction', {
   someDisksDeleted:
     'Proxmox reported: {error}. Some disks of {guest} on {node} were deleted ({deleted}). The others ({remaining}) and its configuration remain. Remove the guest in Proxmox.',
 
-  snapshotMissing: '{guest} in {cluster} has no snapshot {snapshot}. Choose another snapshot.',
-  snapshotRecreated:
-    'Snapshot {snapshot} of {guest} in {cluster} was recreated after this request was submitted. Reject this request and create a new one.',
-  snapshotIncomplete:
-    'Snapshot {snapshot} of {guest} in {cluster} is incomplete ({state}). Choose another snapshot.',
-  snapshotNotLatest:
-    '{disk} of {guest} in {cluster} is on {storage}, which can only roll back to the latest snapshot. Delete {newer} first, or choose the latest snapshot.',
   dataLost: 'All data written to the disks since the snapshot will be lost.',
   runningWillRestart: 'The running guest will be powered off without a clean shutdown, then started again.',
   runningWillResume:

@@ -5,15 +5,14 @@ import { taskAddress } from '../../../../pve/upid.ts';
 import { deriveOutcome } from '../../changeResult.ts';
 import { changeServiceMessages } from '../../changeServiceMessages.ts';
 import type { ClusterApi } from '../../clusterAccess.ts';
+import { deletionRequestRules, deletionRules } from '../../guards/guestData/removalRules.ts';
 import { findDeletableReplicas } from '../../guards/replicas/deletableReplicas.ts';
+import { firstRefusal } from '../../guards/rules.ts';
 import { permissionFor } from '../../intentActor.ts';
 import { destroyLxc } from '../../irreversible/destroyLxc.ts';
 import { destroyQemu } from '../../irreversible/destroyQemu.ts';
-import { removalFindings } from '../../preflight/diskAccessFindings.ts';
 import { destroyedVolumes } from '../../preflight/volumeFindings.ts';
 import { ClusterProbe } from '../../probe/clusterProbe.ts';
-import { linkedClones, linkedClonesText } from '../../probe/linkedClones.ts';
-import { firstBlocker } from '../../restore/restoreFindings.ts';
 import { replacementReason } from '../guestReplacement.ts';
 import { approvedActionMessages } from './approvedActionMessages.ts';
 import { type ActionResult, type GuardedAction, unknownResult } from './guardedAction.ts';
@@ -42,35 +41,13 @@ export const destroyGuest: GuardedAction = {
 
   affectedVolumes: ({ vmid }) => destroyedVolumes(vmid),
 
-  async requestBlocker(subject, live, { api }) {
-    const { cluster, vmid, kind, node } = subject;
-    const { config } = live.snapshot;
-    if (config.protection === '1')
-      return {
-        code: 'guest_protected',
-        message: approvedActionMessages.guestProtected({ guest: guestLabel(subject), cluster }),
-      };
-    const clones = await linkedClones(api, { vmid, kind, node, config });
-    return clones.length === 0
-      ? null
-      : { code: 'template_in_use', message: linkedClonesText(subject, clones) };
-  },
+  requestBlocker: (subject, { snapshot: { config }, status }, { api }) =>
+    firstRefusal(deletionRequestRules, { ...subject, config, status, probe: new ClusterProbe(api) }),
 
-  async blocker(subject, live, { api }) {
+  async blocker(subject, { snapshot: { config }, status }, { api }) {
     const probe = new ClusterProbe(api);
-    if (live.status === 'stopped')
-      return (
-        firstBlocker(await removalFindings(probe, subject, live.snapshot.config)) ??
-        findNewRisk(probe, subject)
-      );
-    return {
-      code: 'guest_not_stopped',
-      message: approvedActionMessages.guestNotStopped({
-        guest: guestLabel(subject),
-        cluster: subject.cluster,
-        status: live.status ?? changeServiceMessages.unknownState(),
-      }),
-    };
+    const refusal = await firstRefusal(deletionRules, { ...subject, config, status, probe });
+    return refusal ?? findNewRisk(probe, subject);
   },
 
   predict: async ({ vmid, target }) => ({

@@ -10,6 +10,8 @@ import { deriveOutcome } from '../../changeResult.ts';
 import { changeServiceMessages } from '../../changeServiceMessages.ts';
 import type { IntentCluster } from '../../clusterAccess.ts';
 import { restoredGuest } from '../../consequences/restoredGuest.ts';
+import { overwriteRules } from '../../guards/guestData/removalRules.ts';
+import { firstRefusal } from '../../guards/rules.ts';
 import { permissionFor } from '../../intentActor.ts';
 import { sendOverwrite } from '../../irreversible/sendOverwrite.ts';
 import { blocked } from '../../preflight/findings.ts';
@@ -26,7 +28,7 @@ import {
 } from '../../restore/inspectBackup.ts';
 import { overwriteFindings, overwrittenVolumes } from '../../restore/overwriteFindings.ts';
 import { type RestoreCall, restoreCall, targetStorageOf } from '../../restore/restoreCall.ts';
-import { firstBlocker, haStateOf } from '../../restore/restoreFindings.ts';
+import { firstBlocker } from '../../restore/restoreFindings.ts';
 import { approvalRequestMessages } from '../approvalRequestMessages.ts';
 import { approvedStateOf } from '../approvedState.ts';
 import { approvalFingerprint, type LiveGuest } from '../guestSnapshot.ts';
@@ -124,25 +126,14 @@ export const overwriteGuest: GuardedAction = {
 
   async blocker(subject, live, cluster) {
     const { vmid, node, target } = subject;
-    if (live.status !== 'stopped') {
-      const status = live.status ?? changeServiceMessages.unknownState();
-      const message = approvedActionMessages.guestNotStopped({
-        guest: guestLabel(subject),
-        cluster: subject.cluster,
-        status,
-      });
-      return { code: 'guest_not_stopped', message };
-    }
-    const haState = haStateOf(live.facts, vmid);
-    if (haState === 'started' || haState === 'enabled')
-      return {
-        code: 'ha_would_start',
-        message: overwriteMessages.haWouldStart({ guest: guestLabel(subject) }),
-      };
+    const { config } = live.snapshot;
+    const probe = new ClusterProbe(cluster.api);
+    const refusal = await firstRefusal(overwriteRules, { ...subject, config, status: live.status, probe });
+    if (refusal !== null) return refusal;
     const { backup, findings } = await inspect(subject, live, cluster);
     const blocker = firstBlocker(findings);
     if (blocker !== null || backup === null) return blocker;
-    const macs = await chooseOverwriteMacs(backup, vmid, live.snapshot.config, new ClusterProbe(cluster.api));
+    const macs = await chooseOverwriteMacs(backup, vmid, config, probe);
     checkedCalls.set(
       live,
       restoreCall(backup, { vmid, node, storage: target?.backup?.target_storage ?? null }, !macs.shouldKeep),

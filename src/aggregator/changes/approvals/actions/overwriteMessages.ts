@@ -6,7 +6,6 @@ export const overwriteMessages = defineMessages('overwrite', {
   notOverwritten: 'The guest was not overwritten.',
   backupChanged:
     'Backup {volume} has changed since this request was submitted. Reject this request and create a new one.',
-  haWouldStart: 'HA would start {guest} during the restore. Set its HA state to stopped first.',
 
   excludedVolumeDeleted: '{key} ({volume}) is not in the backup and will be deleted with all its data.',
   excludedDiskDetached: '{key} ({volume}) is not in the backup. It will be kept as an unused disk.',

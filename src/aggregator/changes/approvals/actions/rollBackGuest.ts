@@ -1,11 +1,11 @@
 import { guestLabel } from '../../../../contract/guestName.ts';
 import type { SideEffect } from '../../../../contract/intent/approvalRequest.ts';
-import { reasonCodes } from '../../../../contract/intent/reasonCodes.ts';
 import { orNull } from '../../../../http/orNull.ts';
 import { pveApi } from '../../../../pve/api/pveApi.ts';
 import { redactedConfig } from '../../../../pve/guestDetail.ts';
 import { deriveOutcome } from '../../changeResult.ts';
 import { changeServiceMessages } from '../../changeServiceMessages.ts';
+import { guardRollback } from '../../guards/guestData/rollbackRules.ts';
 import { ownGuestBlocker } from '../../guards/ownGuest.ts';
 import { permissionFor } from '../../intentActor.ts';
 import { sendRollback } from '../../irreversible/sendRollback.ts';
@@ -13,7 +13,6 @@ import { readSnapshots } from '../../probe/guestSnapshots.ts';
 import { hasGenerationId, replacementReason } from '../guestReplacement.ts';
 import { approvedActionMessages } from './approvedActionMessages.ts';
 import { type ActionResult, type GuardedAction, unknownResult } from './guardedAction.ts';
-import { findDiskBlockingRollback } from './rollbackRestrictions.ts';
 import { settingChanges } from './settingChanges.ts';
 import { notRunningText, restartWarnings, startFailurePattern } from './startAfterRollback.ts';
 
@@ -56,39 +55,8 @@ export const rollBackGuest: GuardedAction = {
 
   requestBlocker: (subject, live, cluster) => rollBackGuest.blocker(subject, live, cluster),
 
-  /** Checks that the snapshot is still the requested one, because its name may have been reused. */
-  async blocker(subject, live, { api }) {
-    const { cluster, target } = subject;
-    const snapshotName = target?.name ?? '';
-    const snapshots = await readSnapshots(api, subject);
-    const found = snapshots.find(({ name }) => name === snapshotName);
-    const params = { snapshot: snapshotName, guest: guestLabel(subject), cluster };
-    if (found === undefined)
-      return { code: reasonCodes.snapshotDeleted, message: approvedActionMessages.snapshotMissing(params) };
-    if (target?.taken_at != null && found.snaptime !== target.taken_at)
-      return {
-        code: 'snapshot_changed',
-        message: approvedActionMessages.snapshotRecreated(params),
-      };
-    if (found.snapstate !== null)
-      return {
-        code: 'snapshot_incomplete',
-        message: approvedActionMessages.snapshotIncomplete({ ...params, state: found.snapstate }),
-      };
-    const newer = snapshots.filter(({ snaptime }) => (snaptime ?? 0) > (found.snaptime ?? 0));
-    const blockingDisk = newer.length === 0 ? null : await findDiskBlockingRollback(subject, api);
-    if (blockingDisk !== null)
-      return {
-        code: 'snapshot_not_newest',
-        message: approvedActionMessages.snapshotNotLatest({
-          disk: blockingDisk.key,
-          ...params,
-          storage: blockingDisk.storage,
-          newer: newer.map(({ name }) => name).join(', '),
-        }),
-      };
-    return live.status === 'running' ? ownGuestBlocker(api, subject) : null;
-  },
+  blocker: async (subject, live, { api }) =>
+    (await guardRollback(api, subject)) ?? (live.status === 'stopped' ? null : ownGuestBlocker(api, subject)),
 
   async predict({ node, kind, vmid, target }, live, { api }) {
     const snapshotConfig = redactedConfig(

@@ -17,21 +17,8 @@ export const backupJobStepMessages = defineMessages('backupJobStep', {
   rootOnly: 'The job {job} writes to a directory instead of a storage, so only root can edit it in Proxmox.',
   alreadyIncluded: 'The job {job} already includes {guest}.',
   notSelected: 'The job {job} does not select {guest}.',
-  storageMissing: 'The storage {storage} does not accept backups on {node}, where {guest} is.',
-  sharedRetention:
-    'The job {other} already backs up {guest} to the same storage. Retention applies to all backups of a guest there, so one job would remove the backups of the other. Use another storage.',
-  wouldPrune:
-    'The job {job} ({retention}) would remove {count} existing {count:backup|backups} of {guest} on {storage}. Protect or delete the older ones first, or create a job for the guest.',
-  sharedDirectory:
-    'Another job already saves a guest with the VMID of {guest} to the same network share. A retention applies to the backups of both, so one guest could lose all of them. Use another storage or VMID.',
-  wouldPruneOther:
-    'New backups of {guest} would make the job {job} ({retention}) remove {count} {count:backup|backups} of {others}, which had the same VMID and may be lost or still in use. Protect {count:that backup|those backups} in Proxmox, or use another VMID, another storage or a job that keeps all backups. The newest is {volume}.',
-  ownerNotChecked:
-    'The job {job} ({retention}) would remove {volume} in time, and it could not be confirmed as a backup of {guest}. Check that the guest and the backup can be read, and that the token has VM.Backup. Otherwise, protect the backup in Proxmox.',
-  pruningNotChecked:
-    '{node} could not report which backups the job {job} would remove. Check that node and the storage, or change the job in Proxmox.',
-  wouldShorten:
-    'The job {job} ({retention}) would remove backups of {guest} that the disabled job {other} keeps on {storage}. Enable that job, or create a job for the guest.',
+  storageMissing:
+    'The storage {storage} does not accept backups on {node}, where {guest} is. Choose another storage or job.',
   idInUse: 'A job {job} with other settings already exists. Choose another ID with the option job.',
   invalidSchedule: 'Proxmox does not accept the schedule {schedule}: {error}',
   noRun: 'The schedule {schedule} has no future run. Enter another one.',

@@ -6,6 +6,7 @@ import { defaultStorage, fillsSystemDisk } from '../../../../domain/model/system
 import { pveApi } from '../../../../pve/api/pveApi.ts';
 import type { BackupJobRecord } from '../../../../pve/clusterRecords.ts';
 import type { ClusterApi } from '../../clusterAccess.ts';
+import { type JobGuest, keepAll, readRetention } from '../../guards/backups/jobRetention.ts';
 import { preflightMessages } from '../../preflight/preflightMessages.ts';
 import { missingPrivilegeFindings } from '../../preflight/privilegeFindings.ts';
 import type { ClusterProbe } from '../../probe/clusterProbe.ts';
@@ -13,7 +14,6 @@ import type { OperationFailure } from '../../tasks/haTasks.ts';
 import type { GuestSubject } from '../guestSubject.ts';
 import type { SentOperation, StepBlocker } from '../operation.ts';
 import { backupJobStepMessages as messages } from './backupJobStepMessages.ts';
-import { type JobGuest, keepAll, readRetention } from './jobRetention.ts';
 
 /** The checks and descriptions that the operations on backup jobs share. Functions reject with `HttpFailure`. */
 

@@ -2,10 +2,10 @@ import { jobRunOptions } from '../../../../contract/operate/guest/backup.ts';
 import { maxSteps, type OperationStep } from '../../../../contract/operate/operationRoutes.ts';
 import { ChangeRejectedError } from '../../changeRejectedError.ts';
 import type { ClusterApi } from '../../clusterAccess.ts';
+import { includesGuest } from '../../guards/backups/jobRetention.ts';
 import { ClusterProbe } from '../../probe/clusterProbe.ts';
 import { backupJobStepMessages as messages } from './backupJobStepMessages.ts';
 import { readJob, unknownJob } from './jobChecks.ts';
-import { includesGuest } from './jobRetention.ts';
 
 /**
  * Returns a backup step for each guest that a job selects now.

@@ -4,10 +4,10 @@ import { HttpFailure } from '../../../../http/httpFailure.ts';
 import { pveApi } from '../../../../pve/api/pveApi.ts';
 import { selectionOfJob } from '../../../../pve/backupSelection.ts';
 import type { BackupJobRecord } from '../../../../pve/clusterRecords.ts';
+import { includesGuest, type JobGuest } from '../../guards/backups/jobRetention.ts';
+import { guardBackupJob } from '../../guards/backups/jobRules.ts';
 import { ClusterProbe } from '../../probe/clusterProbe.ts';
 import { backupJobStepMessages as messages } from '../backupJobs/backupJobStepMessages.ts';
-import { findSharedDirectory } from '../backupJobs/findSharedDirectory.ts';
-import { findShorterRetention } from '../backupJobs/findShorterRetention.ts';
 import {
   describeRuns,
   editsBackupJob,
@@ -19,7 +19,6 @@ import {
   toJobGuest,
   unknownJob,
 } from '../backupJobs/jobChecks.ts';
-import { findSharedRetention, includesGuest, type JobGuest } from '../backupJobs/jobRetention.ts';
 import { guestOperation } from '../guestOperation.ts';
 import type { GuestSubject } from '../guestSubject.ts';
 import type { StepBlocker } from '../operation.ts';
@@ -50,9 +49,7 @@ async function findBlocker(
     findSelectionBlocker(job, guest) ??
     (await findEditBlocker(probe, job)) ??
     (await findStorageBlocker(probe, guest, job.storage)) ??
-    (await findSharedDirectory(probe.api, job, [guest])) ??
-    (await findSharedRetention(probe.api, job, jobs, [guest])) ??
-    findShorterRetention(probe, job, jobs, [guest])
+    guardBackupJob(probe, job, jobs, [guest])
   );
 }
 

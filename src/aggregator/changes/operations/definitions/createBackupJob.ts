@@ -9,9 +9,10 @@ import { selectionOfJob } from '../../../../pve/backupSelection.ts';
 import { isTimeZone, utcOffsetMs } from '../../../../pve/calendarEvent.ts';
 import type { BackupJobRecord } from '../../../../pve/clusterRecords.ts';
 import type { ClusterApi } from '../../clusterAccess.ts';
+import { keepAll } from '../../guards/backups/jobRetention.ts';
+import { guardBackupJob } from '../../guards/backups/jobRules.ts';
 import { ClusterProbe } from '../../probe/clusterProbe.ts';
 import { backupJobStepMessages as messages } from '../backupJobs/backupJobStepMessages.ts';
-import { findSharedDirectory } from '../backupJobs/findSharedDirectory.ts';
 import {
   editsBackupJob,
   findLostEdit,
@@ -22,7 +23,6 @@ import {
   storageWarnings,
   toJobGuest,
 } from '../backupJobs/jobChecks.ts';
-import { findSharedRetention, keepAll } from '../backupJobs/jobRetention.ts';
 import { readCompression } from '../backupSettings.ts';
 import { guestOperation } from '../guestOperation.ts';
 import { findScheduleBlocker, readNextRuns } from '../jobSchedule.ts';
@@ -79,8 +79,7 @@ const firstGuest = guestOperation(declaration, {
     return (
       (await findScheduleBlocker(api, schedule)) ??
       (await findStorageBlocker(probe, guest, storage)) ??
-      (await findSharedDirectory(api, planned, [guest])) ??
-      findSharedRetention(api, planned, jobs, [guest])
+      guardBackupJob(probe, planned, jobs, [guest])
     );
   },
 

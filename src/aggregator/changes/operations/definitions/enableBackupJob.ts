@@ -2,10 +2,10 @@ import { guestLabel } from '../../../../contract/guestName.ts';
 import { enableBackupJob as declaration } from '../../../../contract/operate/guest/backupJobs.ts';
 import { pveApi } from '../../../../pve/api/pveApi.ts';
 import type { BackupJobRecord } from '../../../../pve/clusterRecords.ts';
+import { includesGuest, type JobGuest } from '../../guards/backups/jobRetention.ts';
+import { guardBackupJob } from '../../guards/backups/jobRules.ts';
 import { ClusterProbe } from '../../probe/clusterProbe.ts';
 import { backupJobStepMessages as messages } from '../backupJobs/backupJobStepMessages.ts';
-import { findSharedDirectory } from '../backupJobs/findSharedDirectory.ts';
-import { findShorterRetention } from '../backupJobs/findShorterRetention.ts';
 import {
   describeRuns,
   editsBackupJob,
@@ -17,7 +17,6 @@ import {
   toJobGuest,
   unknownJob,
 } from '../backupJobs/jobChecks.ts';
-import { findSharedRetention, includesGuest, type JobGuest } from '../backupJobs/jobRetention.ts';
 import { guestOperation } from '../guestOperation.ts';
 import type { StepBlocker } from '../operation.ts';
 
@@ -41,9 +40,7 @@ async function findBlocker(
   return (
     (await findEditBlocker(probe, job)) ??
     (await findStorageBlocker(probe, guest, job.storage)) ??
-    (await findSharedDirectory(probe.api, job, members)) ??
-    (await findSharedRetention(probe.api, job, jobs, members)) ??
-    findShorterRetention(probe, job, jobs, members)
+    guardBackupJob(probe, job, jobs, members)
   );
 }
 

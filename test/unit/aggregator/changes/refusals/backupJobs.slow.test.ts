@@ -1,16 +1,368 @@
-import { setBackupJob } from '../../../../support/alarmLifecycle/steps.ts';
+import type {
+  jobRules,
+  pruningRules,
+} from '../../../../../src/aggregator/changes/guards/backups/jobRules.ts';
+import { pruningMessages } from '../../../../../src/aggregator/changes/guards/backups/pruningMessages.ts';
+import type { SimBackupJob } from '../../../../../src/simulator/world/model.ts';
+import type { Step } from '../../../../support/alarmLifecycle/scenario.ts';
+import type { Site } from '../../../../support/alarmLifecycle/site.ts';
+import {
+  dayMs,
+  editRows,
+  minuteMs,
+  setBackupJob,
+  setGuest,
+  wait,
+} from '../../../../support/alarmLifecycle/steps.ts';
+import { messagePattern } from '../../../../support/messagePattern.ts';
 import { checkStep } from '../../../../support/refusals/attempts.ts';
 import { describeRefusals } from '../../../../support/refusals/describeRefusals.ts';
-import { failRead } from '../../../../support/refusals/withholdings.ts';
+import type { RefusalScenario } from '../../../../support/refusals/scenario.ts';
+import {
+  addBrokenRow,
+  administer,
+  clearTasks,
+  editWhere,
+  logTask,
+  setOption,
+} from '../../../../support/refusals/storageSteps.ts';
+import { failRead, revoke, showOnly } from '../../../../support/refusals/withholdings.ts';
 
-describeRefusals('adding a guest to a backup job', {
-  pruningUnknown: {
-    stage: setBackupJob({ id: 'nightly', vmids: [100], retention: 'keep-last=30' }),
-    attempt: checkStep({ verb: 'add_to_backup_job', vmid: 101, options: { job: 'nightly' } }),
+const keepAll = { retention: 'keep-all=1' };
+const toJob = ({ clock }: Site, fields: Partial<SimBackupJob>): SimBackupJob => ({
+  id: 'other',
+  storage: 'nas',
+  retention: 'keep-last=5',
+  nextRunMs: clock.now() + dayMs,
+  settings: {},
+  ...fields,
+});
+const addJob =
+  (fields: Partial<SimBackupJob> = {}): Step =>
+  (site) =>
+    site.actualState.backupJobs.push(toJob(site, fields));
+const setSpareJob =
+  (fields: Partial<SimBackupJob> = {}): Step =>
+  (site) => {
+    site.spare.actualState.backupJobs = [toJob(site, fields)];
+    site.spare.actualState.revision += 1;
+  };
+const failSpare =
+  (path: string): Step =>
+  ({ spare }) =>
+    spare.faults.set({ kind: '500', path });
+const create = (name: string, kind: 'qemu' | 'lxc' = 'qemu') =>
+  administer((admin) => admin.create(kind, 100, name));
+const backUp = (params = {}) => administer((admin) => admin.backUp(100, { storage: 'nas', ...params }));
+const lose = administer((admin) => admin.lose(100));
+const retainOnStorage =
+  (retention: string): Step =>
+  (site) =>
+    Object.assign(site.storage('nas').configuration, { 'prune-backups': retention });
+const inherit = { retention: undefined };
+
+/** One of the ways in which the job `nightly` starts to back up guest 100. */
+const path = (verb: string, options: object, job: Partial<SimBackupJob>) => ({
+  site: { nodes: 1, guests: 1 },
+  stage: [
+    (site: Site) => {
+      site.actualState.backupJobs = [toJob(site, { id: 'nightly', ...job })];
+      site.actualState.pools.set('team', '');
+    },
+    backUp(),
+  ],
+  attempt: checkStep({ verb, vmid: 100, options }),
+});
+const add = path('add_to_backup_job', { job: 'nightly' }, { vmids: [999] });
+const enable = path('enable_backup_job', { job: 'nightly' }, { isDisabled: true });
+const createJob = path('create_backup_job', { storage: 'nas', schedule: '02:00' }, { vmids: [999] });
+const joinPool = {
+  ...path('set_pool', { pool: 'team' }, { pool: 'team' }),
+  exceptions: [
+    {
+      when: /backupJobs forbidden|without Sys.Audit/,
+      warning: 'A token for one pool cannot list jobs, as the manual says.',
+    },
+  ],
+} as const;
+const withSpare = (base: Pick<RefusalScenario, 'attempt'> & { stage: Step }) => ({
+  ...base,
+  prepare: (site: Site) => site.addSpare({ nodes: 1, guests: 1 }),
+  stage: [base.stage, wait(minuteMs)],
+});
+const sharedDirectory = {
+  code: 'shared_retention',
+  message: messagePattern(pruningMessages.sharedDirectory),
+};
+const twoBackups = [backUp(), setBackupJob({ retention: 'keep-last=1' })];
+
+describeRefusals<typeof jobRules & typeof pruningRules>('giving a guest a backup job', {
+  sharedDirectory: [
+    {
+      ...withSpare(add),
+      ...sharedDirectory,
+      hazards: { 'it would prune the same VMID of another cluster': setSpareJob(keepAll) },
+      harmless: {
+        "the other cluster's job is disabled": setSpareJob({ isDisabled: true }),
+        "the other cluster's job omits that VMID": setSpareJob({ vmids: [999] }),
+        'the guests are of different types': [setSpareJob(), lose, create('dns', 'lxc')],
+        'both clusters keep everything': [setSpareJob(keepAll), setBackupJob(keepAll)],
+        'the other cluster is unreachable': [setSpareJob(), failSpare('/'), wait(minuteMs)],
+      },
+    },
+    {
+      ...withSpare(createJob),
+      ...sharedDirectory,
+      hazards: {
+        "another cluster would prune a new job's backups": setSpareJob(),
+        "the other cluster's retention is unknown": [setSpareJob(inherit), failSpare('/nodes')],
+      },
+    },
+    {
+      ...withSpare(enable),
+      ...sharedDirectory,
+      hazards: { 'a job is enabled beside that of another cluster': setSpareJob() },
+    },
+    {
+      ...withSpare(joinPool),
+      ...sharedDirectory,
+      hazards: { "a pool's job shares a folder with another cluster": setSpareJob() },
+    },
+    {
+      ...withSpare(add),
+      code: 'retention_unknown',
+      hazards: {
+        "the other cluster's jobs cannot be read": failSpare('/cluster/backup'),
+        "the other cluster's guests cannot be read": failSpare('/cluster/resources'),
+      },
+    },
+  ],
+  sharedRetention: [
+    {
+      ...add,
+      code: 'shared_retention',
+      hazards: {
+        "its pool's job uses the storage": [setGuest(100, { pool: 'team' }), addJob({ pool: 'team' })],
+        'only the new job prunes': addJob(keepAll),
+        "the other job uses the node's default storage": [
+          addJob(),
+          editWhere('backupJobs', { id: 'other' }, { storage: undefined }),
+        ],
+        'the other job is enabled by default': [
+          addJob({ id: 'first', vmids: [999] }),
+          addJob(),
+          editRows('backupJobs', () => ({ enabled: undefined })),
+        ],
+      },
+      harmless: {
+        'the other jobs write elsewhere, or omit the guest': [
+          addJob({ storage: 'pbs' }),
+          addJob({ storage: null }),
+          addJob({ node: 'elsewhere' }),
+          addJob({ excludedVmids: [100] }),
+          addJob({ pool: 'team' }),
+        ],
+      },
+    },
+    {
+      ...createJob,
+      code: 'shared_retention',
+      hazards: {
+        "the other job inherits the storage's retention": [addJob(inherit), retainOnStorage('keep-last=1')],
+        'the other job has the old option maxfiles': addJob({ ...inherit, settings: { maxfiles: '1' } }),
+        'only one rule of the other job prunes': addJob({ retention: 'keep-all=0,keep-last=0,keep-daily=1' }),
+      },
+      harmless: {
+        'no other job prunes': [
+          addJob(keepAll),
+          addJob(inherit),
+          addJob({ retention: 'keep-last=0' }),
+          addJob({ settings: { remove: '0' } }),
+        ],
+      },
+    },
+    {
+      ...enable,
+      site: { nodes: 1, guests: 2 },
+      code: 'shared_retention',
+      hazards: { 'another of its guests has a second job': addJob({ vmids: [101] }) },
+    },
+    {
+      ...joinPool,
+      code: 'shared_retention',
+      hazards: { 'a guest with a job joins a pool with one': addJob() },
+      harmless: {
+        'it changes between pools with jobs': [
+          setGuest(100, { pool: 'old' }),
+          addJob({ pool: 'old' }),
+          addJob({ id: 'weekly', pool: 'team' }),
+        ],
+      },
+    },
+  ],
+  poolHidden: {
+    ...add,
+    stage: [add.stage, revoke('Pool.Audit')],
     code: 'retention_unknown',
-    hazards: { 'the preview of the pruning cannot be read': failRead('prunePreview') },
+    message: /Pool\.Audit/,
+    hazards: {
+      'a hidden pool has a job': addJob({ pool: 'team' }),
+      'a hidden pool has a disabled job': addJob({ pool: 'team', isDisabled: true }),
+    },
+    harmless: { 'both jobs keep everything': [addJob({ pool: 'team' }), setBackupJob(keepAll)] },
+  },
+  pruning: {
+    ...add,
+    code: 'retention_unknown',
+    message: messagePattern(pruningMessages.pruningNotChecked),
+    hazards: {
+      'the preview fails': failRead('prunePreview'),
+      'the preview has a malformed row': addBrokenRow('prunePreview'),
+      'the preview omits the VMID': editRows('prunePreview', () => ({ vmid: undefined })),
+      'the preview omits the type': editRows('prunePreview', () => ({ type: undefined })),
+      'the retention cannot be read': [setBackupJob(inherit), failRead('backupDefaults')],
+      'the default storage cannot be read': [
+        editRows('backupJobs', () => ({ storage: undefined })),
+        failRead('backupDefaults'),
+      ],
+    },
     harmless: {
-      'the job keeps everything': [failRead('prunePreview'), setBackupJob({ retention: 'keep-all=1' })],
+      'the job keeps everything': [failRead('prunePreview'), setBackupJob(keepAll)],
+      'a renamed file has no VMID': editRows('prunePreview', () => ({ vmid: undefined, mark: 'renamed' })),
+    },
+  },
+  membersHidden: {
+    ...enable,
+    site: { nodes: 1, guests: 2 },
+    code: 'retention_unknown',
+    message: /VM\.Audit/,
+    hazards: {
+      'a job for all guests includes hidden ones': showOnly(100),
+      'a job lists a hidden guest': [showOnly(100), setBackupJob({ vmids: [100, 101] })],
+    },
+    harmless: { 'the job lists only visible guests': [showOnly(100), setBackupJob({ vmids: [100] })] },
+  },
+  otherGuestsBackups: [
+    {
+      ...add,
+      code: 'other_guest_backups',
+      hazards: {
+        'a lost guest had its VMID': [lose, create('test'), backUp()],
+        'the task log was lost with that guest': [lose, create('test'), clearTasks],
+        "that guest's backup follows one of a deleted guest": [
+          administer((admin) => admin.destroy(100)),
+          create('mail'),
+          backUp(),
+          lose,
+          create('test'),
+        ],
+      },
+      harmless: {
+        'that guest was deleted': [administer((admin) => admin.destroy(100)), create('test')],
+        'the backups are its own, without a task log': [clearTasks, showOnly(100)],
+        'the task log proves that unreadable backups are its own': failRead('savedConfig'),
+      },
+    },
+    {
+      ...add,
+      site: { nodes: 2, guests: 1 },
+      code: 'other_guest_backups',
+      hazards: {
+        'the guest was replaced on another node': [
+          setOption(100, 'meta', 'ctime=1'),
+          logTask('qmcreate', 100, { on: 1 }),
+        ],
+      },
+    },
+    {
+      ...add,
+      code: 'retention_unknown',
+      message: messagePattern(pruningMessages.ownerNotChecked),
+      hazards: {
+        'a backup cannot be read': [clearTasks, failRead('savedConfig')],
+        'the guest cannot be read': [clearTasks, failRead('guestConfig', /current/)],
+        "a container's origin cannot be read": [lose, create('dns', 'lxc'), backUp(), failRead('nodeTasks')],
+      },
+    },
+  ],
+  removesBackups: [
+    {
+      ...add,
+      code: 'shorter_retention',
+      hazards: {
+        "the storage's retention would remove a backup": [
+          backUp(),
+          setBackupJob(inherit),
+          retainOnStorage('keep-last=1'),
+        ],
+      },
+      harmless: {
+        'the second backup is protected': [
+          backUp({ protected: 1 }),
+          setBackupJob({ retention: 'keep-last=1' }),
+        ],
+      },
+    },
+    {
+      ...enable,
+      site: { guests: 6 },
+      stage: [enable.stage, setBackupJob({ storage: 'pbs', retention: 'keep-last=99' })],
+      code: 'shorter_retention',
+      hazards: {
+        'the last guest of another node would lose a backup': editWhere(
+          'prunePreview',
+          { vmid: 105 },
+          { mark: 'remove' },
+        ),
+      },
+    },
+    {
+      ...joinPool,
+      code: 'shorter_retention',
+      hazards: {
+        "a pool's job would remove a backup": twoBackups,
+        "a pool's second job would remove a backup": [
+          backUp(),
+          addJob({ pool: 'team', retention: 'keep-last=1' }),
+          editRows('backupJobs', () => ({ enabled: undefined })),
+        ],
+      },
+      harmless: {
+        "the pool's job is disabled": [twoBackups, setBackupJob({ isDisabled: true })],
+        "the pool's job runs on another node": [twoBackups, setBackupJob({ node: 'elsewhere' })],
+        'the job already includes the guest': [twoBackups, setBackupJob({ pool: undefined })],
+        'the token cannot list jobs': (site) =>
+          Object.assign(site.degrader, { current: { reader: 'backupJobs', mode: 'forbidden' } }),
+      },
+    },
+  ],
+  shorterThanDisabledJob: {
+    ...add,
+    code: 'shorter_retention',
+    message: messagePattern(pruningMessages.wouldShorten),
+    hazards: {
+      'a disabled job inherits a longer retention': [
+        addJob({ isDisabled: true, ...inherit }),
+        retainOnStorage('keep-last=6'),
+      ],
+      'a disabled job has a further rule': [
+        addJob({ isDisabled: true }),
+        addJob({ isDisabled: true, retention: 'keep-last=1,keep-yearly=1' }),
+      ],
+      'a disabled job keeps everything': [
+        addJob({ isDisabled: true, vmids: [999] }),
+        addJob({ isDisabled: true, ...keepAll }),
+      ],
+    },
+    harmless: {
+      'the disabled jobs keep as many, or omit the guest': [
+        addJob({ isDisabled: true }),
+        addJob({ isDisabled: true, vmids: [999], ...keepAll }),
+      ],
+      'the guest has no backups there': [
+        addJob({ isDisabled: true, ...keepAll }),
+        setBackupJob({ storage: 'local' }),
+      ],
     },
   },
 });

@@ -5,9 +5,9 @@ import { backupReadTimeoutMs } from '../../../collect/backups/backupListing.ts';
 import type { Archive } from '../../backupOwners/backupOwners.ts';
 import type { ClusterApi } from '../../clusterAccess.ts';
 import type { ClusterFacts } from '../../probe/clusterFacts.ts';
-import type { StepBlocker } from '../operation.ts';
-import { backupJobStepMessages as messages } from './backupJobStepMessages.ts';
+import type { Refusal } from '../rules.ts';
 import { type JobGuest, keepAll, type PruningJob, readRetention } from './jobRetention.ts';
+import { pruningMessages as messages } from './pruningMessages.ts';
 
 /** The backups that the retention of a job applies to on one node. */
 export interface Pruning {
@@ -15,6 +15,7 @@ export interface Pruning {
   readonly node: string;
   readonly storage: string;
   readonly retention: string;
+  readonly guests: readonly JobGuest[];
   /** Returns those with a guest's type and VMID, oldest first. The mark is `remove` for one that would go today. */
   backupsOf(guest: JobGuest): (Archive & { readonly mark: string })[];
 }
@@ -36,7 +37,7 @@ export async function previewPruning(
   job: PruningJob,
   node: string,
   guests: readonly JobGuest[],
-): Promise<Pruning | StepBlocker | null> {
+): Promise<Pruning | Refusal | null> {
   const retention = await readRetention(api, job, node);
   if (retention === keepAll) return null;
   const unchecked = { code: 'retention_unknown', message: messages.pruningNotChecked({ job: job.id, node }) };
@@ -49,12 +50,12 @@ export async function previewPruning(
     vmid: guests.length === 1 ? guests[0]?.vmid : undefined,
   };
   const marks = await orNull(pveApi.prunePreview.readAll(api, query, backupReadTimeoutMs));
-  if (marks === null) return unchecked;
-  const prunable = marks.filter(({ mark }) => mark !== 'protected' && mark !== 'renamed');
+  const prunable = marks?.filter(({ mark }) => mark !== 'protected' && mark !== 'renamed');
+  if (!prunable?.every(({ type, vmid }) => type !== null && vmid !== null)) return unchecked;
   const byGuest = groupBy(prunable, ({ type, vmid }) => `${type}/${vmid}`);
   const backupsOf = ({ kind, vmid }: JobGuest) =>
     (byGuest.get(`${kind}/${vmid}`) ?? [])
       .map(({ volid, ctime, mark }) => ({ volid, kind, vmid, mark, ctime: ctime ?? 0 }))
       .sort((a, b) => a.ctime - b.ctime);
-  return { job: job.id, node, storage, retention, backupsOf };
+  return { job: job.id, node, storage, retention, guests, backupsOf };
 }

@@ -1,19 +1,19 @@
-import { formatNameList } from '../../../base/format.ts';
-import { groupBy } from '../../../base/groupBy.ts';
-import { HttpFailure } from '../../../http/httpFailure.ts';
-import { orNull } from '../../../http/orNull.ts';
-import { pveApi } from '../../../pve/api/pveApi.ts';
-import type { PveVolume, StorageRecord } from '../../../pve/storageRecords.ts';
-import { volumeLocations } from '../../../pve/volumeLocations.ts';
-import type { VolumeReference } from '../../../pve/volumeReferences.ts';
-import { BackupOwners } from '../backupOwners/backupOwners.ts';
-import { ChangeRejectedError } from '../changeRejectedError.ts';
-import type { IntentCluster } from '../clusterAccess.ts';
-import { clusterUnreadable } from '../clusterUnreadable.ts';
-import { listsAllGuests, mayBeShared, readGuests } from '../preflight/volumeUse.ts';
-import type { ClusterFacts, GuestFacts, StorageFacts } from '../probe/clusterFacts.ts';
-import { ClusterProbe } from '../probe/clusterProbe.ts';
-import { readTaskHistory, type TaskHistory } from '../probe/taskHistory.ts';
+import { formatNameList } from '../../../../base/format.ts';
+import { groupBy } from '../../../../base/groupBy.ts';
+import { HttpFailure } from '../../../../http/httpFailure.ts';
+import { orNull } from '../../../../http/orNull.ts';
+import { pveApi } from '../../../../pve/api/pveApi.ts';
+import type { PveVolume, StorageRecord } from '../../../../pve/storageRecords.ts';
+import { volumeLocations } from '../../../../pve/volumeLocations.ts';
+import type { VolumeReference } from '../../../../pve/volumeReferences.ts';
+import { BackupOwners } from '../../backupOwners/backupOwners.ts';
+import { ChangeRejectedError } from '../../changeRejectedError.ts';
+import type { IntentCluster } from '../../clusterAccess.ts';
+import { clusterUnreadable } from '../../clusterUnreadable.ts';
+import { listsAllGuests, mayBeShared, readGuests } from '../../preflight/volumeUse.ts';
+import type { ClusterFacts, GuestFacts, StorageFacts } from '../../probe/clusterFacts.ts';
+import { ClusterProbe } from '../../probe/clusterProbe.ts';
+import { readTaskHistory, type TaskHistory } from '../../probe/taskHistory.ts';
 import { spaceScanMessages as messages } from './spaceScanMessages.ts';
 
 /** Reads a storage, and what is needed to judge its volumes. */
@@ -166,6 +166,8 @@ async function readReferences(probe: ClusterProbe, facts: ClusterFacts, configs:
   const byPart = groupBy(parts, ({ part }) => part);
   return {
     all,
+    /** The disks in a format that can have a backing file. */
+    overlays: all.filter(({ volume }) => /^[^/]+:.*\.(?:qcow2|vmdk)$/.test(volume)),
     /** Returns the references that have a volume's file name in an address, which every reference to it has. */
     naming: (volume: string): GuestReference[] =>
       byPart.get(partsOf(volume).at(-1) ?? '')?.map(({ reference }) => reference) ?? [],
@@ -174,7 +176,7 @@ async function readReferences(probe: ClusterProbe, facts: ClusterFacts, configs:
   };
 }
 
-/** Btrfs omits the extension in a path. */
-function partsOf(address: string): string[] {
+/** Splits a volume ID or a path. Btrfs omits the extension in a path. */
+export function partsOf(address: string): string[] {
   return address.split(/[:/]/).map((part) => part.replace(/\.raw$/, ''));
 }

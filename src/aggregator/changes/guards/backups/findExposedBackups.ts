@@ -8,27 +8,21 @@ import { readBackupSubject } from '../../../collect/backups/backupEvidence.ts';
 import { type BackupSubject, isSameGuest } from '../../../collect/backups/judgeBackups.ts';
 import { type Archive, BackupOwners } from '../../backupOwners/backupOwners.ts';
 import type { ClusterProbe } from '../../probe/clusterProbe.ts';
-import type { StepBlocker } from '../operation.ts';
-import { backupJobStepMessages as messages } from './backupJobStepMessages.ts';
-import { includesGuest, type JobGuest } from './jobRetention.ts';
+import type { Refusal } from '../rules.ts';
+import type { JobGuest } from './jobRetention.ts';
 import { listingNodeOf, type Pruning, previewPruning } from './previewPruning.ts';
+import { pruningMessages as messages } from './pruningMessages.ts';
 
 /** Proxmox prunes by type and VMID, so a guest's job also removes the backups of every other guest that had its VMID. */
 
 const maxConcurrentReads = 4;
 const exposedCode = 'other_guest_backups';
 
-/** A guest that a job will back up. One that is yet to be restored has the identity in its backup. */
-type Member = JobGuest & { readonly restoredIdentity?: GuestIdentity };
-
 /** Refuses if the runs of a job would, now or later, remove a backup of another guest that was not deleted on purpose. */
-export async function findExposedBackups(
-  probe: ClusterProbe,
-  pruning: Pruning,
-  guests: readonly Member[],
-): Promise<StepBlocker | null> {
+export async function findExposedBackups(probe: ClusterProbe, pruning: Pruning): Promise<Refusal | null> {
+  const { guests } = pruning;
   const owners = new BackupOwners(probe, pruning.node);
-  const blockers = new Map<Member, StepBlocker>();
+  const blockers = new Map<JobGuest, Refusal>();
   await forEachBounded(guests, maxConcurrentReads, async (guest) => {
     const blocker = blockers.size > 0 ? null : await checkGuest(probe, owners, pruning, guest);
     if (blocker !== null) blockers.set(guest, blocker);
@@ -36,24 +30,17 @@ export async function findExposedBackups(
   return guests.flatMap((guest) => blockers.get(guest) ?? [])[0] ?? null;
 }
 
-/**
- * Applies {@link findExposedBackups} to those of the jobs that back up a guest. `permitsDoubt` is for a recovery, which
- * must stay possible while something cannot be read.
- */
+/** Applies {@link findExposedBackups} to the jobs of a guest to recover, which must stay possible if a read fails. */
 export async function findExposingJob(
   probe: ClusterProbe,
   jobs: readonly BackupJobRecord[],
-  guest: Member,
-  { permitsDoubt = false } = {},
-): Promise<StepBlocker | null> {
-  for (const job of jobs) {
-    if (job.enabled === false || job.dumpdir || !includesGuest(job, guest)) continue;
-    const pruning = await previewPruning(probe.api, job, listingNodeOf(await probe.facts(), job, guest), [
-      guest,
-    ]);
-    const blocker =
-      pruning === null || 'code' in pruning ? pruning : await findExposedBackups(probe, pruning, [guest]);
-    if (blocker !== null && (blocker.code === exposedCode || !permitsDoubt)) return blocker;
+  guest: JobGuest,
+) {
+  for (const job of jobs.filter(({ dumpdir }) => !dumpdir)) {
+    const node = listingNodeOf(await probe.facts(), job, guest);
+    const pruning = await previewPruning(probe.api, job, node, [guest]);
+    const refusal = pruning === null || 'code' in pruning ? null : await findExposedBackups(probe, pruning);
+    if (refusal?.code === exposedCode) return refusal;
   }
   return null;
 }
@@ -62,8 +49,8 @@ async function checkGuest(
   probe: ClusterProbe,
   owners: BackupOwners,
   { job, storage, retention, backupsOf }: Pruning,
-  guest: Member,
-): Promise<StepBlocker | null> {
+  guest: JobGuest,
+): Promise<Refusal | null> {
   const backups = backupsOf(guest);
   if (backups.length === 0) return null;
   const subject = await readSubject(probe, guest);
@@ -106,7 +93,7 @@ function ownerOf(
 }
 
 /** A guest on an offline node is described by its last inspection. */
-async function readSubject(probe: ClusterProbe, guest: Member): Promise<BackupSubject | null> {
+async function readSubject(probe: ClusterProbe, guest: JobGuest): Promise<BackupSubject | null> {
   const { api } = probe;
   const { node, kind, vmid, restoredIdentity: identity } = guest;
   if (identity !== undefined)

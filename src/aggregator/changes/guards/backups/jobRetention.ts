@@ -1,19 +1,20 @@
 import { parsePropertyString } from '../../../../base/propertyString.ts';
-import { guestLabel } from '../../../../contract/guestName.ts';
 import { orNull } from '../../../../http/orNull.ts';
 import { pveApi } from '../../../../pve/api/pveApi.ts';
 import { isSelected, selectionOfJob } from '../../../../pve/backupSelection.ts';
 import type { BackupJobRecord } from '../../../../pve/clusterRecords.ts';
-import { mayBeSameStorage } from '../../../collect/backups/scheduledJob.ts';
+import type { GuestIdentity } from '../../../../pve/guestIdentity.ts';
 import type { ClusterApi } from '../../clusterAccess.ts';
 import type { GuestFacts } from '../../probe/clusterFacts.ts';
-import type { StepBlocker } from '../operation.ts';
-import { backupJobStepMessages as messages } from './backupJobStepMessages.ts';
 
 /** Determines which backups the runs of a job remove. */
 
 /** A guest, with the fields by which jobs select it. */
-export type JobGuest = Pick<GuestFacts, 'vmid' | 'kind' | 'name' | 'pool'> & { readonly node: string };
+export interface JobGuest extends Pick<GuestFacts, 'vmid' | 'kind' | 'name' | 'pool'> {
+  readonly node: string;
+  /** The identity in its backup, if it is yet to be restored. */
+  readonly restoredIdentity?: GuestIdentity;
+}
 
 /** The fields of an existing or planned job that determine what it removes. */
 export type PruningJob = Pick<BackupJobRecord, 'id' | 'storage' | 'prune-backups' | 'remove' | 'maxfiles'>;
@@ -41,26 +42,7 @@ export async function readRetention(api: ClusterApi, job: PruningJob, node: stri
   return prunes ? retention : keepAll;
 }
 
-/**
- * Refuses a second job for a guest on the same storage, unless both keep everything. Proxmox prunes by guest and
- * storage, so even a job that removes nothing would push the other job's backups out of its `keep-last`.
- */
-export async function findSharedRetention(
-  api: ClusterApi,
-  job: PruningJob,
-  jobs: readonly BackupJobRecord[],
-  guests: readonly JobGuest[],
-): Promise<StepBlocker | null> {
-  for (const other of jobs) {
-    if (other.id === job.id || other.enabled === false || other.dumpdir) continue;
-    const guest = guests.find((candidate) => includesGuest(other, candidate));
-    if (guest === undefined || !mayBeSameStorage(job.storage, other.storage)) continue;
-    const retentions = await Promise.all([job, other].map((each) => readRetention(api, each, guest.node)));
-    if (retentions.some((retention) => retention !== keepAll))
-      return {
-        code: 'shared_retention',
-        message: messages.sharedRetention({ other: other.id, guest: guestLabel(guest) }),
-      };
-  }
-  return null;
+/** Returns whether a job is known to remove no backups. */
+export async function keepsAll(api: ClusterApi, job: PruningJob, node: string): Promise<boolean> {
+  return (await readRetention(api, job, node)) === keepAll;
 }

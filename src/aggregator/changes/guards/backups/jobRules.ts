@@ -1,0 +1,133 @@
+import { groupBy } from '../../../../base/groupBy.ts';
+import { parsePropertyString } from '../../../../base/propertyString.ts';
+import { guestLabel } from '../../../../contract/guestName.ts';
+import { HttpFailure } from '../../../../http/httpFailure.ts';
+import { pveApi } from '../../../../pve/api/pveApi.ts';
+import { selectionOfJob } from '../../../../pve/backupSelection.ts';
+import type { BackupJobRecord } from '../../../../pve/clusterRecords.ts';
+import { mayBeSameStorage } from '../../../collect/backups/scheduledJob.ts';
+import { listsAllGuests } from '../../preflight/volumeUse.ts';
+import type { ClusterProbe } from '../../probe/clusterProbe.ts';
+import { firstRefusal, type Refusal, type Rules } from '../rules.ts';
+import { findExposedBackups } from './findExposedBackups.ts';
+import { findSharedDirectory } from './findSharedDirectory.ts';
+import {
+  includesGuest,
+  type JobGuest,
+  keepAll,
+  keepsAll,
+  type PruningJob,
+  readRetention,
+} from './jobRetention.ts';
+import { listingNodeOf, type Pruning, previewPruning } from './previewPruning.ts';
+import { pruningMessages as messages } from './pruningMessages.ts';
+
+interface JobFacts {
+  readonly probe: ClusterProbe;
+  readonly job: PruningJob | BackupJobRecord;
+  readonly guests: readonly JobGuest[];
+  /** The other jobs that may write to its storage. */
+  readonly enabled: readonly BackupJobRecord[];
+  readonly disabled: readonly BackupJobRecord[];
+}
+
+/** Proxmox prunes by guest and storage, so even a job that removes nothing pushes another's backups out of `keep-last`. */
+export const jobRules = {
+  sharedDirectory: ({ probe, job, guests }) => findSharedDirectory(probe.api, job, guests),
+  async sharedRetention({ probe, job, guests, enabled }) {
+    for (const other of enabled) {
+      const guest = guests.find((each) => includesGuest(other, each));
+      if (guest === undefined || (await bothKeepAll(probe, job, other, guest))) continue;
+      const message = messages.sharedRetention({ other: other.id, guest: guestLabel(guest) });
+      return { code: 'shared_retention', message };
+    }
+    return null;
+  },
+  async poolHidden({ probe, job, guests, enabled, disabled }) {
+    const guest = guests.find(({ pool }) => pool === null);
+    for (const { pool, ...other } of [...enabled, ...disabled]) {
+      if (!guest || !pool || (await probe.holdsPrivilege(`/pool/${pool}`, 'Pool.Audit'))) continue;
+      if (!(await bothKeepAll(probe, job, other, guest)))
+        return { code: 'retention_unknown', message: messages.poolHidden({ other: other.id, pool }) };
+    }
+    return null;
+  },
+  async pruning(facts): Promise<Refusal | null> {
+    const { probe, job, guests } = facts;
+    const cluster = await probe.facts();
+    for (const [node, members] of groupBy(guests, (guest) => listingNodeOf(cluster, job, guest))) {
+      const pruning = await previewPruning(probe.api, job, node, members);
+      if (pruning === null) continue;
+      const refusal = 'code' in pruning ? pruning : await firstRefusal(pruningRules, { ...facts, pruning });
+      if (refusal !== null) return refusal;
+    }
+    return null;
+  },
+} satisfies Rules<JobFacts>;
+
+/** Why a job's retention must not apply to the backups that one node lists. */
+export const pruningRules = {
+  // Enabling a job also affects the guests that the caller could not list.
+  async membersHidden({ probe, job, guests }) {
+    if (!('enabled' in job) || job.enabled !== false) return null;
+    const seesAll = selectionOfJob(job).vmids.length === guests.length || (await listsAllGuests(probe));
+    return !seesAll && { code: 'retention_unknown', message: messages.membersHidden({ job: job.id }) };
+  },
+  otherGuestsBackups: ({ probe, pruning }) => findExposedBackups(probe, pruning),
+  removesBackups({ pruning: { guests, backupsOf, ...params } }) {
+    for (const guest of guests) {
+      const count = backupsOf(guest).filter(({ mark }) => mark === 'remove').length;
+      if (count === 0) continue;
+      const message = messages.wouldPrune({ ...params, guest: guestLabel(guest), count });
+      return { code: 'shorter_retention', message };
+    }
+    return null;
+  },
+  async shorterThanDisabledJob({ probe, disabled, pruning: { guests, backupsOf, node, ...params } }) {
+    const kept = parsePropertyString(params.retention).pairs;
+    for (const other of disabled) {
+      const guest = guests.find((each) => includesGuest(other, each) && backupsOf(each).length > 0);
+      if (guest === undefined) continue;
+      const { pairs } = parsePropertyString((await readRetention(probe.api, other, node)) ?? keepAll);
+      if ([...pairs].every(([rule, count]) => Number(count) <= Number(kept.get(rule) ?? 0))) continue;
+      const message = messages.wouldShorten({ ...params, guest: guestLabel(guest), other: other.id });
+      return { code: 'shorter_retention', message };
+    }
+    return null;
+  },
+} satisfies Rules<JobFacts & { readonly pruning: Pruning }>;
+
+/** Returns why a job must not start to back up guests, and so to prune their backups. Rejects with `HttpFailure`. */
+export function guardBackupJob(
+  probe: ClusterProbe,
+  job: JobFacts['job'],
+  allJobs: readonly BackupJobRecord[],
+  guests: readonly JobGuest[],
+): Promise<Refusal | null> {
+  const others = allJobs.filter(
+    ({ id, dumpdir, storage }) => id !== job.id && !dumpdir && mayBeSameStorage(job.storage, storage),
+  );
+  const enabled = others.filter((other) => other.enabled !== false);
+  const disabled = others.filter((other) => other.enabled === false);
+  return firstRefusal(jobRules, { probe, job, guests, enabled, disabled });
+}
+
+/** Applies {@link guardBackupJob} to the jobs of the pool that a guest joins. A token for one pool cannot list those. */
+export async function guardPoolJobs(probe: ClusterProbe, guest: JobGuest): Promise<Refusal | null> {
+  const jobs = await pveApi.backupJobs.readAll(probe.api).catch((error: unknown) => {
+    if (error instanceof HttpFailure && error.httpStatus === 403) return [];
+    throw error;
+  });
+  // The jobs of one pool already share their retention for all of its guests.
+  const others = jobs.filter(({ pool }) => pool !== guest.pool);
+  for (const job of jobs.filter(({ pool }) => pool === guest.pool)) {
+    if (job.enabled === false || job.dumpdir || !includesGuest(job, guest)) continue;
+    const refusal = await guardBackupJob(probe, job, others, [guest]);
+    if (refusal !== null) return refusal;
+  }
+  return null;
+}
+
+async function bothKeepAll({ api }: ClusterProbe, job: PruningJob, other: PruningJob, { node }: JobGuest) {
+  return (await keepsAll(api, job, node)) && keepsAll(api, other, node);
+}

@@ -1,0 +1,16 @@
+import { defineMessages } from '../../../../base/messageCatalog.ts';
+
+/** Why a guest is not deleted, rolled back or overwritten. */
+export const guestDataMessages = defineMessages('guestData', {
+  guestProtected: '{guest} in {cluster} is protected from removal. Disable its protection in Proxmox first.',
+  guestNotStopped: '{guest} in {cluster} is {status}. Stop it first.',
+  snapshotMissing: '{guest} in {cluster} has no snapshot {snapshot}. Choose another snapshot.',
+  snapshotRecreated:
+    'Snapshot {snapshot} of {guest} in {cluster} was recreated after this request was submitted. Reject this request and create a new one.',
+  snapshotIncomplete:
+    'Snapshot {snapshot} of {guest} in {cluster} is incomplete ({state}). Choose another snapshot.',
+  snapshotNotLatest:
+    '{disk} of {guest} in {cluster} is on {storage}, which can only roll back to the latest snapshot. Delete {newer} first, or choose the latest snapshot.',
+  haWouldStart: 'HA would start {guest} during the restore. Set its HA state to stopped first.',
+  haUnknown: 'HA may start {guest} during the restore. Try again when its HA state can be read.',
+});

@@ -1,0 +1,58 @@
+import type { Message } from '../../../../base/messageCatalog.ts';
+import type { PveVolume } from '../../../../pve/storageRecords.ts';
+import { backupKindOf } from '../../../collect/backups/backupListing.ts';
+import { backupOwnerMessages } from '../../backupOwners/backupOwnerMessages.ts';
+import { firstRefusal, type Rules } from '../rules.ts';
+import { judgeDisk, type Ruling } from './diskRules.ts';
+import { keepReasons as reasons } from './spaceScanMessages.ts';
+import type { StorageScan } from './storageScan.ts';
+import { activityRules, findUnseenUse, findUsers, isDisk } from './volumeUsers.ts';
+
+interface StoredFile {
+  readonly scan: StorageScan;
+  readonly volume: PveVolume;
+}
+
+/** Why an image or a container template is kept although no guest refers to it. */
+export const imageRules = {
+  sharedStorage: ({ scan }) => scan.isShared && reasons.sharedStorage.message(),
+  unseenUse: ({ scan, volume }) => findUnseenUse(scan, volume, true),
+} satisfies Rules<StoredFile, Message>;
+
+/** A free VMID proves nothing. The guest in a backup must have been deleted, and must not live on elsewhere. */
+export const backupRules = {
+  protected: ({ volume }) => volume.protected === true && reasons.protected.message(),
+  activity: ({ scan, volume }) => firstRefusal(activityRules, { scan, volume, isNodeLocal: false }),
+  notDeleted: ({ scan, vmid }) => !scan.tasks.deletionOf(vmid) && reasons.notDeleted.message({ vmid }),
+  claimed({ scan, volume, vmid }) {
+    const kind = backupKindOf(volume);
+    if (kind === null) return backupOwnerMessages.foreignBackup.message();
+    const toArchive = ({ volid, ctime }: PveVolume) => ({ volid, kind, vmid, ctime: ctime ?? 0 });
+    const siblings = scan.volumes.filter((other) => other.vmid === vmid && backupKindOf(other) === kind);
+    return scan.owners.findClaim(toArchive(volume), siblings.map(toArchive));
+  },
+  ownerHidden: async ({ scan, vmid }) =>
+    !(await scan.probe.isVmidFree(vmid)) && reasons.guestsHidden.message(),
+} satisfies Rules<StoredFile & { readonly vmid: number }, Message>;
+
+/** Returns `null` if a volume is plainly in use, or of a type that is never deleted. Rejects with `HttpFailure`. */
+export async function guardVolumeDeletion(scan: StorageScan, volume: PveVolume): Promise<Ruling | null> {
+  const ruling = await judgeByContent(scan, volume);
+  const unusualName = /[^!-~]/.test(volume.volid) ? reasons.unusualName.message() : null;
+  return ruling && { ...ruling, obstacle: ruling.obstacle ?? unusualName };
+}
+
+async function judgeByContent(scan: StorageScan, volume: PveVolume): Promise<Ruling | null> {
+  const { vmid, content } = volume;
+  if (content === 'iso' || content === 'import' || content === 'vztmpl') {
+    if ((await findUsers(scan, volume)).length > 0) return null;
+    const obstacle = await firstRefusal(imageRules, { scan, volume });
+    return { category: content === 'vztmpl' ? 'template' : 'image', obstacle };
+  }
+  // An iSCSI LUN has the VMID 0.
+  if (!vmid) return null;
+  if (isDisk(volume)) return judgeDisk(scan, { ...volume, vmid });
+  if (content !== 'backup' || scan.facts.guests.has(vmid)) return null;
+  const obstacle = await firstRefusal(backupRules, { scan, volume, vmid });
+  return { category: 'backup', obstacle, origin: scan.tasks.deletionOf(vmid)?.upid };
+}
