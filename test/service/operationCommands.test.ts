@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { exitCodes } from '../../src/cli/exitCodes.ts';
 import { operatorCommands } from '../../src/cli/operator/commandTable.ts';
 import { runOperatorCommandLine } from '../../src/cli/operator/operatorCommands.ts';
-import { cliCommandOf, operationNames, operations } from '../../src/contract/operate/operations.ts';
+import { cliCommandOf, operationNames } from '../../src/contract/operate/operations.ts';
 import { putGuest } from '../support/putGuest.ts';
 import { runCommand } from '../support/runCommand.ts';
 import { eventually } from './harness.ts';
@@ -58,7 +58,6 @@ describe('the commands of operations', () => {
       assert.ok(flags.includes('--json'), operation);
       assert.ok(flags.includes('--dry-run') || entry.name === 'apply', operation);
       assert.equal(new Set(flags).size, flags.length, operation);
-      assert.ok(operations[operation].command !== null || 'stepOf' in operations[operation].cli, operation);
     }
   });
 
@@ -127,6 +126,11 @@ describe('the commands of operations', () => {
       ['download-iso pve1 --storage nas --filename b.iso --from b.iso', '--from'],
     ] as const)
       assert.match((await assertNoWrite(`${line} --yes`, exitCodes.failed)).stderr, new RegExp(flag));
+  });
+
+  it('only check a guest operation or a test restore in a dry run', async () => {
+    await assertNoWrite('stop 101 --dry-run --yes', exitCodes.ok);
+    await assertNoWrite('test-restore 700 --dry-run --yes', exitCodes.blocked, 'rack');
   });
 
   it('start a service', async () => {

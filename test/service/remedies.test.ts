@@ -7,7 +7,8 @@ import { describeRemedies } from '../../src/domain/alarms/remedies.ts';
 import { backupButton } from '../../src/domain/alarms/rules/backupJobAlarms.ts';
 import { startServiceButtons } from '../../src/domain/alarms/rules/startServiceButtons.ts';
 import { rebootButton } from '../../src/domain/attention/attentionRemedies.ts';
-import { presetButton, withFollowUp } from '../../src/domain/text/operationButtons.ts';
+import { operationButton, presetButton, withFollowUp } from '../../src/domain/text/operationButtons.ts';
+import { haCommandMessages } from '../../src/ui/flows/operations/haCommandMessages.ts';
 import { runPageAction } from '../../src/ui/flows/pageAction.ts';
 import { haImpactMessages } from '../../src/ui/operations/haImpactMessages.ts';
 import { silenceUiMessages } from '../../src/ui/silences/silenceUiMessages.ts';
@@ -76,6 +77,16 @@ describe('remedies', () => {
       const [prompt] = await select({ kind: 'nodeCommand', id: nodeId, command: "zpool clear 'a $b'" }, null);
       assert.deepEqual(prompt?.choices, ['copy']);
     });
+  });
+
+  it('changes the HA setting that the user picks', async () => {
+    const [sid = ''] = world().store.resources.keys();
+    const { action } = operationButton('change_ha_resource', [guestId(Number(sid.split(':')[1]))]);
+    await select(action, haCommandMessages.maxRestart(), '4');
+    await select(action, haCommandMessages.comment(), ' shop ');
+    await select(action, haCommandMessages.maxRestart(), null);
+    const resource = world().store.resources.get(sid);
+    assert.deepEqual([resource?.max_restart, resource?.comment], [4, 'shop']);
   });
 
   describe('starting a service', () => {

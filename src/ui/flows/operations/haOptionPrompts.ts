@@ -9,16 +9,17 @@ import { UserFacingError } from '../../host/userFacingError.ts';
 import { requestStateDescriptions, resourceFor } from '../../operations/haImpact.ts';
 import { guestsLabel } from '../../operations/operationConfirmation.ts';
 import type { FlowContext } from '../flowContext.ts';
-import { haCommandMessages } from './haCommandMessages.ts';
+import { haCommandMessages as messages } from './haCommandMessages.ts';
 import { createOptionsPrompt, type OptionsPrompt } from './optionPrompts.ts';
 
 /** Prompts for the options of operations on HA resources. */
 
 type HaOptionPrompts = Partial<Record<OperationOn<'haResource'>, OptionsPrompt>>;
-type Settings = OperationOptions<'change_ha_resource'>;
 
 interface SettingPick extends PickItem {
-  readonly key: keyof Settings;
+  readonly key: keyof OperationOptions<'change_ha_resource'>;
+  /** Resolves to the new value, or to `undefined` on cancel. */
+  prompt(): Promise<unknown>;
 }
 
 /** Returns the option prompt for each HA resource operation. Operations without options are omitted. */
@@ -27,12 +28,11 @@ export function haOptionPrompts(context: FlowContext, clusterId: string): HaOpti
   const resourceOf = (guest: Guest) => resourceFor(model, clusterId, guest);
   return {
     async add_to_ha(_active, guests) {
-      const groups = [...model.index(clusterId).ids.group].flatMap((id) => model.group(id) ?? []);
-      if (groups.length === 0) return {};
+      if (model.index(clusterId).ids.group.size === 0) return {};
       const group = await pickGroup(
         context,
         clusterId,
-        haCommandMessages.selectGroupForGuests({ guests: guestsLabel(guests) }),
+        messages.selectGroupForGuests({ guests: guestsLabel(guests) }),
       );
       return group === undefined ? undefined : group === '' ? {} : { group };
     },
@@ -44,60 +44,22 @@ export function haOptionPrompts(context: FlowContext, clusterId: string): HaOpti
           label: state,
           description:
             state === current
-              ? haCommandMessages.currentState({ description: requestStateDescriptions[state] })
+              ? messages.currentState({ description: requestStateDescriptions[state] })
               : requestStateDescriptions[state],
           state,
         })),
-        { placeHolder: haCommandMessages.selectState({ guests: guestsLabel(guests) }) },
+        { placeHolder: messages.selectState({ guests: guestsLabel(guests) }) },
       );
       return chosen === undefined ? undefined : { state: chosen.state };
     },
 
     async change_ha_resource(_active, guests) {
       const current = guests.length === 1 ? resourceOf(guests[0]) : undefined;
-      const hasGroups = model.index(clusterId).ids.group.size > 0;
-      const chosen = await context.host.pick<SettingPick>(
-        [
-          {
-            key: 'max_restart',
-            label: haCommandMessages.maxRestart(),
-            description: formatOptional(current?.maxRestart),
-            detail: haCommandMessages.maxRestartHint(),
-          },
-          {
-            key: 'max_relocate',
-            label: haCommandMessages.maxRelocate(),
-            description: formatOptional(current?.maxRelocate),
-            detail: haCommandMessages.maxRelocateHint(),
-          },
-          hasGroups
-            ? {
-                key: 'group',
-                label: haCommandMessages.group(),
-                description: current?.group ?? '',
-                detail: haCommandMessages.groupHint(),
-              }
-            : {
-                key: 'failback',
-                label: haCommandMessages.failback(),
-                description:
-                  current?.failback == null
-                    ? ''
-                    : current.failback
-                      ? haCommandMessages.failbackOn()
-                      : haCommandMessages.failbackOff(),
-                detail: haCommandMessages.failbackHint(),
-              },
-          {
-            key: 'comment',
-            label: haCommandMessages.comment(),
-            description: plainText(current?.comment ?? '', 100),
-            detail: '',
-          },
-        ],
-        { placeHolder: haCommandMessages.selectSetting({ guests: guestsLabel(guests) }) },
-      );
-      return chosen === undefined ? undefined : promptForSetting(context, clusterId, chosen.key, current);
+      const chosen = await context.host.pick(settingPicks(context, clusterId, current), {
+        placeHolder: messages.selectSetting({ guests: guestsLabel(guests) }),
+      });
+      const value = await chosen?.prompt();
+      return chosen === undefined || value === undefined ? undefined : { [chosen.key]: value };
     },
 
     // HA can move a guest to the same nodes as a regular migration.
@@ -106,53 +68,59 @@ export function haOptionPrompts(context: FlowContext, clusterId: string): HaOpti
   };
 }
 
-async function promptForSetting(
+const failbackChoices = [
+  { label: messages.failbackOn(), description: messages.failbackOnDescription(), value: true },
+  { label: messages.failbackOff(), description: messages.failbackOffDescription(), value: false },
+];
+
+function settingPicks(
   context: FlowContext,
   clusterId: string,
-  key: keyof Settings,
   current: HaResource | undefined,
-): Promise<Settings | undefined> {
-  switch (key) {
-    case 'group': {
-      const group = await pickGroup(context, clusterId, haCommandMessages.selectGroup());
-      return group === undefined ? undefined : { group };
-    }
-    case 'failback': {
-      const chosen = await context.host.pick(
-        [
-          {
-            label: haCommandMessages.failbackOn(),
-            description: haCommandMessages.failbackOnDescription(),
-            failback: true,
-          },
-          {
-            label: haCommandMessages.failbackOff(),
-            description: haCommandMessages.failbackOffDescription(),
-            failback: false,
-          },
-        ],
-        { placeHolder: haCommandMessages.failback() },
-      );
-      return chosen === undefined ? undefined : { failback: chosen.failback };
-    }
-    case 'comment': {
-      const comment = await context.host.input({
-        title: haCommandMessages.comment(),
-        value: current?.comment ?? '',
+): SettingPick[] {
+  const { host, model } = context;
+  const attempts = (key: SettingPick['key'], label: string, detail: string, count?: number | null) => ({
+    key,
+    label,
+    description: String(count ?? ''),
+    detail,
+    async prompt() {
+      const value = await host.input({
+        title: label,
+        prompt: detail,
+        value: String(count ?? ''),
+        validateInput: (text) => (/^\d{1,2}$/.test(text.trim()) ? null : messages.invalidAttempts()),
       });
-      return comment === undefined ? undefined : { comment: comment.trim() };
-    }
-    default: {
-      const value = await context.host.input({
-        title: key === 'max_restart' ? haCommandMessages.maxRestart() : haCommandMessages.maxRelocate(),
-        prompt:
-          key === 'max_restart' ? haCommandMessages.maxRestartHint() : haCommandMessages.maxRelocateHint(),
-        value: formatOptional(key === 'max_restart' ? current?.maxRestart : current?.maxRelocate),
-        validateInput: (text) => (/^\d{1,2}$/.test(text.trim()) ? null : haCommandMessages.invalidAttempts()),
-      });
-      return value === undefined ? undefined : { [key]: Number(value) };
-    }
-  }
+      return value === undefined ? undefined : Number(value);
+    },
+  });
+  return [
+    attempts('max_restart', messages.maxRestart(), messages.maxRestartHint(), current?.maxRestart),
+    attempts('max_relocate', messages.maxRelocate(), messages.maxRelocateHint(), current?.maxRelocate),
+    model.index(clusterId).ids.group.size > 0
+      ? {
+          key: 'group',
+          label: messages.group(),
+          description: current?.group ?? '',
+          detail: messages.groupHint(),
+          prompt: () => pickGroup(context, clusterId, messages.selectGroup()),
+        }
+      : {
+          key: 'failback',
+          label: messages.failback(),
+          description: failbackChoices.find(({ value }) => value === current?.failback)?.label ?? '',
+          detail: messages.failbackHint(),
+          prompt: async () => (await host.pick(failbackChoices, { placeHolder: messages.failback() }))?.value,
+        },
+    {
+      key: 'comment',
+      label: messages.comment(),
+      description: plainText(current?.comment ?? '', 100),
+      detail: '',
+      prompt: async () =>
+        (await host.input({ title: messages.comment(), value: current?.comment ?? '' }))?.trim(),
+    },
+  ];
 }
 
 /** Prompts for an HA group. Returns `''` for no group. */
@@ -163,10 +131,10 @@ async function pickGroup(
 ): Promise<string | undefined> {
   const { model } = context;
   const groups = [...model.index(clusterId).ids.group].flatMap((id) => model.group(id) ?? []);
-  if (groups.length === 0) throw new UserFacingError(haCommandMessages.noGroups());
+  if (groups.length === 0) throw new UserFacingError(messages.noGroups());
   const chosen = await context.host.pick(
     [
-      { label: haCommandMessages.noGroup(), description: haCommandMessages.noGroupDescription(), name: '' },
+      { label: messages.noGroup(), description: messages.noGroupDescription(), name: '' },
       ...groups.map((group) => ({
         label: plainText(group.name, 100),
         description: describeGroup(group),
@@ -176,8 +144,4 @@ async function pickGroup(
     { placeHolder },
   );
   return chosen?.name;
-}
-
-function formatOptional(value: number | null | undefined): string {
-  return value == null ? '' : String(value);
 }

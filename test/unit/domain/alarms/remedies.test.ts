@@ -2,6 +2,8 @@ import assert from 'node:assert/strict';
 import { guestOperationNames } from '../../../../src/contract/operate/guest/guestOperations.ts';
 import type { Alarm } from '../../../../src/domain/alarms/alarm.ts';
 import { alarmMessages } from '../../../../src/domain/alarms/alarmMessages.ts';
+import { describeRemedies } from '../../../../src/domain/alarms/remedies.ts';
+import { operationButton } from '../../../../src/domain/text/operationButtons.ts';
 import { operationLabelMessages } from '../../../../src/domain/text/operationLabelMessages.ts';
 import type { Finding, FindingCode } from '../../../../src/ha/checks/finding.ts';
 import { alarmButtons } from '../../../../src/ui/alarms/alarmList.ts';
@@ -98,6 +100,30 @@ describe('actions of an alarm', () => {
     await fixture.change({}, { rules, resources: [stuck] });
     const alarm = fixture.alarms().find(({ kind }) => kind === 'resourceStuck');
     assert.deepEqual(actionsOf(alarm), ['open', 'change_ha_rule rule:c0.prod/dongle', 'nodeCommand']);
+    fixture.close();
+  });
+
+  it('name a proxbox command for each change to HA, and none for root', async () => {
+    const fixture = await openAlarmFixture();
+    const nodeRule = buildNodeRule('dongle', ['pve3'], ['vm:102']);
+    const apart = { ...buildNodeRule('apart', [], ['vm:102', 'vm:103']), kind: 'resourceAffinity' } as const;
+    await fixture.change({}, { rules: [nodeRule, apart] });
+    const entry = fixture.model.clusterEntry(fixture.clusterId) ?? assert.fail();
+    for (const [operation, id, line] of [
+      ['arm_ha', entry.id, 'arm-ha --cluster prod'],
+      ['set_ha_state', 'guest:c0.prod/102', 'set-ha-state --cluster prod 102 --state started'],
+      ['migrate_with_ha', 'guest:c0.prod/102', 'migrate-with-ha --cluster prod 102 --target TARGET'],
+      ['change_ha_resource', 'guest:c0.prod/102', 'change-ha-resource --cluster prod 102 --group GROUP'],
+      ['change_ha_group', 'group:c0.prod/front', 'change-ha-group --cluster prod front --nodes NODES'],
+      ['change_ha_rule', 'rule:c0.prod/dongle', 'change-ha-rule --cluster prod dongle --nodes NODES'],
+      ['change_ha_rule', 'rule:c0.prod/apart', 'change-ha-rule --cluster prod apart --resources RESOURCES'],
+    ] as const) {
+      const remedies = describeRemedies(entry, [operationButton(operation, [id])]);
+      assert.deepEqual(
+        remedies.map(({ command }) => command),
+        [`proxbox ${line}`],
+      );
+    }
     fixture.close();
   });
 
