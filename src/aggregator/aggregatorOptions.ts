@@ -4,6 +4,7 @@ import type { AlarmEngine } from './alarms/engine/alarmEngine.ts';
 import type { AlarmRecorder } from './alarms/engine/alarmRecorder.ts';
 import type { NotificationService } from './alarms/notifications/notificationService.ts';
 import type { SuppressionPublisher } from './alarms/silences/suppressionPublisher.ts';
+import type { IntentCluster } from './changes/clusterAccess.ts';
 import type { ConsoleService } from './changes/consoleProxy/consoleService.ts';
 import type { IntentService } from './changes/intentService.ts';
 import type { RollingService } from './changes/rolling/rollingService.ts';
@@ -26,6 +27,7 @@ import type { StoreHealth } from './store/storeHealth.ts';
 export interface AggregatorOptions extends Pick<FleetRoutesOptions, 'readOutageInputs'> {
   /** Whether the clusters are those of the demo, whose browser console offers a tour. */
   readonly isDemo?: boolean;
+  readonly intentClusters?: readonly IntentCluster[];
   readonly collector: FleetCollector;
   /** If omitted, no backups are served. The caller disposes of them. */
   readonly backupSources?: BackupSources;

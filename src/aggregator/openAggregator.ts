@@ -192,6 +192,7 @@ export async function openAggregator(input: OpenAggregatorOptions): Promise<Open
     notifications,
     clock,
     collector,
+    intentClusters: clusters.intentClusters,
     readOutageInputs: async (key) => {
       const cluster = clusters.intentClusters.find((candidate) => candidate.key === key);
       return cluster === undefined ? null : readOutageInputs(cluster, clock);

@@ -20,6 +20,7 @@ import { registerMetricsRoutes } from './serve/routes/metricsRoutes.ts';
 import { registerNodeMaintenanceRoutes } from './serve/routes/nodeMaintenanceRoutes.ts';
 import { registerQueryRoutes } from './serve/routes/queryRoutes.ts';
 import { readPredictionSnapshot } from './serve/routes/readPredictionSnapshot.ts';
+import { registerRootCommandRoutes } from './serve/routes/rootCommandRoutes.ts';
 import { createTaskActorLookup } from './serve/routes/taskActors.ts';
 import type { FleetViews } from './serve/stream/fleetViews.ts';
 import { createInMemoryKernelObservationStore } from './store/records/pinnedKernel.ts';
@@ -46,6 +47,7 @@ export function registerReadRoutes(
   };
   registerHaRoutes(registrar);
   registerClusterRoutes(registrar);
+  registerRootCommandRoutes(registrar, options.intentClusters ?? [], writeServices?.intent, clock);
   const addTaskActors = createTaskActorLookup(writeServices?.store.taskActors ?? null, clock);
   registerFleetRoutes(registrar, {
     intent: writeServices?.intent,

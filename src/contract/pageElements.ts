@@ -61,6 +61,13 @@ export const pageActionSchema = z.discriminatedUnion('kind', [
     /** A second operation on each guest. It shares the confirmation, and runs only if the first succeeds. */
     followUp: z.enum(['add_to_ha', 'backup']).optional(),
   }),
+  /** Checks an operation, and shows the command with which `root` can make the change. */
+  z.strictObject({
+    kind: z.literal('rootCommand'),
+    operation: z.enum(operationNames),
+    ids: z.array(z.string().max(400)).min(1).max(1_000),
+    options: presetOptionsSchema.optional(),
+  }),
   /** Edits a setting of a guest, or the tags of several, through a plan. `disk` is the key of the device to edit. */
   z.strictObject({
     kind: z.literal('editGuest'),

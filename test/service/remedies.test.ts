@@ -7,7 +7,12 @@ import { describeRemedies } from '../../src/domain/alarms/remedies.ts';
 import { backupButton } from '../../src/domain/alarms/rules/backupJobAlarms.ts';
 import { startServiceButtons } from '../../src/domain/alarms/rules/startServiceButtons.ts';
 import { rebootButton } from '../../src/domain/attention/attentionRemedies.ts';
-import { operationButton, presetButton, withFollowUp } from '../../src/domain/text/operationButtons.ts';
+import {
+  operationButton,
+  presetButton,
+  rootButton,
+  withFollowUp,
+} from '../../src/domain/text/operationButtons.ts';
 import { haCommandMessages } from '../../src/ui/flows/operations/haCommandMessages.ts';
 import { runPageAction } from '../../src/ui/flows/pageAction.ts';
 import { haImpactMessages } from '../../src/ui/operations/haImpactMessages.ts';
@@ -73,6 +78,20 @@ describe('remedies', () => {
       assert.deepEqual(typed, [`ssh -t root@${flows.context.model.node(nodeId)?.ip} "qm unlock 101"`]);
     });
 
+    it('is computed after the prompts of its operation', async () => {
+      const { vmid } = await put('qemu');
+      const create = presetButton('create_backup_job', [guestId(vmid)], { storage: 'nas' });
+      const prompts = await select(rootButton(create).action, 'local', 'sat 03:00', 'copy');
+      assert.match(flows.shown.clipboard ?? '', /^pvesh create .*--storage local.*'sat 03:00'/);
+      assert.match(JSON.stringify(prompts.at(-1)), /system disk/);
+    });
+
+    it('is not printed for a refused operation', async () => {
+      const { vmid } = await put('qemu');
+      const { code, stdout } = await cli(`replicate ${vmid} --cluster lab --target pve1 --as-root`);
+      assert.deepEqual([code, stdout], [exitCodes.blocked, '']);
+    });
+
     it('can only be copied if a name needs quotes', async () => {
       const [prompt] = await select({ kind: 'nodeCommand', id: nodeId, command: "zpool clear 'a $b'" }, null);
       assert.deepEqual(prompt?.choices, ['copy']);
@@ -108,6 +127,20 @@ describe('remedies', () => {
       assert.deepEqual(node().stoppedServices, []);
     });
 
+    it('has one command for root in the editor and the terminal, and none once the service runs', async () => {
+      const expected = 'pvesh create /nodes/pve1/services/cron/start';
+      const asRoot = buttons[1]?.action ?? assert.fail();
+      const line = describeRemedies(entry(), buttons)[1]?.command?.replace('proxbox ', '') ?? '';
+      node().stoppedServices = ['cron'];
+      await select(asRoot, 'copy');
+      const { code, stdout } = await cli(`${line} --yes`);
+      assert.deepEqual([flows.shown.clipboard, stdout, code], [expected, `${expected}\n`, exitCodes.ok]);
+      assert.equal(JSON.parse((await cli(`${line} --json`)).stdout).command, expected);
+      assert.deepEqual(node().stoppedServices, ['cron']);
+      node().stoppedServices = [];
+      assert.deepEqual([await select(asRoot), (await cli(line)).stdout], [[], '']);
+    });
+
     it('refuses Corosync, and all Ceph daemons at once', async () => {
       for (const name of ['corosync', 'ceph', 'osd', 'osd.1/../2']) {
         const steps = [{ verb: 'start_service', node: 'pve1', options: { service: name } }];
@@ -127,7 +160,7 @@ describe('remedies', () => {
       };
       assert.deepEqual(
         describeRemedies(limited, buttons).map(({ type }) => type),
-        ['command', 'operation'],
+        ['rootCommand', 'operation'],
       );
     });
   });

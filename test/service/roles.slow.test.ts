@@ -16,7 +16,7 @@ const documented: readonly (readonly [RegExp, readonly Role[]])[] = [
   [/deletion-requests\/volumes$/, ['storage_manager']],
   [/ \/consoles/, operators],
   [
-    /^GET|acknowledgements|attention\/dismissals|\/(mcp|refresh|what-if|fixes|maintenance-readiness|placement|plan|restore-preview|(rolling-updates|operate)\/preview)$/,
+    /^GET|acknowledgements|attention\/dismissals|\/(mcp|refresh|what-if|fixes|maintenance-readiness|placement|plan|restore-preview|root-command|(rolling-updates|operate)\/preview)$/,
     roles,
   ],
   [

@@ -93,6 +93,8 @@ export interface ClusterApi {
   readonly copySources?: CopySources;
   /** Whether a message may name another cluster. Only set if the message goes to the caller alone. */
   readonly canView?: ((cluster: string) => boolean) | undefined;
+  /** Set if `root` will make the change, so that the token needs no right to. Collects the checks that it cannot make. */
+  readonly forRoot?: { readonly unchecked: Set<string> };
   /** Whether the token is deliberately limited to some guests, so that it cannot read quorum, HA or others' tasks. */
   readonly onlyMyGuests?: boolean;
   /** `null` without a store. */

@@ -1,7 +1,7 @@
 import type { Clock } from '../../base/clock.ts';
 import { Emitter, type Event } from '../../base/event.ts';
 import type { Logger } from '../../base/logger.ts';
-import { allClusters, type ClusterLimit, canAccessCluster } from '../../contract/clusterLimit.ts';
+import { allClusters, type ClusterLimit } from '../../contract/clusterLimit.ts';
 import type { IntentDiff } from '../../contract/intent/diff.ts';
 import type { PlanReply } from '../../contract/intent/plan.ts';
 import type { TaskLog } from '../../contract/intent/taskLog.ts';
@@ -13,7 +13,6 @@ import { ApprovalService } from './approvals/approvalService.ts';
 import { ApproverCheck } from './approvals/approverCheck.ts';
 import { RequestExecutor } from './approvals/requestExecutor.ts';
 import { ChangeRejectedError } from './changeRejectedError.ts';
-import { changeServiceMessages } from './changeServiceMessages.ts';
 import { CleanupScheduler } from './cleanupScheduler.ts';
 import type { IntentCluster } from './clusterAccess.ts';
 import { previewConsequences } from './consequences/previewConsequences.ts';
@@ -30,6 +29,7 @@ import { requestLookups } from './plan/requestLookups.ts';
 import { ClusterProbe } from './probe/clusterProbe.ts';
 import { readTaskLog } from './readTaskLog.ts';
 import { RunEngine } from './runs/runEngine.ts';
+import { type ClusterSelector, selectCluster } from './selectCluster.ts';
 import { TaskRunner } from './tasks/taskRunner.ts';
 
 /** Wires together the services that change Proxmox. */
@@ -184,30 +184,8 @@ export class IntentService {
    *
    * @param limit the clusters that the caller may access. All others are reported as unknown.
    */
-  resolveCluster(
-    selector: {
-      readonly cluster?: string | undefined;
-      readonly endpoint_id?: number | undefined;
-    },
-    limit: ClusterLimit = allClusters,
-  ): IntentCluster {
-    const clusters = this.#options.clusters.filter(({ key }) => canAccessCluster(limit, key));
-    if (selector.cluster === undefined && selector.endpoint_id === undefined)
-      throw new ChangeRejectedError(403, 'endpoint_id_required', changeServiceMessages.clusterRequired());
-    const found = clusters.find(
-      ({ key, endpointIds }) =>
-        (selector.cluster === undefined || key === selector.cluster) &&
-        (selector.endpoint_id === undefined || endpointIds.includes(selector.endpoint_id)),
-    );
-    if (found !== undefined) return found;
-    const available = clusters.map(({ key }) => key).join(', ');
-    throw new ChangeRejectedError(
-      403,
-      'endpoint_not_found',
-      selector.cluster === undefined
-        ? changeServiceMessages.endpointUnknown({ id: String(selector.endpoint_id), available })
-        : changeServiceMessages.clusterUnknown({ cluster: selector.cluster, available }),
-    );
+  resolveCluster(selector: ClusterSelector, limit: ClusterLimit = allClusters): IntentCluster {
+    return selectCluster(this.#options.clusters, selector, limit);
   }
 
   /** Creates a plan against the live cluster and stores it, so that an apply can be bound to it. */

@@ -4,7 +4,11 @@ import type { OptionValues } from '../../contract/operate/optionDeclarations.ts'
 import { readServerProtection } from '../../ui/flows/protection.ts';
 import { fetchPreview, needsConfirmation, previewLines } from '../../ui/operations/consequenceText.ts';
 import { type GuestRowOperation, isHaOperation } from '../../ui/operations/operationChecks.ts';
-import { guestOperationImpact, operationConfirmation } from '../../ui/operations/operationConfirmation.ts';
+import {
+  guestOperationImpact,
+  impliedEffects,
+  operationConfirmation,
+} from '../../ui/operations/operationConfirmation.ts';
 import { findRequiredRequest } from '../../ui/operations/replicaRequest.ts';
 import { sortForRun } from '../../ui/operations/runOrder.ts';
 import { confirmsWithNotes, readStepNotes } from '../../ui/operations/stepNotes.ts';
@@ -46,6 +50,14 @@ export function planGuestSteps(
     });
     if (confirmation !== null) await confirm(confirmation, given);
     return null;
+  }
+  if (given.asRoot) {
+    const notes = [
+      impact?.downtime ?? [],
+      impliedEffects(operation, guests),
+      impact?.sideEffects ?? [],
+    ].flat();
+    return { cluster, steps, notes, confirm: confirmSteps };
   }
   // Where no consequences are predicted, a dry run must not report that there are none.
   const hasReport = mayHaveConsequences({ operation }) || confirmsWithNotes(operation);

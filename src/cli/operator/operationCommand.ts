@@ -18,7 +18,7 @@ export function operationCommand(operation: OperationName): OperatorCommand {
       addOperationFlags(command, operation, isEdit);
       if (operations[operation].nodePower === 'off')
         command.option('--accept-risks', messages.outageRisksOption());
-      return withRunOptions(command);
+      return withRunOptions(command.option('--as-root', messages.asRootOption()));
     },
     async (server, args, given) => {
       const { names, options } = readOperationFlags(operation, args, given);

@@ -33,6 +33,7 @@ export interface CommonOptions extends ServerOptions {
   readonly cluster?: string;
   readonly yes?: true;
   readonly dryRun?: true;
+  readonly asRoot?: true;
 }
 
 /** Creates a command whose help ends with its examples. */

@@ -10,7 +10,7 @@ import type { ServerConnection } from '../serverConnection.ts';
 import { confirmOnCluster } from './confirmOnCluster.ts';
 import type { CommonOptions } from './operatorCommand.ts';
 import { operatorMessages as messages } from './operatorMessages.ts';
-import type { StepPlan } from './runSteps.ts';
+import { fetchRootCommand, type StepPlan } from './runSteps.ts';
 import { clusterOfNodes } from './targets.ts';
 import { withModel } from './withModel.ts';
 
@@ -34,11 +34,13 @@ export async function planNodeSteps(
   }
   const confirmNode = () =>
     confirm(nodeConfirmation(nodeAction(operation, node, options), node), given).then(() => null);
-  const [check] = await server.checkSteps(cluster, steps);
+  const [check] = given.asRoot
+    ? (await fetchRootCommand(server, cluster, steps)).results
+    : await server.checkSteps(cluster, steps);
   const { notes = [], risks = [] } = check ?? {};
   if (nodePower !== 'off') return { cluster, steps, notes, confirm: confirmNode };
   const isRefused = check?.verdict === 'refused' && risks.length === 0;
-  if (isRefused && !given.dryRun) throw new CommandError(check.message ?? '');
+  if (isRefused && !given.dryRun && !given.asRoot) throw new CommandError(check.message ?? '');
   const effects =
     isRefused || check?.verdict === 'skipped'
       ? []

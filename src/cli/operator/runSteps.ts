@@ -1,9 +1,16 @@
+import { isUnsupportedRoute, longTimeoutMs } from '../../client/apiCaller.ts';
 import { mayHaveConsequences } from '../../contract/operate/consequences.ts';
 import { isGuestOperation } from '../../contract/operate/guest/guestOperations.ts';
-import type { OperationStep } from '../../contract/operate/operationRoutes.ts';
+import {
+  type OperationStep,
+  operationRoutes,
+  type RootCommand,
+  toWireStep,
+} from '../../contract/operate/operationRoutes.ts';
 import { isWarning, previewLines } from '../../ui/operations/consequenceText.ts';
+import { rootCommandLines } from '../../ui/operations/rootCommandText.ts';
 import { checkAllSteps, readStepNotes } from '../../ui/operations/stepNotes.ts';
-import { printNotes } from '../commandLine.ts';
+import { CommandError, printNotes } from '../commandLine.ts';
 import { exitCodes } from '../exitCodes.ts';
 import type { ServerConnection } from '../serverConnection.ts';
 import { executeRun } from './executeRun.ts';
@@ -29,12 +36,41 @@ export async function runSteps(
   given: CommonOptions,
 ): Promise<number> {
   const { cluster, steps, concurrency, notes = [] } = plan;
+  if (given.asRoot) return printRootCommand(server, plan, given);
   if (given.dryRun) return dryRun(server, plan, given);
   printNotes(...notes);
   return (
     (await plan.confirm()) ??
     executeRun(server, given, (runUuid) => server.operate(cluster, { runUuid, steps, concurrency }))
   );
+}
+
+/** Requests the command for `root` that replaces steps. @throws CommandError */
+export function fetchRootCommand(
+  { call, origin }: ServerConnection,
+  cluster: string,
+  steps: readonly OperationStep[],
+): Promise<RootCommand> {
+  const request = { body: { cluster, steps: steps.map(toWireStep) }, timeoutMs: longTimeoutMs };
+  return call(operationRoutes.rootCommand, request).catch((error: unknown) => {
+    throw isUnsupportedRoute(error) ? new CommandError(messages.asRootUnsupported({ origin })) : error;
+  });
+}
+
+/** Standard output gets only the command. */
+async function printRootCommand(
+  server: ServerConnection,
+  { cluster, steps, notes = [] }: StepPlan,
+  given: CommonOptions,
+): Promise<number> {
+  const reply = await fetchRootCommand(server, cluster, steps);
+  const { command, node, results, unchecked } = reply;
+  if (command !== null) reply.notes = [...new Set([...notes, ...reply.notes])];
+  if (!given.json)
+    printNotes(...rootCommandLines(reply, steps), ...(node === null ? [] : [messages.runAsRoot({ node })]));
+  printResult(given, reply, () => (command === null ? [] : [command]));
+  if (results.some(({ verdict }) => verdict === 'refused' || verdict === 'unknown')) return exitCodes.blocked;
+  return unchecked.length === 0 ? exitCodes.ok : exitCodes.unknown;
 }
 
 /** Prints the refusals and the consequences of steps. Unlike a real run, it fails if the server offers no preview. */

@@ -119,6 +119,23 @@ export const stepCheckSchema = lazyObject(() => ({
 }));
 export type StepCheck = z.infer<typeof stepCheckSchema>;
 
+/** Maximum number of guests in one command for `root`. */
+const maxRootSteps = 100;
+
+const rootCommandSchema = lazyObject(() => ({
+  // A control character could run the line when it is pasted.
+  command: z
+    .string()
+    .refine((line) => !/[\p{C}\p{Zl}\p{Zp}]/u.test(line))
+    .nullable()
+    .describe('The command line for the steps that are `ready`; `null` if none is.'),
+  node: lenientText.describe('The node on which to run it.'),
+  notes: z.array(z.string()).describe('Its effects and risks. Show them with the command.'),
+  unchecked: z.array(z.string()).describe('The checks that could not be made. Show them with the command.'),
+  results: z.array(stepCheckSchema).describe('The check of each step, in their order.'),
+}));
+export type RootCommand = z.infer<typeof rootCommandSchema>;
+
 /** Routes that run and check operations, list option choices, and plan drains. */
 export const operationRoutes = {
   ...restoreRoutes,
@@ -179,6 +196,26 @@ export const operationRoutes = {
         .describe('The consequences of the steps, if the request asked for them.'),
     }),
   }),
+  rootCommand: route({
+    method: 'POST',
+    path: '/operate/root-command',
+    isPublic: false,
+    isCostly: true,
+    scope: 'cluster',
+    summary:
+      'Checks an operation, and returns the command with which root can make the same change. Changes nothing',
+    params: noParams,
+    query: noQuery,
+    body: z.strictObject({
+      cluster: z.string().min(1).max(63),
+      steps: z
+        .array(operationStepSchema)
+        .min(1)
+        .max(maxRootSteps)
+        .describe('One step, or the same job edit for several guests.'),
+    }),
+    reply: rootCommandSchema,
+  }),
   preview: route({
     method: 'POST',
     path: '/operate/preview',
@@ -209,7 +246,7 @@ export const operationRoutes = {
     scope: 'cluster',
     summary: 'Lists the possible values of an operation option for a guest, and what blocks each value',
     params: z.strictObject({ cluster: segment, vmid, verb: z.enum(guestOperationNames), option: segment }),
-    /** The options chosen so far. */
+    /** The options chosen so far, and `as_root=true` for the choices of a command for `root`. */
     query: z.record(z.string(), z.string()),
     reply: optionChoicesSchema,
   }),

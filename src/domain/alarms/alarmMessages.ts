@@ -40,7 +40,6 @@ export const alarmMessages = defineMessages('alarm', {
   diskCommandAdvice:
     'Copy DISK and all of its SETTINGS except "backup" from "{tool} config {vmid}". Proxmox resets any setting that you omit. A running container applies the change at its next start.',
   listCommandAdvice: 'The new list replaces the current one.',
-  runAsRoot: 'Fix as root…',
   newJobKeepsAll:
     'The new job will keep all backups. Set its retention in Proxmox before the storage fills up. A retention also removes the older backups with these VMIDs, so first protect those of lost guests.',
   jobMayKeepAll:

@@ -21,6 +21,7 @@ const remedyKinds: ReadonlySet<PageAction['kind']> = new Set([
   'rollingReboot',
   'editGuest',
   'nodeCommand',
+  'rootCommand',
   'ignoreMount',
   'ignoreWarnings',
   'retireOriginals',
@@ -66,6 +67,17 @@ function describeAction(entry: ClusterEntry, action: PageAction): Partial<Remedy
         node: nameOf(action.id),
         ...(action.advice !== undefined && { advice: action.advice }),
       };
+    case 'rootCommand': {
+      const own = describeAction(entry, { ...action, kind: 'operate' });
+      // Without a `verb`, no script takes it for a second operation to run.
+      return {
+        ...own,
+        type: 'rootCommand',
+        verb: null,
+        replaces: action.operation,
+        command: `${own.command} --as-root`,
+      };
+    }
     case 'drain':
       return { command: proxbox('drain', nameOf(action.id)), node: nameOf(action.id) };
     case 'freeSpace': {

@@ -33,6 +33,13 @@ export function presetButton(
   };
 }
 
+/** Returns the button that shows the command for `root` instead of running a button's operation. */
+export function rootButton(button: ActionButton, label = operationLabelMessages.fixAsRoot()): ActionButton {
+  if (button.action.kind !== 'operate') return button;
+  const { operation, ids, options } = button.action;
+  return { label, action: { kind: 'rootCommand', operation, ids, ...(options && { options }) } };
+}
+
 /**
  * Creates the button that shows a command for `root` on a node. There is none if `command` is `null`, as `shellLine`
  * returns for an unusable name.

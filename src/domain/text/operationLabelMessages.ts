@@ -4,6 +4,7 @@ import { defineMessages } from '../../base/messageCatalog.ts';
 export const operationLabelMessages = defineMessages('operationLabel', {
   freeSpace: 'Free Space…',
   freeSpaceOn: 'Free Space on {storage}…',
+  fixAsRoot: 'Fix as root…',
   diagnose: 'Diagnose…',
   drainNode: 'Drain Node…',
   recover: 'Recover…',

@@ -8,6 +8,8 @@ export const changeTextMessages = defineMessages('changeText', {
   rule: 'Rule {name}',
   group: 'Group {name}',
   withSnapshot: '{subject} to snapshot {snapshot}',
+  notInCommand: '{guest} is left out. {reason}',
+  leftToRoot: 'Not checked: {text}',
   andMore: 'and {count} more',
   notSet: 'not set',
   keyRemoved: '{key} removed',

@@ -10,6 +10,7 @@ import { freeSpace } from './approvals/freeSpace.ts';
 import type { FlowContext } from './flowContext.ts';
 import { showNodeCommand } from './operations/showNodeCommand.ts';
 import { showReplicationLog } from './operations/showReplicationLog.ts';
+import { showRootCommand } from './operations/showRootCommand.ts';
 import { dismissLostGuests } from './recovery/dismissLostGuests.ts';
 import { recoveryPageKey } from './recovery/openRecovery.ts';
 import { retireOriginals } from './recovery/retireOriginals.ts';
@@ -64,6 +65,9 @@ export async function runPageAction(
       return;
     case 'deleteGuests':
       await run('proxbox.guest.delete', action.ids[0], action.ids);
+      return;
+    case 'rootCommand':
+      await showRootCommand(context, action);
       return;
     case 'nodeCommand':
       await showNodeCommand(context, action);

@@ -1,5 +1,4 @@
 import type { Guest } from '../../contract/model/guests/guest.ts';
-import type { GuestOperation } from '../../contract/operate/guest/guestOperations.ts';
 import type { PageHead } from '../../contract/page.ts';
 import type { ActionButton } from '../../contract/pageElements.ts';
 import { editButton } from '../drafts/editActions.ts';
@@ -17,8 +16,8 @@ export interface GuestActions {
   readonly readOnlyReason: string | null;
   readonly operations: readonly ActionButton[];
   readonly ha: readonly ActionButton[];
-  /** Returns the command for `root` that replaces a replication operation which the token may not run. */
-  readonly asRoot?: (operation: GuestOperation, target?: string) => ActionButton[];
+  /** Replaces an operation that the token may not run with its command for `root`. */
+  readonly orAsRoot?: (button: ActionButton) => ActionButton;
 }
 
 /** Returns the buttons for these operations, in this order. A disabled button shows its reason only in its tooltip. */

@@ -7,7 +7,7 @@ import type { PageInput } from '../../contract/page.ts';
 import type { ActionButton } from '../../contract/pageElements.ts';
 import type { Route } from '../../contract/routeDefinition.ts';
 import { routes } from '../../contract/routes.ts';
-import { replicationFallback } from '../../domain/fixes/replicationFallback.ts';
+import { orAsRoot } from '../../domain/fixes/replicationFix.ts';
 import type { ModelConnection } from '../../domain/fleet/fleetModel.ts';
 import { asFleetConnection } from '../asFleetConnection.ts';
 import { AttentionList } from '../attention/attentionList.ts';
@@ -262,7 +262,7 @@ class GuestPage extends BasePage implements PageController {
       consoleUnavailableReason: this.#consoleDisabledReason(),
       readOnlyReason: readOnlyServerReason(model, this.pageKey),
       operations: guestButtons(model, this.pageKey, guest).filter(isOffered),
-      asRoot: (operation, target) => replicationFallback(model, this.pageKey, operation, target),
+      orAsRoot: (button) => orAsRoot(model, button),
       ha: guestHaButtons(model, this.pageKey, guest).filter(isOffered),
     };
   }

@@ -180,7 +180,7 @@ export function backupsTab(page: GuestPageModel, actions: GuestActions | null): 
             writeActionButton(actions, 'testRestore', messages.testRestore()),
           ]),
       ...buttonsFor(actions, 'add_to_backup_job', 'create_backup_job'),
-      ...buttonsFor(actions, 'replicate').map((button) => actions?.asRoot?.('replicate')[0] ?? button),
+      ...buttonsFor(actions, 'replicate').map((button) => actions?.orAsRoot?.(button) ?? button),
     ]),
     columns('facts', {
       kind: 'facts',

@@ -41,13 +41,13 @@ function jobActions(
   actions: GuestActions | null,
 ): Span {
   const buttons = (options: Readonly<Record<string, string>>, ...names: GuestOperation[]): ActionButton[] =>
-    names.flatMap((name) =>
-      buttonsFor(actions, name).map(
-        (button) =>
-          actions?.asRoot?.(name, target)[0] ??
-          (button.action.kind === 'operate' ? { ...button, action: { ...button.action, options } } : button),
-      ),
-    );
+    names
+      .flatMap((name) =>
+        buttonsFor(actions, name).map((button) =>
+          button.action.kind === 'operate' ? { ...button, action: { ...button.action, options } } : button,
+        ),
+      )
+      .map((button) => actions?.orAsRoot?.(button) ?? button);
   // The confirmation then says what a sync may overwrite. Everywhere else, such a sync is refused.
   const syncOptions = {
     target,

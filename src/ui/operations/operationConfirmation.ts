@@ -165,7 +165,7 @@ export function guestOperationImpact(
 }
 
 /** Describes the less obvious things that Proxmox and HA do as part of an operation. */
-function impliedEffects(operation: GuestRowOperation, guests: readonly ConfirmedGuest[]): string[] {
+export function impliedEffects(operation: GuestRowOperation, guests: readonly ConfirmedGuest[]): string[] {
   if (operation === 'reboot' && guests.some(({ kind }) => kind === 'lxc'))
     return [haImpactMessages.containerRebootTimeout()];
   if (operation !== 'shutdown' && operation !== 'stop') return [];

@@ -12,6 +12,7 @@ import { recover, retire } from '../recovery/recover.ts';
 import { enableWrites } from './contradictions.ts';
 import { approveDeletion, executeDeletion, listReclaimable } from './freeSpace.ts';
 import { operate } from './operate.ts';
+import { rootCommandFor } from './rootCommand.ts';
 import { perform, type RemedyTrial, type Scenario } from './scenario.ts';
 import type { Site } from './site.ts';
 import { nodeOf } from './steps.ts';
@@ -39,6 +40,18 @@ export async function checkRemedy(
     );
     if (type !== 'operation') return;
     await perform(site, application.before ?? []);
+    for (const { replaces: verb, vmids, node, options } of remedies.filter(
+      ({ replaces }) => replaces === remedy.verb,
+    )) {
+      const subjects = vmids.length > 0 ? vmids.map((vmid) => ({ vmid })) : [{ node }];
+      const steps = subjects.map((each) => ({
+        verb,
+        ...each,
+        options: { ...application.options, ...options },
+      }));
+      const { command, results } = await rootCommandFor(site, steps);
+      assert.ok(command !== null, JSON.stringify(results));
+    }
     await enableWrites(site);
     await runRemedy(site, remedy, application);
     for (let count = 1; count < (application.times ?? 1); count += 1) {

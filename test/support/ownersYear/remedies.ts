@@ -1,3 +1,4 @@
+import assert from 'node:assert/strict';
 import type { Attention } from '../../../src/contract/attentionRoutes.ts';
 import type { FleetAlarm } from '../../../src/contract/model/alarms/fleetAlarm.ts';
 import type { Remedy } from '../../../src/contract/model/alarms/remedy.ts';
@@ -5,6 +6,7 @@ import { defaultBackupSchedule } from '../../../src/contract/operate/guest/backu
 import { toWireStep } from '../../../src/contract/operate/operationRoutes.ts';
 import { recoverySteps } from '../../../src/ui/operations/recovery.ts';
 import { operate } from '../alarmLifecycle/operate.ts';
+import { rootCommandFor } from '../alarmLifecycle/rootCommand.ts';
 import { retire } from '../recovery/recover.ts';
 import { freeSpace, recoverGuests } from './actions.ts';
 import { type OwnedSite, Refusal } from './ownedSite.ts';
@@ -49,7 +51,7 @@ export async function followRemedy(site: OwnedSite, cluster: string, remedy: Rem
 }
 
 function interpret(site: OwnedSite, cluster: string, remedy: Remedy): (() => Promise<unknown>) | null {
-  const { verb, vmids, node, command } = remedy;
+  const { replaces: verb = remedy.verb, vmids, node, command } = remedy;
   if (verb !== null && command !== null && (vmids.length > 0 || node !== null))
     return () => runOperation(site, cluster, remedy);
   const { words = [], options = {} } = parseCommand(command ?? '') ?? {};
@@ -77,14 +79,18 @@ function interpret(site: OwnedSite, cluster: string, remedy: Remedy): (() => Pro
 
 /** For each placeholder in the command, the owner takes the first choice that the aggregator offers. */
 async function runOperation(site: OwnedSite, cluster: string, remedy: Remedy): Promise<void> {
-  const { verb, vmids, node, command, followUp } = remedy;
+  const { replaces: verb = remedy.verb, vmids, node, command, followUp } = remedy;
+  const asRoot = remedy.type === 'rootCommand';
   const options = { ...remedy.options };
   for (const [placeholder] of command?.matchAll(/(?<=--[a-z-]+ )[A-Z_]+\b/g) ?? []) {
     const name = placeholder.toLowerCase();
     options[name] ??=
       name === 'schedule'
         ? defaultBackupSchedule
-        : await firstChoice(site, `/operate/clusters/${cluster}/guests/${vmids[0]}/choices/${verb}/${name}`);
+        : await firstChoice(
+            site,
+            `/operate/clusters/${cluster}/guests/${vmids[0]}/choices/${verb}/${name}?as_root=${asRoot}`,
+          );
   }
   const steps = [
     ...(vmids.length === 0 ? [{ verb, node, options }] : vmids.map((vmid) => ({ verb, vmid, options }))),
@@ -92,7 +98,12 @@ async function runOperation(site: OwnedSite, cluster: string, remedy: Remedy): P
       ? []
       : vmids.map((vmid) => ({ verb: followUp, vmid, options: { storage: options.storage } }))),
   ];
-  requireSuccess(await operate(site, steps, cluster));
+  if (!asRoot) return void requireSuccess(await operate(site, steps, cluster));
+  const reply = await rootCommandFor(site, steps, cluster);
+  if (reply.command !== null)
+    assert.ok(await site.runAsRoot(cluster, reply.command, reply.node), reply.command);
+  const refused = reply.results.find(({ verdict }) => verdict === 'refused');
+  if (refused !== undefined) throw new Refusal(refused.message ?? '');
 }
 
 async function firstChoice(site: OwnedSite, path: string): Promise<string> {

@@ -1,4 +1,6 @@
+import { delay } from '../../../src/base/clock.ts';
 import { HttpFailure } from '../../../src/http/httpFailure.ts';
+import { orNull } from '../../../src/http/orNull.ts';
 import { sendDestroy } from '../../../src/pve/pveClient.ts';
 import type { SimulatedCluster } from '../alarmSimulation/simulatedCluster.ts';
 
@@ -48,10 +50,8 @@ export class RootShell {
         api[sendDestroy](
           `/nodes/${node}/storage/${volid.split(':')[0]}/content/${encodeURIComponent(volid)}`,
         ),
-      'pvesr create-local-job': ([id = '', target = ''], options) =>
-        api.write('POST', '/cluster/replication', { ...options, id, target, type: 'local' }),
-      'pvesr schedule-now': ([id], _options, node) =>
-        api.write('POST', `/nodes/${node}/replication/${id}/schedule_now`, {}),
+      'pvesh delete': ([path = '']) => api[sendDestroy](path),
+      'systemctl reset-failed': () => undefined,
     };
   }
 
@@ -64,6 +64,11 @@ export class RootShell {
   async run(block: string, node: string): Promise<ShellResult> {
     const steps: (() => unknown)[] = [];
     for (const line of block.trim().split(/\n| && /)) {
+      const awaited = /^while pvesh get (\S+) >\/dev\/null 2>&1; do sleep 5; done$/.exec(line)?.[1];
+      if (awaited !== undefined) {
+        steps.push(() => this.#waitUntilGone(awaited));
+        continue;
+      }
       const { words = [], options = {} } = parseCommand(line) ?? {};
       const entry = Object.entries(this.#commands).find(([name]) =>
         `${words.join(' ')} `.startsWith(`${name} `),
@@ -79,6 +84,11 @@ export class RootShell {
       if (!(error instanceof HttpFailure)) throw error;
       return { status: 'failed', error: error.message };
     }
+  }
+
+  async #waitUntilGone(path: string): Promise<void> {
+    const { operatorApi, clock } = this.#cluster;
+    while ((await orNull(operatorApi.get(path))) !== null) await delay(clock, 5_000);
   }
 
   /** Proxmox VE 8 rejects the whole command if it names a privilege of version 9. */

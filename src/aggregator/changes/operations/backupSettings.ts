@@ -70,7 +70,9 @@ export async function mayExceedLimit(
   atLimit: string | undefined,
 ): Promise<boolean> {
   return (
-    atLimit === 'exceed' && new ClusterProbe(api).holdsPrivilege(`/storage/${storage}`, 'Datastore.Allocate')
+    atLimit === 'exceed' &&
+    (api.forRoot !== undefined ||
+      new ClusterProbe(api).holdsPrivilege(`/storage/${storage}`, 'Datastore.Allocate'))
   );
 }
 
@@ -87,7 +89,9 @@ async function readProtectedLimit(api: ClusterApi, storage: string): Promise<num
   const configured = config['max-protected-backups'];
   if (configured !== null) return configured < 0 ? null : configured;
   const privileges = await new ClusterProbe(api).privileges();
-  return privileges === null || hasPrivilege(privileges, `/storage/${storage}`, 'Datastore.Allocate')
+  return api.forRoot ||
+    privileges === null ||
+    hasPrivilege(privileges, `/storage/${storage}`, 'Datastore.Allocate')
     ? null
     : defaultMaxProtected;
 }

@@ -7,6 +7,7 @@ import { effectsOf } from '../../../contract/operate/effects.ts';
 import { riskNotAccepted } from '../../../contract/operate/nodeOperations.ts';
 import type { StepCheck } from '../../../contract/operate/operationRoutes.ts';
 import type { OperationName } from '../../../contract/operate/operations.ts';
+import { cliCommandOf, operations } from '../../../contract/operate/operations.ts';
 import { blockerMessage, operationBlocker } from '../../../contract/operate/preconditions.ts';
 import { requiredPrivileges } from '../../../contract/operate/privileges.ts';
 import { HttpFailure } from '../../../http/httpFailure.ts';
@@ -23,12 +24,13 @@ import { preflightMessages } from '../preflight/preflightMessages.ts';
 import { missingPrivilegeFindings } from '../preflight/privilegeFindings.ts';
 import { ClusterProbe } from '../probe/clusterProbe.ts';
 import { type Membership, readMembership } from '../probe/membership.ts';
-import { describeRootCommand } from '../replication/describeRootCommand.ts';
 import type { RetryOnStoreOutage } from '../runs/storeRetry.ts';
 import { NodeOfflineError, readGuestSubject } from './guestSubject.ts';
 import type { Operation, StepBlocker } from './operation.ts';
 import { noOpResult } from './operationResults.ts';
 import { operationStepMessages } from './operationStepMessages.ts';
+import { hasRootCommand } from './rootCommand/pveshLine.ts';
+import { rootCommandMessages } from './rootCommand/rootCommandMessages.ts';
 import type { Subject, SubjectRef } from './subject.ts';
 
 /** Checks the preconditions of operations against the live cluster. */
@@ -130,10 +132,14 @@ export async function checkStep(
         : ((await operation.blocker(subject, options, api, cluster.users)) ??
           (await withStoreRetry(() => guardEffects(effectsOf(step.name, options), subject, probe)))));
     if (blocker === null) return { subject };
-    const nextStep =
-      blocker.code === 'token_lacks_privilege'
-        ? await describeRootCommand(api, step.name, subject, options)
-        : undefined;
+    const offersRoot =
+      blocker.code === 'token_lacks_privilege' &&
+      !api.forRoot &&
+      hasRootCommand(operation) &&
+      'summary' in operations[step.name].cli;
+    const nextStep = offersRoot
+      ? rootCommandMessages.available({ name: cliCommandOf(step.name) })
+      : undefined;
     return { ...rejectStep(blocker.code, blocker.message, nextStep), rejectedSubject: subject };
   } catch (error) {
     if (error instanceof NodeOfflineError)
@@ -163,27 +169,27 @@ export async function checkSteps(steps: readonly ParsedStep[], options: CheckOpt
   const results: StepCheck[] = [];
   const probe = new ClusterProbe(options.cluster.api);
   await forEachBounded(steps.entries(), maxConcurrentChecks, async ([index, step]) => {
-    const checkResult = await checkStep(step, options);
-    results[index] =
-      'subject' in checkResult
-        ? await checkEffects(step, checkResult.subject, options, probe)
-        : {
-            verdict: checkResult.status === 'failed' ? 'refused' : 'skipped',
-            reason: checkResult.reason,
-            message: redactText(describeRefusal(checkResult)),
-          };
+    results[index] = await toStepCheck(step, await checkStep(step, options), options, probe);
   });
   return results;
 }
 
-/** Returns the result for a step whose preconditions hold, with its risks and side effects. */
-async function checkEffects(
+/** Returns the result of a check. If the preconditions hold, it has the step's risks and side effects. */
+export async function toStepCheck(
   { name, operation, options }: ParsedStep,
-  subject: Subject,
+  checked: { readonly subject: Subject } | StepRejection,
   checkOptions: CheckOptions,
   probe: ClusterProbe,
 ): Promise<StepCheck> {
+  if (!('subject' in checked))
+    return {
+      verdict: checked.status === 'failed' ? 'refused' : 'skipped',
+      reason: checked.reason,
+      message: redactText(describeRefusal(checked)),
+    };
+  const { subject } = checked;
   const notes = operation.notes && (await orNull(operation.notes(subject, probe.api, options, probe)));
+  if (notes === null) probe.api.forRoot?.unchecked.add(rootCommandMessages.notesUnread());
   const ready: StepCheck = {
     verdict: 'ready',
     reason: null,

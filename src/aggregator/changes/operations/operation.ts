@@ -141,6 +141,13 @@ export interface Operation<Target extends Subject, Options> {
    * runs after a restart. It must not reject with `HttpFailure`.
    */
   followUp?(result: ChangeResult, options: Options, context: FollowUpContext): Promise<ChangeResult>;
+  /** Returns all commands with which `root` makes the change, given that of the call. Without it, a `followUp` means that there are none. */
+  rootCommands?(
+    own: string | null,
+    subject: Target,
+    options: Options,
+    api: ClusterApi,
+  ): Promise<(string | null)[]>;
   /** Picks the operation's task among the candidates after a lost response. Default: the only candidate. */
   identify?(
     upids: readonly string[],

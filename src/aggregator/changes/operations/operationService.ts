@@ -1,14 +1,10 @@
 import { createHash } from 'node:crypto';
 import { type Clock, delay } from '../../../base/clock.ts';
-import { guestLabel } from '../../../contract/guestName.ts';
-import { reasonCodes } from '../../../contract/intent/reasonCodes.ts';
 import type { DrainPlan } from '../../../contract/operate/drain.ts';
 import { effectsOf } from '../../../contract/operate/effects.ts';
-import type { GuestOperation } from '../../../contract/operate/guest/guestOperations.ts';
 import { type OperationStep, type StepCheck, toWireStep } from '../../../contract/operate/operationRoutes.ts';
 import { operationOptionsSchema } from '../../../contract/operate/operationSchemas.ts';
 import { isOperationName } from '../../../contract/operate/operations.ts';
-import type { OptionChoices } from '../../../contract/operate/optionChoices.ts';
 import type { ReplicationLog } from '../../../contract/operate/replicationLog.ts';
 import type {
   BackupList,
@@ -25,7 +21,6 @@ import { RenewedLease } from '../../store/renewedLease.ts';
 import type { IntentStore } from '../../store/repositories/intentStore.ts';
 import type { RunItemRecord, RunRecord, RunWithItems } from '../../store/repositories/runRepository.ts';
 import type { DrillCopies } from '../approvals/createVolumeRequest.ts';
-import { guestUnreadable } from '../approvals/liveGuests.ts';
 import { requireOneOf } from '../approvals/requestGuards.ts';
 import { ChangeRejectedError } from '../changeRejectedError.ts';
 import type { ChangeResult } from '../changeResult.ts';
@@ -52,7 +47,6 @@ import { checkFutureStep } from './checkFutureStep.ts';
 import { type CheckOptions, checkSteps, type ParsedStep } from './checkStep.ts';
 import { requireDependentPermissions } from './dependentPermissions.ts';
 import { planDrain } from './drainPlan.ts';
-import { readGuestSubject } from './guestSubject.ts';
 import { operationByName } from './operationRegistry.ts';
 import {
   checkFurtherCall,
@@ -90,14 +84,6 @@ export interface OperationCommand {
   readonly concurrency: number;
   /** The node that the run drains. */
   readonly drainNode?: string | null;
-}
-
-/** Identifies an option of a guest operation, together with the options chosen so far. */
-export interface OptionQuery {
-  readonly vmid: number;
-  readonly operation: GuestOperation;
-  readonly option: string;
-  readonly chosen: Readonly<Record<string, string>>;
 }
 
 const leaseRetryMs = 250;
@@ -284,35 +270,6 @@ export class OperationService {
       await delay(clock, leaseRetryMs);
     }
     throw new RunInterruptedError(`a step that waits for ${name}`);
-  }
-
-  /**
-   * Lists the possible values of an option for a guest. Rejects with {@link ChangeRejectedError}: 404 when the guest does
-   * not exist or the option has no list, and 502 when the cluster cannot be read.
-   */
-  async choices(
-    cluster: IntentCluster,
-    { vmid, operation, option, chosen }: OptionQuery,
-  ): Promise<OptionChoices> {
-    const list = operationByName(operation).choices?.[option];
-    if (list === undefined)
-      throw new ChangeRejectedError(
-        404,
-        'option_unknown',
-        operationStepMessages.noChoices({ operation, option }),
-      );
-    try {
-      const guest = await readGuestSubject(cluster.api, vmid);
-      if (guest === null)
-        throw new ChangeRejectedError(
-          404,
-          reasonCodes.guestDeleted,
-          changeServiceMessages.guestNoLongerExists({ guest: guestLabel({ vmid }), cluster: cluster.key }),
-        );
-      return await list(guest, { api: cluster.api, chosen, nowMs: this.#options.clock.now() });
-    } catch (error) {
-      throw error instanceof HttpFailure ? guestUnreadable(cluster, { vmid }, error) : error;
-    }
   }
 
   /** Checks the preconditions of steps without running them. Rejects with {@link ChangeRejectedError} like {@link start}. */

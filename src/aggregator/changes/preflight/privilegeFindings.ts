@@ -90,7 +90,7 @@ export async function missingPrivilegeFindings(
   requirements: readonly PrivilegeRequirement[],
   probe: ClusterProbe,
 ): Promise<PlanFinding[]> {
-  const privilegesByPath = requirements.length === 0 ? null : await probe.privileges();
+  const privilegesByPath = requirements.length === 0 || probe.api.forRoot ? null : await probe.privileges();
   if (privilegesByPath === null) return [];
   // An unlisted path is left to Proxmox, except that a token for some guests has nothing beyond them.
   const mayHave = (path: string, privilege: string): boolean =>
@@ -114,6 +114,22 @@ export async function missingPrivilegeFindings(
       preflightMessages.privilegeMissing({ privileges, path, purposes: [...purposes].join(', ') }),
     ),
   );
+}
+
+/**
+ * Returns whether a check is left to the person who runs a command as `root`, who is then shown `caveat`. That takes a
+ * privilege that the token is known to lack, because a failed read can be repeated.
+ */
+export async function isLeftToRoot(
+  probe: ClusterProbe,
+  path: string,
+  privilege: string,
+  caveat: string,
+): Promise<boolean> {
+  const { forRoot } = probe.api;
+  if (forRoot === undefined || !(await lacksPrivilege(probe, path, [privilege]))) return false;
+  forRoot.unchecked.add(caveat);
+  return true;
 }
 
 /** Returns whether the token is known to have none of these privileges on a path. */

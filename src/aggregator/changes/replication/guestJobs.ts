@@ -70,7 +70,7 @@ export async function privilegeBlocker(
   { vmid }: Pick<GuestAddress, 'vmid'>,
 ): Promise<JobBlocker | null> {
   const major = await probe.majorVersion();
-  if (major === null) return null;
+  if (major === null || probe.api.forRoot) return null;
   const [path, privilege] =
     major >= 9 ? [`/vms/${vmid}`, 'VM.Replicate'] : ['/storage', 'Datastore.Allocate'];
   return (await lacksPrivilege(probe, path, [privilege]))

@@ -6,6 +6,7 @@ import { replicableTypes } from '../../../ha/localResources/checkReplicas.ts';
 import type { GuestAddress } from '../../../pve/api/paths.ts';
 import { pveApi } from '../../../pve/api/pveApi.ts';
 import { listNodeVolumes } from '../../collect/replication/nodeVolumes.ts';
+import { isLeftToRoot, lacksPrivilege } from '../preflight/privilegeFindings.ts';
 import type { StorageFacts } from '../probe/clusterFacts.ts';
 import type { ClusterProbe } from '../probe/clusterProbe.ts';
 import type { Guest, JobBlocker } from './guestJobs.ts';
@@ -54,6 +55,18 @@ export async function listZfsVolumes(
 /** Returns the storages of disks. */
 export const storagesOf = (disks: readonly GuestDisk[]): string[] =>
   disks.flatMap(({ storage }) => storage ?? []);
+
+/** Applies {@link isLeftToRoot} to the listing of a guest's volumes, which either of two privileges allows. */
+export async function areVolumesLeftToRoot(
+  probe: ClusterProbe,
+  guest: Guest,
+  caveat: string,
+): Promise<boolean> {
+  for (const storage of probe.api.forRoot ? storagesOf(await readLocalDisks(probe, guest)) : [])
+    if (await lacksPrivilege(probe, `/storage/${storage}`, ['Datastore.Allocate']))
+      return isLeftToRoot(probe, `/vms/${guest.vmid}`, 'VM.Config.Disk', caveat);
+  return false;
+}
 
 /**
  * Returns the volumes of a guest that a removed job has left on its target; `null` if they cannot be listed. Proxmox

@@ -43,6 +43,10 @@ export const replicationStepMessages = defineMessages('replicationStep', {
     'A sync would delete it. Copy it first if you need it. Then request Repair Replication, which needs an approval.',
   willOverwrite: 'The next sync will overwrite that data.',
   approvalRequired: 'Deleting that replica needs an approval request for this guest.',
+  leftoversUnchecked:
+    'The API token cannot list volumes. Check with "zfs list" that {target} has none of {guest}, because a new job can delete them.',
+  replicaUnchecked:
+    'The API token cannot list volumes. Check with "zfs list" that {target} does not have the only copy of a disk of {guest}, because it would be deleted.',
   willReplicate:
     '{guest} will be copied to {target}, which needs up to {size} there. The job will then run on the schedule {schedule}.',
   diskSkipped: '{disk} is excluded from replication, so {guest} cannot start on {target} after a failure.',

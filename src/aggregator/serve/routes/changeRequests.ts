@@ -24,7 +24,7 @@ export const defaultLimit = 50;
 
 /** Finds the cluster of a request. For a costly route, its API stops reading when the caller disconnects. */
 export function resolveCluster(
-  intent: IntentService,
+  intent: Pick<IntentService, 'resolveCluster'>,
   selector: ClusterSelector,
   request: FastifyRequest,
 ): IntentCluster {

@@ -170,17 +170,6 @@ export function registerIntentRoutes(registrar: RouteRegistrar, options: IntentR
   );
 
   registrar.route(
-    operationRoutes.optionChoices,
-    translateErrors(async ({ params, query }, request) =>
-      intent.operate.choices(clusterOf(params, request), {
-        ...params,
-        operation: params.verb,
-        chosen: query,
-      }),
-    ),
-  );
-
-  registrar.route(
     operationRoutes.replicationLog,
     translateErrors(async ({ params }, request) =>
       intent.operate.replicationLog(clusterOf(params, request), params.vmid, params.target),

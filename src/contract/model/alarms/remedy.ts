@@ -4,8 +4,8 @@ import { lenientRows, lenientText, openEnum } from '../../lenient.ts';
 
 /** A way to fix the problem of an alarm or an attention item. */
 export const remedySchema = lazyObject(() => ({
-  type: openEnum(['operation', 'command']).describe(
-    '`operation`: Proxbox makes the change. `command`: `root` runs a command on `node`.',
+  type: openEnum(['operation', 'command', 'rootCommand']).describe(
+    '`operation`: Proxbox makes the change. `command`: `root` runs a command on `node`. `rootCommand`: `proxbox` checks an operation, and prints its command for `root`.',
   ),
   title: z.string().describe('What it does, such as `Start`.'),
   command: lenientText.describe(
@@ -20,6 +20,11 @@ export const remedySchema = lazyObject(() => ({
     ),
   node: lenientText.describe('The node that it acts on, if it does not act on guests.'),
   verb: lenientText.describe('The operation, as in a step of `POST /operate`.'),
+  replaces: z
+    .string()
+    .optional()
+    .catch(undefined)
+    .describe('For `rootCommand`: the operation, as in a step of `POST /operate/root-command`.'),
   followUp: z
     .string()
     .optional()

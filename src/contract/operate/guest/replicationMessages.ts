@@ -7,13 +7,6 @@ export const replicationMessages = defineMessages('replicationOperation', {
   scheduleOption: 'Schedule in the format of Proxmox, such as */15 for every 15 minutes, or 02:30.',
   newScheduleOption: 'Schedule in the format of Proxmox. Default: */15, which is every 15 minutes.',
   newerDataOption: 'Allows the job to overwrite data that a failover may have left on the target.',
-  commandOverwrites:
-    'If a failover or a restore has left newer data on {target}, the next sync overwrites it.',
-  commandDeletes:
-    "The command deletes the replica on {target}, even if it is the only or the newest copy. First check that the guest's own disks are intact and current.",
-  commandRecreates: 'It then creates the job again, without its rate limit and comment.',
-  commandAvailable: 'A command can make this change instead.',
-  commandInstead: 'Run "{command}" as root on {node}.',
   invalidNode: 'Enter the name of a node.',
   invalidSchedule: 'Enter a schedule such as */15, 02:30 or mon..fri 8..18:00.',
   replicateProgress: 'Replicating',

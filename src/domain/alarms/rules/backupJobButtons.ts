@@ -1,10 +1,9 @@
-import { shellLine } from '../../../base/shellLine.ts';
 import { joinSentences } from '../../../base/text.ts';
 import type { BackupJob } from '../../../contract/model/storage/backupStatus.ts';
 import { defaultBackupSchedule } from '../../../contract/operate/guest/backupJobs.ts';
 import type { ActionButton } from '../../../contract/pageElements.ts';
 import type { RelatedRecordLookup } from '../../model/relatedRecordLookup.ts';
-import { commandButtons, operationButton, presetButton } from '../../text/operationButtons.ts';
+import { operationButton, presetButton, rootButton } from '../../text/operationButtons.ts';
 import { alarmMessages } from '../alarmMessages.ts';
 import { proposeJobStorage, storageOn, writesToSystemDisk } from './jobStorage.ts';
 
@@ -30,8 +29,7 @@ function takesGuest(job: BackupJob, node: string | null | undefined): boolean {
 
 /**
  * Returns the remedies for guests that are in no enabled job, the best first: enabling their job, adding them to one,
- * creating one, and a command for `root`. That command creates a job, because one that edits a job's list of guests
- * would overwrite later changes. None of them writes to a system disk.
+ * creating one, and the best of these as a command for `root`. None of them writes to a system disk.
  */
 export function backupJobButtons(
   records: RelatedRecordLookup,
@@ -65,31 +63,19 @@ export function backupJobButtons(
     job !== undefined && otherJob === undefined
       ? presetButton('add_to_backup_job', ids, { job: job.id })
       : operationButton('add_to_backup_job', ids);
-  const { create, asRoot } = newJobButtons(records, clusterId, shown);
-  return [
+  const { storage, vmids: members = shown } = proposeJobStorage(records, clusterId, shown) ?? {};
+  const create =
+    storage === undefined
+      ? operationButton('create_backup_job', members.map(idOf))
+      : presetButton('create_backup_job', members.map(idOf), { storage, schedule: defaultBackupSchedule });
+  const buttons = [
     ...(enable?.isReplaced === false ? [enable.button] : []),
     ...(job === undefined ? [] : [add]),
     create,
     ...(enable?.isReplaced ? [enable.button] : []),
-    ...asRoot,
   ];
-}
-
-/** The command has no retention, because the storage may have backups with these VMIDs that the token cannot see. */
-function newJobButtons(
-  records: RelatedRecordLookup,
-  clusterId: string,
-  candidates: readonly number[],
-): { readonly create: ActionButton; readonly asRoot: ActionButton[] } {
-  const { storage, vmids = candidates } = proposeJobStorage(records, clusterId, candidates) ?? {};
-  const ids = vmids.map((vmid) => records.guestId(clusterId, vmid));
-  if (storage === undefined) return { create: operationButton('create_backup_job', ids), asRoot: [] };
-  const nodeId = records.nodeId(clusterId, records.guest(ids[0] ?? '')?.node ?? '');
-  const command = shellLine`pvesh create /cluster/backup --id ${`backup-${vmids[0]}`} --vmid ${vmids.join(',')} --storage ${storage} --schedule ${defaultBackupSchedule} --compress zstd --prune-backups keep-all=1`;
-  return {
-    create: presetButton('create_backup_job', ids, { storage, schedule: defaultBackupSchedule }),
-    asRoot: commandButtons(nodeId, command, alarmMessages.runAsRoot(), alarmMessages.newJobKeepsAll()),
-  };
+  const [best = create] = buttons;
+  return best === create && storage === undefined ? buttons : [...buttons, rootButton(best)];
 }
 
 /** Adds to an instruction that a storage is needed, if the best of the {@link backupJobButtons} is a job without one. */

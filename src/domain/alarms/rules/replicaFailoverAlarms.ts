@@ -13,8 +13,6 @@ import { replicaFailoverMessages as messages } from './replicaFailoverMessages.t
 import { describeReplicas } from './replicaText.ts';
 import { jobsThatOverwrite, keepNewerDataButtons } from './replicationButtons.ts';
 
-const maxCommands = 8;
-
 type Description = Pick<
   AlarmDetails,
   'kind' | 'condition' | 'impact' | 'explanation' | 'nextStep' | 'actions'
@@ -76,18 +74,10 @@ function describeNewerData(
 ): Description {
   const { source, entry } = input;
   const node = nameText(from);
-  const atRisk = failovers.filter(({ newerData }) => newerData === 'atRisk');
   const ids = jobsThatOverwrite(input, from).map(({ jobId }) => jobId);
   const risk = source.isOffline(entry.id, from)
     ? messages.overwrittenOnReturn({ node })
     : messages.overwrittenSoon();
-  const disable =
-    ids.length <= maxCommands && ids.every((id) => /^\d+-\d+$/.test(id))
-      ? messages.disableJobs({
-          command: ids.map((id) => `pvesr disable ${id}`).join('; '),
-          node: nameText(atRisk[0]?.to ?? ''),
-        })
-      : messages.disableManyJobs();
   return {
     kind: 'replicaFailover',
     actions: keepNewerDataButtons(input, from),
@@ -95,7 +85,7 @@ function describeNewerData(
     impact: messages.newerDataOn.message({ node }),
     explanation: joinSentences(messages.newerData({ node }), ids.length > 0 ? risk : messages.kept()),
     nextStep: joinSentences(
-      ids.length > 0 ? disable : null,
+      ids.length > 0 ? messages.disableJobs({ count: ids.length, jobs: formatNameList(ids, 8) }) : null,
       messages.avoidMigration({ node }),
       messages.copyData({ node }),
     ),

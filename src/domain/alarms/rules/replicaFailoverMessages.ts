@@ -19,8 +19,8 @@ export const replicaFailoverMessages = defineMessages('replicaFailover', {
   overwrittenOnReturn: 'Replication will overwrite it as soon as {node} returns.',
   overwrittenSoon: 'The next sync will overwrite it, and can start at any minute.',
   kept: 'No enabled replication job will overwrite it, but these guests have no current replica there.',
-  disableJobs: 'To keep the newer data, run "{command}" on {node} now.',
-  disableManyJobs: 'To keep the newer data, disable the jobs of these guests now (Datacenter > Replication).',
+  disableJobs:
+    'To keep the newer data, disable {count:job|jobs} {jobs} now, in Proxbox or in Proxmox (Datacenter > Replication).',
   avoidMigration:
     'Turn off HA failback, and do not migrate these guests to {node}, because a migration runs even a disabled job. Do not remove the jobs, which deletes the data.',
   copyData:

@@ -10,15 +10,15 @@ import type { ActionButton } from '../../../contract/pageElements.ts';
 import { adviceForError } from '../../states/errorAdvice.ts';
 import type { StateLabel } from '../../states/states.ts';
 import { nameText } from '../../text/labels.ts';
-import { operationButton } from '../../text/operationButtons.ts';
+import { operationButton, rootButton } from '../../text/operationButtons.ts';
 import { type Alarm, clusterAlarm } from '../alarm.ts';
 import type { AlarmContext } from '../alarmContext.ts';
 import { alarmIdOf } from '../alarmIds.ts';
 import type { AlarmKind } from '../alarmKinds.ts';
-import { guestsWithVmids, vmidOf } from '../guestNames.ts';
+import { guestsWithVmids } from '../guestNames.ts';
 import { dataProtectionAlarmMessages as messages } from './dataProtectionAlarmMessages.ts';
 import { isExcusedByRestart } from './failedNodes.ts';
-import { jobButtons, logButtons, replicationCommandButtons } from './replicationButtons.ts';
+import { jobButtons, logButtons } from './replicationButtons.ts';
 
 /** The alarm rules for storage replication jobs. */
 
@@ -154,7 +154,9 @@ function removedJobAlarms(input: AlarmContext): Alarm[] {
     input,
     input.entry.record.replication?.unreplicatedVmids.toSorted((a, b) => a - b) ?? [],
   );
-  if (guests.length === 0) return [];
+  if (guests[0] === undefined) return [];
+  // Guests on different nodes need different targets.
+  const replicate = operationButton('replicate', [guests[0].id]);
   return [
     clusterAlarm(input.entry, {
       kind: 'replicationRemoved',
@@ -168,18 +170,7 @@ function removedJobAlarms(input: AlarmContext): Alarm[] {
       explanation: messages.replicationRemoved({ count: guests.length }),
       nextStep: messages.replicationRemovedNextStep(),
       guests,
-      // Guests on different nodes need different targets.
-      actions: [
-        operationButton(
-          'replicate',
-          guests.slice(0, 1).map(({ id }) => id),
-        ),
-        ...replicationCommandButtons(
-          input,
-          'replicate',
-          guests.slice(0, 1).map(({ id }) => vmidOf(id)),
-        ),
-      ],
+      actions: [replicate, rootButton(replicate)],
       headlineIncludesGuest: true,
     }),
   ];

@@ -1,37 +1,11 @@
-import { safeLinePattern } from '../../../base/shellLine.ts';
 import type { ReplicationJob } from '../../../contract/model/storage/replicationJob.ts';
 import type { GuestOperation } from '../../../contract/operate/guest/guestOperations.ts';
-import { replicationCommand } from '../../../contract/operate/replicationCommands.ts';
 import type { ActionButton } from '../../../contract/pageElements.ts';
-import { operationButton, presetButton } from '../../text/operationButtons.ts';
+import { operationButton, presetButton, rootButton } from '../../text/operationButtons.ts';
 import type { AlarmContext } from '../alarmContext.ts';
 import { alarmMessages } from '../alarmMessages.ts';
 
 /** The buttons of alarms about replication jobs. */
-
-const maxCommands = 8;
-
-/** Returns the button with the command for `root` that replaces an operation on these guests' jobs to one node. */
-export function replicationCommandButtons(
-  { source, entry }: Pick<AlarmContext, 'source' | 'entry'>,
-  operation: GuestOperation,
-  vmids: readonly number[],
-  target?: string,
-): ActionButton[] {
-  const nodeOf = (vmid: number) => source.guest(source.guestId(entry.id, vmid))?.node;
-  const jobsOf = (vmid: number) => entry.record.replication?.jobs.filter((job) => job.vmid === vmid) ?? [];
-  const node = nodeOf(vmids[0] ?? 0);
-  // A job is started on the node of its guest, and edited on any node.
-  const reachable = vmids.filter((vmid) => operation !== 'sync_replication' || nodeOf(vmid) === node);
-  if (node == null || reachable.length > maxCommands) return [];
-  const lines = reachable.flatMap(
-    (vmid) => replicationCommand(operation, vmid, { target }, jobsOf(vmid)) ?? [],
-  );
-  const command = lines.map((line) => line.command).join(' && ');
-  if (lines.length < reachable.length || !safeLinePattern.test(command)) return [];
-  const id = source.nodeId(entry.id, node);
-  return [{ label: alarmMessages.runAsRoot(), action: { kind: 'nodeCommand', id, ...lines[0], command } }];
-}
 
 /** Returns the buttons that apply an operation to jobs with the same target: the operation, and the command for `root`. */
 export function jobButtons(
@@ -41,12 +15,9 @@ export function jobButtons(
 ): ActionButton[] {
   const target = jobs[0]?.target;
   if (target === undefined) return [];
-  const vmids = jobs.map(({ vmid }) => vmid);
-  const ids = vmids.slice(0, 100).map((vmid) => input.source.guestId(input.entry.id, vmid));
-  return [
-    presetButton(operation, ids, { target }),
-    ...replicationCommandButtons(input, operation, vmids, target),
-  ];
+  const ids = jobs.slice(0, 100).map(({ vmid }) => input.source.guestId(input.entry.id, vmid));
+  const button = presetButton(operation, ids, { target });
+  return [button, rootButton(button)];
 }
 
 /** Returns the button that shows the log of the first of these jobs. */

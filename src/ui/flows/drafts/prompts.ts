@@ -36,6 +36,7 @@ export async function fetchFrom<T>(
   try {
     return await read(active.intent, cluster);
   } catch (error) {
+    if (error instanceof UserFacingError) throw error;
     const hasReason = error instanceof ServerRejectionError && error.reason !== null;
     throw new UserFacingError(
       isUnsupportedRoute(error) && !hasReason

@@ -9,17 +9,17 @@ import { operationCommandMessages as messages } from './operationCommandMessages
 export async function showNodeCommand(
   { model, host }: FlowContext,
   { id, command, advice }: Extract<PageAction, { kind: 'nodeCommand' }>,
+  notes: readonly string[] = advice === undefined ? [] : [plainText(advice, 1_000)],
 ): Promise<void> {
   const record = model.node(id);
   const name = record?.name ?? id.slice(id.lastIndexOf('/') + 1);
   const node = nameText(name);
   // A name that needs quotes can only be copied, because the local shell is not known.
   const line = host.terminal && interactiveSshCommand({ name, ip: record?.ip ?? null }, command);
-  const choice = await host.ask(
-    messages.runAsRoot({ node }),
-    advice === undefined ? command : `${command}\n\n${plainText(advice, 1_000)}`,
-    { copy: messages.copyCommand(), terminal: line ? messages.openTerminal() : null },
-  );
+  const choice = await host.ask(messages.runAsRoot({ node }), `${command}\n\n${notes.join('\n')}`.trimEnd(), {
+    copy: messages.copyCommand(),
+    terminal: line ? messages.openTerminal() : null,
+  });
   if (choice === 'copy') await host.copy(command);
   if (choice === 'terminal' && line) host.terminal?.(messages.commandTerminalName({ node }), line, false);
 }

@@ -63,7 +63,7 @@ describe('the remedies for guests without a backup job', () => {
         { id: 'other', storage: 'nas', nextRunMs: site.clock.now() + dayMs, retention },
       ];
       const [operation, command] = (await alarmWith()).remedies;
-      assert.deepEqual([operation?.vmids, /--vmid (\S+)/.exec(command?.command ?? '')?.[1]], [[101], '101']);
+      assert.deepEqual([operation?.vmids, command?.vmids], [[101], [101]]);
       const outcomes = [];
       for (const vmid of [100, 101]) {
         const options = { storage: 'nas', schedule: '02:00' };

@@ -86,10 +86,7 @@ describe('replicated guests on two nodes', () => {
     await run(failOver, start, powerOn(1), wait(8 * minuteMs));
     for (const kind of ['nodeLost', 'replicaFailover', 'failoverDataLost'])
       assert.ok(sentText(kind).includes(formatDayAndTime(syncMs)), `${kind}: ${sentText(kind)}`);
-    assert.match(
-      sent('replicaFailover')[0]?.incident.alarm.nextStep ?? '',
-      /pvesr disable 101-0; pvesr disable 103-0/,
-    );
+    assert.match(sent('replicaFailover')[0]?.incident.alarm.nextStep ?? '', /disable jobs 101-0.*103-0/);
     assert.deepEqual(sent('failoverDataLost'), site.sent.slice(-1));
     assert.deepEqual(
       (await history('failover:103')).map(({ to, detail }) => [to, detail?.includes(formatUtc(syncMs))]),

@@ -332,7 +332,7 @@ describe('the operations on backup jobs', () => {
       const alarm = site.aggregator.alarms.all().find(({ kind }) => kind === 'backupJobLost');
       return alarm?.remedies?.map(({ verb, type }) => verb ?? type);
     };
-    const fallbacks = ['create_backup_job', 'command'];
+    const fallbacks = ['create_backup_job', 'rootCommand'];
     assert.deepEqual(await offered({ vmids: [100] }), ['add_to_backup_job', ...fallbacks]);
     assert.deepEqual(await offered({ isDisabled: true }), ['enable_backup_job', ...fallbacks]);
     assert.deepEqual(await offered({ node: 'sim-n01' }, { vmids: [100], storage: null }), fallbacks);

@@ -1,13 +1,10 @@
 import assert from 'node:assert/strict';
 import type { ApprovalRequest } from '../../../../src/contract/intent/approvalRequest.ts';
 import type { Preview } from '../../../../src/contract/operate/consequences.ts';
-import { replicationMessages } from '../../../../src/contract/operate/guest/replicationMessages.ts';
 import { operationRoutes } from '../../../../src/contract/operate/operationRoutes.ts';
 import { describeRemedies } from '../../../../src/domain/alarms/remedies.ts';
-import { replicationFallback } from '../../../../src/domain/fixes/replicationFallback.ts';
 import { replicateButton } from '../../../../src/domain/fixes/replicationFix.ts';
 import { commonBaseError } from '../../../../src/simulator/world/replication.ts';
-import { prepareButtons } from '../../../../src/ui/alarms/remedyButtons.ts';
 import { enableWrites } from '../../../support/alarmLifecycle/contradictions.ts';
 import {
   approveDeletion,
@@ -68,7 +65,7 @@ describe('the operations on replication jobs', () => {
     return reason;
   }
 
-  it('give way to a command for root, with its warning, if the token lacks the privilege', async () => {
+  it('give way to a command for root if the token lacks the privilege', async () => {
     await openWithJob();
     site.setPermissions([
       { path: '/', privileges: ['Sys.Audit', 'VM.Audit', 'Datastore.Audit', 'VM.PowerMgmt'] },
@@ -77,27 +74,15 @@ describe('the operations on replication jobs', () => {
     await site.run(minuteMs);
     const { model } = site.aggregator.alarms;
     const id = `guest:self.${clusterKey}/${vmid}`;
-    const { commandDeletes, commandOverwrites } = replicationMessages;
-    for (const [verb, node, line, warning] of [
-      ['replicate', 'sim-n01', 'pvesr create-local-job 101-1 sim-n01', commandOverwrites],
-      ['schedule_replication', target, 'pvesr update 101-0 --schedule', commandOverwrites],
-      ['repair_replication', target, `done && pvesr create-local-job 101-0 ${target}`, commandDeletes],
-      ['remove_replication', target, 'pvesr delete 101-0', commandDeletes],
-    ] as const) {
-      const { message } = await run(verb, {
-        target: node,
-        ...(verb === 'schedule_replication' && { schedule: '02:30' }),
-      });
-      const buttons =
-        verb === 'replicate'
-          ? [replicateButton(model, id, node)]
-          : replicationFallback(model, id, verb, node);
-      const remedies = describeRemedies(model.entryOf(id) ?? assert.fail(), buttons);
-      for (const shown of [message, prepareButtons(model, buttons, 'Next step.'), remedies]) {
-        const text = JSON.stringify(shown);
-        assert.ok(text.includes(line) && text.includes(warning({ target: node })), text);
-      }
-    }
+    const [remedy] = describeRemedies(model.entryOf(id) ?? assert.fail(), [
+      replicateButton(model, id, 'sim-n01'),
+    ]);
+    assert.partialDeepStrictEqual(remedy, {
+      type: 'rootCommand',
+      verb: null,
+      command: 'proxbox replicate --cluster sim 101 --target sim-n01 --as-root',
+    });
+    assert.match((await run('remove_replication')).message ?? '', /proxbox remove-replication.*--as-root/);
   });
 
   describe('replicate', () => {

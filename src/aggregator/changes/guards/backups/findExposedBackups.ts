@@ -7,6 +7,7 @@ import type { GuestIdentity } from '../../../../pve/guestIdentity.ts';
 import { readBackupSubject } from '../../../collect/backups/backupEvidence.ts';
 import { type BackupSubject, isSameGuest } from '../../../collect/backups/judgeBackups.ts';
 import { type Archive, BackupOwners } from '../../backupOwners/backupOwners.ts';
+import { isLeftToRoot } from '../../preflight/privilegeFindings.ts';
 import type { ClusterProbe } from '../../probe/clusterProbe.ts';
 import type { Refusal } from '../rules.ts';
 import type { JobGuest } from './jobRetention.ts';
@@ -76,7 +77,8 @@ async function checkGuest(
     });
     return { code: exposedCode, message };
   }
-  return doubtful === undefined
+  return doubtful === undefined ||
+    (await isLeftToRoot(probe, `/vms/${guest.vmid}`, 'VM.Backup', messages.ownerLeftToRoot(params)))
     ? null
     : { code: 'retention_unknown', message: messages.ownerNotChecked({ ...params, volume: doubtful.volid }) };
 }

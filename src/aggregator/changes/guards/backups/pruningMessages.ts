@@ -10,6 +10,8 @@ export const pruningMessages = defineMessages('pruning', {
     'Another job already saves a guest with the VMID of {guest} to the same network share. A retention applies to the backups of both, so one guest could lose all of them. Use another storage or VMID.',
   wouldPruneOther:
     'New backups of {guest} would make the job {job} ({retention}) remove {count} {count:backup|backups} of {others}, which had the same VMID and may be lost or still in use. Protect {count:that backup|those backups} in Proxmox, or use another VMID, another storage or a job that keeps all backups. The newest is {volume}.',
+  ownerLeftToRoot:
+    'The API token cannot read backups. Check that those on {storage} with the VMID of {guest} are its own, because the job will remove them in time.',
   ownerNotChecked:
     'The job {job} ({retention}) would remove {volume} in time, and it could not be confirmed as a backup of {guest}. Check that the guest and the backup can be read, and that the token has VM.Backup. Otherwise, protect the backup in Proxmox.',
   pruningNotChecked:

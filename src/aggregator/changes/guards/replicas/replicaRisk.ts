@@ -5,6 +5,7 @@ import type { ClusterProbe } from '../../probe/clusterProbe.ts';
 import type { Guest } from '../../replication/guestJobs.ts';
 import { replicationStepMessages as messages } from '../../replication/replicationStepMessages.ts';
 import {
+  areVolumesLeftToRoot,
   generatedVolume,
   isZfs,
   listZfsVolumes,
@@ -60,11 +61,13 @@ export async function findReplicaRisk(
   const replicas = isOnline ? await listZfsVolumes(probe, job.target, vmid, storagesOf(disks)) : null;
   if (replicas?.length === 0) return null;
   const originals = (await listZfsVolumes(probe, node, vmid, storagesOf(disks))) ?? [];
+  const caveat = messages.replicaUnchecked({ guest: guestLabel(guest), target: job.target });
+  const isHidden = replicas === null && (await areVolumesLeftToRoot(probe, guest, caveat));
   const unreadable: string[] = [];
   for (const { storage, volume } of disks) {
     const row = storages.find((candidate) => candidate.node === node && candidate.storage === storage);
     if (row?.type != null && !isZfs(row)) continue;
-    if (!originals.includes(volume) || !row?.available || (await probe.hasPoolFailed(row)))
+    if (!(isHidden || originals.includes(volume)) || !row?.available || (await probe.hasPoolFailed(row)))
       unreadable.push(volume);
   }
   const isKept = (volume: string): boolean =>
@@ -75,7 +78,7 @@ export async function findReplicaRisk(
   return firstRefusal<ReplicaFacts, ReplicaRisk>(replicaRisks, {
     guest,
     job,
-    isListed: replicas !== null,
+    isListed: replicas !== null || (isHidden && isOnline),
     deleted,
     unreadable,
   });

@@ -11,7 +11,7 @@ import { volumeUseMessages } from '../../preflight/volumeUseMessages.ts';
 import type { ClusterProbe } from '../../probe/clusterProbe.ts';
 import { findJob, type Guest, requireJob, targetBlocker } from '../../replication/guestJobs.ts';
 import { replicationStepMessages as messages } from '../../replication/replicationStepMessages.ts';
-import { listLeftovers, readLocalDisks } from '../../replication/replicaVolumes.ts';
+import { areVolumesLeftToRoot, listLeftovers, readLocalDisks } from '../../replication/replicaVolumes.ts';
 import { firstRefusal, type Refusal, type Rules, refuse } from '../rules.ts';
 import { findReplicaRisk } from './replicaRisk.ts';
 
@@ -50,7 +50,10 @@ export async function guardNewReplica(
   guest: Guest,
   target: string,
 ): Promise<Refusal | null> {
-  return firstRefusal(newReplicaRules, { guest, target, volumes: await listLeftovers(probe, guest, target) });
+  const volumes = await listLeftovers(probe, guest, target);
+  const caveat = messages.leftoversUnchecked({ guest: guestLabel(guest), target });
+  const isHidden = volumes === null && (await areVolumesLeftToRoot(probe, guest, caveat));
+  return firstRefusal(newReplicaRules, { guest, target, volumes: isHidden ? [] : volumes });
 }
 
 /** Returns why a replica must not be removed without an approval. */

@@ -1,4 +1,5 @@
 import { formatNameList } from '../../../../base/format.ts';
+import { shellLine } from '../../../../base/shellLine.ts';
 import { joinSentences } from '../../../../base/text.ts';
 import { guestLabel } from '../../../../contract/guestName.ts';
 import * as declarations from '../../../../contract/operate/guest/replication.ts';
@@ -24,6 +25,7 @@ import { guestOperation } from '../guestOperation.ts';
 import { type GuestSubject, readGuestSubject } from '../guestSubject.ts';
 import type { FollowUpContext, SentOperation, StepBlocker } from '../operation.ts';
 import { unknownResult } from '../operationResults.ts';
+import { pveshLine } from '../rootCommand/pveshLine.ts';
 import { replicate } from './replicate.ts';
 
 /** The operations that delete a replica. If it may be the only or the newest copy, an approval request does that instead. */
@@ -70,6 +72,7 @@ export const removeReplication = guestOperation(declarations.removeReplication, 
   blocker: removalBlocker,
   isInDesiredState: async (guest, { target }, api) => (await findJob(api, guest, target)) === undefined,
   pathValues: async (guest, { target }, { api }) => ({ job: (await requireJob(api, guest, target)).id }),
+  rootCommands: async (own) => [own],
 
   async followUp(result, { target }, { cluster: { api }, item }) {
     if (result.status !== 'succeeded') return result;
@@ -112,6 +115,16 @@ export const repairReplication = guestOperation(declarations.repairReplication, 
     const { id } = await requireJob(api, guest, target);
     await saveChoice({ replicationJob: await readJobSettings(api, id) });
     return { job: id };
+  },
+
+  // Proxmox refuses the new job until the old one is gone.
+  async rootCommands(own, guest, { target }, api) {
+    const settings = await readJobSettings(api, (await requireJob(api, guest, target)).id);
+    return [
+      own,
+      shellLine`while pvesh get /cluster/replication/${settings.id} >/dev/null 2>&1; do sleep 5; done`,
+      pveshLine({ path: '/cluster/replication', params: { ...settings, type: 'local', target } }),
+    ];
   },
 
   async followUp(result, { target }, context) {

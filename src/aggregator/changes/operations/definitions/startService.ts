@@ -58,6 +58,9 @@ export const startService: Operation<NodeSubject, OperationOptions<'start_servic
       : options?.service === 'lxcfs'
         ? [messages.lxcfsNote()]
         : [],
+  // After repeated crashes, systemd refuses to start an OSD. The API cannot reset that.
+  rootCommands: async (own, _node, { service }) =>
+    osdIdOf(service) === null ? [own] : [`systemctl reset-failed ceph-osd@${osdIdOf(service)}`, own],
   // Without `service`, the second call would start every Ceph daemon of the node.
   call: ({ node }, { service }): OperationCall =>
     osdIdOf(service) === null

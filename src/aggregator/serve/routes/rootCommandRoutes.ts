@@ -1,0 +1,38 @@
+import type { Clock } from '../../../base/clock.ts';
+import { operationRoutes } from '../../../contract/operate/operationRoutes.ts';
+import type { IntentCluster } from '../../changes/clusterAccess.ts';
+import type { IntentService } from '../../changes/intentService.ts';
+import { listChoices } from '../../changes/operations/listChoices.ts';
+import { mapReadErrors } from '../../changes/operations/operationService.ts';
+import { asRoot, planRootCommand } from '../../changes/operations/rootCommand/planRootCommand.ts';
+import { selectCluster } from '../../changes/selectCluster.ts';
+import type { RouteRegistrar } from '../routeRegistrar.ts';
+import { resolveCluster, translateErrors } from './changeRequests.ts';
+
+/** Registers the routes that a command for `root` needs. They work without a store. */
+export function registerRootCommandRoutes(
+  registrar: RouteRegistrar,
+  clusters: readonly IntentCluster[],
+  intent: IntentService | undefined,
+  clock: Clock,
+): void {
+  const lookup = { resolveCluster: selectCluster.bind(null, clusters) };
+  registrar.route(
+    operationRoutes.rootCommand,
+    translateErrors(async ({ body }, request) => {
+      const cluster = resolveCluster(lookup, body, request);
+      return mapReadErrors(
+        cluster,
+        planRootCommand(cluster, body.steps, clock, intent?.preview.bind(intent)),
+      );
+    }),
+  );
+  registrar.route(
+    operationRoutes.optionChoices,
+    translateErrors(async ({ params, query }, request) => {
+      const cluster = resolveCluster(lookup, params, request);
+      const option = { ...params, operation: params.verb, chosen: query };
+      return listChoices(query.as_root === 'true' ? asRoot(cluster) : cluster, option, clock.now());
+    }),
+  );
+}

@@ -1,0 +1,64 @@
+import { longTimeoutMs } from '../../../client/apiCaller.ts';
+import { isGuestOperation } from '../../../contract/operate/guest/guestOperations.ts';
+import {
+  type OperationStep,
+  operationRoutes,
+  toWireStep,
+} from '../../../contract/operate/operationRoutes.ts';
+import { operations } from '../../../contract/operate/operations.ts';
+import type { PageAction } from '../../../contract/pageElements.ts';
+import { UserFacingError } from '../../host/userFacingError.ts';
+import { rootCommandLines } from '../../operations/rootCommandText.ts';
+import { fetchFrom } from '../drafts/prompts.ts';
+import type { FlowContext } from '../flowContext.ts';
+import { readAccessTo } from './clusterAccess.ts';
+import { operationCommandMessages } from './operationCommandMessages.ts';
+import { createOptionsPrompt } from './optionPrompts.ts';
+import { showNodeCommand } from './showNodeCommand.ts';
+
+/** Asks for the options of an operation, and shows its checked command for `root`. It needs no write access. */
+export async function showRootCommand(
+  context: FlowContext,
+  { operation, ids, options: presets = {} }: Extract<PageAction, { kind: 'rootCommand' }>,
+): Promise<void> {
+  const { model, host } = context;
+  const [id = ''] = ids;
+  const entry = model.entryOf(id);
+  const node = model.node(id)?.name;
+  const [guest, ...others] = ids.flatMap((each) => model.guest(each) ?? []);
+  if (entry === undefined || (guest ?? node) === undefined)
+    throw new UserFacingError(operationCommandMessages.guestsNotFound());
+  const access = readAccessTo(context, entry);
+  // As in the form of a new job, its storage and schedule are only proposals.
+  const known = { ...(operation !== 'create_backup_job' && presets), as_root: 'true' };
+  const answers =
+    guest && isGuestOperation(operation)
+      ? await fetchFrom(access, () =>
+          createOptionsPrompt(
+            context,
+            operation,
+            operations[operation].title,
+            known,
+          )(access.active, [guest, ...others]),
+        )
+      : known;
+  if (answers === undefined) return;
+  const { as_root: _forChoices, ...options } = answers;
+  const steps: OperationStep[] = guest
+    ? [guest, ...others].map(({ vmid, name }) => ({ operation, vmid, name, options }))
+    : [{ operation, node, options }];
+  const reply = await fetchFrom(access, ({ call }, cluster) =>
+    call(operationRoutes.rootCommand, {
+      body: { cluster, steps: steps.map(toWireStep) },
+      timeoutMs: longTimeoutMs,
+    }),
+  );
+  const { command } = reply;
+  const lines = rootCommandLines(reply, steps);
+  if (command === null) return void host.notify('warning', lines.join(' '));
+  await showNodeCommand(
+    context,
+    { kind: 'nodeCommand', id: model.nodeId(entry.id, reply.node ?? ''), command },
+    lines,
+  );
+}
