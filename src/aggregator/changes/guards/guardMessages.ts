@@ -1,6 +1,6 @@
 import { defineMessages } from '../../../base/messageCatalog.ts';
 
-/** The refusals of starting a guest, and of disturbing other work. */
+/** The refusals of starting or recovering a guest, and of disturbing other work. */
 export const guardMessages = defineMessages('guard', {
   running: '{guest} is running on {cluster}. Shut it down first.',
   haStarts:
@@ -15,6 +15,28 @@ export const guardMessages = defineMessages('guard', {
   replacementStartsAtBoot: '{guest} on {cluster} has Start at boot. Turn that off first.',
   sourceLostMeanwhile:
     'The original of this guest can no longer be checked. Repeat the recovery, and confirm that it is off.',
+
+  otherGuest: '{volume} is the backup of another guest with this VMID. Choose another one.',
+  noData: '{volume} contains none of the disks. Choose it explicitly to restore only the settings.',
+  replicaMayBeNewer:
+    'The replica on {node} may have data that no backup has. "zfs list -t snapshot -o name,creation" there shows its time. To use it, keep the guest\'s node off, run "{command}" as root once that cluster has quorum, and start the guest. To restore it anyway, choose a backup.',
+  disksSurvive:
+    'The remaining nodes have newer data of this guest than its backup. To use that, keep its node off, run "{command}" as root, and start the guest. To restore it anyway, choose a backup.',
+  copyIsNewer:
+    'Its copy from an earlier recovery has newer data. Back that up, and recover from its cluster. To discard that data, choose a backup.',
+  copyUnknown:
+    'The copy from an earlier recovery cannot be checked. Make sure that it is off too. If it has newer backups, recover from its cluster instead.',
+  copyExists:
+    'The target already has this guest as {guest}. To put back its settings, continue with the existing copy.',
+  copyElsewhere: 'A copy of this guest is already running on another cluster.',
+  stoppedCopy:
+    '{guest} on the target is a copy of this guest, and may be outdated. Choose whether to continue with the existing copy, or to restore the backup beside it.',
+  copyStartsAtBoot: 'Another copy of this guest has Start at boot. Turn that off first.',
+  lookalikeUnreadable:
+    'A guest that may be a copy of this one could not be read. Plan again, or choose not to start this one.',
+  storageUnread:
+    '{storage} could not be searched for its disks, which would be newer than the backup. Plan again when it responds, or choose a backup and another VMID.',
+
   otherNodeUpdating:
     'A rolling update started by {actor} is in progress on {node}, so two nodes could be down at once.',
   pauseUpdate: 'Pause or cancel the rolling update first.',

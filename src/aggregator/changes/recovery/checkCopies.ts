@@ -8,7 +8,10 @@ import {
   copyOf,
   describeConflict,
 } from '../guards/duplicates/copyReader.ts';
-import { blocked, note, warning } from '../preflight/findings.ts';
+import { copyRules } from '../guards/duplicates/recoveryRules.ts';
+import { firstRefusal } from '../guards/rules.ts';
+import { note, warning } from '../preflight/findings.ts';
+import { listsAllGuests } from '../preflight/volumeUse.ts';
 import { guestRecoveryMessages as messages } from './guestRecoveryMessages.ts';
 import { identityOf, savedIdentityOf } from './lostGuests.ts';
 import { addFindings, type GuestDraft, isViable, type PlanContext } from './planContext.ts';
@@ -44,13 +47,15 @@ export async function checkCopies(
     const key = `${address.cluster}/${address.vmid}`;
     if (isOriginal(address) || seen.has(key)) continue;
     seen.add(key);
-    if (applyCopy(context, draft, address, await copies.read(address), own.includes(address))) return;
+    if (await applyCopy(context, draft, address, await copies.read(address), own.includes(address))) return;
   }
 
   const state = await copies.read(original);
   const wasViable = isViable(draft);
-  if (state.state === 'unknown' || state.state === 'gone') checkSurvivingDisks(context, draft);
+  if (state.state === 'unknown' || state.state === 'gone') await checkSurvivingDisks(context, draft);
   if (!wasViable) return;
+  if (!(await listsAllGuests(context.probe)))
+    addFindings(draft, warning('copy_unknown', messages.copiesHidden()));
   if (hasVanishedHere && state.found !== undefined) return;
   draft.needsConfirmation ||= state.state === 'unknown';
   const conflict = describeConflict(state, original);
@@ -82,41 +87,41 @@ function findLookalikes(
 }
 
 /** Returns whether the copy settles the guest's status. `isOwn`: an earlier recovery has restored it. */
-function applyCopy(
+async function applyCopy(
   { choices }: PlanContext,
   draft: GuestDraft,
   address: CopyAddress,
-  { state, found }: CopyState,
+  copy: CopyState,
   isOwn: boolean,
-): boolean {
+): Promise<boolean> {
   const isOnTarget = address.cluster === choices.target;
-  const guest = guestLabel(address);
-  if (state === 'gone' || (found === undefined && !isOwn)) return false;
-  if (state === 'unknown') {
-    draft.needsConfirmation = true;
-    addFindings(draft, warning('copy_unknown', messages.copyUnknown()));
-    return false;
-  }
+  const { state, found, isUnread } = copy;
   const shouldUse = draft.guest.choices.use_existing ?? (isOwn || undefined);
-  if (isOnTarget && found !== undefined && shouldUse && isViable(draft) && draft.existing === undefined) {
+  const mayBeCopy = isOwn || found !== undefined || (isUnread && draft.start);
+  if (state === 'gone' || !mayBeCopy) return false;
+  const hasChosenBackup = draft.guest.choices.backup !== undefined;
+  const canRestore: boolean = isViable(draft);
+  const usesOtherCopy = draft.existing !== undefined;
+  if (isOnTarget && found !== undefined && shouldUse && canRestore && !usesOtherCopy) {
     draft.existing = { ...found, isRunning: state === 'running' };
-    if (draft.guest.choices.backup !== undefined)
+    if (hasChosenBackup)
       addFindings(draft, warning('backup_ignored', messages.backupIgnored(), 'use_existing'));
     return false;
   }
-  if (state !== 'stopped' || (isOnTarget && shouldUse && !isViable(draft))) {
+  const facts = { isOwn, isOnTarget, shouldUse, canRestore, usesOtherCopy, hasChosenBackup };
+  const finding = await firstRefusal(copyRules, {
+    ...copy,
+    ...facts,
+    wouldStart: draft.start,
+    guest: guestLabel(address),
+  });
+  if (finding?.verdict === 'permitted') {
     draft.status = 'recovered';
-    // The caller may not be allowed to view a third cluster.
-    const message = isOnTarget ? messages.copyExists({ guest }) : messages.copyElsewhere();
-    draft.findings.splice(0, Number.POSITIVE_INFINITY, note('copy_exists', message, 'use_existing'));
+    draft.findings.splice(0, Number.POSITIVE_INFINITY, finding);
     return true;
   }
-  if (isOnTarget && shouldUse === undefined && draft.existing === undefined)
-    addFindings(draft, blocked('copy_exists', messages.stoppedCopy({ guest }), 'use_existing'));
-  else if (isOwn && !isOnTarget && draft.existing === undefined && draft.guest.choices.backup === undefined)
-    addFindings(draft, blocked('copy_is_newer', messages.copyIsNewer(), 'backup'));
-  else if (found?.config.values.onboot === '1')
-    addFindings(draft, blocked('copy_starts_at_boot', messages.copyStartsAtBoot()));
+  draft.needsConfirmation ||= finding?.verdict === 'warning';
+  if (finding !== null) addFindings(draft, finding);
   return false;
 }
 

@@ -7,6 +7,8 @@ import { parseNics } from '../../../pve/guestConfig.ts';
 import { compareIdentities } from '../../../pve/guestIdentity.ts';
 import { readNumber } from '../../../pve/values.ts';
 import { backupNameOf } from '../../collect/backups/testedBackups.ts';
+import { backupRules } from '../guards/duplicates/recoveryRules.ts';
+import { firstRefusal } from '../guards/rules.ts';
 import { blocked, warning } from '../preflight/findings.ts';
 import { toListedBackups } from '../restore/backupList.ts';
 import { type InspectedBackup, inspectBackup } from '../restore/inspectBackup.ts';
@@ -93,13 +95,11 @@ async function inspect(
     return blocked('backup_corrupt', restoreMessages.testFailed({ volume }));
   const backup = await inspectBackup(probe.api, probe, listing.node, volume, listing);
   if ('code' in backup) return backup;
-  // Two clusters can back up the same VMID in the same second, so the name of a backup proves nothing by itself.
   const match = compareIdentities(identityOf(guest), savedIdentityOf(backup));
-  if (match === 'different' || (match === 'similar' && !isChosen && !isKnownBackup(guest, row)))
-    return blocked('unrelated_guest', messages.otherGuest({ volume }));
   const disks = backup.config.disks.filter(({ key }) => parseDisk(key, '').role === 'data');
   const isEmpty = disks.length > 0 && !disks.some(({ hasData }) => hasData);
-  return isEmpty && !isChosen ? blocked('backup_empty', messages.noData({ volume })) : backup;
+  const isKnown = isKnownBackup(guest, row);
+  return (await firstRefusal(backupRules, { volume, match, isChosen, isKnown, isEmpty })) ?? backup;
 }
 
 /** Warns of what the backup lacks, compared with the guest and its other backups. */

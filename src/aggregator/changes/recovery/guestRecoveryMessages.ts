@@ -51,22 +51,16 @@ export const guestRecoveryMessages = defineMessages('guestRecovery', {
     '{target} lists no backup of this guest. Attach its backup storage there, wait ten seconds, and plan again.',
   backupUnknown: '{target} does not list {volume} as a backup of this guest. Choose another one.',
   backupUnreadable: 'The backups of this guest could not be read. {error}',
-  otherGuest: '{volume} is the backup of another guest with this VMID. Choose another one.',
-  noData: '{volume} contains none of the disks. Choose it explicitly to restore only the settings.',
   notNewest: 'The newer backup {volume} is not used.',
   newerElsewhere:
     'The target does not list the newer backup from {time}. Attach its storage if that has survived.',
   disksAdded: 'The backup lacks {keys}, which the guest got later.',
-  replicaMayBeNewer:
-    'The replica on {node} may have data that no backup has. "zfs list -t snapshot -o name,creation" there shows its time. To use it, keep the guest\'s node off, run "{command}" as root once that cluster has quorum, and start the guest. To restore it anyway, choose a backup.',
   unreachableReplica:
     '{node} cannot be reached. If its disks have survived, its replica may be newer than the backup.',
   replicasUnknown:
     'Its replication jobs cannot be read. If another node has survived, look there for a replica that is newer than the backup.',
   olderReplica:
     'The guest is replicated to {node}, but no sync after its backup is known. "zfs list -t snapshot -o name,creation" there shows the last one.',
-  disksSurvive:
-    'The remaining nodes have newer data of this guest than its backup. To use that, keep its node off, run "{command}" as root, and start the guest. To restore it anyway, choose a backup.',
   volumesSurvive:
     '{node} still has {volumes}, which may be newer than any backup. Deleting a guest with VMID {vmid} would delete that data.',
   otherVolumesSurvive:
@@ -95,8 +89,6 @@ export const guestRecoveryMessages = defineMessages('guestRecovery', {
     'It is an older copy of VMID {vmid}, so it will not be started. To restore it beside that guest, choose not to start it.',
   recoveredEarlier:
     'It was recovered, and has been stopped or deleted since. To recover it again, select it by its VMID, or choose to start it.',
-  copyIsNewer:
-    'Its copy from an earlier recovery has newer data. Back that up, and recover from its cluster. To discard that data, choose a backup.',
   createToken:
     'On the backup server {server}, give a token read-only access. Note its secret when it is created.',
   attachStorage: 'On a node of {target}, attach the backups of {storage}.',
@@ -105,17 +97,11 @@ export const guestRecoveryMessages = defineMessages('guestRecovery', {
     'The backups of {storage} were on disks of the source. If those have survived, mount them on {target}, and add them as a directory storage.',
 
   otherCluster: 'another cluster',
+  copiesHidden:
+    'The API token cannot see all guests of the target. Make sure that none is a copy of this one.',
   originalMayBeNewer:
     'The stopped original still exists, and may have newer data than the backup. To keep that data, back it up first.',
   originalStartsAtBoot: 'The original is stopped, but has Start at boot. Retire it after the recovery.',
-  copyUnknown:
-    'The copy from an earlier recovery cannot be checked. Make sure that it is off too. If it has newer backups, recover from its cluster instead.',
-  copyExists:
-    'The target already has this guest as {guest}. To put back its settings, continue with the existing copy.',
-  copyElsewhere: 'A copy of this guest is already running on another cluster.',
-  stoppedCopy:
-    '{guest} on the target is a copy of this guest, and may be outdated. Choose whether to continue with the existing copy, or to restore the backup beside it.',
-  copyStartsAtBoot: 'Another copy of this guest has Start at boot. Turn that off first.',
 
   nodeUnusable: '{node} is not available, or cannot read the storage {storage}. Choose another node.',
   memoryAdvice: 'Leave some guests stopped, or choose to overcommit memory.',

@@ -4,6 +4,8 @@ import { storageOfVolume } from '../../../base/volumeId.ts';
 import { isReplicaOlderThan } from '../../../contract/model/replicationOf.ts';
 import type { ReplicationJob } from '../../../contract/model/storage/replicationJob.ts';
 import { disksOnlyInReplica } from '../../../domain/backups/backupDisks.ts';
+import { survivorRules } from '../guards/duplicates/recoveryRules.ts';
+import { firstRefusal } from '../guards/rules.ts';
 import { blocked, warning } from '../preflight/findings.ts';
 import { guestRecoveryMessages as messages } from './guestRecoveryMessages.ts';
 import { addFindings, type GuestDraft, type PlanContext } from './planContext.ts';
@@ -24,55 +26,57 @@ interface KnownDisk {
 }
 
 /** Blocks a lost guest whose disks the target has, unless a backup was chosen. Warns if others may have survived. */
-export function checkSurvivingDisks(context: PlanContext, draft: GuestDraft): void {
+export async function checkSurvivingDisks(context: PlanContext, draft: GuestDraft): Promise<void> {
   if (draft.existing !== undefined) return;
   const { guest, backup } = draft;
-  const report = (message: string): void =>
-    addFindings(
-      draft,
-      (guest.choices.backup === undefined ? blocked : warning)('disks_survive', message, 'backup'),
-    );
   const disks = knownDisks(draft);
   const { node, found } = locate(context, draft, disks);
   const best = guest.listed && backup && context.sources.bestRecovery(guest.listed, backup.listEntry);
-  const moveTo = (target: string): string =>
-    `mv ${configPath(draft, guest.node)} ${configPath(draft, target)}`;
   const isReplicaNewer =
     best?.kind === 'replica' && best.newerBackup === null && best.replica.lastSyncMs !== null;
-  if (best?.kind === 'sharedDisks' || isReplicaNewer) {
-    report(
-      messages.disksSurvive({
-        command: moveTo(best.kind === 'replica' ? best.replica.target : node || 'NODE'),
-      }),
-    );
-    return;
-  }
-  // The last known state of a job can be outdated, and is lost with its node, so every replica is named.
+  const sharedOn = best?.kind === 'sharedDisks' ? node || 'NODE' : undefined;
+  const completeOn = isReplicaNewer ? best.replica.target : sharedOn;
   const replicas = guest.listed ? context.sources.replicas(guest.listed) : [];
-  if (replicas === null && mayBeReplicated(context, disks))
-    addFindings(draft, warning('disks_may_survive', messages.replicasUnknown()));
   const newer = replicas?.filter(({ job, isOnline }) => isOnline && mayExceedBackup(job, draft)) ?? [];
-  for (const replica of replicas ?? []) {
-    const { target } = replica.job;
-    const describe = replica.isOnline ? messages.olderReplica : messages.unreachableReplica;
-    if (newer.includes(replica))
-      report(messages.replicaMayBeNewer({ node: target, command: moveTo(target) }));
-    else addFindings(draft, warning('disks_may_survive', describe({ node: target })));
-  }
-  if (newer.length > 0) return;
-  if (found.length > 0) {
-    const volumes = found.map(({ volume }) => volume).join(', ');
-    const isWhole = found.length === disks.length && !context.facts.guests.has(guest.vmid);
-    report(
+  const isWhole = found.length === disks.length && !context.facts.guests.has(guest.vmid);
+  const unreadStorage = context.orphans
+    .flatMap(({ unreadStorages }) => unreadStorages)
+    .find(
+      (name) =>
+        !installerStorages.includes(name) && disks.some(({ volume }) => storageOfVolume(volume) === name),
+    );
+  const refusal = await firstRefusal(survivorRules, {
+    completeOn,
+    replicaNodes: newer.map(({ job }) => job.target),
+    volumeAdvice:
+      found[0] &&
       joinSentences(
-        messages.volumesSurvive({ node, volumes, vmid: guest.vmid }),
+        messages.volumesSurvive({
+          node,
+          volumes: found.map(({ volume }) => volume).join(', '),
+          vmid: guest.vmid,
+        }),
         adviseOn(draft, node, found, isWhole),
         guest.listed !== undefined && context.choices.source === context.choices.target
           ? messages.originalSharesDisks({ command: `mv ${configPath(draft, guest.node)} /root/` })
           : null,
       ),
-    );
+    unreadStorage,
+    moveTo: (target) => `mv ${configPath(draft, guest.node)} ${configPath(draft, target)}`,
+  });
+  // A guest with the old VMID would adopt any disks there.
+  const mayAdopt = unreadStorage !== undefined && (guest.choices.new_vmid ?? guest.vmid) === guest.vmid;
+  const toFinding = guest.choices.backup === undefined || mayAdopt ? blocked : warning;
+  if (refusal !== null) addFindings(draft, toFinding('disks_survive', refusal, 'backup'));
+  if (completeOn !== undefined) return;
+  // The last known state of a job can be outdated, and is lost with its node, so every replica is named.
+  if (replicas === null && mayBeReplicated(context, disks))
+    addFindings(draft, warning('disks_may_survive', messages.replicasUnknown()));
+  for (const { job, isOnline } of replicas?.filter((replica) => !newer.includes(replica)) ?? []) {
+    const describe = isOnline ? messages.olderReplica : messages.unreachableReplica;
+    addFindings(draft, warning('disks_may_survive', describe({ node: job.target })));
   }
+  if (newer.length > 0) return;
   const unknown = findOtherVolumes(context, guest.vmid, found).join(', ');
   if (unknown !== '')
     addFindings(draft, warning('disks_may_survive', messages.otherVolumesSurvive({ volumes: unknown })));

@@ -45,7 +45,10 @@ export async function listZfsVolumes(
   vmid: number,
   needed: readonly string[],
 ): Promise<string[] | null> {
-  const names = (await probe.facts()).storages
+  const { storages } = await probe.facts();
+  // Proxmox omits the storages that the token cannot see.
+  if (needed.some((name) => storages.every(({ storage }) => storage !== name))) return null;
+  const names = storages
     .filter((row) => row.node === node && isZfs(row) && (row.available || needed.includes(row.storage)))
     .map(({ storage }) => storage);
   const listed = (await listNodeVolumes(probe.api, node, names, [vmid])).get(vmid);

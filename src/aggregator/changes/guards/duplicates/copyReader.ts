@@ -33,8 +33,8 @@ export interface FoundCopy extends Pick<GuestFacts, 'vmid' | 'kind' | 'name' | '
 export interface CopyState {
   /** `haStarts`: HA will start or recover it. `isolated`: its node responds, but has left the cluster. */
   readonly state: 'gone' | 'unknown' | 'stopped' | 'running' | 'haStarts' | 'isolated';
-  /** Whether its state is unknown because its node or cluster is down, rather than because a read failed. */
-  readonly isOffline?: boolean;
+  /** Whether a read failed or the token cannot see it, although its node is not down. */
+  readonly isUnread?: boolean;
   /** Set if it was read, and has exactly the expected identity. */
   readonly found?: FoundCopy;
 }
@@ -72,14 +72,17 @@ export class CopyReader {
 
   async read(address: CopyAddress): Promise<CopyState> {
     const probe = await this.probeOf(address.cluster);
-    if (probe === null) return { state: 'unknown', isOffline: this.#isDown(address.cluster) };
+    if (probe === null) return { state: 'unknown', isUnread: this.#responds(address.cluster) };
     const guest = (await probe.facts()).guests.get(address.vmid);
     if (guest === undefined)
-      return { state: (await orNull(probe.isVmidFree(address.vmid))) ? 'gone' : 'unknown' };
+      return (await orNull(probe.isVmidFree(address.vmid)))
+        ? { state: 'gone' }
+        : { state: 'unknown', isUnread: true };
     if (guest.kind !== address.kind) return { state: 'gone' };
     return (
       (await orNull(this.#readListed(probe, guest, address))) ?? {
         state: guest.status === 'running' ? 'running' : 'unknown',
+        isUnread: true,
       }
     );
   }
@@ -104,7 +107,7 @@ export class CopyReader {
       // A node that was removed from the cluster keeps its guests.
       return {
         state: 'unknown',
-        isOffline: member === undefined ? guest.status !== 'running' : member.online === false,
+        isUnread: member === undefined ? guest.status === 'running' : member.online === null,
       };
     }
     const [config, { status }] = await Promise.all([
@@ -122,9 +125,9 @@ export class CopyReader {
   }
 
   /** A reinstalled host rejects the connection. A cluster that accepts the token and then fails is still there. */
-  #isDown(cluster: string): boolean {
+  #responds(cluster: string): boolean {
     const failure = this.#failures.get(cluster);
-    return failure?.code !== 'unexpectedShape' && ![403, 500].includes(failure?.httpStatus ?? 0);
+    return failure?.code === 'unexpectedShape' || [403, 500].includes(failure?.httpStatus ?? 0);
   }
 
   async #connect(cluster: string): Promise<ClusterProbe | null> {

@@ -39,13 +39,10 @@ export const runRules = {
     isInSource &&
     recovery?.isConfirmed === false &&
     secondCopy(messages.sourceLostMeanwhile(), 'confirmation_required'),
-  unreadable: ({ state, isOffline, recovery, label }) =>
+  unreadable: ({ isUnread, recovery, label }) =>
+    isUnread && !recovery?.isConfirmed && secondCopy(messages.copyUnreadable(label), 'other_copy_unknown'),
+  replacementOffline: async ({ state, isReplacement, wasLastSeenOff, label }) =>
     state === 'unknown' &&
-    !isOffline &&
-    !recovery?.isConfirmed &&
-    secondCopy(messages.copyUnreadable(label), 'other_copy_unknown'),
-  replacementOffline: async ({ isOffline, isReplacement, wasLastSeenOff, label }) =>
-    isOffline &&
     isReplacement &&
     !(await wasLastSeenOff()) &&
     secondCopy(messages.replacementOffline(label), 'other_copy_unknown'),
@@ -108,6 +105,9 @@ async function wasLastSeenOff(
   { cluster, vmid }: CopyAddress,
   { createdAtMs }: RecoveryRecord,
 ): Promise<boolean> {
+  // The saved list survives a restart, but can be older than the last poll.
+  if (sources.recordsOf(cluster)?.guests.some((row) => row.vmid === vmid && row.status === 'running'))
+    return false;
   const saved = await sources.readSaved(cluster);
   if (saved == null || saved.readAtMs <= createdAtMs) return false;
   const guest = saved.guests.get(vmid);
