@@ -1,8 +1,7 @@
-import { isOperationName } from '../../contract/operate/operations.ts';
+import { isOperationName, operations } from '../../contract/operate/operations.ts';
 import type { RunItemRecord, RunWithItems } from '../store/repositories/runRepository.ts';
 import { requirePermission } from './approvals/requestGuards.ts';
 import { type IntentActor, permissionFor } from './intentActor.ts';
-import { operationByName } from './operations/operationRegistry.ts';
 
 /** Checks whether a user may control an existing run. */
 
@@ -14,7 +13,5 @@ export function requireRunPermissions(actor: IntentActor, { run, items }: RunWit
 }
 
 function permissionOf({ op, kind }: RunItemRecord): string {
-  return isOperationName(op)
-    ? operationByName(op).subjectKind.permission
-    : permissionFor(op, kind === 'lxc' ? 'lxc' : 'qemu');
+  return isOperationName(op) ? operations[op].permission : permissionFor(op, kind === 'lxc' ? 'lxc' : 'qemu');
 }

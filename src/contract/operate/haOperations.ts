@@ -1,7 +1,8 @@
-import { targetNode } from './guest/migrate.ts';
+import { type Effect, noEffects } from './effects.ts';
+import { migrate, targetNode } from './guest/migrate.ts';
 import { type OperationTable, privilegesOn } from './operationDeclaration.ts';
 import { operationMessages as messages } from './operationMessages.ts';
-import type { OptionsOf } from './optionDeclarations.ts';
+import type { OptionsOf, OptionValues } from './optionDeclarations.ts';
 import { optionValidationMessages } from './optionValidationMessages.ts';
 
 /** States that can be requested for an HA resource. */
@@ -28,6 +29,11 @@ const settings = {
   comment,
 } as const;
 
+function effectsOfState({ state: requested }: OptionValues): Effect[] {
+  if (requested === 'started') return [{ kind: 'runGuest' }];
+  return requested === 'stopped' || requested === 'disabled' ? [{ kind: 'stopGuest' }] : [];
+}
+
 const onCluster = {
   subject: 'cluster',
   options: {},
@@ -42,6 +48,7 @@ const move = {
   ...onResource,
   options: { target: targetNode },
   preconditions: { quorum: 'always', needsNode: true, needsHa: 'always', isBlockedByHaError: true },
+  effects: migrate.effects,
   preview: 'placement',
 } as const;
 
@@ -49,6 +56,7 @@ const move = {
 const onGroup = {
   ...onCluster,
   subject: 'group',
+  effects: noEffects,
   preview: 'haConfig',
   options: {
     digest,
@@ -93,6 +101,7 @@ export const haOperations = {
       state: { ...state, description: messages.initialStateOption(), isOptional: true },
     },
     preconditions: { ...onResource.preconditions, needsHa: 'always' },
+    effects: effectsOfState,
   },
   remove_from_ha: {
     ...onResource,
@@ -101,6 +110,7 @@ export const haOperations = {
     command: 'proxbox.ha.remove',
     cli: { summary: messages.removeFromHaSummary() },
     warning: messages.removeFromHaWarning(),
+    effects: noEffects,
   },
   set_ha_state: {
     ...onResource,
@@ -111,6 +121,7 @@ export const haOperations = {
     options: { state },
     // A resource in the HA error state can still be set to `disabled`.
     preconditions: { ...onResource.preconditions, needsHa: 'always' },
+    effects: effectsOfState,
   },
   change_ha_resource: {
     ...onResource,
@@ -121,6 +132,7 @@ export const haOperations = {
     options: settings,
     validate: (options) => (Object.keys(options).length > 0 ? null : optionValidationMessages.noSettings()),
     preconditions: { ...onResource.preconditions, isBlockedByHaError: true },
+    effects: noEffects,
   },
   migrate_with_ha: {
     ...move,
@@ -144,6 +156,7 @@ export const haOperations = {
     command: 'proxbox.ha.arm',
     cli: { summary: messages.armHaSummary() },
     isImmediate: true,
+    effects: noEffects,
   },
   disarm_ha: {
     ...onCluster,
@@ -155,6 +168,7 @@ export const haOperations = {
       mode: { type: 'enum', values: ['freeze', 'ignore'], description: messages.disarmModeOption() },
     },
     warning: messages.disarmHaWarning(),
+    effects: noEffects,
   },
   create_ha_group: {
     ...onGroup,

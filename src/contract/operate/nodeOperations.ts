@@ -1,3 +1,5 @@
+import type { OutageRiskKind } from '../model/nodeOutage.ts';
+import { noEffects } from './effects.ts';
 import { type OperationDeclaration, type OperationTable, privilegesOn } from './operationDeclaration.ts';
 import { operationMessages as messages } from './operationMessages.ts';
 import { optionValidationMessages } from './optionValidationMessages.ts';
@@ -11,6 +13,9 @@ const onNode = { subject: 'node', permission: 'operate_nodes', preconditions: { 
 const powerOff = {
   ...onNode,
   nodePower: 'off',
+  effects: ({ accept_risks: risks }) => [
+    { kind: 'takeNodeAway', acceptedRisks: risks as OutageRiskKind[] | undefined },
+  ],
   requiredPrivileges: ({ nodePath }) => privilegesOn(nodePath, 'Sys.PowerMgmt'),
   options: {
     accept_risks: { type: 'risks', description: messages.risksOption(), isOptional: true, cli: 'derived' },
@@ -48,6 +53,7 @@ export const nodeOperations = {
     requiredPrivileges: powerOff.requiredPrivileges,
     nodePower: 'on',
     isImmediate: true,
+    effects: noEffects,
   },
   start_service: {
     ...onNode,
@@ -67,5 +73,6 @@ export const nodeOperations = {
     requiredPrivileges: ({ nodePath, options }) =>
       privilegesOn(osdIdOf(String(options.service)) === null ? nodePath : '/', 'Sys.Modify'),
     confirmationTitle: (node, { service }) => messages.startServiceTitle({ service: String(service), node }),
+    effects: noEffects,
   },
 } as const satisfies OperationTable;

@@ -1,5 +1,6 @@
 import type { OperationCommandId } from '../commandIds.ts';
 import type { Permission } from '../intent/permissions.ts';
+import type { Effect } from './effects.ts';
 import type { OptionDeclarations, OptionValues } from './optionDeclarations.ts';
 
 /** The token needs one of these Proxmox privileges on this path. */
@@ -71,6 +72,8 @@ export interface OperationDeclaration<Declarations extends OptionDeclarations = 
   /** Returns what the cluster's token needs. */
   requiredPrivileges(target: PrivilegeTarget): RequiredPrivilege[];
   readonly preconditions: Preconditions;
+  /** Returns what it would do that a safety rule may forbid. */
+  effects(options: OptionValues): Effect[];
   /** Whether it powers a node on or off. Powering off has risks, which the caller must accept. */
   readonly nodePower?: 'on' | 'off';
 

@@ -1,9 +1,10 @@
 import { toKebabCase } from '../../base/text.ts';
+import type { Effect } from './effects.ts';
 import { guestOperations } from './guest/guestOperations.ts';
 import { haOperations } from './haOperations.ts';
 import { nodeOperations } from './nodeOperations.ts';
 import type { OperationDeclaration } from './operationDeclaration.ts';
-import type { OptionsOf } from './optionDeclarations.ts';
+import type { OptionsOf, OptionValues } from './optionDeclarations.ts';
 import { preparationOperations } from './preparations.ts';
 import { recoveryOperations } from './recoverySteps.ts';
 
@@ -45,6 +46,11 @@ export function actsOn<Subject extends SubjectType>(
   ...subjects: readonly Subject[]
 ): operation is OperationOn<Subject> {
   return isOperationName(operation) && subjects.some((subject) => subject === operations[operation].subject);
+}
+
+/** Returns the effects of an operation with valid options. */
+export function effectsOf(operation: OperationName, options: unknown): Effect[] {
+  return operations[operation].effects((options ?? {}) as OptionValues);
 }
 
 export const haResourceOperationNames = operationNames.filter((name) => actsOn(name, 'haResource'));

@@ -1,3 +1,4 @@
+import { noEffects } from './effects.ts';
 import { poolPrivileges } from './guest/setPool.ts';
 import { type OperationDeclaration, type OperationTable, privilegesOn } from './operationDeclaration.ts';
 import { operationMessages as messages } from './operationMessages.ts';
@@ -16,6 +17,7 @@ export const downloadKinds = {
 
 const download = {
   subject: 'storage',
+  effects: noEffects,
   shortTitle: messages.downloadTo(),
   progressTitle: messages.downloadProgress(),
   requiredPrivileges: ({ nodePath, options: { storage, url } }) => [
@@ -84,6 +86,7 @@ export const preparationOperations = {
     permission: 'operate_guests',
     requiredPrivileges: poolPrivileges,
     preconditions: { quorum: 'always' },
+    effects: noEffects,
   },
 } as const satisfies OperationTable;
 

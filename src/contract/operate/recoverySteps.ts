@@ -1,3 +1,4 @@
+import { noEffects } from './effects.ts';
 import { addToBackupJob } from './guest/backupJobs.ts';
 import { type OperationTable, privilegesOn } from './operationDeclaration.ts';
 import { operationMessages as messages } from './operationMessages.ts';
@@ -5,6 +6,7 @@ import { operationMessages as messages } from './operationMessages.ts';
 /** A step needs a free `vmid` and a `node`. The options have their own schemas. */
 const restore = {
   subject: 'newGuest',
+  effects: noEffects,
   options: {},
   permission: 'operate_guests',
   preconditions: { quorum: 'always' },
@@ -49,6 +51,7 @@ export const recoveryOperations = {
     options: {},
     requiredPrivileges: ({ guestPath }) => privilegesOn(guestPath, 'VM.Config.Network'),
     preview: 'placement',
+    effects: noEffects,
   },
   set_boot: {
     ...edit,
@@ -58,6 +61,7 @@ export const recoveryOperations = {
       eject_missing: { type: 'flag', description: messages.ejectOption(), isOptional: true },
     },
     requiredPrivileges: ({ guestPath }) => privilegesOn(guestPath, 'VM.Config.Options'),
+    effects: ({ start_at_boot: isOn }) => (isOn ? [{ kind: 'runGuest', isAtBoot: true }] : []),
   },
   remove_from_backup_job: {
     subject: 'guest',
@@ -69,5 +73,6 @@ export const recoveryOperations = {
     permission: 'manage_jobs',
     requiredPrivileges: () => privilegesOn('/', 'Sys.Modify'),
     preconditions: { quorum: 'always', ignoredLocks: 'any' },
+    effects: noEffects,
   },
 } as const satisfies OperationTable;

@@ -61,8 +61,9 @@ async function checkHazard(scenario: RefusalScenario, hazard: Step, isThorough: 
   });
 }
 
-async function withSite(
-  scenario: RefusalScenario,
+/** Runs a test on a scenario's staged site. */
+export async function withSite(
+  scenario: Pick<RefusalScenario, 'site' | 'prepare' | 'stage'>,
   test: (site: RefusalSite) => Promise<unknown>,
 ): Promise<void> {
   const site = new RefusalSite(scenario.site);

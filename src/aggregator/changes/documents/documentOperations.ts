@@ -9,9 +9,9 @@ import {
 } from '../../../contract/intent/haEntries.ts';
 import { intentValidationMessages } from '../../../contract/intent/intentValidationMessages.ts';
 import type { PlanFinding, PlanVerdict } from '../../../contract/intent/plan.ts';
-import { effectsOf } from '../../../contract/operate/effects.ts';
 import type { OperationStep } from '../../../contract/operate/operationRoutes.ts';
 import type { OperationName } from '../../../contract/operate/operations.ts';
+import { effectsOf } from '../../../contract/operate/operations.ts';
 import { parseWithinLimits } from '../../../contract/sizeLimits.ts';
 import { HttpFailure } from '../../../http/httpFailure.ts';
 import { orNull } from '../../../http/orNull.ts';

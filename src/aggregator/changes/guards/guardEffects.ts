@@ -1,7 +1,8 @@
 import type { Effect } from '../../../contract/operate/effects.ts';
 import type { ClusterProbe } from '../probe/clusterProbe.ts';
-import type { Guest } from '../replication/guestJobs.ts';
+import { guardScheduledBackups } from './backups/jobRules.ts';
 import { guardRun } from './duplicates/runRules.ts';
+import { guardDiskRemoval } from './guestData/movedDiskRules.ts';
 import { nodeWorkRules, snapshotWorkRules } from './otherWorkRules.ts';
 import { stopRules } from './ownGuest.ts';
 import { guardNewReplica, guardReplicaOverwrite, guardReplicaRemoval } from './replicas/replicaRules.ts';
@@ -40,7 +41,7 @@ async function guardEffect(
   if (effect.kind === 'takeNodeAway')
     return firstRefusal(nodeWorkRules, { node, update: (await api.readWorkInProgress?.())?.runningUpdate });
   if (kind === null || vmid === null) throw new Error(`${effect.kind} needs a guest`);
-  const guest: Guest = { kind, vmid, node: node ?? '', name };
+  const guest = { kind, vmid, node: node ?? '', name };
   switch (effect.kind) {
     case 'runGuest':
       return guardRun(probe, vmid, effect);
@@ -48,6 +49,10 @@ async function guardEffect(
       return firstRefusal(stopRules, { probe, guest });
     case 'removeSnapshot':
       return firstRefusal(snapshotWorkRules, { ...effect, request: await api.findOpenRequest?.(vmid) });
+    case 'removeDisk':
+      return guardDiskRemoval(probe, guest, effect.disk);
+    case 'scheduleBackups':
+      return guardScheduledBackups(probe, guest, effect.by);
     case 'createReplica':
       return guardNewReplica(probe, guest, effect.target);
     case 'overwriteReplica':

@@ -2,6 +2,7 @@ import { permissionParams } from '../../../contract/access/permissionMessages.ts
 import type { PlanFinding } from '../../../contract/intent/plan.ts';
 import { noPool } from '../../../contract/operate/guest/setPool.ts';
 import type { OperationStep } from '../../../contract/operate/operationRoutes.ts';
+import { type OperationName, operations } from '../../../contract/operate/operations.ts';
 import { requiredPrivileges } from '../../../contract/operate/privileges.ts';
 import { changeServiceMessages } from '../changeServiceMessages.ts';
 import type { IntentActor } from '../intentActor.ts';
@@ -29,10 +30,7 @@ export async function accessFindings(
 ): Promise<PlanFinding[]> {
   const findings = new Map<string, PlanFinding>();
   for (const { operation, vmid = null, node = null, options } of steps) {
-    const { subjectKind, extraPermission } = operationByName(operation);
-    const permission = [subjectKind.permission, kind && extraPermission?.({ kind })].find(
-      (needed) => needed && !actor.has(needed),
-    );
+    const permission = findMissingPermission(operation, actor, kind);
     const requirements = requiredPrivileges(operation, { vmid, node }, options)
       .filter(({ path }) => path !== '/vms' && (operation !== 'set_pool' || creationPool === undefined))
       .map(({ privileges, path }) => ({
@@ -58,4 +56,31 @@ export async function accessFindings(
       findings.set(pool, blocked('pool_unknown', operationStepMessages.poolUnknown({ pool }), 'pool'));
   }
   return [...findings.values()];
+}
+
+/** Returns a permission that an operation needs and the caller lacks. */
+export function findMissingPermission(
+  name: OperationName,
+  actor: IntentActor,
+  kind?: 'qemu' | 'lxc' | null,
+): string | undefined {
+  const extra = kind ? operationByName(name).extraPermission?.({ kind }) : undefined;
+  return [operations[name].permission, extra].find((needed) => needed && !actor.has(needed));
+}
+
+/** Checks the token's privileges for one step. */
+export function stepPrivilegeFindings(
+  name: OperationName,
+  subject: Parameters<typeof requiredPrivileges>[1],
+  options: unknown,
+  probe: ClusterProbe,
+): Promise<PlanFinding[]> {
+  const requirements = requiredPrivileges(name, subject, options).map(
+    ({ privileges, path, otherPath = path }) => ({
+      privileges,
+      paths: [path, otherPath] as const,
+      purpose: preflightMessages.forOperation(),
+    }),
+  );
+  return missingPrivilegeFindings(requirements, probe);
 }

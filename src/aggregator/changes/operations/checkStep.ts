@@ -3,13 +3,11 @@ import { forEachBounded } from '../../../base/forEachBounded.ts';
 import { redactText } from '../../../base/redact.ts';
 import { permissionParams } from '../../../contract/access/permissionMessages.ts';
 import { reasonCodes } from '../../../contract/intent/reasonCodes.ts';
-import { effectsOf } from '../../../contract/operate/effects.ts';
 import { riskNotAccepted } from '../../../contract/operate/nodeOperations.ts';
 import type { StepCheck } from '../../../contract/operate/operationRoutes.ts';
 import type { OperationName } from '../../../contract/operate/operations.ts';
-import { cliCommandOf, operations } from '../../../contract/operate/operations.ts';
+import { cliCommandOf, effectsOf, operations } from '../../../contract/operate/operations.ts';
 import { blockerMessage, operationBlocker } from '../../../contract/operate/preconditions.ts';
-import { requiredPrivileges } from '../../../contract/operate/privileges.ts';
 import { HttpFailure } from '../../../http/httpFailure.ts';
 import { orNull } from '../../../http/orNull.ts';
 import { changeServiceMessages } from '../changeServiceMessages.ts';
@@ -20,11 +18,10 @@ import { decideOutage, describeRisks, outageOf } from '../guards/nodes/outageGua
 import { outageMessages } from '../guards/nodes/outageMessages.ts';
 import type { IntentActor } from '../intentActor.ts';
 import { type ReadIntentSettings, writeBlocker } from '../intentSettings.ts';
-import { preflightMessages } from '../preflight/preflightMessages.ts';
-import { missingPrivilegeFindings } from '../preflight/privilegeFindings.ts';
 import { ClusterProbe } from '../probe/clusterProbe.ts';
 import { type Membership, readMembership } from '../probe/membership.ts';
 import type { RetryOnStoreOutage } from '../runs/storeRetry.ts';
+import { stepPrivilegeFindings } from './accessFindings.ts';
 import { NodeOfflineError, readGuestSubject } from './guestSubject.ts';
 import type { Operation, StepBlocker } from './operation.ts';
 import { noOpResult } from './operationResults.ts';
@@ -78,12 +75,12 @@ export async function checkStep(
   );
   if (currentActor === null)
     return rejectStep('key_revoked', operationStepMessages.keyRevoked({ actor: actor.actor }));
-  if (!currentActor.has(operation.subjectKind.permission))
+  if (!currentActor.has(operations[step.name].permission))
     return rejectStep(
       'permission_missing',
       operationStepMessages.permissionMissing({
         actor: actor.actor,
-        ...permissionParams(operation.subjectKind.permission),
+        ...permissionParams(operations[step.name].permission),
       }),
     );
   const readOnlyBlocker = writeBlocker(currentSettings, cluster);
@@ -125,12 +122,12 @@ export async function checkStep(
         reason: reasonCodes.alreadyInState,
         rejectedSubject: subject,
       };
+    const hasOptions = options !== undefined || Object.keys(operations[step.name].options).length === 0;
+    const effects = hasOptions ? effectsOf(step.name, options) : [];
     const blocker =
       (await commonBlocker(step, subject, membership, api, probe)) ??
-      (options === undefined
-        ? null
-        : ((await operation.blocker(subject, options, api, cluster.users)) ??
-          (await withStoreRetry(() => guardEffects(effectsOf(step.name, options), subject, probe)))));
+      (options === undefined ? null : await operation.blocker(subject, options, api, cluster.users)) ??
+      (await withStoreRetry(() => guardEffects(effects, subject, probe)));
     if (blocker === null) return { subject };
     const offersRoot =
       blocker.code === 'token_lacks_privilege' &&
@@ -219,15 +216,7 @@ async function commonBlocker(
     ...(await operation.subjectKind.conditions?.(subject, api)),
   });
   if (blocker !== null) return { code: blocker.code, message: blockerMessage(blocker, subject) };
-  const requirements = requiredPrivileges(name, subject, options).map(
-    ({ privileges, path, otherPath = path }) => ({
-      privileges,
-      paths: [path, otherPath] as const,
-      purpose: preflightMessages.forOperation(),
-    }),
-  );
-  const [missingPrivilege = null] = await missingPrivilegeFindings(requirements, probe);
-  return missingPrivilege;
+  return (await stepPrivilegeFindings(name, subject, options, probe))[0] ?? null;
 }
 
 /** Returns why a step cannot run, for a check that has not tried to run it. */

@@ -1,4 +1,5 @@
 import { parseJson } from '../../../base/parseJson.ts';
+import { operations } from '../../../contract/operate/operations.ts';
 import { readObject } from '../../../pve/values.ts';
 import type { RunItemRecord } from '../../store/repositories/runRepository.ts';
 import { requirePermission } from '../approvals/requestGuards.ts';
@@ -22,7 +23,7 @@ export async function requireDependentPermissions(
   );
   const guests = needsKinds ? (await probe.facts()).guests : undefined;
   const kinds: ('qemu' | 'lxc' | undefined)[] = [];
-  for (const [index, { operation, subject }] of steps.entries()) {
+  for (const [index, { name, operation, subject }] of steps.entries()) {
     const item = items[index];
     const source = item && findGuestSource(item, items);
     const kind =
@@ -30,7 +31,7 @@ export async function requireDependentPermissions(
     kinds.push(kind);
     const needed = item && dependenciesOf(item);
     if (needed === undefined || needed.steps.length + needed.clonedVmids.length === 0) continue;
-    requirePermission(actor, operation.subjectKind.permission);
+    requirePermission(actor, operations[name].permission);
     const extra = kind && operation.extraPermission?.({ kind });
     if (extra !== undefined) requirePermission(actor, extra);
   }

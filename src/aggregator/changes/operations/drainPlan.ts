@@ -2,6 +2,7 @@ import { type Clock, delay } from '../../../base/clock.ts';
 import { forEachBounded } from '../../../base/forEachBounded.ts';
 import { joinSentences } from '../../../base/text.ts';
 import type { DrainPlan, DrainStep } from '../../../contract/operate/drain.ts';
+import { effectsOf } from '../../../contract/operate/operations.ts';
 import { checkOutage } from '../../../ha/prediction/checkOutage.ts';
 import type { ClusterSnapshot } from '../../../ha/prediction/clusterSnapshot.ts';
 import { sidOf } from '../../../ha/prediction/guestIds.ts';
@@ -9,8 +10,8 @@ import { powerOffWarnings } from '../../../ha/prediction/storageOutage.ts';
 import { HttpFailure } from '../../../http/httpFailure.ts';
 import { ChangeRejectedError } from '../changeRejectedError.ts';
 import type { ClusterApi } from '../clusterAccess.ts';
+import { guardEffects } from '../guards/guardEffects.ts';
 import { type ReadableCluster, readOutageInputs } from '../guards/nodes/readOutageInputs.ts';
-import { ownGuestBlocker } from '../guards/ownGuest.ts';
 import { haSid } from '../preflight/haConsequences.ts';
 import type { GuestFacts } from '../probe/clusterFacts.ts';
 import { ClusterProbe } from '../probe/clusterProbe.ts';
@@ -127,9 +128,16 @@ export async function assessDrain(
   });
   for (const [index, guest] of running.entries()) {
     const step = steps[index];
-    const blocker = step?.action === 'shutdown' ? await ownGuestBlocker(api, { ...guest, node }) : null;
-    if (step !== undefined && blocker !== null)
-      steps[index] = { ...step, action: 'undecided', reason: joinSentences(blocker.message, step.reason) };
+    if (step === undefined || (step.action !== 'shutdown' && step.target === null)) continue;
+    const effects = effectsOf(step.action === 'shutdown' ? 'shutdown' : 'migrate', { target: step.target });
+    const blocker = await guardEffects(effects, guest, probe);
+    if (blocker !== null)
+      steps[index] = {
+        ...step,
+        action: 'undecided',
+        target: null,
+        reason: joinSentences(blocker.message, step.reason),
+      };
   }
   const plan = {
     node,

@@ -43,8 +43,6 @@ export const guestStepMessages = defineMessages('guestStep', {
   extendInsideVm:
     'The VM can use the new space only after you extend its partition and file system, for example with growpart and resize2fs, or with Disk Management on Windows.',
   diskUnknown: '{guest} has no disk {disk}.',
-  diskShared:
-    'Disk {disk} of {guest} is owned by or shared with another guest. Moving it would delete the original, so choose to keep the original.',
   diskInSnapshot:
     'Snapshot {snapshot} of {guest} uses {disk}, so the original cannot be deleted. Delete the snapshot first.',
   storageNotForDisks:

@@ -1,5 +1,4 @@
 import { guestLabel } from '../../../contract/guestName.ts';
-import { guestPermission } from '../../../contract/operate/guest/guestOperationDeclaration.ts';
 import { changeServiceMessages } from '../changeServiceMessages.ts';
 import type { ClusterApi } from '../clusterAccess.ts';
 import { locateGuest, readGuestStatus } from '../probe/guestState.ts';
@@ -70,7 +69,6 @@ export async function readGuestSubject(
 
 /** Guests as subjects. They are identified by VMID, which is unique in a cluster and survives migrations. */
 export const guests: SubjectKind<GuestSubject> = {
-  permission: guestPermission,
   label: ({ kind, vmid, name }) => (vmid === null ? null : guestLabel({ kind, vmid, name })),
   read: async (api, { vmid }, isOffline) => (vmid === null ? null : readGuestSubject(api, vmid, isOffline)),
   async conditions({ kind, vmid, lock, isManaged }, api) {

@@ -76,7 +76,6 @@ async function readHaResourceSubject(api: ClusterApi, vmid: number): Promise<HaR
 
 /** HA resources as subjects, identified by VMID. */
 export const haResources: SubjectKind<HaResourceSubject> = {
-  permission: 'manage_ha',
   label: ({ kind, vmid, name }) => (vmid === null ? null : guestLabel({ kind, vmid, name })),
   read: (api, { vmid }) => (vmid === null ? Promise.resolve(null) : readHaResourceSubject(api, vmid)),
   conditions: async ({ ha, node, isNodeDown, entry, haState }) => ({

@@ -33,7 +33,6 @@ function sections<Entry extends { readonly digest: string | null }>({
   nameOf,
 }: SectionSource<Entry>): SubjectKind<HaSectionSubject<Entry>> {
   return {
-    permission: 'manage_ha',
     label: ({ name }) => (name === null ? null : haStepMessages.sectionLabel({ section: sectionType, name })),
     async read(api, { name }) {
       if (name === null) return null;

@@ -7,7 +7,6 @@ export interface HaStackSubject extends Subject, HaStatusSnapshot {}
 
 /** The HA stack as a subject. Each cluster has exactly one. */
 export const haStacks: SubjectKind<HaStackSubject> = {
-  permission: 'manage_ha',
   label: () => 'HA',
   async read(api) {
     const status = await readHaStatusSnapshot(api);

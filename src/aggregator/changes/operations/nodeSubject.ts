@@ -12,7 +12,6 @@ export interface NodeSubject extends Subject {
 
 /** Nodes as subjects, identified by name. */
 export const nodes: SubjectKind<NodeSubject> = {
-  permission: 'operate_nodes',
   label: ({ node }) => (node === null ? null : operationStepMessages.nodeLabel({ node })),
   async read(api, { node: name }) {
     const facts = await new ClusterProbe(api).facts();

@@ -95,7 +95,7 @@ export interface Progress {
  */
 export interface Operation<Target extends Subject, Options> {
   readonly subjectKind: SubjectKind<Target>;
-  /** Returns a permission that the caller needs in addition to that of the subject's kind. */
+  /** Returns a permission that the caller needs in addition to the declared one. */
   extraPermission?(subject: Pick<Target, 'kind'>): string;
   /** Returns the type of the guest that the operation creates as its subject; `null` if it is unknown. */
   newGuestKind?(options: Options): 'qemu' | 'lxc' | null;

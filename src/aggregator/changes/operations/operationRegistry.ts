@@ -3,11 +3,7 @@ import {
   type GuestOperation,
   isGuestOperation,
 } from '../../../contract/operate/guest/guestOperations.ts';
-import {
-  type OperationName,
-  type OperationOptions,
-  operations,
-} from '../../../contract/operate/operations.ts';
+import type { OperationName, OperationOptions } from '../../../contract/operate/operations.ts';
 import { addToBackupJob } from './definitions/addToBackupJob.ts';
 import { backup } from './definitions/backup.ts';
 import {
@@ -111,14 +107,13 @@ const implementations: Partial<Implementations> & Omit<Implementations, GuestOpe
 };
 
 /**
- * Returns the operation with this name, which needs the permission of its declaration. The cast is safe, because an
+ * Returns the operation with this name. The cast is safe, because an
  * operation reads its own subject and its options were parsed with its own schema.
  */
 export function operationByName(name: OperationName): Operation<Subject, unknown> {
-  const operation = (
+  return (
     isGuestOperation(name)
       ? (implementations[name] ?? guestOperation(declarationOf(name)))
       : implementations[name]
   ) as Operation<Subject, unknown>;
-  return { ...operation, subjectKind: { ...operation.subjectKind, permission: operations[name].permission } };
 }

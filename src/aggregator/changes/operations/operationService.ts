@@ -1,10 +1,9 @@
 import { createHash } from 'node:crypto';
 import { type Clock, delay } from '../../../base/clock.ts';
 import type { DrainPlan } from '../../../contract/operate/drain.ts';
-import { effectsOf } from '../../../contract/operate/effects.ts';
 import { type OperationStep, type StepCheck, toWireStep } from '../../../contract/operate/operationRoutes.ts';
 import { operationOptionsSchema } from '../../../contract/operate/operationSchemas.ts';
-import { isOperationName } from '../../../contract/operate/operations.ts';
+import { isOperationName, operations } from '../../../contract/operate/operations.ts';
 import type { ReplicationLog } from '../../../contract/operate/replicationLog.ts';
 import type {
   BackupList,
@@ -110,7 +109,7 @@ export class OperationService {
     const { runUuid, concurrency, drainNode = null } = command;
     requireOneOf(
       actor,
-      command.steps.map(({ operation }) => operationByName(operation).subjectKind.permission),
+      command.steps.map(({ operation }) => operations[operation].permission),
     );
     const requestHash = createHash('sha256')
       .update(
@@ -280,7 +279,7 @@ export class OperationService {
   ): Promise<StepCheck[]> {
     requireOneOf(
       actor,
-      steps.map(({ operation }) => operationByName(operation).subjectKind.permission),
+      steps.map(({ operation }) => operations[operation].permission),
     );
     requireValidReferences(steps);
     const options = this.#checkOptions(cluster, actor);
@@ -430,8 +429,7 @@ export function parseStep(step: OperationStep): ParsedStep {
 
 function parseForCheck(step: OperationStep): ParsedStep {
   // Powering off a node needs no options, so none of its checks is skipped.
-  return step.options === undefined &&
-    !effectsOf(step.operation, {}).some(({ kind }) => kind === 'takeNodeAway')
+  return step.options === undefined && operations[step.operation].nodePower !== 'off'
     ? withOptions(step, undefined)
     : parseStep(step);
 }

@@ -1,8 +1,8 @@
 import { createHash } from 'node:crypto';
 import type { Disposable } from '../../../base/lifecycle.ts';
-import { effectsOf } from '../../../contract/operate/effects.ts';
 import { riskNotAccepted } from '../../../contract/operate/nodeOperations.ts';
 import type { OperationName } from '../../../contract/operate/operations.ts';
+import { effectsOf } from '../../../contract/operate/operations.ts';
 import { HttpFailure } from '../../../http/httpFailure.ts';
 import type { GuestAddress } from '../../../pve/api/paths.ts';
 import { parseUpid } from '../../../pve/upid.ts';

@@ -1,4 +1,3 @@
-import type { Permission } from '../../../contract/intent/permissions.ts';
 import type { OperationConditions } from '../../../contract/operate/preconditions.ts';
 import type { ClusterApi } from '../clusterAccess.ts';
 
@@ -32,8 +31,6 @@ export interface SubjectRef {
 
 /** A type of subject, such as guests or nodes. */
 export interface SubjectKind<Target extends Subject> {
-  /** The permission required to operate on it. */
-  readonly permission: Permission;
   /** Returns a label such as "guest 105"; `null` when the step identifies no subject. */
   label(ref: SubjectRef): string | null;
   /**

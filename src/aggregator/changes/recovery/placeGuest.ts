@@ -1,5 +1,4 @@
 import { holdsGuestData } from '../../../base/guestDisk.ts';
-import { shellWord } from '../../../base/shellLine.ts';
 import { joinSentences } from '../../../base/text.ts';
 import type { PlanFinding } from '../../../contract/intent/plan.ts';
 import { parseNics } from '../../../pve/guestConfig.ts';
@@ -7,6 +6,7 @@ import { readMappings } from '../../collect/placement/nodeReads.ts';
 import { guestSize } from '../guest/guestChanges.ts';
 import { mappingPath } from '../guest/hostDevices.ts';
 import { permissionFor } from '../intentActor.ts';
+import { pveshLine } from '../operations/rootCommand/pveshLine.ts';
 import { blocked, note, warning } from '../preflight/findings.ts';
 import { machineFindings } from '../preflight/machineFindings.ts';
 import { nicFindings } from '../preflight/nicFindings.ts';
@@ -19,7 +19,7 @@ import { usableLocations } from '../restore/backupList.ts';
 import type { InspectedBackup } from '../restore/inspectBackup.ts';
 import { findMissingImages } from '../restore/missingFiles.ts';
 import { newGuestFindings } from '../restore/newGuestFindings.ts';
-import { bindMountsOf, type RestoreTarget, targetStorageOf, withBridges } from '../restore/restoreCall.ts';
+import { bindMountsOf, newGuestCall, type RestoreTarget, withBridges } from '../restore/restoreCall.ts';
 import { disksByStorage, firstBlocker } from '../restore/restoreFindings.ts';
 import { testRestoreBlocker } from '../restore/testRestoreFindings.ts';
 import { guestRecoveryMessages as messages } from './guestRecoveryMessages.ts';
@@ -97,7 +97,7 @@ export async function placeGuest(
   }
   draft.placement = best.placement;
   for (const found of draft.findings) found.message = found.message.replaceAll(newVmidWord, String(vmid));
-  addFindings(draft, ...best.findings);
+  addFindings(draft, ...(context.isDrill ? best.findings : withRootCommand(draft, best)));
 }
 
 function candidatesOn(
@@ -190,7 +190,8 @@ async function checkPlace(
     const { code, message } = found;
     if (code === 'iso_missing') return note(code, messages.willEject());
     if (code === 'vmid_has_volumes') return blocked(code, message, 'new_vmid');
-    if (code === 'root_only') return rootFinding(backup, target, message);
+    if (code === 'root_only')
+      return blocked(code, message, bindMountsOf(backup).length > 0 ? 'skip_bind_mounts' : null);
     if (start && startObstacles.has(code))
       return blocked(code, message, code === 'bridge_missing' ? 'bridges' : 'start');
     return handledCodes.has(code)
@@ -241,19 +242,13 @@ async function startProblems(
   return findings;
 }
 
-function rootFinding(
-  backup: InspectedBackup,
-  { vmid, node, storage }: Placement,
-  reason: string,
-): PlanFinding {
-  const { kind, volume } = backup.listEntry;
-  const name = targetStorageOf(backup, storage);
-  const words =
-    kind === 'qemu' ? ['qmrestore', volume, String(vmid)] : ['pct', 'restore', String(vmid), volume];
-  const command = words
-    .concat(name === null ? [] : ['--storage', name])
-    .map(shellWord)
-    .join(' ');
-  const field = bindMountsOf(backup).length > 0 ? 'skip_bind_mounts' : null;
-  return blocked('root_only', joinSentences(reason, messages.restoreAsRoot({ node, command })), field);
+/** Adds the restore as a command, if the lack of `root` is all that prevents it. */
+function withRootCommand({ backup }: InspectedDraft, { placement, findings }: Candidate): PlanFinding[] {
+  const others = findings.filter(({ code }) => code !== 'root_only' && code !== 'token_lacks_privilege');
+  const command = pveshLine(newGuestCall(backup, placement, { keep_mac_addresses: true }));
+  if (command === null || firstBlocker(others) !== null) return findings;
+  const advice = messages.restoreAsRoot({ node: placement.node, command });
+  return findings.map((found) =>
+    found.code === 'root_only' ? { ...found, message: joinSentences(found.message, advice) } : found,
+  );
 }

@@ -3,17 +3,14 @@ import { holdsGuestData } from '../../../base/guestDisk.ts';
 import { compareNatural } from '../../../base/text.ts';
 import { defaultBackupSchedule } from '../../../contract/operate/guest/backupJobs.ts';
 import type { OperationStep } from '../../../contract/operate/operationRoutes.ts';
-import { requiredPrivileges } from '../../../contract/operate/privileges.ts';
 import { attachedPrefix } from '../../../domain/backups/attachCommand.ts';
 import { mayBeSameStorage } from '../../collect/backups/scheduledJob.ts';
 import { findExposingJob } from '../guards/backups/findExposedBackups.ts';
 import { includesGuest, type JobGuest, keepAll, readRetention } from '../guards/backups/jobRetention.ts';
+import { findMissingPermission, stepPrivilegeFindings } from '../operations/accessFindings.ts';
 import { isSystemStorage } from '../operations/backupJobs/jobChecks.ts';
-import { operationByName } from '../operations/operationRegistry.ts';
 import { parseStep } from '../operations/operationService.ts';
 import { blocked, warning } from '../preflight/findings.ts';
-import { preflightMessages } from '../preflight/preflightMessages.ts';
-import { missingPrivilegeFindings } from '../preflight/privilegeFindings.ts';
 import type { StorageFacts } from '../probe/clusterFacts.ts';
 import { disksByStorage } from '../restore/restoreFindings.ts';
 import { guestRecoveryMessages as messages } from './guestRecoveryMessages.ts';
@@ -76,19 +73,9 @@ async function addSetting(
   steps: readonly OperationStep[],
 ): Promise<boolean> {
   for (const { operation, options } of steps) {
-    const { subjectKind, extraPermission } = operationByName(operation);
-    const permission = [subjectKind.permission, extraPermission?.(draft.guest)].find(
-      (name) => name && !actor.has(name),
-    );
+    const permission = findMissingPermission(operation, actor, draft.guest.kind);
     if (permission !== undefined) return omit(draft, label, messages.permissionMissing({ permission }));
-    const requirements = requiredPrivileges(operation, draft.placement, options).map(
-      ({ privileges, path }) => ({
-        privileges,
-        paths: [path] as const,
-        purpose: preflightMessages.forOperation(),
-      }),
-    );
-    const [missing] = await missingPrivilegeFindings(requirements, probe);
+    const [missing] = await stepPrivilegeFindings(operation, draft.placement, options, probe);
     if (missing !== undefined) return omit(draft, label, missing.message);
   }
   draft.settings.push({

@@ -1,3 +1,4 @@
+import { noEffects } from '../effects.ts';
 import { backupJobMessages } from './backupJobMessages.ts';
 import { declareGuestOperation } from './guestOperationDeclaration.ts';
 import { guestOperationMessages } from './guestOperationMessages.ts';
@@ -39,6 +40,7 @@ export const backup = declareGuestOperation({
   },
   supportsTemplates: true,
   successMessage: ({ storage }) => guestOperationMessages.backedUp({ storage }),
+  effects: noEffects,
   call: {
     path: '{node}/vzdump',
     parameters: [

@@ -38,6 +38,7 @@ export const addToBackupJob = declareGuestOperation({
   options: { job },
   successMessage: messages.added,
   noOpMessage: messages.added,
+  effects: ({ job }) => [{ kind: 'scheduleBackups', by: { job: String(job) } }],
   call: { method: 'PUT', path: jobPath, parameters: ['vmid', 'exclude', 'delete'], taskTypes: [] },
 });
 
@@ -71,6 +72,7 @@ export const createBackupJob = declareGuestOperation({
   defaultOptions: () => ({ schedule: defaultBackupSchedule }),
   successMessage: ({ storage, schedule }) => messages.created({ storage, schedule }),
   noOpMessage: ({ storage, schedule }) => messages.created({ storage, schedule }),
+  effects: ({ storage }) => [{ kind: 'scheduleBackups', by: { newJobTo: String(storage) } }],
   call: {
     path: '/cluster/backup',
     parameters: ['id', 'vmid', 'storage', 'schedule', 'mode', 'compress', 'prune-backups', 'notes-template'],
@@ -96,6 +98,7 @@ export const enableBackupJob = declareGuestOperation({
   options: { job },
   successMessage: messages.enabled,
   noOpMessage: messages.enabled,
+  effects: ({ job }) => [{ kind: 'scheduleBackups', by: { job: String(job) } }],
   call: {
     method: 'PUT',
     path: jobPath,

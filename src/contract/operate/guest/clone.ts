@@ -1,3 +1,4 @@
+import { noEffects } from '../effects.ts';
 import { declareGuestOperation } from './guestOperationDeclaration.ts';
 import { guestOperationMessages } from './guestOperationMessages.ts';
 import { poolPrivileges } from './setPool.ts';
@@ -53,6 +54,7 @@ export const clone = declareGuestOperation({
   singleGuestReason: guestOperationMessages.cloneOneAtATime(),
   supportsTemplates: true,
   successMessage: ({ name }) => guestOperationMessages.cloned({ name }),
+  effects: noEffects,
   call: {
     path: '{guest}/clone',
     parameters: ['newid', 'name', 'hostname', 'full', 'pool', 'storage'],

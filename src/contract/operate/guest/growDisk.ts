@@ -1,3 +1,4 @@
+import { noEffects } from '../effects.ts';
 import { declareGuestOperation } from './guestOperationDeclaration.ts';
 import { guestOperationMessages } from './guestOperationMessages.ts';
 import { moveDisk } from './moveDisk.ts';
@@ -26,6 +27,7 @@ export const growDisk = declareGuestOperation({
   confirmsWithNotes: true,
   successMessage: ({ disk, size }) => guestOperationMessages.diskGrown({ disk, size }),
   noOpMessage: ({ disk, size }) => guestOperationMessages.diskAlreadyHasSize({ disk, size }),
+  effects: noEffects,
   call: {
     method: 'PUT',
     path: '{guest}/resize',

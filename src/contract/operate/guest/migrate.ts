@@ -41,6 +41,8 @@ export const migrate = declareGuestOperation({
   isForwardedToHa: true,
   successMessage: ({ target }) => guestOperationMessages.migrated({ target }),
   noOpMessage: ({ target }) => guestOperationMessages.alreadyOnNode({ target }),
+  // Proxmox runs even a disabled replication job first. An enabled one would run anyway.
+  effects: ({ target }) => [{ kind: 'overwriteReplica', target: String(target), ifJobIs: 'disabled' }],
   call: {
     path: '{guest}/migrate',
     parameters: [

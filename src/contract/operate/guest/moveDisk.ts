@@ -32,6 +32,7 @@ export const moveDisk = declareGuestOperation({
   singleGuestReason: guestOperationMessages.moveDiskOneAtATime(),
   successMessage: ({ disk, storage }) => guestOperationMessages.diskMoved({ disk, storage }),
   noOpMessage: ({ disk, storage }) => guestOperationMessages.diskAlreadyOnStorage({ disk, storage }),
+  effects: ({ disk, keep_original }) => (keep_original ? [] : [{ kind: 'removeDisk', disk: String(disk) }]),
   call: {
     path: { qemu: '{guest}/move_disk', lxc: '{guest}/move_volume' },
     parameters: ['disk', 'volume', 'storage', 'delete'],

@@ -1,3 +1,4 @@
+import { noEffects } from '../effects.ts';
 import { declareGuestOperation } from './guestOperationDeclaration.ts';
 import { guestOperationMessages } from './guestOperationMessages.ts';
 
@@ -19,6 +20,7 @@ export const start = declareGuestOperation({
   ignoredLocks: 'suspended',
   isForwardedToHa: true,
   successMessage: () => guestOperationMessages.started(),
+  effects: () => [{ kind: 'runGuest' }],
   call: { path: '{guest}/status/start', taskTypes: ['qmstart', 'vzstart', 'hastart'] },
 });
 
@@ -36,6 +38,7 @@ export const resume = declareGuestOperation({
   ignoredLocks: 'any',
   needsQuorum: 'never',
   successMessage: () => guestOperationMessages.resumed(),
+  effects: () => [{ kind: 'runGuest' }],
   call: { path: '{guest}/status/resume', taskTypes: ['qmresume', 'vzresume'] },
 });
 
@@ -55,6 +58,7 @@ export const shutdown = declareGuestOperation({
   runsInReverseOrder: true,
   warning: guestOperationMessages.shutdownWarning(),
   successMessage: () => guestOperationMessages.shutDown(),
+  effects: () => [{ kind: 'stopGuest' }],
   call: {
     path: '{guest}/status/shutdown',
     parameters: ['timeout'],
@@ -75,6 +79,7 @@ export const reboot = declareGuestOperation({
   // A reboot needs quorum. Without it, Proxmox shuts the guest down and then refuses to start it.
   warning: guestOperationMessages.rebootWarning(),
   successMessage: () => guestOperationMessages.rebooted(),
+  effects: noEffects,
   call: { path: '{guest}/status/reboot', taskTypes: ['qmreboot', 'vzreboot'] },
 });
 
@@ -94,6 +99,7 @@ export const stop = declareGuestOperation({
   runsInReverseOrder: true,
   warning: guestOperationMessages.stopWarning(),
   successMessage: () => guestOperationMessages.stopped(),
+  effects: () => [{ kind: 'stopGuest' }],
   call: {
     path: '{guest}/status/stop',
     parameters: ['overrule-shutdown'],
@@ -117,6 +123,7 @@ export const suspend = declareGuestOperation({
   runsInReverseOrder: true,
   warning: guestOperationMessages.pauseWarning(),
   successMessage: () => guestOperationMessages.paused(),
+  effects: () => [{ kind: 'stopGuest' }],
   call: { path: '{guest}/status/suspend', taskTypes: ['qmpause', 'vzsuspend'] },
 });
 
@@ -135,5 +142,6 @@ export const reset = declareGuestOperation({
   needsQuorum: 'never',
   warning: guestOperationMessages.resetWarning(),
   successMessage: () => guestOperationMessages.reset(),
+  effects: noEffects,
   call: { path: '{guest}/status/reset', taskTypes: ['qmreset'] },
 });

@@ -1,4 +1,6 @@
 import { defaultReplicationSchedule } from '../../model/storage/replicationSchedule.ts';
+import { noEffects } from '../effects.ts';
+import type { OptionValues } from '../optionDeclarations.ts';
 import { declareGuestOperation } from './guestOperationDeclaration.ts';
 import { replicationMessages as messages } from './replicationMessages.ts';
 
@@ -37,6 +39,9 @@ const newerData = {
   isOptional: true,
 } as const;
 
+const syncOf = ({ target: node, newer_data: newer }: OptionValues) =>
+  ({ kind: 'overwriteReplica', target: String(node), acceptsNewerData: newer === 'overwrite' }) as const;
+
 const jobPath = '/cluster/replication/{job}';
 
 /** Creates a job, and waits for its first sync. */
@@ -53,6 +58,7 @@ export const replicate = declareGuestOperation({
   },
   successMessage: messages.replicated,
   noOpMessage: messages.alreadyReplicated,
+  effects: ({ target }) => [{ kind: 'createReplica', target: String(target) }],
   call: {
     path: '/cluster/replication',
     parameters: ['id', 'type', 'target', 'schedule', 'rate', 'comment'],
@@ -74,6 +80,7 @@ export const syncReplication = declareGuestOperation({
   command: 'proxbox.guest.syncReplication',
   options: { target, newer_data: newerData },
   successMessage: messages.synced,
+  effects: (options) => [syncOf(options)],
   call: { path: '{node}/replication/{job}/schedule_now', taskTypes: [] },
 });
 
@@ -88,6 +95,7 @@ export const scheduleReplication = declareGuestOperation({
   defaultOptions: () => ({ schedule: defaultReplicationSchedule }),
   successMessage: messages.scheduled,
   noOpMessage: messages.scheduled,
+  effects: (options) => [{ ...syncOf(options), ifJobIs: 'enabled' }],
   call: {
     method: 'PUT',
     path: jobPath,
@@ -106,6 +114,7 @@ export const enableReplication = declareGuestOperation({
   options: { target, newer_data: newerData },
   successMessage: messages.enabled,
   noOpMessage: messages.enabled,
+  effects: (options) => [syncOf(options)],
   call: {
     method: 'PUT',
     path: jobPath,
@@ -124,6 +133,7 @@ export const disableReplication = declareGuestOperation({
   options: { target },
   successMessage: messages.disabled,
   noOpMessage: messages.disabled,
+  effects: noEffects,
   call: {
     method: 'PUT',
     path: jobPath,
@@ -141,6 +151,7 @@ export const repairReplication = declareGuestOperation({
   command: 'proxbox.guest.repairReplication',
   options: { target },
   successMessage: messages.repaired,
+  effects: ({ target }) => [{ kind: 'removeReplica', target: String(target) }],
   call: { isDelete: true, path: jobPath, taskTypes: [] },
 });
 
@@ -154,5 +165,6 @@ export const removeReplication = declareGuestOperation({
   options: { target },
   successMessage: messages.removed,
   noOpMessage: messages.noJob,
+  effects: ({ target }) => [{ kind: 'removeReplica', target: String(target) }],
   call: { isDelete: true, path: jobPath, taskTypes: [] },
 });

@@ -1,3 +1,4 @@
+import { noEffects } from '../effects.ts';
 import { declareGuestOperation } from './guestOperationDeclaration.ts';
 import { guestOperationMessages } from './guestOperationMessages.ts';
 
@@ -23,6 +24,7 @@ export const revert = declareGuestOperation({
   // No confirmation is needed, because the list of settings shows the effect of reverting each one.
   successMessage: ({ settings }) => guestOperationMessages.reverted({ settings: settings.join(', ') }),
   noOpMessage: ({ settings }) => guestOperationMessages.nothingPending({ settings: settings.join(', ') }),
+  effects: noEffects,
   call: {
     method: 'PUT',
     path: '{guest}/config',

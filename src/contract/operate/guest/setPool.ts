@@ -34,6 +34,7 @@ export const setPool = declareGuestOperation({
   warning: guestOperationMessages.poolWarning(),
   successMessage: ({ pool }) => guestOperationMessages.poolSet({ pool }),
   noOpMessage: ({ pool }) => guestOperationMessages.poolAlreadySet({ pool }),
+  effects: ({ pool }) => (pool === noPool ? [] : [{ kind: 'scheduleBackups', by: { pool: String(pool) } }]),
   call: {
     method: 'PUT',
     path: '/pools',

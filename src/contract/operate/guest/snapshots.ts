@@ -1,3 +1,4 @@
+import { noEffects } from '../effects.ts';
 import type { TextOption } from '../optionDeclarations.ts';
 import { declareGuestOperation } from './guestOperationDeclaration.ts';
 import { guestOperationMessages } from './guestOperationMessages.ts';
@@ -40,6 +41,7 @@ export const snapshot = declareGuestOperation({
   },
   defaultOptions: (_guest, now) => ({ name: `before-${formatTimestamp(now)}` }),
   successMessage: ({ name }) => guestOperationMessages.snapshotTaken({ name }),
+  effects: noEffects,
   call: {
     path: '{guest}/snapshot',
     parameters: ['snapname', 'description', 'vmstate'],
@@ -64,6 +66,7 @@ export const deleteSnapshot = declareGuestOperation({
   warning: guestOperationMessages.deleteSnapshotWarning(),
   successMessage: ({ name }) => guestOperationMessages.snapshotDeleted({ name }),
   noOpMessage: ({ name }) => guestOperationMessages.snapshotAbsent({ name }),
+  effects: ({ name }) => [{ kind: 'removeSnapshot', name: String(name) }],
   call: { isDelete: true, path: '{guest}/snapshot/{name}', taskTypes: ['qmdelsnapshot', 'vzdelsnapshot'] },
   lock: 'snapshot-delete',
 });

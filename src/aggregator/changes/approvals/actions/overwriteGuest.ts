@@ -10,6 +10,8 @@ import { deriveOutcome } from '../../changeResult.ts';
 import { changeServiceMessages } from '../../changeServiceMessages.ts';
 import type { IntentCluster } from '../../clusterAccess.ts';
 import { restoredGuest } from '../../consequences/restoredGuest.ts';
+import { effectsOfSettings } from '../../guards/duplicates/runRules.ts';
+import { guardEffects } from '../../guards/guardEffects.ts';
 import { overwriteRules } from '../../guards/guestData/removalRules.ts';
 import { firstRefusal } from '../../guards/rules.ts';
 import { permissionFor } from '../../intentActor.ts';
@@ -70,6 +72,9 @@ async function inspect(
   // Proxmox deletes the disks before it reads the backup, and a test or a verification can fail at any time.
   const damage = await damageFindings(api, backup);
   if (damage.length > 0) return { backup, findings: damage };
+  const effects = await effectsOfSettings(guest.config, backup.config.values, () => false);
+  const refusal = await guardEffects(effects, { kind, vmid, node }, probe);
+  if (refusal !== null) return { backup, findings: [blocked(refusal.code, refusal.message)] };
   return { backup, findings: await overwriteFindings({ backup, target, probe, users }, guest) };
 }
 

@@ -2,13 +2,16 @@ import { guestLabel } from '../../../../contract/guestName.ts';
 import type { SideEffect } from '../../../../contract/intent/approvalRequest.ts';
 import { orNull } from '../../../../http/orNull.ts';
 import { pveApi } from '../../../../pve/api/pveApi.ts';
+import { parseGuestConfig } from '../../../../pve/guestConfig.ts';
 import { redactedConfig } from '../../../../pve/guestDetail.ts';
 import { deriveOutcome } from '../../changeResult.ts';
 import { changeServiceMessages } from '../../changeServiceMessages.ts';
+import { effectsOfSettings } from '../../guards/duplicates/runRules.ts';
+import { guardEffects } from '../../guards/guardEffects.ts';
 import { guardRollback } from '../../guards/guestData/rollbackRules.ts';
-import { ownGuestBlocker } from '../../guards/ownGuest.ts';
 import { permissionFor } from '../../intentActor.ts';
 import { sendRollback } from '../../irreversible/sendRollback.ts';
+import { ClusterProbe } from '../../probe/clusterProbe.ts';
 import { readSnapshots } from '../../probe/guestSnapshots.ts';
 import { hasGenerationId, replacementReason } from '../guestReplacement.ts';
 import { approvedActionMessages } from './approvedActionMessages.ts';
@@ -55,8 +58,22 @@ export const rollBackGuest: GuardedAction = {
 
   requestBlocker: (subject, live, cluster) => rollBackGuest.blocker(subject, live, cluster),
 
-  blocker: async (subject, live, { api }) =>
-    (await guardRollback(api, subject)) ?? (live.status === 'stopped' ? null : ownGuestBlocker(api, subject)),
+  async blocker(subject, live, { api }) {
+    const refusal = await guardRollback(api, subject);
+    if (refusal !== null) return refusal;
+    const { node, kind, vmid, target } = subject;
+    const saved = await pveApi.guestConfig.read(api, { node, kind, vmid, snapshot: target?.name ?? '' });
+    const isStopped = live.status === 'stopped';
+    // A snapshot with memory resumes even a stopped VM.
+    const resumes = isStopped && target?.with_memory === true;
+    const effects = await effectsOfSettings(
+      live.snapshot.config,
+      parseGuestConfig(saved).values,
+      () => resumes || !isStopped,
+    );
+    if (resumes || !isStopped) effects.push(resumes ? { kind: 'runGuest' } : { kind: 'stopGuest' });
+    return guardEffects(effects, subject, new ClusterProbe(api));
+  },
 
   async predict({ node, kind, vmid, target }, live, { api }) {
     const snapshotConfig = redactedConfig(

@@ -1,6 +1,7 @@
 import { groupBy } from '../../../../base/groupBy.ts';
 import { parsePropertyString } from '../../../../base/propertyString.ts';
 import { guestLabel } from '../../../../contract/guestName.ts';
+import type { Effect } from '../../../../contract/operate/effects.ts';
 import { HttpFailure } from '../../../../http/httpFailure.ts';
 import { pveApi } from '../../../../pve/api/pveApi.ts';
 import { selectionOfJob } from '../../../../pve/backupSelection.ts';
@@ -97,8 +98,31 @@ export const pruningRules = {
   },
 } satisfies Rules<JobFacts & { readonly pruning: Pruning }>;
 
-/** Returns why a job must not start to back up guests, and so to prune their backups. Rejects with `HttpFailure`. */
-export function guardBackupJob(
+/** Returns the guests that a job selects. */
+export async function listMembers(probe: ClusterProbe, job: BackupJobRecord): Promise<JobGuest[]> {
+  return [...(await probe.facts()).guests.values()]
+    .map((guest) => ({ ...guest, node: guest.node ?? '' }))
+    .filter((guest) => includesGuest(job, guest))
+    .sort((a, b) => a.vmid - b.vmid);
+}
+
+/** Returns why a job must not start to back up a guest, and so to prune its backups. Rejects with `HttpFailure`. */
+export async function guardScheduledBackups(
+  probe: ClusterProbe,
+  subject: Omit<JobGuest, 'pool'>,
+  by: Extract<Effect, { kind: 'scheduleBackups' }>['by'],
+): Promise<Refusal | null> {
+  if ('pool' in by) return guardPoolJobs(probe, { ...subject, pool: by.pool });
+  const guest = { ...subject, pool: (await probe.facts()).guests.get(subject.vmid)?.pool ?? null };
+  const jobs = await pveApi.backupJobs.readAll(probe.api);
+  if ('newJobTo' in by)
+    return guardBackupJob(probe, { id: '', storage: by.newJobTo, 'prune-backups': keepAll }, jobs, [guest]);
+  const job = jobs.find(({ id }) => id === by.job);
+  if (job === undefined) return null;
+  return guardBackupJob(probe, job, jobs, job.enabled === false ? await listMembers(probe, job) : [guest]);
+}
+
+function guardBackupJob(
   probe: ClusterProbe,
   job: JobFacts['job'],
   allJobs: readonly BackupJobRecord[],
@@ -113,7 +137,7 @@ export function guardBackupJob(
 }
 
 /** Applies {@link guardBackupJob} to the jobs of the pool that a guest joins. A token for one pool cannot list those. */
-export async function guardPoolJobs(probe: ClusterProbe, guest: JobGuest): Promise<Refusal | null> {
+async function guardPoolJobs(probe: ClusterProbe, guest: JobGuest): Promise<Refusal | null> {
   const jobs = await pveApi.backupJobs.readAll(probe.api).catch((error: unknown) => {
     if (error instanceof HttpFailure && error.httpStatus === 403) return [];
     throw error;

@@ -13,4 +13,6 @@ export const guestDataMessages = defineMessages('guestData', {
     '{disk} of {guest} in {cluster} is on {storage}, which can only roll back to the latest snapshot. Delete {newer} first, or choose the latest snapshot.',
   haWouldStart: 'HA would start {guest} during the restore. Set its HA state to stopped first.',
   haUnknown: 'HA may start {guest} during the restore. Try again when its HA state can be read.',
+  diskShared:
+    'Disk {disk} of {guest} is owned by or shared with another guest. Moving it would delete the original, so choose to keep the original.',
 });

@@ -67,7 +67,7 @@ export async function findReplicaRisk(
   for (const { storage, volume } of disks) {
     const row = storages.find((candidate) => candidate.node === node && candidate.storage === storage);
     if (row?.type != null && !isZfs(row)) continue;
-    if (!(isHidden || originals.includes(volume)) || !row?.available || (await probe.hasPoolFailed(row)))
+    if (!(isHidden || originals.includes(volume)) || !row?.available || !(await probe.isZfsPoolWorking(row)))
       unreadable.push(volume);
   }
   const isKept = (volume: string): boolean =>

@@ -5,7 +5,7 @@ import { pveApi } from '../../../../pve/api/pveApi.ts';
 import { selectionOfJob } from '../../../../pve/backupSelection.ts';
 import type { BackupJobRecord } from '../../../../pve/clusterRecords.ts';
 import { includesGuest, type JobGuest } from '../../guards/backups/jobRetention.ts';
-import { guardBackupJob } from '../../guards/backups/jobRules.ts';
+import { guardScheduledBackups } from '../../guards/backups/jobRules.ts';
 import { ClusterProbe } from '../../probe/clusterProbe.ts';
 import { backupJobStepMessages as messages } from '../backupJobs/backupJobStepMessages.ts';
 import {
@@ -40,7 +40,6 @@ async function findBlocker(
   probe: ClusterProbe,
   subject: GuestSubject,
   job: BackupJobRecord,
-  jobs: readonly BackupJobRecord[],
 ): Promise<StepBlocker | null> {
   const guest = await toJobGuest(probe, subject);
   if (job.enabled !== false && includesGuest(job, guest))
@@ -48,8 +47,7 @@ async function findBlocker(
   return (
     findSelectionBlocker(job, guest) ??
     (await findEditBlocker(probe, job)) ??
-    (await findStorageBlocker(probe, guest, job.storage)) ??
-    guardBackupJob(probe, job, jobs, [guest])
+    findStorageBlocker(probe, guest, job.storage)
   );
 }
 
@@ -79,9 +77,7 @@ export const addToBackupJob = guestOperation(declaration, {
 
   async blocker(guest, options, api) {
     const { job, jobs } = await readJob(api, options.job);
-    return job === undefined
-      ? unknownJob(options.job, jobs)
-      : findBlocker(new ClusterProbe(api), guest, job, jobs);
+    return job === undefined ? unknownJob(options.job, jobs) : findBlocker(new ClusterProbe(api), guest, job);
   },
 
   async notes(guest, _api, options, probe) {
@@ -108,7 +104,13 @@ export const addToBackupJob = guestOperation(declaration, {
       const jobs = await pveApi.backupJobs.readAll(api);
       return {
         unavailableReason: jobs.length === 0 ? messages.noJobs() : null,
-        choices: await toJobChoices(api, guest.node, jobs, (job) => findBlocker(probe, guest, job, jobs)),
+        choices: await toJobChoices(
+          api,
+          guest.node,
+          jobs,
+          async (job) =>
+            (await findBlocker(probe, guest, job)) ?? guardScheduledBackups(probe, guest, { job: job.id }),
+        ),
       };
     },
   },

@@ -10,7 +10,6 @@ import { isTimeZone, utcOffsetMs } from '../../../../pve/calendarEvent.ts';
 import type { BackupJobRecord } from '../../../../pve/clusterRecords.ts';
 import type { ClusterApi } from '../../clusterAccess.ts';
 import { keepAll } from '../../guards/backups/jobRetention.ts';
-import { guardBackupJob } from '../../guards/backups/jobRules.ts';
 import { ClusterProbe } from '../../probe/clusterProbe.ts';
 import { backupJobStepMessages as messages } from '../backupJobs/backupJobStepMessages.ts';
 import {
@@ -70,17 +69,12 @@ const firstGuest = guestOperation(declaration, {
   async blocker(subject, options, api) {
     const { storage, schedule } = options;
     const id = jobIdOf(options);
-    const { job, jobs } = await readJob(api, id);
+    const { job } = await readJob(api, id);
     if (job !== undefined && !isCreatedBy(job, options))
       return { code: 'job_exists', message: messages.idInUse({ job: id }) };
     const probe = new ClusterProbe(api);
     const guest = await toJobGuest(probe, subject);
-    const planned = { id, storage, 'prune-backups': keepAll };
-    return (
-      (await findScheduleBlocker(api, schedule)) ??
-      (await findStorageBlocker(probe, guest, storage)) ??
-      guardBackupJob(probe, planned, jobs, [guest])
-    );
+    return (await findScheduleBlocker(api, schedule)) ?? findStorageBlocker(probe, guest, storage);
   },
 
   async notes(guest, api, options, probe) {

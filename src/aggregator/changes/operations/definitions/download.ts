@@ -15,9 +15,9 @@ const taskTypes = ['download'];
 
 /** Returns an operation that makes a node download a file. */
 export function downloadOperation(name: keyof typeof downloadKinds): Operation<NodeSubject, DownloadOptions> {
-  const { content, permission } = downloadKinds[name];
+  const { content } = downloadKinds[name];
   return {
-    subjectKind: { ...nodes, permission },
+    subjectKind: nodes,
     taskTypes,
     taskId: ({ filename }) => filename,
     isCancellable: true,

@@ -3,7 +3,7 @@ import { enableBackupJob as declaration } from '../../../../contract/operate/gue
 import { pveApi } from '../../../../pve/api/pveApi.ts';
 import type { BackupJobRecord } from '../../../../pve/clusterRecords.ts';
 import { includesGuest, type JobGuest } from '../../guards/backups/jobRetention.ts';
-import { guardBackupJob } from '../../guards/backups/jobRules.ts';
+import { guardScheduledBackups, listMembers } from '../../guards/backups/jobRules.ts';
 import { ClusterProbe } from '../../probe/clusterProbe.ts';
 import { backupJobStepMessages as messages } from '../backupJobs/backupJobStepMessages.ts';
 import {
@@ -23,25 +23,12 @@ import type { StepBlocker } from '../operation.ts';
 /** Clients shorten a long note, and the preview must name every guest. */
 const guestsPerNote = 6;
 
-async function listMembers(probe: ClusterProbe, job: BackupJobRecord): Promise<JobGuest[]> {
-  return [...(await probe.facts()).guests.values()]
-    .map((guest) => ({ ...guest, node: guest.node ?? '' }))
-    .filter((guest) => includesGuest(job, guest))
-    .sort((a, b) => a.vmid - b.vmid);
-}
-
 async function findBlocker(
   probe: ClusterProbe,
   guest: JobGuest,
   job: BackupJobRecord,
-  jobs: readonly BackupJobRecord[],
 ): Promise<StepBlocker | null> {
-  const members = await listMembers(probe, job);
-  return (
-    (await findEditBlocker(probe, job)) ??
-    (await findStorageBlocker(probe, guest, job.storage)) ??
-    guardBackupJob(probe, job, jobs, members)
-  );
+  return (await findEditBlocker(probe, job)) ?? findStorageBlocker(probe, guest, job.storage);
 }
 
 /** The operation that enables a job. Its notes name every guest whose backups resume. */
@@ -59,7 +46,7 @@ export const enableBackupJob = guestOperation(declaration, {
     const { job, jobs } = await readJob(api, options.job);
     if (job === undefined) return unknownJob(options.job, jobs);
     const member = await toJobGuest(probe, guest);
-    if (includesGuest(job, member)) return findBlocker(probe, member, job, jobs);
+    if (includesGuest(job, member)) return findBlocker(probe, member, job);
     return { code: 'not_in_job', message: messages.notSelected({ job: job.id, guest: guestLabel(guest) }) };
   },
 
@@ -86,7 +73,13 @@ export const enableBackupJob = guestOperation(declaration, {
       const disabled = jobs.filter((job) => job.enabled === false && includesGuest(job, guest));
       return {
         unavailableReason: disabled.length === 0 ? messages.noDisabledJob() : null,
-        choices: await toJobChoices(api, guest.node, disabled, (job) => findBlocker(probe, guest, job, jobs)),
+        choices: await toJobChoices(
+          api,
+          guest.node,
+          disabled,
+          async (job) =>
+            (await findBlocker(probe, guest, job)) ?? guardScheduledBackups(probe, guest, { job: job.id }),
+        ),
       };
     },
   },

@@ -5,7 +5,7 @@ import type { Operation } from '../operation.ts';
 
 /** Creates a pool unless it exists. */
 export const ensurePool: Operation<NodeSubject, { readonly pool: string }> = {
-  subjectKind: { ...nodes, permission: 'operate_guests' },
+  subjectKind: nodes,
   taskTypes: [],
   isIdempotent: true,
   sharedList: 'pools',

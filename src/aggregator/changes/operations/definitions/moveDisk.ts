@@ -5,8 +5,8 @@ import type { OptionChoices } from '../../../../contract/operate/optionChoices.t
 import { readVolumeReferences } from '../../../../pve/volumeReferences.ts';
 import { changeServiceMessages } from '../../changeServiceMessages.ts';
 import type { ClusterApi } from '../../clusterAccess.ts';
-import { unreadableGuestsBlocker, volumeBlocker, volumeWarnings } from '../../preflight/volumeFindings.ts';
-import { readVolumeUse, type VolumeUse } from '../../preflight/volumeUse.ts';
+import { readDiskUse } from '../../guards/guestData/movedDiskRules.ts';
+import { volumeWarnings } from '../../preflight/volumeFindings.ts';
 import { ClusterProbe } from '../../probe/clusterProbe.ts';
 import { describeDisk, readDisks } from '../guestDisks.ts';
 import { applicabilityBlocker, guestOperation } from '../guestOperation.ts';
@@ -49,31 +49,6 @@ function listTargets(
   return listStorages(api, node, kind === 'lxc' ? 'rootdir' : 'images', disk?.sizeBytes);
 }
 
-function readDiskUse(probe: ClusterProbe, guest: GuestSubject, key: string): Promise<VolumeUse> {
-  return readVolumeUse(
-    probe,
-    guest,
-    (reference) => reference.key === key && reference.snapshot === null && reference.role !== 'base',
-  );
-}
-
-/** Proxmox deletes the source volume even if another guest owns or uses it. */
-async function sharedDiskBlocker(
-  api: ClusterApi,
-  guest: GuestSubject,
-  disk: GuestDisk,
-): Promise<StepBlocker | null> {
-  const use = await readDiskUse(new ClusterProbe(api), guest, disk.key);
-  const users = volumeBlocker(use)?.message ?? null;
-  const isDeclaredShared =
-    (guest.kind === 'qemu' && disk.isMarkedShared) || (disk.owner ?? guest.vmid) !== guest.vmid;
-  if (users === null && !isDeclaredShared) return unreadableGuestsBlocker(use);
-  return {
-    code: 'disk_shared',
-    message: users ?? guestStepMessages.diskShared({ disk: disk.key, guest: guestLabel(guest) }),
-  };
-}
-
 export const moveDisk = guestOperation(declaration, {
   isIdempotent: true,
   cancelHint: guestStepMessages.diskMoveCanceled(),
@@ -93,8 +68,6 @@ export const moveDisk = guestOperation(declaration, {
         code: 'disk_unknown',
         message: guestStepMessages.diskUnknown({ guest: guestLabel(guest), disk: key }),
       };
-    const sharing = keepsOriginal === true ? null : await sharedDiskBlocker(api, guest, disk);
-    if (sharing !== null) return sharing;
     const snapshot =
       keepsOriginal === true ? undefined : (await readSnapshotVolumes(api, guest)).get(disk.volume);
     if (snapshot !== undefined)

@@ -62,7 +62,6 @@ function withoutGuest(job: BackupJobRecord, vmid: number): PveParams {
 export const removeFromBackupJob: Operation<GuestSubject, OperationOptions<'remove_from_backup_job'>> = {
   ...immediateEdit,
   ...editsBackupJob,
-  subjectKind: { ...guests, permission: 'manage_jobs' },
   successMessage: backupJobStepMessages.notInJob,
   noOpMessage: backupJobStepMessages.notInJob,
   async isInDesiredState(guest, options, api) {

@@ -1,5 +1,4 @@
 import { joinSentences } from '../../../../base/text.ts';
-import { guestPermission } from '../../../../contract/operate/guest/guestOperationDeclaration.ts';
 import type { RestoreOptions } from '../../../../contract/operate/restore.ts';
 import { HttpFailure } from '../../../../http/httpFailure.ts';
 import { parseBackupName } from '../../../collect/backups/backupListing.ts';
@@ -27,7 +26,6 @@ export interface NewGuestSubject extends Subject {
 }
 
 const newGuests: SubjectKind<NewGuestSubject> = {
-  permission: guestPermission,
   label: ({ vmid, node }) => (vmid === null || node === null ? null : restoreMessages.targetLabel({ vmid })),
   async read(api, { vmid, node, kind = null }, isOffline) {
     if (vmid === null || node === null) return null;

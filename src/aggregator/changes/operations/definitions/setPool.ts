@@ -4,8 +4,6 @@ import { setPool as declaration, noPool } from '../../../../contract/operate/gue
 import { holdsPrivilege } from '../../../../pve/api/holdsPrivilege.ts';
 import { pveApi } from '../../../../pve/api/pveApi.ts';
 import type { ClusterApi } from '../../clusterAccess.ts';
-import { guardPoolJobs } from '../../guards/backups/jobRules.ts';
-import { ClusterProbe } from '../../probe/clusterProbe.ts';
 import { findGuest } from '../../probe/guestState.ts';
 import { guestOperation } from '../guestOperation.ts';
 import { guestStepMessages } from '../guestStepMessages.ts';
@@ -25,8 +23,7 @@ export const setPool = guestOperation(declaration, {
     return current === null ? sent?.isConfirmed === true : current === pool;
   },
   async blocker(guest, { pool }, api) {
-    if (pool !== noPool) return guardPoolJobs(new ClusterProbe(api), { ...guest, pool });
-    return (await readPool(api, guest.vmid)) === null
+    return pool === noPool && (await readPool(api, guest.vmid)) === null
       ? { code: 'pool_unknown', message: guestStepMessages.poolHidden({ guest: guestLabel(guest) }) }
       : null;
   },

@@ -15,7 +15,7 @@ import { disconnect } from '../../../../support/refusals/recoveredGuests.ts';
 const rebootNode = (risks: OutageRiskKind[] = []) =>
   checkStep({ verb: 'reboot_node', node: 'sim-n02', options: { accept_risks: risks } });
 const outage = { site: { guests: 3 }, attempt: rebootNode(), code: 'risk_not_accepted' };
-const onCeph = { ...outage, site: { nodes: 5, guests: 3, storage: 'ceph-vm' } } as const;
+const onCeph = { ...outage, site: { guests: 3, storage: 'ceph-vm' } } as const;
 
 describeRefusals<Record<OutageRiskKind, unknown> & typeof nodeWorkRules>('taking a node away', {
   quorum: {
@@ -33,20 +33,20 @@ describeRefusals<Record<OutageRiskKind, unknown> & typeof nodeWorkRules>('taking
   ceph_io: {
     ...onCeph,
     message: /"ceph_io"/,
-    hazards: { 'another Ceph node is offline': [powerOff(2), wait(30_000)] },
+    hazards: {
+      'the OSDs of another node are down': ({ actualState }) => {
+        for (const osd of actualState.ceph?.osds ?? []) osd.isStopped = osd.node === 'sim-n03';
+      },
+    },
   },
   ceph_health: {
     ...onCeph,
     message: /"ceph_health"/,
     hazards: {
-      'Ceph reports an unknown error': (site) =>
-        site.responseEdits.set('cephStatus', (status) => ({
-          ...(status as object),
-          health: {
-            status: 'HEALTH_ERR',
-            checks: { NEW_CHECK: { severity: 'HEALTH_ERR', summary: { message: 'new' } } },
-          },
-        })),
+      'Ceph reports an unknown error': ({ actualState }) =>
+        Object.assign(actualState.ceph ?? {}, {
+          checks: [{ code: 'NEW_CHECK', severity: 'HEALTH_ERR', message: 'new' }],
+        }),
     },
   },
   updateOfOtherNode: {

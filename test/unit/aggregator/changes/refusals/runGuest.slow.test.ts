@@ -30,8 +30,8 @@ import {
 } from '../../../../support/refusals/recoveredGuests.ts';
 import { failRead, showOnly } from '../../../../support/refusals/withholdings.ts';
 
-const startCopy = checkStep({ verb: 'start', vmid: 100, options: {} }, 'spare');
-const startOriginal = checkStep({ verb: 'start', vmid: 100, options: {} });
+const startCopy = checkStep({ verb: 'start', vmid: 100 }, 'spare');
+const startOriginal = checkStep({ verb: 'start', vmid: 100 });
 const bootOriginal = checkStep({ verb: 'set_boot', vmid: 100, options: { start_at_boot: true } });
 const runOriginal = operate(100, 'status/start');
 const deleteCopy: Step = [
@@ -45,7 +45,7 @@ const addToHa =
     site.operatorApi.write('POST', '/cluster/ha/resources', { sid: 'vm:100', state });
 
 const bothStopped = {
-  site: { nodes: 1, guests: 1 },
+  site: { nodes: 1, guests: 1, storage: 'local-zfs' } as const,
   prepare: addSpare,
   stage: [recoverAndReturn, onCopy('status/stop')],
   code: 'other_copy_active',
@@ -117,7 +117,7 @@ describeRefusals<typeof runRules>('letting a recovered guest or its original run
       recoverTo({ ...inPlace, source_node: 'sim-n02' }),
       operate(102, 'status/stop'),
     ],
-    attempt: checkStep({ verb: 'start', vmid: 102, options: {} }),
+    attempt: checkStep({ verb: 'start', vmid: 102 }),
     code: 'other_copy_active',
     message: messagePattern(messages.isolated),
     hazards: {

@@ -1,0 +1,43 @@
+import { type GuestDisk, parseDisks } from '../../../../base/guestDisk.ts';
+import { guestLabel } from '../../../../contract/guestName.ts';
+import { unreadableGuestsBlocker, volumeBlocker } from '../../preflight/volumeFindings.ts';
+import { readVolumeUse, type VolumeUse } from '../../preflight/volumeUse.ts';
+import type { ClusterProbe } from '../../probe/clusterProbe.ts';
+import type { Guest } from '../../replication/guestJobs.ts';
+import { firstRefusal, type Refusal, type Rules } from '../rules.ts';
+import { guestDataMessages as messages } from './guestDataMessages.ts';
+
+/** Proxmox deletes the source of a moved disk even if another guest owns or uses it. */
+export const movedDiskRules = {
+  used({ use }) {
+    const users = volumeBlocker(use);
+    return users && { code: 'disk_shared', message: users.message };
+  },
+  declaredShared: ({ guest, disk }) =>
+    disk &&
+    ((guest.kind === 'qemu' && disk.isMarkedShared) || (disk.owner ?? guest.vmid) !== guest.vmid) && {
+      code: 'disk_shared',
+      message: messages.diskShared({ disk: disk.key, guest: guestLabel(guest) }),
+    },
+  guestsUnreadable: ({ use }) => unreadableGuestsBlocker(use),
+} satisfies Rules<{ readonly guest: Guest; readonly disk: GuestDisk | undefined; readonly use: VolumeUse }>;
+
+/** Reads which other guests use a disk. */
+export function readDiskUse(probe: ClusterProbe, guest: Guest, key: string): Promise<VolumeUse> {
+  return readVolumeUse(
+    probe,
+    guest,
+    (reference) => reference.key === key && reference.snapshot === null && reference.role !== 'base',
+  );
+}
+
+/** Applies {@link movedDiskRules}. Rejects with `HttpFailure`. */
+export async function guardDiskRemoval(
+  probe: ClusterProbe,
+  guest: Guest,
+  key: string,
+): Promise<Refusal | null> {
+  const { live } = await probe.guestState(guest.node, guest.kind, guest.vmid);
+  const disk = parseDisks(live).find((candidate) => candidate.key === key);
+  return firstRefusal(movedDiskRules, { guest, disk, use: await readDiskUse(probe, guest, key) });
+}

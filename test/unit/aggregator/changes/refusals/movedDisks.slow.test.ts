@@ -1,0 +1,45 @@
+import assert from 'node:assert/strict';
+import type { movedDiskRules } from '../../../../../src/aggregator/changes/guards/guestData/movedDiskRules.ts';
+import { volumeUseMessages } from '../../../../../src/aggregator/changes/preflight/volumeUseMessages.ts';
+import {
+  backupServer,
+  local,
+  localZfs,
+  nfs,
+} from '../../../../../src/simulator/world/defaultWorld/commonSpecs.ts';
+import type { Site } from '../../../../support/alarmLifecycle/site.ts';
+import { messagePattern } from '../../../../support/messagePattern.ts';
+import { putDisk } from '../../../../support/putGuest.ts';
+import { checkStep } from '../../../../support/refusals/attempts.ts';
+import { describeRefusals } from '../../../../support/refusals/describeRefusals.ts';
+import { failRead } from '../../../../support/refusals/withholdings.ts';
+
+const diskOf = (site: Site): string => site.guest(100).config.get('scsi0') ?? assert.fail();
+const move = {
+  site: { nodes: 1, guests: 2, spec: { storages: [local, localZfs, nfs, backupServer] } },
+  attempt: checkStep({ verb: 'move_disk', vmid: 100, options: { disk: 'scsi0', storage: 'local-zfs' } }),
+  code: 'disk_shared',
+  exceptions: [{ when: /^token without/, warning: messagePattern(volumeUseMessages.guestsHidden) }],
+};
+
+describeRefusals<typeof movedDiskRules>('deleting the source of a moved disk', {
+  used: {
+    ...move,
+    hazards: { 'another guest has attached it': (site) => site.guest(101).config.set('scsi5', diskOf(site)) },
+  },
+  declaredShared: {
+    ...move,
+    hazards: {
+      'it is marked as shared': (site) => site.guest(100).config.set('scsi0', `${diskOf(site)},shared=1`),
+      'it belongs to another VMID': (site) =>
+        site.guest(100).config.set('scsi0', putDisk(site.actualState, 101, 'nas').volid),
+    },
+  },
+  guestsUnreadable: {
+    ...move,
+    code: 'volume_use_unknown',
+    hazards: {
+      'another guest cannot be read': [failRead('guestPending', /101/), failRead('guestConfig', /101/)],
+    },
+  },
+});
