@@ -138,7 +138,7 @@ async function inspectGuests(context: PlanContext): Promise<GuestDraft[]> {
         draft.start = guest.choices.start ?? wasInUse(guest, backup);
     },
   );
-  markSuperseded(context, drafts.filter(isViable));
+  markSuperseded(context, drafts);
   await forEachBounded(
     drafts.filter(({ status }) => status !== 'skipped'),
     maxConcurrentGuests,

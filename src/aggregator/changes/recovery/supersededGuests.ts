@@ -1,15 +1,35 @@
 import { groupBy } from '../../../base/groupBy.ts';
-import { generatedIdsOf } from '../../../pve/guestIdentity.ts';
-import { warning } from '../preflight/findings.ts';
+import { generatedIdsOf, isSameIdentity } from '../../../pve/guestIdentity.ts';
+import { blocked, warning } from '../preflight/findings.ts';
 import { guestRecoveryMessages as messages } from './guestRecoveryMessages.ts';
-import { savedIdentityOf } from './lostGuests.ts';
-import { addFindings, type InspectedDraft, type PlanContext } from './planContext.ts';
+import { identityOf, savedIdentityOf } from './lostGuests.ts';
+import {
+  addFindings,
+  type GuestDraft,
+  type InspectedDraft,
+  isViable,
+  type PlanContext,
+} from './planContext.ts';
 
 /**
  * Keeps a plan from starting one guest under two VMIDs, as after a renumbering or an earlier recovery. Guests that
  * the source ran side by side are not affected.
  */
-export function markSuperseded({ earlier, choices }: PlanContext, drafts: readonly InspectedDraft[]): void {
+export function markSuperseded({ earlier, choices }: PlanContext, all: readonly GuestDraft[]): void {
+  const unread = all.filter(
+    ({ guest, findings }) => guest.profile && findings[0]?.code === 'backup_unreachable',
+  );
+  // A failed read of the current guest's backups must not bring back an older copy in its place.
+  for (const draft of all.filter(isViable).filter(({ start }) => start)) {
+    const later = unread.find(
+      ({ guest }) =>
+        guest.lastSeenMs > draft.guest.lastSeenMs &&
+        isSameIdentity(identityOf(guest), savedIdentityOf(draft.backup)),
+    );
+    if (later !== undefined)
+      addFindings(draft, blocked('superseded', messages.superseded({ vmid: later.guest.vmid }), 'start'));
+  }
+  const drafts = all.filter(isViable);
   const replaced = new Set(
     earlier.flatMap(({ recovery, vmid, newVmid }) =>
       recovery.target === choices.source && newVmid !== vmid ? vmid : [],

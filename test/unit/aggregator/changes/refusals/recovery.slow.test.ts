@@ -324,3 +324,34 @@ describeRefusals<typeof survivorRules>('recovering a guest whose disks may have 
     hazards: { 'the storage of its disk cannot be listed': failRead('storageContent', /storage\/nas/) },
   },
 });
+
+describeRefusals('recovering a guest for other reasons', {
+  superseded: {
+    ...reinstalled,
+    prepare: [
+      remember(100),
+      backUp({ name: 'other', smbios1: 'uuid=00000000-0000-4000-8000-000000000001', net0: otherNic }, 500),
+    ],
+    attempt: planGuest({ ...inPlace, from_storage: 'pbs' }, 500),
+    code: 'superseded',
+    hazards: {
+      'another guest of the plan is the same one under a later VMID': [deleteBackups(500), backUp({}, 500)],
+    },
+  },
+  vmidInHa: {
+    ...reinstalled,
+    attempt: planWith({ new_vmid: 500 }),
+    code: 'vmid_in_ha',
+    hazards: {
+      'HA would start whatever gets its new VMID': ({ actualState }) =>
+        actualState.store.resources.set('vm:500', { sid: 'vm:500', state: 'started' }),
+    },
+    exceptions: [{ when: /^haResources/, warning: /ha_unknown/ }],
+  },
+  vmidTaken: {
+    ...reinstalled,
+    attempt: planWith({ new_vmid: 500 }),
+    code: 'vmid_taken',
+    hazards: { 'another guest has its new VMID': restoreAs(500, { unique: 1, name: 'other' }) },
+  },
+});

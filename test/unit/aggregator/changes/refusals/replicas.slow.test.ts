@@ -5,14 +5,17 @@ import type {
   replicaRemovalRules,
 } from '../../../../../src/aggregator/changes/guards/replicas/replicaRules.ts';
 import { replicationStepMessages as messages } from '../../../../../src/aggregator/changes/replication/replicationStepMessages.ts';
+import type { ApprovalRequest } from '../../../../../src/contract/intent/approvalRequest.ts';
+import { requestsPath } from '../../../../support/alarmLifecycle/freeSpace.ts';
 import type { Step } from '../../../../support/alarmLifecycle/scenario.ts';
 import type { Site } from '../../../../support/alarmLifecycle/site.ts';
 import { editRows, powerOff, wait } from '../../../../support/alarmLifecycle/steps.ts';
 import { messagePattern } from '../../../../support/messagePattern.ts';
 import { putDisk } from '../../../../support/putGuest.ts';
-import { checkStep } from '../../../../support/refusals/attempts.ts';
+import { answerOf, checkStep } from '../../../../support/refusals/attempts.ts';
 import { describeRefusals } from '../../../../support/refusals/describeRefusals.ts';
 import { failRead, revoke, showOnly } from '../../../../support/refusals/withholdings.ts';
+import { byRequest } from '../../../../support/refusals/writePaths.ts';
 
 const vmid = 101;
 const source = 'sim-n02';
@@ -168,5 +171,32 @@ describeRefusals<typeof newReplicaRules>('creating a replication job', {
     ...creation,
     code: 'replica_exists',
     hazards: { 'the target has a volume of the guest': putOnTarget },
+  },
+});
+
+describeRefusals('requesting the deletion of a replica', {
+  attached: {
+    site,
+    attempt: byRequest('remove_replication', vmid, () => ({ target })).previews.request ?? assert.fail(),
+    code: 'volume_in_use',
+    hazards: { 'a guest on its node has attached it': attachReplica(102) },
+  },
+  withItsGuest: {
+    site,
+    async attempt(site) {
+      const reply = site.send('POST', requestsPath, { cluster: 'sim', vmid, node: source, kind: 'qemu' });
+      const { id } = JSON.parse((await reply).body);
+      if (id !== undefined)
+        await site.request('POST', `${requestsPath}/${id}/reject`, { reason: 'withdrawn' });
+      return answerOf<ApprovalRequest>(reply, ({ replicas }) => ({
+        code: replicas?.length ? null : 'replica_kept',
+      }));
+    },
+    code: 'replica_kept',
+    hazards: {
+      'it may be newer than the guest': setJob({ lastSync: 0 }),
+      'it has a disk that the guest has lost': putOnTarget,
+      'its node is offline': loseTarget,
+    },
   },
 });
