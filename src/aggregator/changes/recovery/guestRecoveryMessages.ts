@@ -87,6 +87,8 @@ export const guestRecoveryMessages = defineMessages('guestRecovery', {
   backupMayBeOnSource: '{storage} may depend on the source. Check that it could be read after a loss.',
   superseded:
     'It is an older copy of VMID {vmid}, so it will not be started. To restore it beside that guest, choose not to start it.',
+  supersededByUnread:
+    'It is an older copy of VMID {vmid}, whose backups could not be read. Plan again, or skip that guest.',
   recoveredEarlier:
     'It was recovered, and has been stopped or deleted since. To recover it again, select it by its VMID, or choose to start it.',
   createToken:

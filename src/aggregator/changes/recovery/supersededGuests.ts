@@ -17,7 +17,10 @@ import {
  */
 export function markSuperseded({ earlier, choices }: PlanContext, all: readonly GuestDraft[]): void {
   const unread = all.filter(
-    ({ guest, findings }) => guest.profile && findings[0]?.code === 'backup_unreachable',
+    ({ guest, findings, status }) =>
+      guest.profile &&
+      /^backup_(?:unreachable|corrupt)$/.test(findings[0]?.code ?? '') &&
+      status === 'blocked',
   );
   // A failed read of the current guest's backups must not bring back an older copy in its place.
   for (const draft of all.filter(isViable).filter(({ start }) => start)) {
@@ -27,7 +30,10 @@ export function markSuperseded({ earlier, choices }: PlanContext, all: readonly 
         isSameIdentity(identityOf(guest), savedIdentityOf(draft.backup)),
     );
     if (later !== undefined)
-      addFindings(draft, blocked('superseded', messages.superseded({ vmid: later.guest.vmid }), 'start'));
+      addFindings(
+        draft,
+        blocked('superseded', messages.supersededByUnread({ vmid: later.guest.vmid }), 'start'),
+      );
   }
   const drafts = all.filter(isViable);
   const replaced = new Set(
