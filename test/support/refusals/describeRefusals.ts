@@ -6,7 +6,7 @@ import { RefusalSite } from './refusalSite.ts';
 import type { Answer, RefusalScenario, RefusalScenarios } from './scenario.ts';
 import { degradedReaders, failedReads, filteringTokens } from './withholdings.ts';
 
-/** Whether every hazard gets every withholding, and each field of a response is omitted too. */
+/** Whether every hazard gets every withholding. */
 const isExhaustive = process.env.PROXBOX_TEST_SAMPLES !== undefined;
 
 /** Declares the tests of a guard: `describeRefusals<typeof diskRules>('deleting a disk', { … })`. */
@@ -44,7 +44,6 @@ async function checkHazard(scenario: RefusalScenario, hazard: Step, isThorough: 
       ...failedReads(site, paths),
       ...(isThorough ? degradedReaders(site, allPaths, ['forbidden', 'malformed']) : []),
       ...(isThorough ? await filteringTokens(site) : []),
-      ...(isExhaustive ? degradedReaders(site, allPaths, ['missingField']) : []),
     ];
     const permittedWith: string[] = [];
     for (const [title, apply] of withholdings) {

@@ -111,7 +111,9 @@ export async function readGuests(probe: ClusterProbe, guests: readonly GuestFact
 /** A storage that is marked as local still reaches other nodes if it is an alias of a shared one. */
 export function mayBeShared(name: string, facts: ClusterFacts, storages: readonly StorageRecord[]): boolean {
   const roots = storages.filter((storage) => storage.name === name).flatMap(storageRoots);
-  const aliases = storages.filter((storage) => storageRoots(storage).some((root) => roots.includes(root)));
+  const aliases = storages.filter(
+    (storage) => storage.name === name || storageRoots(storage).some((root) => roots.includes(root)),
+  );
   const rows = facts.storages.filter(
     ({ storage }) => storage === name || aliases.some((alias) => alias.name === storage),
   );

@@ -107,11 +107,15 @@ export function toClusterFacts({
 }: FactSources): ClusterFacts {
   const nodeRows = new Map(resources.nodes.rows.map((row) => [row.node, row]));
   const members = status.rows.filter((row) => row.type === 'node' && row.name !== null);
+  // The member whose row was dropped is still in the resource list.
+  const unparsed = [...nodeRows.keys()]
+    .filter((name) => status.dropped > 0 && !members.some((row) => row.name === name))
+    .map((name) => ({ name, online: null }));
   const nodeStates = managerStatus?.manager_status.node_status ?? null;
   const configs = new Map(storages?.map((row) => [row.name, row]));
   return {
     quorate: toMembership(status).isQuorate,
-    nodes: members.map((row) => {
+    nodes: [...members, ...unparsed].map((row) => {
       const name = row.name ?? '';
       const load = nodeRows.get(name);
       return {

@@ -51,7 +51,7 @@ export async function readTaskHistory(probe: ClusterProbe): Promise<TaskHistory>
   return new TaskHistory(
     api,
     tasks,
-    nodes.flatMap(({ name }, index) => (lists[index] === null ? name : [])),
+    nodes.flatMap(({ name }, index) => (lists[index]?.every(isComplete) ? [] : name)),
   );
 }
 
@@ -227,6 +227,11 @@ export class TaskHistory {
     this.#logs.set(upid, log);
     return log;
   }
+}
+
+/** A creation that has ended without a status may have replaced a guest. */
+function isComplete({ type, endtime, status }: PveTask): boolean {
+  return endtime === null || status !== null || !wideTaskPattern.test(type);
 }
 
 function isClone({ type }: Task): boolean {

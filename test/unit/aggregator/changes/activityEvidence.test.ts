@@ -64,6 +64,27 @@ describe('the evidence that a guest was used after its approval', () => {
     assert.deepEqual(await reader().readNew(), { ...started, snapshots: ['new'] });
   });
 
+  it('counts for two minutes with a token for one pool', async () => {
+    await approve();
+    const api = { ...cluster.api, onlyMyGuests: true };
+    const readAfter = (seconds: number) =>
+      new ActivityReader(
+        api,
+        record,
+        { ...live, ...withNode('pve1', { uptimeSeconds: null }) },
+        () => (approvedAt + seconds) * 1_000,
+      ).readNew();
+    cluster.set('/access/permissions', {});
+    assert.deepEqual(await readAfter(119), unused);
+    await assert.rejects(readAfter(120), HttpFailure);
+  });
+
+  it('is incomplete if a truncated task list has no times', async () => {
+    await approve();
+    cluster.set(tasks, Array(1_000).fill({ ...task('vncproxy', -60), starttime: undefined }));
+    await assert.rejects(reader().readNew(), HttpFailure);
+  });
+
   it('is compared by time on a node that was unreadable at the approval', async () => {
     cluster.set(tasks, lostResponse());
     await approve();

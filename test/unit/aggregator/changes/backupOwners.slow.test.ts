@@ -1,5 +1,7 @@
 import assert from 'node:assert/strict';
+import { mock } from 'node:test';
 import { backupOwnerMessages } from '../../../../src/aggregator/changes/backupOwners/backupOwnerMessages.ts';
+import { BackupInventory } from '../../../../src/aggregator/collect/backups/backupInventory.ts';
 import { attachBackups } from '../../../../src/simulator/world/disasters.ts';
 import {
   approveDeletion,
@@ -11,6 +13,7 @@ import { guestLives } from '../../../support/alarmLifecycle/guestLives.ts';
 import { operate } from '../../../support/alarmLifecycle/operate.ts';
 import { Site } from '../../../support/alarmLifecycle/site.ts';
 import { recover, setPower, watchSite } from '../../../support/recovery/recover.ts';
+import { checkStep } from '../../../support/refusals/attempts.ts';
 
 describe('freeing the backups of a deleted VMID', () => {
   let site: Site;
@@ -122,6 +125,26 @@ describe('freeing the backups of a deleted VMID', () => {
       volumes: [backup],
     });
     assert.match(reply.body, /CT 301/);
+  });
+
+  it('keeps them, and creates no job, while the saved clusters cannot be loaded', async () => {
+    await open('lxc');
+    await admin.destroy(300);
+    await admin.create('lxc', 301, 'mail');
+    const createJob = checkStep({
+      verb: 'create_backup_job',
+      vmid: 301,
+      options: { storage: 'local', schedule: '02:00' },
+    });
+    const load = mock.method(BackupInventory.prototype, 'loadLatest', async () => undefined);
+    try {
+      assert.deepEqual(
+        [await verdictOn(), (await createJob(site)).code],
+        ['owner_unknown', 'retention_unknown'],
+      );
+    } finally {
+      load.mock.restore();
+    }
   });
 
   it('tells a lost guest from a clone that took its VMID', async () => {

@@ -1,5 +1,7 @@
 import assert from 'node:assert/strict';
+import { rollBackGuest } from '../../../../src/aggregator/changes/approvals/actions/rollBackGuest.ts';
 import { approvalRequestMessages } from '../../../../src/aggregator/changes/approvals/approvalRequestMessages.ts';
+import { readLiveGuest } from '../../../../src/aggregator/changes/approvals/guestSnapshot.ts';
 import { changeServiceMessages } from '../../../../src/aggregator/changes/changeServiceMessages.ts';
 import { guestDataMessages } from '../../../../src/aggregator/changes/guards/guestData/guestDataMessages.ts';
 import { messagePattern } from '../../../support/messagePattern.ts';
@@ -117,4 +119,28 @@ describe('the guards of an approval request', () => {
     );
     assert.deepEqual(await harness.store.approvalRequests.list({ limit: 9 }), []);
   });
+});
+
+describe("the rollback of a guest with the aggregator's MAC address", () => {
+  for (const [status, code] of [
+    ['running', 'own_guest'],
+    [null, 'own_guest'],
+    ['stopped', undefined],
+  ] as const)
+    it(`is ${code ? 'refused' : 'permitted'} if its status is ${status}`, async () => {
+      const { cluster } = new ApprovalHarness();
+      const mac = 'BC:24:11:00:00:05';
+      cluster.setConfig('pve1', 'qemu', 105, { digest: 'a', net0: `virtio=${mac}` });
+      cluster.set('/nodes/pve1/qemu/105/snapshot', [{ name: 'old', snaptime: 1 }]);
+      const live = await readLiveGuest(cluster.api, 'qemu', 105, 0);
+      assert.ok('snapshot' in live);
+      const snapshot = { name: 'old', taken_at: null, description: null, with_memory: null };
+      const api = { ...cluster.api, localMacAddresses: async () => [mac] };
+      const blocker = await rollBackGuest.blocker(
+        { ...target, cluster: cluster.key, target: snapshot },
+        { ...live, status },
+        { ...cluster, api },
+      );
+      assert.equal(blocker?.code, code);
+    });
 });

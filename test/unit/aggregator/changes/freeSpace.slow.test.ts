@@ -1,6 +1,8 @@
 import assert from 'node:assert/strict';
+import { spaceScanMessages } from '../../../../src/aggregator/changes/guards/volumes/spaceScanMessages.ts';
 import { operatorPrivileges } from '../../../../src/contract/config/pveumCommands.ts';
 import type { ApprovalRequest } from '../../../../src/contract/intent/approvalRequest.ts';
+import { HttpFailure } from '../../../../src/http/httpFailure.ts';
 import { type PveParams, sendDestroy } from '../../../../src/pve/pveClient.ts';
 import { stopGuest } from '../../../../src/simulator/world/guestJobs.ts';
 import { moveGuest } from '../../../../src/simulator/world/model.ts';
@@ -15,12 +17,15 @@ import {
   requestsPath,
   startDeletion,
 } from '../../../support/alarmLifecycle/freeSpace.ts';
+import type { Step } from '../../../support/alarmLifecycle/scenario.ts';
 import { perform } from '../../../support/alarmLifecycle/scenario.ts';
 import { Site } from '../../../support/alarmLifecycle/site.ts';
 import type { SiteOptions } from '../../../support/alarmLifecycle/siteOptions.ts';
 import { minuteMs, powerOff } from '../../../support/alarmLifecycle/steps.ts';
 import { clusterKey as cluster } from '../../../support/alarmSimulation/simulatedCluster.ts';
 import { putBackup, putDisk, putGuest } from '../../../support/putGuest.ts';
+import { logTask } from '../../../support/refusals/storageSteps.ts';
+import { revoke } from '../../../support/refusals/withholdings.ts';
 
 const node = 'sim-n02';
 const otherNode = 'sim-n03';
@@ -192,6 +197,20 @@ describe('freeing space', () => {
     assert.equal(await verdictOn(volume), 'offered');
   });
 
+  it('says that backing files were not checked if the token cannot list all disks', async () => {
+    await open();
+    image('base.img');
+    const hasNote = async () => (await list('local')).notes.includes(spaceScanMessages.backingUnchecked());
+    assert.equal(await hasNote(), false);
+    await perform(site, revoke('VM.Config.Disk'));
+    assert.equal(await hasNote(), true);
+  });
+
+  it('needs the node of a local storage', async () => {
+    await open();
+    await assert.rejects(listReclaimable(site, storage, null), /node_required/);
+  });
+
   it('lists snapshots once they are old', async () => {
     await open();
     await post('qemu/101/snapshot', { snapname: 'before' });
@@ -255,6 +274,29 @@ describe('freeing space', () => {
       await site.run(15_000);
       assert.equal(await verdictOn(copyOn(node)), 'may_be_newest');
     });
+
+    const doubts: Record<string, Step> = {
+      'a restore is running': logTask('qmrestore', 400, { status: 'running' }),
+      'a hidden guest has taken its VMID': (site) =>
+        site.responseEdits.set('nextVmid', () => {
+          throw new HttpFailure('httpError', 'simulator', 'VM 101 already exists', { httpStatus: 400 });
+        }),
+      'its VMID is not confirmed as free': (site) => site.responseEdits.set('nextVmid', () => '999'),
+    };
+    for (const [title, doubt] of Object.entries(doubts))
+      it(`outlives the deletion of its guest if ${title}`, async () => {
+        const guest = { vmid: 101, kind: 'qemu', node };
+        stopGuest(site.guest(101));
+        await site.request('PATCH', '/intent/settings', {
+          intent_apply_authorization_self_approve_allowed: true,
+        });
+        const request = await site.request<ApprovalRequest>('POST', requestsPath, { ...guest, cluster });
+        for (const step of ['approve', 'execute'])
+          await site.request('POST', `${requestsPath}/${request.id}/${step}`, guest);
+        await perform(site, doubt);
+        const { warning } = await finishDeletion(site, request);
+        assert.ok(warning?.includes(replica.volid) && exists(replica), warning ?? '');
+      });
 
     it('of a deleted guest needs a new request if its VMID was used again', async () => {
       await destroy(101);

@@ -3,6 +3,7 @@ import type {
   pruningRules,
 } from '../../../../../src/aggregator/changes/guards/backups/jobRules.ts';
 import { pruningMessages } from '../../../../../src/aggregator/changes/guards/backups/pruningMessages.ts';
+import { nfs } from '../../../../../src/simulator/world/defaultWorld/commonSpecs.ts';
 import type { SimBackupJob } from '../../../../../src/simulator/world/model.ts';
 import type { Step } from '../../../../support/alarmLifecycle/scenario.ts';
 import type { Site } from '../../../../support/alarmLifecycle/site.ts';
@@ -24,6 +25,7 @@ import {
   clearTasks,
   editWhere,
   logTask,
+  loseThirdNode,
   setOption,
 } from '../../../../support/refusals/storageSteps.ts';
 import { failRead, revoke, showOnly } from '../../../../support/refusals/withholdings.ts';
@@ -109,6 +111,26 @@ describeRefusals<typeof jobRules & typeof pruningRules>('giving a guest a backup
         'both clusters keep everything': [setSpareJob(keepAll), setBackupJob(keepAll)],
         'the other cluster is unreachable': [setSpareJob(), failSpare('/'), wait(minuteMs)],
       },
+    },
+    {
+      ...withSpare(add),
+      ...sharedDirectory,
+      prepare: (site) => {
+        const others = ['server', 'export', 'subdir'].map((key, index) => ({
+          ...nfs,
+          storage: `other${index}`,
+          configuration: { ...nfs.configuration, [key]: 'other' },
+        }));
+        site.addSpare({
+          nodes: 1,
+          guests: 1,
+          spec: { storages: [nfs, { ...nfs, storage: 'alias' }, ...others] },
+        });
+        site.spare.actualState.backupJobs = others.map(({ storage }) =>
+          toJob(site, { id: storage, storage }),
+        );
+      },
+      hazards: { 'the other cluster has another name for the share': setSpareJob({ storage: 'alias' }) },
     },
     {
       ...withSpare(createJob),
@@ -328,6 +350,7 @@ describeRefusals<typeof jobRules & typeof pruningRules>('giving a guest a backup
         ],
       },
       harmless: {
+        "the pool's job writes to a directory": [failRead('prunePreview'), setBackupJob({ storage: null })],
         "the pool's job is disabled": [twoBackups, setBackupJob({ isDisabled: true })],
         "the pool's job runs on another node": [twoBackups, setBackupJob({ node: 'elsewhere' })],
         'the job already includes the guest': [twoBackups, setBackupJob({ pool: undefined })],
@@ -364,5 +387,15 @@ describeRefusals<typeof jobRules & typeof pruningRules>('giving a guest a backup
         setBackupJob({ storage: 'local' }),
       ],
     },
+  },
+});
+
+describeRefusals('enabling a job for the guests of an offline node', {
+  pruning: {
+    ...enable,
+    site: { guests: 3 },
+    stage: [enable.stage, loseThirdNode],
+    code: 'retention_unknown',
+    hazards: { 'its storage is local to each node': setBackupJob({ storage: 'local' }) },
   },
 });

@@ -1,5 +1,6 @@
 import type { backupOwnerMessages } from '../../../../../src/aggregator/changes/backupOwners/backupOwnerMessages.ts';
 import type { backupRules } from '../../../../../src/aggregator/changes/guards/volumes/volumeRules.ts';
+import { storeBackup } from '../../../../../src/simulator/world/backups.ts';
 import { attachBackups } from '../../../../../src/simulator/world/disasters.ts';
 import { guestLives } from '../../../../support/alarmLifecycle/guestLives.ts';
 import { perform, type Step } from '../../../../support/alarmLifecycle/scenario.ts';
@@ -31,6 +32,21 @@ const omitTasks =
     site.responseEdits.set('nodeTasks', (rows) =>
       (rows as { type: string }[]).filter((row) => row.type !== type),
     );
+/** Stores a backup of VMID 300 that no task of this cluster has created. */
+const putForeignBackup: Step = [
+  (site) => {
+    const guest = {
+      ...site.guest(300),
+      config: new Map([
+        ['name', 'foreign'],
+        ['meta', 'ctime=1'],
+      ]),
+    };
+    const place = { node: site.node(0).name, storage: 'pbs', startedMs: site.clock.now() };
+    storeBackup(site.actualState, { ...place, guest, sizeBytes: 1024, notes: null, isProtected: false });
+  },
+  wait(5_000),
+];
 const saveGuests: Step = [wait(90_000), (site) => site.request('GET', '/fleet/backups')];
 
 const deleted = {
@@ -137,6 +153,11 @@ describeRefusals<typeof backupRules & typeof backupOwnerMessages>('deleting a ba
       code: 'guest_not_deleted',
       hazards: {
         'it was restored with new IDs and a new name': [restoreAs(301, { unique: 1 }), rename(301)],
+        'an unsaved guest with its IDs has just been renamed': [
+          restoreAs(301),
+          omitTasks('qmrestore'),
+          rename(301),
+        ],
         'a guest has its IDs, without a logged restore': [restoreAs(301), omitTasks('qmrestore')],
         'such a guest has just been lost': [restoreAs(301), omitTasks('qmrestore'), saveGuests, lose(301)],
         'such a guest was lost earlier': [
@@ -166,7 +187,13 @@ describeRefusals<typeof backupRules & typeof backupOwnerMessages>('deleting a ba
           create(310, 'base'),
           administer((admin) => admin.clone(310, 300)),
         ],
+        'a guest has its IDs, and a later backup is foreign': [
+          restoreAs(301),
+          omitTasks('qmrestore'),
+          putForeignBackup,
+        ],
         'a guest has the IDs of a later backup': [
+          backUp,
           setOption(300, 'smbios1', 'uuid=00000000-0000-4000-8000-000000000001'),
           rename(300),
           administer(async (admin) => admin.restore(await admin.backUp(300), 301)),

@@ -31,6 +31,7 @@ import { answerOf } from '../../../../support/refusals/attempts.ts';
 import { describeRefusals } from '../../../../support/refusals/describeRefusals.ts';
 import type { Attempt, Exception } from '../../../../support/refusals/scenario.ts';
 import {
+  administer,
   editWhere,
   firstBackup,
   hideGuest,
@@ -298,6 +299,7 @@ describeRefusals('destroying volumes that another guest uses', {
     ...inUse,
     hazards: {
       'it is a disk': share(disk),
+      'its name has no owner': [setOption(100, 'scsi7', 'nas:plugin-volume'), share('nas:plugin-volume')],
       'it is a detached disk': [setOption(100, 'unused0', extra), share(extra)],
       'it is the memory of a snapshot': [putSnapshot(100, 'live', { vmstate: extra }), share(extra)],
       'it is local, and mounted on the same node': [
@@ -305,7 +307,14 @@ describeRefusals('destroying volumes that another guest uses', {
         setOption(103, 'dev0', '/dev/zvol/rpool/data/vm-100-disk-7-part1'),
       ],
     },
-    harmless: { 'the other guest owns it': setOption(100, 'scsi7', borrowed) },
+    harmless: {
+      'it is a LUN or a CD': [
+        setOption(100, 'scsi7', 'nas:lun1'),
+        share('nas:lun1'),
+        [100, 102].map((vmid) => setOption(vmid, 'ide2', `${extra},media=cdrom`)),
+      ],
+      'the other guest owns it': setOption(100, 'scsi7', borrowed),
+    },
   },
   rollback: {
     ...previewing(rollBack),
@@ -335,7 +344,18 @@ describeRefusals('destroying volumes that another guest uses', {
           share('nas:100/vm-100-cloudinit.qcow2'),
         ],
       },
-      harmless: { "a VM's disk is not in the backup": [setOption(100, 'scsi7', extra), share(extra)] },
+      harmless: {
+        'the backup lists the disk without its data': [
+          share(disk),
+          (site) =>
+            site.responseEdits.set('savedConfig', (text) =>
+              String(text)
+                .replace(/^(scsi0: .*)$/m, '$1,backup=0\nscsi5: nas:100/vm-100-disk-5.raw,size=1G')
+                .replaceAll('map:scsi0:drive-scsi0', 'map:scsi5:drive-scsi5'),
+            ),
+        ],
+        "a VM's disk is not in the backup": [setOption(100, 'scsi7', extra), share(extra)],
+      },
     },
     {
       ...previewing(overwrite(container)),
@@ -365,7 +385,18 @@ describeRefusals<typeof executionRules & Record<'otherGuest' | 'changedBeforeApp
         'the tag was removed': removeTags(100),
       },
     },
+
     otherGuest: [
+      {
+        ...executing(deleteVm),
+        code: 'guest_gone',
+        hazards: { 'the guest is gone': administer((admin) => admin.lose(100)) },
+      },
+      {
+        ...previewing(deleteVm),
+        code: 'guest_missing',
+        hazards: { 'the guest was gone before the request': administer((admin) => admin.lose(100)) },
+      },
       {
         ...executing(deleteVm),
         code: 'guest_replaced',
@@ -454,6 +485,10 @@ describeRefusals<typeof executionRules & Record<'otherGuest' | 'changedBeforeApp
         code: 'guest_changed',
         hazards: {
           'it ran on another node': logTask('qmstart', 100, { on: 1 }),
+          'it ran on a node whose row is malformed': [
+            logTask('qmstart', 100, { on: 1 }),
+            editWhere('clusterStatus', { name: 'sim-n02' }, { name: undefined }),
+          ],
           'it has a new snapshot': putSnapshot(100, 'later'),
           'it was resumed': logTask('qmresume', 100),
           'its start has timed out': logTask('qmstart', 100, { status: 'got timeout' }),

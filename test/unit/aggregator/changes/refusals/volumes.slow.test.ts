@@ -5,6 +5,7 @@ import type {
 import type { leftoverRules } from '../../../../../src/aggregator/changes/guards/volumes/leftoverRules.ts';
 import type { imageRules } from '../../../../../src/aggregator/changes/guards/volumes/volumeRules.ts';
 import type { unseenUseRules } from '../../../../../src/aggregator/changes/guards/volumes/volumeUsers.ts';
+import { HttpFailure } from '../../../../../src/http/httpFailure.ts';
 import {
   backupServer,
   local,
@@ -98,6 +99,9 @@ describeRefusals('listing a volume as unused', {
           'args',
           '-drive file=/mnt/link/vm-100-disk-7',
         ),
+        'it is of an unknown type': [
+          editWhere('storageContent', { volid: disk }, { content: 'other', vmid: 300 }),
+        ],
         'it is an iSCSI LUN': putVolume(disk, { vmid: 0 }),
       },
     },
@@ -199,6 +203,10 @@ describeRefusals<typeof unseenUseRules>('deleting a volume without known users',
     code: 'tasks_hidden',
     hazards: {
       'the token may not audit a node': revoke('/nodes/sim-n02'),
+      'a restore has ended without a status': [
+        logTask('qmrestore', 100),
+        editRows('nodeTasks', () => ({ status: undefined })),
+      ],
       'a task list fails': failRead('nodeTasks', /n02/),
       'a task is malformed': addBrokenRow('nodeTasks', /n03/),
     },
@@ -225,6 +233,11 @@ describeRefusals<typeof unseenUseRules>('deleting a volume without known users',
     code: 'guest_unreadable',
     hazards: {
       'a configuration fails': unreadableGuest,
+      'a node times out': (site) =>
+        site.responseEdits.set('guestPending', (rows, path) => {
+          if (path.includes('/101/')) throw new HttpFailure('timeout', 'simulator', 'timeout');
+          return rows;
+        }),
       'a snapshot is malformed': addBrokenRow('snapshots', /\/101\//),
       'a configuration is empty': (site) =>
         site.responseEdits.set('guestPending', (rows, path) => (path.includes('/101/') ? [] : rows)),
@@ -309,6 +322,10 @@ describeRefusals<typeof unseenUseRules>('deleting a volume without known users',
       code: 'may_be_alias',
       hazards: {
         'a disk on another storage has its name and time': attach(100, sharedDisk),
+        'neither has a time': [
+          attach(100, sharedDisk),
+          editRows('storageContent', () => ({ ctime: undefined })),
+        ],
         'that disk is not listed': setOption(100, 'scsi8', sharedDisk),
         'it was written within the hour': [attach(100, sharedDisk), putVolume(file, { hoursAgo: 0.9 })],
         'it is written between two listings': [
@@ -332,7 +349,10 @@ describeRefusals<typeof unseenUseRules>('deleting a volume without known users',
     {
       ...detached,
       code: 'may_be_alias',
-      hazards: { 'the other storage is hidden': setOption(100, 'scsi8', 'hidden:vm-100-disk-7') },
+      hazards: {
+        'the other storage is of another type': setOption(100, 'scsi8', 'files:vm-100-disk-7'),
+        'the other storage is hidden': setOption(100, 'scsi8', 'hidden:vm-100-disk-7'),
+      },
       harmless: { 'the other storage is a ZFS pool': setOption(100, 'scsi8', zfsDisk) },
     },
   ],
@@ -458,6 +478,11 @@ describeRefusals<typeof leftoverRules>('deleting a leftover disk', {
     code: 'shared_storage',
     hazards: {
       'the storage is shared': editWhere('storages', { storage: 'local-lvm' }, { shared: 1 }),
+      'it is shared, and its backend is unknown': editWhere(
+        'storages',
+        { storage: 'local-lvm' },
+        { shared: 1, vgname: undefined },
+      ),
       'a shared storage has the same volume group': editWhere(
         'storages',
         { storage: 'nas' },
@@ -711,10 +736,18 @@ describeRefusals('executing the deletion of a volume', {
       },
     },
     {
+      ...approved({ stage: [detached.stage, (site) => site.guest(100).config.delete('smbios1')] }),
+      hazards: {
+        'its guest has no UUID, and another MAC address': setOption(100, 'net0', 'virtio=BC:24:11:00:00:01'),
+      },
+    },
+    {
       ...approved(orphan),
       hazards: {
         'its VMID was deleted again': logTask('qmdestroy', 300),
         'it was attached': setOption(100, 'scsi7', orphanId),
+        'the token may not delete volumes': revoke('Datastore.Allocate'),
+        'its guest has a logged creation now': logTask('qmcreate', 300, { hoursAgo: 49 }),
         'it is gone': removeVolume(orphanId),
       },
     },
