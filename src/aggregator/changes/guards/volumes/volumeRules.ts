@@ -15,8 +15,9 @@ interface StoredFile {
 
 /** Why an image or a container template is kept although no guest refers to it. */
 export const imageRules = {
+  unseenUse: ({ scan, volume }) => findUnseenUse(scan, volume, !scan.isShared),
+  // Last, because it advises a deletion in Proxmox.
   sharedStorage: ({ scan }) => scan.isShared && reasons.sharedStorage.message(),
-  unseenUse: ({ scan, volume }) => findUnseenUse(scan, volume, true),
 } satisfies Rules<StoredFile, Message>;
 
 /** A free VMID proves nothing. The guest in a backup must have been deleted, and must not live on elsewhere. */

@@ -688,12 +688,24 @@ describeRefusals<typeof imageRules & { unusualName: never }>('deleting an image'
     code: 'shared_storage',
     hazards: { 'the storage is shared': editWhere('storages', { storage: 'local' }, { shared: 1 }) },
   },
-  unseenUse: {
-    ...image,
-    code: 'guest_unreadable',
-    hazards: { 'a guest is unreadable': unreadableGuest },
-    harmless: { 'another node is offline': loseThirdNode },
-  },
+  unseenUse: [
+    {
+      ...image,
+      code: 'guest_unreadable',
+      hazards: { 'a guest is unreadable': unreadableGuest },
+      harmless: { 'another node is offline': loseThirdNode },
+    },
+    {
+      ...image,
+      code: 'linked_clone',
+      hazards: {
+        'it is a backing file on a shared storage': [
+          overlay('/var/lib/vz/template/iso/base.img'),
+          editWhere('storages', { storage: 'local' }, { shared: 1 }),
+        ],
+      },
+    },
+  ],
   unusualName: {
     ...image,
     attempt: freeNewestVolume,
