@@ -123,6 +123,15 @@ describe('the command for root', () => {
     assert.deepEqual([notes.slice(0, -1), unchecked], [results[0]?.notes, []]);
   });
 
+  it('leaves out no guest that the edit for an earlier guest covers', async () => {
+    const site = await open('watch', withJob({ vmids: [100, 101], isDisabled: true }));
+    const verdictsOf = async (steps: readonly object[]) =>
+      (await ask(site, steps)).results.map(({ verdict }) => verdict);
+    assert.deepEqual(await verdictsOf(on('enable_backup_job', [100, 101], job)), ['ready', 'ready']);
+    withJob({ vmids: [101] })(site);
+    assert.deepEqual(await verdictsOf(on('add_to_backup_job', [100, 101], job)), ['ready', 'skipped']);
+  });
+
   it('leaves out the guest whose replica is the only copy', async () => {
     const site = await open('full');
     putDisk(site.actualState, 101, 'local-zfs', { node: target });

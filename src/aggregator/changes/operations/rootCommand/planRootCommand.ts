@@ -93,7 +93,10 @@ export async function planRootCommand(
     const { operation, options } = step;
     if (!hasRootCommand(operation))
       throw new ChangeRejectedError(422, 'no_root_command', messages.noCommand());
-    const checked = await checkStep(step, checkOptions);
+    let checked = await checkStep(step, checkOptions);
+    // The planned edit for an earlier guest may cover this one, which is then part of the command.
+    if (lines.length > 0 && !('subject' in checked) && checked.status === 'skipped')
+      checked = await checkStep(step, { ...checkOptions, cluster: asRoot(source, unchecked) });
     const result = await toStepCheck(step, checked, checkOptions, probe);
     results.push(result);
     if (result.verdict !== 'ready' || !('subject' in checked)) continue;
