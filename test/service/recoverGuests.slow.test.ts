@@ -510,6 +510,29 @@ describe('recovering many guests', function () {
       );
     });
 
+  it('leaves a guest out of a pool whose job would remove the backups of another job', async () => {
+    const pools = { web: '' };
+    const guests = [{ vmid: 100, name: 'web-1', node: 'sim-n01', storage: 'nas', pool: 'web' }];
+    await open({ spec: { pools, guests } }, { spec: { pools } });
+    const job = {
+      id: 'short',
+      pool: 'web',
+      storage: 'pbs',
+      schedule: '03:00',
+      'prune-backups': 'keep-last=1',
+    };
+    await site.spare.operatorApi.write('POST', '/cluster/backup', job);
+    await setPower(site, false);
+    assert.ok(codesOf(await planFor(site, toSpare), 100).includes('setting_omitted'));
+    const { run_uuid: id } = await recover(site, toSpare);
+    assert.deepEqual(
+      (await site.store.runs.find(id))?.items.filter(
+        ({ op, status }) => op === 'set_pool' || status === 'failed',
+      ),
+      [],
+    );
+  });
+
   it('warns that a stopped original may be newer than its backup', async () => {
     await open({ guests: 1 });
     await stop(site, 100);

@@ -30,6 +30,7 @@ export const keptRules: readonly FaultKind[] = [
   'prunedAfterAdvice',
   'systemDiskFilled',
   'otherGuestChanged',
+  'ranTwice',
   'okWithLostGuest',
   'falseLoss',
   'falseUnreachable',

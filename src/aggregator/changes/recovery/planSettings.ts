@@ -4,9 +4,11 @@ import { compareNatural } from '../../../base/text.ts';
 import { defaultBackupSchedule } from '../../../contract/operate/guest/backupJobs.ts';
 import type { OperationStep } from '../../../contract/operate/operationRoutes.ts';
 import { attachedPrefix } from '../../../domain/backups/attachCommand.ts';
+import { orNull } from '../../../http/orNull.ts';
 import { mayBeSameStorage } from '../../collect/backups/scheduledJob.ts';
 import { findExposingJob } from '../guards/backups/findExposedBackups.ts';
 import { includesGuest, type JobGuest, keepAll, readRetention } from '../guards/backups/jobRetention.ts';
+import { guardScheduledBackups } from '../guards/backups/jobRules.ts';
 import { findMissingPermission, stepPrivilegeFindings } from '../operations/accessFindings.ts';
 import { isSystemStorage } from '../operations/backupJobs/jobChecks.ts';
 import { parseStep } from '../operations/operationService.ts';
@@ -89,6 +91,10 @@ async function addSetting(
 async function planPool(context: PlanContext, draft: PlacedDraft): Promise<string | null> {
   const pool = draft.guest.setup?.pool;
   if (pool == null || draft.existing?.pool != null) return draft.existing?.pool ?? null;
+  const { guest, placement, backup, existing } = draft;
+  const member = { ...guest, ...placement, ...(!existing && { restoredIdentity: savedIdentityOf(backup) }) };
+  const refusal = await orNull(guardScheduledBackups(context.probe, member, { pool }));
+  if (refusal !== null) return omit(draft, messages.poolLabel({ pool }), refusal.message) || null;
   const known = (await context.probe.pools()) ?? [];
   const steps = pool
     .split('/')
