@@ -40,7 +40,7 @@ export const replicationStepMessages = defineMessages('replicationStep', {
   enableFirst:
     'A migration runs the disabled job. Copy that data first if you need it, and then enable the job.',
   requestRepair:
-    'A sync would delete it. Copy it first if you need it. Then request Repair Replication, which needs an approval.',
+    'Any sync deletes it, so keep the job disabled until you have copied it. To delete it now, request Repair Replication, which needs an approval.',
   willOverwrite: 'The next sync will overwrite that data.',
   approvalRequired: 'Deleting that replica needs an approval request for this guest.',
   leftoversUnchecked:

@@ -27,7 +27,8 @@ export const keepReasons = defineMessages('keepReason', {
   inSnapshot: 'Snapshot {snapshot} of {guest} uses it. Delete that snapshot first.',
   inUse: '{guest} uses it as {key}. Remove it from that guest first.',
   linkedClone: 'The linked clone {volume} depends on it. Move or delete that disk first.',
-  storageUnlisted: 'Disks on {storage} may depend on it. Try again when {node} can list that storage.',
+  storageUnlisted:
+    'Disks on {storage} may depend on it. Check that {node} can list that storage, and that the token has VM.Config.Disk.',
   mayBeAlias: 'It may be the same volume as {volume}, which {guest} uses. Compare both paths on the node.',
   taskRunning: 'A task ({type}) that may use it is running on {node}. Wait for it to finish.',
   tasksHidden:

@@ -77,9 +77,13 @@ export const unseenUseRules = {
     return clone && reasons.linkedClone.message({ volume: clone.volid });
   },
   async backsOtherStorage({ scan, volume }) {
-    for (const { node, storage } of mayBeBackingFile(volume.volid) ? await listOverlayStorages(scan) : []) {
-      const rows = await scan.volumesOn(node, storage);
-      if (rows === null) return reasons.storageUnlisted.message({ node, storage });
+    for (const { node, storage, volid } of mayBeBackingFile(volume.volid) ? await listOverlays(scan) : []) {
+      const rows = storage === scan.storage.storage ? scan.volumes : await scan.volumesOn(node, storage);
+      // Proxmox silently omits the disks that the token may not use.
+      const isListed =
+        rows?.some((row) => row.volid === volid) ||
+        (await scan.probe.holdsPrivilege('/vms', 'VM.Config.Disk'));
+      if (rows === null || !isListed) return reasons.storageUnlisted.message({ node, storage });
       const overlay = rows.find((row) => isBackedBy(row, volume));
       if (overlay !== undefined) return reasons.linkedClone.message({ volume: overlay.volid });
     }
@@ -110,11 +114,11 @@ function isBackedBy({ parent }: PveVolume, { volid }: PveVolume): boolean {
   return partsOf(path.replace(/@[^/]*$/, '')).includes(partsOf(volid).at(-1) ?? '');
 }
 
-/** Lists the other storages with disks that can have a backing file on the scanned one. */
-async function listOverlayStorages(scan: StorageScan) {
+/** Returns one disk from each storage whose disks can have a backing file on the scanned one. */
+async function listOverlays(scan: StorageScan) {
   const places = (await scan.references()).overlays
-    .map(({ guest, volume }) => ({ node: guest.node ?? '', storage: storageOfVolume(volume) }))
-    .filter(({ node, storage }) => storage !== scan.storage.storage && (scan.isShared || node === scan.node));
+    .map(({ guest, volume }) => ({ node: guest.node ?? '', storage: storageOfVolume(volume), volid: volume }))
+    .filter(({ node }) => scan.isShared || node === scan.node);
   return new Map(places.map((place) => [`${place.node}/${place.storage}`, place])).values();
 }
 

@@ -306,6 +306,10 @@ describeRefusals<typeof unseenUseRules>('deleting a volume without known users',
       ...image,
       code: 'storage_unlisted',
       hazards: {
+        'Proxmox hides the qcow2 disks from the token': [
+          overlay('other.img'),
+          revoke('VM.Config.Disk', 'Datastore.Allocate'),
+        ],
         'a storage with qcow2 disks lists a malformed one': [
           overlay('other.img'),
           addBrokenRow('storageContent', /files/),
