@@ -14,6 +14,7 @@ import { messagePattern } from '../../../../support/messagePattern.ts';
 import { putDisk } from '../../../../support/putGuest.ts';
 import { answerOf, checkStep } from '../../../../support/refusals/attempts.ts';
 import { describeRefusals } from '../../../../support/refusals/describeRefusals.ts';
+import { editWhere } from '../../../../support/refusals/storageSteps.ts';
 import { failRead, revoke, showOnly } from '../../../../support/refusals/withholdings.ts';
 import { byRequest } from '../../../../support/refusals/writePaths.ts';
 
@@ -41,6 +42,8 @@ const attachReplica =
   (site) =>
     site.guest(user).config.set('scsi5', firstReplica(site).volid);
 const failTargetList = failRead('storageContent', /sim-n03/);
+const reportInactive = (node: string) =>
+  editWhere('resources', { id: `storage/${node}/local-zfs` }, { status: 'unknown' });
 const loseTarget = [powerOff(2), wait(30_000)];
 
 const unreplicated = { guests: 3, storage: 'local-zfs' } as const;
@@ -58,7 +61,10 @@ describeRefusals<typeof replicaRisks>('removing or overwriting a replica', {
     {
       ...removal,
       message: messagePattern(messages.mayBeOnly),
-      hazards: { 'it has a disk that the guest has lost': putOnTarget },
+      hazards: {
+        'it has a disk that the guest has lost': putOnTarget,
+        'that disk is on a storage that is reported as inactive': [putOnTarget, reportInactive(target)],
+      },
       harmless: {
         'it has the memory of a deleted snapshot': (site) =>
           site.actualState.volumes.put({ ...firstReplica(site), volid: `local-zfs:vm-${vmid}-state-old` }),
@@ -98,6 +104,7 @@ describeRefusals<typeof replicaRisks>('removing or overwriting a replica', {
     message: messagePattern(messages.mayBeOnly),
     hazards: {
       'the pool of the original has failed': editRows('zfsPools', () => ({ health: 'FAULTED' })),
+      'the storage of the original is inactive': reportInactive(source),
       'the original is gone': freeVolumes(source),
       'the originals cannot be listed': failRead('storageContent', /sim-n02/),
       'an unused disk is gone': [
@@ -124,6 +131,7 @@ describeRefusals<typeof replicaRisks>('removing or overwriting a replica', {
       ...removal,
       hazards: {
         'the replica cannot be listed': failTargetList,
+        'the storage of the replica is inactive': [reportInactive(target), failTargetList],
         'Proxmox hides the volumes from the token': revoke('VM.Config.Disk', 'Datastore.Allocate'),
         'the token cannot see the other guests': showOnly(vmid),
       },
@@ -131,7 +139,10 @@ describeRefusals<typeof replicaRisks>('removing or overwriting a replica', {
     {
       ...enabling,
       message: messagePattern(messages.replicaUnlisted),
-      hazards: { 'the target of a disabled job is offline': loseTarget },
+      hazards: {
+        'the target of a disabled job is offline': loseTarget,
+        'the storage of a disabled job is inactive': [reportInactive(target), failTargetList],
+      },
     },
   ],
 });

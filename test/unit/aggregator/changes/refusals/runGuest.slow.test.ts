@@ -9,6 +9,7 @@ import {
   operate,
   powerOff,
   powerOn,
+  restartAggregator,
   wait,
 } from '../../../../support/alarmLifecycle/steps.ts';
 import { messagePattern } from '../../../../support/messagePattern.ts';
@@ -43,6 +44,11 @@ const addToHa =
   (state: string): Step =>
   (site) =>
     site.operatorApi.write('POST', '/cluster/ha/resources', { sid: 'vm:100', state });
+
+/** The guests of a cluster are saved only while its backup jobs can be read. */
+const failSpareJobs: Step = ({ spare }) => spare.faults.set({ kind: '500', path: '/cluster/backup' });
+const stopSavingSpare: Step = [failSpareJobs, restartAggregator, wait(30_000)];
+const loseSpareAndRestart: Step = [loseSpare, restartAggregator, wait(30_000)];
 
 const bothStopped = {
   site: { nodes: 1, guests: 1, storage: 'local-zfs' } as const,
@@ -160,23 +166,56 @@ describeRefusals<typeof runRules>('letting a recovered guest or its original run
       },
     },
   ],
-  replacementOffline: {
-    ...bothStopped,
-    attempt: startOriginal,
-    code: 'other_copy_unknown',
-    hazards: {
-      'the copy ran when its host became unreachable': [onCopy('status/start'), saveGuests, loseSpare],
+  replacementOffline: [
+    {
+      ...bothStopped,
+      attempt: startOriginal,
+      code: 'other_copy_unknown',
+      hazards: {
+        'the copy ran when its host became unreachable': [onCopy('status/start'), saveGuests, loseSpare],
+        'only the saved guests show that the copy ran': [
+          onCopy('status/start'),
+          saveGuests,
+          loseSpareAndRestart,
+        ],
+        'only the last poll shows that the copy ran': [
+          saveGuests,
+          stopSavingSpare,
+          onCopy('status/start'),
+          wait(30_000),
+          loseSpare,
+        ],
+      },
+      harmless: {
+        'the copy was stopped before that': [saveGuests, loseSpare],
+        'only the saved guests show that the copy was stopped': [saveGuests, loseSpareAndRestart],
+        'the copy was deleted before that': [deleteCopy, saveGuests, loseSpare],
+        'its host is no longer monitored': [
+          onCopy('status/start'),
+          saveGuests,
+          (site) => site.configure({ clusters: site.config.clusters.slice(0, 1) }),
+        ],
+      },
     },
-    harmless: {
-      'the copy was stopped before that': [saveGuests, loseSpare],
-      'the copy was deleted before that': [deleteCopy, saveGuests, loseSpare],
-      'its host is no longer monitored': [
-        onCopy('status/start'),
-        saveGuests,
-        (site) => site.configure({ clusters: site.config.clusters.slice(0, 1) }),
-      ],
+    {
+      ...bothStopped,
+      stage: [saveGuests, stopSavingSpare, bothStopped.stage],
+      attempt: startOriginal,
+      code: 'other_copy_unknown',
+      message: messagePattern(messages.replacementOffline),
+      hazards: {
+        'the saved guests of that host predate the recovery': [onCopy('status/start'), loseSpareAndRestart],
+      },
     },
-  },
+    {
+      ...bothStopped,
+      prepare: [addSpare, failSpareJobs],
+      attempt: startOriginal,
+      code: 'other_copy_unknown',
+      message: messagePattern(messages.replacementOffline),
+      hazards: { 'the guests of that host were never saved': [onCopy('status/start'), loseSpareAndRestart] },
+    },
+  ],
   bothStartAtBoot: {
     ...bothStopped,
     stage: [bothStopped.stage, onCopy('config', { onboot: 0 })],
