@@ -26,7 +26,7 @@ export interface GuestDisk {
   readonly format: string | null;
   /** Whether backups include it. They also omit the EFI disk of a VM that does not use OVMF. */
   readonly isBackedUp: boolean;
-  /** Whether a replication job would include it. */
+  /** Whether a replication job would include it, if it is the guest's own. See {@link attachedTo}. */
   readonly isReplicated: boolean;
   /** Whether it is declared to be available on all nodes (`shared=1`). */
   readonly isMarkedShared: boolean;
@@ -95,6 +95,11 @@ export function parseDisks(config: Readonly<Record<string, unknown>>): GuestDisk
 /** Returns whether an entry is attached and written by the guest: a data disk, an EFI disk or a TPM state. */
 export function holdsGuestData({ role, volume }: Pick<GuestDisk, 'role' | 'volume'>): boolean {
   return volume !== 'none' && (role === 'data' || role === 'efi' || role === 'tpm');
+}
+
+/** Returns a disk as part of a guest. Proxmox silently omits a volume that is named after another VMID from replication. */
+export function attachedTo(vmid: number | undefined, disk: GuestDisk): GuestDisk {
+  return vmid === undefined || (disk.owner ?? vmid) === vmid ? disk : { ...disk, isReplicated: false };
 }
 
 /** Returns whether a disk is a volume, as opposed to a host path or an empty drive. */

@@ -1,6 +1,6 @@
 import { comparedCpuFeatures } from '../base/cpuModels.ts';
 import { busOf, isDiskKey, isNicKey } from '../base/deviceKeys.ts';
-import { parseDisk, volumesOf } from '../base/guestDisk.ts';
+import { attachedTo, parseDisk, volumesOf } from '../base/guestDisk.ts';
 import { machineVersionOf } from '../base/machineVersion.ts';
 import { parsePropertyString } from '../base/propertyString.ts';
 import { parseVolumeId } from '../base/volumeId.ts';
@@ -76,7 +76,7 @@ export function parseLocalResources(
   if (!isJsonObject(config)) return null;
   // Every configuration has a digest, and every container a rootfs. A response without them is incomplete.
   if (!('digest' in config) || (kind === 'lxc' && !('rootfs' in config))) return null;
-  const resources = new LocalResourceList();
+  const resources = new LocalResourceList(vmid);
   for (const [key, value] of Object.entries(config)) {
     const add = parserFor(kind, key);
     if (add !== null && !add(resources, value, key)) return null;
@@ -165,7 +165,7 @@ function addVolume(resources: LocalResourceList, value: string, key: string): bo
   if (disk.isLinkedClone) storage.isLinkedClone = true;
   if (use === 'file') storage.hasImage = true;
   if (use !== 'disk') return true;
-  if (!disk.isReplicated) storage.skipsReplication = true;
+  if (!attachedTo(resources.vmid, disk).isReplicated) storage.skipsReplication = true;
   if (disk.sizeBytes !== null) storage.sizeBytes = (storage.sizeBytes ?? 0) + disk.sizeBytes;
   return true;
 }
@@ -224,6 +224,11 @@ class LocalResourceList {
   readonly unmigratableKeys = new Set<string>();
   readonly #storages = new Map<string, MutableStorageUse>();
   readonly #paths = new Set<string>();
+  readonly vmid: number | undefined;
+
+  constructor(vmid: number | undefined) {
+    this.vmid = vmid;
+  }
 
   addStorage(name: string, use: VolumeUse, markedShared: boolean): MutableStorageUse {
     const storage = this.#storages.get(name) ?? { name, use, markedShared };

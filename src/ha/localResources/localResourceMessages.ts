@@ -33,7 +33,7 @@ export const localResourceMessages = defineMessages('haLocalResource', {
   replicationUnknown: "Cannot determine whether the guest's disk on {storage} is replicated to {node}.",
   diskOnlyOnSource: 'Its disk on {storage} exists only on {node}.',
   diskNotReplicated:
-    'A disk on {storage} is excluded from replication (replicate=0) and exists only on {node}.',
+    'A disk on {storage} is excluded from replication (replicate=0) or named after another VMID, and exists only on {node}.',
   replicaIncomplete: 'Its disk on {storage} has never been fully replicated to {node}.',
   replicaMissing: 'Storage {storage} on {node} has no replica of its disks.',
   volumeNotReplicated: 'Its disk {volume} has not been replicated to {node} yet.',

@@ -47,15 +47,21 @@ interface ReplicatingCluster {
   readonly replications: readonly SimReplicationJob[];
 }
 
+/** Proxmox replicates only the volumes that have the guest's VMID in their name. */
+export function isNamedAfter(vmid: number, volid: string): boolean {
+  return /[:/][a-z]+-(\d+)-[^/]*$/.exec(volid)?.[1] === String(vmid);
+}
+
 /** Returns the IDs of the volumes that a guest's jobs copy. */
 export function replicatedVolids(
   { volumes }: ReplicatingCluster,
-  { type, config }: ReplicatedGuest,
+  { vmid, type, config }: ReplicatedGuest,
 ): string[] {
   return [
     ...disksOf(type, config).flatMap(({ volid, options }) => (options.get('replicate') === '0' ? [] : volid)),
     ...unusedVolumes(config).map(([, volid]) => volid),
   ]
+    .filter((volid) => isNamedAfter(vmid, volid))
     .filter((volid) => !isCloudInit(volid) && volumes.storage(storageOf(volid))?.type === 'zfspool')
     .sort();
 }

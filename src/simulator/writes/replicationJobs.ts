@@ -2,7 +2,7 @@ import { allowedValues, flag, number, type Rules, required, text } from '../para
 import { PveError, parameterError } from '../pveError.ts';
 import { findReplicationJob, replicationDigest } from '../routes/replication.ts';
 import { disksOf, isCloudInit } from '../world/guestDisks.ts';
-import { replicatedVolids, type SimReplicationJob } from '../world/replicas.ts';
+import { isNamedAfter, replicatedVolids, type SimReplicationJob } from '../world/replicas.ts';
 import { deleteJob, jobId, waitForScheduler } from '../world/replication.ts';
 import { storageOf } from '../world/volumes.ts';
 import { requirePrivileges, requireQuorum, type WriteContext, type WriteRoute } from './writeContext.ts';
@@ -60,6 +60,7 @@ function createJob(context: WriteContext): void {
     const storage = cluster.volumes.storage(storageOf(volid));
     return (
       options.get('replicate') !== '0' &&
+      (volid.startsWith('/') || isNamedAfter(vmid, volid)) &&
       !isCloudInit(volid) &&
       !storage?.shared &&
       storage?.type !== 'zfspool'

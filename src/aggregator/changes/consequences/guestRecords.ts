@@ -35,8 +35,8 @@ export function changesRequirements({ kind, before, after }: GuestTransition): b
 }
 
 /** The parser takes a configuration without a digest for an incomplete response. */
-function requirementsOf(kind: 'qemu' | 'lxc', config: GuestSetup['config'] | undefined) {
-  return config == null ? null : parseLocalResources(kind, { ...config, digest: '' });
+function requirementsOf(kind: 'qemu' | 'lxc', config: GuestSetup['config'] | undefined, vmid?: number) {
+  return config == null ? null : parseLocalResources(kind, { ...config, digest: '' }, vmid);
 }
 
 /** Returns the snapshot with the guests as they are before or after their changes. New guests are stopped. */
@@ -102,7 +102,7 @@ function emptyRecord(cluster: string, { vmid, kind, name, isRunning, isTemplate 
 
 function localResourcesOf(
   { localResources }: Guest,
-  { kind, hostDevices = localResources?.hostDevices }: GuestTransition,
+  { kind, vmid, before, hostDevices = localResources?.hostDevices }: GuestTransition,
   { config, replicas }: GuestSetup,
   shared: ReadonlyMap<string, boolean | null>,
 ): GuestLocalResources | null {
@@ -115,7 +115,8 @@ function localResourcesOf(
   }));
   const replication = { replicas: withVolumes ?? null, replicatedTo: null };
   if (config === null) return localResources && { ...localResources, ...replication };
-  const parsed = requirementsOf(kind, config);
+  // The planned disks of a clone or a restored guest still have their old names.
+  const parsed = requirementsOf(kind, config, before === null ? undefined : vmid);
   if (parsed === null) return null;
   return {
     ...parsed,

@@ -1,6 +1,6 @@
 import { formatBytes } from '../../../base/format.ts';
 import { groupBy } from '../../../base/groupBy.ts';
-import { type GuestDisk, holdsGuestData, parseDisks } from '../../../base/guestDisk.ts';
+import { attachedTo, type GuestDisk, holdsGuestData, parseDisks } from '../../../base/guestDisk.ts';
 import { guestLabel } from '../../../contract/guestName.ts';
 import { replicableTypes } from '../../../ha/localResources/checkReplicas.ts';
 import type { GuestAddress } from '../../../pve/api/paths.ts';
@@ -14,7 +14,7 @@ import { replicationStepMessages as messages } from './replicationStepMessages.t
 
 /** Compares a guest's local volumes with those on a replication target. Functions reject with `HttpFailure`. */
 
-/** Returns the disks that a job would have to copy or skip. Shared disks and those of other guests are neither. */
+/** Returns the disks that a job would have to copy or skip. Shared disks are neither. */
 export async function readLocalDisks(
   probe: ClusterProbe,
   { node, kind, vmid }: GuestAddress,
@@ -23,13 +23,14 @@ export async function readLocalDisks(
     probe.facts(),
     pveApi.guestConfig.read(probe.api, { node, kind, vmid, current: 1 }),
   ]);
-  return parseDisks(config).filter(
-    (disk) =>
-      (holdsGuestData(disk) || disk.role === 'unused') &&
-      !(disk.isHostPath && disk.isMarkedShared) &&
-      (disk.owner ?? vmid) === vmid &&
-      !storages.some(({ storage, shared }) => storage === disk.storage && shared),
-  );
+  return parseDisks(config)
+    .map((disk) => attachedTo(vmid, disk))
+    .filter(
+      (disk) =>
+        (holdsGuestData(disk) || disk.role === 'unused') &&
+        !(disk.isHostPath && disk.isMarkedShared) &&
+        !storages.some(({ storage, shared }) => storage === disk.storage && shared),
+    );
 }
 
 /** A cloud-init drive or the memory of a snapshot, which a job copies along with the disks. */

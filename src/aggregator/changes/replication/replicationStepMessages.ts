@@ -49,7 +49,8 @@ export const replicationStepMessages = defineMessages('replicationStep', {
     'The API token cannot list volumes. Check with "zfs list" that {target} does not have the only copy of a disk of {guest}, because it would be deleted.',
   willReplicate:
     '{guest} will be copied to {target}, which needs up to {size} there. The job will then run on the schedule {schedule}.',
-  diskSkipped: '{disk} is excluded from replication, so {guest} cannot start on {target} after a failure.',
+  diskSkipped:
+    '{disk} is excluded from replication or named after another VMID, so {guest} cannot start on {target} after a failure.',
   willSync: 'Job {job} will copy the changes of {guest} to {target} within a minute.',
   willReschedule: 'The schedule of job {job} will change from {before} to {schedule}.',
   willEnable: 'Job {job} will update the replica of {guest} on {target} again.',

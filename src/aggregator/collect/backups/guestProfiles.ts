@@ -1,5 +1,5 @@
 import { deepEqual } from '../../../base/deepEqual.ts';
-import { type GuestDisk, holdsGuestData } from '../../../base/guestDisk.ts';
+import { attachedTo, type GuestDisk, holdsGuestData } from '../../../base/guestDisk.ts';
 import { parsePropertyString } from '../../../base/propertyString.ts';
 import type { GuestProfile, ProfileDisk } from '../../../contract/model/guests/guestProfile.ts';
 import { parseGuestConfig } from '../../../pve/guestConfig.ts';
@@ -28,7 +28,7 @@ export class GuestProfiles {
   /** Processes a configuration. That of a guest that is still being created is incomplete, and is ignored. */
   record({ vmid, kind }: GuestLocation, config: RawRow): void {
     if (!('digest' in config) || config.lock === 'create' || config.lock === 'clone') return;
-    const profile = toGuestProfile(kind, config);
+    const profile = toGuestProfile(kind, config, vmid);
     if (deepEqual(profile, this.#profiles.get(vmid))) return;
     this.#profiles.set(vmid, profile);
     this.#changed(vmid);
@@ -48,8 +48,9 @@ export function excludedDisksOf(
 }
 
 /** Extracts the profile from a guest's configuration. */
-export function toGuestProfile(kind: 'qemu' | 'lxc', config: RawRow): GuestProfile {
-  const { values, disks, nics, rawMounts, createdAtSeconds } = parseGuestConfig(config);
+export function toGuestProfile(kind: 'qemu' | 'lxc', config: RawRow, vmid?: number): GuestProfile {
+  const { values, disks: entries, nics, rawMounts, createdAtSeconds } = parseGuestConfig(config);
+  const disks = entries.map((disk) => attachedTo(vmid, disk));
   const hardware = parseGuestHardware(kind, config);
   const startup = parsePropertyString(values.startup ?? '');
   const keysWhere = (matches: (key: string, value: string) => boolean): string[] =>

@@ -28,7 +28,7 @@ export const guestStorageSchema = lazyObject(() => ({
       "The total size of the guest's disks on it. Absent if the storage is shared or no size is configured.",
     ),
   skipsReplication: optionalFlag.describe(
-    'Whether a disk on it is excluded from replication (`replicate=0`).',
+    'Whether a disk on it is excluded from replication (`replicate=0`), or is named after another VMID.',
   ),
   hasImage: optionalFlag.describe('Whether an ISO image from it is in a drive.'),
   isLinkedClone: optionalFlag.describe(

@@ -20,6 +20,7 @@ import type { SiteOptions } from '../../../support/alarmLifecycle/siteOptions.ts
 import { command, minuteMs, powerOff, powerOn, wait } from '../../../support/alarmLifecycle/steps.ts';
 import { clusterKey } from '../../../support/alarmSimulation/simulatedCluster.ts';
 import { putDisk } from '../../../support/putGuest.ts';
+import { checkStep } from '../../../support/refusals/attempts.ts';
 
 const vmid = 101;
 const source = 'sim-n02';
@@ -114,6 +115,32 @@ describe('the operations on replication jobs', () => {
       await site.run(minuteMs);
       assert.equal(await suggestion(), undefined);
     });
+
+    for (const owner of [vmid, 150])
+      it(`counts a disk that is named after VMID ${owner} only if Proxmox copies it`, async () => {
+        await open();
+        const { volid } = putDisk(site.actualState, owner, 'local-zfs', { node: source });
+        site.guest(vmid).config.set('scsi5', `${volid},size=1G`);
+        const { warnings = [] } = await checkStep(step('replicate'))(site);
+        await succeed('replicate');
+        await succeed('replicate', { target: 'sim-n01' });
+        await site.refresh();
+        await site.run(minuteMs);
+        const steps = [{ verb: 'add_to_ha', vmid, options: {} }];
+        const { consequences } = await site.request<Preview>('POST', operationRoutes.preview.path, {
+          cluster: clusterKey,
+          steps,
+        });
+        await operate(site, steps);
+        await site.run(2 * minuteMs);
+        const isOmitted = [
+          site.actualState.volumes.find(target, volid) === undefined,
+          warnings.some((text) => text.includes('scsi5')),
+          consequences.some(({ topic, verdict }) => topic === 'failover' && verdict === 'warning'),
+          site.aggregator.alarms.all().some((alarm) => JSON.stringify(alarm).includes('replicate=0')),
+        ];
+        assert.deepEqual(isOmitted, Array(4).fill(owner !== vmid), JSON.stringify([isOmitted, consequences]));
+      });
 
     it('fails with the cause if the first sync fails', async () => {
       await open();

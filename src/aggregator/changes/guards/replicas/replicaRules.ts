@@ -97,7 +97,9 @@ async function findReplicaUser({ probe, guest, target }: Replica): Promise<Refus
   const locate = (volume: string) => volumeLocations(volume, configs ?? []);
   const volumes =
     (await listLeftovers(probe, guest, target)) ??
-    (await readLocalDisks(probe, guest)).map(({ volume }) => volume);
+    (await readLocalDisks(probe, guest)).flatMap(({ volume, owner }) =>
+      (owner ?? guest.vmid) === guest.vmid ? volume : [],
+    );
   const locations = volumes.flatMap(locate);
   const others = [...facts.guests.values()].filter(
     ({ node, vmid }) => node === target && vmid !== guest.vmid,
