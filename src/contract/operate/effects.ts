@@ -5,7 +5,6 @@ export type Effect =
   | {
       /** The guest runs now, or whenever its node boots. */
       readonly kind: 'runGuest';
-      readonly isAtBoot?: boolean;
       /** Whether the change itself connects the guest to a network. */
       readonly connects?: boolean;
     }

@@ -61,7 +61,7 @@ export const recoveryOperations = {
       eject_missing: { type: 'flag', description: messages.ejectOption(), isOptional: true },
     },
     requiredPrivileges: ({ guestPath }) => privilegesOn(guestPath, 'VM.Config.Options'),
-    effects: ({ start_at_boot: isOn }) => (isOn ? [{ kind: 'runGuest', isAtBoot: true }] : []),
+    effects: ({ start_at_boot: isOn }) => (isOn ? [{ kind: 'runGuest' }] : []),
   },
   remove_from_backup_job: {
     subject: 'guest',

@@ -28,8 +28,8 @@ const resultOf = ({ results: [first] }: IntentRun): Answer => ({
   message: first?.message,
 });
 
-export function byOperation(verb: string, subject: number | string, options: object = {}): WritePath {
-  const step = { verb, [typeof subject === 'number' ? 'vmid' : 'node']: subject, options };
+export function byOperation(verb: string, subject: number | object, options: object = {}): WritePath {
+  const step = { verb, ...(typeof subject === 'number' ? { vmid: subject } : subject), options };
   return {
     title: verb,
     previews: {

@@ -3,7 +3,8 @@ import { type Consequence, changesHaConfig, type HaMove } from '../../../contrac
 import type { PredictedMove } from '../../../ha/checks/predictChange.ts';
 import type { ClusterSnapshot } from '../../../ha/prediction/clusterSnapshot.ts';
 import { unknownCapabilities } from '../../collect/model/knownCapabilities.ts';
-import { warning } from '../preflight/findings.ts';
+import { guardMove } from '../guards/guardEffects.ts';
+import { blocked, warning } from '../preflight/findings.ts';
 import type { ClusterProbe } from '../probe/clusterProbe.ts';
 import { unknownCapacity } from './compareCapacity.ts';
 import { compareFailover } from './compareFailover.ts';
@@ -59,6 +60,14 @@ export async function previewHa(
   const { moves, effects, findings } = predictHaReaction(current, changed, steps, nowMs);
   const consequences = findings.map((finding) => toConsequence('ha', null, finding));
   if (findings.some(({ verdict }) => verdict === 'blocked')) return { ...unchanged, consequences };
+  for (const {
+    resource: { vmid },
+    to,
+  } of moves) {
+    const refusal = await guardMove(probe, vmid, to);
+    if (refusal !== null)
+      consequences.push(toConsequence('replication', vmid, blocked(refusal.code, refusal.message)));
+  }
   const transitions = await withMoves(requested, moves, probe);
   const failover = await compareFailover(current, changed, transitions, proposal.failedNodes);
   return {

@@ -1,4 +1,5 @@
 import type { Effect } from '../../../contract/operate/effects.ts';
+import { effectsOf } from '../../../contract/operate/operations.ts';
 import type { ClusterProbe } from '../probe/clusterProbe.ts';
 import { guardScheduledBackups } from './backups/jobRules.ts';
 import { guardRun } from './duplicates/runRules.ts';
@@ -29,6 +30,16 @@ export async function guardEffects(
     if (refusal !== null) return refusal;
   }
   return null;
+}
+
+/** Returns why a guest must not move to a node, whether a user or HA migrates it. Rejects like {@link guardEffects}. */
+export async function guardMove(
+  probe: ClusterProbe,
+  vmid: number | null,
+  target: string,
+): Promise<Refusal | null> {
+  const guest = (await probe.facts()).guests.get(vmid ?? 0);
+  return guest === undefined ? null : guardEffects(effectsOf('migrate', { target }), guest, probe);
 }
 
 async function guardEffect(

@@ -4,15 +4,17 @@ import { redactText } from '../../../base/redact.ts';
 import { permissionParams } from '../../../contract/access/permissionMessages.ts';
 import { reasonCodes } from '../../../contract/intent/reasonCodes.ts';
 import { riskNotAccepted } from '../../../contract/operate/nodeOperations.ts';
-import type { StepCheck } from '../../../contract/operate/operationRoutes.ts';
+import type { OperationStep, StepCheck } from '../../../contract/operate/operationRoutes.ts';
 import type { OperationName } from '../../../contract/operate/operations.ts';
 import { cliCommandOf, effectsOf, operations } from '../../../contract/operate/operations.ts';
 import { blockerMessage, operationBlocker } from '../../../contract/operate/preconditions.ts';
 import { HttpFailure } from '../../../http/httpFailure.ts';
 import { orNull } from '../../../http/orNull.ts';
+import { readObject } from '../../../pve/values.ts';
 import { changeServiceMessages } from '../changeServiceMessages.ts';
 import type { ClusterApi, IntentCluster } from '../clusterAccess.ts';
 import { adviceForFailedRead } from '../clusterUnreadable.ts';
+import type { Previewer } from '../consequences/proposal.ts';
 import { guardEffects } from '../guards/guardEffects.ts';
 import { decideOutage, describeRisks, outageOf } from '../guards/nodes/outageGuard.ts';
 import { outageMessages } from '../guards/nodes/outageMessages.ts';
@@ -22,6 +24,7 @@ import { ClusterProbe } from '../probe/clusterProbe.ts';
 import { type Membership, readMembership } from '../probe/membership.ts';
 import type { RetryOnStoreOutage } from '../runs/storeRetry.ts';
 import { stepPrivilegeFindings } from './accessFindings.ts';
+import { guardHaMoves } from './guardHaMoves.ts';
 import { NodeOfflineError, readGuestSubject } from './guestSubject.ts';
 import type { Operation, StepBlocker } from './operation.ts';
 import { noOpResult } from './operationResults.ts';
@@ -49,6 +52,8 @@ export interface CheckOptions {
   readonly clock: Clock;
   readonly settings: ReadIntentSettings;
   readonly withStoreRetry: RetryOnStoreOutage;
+  /** Absent without a store. */
+  readonly preview?: Previewer | undefined;
 }
 
 /** Why a step is not sent: it cannot work, or there is nothing to do. */
@@ -63,7 +68,7 @@ export interface StepRejection {
 /** Checks every precondition of a step against the live cluster, and returns its subject if the step may be sent. */
 export async function checkStep(
   step: ParsedStep,
-  { cluster, actor, settings, withStoreRetry }: CheckOptions,
+  { cluster, actor, settings, withStoreRetry, preview }: CheckOptions,
 ): Promise<{ readonly subject: Subject } | StepRejection> {
   const { operation, options, expectedName } = step;
   const api: ClusterApi = {
@@ -127,7 +132,8 @@ export async function checkStep(
     const blocker =
       (await commonBlocker(step, subject, membership, api, probe)) ??
       (options === undefined ? null : await operation.blocker(subject, options, api, cluster.users)) ??
-      (await withStoreRetry(() => guardEffects(effects, subject, probe)));
+      (await withStoreRetry(() => guardEffects(effects, subject, probe))) ??
+      (hasOptions ? await guardHaMoves(toRequestStep(step), probe, { cluster, preview }) : null);
     if (blocker === null) return { subject };
     const offersRoot =
       blocker.code === 'token_lacks_privilege' &&
@@ -151,6 +157,10 @@ export async function checkStep(
       adviceForFailedRead(error),
     );
   }
+}
+
+function toRequestStep({ name: operation, subject: { vmid, name }, options }: ParsedStep): OperationStep {
+  return { operation, ...(vmid !== null && { vmid }), name, options: { ...readObject(options) } };
 }
 
 /** The name of an HA resource comes from the resource list, which lacks that of a new guest for some seconds. */

@@ -32,11 +32,11 @@ export const replicationStepMessages = defineMessages('replicationStep', {
     'Job {job} has not synced since {guest} failed over or was restored, so {target} may hold its newest data.',
   mayBeOnly: '{node} has no readable copy of {volumes}, so {target} may hold the only one.',
   replicaUnlisted:
-    'The replica may hold the only copy of a deleted disk. Checking that needs {target} online, and VM.Config.Disk on the guest.',
+    'The replica could not be checked for data that the guest lacks. That needs {target} online, and VM.Config.Disk on the guest.',
   replicaInUse:
     '{guest} uses the replica on {target} as {key}. Remove that disk from its configuration first.',
   confirmOverwrite:
-    'Copy that data first if you need it. To overwrite it, use the button on the Backups tab of the guest, or set newer_data to overwrite.',
+    'To keep any such data, disable the job and copy it. To overwrite it, use the button on the Backups tab of the guest, or set newer_data (--newer-data) to overwrite.',
   enableFirst:
     'A migration runs the disabled job. Copy that data first if you need it, and then enable the job.',
   requestRepair:

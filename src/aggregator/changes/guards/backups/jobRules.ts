@@ -146,7 +146,18 @@ async function guardPoolJobs(probe: ClusterProbe, guest: JobGuest): Promise<Refu
   const others = jobs.filter(({ pool }) => pool !== guest.pool);
   for (const job of jobs.filter(({ pool }) => pool === guest.pool)) {
     if (job.enabled === false || job.dumpdir || !includesGuest(job, guest)) continue;
-    const refusal = await guardBackupJob(probe, job, others, [guest]);
+    // A job for all guests beside one for a pool is a common setup, which is accepted if they keep the same periods.
+    const retention = await readRetention(probe.api, job, guest.node);
+    const differing: BackupJobRecord[] = [];
+    for (const other of others)
+      if (
+        retention === null ||
+        retention.includes('keep-last') ||
+        !selectionOfJob(other).all ||
+        (await readRetention(probe.api, other, guest.node)) !== retention
+      )
+        differing.push(other);
+    const refusal = await guardBackupJob(probe, job, differing, [guest]);
     if (refusal !== null) return refusal;
   }
   return null;

@@ -3,7 +3,7 @@ import { defineMessages } from '../../../../base/messageCatalog.ts';
 /** Why a job must not start to back up a guest. */
 export const pruningMessages = defineMessages('pruning', {
   sharedRetention:
-    'The job {other} already backs up {guest} to the same storage. Retention applies to all backups of a guest there, so one job would remove the backups of the other. Use another storage.',
+    'The job {other} already backs up {guest} to the same storage. Retention applies to all backups of a guest there, so one job would remove the backups of the other. Let one job use another storage, or take the guest out of {other} first.',
   wouldPrune:
     'The job {job} ({retention}) would remove {count} existing {count:backup|backups} of {guest} on {storage}. Protect or delete the older ones first, or create a job for the guest.',
   sharedDirectory:

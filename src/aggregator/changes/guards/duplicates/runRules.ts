@@ -22,7 +22,6 @@ interface OtherCopy extends CopyState {
   /** That recovery, while it runs and if it has restored the guest that would run. */
   readonly recovery: RecoveryRecord | null;
   readonly isInSource: boolean;
-  readonly effect: RunEffect;
   wasLastSeenOff(): Promise<boolean>;
 }
 
@@ -46,8 +45,7 @@ export const runRules = {
     isReplacement &&
     !(await wasLastSeenOff()) &&
     secondCopy(messages.replacementOffline(label), 'other_copy_unknown'),
-  bothStartAtBoot: ({ effect, isReplacement, found, label }) =>
-    effect.isAtBoot &&
+  replacementStartsAtBoot: ({ isReplacement, found, label }) =>
     isReplacement &&
     found?.config.values.onboot === '1' &&
     secondCopy(messages.replacementStartsAtBoot(label)),
@@ -85,7 +83,6 @@ export async function guardRun(
     const isNamed = other.cluster === sources.ownKey || canView?.(other.cluster);
     const refusal = await firstRefusal(runRules, {
       ...state,
-      effect,
       label: { guest: guestLabel(other), cluster: isNamed ? other.cluster : messages.otherCluster() },
       isReplacement: other.cluster === recovery.target && other.vmid === latest.newVmid,
       recovery: recovery.isRunning && isOwn(copyOf(latest)) ? recovery : null,
@@ -111,7 +108,9 @@ async function wasLastSeenOff(
   const saved = await sources.readSaved(cluster);
   if (saved == null || saved.readAtMs <= createdAtMs) return false;
   const guest = saved.guests.get(vmid);
-  return guest === undefined ? saved.hasAllGuests : guest.setup?.wasRunning === false;
+  return guest === undefined
+    ? saved.hasAllGuests
+    : guest.setup?.wasRunning === false && guest.profile?.startsOnBoot === false;
 }
 
 type Settings = Readonly<Record<string, string>>;
@@ -125,5 +124,5 @@ export async function effectsOfSettings(
   if (isDisconnected(parseNics(after))) return [];
   const connects = isDisconnected(parseNics(before));
   const isAtBoot = parseFlag(after.onboot) === true && (connects || parseFlag(before.onboot) !== true);
-  return isAtBoot || (connects && (await mayBeRunning())) ? [{ kind: 'runGuest', isAtBoot, connects }] : [];
+  return isAtBoot || (connects && (await mayBeRunning())) ? [{ kind: 'runGuest', connects }] : [];
 }

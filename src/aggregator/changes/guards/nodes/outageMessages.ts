@@ -2,7 +2,8 @@ import { defineMessages } from '../../../../base/messageCatalog.ts';
 
 /** Texts about the risks and side effects of rebooting or shutting down a node. */
 export const outageMessages = defineMessages('nodeOutage', {
-  refused: '{risks} Resolve this first, or repeat the step with the option "accept_risks": {kinds}.',
+  refused:
+    '{risks} Resolve this first, or repeat the step with the option "accept_risks": {kinds} (--accept-risks).',
   willProceed:
     '{risks} The step will not be refused, because "enforceNodeSafety" is off and it has no "accept_risks" option.',
   accepted: 'This risk was accepted: {risks}',

@@ -1,8 +1,10 @@
 import { formatNameList } from '../../../../base/format.ts';
 import { guestLabel } from '../../../../contract/guestName.ts';
+import { orNull } from '../../../../http/orNull.ts';
 import type { ReplicationState } from '../../../../pve/clusterRecords.ts';
 import type { ClusterProbe } from '../../probe/clusterProbe.ts';
 import type { Guest } from '../../replication/guestJobs.ts';
+import { listMovedVolumes } from '../../replication/movedVolumes.ts';
 import { replicationStepMessages as messages } from '../../replication/replicationStepMessages.ts';
 import {
   areVolumesLeftToRoot,
@@ -74,7 +76,9 @@ export async function findReplicaRisk(
     originals.includes(volume) ||
     generatedVolume.test(volume) ||
     disks.some((disk) => disk.volume === volume);
-  const deleted = (replicas ?? []).filter((volume) => !isKept(volume)).sort();
+  const lacking = (replicas ?? []).filter((volume) => !isKept(volume)).sort();
+  const moved = lacking.length === 0 ? null : await orNull(listMovedVolumes(probe, guest, job));
+  const deleted = lacking.filter((volume) => !moved?.includes(volume));
   return firstRefusal<ReplicaFacts, ReplicaRisk>(replicaRisks, {
     guest,
     job,

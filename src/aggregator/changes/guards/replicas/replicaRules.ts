@@ -79,10 +79,12 @@ export async function guardReplicaOverwrite(
   if ((await orNull(probe.replicationJobs()))?.every((row) => row.guest !== guest.vmid)) return null;
   const job = await findJob(probe.api, guest, target);
   if (job === undefined || ifJobIs === (job.disable ? 'enabled' : 'disabled')) return null;
-  const user =
-    job.disable &&
-    (await targetBlocker(probe, target)) === null &&
-    (await findReplicaUser({ probe, guest, target }));
+  const isOffline = (await probe.facts()).nodes.some(
+    ({ name, online }) => name === target && online === false,
+  );
+  // Nothing can sync now, and an enabled job continues by itself when its target returns.
+  if (isOffline && !job.disable && job.last_sync) return null;
+  const user = job.disable && !isOffline && (await findReplicaUser({ probe, guest, target }));
   if (user) return user;
   const risk = await findReplicaRisk(probe, guest, job);
   if (risk?.isOnlyCopy) return refuse(approvalRequired, risk.text, messages.requestRepair());

@@ -76,6 +76,7 @@ export async function planRootCommand(
   const checkOptions: CheckOptions = {
     cluster,
     clock,
+    preview,
     actor: root,
     settings: async () => rootSettings,
     withStoreRetry: (work) => work(),
@@ -113,8 +114,13 @@ export async function planRootCommand(
 
   const ready = steps.filter((_step, index) => results[index]?.verdict === 'ready');
   const predicted = ready.some(mayHaveConsequences)
-    ? await preview?.(source, { guests: [], steps: ready })
+    ? await preview?.(cluster, { guests: [], steps: ready })
     : null;
+  const conflict = predicted?.consequences.find(({ verdict }) => verdict === 'blocked');
+  if (conflict !== undefined) {
+    const refused = { verdict: 'refused', reason: conflict.code, message: conflict.message } as const;
+    return { command: null, node: null, notes: [], unchecked: [], results: results.map(() => refused) };
+  }
   const notes = [
     ...ready.flatMap(({ operation }) => operations[operation].warning ?? []),
     ...results.flatMap(({ notes: own = [], risks = [] }) => [...own, ...risks.map(({ text }) => text)]),

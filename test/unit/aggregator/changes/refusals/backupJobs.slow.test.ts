@@ -399,3 +399,31 @@ describeRefusals('enabling a job for the guests of an offline node', {
     hazards: { 'its storage is local to each node': setBackupJob({ storage: 'local' }) },
   },
 });
+
+describeRefusals('joining a pool beside a job for all guests', {
+  sharedRetention: {
+    site: { nodes: 1, guests: 1, spec: { hasBackupJob: false, pools: { team: '' } } },
+    stage: [
+      { id: 'all', all: 1 },
+      { id: 'pool', pool: 'team' },
+    ].map(
+      (job): Step =>
+        (site) =>
+          site.operatorApi.write('POST', '/cluster/backup', {
+            storage: 'pbs',
+            schedule: '03:00',
+            'prune-backups': 'keep-daily=30',
+            ...(job as object),
+          }),
+    ),
+    attempt: checkStep({ verb: 'set_pool', vmid: 100, options: { pool: 'team' } }),
+    code: 'shared_retention',
+    hazards: {
+      'their retentions differ': (site) =>
+        site.operatorApi.write('PUT', '/cluster/backup/all', { 'prune-backups': 'keep-monthly=12' }),
+    },
+    exceptions: [
+      { when: /backupJobs forbidden|without Sys.Audit/, warning: 'A token for one pool cannot list jobs.' },
+    ],
+  },
+});

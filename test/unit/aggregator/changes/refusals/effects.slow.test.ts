@@ -144,7 +144,7 @@ const table: Record<Effect['kind'], readonly Row[]> = {
       hazard: [powerOff(2), wait(30_000)],
       code: 'risk_not_accepted',
       paths: ['reboot_node', 'shut_down_node'].map((verb) =>
-        byOperation(verb, 'sim-n02', { accept_risks: [] }),
+        byOperation(verb, { node: 'sim-n02' }, { accept_risks: [] }),
       ),
     },
   ],
@@ -220,6 +220,11 @@ const table: Record<Effect['kind'], readonly Row[]> = {
       paths: [
         ...['enable_replication', 'migrate', 'migrate_with_ha', 'relocate_with_ha'].map((verb) =>
           byOperation(verb, 101, target),
+        ),
+        byOperation(
+          'create_ha_rule',
+          { name: 'home' },
+          { type: 'node-affinity', resources: ['vm:101'], nodes: [{ name: target.target }] },
         ),
         byDrain(101, 'approval_required', messagePattern(replicationStepMessages.mayBeOnly)),
       ],

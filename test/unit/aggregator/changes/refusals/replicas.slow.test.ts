@@ -6,10 +6,16 @@ import type {
 } from '../../../../../src/aggregator/changes/guards/replicas/replicaRules.ts';
 import { replicationStepMessages as messages } from '../../../../../src/aggregator/changes/replication/replicationStepMessages.ts';
 import type { ApprovalRequest } from '../../../../../src/contract/intent/approvalRequest.ts';
+import {
+  backupServer,
+  local,
+  localZfs,
+  nfs,
+} from '../../../../../src/simulator/world/defaultWorld/commonSpecs.ts';
 import { requestsPath } from '../../../../support/alarmLifecycle/freeSpace.ts';
 import type { Step } from '../../../../support/alarmLifecycle/scenario.ts';
 import type { Site } from '../../../../support/alarmLifecycle/site.ts';
-import { editRows, powerOff, wait } from '../../../../support/alarmLifecycle/steps.ts';
+import { editRows, operate, powerOff, wait } from '../../../../support/alarmLifecycle/steps.ts';
 import { messagePattern } from '../../../../support/messagePattern.ts';
 import { putDisk } from '../../../../support/putGuest.ts';
 import { answerOf, checkStep } from '../../../../support/refusals/attempts.ts';
@@ -87,7 +93,10 @@ describeRefusals<typeof replicaRisks>('removing or overwriting a replica', {
       ...removal,
       attempt: attemptOf('schedule_replication', { schedule: '*/5' }),
       hazards: { 'a new schedule would delete that disk sooner': putOnTarget },
-      harmless: { 'the rescheduled job stays disabled': [putOnTarget, setJob({ isDisabled: true })] },
+      harmless: {
+        'the target of the rescheduled job is offline': loseTarget,
+        'the rescheduled job stays disabled': [putOnTarget, setJob({ isDisabled: true })],
+      },
     },
     {
       ...enabling,
@@ -97,6 +106,44 @@ describeRefusals<typeof replicaRisks>('removing or overwriting a replica', {
       harmless: {
         'the job of the migrating guest runs anyway': [putOnTarget, setJob({ isDisabled: false })],
       },
+    },
+    {
+      ...enabling,
+      site: { ...site, spec: { storages: [local, localZfs, nfs, backupServer] } },
+      stage: [
+        enabling.stage,
+        putOnTarget,
+        (site) => putDisk(site.actualState, vmid, 'local-zfs', { key: 'scsi5' }),
+        operate(vmid, 'move_disk', { disk: 'scsi5', storage: 'nas', delete: 1 }),
+        wait(60_000),
+      ],
+      code: 'approval_required',
+      hazards: {
+        'a moved disk was then deleted': (site) => site.guest(vmid).config.delete('scsi5'),
+        'another disk than the moved one was deleted': putOnTarget,
+        'the move was before the last sync': (site) =>
+          Object.assign(site.actualState.replications[0] ?? {}, {
+            lastSync: Math.floor(site.clock.now() / 1000),
+          }),
+      },
+    },
+    {
+      ...enabling,
+      site: { ...site, ha: 2 },
+      stage: [enabling.stage, wait(60_000)],
+      attempt: checkStep({
+        verb: 'create_ha_rule',
+        name: 'home',
+        options: { type: 'node-affinity', resources: [`vm:${vmid}`], nodes: [{ name: target }] },
+      }),
+      code: 'approval_required',
+      hazards: { 'an HA rule would migrate the guest there': putOnTarget },
+      exceptions: [
+        {
+          when: /without (?:VM.Audit|\/vms)/,
+          warning: 'Proxmox hides the jobs of a hidden guest, as the manual says.',
+        },
+      ],
     },
   ],
   originalUnreadable: {

@@ -33,7 +33,6 @@ import { failRead, showOnly } from '../../../../support/refusals/withholdings.ts
 
 const startCopy = checkStep({ verb: 'start', vmid: 100 }, 'spare');
 const startOriginal = checkStep({ verb: 'start', vmid: 100 });
-const bootOriginal = checkStep({ verb: 'set_boot', vmid: 100, options: { start_at_boot: true } });
 const runOriginal = operate(100, 'status/start');
 const deleteCopy: Step = [
   ({ spare }) => spare.operatorApi[sendDestroy]('/nodes/spare-n01/qemu/100'),
@@ -53,7 +52,7 @@ const loseSpareAndRestart: Step = [loseSpare, restartAggregator, wait(30_000)];
 const bothStopped = {
   site: { nodes: 1, guests: 1, storage: 'local-zfs' } as const,
   prepare: addSpare,
-  stage: [recoverAndReturn, onCopy('status/stop')],
+  stage: [recoverAndReturn, onCopy('status/stop'), onCopy('config', { onboot: 0 })],
   code: 'other_copy_active',
 };
 
@@ -87,6 +86,7 @@ describeRefusals<typeof runRules>('letting a recovered guest or its original run
       harmless: {
         'the original runs without a network': [disconnect(100), runOriginal],
         'another guest has its VMID': [runOriginal, replaceOriginal],
+        'the stopped original has Start at boot': operate(100, 'config', { onboot: 1 }),
         'the original was deleted': destroy(100),
         'its host is off again': [runOriginal, loseSite],
       },
@@ -172,6 +172,12 @@ describeRefusals<typeof runRules>('letting a recovered guest or its original run
       attempt: startOriginal,
       code: 'other_copy_unknown',
       hazards: {
+        'the copy will start when its host returns': [
+          onCopy('config', { onboot: 1 }),
+          (site) => site.refresh(),
+          saveGuests,
+          loseSpare,
+        ],
         'the copy ran when its host became unreachable': [onCopy('status/start'), saveGuests, loseSpare],
         'only the saved guests show that the copy ran': [
           onCopy('status/start'),
@@ -216,11 +222,10 @@ describeRefusals<typeof runRules>('letting a recovered guest or its original run
       hazards: { 'the guests of that host were never saved': [onCopy('status/start'), loseSpareAndRestart] },
     },
   ],
-  bothStartAtBoot: {
+  replacementStartsAtBoot: {
     ...bothStopped,
-    stage: [bothStopped.stage, onCopy('config', { onboot: 0 })],
-    attempt: bootOriginal,
+    attempt: startOriginal,
     message: messagePattern(messages.replacementStartsAtBoot),
-    hazards: { 'the stopped copy has Start at boot too': onCopy('config', { onboot: 1 }) },
+    hazards: { 'the stopped copy has Start at boot': onCopy('config', { onboot: 1 }) },
   },
 });
