@@ -111,3 +111,16 @@ export function byDrain(vmid: number, code: string, reason: RegExp): WritePath {
     );
   return { title: 'a drain', previews: { plan } };
 }
+
+/** As for a drain, `code` stands for a blocker that matches. */
+export function byRollingUpdate(node: string, code: string, reason: RegExp): WritePath {
+  const preview: Attempt = (site) =>
+    answerOf<{ blockers: unknown }>(
+      site.send('POST', '/rolling-updates/preview', { cluster, mode: 'reboot', nodes: [node] }),
+      ({ blockers }) => ({
+        code: reason.test(JSON.stringify(blockers)) ? code : null,
+        message: JSON.stringify(blockers),
+      }),
+    );
+  return { title: 'a rolling update', previews: { preview } };
+}

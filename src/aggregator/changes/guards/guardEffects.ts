@@ -6,7 +6,12 @@ import { guardRun } from './duplicates/runRules.ts';
 import { guardDiskRemoval } from './guestData/movedDiskRules.ts';
 import { nodeWorkRules, snapshotWorkRules } from './otherWorkRules.ts';
 import { stopRules } from './ownGuest.ts';
-import { guardNewReplica, guardReplicaOverwrite, guardReplicaRemoval } from './replicas/replicaRules.ts';
+import {
+  guardNewReplica,
+  guardReplicaOverwrite,
+  guardReplicaRemoval,
+  guardShutdownMoves,
+} from './replicas/replicaRules.ts';
 import { firstRefusal, type Refusal } from './rules.ts';
 
 /** The entry to the safety rules, for operations, documents, approval requests and commands for root. */
@@ -50,7 +55,12 @@ async function guardEffect(
   const { api } = probe;
   // Its risks are decided by `nodes/outageGuard.ts`, together with the claim of the node.
   if (effect.kind === 'takeNodeAway')
-    return firstRefusal(nodeWorkRules, { node, update: (await api.readWorkInProgress?.())?.runningUpdate });
+    return (
+      (await firstRefusal(nodeWorkRules, {
+        node,
+        update: (await api.readWorkInProgress?.())?.runningUpdate,
+      })) ?? guardShutdownMoves(probe, node ?? '')
+    );
   if (kind === null || vmid === null) throw new Error(`${effect.kind} needs a guest`);
   const guest = { kind, vmid, node: node ?? '', name };
   switch (effect.kind) {

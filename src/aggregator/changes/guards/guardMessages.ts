@@ -11,7 +11,7 @@ export const guardMessages = defineMessages('guard', {
   copyUnreadable:
     '{guest} on {cluster} could not be read. Check that the API token has VM.Audit on it, and try again.',
   replacementOffline:
-    '{guest} on {cluster} cannot be reached, and may run or start at boot. Shut it down when it responds, and turn off its Start at boot. If it stays off, start this guest in Proxmox.',
+    '{guest} on {cluster} cannot be reached, and may still run. Shut it down when it responds, and turn off its Start at boot. If it stays off, start this guest in Proxmox.',
   replacementStartsAtBoot: '{guest} on {cluster} has Start at boot. Turn that off first.',
   sourceLostMeanwhile:
     'The original of this guest can no longer be checked. Repeat the recovery, and confirm that it is off.',

@@ -39,8 +39,9 @@ export const replicationStepMessages = defineMessages('replicationStep', {
     'To keep any such data, disable the job and copy it. To overwrite it, use the button on the Backups tab of the guest, or set newer_data (--newer-data) to overwrite.',
   enableFirst:
     'A migration runs the disabled job. Copy that data first if you need it, and then enable the job.',
+  haMayMigrate: 'HA may migrate {guest} to {target}, unless you shut it down first.',
   requestRepair:
-    'Any sync deletes it, so keep the job disabled until you have copied it. To delete it now, request Repair Replication, which needs an approval.',
+    'Any sync deletes it, so the job must be disabled until you have copied it. To delete it now, request Repair Replication, which needs an approval.',
   willOverwrite: 'The next sync will overwrite that data.',
   approvalRequired: 'Deleting that replica needs an approval request for this guest.',
   leftoversUnchecked:

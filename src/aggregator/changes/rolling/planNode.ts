@@ -6,9 +6,10 @@ import type { PlannedNode } from '../../../contract/rolling/rollingPreview.ts';
 import { checkOutage, type OutageInputs } from '../../../ha/prediction/checkOutage.ts';
 import type { OutdatedCephDaemon } from '../../../pve/ceph/cephVersions.ts';
 import type { HaOptions } from '../../../pve/datacenterOptions.ts';
+import { guardEffects, guardMove } from '../guards/guardEffects.ts';
 import { bootWarnings, formatGuests, readBootGuests } from '../guards/nodes/stoppedGuests.ts';
-import { ownGuestBlocker } from '../guards/ownGuest.ts';
 import { preflightMessages } from '../preflight/preflightMessages.ts';
+import type { ClusterProbe } from '../probe/clusterProbe.ts';
 import { needsCephRestart } from './cephGate.ts';
 import { riskMessage } from './gates.ts';
 import type { LiveState, RollingCluster } from './liveState.ts';
@@ -79,7 +80,7 @@ export async function planNode(
     ],
     blockers: [
       ...outageBlockers(check, inputs),
-      ...(await ownGuestBlockers(cluster, node, guests)),
+      ...(await guestBlockers(liveState.probe, node, guests)),
       ...(fullDisk === null ? [] : [fullDisk]),
       ...undetermined.map((guest) =>
         messages.guestTargetUnknown.message({ ...guestParams(guest), node, reason: guest.reason ?? '' }),
@@ -110,14 +111,25 @@ export async function planNode(
   };
 }
 
-async function ownGuestBlockers(
-  { api }: RollingCluster,
+/** Applies the guards to what the drain's plan does not cover: the later starts, and the moves that HA makes. */
+async function guestBlockers(
+  probe: ClusterProbe,
   node: string,
   guests: readonly GuestState[],
 ): Promise<Message[]> {
-  for (const guest of guests)
-    if (guest.action === 'shutdown' && (await ownGuestBlocker(api, { ...guest, node })) !== null)
-      return [preflightMessages.ownGuest.message({ guest: guestLabel(guest) })];
+  for (const { action, target, ...guest } of guests) {
+    const params = { guest: guestLabel(guest) };
+    const refusal =
+      action === 'shutdown'
+        ? await guardEffects([{ kind: 'stopGuest' }, { kind: 'runGuest' }], { ...guest, node }, probe)
+        : target !== null && (await guardMove(probe, guest.vmid, target));
+    if (!refusal) continue;
+    return [
+      refusal.code === 'own_guest'
+        ? preflightMessages.ownGuest.message(params)
+        : messages.guestRefused.message({ ...params, reason: refusal.message }),
+    ];
+  }
   return [];
 }
 

@@ -54,6 +54,7 @@ export const previewMessages = defineMessages('rollingPreview', {
   alreadyActive:
     'A rolling update of {cluster}, started by {actor}, is already in progress. Wait for it to finish, or cancel it.',
   nodeRepeated: '{node} is listed more than once. List each node once.',
+  guestRefused: 'The update cannot safely move or restart {guest}. {reason}',
   guestTargetUnknown: 'Cannot determine a target node for {guest} on {node}. {reason}',
   forRollingUpdate: 'a rolling update',
 

@@ -108,9 +108,7 @@ async function wasLastSeenOff(
   const saved = await sources.readSaved(cluster);
   if (saved == null || saved.readAtMs <= createdAtMs) return false;
   const guest = saved.guests.get(vmid);
-  return guest === undefined
-    ? saved.hasAllGuests
-    : guest.setup?.wasRunning === false && guest.profile?.startsOnBoot === false;
+  return guest === undefined ? saved.hasAllGuests : guest.setup?.wasRunning === false;
 }
 
 type Settings = Readonly<Record<string, string>>;

@@ -1,10 +1,8 @@
 import { formatNameList } from '../../../../base/format.ts';
 import { guestLabel } from '../../../../contract/guestName.ts';
-import { orNull } from '../../../../http/orNull.ts';
 import type { ReplicationState } from '../../../../pve/clusterRecords.ts';
 import type { ClusterProbe } from '../../probe/clusterProbe.ts';
 import type { Guest } from '../../replication/guestJobs.ts';
-import { listMovedVolumes } from '../../replication/movedVolumes.ts';
 import { replicationStepMessages as messages } from '../../replication/replicationStepMessages.ts';
 import {
   areVolumesLeftToRoot,
@@ -28,10 +26,10 @@ interface ReplicaFacts {
   readonly unreadable: readonly string[];
 }
 
-/** `isOnlyCopy`: the replica is known to have a volume that the guest's node lacks. */
+/** `deletedCount`: how many of the replica's volumes the guest's node is known to lack. */
 export interface ReplicaRisk {
   readonly text: string;
-  readonly isOnlyCopy?: true;
+  readonly deletedCount?: number;
 }
 
 const mayBeOnly = ({ guest: { node }, job: { target }, deleted, unreadable }: ReplicaFacts): string =>
@@ -39,7 +37,8 @@ const mayBeOnly = ({ guest: { node }, job: { target }, deleted, unreadable }: Re
 
 /** Why a replica may be the only or the newest copy. */
 export const replicaRisks = {
-  diskDeleted: (facts) => facts.deleted.length > 0 && { text: mayBeOnly(facts), isOnlyCopy: true },
+  diskDeleted: (facts) =>
+    facts.deleted.length > 0 && { text: mayBeOnly(facts), deletedCount: facts.deleted.length },
   originalUnreadable: (facts) => facts.unreadable.length > 0 && { text: mayBeOnly(facts) },
   // A failover and a restore both reset the job's state.
   notSynced: ({ guest, job: { id, target, last_sync: lastSync } }) =>
@@ -76,9 +75,7 @@ export async function findReplicaRisk(
     originals.includes(volume) ||
     generatedVolume.test(volume) ||
     disks.some((disk) => disk.volume === volume);
-  const lacking = (replicas ?? []).filter((volume) => !isKept(volume)).sort();
-  const moved = lacking.length === 0 ? null : await orNull(listMovedVolumes(probe, guest, job));
-  const deleted = lacking.filter((volume) => !moved?.includes(volume));
+  const deleted = (replicas ?? []).filter((volume) => !isKept(volume)).sort();
   return firstRefusal<ReplicaFacts, ReplicaRisk>(replicaRisks, {
     guest,
     job,

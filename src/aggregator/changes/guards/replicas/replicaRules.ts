@@ -4,11 +4,13 @@ import { volumeInUse } from '../../../../contract/intent/approvalRequest.ts';
 import { approvalRequired } from '../../../../contract/intent/replicaActions.ts';
 import type { Effect } from '../../../../contract/operate/effects.ts';
 import { orNull } from '../../../../http/orNull.ts';
+import { pveApi } from '../../../../pve/api/pveApi.ts';
 import { refersTo, volumeLocations } from '../../../../pve/volumeLocations.ts';
 import { unreadableGuestsBlocker } from '../../preflight/volumeFindings.ts';
 import { listsAllGuests, readGuests } from '../../preflight/volumeUse.ts';
 import { volumeUseMessages } from '../../preflight/volumeUseMessages.ts';
 import type { ClusterProbe } from '../../probe/clusterProbe.ts';
+import { readHaOptions } from '../../probe/haOptions.ts';
 import { findJob, type Guest, requireJob, targetBlocker } from '../../replication/guestJobs.ts';
 import { replicationStepMessages as messages } from '../../replication/replicationStepMessages.ts';
 import { areVolumesLeftToRoot, listLeftovers, readLocalDisks } from '../../replication/replicaVolumes.ts';
@@ -87,10 +89,46 @@ export async function guardReplicaOverwrite(
   const user = job.disable && !isOffline && (await findReplicaUser({ probe, guest, target }));
   if (user) return user;
   const risk = await findReplicaRisk(probe, guest, job);
-  if (risk?.isOnlyCopy) return refuse(approvalRequired, risk.text, messages.requestRepair());
+  if (risk?.deletedCount) {
+    // A moved disk leaves its old replica too. That is no proof, so it counts only for a job that will run anyway.
+    const moves = job.disable || !job.last_sync ? 0 : await countDiskMoves(probe, guest, job.last_sync);
+    return moves < risk.deletedCount ? refuse(approvalRequired, risk.text, messages.requestRepair()) : null;
+  }
   if (risk === null || acceptsNewerData) return null;
   const advice = ifJobIs === 'disabled' ? messages.enableFirst() : messages.confirmOverwrite();
   return refuse('replica_may_be_newer', risk.text, advice);
+}
+
+async function countDiskMoves({ api }: ClusterProbe, { node, vmid }: Guest, since: number): Promise<number> {
+  const { rows } = await pveApi.nodeTasks.read(api, { node, vmid, since });
+  return rows.filter(({ type, status }) => (type === 'qmmove' || type === 'move_volume') && status === 'OK')
+    .length;
+}
+
+/** With the shutdown policy `migrate`, returns why HA must not move one of a node's guests. */
+export async function guardShutdownMoves(probe: ClusterProbe, node: string): Promise<Refusal | null> {
+  const jobs =
+    (await orNull(pveApi.replicationStates.readAll(probe.api, { node }))) ??
+    (await orNull(probe.replicationJobs()));
+  const disabled = jobs?.filter(({ disable }) => disable) ?? [];
+  if (disabled.length === 0 || ((await readHaOptions(probe.api))?.shutdownPolicy ?? 'migrate') !== 'migrate')
+    return null;
+  for (const { guest: vmid, target } of disabled) {
+    const guest = (await probe.facts()).guests.get(vmid);
+    if (guest?.node !== node || guest.haState !== 'started' || (await targetBlocker(probe, target))) continue;
+    const refusal = await guardReplicaOverwrite(
+      probe,
+      { ...guest, node },
+      { kind: 'overwriteReplica', target, ifJobIs: 'disabled' },
+    );
+    if (refusal !== null)
+      return refuse(
+        refusal.code,
+        messages.haMayMigrate({ guest: guestLabel(guest), target }),
+        refusal.message,
+      );
+  }
+  return null;
 }
 
 /** Finds a guest on the target that has the replica attached, such as one that rescues its data. */

@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { guardMessages } from '../../../../../src/aggregator/changes/guards/guardMessages.ts';
 import { preflightMessages } from '../../../../../src/aggregator/changes/preflight/preflightMessages.ts';
 import { replicationStepMessages } from '../../../../../src/aggregator/changes/replication/replicationStepMessages.ts';
 import type { Effect } from '../../../../../src/contract/operate/effects.ts';
@@ -31,6 +32,7 @@ import {
   byDrain,
   byOperation,
   byRequest,
+  byRollingUpdate,
   pluginKey,
   type WritePath,
 } from '../../../../support/refusals/writePaths.ts';
@@ -120,6 +122,13 @@ const table: Record<Effect['kind'], readonly Row[]> = {
     ),
     original([start, snapshot({ vmstate: 1 }), keepOff(100)], rollBack),
     original([operate(100, 'config', { onboot: 1 }), snapshot(), keepOff(100)], rollBack),
+    {
+      ...original(
+        [start, (site) => site.guest(100).config.set('hostpci0', '0000:01:00.0')],
+        byRollingUpdate('sim-n01', 'other_copy_active', messagePattern(guardMessages.secondCopy)),
+      ),
+      site: { ...oneVm, nodes: 3 },
+    },
   ],
   stopGuest: [
     {
@@ -228,6 +237,35 @@ const table: Record<Effect['kind'], readonly Row[]> = {
         ),
         byDrain(101, 'approval_required', messagePattern(replicationStepMessages.mayBeOnly)),
       ],
+    },
+    {
+      ...onlyCopy,
+      stage: [
+        disableJob,
+        addToHa(101, 'started'),
+        (site) =>
+          site.operatorApi.write('POST', '/cluster/ha/rules', {
+            rule: 'home',
+            type: 'node-affinity',
+            resources: 'vm:101',
+            nodes: 'sim-n02:2,sim-n03:1',
+          }),
+        (site) => site.refresh(),
+        wait(minuteMs),
+      ],
+      paths: [
+        byRollingUpdate('sim-n02', 'approval_required', messagePattern(replicationStepMessages.mayBeOnly)),
+      ],
+    },
+    {
+      ...onlyCopy,
+      site: { ...onlyCopy.site, release: '8.4' },
+      stage: [
+        disableJob,
+        (site) =>
+          site.operatorApi.write('POST', '/cluster/ha/groups', { group: 'new', nodes: target.target }),
+      ],
+      paths: [byOperation('add_to_ha', 101, { group: 'new' })],
     },
   ],
 };

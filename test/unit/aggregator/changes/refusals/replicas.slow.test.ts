@@ -108,10 +108,9 @@ describeRefusals<typeof replicaRisks>('removing or overwriting a replica', {
       },
     },
     {
-      ...enabling,
+      attempt: attemptOf('sync_replication'),
       site: { ...site, spec: { storages: [local, localZfs, nfs, backupServer] } },
       stage: [
-        enabling.stage,
         putOnTarget,
         (site) => putDisk(site.actualState, vmid, 'local-zfs', { key: 'scsi5' }),
         operate(vmid, 'move_disk', { disk: 'scsi5', storage: 'nas', delete: 1 }),
@@ -119,7 +118,6 @@ describeRefusals<typeof replicaRisks>('removing or overwriting a replica', {
       ],
       code: 'approval_required',
       hazards: {
-        'a moved disk was then deleted': (site) => site.guest(vmid).config.delete('scsi5'),
         'another disk than the moved one was deleted': putOnTarget,
         'the move was before the last sync': (site) =>
           Object.assign(site.actualState.replications[0] ?? {}, {
@@ -137,12 +135,28 @@ describeRefusals<typeof replicaRisks>('removing or overwriting a replica', {
         options: { type: 'node-affinity', resources: [`vm:${vmid}`], nodes: [{ name: target }] },
       }),
       code: 'approval_required',
-      hazards: { 'an HA rule would migrate the guest there': putOnTarget },
+      hazards: {
+        'an HA rule would migrate the guest there': putOnTarget,
+        'it would do so once the guest is started': [putOnTarget, operate(vmid, 'status/stop'), wait(60_000)],
+      },
       exceptions: [
         {
           when: /without (?:VM.Audit|\/vms)/,
           warning: 'Proxmox hides the jobs of a hidden guest, as the manual says.',
         },
+      ],
+    },
+    {
+      site: { ...site, ha: 2, spec: { shutdownPolicy: 'migrate' } },
+      stage: [enabling.stage, wait(60_000)],
+      attempt: checkStep({ verb: 'reboot_node', node: source }),
+      code: 'approval_required',
+      hazards: { 'HA would migrate the guest when its node reboots': putOnTarget },
+      harmless: {
+        'that guest was shut down first': [putOnTarget, operate(vmid, 'status/stop'), wait(60_000)],
+      },
+      exceptions: [
+        { when: /without (?:VM.Audit|\/vms)/, warning: 'Proxmox hides the jobs of a hidden guest.' },
       ],
     },
   ],

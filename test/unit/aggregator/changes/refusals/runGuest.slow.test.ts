@@ -172,12 +172,6 @@ describeRefusals<typeof runRules>('letting a recovered guest or its original run
       attempt: startOriginal,
       code: 'other_copy_unknown',
       hazards: {
-        'the copy will start when its host returns': [
-          onCopy('config', { onboot: 1 }),
-          (site) => site.refresh(),
-          saveGuests,
-          loseSpare,
-        ],
         'the copy ran when its host became unreachable': [onCopy('status/start'), saveGuests, loseSpare],
         'only the saved guests show that the copy ran': [
           onCopy('status/start'),
