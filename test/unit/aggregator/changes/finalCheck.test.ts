@@ -134,6 +134,7 @@ describe("the rollback of a guest with the aggregator's MAC address", () => {
       cluster.set('/nodes/pve1/qemu/105/snapshot', [{ name: 'old', snaptime: 1 }]);
       const live = await readLiveGuest(cluster.api, 'qemu', 105, 0);
       assert.ok('snapshot' in live);
+      cluster.set('/nodes/pve1/qemu/105/status/current', { status });
       const snapshot = { name: 'old', taken_at: null, description: null, with_memory: null };
       const api = { ...cluster.api, localMacAddresses: async () => [mac] };
       const blocker = await rollBackGuest.blocker(

@@ -103,8 +103,8 @@ async function wasLastSeenOff(
   { createdAtMs }: RecoveryRecord,
 ): Promise<boolean> {
   // The saved list survives a restart, but can be older than the last poll.
-  if (sources.recordsOf(cluster)?.guests.some((row) => row.vmid === vmid && row.status === 'running'))
-    return false;
+  const polled = sources.recordsOf(cluster)?.guests.find((row) => row.vmid === vmid)?.status;
+  if (polled === 'running' || polled === 'stopped') return polled === 'stopped';
   const saved = await sources.readSaved(cluster);
   if (saved == null || saved.readAtMs <= createdAtMs) return false;
   const guest = saved.guests.get(vmid);

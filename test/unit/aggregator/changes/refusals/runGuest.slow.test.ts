@@ -189,6 +189,14 @@ describeRefusals<typeof runRules>('letting a recovered guest or its original run
       harmless: {
         'the copy was stopped before that': [saveGuests, loseSpare],
         'only the saved guests show that the copy was stopped': [saveGuests, loseSpareAndRestart],
+        'only the last poll shows that the copy was stopped': [
+          onCopy('status/start'),
+          saveGuests,
+          stopSavingSpare,
+          onCopy('status/stop'),
+          wait(30_000),
+          loseSpare,
+        ],
         'the copy was deleted before that': [deleteCopy, saveGuests, loseSpare],
         'its host is no longer monitored': [
           onCopy('status/start'),
