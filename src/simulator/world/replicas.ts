@@ -80,6 +80,26 @@ export function copyVolumes(
   return originals;
 }
 
+/** Deletes the replicas of the disks that a guest no longer has, as each sync does. */
+export function deleteStaleReplicas(
+  cluster: ReplicatingCluster,
+  guest: ReplicatedGuest,
+  target: string,
+): void {
+  const { volumes } = cluster;
+  const configured = [
+    ...replicatedVolids(cluster, guest),
+    ...disksOf(guest.type, guest.config).map(({ volid }) => volid),
+  ];
+  for (const volume of volumes.listByGuest(guest.vmid))
+    if (
+      volume.node === target &&
+      volumes.storage(volume.storage)?.type === 'zfspool' &&
+      !configured.includes(volume.volid)
+    )
+      volumes.free(volume);
+}
+
 /** Deletes the states of a guest's jobs, which leaves their replicas. */
 export function resetJobStates({ replications }: ReplicatingCluster, vmid: number): void {
   for (const job of replications.filter(({ guest }) => guest === vmid)) {
@@ -100,6 +120,7 @@ export function moveLocalVolumes(
   const reversed = jobs.find(({ target }) => target === to);
   for (const job of jobs) job.source = to;
   if (reversed !== undefined) reversed.target = from;
+  if (reversed !== undefined && !isRecovery) deleteStaleReplicas(cluster, guest, to);
   if (isRecovery) {
     for (const snapshot of guest.snapshots.values())
       if (reversed !== undefined && snapshot.takenAtSeconds > reversed.lastSync) snapshot.isMissing = true;

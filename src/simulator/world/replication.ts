@@ -1,6 +1,5 @@
-import { disksOf } from './guestDisks.ts';
 import type { SimCluster, SimGuest } from './model.ts';
-import { copyVolumes, replicatedVolids, type SimReplicationJob } from './replicas.ts';
+import { copyVolumes, deleteStaleReplicas, replicatedVolids, type SimReplicationJob } from './replicas.ts';
 
 /** Simulates storage replication jobs. */
 
@@ -151,14 +150,7 @@ function transfer(
     log.push(job.fault);
     return `command 'set -o pipefail && pvesm export ${volids[0]} zfs - -snapshot ${snapshot} | ${ssh} pvesm import ${volids[0]} zfs -' failed: exit code 255`;
   }
-  const configured = [...volids, ...disksOf(guest.type, guest.config).map(({ volid }) => volid)];
-  for (const volume of volumes.listByGuest(guest.vmid))
-    if (
-      volume.node === job.target &&
-      volumes.storage(volume.storage)?.type === 'zfspool' &&
-      !configured.includes(volume.volid)
-    )
-      volumes.free(volume);
+  deleteStaleReplicas(cluster, guest, job.target);
   copyVolumes(cluster, guest, node, job.target);
   return null;
 }

@@ -84,6 +84,15 @@ export async function listLeftovers(
   return listZfsVolumes(probe, target, guest.vmid, storagesOf(await readLocalDisks(probe, guest)));
 }
 
+/** Returns a warning for each of a guest's local disks that its replica lacks. */
+export function describeSkippedDisks(local: readonly GuestDisk[], guest: Guest, target: string): string[] {
+  return local.flatMap(({ key, isReplicated, role }) =>
+    isReplicated || role === 'unused'
+      ? []
+      : messages.diskSkipped({ disk: key, guest: guestLabel(guest), target }),
+  );
+}
+
 /** What a new job would copy, and what the user should know about it. */
 export interface ReplicaPlan {
   readonly bytes: number;
@@ -122,9 +131,7 @@ export async function planReplica(
   if (missing !== undefined)
     return { code: 'storage_unavailable', message: messages.storageMissing({ target, storage: missing }) };
   const existing = await listZfsVolumes(probe, target, vmid, names);
-  const warnings = local.flatMap(({ key, isReplicated, role }) =>
-    isReplicated || role === 'unused' ? [] : messages.diskSkipped({ disk: key, guest: label, target }),
-  );
+  const warnings = describeSkippedDisks(local, guest, target);
   let bytes = 0;
   const free: number[] = [];
   // The storages of one pool share its free space.

@@ -17,7 +17,14 @@ import { beginRun, finishRun, operate } from '../../../support/alarmLifecycle/op
 import { perform } from '../../../support/alarmLifecycle/scenario.ts';
 import { Site } from '../../../support/alarmLifecycle/site.ts';
 import type { SiteOptions } from '../../../support/alarmLifecycle/siteOptions.ts';
-import { command, minuteMs, powerOff, powerOn, wait } from '../../../support/alarmLifecycle/steps.ts';
+import {
+  command,
+  migrate,
+  minuteMs,
+  powerOff,
+  powerOn,
+  wait,
+} from '../../../support/alarmLifecycle/steps.ts';
 import { clusterKey } from '../../../support/alarmSimulation/simulatedCluster.ts';
 import { putDisk } from '../../../support/putGuest.ts';
 import { checkStep } from '../../../support/refusals/attempts.ts';
@@ -122,7 +129,8 @@ describe('the operations on replication jobs', () => {
         const { volid } = putDisk(site.actualState, owner, 'local-zfs', { node: source });
         site.guest(vmid).config.set('scsi5', `${volid},size=1G`);
         const { warnings = [] } = await checkStep(step('replicate'))(site);
-        await succeed('replicate');
+        const { message } = await run('replicate');
+        await succeed('repair_replication');
         await succeed('replicate', { target: 'sim-n01' });
         await site.refresh();
         await site.run(minuteMs);
@@ -135,11 +143,12 @@ describe('the operations on replication jobs', () => {
         await site.run(2 * minuteMs);
         const isOmitted = [
           site.actualState.volumes.find(target, volid) === undefined,
+          message?.includes('scsi5'),
           warnings.some((text) => text.includes('scsi5')),
           consequences.some(({ topic, verdict }) => topic === 'failover' && verdict === 'warning'),
           site.aggregator.alarms.all().some((alarm) => JSON.stringify(alarm).includes('replicate=0')),
         ];
-        assert.deepEqual(isOmitted, Array(4).fill(owner !== vmid), JSON.stringify([isOmitted, consequences]));
+        assert.deepEqual(isOmitted, Array(5).fill(owner !== vmid), JSON.stringify([isOmitted, consequences]));
       });
 
     it('fails with the cause if the first sync fails', async () => {
@@ -285,6 +294,15 @@ describe('the operations on replication jobs', () => {
     await openWithJob();
     putDisk(site.actualState, vmid, 'local-zfs', { node: target });
     assert.equal(await refusalOf('remove_replication'), 'approval_required');
+  });
+
+  it('refuses the migration with which Proxmox deletes the replica of a disabled job', async () => {
+    await openWithJob();
+    job().isDisabled = true;
+    const { volid } = putDisk(site.actualState, vmid, 'local-zfs', { node: target });
+    assert.equal(await refusalOf('migrate'), 'approval_required');
+    await perform(site, migrate(vmid, 2));
+    assert.equal(site.actualState.volumes.find(target, volid), undefined);
   });
 
   it('syncs again once the volume that a repair has left is deleted', async () => {

@@ -9,7 +9,12 @@ import { ClusterProbe } from '../../probe/clusterProbe.ts';
 import { findSyncFailure, hasSyncedSince, waitsForScheduler } from '../../replication/followSync.ts';
 import { findJob, privilegeBlocker, readJobs, targetBlocker } from '../../replication/guestJobs.ts';
 import { replicationStepMessages as messages } from '../../replication/replicationStepMessages.ts';
-import { planReplica, type ReplicaPlan } from '../../replication/replicaVolumes.ts';
+import {
+  describeSkippedDisks,
+  planReplica,
+  type ReplicaPlan,
+  readLocalDisks,
+} from '../../replication/replicaVolumes.ts';
 import { guestOperation } from '../guestOperation.ts';
 import type { GuestSubject } from '../guestSubject.ts';
 import { findScheduleBlocker } from '../jobSchedule.ts';
@@ -59,7 +64,9 @@ export const replicate = guestOperation(declaration, {
     ];
   },
 
-  async extraParams(guest, _options, { api }) {
+  async extraParams(guest, { target }, { api, saveChoice }) {
+    const skipped = describeSkippedDisks(await readLocalDisks(new ClusterProbe(api), guest), guest, target);
+    if (skipped.length > 0) await saveChoice({ remark: skipped.join(' ') });
     const used = new Set((await readJobs(api, guest)).map(({ id }) => id));
     let number = 0;
     while (used.has(`${guest.vmid}-${number}`)) number += 1;
