@@ -130,7 +130,11 @@ export async function assessDrain(
     const step = steps[index];
     if (step === undefined || (step.action !== 'shutdown' && step.target === null)) continue;
     const effects = effectsOf(step.action === 'shutdown' ? 'shutdown' : 'migrate', { target: step.target });
-    const blocker = await guardEffects(effects, guest, probe);
+    const blocker = await guardEffects(effects, guest, probe).catch((error: unknown) => {
+      if (!(error instanceof HttpFailure)) throw error;
+      migrations.set(guest.vmid, error.message);
+      return error;
+    });
     if (blocker !== null)
       steps[index] = {
         ...step,
@@ -161,7 +165,7 @@ async function readMigrations(
   guests: readonly GuestFacts[],
   query: MigrationQuery,
   clock: Clock,
-): Promise<ReadonlyMap<number, MigrationAssessment | string>> {
+): Promise<Map<number, MigrationAssessment | string>> {
   const found = new Map<number, MigrationAssessment | string>();
   const startedMs = clock.monotonicMs();
   let pending = guests;

@@ -23,7 +23,9 @@ export async function runFurtherCall<Options>(
     api: cluster.api,
     stepId,
     reserveVmid: unsupported,
-    saveChoice: unsupported,
+    // The step's result has its own message, so only a remark can be dropped.
+    saveChoice: async ({ remark: _remark, ...choice }) =>
+      Object.keys(choice).length > 0 ? unsupported() : undefined,
   });
   let record = { ...unsentRecord, sentMs, statusBefore: guest.status };
   const context = { cluster, isStopped, onTask };

@@ -1,7 +1,9 @@
 import assert from 'node:assert/strict';
 import type { ApprovalRequest } from '../../../../src/contract/intent/approvalRequest.ts';
 import type { Preview } from '../../../../src/contract/operate/consequences.ts';
+import type { DrainPlan } from '../../../../src/contract/operate/drain.ts';
 import { operationRoutes } from '../../../../src/contract/operate/operationRoutes.ts';
+import { routePath } from '../../../../src/contract/routeDefinition.ts';
 import { describeRemedies } from '../../../../src/domain/alarms/remedies.ts';
 import { replicateButton } from '../../../../src/domain/fixes/replicationFix.ts';
 import { commonBaseError } from '../../../../src/simulator/world/replication.ts';
@@ -28,6 +30,7 @@ import {
 import { clusterKey } from '../../../support/alarmSimulation/simulatedCluster.ts';
 import { putDisk } from '../../../support/putGuest.ts';
 import { checkStep } from '../../../support/refusals/attempts.ts';
+import { failRead } from '../../../support/refusals/withholdings.ts';
 
 const vmid = 101;
 const source = 'sim-n02';
@@ -303,6 +306,18 @@ describe('the operations on replication jobs', () => {
     assert.equal(await refusalOf('migrate'), 'approval_required');
     await perform(site, migrate(vmid, 2));
     assert.equal(site.actualState.volumes.find(target, volid), undefined);
+  });
+
+  it('plans the rest of a drain if a disabled job cannot be read', async () => {
+    await openWithJob();
+    job().isDisabled = true;
+    await perform(site, failRead('replicationStates'));
+    const path = routePath(operationRoutes.drainPlan.path, { cluster: clusterKey, node: source });
+    const { steps } = await site.request<DrainPlan>('GET', path);
+    assert.deepEqual(steps.map((each) => [each.vmid, each.target !== null]).sort(), [
+      [vmid, false],
+      [104, true],
+    ]);
   });
 
   it('syncs again once the volume that a repair has left is deleted', async () => {

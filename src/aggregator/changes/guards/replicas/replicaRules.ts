@@ -77,8 +77,9 @@ export async function guardReplicaOverwrite(
   guest: Guest,
   { target, ifJobIs, acceptsNewerData }: Extract<Effect, { kind: 'overwriteReplica' }>,
 ): Promise<Refusal | null> {
-  // Most migrations have no job, and must not depend on a further read from the node.
-  if ((await orNull(probe.replicationJobs()))?.every((row) => row.guest !== guest.vmid)) return null;
+  // Most migrations have no disabled job, and must not depend on a further read from the node.
+  const own = (await orNull(probe.replicationJobs()))?.filter((row) => row.guest === guest.vmid);
+  if (ifJobIs === 'disabled' && own?.every(({ disable }) => !disable)) return null;
   const job = await findJob(probe.api, guest, target);
   if (job === undefined || ifJobIs === (job.disable ? 'enabled' : 'disabled')) return null;
   const isOffline = (await probe.facts()).nodes.some(

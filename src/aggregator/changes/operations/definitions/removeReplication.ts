@@ -162,12 +162,8 @@ async function createAgain(
   if (isOutdated || guest === null) return notCreated(messages.repairInterrupted());
   const operation: typeof replicate = {
     ...replicate,
-    async call(subject, options, callContext) {
-      // A further call has no record of its own for the remark about skipped disks.
-      const call = await replicate.call(subject, options, {
-        ...callContext,
-        saveChoice: async () => undefined,
-      });
+    async call(...args) {
+      const call = await replicate.call(...args);
       return 'params' in call ? { ...call, params: { ...call.params, ...settings } } : call;
     },
   };
