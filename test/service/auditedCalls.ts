@@ -135,10 +135,10 @@ export const auditedCalls: Readonly<Record<string, AuditedCall>> = {
   'POST /nodes/{node}/status': { sends: ['command'] },
   'POST /nodes/{node}/wakeonlan': {},
   'POST /cluster/backup': {
-    sends: ['compress', 'mode', 'notes-template', 'schedule'],
+    sends: ['all', 'compress', 'exclude', 'mode', 'notes-template', 'pool', 'schedule', 'vmid'],
     // The job would otherwise prune by the storage's retention, and a repeated call would create a second job.
-    requires: { 'prune-backups': /^keep-all=1$/, id: anyValue, storage: anyValue, vmid: anyValue },
-    omits: ['all', 'comment', 'enabled', 'exclude', 'node', 'pool', 'remove', 'script', 'tmpdir'],
+    requires: { 'prune-backups': /^keep-/, id: anyValue, storage: anyValue },
+    omits: ['comment', 'enabled', 'node', 'remove', 'script', 'tmpdir'],
   },
   'PUT /cluster/backup/{id}': {
     sends: ['delete', 'enabled', 'exclude', 'vmid'],

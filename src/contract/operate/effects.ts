@@ -1,4 +1,5 @@
 import type { OutageRiskKind } from '../model/nodeOutage.ts';
+import type { NewBackupJob } from './newBackupJob.ts';
 
 /** What a change would do to its subject. The aggregator's guards judge these, whichever path the change takes. */
 export type Effect =
@@ -15,8 +16,9 @@ export type Effect =
   | {
       /** A job starts to back up the guest, and so to prune its backups. */
       readonly kind: 'scheduleBackups';
-      readonly by: { readonly job: string } | { readonly pool: string } | { readonly newJobTo: string };
+      readonly by: { readonly job: string } | { readonly pool: string };
     }
+  | { readonly kind: 'createBackupJob'; readonly job: NewBackupJob }
   | { readonly kind: 'createReplica' | 'removeReplica'; readonly target: string }
   | {
       /** The guest's job to `target` runs, which makes the replica equal to the guest. */

@@ -1,7 +1,9 @@
 import type { Effect } from '../../../contract/operate/effects.ts';
 import { effectsOf } from '../../../contract/operate/operations.ts';
 import type { ClusterProbe } from '../probe/clusterProbe.ts';
+import { toNewJob } from './backups/jobEdit.ts';
 import { guardScheduledBackups } from './backups/jobRules.ts';
+import { guardJobEdit } from './backups/retentionRules.ts';
 import { guardRun } from './duplicates/runRules.ts';
 import { guardDiskRemoval } from './guestData/movedDiskRules.ts';
 import { nodeWorkRules, snapshotWorkRules } from './otherWorkRules.ts';
@@ -74,6 +76,8 @@ async function guardEffect(
       return guardDiskRemoval(probe, guest, effect.disk);
     case 'scheduleBackups':
       return guardScheduledBackups(probe, guest, effect.by);
+    case 'createBackupJob':
+      return guardJobEdit(probe, { before: undefined, after: toNewJob(effect.job, [vmid]) });
     case 'createReplica':
       return guardNewReplica(probe, guest, effect.target);
     case 'overwriteReplica':

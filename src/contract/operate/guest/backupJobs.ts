@@ -1,3 +1,6 @@
+import type { NewBackupJob } from '../newBackupJob.ts';
+import { newJobParams } from '../newBackupJob.ts';
+import { validateRetention } from '../retention.ts';
 import { backupJobMessages as messages } from './backupJobMessages.ts';
 import { declareGuestOperation } from './guestOperationDeclaration.ts';
 
@@ -68,23 +71,46 @@ export const createBackupJob = declareGuestOperation({
       // Proxmox creates a job with a longer ID, but cannot delete it.
       validate: (id: string) => (/^[a-z][\w-]{1,49}$/i.test(id) ? null : messages.invalidNewJob()),
     },
+    retention: {
+      type: 'text',
+      description: messages.newRetentionOption(),
+      isOptional: true,
+      validate: validateRetention,
+    },
+    all: { type: 'flag', description: messages.allOption(), isOptional: true },
+    exclude: {
+      type: 'text',
+      description: messages.excludeOption(),
+      isOptional: true,
+      validate: (text: string) =>
+        /^[1-9]\d{2,8}(?:,[1-9]\d{2,8}){0,999}$/.test(text) ? null : messages.invalidVmids(),
+    },
+    pool: { type: 'pool', description: messages.poolOption(), isOptional: true },
+  },
+  validate({ all, exclude, pool }) {
+    if (all === true) return pool === undefined ? null : messages.allOrPool();
+    return exclude === undefined ? null : messages.excludeNeedsAll();
   },
   defaultOptions: () => ({ schedule: defaultBackupSchedule }),
   successMessage: ({ storage, schedule }) => messages.created({ storage, schedule }),
   noOpMessage: ({ storage, schedule }) => messages.created({ storage, schedule }),
-  effects: ({ storage }) => [{ kind: 'scheduleBackups', by: { newJobTo: String(storage) } }],
+  effects: (options) => [{ kind: 'createBackupJob', job: options as NewBackupJob }],
   call: {
     path: '/cluster/backup',
-    parameters: ['id', 'vmid', 'storage', 'schedule', 'mode', 'compress', 'prune-backups', 'notes-template'],
-    // Without its own retention, the job would apply that of the storage to all of the guest's backups there.
-    buildParams: ({ storage, schedule }, { vmid }) => ({
-      vmid,
-      storage,
-      schedule,
-      mode: 'snapshot',
-      'prune-backups': 'keep-all=1',
-      'notes-template': '{{guestname}}',
-    }),
+    parameters: [
+      'id',
+      'vmid',
+      'all',
+      'exclude',
+      'pool',
+      'storage',
+      'schedule',
+      'mode',
+      'compress',
+      'prune-backups',
+      'notes-template',
+    ],
+    buildParams: (options, { vmid }) => newJobParams(options, [vmid]),
     taskTypes: [],
   },
 });

@@ -120,6 +120,26 @@ describe('the operations on backup jobs', () => {
     }
   });
 
+  it('create one job for all guests with exclusions and a retention', async () => {
+    setJobs();
+    const options = { storage: 'nas', all: true, exclude: '102', retention: 'keep-weekly=2,keep-last=3' };
+    assert.deepEqual(await outcomes(create(100, options), create(101, options), create(102, options)), [
+      'succeeded',
+      'skipped',
+      'not_in_job',
+    ]);
+    assert.partialDeepStrictEqual(jobs(), [{ excludedVmids: [102], retention: 'keep-last=3,keep-weekly=2' }]);
+    assert.equal(coverage().length, vmids.length - 1);
+  });
+
+  it('create no job whose retention could remove an existing backup', async () => {
+    setJobs();
+    assert.deepEqual(await outcomes(create(100, { retention: 'keep-last=99' })), [
+      'retention_needs_approval',
+    ]);
+    assert.deepEqual(jobs(), []);
+  });
+
   it('keep a guest backed up when it gets a job to a storage that was never listed', async () => {
     const health = () =>
       site.aggregator.collector.records(cluster)?.guests.find(({ vmid }) => vmid === 101)?.backup?.health;

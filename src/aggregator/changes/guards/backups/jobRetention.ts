@@ -1,4 +1,4 @@
-import { parsePropertyString } from '../../../../base/propertyString.ts';
+import { keepAll, keepCounts } from '../../../../contract/operate/retention.ts';
 import { orNull } from '../../../../http/orNull.ts';
 import { pveApi } from '../../../../pve/api/pveApi.ts';
 import { isSelected, selectionOfJob } from '../../../../pve/backupSelection.ts';
@@ -19,9 +19,6 @@ export interface JobGuest extends Pick<GuestFacts, 'vmid' | 'kind' | 'name' | 'p
 /** The fields of an existing or planned job that determine what it removes. */
 export type PruningJob = Pick<BackupJobRecord, 'id' | 'storage' | 'prune-backups' | 'remove' | 'maxfiles'>;
 
-/** The retention of a job that removes nothing. */
-export const keepAll = 'keep-all=1';
-
 /** Returns whether a job selects a guest on its current node, even if the job is disabled. */
 export function includesGuest(job: BackupJobRecord, guest: JobGuest): boolean {
   return (job.node ?? guest.node) === guest.node && isSelected(selectionOfJob(job), guest);
@@ -37,9 +34,7 @@ export async function readRetention(api: ClusterApi, job: PruningJob, node: stri
     if (defaults === null) return null;
     retention = defaults['prune-backups'] ?? keepAll;
   }
-  const { pairs } = parsePropertyString(retention);
-  const prunes = pairs.get('keep-all') !== '1' && [...pairs.values()].some((count) => Number(count) > 0);
-  return prunes ? retention : keepAll;
+  return keepCounts(retention).size > 0 ? retention : keepAll;
 }
 
 /** Returns whether a job is known to remove no backups. */

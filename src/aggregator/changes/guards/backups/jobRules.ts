@@ -1,7 +1,7 @@
 import { groupBy } from '../../../../base/groupBy.ts';
-import { parsePropertyString } from '../../../../base/propertyString.ts';
 import { guestLabel } from '../../../../contract/guestName.ts';
 import type { Effect } from '../../../../contract/operate/effects.ts';
+import { keepAll, keepsAtLeast } from '../../../../contract/operate/retention.ts';
 import { HttpFailure } from '../../../../http/httpFailure.ts';
 import { pveApi } from '../../../../pve/api/pveApi.ts';
 import { selectionOfJob } from '../../../../pve/backupSelection.ts';
@@ -12,14 +12,7 @@ import type { ClusterProbe } from '../../probe/clusterProbe.ts';
 import { firstRefusal, type Refusal, type Rules } from '../rules.ts';
 import { findExposedBackups } from './findExposedBackups.ts';
 import { findSharedDirectory } from './findSharedDirectory.ts';
-import {
-  includesGuest,
-  type JobGuest,
-  keepAll,
-  keepsAll,
-  type PruningJob,
-  readRetention,
-} from './jobRetention.ts';
+import { includesGuest, type JobGuest, keepsAll, type PruningJob, readRetention } from './jobRetention.ts';
 import { listingNodeOf, type Pruning, previewPruning } from './previewPruning.ts';
 import { pruningMessages as messages } from './pruningMessages.ts';
 
@@ -71,8 +64,7 @@ export const pruningRules = {
   // Enabling a job also affects the guests that the caller could not list.
   async membersHidden({ probe, job, guests }) {
     if (!('enabled' in job) || job.enabled !== false) return null;
-    const seesAll = selectionOfJob(job).vmids.length === guests.length || (await listsAllGuests(probe));
-    return !seesAll && { code: 'retention_unknown', message: messages.membersHidden({ job: job.id }) };
+    return findHiddenMembers(probe, job, guests);
   },
   otherGuestsBackups: ({ probe, pruning }) => findExposedBackups(probe, pruning),
   removesBackups({ pruning: { guests, backupsOf, ...params } }) {
@@ -85,18 +77,30 @@ export const pruningRules = {
     return null;
   },
   async shorterThanDisabledJob({ probe, disabled, pruning: { guests, backupsOf, node, ...params } }) {
-    const kept = parsePropertyString(params.retention).pairs;
     for (const other of disabled) {
       const guest = guests.find((each) => includesGuest(other, each) && backupsOf(each).length > 0);
       if (guest === undefined) continue;
-      const { pairs } = parsePropertyString((await readRetention(probe.api, other, node)) ?? keepAll);
-      if ([...pairs].every(([rule, count]) => Number(count) <= Number(kept.get(rule) ?? 0))) continue;
+      if (keepsAtLeast(params.retention, (await readRetention(probe.api, other, node)) ?? keepAll)) continue;
       const message = messages.wouldShorten({ ...params, guest: guestLabel(guest), other: other.id });
       return { code: 'shorter_retention', message };
     }
     return null;
   },
 } satisfies Rules<JobFacts & { readonly pruning: Pruning }>;
+
+/** Refuses a job that may select more guests than the listed ones. */
+export async function findHiddenMembers(
+  probe: ClusterProbe,
+  job: BackupJobRecord,
+  listed: readonly JobGuest[],
+): Promise<Refusal | null> {
+  const { vmids, pool } = selectionOfJob(job);
+  const code = 'retention_unknown';
+  if (pool !== null && !(await probe.holdsPrivilege(`/pool/${pool}`, 'Pool.Audit')))
+    return { code, message: messages.poolMembersHidden({ job: job.id, pool }) };
+  const seesAll = (vmids.length > 0 && vmids.length === listed.length) || (await listsAllGuests(probe));
+  return seesAll ? null : { code, message: messages.membersHidden({ job: job.id }) };
+}
 
 /** Returns the guests that a job selects. */
 export async function listMembers(probe: ClusterProbe, job: BackupJobRecord): Promise<JobGuest[]> {
@@ -115,8 +119,6 @@ export async function guardScheduledBackups(
   if ('pool' in by) return guardPoolJobs(probe, { ...subject, pool: by.pool });
   const guest = { ...subject, pool: (await probe.facts()).guests.get(subject.vmid)?.pool ?? null };
   const jobs = await pveApi.backupJobs.readAll(probe.api);
-  if ('newJobTo' in by)
-    return guardBackupJob(probe, { id: '', storage: by.newJobTo, 'prune-backups': keepAll }, jobs, [guest]);
   const job = jobs.find(({ id }) => id === by.job);
   if (job === undefined) return null;
   return guardBackupJob(probe, job, jobs, job.enabled === false ? await listMembers(probe, job) : [guest]);
@@ -128,12 +130,21 @@ function guardBackupJob(
   allJobs: readonly BackupJobRecord[],
   guests: readonly JobGuest[],
 ): Promise<Refusal | null> {
+  return firstRefusal(jobRules, { probe, job, guests, ...jobsBeside(job, allJobs) });
+}
+
+/** Returns the other jobs that may write to a job's storage. */
+export function jobsBeside(
+  job: PruningJob,
+  allJobs: readonly BackupJobRecord[],
+): Pick<JobFacts, 'enabled' | 'disabled'> {
   const others = allJobs.filter(
     ({ id, dumpdir, storage }) => id !== job.id && !dumpdir && mayBeSameStorage(job.storage, storage),
   );
-  const enabled = others.filter((other) => other.enabled !== false);
-  const disabled = others.filter((other) => other.enabled === false);
-  return firstRefusal(jobRules, { probe, job, guests, enabled, disabled });
+  return {
+    enabled: others.filter((other) => other.enabled !== false),
+    disabled: others.filter((other) => other.enabled === false),
+  };
 }
 
 /** Applies {@link guardBackupJob} to the jobs of the pool that a guest joins. A token for one pool cannot list those. */

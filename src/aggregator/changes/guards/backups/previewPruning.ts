@@ -1,4 +1,5 @@
 import { groupBy } from '../../../../base/groupBy.ts';
+import { keepAll } from '../../../../contract/operate/retention.ts';
 import { orNull } from '../../../../http/orNull.ts';
 import { pveApi } from '../../../../pve/api/pveApi.ts';
 import { backupReadTimeoutMs } from '../../../collect/backups/backupListing.ts';
@@ -6,7 +7,7 @@ import type { Archive } from '../../backupOwners/backupOwners.ts';
 import type { ClusterApi } from '../../clusterAccess.ts';
 import type { ClusterFacts } from '../../probe/clusterFacts.ts';
 import type { Refusal } from '../rules.ts';
-import { type JobGuest, keepAll, type PruningJob, readRetention } from './jobRetention.ts';
+import { type JobGuest, type PruningJob, readRetention } from './jobRetention.ts';
 import { pruningMessages as messages } from './pruningMessages.ts';
 
 /** The backups that the retention of a job applies to on one node. */

@@ -15,13 +15,19 @@ export const pruningMessages = defineMessages('pruning', {
   ownerNotChecked:
     'The job {job} ({retention}) would remove {volume} in time, and it could not be confirmed as a backup of {guest}. Check that the guest and the backup can be read, and that the token has VM.Backup. Otherwise, protect the backup in Proxmox.',
   pruningNotChecked:
-    '{node} could not report which backups the job {job} would remove. Check that node and the storage, or change the job in Proxmox.',
+    '{node} could not report which backups the job {job} would remove. Check that node and the storage, or change the job in Proxmox. If a backup server denies pruning, keep all backups in the job, and add a prune job on that server.',
   wouldShorten:
     'The job {job} ({retention}) would remove backups of {guest} that the disabled job {other} keeps on {storage}. Enable that job, or create a job for the guest.',
   shareNotChecked:
     'Another cluster may save the same VMID to this storage. Try again when all backup jobs can be read, or use another storage.',
   poolHidden:
     'The job {other} may already back up this guest to the same storage. Grant the token Pool.Audit on /pool/{pool}, or use another storage.',
+  poolMembersHidden:
+    'The job {job} may remove backups of guests that the token cannot see. Grant it Pool.Audit on /pool/{pool}.',
+  newJobNeedsApproval:
+    'The retention {retention} would in time remove backups that {guest} already has on {storage}, so it needs an approved request. Request the job, or create it without a retention.',
+  needsApproval:
+    'The retention {retention} can remove backups that {guest} has on {storage}, so it needs an approved request. Create one with "proxbox set-retention".',
   membersHidden:
     'The job {job} may remove backups of guests that the token cannot see. Grant it VM.Audit on /vms.',
 });

@@ -27,13 +27,16 @@ export const backupJobStepMessages = defineMessages('backupJobStep', {
   choice: 'To {storage}, on the schedule {schedule}',
   willAdd: '{guest} will be added to the job {job}.',
   willCreate: 'The job {job} will be created.',
+  forAll: 'The job will back up all guests, including future ones.',
+  forAllExcept: 'The job will back up all guests except {exclude}, including future ones.',
+  forPool: 'The job will back up all guests of the pool {pool}, including future ones.',
   willEnable:
     'The job {job} will be enabled. It selects {count} {count:guest|guests} that the API token can see.',
   willResume: 'The job will back up {guests}.',
   jobSettings: 'The job writes to {storage} on the schedule {schedule}.',
   defaultStorage: "the node's default storage",
   nextRuns: 'The next runs are at {times} ({zone}).',
-  keepsAll: 'The job will keep all backups. Set a retention in Proxmox before {storage} fills up.',
+  keepsAll: 'The job will keep all backups. Set a retention before {storage} fills up.',
   prunes:
     "Each run will apply the retention {retention} to all of a guest's backups on {storage}, including those that exist now, unless they are protected.",
   retentionUnknown:

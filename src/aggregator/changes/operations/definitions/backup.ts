@@ -1,7 +1,7 @@
 import { guestLabel } from '../../../../contract/guestName.ts';
 import { backup as declaration } from '../../../../contract/operate/guest/backup.ts';
+import { keepAll } from '../../../../contract/operate/retention.ts';
 import { readLogLines } from '../../../../pve/taskLog.ts';
-import { keepAll } from '../../guards/backups/jobRetention.ts';
 import { readJob, unknownJob } from '../backupJobs/jobChecks.ts';
 import { findBackupLimit, mayExceedLimit, readCompression } from '../backupSettings.ts';
 import { applicabilityBlocker, guestOperation } from '../guestOperation.ts';

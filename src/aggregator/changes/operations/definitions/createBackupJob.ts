@@ -1,15 +1,17 @@
-import { createHash } from 'node:crypto';
+import { deepEqual } from '../../../../base/deepEqual.ts';
 import { formatUtc } from '../../../../base/formatTime.ts';
 import { guestLabel } from '../../../../contract/guestName.ts';
 import { createBackupJob as declaration } from '../../../../contract/operate/guest/backupJobs.ts';
 import type { GuestOperationOptions } from '../../../../contract/operate/guest/guestOperations.ts';
+import { keepAll, normalizeRetention } from '../../../../contract/operate/retention.ts';
 import { orNull } from '../../../../http/orNull.ts';
 import { pveApi } from '../../../../pve/api/pveApi.ts';
 import { selectionOfJob } from '../../../../pve/backupSelection.ts';
 import { isTimeZone, utcOffsetMs } from '../../../../pve/calendarEvent.ts';
 import type { BackupJobRecord } from '../../../../pve/clusterRecords.ts';
 import type { ClusterApi } from '../../clusterAccess.ts';
-import { keepAll } from '../../guards/backups/jobRetention.ts';
+import { jobIdOf, toNewJob } from '../../guards/backups/jobEdit.ts';
+import { includesGuest } from '../../guards/backups/jobRetention.ts';
 import { ClusterProbe } from '../../probe/clusterProbe.ts';
 import { backupJobStepMessages as messages } from '../backupJobs/backupJobStepMessages.ts';
 import {
@@ -30,21 +32,18 @@ import { selectionChange } from './addToBackupJob.ts';
 
 type Options = GuestOperationOptions<'create_backup_job'>;
 
-/** The same options give the same ID, so the guests of a run share one job, and a repeated step creates no second one. */
-function jobIdOf({ job, storage, schedule }: Options): string {
-  return job ?? `backup-${createHash('sha256').update(`${storage} ${schedule}`).digest('hex').slice(0, 8)}`;
-}
-
 /** Returns whether a job is one that these options create, and that has since changed only in its list of guests. */
-function isCreatedBy(job: BackupJobRecord, { storage, schedule }: Options): boolean {
+function isCreatedBy(job: BackupJobRecord, options: Options): boolean {
+  const planned = toNewJob(options, []);
   return (
-    job.storage === storage &&
-    job.schedule === schedule &&
-    job['prune-backups'] === keepAll &&
+    job.storage === planned.storage &&
+    job.schedule === planned.schedule &&
+    job['prune-backups'] != null &&
+    normalizeRetention(job['prune-backups']) === planned['prune-backups'] &&
     job.mode === 'snapshot' &&
     job.enabled !== false &&
     job.node === null &&
-    selectionOfJob(job).vmids.length > 0
+    deepEqual({ ...selectionOfJob(job), vmids: [] }, selectionOfJob(planned))
   );
 }
 
@@ -58,12 +57,21 @@ async function describeNextRuns(api: ClusterApi, node: string, schedule: string)
   return messages.nextRuns({ times: times.join(', '), zone });
 }
 
+function describeSelection({ all, exclude, pool }: Options): string[] {
+  if (all === true) return [exclude === undefined ? messages.forAll() : messages.forAllExcept({ exclude })];
+  return pool === undefined ? [] : [messages.forPool({ pool })];
+}
+
 const firstGuest = guestOperation(declaration, {
   ...editsBackupJob,
 
-  async isInDesiredState({ vmid }, options, api) {
+  async isInDesiredState(guest, options, api) {
     const { job } = await readJob(api, jobIdOf(options));
-    return job !== undefined && isCreatedBy(job, options) && selectionOfJob(job).vmids.includes(vmid);
+    return (
+      job !== undefined &&
+      isCreatedBy(job, options) &&
+      includesGuest(job, job.pool ? await toJobGuest(new ClusterProbe(api), guest) : { ...guest, pool: null })
+    );
   },
 
   async blocker(subject, options, api) {
@@ -74,19 +82,22 @@ const firstGuest = guestOperation(declaration, {
       return { code: 'job_exists', message: messages.idInUse({ job: id }) };
     const probe = new ClusterProbe(api);
     const guest = await toJobGuest(probe, subject);
+    if (!includesGuest(toNewJob(options, [guest.vmid]), guest))
+      return { code: 'not_in_job', message: messages.notSelected({ job: id, guest: guestLabel(guest) }) };
     return (await findScheduleBlocker(api, schedule)) ?? findStorageBlocker(probe, guest, storage);
   },
 
   async notes(guest, api, options, probe) {
     if (options === undefined) return [];
-    const { storage, schedule } = options;
+    const { storage, schedule, retention = keepAll } = options;
     const job = jobIdOf(options);
     const exists = (await probe.backupJobs())?.some(({ id }) => id === job) === true;
     return [
       ...(exists ? [] : [messages.willCreate({ job })]),
       messages.jobSettings({ storage, schedule }),
       await describeNextRuns(api, guest.node, schedule),
-      messages.keepsAll({ storage }),
+      retention === keepAll ? messages.keepsAll({ storage }) : messages.prunes({ retention, storage }),
+      ...describeSelection(options),
       ...(await storageWarnings(probe, guest.node, storage)),
       messages.willAdd({ guest: guestLabel(guest), job }),
     ];
@@ -113,7 +124,7 @@ export const createBackupJob: typeof firstGuest = {
     const id = jobIdOf(options);
     const { job } = await readJob(context.api, id);
     // Proxmox refuses to create a job whose ID is in use.
-    if (job === undefined || !isCreatedBy(job, options)) return firstGuest.call(guest, options, context);
+    if (!job?.vmid || !isCreatedBy(job, options)) return firstGuest.call(guest, options, context);
     return { method: 'PUT', path: `/cluster/backup/${id}`, params: selectionChange(job, guest.vmid) };
   },
 };

@@ -20,7 +20,7 @@ export class PlannedJobEdit {
   applyTo(path: string, response: unknown): unknown {
     if (this.#call === null || path !== listPath || !Array.isArray(response)) return response;
     const { path: jobPath, params } = this.#call;
-    if (jobPath === listPath) return [...response, { ...params, vmid: String(params.vmid) }];
+    if (jobPath === listPath) return [...response, params];
     return response
       .map(readObject)
       .map((job) =>

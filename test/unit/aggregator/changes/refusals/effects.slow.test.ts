@@ -27,6 +27,7 @@ import {
   recoverAndReturn,
 } from '../../../../support/refusals/recoveredGuests.ts';
 import type { RefusalScenario } from '../../../../support/refusals/scenario.ts';
+import { administer } from '../../../../support/refusals/storageSteps.ts';
 import {
   byDocument,
   byDrain,
@@ -90,6 +91,8 @@ const addJob =
       'prune-backups': 'keep-all=1',
       ...params,
     });
+
+const backUp = administer((admin) => admin.backUp(100, { storage: 'nas' }));
 
 const table: Record<Effect['kind'], readonly Row[]> = {
   runGuest: [
@@ -198,6 +201,20 @@ const table: Record<Effect['kind'], readonly Row[]> = {
         byOperation('create_backup_job', 100, { storage: 'pbs', schedule: '04:00' }),
         byOperation('set_pool', 100, { pool: 'team' }),
         byDocument(100, { description: 'edited', pool: 'team' }),
+      ],
+    },
+  ],
+  createBackupJob: [
+    {
+      site: { nodes: 1, guests: 1, spec: { hasBackupJob: false } },
+      hazard: backUp,
+      code: 'retention_needs_approval',
+      paths: [
+        byOperation('create_backup_job', 100, {
+          storage: 'nas',
+          schedule: '04:00',
+          retention: 'keep-last=9',
+        }),
       ],
     },
   ],

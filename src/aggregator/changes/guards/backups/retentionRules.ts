@@ -1,0 +1,140 @@
+import { groupBy } from '../../../../base/groupBy.ts';
+import { guestLabel } from '../../../../contract/guestName.ts';
+import { keepAll, keepsAtLeast } from '../../../../contract/operate/retention.ts';
+import { pveApi } from '../../../../pve/api/pveApi.ts';
+import type { BackupJobRecord } from '../../../../pve/clusterRecords.ts';
+import type { ClusterProbe } from '../../probe/clusterProbe.ts';
+import type { Refusal, Rules } from '../rules.ts';
+import { firstRefusal } from '../rules.ts';
+import { findExposedBackups } from './findExposedBackups.ts';
+import { findSharedDirectory } from './findSharedDirectory.ts';
+import type { JobEdit } from './jobEdit.ts';
+import type { JobGuest } from './jobRetention.ts';
+import { includesGuest, readRetention } from './jobRetention.ts';
+import { findHiddenMembers, jobRules, jobsBeside, listMembers } from './jobRules.ts';
+import type { Pruning } from './previewPruning.ts';
+import { listingNodeOf, previewPruning } from './previewPruning.ts';
+import { pruningMessages as messages } from './pruningMessages.ts';
+
+/** The rules for a job that gets a retention. Functions reject with `HttpFailure`. */
+
+/** What a change of a job puts at risk. */
+export interface RetentionFacts extends JobEdit, ReturnType<typeof jobsBeside> {
+  readonly probe: ClusterProbe;
+  readonly members: readonly JobGuest[];
+  /** The guests that the job starts to back up. */
+  readonly added: readonly JobGuest[];
+  /** Those, and the guests of which it will keep less. */
+  readonly affected: readonly JobGuest[];
+  /** Whether it may keep less of any guest, including a hidden one. */
+  readonly keepsLess: boolean;
+  /** Proxmox's previews for all members. */
+  readonly prunings: readonly Pruning[];
+  readonly unread: Refusal | undefined;
+}
+
+/** Why a change is refused even with an approved request. */
+export const retentionRules = {
+  sharedDirectory: ({ probe, after, affected }) =>
+    affected.length === 0 ? null : findSharedDirectory(probe.api, after, affected),
+  sharedRetention: (facts) => jobRules.sharedRetention({ ...facts, job: facts.after, guests: facts.added }),
+  poolHidden: (facts) => jobRules.poolHidden({ ...facts, job: facts.after, guests: facts.affected }),
+  membersHidden: ({ probe, after, members, keepsLess }) =>
+    keepsLess && findHiddenMembers(probe, after, members),
+  previewUnread: ({ affected, unread }) => affected.length > 0 && unread,
+  async otherGuestsBackups({ probe, prunings, affected }) {
+    for (const pruning of prunings) {
+      const guests = pruning.guests.filter((guest) => affected.includes(guest));
+      const refusal = await findExposedBackups(probe, { ...pruning, guests });
+      if (refusal !== null) return refusal;
+    }
+    return null;
+  },
+} satisfies Rules<RetentionFacts>;
+
+/** Why a change needs an approved request. Every retention removes each unprotected backup sooner or later. */
+export const unapprovedRules = {
+  existingBackups({ before, prunings, affected }) {
+    for (const { guests, backupsOf, retention, storage } of prunings) {
+      const guest = guests.find((each) => affected.includes(each) && backupsOf(each).length > 0);
+      if (guest === undefined) continue;
+      const format = before === undefined ? messages.newJobNeedsApproval : messages.needsApproval;
+      return {
+        code: 'retention_needs_approval',
+        message: format({ retention, storage, guest: guestLabel(guest) }),
+      };
+    }
+    return null;
+  },
+} satisfies Rules<RetentionFacts>;
+
+/** Returns why a job must not be created or changed without an approved request. */
+export async function guardJobEdit(probe: ClusterProbe, edit: JobEdit): Promise<Refusal | null> {
+  const facts = await readRetentionFacts(probe, edit, await pveApi.backupJobs.readAll(probe.api));
+  return firstRefusal({ ...retentionRules, ...unapprovedRules }, facts);
+}
+
+/** Reads what the rules and the preview need. */
+export async function readRetentionFacts(
+  probe: ClusterProbe,
+  edit: JobEdit,
+  jobs: readonly BackupJobRecord[],
+): Promise<RetentionFacts> {
+  const { before, after } = edit;
+  const members = await listMembers(probe, after);
+  const isResumed = before?.enabled === false && after.enabled !== false;
+  const previous = isResumed ? undefined : before;
+  const added = members.filter((guest) => previous === undefined || !includesGuest(previous, guest));
+  const keepsLess = await mayKeepLess(probe, { before: previous, after });
+  const previews: (Pruning | Refusal)[] = [];
+  for (const [node, guests] of await listPlaces(probe, after, members)) {
+    const preview = await previewPruning(probe.api, after, node, guests);
+    if (preview !== null) previews.push(preview);
+  }
+  return {
+    ...edit,
+    ...jobsBeside(after, jobs),
+    probe,
+    members,
+    added,
+    keepsLess,
+    affected: keepsLess ? members : added,
+    prunings: previews.filter((preview) => 'backupsOf' in preview),
+    unread: previews.find((preview) => 'code' in preview),
+  };
+}
+
+/** Each node can have its own default retention. One that cannot be read may be any. */
+async function mayKeepLess(probe: ClusterProbe, { before, after }: JobEdit): Promise<boolean> {
+  const nodes = after.node === null ? (await probe.facts()).nodes.map(({ name }) => name) : [after.node];
+  for (const node of nodes) {
+    const next = await readRetention(probe.api, after, node);
+    const current = before && (await readRetention(probe.api, before, node));
+    if (next === null || !keepsAtLeast(next, current ?? keepAll)) return true;
+  }
+  return nodes.length === 0;
+}
+
+/**
+ * Returns the guests whose backups each node must list. On a local storage, the job also prunes what a guest has left on
+ * another node, as soon as the guest returns there.
+ */
+export async function listPlaces(
+  probe: ClusterProbe,
+  job: BackupJobRecord,
+  guests: readonly JobGuest[],
+): Promise<Map<string, readonly JobGuest[]>> {
+  const facts = await probe.facts();
+  const rows = facts.storages.filter(
+    ({ storage, node }) => storage === (job.storage ?? 'local') && node === (job.node ?? node),
+  );
+  const reachable = rows.find(({ available }) => available)?.node;
+  const nodeOf = (guest: JobGuest): string => {
+    const node = listingNodeOf(facts, job, guest);
+    const hasStorage = job.storage === null || rows.some((row) => row.node === node);
+    return hasStorage ? node : (reachable ?? node);
+  };
+  const places = new Map<string, readonly JobGuest[]>(groupBy(guests, nodeOf));
+  for (const { node, shared } of rows) if (!shared && guests.length > 0) places.set(node, guests);
+  return places;
+}
