@@ -718,7 +718,7 @@ describe('recovering many guests', function () {
       assert.equal(codesOf(await planFor(site, toSpare), 100)[0], 'copy_exists');
     });
 
-    it('leaves recovered guests stopped or deleted, until the next loss', async () => {
+    it('leaves a recovered guest stopped until the next loss, and a deleted one out of that too', async () => {
       await open({ guests: 3, storage: 'local-zfs' });
       await reinstallHost();
       await recover(site, inPlace);
@@ -729,7 +729,7 @@ describe('recovering many guests', function () {
       assert.deepEqual(statusesOf(await planFor(site, inPlace)), ['skipped', 'skipped', 'recovered']);
       assert.deepEqual(statusesOf(await planFor(site, { ...inPlace, only: [101] })), ['ready']);
       await reinstallHost();
-      assert.deepEqual(statusesOf(await planFor(site, inPlace)), Array(3).fill('ready'));
+      assert.deepEqual(statusesOf(await planFor(site, inPlace)), ['ready', 'skipped', 'ready']);
     });
 
     it('warns of an outdated backup, and adds no job to the old backups', async () => {

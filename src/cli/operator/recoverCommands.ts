@@ -54,6 +54,7 @@ const planOptions = [
   'overcommitMemory',
   'overcommitStorage',
   'useExisting',
+  'start',
   'file',
   'save',
   'drill',
@@ -75,6 +76,7 @@ export const recoverCommand = defineCommand<Options>(
       .option('--overcommit-memory', messages.overcommitMemoryOption())
       .option('--overcommit-storage', messages.overcommitStorageOption())
       .option('--use-existing', messages.useExistingOption())
+      .option('--start', messages.startNamedOption())
       .option('--file <FILE>', messages.fileOption())
       .option('--save <FILE>', messages.saveOption())
       .option('--drill', messages.drillOption())
@@ -279,7 +281,10 @@ function optionHints({ guests, is_complete: isComplete }: RecoveryPlan): string[
     guests.length === 0 && messages.fromStorageHint(),
     has('overcommit_memory', 'overcommit_storage') && messages.overcommitHint(),
     has('use_existing', 'disks_survive', 'root_only') && messages.useExistingHint(),
-    guests.length > 0 && (!isComplete || has('setting_omitted')) && messages.fileHint(),
+    has('may_be_deleted', 'may_run_elsewhere', 'may_be_replaced') && messages.startHint(),
+    guests.length > 0 &&
+      (!isComplete || has('setting_omitted') || guests.some(({ key }) => key !== undefined)) &&
+      messages.fileHint(),
   ].filter((hint) => hint !== false);
 }
 

@@ -1,3 +1,4 @@
+import type { GuestChoices } from '../../contract/operate/recovery.ts';
 import { type RecoveryChoices, recoveryChoicesSchema } from '../../contract/operate/recovery.ts';
 import { parsePlanFile } from '../../ui/recovery/planFile.ts';
 import { CommandError, printNotes, UsageError } from '../commandLine.ts';
@@ -20,6 +21,7 @@ export interface ChoiceOptions {
   readonly overcommitMemory?: true;
   readonly overcommitStorage?: true;
   readonly useExisting?: true;
+  readonly start?: true;
   readonly file?: string;
 }
 
@@ -36,19 +38,20 @@ export async function readChoices(
   if (source === undefined) throw new UsageError(messages.sourceRequired());
   const pairs = bridge?.map((pair) => pair.split('='));
   if (pairs?.some((pair) => pair.length !== 2)) throw new UsageError(messages.invalidBridge());
-  if (options.useExisting && vmids.length === 0) throw new UsageError(messages.vmidsRequired());
+  const flags = { ...(options.useExisting && { use_existing: true }), ...(options.start && { start: true }) };
+  const hasFlags = Object.keys(flags).length > 0;
+  if (hasFlags && vmids.length === 0)
+    throw new UsageError(messages.vmidsRequired({ option: options.start ? '--start' : '--use-existing' }));
+  const entriesOf = (vmid: number): GuestChoices[] => {
+    const entries = saved?.guests?.filter((guest) => guest.vmid === vmid) ?? [];
+    return (entries.length === 0 ? [{ vmid }] : entries).map((entry) => ({ ...entry, ...flags }));
+  };
   const given = Object.entries({
     source,
     source_node: node,
     target: options.to ?? saved?.target ?? source,
     only: vmids.length === 0 ? undefined : vmids.map(parseId),
-    guests:
-      options.useExisting &&
-      vmids.map(parseId).map((vmid) => ({
-        ...saved?.guests?.find((guest) => guest.vmid === vmid),
-        vmid,
-        use_existing: true,
-      })),
+    guests: hasFlags ? vmids.map(parseId).flatMap(entriesOf) : undefined,
     storage: options.storage,
     bridges: pairs && Object.fromEntries(pairs),
     backup_storage: options.backupStorage,

@@ -14,6 +14,11 @@ const sentences = (description: string) => lenientRows(z.string()).describe(desc
 
 const guestChoicesSchema = lazyStrictObject(() => ({
   vmid: vmidSchema.describe('The VMID of the lost guest.'),
+  key: z
+    .string()
+    .regex(/^[\w-]{1,40}$/)
+    .optional()
+    .describe('Its `key` in the plan, if several guests have had this VMID.'),
   skip: flag('Leaves the guest out.'),
   backup: backupVolumeSchema
     .optional()
@@ -22,13 +27,20 @@ const guestChoicesSchema = lazyStrictObject(() => ({
   node: placeName.optional().describe('The node of the target.'),
   storage: storageNameSchema.optional().describe('The storage for all of its disks.'),
   bridges: bridgeMapSchema.optional().describe('The new bridge for each bridge in the backup.'),
-  start: flag('Default: whether it was in use. `false` also leaves Start at boot off.'),
+  start: flag(
+    'Default: whether it was in use, unless it may have been deleted or may run elsewhere. `false` also leaves Start at boot off.',
+  ),
   skip_bind_mounts: flag('Restores a container without the mount points that need root.'),
   use_existing: flag(
     'For a stopped copy that the target already has: `true` continues with it, and `false` restores another.',
   ),
 }));
 export type GuestChoices = z.output<typeof guestChoicesSchema>;
+
+/** Identifies a guest within a plan or its choices. */
+export function planRowId({ vmid, key }: Pick<GuestChoices, 'vmid' | 'key'>): string {
+  return key === undefined ? String(vmid) : `${vmid}-${key}`;
+}
 
 /** What a user decides about a recovery. The plan proposes everything that is omitted. */
 export const recoveryChoicesSchema = lazyStrictObject(() => ({
@@ -71,9 +83,15 @@ const guestFields = () => ({
 
 const plannedGuestSchema = lazyObject(() => ({
   ...guestFields(),
+  key: z.string().optional().catch(undefined).describe('Set if the plan has several guests with this VMID.'),
   status: openEnum(['ready', 'standby', 'blocked', 'skipped', 'recovered']).describe(
     'A run includes only `ready` guests. `standby`: it could be recovered, but its original runs or HA will start that.',
   ),
+  chosen: z
+    .object(guestChoicesSchema.shape)
+    .optional()
+    .catch(undefined)
+    .describe('The requested choices that apply to it, without the proposals.'),
   is_restored: z.boolean().catch(false).describe('Whether its copy exists, so that only later steps remain.'),
   backup: lenientText.describe('The volume ID of the backup.'),
   taken_at: lenientNumber.describe('When that backup was made.'),

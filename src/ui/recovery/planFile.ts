@@ -1,5 +1,6 @@
 import { Document } from 'yaml';
 import {
+  planRowId,
   type RecoveryChoices,
   type RecoveryPlan,
   recoveryChoicesSchema,
@@ -16,13 +17,15 @@ import { recoveryViewMessages as messages } from './recoveryViewMessages.ts';
  * Proposals are comments, which cannot override a later choice.
  */
 export function toPlanFile(plan: RecoveryPlan, own: RecoveryChoices): string {
-  const chosen = new Map(own.guests?.map((guest) => [guest.vmid, guest]));
-  const proposed = new Map(plan.choices.guests?.map((guest) => [guest.vmid, guest]));
+  const chosen = new Map(own.guests?.map((guest) => [planRowId(guest), guest]));
+  const proposed = new Map(plan.choices.guests?.map((guest) => [planRowId(guest), guest]));
   const document = new Document(own);
   const guests = plan.guests.map((guest) => {
-    const { vmid } = guest;
-    const { node, storage, bridges } = proposed.get(vmid) ?? {};
-    const entry = document.createNode({ vmid, ...chosen.get(vmid) });
+    const { node, storage, bridges } = proposed.get(planRowId(guest)) ?? {};
+    const entry = document.createNode({
+      vmid: guest.vmid,
+      ...(guest.chosen ?? chosen.get(planRowId(guest))),
+    });
     const proposals = Object.entries({ node, storage, bridges }).filter(
       ([key, value]) => value !== undefined && !entry.has(key),
     );
@@ -53,9 +56,9 @@ export function parsePlanFile(file: string, text: string): RecoveryChoices | Sou
 }
 
 function findDuplicates({ guests = [] }: RecoveryChoices, source: SourceTree): SourceError[] {
-  const lastIndex = new Map(guests.map(({ vmid }, index) => [vmid, index]));
-  return guests.flatMap(({ vmid }, index) =>
-    lastIndex.get(vmid) === index
+  const lastIndex = new Map(guests.map((guest, index) => [planRowId(guest), index]));
+  return guests.flatMap(({ vmid, key }, index) =>
+    lastIndex.get(planRowId({ vmid, key })) === index
       ? []
       : { message: messages.duplicateGuest({ vmid }), range: source.valueRange(['guests', index, 'vmid']) },
   );

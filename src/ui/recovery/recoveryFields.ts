@@ -6,6 +6,7 @@ import type {
   RecoveryChoices,
   RecoveryPlan,
 } from '../../contract/operate/recovery.ts';
+import { planRowId } from '../../contract/operate/recovery.ts';
 import type { RecoveryPlanRequest } from '../../contract/operate/recoveryRoutes.ts';
 import { clusterDisplayName } from '../../domain/fleet/clusterNames.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
@@ -89,7 +90,7 @@ export function recoveryFields(
       messages.none(),
     ),
   };
-  const guestOptions = guests.map((guest) => ({ value: String(guest.vmid), label: formatGuestLabel(guest) }));
+  const guestOptions = guests.map((guest) => ({ value: planRowId(guest), label: formatGuestLabel(guest) }));
   const selected = choose(fields, guestField, messages.changeGuest(), guestOptions, messages.none());
   const limits = {
     overcommit_memory: flag(fields, 'overcommit_memory', messages.overcommitMemory()),
@@ -97,7 +98,7 @@ export function recoveryFields(
   };
   const shown = new Set([selected, ...fields.editedNames.map((name) => name.split('.')[0])]);
   const changed = guests.flatMap((guest) =>
-    shown.has(String(guest.vmid)) ? guestFields(fields, guest, plan) : [],
+    shown.has(planRowId(guest)) ? guestFields(fields, guest, plan) : [],
   );
   return { drill, choices: { ...choices, ...limits, guests: changed } };
 }
@@ -116,7 +117,7 @@ export function toFieldValues({
   return Object.fromEntries([
     ['lost', lost],
     ...entries('', all),
-    ...guests.flatMap(({ vmid, ...own }) => entries(`${vmid}.`, own)),
+    ...guests.flatMap(({ vmid, key, ...own }) => entries(`${planRowId({ vmid, key })}.`, own)),
   ]);
 }
 
@@ -166,8 +167,9 @@ function placeFields(
 }
 
 function guestFields(fields: FormFields, guest: PlannedGuest, plan: RecoveryPlan | null): GuestChoices {
-  const { vmid, kind, findings } = guest;
-  const prefix = `${vmid}.`;
+  const { vmid, key, kind, findings } = guest;
+  const address = { vmid, ...(key !== undefined && { key }) };
+  const prefix = `${planRowId(guest)}.`;
   /** Whether a rare choice would resolve a finding, or has been made. */
   const isRelevant = (name: string): boolean =>
     fields.chosen(prefix + name) !== undefined || findings.some(({ field }) => field === name);
@@ -180,14 +182,14 @@ function guestFields(fields: FormFields, guest: PlannedGuest, plan: RecoveryPlan
   };
   fields.section(formatGuestLabel(guest));
   if (fields.checkbox(`${prefix}skip`, { label: messages.skip(), width: 'full' }))
-    return { vmid, skip: true };
+    return { ...address, skip: true };
   const backups = guest.backups.map(({ volume, ...backup }) => ({
     value: volume,
     label: `${takenText(backup) ?? restoreViewMessages.unknownTime()}, ${volume.split(':')[0]}`,
   }));
   const storages = plan?.storages.flatMap(({ name, kinds }) => (kinds.includes(kind) ? name : []));
   return {
-    vmid,
+    ...address,
     backup: choose(fields, `${prefix}backup`, messages.backup(), backups, messages.newest()),
     new_vmid: fields.text(`${prefix}new_vmid`, {
       label: messages.vmid(),

@@ -139,10 +139,10 @@ function blocksOf({ state, summary, guests }: RecoveryProgress): PageBlock[] {
   ];
 }
 
-function guestRow(guest: GuestProgress): ListRow {
+function guestRow(guest: GuestProgress, index: number): ListRow {
   const { status, status_text: label, progress, up_after_seconds: seconds } = guest;
   return {
-    id: String(guest.vmid),
+    id: `${guest.vmid}-${index}`,
     cells: [
       formatGuestLabel(guest),
       placeText(guest) ?? '',

@@ -1,6 +1,7 @@
 import { formatBytes } from '../../base/format.ts';
 import { fieldInputPrefix } from '../../contract/form.ts';
 import type { PlannedGuest, RecoveryPlan } from '../../contract/operate/recovery.ts';
+import { planRowId } from '../../contract/operate/recovery.ts';
 import type { Block, ListRow } from '../../contract/page.ts';
 import type { Tone } from '../../contract/stateView.ts';
 import { formatGuestLabel } from '../changes/planText.ts';
@@ -55,7 +56,7 @@ export function plannedGuestsBlock(plan: RecoveryPlan): Block | null {
 }
 
 function guestRow(guest: PlannedGuest, findings: readonly string[]): ListRow {
-  const id = String(guest.vmid);
+  const id = planRowId(guest);
   const label = formatGuestLabel(guest);
   const action = { kind: 'input', name: fieldInputPrefix + guestField, value: id } as const;
   const hasWarning =

@@ -1,5 +1,4 @@
 import { guestLabel } from '../../../contract/guestName.ts';
-import { isSameIdentity } from '../../../pve/guestIdentity.ts';
 import type { SavedGuest } from '../../collect/backups/backupInventory.ts';
 import type { RecoveredGuest } from '../../store/repositories/recoveryRepository.ts';
 import {
@@ -13,7 +12,7 @@ import { firstRefusal } from '../guards/rules.ts';
 import { note, warning } from '../preflight/findings.ts';
 import { listsAllGuests } from '../preflight/volumeUse.ts';
 import { guestRecoveryMessages as messages } from './guestRecoveryMessages.ts';
-import { identityOf, savedIdentityOf } from './lostGuests.ts';
+import { hasVanished, identityOf, isRecoveryOf, savedIdentityOf } from './lostGuests.ts';
 import { addFindings, type GuestDraft, isViable, type PlanContext } from './planContext.ts';
 import { checkSurvivingDisks } from './survivingDisks.ts';
 
@@ -29,10 +28,14 @@ export async function checkCopies(
   const { guest, backup } = draft;
   const { vmid, kind } = guest;
   const identity = identityOf(guest, backup);
-  const original = { cluster: choices.source, vmid, kind, identity };
-  const rows = context.earlier.filter(
-    (row) => row.vmid === vmid && isSameIdentity(row.originalIdentity, identity),
-  );
+  const original = {
+    cluster: choices.source,
+    vmid,
+    kind,
+    identity,
+    hasVanished: hasVanished(guest, choices),
+  };
+  const rows = context.earlier.filter((row) => isRecoveryOf(row, guest, backup));
   if (await skipIfFinished(context, draft, rows)) return;
   // If the original has run since a recovery, that copy is as doubtful as any other.
   const isWholeSource = choices.source !== choices.target && choices.source_node === undefined;
@@ -50,7 +53,13 @@ export async function checkCopies(
     if (await applyCopy(context, draft, address, await copies.read(address), own.includes(address))) return;
   }
 
+  if (guest.isObsolete && !guest.isRequested && draft.existing === undefined)
+    return skip(draft, messages.goneEarlier());
   const state = await copies.read(original);
+  if (state.hasNamesake && !draft.existing?.isRunning) {
+    draft.start &&= guest.choices.start === true;
+    addFindings(draft, warning('may_be_replaced', messages.namesake({ vmid }), 'start'));
+  }
   const wasViable = isViable(draft);
   if (state.state === 'unknown' || state.state === 'gone') await checkSurvivingDisks(context, draft);
   if (!wasViable) return;
@@ -131,10 +140,8 @@ async function skipIfFinished(
   draft: GuestDraft,
   rows: readonly RecoveredGuest[],
 ): Promise<boolean> {
-  const { choices, lastSeenMs } = draft.guest;
+  const { isRequested, lastSeenMs } = draft.guest;
   const started = rows.find(({ wasStarted }) => wasStarted);
-  const isRequested =
-    (context.choices.only ?? choices.backup ?? choices.start ?? choices.use_existing) !== undefined;
   if (
     isRequested ||
     started?.recovery.target !== context.choices.target ||
@@ -146,11 +153,11 @@ async function skipIfFinished(
   const wasDeleted =
     state === 'gone' && started.recovery.guests.some(({ newVmid }) => context.facts.guests.has(newVmid));
   if (!wasDeleted && state !== 'stopped') return false;
-  draft.status = 'skipped';
-  draft.findings.splice(
-    0,
-    Number.POSITIVE_INFINITY,
-    warning('recovered_earlier', messages.recoveredEarlier(), 'start'),
-  );
+  skip(draft, messages.recoveredEarlier());
   return true;
+}
+
+function skip(draft: GuestDraft, reason: string): void {
+  draft.status = 'skipped';
+  draft.findings.splice(0, Number.POSITIVE_INFINITY, warning('recovered_earlier', reason, 'start'));
 }

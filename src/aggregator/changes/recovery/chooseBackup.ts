@@ -11,17 +11,13 @@ import { backupRules } from '../guards/duplicates/recoveryRules.ts';
 import { firstRefusal } from '../guards/rules.ts';
 import { blocked, warning } from '../preflight/findings.ts';
 import { toListedBackups } from '../restore/backupList.ts';
-import { type InspectedBackup, inspectBackup } from '../restore/inspectBackup.ts';
+import type { InspectedBackup } from '../restore/inspectBackup.ts';
 import { restoreMessages } from '../restore/restoreMessages.ts';
 import { guestRecoveryMessages as messages } from './guestRecoveryMessages.ts';
-import { identityOf, savedIdentityOf } from './lostGuests.ts';
-import {
-  addFindings,
-  type GuestDraft,
-  type LostGuest,
-  type PlanContext,
-  type TargetListing,
-} from './planContext.ts';
+import { identityOf, isKnownBackup, savedIdentityOf, vmidsOf } from './lostGuests.ts';
+import { addFindings, type GuestDraft, type LostGuest, type PlanContext } from './planContext.ts';
+import type { TargetListing } from './targetBackups.ts';
+import { byNewest } from './targetBackups.ts';
 
 /** Finds a lost guest's backup on the target, and proves access by reading its configuration there. */
 
@@ -35,28 +31,15 @@ const maxUsualAgeMs = 8 * 86_400_000;
 export async function chooseBackup(context: PlanContext, draft: GuestDraft): Promise<void> {
   const { guest } = draft;
   const chosen = guest.choices.backup;
-  const found: InspectedBackup[] = [];
-  const problems: PlanFinding[] = [];
-  for (const listing of context.listings.get(guest.vmid) ?? []) {
-    const all = toListedBackups(listing, listing.isShared);
-    const rows = all.filter((row) => row.kind === guest.kind && isOwnBackup(row));
-    const attempts = rows.filter((row, index) =>
-      chosen === undefined ? index < maxAttempts || isKnownBackup(guest, row) : row.volume === chosen,
-    );
-    let isForeign = all[0]?.kind !== guest.kind;
-    for (const row of attempts) {
-      const result = await inspect(context, guest, listing, row);
-      if (!('code' in result)) {
-        found.push(result);
-        break;
-      }
-      isForeign ||= result.code === 'unrelated_guest';
-      problems.push(result);
-    }
-    draft.hasForeignBackups ||= isForeign;
-    if (!isForeign || found.at(-1)?.listing === listing)
-      draft.alternatives = [...draft.alternatives, ...rows].sort(byNewest);
-  }
+  const listings = vmidsOf(guest).flatMap((vmid) => context.listings.get(vmid) ?? []);
+  const searchAll = (isThorough: boolean) =>
+    Promise.all(listings.map((listing) => search(context, guest, listing, isThorough)));
+  let results = await searchAll(false);
+  if (results.every((result) => result.backup === undefined)) results = await searchAll(true);
+  const found = results.flatMap((result) => result.backup ?? []);
+  const problems = results.flatMap((result) => result.problems);
+  draft.hasForeignBackups = results.some(({ isVmidContested }) => isVmidContested);
+  draft.alternatives = results.flatMap(({ rows }) => rows).sort(byNewest);
   const [backup] = found.sort((a, b) => byNewest(a.listEntry, b.listEntry));
   if (backup !== undefined) {
     draft.backup = backup;
@@ -70,12 +53,54 @@ export async function chooseBackup(context: PlanContext, draft: GuestDraft): Pro
   addFindings(draft, { ...(problem ?? blocked('backup_not_found', message)), field: 'backup' });
 }
 
-function byNewest(a: ListedBackup, b: ListedBackup): number {
-  return (b.taken_at ?? 0) - (a.taken_at ?? 0);
+/** What one storage has of a guest under one VMID. */
+interface SearchResult {
+  readonly backup?: InspectedBackup;
+  readonly rows: readonly ListedBackup[];
+  readonly problems: readonly PlanFinding[];
+  /** Whether the newest backup with the guest's last VMID is that of another guest. */
+  readonly isVmidContested: boolean;
 }
 
-function isKnownBackup({ copies }: LostGuest, { volume }: ListedBackup): boolean {
-  return copies.some(({ backup, usableMs }) => usableMs !== null && volume.endsWith(`:${backup}`));
+async function search(
+  context: PlanContext,
+  guest: LostGuest,
+  listing: TargetListing,
+  isThorough: boolean,
+): Promise<SearchResult> {
+  const all = toListedBackups(listing, listing.isShared);
+  const candidates = all.filter((row) => row.kind === guest.kind && isOwnBackup(row));
+  const tryRows = async (rows: readonly ListedBackup[], chosen?: string) => {
+    const attempts = rows.filter((row, index) =>
+      chosen === undefined ? index < maxAttempts || isKnownBackup(guest, row) : row.volume === chosen,
+    );
+    const problems: PlanFinding[] = [];
+    for (const row of attempts) {
+      const result = await inspect(context, guest, listing, row);
+      if (!('code' in result)) return { backup: result, problems };
+      problems.push(result);
+    }
+    return { problems };
+  };
+  const chosen = guest.choices.backup;
+  const { problems } = await tryRows(candidates, chosen);
+  const isMixed = guest.choices.key !== undefined || problems.some(({ code }) => code === 'unrelated_guest');
+  let rows = candidates;
+  if (isMixed) {
+    const isKnown = (row: ListedBackup): boolean => isKnownBackup(guest, row);
+    const depth = isThorough || candidates.some(isKnown) ? 'thorough' : 'samples';
+    const own = (await context.backups.split(listing, candidates, depth)).flatMap(({ identity, backups }) => {
+      const match = identity === null ? 'plausible' : compareIdentities(identityOf(guest), identity);
+      return match === 'different' || (match === 'similar' && !backups.some(isKnown)) ? [] : backups;
+    });
+    rows = candidates.filter((row) => own.includes(row));
+  }
+  const isNewestForeign = all[0]?.kind !== guest.kind || rows[0] !== candidates[0];
+  return {
+    ...(await tryRows(chosen === undefined ? rows : candidates, chosen)),
+    rows,
+    isVmidContested: all[0]?.vmid === guest.vmid && isNewestForeign,
+  };
 }
 
 function hasFailedTest({ tests }: PlanContext, { volume }: ListedBackup): boolean {
@@ -88,12 +113,11 @@ async function inspect(
   listing: TargetListing,
   row: ListedBackup,
 ): Promise<InspectedBackup | PlanFinding> {
-  const { probe } = context;
   const { volume } = row;
   const isChosen = guest.choices.backup !== undefined;
   if (!isChosen && hasFailedTest(context, row))
     return blocked('backup_corrupt', restoreMessages.testFailed({ volume }));
-  const backup = await inspectBackup(probe.api, probe, listing.node, volume, listing);
+  const backup = await context.backups.inspect(listing, row);
   if ('code' in backup) return backup;
   const match = compareIdentities(identityOf(guest), savedIdentityOf(backup));
   const disks = backup.config.disks.filter(({ key }) => parseDisk(key, '').role === 'data');

@@ -26,10 +26,12 @@ export const guestRecoveryMessages = defineMessages('guestRecovery', {
   haFailed:
     'HA could not start {guest}, which is not in this plan. If its disks were lost, select it by its VMID.',
   guestUnknown: 'VMID {vmid} is not a lost guest of {source}. Correct or remove that entry.',
-  guestRepeated: 'VMID {vmid} has two entries. Merge them.',
+  guestRepeated: 'VMID {vmid} has two entries. Merge them, or give each the key of its guest from the plan.',
+  keyUnknown: 'No lost guest with VMID {vmid} has the key {key}. Save the plan again, or remove that entry.',
   vmidRepeated: 'The VMID {vmid} was chosen for several guests. Choose another one.',
 
   readyStatus: 'Ready',
+  staysOffStatus: 'Ready, stays off',
   standbyStatus: 'Standby',
   blockedStatus: 'Blocked',
   rootStatus: 'Needs root',
@@ -91,6 +93,24 @@ export const guestRecoveryMessages = defineMessages('guestRecovery', {
     'It is an older copy of VMID {vmid}, whose backups could not be read. Plan again, or skip that guest.',
   recoveredEarlier:
     'It was recovered, and has been stopped or deleted since. To recover it again, select it by its VMID, or choose to start it.',
+  goneEarlier:
+    'It was deleted after an earlier loss, or was marked as not needed. To recover it, choose whether to start it.',
+  fromOtherHost:
+    'Its newest backup seems to come from another host, where it may still run. It starts only if you choose to start it.',
+  vmidShared:
+    'Two guests were backed up as VMID {vmid} in the same period, so this one may still run on another host. It starts only if you choose to start it.',
+  vmidReused:
+    'Another guest was backed up as VMID {vmid} later, so this one may have been deleted. It starts only if you choose to start it.',
+  deletedSince:
+    'The task log shows that its VMID was deleted after this backup. It starts only if you choose to start it.',
+  backupsEnded:
+    'Its backups ended {days} {days:day|days} before those of other guests, so it may have been deleted or moved. It starts only if you choose to start it.',
+  notRecorded:
+    'It is not among the last known guests, so it may have been deleted or may run on another host. It starts only if you choose to start it.',
+  namesake:
+    'The new guest with VMID {vmid} has the same name, and may use the same IP address. This one starts only if you choose to start it.',
+  originUnknown:
+    'A backup does not name its host. If other hosts use this storage too, leave out their guests, which would otherwise run twice.',
   createToken:
     'On the backup server {server}, give a token read-only access. Note its secret when it is created.',
   attachStorage: 'On a node of {target}, attach the backups of {storage}.',

@@ -1,4 +1,5 @@
 import { createHash } from 'node:crypto';
+import { compareNatural } from '../../../base/text.ts';
 import type { RecoveryChoices } from '../../../contract/operate/recovery.ts';
 
 /** Identifies the choices of a recovery, whatever the order of their fields and guests. */
@@ -6,7 +7,7 @@ export function hashChoices({ only, guests = [], ...rest }: RecoveryChoices): st
   const choices = {
     ...rest,
     only: only?.toSorted((a, b) => a - b),
-    guests: guests.toSorted((a, b) => a.vmid - b.vmid),
+    guests: guests.toSorted((a, b) => a.vmid - b.vmid || compareNatural(a.key ?? '', b.key ?? '')),
   };
   const json = JSON.stringify(choices, (_key, value: unknown) =>
     typeof value === 'object' && value !== null

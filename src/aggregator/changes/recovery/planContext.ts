@@ -1,3 +1,4 @@
+import type { GuestSeries } from '../backupOwners/splitBackups.ts';
 import { parsePropertyString } from '../../../base/propertyString.ts';
 import type { PlanFinding } from '../../../contract/intent/plan.ts';
 import type { BackupCopy } from '../../../contract/model/storage/backupCopy.ts';
@@ -6,10 +7,10 @@ import type { OperationStep } from '../../../contract/operate/operationRoutes.ts
 import type { GuestChoices, PlannedGuest, RecoveryChoices } from '../../../contract/operate/recovery.ts';
 import type { ListedBackup } from '../../../contract/operate/restore.ts';
 import type { LostHardware } from '../../../domain/hardware/lostHardware.ts';
+import type { GuestIdentity } from '../../../pve/guestIdentity.ts';
 import { allocatedDisks, type SavedDisk } from '../../../pve/savedConfig.ts';
 import { readNumber } from '../../../pve/values.ts';
 import type { SavedGuest } from '../../collect/backups/backupInventory.ts';
-import type { BackupListing } from '../../collect/backups/backupListing.ts';
 import type { RecoveredGuest } from '../../store/repositories/recoveryRepository.ts';
 import type { TestedBackup } from '../../store/repositories/restoreTestRepository.ts';
 import type { IntentCluster } from '../clusterAccess.ts';
@@ -22,21 +23,44 @@ import type { InspectedBackup } from '../restore/inspectBackup.ts';
 import type { RestoreTarget } from '../restore/restoreCall.ts';
 import { firstBlocker } from '../restore/restoreFindings.ts';
 import type { RecoverySources, SavedSource } from './recoverySources.ts';
+import type { TargetBackups, TargetListing } from './targetBackups.ts';
 
 /** The inputs and the working state of one recovery plan. */
 
-/** A guest to recover. */
-export interface LostGuest extends Pick<SavedGuest, 'vmid' | 'name' | 'node' | 'profile' | 'setup'> {
+/** A guest as its backups on one storage show it. */
+export interface StorageGuest extends GuestSeries {
+  /** That of its newest backup. */
+  readonly vmid: number;
+  readonly kind: 'qemu' | 'lxc';
+  /** Whether the target has this guest under that VMID. */
+  readonly isOnTarget: boolean;
+}
+
+/** A guest that a recovery can select. */
+export interface Candidate extends Pick<SavedGuest, 'vmid' | 'name' | 'node' | 'profile' | 'setup'> {
   readonly kind: 'qemu' | 'lxc';
   readonly copies: readonly BackupCopy[];
   readonly lastSeenMs: number;
   /** Its record, unless it has vanished from the source or is known only from a backup. */
   readonly listed?: GuestCoverage;
-  readonly choices: GuestChoices;
+  /** `null` if it is known only from unreadable backups. */
+  readonly identity: GuestIdentity | null;
+  readonly formerVmids: readonly number[];
+  /** Its backups on `from_storage`. */
+  readonly series?: StorageGuest;
+  /** Why it may not be lost at all. */
+  readonly doubt?: PlanFinding | undefined;
+  /** Whether it was marked as not needed, or came back after an earlier loss and was gone before the latest one. */
+  readonly isObsolete?: boolean;
 }
 
-/** The backups on one storage of the target. */
-export type TargetListing = BackupListing & { readonly isShared: boolean };
+/** A guest to recover. */
+export interface LostGuest extends Candidate {
+  /** It has a `key` if the plan has another guest with its VMID. */
+  readonly choices: GuestChoices;
+  /** Whether the choices ask for this guest in particular. */
+  readonly isRequested: boolean;
+}
 
 export interface PlanContext {
   readonly choices: RecoveryChoices;
@@ -56,6 +80,7 @@ export interface PlanContext {
   readonly copies: CopyReader;
   /** By VMID. */
   readonly listings: ReadonlyMap<number, readonly TargetListing[]>;
+  readonly backups: TargetBackups;
   /** The test results of both clusters. */
   readonly tests: readonly TestedBackup[];
   /** What earlier recoveries have restored from the source, newest first. */

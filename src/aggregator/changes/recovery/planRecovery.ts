@@ -13,7 +13,7 @@ import { checkBackupSurvival } from './backupSurvival.ts';
 import { checkCopies } from './checkCopies.ts';
 import { chooseBackup } from './chooseBackup.ts';
 import { guestRecoveryMessages as messages } from './guestRecoveryMessages.ts';
-import { selectLostGuests, wasInUse } from './lostGuests.ts';
+import { wasInUse } from './lostGuests.ts';
 import { placeGuest } from './placeGuest.ts';
 import {
   addFindings,
@@ -25,11 +25,13 @@ import {
   type PlanContext,
   sizeOf,
   startupOf,
-  type TargetListing,
 } from './planContext.ts';
 import { planSettings } from './planSettings.ts';
 import { isFinished } from './runSteps.ts';
+import { selectLostGuests } from './selectGuests.ts';
 import { markSuperseded } from './supersededGuests.ts';
+import type { TargetListing } from './targetBackups.ts';
+import { TargetBackups } from './targetBackups.ts';
 import { TargetRoom } from './targetRoom.ts';
 
 /** Plans the recovery of many guests, without changing anything. */
@@ -77,7 +79,18 @@ export async function planRecovery(inputs: PlanInputs): Promise<DraftPlan> {
       listings.set(vmid, [...(listings.get(vmid) ?? []), { ...list, ...own }]);
   const hardware = saved.map && new LostHardware({ node: choices.source_node }, saved.map);
   const orphans = await Promise.all(nodes.map((node) => probe.orphanedVolumes(node)));
-  const context: PlanContext = { ...inputs, probe, facts, saved, hardware, orphans, nodes, listings };
+  const backups = new TargetBackups(probe, listings.size);
+  const context: PlanContext = {
+    ...inputs,
+    probe,
+    facts,
+    saved,
+    hardware,
+    orphans,
+    nodes,
+    listings,
+    backups,
+  };
 
   const [room, drafts] = await Promise.all([TargetRoom.read(context), inspectGuests(context)]);
   const placedOn = new Map<number, string>();
@@ -105,7 +118,7 @@ async function inspectGuests(context: PlanContext): Promise<GuestDraft[]> {
   for (const row of context.sources.fleetGuests())
     for (const { mac } of row.profile?.networks ?? [])
       fleetByMac.set(mac, [...(fleetByMac.get(mac) ?? []), row]);
-  const drafts = selectLostGuests(context).map(
+  const drafts = (await selectLostGuests(context)).map(
     (guest): GuestDraft => ({
       guest,
       status: guest.choices.skip === true ? 'skipped' : 'ready',
@@ -135,7 +148,9 @@ async function inspectGuests(context: PlanContext): Promise<GuestDraft[]> {
       }
       const { guest, backup } = draft;
       if (backup !== undefined && backup.config.values.template !== '1')
-        draft.start = guest.choices.start ?? wasInUse(guest, backup);
+        draft.start = guest.choices.start ?? (guest.doubt === undefined && wasInUse(guest, backup));
+      if (guest.doubt !== undefined && backup?.config.values.template !== '1')
+        addFindings(draft, guest.doubt);
     },
   );
   markSuperseded(context, drafts);
@@ -173,6 +188,7 @@ async function assignVmids(
     const { vmid: own, choices } = draft.guest;
     const isContested =
       draft.hasForeignBackups ||
+      assigned.some(([, taken]) => taken === own) ||
       withVolumes.has(own) ||
       requested.has(own) ||
       queued.includes(own) ||

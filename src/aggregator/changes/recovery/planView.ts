@@ -8,7 +8,7 @@ import { isRejection } from '../../../domain/states/freshnessStates.ts';
 import { blocked } from '../preflight/findings.ts';
 import { guestRecoveryMessages as messages } from './guestRecoveryMessages.ts';
 import { hashChoices } from './hashChoices.ts';
-import { savedIdentityOf } from './lostGuests.ts';
+import { savedIdentityOf, vmidsOf } from './lostGuests.ts';
 import { type GuestDraft, isPlaced, sizeOf } from './planContext.ts';
 import type { DraftPlan } from './planRecovery.ts';
 import { acceptsNewBackups } from './planSettings.ts';
@@ -80,13 +80,13 @@ export function toRecoveryPlan(plan: DraftPlan, blockers: readonly PlanFinding[]
 }
 
 function warningsOf({
-  context: { choices, saved, sources, facts, orphans },
+  context: { choices, saved, sources, facts, orphans, isDrill },
   drafts,
   problems,
 }: DraftPlan): string[] {
   const { source } = choices;
   const error = sources.errorOf(source);
-  const selected = new Set(drafts.map(({ guest }) => guest.vmid));
+  const selected = new Set(drafts.flatMap(({ guest }) => vmidsOf(guest)));
   const unused = choices.only ? [] : (choices.guests ?? []).filter(({ vmid }) => !selected.has(vmid));
   // HA moves a guest away from a lost node even if its disks were there.
   const stranded = [...facts.guests.values()].filter(
@@ -95,11 +95,15 @@ function warningsOf({
   const hasJob = drafts.some(({ settings }) =>
     settings.some(({ steps }) => steps[0]?.operation === 'create_backup_job'),
   );
+  const startsUnrecorded = drafts.some(
+    ({ guest, status, start }) => guest.lastSeenMs === 0 && status === 'ready' && start,
+  );
   const unread = [...new Set(orphans.flatMap(({ unreadStorages }) => unreadStorages))].join(', ');
   return [
     ...(unread === '' ? [] : [messages.disksNotChecked({ storages: unread })]),
     ...(saved.hasAllGuests ? [] : [messages.listIncomplete({ source })]),
     ...(error !== null && isRejection(error.code) ? [messages.sourceResponds({ source })] : []),
+    ...(startsUnrecorded && !isDrill ? [messages.originUnknown()] : []),
     ...stranded.map((guest) => messages.haFailed({ guest: guestLabel(guest) })),
     ...unused.map(({ vmid }) => messages.guestUnknown({ vmid, source })),
     ...(drafts.some(lacksAccess) ? problems : []),
@@ -120,12 +124,14 @@ function toPlannedGuest(draft: GuestDraft): PlannedGuest {
   );
   return {
     vmid: guest.vmid,
+    ...(guest.choices.key !== undefined && { key: guest.choices.key }),
     kind: guest.kind,
     name: nameOf(draft),
     status,
     status_text: findings.some(({ code }) => code === 'root_only')
       ? messages.rootStatus()
-      : messages[`${isIncomplete(draft) ? 'incomplete' : status}Status`](),
+      : messages[`${statusWord(draft)}Status`](),
+    chosen: guest.choices,
     is_restored: existing !== undefined || status === 'recovered',
     new_vmid: placement?.vmid ?? null,
     node: placement?.node ?? null,
@@ -144,6 +150,13 @@ function toPlannedGuest(draft: GuestDraft): PlannedGuest {
       .slice(0, maxAlternatives)
       .map(({ volume, taken_at }) => ({ volume, taken_at })),
   };
+}
+
+function statusWord(draft: GuestDraft) {
+  if (isIncomplete(draft)) return 'incomplete';
+  return draft.status === 'ready' && draft.guest.doubt !== undefined && !draft.start
+    ? 'staysOff'
+    : draft.status;
 }
 
 function pinChoices(draft: GuestDraft, isDrill: boolean): GuestChoices {

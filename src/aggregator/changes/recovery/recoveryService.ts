@@ -1,7 +1,7 @@
 import { createHash, randomUUID } from 'node:crypto';
 import { joinSentences } from '../../../base/text.ts';
 import { allClusters, type ClusterLimit, canAccessCluster } from '../../../contract/clusterLimit.ts';
-import type { RecoveryPlan, RecoveryProgress } from '../../../contract/operate/recovery.ts';
+import type { RecoveryChoices, RecoveryPlan, RecoveryProgress } from '../../../contract/operate/recovery.ts';
 import type { RecoveryPlanRequest, RecoveryRequest } from '../../../contract/operate/recoveryRoutes.ts';
 import { toGuestIdentity } from '../../../pve/guestIdentity.ts';
 import { originalsIn, type RecoveryRecord } from '../../store/repositories/recoveryRepository.ts';
@@ -21,7 +21,7 @@ import { runEngineMessages } from '../runs/runEngineMessages.ts';
 import { withReadRetry } from '../withReadRetry.ts';
 import { guestRecoveryMessages as messages } from './guestRecoveryMessages.ts';
 import { hashChoices } from './hashChoices.ts';
-import { identityOf, savedIdentityOf } from './lostGuests.ts';
+import { hasVanished, identityOf, savedIdentityOf } from './lostGuests.ts';
 import { type GuestDraft, isPlaced, type PlacedDraft, sizeOf } from './planContext.ts';
 import { type PlanInputs, planRecovery } from './planRecovery.ts';
 import { nameOf, toRecoveryPlan } from './planView.ts';
@@ -107,7 +107,7 @@ export class RecoveryService {
         source: choices.source,
         sourceNode: choices.source_node ?? null,
         isConfirmed: confirmation !== null,
-        guests: ready.map(toStoredGuest),
+        guests: ready.map((draft) => toStoredGuest(draft, choices)),
         leftOut: drafts.flatMap(toLeftOut),
       });
       await this.#intent.operate.start(withReadRetry(target), actor, { runUuid, steps, concurrency });
@@ -213,7 +213,7 @@ export class RecoveryService {
   }
 }
 
-function toStoredGuest(draft: PlacedDraft): RecoveryRecord['guests'][number] {
+function toStoredGuest(draft: PlacedDraft, choices: RecoveryChoices): RecoveryRecord['guests'][number] {
   const { guest, backup, placement, existing, start, findings } = draft;
   return {
     vmid: guest.vmid,
@@ -221,6 +221,7 @@ function toStoredGuest(draft: PlacedDraft): RecoveryRecord['guests'][number] {
     name: nameOf(draft),
     identity: existing ? toGuestIdentity(existing.config) : savedIdentityOf(backup),
     originalIdentity: identityOf(guest, backup),
+    hasVanished: hasVanished(guest, choices),
     newVmid: placement.vmid,
     node: placement.node,
     diskBytes: existing ? 0 : sizeOf(backup).diskBytes,

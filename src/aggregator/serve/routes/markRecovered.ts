@@ -3,8 +3,11 @@ import { waitWithTimeout } from '../../../base/waitWithTimeout.ts';
 import { type ClusterLimit, canAccessCluster } from '../../../contract/clusterLimit.ts';
 import { guestLabel } from '../../../contract/guestName.ts';
 import type { DataLoss } from '../../../contract/model/storage/dataLoss.ts';
+import { isSameIdentity } from '../../../pve/guestIdentity.ts';
 import { copyOf } from '../../changes/guards/duplicates/copyReader.ts';
 import { guestRecoveryMessages as messages } from '../../changes/recovery/guestRecoveryMessages.ts';
+import type { BackupInventory } from '../../collect/backups/backupInventory.ts';
+import { lastIdentityOf } from '../../collect/backups/vanishedGuests.ts';
 import type { FleetCollector } from '../../collect/collector.ts';
 import { originalsIn, type RecoveryStore } from '../../store/repositories/recoveryRepository.ts';
 
@@ -14,6 +17,7 @@ const storeTimeoutMs = 1_000;
 interface Options {
   readonly recoveries: RecoveryStore | undefined;
   readonly collector: FleetCollector;
+  readonly inventory: BackupInventory;
   readonly clock: Clock;
 }
 
@@ -22,7 +26,7 @@ export async function markRecovered(
   prediction: DataLoss,
   source: string,
   caller: ClusterLimit,
-  { recoveries, collector, clock }: Options,
+  { recoveries, collector, inventory, clock }: Options,
 ): Promise<DataLoss> {
   if (recoveries === undefined) return prediction;
   const reading = recoveries.listGuests(source).catch(() => []);
@@ -32,11 +36,22 @@ export async function markRecovered(
   );
   const guests = prediction.guests.map((guest) => {
     const row = originals.get(guest.vmid);
-    if (row === undefined || row.name !== (guest.name ?? row.name)) return guest;
+    if (
+      row === undefined ||
+      row.kind !== guest.kind ||
+      !isSameIdentity(row.originalIdentity, lastIdentityOf(guest))
+    )
+      return guest;
     const { cluster, vmid, kind } = copyOf(row);
+    const saved = inventory.get(cluster)?.guests.get(vmid);
     const exists = collector
       .records(cluster)
-      ?.guests.some((copy) => copy.vmid === vmid && copy.name === (row.identity.name ?? copy.name));
+      ?.guests.some(
+        (copy) =>
+          copy.vmid === vmid &&
+          copy.kind === kind &&
+          isSameIdentity(row.identity, lastIdentityOf(saved ?? copy)),
+      );
     if (!exists || !canAccessCluster(caller, cluster)) return guest;
     const text = messages.recoveredAs({ guest: guestLabel({ kind, vmid }), cluster });
     return { ...guest, recoveredAs: { cluster, vmid }, notes: [text, ...guest.notes] };

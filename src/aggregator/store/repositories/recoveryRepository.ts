@@ -1,5 +1,6 @@
 import type { Kysely } from 'kysely';
 import * as z from 'zod';
+import { groupBy } from '../../../base/groupBy.ts';
 import { guestIdentitySchema } from '../../../pve/guestIdentity.ts';
 import type { StoreSchema } from '../database/schema.ts';
 
@@ -26,6 +27,8 @@ const planSchema = z.object({
       identity: guestIdentitySchema,
       /** The last known identity of the original. */
       originalIdentity: guestIdentitySchema,
+      /** Whether the source was known to have the original no longer. Versions before 0.8.0 did not save it. */
+      hasVanished: z.boolean().optional(),
       newVmid: z.number(),
       node: z.string(),
       diskBytes: z.number(),
@@ -119,10 +122,14 @@ export function recoveryRepository(db: Kysely<StoreSchema>) {
 /** Returns the guests of a cluster that a copy has replaced, unless a later recovery has put a copy in their place. */
 export function originalsIn(cluster: string, newestFirst: readonly RecoveredGuest[]): RecoveredGuest[] {
   const seen = new Set<number>();
-  return newestFirst.filter(({ recovery, vmid, newVmid }) => {
+  const originals = newestFirst.filter(({ recovery, vmid, newVmid, hasVanished }) => {
     if (recovery.target === cluster) seen.add(newVmid);
     if (recovery.source !== cluster || seen.has(vmid)) return false;
-    seen.add(vmid);
+    if (!hasVanished) seen.add(vmid);
     return true;
   });
+  // Of the guests that have had one VMID, the one that still had it can return.
+  return [...groupBy(originals, ({ vmid }) => vmid).values()].flatMap(
+    (rows) => rows.find(({ hasVanished }) => !hasVanished) ?? rows.slice(0, 1),
+  );
 }

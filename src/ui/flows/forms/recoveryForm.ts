@@ -62,9 +62,11 @@ export const loadRecoveryForm: FormLoader = async (context, clusterId) => {
     prepare,
     async open() {
       const choices = await openPlanFile(context, source.record.key);
-      // The plan has the options of the fields.
-      if (choices !== undefined) await prepare({ choices });
-      return choices && toFieldValues(choices);
+      if (choices === undefined) return undefined;
+      // The plan has the options of the fields, and says which guest each entry is for.
+      const { guests } = await prepare({ choices });
+      const entries = guests.flatMap(({ chosen }) => chosen ?? []);
+      return toFieldValues(entries.length === 0 ? choices : { ...choices, guests: entries });
     },
     async plan(request) {
       const plan = await prepare(request);

@@ -9,6 +9,7 @@ import type { RecoveredGuest } from '../../../store/repositories/recoveryReposit
 import type { CopySources } from '../../clusterAccess.ts';
 import type { GuestFacts } from '../../probe/clusterFacts.ts';
 import { ClusterProbe } from '../../probe/clusterProbe.ts';
+import { readTaskHistory, type TaskHistory } from '../../probe/taskHistory.ts';
 import { haStateOf } from '../../restore/restoreFindings.ts';
 import { guardMessages as messages } from '../guardMessages.ts';
 
@@ -22,6 +23,8 @@ export interface CopyAddress {
   readonly vmid: number;
   readonly kind: 'qemu' | 'lxc';
   readonly identity: GuestIdentity;
+  /** Whether it is known to have left this VMID, so that only a restore can have brought it back. */
+  readonly hasVanished?: boolean | undefined;
 }
 
 export interface FoundCopy extends Pick<GuestFacts, 'vmid' | 'kind' | 'name' | 'pool'> {
@@ -35,6 +38,8 @@ export interface CopyState {
   readonly state: 'gone' | 'unknown' | 'stopped' | 'running' | 'haStarts' | 'isolated';
   /** Whether a read failed or the token cannot see it, although its node is not down. */
   readonly isUnread?: boolean;
+  /** Whether it is gone, and a new guest has its VMID and its name. */
+  readonly hasNamesake?: boolean;
   /** Set if it was read, and has exactly the expected identity. */
   readonly found?: FoundCopy;
 }
@@ -45,8 +50,14 @@ export function describeConflict({ state }: CopyState, address: CopyAddress): st
   return messages[state]({ guest: guestLabel(address), cluster: address.cluster });
 }
 
-export function originalOf({ recovery, vmid, kind, originalIdentity }: RecoveredGuest): CopyAddress {
-  return { cluster: recovery.source, vmid, kind, identity: originalIdentity };
+export function originalOf({
+  recovery,
+  vmid,
+  kind,
+  originalIdentity,
+  hasVanished,
+}: RecoveredGuest): CopyAddress {
+  return { cluster: recovery.source, vmid, kind, identity: originalIdentity, hasVanished };
 }
 
 export function copyOf({ recovery, newVmid, kind, identity }: RecoveredGuest): CopyAddress {
@@ -57,6 +68,7 @@ export function copyOf({ recovery, newVmid, kind, identity }: RecoveredGuest): C
 export class CopyReader {
   readonly #sources: CopySources | undefined;
   readonly #probes = new Map<string, Promise<ClusterProbe | null>>();
+  readonly #tasks = new Map<ClusterProbe, Promise<TaskHistory>>();
   readonly #failures = new Map<string, HttpFailure>();
 
   constructor(sources: CopySources | undefined) {
@@ -90,7 +102,7 @@ export class CopyReader {
   async #readListed(
     probe: ClusterProbe,
     guest: GuestFacts,
-    { cluster, identity }: CopyAddress,
+    { cluster, identity, hasVanished }: CopyAddress,
   ): Promise<CopyState> {
     const facts = await probe.facts();
     const { vmid, kind } = guest;
@@ -117,11 +129,19 @@ export class CopyReader {
     const match = compareIdentities(identity, toGuestIdentity(config));
     // A failed restore leaves an empty VM, which contradicts no identity.
     if (match === 'different' || config.disks.length + config.nics.length === 0) return { state: 'gone' };
+    if (match === 'similar' && hasVanished && (await this.#wasCreatedEmpty(probe, vmid)))
+      return { state: 'gone', hasNamesake: identity.name !== null && identity.name === config.name };
     const idleState = willStart ? 'haStarts' : 'stopped';
     return {
       state: status === 'stopped' ? idleState : 'running',
       ...(match !== 'similar' && { found: { ...guest, node, config, isInHa: requested !== null } }),
     };
+  }
+
+  async #wasCreatedEmpty(probe: ClusterProbe, vmid: number): Promise<boolean> {
+    const tasks = this.#tasks.get(probe) ?? readTaskHistory(probe);
+    this.#tasks.set(probe, tasks);
+    return (await tasks).wasCreatedEmpty(vmid);
   }
 
   /** A reinstalled host rejects the connection. A cluster that accepts the token and then fails is still there. */

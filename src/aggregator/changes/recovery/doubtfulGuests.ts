@@ -1,0 +1,95 @@
+import { groupBy } from '../../../base/groupBy.ts';
+import type { PlanFinding } from '../../../contract/intent/plan.ts';
+import { warning } from '../preflight/findings.ts';
+import type { TaskHistory } from '../probe/taskHistory.ts';
+import { guestRecoveryMessages as messages } from './guestRecoveryMessages.ts';
+import type { PlanContext, StorageGuest } from './planContext.ts';
+import { haveCoexisted, lastBackupOf } from './storageGuests.ts';
+
+/** Finds the signs that a guest which is known only from its backups was not lost, but deleted or is still running. */
+
+const daySeconds = 86_400;
+
+/**
+ * Returns why each doubtful guest must not start unless the user says so.
+ *
+ * @param tasks those of the source, if that is the target.
+ */
+export async function findDoubts(
+  context: PlanContext,
+  guests: readonly StorageGuest[],
+  tasks: TaskHistory | null,
+): Promise<Map<StorageGuest, PlanFinding>> {
+  const doubts = new Map<StorageGuest, PlanFinding>();
+  const notedElsewhere = findNotedElsewhere(context, guests);
+  for (const guest of guests)
+    if (notedElsewhere.has(guest) || (await isFromOtherHost(context, guest, tasks)))
+      doubts.set(guest, warning('may_run_elsewhere', messages.fromOtherHost(), 'start'));
+
+  const own = guests.filter((guest) => !doubts.has(guest));
+  const byVmid = groupBy(own, ({ vmid }) => vmid);
+  // The guests that were set up after the loss say nothing about the time before it.
+  const latest = own.find(({ isOnTarget, vmid }) => !(isOnTarget && tasks?.wasCreatedEmpty(vmid)));
+  for (const guest of own) {
+    const { vmid } = guest;
+    const lastSeconds = lastBackupOf(guest);
+    const rivals =
+      byVmid.get(vmid)?.filter((other) => other !== guest && !isNewGuest(context, other, tasks)) ?? [];
+    const lagSeconds = lastBackupOf(latest ?? guest) - lastSeconds;
+    const flag = (code: string, message: string) => doubts.set(guest, warning(code, message, 'start'));
+    if (await tasks?.deletionAfter(guest, lastSeconds)) flag('may_be_deleted', messages.deletedSince());
+    else if (rivals.some((other) => haveCoexisted(guest, other)))
+      flag('may_run_elsewhere', messages.vmidShared({ vmid }));
+    else if (rivals.some((other) => lastBackupOf(other) > lastSeconds))
+      flag('may_be_deleted', messages.vmidReused({ vmid }));
+    else if (lagSeconds > usualLagSeconds(guest))
+      flag('may_be_deleted', messages.backupsEnded({ days: Math.floor(lagSeconds / daySeconds) }));
+  }
+  return doubts;
+}
+
+/** Whether a guest is on the target without having been restored there. */
+export function isNewGuest(
+  { earlier }: PlanContext,
+  { isOnTarget, vmid }: StorageGuest,
+  tasks: TaskHistory | null,
+): boolean {
+  if (!isOnTarget) return false;
+  return tasks?.creationOf(vmid)?.type.endsWith('create') ?? !earlier.some(({ newVmid }) => newVmid === vmid);
+}
+
+/** Allows for a weekend, a longer month and one failed night. A single backup is taken as a weekly one. */
+function usualLagSeconds({ backups }: StorageGuest): number {
+  const times = backups.slice(0, 3).flatMap(({ taken_at: seconds }) => seconds ?? []);
+  const gaps = times.slice(1).map((seconds, index) => (times[index] ?? seconds) - seconds);
+  // A manual backup shortens the newest gap, and a retention lengthens the old ones.
+  const interval = gaps.length === 0 ? 7 * daySeconds : Math.max(...gaps);
+  return 1.15 * Math.min(interval, 31 * daySeconds) + 1.5 * daySeconds;
+}
+
+/** Whether the source cannot have made a guest's newest backup. */
+async function isFromOtherHost(
+  { saved }: PlanContext,
+  guest: StorageGuest,
+  tasks: TaskHistory | null,
+): Promise<boolean> {
+  const ctime = lastBackupOf(guest);
+  if (tasks === null) return ctime * 1000 > saved.lastSeenMs;
+  const archive = { volid: guest.backups[0]?.volume ?? '', vmid: guest.vmid, ctime };
+  return tasks.reachesBackTo(ctime) && (await tasks.hasCreatedBackup(archive)) !== true;
+}
+
+/** Returns the guests whose notes have another word in the place where other notes name a node of the source. */
+function findNotedElsewhere({ saved }: PlanContext, guests: readonly StorageGuest[]): Set<StorageGuest> {
+  const nodes = new Set([...(saved.map?.nodes ?? []), ...saved.formerNodes.map(({ name }) => name)]);
+  const wordsOf = ({ backups, identity }: StorageGuest): string[] =>
+    backups[0]?.notes?.replace(identity?.name ?? '', ' ').match(/[a-z\d]+(?:-[a-z\d]+)*/gi) ?? [];
+  const namesNode = (words: readonly string[]): boolean => words.some((word) => nodes.has(word));
+  const lengths = new Set(
+    guests
+      .map(wordsOf)
+      .filter(namesNode)
+      .map(({ length }) => length),
+  );
+  return new Set(guests.filter((guest) => lengths.has(wordsOf(guest).length) && !namesNode(wordsOf(guest))));
+}
