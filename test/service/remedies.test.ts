@@ -178,6 +178,23 @@ describe('remedies', () => {
       assert.match(container.config.get('rootfs') ?? '', /size=12G/);
     });
 
+    it('fails if the task ends with OK although the file system did not grow', async () => {
+      const { vmid } = await put('lxc');
+      const { tasks } = world();
+      const start = tasks.start.bind(tasks);
+      tasks.start = (...args) => {
+        const task = start(...args);
+        if (task.id === String(vmid))
+          task.log.push(
+            "Failed to update the container's filesystem: command 'resize2fs' failed: exit code 1",
+          );
+        return task;
+      };
+      const result = await cli(`grow-disk ${vmid} --cluster lab --disk rootfs --size 12 --yes`);
+      assert.notEqual(result.code, exitCodes.ok);
+      assert.match(JSON.stringify(result), /resize2fs/);
+    });
+
     it('neither shrinks nor adds a disk', async () => {
       const vm = await put('qemu');
       vm.config.set('scsi0', vm.config.get('scsi0')?.replace(/size=\w+/, 'size=8G') ?? '');

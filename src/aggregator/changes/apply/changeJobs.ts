@@ -126,6 +126,7 @@ export function resizeJob(api: ClusterApi, diff: ParsedDiff, resize: PreparedCal
     isEffectVisible: isResized,
     async verify(call, { hasTimedOut }) {
       if (call.state === 'refused' && !mayHaveStartedTask(call.failure)) return resizeFailed(call.message);
+      if (call.state === 'failed' && call.isPartial) return changeResult('partial', 'error', call.message);
       if (await isResized())
         return call.state === 'unknown' ||
           call.state === 'refused' ||

@@ -12,6 +12,7 @@ import type { Subject } from './subject.ts';
 
 /** The result of an operation whose subject is in the intended state. */
 export function successResult(message: string, call: CallResult, wasOverruled = false): ChangeResult {
+  if (call.state === 'failed' && call.isPartial) return changeResult('partial', 'error', call.message);
   if (call.state === 'ok' && call.warnings > 0)
     return changeResult(
       'all',

@@ -1,7 +1,7 @@
 import { type Clock, delay } from '../../../base/clock.ts';
 import { HttpFailure } from '../../../http/httpFailure.ts';
 import { pveApi } from '../../../pve/api/pveApi.ts';
-import { appendCauseFromLog, taskProgress } from '../../../pve/taskLog.ts';
+import { appendCauseFromLog, readLogTail, taskProgress } from '../../../pve/taskLog.ts';
 import { taskAddress } from '../../../pve/upid.ts';
 import type { ClusterApi } from '../clusterAccess.ts';
 import { taskRunnerMessages } from './taskRunnerMessages.ts';
@@ -10,12 +10,12 @@ import { taskRunnerMessages } from './taskRunnerMessages.ts';
 
 /**
  * How a Proxmox task ended. `abandoned`: its worker died, so its progress is unknown. `unknown`: it could not be
- * followed to its end.
+ * followed to its end. `isPartial`: its visible effect is only a part of its work.
  */
 export type TaskResult =
   | { readonly state: 'ok'; readonly warnings: number }
   | { readonly state: 'abandoned'; readonly message: string }
-  | { readonly state: 'failed'; readonly message: string }
+  | { readonly state: 'failed'; readonly message: string; readonly isPartial?: true }
   | { readonly state: 'unknown'; readonly message: string };
 
 export interface FollowOptions {
@@ -63,10 +63,20 @@ export async function readTaskResult(
   const task = await pveApi.taskStatus.read(api, taskAddress(upid));
   if (task.status !== 'stopped') return null;
   const { exitstatus: exitStatus } = task;
+  const hidden = /^(?:OK$|WARNINGS)/.test(exitStatus ?? '') ? await findHiddenFailure(api, upid) : null;
+  if (hidden !== null) return { state: 'failed', message: hidden, isPartial: true };
   if (exitStatus === 'OK') return { state: 'ok', warnings: 0 };
   const warnings = exitStatus === null ? null : /^WARNINGS(?::\s*(\d+))?/.exec(exitStatus);
   if (warnings !== null) return { state: 'ok', warnings: Number(warnings[1] ?? 1) };
   if (exitStatus === null || truncatedLogStatus.test(exitStatus))
     return { state: 'abandoned', message: taskRunnerMessages.workerDied() };
   return { state: 'failed', message: await appendCauseFromLog(api, upid, exitStatus) };
+}
+
+/** Proxmox ends the resize of a container's disk with "OK" even if its file system could not be extended. */
+async function findHiddenFailure(api: ClusterApi, upid: string): Promise<string | null> {
+  if (!upid.includes(':resize:')) return null;
+  const lines = await readLogTail(api, upid);
+  const error = lines.find((line) => line.includes("Failed to update the container's filesystem"));
+  return error === undefined ? null : taskRunnerMessages.filesystemNotGrown({ error });
 }

@@ -5,6 +5,8 @@ export const taskRunnerMessages = defineMessages('taskRunner', {
   aggregatorStopped: 'the aggregator stopped before it received the response',
   noTaskId: 'Proxmox returned no task ID',
   taskUnreachable: 'the task status could not be read ({error})',
+  filesystemNotGrown:
+    'The disk has grown, but its file system has not. Shut the container down, and grow the disk a little further. Proxmox reported: {error}',
   workerDied: 'the task worker process exited unexpectedly',
   reasonWithDetail: '{reason}, and {uncertainty}',
   noTaskYet: '{reason}, and Proxmox has not started a task yet',
