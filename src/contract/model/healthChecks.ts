@@ -75,6 +75,7 @@ export type GuestCrash = z.infer<typeof guestCrashSchema>;
 /** A storage that is disabled in Proxmox's configuration, and therefore missing from the resource list. */
 export const disabledStorageSchema = lazyObject(() => ({
   name: z.string(),
+  nodes: z.array(z.string()).optional().catch(undefined).describe('Set if it is restricted to these nodes.'),
   holdsDisks: z.boolean().describe('Whether its content types include guest disks.'),
   jobIds: z
     .array(z.string())

@@ -18,18 +18,23 @@ export function withDiagnosis(input: AlarmContext, alarm: Alarm): Alarm {
 /**
  * Returns the ID of the node on which to look into a problem: that of its subject, or else any that is online. Returns
  * `null` if that node is down, or the user has no access to nodes.
+ *
+ * @param nodes the only nodes that have the problem, if its subject does not say that.
  */
 export function shellNodeOf(
   { source, entry }: Pick<AlarmContext, 'source' | 'entry'>,
   { kind, recordId, guests }: Pick<Alarm, 'kind' | 'recordId' | 'guests'>,
+  nodes: readonly string[] = [],
 ): string | null {
   const isUp = (id: string): boolean => source.node(id)?.online === true || isIsolated(source.node(id));
   const idsOf = (names: readonly (string | null | undefined)[]): string[] =>
     names.flatMap((name) => (name == null ? [] : source.nodeId(entry.id, name)));
   const storage = source.storage(recordId);
+  const silent = kind === 'storageFull' ? [] : (storage?.unresponsiveNodes ?? []);
   const own = idsOf([
+    ...nodes,
     source.node(recordId)?.name ?? source.guest(recordId)?.node,
-    ...(storage === undefined ? [] : [...storage.unresponsiveNodes, ...storage.nodes]),
+    ...(silent.length > 0 ? silent : (storage?.nodes ?? [])),
     kind === 'masterUnresponsive' ? entry.record.master.node : null,
   ]);
   if (own.length > 0) return own.find(isUp) ?? null;

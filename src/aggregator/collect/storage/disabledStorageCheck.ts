@@ -55,11 +55,14 @@ export class DisabledStorageCheck implements BackgroundCheck {
     const storages = await pveApi.storages.readAll(this.#get);
     const disabled = storages.filter(({ disable }) => disable).sort((a, b) => compareNatural(a.name, b.name));
     const jobs = await this.#readFailingJobs(disabled.map(({ name }) => name));
-    const result = disabled.map(({ name, content }) => ({
-      name,
-      holdsDisks: mayHoldDisks({ content: content?.split(',') ?? [] }),
-      jobIds: jobs.filter(({ storage }) => storage === name).map(({ id }) => id),
-    }));
+    const result = disabled.map(
+      ({ name, content, nodes }): DisabledStorage => ({
+        name,
+        ...(nodes && { nodes: nodes.split(',').sort(compareNatural) }),
+        holdsDisks: mayHoldDisks({ content: content?.split(',') ?? [] }),
+        jobIds: jobs.filter(({ storage }) => storage === name).map(({ id }) => id),
+      }),
+    );
     for (const known of this.disabled) {
       if (storages.some(({ name }) => name === known.name)) continue;
       if ((await explainMissingStorage(this.#get, known.name, this.#nodes)) !== 'removed') result.push(known);

@@ -15,13 +15,17 @@ import { guestsOnDisabledStorage } from './storageUsers.ts';
 /** Returns a warning for each disabled storage that a running guest or a backup job needs. */
 export function disabledStorageAlarms(input: AlarmContext): Alarm[] {
   const { entry } = input;
-  return (entry.record.checks?.disabledStorages ?? []).flatMap(({ name, jobIds }) => {
+  return (entry.record.checks?.disabledStorages ?? []).flatMap(({ name, jobIds, nodes }) => {
     const { guests } = guestsOnDisabledStorage(input, name);
     const count = guests.length;
     const jobs =
       intentionallyOffMarkOf(entry.record, 'storage', name) === undefined ? jobIds.map(nameText) : [];
     if (count === 0 && jobs.length === 0) return [];
-    const nodeId = shellNodeOf(input, { kind: 'storageDisabled', recordId: entry.id, guests });
+    const nodeId = shellNodeOf(
+      input,
+      { kind: 'storageDisabled', recordId: entry.id, guests },
+      count > 0 ? [] : (nodes ?? []),
+    );
     return clusterAlarm(entry, {
       kind: 'storageDisabled',
       id: alarmIdOf('storageDisabled', entry.id, name),

@@ -80,7 +80,9 @@ describe('storage alarms', () => {
       }),
     });
     cluster.storage('backups').configuration.disable = 1;
+    Object.assign(cluster.storage('backups'), { nodes: [cluster.node(1).name] });
     await cluster.expectAfter(1, 'storageDisabled warning');
+    assert.equal(cluster.alarms('storageDisabled')[0]?.remedies?.[0]?.node, cluster.node(1).name);
     assert.equal(cluster.collector.records('sim')?.clusters[0]?.backups?.jobs?.[0]?.state, 'unknown');
     const intentionallyOff = [intentionallyOffMarkSchema.parse({ type: 'storage', name: 'backups' })];
     cluster.collector.setSuppressions('sim', { acknowledgements: [], silences: [], intentionallyOff });
