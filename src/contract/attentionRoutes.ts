@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import { safeLinePattern } from '../base/shellLine.ts';
 import { lazyObject } from './lazyObject.ts';
 import { lenientRows, lenientText, openEnum } from './lenient.ts';
 import { remediesField } from './model/alarms/remedy.ts';
@@ -13,6 +14,7 @@ export const attentionKinds = [
   'storageFilling',
   'noBackup',
   'backupOnSameHardware',
+  'misnamedDisks',
   'stoppedCopies',
   'failureTolerance',
   'rebootPending',
@@ -36,6 +38,12 @@ const attentionItemSchema = lazyObject(() => ({
   nodes: lenientRows(z.string()).describe('The nodes that it is about.'),
   storage: lenientText.describe('The storage that it is about. A local storage has its node in `nodes`.'),
   query: lenientText.describe('A search that finds the guests.'),
+  command: z
+    .string()
+    .regex(safeLinePattern)
+    .optional()
+    .catch(undefined)
+    .describe("The command for `root` that fixes it, on its guest's node."),
   remedies: remediesField(),
   dismissed: z
     .object({ by: z.string(), untilMs: z.number() })

@@ -111,3 +111,8 @@ export const pvePruneMark = z.object({
   type: pveText,
   mark: z.string(),
 });
+
+/** The options of the datacenter's firewall. A new installation has only the digest, and its firewall is off. */
+export const pveFirewallOptions = z
+  .object({ digest: z.string(), enable: pveNumber })
+  .transform(({ enable }) => ({ isEnabled: (enable ?? 0) > 0 }));

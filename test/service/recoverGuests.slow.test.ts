@@ -647,7 +647,10 @@ describe('recovering many guests', function () {
         assert.deepEqual(statusesOf(plan), ['blocked', 'blocked']);
         assert.equal(JSON.stringify(plan).includes('100.conf /root/'), loss === 'node');
         for (const { findings } of plan.guests)
-          assert.match(findings.map(({ message }) => message).join(), /"qm set NEW_VMID --scsi1 '?nas:\S+"/);
+          assert.match(
+            findings.map(({ message }) => message).join(),
+            /qm set NEW_VMID --scsi1 '?nas:\S+ && .* scsi1 --target-vmid NEW_VMID/,
+          );
       });
 
     it('lifts the protection of a restored guest while its surviving disk is attached', async () => {
@@ -660,7 +663,7 @@ describe('recovering many guests', function () {
       const { findings } = guestOf(await planFor(site, { ...inPlace, guests: [{ vmid: 100, backup }] }), 100);
       assert.match(
         findings.map(({ message }) => message).join(),
-        /qm set 102 --protection 0; qm set 102 --scsi1 .*; qm set 102 --protection 1/,
+        /qm set 102 --protection 0 && qm set 102 --scsi1 .* && qm set 102 --protection 1/,
       );
     });
 

@@ -21,6 +21,8 @@ export const attentionMessages = defineMessages('attention', {
     'Declare where the backups are in the location settings, or add a job that writes to other hardware.',
   unsavedDisks: '{guests} {count:has a disk|have disks} that no backup contains yet.',
   unsavedDisksDetail: 'Run a backup, or wait for the next one.',
+  misnamedDisks: '{guest} has {count:a disk that is|disks that are} named after VMID {owners}.',
+  misnamedDisksDetail: 'Deleting a guest with that VMID can delete {volumes}. Replication skips such a disk.',
   excludedDisk: '{guest} has a disk that its backups omit.',
   excludedDisks: '{count} guests have disks that their backups omit.',
   failureTolerance: 'A node failure would not be tolerated.',
@@ -55,6 +57,11 @@ export const attentionRemedyMessages = defineMessages('attentionRemedy', {
   showFixes: 'Show Fixes',
   editJobs: 'Open Backup Jobs',
   addToJob: 'Also add the guests to a backup job, so that they keep getting backups.',
+  renameDisks: 'Rename Disks…',
+  renameAdvice:
+    "Shut the guest down first, or the command does nothing. It renames the disks in place, but copies a container's root disk. If it fails, move any disk back from the temporary VM 999999 before you delete that.",
+  moveMisnamed:
+    'Moving a disk to another storage renames it. A command that renames it in place is offered once no snapshot or other guest can be using it.',
   oneAtATime: 'The form opens the first of them.',
   pruneDatastore:
     'On the backup server, lower the retention under Prune & GC Jobs, and run a garbage collection.',

@@ -9,7 +9,13 @@ import { lostGuestButtons } from '../alarms/rules/lostGuestAlarms.ts';
 import type { FleetModel } from '../fleet/fleetModel.ts';
 import type { ClusterEntry } from '../model/fleetRecordLookup.ts';
 import { nameText } from '../text/labels.ts';
-import { freeSpaceButton, operationButton, presetButton, withFollowUp } from '../text/operationButtons.ts';
+import {
+  commandButtons,
+  freeSpaceButton,
+  operationButton,
+  presetButton,
+  withFollowUp,
+} from '../text/operationButtons.ts';
 import { attentionRemedyMessages as messages } from './attentionMessages.ts';
 
 /** The remedy of each kind of attention item. */
@@ -24,7 +30,7 @@ export interface AttentionFix {
 interface ItemContext {
   readonly model: FleetModel;
   readonly clusterId: string;
-  readonly item: Pick<AttentionItem, 'id' | 'kind' | 'nodes' | 'vmids' | 'storage' | 'query'>;
+  readonly item: Pick<AttentionItem, 'id' | 'kind' | 'nodes' | 'vmids' | 'storage' | 'query' | 'command'>;
   /** The IDs of the item's guests. */
   readonly ids: readonly string[];
 }
@@ -83,6 +89,19 @@ export const attentionRemedies: Readonly<Record<AttentionKind, AttentionRemedy>>
     offer: ({ clusterId, ids }) => ({
       buttons: [secondJobButton(ids), backupJobsButton(clusterId)],
     }),
+  },
+  misnamedDisks: {
+    ...remedy.operation('Rename the disk with the command for `root`, or move it to another storage.'),
+    offer({ model, clusterId, ids, item: { command = null } }) {
+      const nodeId = model.nodeId(clusterId, model.guest(ids[0] ?? '')?.node ?? '');
+      return {
+        buttons: [
+          ...commandButtons(nodeId, command, messages.renameDisks(), messages.renameAdvice()),
+          operationButton('move_disk', ids),
+        ],
+        ...(command === null && { instruction: messages.moveMisnamed() }),
+      };
+    },
   },
   stoppedCopies: {
     ...remedy.operation('Enable the backup job that made the copy. Restore a sync job on its backup server.'),

@@ -14,6 +14,7 @@ import { type CheckResult, type FoundItem, foundItem } from './attentionItem.ts'
 import { attentionMessages as messages } from './attentionMessages.ts';
 import { fillingWarningDays } from './forecastStorage.ts';
 import { checkBackups, checkGuestDetails, checkTestCopies, type GuestDetails } from './guestChecks.ts';
+import { checkDiskNames } from './misnamedDisks.ts';
 
 /** A dismissed storage returns when it has this many days left. */
 const urgentDays = 7;
@@ -72,6 +73,7 @@ export function findAttention(
       coverage,
       nowMs,
     ),
+    checkDiskNames(guests, coverage),
     checkTestCopies(guests),
   ];
   return {

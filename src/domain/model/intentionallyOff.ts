@@ -29,7 +29,8 @@ export function isNodeIntentionallyOff(
   const index = model.index(clusterId);
   const resources = [...index.resourcesOn(name)].flatMap((id) => model.resource(id) ?? []);
   return (
-    !resources.some(isRecoverable) && ![...index.guestsOn(name)].some((id) => outage.runningGuests.has(id))
+    !resources.some(isRecoverable) &&
+    ![...index.guestsOn(name)].some((id) => outage.runningGuests.has(id) && !model.guest(id)?.isReplaced)
   );
 }
 

@@ -41,7 +41,8 @@ export function nodeHealth(
   nowMs: number,
 ): Health {
   const wasAffected = (guestId: string): boolean =>
-    outage?.runningGuests.has(guestId) === true || outage?.stoppedGuests.has(guestId) === false;
+    !model.guest(guestId)?.isReplaced &&
+    (outage?.runningGuests.has(guestId) === true || outage?.stoppedGuests.has(guestId) === false);
   const cluster = model.cluster(clusterId);
   return evaluateNode(node, {
     resources: model.index(clusterId).resourcesOn(node.name).size,

@@ -72,6 +72,9 @@ export const guestStateMessages = defineMessages('guestState', {
   haltedByTransferNextStep:
     'Read the log of its last task. Resume or restart the VM only if it is not running on another node or cluster.',
   template: 'Template',
+  replaced: 'Recovered elsewhere',
+  replacedExplanation:
+    'Its node is offline, and a copy from its backup has taken its place. It must stay off.',
   templateExplanation: 'Templates cannot be started.',
   unknown: 'Status not checked',
   statusNotReported: 'The status of this guest was not reported.',

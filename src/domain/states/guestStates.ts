@@ -108,7 +108,7 @@ const stopped = stateView(
   guestStateMessages.stoppedExplanation(),
 );
 
-type GuestRunFields = Pick<Guest, 'status' | 'template'> & Partial<Pick<Guest, 'kind'>>;
+type GuestRunFields = Pick<Guest, 'status' | 'template'> & Partial<Pick<Guest, 'kind' | 'isReplaced'>>;
 
 /** Returns the run state of a guest. Containers have different icons than VMs. */
 export function guestState(guest: GuestRunFields, context: GuestContext): StateView {
@@ -129,6 +129,13 @@ function runState(guest: GuestRunFields, context: GuestContext): StateView {
   if (context.ownStatus === 'stopped') return lacksStatistics ? stoppedWithoutStatistics : stopped;
   if (context.ownStatus === 'running' && context.frozen == null)
     return lacksStatistics ? runningWithoutStatistics : runningIsolated;
+  if (guest.isReplaced && context.isNodeOffline && context.ownStatus === undefined)
+    return stateView(
+      guestStateMessages.replaced,
+      'off',
+      'vm-outline',
+      guestStateMessages.replacedExplanation(),
+    );
   const { status } = guest;
   if (status === null) return notReportedState(guestStateMessages.statusNotReported());
   if (lacksStatistics)
@@ -158,6 +165,7 @@ const effectiveStatesByCode = new Map<string, EffectiveState>([
   [guestStateMessages.stoppedWithoutStatistics.code, 'stopped'],
   [guestStateMessages.frozen.code, 'frozen'],
   [guestStateMessages.stopped.code, 'stopped'],
+  [guestStateMessages.replaced.code, 'stopped'],
   [guestStateMessages.paused.code, 'paused'],
   [guestStateMessages.suspended.code, 'paused'],
   [guestStateMessages.prelaunch.code, 'paused'],

@@ -12,6 +12,7 @@ import { parseCrushRules } from '../ceph/crushRules.ts';
 import {
   pveBackupDefaults,
   pveBackupJob,
+  pveFirewallOptions,
   pveMapping,
   pvePruneMark,
   pveReplicationJob,
@@ -83,6 +84,7 @@ export const pveApi = {
   clusterTasks: defineListReader('/cluster/tasks', pveTaskRow),
   /** Newest first, and 50 lines by default. Omits the lines of other users without `Sys.Syslog` on `/`. */
   clusterLog: defineListReader('/cluster/log', pveClusterLogRow, ['max']),
+  firewallOptions: defineReader('/cluster/firewall/options', pveFirewallOptions),
   backupJobs: defineListReader('/cluster/backup', pveBackupJob),
   /** The next runs of a schedule. Fails with 400 if the schedule is invalid. */
   scheduledRuns: defineListReader('/cluster/jobs/schedule-analyze', pveScheduledRun, [

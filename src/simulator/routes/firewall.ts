@@ -3,7 +3,7 @@ import { get, guestFromPath, type Route, type RouteContext, reply } from './rout
 
 const digest = createHash('sha1').update('').digest('hex');
 
-/** Firewall routes of the cluster, its nodes and its guests. No firewall is configured. */
+/** Firewall routes of the cluster, its nodes and its guests. There are no rules. */
 export const firewallRoutes: readonly Route[] = [
   ...firewallRoutesFor('/cluster/firewall', ['/', 'Sys.Audit'], ['aliases', 'groups', 'ipset', 'rules']),
   ...firewallRoutesFor('/nodes/{node}/firewall', ['/nodes/{node}', 'Sys.Audit'], ['rules']),
@@ -29,7 +29,10 @@ function firewallRoutesFor(
   };
   return [
     get(path, null, handlerFor([...lists, 'options'].map((name) => ({ name })))),
-    get(`${path}/options`, privilege, handlerFor({ digest })),
+    get(`${path}/options`, privilege, (context) => {
+      const isEnabled = path === '/cluster/firewall' ? context.view.cluster.isFirewallEnabled : undefined;
+      return handlerFor({ digest, ...(isEnabled !== undefined && { enable: Number(isEnabled) }) })(context);
+    }),
     ...lists.map((list) => get(`${path}/${list}`, privilege, handlerFor([]))),
   ];
 }

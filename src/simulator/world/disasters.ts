@@ -28,5 +28,6 @@ export function reinstall(host: SimCluster): void {
   host.pools.clear();
   host.tasks.clear();
   host.backupJobs = [];
+  host.isFirewallEnabled = undefined;
   host.revision += 1;
 }

@@ -399,6 +399,8 @@ export interface SimCluster {
   readonly replications: SimReplicationJob[];
   /** Empty if no storage accepts backups. */
   backupJobs: SimBackupJob[];
+  /** The datacenter's option `enable`, which a new installation lacks. */
+  isFirewallEnabled?: boolean | undefined;
   /** The guests by node. {@link moveGuest} keeps this index in sync with `store.guestNodes`. */
   readonly guestsByNode: Map<string, Set<SimGuest>>;
   readonly tasks: TaskStore;

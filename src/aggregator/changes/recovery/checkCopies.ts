@@ -1,4 +1,5 @@
 import { guestLabel } from '../../../contract/guestName.ts';
+import { bootOffCommand } from '../../../domain/backups/guestCommands.ts';
 import type { SavedGuest } from '../../collect/backups/backupInventory.ts';
 import type { RecoveredGuest } from '../../store/repositories/recoveryRepository.ts';
 import {
@@ -75,6 +76,16 @@ export async function checkCopies(
   }
   if (state.found !== undefined && draft.existing === undefined)
     addFindings(draft, warning('original_may_be_newer', messages.originalMayBeNewer()));
+  const isOnLostNode =
+    state.state === 'unknown' && guest.listed !== undefined && choices.source === choices.target;
+  if (isOnLostNode && guest.profile?.startsOnBoot !== false)
+    addFindings(
+      draft,
+      warning(
+        'original_starts_at_boot',
+        messages.turnOffOriginal({ command: bootOffCommand([guest], guest.node) }),
+      ),
+    );
   if (state.found?.config.values.onboot === '1')
     addFindings(draft, warning('original_starts_at_boot', messages.originalStartsAtBoot()));
 }

@@ -111,6 +111,19 @@ export const guestRecoveryMessages = defineMessages('guestRecovery', {
     'The new guest with VMID {vmid} has the same name, and may use the same IP address. This one starts only if you choose to start it.',
   originUnknown:
     'A backup does not name its host. If other hosts use this storage too, leave out their guests, which would otherwise run twice.',
+  turnOffOriginal:
+    'If the original has Start at boot, it will start when its node returns. To prevent that, run "{command}" as root on another node of its cluster.',
+  volumeOwnerUnknown: 'Several guests have had VMID {vmid}, so check first whose data it is.',
+  rulesNotExtracted:
+    'That command omits its firewall rules. To get them, restore the backup under a spare VMID without starting it, and copy that file in /etc/pve/firewall to {vmid}.fw.',
+  firewallOff: "The datacenter's firewall is off on {target}.",
+  firewallUnreadable: "The datacenter's firewall on {target} could not be read, and may be off.",
+  hadFirewall: 'It was on before the loss. Without it, this guest will run without its firewall rules.',
+  mayHaveHadFirewall: 'Any guest that had firewall rules will then run without them.',
+  firewallAdvice:
+    'Put back /etc/pve/firewall/cluster.fw, or set up the firewall under Datacenter > Firewall, before the guests start.',
+  firewallObjects:
+    "The datacenter's security groups, IP sets and aliases are not put back. Check that {target} has those that the guests' firewall rules use.",
   createToken:
     'On the backup server {server}, give a token read-only access. Note its secret when it is created.',
   attachStorage: 'On a node of {target}, attach the backups of {storage}.',

@@ -1,4 +1,3 @@
-import type { GuestSeries } from '../backupOwners/splitBackups.ts';
 import { parsePropertyString } from '../../../base/propertyString.ts';
 import type { PlanFinding } from '../../../contract/intent/plan.ts';
 import type { BackupCopy } from '../../../contract/model/storage/backupCopy.ts';
@@ -13,6 +12,7 @@ import { readNumber } from '../../../pve/values.ts';
 import type { SavedGuest } from '../../collect/backups/backupInventory.ts';
 import type { RecoveredGuest } from '../../store/repositories/recoveryRepository.ts';
 import type { TestedBackup } from '../../store/repositories/restoreTestRepository.ts';
+import type { GuestSeries } from '../backupOwners/splitBackups.ts';
 import type { IntentCluster } from '../clusterAccess.ts';
 import type { CopyReader, FoundCopy } from '../guards/duplicates/copyReader.ts';
 import { guestSize } from '../guest/guestChanges.ts';

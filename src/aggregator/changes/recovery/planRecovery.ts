@@ -11,6 +11,7 @@ import { readListings } from '../restore/backupList.ts';
 import { haStateOf } from '../restore/restoreFindings.ts';
 import { checkBackupSurvival } from './backupSurvival.ts';
 import { checkCopies } from './checkCopies.ts';
+import { checkFirewall } from './checkFirewall.ts';
 import { chooseBackup } from './chooseBackup.ts';
 import { guestRecoveryMessages as messages } from './guestRecoveryMessages.ts';
 import { wasInUse } from './lostGuests.ts';
@@ -45,6 +46,8 @@ export interface DraftPlan {
   readonly drafts: readonly GuestDraft[];
   /** The storages of the target that show the old backups. */
   readonly restoredFrom: ReadonlySet<string>;
+  /** What concerns several guests. */
+  readonly warnings: readonly string[];
   /** Why the target's list of backups may be incomplete. */
   readonly problems: readonly string[];
 }
@@ -109,8 +112,16 @@ export async function planRecovery(inputs: PlanInputs): Promise<DraftPlan> {
     drafts.flatMap(({ backup }) => (backup ? storageAliases(backup.listEntry.storage, configs) : [])),
   );
   if (!isDrill) await planSettings(context, placed, nodeOf, restoredFrom);
+  const warnings = isDrill ? [] : await checkFirewall(context, drafts);
   for (const draft of placed) if (isFinished(draft)) draft.status = 'recovered';
-  return { context, room, drafts, restoredFrom, problems: lists.problems.map(({ message }) => message) };
+  return {
+    context,
+    room,
+    drafts,
+    restoredFrom,
+    warnings,
+    problems: lists.problems.map(({ message }) => message),
+  };
 }
 
 async function inspectGuests(context: PlanContext): Promise<GuestDraft[]> {

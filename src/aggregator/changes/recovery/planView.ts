@@ -83,6 +83,7 @@ function warningsOf({
   context: { choices, saved, sources, facts, orphans, isDrill },
   drafts,
   problems,
+  warnings,
 }: DraftPlan): string[] {
   const { source } = choices;
   const error = sources.errorOf(source);
@@ -104,6 +105,7 @@ function warningsOf({
     ...(saved.hasAllGuests ? [] : [messages.listIncomplete({ source })]),
     ...(error !== null && isRejection(error.code) ? [messages.sourceResponds({ source })] : []),
     ...(startsUnrecorded && !isDrill ? [messages.originUnknown()] : []),
+    ...warnings,
     ...stranded.map((guest) => messages.haFailed({ guest: guestLabel(guest) })),
     ...unused.map(({ vmid }) => messages.guestUnknown({ vmid, source })),
     ...(drafts.some(lacksAccess) ? problems : []),

@@ -6,6 +6,7 @@ import { noPool } from '../../../contract/operate/guest/setPool.ts';
 import type { OperationStep } from '../../../contract/operate/operationRoutes.ts';
 import type { OperationName } from '../../../contract/operate/operations.ts';
 import type { Originals } from '../../../contract/operate/recovery.ts';
+import { bootOffCommand } from '../../../domain/backups/guestCommands.ts';
 import { pveApi } from '../../../pve/api/pveApi.ts';
 import type { BackupJobRecord } from '../../../pve/clusterRecords.ts';
 import type { RecoveredGuest } from '../../store/repositories/recoveryRepository.ts';
@@ -64,12 +65,19 @@ export async function planRetirement(
     // Stopping the only copy that runs would cause an outage.
     const isInUse = original.state === 'running' && copy.state === 'stopped';
     if (!isChecked) uncheckedCount += 1;
+    const facts = await (await copies.probeOf(guest.recovery.source))?.facts();
+    const lostNode = facts?.nodes.find(
+      ({ name, online }) => name === facts.guests.get(vmid)?.node && online === false,
+    );
     const text = joinSentences(
       messages.recoveredAs({
         guest: guestLabel(copyOf(guest)),
         cluster: canAccessCluster(limit, target) ? target : messages.otherCluster(),
       }),
       isChecked ? null : messages.originalUnchecked(),
+      lostNode && copy.state === 'running' && !guest.hasVanished
+        ? messages.turnOffOriginal({ command: bootOffCommand([guest], lostNode.name) })
+        : null,
       isInUse ? messages.originalInUse() : null,
     );
     const actions =

@@ -27,14 +27,14 @@ export async function selectLostGuests(context: PlanContext): Promise<LostGuest[
     source === target && !isDrill && node !== lostNode && nodes.includes(node ?? '');
   const listed = saved.guests.map((row) => ({ ...toCandidate(row, saved.lastSeenMs), listed: row }));
   const vanished = vanishedGuests(context);
-  // The guests of a reinstalled node are new ones or copies.
-  const isOnNewNode = ({ node }: Candidate): boolean =>
+  // On a reinstalled node, such a guest is a new one or a copy.
+  const isSuccessor = (guest: Candidate): boolean =>
     source === target &&
     !isDrill &&
-    vanished.some((row) => row.node === node) &&
-    context.facts.nodes.some(({ name, online }) => name === node && online === true);
+    context.facts.nodes.some(({ name, online }) => name === guest.node && online === true) &&
+    vanished.some((row) => row.node === guest.node && (row.vmid === guest.vmid || isOneGuest(row, guest)));
   const recorded = mergeRecords(
-    [...listed.filter((row) => !isLiving(row) && !isOnNewNode(row)), ...vanished].filter(
+    [...listed.filter((row) => !isLiving(row) && !isSuccessor(row)), ...vanished].filter(
       ({ node }) => only !== undefined || (lostNode ?? node) === node,
     ),
   );

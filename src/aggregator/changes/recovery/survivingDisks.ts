@@ -4,9 +4,13 @@ import { storageOfVolume } from '../../../base/volumeId.ts';
 import { isReplicaOlderThan } from '../../../contract/model/replicationOf.ts';
 import type { ReplicationJob } from '../../../contract/model/storage/replicationJob.ts';
 import { disksOnlyInReplica } from '../../../domain/backups/backupDisks.ts';
+import { configFileWord, renameDisksCommand } from '../../../domain/backups/guestCommands.ts';
+import { orNull } from '../../../http/orNull.ts';
+import { pveApi } from '../../../pve/api/pveApi.ts';
 import { survivorRules } from '../guards/duplicates/recoveryRules.ts';
 import { firstRefusal } from '../guards/rules.ts';
 import { blocked, warning } from '../preflight/findings.ts';
+import { usesFirewall } from './checkFirewall.ts';
 import { guestRecoveryMessages as messages } from './guestRecoveryMessages.ts';
 import { addFindings, type GuestDraft, type PlanContext } from './planContext.ts';
 
@@ -30,7 +34,8 @@ export async function checkSurvivingDisks(context: PlanContext, draft: GuestDraf
   if (draft.existing !== undefined) return;
   const { guest, backup } = draft;
   const disks = knownDisks(draft);
-  const { node, found } = locate(context, draft, disks);
+  const { node, found } =
+    (await locateUnderSuccessor(context, draft, disks)) ?? locate(context, draft, disks);
   const best = guest.listed && backup && context.sources.bestRecovery(guest.listed, backup.listEntry);
   const isReplicaNewer =
     best?.kind === 'replica' && best.newerBackup === null && best.replica.lastSyncMs !== null;
@@ -56,13 +61,14 @@ export async function checkSurvivingDisks(context: PlanContext, draft: GuestDraf
           volumes: found.map(({ volume }) => volume).join(', '),
           vmid: guest.vmid,
         }),
+        guest.choices.key === undefined ? null : messages.volumeOwnerUnknown({ vmid: guest.vmid }),
         adviseOn(draft, node, found, isWhole),
         guest.listed !== undefined && context.choices.source === context.choices.target
-          ? messages.originalSharesDisks({ command: `mv ${configPath(draft, guest.node)} /root/` })
+          ? messages.originalSharesDisks({ command: `mv ${configFileWord(guest, guest.node)} /root/` })
           : null,
       ),
     unreadStorage,
-    moveTo: (target) => `mv ${configPath(draft, guest.node)} ${configPath(draft, target)}`,
+    moveTo: (target) => `mv ${configFileWord(guest, guest.node)} ${configFileWord(guest, target)}`,
   });
   // A guest with the old VMID would adopt any disks there.
   const mayAdopt = unreadStorage !== undefined && (guest.choices.new_vmid ?? guest.vmid) === guest.vmid;
@@ -109,10 +115,6 @@ function findOtherVolumes({ orphans }: PlanContext, vmid: number, found: readonl
     (volid) =>
       !/vm-\d+-(?:cloudinit|state-|fleece-)/.test(volid) && !found.some(({ volume }) => volume === volid),
   );
-}
-
-function configPath({ guest: { kind, vmid } }: GuestDraft, node: string | null): string {
-  return shellWord(`/etc/pve/nodes/${node}/${kind === 'qemu' ? 'qemu-server' : 'lxc'}/${vmid}.conf`);
 }
 
 /** Returns the volumes in the backup's configuration, updated with those that the guest had last. */
@@ -162,6 +164,27 @@ function locate(
   return { node: '', found: [] };
 }
 
+/** Returns the disks that count as volumes of the new guest with their VMID, although that guest does not use them. */
+async function locateUnderSuccessor(
+  { facts, probe, choices }: PlanContext,
+  { guest }: GuestDraft,
+  disks: readonly KnownDisk[],
+) {
+  const successor = facts.guests.get(guest.vmid);
+  if (successor?.node == null || guest.listed !== undefined || choices.source !== choices.target) return null;
+  const { node, vmid } = successor;
+  const found: KnownDisk[] = [];
+  for (const disk of disks) {
+    const storage = storageOfVolume(disk.volume);
+    if (installerStorages.includes(storage)) continue;
+    const used = await orNull(probe.volumeReferences({ ...successor, node }));
+    if (used === null || used.references.some(({ volume }) => volume === disk.volume)) continue;
+    const listed = await orNull(pveApi.storageContent.readAll(probe.api, { node, storage, vmid }));
+    if (listed?.some(({ volid }) => volid === disk.volume)) found.push(disk);
+  }
+  return found.length === 0 ? null : { node, found };
+}
+
 /** The saved configuration is offered only if it works as it is. A guest that cannot start invites its deletion. */
 function adviseOn(draft: GuestDraft, node: string, found: readonly KnownDisk[], isWhole: boolean): string {
   const { guest, backup } = draft;
@@ -174,20 +197,17 @@ function adviseOn(draft: GuestDraft, node: string, found: readonly KnownDisk[], 
   ) {
     // `set -C` keeps the command from replacing a guest that gets the VMID in the meantime.
     // A failed read must not leave an empty guest either.
-    const command = `(set -C; c=$(pvesm extractconfig ${shellWord(backup.listEntry.volume)}) && grep -v '^#qmdump' <<<$c > ${configPath(draft, node)})`;
-    return messages.useSavedConfig({ command });
+    const command = `(set -C; c=$(pvesm extractconfig ${shellWord(backup.listEntry.volume)}) && grep -v '^#qmdump' <<<$c > ${configFileWord(guest, node)})`;
+    const mayHaveRules = usesFirewall(backup) && guest.setup?.hasClusterFirewall !== false;
+    return joinSentences(
+      messages.useSavedConfig({ command }),
+      mayHaveRules ? messages.rulesNotExtracted({ vmid: guest.vmid }) : null,
+    );
   }
   const settings = found.flatMap(({ key, volume, options }) => [`--${key}`, volume + options]);
-  // Protection forbids replacing a disk, even in the call that turns it off.
-  const calls =
-    backup?.config.values.protection === '1'
-      ? [['--protection', '0'], settings, ['--protection', '1']]
-      : [settings];
-  const command = calls
-    .map((words) =>
-      [guest.kind === 'qemu' ? 'qm' : 'pct', 'set', newVmidWord, ...words].map(shellWord).join(' '),
-    )
-    .join('; ');
+  const { protection, boot: bootOrder } = backup?.config.values ?? {};
+  const restored = { kind: guest.kind, vmid: newVmidWord, isProtected: protection === '1', bootOrder };
+  const command = renameDisksCommand(restored, found, settings);
   return (backup ? messages.attachToRestored : messages.attachToNew)({ command });
 }
 

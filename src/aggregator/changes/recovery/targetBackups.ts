@@ -1,9 +1,9 @@
-import type { GuestSeries } from '../backupOwners/splitBackups.ts';
 import type { PlanFinding } from '../../../contract/intent/plan.ts';
 import type { ListedBackup } from '../../../contract/operate/restore.ts';
 import { parseGuestConfig } from '../../../pve/guestConfig.ts';
 import { toGuestIdentity } from '../../../pve/guestIdentity.ts';
 import type { BackupListing } from '../../collect/backups/backupListing.ts';
+import type { GuestSeries } from '../backupOwners/splitBackups.ts';
 import { maxReadsPerVmid, splitBackups } from '../backupOwners/splitBackups.ts';
 import type { ClusterProbe } from '../probe/clusterProbe.ts';
 import type { InspectedBackup } from '../restore/inspectBackup.ts';

@@ -23,6 +23,7 @@ import { BackupIndex } from './backupIndex.ts';
 import { BackupInspector } from './backupInspector.ts';
 import type { BackupListing } from './backupListing.ts';
 import { BackupLogReader } from './backupLogReader.ts';
+import { ClusterSettings } from './clusterSettings.ts';
 import { DeletedGuests } from './deletedGuests.ts';
 import { EarlierFindings, type SavedFindings } from './earlierFindings.ts';
 import { FailedRestores } from './failedRestores.ts';
@@ -78,6 +79,7 @@ export class BackupReader implements Disposable {
   readonly profiles: GuestProfiles;
   readonly stored: StoredEvidenceCache;
   readonly tasks: TaskHistory;
+  readonly settings: ClusterSettings;
   readonly thaws: FailedThaws;
   readonly earlierFindings = new EarlierFindings();
   readonly #options: BackupReaderOptions;
@@ -141,6 +143,7 @@ export class BackupReader implements Disposable {
       restoredAtMs: (vmid) => this.#history.restoredAtMs(vmid),
     });
     this.#restores = new FailedRestores({ get, clock, records: options.records, stored: this.stored });
+    this.settings = new ClusterSettings(get, clock);
     this.thaws = new FailedThaws(options.tasks);
     this.logs = new BackupLogReader(get, clock, this.thaws);
     this.#jobs = new KeyedPoller({
@@ -309,6 +312,9 @@ export class BackupReader implements Disposable {
       tasks.readDue(nodes).then(() => this.#restores.poll(nodes.filter((node) => tasks.canSee(node)))),
       this.#readSchedules(nodes),
     ]);
+    // Both need the same privilege. No verdict waits for the settings.
+    const jobs = this.#jobs.value(clusterKey);
+    if (jobs !== null) void this.settings.readDue(jobs);
   }
 
   /** Reads only what is needed to explain the backups in `/cluster/tasks`. */

@@ -81,6 +81,12 @@ export function toGuestProfile(kind: 'qemu' | 'lxc', config: RawRow, vmid?: numb
       vlan: readNumber(options.get('tag')),
       addresses: [...(hardware?.nics.find((nic) => nic.mac === mac)?.staticAddresses ?? [])],
     })),
+    ...(disks.some(({ owner }) => owner !== null && owner !== (vmid ?? owner)) && {
+      diskSettings: {
+        isProtected: values.protection === '1',
+        ...(values.boot && { bootOrder: values.boot }),
+      },
+    }),
     startsOnBoot: hardware?.startsOnBoot === true,
     startup: values.startup ?? null,
     startOrder: readNumber(startup.pairs.get('order') ?? startup.head),

@@ -1,17 +1,26 @@
 import type { FleetRecords } from '../../../contract/model/fleet.ts';
-import type { GuestSetup } from '../../../contract/model/guests/guestProfile.ts';
+import type { GuestSetup, SavedJob } from '../../../contract/model/guests/guestProfile.ts';
+import type { BackupReader } from './backupReader.ts';
+import type { ScheduledJob } from './scheduledJob.ts';
+import { selectsGuest } from './scheduledJob.ts';
 
-/** Describes the size, pool and HA settings of guests, which their backups do not contain. */
+/** Describes the size, pool, jobs, firewall and HA settings of guests, which their backups do not contain. */
 
 /** Returns what a cluster lists about each guest, by VMID. */
-export function listGuestSetups({ guests, resources, rules, groups }: FleetRecords): Map<number, GuestSetup> {
+export function listGuestSetups({ records, jobs, settings }: BackupReader): Map<number, GuestSetup> {
+  const { guests, resources, rules, groups } = records;
+  const { hasFirewall } = settings;
+  const enabledJobs = jobs?.value?.flatMap((job) =>
+    job.isEnabled ? { job, saved: toSavedJob(job, settings.retentionOf(job)) } : [],
+  );
   const resourcesByVmid = new Map(resources.map((resource) => [resource.vmid, resource]));
   const rulesBySid = new Map<string, string[]>();
   for (const rule of rules)
     for (const sid of rule.resources)
       rulesBySid.set(sid, [...(rulesBySid.get(sid) ?? []), describeRule(rule)]);
   return new Map(
-    guests.map(({ vmid, maxCpu, maxMemoryBytes, pool, status, haManaged }) => {
+    guests.map((guest) => {
+      const { vmid, maxCpu, maxMemoryBytes, pool, status, haManaged } = guest;
       const resource = resourcesByVmid.get(vmid);
       const setup = {
         cpuCount: maxCpu,
@@ -19,6 +28,10 @@ export function listGuestSetups({ guests, resources, rules, groups }: FleetRecor
         pool,
         wasRunning: status === null || status === 'unknown' ? null : status !== 'stopped',
         stoppedAtMs: null,
+        ...(hasFirewall !== undefined && { hasClusterFirewall: hasFirewall }),
+        ...(enabledJobs && {
+          backupJobs: enabledJobs.flatMap(({ job, saved }) => (selectsGuest(job, guest) ? saved : [])),
+        }),
         isHaManaged: haManaged === 'unknown' ? null : haManaged === 'managed',
         haState: resource?.requestState ?? null,
         haOptions: resource === undefined ? null : describeHaOptions(resource),
@@ -41,6 +54,7 @@ export function withSavedSetup(
   const { isHaManaged, haState, haOptions, haGroup, haRules } = setup.isHaManaged === null ? saved : setup;
   const stoppedAtMs = saved.wasRunning ? nowMs : saved.stoppedAtMs;
   return {
+    ...saved,
     ...setup,
     isHaManaged,
     haState,
@@ -49,6 +63,15 @@ export function withSavedSetup(
     haRules,
     stoppedAtMs: setup.wasRunning ? null : stoppedAtMs,
   };
+}
+
+function toSavedJob(
+  { id, storage, schedule, selection, node }: ScheduledJob,
+  retention: string | null,
+): SavedJob {
+  const job = { id, storage, schedule: schedule ?? '', retention };
+  if (node !== null || selection.vmids.length > 0) return { ...job, selects: 'list' };
+  return { ...job, selects: selection.all ? 'all' : 'pool' };
 }
 
 function describeHaOptions({

@@ -144,7 +144,7 @@ function identifyGuests(
   saved: SavedCluster | null | undefined,
   readAtMs: number,
 ): IdentifiedGuest[] {
-  const setups = listGuestSetups(reader.records);
+  const setups = listGuestSetups(reader);
   return reader.records.guests.map((guest) => {
     const { vmid, kind, node } = guest;
     const isNew = creationsSince(reader, vmid, saved?.readAtMs ?? 0)[0]?.type.endsWith('create');

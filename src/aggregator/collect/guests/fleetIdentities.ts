@@ -102,6 +102,12 @@ export class FleetIdentities {
     return guest.status === 'running' && guest.lock !== 'migrate' ? true : null;
   }
 
+  /** Returns whether a guest ran at the last successful poll of its cluster, or `null` if that did not show it. */
+  wasLastRunning({ cluster, vmid }: FleetGuest): boolean | null {
+    const status = this.#monitoredRecordsOf(cluster)?.guests.find((guest) => guest.vmid === vmid)?.status;
+    return status === 'running' || status === 'stopped' ? status === 'running' : null;
+  }
+
   #monitoredRecordsOf(cluster: string): FleetRecords | null {
     const records = this.#recordsOf(cluster);
     return records?.clusters[0]?.duplicateOf == null ? records : null;

@@ -49,6 +49,7 @@ export const savedGuestsSchema = z.object({
   hungVms: vmidsSchema,
   returnedOriginals: vmidsSchema,
   replacedGuests: vmidsSchema,
+  idleCopies: z.array(z.string()).catch([]),
   duplicateGuests: z.array(duplicateGuestSchema).catch([]),
 });
 type SavedGuests = z.infer<typeof savedGuestsSchema>;
@@ -185,6 +186,7 @@ export class GuestSubject implements Subject<SavedGuests> {
       duplicateGuests: this.#duplicates.duplicates,
       returnedOriginals: this.originals.vmids,
       replacedGuests: [...this.originals.replaced],
+      idleCopies: [...this.originals.idleCopies],
     };
   }
 
@@ -198,5 +200,6 @@ export class GuestSubject implements Subject<SavedGuests> {
     this.#duplicates.duplicates = saved.duplicateGuests;
     this.originals.vmids = saved.returnedOriginals;
     this.originals.replaced = new Set(saved.replacedGuests);
+    this.originals.idleCopies = new Set(saved.idleCopies);
   }
 }

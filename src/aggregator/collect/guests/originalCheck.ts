@@ -18,6 +18,8 @@ export class OriginalCheck implements BackgroundCheck {
   vmids: number[] = [];
   /** All originals whose copy is running, or was to stay stopped. The set is replaced when it changes. */
   replaced: ReadonlySet<number> = new Set();
+  /** The copies that were last seen stopped or deleted. After a failback, their host is usually powered off. */
+  idleCopies = new Set<string>();
   /** Reads the cluster's guests that were recovered elsewhere. */
   readRecovered: () => Promise<readonly RecoveredGuest[]> = async () => [];
   readonly #options: CheckOptions;
@@ -48,16 +50,14 @@ export class OriginalCheck implements BackgroundCheck {
     const recovered = this.#recovered.value('');
     this.#suspects.clear();
     if (recovered === null) return Promise.resolve();
+    this.idleCopies = new Set(recovered.filter((original) => this.#isCopyIdle(original)).map(copyKeyOf));
     const replaced = recovered.filter(
       (original) => this.#isReplaced(original, records.guests) ?? this.replaced.has(original.vmid),
     );
     if (replaced.length !== this.replaced.size || replaced.some(({ vmid }) => !this.replaced.has(vmid)))
       this.replaced = new Set(replaced.map(({ vmid }) => vmid));
     this.vmids = replaced
-      .filter(
-        ({ recovery, newVmid }) =>
-          this.#fleet.isRunning({ cluster: recovery.target, vmid: newVmid }) !== false,
-      )
+      .filter((original) => !this.idleCopies.has(copyKeyOf(original)))
       .filter((original) => this.#isActive(original, records) ?? this.vmids.includes(original.vmid))
       .map(({ vmid }) => vmid);
     return this.#settings.readDue([...this.#suspects.keys()]);
@@ -68,15 +68,33 @@ export class OriginalCheck implements BackgroundCheck {
     return [];
   }
 
+  #isCopyIdle(original: RecoveredGuest): boolean {
+    const copy = { cluster: original.recovery.target, vmid: original.newVmid };
+    const isRunning = this.#fleet.isRunning(copy) ?? this.#fleet.wasLastRunning(copy);
+    return isRunning === null ? this.idleCopies.has(copyKeyOf(original)) : !isRunning;
+  }
+
   /** Returns `null` if that is not known. */
   #isReplaced(original: RecoveredGuest, guests: readonly Guest[]): boolean | null {
     const { vmid, newVmid, recovery, identity } = original;
     const copy = { cluster: recovery.target, vmid: newVmid };
     const guest = guests.find((other) => other.vmid === vmid);
     const areBothIdle = !original.start && guest?.status === 'stopped' && this.#fleet.isListed(copy);
-    if ((this.#fleet.isRunning(copy) === false && !areBothIdle) || this.#fleet.isOtherGuest(copy, identity))
+    if (
+      (this.idleCopies.has(copyKeyOf(original)) && !areBothIdle) ||
+      this.#fleet.isOtherGuest(copy, identity)
+    )
       return false;
-    if (this.#fleet.isRunning({ cluster: recovery.source, vmid }) === null) return null;
+    const own = { cluster: recovery.source, vmid };
+    if (this.#fleet.isRunning(own) === null) {
+      // The configuration of a guest on a lost node cannot be read.
+      const isOriginal =
+        guest?.kind === original.kind &&
+        original.hasVanished !== true &&
+        this.#settings.value(String(vmid)) !== 'harmless' &&
+        !this.#fleet.isOtherGuest(own, original.originalIdentity);
+      return isOriginal && this.#fleet.isRunning(copy) === true ? true : null;
+    }
     if (guest?.kind !== original.kind) return false;
     this.#suspects.set(String(vmid), [guest, original]);
     const settings = this.#settings.value(String(vmid));
@@ -105,4 +123,8 @@ export class OriginalCheck implements BackgroundCheck {
       return 'harmless';
     return config.values.onboot === '1' ? 'startsAtBoot' : 'staysOff';
   }
+}
+
+function copyKeyOf({ recovery, newVmid }: RecoveredGuest): string {
+  return `${recovery.runUuid} ${newVmid}`;
 }

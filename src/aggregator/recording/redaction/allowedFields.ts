@@ -107,6 +107,7 @@ export const allowedFields: Readonly<Record<keyof typeof pveApi, AllowedFields |
   joinNodes: { plain: 'nodelist pve_addr pve_fp', node: 'name' },
   clusterTasks: task,
   clusterLog: { plain: 'time uid', node: 'node', user: 'user', log: 'msg' },
+  firewallOptions: { plain: 'enable', opaque: 'digest' },
   backupJobs: {
     plain: `enabled schedule vmid all exclude mode compress maxfiles remove next-run prune-backups
       keep-all keep-last keep-hourly keep-daily keep-weekly keep-monthly keep-yearly`,

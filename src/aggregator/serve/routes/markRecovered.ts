@@ -6,9 +6,9 @@ import type { DataLoss } from '../../../contract/model/storage/dataLoss.ts';
 import { isSameIdentity } from '../../../pve/guestIdentity.ts';
 import { copyOf } from '../../changes/guards/duplicates/copyReader.ts';
 import { guestRecoveryMessages as messages } from '../../changes/recovery/guestRecoveryMessages.ts';
-import type { BackupInventory } from '../../collect/backups/backupInventory.ts';
 import { lastIdentityOf } from '../../collect/backups/vanishedGuests.ts';
 import type { FleetCollector } from '../../collect/collector.ts';
+import type { BackupSources } from '../../collect/details/fleetBackups.ts';
 import { originalsIn, type RecoveryStore } from '../../store/repositories/recoveryRepository.ts';
 
 /** The list must also be available while the store is not. */
@@ -17,7 +17,7 @@ const storeTimeoutMs = 1_000;
 interface Options {
   readonly recoveries: RecoveryStore | undefined;
   readonly collector: FleetCollector;
-  readonly inventory: BackupInventory;
+  readonly sources: BackupSources | undefined;
   readonly clock: Clock;
 }
 
@@ -26,7 +26,7 @@ export async function markRecovered(
   prediction: DataLoss,
   source: string,
   caller: ClusterLimit,
-  { recoveries, collector, inventory, clock }: Options,
+  { recoveries, collector, sources, clock }: Options,
 ): Promise<DataLoss> {
   if (recoveries === undefined) return prediction;
   const reading = recoveries.listGuests(source).catch(() => []);
@@ -43,7 +43,7 @@ export async function markRecovered(
     )
       return guest;
     const { cluster, vmid, kind } = copyOf(row);
-    const saved = inventory.get(cluster)?.guests.get(vmid);
+    const saved = sources?.inventory.get(cluster)?.guests.get(vmid);
     const exists = collector
       .records(cluster)
       ?.guests.some(

@@ -37,6 +37,14 @@ export const guestProfileSchema = lazyObject(() => ({
       addresses: z.array(z.string()).catch([]).describe('The static addresses, with their prefix length.'),
     }),
   ),
+  diskSettings: z
+    .object({
+      isProtected: z.boolean().describe('Whether its protection flag is set.'),
+      bootOrder: z.string().optional().describe('The setting `boot` of a VM.'),
+    })
+    .optional()
+    .catch(undefined)
+    .describe('What renaming a disk must keep. Set only if one is named after another VMID.'),
   startsOnBoot: z.boolean().catch(false),
   startup: lenientText.describe('The start order and delays, such as `order=2,up=30`.'),
   startOrder: lenientNumber,
@@ -54,6 +62,16 @@ export const guestProfileSchema = lazyObject(() => ({
 }));
 export type GuestProfile = z.infer<typeof guestProfileSchema>;
 
+const savedJobSchema = lazyObject(() => ({
+  id: z.string().describe('Its ID in Proxmox.'),
+  storage: lenientText.describe('The storage that it writes to.'),
+  schedule: z.string().describe('Its calendar event.'),
+  retention: lenientText.describe('Its own, or else that of its storage.'),
+  selects: z.enum(['all', 'pool', 'list']).catch('list').describe('How it selects its guests.'),
+}));
+/** A backup job, as it is saved with each of its guests. */
+export type SavedJob = z.infer<typeof savedJobSchema>;
+
 /** The part that the cluster lists. A backup contains neither the pool nor the HA settings. */
 export const guestSetupSchema = lazyObject(() => ({
   cpuCount: lenientNumber,
@@ -61,6 +79,16 @@ export const guestSetupSchema = lazyObject(() => ({
   pool: lenientText,
   wasRunning: lenientFlag,
   stoppedAtMs: lenientNumber.describe('When it was first seen stopped, if it was seen running before.'),
+  hasClusterFirewall: z
+    .boolean()
+    .optional()
+    .catch(undefined)
+    .describe("Whether the datacenter's firewall is enabled, without which no rule of a guest applies."),
+  backupJobs: z
+    .array(savedJobSchema)
+    .optional()
+    .catch(undefined)
+    .describe('The enabled jobs that back it up.'),
   isHaManaged: lenientFlag,
   haState: lenientText.describe('The requested HA state.'),
   haOptions: lenientText.describe('Its restart limits and failback, as options of `ha-manager`.'),

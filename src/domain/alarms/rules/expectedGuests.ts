@@ -55,7 +55,7 @@ function selectGuests(
 ): GuestSelection {
   const index = source.index(entry.id);
   const all = nodes?.flatMap((node) => [...index.guestsOn(node)]) ?? [...index.ids.guest];
-  const ids = all.filter((id) => index.fields(id)?.template === false);
+  const ids = all.filter((id) => index.fields(id)?.template === false && !source.guest(id)?.isReplaced);
   const stopped = new Map<string, string[]>();
   for (const id of ids) {
     // The transition keeps the last status of a guest whose status has become unknown.

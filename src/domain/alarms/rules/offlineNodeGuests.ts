@@ -30,6 +30,8 @@ export interface OfflineNodeGuests extends RecoveryStatus {
   readonly unknown: readonly AlarmGuest[];
   /** The guests that an isolated node reports as running. */
   readonly stillRunning: readonly AlarmGuest[];
+  /** The guests whose recovered copies have taken their place. */
+  readonly replaced: readonly AlarmGuest[];
   /** Whether HA still has to recover a resource from these nodes. */
   readonly isWaiting: boolean;
 }
@@ -92,6 +94,7 @@ export function offlineNodeGuests(
     unmanaged: remaining.filter(({ isManaged }) => !isManaged).map(({ name }) => name),
     unknown,
     stillRunning: nodes.flatMap((node) => node.stillRunning),
+    replaced: nodes.flatMap((node) => node.replaced),
     unknownCount: unknown.length,
     frozen: resources.filter(isFrozen).map(({ name, sid }) => nameText(name ?? sid)),
     moved: { all: sum('all'), running: sum('running'), starting: starting.length },
@@ -234,7 +237,8 @@ function guestsOn(
   outage: NodeOutage,
   resources: readonly HaResource[],
   isNodeRunning: boolean,
-): Pick<OfflineNodeGuests, 'down' | 'unknown' | 'stillRunning'> {
+): Pick<OfflineNodeGuests, 'down' | 'unknown' | 'stillRunning' | 'replaced'> {
+  const replaced: AlarmGuest[] = [];
   const stillRunning: AlarmGuest[] = [];
   const down: DownGuest[] = [];
   const unknown: AlarmGuest[] = [];
@@ -244,6 +248,7 @@ function guestsOn(
     const ownState = isNodeRunning ? source.health(id)?.runState : undefined;
     const wasRunning = isManaged || outage.runningGuests.has(id);
     if (ownState === 'running') stillRunning.push({ id, label, name });
+    else if (source.guest(id)?.isReplaced) replaced.push({ id, label, name });
     else if (wasRunning && ownState !== 'unknown') down.push({ id, label, name, isManaged });
     else if (wasRunning || (ownState !== 'stopped' && status === 'unknown' && !outage.stoppedGuests.has(id)))
       unknown.push({ id, label, name });
@@ -254,5 +259,5 @@ function guestsOn(
     if (source.guest(id) !== undefined) continue;
     down.push({ id, ...resourceNames(resource), isManaged: true });
   }
-  return { down, unknown, stillRunning };
+  return { down, unknown, stillRunning, replaced };
 }

@@ -4,6 +4,10 @@ import { defineMessages } from '../../../base/messageCatalog.ts';
 export const recoveryMessages = defineMessages('recovery', {
   noGuests: 'No guests were running on this node.',
   recovered: '{count} {count:guest|guests} recovered on {count:another node|other nodes}.',
+  replaced:
+    '{count} {count:guest was|guests were} recovered from backups. {count:Its original|Their originals} must stay off when the node returns.',
+  keepOff: 'Keep Originals Off…',
+  keepOffAdvice: 'This turns off Start at boot for the originals. Run it before their node returns.',
   partlyRecovered: '{running} of {count} relocated {count:guest|guests} {running:is|are} running.',
   starting: '{count} {count:guest is|guests are} starting on {count:another node|other nodes}.',
   calculating: 'Predicting the recovery of {count} HA {count:guest|guests}.',

@@ -28,6 +28,8 @@ export interface RecoveryStatus {
   readonly unknownCount: number;
   /** The guests that are still running on it, because it is only isolated. */
   readonly stillRunning?: readonly { readonly name: string }[];
+  /** The guests whose recovered copies have taken their place. */
+  readonly replaced?: readonly unknown[];
   /** Sentences about the replicas that its guests start from. */
   readonly replicaNotes?: readonly string[];
   /** When HA will recover its resources, in epoch milliseconds; `null` if there is nothing to recover. */
@@ -48,6 +50,7 @@ export function describeRecovery(status: RecoveryStatus, nowMs: number): string 
     ...describeOtherGuests(status),
     ...describeBlockedGuests(blocked),
     ...describeMovedGuests(status),
+    ...(status.replaced?.length ? [messages.replaced({ count: status.replaced.length })] : []),
     ...describeHaGuests(status, blocked, nowMs),
     ...(status.replicaNotes ?? []),
   ];

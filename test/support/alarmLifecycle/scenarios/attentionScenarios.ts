@@ -5,6 +5,7 @@ import { testCopyTag } from '../../../../src/contract/model/guests/testCopy.ts';
 import { oldSnapshotDays } from '../../../../src/domain/queries/guestFacets.ts';
 import { installUpdates, publishUpdates } from '../../../../src/simulator/world/packages.ts';
 import { createSnapshot } from '../../../../src/simulator/world/snapshots.ts';
+import { putDisk } from '../../putGuest.ts';
 import { addBackupServers, onOffsite } from '../backupServerSteps.ts';
 import { attentionProbe } from '../probes.ts';
 import { reasons } from '../reasons.ts';
@@ -55,6 +56,11 @@ const update = (withKernel: boolean): Step => [
 
 const setSyncManual = (isManual: boolean): Step =>
   onOffsite((_server, job) => Object.assign(job, { isManual }));
+
+const attachDiskOf = (owner: number, key: string): Step => [
+  (site) => void putDisk(site.actualState, owner, 'nas'),
+  operate(101, 'config', { [key]: `nas:${owner}/vm-${owner}-disk-0.raw` }),
+];
 
 const secondJob = { options: { storage: 'local', schedule: '04:00' } };
 
@@ -158,6 +164,14 @@ export const attentionScenarios: Readonly<
     evidence: ['guestConfig'],
     recovery: setDiskBackup(101, 'scsi1', true),
     remedy: { edit: { disks: [{ key: 'scsi1', backup: true }] } },
+  },
+  misnamedDisks: {
+    ...aboutVm,
+    harmless: attachDiskOf(9999, 'scsi2'),
+    fault: attachDiskOf(150, 'scsi1'),
+    evidence: ['guestConfig'],
+    recovery: operate(101, 'config', { delete: 'scsi1' }),
+    remedy: { options: { disk: 'scsi1', storage: 'local-zfs', keep_original: true } },
   },
   testCopies: {
     ...aboutVm,

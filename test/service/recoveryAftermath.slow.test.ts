@@ -1,0 +1,138 @@
+import assert from 'node:assert/strict';
+import type { Attention } from '../../src/contract/attentionRoutes.ts';
+import type { RecoveryPlan } from '../../src/contract/operate/recovery.ts';
+import { countGuestStates } from '../../src/domain/effective/effectiveState.ts';
+import { attachBackups, reinstall } from '../../src/simulator/world/disasters.ts';
+import { Site } from '../support/alarmLifecycle/site.ts';
+import type { SiteOptions } from '../support/alarmLifecycle/siteOptions.ts';
+import { putDisk, putGuest } from '../support/putGuest.ts';
+import { planFor, recover, setPower, watchSite } from '../support/recovery/recover.ts';
+
+const inPlace = { source: 'sim', target: 'sim' };
+
+describe('what a recovery leaves behind', function () {
+  this.timeout(300_000);
+  let site: Site;
+  afterEach(async () => {
+    await site.dispose();
+    assert.deepEqual(site.errors, []);
+  });
+
+  async function open(options: SiteOptions, prepare?: () => unknown): Promise<void> {
+    site = new Site({ nodes: 1, guests: 2, ha: 0, storage: 'local-zfs', ...options });
+    await prepare?.();
+    await watchSite(site);
+  }
+  async function loseHost(): Promise<void> {
+    await site.run(60_000);
+    reinstall(site.actualState);
+    await site.run(90_000);
+  }
+  const alarmOf = (kind: string) => site.aggregator.alarms.all().find((alarm) => alarm.kind === kind);
+  const countWith = ({ guests }: RecoveryPlan, code: string) =>
+    guests.filter(({ findings }) => findings.some((found) => found.code === code)).length;
+
+  it('counts an original as down only until its copy runs, and offers to keep it off', async () => {
+    await open({ nodes: 3, guests: 3 });
+    const counts = () => {
+      const { alarms } = site.aggregator;
+      const { down, unknown } = countGuestStates(alarms.model, alarms.entries()[0]?.id ?? '');
+      return [down, unknown, alarmOf('nodeLost')?.guests.length];
+    };
+    await setPower(site, false, ['sim-n02']);
+    assert.deepEqual(counts(), [1, 0, 1]);
+    await recover(site, { ...inPlace, source_node: 'sim-n02' });
+    await site.run(60_000);
+    assert.deepEqual(counts(), [0, 0, 0]);
+    const [remedy] = alarmOf('nodeLost')?.remedies ?? [];
+    assert.equal(remedy?.node, 'sim-n01');
+    assert.match(remedy?.command ?? '', /onboot.*sim-n02\/qemu-server\/101\.conf$/);
+    await site.start();
+    await site.run(30_000);
+    assert.deepEqual(counts(), [0, 0, 0]);
+    await setPower(site, true, ['sim-n02'], 200_000);
+    assert.ok(alarmOf('originalReturned'));
+  });
+
+  it('lets an original run after a failback, although the spare host is off', async () => {
+    await open({ guests: 1 }, () => {
+      site.addSpare({ nodes: 1, guests: 0 });
+      attachBackups(site.spare.actualState, site.actualState, 'pbs');
+    });
+    await setPower(site, false);
+    await recover(site, { source: 'sim', target: 'spare' });
+    await setPower(site, true, site.nodes, 200_000);
+    assert.ok(alarmOf('originalReturned'));
+    await site.spare.operatorApi.write('POST', '/nodes/spare-n01/qemu/100/status/stop', {});
+    await site.run(60_000);
+    site.spare.command((world, nowMs) => world.setNodePower('spare-n01', false, nowMs));
+    await site.run(90_000);
+    assert.equal(alarmOf('originalReturned'), undefined);
+    await site.start();
+    await site.run(90_000);
+    assert.equal(alarmOf('originalReturned'), undefined);
+  });
+
+  for (const isFirewallEnabled of [true, false])
+    it(`${isFirewallEnabled ? 'warns' : 'is quiet'} if the firewall was ${isFirewallEnabled ? 'on' : 'off'}`, async () => {
+      await open({}, () => Object.assign(site.actualState, { isFirewallEnabled }));
+      await loseHost();
+      const plan = await planFor(site, inPlace);
+      assert.equal(countWith(plan, 'firewall_off'), isFirewallEnabled ? 2 : 0);
+      assert.doesNotMatch(plan.warnings.join(), /firewall/);
+      site.actualState.isFirewallEnabled = true;
+      assert.equal(countWith(await planFor(site, inPlace), 'firewall_off'), 0);
+    });
+
+  it('warns of the firewall from backups alone, and with the command for surviving disks', async () => {
+    await open({ guests: 1, storage: 'nas' }, () => reinstall(site.actualState));
+    const plan = await planFor(site, { ...inPlace, from_storage: 'pbs' });
+    assert.match(plan.warnings.join(), /cluster\.fw/);
+    assert.match(plan.guests[0]?.findings[0]?.message ?? '', /extractconfig.*100\.fw/);
+  });
+
+  it('finds a surviving disk although a new guest has its VMID', async () => {
+    await open({ guests: 1, storage: 'nas' });
+    await loseHost();
+    putGuest(site.actualState, { vmid: 100, node: 'sim-n01', type: 'lxc', storage: 'local' });
+    await site.run(30_000);
+    assert.equal(countWith(await planFor(site, inPlace), 'disks_survive'), 1);
+  });
+
+  it('reports disks under another VMID, unless that is deliberate, and renames no shared one', async () => {
+    await open({ guests: 7, storage: 'nas' }, () => {
+      const volumeOf = (owner: number) => putDisk(site.actualState, owner, 'nas').volid;
+      const orphan = volumeOf(151);
+      const owned = volumeOf(103);
+      const volumes = [volumeOf(150), orphan, orphan, owned, owned, volumeOf(9999), 'san:0.0.1.scsi-3600'];
+      for (const [index, volume] of volumes.entries()) site.guest(100 + index).config.set('scsi1', volume);
+    });
+    const { items } = await site.request<Attention>('GET', '/fleet/attention');
+    assert.deepEqual(
+      items
+        .filter(({ kind }) => kind === 'misnamedDisks')
+        .map(({ vmids, remedies }) => [...vmids, remedies?.[0]?.type]),
+      [
+        [100, 'command'],
+        [101, 'operation'],
+        [102, 'operation'],
+      ],
+    );
+  });
+
+  it('predicts no restart from a replica that lacks a disk under another VMID', async () => {
+    const replications = [
+      { guest: 100, target: 'sim-n02' },
+      { guest: 100, target: 'sim-n03' },
+    ];
+    await open({ nodes: 3, guests: 1, ha: 1, replications }, () =>
+      site
+        .guest(100)
+        .config.set('scsi1', putDisk(site.actualState, 150, 'local-zfs', { node: 'sim-n01' }).volid),
+    );
+    await site.run(120_000);
+    const { body } = await site.send('POST', '/fleet/what-if', { cluster: 'sim', nodes: ['sim-n01'] });
+    assert.match(body, /"fate":"fails"/);
+    assert.ok(alarmOf('noFailureTolerance'));
+  });
+});
