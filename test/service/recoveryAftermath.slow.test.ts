@@ -2,6 +2,8 @@ import assert from 'node:assert/strict';
 import type { Attention } from '../../src/contract/attentionRoutes.ts';
 import type { RecoveryPlan } from '../../src/contract/operate/recovery.ts';
 import { countGuestStates } from '../../src/domain/effective/effectiveState.ts';
+import { pveApi } from '../../src/pve/api/pveApi.ts';
+import { backupServer, local, localZfs, nfs } from '../../src/simulator/world/defaultWorld/commonSpecs.ts';
 import { attachBackups, reinstall } from '../../src/simulator/world/disasters.ts';
 import { Site } from '../support/alarmLifecycle/site.ts';
 import type { SiteOptions } from '../support/alarmLifecycle/siteOptions.ts';
@@ -89,6 +91,59 @@ describe('what a recovery leaves behind', function () {
     const plan = await planFor(site, { ...inPlace, from_storage: 'pbs' });
     assert.match(plan.warnings.join(), /cluster\.fw/);
     assert.match(plan.guests[0]?.findings[0]?.message ?? '', /extractconfig.*100\.fw/);
+  });
+
+  describe('a former backup job', () => {
+    const jobsOf = async ({ operatorApi }: Site['spare']) =>
+      (await pveApi.backupJobs.readAll(operatorApi)).map((job) => [
+        job.storage,
+        job.schedule,
+        job['prune-backups'],
+        job.all,
+        job.exclude,
+      ]);
+    beforeEach(async () => {
+      await open(
+        { guests: 3, spec: { storages: [local, localZfs, { ...nfs, content: 'backup' }, backupServer] } },
+        () =>
+          Object.assign(site.actualState.backupJobs[0] ?? {}, {
+            schedule: '03:30',
+            retention: 'keep-last=3',
+            excludedVmids: [102],
+          }),
+      );
+      await loseHost();
+    });
+
+    it('is only offered by default', async () => {
+      assert.match((await planFor(site, inPlace)).former_jobs.join(), /03:30.*keep-last=3/);
+      await recover(site, inPlace);
+      assert.deepEqual(await jobsOf(site), [['pbs', '02:00', 'keep-all=1', false, null]]);
+    });
+
+    it('leaves its retention to a request where old backups exist, also those of a guest that is still lost', async () => {
+      const result = await recover(site, { ...inPlace, former_jobs: true, only: [100, 102] });
+      assert.equal(result.state, 'succeeded');
+      assert.deepEqual(await jobsOf(site), [['pbs', '03:30', 'keep-all=1', true, '102']]);
+      assert.match(result.guests[0]?.messages.join() ?? '', /keep-last=3/);
+    });
+
+    it('gets its retention on a storage without backups', async () => {
+      const result = await recover(site, { ...inPlace, former_jobs: true, backup_storage: 'nas' });
+      assert.equal(result.state, 'succeeded', JSON.stringify(result));
+      assert.deepEqual(await jobsOf(site), [['nas', '03:30', 'keep-last=3', true, '102']]);
+    });
+  });
+
+  it("backs up to the chosen storage of the old backups if the target's own job uses it", async () => {
+    await open({ guests: 1 }, () => {
+      site.addSpare({ nodes: 1, guests: 0 });
+      attachBackups(site.spare.actualState, site.actualState, 'pbs');
+      Object.assign(site.spare.actualState.backupJobs[0] ?? {}, { storage: 'old-pbs', vmids: [500] });
+    });
+    await setPower(site, false);
+    const { state } = await recover(site, { source: 'sim', target: 'spare', backup_storage: 'old-pbs' });
+    assert.deepEqual([state, site.spare.actualState.backupJobs.length], ['succeeded', 2]);
   });
 
   it('finds a surviving disk although a new guest has its VMID', async () => {

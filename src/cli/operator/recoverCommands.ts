@@ -5,6 +5,7 @@ import { formatDuration, formatNameList, formatPercent } from '../../base/format
 import { formatDayAndTime } from '../../base/formatTime.ts';
 import { groupBy } from '../../base/groupBy.ts';
 import { shellWord } from '../../base/shellLine.ts';
+import { joinSentences } from '../../base/text.ts';
 import { longTimeoutMs } from '../../client/apiCaller.ts';
 import type { RecoveryPlan, RecoveryProgress } from '../../contract/operate/recovery.ts';
 import { type RecoveryPlanRequest, recoveryRoutes as routes } from '../../contract/operate/recoveryRoutes.ts';
@@ -50,6 +51,7 @@ const planOptions = [
   'storage',
   'bridge',
   'backupStorage',
+  'formerJobs',
   'fromStorage',
   'overcommitMemory',
   'overcommitStorage',
@@ -72,6 +74,7 @@ export const recoverCommand = defineCommand<Options>(
       .option('--storage <NAME>', messages.storageOption())
       .option('--bridge <OLD=NEW>', messages.bridgeOption(), collect)
       .option('--backup-storage <NAME>', messages.backupStorageOption())
+      .option('--former-jobs', messages.formerJobsOption())
       .option('--from-storage <NAME>', messages.fromStorageOption())
       .option('--overcommit-memory', messages.overcommitMemoryOption())
       .option('--overcommit-storage', messages.overcommitStorageOption())
@@ -273,12 +276,18 @@ function planLines(plan: RecoveryPlan): string[] {
 }
 
 /** The server's advice names no options, because the form shows it too. */
-function optionHints({ guests, is_complete: isComplete }: RecoveryPlan): string[] {
+function optionHints({
+  guests,
+  choices,
+  former_jobs: formerJobs,
+  is_complete: isComplete,
+}: RecoveryPlan): string[] {
   const findings = guests.flatMap((guest) => guest.findings);
   const has = (...names: string[]): boolean =>
     findings.some(({ code, field }) => names.includes(code) || names.includes(field ?? ''));
   return [
     guests.length === 0 && messages.fromStorageHint(),
+    formerJobs.length > 0 && !choices.former_jobs && joinSentences(...formerJobs, messages.formerJobsHint()),
     has('overcommit_memory', 'overcommit_storage') && messages.overcommitHint(),
     has('use_existing', 'disks_survive', 'root_only') && messages.useExistingHint(),
     has('may_be_deleted', 'may_run_elsewhere', 'may_be_replaced') && messages.startHint(),

@@ -17,6 +17,7 @@ export interface ChoiceOptions {
   readonly storage?: string;
   readonly bridge?: readonly string[];
   readonly backupStorage?: string;
+  readonly formerJobs?: true;
   readonly fromStorage?: string;
   readonly overcommitMemory?: true;
   readonly overcommitStorage?: true;
@@ -55,6 +56,7 @@ export async function readChoices(
     storage: options.storage,
     bridges: pairs && Object.fromEntries(pairs),
     backup_storage: options.backupStorage,
+    former_jobs: options.formerJobs,
     from_storage: options.fromStorage,
     overcommit_memory: options.overcommitMemory,
     overcommit_storage: options.overcommitStorage,

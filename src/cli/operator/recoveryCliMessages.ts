@@ -10,6 +10,8 @@ export const recoveryCliMessages = defineMessages('cliRecovery', {
   storageOption: 'the storage for all disks',
   bridgeOption: 'replace a bridge; can be repeated',
   backupStorageOption: 'the storage of the new backup job',
+  formerJobsOption: 'put back the selection, schedule and retention of the former backup jobs',
+  formerJobsHint: 'To use those settings again, add --former-jobs.',
   fromStorageOption: 'also recover unlisted guests that have a backup here',
   overcommitMemoryOption: 'start guests beyond the free memory',
   overcommitStorageOption: 'restore disks beyond the free space of a thin storage',

@@ -63,8 +63,13 @@ export const recoveryChoicesSchema = lazyStrictObject(() => ({
   backup_storage: storageNameSchema
     .nullable()
     .optional()
-    .describe('The storage of the new backup job, which keeps all backups. `null` creates no job.'),
+    .describe(
+      'The storage of the new backup job, which keeps all backups by default. `null` creates no job.',
+    ),
   backup_schedule: z.string().min(1).max(128).optional().describe('Its schedule. Default: `02:00`.'),
+  former_jobs: flag(
+    'Gives the new jobs the selection and schedule of the former ones, and their retention if it can remove no existing backup.',
+  ),
   overcommit_memory: flag('Starts guests although their memory adds up to more than a node has free.'),
   overcommit_storage: flag('Restores disks whose full sizes add up to more than a thin storage has free.'),
   at_once: z.number().int().min(1).max(10).optional().describe('The number of concurrent steps. Default: 3.'),
@@ -148,6 +153,7 @@ export const recoveryPlanSchema = lazyObject(() => ({
     }),
   ).describe('The choices for `storage`, with their space.'),
   backup_storages: sentences('The choices for `backup_storage`.'),
+  former_jobs: sentences('The jobs that `former_jobs` puts back.'),
   attach: lenientRows(
     z.object({
       text: z.string().describe('Where to run the commands, and why.'),

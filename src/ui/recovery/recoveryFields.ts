@@ -96,11 +96,23 @@ export function recoveryFields(
     overcommit_memory: flag(fields, 'overcommit_memory', messages.overcommitMemory()),
     overcommit_storage: flag(fields, 'overcommit_storage', messages.overcommitStorage()),
   };
+  const offersFormerJobs =
+    !drill && (Boolean(plan?.former_jobs.length) || fields.chosen('former_jobs') !== undefined);
+  const usesFormerJobs =
+    offersFormerJobs &&
+    fields.checkbox('former_jobs', {
+      label: messages.formerJobs(),
+      hint: plan?.former_jobs.join(' '),
+      width: 'full',
+    });
   const shown = new Set([selected, ...fields.editedNames.map((name) => name.split('.')[0])]);
   const changed = guests.flatMap((guest) =>
     shown.has(planRowId(guest)) ? guestFields(fields, guest, plan) : [],
   );
-  return { drill, choices: { ...choices, ...limits, guests: changed } };
+  return {
+    drill,
+    choices: { ...choices, ...limits, ...(usesFormerJobs && { former_jobs: true }), guests: changed },
+  };
 }
 
 /** Returns the values with which {@link recoveryFields} describes these choices. */

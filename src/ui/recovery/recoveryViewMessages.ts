@@ -19,6 +19,7 @@ export const recoveryViewMessages = defineMessages('recoveryView', {
   bridge: 'Bridge for {bridge}',
   backupStorage: 'Storage of the new backup job',
   backupSchedule: 'Schedule of the new backup job',
+  formerJobs: 'Put back the former backup jobs',
   atOnce: 'Steps at a time',
   only: 'Only these VMIDs',
   noJob: 'No job',

@@ -156,6 +156,15 @@ export const guestRecoveryMessages = defineMessages('guestRecovery', {
   haLabel: 'HA',
   ruleLabel: 'HA rule {name}',
   jobLabel: 'Backup job to {storage}',
+  formerJobLabel: 'Backup job to {storage} at {schedule} ({retention})',
+  allJob: 'A former job backed up all guests at {schedule}, with {retention}.',
+  poolJob: 'A former job backed up a pool at {schedule}, with {retention}.',
+  listJob: 'A former job backed up selected guests at {schedule}, with {retention}.',
+  jobMerged:
+    'The former job {job} is not put back, because another one will back up this guest to {storage}.',
+  jobExists: 'No job to {storage} is created, because the existing job {job} includes this guest.',
+  retentionNeedsApproval:
+    'The job keeps all backups for now, because its former retention would remove old ones. Once you have checked the guests, request it with "proxbox set-retention {job} --cluster {cluster} --retention {retention}".',
   anyJobLabel: 'A backup job',
   omitted: '{label} is not put back. {reason}',
   permissionMissing: 'That needs the permission {permission}.',
@@ -168,8 +177,7 @@ export const guestRecoveryMessages = defineMessages('guestRecovery', {
     'Choose a storage of {node} for the new backup job, or add one on other hardware. The one that is attached to read the old backups cannot be used.',
   jobPrunes:
     'The existing job {job} includes this VMID, and its retention will remove the old backups. To keep them, change that job or choose another VMID.',
-  jobKeepsAll:
-    'The new backup job keeps all backups. Give it a retention in Proxmox once you have checked the guests.',
+  jobKeepsAll: 'The new backup job keeps all backups. Give it a retention once you have checked the guests.',
 
   result: '{count} of {total} {total:guest is|guests are} back on {target}.',
   drillResult: '{count} of {total} {total:guest|guests} passed the drill on {target}.',

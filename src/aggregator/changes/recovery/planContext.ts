@@ -6,6 +6,7 @@ import type { OperationStep } from '../../../contract/operate/operationRoutes.ts
 import type { GuestChoices, PlannedGuest, RecoveryChoices } from '../../../contract/operate/recovery.ts';
 import type { ListedBackup } from '../../../contract/operate/restore.ts';
 import type { LostHardware } from '../../../domain/hardware/lostHardware.ts';
+import type { BackupJobRecord } from '../../../pve/clusterRecords.ts';
 import type { GuestIdentity } from '../../../pve/guestIdentity.ts';
 import { allocatedDisks, type SavedDisk } from '../../../pve/savedConfig.ts';
 import { readNumber } from '../../../pve/values.ts';
@@ -81,6 +82,8 @@ export interface PlanContext {
   /** By VMID. */
   readonly listings: ReadonlyMap<number, readonly TargetListing[]>;
   readonly backups: TargetBackups;
+  /** The enabled backup jobs of the target. */
+  readonly jobs: readonly BackupJobRecord[];
   /** The test results of both clusters. */
   readonly tests: readonly TestedBackup[];
   /** What earlier recoveries have restored from the source, newest first. */
@@ -102,6 +105,8 @@ export interface GuestDraft {
   readonly findings: PlanFinding[];
   /** The steps that follow its start, with their labels. */
   readonly settings: { readonly label: string; readonly steps: readonly OperationStep[] }[];
+  /** What the user still has to do after the run. */
+  readonly followUps: string[];
   status: Exclude<PlannedGuest['status'], 'unknown'>;
   alternatives: readonly ListedBackup[];
   /** Whether the target has backups of another guest with its VMID. */

@@ -83,6 +83,7 @@ export async function planRecovery(inputs: PlanInputs): Promise<DraftPlan> {
   const hardware = saved.map && new LostHardware({ node: choices.source_node }, saved.map);
   const orphans = await Promise.all(nodes.map((node) => probe.orphanedVolumes(node)));
   const backups = new TargetBackups(probe, listings.size);
+  const jobs = (await probe.backupJobs())?.filter(({ enabled }) => enabled !== false) ?? [];
   const context: PlanContext = {
     ...inputs,
     probe,
@@ -93,6 +94,7 @@ export async function planRecovery(inputs: PlanInputs): Promise<DraftPlan> {
     nodes,
     listings,
     backups,
+    jobs,
   };
 
   const [room, drafts] = await Promise.all([TargetRoom.read(context), inspectGuests(context)]);
@@ -135,6 +137,7 @@ async function inspectGuests(context: PlanContext): Promise<GuestDraft[]> {
       status: guest.choices.skip === true ? 'skipped' : 'ready',
       findings: [],
       settings: [],
+      followUps: [],
       alternatives: [],
       hasForeignBackups: false,
       needsConfirmation: false,

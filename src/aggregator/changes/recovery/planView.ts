@@ -2,16 +2,18 @@ import { formatBytes } from '../../../base/format.ts';
 import { joinSentences } from '../../../base/text.ts';
 import { guestLabel } from '../../../contract/guestName.ts';
 import type { PlanFinding } from '../../../contract/intent/plan.ts';
+import type { OperationStep } from '../../../contract/operate/operationRoutes.ts';
 import type { GuestChoices, PlannedGuest, RecoveryPlan } from '../../../contract/operate/recovery.ts';
+import { keepAll, normalizeRetention } from '../../../contract/operate/retention.ts';
 import { attachCommand, readAccessCommands } from '../../../domain/backups/attachCommand.ts';
 import { isRejection } from '../../../domain/states/freshnessStates.ts';
 import { blocked } from '../preflight/findings.ts';
 import { guestRecoveryMessages as messages } from './guestRecoveryMessages.ts';
 import { hashChoices } from './hashChoices.ts';
 import { savedIdentityOf, vmidsOf } from './lostGuests.ts';
+import { acceptsNewBackups } from './planBackupJobs.ts';
 import { type GuestDraft, isPlaced, sizeOf } from './planContext.ts';
 import type { DraftPlan } from './planRecovery.ts';
-import { acceptsNewBackups } from './planSettings.ts';
 
 /** Presents a plan to its caller. */
 
@@ -73,6 +75,7 @@ export function toRecoveryPlan(plan: DraftPlan, blockers: readonly PlanFinding[]
         ),
       ),
     ].sort(),
+    former_jobs: describeFormerJobs(drafts),
     attach: attachSteps(plan),
     choices_hash: hashChoices(choices),
     choices: { ...choices, guests: drafts.map((draft) => pinChoices(draft, context.isDrill)) },
@@ -93,8 +96,10 @@ function warningsOf({
   const stranded = [...facts.guests.values()].filter(
     ({ vmid, haState }) => source === choices.target && haState === 'error' && !selected.has(vmid),
   );
-  const hasJob = drafts.some(({ settings }) =>
-    settings.some(({ steps }) => steps[0]?.operation === 'create_backup_job'),
+  const hasJob = drafts.some(
+    (draft) =>
+      draft.followUps.length === 0 &&
+      newJobsOf(draft).some(({ options }) => options?.retention === undefined),
   );
   const startsUnrecorded = drafts.some(
     ({ guest, status, start }) => guest.lastSeenMs === 0 && status === 'ready' && start,
@@ -111,6 +116,20 @@ function warningsOf({
     ...(drafts.some(lacksAccess) ? problems : []),
     ...(hasJob ? [messages.jobKeepsAll()] : []),
   ];
+}
+
+function newJobsOf({ settings }: GuestDraft): OperationStep[] {
+  return settings.flatMap(({ steps }) => steps.filter(({ operation }) => operation === 'create_backup_job'));
+}
+
+function describeFormerJobs(drafts: readonly GuestDraft[]): string[] {
+  const jobs = drafts.flatMap((draft) =>
+    newJobsOf(draft).length === 0 ? [] : (draft.guest.setup?.backupJobs ?? []),
+  );
+  const texts = jobs.map(({ selects, schedule, retention }) =>
+    messages[`${selects}Job`]({ schedule, retention: normalizeRetention(retention ?? keepAll) }),
+  );
+  return [...new Set(texts)];
 }
 
 export function nameOf({ guest, backup }: GuestDraft): string | null {

@@ -162,6 +162,7 @@ function toGuestProgress(
     messages: [
       ...new Set(reported.flatMap(({ message }) => message ?? [])),
       ...(status === 'incomplete' ? guest.omissions : []),
+      ...(open.length + failures.length === 0 && !isDrill ? (guest.followUps ?? []) : []),
     ],
     up_after_seconds: upAtMs == null || hasFailed ? null : Math.round((upAtMs - startedMs) / 1000),
   };

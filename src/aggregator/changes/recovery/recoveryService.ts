@@ -227,6 +227,7 @@ function toStoredGuest(draft: PlacedDraft, choices: RecoveryChoices): RecoveryRe
     diskBytes: existing ? 0 : sizeOf(backup).diskBytes,
     start,
     isRestored: existing !== undefined,
+    followUps: [...draft.followUps, ...(guest.doubt && !start ? [guest.doubt.message] : [])],
     omissions: findings.flatMap(({ code, message }) => (code === 'setting_omitted' ? message : [])),
   };
 }

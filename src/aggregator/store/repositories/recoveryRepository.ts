@@ -37,6 +37,8 @@ const planSchema = z.object({
       isRestored: z.boolean(),
       /** Why some of its settings are not put back. */
       omissions: z.array(z.string()),
+      /** What the user still has to do. */
+      followUps: z.array(z.string()).optional(),
     }),
   ),
   leftOut: z.array(guestSchema.extend({ reason: z.string() })),
