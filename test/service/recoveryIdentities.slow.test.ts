@@ -87,6 +87,31 @@ describe('the guests of a recovery', function () {
       ]);
     });
 
+  it('include one that was set up anew under its VMID and name, and leave it off', async () => {
+    backUp(add(100, 'dns'), [1]);
+    await loseHost();
+    add(100, 'dns');
+    const { tasks } = site.actualState;
+    tasks.finish(tasks.start(node, 'vzcreate', '100', site.clock.now()), site.clock.now(), 'OK');
+    await site.run(90_000);
+    assert.deepEqual(rowsOf(await planFor(site, inPlace)), ['dns ready off']);
+    await recover(site, { ...inPlace, guests: [{ vmid: 100, start: true }] });
+    assert.deepEqual(running(), ['dns', 'dns']);
+  });
+
+  it('come back from the backups of their former VMID after a second loss', async () => {
+    const [backup] = backUp(add(100, 'dns'), [1]);
+    await loseHost();
+    await recover(site, { ...inPlace, guests: [{ vmid: 100, new_vmid: 300 }] });
+    await site.run(180_000);
+    await loseHost();
+    const { guests } = await planFor(site, inPlace);
+    assert.deepEqual(
+      guests.map((guest) => [guest.vmid, guest.backup, guest.start]),
+      [[300, backup, true]],
+    );
+  });
+
   it('can share a VMID, and are then chosen by key, by backup or as the latest', async () => {
     addLost(100, 'first', [3, 4]);
     addLost(100, 'second', [1, 2]);
@@ -104,7 +129,7 @@ describe('the guests of a recovery', function () {
     const saved = parsePlanFile('plan.yaml', toPlanFile(plan, fromBackups));
     assert.ok(!Array.isArray(saved));
     await recover(site, saved);
-    await recover(site, saved).catch(() => null);
+    assert.deepEqual(rowsOf(await planFor(site, saved)), ['first recovered off', 'second recovered']);
     assert.deepEqual([site.guests.length, site.guest(100).name, running()], [2, 'second', ['second']]);
   });
 

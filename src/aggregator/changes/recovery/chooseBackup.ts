@@ -40,7 +40,10 @@ export async function chooseBackup(context: PlanContext, draft: GuestDraft): Pro
   const problems = results.flatMap((result) => result.problems);
   draft.hasForeignBackups = results.some(({ isVmidContested }) => isVmidContested);
   draft.alternatives = results.flatMap(({ rows }) => rows).sort(byNewest);
-  const [backup] = found.sort((a, b) => byNewest(a.listEntry, b.listEntry));
+  // An original that has returned can have newer backups with older data than the guest that replaced it.
+  const isFormer = ({ listEntry }: InspectedBackup): number =>
+    Number(listEntry.vmid !== guest.vmid && (listEntry.taken_at ?? 0) * 1000 <= guest.lastSeenMs);
+  const [backup] = found.sort((a, b) => isFormer(a) - isFormer(b) || byNewest(a.listEntry, b.listEntry));
   if (backup !== undefined) {
     draft.backup = backup;
     return addFindings(draft, ...gapFindings(context, draft, backup));

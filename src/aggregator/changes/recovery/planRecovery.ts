@@ -163,8 +163,6 @@ async function inspectGuests(context: PlanContext): Promise<GuestDraft[]> {
       const { guest, backup } = draft;
       if (backup !== undefined && backup.config.values.template !== '1')
         draft.start = guest.choices.start ?? (guest.doubt === undefined && wasInUse(guest, backup));
-      if (guest.doubt !== undefined && backup?.config.values.template !== '1')
-        addFindings(draft, guest.doubt);
     },
   );
   markSuperseded(context, drafts);
@@ -173,6 +171,10 @@ async function inspectGuests(context: PlanContext): Promise<GuestDraft[]> {
     maxConcurrentGuests,
     async (draft) => {
       if (!context.isDrill) await checkCopies(context, draft, fleetByMac);
+      const { guest, existing, backup } = draft;
+      const couldStart =
+        draft.status !== 'recovered' && !existing?.isRunning && backup?.config.values.template !== '1';
+      if (guest.doubt !== undefined && couldStart) addFindings(draft, guest.doubt);
       if (isViable(draft)) await checkBackupSurvival(context, draft);
     },
   );
@@ -202,6 +204,8 @@ async function assignVmids(
     const { vmid: own, choices } = draft.guest;
     const isContested =
       draft.hasForeignBackups ||
+      // Its backups would mix with those that the other host still makes.
+      (draft.guest.doubt?.code === 'may_run_elsewhere' && !draft.start) ||
       assigned.some(([, taken]) => taken === own) ||
       withVolumes.has(own) ||
       requested.has(own) ||

@@ -153,7 +153,7 @@ function isRecordOf(guest: Candidate, series: StorageGuest): boolean {
   if (isOneGuest(guest, series))
     return guest.vmid === series.vmid || guest.series === undefined || !haveCoexisted(guest.series, series);
   return (
-    vmidsOf(guest).includes(series.vmid) &&
+    (guest.vmid === series.vmid || guest.formerVmids.includes(series.vmid)) &&
     series.identity !== null &&
     compareIdentities(identityOf(guest), series.identity) !== 'different' &&
     series.backups.some((backup) => isKnownBackup(guest, backup))

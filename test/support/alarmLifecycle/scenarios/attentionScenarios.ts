@@ -3,6 +3,12 @@ import { copyMark } from '../../../../src/aggregator/collect/testCopies/copyMark
 import type { attentionKinds } from '../../../../src/contract/attentionRoutes.ts';
 import { testCopyTag } from '../../../../src/contract/model/guests/testCopy.ts';
 import { oldSnapshotDays } from '../../../../src/domain/queries/guestFacets.ts';
+import {
+  backupServer,
+  local,
+  localZfs,
+  nfs,
+} from '../../../../src/simulator/world/defaultWorld/commonSpecs.ts';
 import { installUpdates, publishUpdates } from '../../../../src/simulator/world/packages.ts';
 import { createSnapshot } from '../../../../src/simulator/world/snapshots.ts';
 import { putDisk } from '../../putGuest.ts';
@@ -167,11 +173,12 @@ export const attentionScenarios: Readonly<
   },
   misnamedDisks: {
     ...aboutVm,
+    site: { ...aboutVm.site, spec: { storages: [local, localZfs, nfs, backupServer] } },
     harmless: attachDiskOf(9999, 'scsi2'),
     fault: attachDiskOf(150, 'scsi1'),
     evidence: ['guestConfig'],
     recovery: operate(101, 'config', { delete: 'scsi1' }),
-    remedy: { options: { disk: 'scsi1', storage: 'local-zfs', keep_original: true } },
+    remedy: { options: { disk: 'scsi1', storage: 'local-zfs' } },
   },
   testCopies: {
     ...aboutVm,
