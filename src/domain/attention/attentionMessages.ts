@@ -61,7 +61,7 @@ export const attentionRemedyMessages = defineMessages('attentionRemedy', {
   renameAdvice:
     "Shut the guest down first, or the command does nothing. It renames the disks in place, but copies a container's root disk. If it fails, move any disk back from the temporary VM 999999 before you delete that.",
   moveMisnamed:
-    'Moving a disk to another storage renames it. A command that renames it in place is offered once no snapshot or other guest can be using it.',
+    'Move the disk to another storage, and choose to keep the original. A command that renames it in place is offered once no snapshot or other guest can be using it.',
   oneAtATime: 'The form opens the first of them.',
   pruneDatastore:
     'On the backup server, lower the retention under Prune & GC Jobs, and run a garbage collection.',

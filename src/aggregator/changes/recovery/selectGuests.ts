@@ -9,7 +9,7 @@ import { findDoubts, isNewGuest } from './doubtfulGuests.ts';
 import { guestRecoveryMessages as messages } from './guestRecoveryMessages.ts';
 import { identityOf, isKnownBackup, isRecoveryOf, vmidsOf } from './lostGuests.ts';
 import type { Candidate, LostGuest, PlanContext, StorageGuest } from './planContext.ts';
-import { haveCoexisted, isOneGuest, readStorageGuests } from './storageGuests.ts';
+import { isOneGuest, readStorageGuests } from './storageGuests.ts';
 
 /** Selects the guests of a recovery. One VMID can have had several guests, and one guest several VMIDs. */
 
@@ -51,7 +51,10 @@ export async function selectLostGuests(context: PlanContext): Promise<LostGuest[
   return assignChoices([...new Set(named ?? all)], choices);
 }
 
-function toCandidate(row: SavedGuest, lastSeenMs: number): Candidate {
+function toCandidate(
+  row: SavedGuest & { readonly formerVmids?: number[] | undefined },
+  lastSeenMs: number,
+): Candidate {
   const { copies = [], formerVmids = [] } = row;
   return {
     ...row,
@@ -122,7 +125,7 @@ async function addStorageGuests(context: PlanContext, recorded: readonly Candida
   for (const series of found) {
     const { vmid, kind, identity, backups } = series;
     const vmids = backups.map((backup) => backup.vmid);
-    const owners = guests.filter((row) => isRecordOf(row, series));
+    const owners = guests.filter((row) => isRecordOf(row, series, found));
     const owner = owners.find((row) => row.vmid === vmid) ?? owners[0];
     if (owner !== undefined) {
       guests[guests.indexOf(owner)] = withVmids({ series, ...owner }, vmids);
@@ -147,11 +150,15 @@ async function addStorageGuests(context: PlanContext, recorded: readonly Candida
   return [...guests, ...unrecorded];
 }
 
-function isRecordOf(guest: Candidate, series: StorageGuest): boolean {
+function isRecordOf(guest: Candidate, series: StorageGuest, all: readonly StorageGuest[]): boolean {
   // A record without generated IDs fits several guests, but stands for only one.
   if (guest.series?.vmid === series.vmid && guest.profile == null) return false;
+  // A copy that was backed up beside the guest has a series of its own.
   if (isOneGuest(guest, series))
-    return guest.vmid === series.vmid || guest.series === undefined || !haveCoexisted(guest.series, series);
+    return (
+      guest.vmid === series.vmid ||
+      !all.some((other) => other.vmid === guest.vmid && isOneGuest(guest, other))
+    );
   return (
     (guest.vmid === series.vmid || guest.formerVmids.includes(series.vmid)) &&
     series.identity !== null &&

@@ -23,7 +23,9 @@ export function markSuperseded({ earlier, choices }: PlanContext, all: readonly 
       status === 'blocked',
   );
   // A failed read of the current guest's backups must not bring back an older copy in its place.
-  for (const draft of all.filter(isViable).filter(({ start }) => start)) {
+  for (const draft of all
+    .filter(isViable)
+    .filter(({ start, guest }) => start || (guest.doubt && guest.choices.start !== false))) {
     const later = unread.find(
       ({ guest }) =>
         guest.lastSeenMs > draft.guest.lastSeenMs &&

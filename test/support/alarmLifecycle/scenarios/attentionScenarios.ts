@@ -178,7 +178,7 @@ export const attentionScenarios: Readonly<
     fault: attachDiskOf(150, 'scsi1'),
     evidence: ['guestConfig'],
     recovery: operate(101, 'config', { delete: 'scsi1' }),
-    remedy: { options: { disk: 'scsi1', storage: 'local-zfs' } },
+    remedy: { options: { disk: 'scsi1', storage: 'local-zfs', keep_original: true } },
   },
   testCopies: {
     ...aboutVm,

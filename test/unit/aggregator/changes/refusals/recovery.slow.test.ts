@@ -335,7 +335,11 @@ describeRefusals('recovering a guest for other reasons', {
     attempt: planGuest({ ...inPlace, from_storage: 'pbs' }, 500),
     code: 'superseded',
     hazards: {
-      'another guest of the plan is the same one under a later VMID': [deleteBackups(500), backUp({}, 500)],
+      'another guest of the plan has its IDs, and was backed up beside it': [
+        deleteBackups(500),
+        backUp({}, 500),
+        backUp({}, 100),
+      ],
     },
   },
   vmidInHa: {
