@@ -174,12 +174,17 @@ describe('the guests of a recovery', function () {
 
   it('stay off if they were backed up while the new host ran, but not by it', async () => {
     const remote = addLost(100, 'remote', [1]);
-    addLost(101, 'lost', [5, 6]);
+    addLost(101, 'lost', [1, 2]);
+    addLost(102, 'deleted', [20, 21]);
     add(200, 'new');
     await watchSite(site);
     await site.operatorApi.write('POST', `/nodes/${node}/lxc/200/status/stop`, {});
     await site.run(30_000);
     backUp(remote, [0]);
-    assert.deepEqual(rowsOf(await planFor(site, fromBackups)), ['lost ready', 'remote ready off']);
+    assert.deepEqual(rowsOf(await planFor(site, fromBackups)), [
+      'deleted ready off',
+      'lost ready',
+      'remote ready off',
+    ]);
   });
 });

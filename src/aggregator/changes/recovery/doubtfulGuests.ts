@@ -27,9 +27,10 @@ export async function findDoubts(
       doubts.set(guest, warning('may_run_elsewhere', messages.fromOtherHost(), 'start'));
 
   const own = guests.filter((guest) => !doubts.has(guest));
-  const byVmid = groupBy(own, ({ vmid }) => vmid);
+  // The other host may be the lost one, if its replacement was already running. Its guests therefore count too.
+  const byVmid = groupBy(guests, ({ vmid }) => vmid);
   // The guests that were set up after the loss say nothing about the time before it.
-  const latest = own.find(({ isOnTarget, vmid }) => !(isOnTarget && tasks?.wasCreatedEmpty(vmid)));
+  const latest = guests.find(({ isOnTarget, vmid }) => !(isOnTarget && tasks?.wasCreatedEmpty(vmid)));
   for (const guest of own) {
     const { vmid } = guest;
     const lastSeconds = lastBackupOf(guest);
@@ -38,9 +39,9 @@ export async function findDoubts(
     const lagSeconds = lastBackupOf(latest ?? guest) - lastSeconds;
     const flag = (code: string, message: string) => doubts.set(guest, warning(code, message, 'start'));
     if (await tasks?.deletionAfter(guest, lastSeconds)) flag('may_be_deleted', messages.deletedSince());
-    else if (rivals.some((other) => haveCoexisted(guest, other)))
+    else if (rivals.some((other) => own.includes(other) && haveCoexisted(guest, other)))
       flag('may_run_elsewhere', messages.vmidShared({ vmid }));
-    else if (rivals.some((other) => lastBackupOf(other) > lastSeconds))
+    else if (rivals.some((other) => lastBackupOf(other) > lastSeconds && !haveCoexisted(guest, other)))
       flag('may_be_deleted', messages.vmidReused({ vmid }));
     else if (lagSeconds > usualLagSeconds(guest))
       flag('may_be_deleted', messages.backupsEnded({ days: Math.floor(lagSeconds / daySeconds) }));

@@ -1,6 +1,5 @@
 import { groupBy } from '../../../base/groupBy.ts';
 import { holdsGuestData } from '../../../base/guestDisk.ts';
-import { shellWord } from '../../../base/shellLine.ts';
 import { compareNatural } from '../../../base/text.ts';
 import type { SavedJob } from '../../../contract/model/guests/guestProfile.ts';
 import { defaultBackupSchedule } from '../../../contract/operate/guest/backupJobs.ts';
@@ -196,7 +195,6 @@ async function addJob(
     const advice = messages.retentionNeedsApproval({
       retention,
       job: jobIdOf(options),
-      cluster: shellWord(choices.target),
     });
     draft.followUps.push(advice);
     addFindings(draft, warning('retention_needs_approval', advice));
