@@ -76,8 +76,8 @@ async function isFromOtherHost(
 ): Promise<boolean> {
   const ctime = lastBackupOf(guest);
   if (tasks === null) return ctime * 1000 > saved.lastSeenMs;
-  const archive = { volid: guest.backups[0]?.volume ?? '', vmid: guest.vmid, ctime };
-  return tasks.reachesBackTo(ctime) && (await tasks.hasCreatedBackup(archive)) !== true;
+  const newest = { volid: guest.backups[0]?.volume ?? '', vmid: guest.vmid, ctime };
+  return tasks.reachesBackTo(ctime) && (await tasks.hasCreatedBackup(newest)) !== true;
 }
 
 /** Returns the guests whose notes have another word in the place where other notes name a node of the source. */
