@@ -33,7 +33,10 @@ function taskSubjectOf(path: string): string | undefined {
   if (!path.includes('/tasks/UPID')) return undefined;
   return path.includes('shutdown') ? '/cluster/backup' : path;
 }
-const comparable = ({ digest: _digest, ...params }: PveParams = {}) => params;
+
+/** Parameters are sent as a form, in which a number equals its text. */
+const comparable = ({ digest: _digest, ...params }: PveParams = {}) =>
+  Object.fromEntries(Object.entries(params).map(([name, value]) => [name, String(value)]));
 
 /**
  * Replays Proxmox VE 9.2.11 with Proxmox Backup Server 4.2.3 as the clusters `sim` and `spare`. Only recorded writes are
