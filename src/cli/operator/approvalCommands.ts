@@ -7,6 +7,7 @@ import {
   approvalRequestListSchema,
   approvalRequestSchema,
 } from '../../contract/intent/approvalRequest.ts';
+import { hasNamedSubject } from '../../contract/intent/requestSubjects.ts';
 import { toWire } from '../../contract/wireNames.ts';
 import {
   approvalBlocker,
@@ -51,7 +52,7 @@ export const approvalsCommand = defineCommand<{ readonly all?: true }>(
     const { guarded_actions: actions } = await server.me();
     const open = await readOpenRequests(server, actions.includes('delete_volumes') ? 'all' : 'any');
     // Released scripts expect a guest in every row.
-    const requests = open.filter(({ volumes }) => options.all === true || volumes === undefined);
+    const requests = open.filter(({ action }) => options.all === true || !hasNamedSubject(action));
     printResult(options, toWire(approvalRequestListSchema, { requests }), () => requestTable(requests));
     if (open.length === 0) printNotes(messages.noMatches());
     if (open.length > requests.length)
@@ -232,7 +233,7 @@ export function printRequest(
 
 function requestTable(requests: readonly ApprovalRequest[]): string[] {
   return tableLines(
-    requests.some(({ volumes }) => volumes !== undefined)
+    requests.some(({ action }) => hasNamedSubject(action))
       ? messages.storageRequestColumns()
       : messages.requestColumns(),
     requests.map((request) => {

@@ -145,6 +145,11 @@ export const approvalRequestSchema = lazyObject(() => ({
   id: z.number(),
   /** Not in proxbox-api: the requested action. Aggregators that omit it support only deletions. */
   action: openEnum(allRequestActions).default('destroy'),
+  subject: openEnum(['guest', 'storage', 'drill'])
+    .optional()
+    .describe(
+      'What the request is about. Any subject but a guest is identified by `name`. Omitted by older servers.',
+    ),
   /** Not in proxbox-api: the snapshot of a rollback. */
   snapshot: requestSnapshotSchema.nullable().catch(null).default(null),
   /** Not in proxbox-api: the backup of a restore. */

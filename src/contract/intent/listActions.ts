@@ -6,8 +6,3 @@ export type ListAction = (typeof listActions)[number];
 export function isListAction(action: unknown): action is ListAction {
   return listActions.some((name) => name === action);
 }
-
-/** Returns the target that a caller must confirm, given the request's `name`. */
-export function listConfirmation(action: ListAction, name: string) {
-  return action === 'delete_copies' ? { action, drill: name } : { action, storage: name };
-}

@@ -1,5 +1,6 @@
 import { plainText } from '../../base/text.ts';
 import type { ApprovalRequest } from '../../contract/intent/approvalRequest.ts';
+import { hasNamedSubject } from '../../contract/intent/requestSubjects.ts';
 import type { Banner } from '../../contract/pageElements.ts';
 import { nameText } from '../../domain/text/labels.ts';
 import { adviceBeforeRetry } from '../changes/approvalRequestStates.ts';
@@ -25,7 +26,7 @@ export function requestBanners(
     ...(failure === null ? [] : [banner('unknown', 'warning', requestPageMessages.stale(), failure, null)]),
     ...outcomeBanners(request),
   ];
-  if (request.volumes !== undefined) return general;
+  if (hasNamedSubject(request.action)) return general;
   return [
     ...general,
     ...(offlineNode === null

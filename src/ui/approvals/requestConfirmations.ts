@@ -6,7 +6,7 @@ import type {
   RequestPreview,
   RequestSubject,
 } from '../../contract/intent/approvalRequest.ts';
-import { isListAction } from '../../contract/intent/listActions.ts';
+import { hasNamedSubject } from '../../contract/intent/requestSubjects.ts';
 import { actorName } from '../../domain/text/actorName.ts';
 import type { Confirmation } from '../changes/applyConfirmation.ts';
 import { actionMessagesOf, dataLossWarning, withSnapshot } from '../changes/requestActions.ts';
@@ -28,7 +28,7 @@ import { testCopyMessages } from './testCopyMessages.ts';
  * This ensures that the name or VMID that the user types belongs to the guest that will be affected.
  */
 export function approvalBlocker(request: ApprovalRequest, comparison: RequestComparison): string | null {
-  if (request.volumes !== undefined) return volumeBlocker(comparison);
+  if (hasNamedSubject(request.action)) return volumeBlocker(comparison);
   const guest = requestGuestLabel(request);
   const { liveState, changes, isSignificant, message } = comparison;
   switch (liveState) {
@@ -145,7 +145,7 @@ const maxListedSettings = 3;
 /** Lists what an approver would read on the request's page, for a user who confirms without that page. */
 export function lossDetails(preview: Omit<RequestPreview, 'blocker'>, serverNowMs: number): string[] {
   const { action, backup, side_effects: effects } = preview;
-  if (isListAction(action)) return (effects ?? []).map(({ message }) => plainText(message, 400));
+  if (hasNamedSubject(action)) return (effects ?? []).map(({ message }) => plainText(message, 400));
   const excluded = excludedDiskKeys(preview) ?? [];
   const settings = (effects ?? []).filter(({ subject }) => subject === 'setting');
   // The warning of a rollback already states its data loss.

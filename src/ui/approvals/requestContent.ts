@@ -2,6 +2,7 @@ import { joinSentences, plainText } from '../../base/text.ts';
 import { hasPermission } from '../../contract/access/grants.ts';
 import type { ActionPermission, ApprovalRequest } from '../../contract/intent/approvalRequest.ts';
 import type { Me } from '../../contract/intent/identity.ts';
+import { hasNamedSubject } from '../../contract/intent/requestSubjects.ts';
 import type { Line, PageHead } from '../../contract/page.ts';
 import type { ActionButton } from '../../contract/pageElements.ts';
 import type { StateView } from '../../contract/stateView.ts';
@@ -101,7 +102,7 @@ export function requestContent(input: RequestPageInput): PageContent {
   const state = approvalRequestState(request);
   const serverNowMs = input.nowMs - input.clockOffsetMs;
   const decision = decisionOf(request, input);
-  const isForGuest = request.volumes === undefined;
+  const isForGuest = !hasNamedSubject(request.action);
   const impact = !isForGuest ? [] : [...impactLines(request, serverNowMs), ...sideEffectLines(comparison)];
   const remedies: Readonly<Record<string, ActionButton | null>> = {
     verdict: shutDownButton(input),
@@ -242,7 +243,7 @@ function rejectButton(request: ApprovalRequest): ActionButton {
 /** Returns why the server would refuse an approval, according to the latest comparison with the guest. */
 function approvalBlockedReason(request: ApprovalRequest, result: ComparisonResult): string | null {
   if (result.kind !== 'read') return null;
-  if (request.volumes !== undefined) return volumeBlocker(result.comparison);
+  if (hasNamedSubject(request.action)) return volumeBlocker(result.comparison);
   const { liveState, isSignificant } = result.comparison;
   if (liveState === 'unknown') return requestPageMessages.guestUnreadable();
   if (liveState === 'deleted') return requestPageMessages.guestDeleted();

@@ -8,6 +8,7 @@ import {
   volumeInUse,
   volumeUseUnknown,
 } from '../../contract/intent/approvalRequest.ts';
+import { hasNamedSubject } from '../../contract/intent/requestSubjects.ts';
 import { findExcludedDisks } from '../../contract/model/guests/excludedDisks.ts';
 import type { Banner } from '../../contract/pageElements.ts';
 import { approvalRequestState } from '../changes/approvalRequestStates.ts';
@@ -62,7 +63,7 @@ export function verdictBanners(
     dataLossWarning(request, serverNowMs),
     nextStep,
   );
-  if (request.volumes !== undefined) return [verdict];
+  if (hasNamedSubject(request.action)) return [verdict];
   return [
     verdict,
     ...sharedVolumeBanners(comparison),

@@ -3,6 +3,7 @@ import { redactResponse } from '../../../pve/redactResponse.ts';
 import { pick, seconds } from '../../store/database/rowMapping.ts';
 import type { RequestHistoryRow } from '../../store/database/schema.ts';
 import type { AnyRequestRecord } from '../../store/repositories/approvalRequestRepository.ts';
+import { isGuestRequest } from '../../store/repositories/approvalRequestRepository.ts';
 import { changeServiceMessages } from '../changeServiceMessages.ts';
 import type { IntentCluster } from '../clusterAccess.ts';
 import type { IntentActor } from '../intentActor.ts';
@@ -34,9 +35,10 @@ export function toWireApprovalRequest(
   const isOpen = record.state === 'pending' || record.state === 'approved';
   return {
     ...pick(record, 'id', 'action', 'endpoint_id', 'cluster', 'vmid', 'node', 'name', 'state'),
-    ...(record.kind === 'storage'
-      ? { kind: 'unknown', volumes: [...record.volumes] }
-      : { kind: record.kind }),
+    ...(isGuestRequest(record)
+      ? { subject: 'guest', kind: record.kind }
+      : { subject: record.kind, kind: 'unknown' }),
+    ...(record.volumes && { volumes: [...record.volumes] }),
     ...pick(record, 'requested_by', 'reason', 'authorizer', 'reject_reason', 'executed_by'),
     ...pick(record, 'run_uuid', 'executor_run_uuid', 'upid', 'error', 'outcome', 'warning'),
     created_at: seconds(record.created_at_ms),

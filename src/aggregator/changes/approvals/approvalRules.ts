@@ -1,5 +1,6 @@
 import type { ActionPermission } from '../../../contract/intent/approvalRequest.ts';
 import type { AnyRequestRecord } from '../../store/repositories/approvalRequestRepository.ts';
+import { isGuestRequest } from '../../store/repositories/approvalRequestRepository.ts';
 import type { IntentActor } from '../intentActor.ts';
 import type { IntentSettings } from '../intentSettings.ts';
 import { permissionOf } from './actions/guardedActions.ts';
@@ -12,7 +13,7 @@ import {
   mayBeRequester,
   type RequestOrigin,
 } from './requester.ts';
-import { listActionOf } from './volumes/listActionOf.ts';
+import { subjectDeclarations } from './subjectDeclarations.ts';
 
 /** The rules for who may approve, reject and execute a request. */
 
@@ -93,7 +94,10 @@ export function canExecute(
   if (!actor.has(permission) && !actor.has(decidePermission))
     return deny(
       'permission_missing',
-      (record.kind === 'storage' ? listActionOf(record).messages : approvalRequestMessages).cannotExecute(),
+      (isGuestRequest(record)
+        ? approvalRequestMessages
+        : subjectDeclarations[record.kind].messages
+      ).cannotExecute(),
     );
   if (record.state !== 'approved')
     return deny('wrong_state', approvalRequestMessages.notExecutable({ state: record.state }));

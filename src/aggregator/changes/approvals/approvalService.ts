@@ -13,6 +13,7 @@ import {
   type AnyRequestRecord,
   type ApprovalRequestRecord,
   type ApprovalRequestStore,
+  isGuestRequest,
   journalTarget,
   type VolumeRequestRecord,
 } from '../../store/repositories/approvalRequestRepository.ts';
@@ -154,7 +155,7 @@ export class ApprovalService {
     await journal.complete(entry, { result: approved === null ? 'blocked' : 'succeeded' });
     if (approved === null) return this.throwConflict(id);
     // Tagging may have failed earlier. The tag distinguishes a container from a later one with the same VMID.
-    return approved.kind === 'storage' ? approved : this.pendingTags.add(approved, cluster, actor);
+    return isGuestRequest(approved) ? this.pendingTags.add(approved, cluster, actor) : approved;
   }
 
   /** Reads the state that an approval applies to. Throws a 409 if the subject is no longer as it was requested. */
@@ -164,7 +165,7 @@ export class ApprovalService {
     begin: () => Promise<string>,
   ): Promise<ApprovedState> {
     const { clock, journal } = this.#options;
-    if (record.kind === 'storage') {
+    if (!isGuestRequest(record)) {
       await requireDeletableVolume(record, cluster, clock.now());
       // Each volume has its own fingerprint.
       return { fingerprint: '', activity: null };
@@ -225,16 +226,16 @@ export class ApprovalService {
     );
     await journal.complete(entry, { result: rejected === null ? 'blocked' : 'succeeded' });
     if (rejected === null) return this.throwConflict(id);
-    return rejected.kind === 'storage' ? rejected : this.pendingTags.remove(rejected);
+    return isGuestRequest(rejected) ? this.pendingTags.remove(rejected) : rejected;
   }
 
   /** Compares the subject with its state at the time of the request. */
   async compare(id: number): Promise<RequestComparison> {
     const record = await this.find(id);
     const cluster = this.clusterOf(record);
-    return record.kind === 'storage'
-      ? compareVolumes(record, cluster, this.#options.clock.now())
-      : this.guests.compare(record, cluster);
+    return isGuestRequest(record)
+      ? this.guests.compare(record, cluster)
+      : compareVolumes(record, cluster, this.#options.clock.now());
   }
 
   /** Returns a request, after withdrawing an approval that has lapsed. Throws a 404 if it is unknown. */
@@ -305,7 +306,7 @@ export class ApprovalService {
         deletion_request_id: record.id,
         action: record.action,
         ...journalFields(record.target),
-        ...(record.kind === 'storage' && { volumes: record.volumes.map(({ volume }) => volume) }),
+        ...(record.volumes && { volumes: record.volumes.map(({ volume }) => volume) }),
         node: record.node,
         requested_by: record.requested_by,
         ...details,

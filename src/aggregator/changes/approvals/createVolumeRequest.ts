@@ -1,6 +1,7 @@
 import { joinSentences } from '../../../base/text.ts';
 import type { VolumeRequestInput } from '../../../contract/intent/approvalRequest.ts';
 import { type RequestVolume, requestVolumeSchema } from '../../../contract/intent/reclaimableSpace.ts';
+import { namedSubjects } from '../../../contract/intent/requestSubjects.ts';
 import { orNull } from '../../../http/orNull.ts';
 import {
   journalTarget,
@@ -102,7 +103,7 @@ async function storeRequest(
 ): Promise<VolumeRequestRecord> {
   const { store, journal, clock } = options;
   const { name: storage, reason } = fields;
-  const subject = { ...fields, kind: 'storage', vmid: 0 } as const;
+  const subject = { ...fields, kind: namedSubjects[fields.action], vmid: 0 } as const;
   const ids = fields.volumes.map(({ volume }) => volume);
   const entry = await beginAuditEntry(options, {
     actor: actor.actor,

@@ -8,6 +8,7 @@ import type {
   ApprovalRequestStore,
   RequestHistoryEntry,
 } from '../../store/repositories/approvalRequestRepository.ts';
+import { isGuestRequest } from '../../store/repositories/approvalRequestRepository.ts';
 import { ChangeRejectedError } from '../changeRejectedError.ts';
 import type { IntentCluster } from '../clusterAccess.ts';
 import type { IntentActor, PermissionCheck } from '../intentActor.ts';
@@ -343,9 +344,9 @@ export class RequestExecutor {
       isStopped: () => this.#isDisposed,
       requireAuthority: () => this.#requireAuthority(record, cluster),
     };
-    return record.kind === 'storage'
-      ? volumeExecution(record, cluster, options)
-      : guestExecution(record, cluster, options);
+    return isGuestRequest(record)
+      ? guestExecution(record, cluster, options)
+      : volumeExecution(record, cluster, options);
   }
 
   /** Returns a unique lease owner, which distinguishes this attempt from earlier ones in the same process. */

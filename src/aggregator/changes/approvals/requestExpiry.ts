@@ -6,6 +6,7 @@ import type { AuditJournal } from '../../store/audit/auditJournal.ts';
 import {
   type AnyRequestRecord,
   type ApprovalRequestStore,
+  isGuestRequest,
   journalTarget,
 } from '../../store/repositories/approvalRequestRepository.ts';
 import { withdrawApproval } from '../../store/withdrawApproval.ts';
@@ -128,6 +129,6 @@ export class RequestExpiry {
       systemEntry(reason, entry),
     );
     await journal.complete(entry, { result: rejected === null ? 'skipped' : 'succeeded' });
-    if (rejected !== null && rejected.kind !== 'storage') await this.#options.pendingTags.remove(rejected);
+    if (rejected !== null && isGuestRequest(rejected)) await this.#options.pendingTags.remove(rejected);
   }
 }

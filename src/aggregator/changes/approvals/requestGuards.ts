@@ -5,9 +5,10 @@ import type {
   RequestConfirmation,
   RequestTarget,
 } from '../../../contract/intent/approvalRequest.ts';
-import { listConfirmation } from '../../../contract/intent/listActions.ts';
 import { isReplicaAction } from '../../../contract/intent/replicaActions.ts';
+import { namedConfirmation } from '../../../contract/intent/requestSubjects.ts';
 import type { AnyRequestRecord } from '../../store/repositories/approvalRequestRepository.ts';
+import { isGuestRequest } from '../../store/repositories/approvalRequestRepository.ts';
 import { ChangeRejectedError } from '../changeRejectedError.ts';
 import { changeServiceMessages } from '../changeServiceMessages.ts';
 import type { IntentActor } from '../intentActor.ts';
@@ -49,16 +50,15 @@ export function journalFields(target: RequestTarget | null): object {
 
 /** Throws a 409 when the target that the caller confirmed differs from the target of the request. */
 export function requireTarget(record: AnyRequestRecord, target: RequestConfirmation): void {
-  const expected: RequestConfirmation =
-    record.kind === 'storage'
-      ? listConfirmation(record.action, record.name)
-      : {
-          action: record.action,
-          vmid: record.vmid,
-          node: record.node,
-          kind: record.kind,
-          ...targetFields(record.target),
-        };
+  const expected: RequestConfirmation = !isGuestRequest(record)
+    ? namedConfirmation(record.action, record.name)
+    : {
+        action: record.action,
+        vmid: record.vmid,
+        node: record.node,
+        kind: record.kind,
+        ...targetFields(record.target),
+      };
   if (keyOf(expected) === keyOf(target)) return;
   throw new ChangeRejectedError(
     409,

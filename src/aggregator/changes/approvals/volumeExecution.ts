@@ -19,10 +19,10 @@ import { taskRunnerMessages } from '../tasks/taskRunnerMessages.ts';
 import type { ActionResult } from './actions/guardedAction.ts';
 import { approvalRequestMessages } from './approvalRequestMessages.ts';
 import { ClaimedRequest, type RequestTaskOptions, sendLeaseMs } from './claimedRequest.ts';
+import { subjectDeclarations } from './subjectDeclarations.ts';
 import type { SubjectExecution } from './subjectExecution.ts';
 import { requireDeletableVolume, withRowCheck } from './volumes/checkVolumes.ts';
 import { deletionJob, type VolumeResult } from './volumes/deletionJob.ts';
-import { listActionOf } from './volumes/listActionOf.ts';
 import { volumeRequestMessages as messages } from './volumes/volumeRequestMessages.ts';
 
 /** Returns the execution of a request to delete volumes or copies, which is one check and one call for each. */
@@ -162,7 +162,7 @@ class VolumeDeletion extends ClaimedRequest<VolumeRequestRecord> {
 
   async #readUsedBytes(): Promise<number | null> {
     const { node, name: storage } = this.record;
-    if (listActionOf(this.record).rows !== 'volumes') return null;
+    if (this.record.kind !== 'storage') return null;
     return (
       (await orNull(pveApi.storageStatus.read(this.context.cluster.api, { node, storage })))?.used ?? null
     );
@@ -183,7 +183,7 @@ function summarize(record: VolumeRequestRecord, freedBytes: number | null): Acti
       observed === 'all' ? 'success' : 'error',
     ),
     message: joinSentences(
-      listActionOf(record).messages.deleted({ deleted, count: volumes.length }),
+      subjectDeclarations[record.kind].messages.deleted({ deleted, count: volumes.length }),
       deleted === 0 || freedBytes === null ? null : freed(freedBytes),
       ...[...unknown, ...kept]
         .slice(0, 3)

@@ -2,17 +2,19 @@ import { joinSentences } from '../../../base/text.ts';
 import { guestLabel } from '../../../contract/guestName.ts';
 import type { RequestAction } from '../../../contract/intent/approvalRequest.ts';
 import { isReplicaAction } from '../../../contract/intent/replicaActions.ts';
+import { hasNamedSubject } from '../../../contract/intent/requestSubjects.ts';
 import { actorName } from '../../../domain/text/actorName.ts';
 import type { Notice } from '../../alarms/notifications/noticeKinds.ts';
 import { formatTimestamp } from '../../alarms/notifications/notificationText.ts';
 import { notificationTextMessages as messages } from '../../alarms/notifications/notificationTextMessages.ts';
 import type { ApprovalRequestRow, RequestHistoryRow } from '../../store/database/schema.ts';
+import type { AnyRequestRecord } from '../../store/repositories/approvalRequestRepository.ts';
 
 /** The notices about a request that waits for a second person, and about what became of it. */
 
 /** The fields of an approval request that its notification shows. */
 export type PendingApprovalRequest = Pick<
-  ApprovalRequestRow,
+  AnyRequestRecord,
   | 'id'
   | 'action'
   | 'cluster'
@@ -52,7 +54,7 @@ export function approvalNotice(request: PendingApprovalRequest): Notice {
       reason === null || reason === '' ? null : messages.requestReason({ reason }),
     ),
     nextStep: messages.approvalNextStep(),
-    guests: request.kind === 'storage' ? [] : [{ vmid, name: name ?? String(vmid), label: guest }],
+    guests: hasNamedSubject(request.action) ? [] : [{ vmid, name: name ?? String(vmid), label: guest }],
     sinceMs: request.created_at_ms,
     acknowledgement: null,
   };
@@ -134,7 +136,9 @@ function describeDecision(
           execution,
         ),
         details: [approval, record.error],
-        nextStep: kind === 'storage' ? messages.failedVolumesNextStep() : messages.failedRequestNextStep(),
+        nextStep: hasNamedSubject(record.action)
+          ? messages.failedVolumesNextStep()
+          : messages.failedRequestNextStep(),
       };
     default:
       return null;

@@ -3,8 +3,8 @@ import type { PersonLink, SessionClient } from '../../../contract/access/accessR
 import type { ApprovalRequestState, RequestAction } from '../../../contract/intent/approvalRequest.ts';
 import type { IntentOp } from '../../../contract/intent/diff.ts';
 import type { GuestKind } from '../../../contract/intent/guestPayload.ts';
-import type { ListAction } from '../../../contract/intent/listActions.ts';
 import type { Outcome } from '../../../contract/intent/outcome.ts';
+import type { NamedAction } from '../../../contract/intent/requestSubjects.ts';
 import type { ItemStatus, overallResults, runStates } from '../../../contract/intent/run.ts';
 import type { FleetEventKind } from '../../../contract/model/fleetEvent.ts';
 import type { OperationName } from '../../../contract/operate/operations.ts';
@@ -236,7 +236,7 @@ export interface IntentRunEventsTable {
 
 export interface ApprovalRequestsTable extends LeaseColumns {
   id: Generated<number>;
-  action: Immutable<RequestAction | ListAction>;
+  action: Immutable<RequestAction | NamedAction>;
   /** The volumes to delete, each with its progress. */
   volumes_json: string | null;
   /** The parameters of the action, such as the snapshot to roll back to. */
@@ -245,7 +245,7 @@ export interface ApprovalRequestsTable extends LeaseColumns {
   endpoint_id: number | null;
   vmid: Immutable<number>;
   node: string;
-  /** The subject. A storage has the VMID 0. */
+  /** `storage`, with the VMID 0, stands for every subject that has a name. The action says which it is. */
   kind: Immutable<GuestKind | 'storage'>;
   name: string | null;
   /** Changed only by `UPDATE … WHERE id = ? AND state = ? AND version = ?`. */

@@ -10,6 +10,7 @@ import {
 } from '../../../contract/intent/approvalRequest.ts';
 import { isListAction, type ListAction } from '../../../contract/intent/listActions.ts';
 import { type RequestVolume, requestVolumeSchema } from '../../../contract/intent/reclaimableSpace.ts';
+import { hasNamedSubject, namedSubjects } from '../../../contract/intent/requestSubjects.ts';
 import type {
   ApprovalRequestRow,
   ApprovalRequestsTable,
@@ -32,9 +33,9 @@ interface GuestFields {
   readonly volumes?: undefined;
 }
 
-interface StorageFields {
+interface ListFields {
   readonly action: ListAction;
-  readonly kind: 'storage';
+  readonly kind: 'storage' | 'drill';
   /** The name of the storage or the drill. */
   readonly name: string;
   readonly snapshot: null;
@@ -49,7 +50,7 @@ type CommonFields = Omit<ApprovalRequestRow, SubjectColumn>;
 export type ApprovalRequestRecord = CommonFields & GuestFields;
 
 /** A stored request to delete volumes of a storage, or the copies of a drill. */
-export type VolumeRequestRecord = CommonFields & StorageFields;
+export type VolumeRequestRecord = CommonFields & ListFields;
 
 export type AnyRequestRecord = ApprovalRequestRecord | VolumeRequestRecord;
 
@@ -58,7 +59,7 @@ export type NewRequestRecord<Subject = GuestFields> = Omit<Insertable<ApprovalRe
   Subject;
 
 /** The record with the same kind of subject, which never changes. */
-type RecordLike<Request> = Request extends { readonly kind: 'storage' }
+type RecordLike<Request> = Request extends { readonly kind: ListFields['kind'] }
   ? VolumeRequestRecord
   : ApprovalRequestRecord;
 
@@ -69,8 +70,12 @@ export function journalTarget({
   vmid,
   name,
 }: Pick<AnyRequestRecord, 'action' | 'kind' | 'vmid' | 'name'>): string {
-  if (action === 'delete_copies') return `drill/${name}`;
-  return `${kind}/${kind === 'storage' ? name : vmid}`;
+  return hasNamedSubject(action) ? `${namedSubjects[action]}/${name}` : `${kind}/${vmid}`;
+}
+
+/** Returns whether the subject of a request is one guest. */
+export function isGuestRequest(record: AnyRequestRecord): record is ApprovalRequestRecord {
+  return !hasNamedSubject(record.action);
 }
 
 /** The fields that can be updated. */
@@ -120,7 +125,7 @@ export function approvalRequestRepository(db: Kysely<StoreSchema>, scrub: (text:
   const records = async (query: ReturnType<typeof select>): Promise<AnyRequestRecord[]> =>
     (await query.execute()).map(toRecord);
   const ofGuests = async (query: ReturnType<typeof select>): Promise<ApprovalRequestRecord[]> =>
-    (await records(query.where('kind', '!=', 'storage'))).filter((record) => record.kind !== 'storage');
+    (await records(query.where('kind', '!=', 'storage'))).filter(isGuestRequest);
   const addStep = async (
     tx: Kysely<StoreSchema>,
     { id, state, updated_at_ms }: ApprovalRequestRow,
@@ -156,14 +161,15 @@ export function approvalRequestRepository(db: Kysely<StoreSchema>, scrub: (text:
   const list = (filter: ApprovalRequestFilter) => ofGuests(filtered(filter));
   return {
     /** Creates a request. Returns `null` if its subject already has a pending, approved or executing one. */
-    async create<Request extends NewRequestRecord<GuestFields | StorageFields>>(
+    async create<Request extends NewRequestRecord<GuestFields | ListFields>>(
       request: Request,
       step: RequestHistoryEntry,
     ): Promise<RecordLike<Request> | null> {
-      const { snapshot, target, volumes, ...fields }: NewRequestRecord<GuestFields | StorageFields> = request;
+      const { snapshot, target, volumes, ...fields }: NewRequestRecord<GuestFields | ListFields> = request;
       const target_json = target === null ? null : JSON.stringify(target);
       const columns = {
         ...fields,
+        kind: fields.kind === 'qemu' || fields.kind === 'lxc' ? fields.kind : ('storage' as const),
         reason: scrubOptional(fields.reason),
         snapshot_json: JSON.stringify(snapshot),
         volumes_json: volumes === undefined ? null : JSON.stringify(volumes),
@@ -313,7 +319,7 @@ function toRecord({
     return {
       ...row,
       action: isListAction(action) ? action : 'delete_volumes',
-      kind: 'storage',
+      kind: isListAction(action) ? namedSubjects[action] : 'storage',
       name: row.name ?? '',
       snapshot: null,
       target: null,

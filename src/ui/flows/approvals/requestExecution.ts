@@ -1,6 +1,6 @@
 import { type Disposable, DisposableStore } from '../../../base/lifecycle.ts';
 import type { ApprovalRequest, RequestConfirmation } from '../../../contract/intent/approvalRequest.ts';
-import { isListAction, listConfirmation } from '../../../contract/intent/listActions.ts';
+import { hasNamedSubject, namedConfirmation } from '../../../contract/intent/requestSubjects.ts';
 import type { RequestReference } from '../../approvals/approvalRequestRows.ts';
 import { requestResultText } from '../../changes/approvalRequestStates.ts';
 import { actionMessagesOf } from '../../changes/requestActions.ts';
@@ -47,7 +47,7 @@ export async function trackExecution(
   );
   execution.dispose();
   // The page of the storage lists its volumes again.
-  if (request.volumes !== undefined) context.runFinished.fire();
+  if (hasNamedSubject(request.action)) context.runFinished.fire();
   // The result is still unknown. The view and the page continue to show the request.
   if (watchResult === 'stopped') return;
   const finalRequest = context.poller.request(reference.connectionId, reference.requestId);
@@ -122,7 +122,7 @@ export function targetOf({
   backup,
   name,
 }: ApprovalRequest): RequestConfirmation {
-  if (isListAction(action)) return listConfirmation(action, name ?? '');
+  if (hasNamedSubject(action)) return namedConfirmation(action, name ?? '');
   if (node === null || kind === 'unknown' || action === 'unknown')
     throw new UserFacingError(approvalCommandMessages.targetUnknown());
   // Older aggregators support only deletions and reject unknown fields.

@@ -1,4 +1,5 @@
 import type { RequestComparison } from '../../../contract/intent/approvalRequest.ts';
+import { hasNamedSubject } from '../../../contract/intent/requestSubjects.ts';
 import type { RequestReference } from '../../approvals/approvalRequestRows.ts';
 import { comparisonTexts } from '../../approvals/requestComparison.ts';
 import {
@@ -42,7 +43,7 @@ export async function compareRequest(context: FlowContext, argument: unknown): P
   const [request, comparison] = await callAggregator(context, reference, (intent) =>
     Promise.all([intent.approvalRequest(requestId), intent.compareRequest(requestId)]),
   );
-  if (request.volumes !== undefined) return openRequest(context, reference);
+  if (hasNamedSubject(request.action)) return openRequest(context, reference);
   const texts = comparisonTexts(request, comparison);
   const side = (name: 'requested' | 'current'): TextSource => ({
     kind: 'text',

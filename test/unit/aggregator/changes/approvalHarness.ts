@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { ChangeRejectedError } from '../../../../src/aggregator/changes/changeRejectedError.ts';
 import { IntentService } from '../../../../src/aggregator/changes/intentService.ts';
 import type { IntentSettings } from '../../../../src/aggregator/changes/intentSettings.ts';
+import { isGuestRequest } from '../../../../src/aggregator/store/repositories/approvalRequestRepository.ts';
 import { nullLogger } from '../../../../src/base/logger.ts';
 import { FakeClock } from '../../../support/fakeClock.ts';
 import { actorNamed, FakeCluster, settingsWith } from './fakeCluster.ts';
@@ -79,7 +80,7 @@ export class ApprovalHarness {
 
   async record(id = 1) {
     const record = await this.store.approvalRequests.find(id);
-    assert.ok(record && record.kind !== 'storage');
+    assert.ok(record && isGuestRequest(record));
     return record;
   }
 }

@@ -1,7 +1,8 @@
 import type { RequestAction } from '../../../../contract/intent/approvalRequest.ts';
 import type { AnyRequestRecord } from '../../../store/repositories/approvalRequestRepository.ts';
+import { isGuestRequest } from '../../../store/repositories/approvalRequestRepository.ts';
 import type { PrivilegeRequirement } from '../../preflight/privilegeFindings.ts';
-import { listActionOf } from '../volumes/listActionOf.ts';
+import { subjectDeclarations } from '../subjectDeclarations.ts';
 import { approvedActionMessages } from './approvedActionMessages.ts';
 import { destroyGuest } from './destroyGuest.ts';
 import type { GuardedAction } from './guardedAction.ts';
@@ -37,14 +38,14 @@ export function actionOf({ action }: { readonly action: RequestAction }): Guarde
 
 /** Returns the permission needed to create and execute a request. */
 export function permissionOf(record: AnyRequestRecord): string {
-  return record.kind === 'storage'
-    ? listActionOf(record).permission
-    : actionOf(record).permission(record.kind);
+  return isGuestRequest(record)
+    ? actionOf(record).permission(record.kind)
+    : subjectDeclarations[record.kind].permission;
 }
 
 /** Returns the sentence that reports that a request's action did not take place. */
 export function notPerformedText(record: AnyRequestRecord): string {
-  return record.kind === 'storage'
-    ? listActionOf(record).messages.nothingDeleted()
-    : actionOf(record).notPerformedText;
+  return isGuestRequest(record)
+    ? actionOf(record).notPerformedText
+    : subjectDeclarations[record.kind].messages.notPerformed();
 }

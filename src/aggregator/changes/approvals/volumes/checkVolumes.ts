@@ -10,8 +10,8 @@ import { ChangeRejectedError } from '../../changeRejectedError.ts';
 import type { IntentCluster } from '../../clusterAccess.ts';
 import { type StorageScan, scanStorage } from '../../guards/volumes/storageScan.ts';
 import { judgeVolume, type Offer } from '../../space/judgeVolume.ts';
+import { subjectDeclarations } from '../subjectDeclarations.ts';
 import { checkCopy } from './drillCopies.ts';
-import { listActionOf } from './listActionOf.ts';
 import { volumeRequestMessages as messages } from './volumeRequestMessages.ts';
 
 /** Checks the volumes of a request against the live cluster. */
@@ -44,7 +44,7 @@ export function withRowCheck<Result>(
   work: (check: (row: RequestVolume) => Promise<Offer | GuestAddress | string>) => Promise<Result>,
 ): Promise<Result> {
   const { name: storage, node } = record;
-  return listActionOf(record).rows === 'guests'
+  return record.kind === 'drill'
     ? work((row) => checkCopy(cluster, row, nowMs))
     : scanStorage(cluster, { storage, node }, nowMs, (scan) => work((row) => checkVolume(scan, row)));
 }
@@ -74,7 +74,7 @@ export async function requireDeletableVolume(
     409,
     'volume_not_deletable',
     joinSentences(
-      listActionOf(record).messages.noneLeft(),
+      subjectDeclarations[record.kind].messages.noneLeft(),
       ...obstacles.slice(0, 3).map(({ message }) => message),
     ),
   );
@@ -92,7 +92,7 @@ export async function compareVolumes(
     const obstacles = await listObstacles(record, cluster, nowMs);
     const count = obstacles.length;
     const isSignificant = count === record.volumes.length;
-    const texts = listActionOf(record).messages;
+    const texts = subjectDeclarations[record.kind].messages;
     const change = isSignificant ? texts.noneLeft() : texts.someBlocked({ count });
     return {
       ...unknown,

@@ -4,7 +4,7 @@ import { defineMessages } from '../../../../base/messageCatalog.ts';
 export const volumeRequestMessages = defineMessages('volumeRequest', {
   target: 'deletion of volumes of storage {storage}',
   cannotExecute: 'Executing this request requires the storage_manager or approver role.',
-  nothingDeleted: 'No volume was deleted.',
+  notPerformed: 'No volume was deleted.',
   alreadyRequested: 'Storage {storage} already has an open request. Execute or reject that request first.',
   cannotDelete: '{volume} cannot be deleted. {reason}',
   notListed: 'The storage does not list it. Check the volume ID and the node.',
@@ -31,7 +31,7 @@ export const copyRequestMessages = defineMessages('copyRequest', {
   target: 'deletion of the copies of {drill}',
   reason: 'Copies from a recovery drill',
   cannotExecute: 'Executing this request requires the approver role.',
-  nothingDeleted: 'No copy was deleted.',
+  notPerformed: 'No copy was deleted.',
   notListed: 'It no longer exists.',
   replaced: 'It has been started, changed or replaced since the drill. Request its deletion separately.',
   notSearched: 'Not all guests could be checked for its disks. Request its deletion separately.',
