@@ -1,6 +1,7 @@
 import type { Disposable } from '../base/lifecycle.ts';
 import { notificationRoutes } from '../contract/notificationRoutes.ts';
 import type { AggregatorOptions } from './aggregatorOptions.ts';
+import { UnlimitedJobReader } from './changes/space/unlimitedJobs.ts';
 import { FillingStorages } from './collect/details/fillingStorages.ts';
 import { FleetAddressIndex } from './collect/details/fleetAddressIndex.ts';
 import { FleetBackupReader } from './collect/details/fleetBackups.ts';
@@ -98,6 +99,7 @@ export function registerReadRoutes(
       ...readers,
       alarms,
       fillingStorages,
+      unlimitedJobs: new UnlimitedJobReader({ collector, backupServers, clock }),
       store: writeServices?.store ?? null,
     });
   registerDetailRoutes(registrar, {

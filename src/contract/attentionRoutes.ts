@@ -12,6 +12,7 @@ import { noParams, noQuery, route, segment } from './routeDefinition.ts';
 export const attentionKinds = [
   'guestsLost',
   'storageFilling',
+  'jobKeepsAll',
   'noBackup',
   'backupOnSameHardware',
   'misnamedDisks',

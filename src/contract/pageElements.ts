@@ -92,6 +92,9 @@ export const pageActionSchema = z.discriminatedUnion('kind', [
   z.strictObject({ kind: z.literal('request'), id: z.string().max(400) }),
   /** Lists what can be deleted from a storage, and deletes the selection through an approval request. */
   z.strictObject({ kind: z.literal('freeSpace'), id: z.string().max(400) }),
+  z.strictObject({ kind: z.literal('setRetention'), id: z.string().max(400), job: z.string().max(64) }),
+  /** `id` is the guest whose page lists the backup. */
+  z.strictObject({ kind: z.literal('deleteBackup'), id: z.string().max(400), volume: z.string().max(400) }),
   /** Drains a node, after showing the plan for each guest. */
   z.strictObject({ kind: z.literal('drain'), id: z.string().max(400) }),
   /** Previews the rolling reboot of these nodes of a cluster. */

@@ -46,5 +46,15 @@ export async function measureOwnersYear(): Promise<Figure[]> {
     ),
     perYear('remedies that the test could not interpret', linesOf('uninterpreted').length),
     perYear("deletions of a deleted guest's backups", linesOf('freed').length),
+    {
+      name: 'deleted guests with backups when the owner tidied up',
+      value: linesOf('freeable').length,
+      unit: '',
+    },
+    {
+      name: 'of those, with all backups freed',
+      value: linesOf('freeable').length - linesOf('notFreed').length,
+      unit: '',
+    },
   ];
 }

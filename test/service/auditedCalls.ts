@@ -141,11 +141,8 @@ export const auditedCalls: Readonly<Record<string, AuditedCall>> = {
     omits: ['comment', 'enabled', 'node', 'remove', 'script', 'tmpdir'],
   },
   'PUT /cluster/backup/{id}': {
-    sends: ['delete', 'enabled', 'exclude', 'vmid'],
-    omits:
-      'all comment compress mode node notes-template pool prune-backups remove schedule script storage tmpdir'.split(
-        ' ',
-      ),
+    sends: ['delete', 'enabled', 'exclude', 'prune-backups', 'remove', 'vmid'],
+    omits: 'all comment compress mode node notes-template pool schedule script storage tmpdir'.split(' '),
   },
   'POST /cluster/replication': {
     sends: ['comment', 'id', 'rate', 'schedule', 'target', 'type'],

@@ -2,10 +2,12 @@ import assert from 'node:assert/strict';
 import { runOperatorCommandLine } from '../../src/cli/operator/operatorCommands.ts';
 import { operatorMessages } from '../../src/cli/operator/operatorMessages.ts';
 import { parsePveToken } from '../../src/contract/config/pveToken.ts';
+import { runBackupJob } from '../../src/simulator/world/backupJobs.ts';
 import { runPageAction } from '../../src/ui/flows/pageAction.ts';
 import { createPage } from '../../src/ui/flows/pageKinds.ts';
 import type { PageType } from '../../src/ui/host/pageTypes.ts';
 import { pageText } from '../../src/ui/pages/pageText.ts';
+import { retentionViewMessages } from '../../src/ui/text/retentionViewMessages.ts';
 import { type FlowHarness, openFlows } from '../support/flows/flowHarness.ts';
 import type { Answer } from '../support/flows/scriptedHost.ts';
 import { messagePattern } from '../support/messagePattern.ts';
@@ -75,6 +77,30 @@ describe('Free Space', () => {
     flows = await openFlows(service, 'aggregator', 'tom');
     await flows.run('deletion.execute', 'request/main/1', 'local-zfs');
     assert.ok(!exists());
+  });
+
+  it("deletes a backup from its row and thins out the others, but not the guest's newest", async () => {
+    await service.request('mira', 'PATCH', '/intent/settings', {
+      intent_apply_authorization_self_approve_allowed: true,
+    });
+    const job = { id: 'once', storage: 'nas', vmids: [500], retention: 'keep-all=1', nextRunMs: 0 };
+    for (const startMs of [3, 2, 1].map((minutes) => Date.now() - minutes * 60_000))
+      runBackupJob(world(), 'pve1', { job, startMs, endMs: startMs + 1_000 });
+    const backups = () =>
+      world()
+        .volumes.listByGuest(500)
+        .flatMap(({ backup, volid }) => (backup ? volid : []))
+        .sort();
+    const [oldest = '', middle, newest = ''] = backups();
+    const remove = (backup: string) =>
+      runPageAction(flows.context, { kind: 'deleteBackup', id: 'guest:main.lab/500', volume: backup });
+    await assert.rejects(remove(newest));
+    flows.answers.push('nas');
+    await remove(oldest);
+    assert.deepEqual(backups(), [middle, newest]);
+    flows.answers.push(retentionViewMessages.thin(), 'keep-last=1', 'VM 500', 'nas');
+    await runPageAction(flows.context, { kind: 'freeSpace', id: 'storage:main.lab/nas' });
+    assert.deepEqual(backups(), [newest]);
   });
 
   it('works on the command line', async () => {

@@ -45,6 +45,7 @@ const commonInputs = (path: string, target: Inputs, guest: TargetGuest): Inputs 
   job: 'absent',
   snapshot: 'before',
   storage: 'local',
+  change: { job: 'absent' },
   volumes: ['local:iso/absent.iso'],
   format: 'json',
   since: 0,

@@ -146,6 +146,16 @@ class WriteExerciser {
     ]);
     world.backupJobs = world.backupJobs.map((job) => ({ ...job, isDisabled: true }));
     await this.#operate('lab', [{ operation: 'enable_backup_job', vmid: first, options }]);
+    const body = { change: { ...options, retention: 'keep-last=2' } };
+    const request = await approvedRequest(
+      this.#service,
+      { action: 'set_retention', ...options },
+      { route: '/intent/deletion-requests/retention', body },
+    );
+    await this.#complete(request, 'set retention');
+    await this.#operate('lab', [
+      { operation: 'set_retention', node: 'pve1', options: { ...options, retention: 'keep-last=9' } },
+    ]);
   }
 
   async #replication(): Promise<void> {

@@ -21,6 +21,7 @@ import { planDocument } from './documents/planDocument.ts';
 import { makeReadOnlyPlan } from './documents/readOnlyPlan.ts';
 import type { ActorLookup, IntentActor, PermissionCheck } from './intentActor.ts';
 import type { ReadIntentSettings } from './intentSettings.ts';
+import { planJobChange } from './operations/backupJobs/planJobChange.ts';
 import { OperationService, parseStep } from './operations/operationService.ts';
 import { requireValidReferences } from './operations/stepReferences.ts';
 import { classifyVerdicts } from './plan/classifyVerdicts.ts';
@@ -99,7 +100,13 @@ export class IntentService {
     const clusterOf = (key: string): IntentCluster | null => this.clusterOf(key);
     const onDidChangeRun = (uuid: string): void => this.#runChanged.fire(uuid);
     const preview: Previewer = (cluster, proposal) => this.preview(cluster, proposal);
-    this.approvals = new ApprovalService({ ...shared, preview, store: store.approvalRequests, clusterOf });
+    this.approvals = new ApprovalService({
+      planJobChange,
+      ...shared,
+      preview,
+      store: store.approvalRequests,
+      clusterOf,
+    });
     this.runs = new RunEngine({
       ...shared,
       store,
@@ -131,6 +138,7 @@ export class IntentService {
       hasAnyPermission: options.hasAnyPermission,
     });
     this.executor = new RequestExecutor({
+      leases: store.leases,
       approvers: this.approvers,
       ...shared,
       ...tasks,

@@ -25,6 +25,7 @@ import { formatGuestLabel } from '../../ui/changes/planText.ts';
 import { actionMessagesOf, dataLossWarning } from '../../ui/changes/requestActions.ts';
 import { requestGuestLabel } from '../../ui/changes/requestGuestLabel.ts';
 import { targetOf } from '../../ui/flows/approvals/requestExecution.ts';
+import { retentionRows } from '../../ui/text/retentionText.ts';
 import { CommandError, printNotes } from '../commandLine.ts';
 import { confirm } from '../confirm.ts';
 import { exitCodes } from '../exitCodes.ts';
@@ -246,6 +247,8 @@ function requestTable(requests: readonly ApprovalRequest[]): string[] {
 }
 
 function volumeTable(request: ApprovalRequest): string[] {
+  if (request.retention !== undefined)
+    return [...tableLines(messages.retentionColumns(), retentionRows(request.retention), null), ''];
   const rows = volumeRows(request, systemClock.now());
   const columns =
     request.action === 'delete_copies' ? messages.requestCopyColumns() : messages.requestVolumeColumns();

@@ -57,6 +57,8 @@ export const examples: Readonly<Record<string, readonly string[]>> = {
   apply: ['shop.proxbox-intent.yaml --yes --fail-on-warning'],
   'free-space': ['local-lvm --node pve1'],
   'delete-volumes': ['local-lvm local-lvm:vm-101-disk-1 --node pve1'],
+  'thin-backups': ['nas keep-daily=7,keep-weekly=4 --dry-run'],
+  'set-retention': ['nightly --dry-run', 'nightly keep-daily=7,keep-weekly=4'],
   approvals: ['', '12'],
   approve: ['12'],
   reject: ['12 --reason needed'],

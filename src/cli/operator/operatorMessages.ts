@@ -100,6 +100,8 @@ export const operatorMessages = defineMessages('cliOperator', {
   execute: 'execute an approved request',
   freeSpace: 'list what can be deleted from a storage',
   deleteVolumes: 'request the deletion of unused volumes',
+  thinBackups: 'request the deletion of older backups on a storage',
+  setRetention: 'preview and change how many backups a job keeps',
   deleteTestCopies: "approve and delete all copies of a request's test restore",
   completion: 'print the completion script for bash, zsh or fish',
 
@@ -122,6 +124,17 @@ export const operatorMessages = defineMessages('cliOperator', {
   guestArgument: 'a VMID or an exact name',
   fileArgument: 'an intent document in YAML or JSON, or - for standard input',
   clusterOption: 'consider only this cluster',
+  retentionArgument: 'such as keep-daily=7,keep-weekly=4; by default, one that fits the storage',
+  enableJobOption: 'request to enable the job, by default with its own retention',
+  addGuestsOption: 'request to add guests, by default with its own retention',
+  oldBackupsOption: 'also accept older backups of existing guests',
+  confirmRetention: 'Set the retention of {job}?',
+  noRootRetention:
+    'No command for root can replace an approved request. Omit --as-root, or change the job in Proxmox.',
+  thinHint:
+    'To delete older backups of existing guests, use "proxbox thin-backups". To limit a job, use "proxbox set-retention".',
+  retentionColumns: 'GUEST,KEPT,REMOVED BY NEXT RUN,OLDEST KEPT',
+  prunedBackupColumns: 'BACKUP,REMOVED BY RUN,DUE',
   requestInstead: 'This change needs approval. Create a request?',
   yesOption: 'do not ask for confirmation',
   confirmOption: 'identify the guest here instead of at the prompt',
@@ -173,9 +186,9 @@ export const operatorMessages = defineMessages('cliOperator', {
   executeWithin: 'The approval expires in {duration}.',
   storageNodeOption: 'the node of a local storage',
   requestReasonOption: 'the reason, for the approver and the audit journal',
-  allRequestsOption: 'also list the requests to delete volumes',
+  allRequestsOption: 'also list the requests for storages, drills and backup jobs',
   volumeRequestsOpen:
-    '{count} {count:request|requests} to delete volumes or the copies of a drill {count:is|are} not listed. Add --all.',
+    '{count} {count:request|requests} for a storage, a drill or a backup job {count:is|are} not listed. Add --all.',
   deleteVolumesHint: 'To request their deletion, run "proxbox delete-volumes".',
   volumeColumns: 'VOLUME,TYPE,SIZE,AGE,FREES',
   keptVolumeColumns: 'NOT OFFERED,TYPE,SIZE,AGE,REASON',

@@ -4,8 +4,13 @@ import { formatAge } from '../../base/format.ts';
 import { longTimeoutMs } from '../../client/apiCaller.ts';
 import { intentRoutes } from '../../contract/intent/intentRoutes.ts';
 import type { ReclaimableSpace } from '../../contract/intent/reclaimableSpace.ts';
+import { maxRequestVolumes } from '../../contract/intent/reclaimableSpace.ts';
+import { validateRetention } from '../../contract/operate/retention.ts';
+import { thinningLines } from '../../ui/text/retentionText.ts';
+import { retentionViewMessages } from '../../ui/text/retentionViewMessages.ts';
 import { volumeMessages } from '../../ui/text/volumeMessages.ts';
 import { freedText, sizeText, volumeCells, volumeLossWarning } from '../../ui/text/volumeText.ts';
+import { printNotes, UsageError } from '../commandLine.ts';
 import { exitCodes } from '../exitCodes.ts';
 import { printRequest } from './approvalCommands.ts';
 import { defineCommand, withCluster } from './operatorCommand.ts';
@@ -19,6 +24,7 @@ import { clusterOfNodes } from './targets.ts';
 interface Options {
   readonly node?: string;
   readonly reason?: string;
+  readonly oldBackups?: true;
 }
 
 function withStorage(command: Command): Command {
@@ -36,24 +42,81 @@ export const freeSpaceCommand = defineCommand<Options>(
       timeoutMs: longTimeoutMs,
     });
     printResult(options, list, () => describe(list, systemClock.now()));
+    if (list.has_guest_backups && !options.json) printNotes(messages.thinHint());
     return exitCodes.ok;
   },
 );
 
 export const deleteVolumesCommand = defineCommand<Options>(
   (command) =>
-    withStorage(command).argument('<VOLUME...>').option('--reason <TEXT>', messages.requestReasonOption()),
+    withStorage(command)
+      .argument('<VOLUME...>')
+      .option('--old-backups', messages.oldBackupsOption())
+      .option('--reason <TEXT>', messages.requestReasonOption()),
   async (server, [storage = '', ...volumes], options) => {
     const { node, reason } = options;
     const cluster = await clusterOfNodes(server, node === undefined ? [] : [node], options.cluster);
     const request = await server.call(intentRoutes.createVolumeRequest, {
-      body: { cluster, storage, node, volumes, reason },
+      body: { cluster, storage, node, volumes, reason, old_backups: options.oldBackups },
       timeoutMs: longTimeoutMs,
     });
     printRequest(options, request, [volumeLossWarning(request.volumes ?? [])]);
     return exitCodes.ok;
   },
 );
+
+export const thinBackupsCommand = defineCommand<Options>(
+  (command) =>
+    withStorage(command)
+      .argument('<RETENTION>')
+      .option('--dry-run', messages.previewOption())
+      .option('--reason <TEXT>', messages.requestReasonOption()),
+  async (server, [storage = '', thin = ''], options) => {
+    const problem = validateRetention(thin);
+    if (problem !== null) throw new UsageError(problem);
+    const { node, reason } = options;
+    const cluster = await clusterOfNodes(server, node === undefined ? [] : [node], options.cluster);
+    const all = await server.call(intentRoutes.reclaimableSpace, {
+      params: { cluster, storage },
+      query: { node, thin },
+      timeoutMs: longTimeoutMs,
+    });
+    const isOld = ({ category }: { readonly category: string }): boolean => category === 'old_backup';
+    const list = { ...all, volumes: all.volumes.filter(isOld), kept: all.kept.filter(isOld), snapshots: [] };
+    if (options.dryRun || list.volumes.length === 0) {
+      printResult(options, list, () => describeThinning(list, systemClock.now()));
+      return list.thinned === undefined ? exitCodes.unknown : exitCodes.ok;
+    }
+    const volumes = list.volumes.slice(0, maxRequestVolumes).map(({ volume }) => volume);
+    const request = await server.call(intentRoutes.createVolumeRequest, {
+      body: { cluster, storage, node, volumes, reason, old_backups: true },
+      timeoutMs: longTimeoutMs,
+    });
+    printRequest(options, request, [...thinningLines(list), volumeLossWarning(request.volumes ?? [])]);
+    if (list.volumes.length > volumes.length)
+      printNotes(retentionViewMessages.partOfThinning({ max: maxRequestVolumes }));
+    return exitCodes.ok;
+  },
+);
+
+function describeThinning(list: ReclaimableSpace, nowMs: number): string[] {
+  const { volumes, kept, notes } = list;
+  return [
+    ...tableLines(
+      messages.volumeColumns(),
+      volumes.map((row) => [...volumeCells(row, nowMs), sizeText(row.freed_bytes)]),
+      null,
+    ),
+    ...tableLines(
+      messages.keptVolumeColumns(),
+      kept.map((row) => [...volumeCells(row, nowMs), row.message]),
+      null,
+    ),
+    ...thinningLines(list),
+    volumes.length === 0 ? retentionViewMessages.nothingToThin() : freedText(volumes),
+    ...notes,
+  ];
+}
 
 /** No table is fitted to the terminal, because a shortened ID or command cannot be copied. */
 function describe({ volumes, snapshots, kept, notes }: ReclaimableSpace, nowMs: number): string[] {

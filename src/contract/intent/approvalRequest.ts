@@ -8,6 +8,7 @@ import { plainLine } from '../plainLine.ts';
 import { wireName } from '../wireNames.ts';
 import { guestKindSchema, vmidSchema } from './guestPayload.ts';
 import { intentValidationMessages } from './intentValidationMessages.ts';
+import { retentionSummarySchema } from './jobChange.ts';
 import { listActions } from './listActions.ts';
 import { outcomeSchema } from './outcome.ts';
 import { clusterSelector, haConsequenceSchema } from './plan.ts';
@@ -23,7 +24,7 @@ import { isReplicaAction, replicaActions } from './replicaActions.ts';
 export const requestActions = ['destroy', 'rollback', 'restore', ...replicaActions] as const;
 export type RequestAction = (typeof requestActions)[number];
 
-export const allRequestActions = [...requestActions, ...listActions] as const;
+export const allRequestActions = [...requestActions, ...listActions, 'set_retention'] as const;
 
 export const approvalRequestStates = [
   'pending',
@@ -145,7 +146,7 @@ export const approvalRequestSchema = lazyObject(() => ({
   id: z.number(),
   /** Not in proxbox-api: the requested action. Aggregators that omit it support only deletions. */
   action: openEnum(allRequestActions).default('destroy'),
-  subject: openEnum(['guest', 'storage', 'drill'])
+  subject: openEnum(['guest', 'storage', 'drill', 'job'])
     .optional()
     .describe(
       'What the request is about. Any subject but a guest is identified by `name`. Omitted by older servers.',
@@ -163,6 +164,10 @@ export const approvalRequestSchema = lazyObject(() => ({
     .describe(
       'Only for `delete_volumes`, and for `delete_copies`, where each row is a guest. Such a request has the storage or the drill as its `name`, and 0 as its `vmid`.',
     ),
+  retention: retentionSummarySchema
+    .optional()
+    .catch(undefined)
+    .describe('Only for `set_retention`: the preview at the time of the request.'),
   endpoint_id: lenientNumber,
   cluster: lenientText,
   vmid: z.number(),
@@ -229,7 +234,7 @@ export const approvalRequestQuerySchema = lazyStrictObject(() => ({
     .optional(),
   /**
    * Not in proxbox-api. Defaults to deletions only, because older clients do not know rollbacks. `any` selects the
-   * actions on a guest, and `all` also those on a storage or a drill.
+   * actions on a guest, and `all` also those on a storage, a drill or a job.
    */
   action: z.enum([...allRequestActions, 'any', 'all']).optional(),
   cluster: z.string().max(63).optional(),
@@ -298,11 +303,12 @@ export const confirmedTargetSchema = lazyStrictObject(() => ({
 }));
 export type ConfirmedTarget = z.infer<typeof confirmedTargetSchema>;
 
-/** The confirmed target of a request for a guest, for volumes, or for the copies of a drill. */
+/** The confirmed target of a request for a guest, for volumes, for the copies of a drill, or for a job. */
 export const confirmationSchema = z.discriminatedUnion('action', [
   confirmedTargetSchema,
   lazyStrictObject(() => ({ action: z.literal('delete_volumes'), storage: storageNameSchema })),
   lazyStrictObject(() => ({ action: z.literal('delete_copies'), drill: z.string().max(63) })),
+  lazyStrictObject(() => ({ action: z.literal('set_retention'), job: z.string().max(64) })),
 ]);
 export type RequestConfirmation = z.infer<typeof confirmationSchema>;
 
@@ -313,6 +319,7 @@ export const newVolumeRequestSchema = lazyStrictObject(() => ({
   /** Required if several nodes have a local storage of this name. */
   node: z.string().min(1).max(63).optional(),
   volumes: z.array(z.string().min(1).max(400)).min(1).max(maxRequestVolumes),
+  old_backups: z.boolean().optional().describe('Also accepts older backups of existing guests.'),
   reason: z.string().trim().max(255).pipe(plainLine).optional(),
 }));
 export type VolumeRequestInput = z.infer<typeof newVolumeRequestSchema>;
@@ -359,6 +366,7 @@ export const requestPreviewSchema = approvalRequestSchema
     snapshot: true,
     backup: true,
     volumes: true,
+    retention: true,
     replicas: true,
     keep_replicas: true,
     metadata_snapshot: true,

@@ -12,6 +12,7 @@ import {
   requestPreviewSchema,
   requestRejectionSchema,
 } from './approvalRequest.ts';
+import { jobRequestSchema, retentionPreviewSchema, retentionSchema } from './jobChange.ts';
 import { permissions } from './permissions.ts';
 import { planReplySchema, planRequestSchema } from './plan.ts';
 import { reclaimableSpaceSchema } from './reclaimableSpace.ts';
@@ -193,6 +194,15 @@ export const intentRoutes = {
     params: z.strictObject({ cluster: z.string().min(1).max(63), storage: z.string().min(1).max(100) }),
     query: z.strictObject({
       node: z.string().min(1).max(63).optional().describe('The node of a local storage.'),
+      thin: retentionSchema
+        .optional()
+        .describe('Also lists the backups of existing guests that this retention would not keep.'),
+      backup: z
+        .string()
+        .min(1)
+        .max(400)
+        .optional()
+        .describe('Lists only the backup with this volume ID, even of an existing guest.'),
     }),
     reply: reclaimableSpaceSchema,
   }),
@@ -206,6 +216,31 @@ export const intentRoutes = {
     query: noQuery,
     body: newVolumeRequestSchema,
     oneOf: ['delete_volumes'],
+    reply: approvalRequestSchema,
+  }),
+  previewRetention: route({
+    method: 'POST',
+    path: '/intent/retention/preview',
+    isPublic: false,
+    isCostly: true,
+    scope: 'filtered',
+    summary: 'Shows which backups a change of a backup job would remove; nothing is changed',
+    params: noParams,
+    query: noQuery,
+    body: jobRequestSchema,
+    oneOf: ['view'],
+    reply: retentionPreviewSchema,
+  }),
+  createRetentionRequest: route({
+    method: 'POST',
+    path: '/intent/deletion-requests/retention',
+    isPublic: false,
+    scope: 'filtered',
+    summary: 'Requests a change of a backup job that can remove backups; nothing is changed yet',
+    params: noParams,
+    query: noQuery,
+    body: jobRequestSchema,
+    oneOf: ['manage_jobs'],
     reply: approvalRequestSchema,
   }),
   approvalRequest: route({
@@ -262,8 +297,8 @@ export const intentRoutes = {
     params: requestId,
     query: noQuery,
     body: confirmationSchema,
-    oneOf: [...requestPermissions, 'delete_volumes', 'authorize_deletion_request'],
-    permissionRule: `Requires authorize_deletion_request, or else ${requestPermissionRule}, or delete_volumes for volumes. With netbox_plugin, the ID refers to a deletion request in NetBox.`,
+    oneOf: [...requestPermissions, 'delete_volumes', 'manage_jobs', 'authorize_deletion_request'],
+    permissionRule: `Requires authorize_deletion_request, or else ${requestPermissionRule}, delete_volumes for volumes, or manage_jobs for a retention. With netbox_plugin, the ID refers to a deletion request in NetBox.`,
     reply: requestExecutionSchema,
   }),
   taskLog: route({

@@ -17,8 +17,9 @@ const volumeFields = () => ({
     'template',
     'backup',
     'test_copy',
+    'old_backup',
   ]).describe(
-    'What it is. `image` is an ISO image or a file to import, and `template` a container template. Only requests list a `test_copy`.',
+    'What it is. `image` is an ISO image or a file to import, and `template` a container template. An `old_backup` belongs to an existing guest, and is listed only on demand. Only requests list a `test_copy`.',
   ),
   vmid: lenientNumber.describe('The VMID in its name.'),
   size_bytes: lenientNumber.describe('Its nominal size.'),
@@ -66,6 +67,24 @@ export const reclaimableSpaceSchema = lazyObject(() => ({
       created_at: z.number().describe('When it was taken, in epoch seconds.'),
     }),
   ).describe('The old snapshots with data on the storage. Proxmox does not report their size.'),
+  has_guest_backups: z
+    .boolean()
+    .optional()
+    .catch(undefined)
+    .describe('Set if an existing guest has several backups here, which `thin` can offer.'),
+  thinned: z
+    .array(
+      z.object({
+        vmid: z.number(),
+        kind: openEnum(['qemu', 'lxc']),
+        name: lenientText,
+        kept: z.number(),
+        removed: z.number(),
+      }),
+    )
+    .optional()
+    .catch(undefined)
+    .describe('Only with `thin`: how many backups of each guest stay, and how many are offered.'),
   notes: lenientRows(z.string()).describe('What could not be listed, and why freed space is unknown.'),
 }));
 export type ReclaimableSpace = z.infer<typeof reclaimableSpaceSchema>;

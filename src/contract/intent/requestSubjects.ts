@@ -1,7 +1,11 @@
 /** What approval requests are about. */
 
 /** The subject of each action that is not about one guest. */
-export const namedSubjects = { delete_volumes: 'storage', delete_copies: 'drill' } as const;
+export const namedSubjects = {
+  delete_volumes: 'storage',
+  delete_copies: 'drill',
+  set_retention: 'job',
+} as const;
 export type NamedAction = keyof typeof namedSubjects;
 export type NamedSubject = (typeof namedSubjects)[NamedAction];
 
@@ -15,6 +19,8 @@ export function namedConfirmation(action: NamedAction, name: string) {
   switch (action) {
     case 'delete_volumes':
       return { action, storage: name };
+    case 'set_retention':
+      return { action, job: name };
     case 'delete_copies':
       return { action, drill: name };
   }

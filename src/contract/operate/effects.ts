@@ -18,6 +18,7 @@ export type Effect =
       readonly kind: 'scheduleBackups';
       readonly by: { readonly job: string } | { readonly pool: string };
     }
+  | { readonly kind: 'changeRetention'; readonly job: string; readonly retention: string }
   | { readonly kind: 'createBackupJob'; readonly job: NewBackupJob }
   | { readonly kind: 'createReplica' | 'removeReplica'; readonly target: string }
   | {

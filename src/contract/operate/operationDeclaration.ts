@@ -41,13 +41,14 @@ export interface Preconditions {
  * must not import zod.
  */
 export interface OperationDeclaration<Declarations extends OptionDeclarations = OptionDeclarations> {
-  /** What it acts on. A step identifies a job by one of its guests, and a storage or pool by a node and an option. */
+  /** What it acts on. A step identifies a storage, a pool or a job by a node and an option. */
   readonly subject:
     | 'guest'
     | 'newGuest'
     | 'node'
     | 'storage'
     | 'pool'
+    | 'job'
     | 'haResource'
     | 'group'
     | 'rule'

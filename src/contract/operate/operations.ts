@@ -2,6 +2,7 @@ import { toKebabCase } from '../../base/text.ts';
 import type { Effect } from './effects.ts';
 import { guestOperations } from './guest/guestOperations.ts';
 import { haOperations } from './haOperations.ts';
+import { jobOperations } from './jobOperations.ts';
 import { nodeOperations } from './nodeOperations.ts';
 import type { OperationDeclaration } from './operationDeclaration.ts';
 import type { OptionsOf, OptionValues } from './optionDeclarations.ts';
@@ -12,6 +13,7 @@ const declared = {
   ...guestOperations,
   ...nodeOperations,
   ...haOperations,
+  ...jobOperations,
   ...preparationOperations,
   ...recoveryOperations,
 };

@@ -41,7 +41,9 @@ export const alarmMessages = defineMessages('alarm', {
     'Copy DISK and all of its SETTINGS except "backup" from "{tool} config {vmid}". Proxmox resets any setting that you omit. A running container applies the change at its next start.',
   listCommandAdvice: 'The new list replaces the current one.',
   newJobKeepsAll:
-    'The new job will keep all backups. Set its retention in Proxmox before the storage fills up. A retention also removes the older backups with these VMIDs, so first protect those of lost guests.',
+    'The new job will keep all backups. Unless a backup server prunes them, add --retention, or use "proxbox set-retention" before the storage fills up.',
+  newJobPrunes:
+    'The command estimates the space before it asks. If the guests already have backups on that storage, the retention needs an approved request.',
   jobMayKeepAll:
     'A job without a retention keeps all backups. Check that the job has one, and that it does not write to the system disk.',
   chooseJobStorage:

@@ -18,6 +18,7 @@ const remedyKinds: ReadonlySet<PageAction['kind']> = new Set([
   'recover',
   'drain',
   'freeSpace',
+  'setRetention',
   'rollingReboot',
   'editGuest',
   'nodeCommand',
@@ -88,6 +89,8 @@ function describeAction(entry: ClusterEntry, action: PageAction): Partial<Remedy
         options: { storage },
       };
     }
+    case 'setRetention':
+      return { command: proxbox('set-retention', action.job), options: { job: action.job } };
     case 'rollingReboot': {
       const nodes = action.nodes.flatMap((node) => ['--node', node]);
       return { command: proxbox('rolling-update start', '--reboot-only', ...nodes) };
@@ -121,7 +124,7 @@ function describeAction(entry: ClusterEntry, action: PageAction): Partial<Remedy
       const vmids = vmidsOf(ids);
       const nodeId = ids.find((id) => id.startsWith('node:'));
       const node = nodeId === undefined ? null : nameOf(nodeId);
-      const advice = adviceFor(verb, options.storage);
+      const advice = adviceFor(verb, options);
       const flags = (action.options ? null : haFixWords(entry, verb, ids[0])) ?? optionWords(verb, options);
       const command = proxbox(cliCommandOf(verb), ...subjectWords(verb, ids), ...flags);
       return { verb, vmids, node, options, command, ...(advice !== null && { advice }) };
@@ -161,7 +164,7 @@ function haFixWords(
 }
 
 /** A view shows the same in the operation's preview, which a script may never read. */
-function adviceFor(operation: OperationName, storage: string | undefined): string | null {
+function adviceFor(operation: OperationName, { storage, retention }: PresetOptions): string | null {
   if (operation === 'add_to_backup_job' || operation === 'enable_backup_job')
     return alarmMessages.jobMayKeepAll();
   if (operation === 'change_ha_rule' || operation === 'change_ha_group')
@@ -169,7 +172,7 @@ function adviceFor(operation: OperationName, storage: string | undefined): strin
   if (operation !== 'create_backup_job') return null;
   return joinSentences(
     storage === undefined ? alarmMessages.chooseJobStorage() : null,
-    alarmMessages.newJobKeepsAll(),
+    retention === undefined ? alarmMessages.newJobKeepsAll() : alarmMessages.newJobPrunes(),
   );
 }
 

@@ -13,6 +13,9 @@ export const attentionMessages = defineMessages('attention', {
   guestCount: '{count} guests',
   backupOnSameHardware: '{guests} {count:is|are} on the same pool or server as {count:its|their} backups.',
   backupOnSameHardwareDetail: 'One failure would destroy both. Add a backup job to other hardware.',
+  jobKeepsAll: 'The backup job {job} keeps all backups, and will fill {storage}.',
+  jobKeepsAllDetail: 'The storage grows by about {size} a day, which leaves about {days} {days:day|days}.',
+  retentionsNotChecked: 'The retention of the backup jobs could not be checked.',
   stoppedCopies: '{guests} {count:has|have} a backup copy that is no longer updated.',
   stoppedCopiesDetail:
     'Its job was disabled or removed. Restore the job. Delete the copy only if other hardware has current backups.',

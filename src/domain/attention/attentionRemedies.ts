@@ -14,6 +14,7 @@ import {
   freeSpaceButton,
   operationButton,
   presetButton,
+  retentionButton,
   withFollowUp,
 } from '../text/operationButtons.ts';
 import { attentionRemedyMessages as messages } from './attentionMessages.ts';
@@ -71,6 +72,12 @@ export const attentionRemedies: Readonly<Record<AttentionKind, AttentionRemedy>>
       'Delete unused volumes and old snapshots. Otherwise move disks, or extend the storage.',
     ),
     offer: storageFix,
+  },
+  jobKeepsAll: {
+    ...remedy.operation('Set a retention for the job.'),
+    offer: ({ clusterId, item: { id } }) => ({
+      buttons: [retentionButton(clusterId, id.slice(id.indexOf(':') + 1)), backupJobsButton(clusterId)],
+    }),
   },
   noBackup: {
     ...remedy.operation('Back up the guests, and add them to a backup job.'),

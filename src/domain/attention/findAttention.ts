@@ -12,6 +12,8 @@ import type { ClusterEntry, FleetModel } from '../fleet/fleetModel.ts';
 import { nameText, storageLabel } from '../text/labels.ts';
 import { type CheckResult, type FoundItem, foundItem } from './attentionItem.ts';
 import { attentionMessages as messages } from './attentionMessages.ts';
+import type { UnlimitedJob } from './checkRetentions.ts';
+import { checkRetentions } from './checkRetentions.ts';
 import { fillingWarningDays } from './forecastStorage.ts';
 import { checkBackups, checkGuestDetails, checkTestCopies, type GuestDetails } from './guestChecks.ts';
 import { checkDiskNames } from './misnamedDisks.ts';
@@ -33,6 +35,8 @@ export interface FillingDatastore {
 export interface AttentionEvidence {
   readonly forecasts: StorageForecasts['storages'];
   readonly datastores?: readonly FillingDatastore[];
+  /** `null` if they could not be read. */
+  readonly unlimitedJobs?: readonly UnlimitedJob[] | null;
   readonly coverage: readonly GuestDetails[];
   readonly updates: ClusterUpdates | undefined;
 }
@@ -41,7 +45,7 @@ export interface AttentionEvidence {
 export function findAttention(
   model: FleetModel,
   entry: ClusterEntry,
-  { forecasts, datastores = [], coverage, updates }: AttentionEvidence,
+  { forecasts, datastores = [], unlimitedJobs = [], coverage, updates }: AttentionEvidence,
   nowMs: number,
 ): CheckResult {
   if (model.staleReason(entry.id) !== null || entry.record.sections.resources.state !== 'read')
@@ -65,6 +69,7 @@ export function findAttention(
   const results = [
     checkLostGuests(entry),
     checkStorages(forecasts, datastores, nowMs),
+    checkRetentions(model, entry.id, unlimitedJobs, forecasts),
     checkBackups(guests),
     checkTolerance(model, entry),
     checkReboots(model, entry, updates),

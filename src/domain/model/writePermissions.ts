@@ -17,3 +17,8 @@ export interface WritePermissions {
 export function supportsRemedies(permissions: WritePermissions | undefined): boolean {
   return permissions?.me?.guarded_actions?.includes('delete_volumes') === true;
 }
+
+/** Whether a server can set retentions, and delete the older backups of existing guests. */
+export function supportsRetention(permissions: Parameters<typeof supportsRemedies>[0]): boolean {
+  return permissions?.me?.guarded_actions?.includes('set_retention') === true;
+}

@@ -93,3 +93,12 @@ export function withFollowUp(
     ? { ...button, label, action: { ...button.action, followUp } }
     : button;
 }
+
+/** Creates the button that opens the retention of a cluster's backup job. */
+export function retentionButton(id: string, job: string, name?: string): ActionButton {
+  const label =
+    name === undefined
+      ? operationLabelMessages.setRetention()
+      : operationLabelMessages.setRetentionOf({ job: name });
+  return { label, action: { kind: 'setRetention', id, job } };
+}

@@ -25,6 +25,7 @@ export function prepareButtons(
         return check('recover', action.ids);
       case 'drain':
         return check('drain', [action.id]);
+      case 'setRetention':
       case 'freeSpace':
         return { ...button, disabledReason: readOnlyServerReason(model, action.id) };
       case 'nodeCommand':

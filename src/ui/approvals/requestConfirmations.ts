@@ -13,6 +13,7 @@ import { actionMessagesOf, dataLossWarning, withSnapshot } from '../changes/requ
 import { requestGuestLabel } from '../changes/requestGuestLabel.ts';
 import { requestStateMessages } from '../changes/requestStateMessages.ts';
 import { backupTargetLine } from '../changes/restoreImpact.ts';
+import { retentionViewMessages } from '../text/retentionViewMessages.ts';
 import { volumeMessages } from '../text/volumeMessages.ts';
 import { approvalViewMessages } from './approvalViewMessages.ts';
 import { backupCaveats, backupLine } from './requestImpact.ts';
@@ -74,6 +75,12 @@ function challengeOf({ action, vmid, name, volumes }: RequestSubject, step: 'app
       instruction: volumeMessages.typeCount(),
       expected: String(volumes?.length),
       mismatchMessage: testCopyMessages.mismatch(),
+    };
+  if (action === 'set_retention')
+    return {
+      instruction: retentionViewMessages.typeJob(),
+      expected: name ?? '',
+      mismatchMessage: retentionViewMessages.jobMismatch(),
     };
   if (action === 'delete_volumes')
     return {
@@ -145,6 +152,7 @@ const maxListedSettings = 3;
 /** Lists what an approver would read on the request's page, for a user who confirms without that page. */
 export function lossDetails(preview: Omit<RequestPreview, 'blocker'>, serverNowMs: number): string[] {
   const { action, backup, side_effects: effects } = preview;
+  if (preview.retention !== undefined) return preview.retention.notes.map((note) => plainText(note, 400));
   if (hasNamedSubject(action)) return (effects ?? []).map(({ message }) => plainText(message, 400));
   const excluded = excludedDiskKeys(preview) ?? [];
   const settings = (effects ?? []).filter(({ subject }) => subject === 'setting');

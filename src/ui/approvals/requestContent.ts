@@ -41,7 +41,7 @@ import { requestedByText } from './requestConfirmations.ts';
 import { impactLines, sideEffectLines } from './requestImpact.ts';
 import { requestPageMessages } from './requestPageMessages.ts';
 import { verdictBanners } from './requestVerdict.ts';
-import { volumeBlocker, volumeSection } from './requestVolumes.ts';
+import { retentionSection, volumeBlocker, volumeSection } from './requestVolumes.ts';
 
 /** The content of an approval request's page: its impact, changes to the guest, history and available actions. */
 
@@ -128,7 +128,12 @@ export function requestContent(input: RequestPageInput): PageContent {
       ).map((banner) => bannerBlock({ ...banner, buttons: [remedies[banner.id] ?? []].flat() })),
       { id: 'requested', ...text(requestLine(request, serverNowMs, input.clockOffsetMs)) },
       ...(isOpen(request) ? [{ id: 'buttons', ...buttons(decision.button, rejectButton(request)) }] : []),
-      ...(isForGuest ? [] : [volumeSection(request, isOpen(request) ? comparison : null, serverNowMs)]),
+      ...(request.retention
+        ? [retentionSection(request.retention, isOpen(request) ? comparison : null)]
+        : []),
+      ...(request.volumes === undefined
+        ? []
+        : [volumeSection(request, isOpen(request) ? comparison : null, serverNowMs)]),
       columns(
         'details',
         ...(impact.length === 0 ? [] : [section('impact', impactTitle(request), lines(impact))]),

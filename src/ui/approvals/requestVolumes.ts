@@ -1,8 +1,11 @@
 import { joinSentences, plainText } from '../../base/text.ts';
 import type { ApprovalRequest, RequestComparison } from '../../contract/intent/approvalRequest.ts';
+import type { RetentionSummary } from '../../contract/intent/jobChange.ts';
 import type { PageBlock } from '../../contract/page.ts';
 import { lines, section, text } from '../pages/blocks.ts';
 import { commonMessages } from '../text/commonMessages.ts';
+import { retentionTable } from '../text/retentionText.ts';
+import { retentionViewMessages } from '../text/retentionViewMessages.ts';
 import { volumeMessages as messages } from '../text/volumeMessages.ts';
 import { volumeCells, volumeColumns } from '../text/volumeText.ts';
 import { approvalViewMessages } from './approvalViewMessages.ts';
@@ -58,6 +61,17 @@ export function volumeSection(
       ],
       rows: volumeRows(request, nowMs).map((cells) => ({ cells })),
     },
+  );
+}
+
+/** Returns the preview of a request for a retention, like {@link volumeSection}. */
+export function retentionSection(summary: RetentionSummary, comparison: ComparisonResult | null): PageBlock {
+  return section(
+    'retention',
+    retentionViewMessages.nextRun(),
+    comparison && text(checkText(comparison)),
+    retentionTable(summary),
+    ...summary.notes.map((note) => text(plainText(note, 400))),
   );
 }
 

@@ -15,7 +15,7 @@ const maxRows = 50;
 export function reclaimableBlocks(
   model: FleetModel,
   storageId: string,
-  { volumes, snapshots, kept, notes }: ReclaimableSpace,
+  { volumes, snapshots, kept, notes, has_guest_backups: canThin }: ReclaimableSpace,
   nowMs: number,
 ): (Block | null)[] {
   const rows = [
@@ -38,10 +38,10 @@ export function reclaimableBlocks(
   const keptRows = kept.map((volume) => [...volumeCells(volume, nowMs), plainText(volume.message, 300)]);
   return [
     ...(rows.length === 0
-      ? [text(messages.nothing())]
+      ? [text(canThin ? messages.onlyBackups() : messages.nothing())]
       : table(messages.title(), messages.freedColumn(), rows)),
     summary === '' ? null : text([{ muted: summary }]),
-    rows.length === 0 ? null : buttons(freeSpaceButton(storageId)),
+    rows.length === 0 && !canThin ? null : buttons(freeSpaceButton(storageId)),
     kept.length === 0
       ? null
       : {

@@ -4,6 +4,7 @@ import type { Me } from '../../contract/intent/identity.ts';
 import type { StateView } from '../../contract/stateView.ts';
 import { notReportedState, stateView } from '../../domain/states/states.ts';
 import { actorName } from '../../domain/text/actorName.ts';
+import { retentionViewMessages } from '../text/retentionViewMessages.ts';
 import { volumeMessages } from '../text/volumeMessages.ts';
 import { actionMessagesOf } from './requestActions.ts';
 import { requestGuestLabel } from './requestGuestLabel.ts';
@@ -118,7 +119,8 @@ function failedState(request: ApprovalRequest): StateView {
 }
 
 /** Says what to check after a request has failed. */
-export function adviceBeforeRetry({ volumes }: ApprovalRequest): string {
+export function adviceBeforeRetry({ action, volumes }: ApprovalRequest): string {
+  if (action === 'set_retention') return retentionViewMessages.checkJob();
   return volumes === undefined ? requestStateMessages.checkGuestBeforeRetry() : volumeMessages.checkStorage();
 }
 

@@ -1,6 +1,7 @@
 import { formatAge } from '../../base/format.ts';
 import { joinSentences, plainText } from '../../base/text.ts';
 import type { ApprovalRequest, RequestSubject } from '../../contract/intent/approvalRequest.ts';
+import { retentionLoss } from '../text/retentionText.ts';
 import { volumeMessages } from '../text/volumeMessages.ts';
 import { volumeLossWarning } from '../text/volumeText.ts';
 import { changeTextMessages } from './changeTextMessages.ts';
@@ -13,6 +14,7 @@ import { replicaRequestMessages } from './replicaRequestMessages.ts';
 import { requestStateMessages } from './requestStateMessages.ts';
 import { overwriteWarning } from './restoreImpact.ts';
 import { restoreRequestMessages } from './restoreRequestMessages.ts';
+import { retentionRequestMessages } from './retentionRequestMessages.ts';
 import { rollbackRequestMessages } from './rollbackRequestMessages.ts';
 import { unknownRequestMessages } from './unknownRequestMessages.ts';
 
@@ -29,6 +31,7 @@ const messagesByAction: Readonly<Record<ApprovalRequest['action'], RequestAction
   repair_replication: replicaRequestMessages,
   delete_volumes: deleteVolumesMessages,
   delete_copies: deleteCopiesMessages,
+  set_retention: retentionRequestMessages,
   unknown: unknownRequestMessages,
 };
 
@@ -79,6 +82,8 @@ export function dataLossWarning(
       return volumeLossWarning(request.volumes ?? []);
     case 'delete_copies':
       return volumeMessages.copiesLoss({ count: request.volumes?.length ?? 0 });
+    case 'set_retention':
+      return request.retention ? retentionLoss(request.retention) : requestStateMessages.unknownLoss();
     case 'unknown':
       return requestStateMessages.unknownLoss();
   }

@@ -2,9 +2,9 @@ import type { GuestCoverage } from '../../contract/model/storage/backupCoverage.
 import type { ActionButton } from '../../contract/pageElements.ts';
 import { backupJobButtons } from '../../domain/alarms/rules/backupJobButtons.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
-import { supportsRemedies } from '../../domain/model/writePermissions.ts';
+import { supportsRemedies, supportsRetention } from '../../domain/model/writePermissions.ts';
 import { nameText } from '../../domain/text/labels.ts';
-import { presetButton } from '../../domain/text/operationButtons.ts';
+import { presetButton, retentionButton } from '../../domain/text/operationButtons.ts';
 import { planJobRun } from '../backups/planJobRun.ts';
 import { clusterPageMessages as messages } from './clusterPageMessages.ts';
 
@@ -37,5 +37,11 @@ export function jobButtons(
   const remedies = backupJobButtons(model, clusterId, jobs, backups?.uncoveredVmids ?? []).filter(
     ({ action }) => action.kind === 'operate' && action.operation !== 'enable_backup_job',
   );
-  return [...remedies, ...perJob];
+  const editable = supportsRetention(model.permissions(connection.id))
+    ? jobs.filter(({ isRootOnly }) => !isRootOnly)
+    : [];
+  const retentions = editable.map(({ id, comment }) =>
+    retentionButton(clusterId, id, nameText(comment || id)),
+  );
+  return [...remedies, ...perJob, ...retentions];
 }

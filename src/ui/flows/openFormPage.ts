@@ -14,6 +14,7 @@ import { loadHaGroupForm, loadHaRuleForm } from './forms/haForms.ts';
 import { loadHardwareForm } from './forms/hardwareForm.ts';
 import { loadRecoveryForm } from './forms/recoveryForm.ts';
 import { loadRestoreForm } from './forms/restoreForm.ts';
+import { loadRetentionForm } from './forms/retentionForm.ts';
 import { loadSnapshotForm } from './forms/snapshotForm.ts';
 
 interface FormDefinition {
@@ -31,6 +32,7 @@ const forms: Readonly<Record<FormKind, FormDefinition>> = {
   snapshot: { title: () => operations.snapshot.title, load: loadSnapshotForm },
   restore: { title: () => operations.restore.title, load: loadRestoreForm },
   'backup-job': { title: () => operations.create_backup_job.title, load: loadBackupJobForm },
+  retention: { title: () => operations.set_retention.title, load: loadRetentionForm },
   recovery: { title: () => recoveryViewMessages.title(), load: loadRecoveryForm },
   'ha-rule': {
     title: (id) => (id.startsWith('rule:') ? change_ha_rule : create_ha_rule).title,

@@ -6,6 +6,7 @@ import { toTaskReference } from '../../domain/model/taskReference.ts';
 import { guestEdits } from '../drafts/editActions.ts';
 import { guestsViewOf } from '../guestTable/guestsPage.ts';
 import { ignoreMount, ignoreWarnings } from './alarms/ignoreProblem.ts';
+import { deleteBackup } from './approvals/deleteBackups.ts';
 import { freeSpace } from './approvals/freeSpace.ts';
 import type { FlowContext } from './flowContext.ts';
 import { showNodeCommand } from './operations/showNodeCommand.ts';
@@ -91,6 +92,12 @@ export async function runPageAction(
       return;
     case 'ignoreMount':
       await ignoreMount(context, action.id, action.mountPoint);
+      return;
+    case 'setRetention':
+      await context.host.form({ kind: 'retention', subject: `${action.id}/${action.job}` });
+      return;
+    case 'deleteBackup':
+      await deleteBackup(context, action.id, action.volume);
       return;
     case 'freeSpace':
       await freeSpace(context, action.id);

@@ -9,6 +9,7 @@ export const formKinds = [
   'restore',
   'recovery',
   'backup-job',
+  'retention',
   'ha-rule',
   'ha-group',
 ] as const;

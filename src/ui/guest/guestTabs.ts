@@ -11,6 +11,7 @@ import { buttons, columns, pageButton, section, text } from '../pages/blocks.ts'
 import { placementBlock } from '../prediction/placementBlock.ts';
 import { type ProxmoxPage, proxmoxLinks } from '../proxmoxUrl.ts';
 import { commonMessages } from '../text/commonMessages.ts';
+import { retentionViewMessages } from '../text/retentionViewMessages.ts';
 import type { BackupAdvice } from './backupAdvice.ts';
 import { buttonsFor, type GuestActions, haOperationOrder, writeActionButton } from './guestActions.ts';
 import { verificationState } from './guestFactsPart.ts';
@@ -46,6 +47,18 @@ function rowLinks(labels: Readonly<Record<string, string>>, value: string, acces
       { link, accessibleLabel, action: { kind: 'input', name, value } },
     ])
     .slice(1);
+}
+
+function deleteBackupLink(id: string, volume: string | undefined): Span[] {
+  if (volume === undefined) return [];
+  return [
+    ' · ',
+    {
+      link: retentionViewMessages.deleteLink(),
+      accessibleLabel: plainText(volume, 120),
+      action: { kind: 'deleteBackup', id, volume },
+    },
+  ];
 }
 
 function proxmoxLinkBlocks(
@@ -198,7 +211,7 @@ export function backupsTab(page: GuestPageModel, actions: GuestActions | null): 
         { title: messages.verificationColumn() },
         { title: messages.actionsColumn() },
       ],
-      rows: rows.map(({ takenAtSeconds, storage, sizeBytes, verification, verdict }) => ({
+      rows: rows.map(({ takenAtSeconds, storage, sizeBytes, verification, verdict, volume }) => ({
         cells: [
           timeCell(takenAtSeconds),
           nameText(storage),
@@ -206,11 +219,14 @@ export function backupsTab(page: GuestPageModel, actions: GuestActions | null): 
           [{ state: backupVerdictState({ storage, verdict }) ?? verificationState(verification) }],
           actions?.readOnlyReason != null
             ? ''
-            : rowLinks(
-                { restore: messages.restore(), overwrite: messages.overwriteLink() },
-                `${storage}/${takenAtSeconds}`,
-                takenAtSeconds === null ? nameText(storage) : formatDayAndTime(takenAtSeconds * 1000),
-              ),
+            : [
+                ...rowLinks(
+                  { restore: messages.restore(), overwrite: messages.overwriteLink() },
+                  `${storage}/${takenAtSeconds}`,
+                  takenAtSeconds === null ? nameText(storage) : formatDayAndTime(takenAtSeconds * 1000),
+                ),
+                ...deleteBackupLink(page.id, volume),
+              ],
         ],
       })),
     }),

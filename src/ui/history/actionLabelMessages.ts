@@ -12,6 +12,7 @@ export const actionLabelMessages = defineMessages('actionLabel', {
   changeSettings: 'Change write settings',
   reloadConfig: 'Reload configuration',
   deletion: 'deletion',
+  retention: 'retention of a backup job',
   volumeDeletion: 'deletion of volumes',
   replicaDeletion: 'replica deletion',
   rollback: 'rollback',

@@ -129,6 +129,7 @@ function actionLabel(action: string): string {
   const format = Object.entries(requestSteps).find(([name]) => name === step)?.[1];
   if (format !== undefined && (subject === 'deletion' || subject === 'rollback' || subject === 'restore'))
     return format({ action: labels[subject]() });
+  if (format !== undefined && subject === 'set_retention') return format({ action: labels.retention() });
   if (format !== undefined && subject === 'delete_copies') return format({ action: labels.deletion() });
   if (format !== undefined && isReplicaAction(subject)) return format({ action: labels.replicaDeletion() });
   if (format !== undefined && subject === 'delete_volumes')

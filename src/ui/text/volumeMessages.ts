@@ -8,6 +8,8 @@ export const volumeMessages = defineMessages('volume', {
   image: 'Unused image',
   template: 'Container template',
   backup: 'Backup of a deleted guest',
+  old_backup: 'Older backup',
+  serverFreesLater: 'A backup server frees the space only at a garbage collection, at least a day later.',
   test_copy: 'Test copy',
   keptBackup: 'Backup',
   keptReplica: 'Replica',
@@ -47,6 +49,7 @@ export const volumeMessages = defineMessages('volume', {
   more: '{count} more {count:is|are} not shown. Run "proxbox free-space" to list all.',
   nothing:
     'No volume or old snapshot was found that can be deleted safely. Move disks elsewhere, or extend the storage. On thin storage, trimming the guests also returns their free space.',
+  onlyBackups: 'Nothing is unused, but the older backups of existing guests can be thinned out.',
   operation: 'Free Space',
   pickTitle: 'Free Space on {storage}',
   pickPrompt: 'Select what to delete',

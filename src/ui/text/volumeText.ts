@@ -31,7 +31,7 @@ export function volumeCells(row: Volume | KeptVolume, nowMs: number): string[] {
 
 /** The guest of a kept backup may not be deleted, and a kept replica may not be left over. */
 function typeText(row: Volume | KeptVolume): string {
-  if ('code' in row && row.category === 'backup') return messages.keptBackup();
+  if ('code' in row && row.category.endsWith('backup')) return messages.keptBackup();
   return 'code' in row && row.category === 'replica' ? messages.keptReplica() : messages[row.category]();
 }
 
@@ -60,5 +60,6 @@ export function volumeLossWarning(volumes: readonly Volume[]): string {
     volumes.some(({ category }) => category.endsWith('_disk')) ? messages.disksLoss() : null,
     volumes.some(({ category }) => category === 'backup') ? messages.backupsLoss() : null,
     freedText(volumes),
+    volumes.some(({ volume }) => /:backup\/(?:vm|ct)\//.test(volume)) ? messages.serverFreesLater() : null,
   );
 }

@@ -12,6 +12,7 @@ import { recover, retire } from '../recovery/recover.ts';
 import { enableWrites } from './contradictions.ts';
 import { approveDeletion, executeDeletion, listReclaimable } from './freeSpace.ts';
 import { operate } from './operate.ts';
+import { approveJobChange } from './retention.ts';
 import { rootCommandFor } from './rootCommand.ts';
 import { perform, type RemedyTrial, type Scenario } from './scenario.ts';
 import type { Site } from './site.ts';
@@ -78,6 +79,10 @@ async function runRemedy(
   { verb, vmids, node, options, command, followUp }: Remedy,
   { options: chosen, subject, edit }: RemedyTrial,
 ): Promise<void> {
+  if (command?.startsWith('proxbox set-retention ')) {
+    const { state, error } = await executeDeletion(site, await approveJobChange(site, { job: options.job }));
+    return assert.equal(state, 'succeeded', error ?? '');
+  }
   if (command?.startsWith('proxbox free-space ')) {
     const list = await listReclaimable(site, options.storage ?? '', node);
     const { state, error } = await executeDeletion(site, await approveDeletion(site, list));

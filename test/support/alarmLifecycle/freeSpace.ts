@@ -1,5 +1,6 @@
 import type { ApprovalRequest } from '../../../src/contract/intent/approvalRequest.ts';
 import type { ReclaimableSpace } from '../../../src/contract/intent/reclaimableSpace.ts';
+import { targetOf } from '../../../src/ui/flows/approvals/requestExecution.ts';
 import { clusterKey } from '../alarmSimulation/simulatedCluster.ts';
 import type { Site } from './site.ts';
 
@@ -23,13 +24,19 @@ export async function approveDeletion(
   { storage, node, volumes }: ReclaimableSpace,
 ): Promise<ApprovalRequest> {
   await site.request('PATCH', '/intent/settings', { intent_apply_authorization_self_approve_allowed: true });
-  const body = { cluster: clusterKey, storage, node, volumes: volumes.map(({ volume }) => volume) };
+  const body = {
+    cluster: clusterKey,
+    storage,
+    node,
+    volumes: volumes.map(({ volume }) => volume),
+    ...(volumes.some(({ category }) => category === 'old_backup') && { old_backups: true }),
+  };
   const { id } = await site.request<ApprovalRequest>('POST', `${requestsPath}/volumes`, body);
   return site.request('POST', `${requestsPath}/${id}/approve`, { action: 'delete_volumes', storage });
 }
 
-export function startDeletion(site: Site, { id, action, name: storage }: ApprovalRequest) {
-  return site.send('POST', `${requestsPath}/${id}/execute`, { action, storage });
+export function startDeletion(site: Site, request: ApprovalRequest) {
+  return site.send('POST', `${requestsPath}/${request.id}/execute`, targetOf(request));
 }
 
 /** Returns a request once it is not executing, or after ten minutes. */

@@ -3,13 +3,18 @@ import { randomUUID } from 'node:crypto';
 import { groupBy } from '../../../src/base/groupBy.ts';
 import type { ApprovalRequest } from '../../../src/contract/intent/approvalRequest.ts';
 import { documentToDiffs } from '../../../src/contract/intent/intentDocument.ts';
+import type { JobChange } from '../../../src/contract/intent/jobChange.ts';
 import { planReplySchema } from '../../../src/contract/intent/plan.ts';
+import { toWireStep } from '../../../src/contract/operate/operationRoutes.ts';
 import type { RecoveryChoices } from '../../../src/contract/operate/recovery.ts';
 import { parseWire } from '../../../src/contract/wireNames.ts';
 import { parseIntent } from '../../../src/ui/documents/parseIntent.ts';
+import { targetOf } from '../../../src/ui/flows/approvals/requestExecution.ts';
+import { retentionStep } from '../../../src/ui/operations/jobChanges.ts';
 import { planWarnings } from '../../../src/ui/plans/planDiagnostics.ts';
 import { finishDeletion, listReclaimable, requestsPath } from '../alarmLifecycle/freeSpace.ts';
-import { finishRun } from '../alarmLifecycle/operate.ts';
+import { finishRun, operate } from '../alarmLifecycle/operate.ts';
+import { previewRetention } from '../alarmLifecycle/retention.ts';
 import { finishRecovery, planFor, startPlan } from '../recovery/recover.ts';
 import { type OwnedSite, Refusal } from './ownedSite.ts';
 import { grantPrivileges, insist, requireSuccess } from './rights.ts';
@@ -50,10 +55,19 @@ export function freeSpace(
   });
 }
 
+/** Changes a job as `proxbox set-retention` does, and approves its request. */
+export async function changeJob(site: OwnedSite, cluster: string, change: JobChange): Promise<void> {
+  const preview = await previewRetention(site, change, cluster);
+  site.story.add('action', preview.notes.join(' '));
+  if (preview.needs_approval)
+    return approve(site, await site.request('POST', `${requestsPath}/retention`, { cluster, change }));
+  requireSuccess(await operate(site, [toWireStep(retentionStep(preview))], cluster));
+}
+
 /** Approves and executes a request. */
 export async function approve(site: OwnedSite, request: ApprovalRequest): Promise<void> {
-  const { id, cluster, action, name, vmid, node, kind } = request;
-  const subject = action === 'delete_volumes' ? { action, storage: name } : { action, vmid, node, kind };
+  const { id, cluster, action, name } = request;
+  const subject = targetOf(request);
   site.story.add('action', `Approves the request to ${action} (${name}).`);
   for (const step of ['approve', 'execute'])
     await insist(site, cluster ?? '', () => site.request('POST', `${requestsPath}/${id}/${step}`, subject));

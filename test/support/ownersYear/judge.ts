@@ -58,6 +58,13 @@ export class Judge {
     return [...new Set(this.lost.flatMap((identity) => this.#guests.get(identity)?.vmid ?? []))];
   }
 
+  /** Returns the deleted guests that have backups on a storage. */
+  deletedWithBackups(storage: string, node: string | null): string[] {
+    const volumes = this.#site.actualState.volumes.listByStorage(node ?? '', storage);
+    const identities = new Set(volumes.flatMap(({ backup }) => backup?.identity ?? []));
+    return [...identities].filter((identity) => this.#guests.get(identity)?.fate === 'deleted');
+  }
+
   /** Records that the owner has taken over a job of the first cluster, with its current guests. */
   markOwnJob(id: string): void {
     for (const guest of this.#site.guests)

@@ -4,11 +4,13 @@ import type { FleetAlarm } from '../../../src/contract/model/alarms/fleetAlarm.t
 import type { Remedy } from '../../../src/contract/model/alarms/remedy.ts';
 import { defaultBackupSchedule } from '../../../src/contract/operate/guest/backupJobs.ts';
 import { toWireStep } from '../../../src/contract/operate/operationRoutes.ts';
+import { newJobChange } from '../../../src/ui/operations/jobChanges.ts';
 import { recoverySteps } from '../../../src/ui/operations/recovery.ts';
 import { operate } from '../alarmLifecycle/operate.ts';
+import { previewRetention } from '../alarmLifecycle/retention.ts';
 import { rootCommandFor } from '../alarmLifecycle/rootCommand.ts';
 import { retire } from '../recovery/recover.ts';
-import { freeSpace, recoverGuests } from './actions.ts';
+import { changeJob, freeSpace, recoverGuests } from './actions.ts';
 import { type OwnedSite, Refusal } from './ownedSite.ts';
 import { insist, requireSuccess } from './rights.ts';
 import { parseCommand } from './rootShell.ts';
@@ -58,6 +60,8 @@ function interpret(site: OwnedSite, cluster: string, remedy: Remedy): (() => Pro
   switch (words[1]) {
     case 'free-space':
       return () => freeSpace(site, cluster, words[2] ?? '', node);
+    case 'set-retention':
+      return () => changeJob(site, cluster, { job: words[2] });
     case 'retire-originals':
       return async () => requireSuccess(await retire(site, cluster));
     case 'recover':
@@ -91,6 +95,17 @@ async function runOperation(site: OwnedSite, cluster: string, remedy: Remedy): P
             site,
             `/operate/clusters/${cluster}/guests/${vmids[0]}/choices/${verb}/${name}?as_root=${asRoot}`,
           );
+  }
+  if (verb === 'create_backup_job' && options.retention !== undefined) {
+    const change = newJobChange(
+      { storage: '', schedule: '', ...options },
+      vmids.map((vmid) => ({ vmid })),
+    );
+    const { needs_approval: needsApproval, blocker } = await previewRetention(site, change, cluster);
+    const isRefused = blocker !== null && blocker.code !== 'token_lacks_privilege';
+    // These refusals advise a job that keeps all backups.
+    if (isRefused || (needsApproval && asRoot)) delete options.retention;
+    else if (needsApproval) return changeJob(site, cluster, change);
   }
   const steps = [
     ...(vmids.length === 0 ? [{ verb, node, options }] : vmids.map((vmid) => ({ verb, vmid, options }))),

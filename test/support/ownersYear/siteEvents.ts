@@ -86,9 +86,11 @@ export function tidyUp(year: Year): Promise<void> {
   const { site, random } = year;
   const storage = random.pick(['nas', 'nas', 'nas', 'local', site.plan.storage]);
   const node = storage === 'nas' ? null : random.pick(site.nodes);
-  return year.inProxbox(`The owner opens Free Space for ${storage}.`, () =>
-    freeSpace(site, clusterKey, storage, node),
-  );
+  return year.inProxbox(`The owner opens Free Space for ${storage}.`, async () => {
+    for (const guest of year.judge.deletedWithBackups(storage, node)) site.story.add('freeable', guest);
+    await freeSpace(site, clusterKey, storage, node);
+    for (const guest of year.judge.deletedWithBackups(storage, node)) site.story.add('notFreed', guest);
+  });
 }
 
 /** The aggregator saves the guests every twelve polls, which is a minute by default. Here, a request has that effect. */

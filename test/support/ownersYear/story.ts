@@ -46,6 +46,8 @@ export type Topic =
   | 'rootShell'
   | 'uninterpreted'
   | 'freed'
+  | 'freeable'
+  | 'notFreed'
   | FaultKind;
 
 /** Everything that happened in one year, in order. */

@@ -43,6 +43,8 @@ export const notificationTextMessages = defineMessages('notificationText', {
   stillRecovering: 'Still recovering: {alarms}. You will be notified if the problem persists.',
 
   destroyWaiting: 'Request {id} to destroy {guest} is waiting for approval',
+  retentionWaiting: 'Request {id} to let the job {job} remove backups is waiting for approval',
+  retentionRequest: 'Request {id} to let the job {job} remove backups',
   volumesWaiting: 'Request {id} to delete volumes of storage {storage} is waiting for approval',
   volumesRequest: 'Request {id} to delete volumes of storage {storage}',
   copiesWaiting: 'Request {id} to delete the copies of a drill is waiting for approval',

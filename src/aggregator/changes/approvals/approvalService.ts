@@ -15,7 +15,6 @@ import {
   type ApprovalRequestStore,
   isGuestRequest,
   journalTarget,
-  type VolumeRequestRecord,
 } from '../../store/repositories/approvalRequestRepository.ts';
 import { ChangeRejectedError } from '../changeRejectedError.ts';
 import { changeServiceMessages } from '../changeServiceMessages.ts';
@@ -31,6 +30,8 @@ import { createRequest, type NewApprovalRequest } from './createRequest.ts';
 import { createCopiesRequest, createVolumeRequest, type DrillCopies } from './createVolumeRequest.ts';
 import { approvalFingerprint } from './guestSnapshot.ts';
 import { actorEntry } from './historyEntries.ts';
+import type { JobPlanner } from './jobs/jobRequests.ts';
+import { JobRequests } from './jobs/jobRequests.ts';
 import { LiveGuests } from './liveGuests.ts';
 import { PendingTagManager } from './pendingTagManager.ts';
 import { previewRequest } from './previewRequest.ts';
@@ -46,6 +47,7 @@ export interface ApprovalServiceOptions {
   readonly journal: AuditJournal;
   readonly settings: ReadIntentSettings;
   readonly clusterOf: (key: string) => IntentCluster | null;
+  readonly planJobChange: JobPlanner;
   readonly preview: Previewer;
   readonly clock: Clock;
   readonly logger: Logger;
@@ -63,12 +65,14 @@ export class ApprovalService {
 
   readonly guests: LiveGuests;
   readonly pendingTags: PendingTagManager;
+  readonly jobs: JobRequests;
   readonly expiry: RequestExpiry;
 
   constructor(options: ApprovalServiceOptions) {
     this.#options = options;
     this.guests = new LiveGuests(options.store, options.clock, options.preview);
     this.pendingTags = new PendingTagManager({ ...options, guests: this.guests });
+    this.jobs = new JobRequests(options);
     this.expiry = new RequestExpiry({ ...options, pendingTags: this.pendingTags });
   }
 
@@ -87,7 +91,7 @@ export class ApprovalService {
     cluster: IntentCluster,
     actor: IntentActor,
     input: VolumeRequestInput,
-  ): Promise<VolumeRequestRecord> {
+  ): Promise<AnyRequestRecord> {
     return createVolumeRequest(this.#options, cluster, actor, input);
   }
 
@@ -166,8 +170,9 @@ export class ApprovalService {
   ): Promise<ApprovedState> {
     const { clock, journal } = this.#options;
     if (!isGuestRequest(record)) {
-      await requireDeletableVolume(record, cluster, clock.now());
-      // Each volume has its own fingerprint.
+      if (record.kind === 'job') await this.jobs.requireUnchanged(record, cluster);
+      else await requireDeletableVolume(record, cluster, clock.now());
+      // The request itself has the fingerprints.
       return { fingerprint: '', activity: null };
     }
     const live = await this.guests.requireSameGuest(record, cluster);
@@ -233,6 +238,7 @@ export class ApprovalService {
   async compare(id: number): Promise<RequestComparison> {
     const record = await this.find(id);
     const cluster = this.clusterOf(record);
+    if (record.kind === 'job') return this.jobs.compare(record, cluster);
     return isGuestRequest(record)
       ? this.guests.compare(record, cluster)
       : compareVolumes(record, cluster, this.#options.clock.now());
@@ -307,6 +313,7 @@ export class ApprovalService {
         action: record.action,
         ...journalFields(record.target),
         ...(record.volumes && { volumes: record.volumes.map(({ volume }) => volume) }),
+        ...(record.kind === 'job' && { change: record.job?.change }),
         node: record.node,
         requested_by: record.requested_by,
         ...details,

@@ -1,25 +1,21 @@
-import { joinSentences } from '../../../base/text.ts';
 import type { VolumeRequestInput } from '../../../contract/intent/approvalRequest.ts';
 import { type RequestVolume, requestVolumeSchema } from '../../../contract/intent/reclaimableSpace.ts';
 import { namedSubjects } from '../../../contract/intent/requestSubjects.ts';
 import { orNull } from '../../../http/orNull.ts';
-import {
-  journalTarget,
-  type VolumeRequestRecord,
+import type {
+  AnyRequestRecord,
+  VolumeRequestRecord,
 } from '../../store/repositories/approvalRequestRepository.ts';
-import { ChangeRejectedError } from '../changeRejectedError.ts';
 import type { IntentCluster } from '../clusterAccess.ts';
 import { scanStorage } from '../guards/volumes/storageScan.ts';
 import { type IntentActor, permissionFor } from '../intentActor.ts';
 import type { IntentSettings } from '../intentSettings.ts';
-import { approvalRequestMessages } from './approvalRequestMessages.ts';
-import { actorEntry } from './historyEntries.ts';
 import {
-  beginAuditEntry,
-  completeAuditEntry,
   type NewRequestOptions,
+  notCreated,
   pendingFields,
   requireRequester,
+  storeNamedRequest,
 } from './newRequest.ts';
 import { checkVolume } from './volumes/checkVolumes.ts';
 import { contentsOf, readCopy } from './volumes/drillCopies.ts';
@@ -31,16 +27,16 @@ export async function createVolumeRequest(
   cluster: IntentCluster,
   actor: IntentActor,
   input: VolumeRequestInput,
-): Promise<VolumeRequestRecord> {
+): Promise<AnyRequestRecord> {
   const settings = await requireRequester(options, cluster, actor, 'delete_volumes');
   const { storage, reason = null } = input;
   const ids = [...new Set(input.volumes)];
   const subject = await scanStorage(cluster, input, options.clock.now(), async (scan) => {
     const volumes: RequestVolume[] = [];
     for (const volume of ids) {
-      const offer = await checkVolume(scan, { volume });
+      const offer = await checkVolume(scan, { volume }, input.old_backups === true);
       if (typeof offer === 'string')
-        throw refusal('volume_not_deletable', messages.cannotDelete({ volume, reason: offer }));
+        throw notCreated('volume_not_deletable', messages.cannotDelete({ volume, reason: offer }));
       volumes.push(requestVolumeSchema.parse({ ...offer, state: 'requested' }));
     }
     return {
@@ -94,42 +90,28 @@ export async function createCopiesRequest(
   });
 }
 
-async function storeRequest(
+function storeRequest(
   options: NewRequestOptions,
   cluster: IntentCluster,
   actor: IntentActor,
   settings: IntentSettings,
   fields: Pick<VolumeRequestRecord, 'action' | 'name' | 'node' | 'volumes' | 'reason' | 'run_uuid'>,
-): Promise<VolumeRequestRecord> {
-  const { store, journal, clock } = options;
-  const { name: storage, reason } = fields;
-  const subject = { ...fields, kind: namedSubjects[fields.action], vmid: 0 } as const;
-  const ids = fields.volumes.map(({ volume }) => volume);
-  const entry = await beginAuditEntry(options, {
-    actor: actor.actor,
-    keyId: actor.keyId,
-    action: 'deletion_request_create',
-    cluster: cluster.key,
-    target: journalTarget(subject),
-    details: { action: subject.action, volumes: ids, node: subject.node, reason },
-  });
-  const created = await store.create(
-    {
-      ...subject,
-      ...pendingFields(cluster, actor, settings, clock.now()),
-      snapshot: null,
-      target: null,
-    },
-    actorEntry(actor, entry, reason),
+): Promise<AnyRequestRecord> {
+  const pending = pendingFields(cluster, actor, settings, options.clock.now());
+  const request = {
+    ...fields,
+    ...pending,
+    kind: namedSubjects[fields.action],
+    vmid: 0,
+    snapshot: null,
+    target: null,
+  };
+  const details = { volumes: fields.volumes.map(({ volume }) => volume), node: fields.node };
+  return storeNamedRequest(
+    options,
+    actor,
+    request,
+    details,
+    messages.alreadyRequested({ storage: fields.name }),
   );
-  if (created === null) {
-    await journal.complete(entry, { result: 'blocked', outcome: { reason: 'already_requested' } });
-    throw refusal('already_requested', messages.alreadyRequested({ storage }));
-  }
-  await completeAuditEntry(options, entry, created.id);
-  return created;
-}
-
-function refusal(code: string, message: string): ChangeRejectedError {
-  return new ChangeRejectedError(409, code, joinSentences(message, approvalRequestMessages.notCreated()));
 }

@@ -1,12 +1,21 @@
 import type { Clock } from '../../../base/clock.ts';
 import type { Logger } from '../../../base/logger.ts';
+import { joinSentences } from '../../../base/text.ts';
 import type { AuditAction, AuditJournal } from '../../store/audit/auditJournal.ts';
-import type { ApprovalRequestStore } from '../../store/repositories/approvalRequestRepository.ts';
+import type {
+  AnyRequestRecord,
+  ApprovalRequestStore,
+  NamedFields,
+  NewRequestRecord,
+} from '../../store/repositories/approvalRequestRepository.ts';
+import { journalTarget } from '../../store/repositories/approvalRequestRepository.ts';
 import { ChangeRejectedError } from '../changeRejectedError.ts';
 import { changeServiceMessages } from '../changeServiceMessages.ts';
 import type { IntentCluster } from '../clusterAccess.ts';
 import type { IntentActor } from '../intentActor.ts';
 import { type IntentSettings, type ReadIntentSettings, requireWrites } from '../intentSettings.ts';
+import { approvalRequestMessages } from './approvalRequestMessages.ts';
+import { actorEntry } from './historyEntries.ts';
 import { sharedKeyRejection } from './keyTrust.ts';
 import { expiryTimeMs } from './requestExpiry.ts';
 import { requirePermission } from './requestGuards.ts';
@@ -85,4 +94,39 @@ export async function completeAuditEntry(
         error,
       }),
     );
+}
+
+/**
+ * Journals and stores a request that is not about one guest.
+ *
+ * @param conflict the message of the 409 if its subject already has an open request.
+ */
+export async function storeNamedRequest(
+  options: NewRequestOptions,
+  actor: IntentActor,
+  request: NewRequestRecord<NamedFields>,
+  details: Readonly<Record<string, unknown>>,
+  conflict: string,
+): Promise<AnyRequestRecord> {
+  const { action, cluster, reason = null } = request;
+  const entry = await beginAuditEntry(options, {
+    actor: actor.actor,
+    keyId: actor.keyId,
+    action: 'deletion_request_create',
+    cluster,
+    target: journalTarget(request),
+    details: { action, ...details, reason },
+  });
+  const created = await options.store.create(request, actorEntry(actor, entry, reason));
+  if (created === null) {
+    await options.journal.complete(entry, { result: 'blocked', outcome: { reason: 'already_requested' } });
+    throw notCreated('already_requested', conflict);
+  }
+  await completeAuditEntry(options, entry, created.id);
+  return created;
+}
+
+/** Returns the 409 for a request that is refused. */
+export function notCreated(code: string, message: string): ChangeRejectedError {
+  return new ChangeRejectedError(409, code, joinSentences(message, approvalRequestMessages.notCreated()));
 }

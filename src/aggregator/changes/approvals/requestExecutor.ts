@@ -9,6 +9,7 @@ import type {
   RequestHistoryEntry,
 } from '../../store/repositories/approvalRequestRepository.ts';
 import { isGuestRequest } from '../../store/repositories/approvalRequestRepository.ts';
+import type { LeaseRepository } from '../../store/repositories/leaseRepository.ts';
 import { ChangeRejectedError } from '../changeRejectedError.ts';
 import type { IntentCluster } from '../clusterAccess.ts';
 import type { IntentActor, PermissionCheck } from '../intentActor.ts';
@@ -24,6 +25,7 @@ import { sendLeaseMs } from './claimedRequest.ts';
 import { isTemporary } from './finalCheck.ts';
 import { guestExecution } from './guestExecution.ts';
 import { actorEntry, systemEntry } from './historyEntries.ts';
+import { jobExecution } from './jobExecution.ts';
 import { requireTarget } from './requestGuards.ts';
 import { resetToApproved } from './resetToApproved.ts';
 import type { Send, SubjectExecution } from './subjectExecution.ts';
@@ -42,6 +44,7 @@ export interface RequestExecutorOptions {
   readonly logger: Logger;
   /** Identifies this process among those that share the store. */
   readonly owner: string;
+  readonly leases: LeaseRepository;
   readonly leaseMs: number;
   readonly taskRunner: TaskRunner;
 }
@@ -344,6 +347,7 @@ export class RequestExecutor {
       isStopped: () => this.#isDisposed,
       requireAuthority: () => this.#requireAuthority(record, cluster),
     };
+    if (record.kind === 'job') return jobExecution(record, cluster, options);
     return isGuestRequest(record)
       ? guestExecution(record, cluster, options)
       : volumeExecution(record, cluster, options);

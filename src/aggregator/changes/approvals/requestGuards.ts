@@ -13,6 +13,7 @@ import { ChangeRejectedError } from '../changeRejectedError.ts';
 import { changeServiceMessages } from '../changeServiceMessages.ts';
 import type { IntentActor } from '../intentActor.ts';
 import { approvalRequestMessages } from './approvalRequestMessages.ts';
+import { jobRequestMessages } from './jobs/jobRequestMessages.ts';
 import { copyRequestMessages, volumeRequestMessages } from './volumes/volumeRequestMessages.ts';
 
 /** Validates the caller's permissions and the confirmed target of an approval request. */
@@ -72,12 +73,13 @@ export function requireTarget(record: AnyRequestRecord, target: RequestConfirmat
 }
 
 function keyOf(target: RequestConfirmation): string {
-  const fields = ['action', 'storage', 'drill', 'vmid', 'node', 'kind', 'snapshot', 'backup'];
+  const fields = ['action', 'storage', 'drill', 'job', 'vmid', 'node', 'kind', 'snapshot', 'backup'];
   return JSON.stringify({ ...target, action: target.action ?? 'destroy' }, fields);
 }
 
 function describeTarget(target: RequestConfirmation): string {
   if (target.action === 'delete_volumes') return volumeRequestMessages.target(target);
+  if (target.action === 'set_retention') return jobRequestMessages.target(target);
   if (target.action === 'delete_copies') return copyRequestMessages.target(target);
   const { action = 'destroy', snapshot, backup, kind, vmid, node } = target;
   const guest = { guest: guestLabel({ kind, vmid }), node };

@@ -1,4 +1,5 @@
 import type { NamedSubject } from '../../../contract/intent/requestSubjects.ts';
+import { jobRequestMessages } from './jobs/jobRequestMessages.ts';
 import { copyRequestMessages, volumeRequestMessages } from './volumes/volumeRequestMessages.ts';
 
 interface SubjectDeclaration {
@@ -11,4 +12,5 @@ interface SubjectDeclaration {
 export const subjectDeclarations = {
   storage: { permission: 'delete_volumes', messages: volumeRequestMessages },
   drill: { permission: 'authorize_deletion_request', messages: copyRequestMessages },
+  job: { permission: 'manage_jobs', messages: jobRequestMessages },
 } as const satisfies Record<NamedSubject, SubjectDeclaration>;

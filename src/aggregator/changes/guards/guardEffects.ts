@@ -3,7 +3,7 @@ import { effectsOf } from '../../../contract/operate/operations.ts';
 import type { ClusterProbe } from '../probe/clusterProbe.ts';
 import { toNewJob } from './backups/jobEdit.ts';
 import { guardScheduledBackups } from './backups/jobRules.ts';
-import { guardJobEdit } from './backups/retentionRules.ts';
+import { guardJobEdit, guardRetention } from './backups/retentionRules.ts';
 import { guardRun } from './duplicates/runRules.ts';
 import { guardDiskRemoval } from './guestData/movedDiskRules.ts';
 import { nodeWorkRules, snapshotWorkRules } from './otherWorkRules.ts';
@@ -63,6 +63,7 @@ async function guardEffect(
         update: (await api.readWorkInProgress?.())?.runningUpdate,
       })) ?? guardShutdownMoves(probe, node ?? '')
     );
+  if (effect.kind === 'changeRetention') return guardRetention(probe, effect.job, effect.retention);
   if (kind === null || vmid === null) throw new Error(`${effect.kind} needs a guest`);
   const guest = { kind, vmid, node: node ?? '', name };
   switch (effect.kind) {

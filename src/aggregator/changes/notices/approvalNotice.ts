@@ -1,6 +1,5 @@
 import { joinSentences } from '../../../base/text.ts';
 import { guestLabel } from '../../../contract/guestName.ts';
-import type { RequestAction } from '../../../contract/intent/approvalRequest.ts';
 import { isReplicaAction } from '../../../contract/intent/replicaActions.ts';
 import { hasNamedSubject } from '../../../contract/intent/requestSubjects.ts';
 import { actorName } from '../../../domain/text/actorName.ts';
@@ -40,15 +39,7 @@ export function approvalNotice(request: PendingApprovalRequest): Notice {
     severity: 'warning',
     cluster: request.cluster,
     subject: name ?? String(vmid),
-    summary:
-      request.action === 'delete_volumes'
-        ? messages.volumesWaiting({ id, storage: name ?? '' })
-        : request.action === 'delete_copies'
-          ? messages.copiesWaiting({ id })
-          : messages[`${topicOf(request.action)}Waiting`]({
-              id,
-              guest,
-            }),
+    summary: titleOf(request, 'Waiting'),
     explanation: joinSentences(
       messages.requestedBy({ actor: request.requested_by, time: formatTimestamp(request.expires_at_ms) }),
       reason === null || reason === '' ? null : messages.requestReason({ reason }),
@@ -60,7 +51,16 @@ export function approvalNotice(request: PendingApprovalRequest): Notice {
   };
 }
 
-const topicOf = (action: RequestAction) => (isReplicaAction(action) ? 'replica' : action);
+function titleOf(
+  { id, action, vmid, name, kind }: PendingApprovalRequest,
+  form: 'Waiting' | 'Request',
+): string {
+  if (action === 'delete_volumes') return messages[`volumes${form}`]({ id, storage: name ?? '' });
+  if (action === 'delete_copies') return messages[`copies${form}`]({ id });
+  if (action === 'set_retention') return messages[`retention${form}`]({ id, job: name ?? '' });
+  const guest = guestLabel({ vmid, name, kind: kind === 'lxc' ? 'lxc' : 'qemu' });
+  return messages[`${isReplicaAction(action) ? 'replica' : action}${form}`]({ id, guest });
+}
 
 type UpdatedRequest = PendingApprovalRequest &
   Pick<
@@ -92,14 +92,8 @@ function describeDecision(
   record: UpdatedRequest,
   stepActor: string,
 ): (Partial<Notice> & { readonly summary: string; readonly details: readonly (string | null)[] }) | null {
-  const { id, vmid, name, kind, authorizer, reject_reason: reason } = record;
-  const guest = guestLabel({ vmid, name, kind: kind === 'lxc' ? 'lxc' : 'qemu' });
-  const request =
-    record.action === 'delete_volumes'
-      ? messages.volumesRequest({ id, storage: name ?? '' })
-      : record.action === 'delete_copies'
-        ? messages.copiesRequest({ id })
-        : messages[`${topicOf(record.action)}Request`]({ id, guest });
+  const { authorizer, reject_reason: reason } = record;
+  const request = titleOf(record, 'Request');
   const execution = { request, actor: record.executed_by ?? stepActor };
   const approval = authorizer === null ? null : messages.approver({ actor: authorizer });
   switch (record.state) {

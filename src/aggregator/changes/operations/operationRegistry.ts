@@ -39,6 +39,7 @@ import { replicate } from './definitions/replicate.ts';
 import { restore } from './definitions/restore.ts';
 import { revert } from './definitions/revert.ts';
 import { setPool } from './definitions/setPool.ts';
+import { setRetention } from './definitions/setRetention.ts';
 import { deleteSnapshot, snapshot } from './definitions/snapshots.ts';
 import { startService } from './definitions/startService.ts';
 import { testRestore } from './definitions/testRestore.ts';
@@ -77,6 +78,7 @@ const implementations: Partial<Implementations> & Omit<Implementations, GuestOpe
   add_to_backup_job: addToBackupJob,
   create_backup_job: createBackupJob,
   enable_backup_job: enableBackupJob,
+  set_retention: setRetention,
   reboot_node: rebootNode,
   shut_down_node: shutDownNode,
   wake_node: wakeNode,

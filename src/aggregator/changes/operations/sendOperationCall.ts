@@ -73,6 +73,7 @@ const allowedCalls: readonly AllowedCall[] = [
     ['url', 'content', 'filename', 'checksum', 'checksum-algorithm', 'compression'],
   ],
   [/^\/nodes\/[^/]+\/aplinfo$/, ['storage', 'template']],
+  [/^\/cluster\/backup\/[^/?]+$/, ['prune-backups', 'remove', /^delete=maxfiles$/]],
   [/^\/cluster\/ceph\/flags\/noout$/, ['value']],
   [/^\/cluster\/ha\/status\/arm-ha$/, []],
   [/^\/cluster\/ha\/status\/disarm-ha$/, ['resource-mode']],

@@ -39,6 +39,8 @@ export interface GuestFacts {
   /** Configured memory. */
   readonly memoryBytes: number | null;
   readonly memoryUsedBytes: number | null;
+  /** The size of its root disk. */
+  readonly diskBytes?: number | null;
   /** Number of vCPUs. */
   readonly cpus: number | null;
 }
@@ -143,6 +145,7 @@ export function toClusterFacts({
           lock: row.lock,
           haState: row.hastate,
           memoryBytes: row.maxmem,
+          diskBytes: row.maxdisk,
           memoryUsedBytes: row.mem,
           cpus: row.maxcpu,
         },

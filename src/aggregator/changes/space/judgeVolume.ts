@@ -3,6 +3,7 @@ import { shellLine } from '../../../base/shellLine.ts';
 import type { DeletableVolume, KeptVolume } from '../../../contract/intent/reclaimableSpace.ts';
 import type { PveVolume } from '../../../pve/storageRecords.ts';
 import type { Ruling } from '../guards/volumes/diskRules.ts';
+import { judgeOldBackup } from '../guards/volumes/oldBackupRules.ts';
 import type { StorageScan } from '../guards/volumes/storageScan.ts';
 import { guardVolumeDeletion } from '../guards/volumes/volumeRules.ts';
 import { isDisk } from '../guards/volumes/volumeUsers.ts';
@@ -13,9 +14,16 @@ export type Offer = DeletableVolume & Pick<Ruling, 'entry'>;
 /**
  * Decides whether a volume can be deleted, for the list, the request, the approval and the execution. Returns `null` if it
  * is plainly in use, or of a type that is never offered. Rejects with `HttpFailure`.
+ *
+ * @param includesOldBackups whether the caller has asked for the backups of existing guests.
  */
-export async function judgeVolume(scan: StorageScan, row: PveVolume): Promise<Offer | KeptVolume | null> {
-  const ruling = await guardVolumeDeletion(scan, row);
+export async function judgeVolume(
+  scan: StorageScan,
+  row: PveVolume,
+  includesOldBackups = false,
+): Promise<Offer | KeptVolume | null> {
+  const ruling =
+    (await guardVolumeDeletion(scan, row)) ?? (includesOldBackups ? await judgeOldBackup(scan, row) : null);
   if (ruling === null) return null;
   const { category, obstacle, origin, entry } = ruling;
   const fields = { volume: row.volid, category, vmid: row.vmid, size_bytes: row.size, created_at: row.ctime };
@@ -34,10 +42,13 @@ export async function judgeVolume(scan: StorageScan, row: PveVolume): Promise<Of
       .digest('hex'),
     missing_privilege: await findMissingPrivilege(scan, row, category),
     node: entry?.node ?? scan.node,
+    // A command would bypass the approval that the backup of an existing guest needs.
     command:
-      entry === undefined
-        ? shellLine`pvesm free ${row.volid}`
-        : shellLine`${entry.kind === 'qemu' ? 'qm' : 'pct'} set ${entry.vmid} --delete ${entry.key}`,
+      category === 'old_backup'
+        ? null
+        : entry === undefined
+          ? shellLine`pvesm free ${row.volid}`
+          : shellLine`${entry.kind === 'qemu' ? 'qm' : 'pct'} set ${entry.vmid} --delete ${entry.key}`,
     ...(entry && { entry }),
   };
 }
@@ -57,7 +68,11 @@ async function findMissingPrivilege(
   category: Ruling['category'],
 ): Promise<string | null> {
   const onGuest =
-    category === 'backup' ? 'VM.Backup' : category === 'detached_disk' ? 'VM.Config.Disk' : null;
+    category === 'backup' || category === 'old_backup'
+      ? 'VM.Backup'
+      : category === 'detached_disk'
+        ? 'VM.Config.Disk'
+        : null;
   if (onGuest !== null && !(await probe.holdsPrivilege(`/vms/${vmid}`, onGuest))) return onGuest;
   const onStorage = onGuest === null ? 'Datastore.Allocate' : 'Datastore.AllocateSpace';
   return (await probe.holdsPrivilege(`/storage/${storage.storage}`, onStorage)) ? null : onStorage;

@@ -1,9 +1,12 @@
+import { groupBy } from '../../../base/groupBy.ts';
 import { shellWord } from '../../../base/shellLine.ts';
 import { storageOfVolume } from '../../../base/volumeId.ts';
 import type { ReclaimableSpace } from '../../../contract/intent/reclaimableSpace.ts';
 import { hasOldSnapshot } from '../../../domain/queries/guestFacets.ts';
 import { pveApi } from '../../../pve/api/pveApi.ts';
+import { backupKindOf } from '../../collect/backups/backupListing.ts';
 import type { IntentCluster } from '../clusterAccess.ts';
+import { readPruneMarks } from '../guards/backups/previewPruning.ts';
 import { spaceScanMessages as messages } from '../guards/volumes/spaceScanMessages.ts';
 import { type StorageAddress, type StorageScan, scanStorage } from '../guards/volumes/storageScan.ts';
 import { listsAllDisks, mayBeBackingFile } from '../guards/volumes/volumeUsers.ts';
@@ -12,7 +15,7 @@ import { judgeVolume } from './judgeVolume.ts';
 /** Lists what can be deleted from a storage. Rejects with `ChangeRejectedError`. */
 export function listReclaimable(
   cluster: IntentCluster,
-  address: StorageAddress,
+  address: StorageAddress & { readonly thin?: string | undefined; readonly backup?: string | undefined },
   nowMs: number,
 ): Promise<ReclaimableSpace> {
   return scanStorage(cluster, address, nowMs, async (scan) => {
@@ -25,8 +28,12 @@ export function listReclaimable(
       snapshots: [],
       notes: [],
     };
-    for (const row of scan.volumes.toSorted((a, b) => (b.size ?? 0) - (a.size ?? 0))) {
-      const verdict = await judgeVolume(scan, row);
+    const { thin, backup } = address;
+    const surplus = thin === undefined ? new Set() : await listSurplus(scan, thin);
+    if (surplus === null) list.notes.push(messages.thinningUnread());
+    const rows = scan.volumes.filter(({ volid }) => volid === (backup ?? volid));
+    for (const row of rows.toSorted((a, b) => (b.size ?? 0) - (a.size ?? 0))) {
+      const verdict = await judgeVolume(scan, row, backup !== undefined || surplus?.has(row.volid));
       if (verdict === null) continue;
       if ('code' in verdict) list.kept.push(verdict);
       else {
@@ -34,6 +41,9 @@ export function listReclaimable(
         list.volumes.push(volume);
       }
     }
+    const counts = countByGuest(scan, list);
+    if (counts?.some(({ kept, removed }) => kept + removed > 1)) list.has_guest_backups = true;
+    if (thin !== undefined && surplus !== null) list.thinned = counts;
     if (list.volumes.some(({ freed_bytes: bytes }) => bytes === null))
       list.notes.push(type === 'pbs' ? messages.deduplicated() : messages.thin());
     if (!(await listsAllDisks(scan)))
@@ -43,6 +53,31 @@ export function listReclaimable(
       list.notes.push(messages.backingUnchecked());
     if (content.includes('images') || content.includes('rootdir')) await addOldSnapshots(scan, list);
     return list;
+  });
+}
+
+/** Returns the backups that Proxmox would prune now; `null` if it cannot tell. */
+async function listSurplus(
+  { probe, facts, node, storage: { storage } }: StorageScan,
+  retention: string,
+): Promise<Set<string> | null> {
+  const query = { node, storage, 'prune-backups': retention };
+  const marks = await readPruneMarks(probe.api, query, [...facts.guests.values()]);
+  return marks && new Set(marks.flatMap(({ mark, volid }) => (mark === 'remove' ? volid : [])));
+}
+
+function countByGuest({ facts, volumes }: StorageScan, list: ReclaimableSpace): ReclaimableSpace['thinned'] {
+  const offered = new Set(
+    list.volumes.flatMap(({ category, volume }) => (category === 'old_backup' ? volume : [])),
+  );
+  const byVmid = groupBy(
+    volumes.filter(({ content }) => content === 'backup'),
+    ({ vmid }) => vmid,
+  );
+  return [...facts.guests.values()].flatMap(({ vmid, name, kind }) => {
+    const backups = byVmid.get(vmid)?.filter((row) => backupKindOf(row) === kind) ?? [];
+    const removed = backups.filter(({ volid }) => offered.has(volid)).length;
+    return backups.length === 0 ? [] : { vmid, kind, name, kept: backups.length - removed, removed };
   });
 }
 

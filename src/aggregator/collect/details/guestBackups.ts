@@ -39,6 +39,7 @@ export async function readGuestBackups(
   const guestBackups = judged
     ?.map(({ storage, volume, verdict }) => ({
       storage,
+      volume: volume.volid,
       takenAtSeconds: volume.ctime,
       sizeBytes: volume.size,
       verification: volume.verification?.state ?? null,

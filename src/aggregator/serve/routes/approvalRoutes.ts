@@ -112,6 +112,21 @@ export function registerApprovalRoutes(registrar: RouteRegistrar, options: Appro
   );
 
   registrar.route(
+    intentRoutes.previewRetention,
+    translateErrors(
+      async ({ body }, request) =>
+        (await intent.approvals.jobs.plan(clusterOf(body, request), body.change)).preview,
+    ),
+  );
+
+  registrar.route(
+    intentRoutes.createRetentionRequest,
+    translateErrors(async ({ body }, request) =>
+      toWire(await intent.approvals.jobs.create(...clusterAndActor(body, request), body), request),
+    ),
+  );
+
+  registrar.route(
     intentRoutes.approvalRequest,
     translateErrors(async ({ params }, request) => {
       return toWire(await findRequest(params.id, request), request);

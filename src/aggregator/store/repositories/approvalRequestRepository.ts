@@ -17,6 +17,8 @@ import type {
   RequestHistoryRow,
   StoreSchema,
 } from '../database/schema.ts';
+import type { RequestedJobChange } from '../records/requestedJobChange.ts';
+import { requestedJobChangeSchema } from '../records/requestedJobChange.ts';
 import { storeMessages } from '../storeMessages.ts';
 import { isLeaseExpired } from './leaseExpiry.ts';
 
@@ -43,6 +45,21 @@ interface ListFields {
   readonly volumes: readonly RequestVolume[];
 }
 
+interface JobFields {
+  readonly action: 'set_retention';
+  readonly kind: 'job';
+  /** The ID of the backup job. Its `node` is empty, so a job has one open request in its cluster. */
+  readonly name: string;
+  readonly snapshot: null;
+  readonly target: null;
+  readonly volumes?: undefined;
+  /** `null` if it cannot be read. */
+  readonly job: RequestedJobChange | null;
+}
+
+/** The subject of a request that is not about one guest. */
+export type NamedFields = ListFields | JobFields;
+
 type SubjectColumn = 'action' | 'kind' | 'snapshot_json' | 'target_json' | 'volumes_json';
 type CommonFields = Omit<ApprovalRequestRow, SubjectColumn>;
 
@@ -52,7 +69,10 @@ export type ApprovalRequestRecord = CommonFields & GuestFields;
 /** A stored request to delete volumes of a storage, or the copies of a drill. */
 export type VolumeRequestRecord = CommonFields & ListFields;
 
-export type AnyRequestRecord = ApprovalRequestRecord | VolumeRequestRecord;
+/** A stored request to change a backup job. */
+export type JobRequestRecord = CommonFields & JobFields;
+
+export type AnyRequestRecord = ApprovalRequestRecord | VolumeRequestRecord | JobRequestRecord;
 
 /** A new request. Omitted fields are `null`. */
 export type NewRequestRecord<Subject = GuestFields> = Omit<Insertable<ApprovalRequestsTable>, SubjectColumn> &
@@ -61,7 +81,9 @@ export type NewRequestRecord<Subject = GuestFields> = Omit<Insertable<ApprovalRe
 /** The record with the same kind of subject, which never changes. */
 type RecordLike<Request> = Request extends { readonly kind: ListFields['kind'] }
   ? VolumeRequestRecord
-  : ApprovalRequestRecord;
+  : Request extends { readonly kind: 'job' }
+    ? JobRequestRecord
+    : ApprovalRequestRecord;
 
 /** Returns the subject of a request as the audit journal names it, such as `qemu/105` or `storage/local`. */
 export function journalTarget({
@@ -161,12 +183,19 @@ export function approvalRequestRepository(db: Kysely<StoreSchema>, scrub: (text:
   const list = (filter: ApprovalRequestFilter) => ofGuests(filtered(filter));
   return {
     /** Creates a request. Returns `null` if its subject already has a pending, approved or executing one. */
-    async create<Request extends NewRequestRecord<GuestFields | ListFields>>(
+    async create<Request extends NewRequestRecord<GuestFields | NamedFields>>(
       request: Request,
       step: RequestHistoryEntry,
     ): Promise<RecordLike<Request> | null> {
-      const { snapshot, target, volumes, ...fields }: NewRequestRecord<GuestFields | ListFields> = request;
-      const target_json = target === null ? null : JSON.stringify(target);
+      const {
+        snapshot,
+        target,
+        volumes,
+        job,
+        ...fields
+      }: NewRequestRecord<GuestFields | NamedFields> & Partial<Pick<JobFields, 'job'>> = request;
+      const parameters = job ?? target;
+      const target_json = parameters === null ? null : JSON.stringify(parameters);
       const columns = {
         ...fields,
         kind: fields.kind === 'qemu' || fields.kind === 'lxc' ? fields.kind : ('storage' as const),
@@ -315,6 +344,10 @@ function toRecord({
   ...row
 }: ApprovalRequestRow): AnyRequestRecord {
   const { action, kind } = row;
+  if (action === 'set_retention') {
+    const job = requestedJobChangeSchema.safeParse(parseJson(target_json)).data ?? null;
+    return { ...row, action, kind: 'job', name: row.name ?? '', snapshot: null, target: null, job };
+  }
   if (isListAction(action) || kind === 'storage')
     return {
       ...row,

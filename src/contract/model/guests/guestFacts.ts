@@ -23,6 +23,7 @@ export type GuestNic = z.infer<typeof guestNicSchema>;
 
 /** A backup on a storage. */
 export const guestBackupSchema = lazyObject(() => ({
+  volume: z.string().optional().catch(undefined).describe('The volume ID. Omitted by older servers.'),
   storage: z.string(),
   /** Epoch seconds. */
   takenAtSeconds: wireName('takenS', lenientNumber),

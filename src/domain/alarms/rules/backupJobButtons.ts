@@ -5,7 +5,7 @@ import type { ActionButton } from '../../../contract/pageElements.ts';
 import type { RelatedRecordLookup } from '../../model/relatedRecordLookup.ts';
 import { operationButton, presetButton, rootButton } from '../../text/operationButtons.ts';
 import { alarmMessages } from '../alarmMessages.ts';
-import { proposeJobStorage, storageOn, writesToSystemDisk } from './jobStorage.ts';
+import { proposeJobRetention, proposeJobStorage, storageOn, writesToSystemDisk } from './jobStorage.ts';
 
 /** The buttons that get guests into a backup job. */
 
@@ -67,7 +67,11 @@ export function backupJobButtons(
   const create =
     storage === undefined
       ? operationButton('create_backup_job', members.map(idOf))
-      : presetButton('create_backup_job', members.map(idOf), { storage, schedule: defaultBackupSchedule });
+      : presetButton('create_backup_job', members.map(idOf), {
+          storage,
+          schedule: defaultBackupSchedule,
+          ...proposeJobRetention(records, clusterId, storage, members),
+        });
   const buttons = [
     ...(enable?.isReplaced === false ? [enable.button] : []),
     ...(job === undefined ? [] : [add]),

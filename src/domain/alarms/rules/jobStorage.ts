@@ -1,8 +1,10 @@
+import { groupBy } from '../../../base/groupBy.ts';
 import { compareNatural } from '../../../base/text.ts';
 import type { Guest } from '../../../contract/model/guests/guest.ts';
 import type { ClusterStorage } from '../../../contract/model/storage/storage.ts';
 import { defaultThresholds, levelsOf, usageLevel } from '../../../contract/model/usageLevel.ts';
 import { attachedPrefix } from '../../backups/attachCommand.ts';
+import { proposeRetention } from '../../backups/proposeRetention.ts';
 import type { RelatedRecordLookup } from '../../model/relatedRecordLookup.ts';
 import { defaultStorage, fillsSystemDisk } from '../../model/systemDisk.ts';
 import { diskStorages } from '../../states/guestConditions.ts';
@@ -38,7 +40,7 @@ export function writesToSystemDisk(
 
 /**
  * Returns the storage that suits most of these guests, with those guests. It has room, and holds neither the system nor
- * their disks, because a new job keeps every backup. It prefers one that takes no disks, then a shared one, then free space.
+ * their disks, which would fail together with the backups. It prefers one that takes no disks, then a shared one, then free space.
  */
 export function proposeJobStorage(
   records: RelatedRecordLookup,
@@ -67,6 +69,30 @@ export function proposeJobStorage(
     }))
     .filter((candidate) => candidate.vmids.length > 0)
     .sort((a, b) => b.vmids.length - a.vmids.length)[0];
+}
+
+/**
+ * Returns the option for a new job's retention, sized by the guests' root disks. A backup server gets none, because it
+ * may prune by itself or deny pruning. Nor does a guest whose VMID has only backups that may be another guest's.
+ */
+export function proposeJobRetention(
+  records: RelatedRecordLookup,
+  clusterId: string,
+  name: string,
+  vmids: readonly number[],
+): { readonly retention?: string } {
+  const guests = vmids.flatMap((vmid) => records.guest(records.guestId(clusterId, vmid)) ?? []);
+  const places = [...groupBy(guests, ({ node }) => storageOn(records, clusterId, name, node))];
+  if (
+    places.some(([storage]) => storage?.type === 'pbs') ||
+    guests.some(({ backup }) => backup?.state === 'none' && backup.reason !== null)
+  )
+    return {};
+  const spaces = places.map(([storage, members]) => ({
+    runBytes: members.reduce((sum, { maxDiskBytes }) => sum + (maxDiskBytes ?? 0), 0),
+    availableBytes: storage === undefined ? 0 : unusedBytes(storage),
+  }));
+  return { retention: proposeRetention(spaces) };
 }
 
 /**

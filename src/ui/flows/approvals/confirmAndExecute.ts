@@ -68,11 +68,13 @@ function confirmedFacts({
   snapshot,
   backup,
   volumes,
+  retention,
 }: RequestSubject): unknown {
   return {
     guest: { ...guest, taken_at: null },
     replicas,
     snapshot,
+    retention: [retention?.fingerprint, retention?.guests],
     backup: backup?.fingerprint ?? null,
     volumes: volumes?.map(({ fingerprint }) => fingerprint),
   };

@@ -3,25 +3,22 @@ import { groupBy } from '../../../base/groupBy.ts';
 import { joinSentences } from '../../../base/text.ts';
 import { longTimeoutMs } from '../../../client/apiCaller.ts';
 import { guestLabel } from '../../../contract/guestName.ts';
-import { requestPreviewSchema } from '../../../contract/intent/approvalRequest.ts';
 import { intentRoutes } from '../../../contract/intent/intentRoutes.ts';
-import {
-  type DeletableVolume,
-  maxRequestVolumes,
-  type ReclaimableSpace,
-} from '../../../contract/intent/reclaimableSpace.ts';
+import type { DeletableVolume, ReclaimableSpace } from '../../../contract/intent/reclaimableSpace.ts';
 import { storageLabel } from '../../../domain/text/labels.ts';
 import { capacityMessages } from '../../capacity/capacityMessages.ts';
 import type { PickItem } from '../../host/prompts.ts';
 import { UserFacingError } from '../../host/userFacingError.ts';
 import { escapeIcons } from '../../text/markdown.ts';
+import { retentionViewMessages } from '../../text/retentionViewMessages.ts';
 import { volumeMessages as messages } from '../../text/volumeMessages.ts';
 import { sizeText, volumeLossWarning } from '../../text/volumeText.ts';
 import type { FlowContext } from '../flowContext.ts';
-import { checkClusterAccess, readAccessTo } from '../operations/clusterAccess.ts';
+import { readAccessTo } from '../operations/clusterAccess.ts';
 import { showNodeCommand } from '../operations/showNodeCommand.ts';
 import { callServer } from '../pickServer.ts';
-import { submitDraft } from './submitRequest.ts';
+import { thinBackups } from './deleteBackups.ts';
+import { requestVolumeDeletion } from './requestVolumeDeletion.ts';
 
 interface Choice extends PickItem {
   readonly volume?: DeletableVolume;
@@ -48,6 +45,11 @@ export async function freeSpace(context: FlowContext, storageId: string): Promis
     callServer(active, (intent) => intent.call(intentRoutes.reclaimableSpace, request)),
   );
   const choices = toChoices(context, entry.id, list);
+  const thin: Choice = {
+    label: retentionViewMessages.thin(),
+    description: retentionViewMessages.thinDetail(),
+  };
+  if (list.has_guest_backups) choices.push(thin);
   if (choices.length === 0) {
     void host.notify('info', joinSentences(messages.nothing(), ...list.notes));
     return host.runCommand('proxbox.cluster.capacity', storageId);
@@ -60,7 +62,7 @@ export async function freeSpace(context: FlowContext, storageId: string): Promis
   const permitted = volumes.filter((volume) => volume.missing_privilege === null);
   if (
     permitted.length > 0 &&
-    !(await requestDeletion(context, entry.id, { ...list, volumes: permitted }, title))
+    !(await requestVolumeDeletion(context, entry.id, { ...list, volumes: permitted }, title))
   )
     return;
   for (const [node, group] of groupBy(
@@ -76,6 +78,7 @@ export async function freeSpace(context: FlowContext, storageId: string): Promis
         volumeLossWarning(group),
       ),
     });
+  if (chosen.some(({ label }) => label === thin.label)) await thinBackups(context, entry, storage, title);
   for (const { snapshot } of chosen)
     if (snapshot !== undefined)
       await host.runCommand('proxbox.guest.deleteSnapshot', snapshot, [snapshot.id]);
@@ -108,36 +111,4 @@ function toChoices(
       };
     }),
   ];
-}
-
-async function requestDeletion(
-  context: FlowContext,
-  clusterId: string,
-  { storage, node, volumes }: ReclaimableSpace,
-  title: string,
-): Promise<boolean> {
-  if (volumes.length > maxRequestVolumes)
-    throw new UserFacingError(messages.tooMany({ max: maxRequestVolumes }));
-  const access = await checkClusterAccess(context, clusterId, messages.operation(), 'delete_volumes');
-  if (access === null) return false;
-  const { cluster } = access;
-  return submitDraft(context, access, title, {
-    hasSameSubject: (other) =>
-      other.action === 'delete_volumes' && other.name === storage && other.node === node,
-    preview: async () =>
-      requestPreviewSchema.parse({
-        action: 'delete_volumes',
-        cluster,
-        vmid: 0,
-        kind: 'unknown',
-        name: storage,
-        blocker: null,
-        volumes: volumes.map((volume) => ({ ...volume, state: 'requested' })),
-      }),
-    create: (intent, reason) =>
-      intent.call(intentRoutes.createVolumeRequest, {
-        body: { cluster, storage, node, volumes: volumes.map(({ volume }) => volume), reason },
-        timeoutMs: longTimeoutMs,
-      }),
-  });
 }

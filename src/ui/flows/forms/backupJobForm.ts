@@ -4,20 +4,24 @@ import {
   defaultBackupSchedule,
 } from '../../../contract/operate/guest/backupJobs.ts';
 import type { GuestOperationOptions } from '../../../contract/operate/guest/guestOperations.ts';
+import { keepAll } from '../../../contract/operate/retention.ts';
 import { alarmMessages } from '../../../domain/alarms/alarmMessages.ts';
 import { proposeJobStorage } from '../../../domain/alarms/rules/jobStorage.ts';
+import { supportsRetention } from '../../../domain/model/writePermissions.ts';
 import { formatGuestLabel } from '../../changes/planText.ts';
 import { planHeading } from '../../drafts/planSummary.ts';
 import { optional } from '../../drafts/settingInputs.ts';
 import type { Form, FormPlan } from '../../forms/form.ts';
 import { formMessages } from '../../forms/formMessages.ts';
 import { UserFacingError } from '../../host/userFacingError.ts';
+import { newJobChange, previewJobChange } from '../../operations/jobChanges.ts';
 import { fetchFrom } from '../drafts/prompts.ts';
 import { operationCommandMessages } from '../operations/operationCommandMessages.ts';
 import { startAndTrackRun } from '../operations/trackRun.ts';
 import { backupJobFormMessages as messages } from './backupJobFormMessages.ts';
 import { checkSteps, textOption } from './checkedSteps.ts';
 import { type FormLoader, type FormTarget, formTarget } from './formTarget.ts';
+import { planJobRequest, retentionField } from './retentionForm.ts';
 
 interface NewJob {
   readonly backsUpNow: boolean;
@@ -47,6 +51,7 @@ export const loadBackupJobForm: FormLoader = async (context, clusterId, presets)
     clusterId,
     selected.length > 0 ? selected : [first.vmid],
   )?.storage;
+  const hasRetention = supportsRetention(model.permissions(target.entry.connection.id));
   return {
     subtitle: target.cluster,
     submitLabel: declaration.title,
@@ -73,6 +78,7 @@ export const loadBackupJobForm: FormLoader = async (context, clusterId, presets)
         initial: defaultBackupSchedule,
         parse: textOption(declaration.options.schedule),
       });
+      const retention = hasRetention ? retentionField(fields) : undefined;
       const vmids = new Set(
         fields.checklist('guests', {
           label: messages.guests(),
@@ -84,14 +90,44 @@ export const loadBackupJobForm: FormLoader = async (context, clusterId, presets)
       return {
         backsUpNow: fields.checkbox('now', { label: messages.now(), width: 'full' }),
         guests: guests.flatMap(({ vmid, name }) => (vmids.has(String(vmid)) ? { vmid, name } : [])),
-        options: { storage: storage ?? '', schedule: schedule ?? '', ...(job !== undefined && { job }) },
+        options: {
+          storage: storage ?? '',
+          schedule: schedule ?? '',
+          ...(job !== undefined && { job }),
+          ...(retention !== undefined && { retention }),
+        },
       };
     },
-    plan: (job) => planJob(target, job),
+    plan: (job) => (hasRetention ? planWithRetention(target, job) : planJob(target, job)),
   } satisfies Form<NewJob>;
 };
 
-async function planJob(target: FormTarget, { guests, options, backsUpNow }: NewJob): Promise<FormPlan> {
+async function planWithRetention(target: FormTarget, job: NewJob): Promise<FormPlan> {
+  const change = newJobChange(job.options, job.guests);
+  const preview = await fetchFrom(target.access, (client, cluster) =>
+    previewJobChange(client, cluster, change),
+  );
+  if (!preview.needs_approval) {
+    const options = { ...job.options, retention: preview.retention ?? keepAll };
+    return planJob(target, { ...job, options }, preview.space_notes);
+  }
+  const plan = planJobRequest(target, change, preview);
+  if (!job.backsUpNow) return plan;
+  const view = plan.view();
+  return {
+    ...plan,
+    view: () => ({
+      ...view,
+      notices: [...view.notices, { tone: 'warn', text: messages.notNow(), field: 'now' }],
+    }),
+  };
+}
+
+async function planJob(
+  target: FormTarget,
+  { guests, options, backsUpNow }: NewJob,
+  notes: readonly string[] = [],
+): Promise<FormPlan> {
   const { context, access } = target;
   const count = guests.length;
   const steps = guests.map((guest) => ({ operation: 'create_backup_job' as const, ...guest, options }));
@@ -102,6 +138,7 @@ async function planJob(target: FormTarget, { guests, options, backsUpNow }: NewJ
     depends_on: [index],
   }));
   const notices = await checkSteps(target, steps, { invalid_schedule: 'schedule', job_exists: 'job' });
+  for (const note of notes) notices.push({ tone: 'neutral', text: plainText(note, 400) });
   return {
     view: () => ({
       blocks: [planHeading(messages.heading({ count }), null)],

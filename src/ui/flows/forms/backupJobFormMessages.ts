@@ -7,6 +7,7 @@ export const backupJobFormMessages = defineMessages('backupJobForm', {
   job: 'Job ID',
   guests: 'Guests',
   now: 'Also back up the guests now',
+  notNow: 'The request only creates the job. Run the job afterward to back up the guests now.',
   heading: 'Backup job for {count} {count:guest|guests}',
   noGuests: 'A backup job needs a guest, but none is listed. Create a guest first.',
 });

@@ -4,7 +4,7 @@ import type { Guest } from '../../../contract/model/guests/guest.ts';
 import { mayHaveConsequences } from '../../../contract/operate/consequences.ts';
 import { operations } from '../../../contract/operate/operations.ts';
 import { clusterDisplayName } from '../../../domain/fleet/clusterNames.ts';
-import { supportsRemedies } from '../../../domain/model/writePermissions.ts';
+import { supportsRemedies, supportsRetention } from '../../../domain/model/writePermissions.ts';
 import { formatIntentError } from '../../changes/intentErrors.ts';
 import { formatGuestLabel } from '../../changes/planText.ts';
 import { replicaRequestMessages } from '../../changes/replicaRequestMessages.ts';
@@ -23,7 +23,7 @@ import {
 import { placeholderGuest } from '../../operations/placeholderGuest.ts';
 import { findRequiredRequest } from '../../operations/replicaRequest.ts';
 import { sortForRun } from '../../operations/runOrder.ts';
-import { confirmsWithNotes, readStepNotes } from '../../operations/stepNotes.ts';
+import { checkAllSteps, confirmsWithNotes, readStepNotes } from '../../operations/stepNotes.ts';
 import { withHaSteps } from '../../operations/withHaSteps.ts';
 import { submitRequest } from '../approvals/submitRequest.ts';
 import type { FlowContext } from '../flowContext.ts';
@@ -162,6 +162,23 @@ async function promptForSteps(
     return null;
   }
   const steps = baseSteps.map((baseStep) => ({ ...baseStep, options }));
+  if (
+    (operation === 'enable_backup_job' || operation === 'add_to_backup_job') &&
+    supportsRetention(model.permissions(connection.id))
+  ) {
+    const checks = await runPrompt(
+      () => checkAllSteps(active.intent, access.cluster, steps),
+      connection.name,
+    );
+    if ('job' in options && checks.some(({ reason }) => reason === 'shorter_retention')) {
+      const presets: Record<string, string> =
+        operation === 'enable_backup_job'
+          ? { enable: 'true' }
+          : { guests: guests.map(({ vmid }) => vmid).join(' ') };
+      await context.host.form({ kind: 'retention', subject: `${clusterId}/${options.job}`, presets });
+      return null;
+    }
+  }
   const withHa = followUp === 'add_to_ha' ? await withHaSteps(model, entry, active.intent, steps) : null;
   const effects = guestOperationImpact(operation, guests, options, guestCount);
   // A button that supplies the options must not start the operation unseen.

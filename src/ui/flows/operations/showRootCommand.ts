@@ -6,9 +6,11 @@ import {
   toWireStep,
 } from '../../../contract/operate/operationRoutes.ts';
 import { operations } from '../../../contract/operate/operations.ts';
+import { validateRetention } from '../../../contract/operate/retention.ts';
 import type { PageAction } from '../../../contract/pageElements.ts';
 import { UserFacingError } from '../../host/userFacingError.ts';
 import { rootCommandLines } from '../../operations/rootCommandText.ts';
+import { retentionViewMessages } from '../../text/retentionViewMessages.ts';
 import { fetchFrom } from '../drafts/prompts.ts';
 import type { FlowContext } from '../flowContext.ts';
 import { readAccessTo } from './clusterAccess.ts';
@@ -44,6 +46,17 @@ export async function showRootCommand(
       : known;
   if (answers === undefined) return;
   const { as_root: _forChoices, ...options } = answers;
+  // The proposed retention was sized for the proposed storage.
+  if (presets.retention !== undefined && 'storage' in options && options.storage === presets.storage) {
+    const retention = await host.input({
+      title: operations[operation].title,
+      prompt: retentionViewMessages.hint(),
+      value: presets.retention,
+      validateInput: validateRetention,
+    });
+    if (retention === undefined) return;
+    Object.assign(options, { retention });
+  }
   const steps: OperationStep[] = guest
     ? [guest, ...others].map(({ vmid, name }) => ({ operation, vmid, name, options }))
     : [{ operation, node, options }];

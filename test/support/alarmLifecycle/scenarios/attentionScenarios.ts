@@ -15,12 +15,14 @@ import { putDisk } from '../../putGuest.ts';
 import { addBackupServers, onOffsite } from '../backupServerSteps.ts';
 import { attentionProbe } from '../probes.ts';
 import { reasons } from '../reasons.ts';
+import { addDailyBackups } from '../retention.ts';
 import type { Scenario, Step } from '../scenario.ts';
 import {
   configure,
   dayMs,
   deleteBackups,
   destroy,
+  fill,
   minuteMs,
   operate,
   powerOff,
@@ -86,6 +88,21 @@ const aboutBackups = {
 export const attentionScenarios: Readonly<
   Record<Exclude<(typeof attentionKinds)[number], 'storageFilling' | 'guestsLost'>, Scenario>
 > = {
+  jobKeepsAll: {
+    ...aboutVm,
+    prepare: [
+      setBackupJob({ storage: 'nas', retention: 'keep-last=3' }),
+      addDailyBackups(100, 1, { sizeBytes: 200 * 1024 ** 3 }),
+      fill('nas', 0.7),
+    ],
+    harmless: setBackupJob({ retention: 'keep-last=4' }),
+    fault: setBackupJob({ retention: 'keep-all=1' }),
+    evidence: ['backupJobs'],
+    worse: { 'the storage fills up': fill('nas', 1), 'the storage goes offline': setReachable('nas', false) },
+    recovery: setBackupJob({ retention: 'keep-last=3' }),
+    removal: ({ actualState }) => actualState.backupJobs.splice(0),
+    remedy: {},
+  },
   noBackup: {
     ...aboutBackups,
     harmless: setBackupJob({ excludedVmids: [101] }),

@@ -170,7 +170,7 @@ describe('the ability to destroy a guest', () => {
   it('is reached only from the executor of approved requests', () => {
     assert.deepEqual(
       filesWith(
-        /\bdestroy(Qemu|Lxc)\b|\bsend(Rollback|Overwrite)\b|\bdelete(Volume|DetachedDisk)\(|\bremoveReplicationJob\(/,
+        /\bdestroy(Qemu|Lxc)\b|\bsend(Rollback|Overwrite|JobChange)\b|\bdelete(Volume|DetachedDisk)\(|\bremoveReplicationJob\(/,
       ),
       [
         'aggregator/changes/approvals/actions/destroyGuest.ts',
@@ -178,11 +178,13 @@ describe('the ability to destroy a guest', () => {
         'aggregator/changes/approvals/actions/overwriteGuest.ts',
         'aggregator/changes/approvals/actions/removeReplica.ts',
         'aggregator/changes/approvals/actions/rollBackGuest.ts',
+        'aggregator/changes/approvals/jobExecution.ts',
         'aggregator/changes/approvals/volumeExecution.ts',
         'aggregator/changes/irreversible/deleteVolume.ts',
         'aggregator/changes/irreversible/destroyLxc.ts',
         'aggregator/changes/irreversible/destroyQemu.ts',
         'aggregator/changes/irreversible/removeReplicationJob.ts',
+        'aggregator/changes/irreversible/sendJobChange.ts',
         'aggregator/changes/irreversible/sendOverwrite.ts',
         'aggregator/changes/irreversible/sendRollback.ts',
       ],
@@ -205,7 +207,7 @@ describe('the ability to destroy a guest', () => {
         'aggregator/changes/approvals/actions/rollBackGuest.ts',
       ],
     );
-    assert.deepEqual(filesWith(/(?<!function )\b(guest|volume)Execution\(/), [
+    assert.deepEqual(filesWith(/(?<!function )\b(guest|volume|job)Execution\(/), [
       'aggregator/changes/approvals/requestExecutor.ts',
     ]);
     assert.deepEqual(
@@ -215,7 +217,7 @@ describe('the ability to destroy a guest', () => {
     );
   });
 
-  it('is not available through writes, which only six modules send', () => {
+  it('is not available through writes, which only a few modules send', () => {
     assert.deepEqual(
       filesWith(/(?<!\b(?:raw|process\.stdout|process\.stderr))\.\s*write\s*\(|['"`]write['"`]/, (file) =>
         /^aggregator\/(?!cli\.ts|serve\/stream\/)/.test(file),
@@ -224,6 +226,7 @@ describe('the ability to destroy a guest', () => {
         'aggregator/changes/guest/sendChange.ts',
         'aggregator/changes/irreversible/deleteVolume.ts',
         'aggregator/changes/irreversible/removeReplicationJob.ts',
+        'aggregator/changes/irreversible/sendJobChange.ts',
         'aggregator/changes/irreversible/sendOverwrite.ts',
         'aggregator/changes/irreversible/sendRollback.ts',
         'aggregator/changes/operations/sendOperationCall.ts',

@@ -20,10 +20,11 @@ import { volumeRequestMessages as messages } from './volumeRequestMessages.ts';
 export async function checkVolume(
   scan: StorageScan,
   { volume, fingerprint }: { readonly volume: string; readonly fingerprint?: string },
+  includesOldBackups: boolean,
 ): Promise<Offer | string> {
   const row = scan.volumes.find(({ volid }) => volid === volume);
   if (row === undefined) return messages.notListed();
-  const verdict = await judgeVolume(scan, row);
+  const verdict = await judgeVolume(scan, row, includesOldBackups);
   if (verdict === null) return messages.inUse();
   if ('code' in verdict) return verdict.message;
   if (fingerprint !== undefined && fingerprint !== verdict.fingerprint) return messages.replaced();
@@ -46,7 +47,9 @@ export function withRowCheck<Result>(
   const { name: storage, node } = record;
   return record.kind === 'drill'
     ? work((row) => checkCopy(cluster, row, nowMs))
-    : scanStorage(cluster, { storage, node }, nowMs, (scan) => work((row) => checkVolume(scan, row)));
+    : scanStorage(cluster, { storage, node }, nowMs, (scan) =>
+        work((row) => checkVolume(scan, row, row.category === 'old_backup')),
+      );
 }
 
 function listObstacles(record: VolumeRequestRecord, cluster: IntentCluster, nowMs: number) {

@@ -1,6 +1,7 @@
 import { keepAll, keepCounts } from '../../../../contract/operate/retention.ts';
 import { orNull } from '../../../../http/orNull.ts';
 import { pveApi } from '../../../../pve/api/pveApi.ts';
+import type { PveSource } from '../../../../pve/api/reader.ts';
 import { isSelected, selectionOfJob } from '../../../../pve/backupSelection.ts';
 import type { BackupJobRecord } from '../../../../pve/clusterRecords.ts';
 import type { GuestIdentity } from '../../../../pve/guestIdentity.ts';
@@ -25,7 +26,7 @@ export function includesGuest(job: BackupJobRecord, guest: JobGuest): boolean {
 }
 
 /** Returns a job's retention, which defaults to that of its storage and then of the node; `null` if it is unknown. */
-export async function readRetention(api: ClusterApi, job: PruningJob, node: string): Promise<string | null> {
+export async function readRetention(api: PveSource, job: PruningJob, node: string): Promise<string | null> {
   if (job.remove === false) return keepAll;
   let retention = job['prune-backups'] ?? (job.maxfiles == null ? null : `keep-last=${job.maxfiles}`);
   if (retention === null) {

@@ -19,6 +19,8 @@ export interface Pruning {
   readonly guests: readonly JobGuest[];
   /** Returns those with a guest's type and VMID, oldest first. The mark is `remove` for one that would go today. */
   backupsOf(guest: JobGuest): (Archive & { readonly mark: string })[];
+  /** Like `backupsOf`, including the protected and renamed ones, which no retention removes. */
+  allBackupsOf: Pruning['backupsOf'];
 }
 
 /** Returns the node that can list a guest's backups: its own, or else one that shares the job's storage. */
@@ -44,19 +46,38 @@ export async function previewPruning(
   const unchecked = { code: 'retention_unknown', message: messages.pruningNotChecked({ job: job.id, node }) };
   const storage = job.storage ?? (await orNull(pveApi.backupDefaults.read(api, { node })))?.storage;
   if (retention === null || storage == null) return unchecked;
-  const query = {
-    node,
-    storage,
-    'prune-backups': retention,
-    vmid: guests.length === 1 ? guests[0]?.vmid : undefined,
-  };
-  const marks = await orNull(pveApi.prunePreview.readAll(api, query, backupReadTimeoutMs));
-  const prunable = marks?.filter(({ mark }) => mark !== 'protected' && mark !== 'renamed');
+  const marks = await readPruneMarks(api, { node, storage, 'prune-backups': retention }, guests);
+  const prunable = marks?.filter(isPrunable);
   if (!prunable?.every(({ type, vmid }) => type !== null && vmid !== null)) return unchecked;
-  const byGuest = groupBy(prunable, ({ type, vmid }) => `${type}/${vmid}`);
-  const backupsOf = ({ kind, vmid }: JobGuest) =>
+  const byGuest = groupBy(marks ?? [], ({ type, vmid }) => `${type}/${vmid}`);
+  const allBackupsOf = ({ kind, vmid }: JobGuest) =>
     (byGuest.get(`${kind}/${vmid}`) ?? [])
       .map(({ volid, ctime, mark }) => ({ volid, kind, vmid, mark, ctime: ctime ?? 0 }))
       .sort((a, b) => a.ctime - b.ctime);
-  return { job: job.id, node, storage, retention, guests, backupsOf };
+  const backupsOf = (guest: JobGuest) => allBackupsOf(guest).filter(isPrunable);
+  return { job: job.id, node, storage, retention, guests, backupsOf, allBackupsOf };
+}
+
+/** Returns Proxmox's marks for at least these guests; `null` if they cannot be read. */
+export async function readPruneMarks(
+  api: ClusterApi,
+  query: { readonly node: string; readonly storage: string; readonly 'prune-backups': string },
+  guests: readonly Pick<JobGuest, 'vmid'>[],
+) {
+  const read = (vmid?: number) =>
+    orNull(pveApi.prunePreview.readAll(api, { ...query, vmid }, backupReadTimeoutMs));
+  const all = guests.length === 1 ? null : await read();
+  if (all !== null) return all;
+  // On a backup server, one group of another owner fails the whole list, and many groups exceed the timeout.
+  const marks = [];
+  for (const { vmid } of guests) {
+    const own = await read(vmid);
+    if (own === null) return null;
+    marks.push(...own);
+  }
+  return marks;
+}
+
+function isPrunable({ mark }: { readonly mark: string }): boolean {
+  return mark !== 'protected' && mark !== 'renamed';
 }

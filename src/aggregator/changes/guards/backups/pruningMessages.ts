@@ -5,7 +5,7 @@ export const pruningMessages = defineMessages('pruning', {
   sharedRetention:
     'The job {other} already backs up {guest} to the same storage. Retention applies to all backups of a guest there, so one job would remove the backups of the other. Let one job use another storage, or take the guest out of {other} first.',
   wouldPrune:
-    'The job {job} ({retention}) would remove {count} existing {count:backup|backups} of {guest} on {storage}. Protect or delete the older ones first, or create a job for the guest.',
+    'The job {job} ({retention}) would remove {count} existing {count:backup|backups} of {guest} on {storage}. To accept that, request it with "proxbox set-retention {job}" and --enable or --add. Otherwise, protect those backups or raise the retention first.',
   sharedDirectory:
     'Another job already saves a guest with the VMID of {guest} to the same network share. A retention applies to the backups of both, so one guest could lose all of them. Use another storage or VMID.',
   wouldPruneOther:
@@ -28,6 +28,7 @@ export const pruningMessages = defineMessages('pruning', {
     'The retention {retention} would in time remove backups that {guest} already has on {storage}, so it needs an approved request. Request the job, or create it without a retention.',
   needsApproval:
     'The retention {retention} can remove backups that {guest} has on {storage}, so it needs an approved request. Create one with "proxbox set-retention".',
+  jobGone: 'The job {job} no longer exists. Choose another job.',
   membersHidden:
     'The job {job} may remove backups of guests that the token cannot see. Grant it VM.Audit on /vms.',
 });

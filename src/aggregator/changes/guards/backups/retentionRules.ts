@@ -9,6 +9,7 @@ import { firstRefusal } from '../rules.ts';
 import { findExposedBackups } from './findExposedBackups.ts';
 import { findSharedDirectory } from './findSharedDirectory.ts';
 import type { JobEdit } from './jobEdit.ts';
+import { retentionParams, withParams } from './jobEdit.ts';
 import type { JobGuest } from './jobRetention.ts';
 import { includesGuest, readRetention } from './jobRetention.ts';
 import { findHiddenMembers, jobRules, jobsBeside, listMembers } from './jobRules.ts';
@@ -74,6 +75,17 @@ export async function guardJobEdit(probe: ClusterProbe, edit: JobEdit): Promise<
   return firstRefusal({ ...retentionRules, ...unapprovedRules }, facts);
 }
 
+/** Applies {@link guardJobEdit} to a new retention for an existing job. */
+export async function guardRetention(
+  probe: ClusterProbe,
+  id: string,
+  retention: string,
+): Promise<Refusal | null> {
+  const before = (await pveApi.backupJobs.readAll(probe.api)).find((job) => job.id === id);
+  if (before === undefined) return { code: 'job_unknown', message: messages.jobGone({ job: id }) };
+  return guardJobEdit(probe, { before, after: withParams(before, retentionParams(before, retention)) });
+}
+
 /** Reads what the rules and the preview need. */
 export async function readRetentionFacts(
   probe: ClusterProbe,
@@ -85,12 +97,14 @@ export async function readRetentionFacts(
   const isResumed = before?.enabled === false && after.enabled !== false;
   const previous = isResumed ? undefined : before;
   const added = members.filter((guest) => previous === undefined || !includesGuest(previous, guest));
-  const keepsLess = await mayKeepLess(probe, { before: previous, after });
   const previews: (Pruning | Refusal)[] = [];
   for (const [node, guests] of await listPlaces(probe, after, members)) {
     const preview = await previewPruning(probe.api, after, node, guests);
     if (preview !== null) previews.push(preview);
   }
+  const prunings = previews.filter((preview) => 'backupsOf' in preview);
+  const keepsLess =
+    (await mayKeepLess(probe, { before: previous, after })) || (await removesMore(probe, previous, prunings));
   return {
     ...edit,
     ...jobsBeside(after, jobs),
@@ -99,9 +113,26 @@ export async function readRetentionFacts(
     added,
     keepsLess,
     affected: keepsLess ? members : added,
-    prunings: previews.filter((preview) => 'backupsOf' in preview),
+    prunings,
     unread: previews.find((preview) => 'code' in preview),
   };
+}
+
+/** Even a further rule can remove more: a week that spans two months displaces the last backup of the first. */
+async function removesMore(
+  { api }: ClusterProbe,
+  before: BackupJobRecord | undefined,
+  prunings: readonly Pruning[],
+): Promise<boolean> {
+  for (const next of prunings) {
+    const removedBy = ({ backupsOf }: Pruning): string[] =>
+      next.guests.flatMap(backupsOf).flatMap(({ mark, volid }) => (mark === 'remove' ? volid : []));
+    if (removedBy(next).length === 0) continue;
+    const current = before && (await previewPruning(api, before, next.node, next.guests));
+    const alreadyRemoved = new Set(current && 'backupsOf' in current ? removedBy(current) : []);
+    if (removedBy(next).some((volume) => !alreadyRemoved.has(volume))) return true;
+  }
+  return false;
 }
 
 /** Each node can have its own default retention. One that cannot be read may be any. */

@@ -14,12 +14,20 @@ export const spaceScanMessages = defineMessages('spaceScan', {
   snapshotsUnread: 'The snapshots of {count} {count:guest|guests} were not checked.',
   deduplicated:
     'The backup server frees only the data that no other backup shares, at a garbage collection at least a day later.',
+  thinningUnread:
+    'Old backups are not listed, because Proxmox could not preview the retention. Check that the storage holds backups. On a backup server, its user needs Datastore.Prune.',
   thin: 'Proxmox does not report how much space each volume occupies on this type of storage.',
 });
 
 /** Why a volume is not offered. The API reports each key as a code. */
 export const keepReasons = defineMessages('keepReason', {
   protected: 'It is protected. Remove the protection in Proxmox first.',
+  otherOwner:
+    'It could not be confirmed as a backup of {guest}, and may belong to another guest with that VMID. Check its contents before you delete it in Proxmox.',
+  newestUsable:
+    '{guest} has no newer backup on this storage that is known to be usable. Back up the guest first.',
+  newestTested:
+    'It is the newest backup of {guest} on this storage that passed a test restore or a verification. Test or verify a newer one first.',
   guestProtected: '{guest} is protected. Disable its protection first.',
   guestLocked: '{guest} is locked ({lock}). Wait for the lock to be released.',
   pendingChanges:
@@ -29,7 +37,8 @@ export const keepReasons = defineMessages('keepReason', {
   linkedClone: 'The linked clone {volume} depends on it. Move or delete that disk first.',
   storageUnlisted:
     'Disks on {storage} may depend on it. Check that {node} can list that storage, and that the token has VM.Config.Disk.',
-  mayBeAlias: 'It may be the same volume as {volume}, which {guest} uses. Compare both paths on the node.',
+  mayBeAlias:
+    'It may be the same volume as {volume}, which {guest} uses. After a disk was moved, try again in an hour. Otherwise, compare both paths on the node.',
   taskRunning: 'A task ({type}) that may use it is running on {node}. Wait for it to finish.',
   tasksHidden:
     'The tasks of {node} cannot be read, so its use is unknown. Check that the node responds, and that the token has Sys.Audit there.',
@@ -37,7 +46,8 @@ export const keepReasons = defineMessages('keepReason', {
   guestUnreadable: '{guest} cannot be read, and may use it. Try again when it can be read.',
   nodeOffline: '{node} is offline, and may need it. Try again when the node is online.',
   sharedStorage: 'The storage is shared, so another cluster may use it. If none does, delete it in Proxmox.',
-  replicated: 'Replication job {job} maintains it. Remove the job to delete it.',
+  replicated:
+    'Replication job {job} maintains it. To delete it, use Remove Replication in Proxbox, which first checks whether it has newer data than the guest.',
   mayBeNewest:
     'It may be the only or the newest copy of data of {guest}. Check its contents before you delete it in Proxmox.',
   notDeleted:

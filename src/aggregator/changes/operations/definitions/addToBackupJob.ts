@@ -24,7 +24,10 @@ import type { GuestSubject } from '../guestSubject.ts';
 import type { StepBlocker } from '../operation.ts';
 
 /** Returns why no change to a job's list of guests would get this guest backed up. */
-function findSelectionBlocker(job: BackupJobRecord, subject: Omit<JobGuest, 'pool'>): StepBlocker | null {
+export function findSelectionBlocker(
+  job: BackupJobRecord,
+  subject: Omit<JobGuest, 'pool'>,
+): StepBlocker | null {
   const params = { job: job.id, guest: guestLabel(subject) };
   if (job.enabled === false) return { code: 'job_disabled', message: messages.disabled(params) };
   if (job['next-run'] == null && /\b\d{4}-/.test(job.schedule ?? ''))
@@ -55,10 +58,13 @@ async function findBlocker(
  * Returns the one field that adds a guest to a job. `vmid` would end the backups of all others in a job for all guests,
  * and `exclude`, even an empty one, would turn any other job into one for all guests.
  */
-export function selectionChange(job: BackupJobRecord, vmid: number): Readonly<Record<string, string>> {
+export function selectionChange(
+  job: BackupJobRecord,
+  ...added: readonly number[]
+): Readonly<Record<string, string>> {
   const { all, exclude, vmids } = selectionOfJob(job);
-  if (!all) return { vmid: [...new Set([...vmids, vmid])].join(',') };
-  const others = exclude.filter((other) => other !== vmid);
+  if (!all) return { vmid: [...new Set([...vmids, ...added])].join(',') };
+  const others = exclude.filter((other) => !added.includes(other));
   return others.length === 0 ? { delete: 'exclude' } : { exclude: others.join(',') };
 }
 

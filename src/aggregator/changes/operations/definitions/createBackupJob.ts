@@ -4,10 +4,8 @@ import { guestLabel } from '../../../../contract/guestName.ts';
 import { createBackupJob as declaration } from '../../../../contract/operate/guest/backupJobs.ts';
 import type { GuestOperationOptions } from '../../../../contract/operate/guest/guestOperations.ts';
 import { keepAll, normalizeRetention } from '../../../../contract/operate/retention.ts';
-import { orNull } from '../../../../http/orNull.ts';
-import { pveApi } from '../../../../pve/api/pveApi.ts';
 import { selectionOfJob } from '../../../../pve/backupSelection.ts';
-import { isTimeZone, utcOffsetMs } from '../../../../pve/calendarEvent.ts';
+import { utcOffsetMs } from '../../../../pve/calendarEvent.ts';
 import type { BackupJobRecord } from '../../../../pve/clusterRecords.ts';
 import type { ClusterApi } from '../../clusterAccess.ts';
 import { jobIdOf, toNewJob } from '../../guards/backups/jobEdit.ts';
@@ -26,14 +24,14 @@ import {
 } from '../backupJobs/jobChecks.ts';
 import { readCompression } from '../backupSettings.ts';
 import { guestOperation } from '../guestOperation.ts';
-import { findScheduleBlocker, readNextRuns } from '../jobSchedule.ts';
+import { findScheduleBlocker, readNextRuns, readTimeZone } from '../jobSchedule.ts';
 import { listStorages } from '../storageChoices.ts';
 import { selectionChange } from './addToBackupJob.ts';
 
 type Options = GuestOperationOptions<'create_backup_job'>;
 
 /** Returns whether a job is one that these options create, and that has since changed only in its list of guests. */
-function isCreatedBy(job: BackupJobRecord, options: Options): boolean {
+export function isCreatedBy(job: BackupJobRecord, options: Options): boolean {
   const planned = toNewJob(options, []);
   return (
     job.storage === planned.storage &&
@@ -49,8 +47,7 @@ function isCreatedBy(job: BackupJobRecord, options: Options): boolean {
 
 /** Names the next runs in the node's time zone, in which the schedule applies. */
 async function describeNextRuns(api: ClusterApi, node: string, schedule: string): Promise<string> {
-  const reported = (await orNull(pveApi.nodeTime.read(api, { node })))?.timezone;
-  const zone = reported != null && isTimeZone(reported) ? reported : 'UTC';
+  const zone = (await readTimeZone(api, node)) ?? 'UTC';
   const times = (await readNextRuns(api, schedule)).map((atMs) =>
     formatUtc(atMs + utcOffsetMs(zone, atMs)).replace(' UTC', ''),
   );

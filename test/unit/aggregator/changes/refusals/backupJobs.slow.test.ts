@@ -3,12 +3,21 @@ import type {
   pruningRules,
 } from '../../../../../src/aggregator/changes/guards/backups/jobRules.ts';
 import { pruningMessages } from '../../../../../src/aggregator/changes/guards/backups/pruningMessages.ts';
+import type {
+  retentionRules,
+  unapprovedRules,
+} from '../../../../../src/aggregator/changes/guards/backups/retentionRules.ts';
+import type { oldBackupRules } from '../../../../../src/aggregator/changes/guards/volumes/oldBackupRules.ts';
+import type { JobChange, RetentionPreview } from '../../../../../src/contract/intent/jobChange.ts';
+import type { ReclaimableSpace } from '../../../../../src/contract/intent/reclaimableSpace.ts';
 import { nfs } from '../../../../../src/simulator/world/defaultWorld/commonSpecs.ts';
 import type { SimBackupJob } from '../../../../../src/simulator/world/model.ts';
+import { previewPath } from '../../../../support/alarmLifecycle/retention.ts';
 import type { Step } from '../../../../support/alarmLifecycle/scenario.ts';
 import type { Site } from '../../../../support/alarmLifecycle/site.ts';
 import {
   dayMs,
+  deleteBackups,
   editRows,
   minuteMs,
   setBackupJob,
@@ -16,7 +25,7 @@ import {
   wait,
 } from '../../../../support/alarmLifecycle/steps.ts';
 import { messagePattern } from '../../../../support/messagePattern.ts';
-import { checkStep } from '../../../../support/refusals/attempts.ts';
+import { answerOf, checkStep } from '../../../../support/refusals/attempts.ts';
 import { describeRefusals } from '../../../../support/refusals/describeRefusals.ts';
 import type { RefusalScenario } from '../../../../support/refusals/scenario.ts';
 import {
@@ -425,5 +434,118 @@ describeRefusals('joining a pool beside a job for all guests', {
     exceptions: [
       { when: /backupJobs forbidden|without Sys.Audit/, warning: 'A token for one pool cannot list jobs.' },
     ],
+  },
+});
+
+const setRetention = (retention: string) =>
+  checkStep({ verb: 'set_retention', node: 'sim-n01', options: { job: 'nightly', retention } });
+/** The checks that remain when a request is approved. */
+const requested = (change: JobChange = { retention: 'keep-last=2' }) => ({
+  ...enable,
+  attempt: (site: Site) =>
+    answerOf<RetentionPreview>(
+      site.send('POST', previewPath, { cluster: 'sim', change: { job: 'nightly', ...change } }),
+      ({ blocker }) => blocker ?? { code: null },
+    ),
+});
+
+describeRefusals<typeof retentionRules & typeof unapprovedRules>('changing a retention', {
+  sharedDirectory: {
+    ...withSpare(requested()),
+    ...sharedDirectory,
+    hazards: { 'another cluster saves the same VMID there': setSpareJob(keepAll) },
+  },
+  sharedRetention: {
+    ...requested({ enable: true }),
+    code: 'shared_retention',
+    hazards: { 'the guest would get a second job': addJob() },
+  },
+  poolHidden: {
+    ...requested(),
+    stage: [enable.stage, revoke('Pool.Audit')],
+    code: 'retention_unknown',
+    hazards: { 'a hidden pool has a job': addJob({ pool: 'team' }) },
+  },
+  membersHidden: {
+    ...requested(),
+    site: { nodes: 1, guests: 2 },
+    code: 'retention_unknown',
+    hazards: {
+      'a guest is hidden': showOnly(100),
+      "the job's pool is hidden": [setBackupJob({ pool: 'team' }), revoke('Pool.Audit')],
+    },
+  },
+  previewUnread: {
+    ...requested(),
+    code: 'retention_unknown',
+    hazards: { 'the preview fails': failRead('prunePreview') },
+  },
+  otherGuestsBackups: {
+    ...requested(),
+    code: 'other_guest_backups',
+    hazards: { 'a lost guest had the VMID': [lose, create('test'), backUp()] },
+  },
+  existingBackups: {
+    ...enable,
+    attempt: setRetention('keep-last=9'),
+    code: 'retention_needs_approval',
+    hazards: {
+      'the job keeps everything': setBackupJob(keepAll),
+      'the job never prunes': setBackupJob({ settings: { remove: '0' } }),
+      "the storage's retention is longer": [setBackupJob(inherit), retainOnStorage('keep-yearly=1')],
+    },
+    harmless: {
+      "the storage's retention is shorter": [setBackupJob(inherit), retainOnStorage('keep-last=1')],
+    },
+  },
+});
+
+const editOldest =
+  (fields: object): Step =>
+  (site) =>
+    Object.assign(oldestOf(site)?.backup ?? {}, fields);
+const oldestOf = ({ actualState }: Site) =>
+  actualState.volumes
+    .listByStorage('sim-n01', 'nas')
+    .filter(({ backup }) => backup)
+    .sort((a, b) => a.ctime - b.ctime)[0];
+const deleteOldest = {
+  site: add.site,
+  stage: [backUp(), backUp()],
+  attempt: (site: Site) =>
+    answerOf<ReclaimableSpace>(
+      site.send('GET', `/intent/clusters/sim/storages/nas/reclaimable?backup=${oldestOf(site)?.volid}`),
+      ({ kept, volumes }) => kept[0] ?? { code: volumes.length > 0 ? null : 'not_listed' },
+    ),
+};
+
+describeRefusals<typeof oldBackupRules>("deleting an existing guest's backup", {
+  protected: {
+    ...deleteOldest,
+    code: 'protected',
+    hazards: { 'it is protected': editOldest({ isProtected: true }) },
+  },
+  activity: {
+    ...deleteOldest,
+    code: 'tasks_hidden',
+    hazards: { 'the tasks cannot be read': failRead('nodeTasks') },
+  },
+  otherOwner: {
+    ...deleteOldest,
+    code: 'other_owner',
+    hazards: { 'a lost guest had the VMID': [lose, create('test'), backUp()] },
+  },
+  newestUsable: {
+    ...deleteOldest,
+    code: 'newest_usable',
+    hazards: {
+      'it is the only one': deleteBackups(100, 1),
+      'the newer one cannot be read': failRead('savedConfig'),
+    },
+  },
+  newestTested: {
+    ...deleteOldest,
+    code: 'newest_tested',
+    hazards: { 'only it was verified': editOldest({ verification: 'ok' }) },
   },
 });

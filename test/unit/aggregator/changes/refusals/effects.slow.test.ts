@@ -218,6 +218,15 @@ const table: Record<Effect['kind'], readonly Row[]> = {
       ],
     },
   ],
+  changeRetention: [
+    {
+      site: { nodes: 1, guests: 1, spec: { hasBackupJob: false } },
+      stage: addJob('list', { vmid: '100', storage: 'nas' }),
+      hazard: backUp,
+      code: 'retention_needs_approval',
+      paths: [byOperation('set_retention', { node: 'sim-n01' }, { job: 'list', retention: 'keep-last=9' })],
+    },
+  ],
   createReplica: [
     {
       ...onlyCopy,

@@ -1,0 +1,187 @@
+import { createHash } from 'node:crypto';
+import { formatNameList } from '../../../../base/format.ts';
+import { guestLabel } from '../../../../contract/guestName.ts';
+import type { JobChange } from '../../../../contract/intent/jobChange.ts';
+import { newJobParams } from '../../../../contract/operate/newBackupJob.ts';
+import { normalizeRetention } from '../../../../contract/operate/retention.ts';
+import { proposeRetention } from '../../../../domain/backups/proposeRetention.ts';
+import { HttpFailure } from '../../../../http/httpFailure.ts';
+import { pveApi } from '../../../../pve/api/pveApi.ts';
+import type { BackupJobRecord } from '../../../../pve/clusterRecords.ts';
+import type { JobPlan, JobPlanner } from '../../approvals/jobs/jobRequests.ts';
+import { ChangeRejectedError } from '../../changeRejectedError.ts';
+import { clusterUnreadable } from '../../clusterUnreadable.ts';
+import type { JobEdit } from '../../guards/backups/jobEdit.ts';
+import {
+  jobIdOf,
+  pruningSettingsOf,
+  retentionParams,
+  toNewJob,
+  withParams,
+} from '../../guards/backups/jobEdit.ts';
+import { includesGuest, readRetention } from '../../guards/backups/jobRetention.ts';
+import type { RetentionFacts } from '../../guards/backups/retentionRules.ts';
+import { readRetentionFacts, retentionRules, unapprovedRules } from '../../guards/backups/retentionRules.ts';
+import type { Refusal } from '../../guards/rules.ts';
+import { firstRefusal } from '../../guards/rules.ts';
+import { preflightMessages } from '../../preflight/preflightMessages.ts';
+import { missingPrivilegeFindings } from '../../preflight/privilegeFindings.ts';
+import { ClusterProbe } from '../../probe/clusterProbe.ts';
+import { readCompression } from '../backupSettings.ts';
+import { findSelectionBlocker, selectionChange } from '../definitions/addToBackupJob.ts';
+import { isCreatedBy } from '../definitions/createBackupJob.ts';
+import { findScheduleBlocker } from '../jobSchedule.ts';
+import { backupJobStepMessages } from './backupJobStepMessages.ts';
+import { forecastPruning } from './forecastPruning.ts';
+import { findEditBlocker, findStorageBlocker, storageWarnings, unknownJob } from './jobChecks.ts';
+import { describeSpace, proposeForNewJob, readJobSpace } from './jobSpace.ts';
+import { retentionMessages as messages } from './retentionMessages.ts';
+
+/** Plans a change of a job for its preview, its request, the approval and the execution. */
+export const planJobChange: JobPlanner = async (cluster, change, nowMs) => {
+  try {
+    return await plan(new ClusterProbe(cluster.api), change, nowMs);
+  } catch (error) {
+    throw error instanceof HttpFailure ? clusterUnreadable(cluster.key, error) : error;
+  }
+};
+
+async function plan(probe: ClusterProbe, input: JobChange, nowMs: number): Promise<JobPlan> {
+  const { api } = probe;
+  const [jobs, { nodes }] = await Promise.all([pveApi.backupJobs.readAll(api), probe.facts()]);
+  const draft = toEdit(input, jobs).after;
+  const online = nodes.flatMap(({ name, online }) => (online === false ? [] : name));
+  const node = online.find((name) => name === draft.node) ?? online[0] ?? '';
+  const space = await readJobSpace(probe, draft);
+  const change = { ...input };
+  if (change.create !== undefined) change.retention ??= await proposeForNewJob(probe, space, node);
+  else if (!change.enable && change.vmids === undefined) change.retention ??= proposeRetention(space.places);
+  // As in a run of `create_backup_job`, guests join the job that the same options have created.
+  const options = change.create && { ...change.create, job: change.job, retention: change.retention };
+  const twin =
+    options && jobs.find((job) => job.id === jobIdOf(options) && job.vmid && isCreatedBy(job, options));
+  if (twin !== undefined) return plan(probe, { job: twin.id, vmids: change.vmids }, nowMs);
+  const { params, ...edit } = toEdit(change, jobs);
+  const { before, after } = edit;
+  const facts = await readRetentionFacts(probe, edit, jobs);
+  const effective = await readRetention(api, after, node);
+  const retention = effective && normalizeRetention(effective);
+  const { guests, isExact } = await forecastPruning(facts, nowMs);
+  const estimate = describeSpace(space, retention);
+  const rivals = [...facts.enabled, ...facts.disabled].filter((job) =>
+    facts.members.some((guest) => includesGuest(job, guest)),
+  );
+  const settings = [
+    [before ?? [], after, rivals].flat().map(pruningSettingsOf),
+    [...new Set(facts.prunings.map((each) => each.retention))].sort(),
+  ];
+  const blocker =
+    (await findBlocker(facts, change, jobs)) ??
+    (await firstRefusal(retentionRules, facts)) ??
+    (await findMissingPrivilege(facts));
+  return {
+    ...edit,
+    change,
+    params:
+      before === undefined
+        ? { ...params, id: after.id, compress: await readCompression(api, node, space.storage) }
+        : params,
+    preview: {
+      job: after.id,
+      storage: after.storage,
+      node,
+      retention,
+      guests,
+      space_notes: estimate.notes,
+      estimated_bytes: estimate.bytes,
+      needs_approval: (await firstRefusal(unapprovedRules, facts)) !== null,
+      blocker: blocker && { code: blocker.code, message: blocker.message },
+      fingerprint: createHash('sha256').update(JSON.stringify(settings)).digest('hex'),
+      notes: [
+        ...(await describeChange(facts, retention, node)),
+        ...rivals.map(({ id }) => messages.otherJob({ other: id })),
+        ...(isExact ? [] : [messages.inexact()]),
+        ...(facts.unread === undefined || facts.unread === blocker ? [] : [facts.unread.message]),
+        ...estimate.notes,
+      ],
+    },
+  };
+}
+
+function toEdit(
+  { job, retention, enable, vmids = [], create }: JobChange,
+  jobs: readonly BackupJobRecord[],
+): JobEdit & Pick<JobPlan, 'params'> {
+  if (create !== undefined) {
+    const options = { ...create, job, retention };
+    return { before: undefined, after: toNewJob(options, vmids), params: newJobParams(options, vmids) };
+  }
+  const before = jobs.find(({ id }) => id === job);
+  if (before === undefined)
+    throw new ChangeRejectedError(404, 'job_unknown', unknownJob(job ?? '', jobs).message);
+  const selection = vmids.length === 0 ? {} : selectionChange(before, ...vmids);
+  const rules = retention === undefined ? {} : retentionParams(before, retention);
+  const deleted = [selection.delete ?? [], rules.delete ?? []].flat().join(',');
+  const params = {
+    ...selection,
+    ...rules,
+    ...(enable && { enabled: 1 }),
+    ...(deleted !== '' && { delete: deleted }),
+  };
+  return { before, after: withParams(before, params), params };
+}
+
+/** Returns why the job would not work as it is requested. */
+async function findBlocker(
+  { probe, before, after }: RetentionFacts,
+  { vmids = [], create }: JobChange,
+  jobs: readonly BackupJobRecord[],
+): Promise<Refusal | null> {
+  if (after.dumpdir) return findEditBlocker(probe, after);
+  for (const vmid of vmids) {
+    const found = (await probe.facts()).guests.get(vmid);
+    if (found === undefined) return { code: 'not_in_job', message: messages.guestUnknown({ vmid }) };
+    const guest = { ...found, node: found.node ?? '' };
+    const blocker =
+      (before && findSelectionBlocker(after, guest)) ??
+      (await findStorageBlocker(probe, guest, after.storage));
+    if (blocker !== null) return blocker;
+  }
+  if (create === undefined) return null;
+  return jobs.some(({ id }) => id === after.id)
+    ? { code: 'job_exists', message: backupJobStepMessages.idInUse({ job: after.id }) }
+    : findScheduleBlocker(probe.api, create.schedule);
+}
+
+async function findMissingPrivilege({ probe, after }: RetentionFacts): Promise<Refusal | null> {
+  const [missing] = await missingPrivilegeFindings(
+    [{ privileges: ['Sys.Modify'], paths: ['/'], purpose: preflightMessages.forOperation() }],
+    probe,
+  );
+  return missing ?? findEditBlocker(probe, after);
+}
+
+async function describeChange(
+  { probe, before, after, added }: RetentionFacts,
+  retention: string | null,
+  node: string,
+): Promise<string[]> {
+  const current = before && (await readRetention(probe.api, before, node));
+  const storage = after.storage ?? backupJobStepMessages.defaultStorage();
+  const notes = before === undefined ? [backupJobStepMessages.willCreate({ job: after.id })] : [];
+  notes.push(backupJobStepMessages.jobSettings({ storage, schedule: after.schedule ?? '' }));
+  if (retention === null) notes.push(backupJobStepMessages.retentionUnknown({ storage }));
+  else if (!current || normalizeRetention(current) === retention) notes.push(messages.applies({ retention }));
+  else notes.push(messages.changes({ before: normalizeRetention(current), after: retention }));
+  if (added.length > 0)
+    notes.push(
+      messages.willAdd({
+        guests: formatNameList(
+          added.map((guest) => guestLabel(guest)),
+          6,
+        ),
+      }),
+    );
+  if (after.enabled === false) notes.push(messages.staysDisabled());
+  return [...notes, ...(await storageWarnings(probe, node, after.storage))];
+}

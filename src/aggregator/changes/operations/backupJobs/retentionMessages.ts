@@ -1,0 +1,24 @@
+import { defineMessages } from '../../../../base/messageCatalog.ts';
+
+/** The notes of a retention's preview. */
+export const retentionMessages = defineMessages('retention', {
+  changes: 'The retention will change from {before} to {after}.',
+  applies: 'The job will apply the retention {retention}.',
+  willAdd: 'The job will start to back up {guests}.',
+  staysDisabled: 'The job is disabled, and removes nothing until it is enabled.',
+  otherJob:
+    'The job {other} saves some of these guests to the same storage. The retention of each job also removes the backups of the other.',
+  inexact:
+    'The next runs could not be predicted exactly, because a time zone or the schedule is unknown. They may remove other backups than those shown.',
+  estimate: 'The backups will need about {size} of the {available} that is available for them on {storage}.',
+  growth: 'Each run will add about {size}, until the {available} that is available on {storage} is used up.',
+  roughEstimate:
+    'A guest without a listed backup there is estimated by its root disk, without compression or further disks.',
+  tooLarge: 'That may not fit on {storage}. Keep fewer backups, or use a larger storage.',
+  spaceUnknown: 'The space that the backups will need could not be estimated.',
+  serverSpace:
+    "A backup server deduplicates, so the space depends on how much data changes, and is freed only at garbage collection. It counts days in its own time zone, and its prune jobs may remove more. The storage's user needs Datastore.Prune there, or each run will end with an error.",
+  serverMustPrune:
+    'A backup server deduplicates, so the space depends on how much data changes. Check that it has a prune job, or set a retention here.',
+  guestUnknown: 'The API token sees no guest with the VMID {vmid}. Check that number.',
+});

@@ -1,0 +1,49 @@
+import { backupJobMessages } from '../../../../contract/operate/guest/backupJobMessages.ts';
+import type { OperationOptions } from '../../../../contract/operate/operations.ts';
+import { HttpFailure } from '../../../../http/httpFailure.ts';
+import { pruningSettingsOf, retentionParams, withParams } from '../../guards/backups/jobEdit.ts';
+import { ClusterProbe } from '../../probe/clusterProbe.ts';
+import {
+  editsBackupJob,
+  findEditBlocker,
+  findLostEdit,
+  readJob,
+  unknownJob,
+} from '../backupJobs/jobChecks.ts';
+import type { NodeSubject } from '../nodeSubject.ts';
+import { nodes } from '../nodeSubject.ts';
+import type { Operation } from '../operation.ts';
+
+/** Sets a retention that puts no existing backup at risk. Any other needs an approved request. */
+export const setRetention: Operation<NodeSubject, OperationOptions<'set_retention'>> = {
+  ...editsBackupJob,
+  subjectKind: nodes,
+  taskTypes: [],
+  successMessage: backupJobMessages.retentionSet,
+  noOpMessage: backupJobMessages.retentionSet,
+
+  async isInDesiredState(_node, options, api) {
+    const { job } = await readJob(api, options.job);
+    if (job === undefined) return false;
+    return (
+      pruningSettingsOf(job) === pruningSettingsOf(withParams(job, retentionParams(job, options.retention)))
+    );
+  },
+
+  async blocker(_node, options, api) {
+    const { job, jobs } = await readJob(api, options.job);
+    return job === undefined ? unknownJob(options.job, jobs) : findEditBlocker(new ClusterProbe(api), job);
+  },
+
+  async call({ node }, options, { api }) {
+    const { job } = await readJob(api, options.job);
+    if (job === undefined) throw new HttpFailure('unexpectedShape', node, unknownJob(options.job).message);
+    return {
+      method: 'PUT',
+      path: `/cluster/backup/${encodeURIComponent(job.id)}`,
+      params: retentionParams(job, options.retention),
+    };
+  },
+
+  findFailure: (_node, { job }, _api, sent) => findLostEdit(job, sent),
+};

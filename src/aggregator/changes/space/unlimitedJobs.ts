@@ -1,0 +1,144 @@
+import type { Clock } from '../../../base/clock.ts';
+import { dayMs, hourMs, minuteMs } from '../../../base/units.ts';
+import { waitWithTimeout } from '../../../base/waitWithTimeout.ts';
+import type { FleetRecords } from '../../../contract/model/fleet.ts';
+import { keepAll } from '../../../contract/operate/retention.ts';
+import type { UnlimitedJob } from '../../../domain/attention/checkRetentions.ts';
+import { defaultStorage } from '../../../domain/model/systemDisk.ts';
+import { orNull } from '../../../http/orNull.ts';
+import { pveApi } from '../../../pve/api/pveApi.ts';
+import type { PveSource } from '../../../pve/api/reader.ts';
+import { nextOccurrence } from '../../../pve/calendarEvent.ts';
+import type { BackupServers } from '../../collect/backupServers/backupServers.ts';
+import { backupReadTimeoutMs } from '../../collect/backups/backupListing.ts';
+import type { ScheduledJob } from '../../collect/backups/scheduledJob.ts';
+import { selectsGuest, toScheduledJob } from '../../collect/backups/scheduledJob.ts';
+import type { FleetCollector } from '../../collect/collector.ts';
+import { readRetention } from '../guards/backups/jobRetention.ts';
+
+const maxAgeMs = 6 * hourMs;
+const retryMs = 5 * minuteMs;
+const timeoutMs = 4_000;
+
+type Sources = {
+  readonly backupServers?: Pick<BackupServers, 'all' | 'usesOf'> | undefined;
+  readonly clock: Clock;
+  readonly collector: Pick<FleetCollector, 'records' | 'apiClient'>;
+};
+
+interface Reading {
+  /** The jobs' settings at that time. */
+  readonly version: string;
+  dueAtMs: number;
+  jobs: UnlimitedJob[] | null;
+  done?: Promise<void>;
+}
+
+/** Finds the backup jobs that keep everything. It reads on request, and again only after hours or when a job has changed. */
+export class UnlimitedJobReader {
+  readonly #sources: Sources;
+  readonly #readings = new Map<string, Reading>();
+
+  constructor(sources: Sources) {
+    this.#sources = sources;
+  }
+
+  /** Returns within a few seconds; `null` if the jobs could not be checked. */
+  async read(key: string): Promise<UnlimitedJob[] | null> {
+    const { collector, clock } = this.#sources;
+    const records = collector.records(key);
+    const api = collector.apiClient(key);
+    const cluster = records?.clusters[0];
+    const listed = cluster?.backups?.jobs ?? [];
+    if (records === null || api === null || cluster?.freshness.error != null) return null;
+    if (listed.length === 0) return cluster?.backups?.jobs === null ? null : [];
+    const version = JSON.stringify(
+      listed.map(({ id, definition, guestCount, lastRunMs }) => [
+        id,
+        definition,
+        guestCount,
+        lastRunMs === null,
+      ]),
+    );
+    const last = this.#readings.get(key);
+    const isCurrent = last?.version === version && clock.now() < last.dueAtMs;
+    const reading: Reading = isCurrent ? last : { version, dueAtMs: clock.now() + retryMs, jobs: null };
+    this.#readings.set(key, reading);
+    reading.done ??= orNull(this.#find(api, records)).then((jobs) => {
+      reading.jobs = jobs;
+      if (jobs !== null) reading.dueAtMs = clock.now() + maxAgeMs;
+    });
+    await waitWithTimeout(reading.done, clock, timeoutMs);
+    return reading.jobs?.filter(({ storage }) => !this.#mayPruneItself(key, records, storage)) ?? null;
+  }
+
+  async #find(api: PveSource, records: FleetRecords): Promise<UnlimitedJob[] | null> {
+    const nowMs = this.#sources.clock.now();
+    const jobs = (await pveApi.backupJobs.readAll(api)).filter(({ dumpdir }) => !dumpdir);
+    const found: UnlimitedJob[] = [];
+    for (const { name: storage, node, nodes, unresponsiveNodes, type } of records.storages) {
+      const reader = nodes.find((name) => !unresponsiveNodes.includes(name));
+      const unlimited: ScheduledJob[] = [];
+      let guests = records.guests.filter((guest) => node === null || guest.node === node);
+      for (const record of jobs.filter((job) => (job.storage ?? defaultStorage) === storage)) {
+        const job = toScheduledJob(record, nowMs);
+        if (!job.isEnabled) continue;
+        if (reader === undefined) return null;
+        const retention = await readRetention(api, record, reader);
+        if (retention === null) return null;
+        if (retention === keepAll) unlimited.push(job);
+        // A retention also removes the backups that other jobs make of its guests.
+        else guests = guests.filter((guest) => !selectsGuest(job, guest));
+      }
+      if (reader === undefined) continue;
+      const sizes =
+        unlimited.length === 0 || type === 'pbs' ? null : await readNewestSizes(api, reader, storage);
+      for (const job of unlimited) {
+        const members = guests.filter((guest) => selectsGuest(job, guest));
+        const runBytes = members.reduce((sum, { vmid }) => sum + (sizes?.get(vmid) ?? 0), 0);
+        if (members.length > 0)
+          found.push({ job: job.id, storage, node, bytesPerDay: runBytes * runsPerDay(job, nowMs) || null });
+      }
+    }
+    return found;
+  }
+
+  /** Only a monitored backup server can show that it has no prune job. */
+  #mayPruneItself(key: string, { storages }: FleetRecords, storage: string): boolean {
+    const { backupServers } = this.#sources;
+    if (storages.find(({ name }) => name === storage)?.type !== 'pbs') return false;
+    for (const { name, state, notChecked, isLimited, jobs } of backupServers?.all ?? []) {
+      const use = backupServers
+        ?.usesOf(name)
+        .find(({ cluster, config }) => cluster === key && config.name === storage);
+      if (use === undefined || state !== 'ok' || isLimited || notChecked.length > 0) continue;
+      return jobs.some(
+        (job) => job.type === 'prune' && job.datastore === use.place.store && job.state !== 'disabled',
+      );
+    }
+    return true;
+  }
+}
+
+async function readNewestSizes(api: PveSource, node: string, storage: string) {
+  const volumes = await pveApi.storageContent.readAll(
+    api,
+    { node, storage, content: 'backup' },
+    backupReadTimeoutMs,
+  );
+  return new Map(
+    volumes.toSorted((a, b) => (a.ctime ?? 0) - (b.ctime ?? 0)).map(({ vmid, size }) => [vmid, size]),
+  );
+}
+
+/** Averages over at least a week. */
+function runsPerDay({ event }: ScheduledJob, nowMs: number): number {
+  if (event === null) return 0;
+  const firstMs = nextOccurrence(event, 'UTC', nowMs);
+  let count = 0;
+  for (let atMs = firstMs; firstMs !== null && atMs !== null; atMs = nextOccurrence(event, 'UTC', atMs)) {
+    if (atMs - firstMs >= 7 * dayMs) return (count * dayMs) / (atMs - firstMs);
+    count += 1;
+  }
+  return 0;
+}

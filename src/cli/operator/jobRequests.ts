@@ -1,0 +1,59 @@
+import { longTimeoutMs } from '../../client/apiCaller.ts';
+import { intentRoutes } from '../../contract/intent/intentRoutes.ts';
+import type { JobChange, RetentionPreview } from '../../contract/intent/jobChange.ts';
+import { previewJobChange } from '../../ui/operations/jobChanges.ts';
+import { retentionLoss, retentionRows } from '../../ui/text/retentionText.ts';
+import { retentionViewMessages } from '../../ui/text/retentionViewMessages.ts';
+import { printNotes } from '../commandLine.ts';
+import { confirm } from '../confirm.ts';
+import { exitCodes } from '../exitCodes.ts';
+import type { ServerConnection } from '../serverConnection.ts';
+import { printRequest } from './approvalCommands.ts';
+import type { CommonOptions } from './operatorCommand.ts';
+import { operatorMessages as messages } from './operatorMessages.ts';
+import { tableLines } from './table.ts';
+
+/** Requests the changes of backup jobs that need approval. */
+
+/** Prints the space that a new job needs. If it needs approval, requests it and returns the exit code. */
+export async function reviewNewJob(
+  server: ServerConnection,
+  cluster: string,
+  change: JobChange,
+  options: CommonOptions,
+): Promise<number | null> {
+  const preview = await previewJobChange(server, cluster, change);
+  if (preview.needs_approval) return requestJobChange(server, cluster, change, preview, options);
+  printNotes(...preview.space_notes);
+  return null;
+}
+
+/** Shows a preview, and creates its request. The exit code says that the change has not been made. */
+export async function requestJobChange(
+  server: ServerConnection,
+  cluster: string,
+  input: JobChange,
+  preview: RetentionPreview,
+  options: CommonOptions & { readonly reason?: string },
+): Promise<number> {
+  printNotes(...describePreview(preview), ...(options.asRoot ? [messages.noRootRetention()] : []));
+  if (preview.blocker !== null || options.asRoot) return exitCodes.blocked;
+  await confirm({ kind: 'modal', title: messages.requestInstead(), detail: '', button: '' }, options);
+  const change = { ...input, retention: preview.retention ?? undefined };
+  const body = { cluster, change, reason: options.reason };
+  printRequest(
+    options,
+    await server.call(intentRoutes.createRetentionRequest, { body, timeoutMs: longTimeoutMs }),
+  );
+  return exitCodes.incomplete;
+}
+
+/** Returns the lines that say what a change will do. */
+export function describePreview(preview: RetentionPreview): string[] {
+  return [
+    ...tableLines(messages.retentionColumns(), retentionRows(preview), null),
+    ...preview.notes,
+    ...(preview.needs_approval ? [retentionLoss(preview), retentionViewMessages.needsApproval()] : []),
+    ...(preview.blocker === null ? [] : [preview.blocker.message]),
+  ];
+}

@@ -1,0 +1,66 @@
+import { formatBytes } from '../../base/format.ts';
+import type { StorageForecasts } from '../../contract/attentionRoutes.ts';
+import type { FleetModel } from '../fleet/fleetModel.ts';
+import { nameText, storageLabel } from '../text/labels.ts';
+import type { CheckResult } from './attentionItem.ts';
+import { foundItem } from './attentionItem.ts';
+import { attentionMessages as messages } from './attentionMessages.ts';
+
+/** An enabled job whose backups nothing removes, on a shared storage or on that of one node. */
+export interface UnlimitedJob {
+  readonly job: string;
+  readonly storage: string;
+  readonly node: string | null;
+  /** What its runs add; `null` if its backups are hidden or deduplicated. */
+  readonly bytesPerDay: number | null;
+}
+
+/** A retention frees space only after a successful run, so it must be set well before the storage is full. */
+const warningDays = 90;
+/** A dismissed job returns when it has this many days left. */
+const urgentDays = 14;
+/** A storage this full may have stopped growing only because its backups fail. */
+const fullRatio = 0.9;
+
+/** Lists the jobs that keep all backups on a storage that will fill. */
+export function checkRetentions(
+  model: FleetModel,
+  clusterId: string,
+  jobs: readonly UnlimitedJob[] | null,
+  forecasts: StorageForecasts['storages'],
+): CheckResult {
+  if (jobs === null) return { items: [], notChecked: [messages.retentionsNotChecked()] };
+  const notChecked = new Set<string>();
+  const items = jobs.flatMap(({ job, storage: name, node }) => {
+    const storage = model.storage(model.storageId(clusterId, name, node));
+    const forecast = forecasts.find((row) => row.name === name && row.node === node);
+    if (storage?.maxBytes == null || storage.usedRatio === null) {
+      notChecked.add(messages.retentionsNotChecked());
+      return [];
+    }
+    // A script on the storage may remove the backups.
+    if ((forecast?.trend === 'stable' || forecast?.trend === 'shrinking') && storage.usedRatio < fullRatio)
+      return [];
+    const added = jobs.reduce(
+      (sum, other) => sum + (other.storage === name && other.node === node ? (other.bytesPerDay ?? 0) : 0),
+      0,
+    );
+    const rate = Math.max(added, forecast?.bytesPerDay ?? 0);
+    const freeBytes = Math.max(0, storage.maxBytes * (1 - storage.usedRatio) - (storage.reservedBytes ?? 0));
+    if (rate <= 0 || freeBytes > rate * warningDays) return [];
+    const days = Math.round(freeBytes / rate);
+    return foundItem({
+      kind: 'jobKeepsAll',
+      id: `jobKeepsAll:${job}`,
+      severity: 'warning',
+      text: messages.jobKeepsAll({ job: nameText(job), storage: storageLabel(storage) }),
+      detail: messages.jobKeepsAllDetail({ size: formatBytes(rate), days }),
+      storage: name,
+      nodes: node === null ? [] : [node],
+      subjects: days <= urgentDays ? ['urgent'] : [],
+      rank: days,
+    });
+  });
+  const soonestByJob = new Map(items.sort((a, b) => b.rank - a.rank).map((item) => [item.id, item]));
+  return { items: [...soonestByJob.values()], notChecked: [...notChecked] };
+}

@@ -1,0 +1,30 @@
+import { defineMessages } from '../../base/messageCatalog.ts';
+
+/** Texts about what a retention keeps. */
+export const retentionViewMessages = defineMessages('retentionView', {
+  retention: 'Retention',
+  proposed: 'As shown in the plan',
+  hint: 'Backups to keep of each guest, such as keep-daily=7,keep-weekly=4. Enter keep-all=1 to keep all.',
+  heading: 'Retention of {job}',
+  nextRun: 'Existing backups after the next run',
+  stay: 'Kept',
+  go: 'Removed',
+  oldest: 'Oldest kept',
+  onNode: '{guest} on {node}',
+  loss: 'With {retention}, the next run will permanently remove {removed} of {count} existing {count:backup|backups}. Later runs will remove more, except protected ones.',
+  noLoss: 'No existing backup is affected.',
+  needsApproval: 'This change can remove existing backups, so it needs an approved request.',
+  typeJob: "Type the job's ID to confirm.",
+  jobMismatch: "The text does not match the job's ID.",
+  checkJob: 'Check the job in Proxmox before you create a new request.',
+  enable: 'Also enable the job',
+  thin: 'Thin out old backups…',
+  thinDetail: 'Choose how many backups of each guest to keep.',
+  thinned: '{guest} will keep {kept} {kept:backup|backups}, and lose {removed}.',
+  nothingToThin: 'No backup is offered for deletion with this retention.',
+  partOfThinning: 'A request can have at most {max} backups. Repeat this for the others.',
+  deleteBackup: 'Delete Backup',
+  deleteLink: 'Delete…',
+  backupGone: 'The backup is no longer listed. Refresh the page.',
+  privilegeMissing: 'The Proxmox token lacks {privilege}. Grant it, or delete the backups in Proxmox.',
+});

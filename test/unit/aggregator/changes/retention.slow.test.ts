@@ -1,0 +1,139 @@
+import assert from 'node:assert/strict';
+import { dayMs, minuteMs } from '../../../../src/base/units.ts';
+import type { Attention } from '../../../../src/contract/attentionRoutes.ts';
+import type { ReclaimableSpace } from '../../../../src/contract/intent/reclaimableSpace.ts';
+import { runBackupJob } from '../../../../src/simulator/world/backupJobs.ts';
+import { nextRunMs } from '../../../../src/simulator/world/calendar.ts';
+import { enableWrites } from '../../../support/alarmLifecycle/contradictions.ts';
+import {
+  approveDeletion,
+  executeDeletion,
+  listReclaimable,
+  startDeletion,
+} from '../../../support/alarmLifecycle/freeSpace.ts';
+import {
+  addDailyBackups,
+  approveJobChange,
+  previewRetention,
+} from '../../../support/alarmLifecycle/retention.ts';
+import { perform } from '../../../support/alarmLifecycle/scenario.ts';
+import { Site } from '../../../support/alarmLifecycle/site.ts';
+import { deleteBackups, fill, setBackupJob } from '../../../support/alarmLifecycle/steps.ts';
+import { administer } from '../../../support/refusals/storageSteps.ts';
+
+describe('the retention of a backup job', () => {
+  const job = 'nightly';
+  let site: Site;
+  beforeEach(async () => {
+    site = new Site({ nodes: 2, guests: 1 });
+    site.actualState.backupJobs = [
+      {
+        id: job,
+        storage: 'nas',
+        schedule: '02:00',
+        retention: 'keep-all=1',
+        nextRunMs: site.clock.now() + dayMs,
+      },
+    ];
+    await perform(site, addDailyBackups(100, 20));
+    await site.start();
+    await site.run(minuteMs);
+    await enableWrites(site);
+  });
+  afterEach(() => site.dispose());
+
+  const backups = () =>
+    site.actualState.volumes
+      .listByStorage('sim-n01', 'nas')
+      .filter(({ backup }) => backup)
+      .sort((a, b) => a.ctime - b.ctime);
+  const protectOldest = (isProtected: boolean) => Object.assign(backups()[0]?.backup ?? {}, { isProtected });
+  const apply = async (change: Parameters<typeof approveJobChange>[1]) => {
+    const { state, error } = await executeDeletion(site, await approveJobChange(site, change));
+    assert.equal(state, 'succeeded', error ?? '');
+  };
+
+  it('removes in each run what its preview shows, also in a job that never pruned', async () => {
+    await perform(site, setBackupJob({ settings: { remove: '0' } }));
+    protectOldest(true);
+    const change = { job, retention: 'keep-last=2,keep-daily=3,keep-weekly=2' };
+    const shown = (await previewRetention(site, change)).guests.flatMap((guest) => guest.backups);
+    assert.equal(shown.length, 20);
+    await apply(change);
+    let startMs = site.clock.now();
+    for (let run = 1; run <= 10; run += 1) {
+      startMs = nextRunMs('02:00', startMs + minuteMs) ?? assert.fail();
+      runBackupJob(site.actualState, 'sim-n01', { startMs, endMs: startMs });
+      const gone = shown.filter(({ volume }) => !backups().some(({ volid }) => volid === volume));
+      assert.ok(gone.length > 0);
+      assert.deepEqual(
+        gone,
+        shown.filter(({ removed_by_run: by }) => by !== null && by <= run),
+      );
+    }
+  });
+
+  it('enables a paused job whose next run removes backups', async () => {
+    await perform(site, setBackupJob({ isDisabled: true, retention: 'keep-last=2' }));
+    await apply({ job, enable: true });
+    assert.partialDeepStrictEqual(site.actualState.backupJobs, [
+      { isDisabled: false, retention: 'keep-last=2' },
+    ]);
+  });
+
+  it('creates a job for a guest that has backups', async () => {
+    site.actualState.backupJobs = [];
+    await apply({ create: { storage: 'nas', schedule: '03:00' }, vmids: [100], retention: 'keep-last=4' });
+    assert.partialDeepStrictEqual(site.actualState.backupJobs, [{ vmids: [100], retention: 'keep-last=4' }]);
+  });
+
+  it('is not set if the job or a protection has changed since the approval', async () => {
+    protectOldest(true);
+    const request = await approveJobChange(site, { job, retention: 'keep-last=2' });
+    const refusal = async () => JSON.parse((await startDeletion(site, request)).body).reason;
+    protectOldest(false);
+    assert.equal(await refusal(), 'backups_changed');
+    await perform(site, setBackupJob({ schedule: '04:00' }));
+    assert.equal(await refusal(), 'job_changed');
+    assert.equal(site.actualState.backupJobs[0]?.retention, 'keep-all=1');
+  });
+
+  it('needs approval for the backups that a guest has left on another node', async () => {
+    await perform(site, [
+      setBackupJob({ storage: 'local' }),
+      addDailyBackups(100, 3, { storage: 'local', node: 'sim-n02' }),
+    ]);
+    assert.partialDeepStrictEqual(await previewRetention(site, { job, retention: 'keep-last=1' }), {
+      needs_approval: true,
+      guests: [{ node: 'sim-n02', kept: 3, removed: 0 }],
+    });
+  });
+
+  it('thins out backups only on demand, and keeps the one that has become the newest', async () => {
+    const backUp = administer((admin) => admin.backUp(100, { storage: 'nas' }));
+    await perform(site, [deleteBackups(100), backUp, backUp, backUp, backUp]);
+    const ordinary = await listReclaimable(site, 'nas', null);
+    assert.ok(ordinary.volumes.every(({ category }) => category !== 'old_backup'));
+    const list = await site.request<ReclaimableSpace>(
+      'GET',
+      '/intent/clusters/sim/storages/nas/reclaimable?thin=keep-last%3D1',
+    );
+    assert.partialDeepStrictEqual(list.thinned, [{ kept: 1, removed: 3 }]);
+    const request = await approveDeletion(site, list);
+    const [, , third, ...newer] = backups();
+    for (const backup of newer) site.actualState.volumes.free(backup);
+    await executeDeletion(site, request);
+    assert.deepEqual(backups(), [third]);
+  });
+
+  it('is missed on a filling share, but not on a backup server that is not monitored', async () => {
+    const isReported = async (storage: string) => {
+      await perform(site, [setBackupJob({ storage }), fill(storage, 0.97)]);
+      await site.run(10 * minuteMs);
+      return (await site.request<Attention>('GET', '/fleet/attention')).items.some(
+        ({ kind }) => kind === 'jobKeepsAll',
+      );
+    };
+    assert.deepEqual([await isReported('nas'), await isReported('pbs')], [true, false]);
+  });
+});
