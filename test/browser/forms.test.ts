@@ -29,7 +29,7 @@ const forms: Record<FormKind, readonly [subject: string, values: Record<string, 
   snapshot: ['guest:server.lab/103', { days: '7' }],
   restore: ['cluster:server.lab/150', { vmid: '777' }],
   'backup-job': ['cluster:server.lab', { schedule: 'sun 01:00', 'guests [type=checkbox] >> nth=0': true }],
-  retention: ['cluster:server.lab/backup-3f1c2a90-7d41', { retention: 'keep-last=2' }],
+  retention: ['cluster:server.prod/backup-3f1c2a90-7d41', { retention: 'keep-last=2' }],
   'ha-rule': [
     'cluster:server.prod',
     { 'resources input[type=checkbox] >> nth=0': true, 'resources input[type=checkbox] >> nth=4': true },
@@ -70,12 +70,17 @@ describe('the forms of the browser console', () => {
       assert.deepEqual(faults, []);
     }).timeout(300_000);
 
-  it('request a shorter retention, and show its preview to the approver', async () => {
-    const page = await site.visitAs('administrator', `plan?id=form:retention/${forms.retention[0]}`);
+  it('offer a retention for a new job when they are opened by their URL', async () => {
+    const page = await site.visitAs('administrator', 'plan?id=form:backup-job/cluster:server.prod');
+    await page.locator('#field-retention').waitFor();
+  });
+
+  it('request a shorter retention, and show its preview in the request', async () => {
+    const page = await site.visitAs('job_manager', `plan?id=form:retention/${forms.retention[0]}`);
     await page.locator('#field-retention').fill('keep-last=2');
     await page.locator('.form-plan').getByText('keep-last=2').first().waitFor();
     await page.getByRole('button', { name: operations.set_retention.title }).click();
-    await page.getByRole('dialog').getByRole('textbox').press('Enter');
+    await page.getByRole('dialog').locator('input').press('Enter');
     await page.getByText(jobRequestMessages.unchanged()).waitFor();
     assert.deepEqual(await screenFaults(page, 'retention-request'), []);
   });

@@ -7,7 +7,6 @@ import type { GuestOperationOptions } from '../../../contract/operate/guest/gues
 import { keepAll } from '../../../contract/operate/retention.ts';
 import { alarmMessages } from '../../../domain/alarms/alarmMessages.ts';
 import { proposeJobStorage } from '../../../domain/alarms/rules/jobStorage.ts';
-import { supportsRetention } from '../../../domain/model/writePermissions.ts';
 import { formatGuestLabel } from '../../changes/planText.ts';
 import { planHeading } from '../../drafts/planSummary.ts';
 import { optional } from '../../drafts/settingInputs.ts';
@@ -51,7 +50,9 @@ export const loadBackupJobForm: FormLoader = async (context, clusterId, presets)
     clusterId,
     selected.length > 0 ? selected : [first.vmid],
   )?.storage;
-  const hasRetention = supportsRetention(model.permissions(target.entry.connection.id));
+  // After a reload of the page, the model does not have the server's capabilities yet.
+  const me = await fetchFrom(target.access, (client) => client.me());
+  const hasRetention = me.guarded_actions.includes('set_retention');
   return {
     subtitle: target.cluster,
     submitLabel: declaration.title,

@@ -119,6 +119,8 @@ function toEdit(
   const before = jobs.find(({ id }) => id === job);
   if (before === undefined)
     throw new ChangeRejectedError(404, 'job_unknown', unknownJob(job ?? '', jobs).message);
+  if (before.dumpdir)
+    throw new ChangeRejectedError(409, 'job_root_only', backupJobStepMessages.rootOnly({ job: before.id }));
   const selection = vmids.length === 0 ? {} : selectionChange(before, ...vmids);
   const rules = retention === undefined ? {} : retentionParams(before, retention);
   const deleted = [selection.delete ?? [], rules.delete ?? []].flat().join(',');
@@ -137,7 +139,6 @@ async function findBlocker(
   { vmids = [], create }: JobChange,
   jobs: readonly BackupJobRecord[],
 ): Promise<Refusal | null> {
-  if (after.dumpdir) return findEditBlocker(probe, after);
   for (const vmid of vmids) {
     const found = (await probe.facts()).guests.get(vmid);
     if (found === undefined) return { code: 'not_in_job', message: messages.guestUnknown({ vmid }) };

@@ -10,7 +10,7 @@ export const retentionMessages = defineMessages('retention', {
     'The job {other} saves some of these guests to the same storage. The retention of each job also removes the backups of the other.',
   inexact:
     'The next runs could not be predicted exactly, because a time zone or the schedule is unknown. They may remove other backups than those shown.',
-  estimate: 'The backups will need about {size} of the {available} that is available for them on {storage}.',
+  estimate: 'The backups will need about {size}. The storage {storage} has {available} for them.',
   growth: 'Each run will add about {size}, until the {available} that is available on {storage} is used up.',
   roughEstimate:
     'A guest without a listed backup there is estimated by its root disk, without compression or further disks.',
