@@ -48,3 +48,9 @@ export function generatedIdsOf({ uuid, macs }: GuestIdentity): string[] {
 export function isSameIdentity(a: GuestIdentity, b: GuestIdentity): boolean {
   return ['same', 'plausible'].includes(compareIdentities(a, b));
 }
+
+/** Like {@link isSameIdentity}, but a name is not enough. Two guests can have one name, or Proxmox's placeholder. */
+export function haveSameIds(a: GuestIdentity, b: GuestIdentity): boolean {
+  const match = compareIdentities(a, b);
+  return match === 'same' || (match === 'plausible' && a.macs.some((mac) => b.macs.includes(mac)));
+}

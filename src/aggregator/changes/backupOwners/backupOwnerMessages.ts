@@ -11,5 +11,5 @@ export const backupOwnerMessages = defineMessages('backupOwner', {
   guestNotDeleted:
     'It may belong to {guest}, which was not deleted. If that guest does not need it, delete it in Proxmox.',
   ownerUnknown:
-    'Its guest may have been restored elsewhere. If that is not the case, try again when all monitored guests can be read, or delete the backup in Proxmox.',
+    'Its guest may have been restored elsewhere. If that is not the case, try again when all monitored guests can be read, or delete it in Proxmox.',
 });

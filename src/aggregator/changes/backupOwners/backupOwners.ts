@@ -1,13 +1,17 @@
 import type { Message } from '../../../base/messageCatalog.ts';
 import { storageOfVolume } from '../../../base/volumeId.ts';
-import { guestLabel } from '../../../contract/guestName.ts';
+import { guestLabel, type NamedGuest } from '../../../contract/guestName.ts';
 import { type GuestIdentity, isSameIdentity } from '../../../pve/guestIdentity.ts';
 import { readSavedContent } from '../../collect/backups/backupEvidence.ts';
+import { type BackupSubject, isSameGuest } from '../../collect/backups/judgeBackups.ts';
 import type { ClusterProbe } from '../probe/clusterProbe.ts';
 import { readTaskHistory, type Task, type TaskHistory } from '../probe/taskHistory.ts';
 import { backupOwnerMessages as messages } from './backupOwnerMessages.ts';
 import { type ClusterGuests, readClusterGuests } from './clusterGuests.ts';
 import { type DeletedGuest, findSuccessor } from './findSuccessor.ts';
+import { type GuestRegistry, isSameInstance, type RegisteredGuest } from './guestRegistry.ts';
+import { readRegistry } from './readRegistry.ts';
+import { readSubject, type VmidHolder } from './readSubject.ts';
 
 /** A backup, with the guest type and the VMID in its name. */
 export interface Archive {
@@ -16,16 +20,31 @@ export interface Archive {
   readonly vmid: number;
   /** In epoch seconds. */
   readonly ctime: number;
+  /** The node that lists it, if that is not the one of `BackupOwners`. */
+  readonly listedOn?: string;
+  /** The identity in it, if that was read before. */
+  readonly knownIdentity?: GuestIdentity | undefined;
 }
 
+/** Whose a backup or a volume is. `guest` has today's VMID, and is `null` for a guest of another cluster. */
+export type Owner =
+  | {
+      readonly state: 'living' | 'lost';
+      readonly guest: Pick<RegisteredGuest, 'vmid' | 'kind' | 'name'> | null;
+    }
+  | { readonly state: 'deleted' }
+  | { readonly state: 'unknown'; readonly reason: Message };
+
 /**
- * Decides whether backups belong to a guest that was deleted on purpose. Like its probe, it must not outlive one
- * decision. Methods reject with `HttpFailure`, or if the store fails.
+ * Decides whose a backup or a leftover volume is. Like its probe, it must not outlive one decision. Methods reject with
+ * `HttpFailure`, or if the store fails.
  */
 export class BackupOwners {
   readonly #probe: ClusterProbe;
   readonly #node: string;
   readonly #identities = new Map<string, Promise<GuestIdentity | null>>();
+  readonly #subjects = new Map<number, Promise<BackupSubject | null>>();
+  #registry: Promise<GuestRegistry> | undefined;
   #tasks: Promise<TaskHistory> | undefined;
   #fleet: Promise<ClusterGuests[] | null> | undefined;
 
@@ -36,11 +55,77 @@ export class BackupOwners {
     this.#tasks = tasks && Promise.resolve(tasks);
   }
 
+  /** @param siblings the backups with its type and VMID on its storage. */
+  async ownerOf(backup: Archive, siblings: readonly Archive[]): Promise<Owner> {
+    const holder = (await this.#probe.facts()).guests.get(backup.vmid);
+    const relation = holder?.kind === backup.kind ? await this.compare(backup, holder) : 'other';
+    if (holder !== undefined && relation === 'guest')
+      return toOwner({ ...holder, state: 'living', isOwn: true });
+    const [guest, rival] = await this.trace(backup);
+    const isDoubtedHolder = guest?.isOwn && guest.state === 'living' && guest.vmid === backup.vmid;
+    if (guest !== undefined && rival === undefined && !isDoubtedHolder) return toOwner(guest);
+    const reason = await this.findClaim(backup, siblings);
+    return reason === null ? { state: 'deleted' } : { state: 'unknown', reason };
+  }
+
+  /** Returns whether a backup is of the guest that has its type and VMID. */
+  async compare(backup: Archive, holder: VmidHolder): Promise<'guest' | 'other' | 'unknown'> {
+    if (holder.restoredIdentity === undefined && (await this.isOfCurrentGuest(backup))) return 'guest';
+    const reading = this.#subjects.get(holder.vmid) ?? readSubject(this.#probe, holder);
+    this.#subjects.set(holder.vmid, reading);
+    const [saved, subject] = await Promise.all([this.identityIn(backup), reading]);
+    if (saved === null || subject === null) return 'unknown';
+    // Without a UUID, only the task log tells a guest from one that was created again with the same addresses.
+    if (isSameGuest(saved, backup.ctime, subject))
+      return saved.uuid === null && subject.origin === 'unreadable' ? 'unknown' : 'guest';
+    const [guest, rival] = await this.trace(backup);
+    const hasNewIds =
+      guest?.isOwn &&
+      !isSameIdentity(saved, guest.identity) &&
+      isSameInstance(guest, { ...holder, ...subject });
+    return hasNewIds && rival === undefined ? 'guest' : 'other';
+  }
+
+  /** Returns the living or lost guests that the guest in a backup has become. See {@link GuestRegistry.trace}. */
+  async trace(backup: Archive): Promise<RegisteredGuest[]> {
+    const [identity, registry] = await Promise.all([this.identityIn(backup), this.registry()]);
+    return identity === null
+      ? registry.lostWith(backup.vmid, backup.ctime).filter(({ kind }) => kind === backup.kind)
+      : registry.trace({ ...backup, identity, atSeconds: backup.ctime });
+  }
+
+  /**
+   * Returns why a disk or a replica may belong to a guest that no longer has its VMID. A volume holds no configuration, so
+   * only its time, if it has one, rules a guest out.
+   */
+  async findVolumeClaim(vmid: number, ctime: number | null): Promise<Message | null> {
+    const [registry, tasks] = await Promise.all([this.registry(), this.readTasks()]);
+    const sinceSeconds = Math.max(ctime ?? 0, tasks.creationOf(vmid)?.startSeconds ?? 0);
+    const moved = registry.restores
+      .filter(
+        ({ from, atSeconds }) => from.vmid === vmid && atSeconds >= sinceSeconds && tasks.deletionOf(vmid),
+      )
+      .flatMap(({ kind, to, atSeconds }) => registry.trace({ ...to, kind, atSeconds }));
+    const [guest] = [...registry.lostWith(vmid, ctime ?? 0), ...moved].filter(
+      ({ isDismissed }) => !isDismissed,
+    );
+    return guest === undefined ? null : describeClaim(guest);
+  }
+
+  /** Returns the guests of all clusters. It is empty if they cannot be loaded, which permits nothing. */
+  registry(): Promise<GuestRegistry> {
+    this.#registry ??= Promise.all([this.readTasks(), this.#probe.api.readMonitoredClusters?.()]).then(
+      ([tasks, clusters]) => readRegistry(this.#probe, tasks, clusters ?? []),
+    );
+    return this.#registry;
+  }
+
   /** Returns the identity in a backup; `null` if it cannot be read. */
-  identityIn({ volid, kind }: Archive): Promise<GuestIdentity | null> {
+  identityIn({ volid, kind, listedOn = this.#node, knownIdentity }: Archive): Promise<GuestIdentity | null> {
+    if (knownIdentity !== undefined) return Promise.resolve(knownIdentity);
     const identity =
       this.#identities.get(volid) ??
-      readSavedContent(this.#probe.api, this.#node, kind, volid).then((content) =>
+      readSavedContent(this.#probe.api, listedOn, kind, volid).then((content) =>
         typeof content === 'object' ? content.identity : null,
       );
     this.#identities.set(volid, identity);
@@ -49,7 +134,7 @@ export class BackupOwners {
 
   /** Whether the task logs prove that a backup was made of the guest that has its VMID now. */
   async isOfCurrentGuest(backup: Archive): Promise<boolean> {
-    const tasks = await this.#readTasks();
+    const tasks = await this.readTasks();
     const isUnchanged = tasks.unreadNodes.length === 0 && tasks.nextReplacement(backup) === undefined;
     return isUnchanged && (await tasks.hasCreatedBackup(backup)) === true;
   }
@@ -62,7 +147,7 @@ export class BackupOwners {
    */
   async findClaim(backup: Archive, siblings: readonly Archive[]): Promise<Message | null> {
     const { vmid, kind, ctime, volid } = backup;
-    const tasks = await this.#readTasks();
+    const tasks = await this.readTasks();
     if (!(await tasks.hasCreatedBackup(backup))) return messages.foreignBackup.message();
     const deletion = await tasks.deletionAfter(backup, ctime);
     if (deletion === undefined) return messages.earlierGuest.message({ vmid });
@@ -72,6 +157,8 @@ export class BackupOwners {
     const mayBeReplacedByClone =
       tasks.hasCloneBetween(ctime, deletion.startSeconds) && !isSameIdentity(identity, deletedIdentity);
     if (mayBeReplacedByClone) return messages.earlierGuest.message({ vmid });
+    const [guest] = await this.trace({ ...backup, knownIdentity: identity });
+    if (guest !== undefined) return describeClaim(guest);
     return this.#findSuccessor(
       { vmid, kind, identity, backedUpAtSeconds: ctime, tasks },
       storageOfVolume(volid),
@@ -85,10 +172,7 @@ export class BackupOwners {
     const own = fleet.find(({ isOwn }) => isOwn);
     for (const cluster of fleet) {
       const found = await findSuccessor(deleted, cluster, fleet);
-      if (found !== null && found !== 'unknown')
-        return cluster.isOwn
-          ? messages.guestNotDeleted.message({ guest: guestLabel(found) })
-          : messages.ownerUnknown.message();
+      if (found !== null && found !== 'unknown') return describeClaim({ ...found, isOwn: cluster.isOwn });
       const mayHideSuccessor = found === 'unknown' || !cluster.isComplete;
       if (mayHideSuccessor && mayReach(cluster, own, storage)) return messages.ownerUnknown.message();
     }
@@ -97,7 +181,7 @@ export class BackupOwners {
 
   /** Reads the last backup before a task. That one read serves all earlier ones, and has the IDs that a successor would have. */
   async #identityBefore({ startSeconds }: Task, backup: Archive, siblings: readonly Archive[]) {
-    const tasks = await this.#readTasks();
+    const tasks = await this.readTasks();
     const later = siblings.filter(({ ctime }) => backup.ctime < ctime && ctime < startSeconds);
     for (const newest of later.sort((a, b) => b.ctime - a.ctime)) {
       const isFromThisCluster = await tasks.hasCreatedBackup(newest);
@@ -106,7 +190,8 @@ export class BackupOwners {
     return this.identityIn(backup);
   }
 
-  #readTasks(): Promise<TaskHistory> {
+  /** Returns the task logs that its answers rest on. */
+  readTasks(): Promise<TaskHistory> {
     this.#tasks ??= readTaskHistory(this.#probe);
     return this.#tasks;
   }
@@ -123,6 +208,22 @@ export class BackupOwners {
         ),
     );
   }
+}
+
+function toOwner({
+  state,
+  isOwn,
+  vmid,
+  kind,
+  name,
+}: Pick<RegisteredGuest, 'state' | 'isOwn' | 'vmid' | 'kind' | 'name'>): Owner {
+  return { state, guest: isOwn ? { vmid, kind, name } : null };
+}
+
+function describeClaim(guest: NamedGuest & { readonly isOwn: boolean }): Message {
+  return guest.isOwn
+    ? messages.guestNotDeleted.message({ guest: guestLabel(guest) })
+    : messages.ownerUnknown.message();
 }
 
 /** Whether a cluster may be able to restore from a storage of the own one. A server can have several addresses. */

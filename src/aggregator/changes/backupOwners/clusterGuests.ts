@@ -4,12 +4,13 @@ import type { SavedGuest } from '../../collect/backups/backupInventory.ts';
 import { lastIdentityOf } from '../../collect/backups/vanishedGuests.ts';
 import type { MonitoredCluster } from '../clusterAccess.ts';
 import { listsAllGuests } from '../preflight/volumeUse.ts';
+import type { GuestFacts } from '../probe/clusterFacts.ts';
 import { ClusterProbe } from '../probe/clusterProbe.ts';
 import { readTaskHistory, TaskHistory } from '../probe/taskHistory.ts';
 
 /** A guest that a cluster has or had. */
 export interface KnownGuest extends Pick<SavedGuest, 'vmid' | 'kind' | 'name'> {
-  /** `null` if its configuration was never saved. It has no UUID. */
+  /** `null` if its configuration was never saved. */
   readonly savedIdentity: GuestIdentity | null;
 }
 
@@ -37,17 +38,12 @@ export async function readClusterGuests(
   };
   const listed = [...(facts?.guests.values() ?? [])].map(({ vmid, kind, name, node }) => {
     const row = saved?.guests.get(vmid);
-    async function readIdentity(): Promise<GuestIdentity | null> {
-      const host = facts?.nodes.find((each) => each.name === node && each.online === true);
-      const config = host && (await orNull(probe.guestConfig(host.name, kind, vmid)));
-      return config?.values.lock === 'create' || config == null ? null : toGuestIdentity(config);
-    }
     return {
       vmid,
       kind,
       name,
       savedIdentity: row && isListed(row) ? savedIdentityOf(row) : null,
-      readIdentity,
+      readIdentity: () => readCurrentIdentity(probe, { vmid, kind, node }),
     };
   });
   const unlisted = [...(saved?.guests.values() ?? [])]
@@ -62,6 +58,16 @@ export async function readClusterGuests(
     missing: [...vanished, ...unlisted].map((row) => ({ ...row, savedIdentity: savedIdentityOf(row) })),
     isComplete,
   };
+}
+
+/** Returns `null` if the guest's configuration is unreadable or incomplete. */
+export async function readCurrentIdentity(
+  probe: ClusterProbe,
+  { vmid, kind, node }: Pick<GuestFacts, 'vmid' | 'kind' | 'node'>,
+): Promise<GuestIdentity | null> {
+  const host = (await probe.facts()).nodes.find(({ name, online }) => name === node && online === true);
+  const config = host && (await orNull(probe.guestConfig(host.name, kind, vmid)));
+  return config?.values.lock === 'create' || config == null ? null : toGuestIdentity(config);
 }
 
 /** Keeps a placeholder name, because a guest without a name would resemble every other one. */

@@ -119,6 +119,14 @@ export class TaskHistory {
     return this.#replacementsOf(vmid).at(-1)?.type.endsWith('create') === true;
   }
 
+  /** Returns how the guest that has a VMID got it. A clone has no task of its own. */
+  originOf(vmid: number): { isRestore: boolean; atSeconds: number } | null {
+    const last = this.#replacementsOf(vmid).at(-1);
+    return last === undefined || last.type.endsWith('destroy')
+      ? null
+      : { isRestore: last.type.endsWith('restore'), atSeconds: last.startSeconds };
+  }
+
   /** Returns the restores of VMs or containers that have succeeded or are running. */
   restoresOf(kind: GuestKey['kind']): Task[] {
     return this.#replacements.filter(({ type }) => type === `${typePrefixes[kind]}restore`);

@@ -50,6 +50,7 @@ const recordSchema = guestCoverageSchema.pick({
   storages: true,
   profile: true,
   setup: true,
+  formerVmids: true,
 });
 
 /** `lastSeenMs` is set while the cluster does not list the guest, and its removal is not confirmed. */

@@ -49,7 +49,7 @@ export function excludedDisksOf(
 
 /** Extracts the profile from a guest's configuration. */
 export function toGuestProfile(kind: 'qemu' | 'lxc', config: RawRow, vmid?: number): GuestProfile {
-  const { values, disks: entries, nics, rawMounts, createdAtSeconds } = parseGuestConfig(config);
+  const { values, disks: entries, nics, rawMounts, createdAtSeconds, uuid } = parseGuestConfig(config);
   const disks = entries.map((disk) => attachedTo(vmid, disk));
   const hardware = parseGuestHardware(kind, config);
   const startup = parsePropertyString(values.startup ?? '');
@@ -102,6 +102,7 @@ export function toGuestProfile(kind: 'qemu' | 'lxc', config: RawRow, vmid?: numb
     ],
     isPrivileged: kind === 'lxc' && values.unprivileged !== '1',
     createdAtMs: createdAtSeconds === null ? null : createdAtSeconds * 1000,
+    ...(uuid !== null && { uuid }),
   };
 }
 

@@ -3,6 +3,7 @@ import { originalsIn, type RecoveredGuest } from '../../store/repositories/recov
 import type { StoredRestoreTest, TestedBackup } from '../../store/repositories/restoreTestRepository.ts';
 import type { Store } from '../../store/store.ts';
 import { fromStoredSettings, newVolumePrefix, type TrackedSettings } from '../guestConfigs/pendingChanges.ts';
+import { noOwnership, type Ownership, ownershipSchema } from './ownership.ts';
 import { type SavedInspection, savedInspectionsSchema } from './savedInspections.ts';
 
 /** A recorded change of a guest's MAC addresses or UUID. The IDs are in lowercase. */
@@ -21,6 +22,8 @@ export type NewVolumes = TrackedSettings['newVolumes'];
 export interface StoredEvidence {
   /** The guests that were recovered elsewhere. */
   originals?(): Promise<RecoveredGuest[]>;
+  ownership?(): Promise<Ownership>;
+  saveOwnership?(ownership: Ownership, nowMs: number): Promise<void>;
   lastTests(): Promise<StoredRestoreTest[]>;
   testedBackups(vmid?: number): Promise<TestedBackup[]>;
   saveTestedBackup(backup: TestedBackup): Promise<void>;
@@ -48,6 +51,11 @@ export function storedEvidenceOf(
 ): StoredEvidence {
   return {
     originals: async () => originalsIn(cluster, await recoveries.listGuests(cluster)),
+    ownership: async () =>
+      ownershipSchema.safeParse((await backupInventories.load(`owners:${cluster}`))?.value).data ??
+      noOwnership,
+    saveOwnership: (ownership, nowMs) =>
+      backupInventories.save(`owners:${cluster}`, nowMs, JSON.stringify(ownership)),
     lastTests: () => restoreTests.list(cluster),
     testedBackups: (vmid) => restoreTests.listBackups(cluster, vmid),
     saveTestedBackup: (backup) => restoreTests.saveBackup(cluster, backup),

@@ -33,7 +33,7 @@ export function lastIdentityOf({
 }: Pick<SavedGuest, 'vmid' | 'name' | 'profile'>): GuestIdentity {
   return {
     name: ownName({ vmid, name }),
-    uuid: null,
+    uuid: profile?.uuid ?? null,
     createdAtSeconds: profile?.createdAtMs == null ? null : profile.createdAtMs / 1000,
     macs: profile?.networks.flatMap(({ mac }) => mac ?? []) ?? [],
   };

@@ -59,6 +59,7 @@ export const guestProfileSchema = lazyObject(() => ({
     .describe('The settings that only `root@pam` can restore or remove, such as `mp0`, `usb0` or `lxc.*`.'),
   isPrivileged: z.boolean().catch(false).describe('Whether it is a privileged container.'),
   createdAtMs: lenientNumber.describe('When a VM, or the original of a clone, was created.'),
+  uuid: z.string().optional().catch(undefined).describe('The SMBIOS UUID of a VM.'),
 }));
 export type GuestProfile = z.infer<typeof guestProfileSchema>;
 

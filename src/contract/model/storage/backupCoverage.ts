@@ -78,6 +78,11 @@ export const guestCoverageSchema = lazyObject(() => ({
   /** Omitted until the configuration has been read, and by older servers. */
   profile: guestProfileSchema.optional().catch(undefined),
   setup: guestSetupSchema.optional().catch(undefined),
+  formerVmids: z
+    .array(z.number())
+    .optional()
+    .catch(undefined)
+    .describe('The earlier VMIDs under which it has backups. `copies` includes those backups.'),
   /** The storages of the guest's disks. `null` until the configuration has been read. */
   diskStorages: z.array(z.string()).nullable().optional().catch(undefined),
   /** Whether the guest has a usable backup, as in its record. Omitted by older servers. */

@@ -1,11 +1,7 @@
 import { forEachBounded } from '../../../../base/forEachBounded.ts';
 import { guestLabel } from '../../../../contract/guestName.ts';
-import { orNull } from '../../../../http/orNull.ts';
-import { pveApi } from '../../../../pve/api/pveApi.ts';
 import type { BackupJobRecord } from '../../../../pve/clusterRecords.ts';
 import type { GuestIdentity } from '../../../../pve/guestIdentity.ts';
-import { readBackupSubject } from '../../../collect/backups/backupEvidence.ts';
-import { type BackupSubject, isSameGuest } from '../../../collect/backups/judgeBackups.ts';
 import { type Archive, BackupOwners } from '../../backupOwners/backupOwners.ts';
 import { isLeftToRoot } from '../../preflight/privilegeFindings.ts';
 import type { ClusterProbe } from '../../probe/clusterProbe.ts';
@@ -54,15 +50,12 @@ async function checkGuest(
 ): Promise<Refusal | null> {
   const backups = backupsOf(guest);
   if (backups.length === 0) return null;
-  const subject = await readSubject(probe, guest);
   const exposed: (Archive & Pick<GuestIdentity, 'name'>)[] = [];
   let doubtful: Archive | undefined;
   for (const backup of backups) {
-    if (guest.restoredIdentity === undefined && (await owners.isOfCurrentGuest(backup))) continue;
-    const identity = await owners.identityIn(backup);
-    const owner = ownerOf(backup, identity, subject);
+    const owner = await owners.compare(backup, guest);
     if (owner === 'guest' || (await owners.findClaim(backup, backups)) === null) continue;
-    if (owner === 'other') exposed.push({ ...backup, name: identity?.name ?? null });
+    if (owner === 'other') exposed.push({ ...backup, name: (await owners.identityIn(backup))?.name ?? null });
     else doubtful = backup;
   }
   const params = { job, storage, retention, guest: guestLabel(guest) };
@@ -81,27 +74,4 @@ async function checkGuest(
     (await isLeftToRoot(probe, `/vms/${guest.vmid}`, 'VM.Backup', messages.ownerLeftToRoot(params)))
     ? null
     : { code: 'retention_unknown', message: messages.ownerNotChecked({ ...params, volume: doubtful.volid }) };
-}
-
-function ownerOf(
-  { ctime }: Archive,
-  saved: GuestIdentity | null,
-  subject: BackupSubject | null,
-): 'guest' | 'other' | 'unknown' {
-  if (saved === null || subject === null) return 'unknown';
-  if (!isSameGuest(saved, ctime, subject)) return 'other';
-  // Without a UUID, only the task log tells a guest from one that was created again with the same addresses.
-  return saved.uuid === null && subject.origin === 'unreadable' ? 'unknown' : 'guest';
-}
-
-/** A guest on an offline node is described by its last inspection. */
-async function readSubject(probe: ClusterProbe, guest: JobGuest): Promise<BackupSubject | null> {
-  const { api } = probe;
-  const { node, kind, vmid, restoredIdentity: identity } = guest;
-  if (identity !== undefined)
-    return { identity, disks: [], origin: { type: 'restore', at: Number.POSITIVE_INFINITY } };
-  if ((await probe.facts()).nodes.some(({ name, online }) => name === node && online === false))
-    return (await api.storedEvidence?.inspections())?.find((row) => row.vmid === vmid)?.subject ?? null;
-  const config = await orNull(pveApi.guestConfig.read(api, { node, kind, vmid, current: 1 }));
-  return config && readBackupSubject(api, guest, config, await api.storedEvidence?.idChanges(vmid));
 }

@@ -1,0 +1,116 @@
+import { forEachBounded } from '../../../base/forEachBounded.ts';
+import { isTestCopy } from '../../../contract/model/guests/testCopy.ts';
+import type { GuestIdentity } from '../../../pve/guestIdentity.ts';
+import type { SavedGuest } from '../../collect/backups/backupInventory.ts';
+import type { RestoreRecord } from '../../collect/backups/ownership.ts';
+import { lastIdentityOf } from '../../collect/backups/vanishedGuests.ts';
+import type { RecoveredGuest } from '../../store/repositories/recoveryRepository.ts';
+import type { MonitoredCluster } from '../clusterAccess.ts';
+import type { ClusterProbe } from '../probe/clusterProbe.ts';
+import type { TaskHistory } from '../probe/taskHistory.ts';
+import { readCurrentIdentity } from './clusterGuests.ts';
+import { GuestRegistry, isSameInstance, type RegisteredGuest } from './guestRegistry.ts';
+
+const maxConcurrentReads = 4;
+/** If more guests were never saved, the background reads will supply their identities. */
+const maxUnsavedReads = 50;
+/** A saved guest can have the profile of its predecessor for this long. */
+const profileLagSeconds = 3_600;
+
+/** Joins the guests of the probe's cluster with what is saved about all clusters. No other cluster gets a request. */
+export async function readRegistry(
+  probe: ClusterProbe,
+  tasks: TaskHistory,
+  clusters: readonly MonitoredCluster[],
+): Promise<GuestRegistry> {
+  const guests: RegisteredGuest[] = [];
+  const restores = ((await probe.api.copySources?.listRecovered()) ?? []).map(toRestoreRecord);
+  for (const cluster of clusters) {
+    const { api, isOwn, isUnreachable, saved, vanished } = cluster;
+    restores.push(...((await api.storedEvidence?.ownership?.())?.restores ?? []));
+    const originals = (await api.storedEvidence?.originals?.()) ?? [];
+    const listed = isOwn
+      ? await readListed(probe, tasks, cluster)
+      : [...(saved?.guests.values() ?? [])].map((row) =>
+          register(row, isUnreachable ? saved?.readAtMs : undefined),
+        );
+    const lost = vanished
+      .filter(({ loss }) => loss !== 'closed')
+      .map((row) => ({ ...register(row, row.lastSeenMs), isDismissed: row.loss === 'dismissed' }));
+    for (const guest of [...listed, ...lost]) {
+      const isReplaced = originals.some(({ vmid, originalIdentity: identity }) =>
+        isSameInstance({ vmid, identity }, guest),
+      );
+      guests.push({ ...guest, isOwn, isReplaced });
+    }
+  }
+  return new GuestRegistry(guests, restores, (seconds) => tasks.reachesBackTo(seconds));
+}
+
+/** Describes the recovery of a guest like any other restore. */
+export function toRestoreRecord({
+  kind,
+  vmid,
+  newVmid,
+  identity,
+  originalIdentity,
+  recovery,
+}: RecoveredGuest): RestoreRecord {
+  return {
+    kind,
+    from: { vmid, identity: originalIdentity },
+    to: { vmid: newVmid, identity },
+    // The guest's last backup can be from the same second.
+    atSeconds: Math.ceil(recovery.createdAtMs / 1000),
+  };
+}
+
+type Entry = Omit<RegisteredGuest, 'isOwn' | 'isReplaced'>;
+
+function register(
+  row: Pick<SavedGuest, 'vmid' | 'kind' | 'name' | 'profile' | 'copies'>,
+  lostAtMs?: number,
+  identity: GuestIdentity = { ...lastIdentityOf(row), name: row.name },
+): Entry {
+  return {
+    vmid: row.vmid,
+    kind: row.kind === 'lxc' ? 'lxc' : 'qemu',
+    name: row.name,
+    identity,
+    state: lostAtMs === undefined ? 'living' : 'lost',
+    lastSeenSeconds: (lostAtMs ?? Number.POSITIVE_INFINITY) / 1000,
+    isDismissed: false,
+    newestBackupSeconds: Math.max(0, ...(row.copies ?? []).map(({ usableMs }) => usableMs ?? 0)) / 1000,
+    origin: null,
+  };
+}
+
+async function readListed(
+  probe: ClusterProbe,
+  tasks: TaskHistory,
+  { saved }: MonitoredCluster,
+): Promise<Entry[]> {
+  const listed = [...(await probe.facts()).guests.values()].filter((guest) => !isTestCopy(guest));
+  const unsaved = listed.filter(({ vmid }) => saved?.guests.get(vmid)?.profile == null);
+  const entries: Entry[] = [];
+  await forEachBounded(listed, maxConcurrentReads, async (guest) => {
+    const row = saved?.guests.get(guest.vmid);
+    const origin = tasks.originOf(guest.vmid);
+    const isNew = origin !== null && origin.atSeconds > (saved?.readAtMs ?? 0) / 1000 - profileLagSeconds;
+    const isDue =
+      row?.profile == null
+        ? origin?.isRestore === true || unsaved.length <= maxUnsavedReads
+        : isNew || row.name !== guest.name;
+    const current = isDue ? await readCurrentIdentity(probe, guest) : null;
+    if (current === null && (row?.profile == null || row.kind !== guest.kind)) return;
+    entries.push({
+      ...register(
+        { ...row, ...guest, name: guest.name ?? row?.name ?? null },
+        undefined,
+        current ?? undefined,
+      ),
+      origin,
+    });
+  });
+  return entries;
+}

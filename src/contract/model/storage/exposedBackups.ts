@@ -1,0 +1,14 @@
+import * as z from 'zod';
+
+/** Another guest's backups that will be pruned, because a job backs up the guest that has their VMID now. */
+export const exposedBackupsSchema = z.object({
+  vmid: z.number(),
+  kind: z.enum(['qemu', 'lxc']),
+  name: z.string().nullable().describe('The name of the guest in the backups.'),
+  job: z.string(),
+  storage: z.string(),
+  count: z.number().describe('How many of the backups are not protected.'),
+  isLost: z.boolean().describe('Whether that guest is known to be lost. Otherwise, it may be.'),
+  isJobPruning: z.boolean().describe('False if only the backup server may prune them.'),
+});
+export type ExposedBackups = z.infer<typeof exposedBackupsSchema>;
