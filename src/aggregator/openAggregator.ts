@@ -15,6 +15,7 @@ import {
 import { readMonitoredClusters } from './changes/backupOwners/monitoredClusters.ts';
 import type { CopySources } from './changes/clusterAccess.ts';
 import { readOutageInputs } from './changes/guards/nodes/readOutageInputs.ts';
+import { OwnerSurvey } from './changes/ownerSurvey/ownerSurvey.ts';
 import { FleetMacReader, readClaimedMacs } from './changes/restore/fleetMacs.ts';
 import { readWorkInProgress } from './changes/rolling/workInProgress.ts';
 import { storedEvidenceOf } from './collect/backups/storedEvidence.ts';
@@ -153,6 +154,7 @@ export async function openAggregator(input: OpenAggregatorOptions): Promise<Open
     placementRepository: store?.placement,
     storedEvidence,
     checkLosses: async (key, get) => (await lostGuestFinder).check(key, get),
+    createSurveyor: (key) => new OwnerSurvey(() => lostGuestFinder.then(() => copySources.apiOf(key)), clock),
     thresholds: config.thresholds,
     cpuTimeMs: () => {
       const { user, system } = process.cpuUsage();

@@ -16,6 +16,7 @@ export const operationCommandIds = [
   'proxbox.guest.addToBackupJob',
   'proxbox.guest.createBackupJob',
   'proxbox.guest.enableBackupJob',
+  'proxbox.guest.protectBackups',
   'proxbox.guest.replicate',
   'proxbox.guest.syncReplication',
   'proxbox.guest.scheduleReplication',

@@ -144,6 +144,11 @@ export const auditedCalls: Readonly<Record<string, AuditedCall>> = {
     sends: ['delete', 'enabled', 'exclude', 'prune-backups', 'remove', 'vmid'],
     omits: 'all comment compress mode node notes-template pool schedule script storage tmpdir'.split(' '),
   },
+  'PUT /nodes/{node}/storage/{storage}/content/{volume}': {
+    sends: ['protected'],
+    requires: { protected: /^1$/ },
+    omits: ['notes'],
+  },
   'POST /cluster/replication': {
     sends: ['comment', 'id', 'rate', 'schedule', 'target', 'type'],
     omits: ['disable'],

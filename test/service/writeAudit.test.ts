@@ -58,6 +58,7 @@ class WriteExerciser {
     await this.#replication();
     await this.#backupJobs();
     await this.#restores();
+    await this.#protection();
     await this.#drill();
     await this.#downloads();
     await this.#volumes();
@@ -156,6 +157,19 @@ class WriteExerciser {
     await this.#operate('lab', [
       { operation: 'set_retention', node: 'pve1', options: { ...options, retention: 'keep-last=9' } },
     ]);
+  }
+
+  async #protection(): Promise<void> {
+    const vmid = this.#put({});
+    const options = { storage: 'nas' };
+    await this.#operate('lab', [{ operation: 'backup', vmid, options }]);
+    const { guests, tasks } = worldOf(this.#service, 'lab');
+    guests
+      .get(vmid)
+      ?.config.set('smbios1', 'uuid=00000000-0000-4000-8000-000000000001')
+      .set('meta', 'ctime=1');
+    tasks.clear();
+    await this.#operate('lab', [{ operation: 'protect_backups', vmid, options }]);
   }
 
   async #replication(): Promise<void> {

@@ -176,6 +176,7 @@ export class ClusterCollector {
     reader.endpoints.onDidWrite((path) => {
       if (/^\/(?:cluster|nodes\/[^/]+)\/replication\b/.test(path)) this.replication.recordEdit();
       if (path.startsWith('/cluster/backup')) this.backups.tracker.reader.invalidateJobs();
+      if (/\/storage\/[^/]+\/content\//.test(path)) this.backups.tracker.surveyor?.invalidate();
       const vmid = this.guestConfigs.recordWrite(path);
       // Adding a disk need not start a task, and the configuration cannot be read once its node has failed.
       if (vmid !== null && this.replication.replicas?.has(vmid)) this.localResources.invalidateGuests([vmid]);

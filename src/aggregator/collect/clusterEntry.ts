@@ -5,6 +5,7 @@ import { waitWithTimeout } from '../../base/waitWithTimeout.ts';
 import type { FleetRecords } from '../../contract/model/fleet.ts';
 import type { PveGet } from '../../pve/api/reader.ts';
 import type { PlacementRepository } from '../store/records/placementRepository.ts';
+import type { OwnerSurveyor } from './backups/backupTracker.ts';
 import type { StoredEvidence } from './backups/storedEvidence.ts';
 import type { ClusterApiClient } from './clusterApiClient.ts';
 import { ClusterCollector } from './clusterCollector.ts';
@@ -32,6 +33,8 @@ export interface PollingOptions {
   readonly storedEvidence?: (clusterKey: string) => StoredEvidence | null;
   /** Checks a cluster for lost guests. If omitted, none are reported. */
   readonly checkLosses?: (clusterKey: string, get: PveGet) => Promise<LossResult | null>;
+  /** If omitted, a guest has only the backups with its current VMID. */
+  readonly createSurveyor?: (clusterKey: string) => OwnerSurveyor;
   /** If omitted, the defaults apply. */
   readonly thresholds?: FleetThresholds | undefined;
 }
@@ -106,6 +109,7 @@ export function createClusterEntry(
   // A token for some guests does not see the tasks that delete them.
   if (checkLosses !== undefined && !reader.onlyMyGuests)
     collector.lostGuests.check = (get) => checkLosses(reader.key, get);
+  if (!reader.onlyMyGuests) collector.backups.tracker.surveyor = options.createSurveyor?.(reader.key) ?? null;
   if (repository !== undefined)
     collector.localResources.useArchive(
       new PlacementArchive({ repository, cluster: reader.key, clock, logger }),

@@ -13,6 +13,7 @@ import { checkAlarms } from './rules/checkAlarms.ts';
 import { connectivityAlarms } from './rules/connectivityAlarms.ts';
 import { disabledStorageAlarms } from './rules/disabledStorageAlarms.ts';
 import { diskAlarms } from './rules/diskAlarms.ts';
+import { exposedBackupAlarms } from './rules/exposedBackupAlarms.ts';
 import { failedNodes } from './rules/failedNodes.ts';
 import { isLimitedByPool } from './rules/fullPools.ts';
 import { guestAlarms } from './rules/guestAlarms.ts';
@@ -40,6 +41,7 @@ const currentDataRules = [
   removedNodeAlarms,
   unhealthyNodeAlarms,
   lostGuestAlarms,
+  exposedBackupAlarms,
   guestAlarms,
   storageAlarms,
   disabledStorageAlarms,

@@ -66,6 +66,7 @@ export const haImpactMessages = defineMessages('haImpact', {
   thenAddedToHa: 'Once this has succeeded, the guest will be added to HA.',
   notAddedToHa: 'The guest will not be added to HA yet. {reason}',
   enableBackupJobOf: 'Enable the backup job of {subject}',
+  protectBackupsOf: "Protect other guests' backups with the VMID of {subject}",
   replicate: 'Replicate {subject}',
   syncReplicaOf: 'Sync the replica of {subject}',
   scheduleReplicationOf: 'Change the replication schedule of {subject}',

@@ -23,6 +23,7 @@ const actionTexts: Partial<Record<GuestRowOperation, (params: { subject: string 
   add_to_backup_job: haImpactMessages.addToBackupJob,
   create_backup_job: haImpactMessages.createBackupJobFor,
   enable_backup_job: haImpactMessages.enableBackupJobOf,
+  protect_backups: haImpactMessages.protectBackupsOf,
   replicate: haImpactMessages.replicate,
   sync_replication: haImpactMessages.syncReplicaOf,
   schedule_replication: haImpactMessages.scheduleReplicationOf,

@@ -18,8 +18,8 @@ export interface RegisteredGuest extends GuestInstance {
   readonly isReplaced: boolean;
   /** Whether it is lost, and was marked as not needed. */
   readonly isDismissed: boolean;
-  /** 0 if it has no usable backup. */
-  readonly newestBackupSeconds: number;
+  /** Whether it has a usable backup under its current VMID. */
+  readonly hasOwnBackup: boolean;
   /** How it got its VMID, if a task log shows that. */
   readonly origin: { readonly isRestore: boolean; readonly atSeconds: number } | null;
 }
@@ -32,8 +32,8 @@ export interface PastGuest extends GuestInstance {
 
 /** Follows guests across names, VMIDs and clusters, by their IDs and the recorded restores. It sends no request. */
 export class GuestRegistry {
-  readonly guests: readonly RegisteredGuest[];
   readonly restores: readonly RestoreRecord[];
+  readonly #byId = new Map<string | number, RegisteredGuest[]>();
   readonly #isLogged: (sinceSeconds: number) => boolean;
 
   /** @param isLogged whether the own cluster's task logs show every creation since a time. */
@@ -42,14 +42,17 @@ export class GuestRegistry {
     restores: readonly RestoreRecord[],
     isLogged: (sinceSeconds: number) => boolean,
   ) {
-    this.guests = guests;
     this.restores = restores;
     this.#isLogged = isLogged;
+    for (const guest of guests)
+      for (const id of idsOf(guest)) this.#byId.set(id, [...(this.#byId.get(id) ?? []), guest]);
   }
 
   /** Returns what has become of a guest. With several results, it is not known which is the guest and which a copy. */
   trace(past: PastGuest, visited = new Set<RestoreRecord>()): RegisteredGuest[] {
-    const same = this.guests.filter((guest) => guest.kind === past.kind && this.#isSame(past, guest));
+    const same = [...new Set(idsOf(past).flatMap((id) => this.#byId.get(id) ?? []))].filter(
+      (guest) => guest.kind === past.kind && this.#isSame(past, guest),
+    );
     const current = same.filter(({ state, isReplaced }) => state === 'living' && !isReplaced);
     const unmoved = current.filter(({ vmid }) => vmid === past.vmid);
     if (unmoved.length > 0) return unmoved;
@@ -69,7 +72,7 @@ export class GuestRegistry {
 
   /** Returns the own cluster's lost guests that had a VMID at a time or later. */
   lostWith(vmid: number, seconds: number): RegisteredGuest[] {
-    return this.guests.filter(
+    return (this.#byId.get(vmid) ?? []).filter(
       (guest) =>
         guest.isOwn && guest.state === 'lost' && guest.vmid === vmid && guest.lastSeenSeconds >= seconds,
     );
@@ -92,6 +95,10 @@ export class GuestRegistry {
 /** Whether two records describe one guest under one VMID. */
 export function isSameInstance(a: GuestInstance, b: GuestInstance): boolean {
   return a.vmid === b.vmid && isSameIdentity(a.identity, b.identity);
+}
+
+function idsOf({ vmid, identity: { uuid, macs } }: GuestInstance): (string | number)[] {
+  return [vmid, ...macs, ...(uuid === null ? [] : [uuid])];
 }
 
 function haveSameName(a: GuestIdentity, b: GuestIdentity): boolean {

@@ -2,6 +2,7 @@ import { forEachBounded } from '../../../base/forEachBounded.ts';
 import { isTestCopy } from '../../../contract/model/guests/testCopy.ts';
 import type { GuestIdentity } from '../../../pve/guestIdentity.ts';
 import type { SavedGuest } from '../../collect/backups/backupInventory.ts';
+import { parseBackupName } from '../../collect/backups/backupListing.ts';
 import type { RestoreRecord } from '../../collect/backups/ownership.ts';
 import { lastIdentityOf } from '../../collect/backups/vanishedGuests.ts';
 import type { RecoveredGuest } from '../../store/repositories/recoveryRepository.ts';
@@ -48,7 +49,7 @@ export async function readRegistry(
 }
 
 /** Describes the recovery of a guest like any other restore. */
-export function toRestoreRecord({
+function toRestoreRecord({
   kind,
   vmid,
   newVmid,
@@ -80,7 +81,9 @@ function register(
     state: lostAtMs === undefined ? 'living' : 'lost',
     lastSeenSeconds: (lostAtMs ?? Number.POSITIVE_INFINITY) / 1000,
     isDismissed: false,
-    newestBackupSeconds: Math.max(0, ...(row.copies ?? []).map(({ usableMs }) => usableMs ?? 0)) / 1000,
+    hasOwnBackup: (row.copies ?? []).some(
+      ({ backup, usableMs }) => usableMs !== null && parseBackupName(`:${backup}`)?.vmid === row.vmid,
+    ),
     origin: null,
   };
 }

@@ -33,6 +33,7 @@ import { migrate } from './definitions/migrate.ts';
 import { moveDisk } from './definitions/moveDisk.ts';
 import { rebootNode, shutDownNode, wakeNode } from './definitions/nodePower.ts';
 import { reboot, resume, shutdown, start, stop, suspend } from './definitions/power.ts';
+import { protectBackups } from './definitions/protectBackups.ts';
 import { removeFromBackupJob, setBoot } from './definitions/recoverySteps.ts';
 import { removeReplication, repairReplication } from './definitions/removeReplication.ts';
 import { replicate } from './definitions/replicate.ts';
@@ -78,6 +79,7 @@ const implementations: Partial<Implementations> & Omit<Implementations, GuestOpe
   add_to_backup_job: addToBackupJob,
   create_backup_job: createBackupJob,
   enable_backup_job: enableBackupJob,
+  protect_backups: protectBackups,
   set_retention: setRetention,
   reboot_node: rebootNode,
   shut_down_node: shutDownNode,

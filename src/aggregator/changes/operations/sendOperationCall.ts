@@ -23,7 +23,7 @@ function guestCalls({ isDelete, path, parameters = [] }: GuestOperationDeclarati
       `^${template
         .replace('{guest}', '/nodes/[^/]+/(?:qemu|lxc)/\\d+')
         .replace('{node}', '/nodes/[^/]+')
-        .replace(/\{\w+\}/, '[^/?]+')}$`,
+        .replace(/\{\w+\}/g, '[^/?]+')}$`,
     ),
     parameters,
   ]);

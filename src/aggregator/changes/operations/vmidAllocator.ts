@@ -28,9 +28,9 @@ export class VmidAllocator {
       );
     }
     const { api } = cluster;
-    const backedUp = await new ClusterProbe(api).backedUpVmids();
+    const avoided = await new ClusterProbe(api).reservedVmids();
     for (let vmid = await readNextVmid(api); ; vmid += 1) {
-      const reservation = backedUp.has(vmid) ? null : await this.#tryReserve(cluster, vmid);
+      const reservation = avoided.has(vmid) ? null : await this.#tryReserve(cluster, vmid);
       if (reservation !== null) return reservation;
     }
   }

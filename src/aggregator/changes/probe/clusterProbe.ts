@@ -153,23 +153,35 @@ export class ClusterProbe {
     );
   }
 
+  /** Returns the VMIDs that no new guest should get, because they have or may have backups. Rejects with `HttpFailure`. */
+  reservedVmids(): Promise<ReadonlySet<number>> {
+    return this.#memoize('reserved VMIDs', async () => {
+      const facts = await this.facts();
+      const [backedUp, unconfirmed, lost = []] = await Promise.all([
+        this.backedUpVmids(),
+        readUnconfirmedVmids(this.api, facts),
+        this.api.storedEvidence?.lostGuests?.(),
+      ]);
+      return new Set([...backedUp.keys(), ...unconfirmed, ...lost.map(({ vmid }) => vmid)]);
+    });
+  }
+
   /**
-   * Returns the next free VMID that has no backups. The result is cached, so later checks with this probe agree with it.
+   * Returns the next free VMID that is not reserved. The result is cached, so later checks with this probe agree with it.
    * If none is found, returns a used VMID, which those checks then reject. Rejects with `HttpFailure`.
    */
   async nextVmid(
     excluded: Pick<ReadonlySet<number | null>, 'has'> = new Set(),
     minimum = 0,
   ): Promise<number> {
-    const [lowest, { guests }, backedUp, unconfirmed] = await Promise.all([
+    const [lowest, { guests }, reserved] = await Promise.all([
       this.#memoize('lowest VMID', () => readNextVmid(this.api)),
       this.facts(),
-      this.backedUpVmids(),
-      this.#memoize('unconfirmed VMIDs', async () => readUnconfirmedVmids(this.api, await this.facts())),
+      this.reservedVmids(),
     ]);
     let vmid = Math.max(lowest, minimum);
     for (let checks = 0; checks < maxVmidChecks; checks += 1, vmid += 1) {
-      while (excluded.has(vmid) || guests.has(vmid) || backedUp.has(vmid) || unconfirmed.has(vmid)) vmid += 1;
+      while (excluded.has(vmid) || guests.has(vmid) || reserved.has(vmid)) vmid += 1;
       if (await this.isVmidFree(vmid)) return vmid;
     }
     return vmid - 1;

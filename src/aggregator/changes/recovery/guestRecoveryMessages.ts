@@ -164,7 +164,7 @@ export const guestRecoveryMessages = defineMessages('guestRecovery', {
     'The former job {job} is not put back, because another one will back up this guest to {storage}.',
   jobExists: 'No job to {storage} is created, because the existing job {job} includes this guest.',
   retentionNeedsApproval:
-    'The job {job} keeps all backups for now, because its former retention would remove old ones. Once you have checked the guests, request {retention} with "proxbox set-retention".',
+    'The job {job} keeps all backups for now, because its former retention would remove old ones. Once you have checked the guests, run "proxbox set-retention {job} {retention}".',
   anyJobLabel: 'A backup job',
   omitted: '{label} is not put back. {reason}',
   permissionMissing: 'That needs the permission {permission}.',

@@ -51,10 +51,7 @@ export async function selectLostGuests(context: PlanContext): Promise<LostGuest[
   return assignChoices([...new Set(named ?? all)], choices);
 }
 
-function toCandidate(
-  row: SavedGuest & { readonly formerVmids?: number[] | undefined },
-  lastSeenMs: number,
-): Candidate {
+function toCandidate(row: SavedGuest, lastSeenMs: number): Candidate {
   const { copies = [], formerVmids = [] } = row;
   return {
     ...row,

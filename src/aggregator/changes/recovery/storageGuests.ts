@@ -1,7 +1,7 @@
 import { forEachBounded } from '../../../base/forEachBounded.ts';
 import { groupBy } from '../../../base/groupBy.ts';
 import { orNull } from '../../../http/orNull.ts';
-import { compareIdentities } from '../../../pve/guestIdentity.ts';
+import { haveSameIds, isSameIdentity } from '../../../pve/guestIdentity.ts';
 import { toListedBackups } from '../restore/backupList.ts';
 import type { PlanContext, StorageGuest } from './planContext.ts';
 import { byNewest } from './targetBackups.ts';
@@ -56,9 +56,7 @@ type Sighting = Pick<StorageGuest, 'vmid' | 'kind' | 'identity'>;
 export function isOneGuest(a: Sighting, b: Sighting): boolean {
   if (a.kind !== b.kind) return false;
   if (a.identity === null || b.identity === null) return a.vmid === b.vmid;
-  const match = compareIdentities(a.identity, b.identity);
-  const haveAddresses = a.identity.macs.length > 0 && b.identity.macs.length > 0;
-  return match === 'same' || (match === 'plausible' && (a.vmid === b.vmid || haveAddresses));
+  return (a.vmid === b.vmid ? isSameIdentity : haveSameIds)(a.identity, b.identity);
 }
 
 /** A restored copy has the IDs of its original, but is another guest if both were kept. */

@@ -20,6 +20,7 @@ import {
 } from '../../collect/backups/backupListing.ts';
 import type { JudgedBackup } from '../../collect/backups/judgeBackups.ts';
 import { judgeBackups } from '../../collect/backups/judgeBackups.ts';
+import { readSeriesIndex } from '../backupOwners/readSeriesIndex.ts';
 import type { ClusterApi } from '../clusterAccess.ts';
 import { blocked } from '../preflight/findings.ts';
 import type { GuestFacts } from '../probe/clusterFacts.ts';
@@ -106,13 +107,14 @@ export async function judgeForGuest(
   guest: GuestAddress,
   settings: RawRow,
 ): Promise<JudgedBackup | undefined> {
-  const subject = await readBackupSubject(
+  const current = await readBackupSubject(
     api,
     guest,
     settings,
     await api.storedEvidence?.idChanges(guest.vmid),
   );
-  const tests = await api.storedEvidence?.testedBackups(guest.vmid);
+  const subject = (await readSeriesIndex(api)).withFormerIds(guest.vmid, current);
+  const tests = await api.storedEvidence?.testedBackups(listEntry.vmid ?? guest.vmid);
   const saved = new Map([[listEntry.volume, toSavedContent(config)]]);
   return judgeBackups(listing, { kind: guest.kind, subject, saved, tests }).find(
     ({ volume }) => volume.volid === listEntry.volume,

@@ -2,7 +2,9 @@ import type { BackupList, ListedBackup } from '../../../contract/operate/restore
 import type { PlannedTest, TestRestorePlanRequest } from '../../../contract/operate/testRestore.ts';
 import { isOwnBackup } from '../../../domain/states/backupStates.ts';
 import { HttpFailure } from '../../../http/httpFailure.ts';
+import { findSeries } from '../../collect/backups/seriesIndex.ts';
 import { hasCopySettings } from '../../collect/testCopies/copyMark.ts';
+import { readSeriesIndex } from '../backupOwners/readSeriesIndex.ts';
 import type { IntentCluster } from '../clusterAccess.ts';
 import { ClusterProbe } from '../probe/clusterProbe.ts';
 import { listBackups, usableLocations } from './backupList.ts';
@@ -73,8 +75,12 @@ async function planTest(context: PlanContext, vmid: number): Promise<PlannedTest
   if (hasCopySettings(vmid, values)) return messages.isCopy();
 
   const reasons = list.problems.map(({ message }) => message);
+  const former = (await readSeriesIndex(intentCluster.api)).formerOf(vmid);
   const candidates = list.backups.filter(
-    (backup) => backup.vmid === vmid && backup.kind === guest.kind && isOwnBackup(backup),
+    (backup) =>
+      (backup.vmid === vmid || findSeries(former, { volid: backup.volume, ctime: backup.taken_at })) &&
+      backup.kind === guest.kind &&
+      isOwnBackup(backup),
   );
   // If nothing else is left, a backup that failed its test gets another one.
   candidates.sort((a, b) => Number(a.verdict === 'damaged') - Number(b.verdict === 'damaged'));

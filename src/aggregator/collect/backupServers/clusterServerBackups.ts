@@ -83,6 +83,15 @@ export class ClusterServerBackups implements ServerBackups {
       : null;
   }
 
+  vmidsOn(storage: string): number[] {
+    const place = this.#sources.get(storage)?.place;
+    if (place === undefined) return [];
+    return Object.keys(datastoreOf(place)?.groups ?? {}).flatMap((path) => {
+      const [group = '', vmid] = /(?:vm|ct)\/(\d+)$/.exec(path) ?? [];
+      return vmid !== undefined && path === joinPath(place.ns, group) ? Number(vmid) : [];
+    });
+  }
+
   correct(listing: BackupListing, vmid: number): BackupListing {
     const source = this.#sources.get(listing.storage);
     const known = source && this.#list(source, source.place, vmid);

@@ -18,6 +18,8 @@ import type { BackupListing } from './backupListing.ts';
 import { compactBackups, listingsByVmid, withStorageSettings } from './backupListing.ts';
 import { backupMessages } from './backupMessages.ts';
 import { isUnfinished } from './judgeBackups.ts';
+import type { StraySeries } from './ownership.ts';
+import { findSeries } from './seriesIndex.ts';
 import type { ServerBackups } from './serverBackups.ts';
 
 /** Lists the backups on the storages of a cluster's backup jobs, to detect removed backups. */
@@ -77,6 +79,8 @@ const listed: ListState = { content: 'listed', reason: null };
 export class BackupContent {
   /** A monitored backup server replaces a storage's own list, which costs the server a read of every snapshot. */
   servers: ServerBackups | null = null;
+  /** Returns the backups that a guest has under its former VMIDs. */
+  formerSeriesOf: (vmid: number) => readonly StraySeries[] = () => [];
   /** Keyed by `node/storage`. */
   readonly #lists: KeyedPoller<ContentList>;
   /** The `node/storage` keys to read, by storage name. `null` marks a location that no online node can list. */
@@ -253,16 +257,29 @@ export class BackupContent {
     );
   }
 
-  /** Returns the cached lists that have a backup with this VMID, and a node that can read it. */
+  /** Returns the cached lists that have a backup with a guest's VMID or from before it changed, and a node that can read it. */
   listingsOf(vmid: number): BackupListing[] {
     return this.storages
-      .flatMap((storage) => this.#guestLists(storage, vmid))
+      .flatMap((storage) => this.#listsWithFormer(storage, vmid))
       .flatMap(({ listing }) => (listing === undefined || listing.node === '' ? [] : listing));
+  }
+
+  /** Returns the VMIDs that have backups on a storage. */
+  vmidsOn(storage: string): Set<number> {
+    const own = this.#keys
+      .get(storage)
+      ?.flatMap((key) => [...(this.#lists.value(key ?? '')?.guests.keys() ?? [])]);
+    return new Set([...(own ?? []), ...(this.servers?.vmidsOn(storage) ?? [])]);
+  }
+
+  /** Returns the readable backups that are named after a VMID, whichever guests they belong to. */
+  listingsUnder(storage: string, vmid: number): BackupListing[] {
+    return this.#guestLists(storage, vmid).flatMap(({ listing }) => (listing?.node ? listing : []));
   }
 
   /** Returns the last known backups of a guest on a storage, with one list per node if it is local. */
   lastKnownLists(storage: string, vmid: number): { listing: BackupListing; staleReason: string | null }[] {
-    const known = this.#guestLists(storage, vmid).flatMap(({ listing, key }) =>
+    const known = this.#listsWithFormer(storage, vmid).flatMap(({ listing, key }) =>
       listing === undefined ? [] : { listing, staleReason: this.#findListProblem(key, storage, vmid) },
     );
     if (known.some(({ staleReason }) => staleReason === null)) return known;
@@ -298,6 +315,22 @@ export class BackupContent {
   #needsOwnList(storage: string): boolean {
     const { servers } = this;
     return servers === null || !this.#guests.every(({ vmid }) => servers.covers(storage, vmid));
+  }
+
+  #listsWithFormer(storage: string, vmid: number): GuestList[] {
+    const lists = this.#guestLists(storage, vmid);
+    const series = this.formerSeriesOf(vmid);
+    if (series.length === 0) return lists;
+    const former = [...new Set(series.map((each) => each.vmid))].map((other) =>
+      this.#guestLists(storage, other),
+    );
+    return lists.map((list, index) => {
+      const listings = former.flatMap((others) => others[index]?.listing ?? []);
+      const added = listings.flatMap(({ volumes }) => volumes.filter((volume) => findSeries(series, volume)));
+      const base = list.listing ?? listings[0];
+      if (base === undefined || added.length === 0) return list;
+      return { ...list, listing: { ...base, volumes: [...added, ...(list.listing?.volumes ?? [])] } };
+    });
   }
 
   #guestLists(storage: string, vmid: number): GuestList[] {

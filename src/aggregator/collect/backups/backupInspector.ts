@@ -97,8 +97,12 @@ export class BackupInspector {
 
   /** Returns what is known about a guest's backups. Evidence about an earlier guest with its VMID is left out. */
   evidenceOf({ vmid, kind }: Pick<Guest, 'vmid' | 'kind'>): BackupEvidence {
+    const { series } = this.#options.stored;
+    const evidence = this.#inspectionOf(vmid)?.evidence;
     return {
-      ...this.#inspectionOf(vmid)?.evidence,
+      ...evidence,
+      subject: evidence?.subject && series.withFormerIds(vmid, evidence.subject),
+      series: series.under(vmid),
       kind: kind === 'unknown' ? undefined : kind,
       tests: this.#options.stored.testsOf(vmid),
       newVolumes: this.#options.stored.newVolumesOf(vmid),
@@ -228,7 +232,10 @@ export class BackupInspector {
         evidence = await inspectBackups(
           get,
           kind,
-          origin === 'unreadable' ? subject : { ...subject, origin },
+          this.#options.stored.series.withFormerIds(
+            vmid,
+            origin === 'unreadable' ? subject : { ...subject, origin },
+          ),
           listings,
           { ...evidence, saved: known ?? this.#restoredDamage(vmid) },
         );

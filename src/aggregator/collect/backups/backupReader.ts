@@ -120,6 +120,7 @@ export class BackupReader implements Disposable {
     const listingsOf = (vmid: number): BackupListing[] => this.content.listingsOf(vmid);
     this.content = new BackupContent(get, clock, evidenceChanged);
     this.stored = new StoredEvidenceCache({ clock, listingsOf, changed: evidenceChanged });
+    this.content.formerSeriesOf = (vmid) => this.stored.series.formerOf(vmid);
     this.profiles = new GuestProfiles(guestChanged);
     this.inspector = new BackupInspector({
       clock,

@@ -48,6 +48,7 @@ export class BackupSubject implements Subject<SavedBackups> {
 
   invalidate(): void {
     this.tracker.reader.invalidate();
+    this.tracker.surveyor?.invalidate();
   }
 
   inputs(): SubjectInputs {

@@ -16,6 +16,7 @@ import type { GuestProfiles } from './guestProfiles.ts';
 import { type JobMembership, observeMembership } from './jobMembership.ts';
 import type { JudgedBackup } from './judgeBackups.ts';
 import { judgeBackups } from './judgeBackups.ts';
+import { findSeries } from './seriesIndex.ts';
 import {
   awaitsFirstReads,
   findReadFailure,
@@ -31,6 +32,13 @@ export interface BackupTrackerOptions extends BackupReaderOptions {
   readonly changed: () => void;
 }
 
+/** Finds the owners of the backups that their VMIDs do not explain, and gives the result to the reader. */
+export interface OwnerSurveyor {
+  /** Does what is due. @param isAwaited whether a user is waiting. */
+  update(backups: ClusterBackups, isAwaited: boolean): Promise<void>;
+  invalidate(): void;
+}
+
 /** The part of the cluster record that describes backups. Both fields are `null` until they have been read. */
 export interface BackupSummary {
   readonly failed: readonly FailedBackup[] | null;
@@ -43,6 +51,7 @@ export class BackupTracker implements Disposable {
   readonly records: BackupRecords;
   /** The guests that are or were in a job. It is saved across restarts. */
   membership: JobMembership = { covered: [], lost: [] };
+  surveyor: OwnerSurveyor | null = null;
   readonly #options: BackupTrackerOptions;
   #summary: BackupSummary = { failed: null, status: null };
   #storagesToList: ReadonlyMap<string, boolean> = new Map();
@@ -75,13 +84,16 @@ export class BackupTracker implements Disposable {
   }
 
   /** Judges backups that were just listed, with the same evidence as the cached ones. */
-  async judge(guest: Guest, listings: readonly BackupListing[]): Promise<JudgedBackup[]> {
-    const { inspector, content } = this.reader;
-    await waitWithTimeout(
-      inspector.inspect(guest, [...listings]),
-      this.#options.clock,
-      firstContentTimeoutMs,
-    );
+  async judge(guest: Guest, listed: readonly BackupListing[]): Promise<JudgedBackup[]> {
+    const { inspector, content, stored } = this.reader;
+    const former = content.listingsOf(guest.vmid).flatMap((listing) => {
+      const volumes = listing.volumes.filter((volume) =>
+        findSeries(stored.series.formerOf(guest.vmid), volume),
+      );
+      return volumes.length === 0 ? [] : { ...listing, volumes };
+    });
+    const listings = [...listed, ...former];
+    await waitWithTimeout(inspector.inspect(guest, listings), this.#options.clock, firstContentTimeoutMs);
     const { inputs } = await this.records.update();
     return listings.flatMap((listing) =>
       judgeBackups(content.servers?.correct(listing, guest.vmid) ?? listing, {
@@ -104,6 +116,11 @@ export class BackupTracker implements Disposable {
       await this.#inFlight;
     }
     return this.#update();
+  }
+
+  /** Brings the owners of the listed backups up to date while a user is waiting. Never rejects. */
+  async surveyOwners(): Promise<void> {
+    await this.surveyor?.update(await this.records.update(), true).catch(this.#options.internalError);
   }
 
   /** Resolves when the summary reflects all recorded tasks. Never rejects. */
@@ -144,6 +161,7 @@ export class BackupTracker implements Disposable {
     const backups = isReadingAll ? await this.records.update() : null;
     // A task that arrived meanwhile has no log yet. The next update reads it.
     if (this.#isDisposed || tasksVersion !== reader.tasksVersion) return;
+    if (backups !== null) this.surveyor?.update(backups, false).catch(this.#options.internalError);
     const source = backups ?? reader.revision;
     // A read that fails changes no record.
     const { isPending = false, readFailure = null } = this.#summary.status ?? {};

@@ -5,7 +5,7 @@ import type { GuestProfile, ProfileDisk } from '../../../contract/model/guests/g
 import { parseGuestConfig } from '../../../pve/guestConfig.ts';
 import { parseGuestHardware } from '../../../pve/guestHardware.ts';
 import { isUnmappedDevice } from '../../../pve/savedConfig.ts';
-import { type RawRow, readNumber } from '../../../pve/values.ts';
+import { type RawRow, readNumber, readText } from '../../../pve/values.ts';
 import type { GuestLocation } from '../guestConfigs/guestQueue.ts';
 
 /** Bind mounts of these directories pass on devices or system files, and hold none of the guest's data. */
@@ -15,6 +15,7 @@ const systemMount =
 /** Keeps the profile of each guest, from configurations that were read for any purpose. */
 export class GuestProfiles {
   readonly #profiles = new Map<number, GuestProfile>();
+  readonly #names = new Map<number, string | null>();
   readonly #changed: (vmid: number) => void;
 
   constructor(changed: (vmid: number) => void) {
@@ -25,10 +26,22 @@ export class GuestProfiles {
     return this.#profiles.get(vmid);
   }
 
+  /** Returns a guest's profile if it was read under its listed name. Otherwise, it may be that of an earlier guest. */
+  currentOf({
+    vmid,
+    name,
+  }: {
+    readonly vmid: number;
+    readonly name: string | null;
+  }): GuestProfile | undefined {
+    return this.#names.get(vmid) === name ? this.get(vmid) : undefined;
+  }
+
   /** Processes a configuration. That of a guest that is still being created is incomplete, and is ignored. */
   record({ vmid, kind }: GuestLocation, config: RawRow): void {
     if (!('digest' in config) || config.lock === 'create' || config.lock === 'clone') return;
     const profile = toGuestProfile(kind, config, vmid);
+    this.#names.set(vmid, readText(config.name ?? config.hostname));
     if (deepEqual(profile, this.#profiles.get(vmid))) return;
     this.#profiles.set(vmid, profile);
     this.#changed(vmid);
@@ -36,7 +49,11 @@ export class GuestProfiles {
 
   /** Forgets the guests that are no longer listed, because their VMIDs can be used again. */
   retain(isListed: (vmid: number) => boolean): void {
-    for (const vmid of this.#profiles.keys()) if (!isListed(vmid)) this.#profiles.delete(vmid);
+    for (const vmid of this.#profiles.keys()) {
+      if (isListed(vmid)) continue;
+      this.#profiles.delete(vmid);
+      this.#names.delete(vmid);
+    }
   }
 }
 

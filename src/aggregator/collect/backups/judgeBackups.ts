@@ -13,6 +13,8 @@ import type { TestedBackup } from '../../store/repositories/restoreTestRepositor
 import { shortKey } from '../storage/storageSites.ts';
 import type { BackupListing, ListedBackup } from './backupListing.ts';
 import { backupKindOf } from './backupListing.ts';
+import type { StraySeries } from './ownership.ts';
+import { findSeries } from './seriesIndex.ts';
 import type { NewVolumes } from './storedEvidence.ts';
 import { backupNameOf, checksOf, lastCheckOf, mayShareDamage, parseSnapshotName } from './testedBackups.ts';
 
@@ -45,6 +47,8 @@ export interface BackupEvidence {
   readonly subject?: BackupSubject | undefined;
   /** By volume ID. */
   readonly saved?: ReadonlyMap<string, SavedContent>;
+  /** Whose the older backups with this VMID are, where a survey has read that. */
+  readonly series?: readonly StraySeries[];
   /** The results of test restores of backups with this VMID, on any storage. */
   readonly tests?: readonly TestedBackup[] | undefined;
   readonly newVolumes?: NewVolumes | undefined;
@@ -233,7 +237,7 @@ function findKeyProblem(
 /** Judges whose backup it is, and whether it has any data. Returns `null` if there is no evidence. */
 function judgeContent(
   volume: PveVolume,
-  { kind, subject, saved: savedById }: BackupEvidence,
+  { kind, subject, saved: savedById, series }: BackupEvidence,
   hasInspectedNewer: boolean,
 ): BackupVerdict | null {
   if (kind === undefined) return null;
@@ -242,7 +246,15 @@ function judgeContent(
   if (subject === undefined) return isConfigOnly ? 'unknown' : null;
   const saved = savedById?.get(volume.volid);
   const match = typeof saved === 'object' ? compareWithSubject(saved.identity, subject) : null;
-  if (isOfOtherGuest(volume.ctime, subject, match)) return 'otherGuest';
+  const surveyed = series?.length ? findSeries(series, volume) : undefined;
+  if (
+    isOfOtherGuest(
+      volume.ctime,
+      subject,
+      match ?? (surveyed ? compareWithSubject(surveyed.identity, subject) : null),
+    )
+  )
+    return 'otherGuest';
   const dataDisks = subject.disks.filter(({ role }) => role === 'data');
   // Today's settings are only a guess about the newest backup, until it has been inspected.
   const hasData =

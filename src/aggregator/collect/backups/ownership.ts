@@ -22,7 +22,7 @@ const seriesSchema = instanceSchema.extend({
   owner: instanceSchema.nullable(),
 });
 /** Consecutive backups of one guest under one VMID. */
-export type BackupSeries = z.infer<typeof seriesSchema>;
+export type StraySeries = z.infer<typeof seriesSchema>;
 
 export const ownershipSchema = z.object({
   restores: z.array(restoreSchema).catch([]),

@@ -1,6 +1,7 @@
 import type { BackupCopy } from '../../../contract/model/storage/backupCopy.ts';
 import type { GuestCoverage } from '../../../contract/model/storage/backupCoverage.ts';
 import type { SavedGuest } from './backupInventory.ts';
+import { parseBackupName } from './backupListing.ts';
 import { backupMessages } from './backupMessages.ts';
 import { type JudgedPlace, judgePlace, judgeSyncedPlace, toSyncedList } from './backupPlaces.ts';
 import type { BackupEvidence } from './judgeBackups.ts';
@@ -76,7 +77,10 @@ export function listSavedGuest(
       storage === null || synced.some(({ copy }) => copy.storage === storage)
         ? null
         : servers.listingOf(storage, vmid);
-    const isKnown = copies.some((copy) => copy.storage === storage);
+    // A backup under a former VMID is not in this list, and stays as it was saved.
+    const isKnown = copies.some(
+      (copy) => copy.storage === storage && (parseBackupName(`:${copy.backup}`)?.vmid ?? vmid) === vmid,
+    );
     if (found === null || (!isKnown && own(found).volumes.length === 0)) return [];
     return judgePlace({ ...found, storage }, own(found), evidence);
   });

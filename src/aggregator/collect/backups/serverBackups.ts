@@ -29,6 +29,8 @@ export interface ServerBackups {
   covers(storage: string, vmid: number): boolean;
   /** Returns the last known backups, or `null` if they are unknown or may be another cluster's. */
   listingOf(storage: string, vmid: number): ServerListing | null;
+  /** Returns the VMIDs that have backups where a storage is. */
+  vmidsOn(storage: string): number[];
   /** Replaces the verifications in a storage's own list with those that really took place there. */
   correct(listing: BackupListing, vmid: number): BackupListing;
   /** Whether another cluster writes backups with this VMID to the same place as the same user. */

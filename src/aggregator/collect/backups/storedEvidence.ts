@@ -3,6 +3,7 @@ import { originalsIn, type RecoveredGuest } from '../../store/repositories/recov
 import type { StoredRestoreTest, TestedBackup } from '../../store/repositories/restoreTestRepository.ts';
 import type { Store } from '../../store/store.ts';
 import { fromStoredSettings, newVolumePrefix, type TrackedSettings } from '../guestConfigs/pendingChanges.ts';
+import { loadVanished, type VanishedGuest } from './backupInventory.ts';
 import { noOwnership, type Ownership, ownershipSchema } from './ownership.ts';
 import { type SavedInspection, savedInspectionsSchema } from './savedInspections.ts';
 
@@ -22,6 +23,8 @@ export type NewVolumes = TrackedSettings['newVolumes'];
 export interface StoredEvidence {
   /** The guests that were recovered elsewhere. */
   originals?(): Promise<RecoveredGuest[]>;
+  /** The guests that have vanished, and are neither back nor marked as not needed. */
+  lostGuests?(): Promise<VanishedGuest[]>;
   ownership?(): Promise<Ownership>;
   saveOwnership?(ownership: Ownership, nowMs: number): Promise<void>;
   lastTests(): Promise<StoredRestoreTest[]>;
@@ -51,6 +54,10 @@ export function storedEvidenceOf(
 ): StoredEvidence {
   return {
     originals: async () => originalsIn(cluster, await recoveries.listGuests(cluster)),
+    lostGuests: async () =>
+      (await loadVanished(backupInventories, cluster)).guests.filter(
+        ({ loss }) => loss !== 'closed' && loss !== 'dismissed',
+      ),
     ownership: async () =>
       ownershipSchema.safeParse((await backupInventories.load(`owners:${cluster}`))?.value).data ??
       noOwnership,

@@ -8,7 +8,9 @@ import type { StoredRestoreTest, TestedBackup } from '../../store/repositories/r
 import type { BackupListing } from './backupListing.ts';
 import { changedRows } from './changedRows.ts';
 import { type BackupEvidence, isSameGuest } from './judgeBackups.ts';
+import { noOwnership, type Ownership } from './ownership.ts';
 import type { SavedInspection } from './savedInspections.ts';
+import { SeriesIndex } from './seriesIndex.ts';
 import type { IdChange, NewVolumes, StoredEvidence } from './storedEvidence.ts';
 import { findClearingVerifications } from './testedBackups.ts';
 
@@ -22,11 +24,13 @@ export interface StoredEvidenceCacheOptions {
   readonly changed: () => void;
 }
 
-/** Keeps a cluster's test results and new volumes in memory. A failed read keeps the previous ones, and only `add` rejects. */
+/** Keeps a cluster's test results and new volumes in memory. A failed read keeps the previous ones, and only writes reject. */
 export class StoredEvidenceCache {
   /** `null` without a store. */
   source: StoredEvidence | null = null;
   readonly #options: StoredEvidenceCacheOptions;
+  #ownership: Ownership | null = null;
+  #series = new SeriesIndex([]);
   #lastTests = new Map<number, StoredRestoreTest>();
   #backups = new Map<number, TestedBackup[]>();
   #newVolumes = new Map<number, NewVolumes>();
@@ -38,8 +42,28 @@ export class StoredEvidenceCache {
     this.#options = options;
   }
 
+  /** What is known about the owners of backups; `null` until it has been loaded. */
+  get ownership(): Ownership | null {
+    return this.#ownership ?? (this.source?.ownership === undefined ? noOwnership : null);
+  }
+
+  get series(): SeriesIndex {
+    return this.#series;
+  }
+
+  /** Applies and stores the result of a survey. Rejects if the store fails. */
+  async setOwnership(ownership: Ownership): Promise<void> {
+    if (deepEqual(ownership, this.ownership)) return;
+    await this.source?.saveOwnership?.(ownership, this.#options.clock.now());
+    this.#useOwnership(ownership);
+  }
+
+  /** Returns the results for a guest's backups, also under its former VMIDs. */
   testsOf(vmid: number): readonly TestedBackup[] | undefined {
-    return this.#backups.get(vmid);
+    const own = this.#backups.get(vmid);
+    if (this.#series.formerOf(vmid).length === 0) return own;
+    const former = this.#series.formerVmidsOf(vmid).flatMap((other) => this.#backups.get(other) ?? []);
+    return [...former, ...(own ?? [])].sort((a, b) => a.atMs - b.atMs);
   }
 
   newVolumesOf(vmid: number): NewVolumes | undefined {
@@ -56,7 +80,7 @@ export class StoredEvidenceCache {
   async add(backup: TestedBackup): Promise<void> {
     const isSame = ({ storage, node, name }: TestedBackup): boolean =>
       storage === backup.storage && node === backup.node && name === backup.name;
-    const known = (await this.source?.testedBackups(backup.vmid)) ?? this.testsOf(backup.vmid) ?? [];
+    const known = (await this.source?.testedBackups(backup.vmid)) ?? this.#backups.get(backup.vmid) ?? [];
     if (known.some((other) => isSame(other) && other.atMs >= backup.atMs)) return;
     this.#backups.set(backup.vmid, [...known.filter((other) => !isSame(other)), backup]);
     this.#options.changed();
@@ -68,7 +92,9 @@ export class StoredEvidenceCache {
     { vmid, name }: Pick<Guest, 'vmid' | 'name'>,
     { subject, saved }: BackupEvidence,
   ): RestoreTest | undefined {
-    const stored = this.#lastTests.get(vmid);
+    const [stored] = [vmid, ...this.#series.formerVmidsOf(vmid)].flatMap(
+      (each) => this.#lastTests.get(each) ?? [],
+    );
     if (stored === undefined) return undefined;
     const { identity: storedIdentity, ...test } = stored;
     const content = saved?.get(test.backup);
@@ -129,7 +155,16 @@ export class StoredEvidenceCache {
     await this.#attempt(this.#reading);
   }
 
+  #useOwnership(ownership: Ownership): void {
+    const hasChanged = !deepEqual(ownership, this.#ownership ?? noOwnership);
+    this.#ownership = ownership;
+    this.#series = new SeriesIndex(ownership.series);
+    if (hasChanged) this.#options.changed();
+  }
+
   async #read(source: StoredEvidence): Promise<void> {
+    if (this.#ownership === null && source.ownership !== undefined)
+      this.#useOwnership(await source.ownership());
     const lastTests = await source.lastTests();
     const backups = groupBy(await source.testedBackups(), ({ vmid }) => vmid);
     const newVolumes = await source.newVolumes();

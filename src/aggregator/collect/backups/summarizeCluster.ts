@@ -127,6 +127,7 @@ export function summarizeCluster(
   const tooOld = covered.filter(({ record }) => record.exceededAgeHours !== null);
   const formerMembers = new Set(membership.lost.map(({ vmid }) => vmid));
   const lostJobVmids = recentlyLostVmids(membership, index.sources.nowMs);
+  const exposed = inputs.reader.stored.ownership?.exposed ?? [];
   const readFailure = findReadFailure({ inputs, guests });
   const problems = [
     jobsProblem,
@@ -165,6 +166,7 @@ export function summarizeCluster(
       .slice(0, maxUncoveredVmids)
       .sort((a, b) => a - b),
     ...(lostJobVmids.length > 0 && { lostJobVmids }),
+    ...(exposed.length > 0 && { exposed }),
     isComplete: inputs.jobs.isComplete,
     unknown: [...new Set(problems.flatMap((problem) => problem ?? []))],
   };

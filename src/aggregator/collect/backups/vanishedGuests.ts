@@ -2,7 +2,9 @@ import { groupBy } from '../../../base/groupBy.ts';
 import { dayMs } from '../../../base/units.ts';
 import { ownName } from '../../../contract/guestName.ts';
 import type { Guest } from '../../../contract/model/guests/guest.ts';
+import type { GuestProfile } from '../../../contract/model/guests/guestProfile.ts';
 import type { GuestIdentity } from '../../../pve/guestIdentity.ts';
+import { compareIdentities } from '../../../pve/guestIdentity.ts';
 import type { ClusterTask } from '../../store/records/historyStore.ts';
 import { hasTaskSucceeded, isMigrationTask, isStartTask, replacesGuest } from '../tasks/taskTypes.ts';
 import type { SavedCluster, SavedGuest, VanishedGuest } from './backupInventory.ts';
@@ -13,8 +15,15 @@ import type { BackupReader } from './backupReader.ts';
 /** Allows for a node whose clock is slightly behind. */
 const migrationMarginMs = 30_000;
 
-/** Whether a listed guest has the type and the name of the saved guest with its VMID. */
-export function matchesSavedRow(guest: Guest, row: SavedGuest): boolean {
+/** Whether a listed guest is the saved guest with its VMID. Its name decides only until its configuration has been read. */
+export function matchesSavedRow(guest: Guest, row: SavedGuest, profile?: GuestProfile): boolean {
+  if (
+    row.kind === guest.kind &&
+    profile !== undefined &&
+    row.profile != null &&
+    (profile !== row.profile || guest.name !== row.name)
+  )
+    return compareIdentities(lastIdentityOf(row), lastIdentityOf({ ...guest, profile })) !== 'different';
   const name = ownName(guest);
   // Proxmox lists no name for a guest on an offline node, and a placeholder just after a restore.
   return row.kind === guest.kind && (name === null || name === (ownName(row) ?? name));
@@ -75,7 +84,7 @@ export function findMissing(reader: BackupReader, { guests, readAtMs }: SavedClu
     const { lastSeenMs = readAtMs } = row;
     const isUnchanged =
       guest !== undefined &&
-      matchesSavedRow(guest, row) &&
+      matchesSavedRow(guest, row, reader.profiles.currentOf(guest)) &&
       creationsSince(reader, row.vmid, lastSeenMs).length === 0;
     return !isUnchanged && !wasRemoved(reader, row.vmid, lastSeenMs);
   });

@@ -32,6 +32,8 @@ const timeoutMs = 4_000;
 /** How long it waits for the backup servers. */
 const serverTimeoutMs = 1_500;
 
+/** How long the inspections wait for the backups that guests have under former VMIDs. */
+const surveyTimeoutMs = 2_000;
 /** The interval between guest reads. A user is waiting, so up to 100 guests per second are read across all clusters. */
 const guestIntervalMs = 10;
 
@@ -243,6 +245,7 @@ export class FleetBackupReader implements Disposable {
       includeContent
         ? waitWithTimeout(storages, this.#clock, serverTimeoutMs)
             .then(() => readers.tracker.reader.content.read(records))
+            .then(() => waitWithTimeout(readers.tracker.surveyOwners(), this.#clock, surveyTimeoutMs))
             .then(() => readers.tracker.reader.inspector.read(vmid))
         : null,
       readers.details.read(

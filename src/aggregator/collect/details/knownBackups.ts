@@ -3,6 +3,7 @@ import { internJson } from '../../../base/interner.ts';
 import { ownName } from '../../../contract/guestName.ts';
 import type { FleetRecords } from '../../../contract/model/fleet.ts';
 import type { Guest } from '../../../contract/model/guests/guest.ts';
+import type { GuestProfile } from '../../../contract/model/guests/guestProfile.ts';
 import { isTestCopy } from '../../../contract/model/guests/testCopy.ts';
 import { unlistedVmids } from '../../../contract/model/unlistedObjects.ts';
 import type { SiteGuest } from '../../../domain/hardware/siteEvidence.ts';
@@ -127,14 +128,19 @@ export function clusterProblem({ clusters: [cluster] }: FleetRecords): string | 
 }
 
 /** Returns a guest's saved row, unless it is that of another guest with the same VMID. */
-export function savedRowOf(guest: Guest, saved: SavedCluster | null | undefined): SavedGuest | undefined {
+export function savedRowOf(
+  guest: Guest,
+  saved: SavedCluster | null | undefined,
+  profile?: GuestProfile,
+): SavedGuest | undefined {
   const row = saved?.guests.get(guest.vmid);
-  return row !== undefined && matchesSavedRow(guest, row) ? row : undefined;
+  return row !== undefined && matchesSavedRow(guest, row, profile) ? row : undefined;
 }
 
 interface IdentifiedGuest {
   readonly guest: Guest;
   readonly identity: SiteGuest;
+  readonly formerVmids: number[];
   readonly before: SavedGuest | undefined;
 }
 
@@ -148,7 +154,7 @@ function identifyGuests(
   return reader.records.guests.map((guest) => {
     const { vmid, kind, node } = guest;
     const isNew = creationsSince(reader, vmid, saved?.readAtMs ?? 0)[0]?.type.endsWith('create');
-    const before = isNew ? undefined : savedRowOf(guest, saved);
+    const before = isNew ? undefined : savedRowOf(guest, saved, profiles.currentOf(guest));
     const identity = {
       vmid,
       kind,
@@ -158,12 +164,12 @@ function identifyGuests(
       profile: profiles.get(vmid) ?? before?.profile,
       setup: withSavedSetup(setups.get(vmid), before?.setup, readAtMs),
     };
-    return { guest, identity, before };
+    return { guest, identity, before, formerVmids: reader.stored.series.formerVmidsOf(vmid) };
   });
 }
 
 function toRow(
-  { guest, identity, before }: IdentifiedGuest,
+  { guest, identity, before, formerVmids }: IdentifiedGuest,
   record: BackupRecord,
   problem: string | null,
 ): SavedGuest {
@@ -175,6 +181,7 @@ function toRow(
   const row = {
     cluster: guest.cluster,
     ...identity,
+    ...(formerVmids.length > 0 && { formerVmids }),
     state: record.state,
     storages: record.storages,
     copies: withSavedCopies(copies, record.storages, before?.copies ?? []),

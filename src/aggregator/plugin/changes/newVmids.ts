@@ -29,11 +29,11 @@ export async function reserveVmid(
   netbox: { readonly client: NetBoxClient; readonly links: ClusterLinks },
 ): Promise<number> {
   const lowest = await pveApi.nextVmid.read(cluster.api);
-  const backedUp = await new ClusterProbe(cluster.api).backedUpVmids();
+  const avoided = await new ClusterProbe(cluster.api).reservedVmids();
   for (let vmid = lowest; vmid < lowest + maxCandidates; vmid += 1) {
     if (
       reserved.has(vmid) ||
-      backedUp.has(vmid) ||
+      avoided.has(vmid) ||
       (vmid !== lowest && !(await isVmidFree(cluster.api, vmid)))
     )
       continue;

@@ -1,6 +1,7 @@
 import * as z from 'zod';
 import { lazyObject } from '../../lazyObject.ts';
 import { lenientNumber, lenientRows, lenientText, openEnum } from '../../lenient.ts';
+import { exposedBackupsSchema } from './exposedBackups.ts';
 
 /** The backup jobs of a cluster, and whether they run as scheduled. Times are epoch milliseconds. */
 
@@ -155,6 +156,13 @@ export const backupStatusSchema = lazyObject(() => ({
     'The number of guests in no enabled job, without templates. `null` if it is unknown.',
   ),
   uncoveredVmids: vmids.describe('Up to 100 of those guests. `GET /fleet/backups` lists all of them.'),
+  exposed: z
+    .array(exposedBackupsSchema)
+    .optional()
+    .catch(undefined)
+    .describe(
+      "Other guests' backups that will be pruned because their VMID is used again. Absent if there are none.",
+    ),
   lostJobVmids: z
     .array(z.number())
     .optional()

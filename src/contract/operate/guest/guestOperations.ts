@@ -7,6 +7,7 @@ import type { GuestOperationDeclaration } from './guestOperationDeclaration.ts';
 import { migrate } from './migrate.ts';
 import { moveDisk } from './moveDisk.ts';
 import { reboot, reset, resume, shutdown, start, stop, suspend } from './power.ts';
+import { protectBackups } from './protectBackups.ts';
 import {
   disableReplication,
   enableReplication,
@@ -48,6 +49,7 @@ export const guestOperations = {
   add_to_backup_job: addToBackupJob,
   create_backup_job: createBackupJob,
   enable_backup_job: enableBackupJob,
+  protect_backups: protectBackups,
 } as const satisfies Readonly<Record<string, GuestOperationDeclaration>>;
 
 export type GuestOperation = keyof typeof guestOperations;

@@ -78,6 +78,18 @@ export const backupKinds = {
     inputs: backupJobInputs,
     ...dataProtectionProblem,
   },
+  backupsExposed: {
+    name: "Another guest's backups at risk",
+    description:
+      'A job backs up a guest whose VMID has backups of another guest that was not deleted. A retention will remove them in time.',
+    severities: ['warning'],
+    remedy: remedy.operation('Protect the backups, or delete them in Proxmox if they are not needed.'),
+    area: 'backups',
+    order: 305,
+    outageRole: 'independent',
+    inputs: backupJobInputs,
+    ...dataProtectionProblem,
+  },
   backupMissing: {
     name: 'Backup missing',
     description: 'A guest was backed up to the storage of its job, but that storage lists no backup of it.',

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import type { backupKinds } from '../../../../src/domain/alarms/kinds/backupKinds.ts';
 import { type RunFaults, runBackupJob } from '../../../../src/simulator/world/backupJobs.ts';
 import type { Task } from '../../../../src/simulator/world/tasks.ts';
+import { guestLives } from '../guestLives.ts';
 import type { ScenariosOf, Step } from '../scenario.ts';
 import type { Site } from '../site.ts';
 import {
@@ -26,6 +27,19 @@ import {
 
 const failBackup = runBackups({ errors: new Map([[101, 'broken pipe']]) });
 const exclude = (...excludedVmids: number[]): Step => setBackupJob({ excludedVmids });
+
+/** Gives the VMID of a guest with two backups to a new guest. */
+const reuseVmid =
+  (vmid: number, fate: 'lose' | 'destroy'): Step =>
+  async (site) => {
+    const admin = guestLives(site);
+    if (site.actualState.guests.has(vmid)) await admin.destroy(vmid);
+    await admin.create('qemu', vmid, 'wiki');
+    await admin.backUp(vmid);
+    await admin.backUp(vmid);
+    await admin[fate](vmid);
+    await admin.create('qemu', vmid, 'test');
+  };
 
 /** Runs the job on the second node only. */
 const runOnNode =
@@ -94,6 +108,18 @@ export const backupScenarios: ScenariosOf<typeof backupKinds> = {
     evidence: ['backupJobs', 'nodeTasks'],
     worse: { 'the next run fails': failBackup, ...outages },
     removal: setCluster({ backupJobs: [] }),
+  },
+  backupsExposed: {
+    harmless: reuseVmid(301, 'destroy'),
+    fault: reuseVmid(300, 'lose'),
+    evidence: ['storageContent', 'backupJobs'],
+    move: (site) => guestLives(site).rename(300, 'renamed'),
+    worse: outages,
+    recovery: (site) => {
+      for (const { backup } of site.actualState.volumes.listByGuest(300))
+        if (backup) backup.isProtected = true;
+    },
+    removal: (site) => guestLives(site).destroy(300),
   },
   backupMissing: {
     ...aboutVm,

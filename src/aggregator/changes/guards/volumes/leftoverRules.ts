@@ -71,6 +71,7 @@ export const leftoverRules = {
     const isRecent = ctime !== null && scan.nowMs / 1000 - ctime < minLeftoverAgeSeconds;
     return owner && !isReplica && isRecent && reasons.recent.message();
   },
+  claimed: ({ scan, vmid, ctime }) => scan.owners.findVolumeClaim(vmid, ctime),
 } satisfies Rules<Leftover, Message>;
 
 /** Applies {@link leftoverRules}. Rejects with `HttpFailure`. */

@@ -74,7 +74,8 @@ async function isOwn(backup: OldBackup): Promise<boolean> {
   const { kind, vmid } = backup.guest;
   if (backupKindOf(backup.volume) !== kind) return false;
   const toArchive = ({ volid, ctime }: PveVolume) => ({ volid, kind, vmid, ctime: ctime ?? 0 });
-  return backup.scan.owners.isOfCurrentGuest(toArchive(backup.volume));
+  const owner = await backup.scan.owners.ownerOf(toArchive(backup.volume), backupsOf(backup).map(toArchive));
+  return owner.state === 'living' && owner.guest?.vmid === vmid;
 }
 
 /** Each scan has its own guest objects, so a result does not outlive it. */

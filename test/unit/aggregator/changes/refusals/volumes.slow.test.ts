@@ -18,6 +18,7 @@ import {
   listReclaimable,
   requestsPath,
 } from '../../../../support/alarmLifecycle/freeSpace.ts';
+import { guestLives } from '../../../../support/alarmLifecycle/guestLives.ts';
 import { perform, type Step } from '../../../../support/alarmLifecycle/scenario.ts';
 import type { Site } from '../../../../support/alarmLifecycle/site.ts';
 import { localLvm } from '../../../../support/alarmLifecycle/siteOptions.ts';
@@ -561,6 +562,22 @@ describeRefusals<typeof leftoverRules>('deleting a leftover disk', {
     ...on(disk, logTask('qmdestroy', 100)),
     code: 'guests_hidden',
     hazards: { 'a hidden guest has its VMID': hideGuest(100) },
+  },
+  claimed: {
+    ...orphan,
+    code: 'guest_not_deleted',
+    hazards: {
+      'its guest lives on under another VMID': async (site) => {
+        const admin = guestLives(site);
+        await admin.create('qemu', 300, 'wiki');
+        const createdMs = site.clock.now();
+        await admin.restore(await admin.backUp(300), 301);
+        await admin.destroy(300);
+        await site.run(120_000);
+        await site.request('GET', '/fleet/backups');
+        await perform(site, putVolume(orphanId, { hoursAgo: (site.clock.now() - createdMs) / 3_600_000 }));
+      },
+    },
   },
   notOfDeletedGuest: [
     {

@@ -1,0 +1,93 @@
+import { pveApi } from '../../../../pve/api/pveApi.ts';
+import { canSeeBackups } from '../../../../pve/permissions.ts';
+import { backupReadTimeoutMs, parseBackupName } from '../../../collect/backups/backupListing.ts';
+import type { Ownership } from '../../../collect/backups/ownership.ts';
+import { findSeries } from '../../../collect/backups/seriesIndex.ts';
+import type { Archive, BackupOwners } from '../../backupOwners/backupOwners.ts';
+import { isSameInstance, type RegisteredGuest } from '../../backupOwners/guestRegistry.ts';
+import type { ClusterProbe } from '../../probe/clusterProbe.ts';
+import type { JobGuest } from './jobRetention.ts';
+
+/** An unprotected backup of another guest that may still be needed. */
+export interface EndangeredBackup extends Archive {
+  readonly name: string | null;
+  /** Whether its guest is known to be lost. That is never said of another cluster's guest. */
+  readonly isLost: boolean;
+}
+
+/** Proxmox prunes only backups whose names end with their time. */
+const standardEnding = /\d\d(?:Z|_\d\d\.[a-z.\d]+)$/;
+
+interface Search {
+  readonly probe: ClusterProbe;
+  readonly owners: BackupOwners;
+  readonly known: Pick<Ownership, 'series' | 'deleted'>;
+  /** Later backups are known to be the guest's own. */
+  readonly untilSeconds?: number;
+}
+
+/**
+ * Returns the backups that a retention would count as a guest's, although they are not, newest first. Unlike the guard of
+ * a job edit, it needs evidence of another guest, because an alarm rests on it. Rejects with `HttpFailure`.
+ */
+export async function listEndangered(
+  { probe, owners, known, untilSeconds = Number.POSITIVE_INFINITY }: Search,
+  guest: Omit<JobGuest, 'pool'>,
+  location: { readonly node: string; readonly storage: string },
+): Promise<{ backups: EndangeredBackup[]; hasDoubt: boolean }> {
+  const { vmid, kind } = guest;
+  const tasks = await owners.readTasks();
+  const origin = tasks.originOf(vmid);
+  const backups: EndangeredBackup[] = [];
+  let hasDoubt = false;
+  for (const { volid, ctime } of await listPrunable(probe, { ...location, vmid })) {
+    hasDoubt ||= ctime === null;
+    if (ctime === null || ctime > untilSeconds || parseBackupName(volid)?.kind !== kind) continue;
+    const knownIdentity = findSeries(known.series, { volid, ctime })?.identity;
+    const backup = { volid, vmid, kind, ctime, knownIdentity, listedOn: location.node };
+    const relation = await owners.compare(backup, guest);
+    if (relation === 'guest') continue;
+    const [identity, [owner]] = await Promise.all([owners.identityIn(backup), owners.trace(backup)]);
+    const isLost = owner?.state === 'lost' && owner.isOwn;
+    if (relation === 'unknown' && !isLost && !(origin?.isRestore === false && ctime < origin.atSeconds)) {
+      hasDoubt = true;
+      continue;
+    }
+    const isNeeded =
+      owner === undefined
+        ? !known.deleted.some(
+            (row) => identity && ctime < row.atSeconds && isSameInstance(row, { vmid, identity }),
+          ) && (await tasks.deletionAfter(backup, ctime)) === undefined
+        : needsOldBackups(owner, vmid);
+    if (isNeeded) backups.push({ ...backup, isLost, name: identity?.name ?? (isLost ? owner.name : null) });
+  }
+  return { backups: backups.sort((a, b) => b.ctime - a.ctime), hasDoubt };
+}
+
+/** A guest that has moved needs the backups of its former VMID until it has one under its new VMID. */
+function needsOldBackups(
+  { state, vmid, isDismissed, hasOwnBackup }: RegisteredGuest,
+  formerVmid: number,
+): boolean {
+  return state === 'lost' ? !isDismissed : vmid === formerVmid || !hasOwnBackup;
+}
+
+/** A token that may only watch gets an empty list of backups, but it gets the preview of a retention. */
+async function listPrunable(probe: ClusterProbe, query: { node: string; storage: string; vmid: number }) {
+  const { api } = probe;
+  const permissions = await probe.privileges();
+  if (permissions !== null && canSeeBackups(permissions, query.storage, query.vmid)) {
+    const volumes = await pveApi.storageContent.readAll(
+      api,
+      { ...query, content: 'backup' },
+      backupReadTimeoutMs,
+    );
+    return volumes.filter((volume) => volume.protected !== true && standardEnding.test(volume.volid));
+  }
+  const marks = await pveApi.prunePreview.readAll(
+    api,
+    { ...query, 'prune-backups': 'keep-last=1' },
+    backupReadTimeoutMs,
+  );
+  return marks.filter(({ mark }) => mark === 'keep' || mark === 'remove');
+}

@@ -1,0 +1,11 @@
+import { defineMessages } from '../../../../base/messageCatalog.ts';
+
+/** Texts of the operation that protects other guests' backups. */
+export const protectionMessages = defineMessages('backupProtection', {
+  willProtect: '{count} {count:backup|backups} of {guest} on {storage} will be protected.',
+  lastingEffect: 'A protected backup keeps its space until you remove the protection in Proxmox.',
+  ownersUnknown:
+    'The guests in the backups on {storage} could not be determined. Check the storage, and that the token has VM.Backup, or protect the backups in Proxmox.',
+  unfinished:
+    'The newest backup is protected, but some older ones are not. If the limit was reached, raise max-protected-backups of {storage}. Then repeat the operation.',
+});

@@ -1,0 +1,122 @@
+import { groupBy } from '../../../../base/groupBy.ts';
+import { joinSentences } from '../../../../base/text.ts';
+import { guestLabel } from '../../../../contract/guestName.ts';
+import { protectBackups as declaration } from '../../../../contract/operate/guest/protectBackups.ts';
+import { HttpFailure } from '../../../../http/httpFailure.ts';
+import { orNull } from '../../../../http/orNull.ts';
+import { nodePath } from '../../../../pve/api/paths.ts';
+import { pveApi } from '../../../../pve/api/pveApi.ts';
+import { backupReadTimeoutMs } from '../../../collect/backups/backupListing.ts';
+import { noOwnership } from '../../../collect/backups/ownership.ts';
+import { BackupOwners } from '../../backupOwners/backupOwners.ts';
+import { changeResult } from '../../changeResult.ts';
+import type { ClusterApi } from '../../clusterAccess.ts';
+import { listEndangered } from '../../guards/backups/listEndangered.ts';
+import { ClusterProbe } from '../../probe/clusterProbe.ts';
+import { protectionMessages as messages } from '../backupJobs/protectionMessages.ts';
+import { runFurtherCall } from '../furtherCall.ts';
+import { guestOperation } from '../guestOperation.ts';
+import { type GuestSubject, readGuestSubject } from '../guestSubject.ts';
+import { pveshLine } from '../rootCommand/pveshLine.ts';
+
+/** Protects one backup. */
+function protectVolume(volume: string) {
+  return guestOperation(declaration, {
+    pathValues: async () => ({ volume }),
+    isInDesiredState: async (guest, { storage }, api) =>
+      (await listProtected(api, guest, storage)).includes(volume),
+  });
+}
+
+async function listProtected(
+  api: ClusterApi,
+  { node, vmid }: GuestSubject,
+  storage: string,
+): Promise<string[]> {
+  const volumes = await pveApi.storageContent.readAll(
+    api,
+    { node, storage, vmid, content: 'backup' },
+    backupReadTimeoutMs,
+  );
+  return volumes.flatMap((volume) => (volume.protected === true ? volume.volid : []));
+}
+
+/** A storage can limit the protected backups, so the newest of each guest comes first. */
+async function search(api: ClusterApi, guest: GuestSubject, storage: string) {
+  const { node } = guest;
+  const probe = new ClusterProbe(api);
+  const known = (await api.storedEvidence?.ownership?.()) ?? noOwnership;
+  const { backups, hasDoubt } = await listEndangered(
+    { probe, known, owners: new BackupOwners(probe, node) },
+    guest,
+    { node, storage },
+  );
+  const guests = [...groupBy(backups, ({ name }) => name).values()];
+  const ordered = new Set([...guests.flatMap(([newest]) => newest ?? []), ...backups]);
+  return { guests, hasDoubt, volumes: [...ordered].map(({ volid }) => volid) };
+}
+
+/** The operation that protects other guests' backups. Its call protects the newest, and its follow-up the others. */
+export const protectBackups = guestOperation(declaration, {
+  isIdempotent: true,
+
+  async isInDesiredState(guest, { storage }, api, sent) {
+    // The follow-up checks each backup again.
+    if (sent?.isConfirmed) return true;
+    const { volumes, hasDoubt } = await search(api, guest, storage);
+    return volumes.length === 0 && !hasDoubt;
+  },
+
+  async blocker(guest, { storage }, api) {
+    const { volumes } = await search(api, guest, storage);
+    return volumes.length > 0
+      ? null
+      : { code: 'owner_unknown', message: messages.ownersUnknown({ storage }) };
+  },
+
+  async notes(guest, api, options) {
+    if (options === undefined) return [];
+    const { storage } = options;
+    const { guests } = await search(api, guest, storage);
+    return [
+      ...guests.map((own) =>
+        messages.willProtect({ storage, count: own.length, guest: guestLabel(own[0] ?? guest) }),
+      ),
+      messages.lastingEffect(),
+    ];
+  },
+
+  async pathValues(guest, { storage }, { api }) {
+    const [volume] = (await search(api, guest, storage)).volumes;
+    if (volume === undefined)
+      throw new HttpFailure('unexpectedShape', storage, messages.ownersUnknown({ storage }));
+    return { volume };
+  },
+
+  async rootCommands(_own, guest, { storage }, api) {
+    // `pvesh` does not decode its path.
+    return (await search(api, guest, storage)).volumes.map((volume) =>
+      pveshLine({
+        method: 'PUT',
+        path: `${nodePath(guest.node)}/storage/${storage}/content/${volume}`,
+        params: { protected: 1 },
+      }),
+    );
+  },
+
+  async followUp(result, options, context) {
+    if (result.status !== 'succeeded') return result;
+    const { api } = context.cluster;
+    const unfinished = (cause?: string) =>
+      changeResult('partial', 'error', joinSentences(messages.unfinished(options), cause ?? null));
+    const guest = await orNull(readGuestSubject(api, context.item.vmid ?? 0));
+    const found = guest && (await orNull(search(api, guest, options.storage)));
+    if (guest === null || found === null) return unfinished();
+    for (const volume of found.volumes) {
+      const next =
+        context.live && (await orNull(runFurtherCall(context, guest, protectVolume(volume), options)));
+      if (next?.status !== 'succeeded') return unfinished(next?.message);
+    }
+    return result;
+  },
+});

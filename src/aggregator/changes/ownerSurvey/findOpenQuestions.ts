@@ -1,0 +1,100 @@
+import type { Guest } from '../../../contract/model/guests/guest.ts';
+import { isTestCopy } from '../../../contract/model/guests/testCopy.ts';
+import { isSameIdentity } from '../../../pve/guestIdentity.ts';
+import type { PveVolume } from '../../../pve/storageRecords.ts';
+import { type BackupListing, backupKindOf } from '../../collect/backups/backupListing.ts';
+import type { BackupReader } from '../../collect/backups/backupReader.ts';
+import type { ClusterBackups } from '../../collect/backups/backupRecords.ts';
+import { isUnfinished } from '../../collect/backups/judgeBackups.ts';
+import { creationsSince } from '../../collect/backups/vanishedGuests.ts';
+import { hasTaskSucceeded } from '../../collect/tasks/taskTypes.ts';
+import type { ClusterTask } from '../../store/records/historyStore.ts';
+
+/** Selects what a survey must look at, from data that has already been read. A site whose VMIDs never changed has nothing. */
+
+/** Backups under one VMID that may not be those of the guest that has it. */
+export interface StrayBackups {
+  readonly storage: string;
+  readonly vmid: number;
+  readonly listings: readonly BackupListing[];
+}
+
+/** A guest in an enabled job, whose VMID may have had another guest until a time. */
+export interface ReusedVmid {
+  readonly vmid: number;
+  readonly untilSeconds: number;
+  readonly jobs: readonly string[];
+}
+
+export interface OpenQuestions {
+  readonly strays: readonly StrayBackups[];
+  readonly reused: readonly ReusedVmid[];
+  /** The restores that have created listed guests. */
+  readonly restores: readonly ClusterTask[];
+}
+
+/**
+ * @param departures when a guest was lost or replaced, by its VMID.
+ * @param lastArrivalSeconds a later backup under another VMID cannot be that of a listed guest.
+ */
+export function findOpenQuestions(
+  { inputs: { reader, guests: listed }, guests }: ClusterBackups,
+  departures: ReadonlyMap<number, number>,
+  lastArrivalSeconds: number,
+): OpenQuestions {
+  const { content, stored } = reader;
+  const limits = new Map(
+    guests.map(({ guest }) => [
+      guest.vmid,
+      Math.max(departures.get(guest.vmid) ?? 0, findHandover(reader, guest)),
+    ]),
+  );
+  const strays = content.storages.flatMap((storage) =>
+    [...content.vmidsOn(storage)].flatMap((vmid) => {
+      const untilSeconds = limits.get(vmid) ?? lastArrivalSeconds;
+      const isStray = (volume: PveVolume): boolean =>
+        ((volume.ctime ?? 0) <= untilSeconds ||
+          (backupKindOf(volume) !== listed.get(vmid)?.kind && (volume.ctime ?? 0) <= lastArrivalSeconds)) &&
+        !isUnfinished(volume);
+      const listings = content
+        .listingsUnder(storage, vmid)
+        .filter(({ volumes }) => volumes.some(isStray))
+        .map((listing) => ({ ...listing, volumes: listing.volumes.filter(isStray) }));
+      return listings.length === 0 ? [] : { storage, vmid, listings };
+    }),
+  );
+  const suspects = new Set([...strays, ...(stored.ownership?.exposed ?? [])].map(({ vmid }) => vmid));
+  const creationOf = (vmid: number): ClusterTask | undefined => creationsSince(reader, vmid, 0)[0];
+  const reused = guests.flatMap(({ guest: { vmid }, record }) => {
+    const mayHideBackups =
+      record.storages.some((storage) => storage.content === 'notVisible') &&
+      (departures.has(vmid) || creationOf(vmid)?.type.endsWith('create'));
+    if (!suspects.has(vmid) && !mayHideBackups) return [];
+    const jobs = record.jobs.flatMap(({ id, state }) => (state === 'disabled' ? [] : id));
+    return jobs.length === 0 ? [] : { vmid, jobs, untilSeconds: limits.get(vmid) || lastArrivalSeconds };
+  });
+  const restores = guests.flatMap(({ guest }) => {
+    const task = creationOf(guest.vmid);
+    return task?.type.endsWith('restore') && hasTaskSucceeded(task) && !isTestCopy(guest) ? task : [];
+  });
+  return { strays, reused, restores };
+}
+
+/** Returns the latest time at which another guest may have had a guest's VMID; 0 if nothing suggests one. */
+function findHandover(reader: BackupReader, guest: Guest): number {
+  const { vmid } = guest;
+  const { subject, saved = [], series = [] } = reader.inspector.evidenceOf(guest);
+  const foreign = [...saved].flatMap(([volid, content]) =>
+    subject && typeof content === 'object' && !isSameIdentity(content.identity, subject.identity)
+      ? volid
+      : [],
+  );
+  const volumes =
+    foreign.length === 0 ? [] : reader.content.listingsOf(vmid).flatMap((listing) => listing.volumes);
+  return Math.max(
+    (creationsSince(reader, vmid, 0)[0]?.startMs ?? 0) / 1000,
+    (reader.profiles.get(vmid)?.createdAtMs ?? 0) / 1000,
+    ...series.map(({ untilSeconds }) => untilSeconds),
+    ...volumes.map(({ volid, ctime }) => (foreign.includes(volid) ? (ctime ?? 0) : 0)),
+  );
+}

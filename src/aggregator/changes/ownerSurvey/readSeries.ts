@@ -1,0 +1,59 @@
+import { groupBy } from '../../../base/groupBy.ts';
+import type { ListedBackup } from '../../../contract/operate/restore.ts';
+import type { StraySeries } from '../../collect/backups/ownership.ts';
+import { findSeries } from '../../collect/backups/seriesIndex.ts';
+import type { BackupOwners } from '../backupOwners/backupOwners.ts';
+import { type GuestRegistry, isSameInstance, type PastGuest } from '../backupOwners/guestRegistry.ts';
+import { splitBackups } from '../backupOwners/splitBackups.ts';
+import { toListedBackups } from '../restore/backupList.ts';
+import type { StrayBackups } from './findOpenQuestions.ts';
+
+const maxReadsPerGroup = 30;
+
+/** Divides stray backups by their guests, and finds those guests. A backup in a `known` series is not read again. */
+export async function readSeries(
+  owners: BackupOwners,
+  { storage, vmid, listings }: StrayBackups,
+  known: readonly StraySeries[],
+): Promise<StraySeries[]> {
+  const all = listings
+    .flatMap((listing) => toListedBackups(listing, false))
+    .sort((a, b) => (b.taken_at ?? 0) - (a.taken_at ?? 0));
+  const registry = await owners.registry();
+  const found: StraySeries[] = [];
+  for (const [kind, backups] of groupBy(all, (backup) => backup.kind)) {
+    const identityIn = ({ volume: volid, taken_at: ctime, node }: ListedBackup) =>
+      owners.identityIn({
+        volid,
+        kind,
+        vmid,
+        ctime: ctime ?? 0,
+        listedOn: node ?? '',
+        knownIdentity: findSeries(known, { volid, ctime })?.identity,
+      });
+    const guests = await splitBackups(backups, { identityIn, maxReads: maxReadsPerGroup });
+    let open: StraySeries | undefined;
+    for (const backup of backups) {
+      const [guest, neighbor] = guests.filter((each) => each.backups.includes(backup));
+      const atSeconds = backup.taken_at;
+      if (guest?.identity == null || neighbor !== undefined || atSeconds === null) {
+        open = undefined;
+        continue;
+      }
+      const { identity } = guest;
+      const owner = findListedOwner(registry, { vmid, kind, identity, atSeconds });
+      if (open?.identity !== identity || open.owner?.vmid !== owner?.vmid) {
+        open = { storage, vmid, kind, identity, owner, fromSeconds: atSeconds, untilSeconds: atSeconds };
+        found.push(open);
+      }
+      open.fromSeconds = atSeconds;
+    }
+  }
+  return found;
+}
+
+function findListedOwner(registry: GuestRegistry, past: PastGuest): StraySeries['owner'] {
+  const [guest, rival] = registry.trace(past);
+  const hasMoved = guest?.isOwn && guest.state === 'living' && !isSameInstance(guest, past);
+  return hasMoved && rival === undefined ? { vmid: guest.vmid, identity: guest.identity } : null;
+}

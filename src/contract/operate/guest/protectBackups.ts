@@ -1,0 +1,27 @@
+import { noEffects } from '../effects.ts';
+import { backupJobMessages as messages } from './backupJobMessages.ts';
+import { declareGuestOperation } from './guestOperationDeclaration.ts';
+
+/** Protects the backups that other guests have under a guest's VMID, so that no retention removes them. */
+export const protectBackups = declareGuestOperation({
+  title: 'Protect Backups',
+  progressTitle: messages.protectProgress(),
+  icon: 'shield',
+  command: 'proxbox.guest.protectBackups',
+  menu: null,
+  privileges: ['VM.Backup'],
+  options: { storage: { type: 'text', description: messages.protectStorageOption() } },
+  supportsTemplates: true,
+  ignoredLocks: 'any',
+  confirmsWithNotes: true,
+  successMessage: messages.protected,
+  noOpMessage: messages.nothingToProtect,
+  effects: noEffects,
+  call: {
+    method: 'PUT',
+    path: '{node}/storage/{storage}/content/{volume}',
+    parameters: ['protected'],
+    buildParams: () => ({ protected: 1 }),
+    taskTypes: [],
+  },
+});

@@ -1,0 +1,40 @@
+import { formatNameList } from '../../../base/format.ts';
+import { groupBy } from '../../../base/groupBy.ts';
+import { joinSentences } from '../../../base/text.ts';
+import { guestLabel } from '../../../contract/guestName.ts';
+import type { ExposedBackups } from '../../../contract/model/storage/exposedBackups.ts';
+import { presetButton, rootButton } from '../../text/operationButtons.ts';
+import { type Alarm, clusterAlarm } from '../alarm.ts';
+import type { AlarmContext } from '../alarmContext.ts';
+import { alarmIdOf } from '../alarmIds.ts';
+import { exposedBackupMessages as messages } from './exposedBackupMessages.ts';
+
+const maxExplained = 3;
+
+/** Returns one alarm for each storage on which new guests' backups will replace those of other guests. */
+export function exposedBackupAlarms({ source, entry }: AlarmContext): Alarm[] {
+  const exposed = entry.record.backups?.exposed ?? [];
+  return [...groupBy(exposed, ({ storage }) => storage)].map(([storage, rows]) => {
+    const ids = new Set(rows.map(({ vmid }) => source.guestId(entry.id, vmid)));
+    const protect = presetButton('protect_backups', [...ids], { storage });
+    return clusterAlarm(entry, {
+      kind: 'backupsExposed',
+      id: alarmIdOf('backupsExposed', entry.id, storage),
+      tone: 'warn',
+      icon: 'archive',
+      condition: messages.condition.message({ storage, guests: formatNameList(rows.map(guestLabel), 2) }),
+      explanation: joinSentences(...rows.slice(0, maxExplained).flatMap(explain)),
+      nextStep: messages.nextStep(),
+      // A command for root is checked for one guest at a time.
+      actions: [protect, rootButton(presetButton('protect_backups', [...ids].slice(0, 1), { storage }))],
+    });
+  });
+}
+
+function explain(row: ExposedBackups): string[] {
+  const { count, job, isLost, isJobPruning } = row;
+  return [
+    (isLost ? messages.lost : messages.notDeleted)({ count, guest: guestLabel(row) }),
+    (isJobPruning ? messages.byJob : messages.byServer)({ job }),
+  ];
+}

@@ -1,0 +1,13 @@
+import { defineMessages } from '../../../base/messageCatalog.ts';
+
+/** Texts of the alarm about other guests' backups that a retention will remove. */
+export const exposedBackupMessages = defineMessages('exposedBackups', {
+  condition: 'Backups of {guests} on {storage} at risk',
+  lost: '{guest} is lost, and has {count} unprotected {count:backup|backups}.',
+  notDeleted: '{guest} has {count} unprotected {count:backup|backups}, and may be lost or in use elsewhere.',
+  byJob: 'Another guest has that VMID now, so the retention of the job {job} will remove the old backups.',
+  byServer:
+    'The job {job} now backs up another guest with that VMID, so a prune job of the backup server would remove the old backups.',
+  nextStep:
+    'Protect the backups before the job runs, or delete them in Proxmox if they are not needed. If another host uses the same VMID, give each host its own directory or namespace.',
+});

@@ -1,0 +1,165 @@
+import assert from 'node:assert/strict';
+import type { FleetAlarm } from '../../../../src/contract/model/alarms/fleetAlarm.ts';
+import type { FleetBackups } from '../../../../src/contract/model/storage/backupCoverage.ts';
+import { attachBackups, reinstall } from '../../../../src/simulator/world/disasters.ts';
+import { guestLives } from '../../../support/alarmLifecycle/guestLives.ts';
+import { operate } from '../../../support/alarmLifecycle/operate.ts';
+import { Site } from '../../../support/alarmLifecycle/site.ts';
+import { dayMs } from '../../../support/alarmLifecycle/steps.ts';
+import { planFor, recover, setPower, watchSite } from '../../../support/recovery/recover.ts';
+
+describe('the owners of backups', () => {
+  let site: Site;
+  let admin: ReturnType<typeof guestLives>;
+  afterEach(() => site.dispose());
+
+  async function open(kind: 'qemu' | 'lxc', { nodes = 1, hasSpare = false } = {}): Promise<string> {
+    site = new Site({ nodes, guests: 0, addressing: 'everyNode', storage: 'local-lvm' });
+    if (hasSpare) site.addSpare({ nodes: 1, guests: 0 });
+    await watchSite(site);
+    admin = guestLives(site);
+    await admin.create(kind, 300, 'wiki');
+    await admin.backUp(300);
+    return admin.backUp(300);
+  }
+  async function report(): Promise<FleetBackups> {
+    await site.run(130_000);
+    return site.request<FleetBackups>('GET', '/fleet/backups');
+  }
+  async function usableCountOf(vmid: number, cluster = 'sim'): Promise<number> {
+    const { copies = [] } =
+      (await report()).guests.find((row) => row.vmid === vmid && row.cluster === cluster) ?? assert.fail();
+    return copies.reduce((sum, { usableCount }) => sum + usableCount, 0);
+  }
+  async function isExposed(): Promise<boolean> {
+    await report();
+    await site.run(360_000);
+    const { alarms } = await site.request<{ alarms: FleetAlarm[] }>('GET', '/fleet/alarms');
+    return alarms.some(({ kind }) => kind === 'backupsExposed');
+  }
+  function addJob(fields = {}): void {
+    site.actualState.backupJobs = [
+      { id: 'all', storage: 'pbs', nextRunMs: site.clock.now() + dayMs, retention: 'keep-last=2', ...fields },
+    ];
+  }
+
+  for (const kind of ['qemu', 'lxc'] as const) {
+    it(`counts them for a renumbered ${kind} guest with new IDs and a new name, but not for a clone`, async () => {
+      const backup = await open(kind);
+      await admin.restore(backup, 301, { unique: 1 });
+      await admin.rename(301, 'docs');
+      assert.deepEqual([await usableCountOf(300), await usableCountOf(301)], [2, 0]);
+      await admin.destroy(300);
+      assert.equal(await usableCountOf(301), 2);
+      await admin.restore(await admin.backUp(301), 302, { unique: 1 });
+      await admin.destroy(301);
+      assert.equal(await usableCountOf(302), 3);
+      admin.loseTaskLogs();
+      await site.start();
+      assert.equal(await usableCountOf(302), 3);
+      await admin.create(kind, 300, 'wiki');
+      await admin.backUp(300);
+      assert.deepEqual([await usableCountOf(300), await usableCountOf(302)], [1, 3]);
+    });
+
+    it(`recovers a renumbered ${kind} guest from the backup of its former VMID`, async () => {
+      const backup = await open(kind);
+      await admin.restore(backup, 301, { unique: 1 });
+      await admin.destroy(300);
+      await report();
+      reinstall(site.actualState);
+      await report();
+      assert.match(JSON.stringify(await planFor(site, { source: 'sim', target: 'sim' })), new RegExp(backup));
+      await recover(site, { source: 'sim', target: 'sim' });
+      assert.equal(await usableCountOf(301), 2);
+    });
+
+    it(`warns of a job that will prune a lost ${kind} guest, and protects only that guest's`, async () => {
+      await open(kind);
+      admin.lose(300);
+      admin.loseTaskLogs();
+      await admin.create(kind, 300, 'test');
+      await admin.backUp(300);
+      addJob({ isDisabled: true });
+      assert.equal(await isExposed(), false);
+      addJob();
+      assert.equal(await isExposed(), true);
+      const run = await operate(site, [{ verb: 'protect_backups', vmid: 300, options: { storage: 'pbs' } }]);
+      assert.equal(run.overall, 'succeeded', JSON.stringify(run.results));
+      assert.deepEqual(
+        site.actualState.volumes.listByGuest(300).flatMap(({ backup }) => backup?.isProtected ?? []),
+        [true, true, false],
+      );
+      assert.equal(await isExposed(), false);
+    });
+  }
+
+  it('warns about a renumbered guest until it has a backup under its new VMID', async () => {
+    const backup = await open('lxc');
+    await admin.restore(backup, 301);
+    await admin.destroy(300);
+    await admin.create('lxc', 300, 'test');
+    addJob();
+    assert.equal(await isExposed(), true);
+    await admin.backUp(301);
+    assert.equal(await isExposed(), false);
+  });
+
+  it('remembers a deletion after the task log is gone', async () => {
+    await open('lxc');
+    await report();
+    await admin.destroy(300);
+    await report();
+    admin.loseTaskLogs();
+    await admin.create('lxc', 300, 'test');
+    addJob();
+    assert.equal(await isExposed(), false);
+  });
+
+  it('counts them neither for a new container with the old name and address, nor for one of two copies', async () => {
+    const backup = await open('lxc');
+    const net0 = site.guest(300).config.get('net0') ?? assert.fail();
+    await admin.destroy(300);
+    await admin.create('lxc', 301, 'wiki');
+    site.guest(301).config.set('net0', net0);
+    assert.equal(await usableCountOf(301), 0);
+    for (const vmid of [302, 303]) await admin.restore(backup, vmid, { unique: 1 });
+    assert.deepEqual([await usableCountOf(302), await usableCountOf(303)], [0, 0]);
+  });
+
+  it('counts them for a recovered guest whose original is still listed', async () => {
+    await open('qemu', { nodes: 3 });
+    await report();
+    const node = site.node(0).name;
+    await setPower(site, false, [node], 180_000);
+    await recover(site, {
+      source: 'sim',
+      target: 'sim',
+      source_node: node,
+      guests: [{ vmid: 300, new_vmid: 400 }],
+    });
+    assert.equal(await usableCountOf(400), 2);
+  });
+
+  it('counts them in another cluster once the original is deleted', async () => {
+    const backup = await open('lxc', { hasSpare: true });
+    await report();
+    attachBackups(site.spare.actualState, site.actualState, 'pbs');
+    await guestLives(site, site.spare).restore(`old-${backup}`, 400);
+    assert.equal(await usableCountOf(400, 'spare'), 0);
+    await admin.destroy(300);
+    await site.run(600_000);
+    assert.equal(await usableCountOf(400, 'spare'), 2);
+  });
+
+  it('gives no new guest the VMID of a lost one whose backups are not listed', async () => {
+    await open('qemu');
+    await admin.create('qemu', 100, 'mail');
+    await report();
+    reinstall(site.actualState);
+    await report();
+    await admin.create('qemu', 500, 'base');
+    await operate(site, [{ verb: 'clone', vmid: 500, options: { name: 'copy' } }]);
+    assert.deepEqual([...site.actualState.guests.keys()].sort(), [101, 500]);
+  });
+});
