@@ -1,7 +1,7 @@
 import { groupBy } from '../../base/groupBy.ts';
 import { PveError, parameterError } from '../pveError.ts';
 import { extractConfig } from '../world/backups.ts';
-import { parseRetention, prunedBackups } from '../world/retention.ts';
+import { parseRetention, prunedBackups, pruneError, removalError } from '../world/retention.ts';
 import { isOnNode, type SimStorage, totalBytesOn } from '../world/storage.ts';
 import { templateCatalog } from '../world/templateCatalog.ts';
 import { StorageError, type Volume } from '../world/volumes.ts';
@@ -73,11 +73,14 @@ export const storageRoutes: readonly Route[] = [
     );
   }),
   get('/nodes/{node}/storage/{storage}/prunebackups', null, (context) => {
-    const { storage, configuration } = storageFromPath(context);
+    const target = storageFromPath(context);
+    const { storage, configuration } = target;
+    const isServer = target.type === 'pbs';
     const { query, view } = context;
-    const retention = parseRetention(
-      query.get('prune-backups') ?? String(configuration['prune-backups'] ?? ''),
-    );
+    const rules = query.get('prune-backups') ?? configuration['prune-backups'];
+    if (rules === undefined)
+      throw new PveError(500, `no prune-backups options configured for storage '${storage}'\n`);
+    const retention = parseRetention(String(rules));
     const backups = view.cluster.volumes
       .listByStorage(nodeFromPath(context).name, storage)
       .filter(
@@ -87,13 +90,16 @@ export const storageRoutes: readonly Route[] = [
           (query.get('type') ?? backup.type) === backup.type,
       )
       .sort((a, b) => b.ctime - a.ctime);
+    const isGroupMissing = isServer && query.has('vmid') && query.has('type') && backups.length === 0;
+    if (isGroupMissing || backups.some(({ vmid }) => removalError(target, vmid) !== null))
+      throw new PveError(500, `${pruneError}\n`);
     const groups = groupBy(backups, ({ vmid, backup }) => `${backup?.type}/${vmid}`);
     const removed = new Set([...groups.values()].flatMap((group) => prunedBackups(group, retention)));
     return reply(
       backups.map((volume) => {
         const { volid, vmid, ctime, backup } = volume;
         const mark = removed.has(volume) ? 'remove' : backup?.isProtected ? 'protected' : 'keep';
-        return { volid, vmid, ctime, type: backup?.type, mark };
+        return { volid, vmid: isServer ? String(vmid) : vmid, ctime, type: backup?.type, mark };
       }),
     );
   }),

@@ -4,7 +4,7 @@ import { nextRunMs } from './calendar.ts';
 import { disksOf, isCloudInit } from './guestDisks.ts';
 import { freezeLines } from './guestFreeze.ts';
 import type { SimBackupJob, SimCluster, SimGuest } from './model.ts';
-import { backupsOf, parseRetention, pruneBackups } from './retention.ts';
+import { backupsOf, ownerError, parseRetention, pruneBackups, pruneDenial, pruneError } from './retention.ts';
 import { logTimestamp, type Task, warn } from './tasks.ts';
 
 /** Simulates scheduled backup jobs. */
@@ -159,7 +159,7 @@ function diskLines({ type, config }: SimGuest): string[] {
     });
 }
 
-/** Stores the backup of one guest, and then prunes. Returns an error if the storage is full, and prunes nothing then. */
+/** Stores the backup of one guest, and then prunes. Returns the error of either step. */
 function backUp(
   cluster: SimCluster,
   guest: SimGuest,
@@ -169,7 +169,8 @@ function backUp(
 ): string | undefined {
   log.push(...freezeLines(cluster, guest));
   if (storage === null) return undefined;
-  const { type, configuration = {} } = cluster.volumes.storage(storage) ?? {};
+  const { type, configuration = {}, deniesPruning, foreignVmids } = cluster.volumes.storage(storage) ?? {};
+  if (foreignVmids?.includes(guest.vmid)) return ownerError;
   const sizeBytes = Math.floor(guest.memoryBytes / 4);
   if (sizeBytes > cluster.volumes.freeBytes(node, storage)) {
     log.push('INFO: zstd: error 70 : Write error : cannot write block : No space left on device');
@@ -191,10 +192,14 @@ function backUp(
       ? `INFO: creating Proxmox Backup Server archive '${name}'`
       : `INFO: creating vzdump archive '${configuration.path}/dump/${name}'`,
   );
-  const rules = retention ?? settings['prune-backups'] ?? configuration['prune-backups'] ?? '';
-  if (settings.remove !== '0')
-    log.push(
-      ...pruneBackups(cluster, backupsOf(cluster, guest, node, storage), parseRetention(String(rules))),
-    );
+  const rules = parseRetention(
+    String(retention ?? settings['prune-backups'] ?? configuration['prune-backups'] ?? ''),
+  );
+  if (settings.remove === '0' || rules.size === 0) return undefined;
+  if (deniesPruning) {
+    log.push(`ERROR: ${pruneDenial}`);
+    return pruneError;
+  }
+  log.push(...pruneBackups(cluster, backupsOf(cluster, guest, node, storage), rules));
   return undefined;
 }

@@ -1,9 +1,18 @@
 import type { SimCluster, SimGuest } from './model.ts';
 import { parseOptions } from './propertyString.ts';
+import type { SimStorage } from './storage.ts';
 import type { Volume } from './volumes.ts';
 
 /** Applies Proxmox's backup retention rules. */
 
+/** Proxmox's message for every failure to prune on a backup server. */
+export const pruneError = 'error pruning backups - check log';
+export const pruneDenial =
+  'permission check failed - missing Datastore.Modify|Datastore.Prune on /datastore/main';
+export const ownerError = 'backup owner check failed (pve@pbs != other@pbs)';
+
+/** Protected backups per guest that a caller without Datastore.Allocate may have, unless the storage sets a limit. */
+const defaultMaxProtected = 5;
 const secondsPerDay = 86_400;
 const datePrefix = (length: number) => (ctime: number) =>
   new Date(ctime * 1000).toISOString().slice(0, length);
@@ -39,7 +48,12 @@ export function backupLimit(retention: Retention): number {
 }
 
 /** Returns the backups of a guest on one storage, newest first. */
-export function backupsOf({ volumes }: SimCluster, guest: SimGuest, node: string, storage: string): Volume[] {
+export function backupsOf(
+  { volumes }: SimCluster,
+  guest: { readonly vmid: number | null; readonly type: SimGuest['type'] },
+  node: string,
+  storage: string,
+): Volume[] {
   return volumes
     .listByStorage(node, storage)
     .filter(({ vmid, backup }) => vmid === guest.vmid && backup?.type === guest.type)
@@ -82,4 +96,23 @@ export function pruneBackups(
     ...pruned.map(({ volid }) => `INFO: removing backup '${volid}'`),
     `INFO: pruned ${pruned.length} backup(s)${pruned.length > 0 ? ' not covered by keep-retention policy' : ''}`,
   ];
+}
+
+/** Returns why a backup server refuses to remove the backups of a VMID, or `null`. */
+export function removalError(storage: SimStorage | undefined, vmid: number | null): string | null {
+  if (storage?.deniesPruning) return pruneDenial;
+  return storage?.foreignVmids?.includes(vmid ?? 0) ? ownerError : null;
+}
+
+/** Returns why a guest with these backups cannot have another protected one, or `null`. */
+export function protectionError(
+  storage: SimStorage | undefined,
+  backups: readonly Volume[],
+  mayAllocate: boolean,
+): string | null {
+  const max = Number(
+    storage?.configuration['max-protected-backups'] ?? (mayAllocate ? -1 : defaultMaxProtected),
+  );
+  if (max < 0 || backups.filter(({ backup }) => backup?.isProtected).length < max) return null;
+  return `The number of protected backups per guest is limited to ${max} on storage '${storage?.storage}'`;
 }

@@ -13,6 +13,10 @@ export interface SimStorage {
   reservedBytes?: number;
   /** Whether no node can reach it, so that the resource list has no status for it. */
   isUnreachable?: boolean;
+  /** Whether its user on a backup server lacks Datastore.Prune. */
+  deniesPruning?: boolean;
+  /** The VMIDs whose groups on a backup server are visible, but belong to another user. */
+  foreignVmids?: readonly number[];
   /** Used space by node name. A shared storage has one entry, whose key is the empty string. */
   readonly usedBytes: Map<string, number>;
   /** Further keys of the storage configuration (path, pool, server …). */

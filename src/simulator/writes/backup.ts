@@ -7,8 +7,19 @@ import { freezeLines } from '../world/guestFreeze.ts';
 import { startGuest, stopGuest } from '../world/guestJobs.ts';
 import { isManaged } from '../world/ha/isManaged.ts';
 import { type SimGuest, sidOf } from '../world/model.ts';
-import { backupLimit, backupsOf, parseRetention, pruneBackups, type Retention } from '../world/retention.ts';
+import {
+  backupLimit,
+  backupsOf,
+  ownerError,
+  parseRetention,
+  protectionError,
+  pruneBackups,
+  pruneDenial,
+  pruneError,
+  type Retention,
+} from '../world/retention.ts';
 import { canSnapshot } from '../world/snapshots.ts';
+import type { SimStorage } from '../world/storage.ts';
 import { formatElapsed, logTimestamp, type Task } from '../world/tasks.ts';
 import type { Volume } from '../world/volumes.ts';
 import type { Stage } from '../world/workers.ts';
@@ -20,8 +31,6 @@ import { guestTypeLabel, requirePrivileges, type WriteContext, type WriteRoute }
 const progressLines = 9;
 /** The compressed size of a backup, relative to the used disk space. */
 const compressionRatio = 0.4;
-/** Protected backups per guest that a caller without Datastore.Allocate may have, unless the storage sets a limit. */
-const defaultMaxProtected = 5;
 
 const rules: Rules = {
   all: flag,
@@ -235,6 +244,7 @@ class GuestBackup {
         'Cannot execute a backup with stop mode on a HA managed and enabled Service. Use snapshot mode or disable the Service.',
       );
     this.#checkLimits(guest);
+    if (this.#target?.foreignVmids?.includes(guest.vmid)) throw new Error(ownerError);
     task.log.push(`INFO: Starting Backup of VM ${guest.vmid} (${guest.type})`);
     task.log.push(`INFO: Backup started at ${logTimestamp(nowMs)}`);
     if (guest.lock !== null) throw new Error(`${guestTypeLabel(guest.type)} is locked (${guest.lock})`);
@@ -282,8 +292,13 @@ class GuestBackup {
     task.log.push(`INFO: archive file size: ${(sizeBytes / gib).toFixed(2)}GB`);
     if (backup?.notes !== null) task.log.push('INFO: adding notes to backup');
     if (backup?.isProtected === true) task.log.push('INFO: marking backup as protected');
-    if (params.remove !== '0')
+    if (params.remove !== '0' && this.#retention().size > 0) {
+      if (this.#target?.deniesPruning) {
+        task.log.push(`ERROR: ${pruneDenial}`);
+        throw new Error(pruneError);
+      }
       task.log.push(...pruneBackups(view.cluster, this.#backups(guest), this.#retention()));
+    }
     this.release(nowMs);
     task.log.push(`INFO: Finished Backup of VM ${guest.vmid} (${formatElapsed(task, nowMs)})`);
   }
@@ -294,12 +309,12 @@ class GuestBackup {
     const backups = this.#backups(guest);
     const protectedCount = backups.filter(({ backup }) => backup?.isProtected).length;
     if (params.protected === '1') {
-      const isUnlimited = hasPrivilege(`/storage/${this.#storage}`, 'Datastore.Allocate');
-      const max = Number(this.#setting('max-protected-backups') ?? (isUnlimited ? -1 : defaultMaxProtected));
-      if (max > -1 && protectedCount >= max)
-        throw new Error(
-          `The number of protected backups per guest is limited to ${max} on storage '${this.#storage}'`,
-        );
+      const error = protectionError(
+        this.#target,
+        backups,
+        hasPrivilege(`/storage/${this.#storage}`, 'Datastore.Allocate'),
+      );
+      if (error !== null) throw new Error(error);
       return;
     }
     const limit = backupLimit(this.#retention());
@@ -311,12 +326,13 @@ class GuestBackup {
 
   #retention(): Retention {
     return parseRetention(
-      this.#context.params['prune-backups'] ?? String(this.#setting('prune-backups') ?? 'keep-all=1'),
+      this.#context.params['prune-backups'] ??
+        String(this.#target?.configuration['prune-backups'] ?? 'keep-all=1'),
     );
   }
 
-  #setting(key: string): string | number | undefined {
-    return this.#context.view.cluster.volumes.storage(this.#storage)?.configuration[key];
+  get #target(): SimStorage | undefined {
+    return this.#context.view.cluster.volumes.storage(this.#storage);
   }
 
   #backups(guest: SimGuest): Volume[] {

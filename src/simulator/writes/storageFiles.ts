@@ -1,6 +1,7 @@
 import { flag, integer, text } from '../parameters.ts';
 import { PveError } from '../pveError.ts';
 import { nodeFromPath } from '../routes/route.ts';
+import { backupsOf, protectionError, removalError } from '../world/retention.ts';
 import { storageOf, type Volume } from '../world/volumes.ts';
 import { requireStorage } from './diskWrites.ts';
 import { requirePrivileges, type WriteContext, type WriteRoute } from './writeContext.ts';
@@ -34,6 +35,8 @@ function removeVolume(context: WriteContext): string {
           fraction: 1,
           run(task) {
             const existing = volumes.find(node, volid);
+            const denial = existing && removalError(volumes.storage(existing.storage), existing.vmid);
+            if (denial) throw new Error(`proxmox-backup-client failed: Error: ${denial}`);
             if (existing?.backup?.isProtected === true)
               throw new Error(
                 `cannot remove protected volume '${volid.slice(volid.indexOf(':') + 1)}' on '${existing.storage}'`,
@@ -57,6 +60,17 @@ function updateBackup(context: WriteContext): null {
   const volume = view.cluster.volumes.find(nodeFromPath(context).name, pathVolumeId(context));
   requireModifyPrivilege(context, volume);
   if (volume?.backup === undefined) throw new PveError(500, 'volume is no backup\n');
+  const storage = view.cluster.volumes.storage(volume.storage);
+  if (storage?.foreignVmids?.includes(volume.vmid ?? 0)) throw new PveError(500, '400 Bad Request\n');
+  if (params.protected === '1' && !volume.backup.isProtected) {
+    const guest = { vmid: volume.vmid, type: volume.backup.type };
+    const error = protectionError(
+      storage,
+      backupsOf(view.cluster, guest, nodeFromPath(context).name, volume.storage),
+      context.hasPrivilege(`/storage/${volume.storage}`, 'Datastore.Allocate'),
+    );
+    if (error !== null) throw new PveError(500, `${error}\n`);
+  }
   if (params.notes !== undefined) volume.backup.notes = params.notes === '' ? null : params.notes;
   if (params.protected !== undefined) volume.backup.isProtected = params.protected === '1';
   return null;

@@ -342,7 +342,7 @@ describeRefusals<typeof jobRules & typeof pruningRules>('giving a guest a backup
       hazards: {
         'the last guest of another node would lose a backup': editWhere(
           'prunePreview',
-          { vmid: 105 },
+          { vmid: '105' },
           { mark: 'remove' },
         ),
       },
