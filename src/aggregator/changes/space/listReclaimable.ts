@@ -1,3 +1,4 @@
+import { formatNameList } from '../../../base/format.ts';
 import { groupBy } from '../../../base/groupBy.ts';
 import { shellWord } from '../../../base/shellLine.ts';
 import { storageOfVolume } from '../../../base/volumeId.ts';
@@ -29,7 +30,7 @@ export function listReclaimable(
       notes: [],
     };
     const { thin, backup } = address;
-    const surplus = thin === undefined ? new Set() : await listSurplus(scan, thin);
+    const surplus = thin === undefined ? new Set() : await listSurplus(scan, thin, list.notes);
     if (surplus === null) list.notes.push(messages.thinningUnread());
     const rows = scan.volumes.filter(({ volid }) => volid === (backup ?? volid));
     for (const row of rows.toSorted((a, b) => (b.size ?? 0) - (a.size ?? 0))) {
@@ -60,9 +61,15 @@ export function listReclaimable(
 async function listSurplus(
   { probe, facts, node, storage: { storage } }: StorageScan,
   retention: string,
+  notes: string[],
 ): Promise<Set<string> | null> {
   const query = { node, storage, 'prune-backups': retention };
-  const marks = await readPruneMarks(probe.api, query, [...facts.guests.values()]);
+  const refused: number[] = [];
+  const marks = await readPruneMarks(probe.api, query, [...facts.guests.values()], refused);
+  if (refused.length > 0) {
+    if (!marks?.length) return null;
+    notes.push(messages.thinningRefused({ vmids: formatNameList(refused.map(String), 6) }));
+  }
   return marks && new Set(marks.flatMap(({ mark, volid }) => (mark === 'remove' ? volid : [])));
 }
 

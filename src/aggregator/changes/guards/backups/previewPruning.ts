@@ -1,5 +1,6 @@
 import { groupBy } from '../../../../base/groupBy.ts';
 import { keepAll } from '../../../../contract/operate/retention.ts';
+import { HttpFailure } from '../../../../http/httpFailure.ts';
 import { orNull } from '../../../../http/orNull.ts';
 import { pveApi } from '../../../../pve/api/pveApi.ts';
 import { backupReadTimeoutMs } from '../../../collect/backups/backupListing.ts';
@@ -58,24 +59,41 @@ export async function previewPruning(
   return { job: job.id, node, storage, retention, guests, backupsOf, allBackupsOf };
 }
 
-/** Returns Proxmox's marks for at least these guests; `null` if they cannot be read. */
+type PruneQuery = { readonly node: string; readonly storage: string; readonly 'prune-backups': string };
+
+/**
+ * Returns Proxmox's marks for at least these guests; `null` if they cannot be read.
+ *
+ * @param refusedVmids if given, receives the guests whose preview is refused, and the other guests are still read
+ */
 export async function readPruneMarks(
   api: ClusterApi,
-  query: { readonly node: string; readonly storage: string; readonly 'prune-backups': string },
+  query: PruneQuery,
   guests: readonly Pick<JobGuest, 'vmid'>[],
+  refusedVmids?: number[],
 ) {
-  const read = (vmid?: number) =>
-    orNull(pveApi.prunePreview.readAll(api, { ...query, vmid }, backupReadTimeoutMs));
-  const all = guests.length === 1 ? null : await read();
-  if (all !== null) return all;
+  const all = guests.length === 1 ? null : await requestMarks(api, query);
+  if (all !== null && all !== 'refused') return all;
   // On a backup server, one group of another owner fails the whole list, and many groups exceed the timeout.
   const marks = [];
   for (const { vmid } of guests) {
-    const own = await read(vmid);
+    const own = await requestMarks(api, query, vmid);
     if (own === null) return null;
-    marks.push(...own);
+    if (own !== 'refused') marks.push(...own);
+    else if (refusedVmids === undefined) return null;
+    else refusedVmids.push(vmid);
   }
   return marks;
+}
+
+/** Requests one preview. A backup server's refusal does not name its cause. Returns `null` for other failures. */
+export async function requestMarks(api: ClusterApi, query: PruneQuery, vmid?: number) {
+  try {
+    return await pveApi.prunePreview.readAll(api, { ...query, vmid }, backupReadTimeoutMs);
+  } catch (error) {
+    if (!(error instanceof HttpFailure)) throw error;
+    return error.message.includes('error pruning backups') ? 'refused' : null;
+  }
 }
 
 function isPrunable({ mark }: { readonly mark: string }): boolean {

@@ -15,7 +15,7 @@ export const pruningMessages = defineMessages('pruning', {
   ownerNotChecked:
     'The job {job} ({retention}) would remove {volume} in time, and it could not be confirmed as a backup of {guest}. Check that the guest and the backup can be read, and that the token has VM.Backup. Otherwise, protect the backup in Proxmox.',
   pruningNotChecked:
-    '{node} could not report which backups the job {job} would remove. Check that node and the storage, or change the job in Proxmox. If a backup server denies pruning, keep all backups in the job, and add a prune job on that server.',
+    '{node} could not report which backups the job {job} would remove. Check that node and the storage, or change the job in Proxmox. On a backup server, the user of the storage must own the backups and have Datastore.Prune. Otherwise, keep all backups in the job, and add a prune job on that server.',
   wouldShorten:
     'The job {job} ({retention}) would remove backups of {guest} that the disabled job {other} keeps on {storage}. Enable that job, or create a job for the guest.',
   shareNotChecked:

@@ -14,6 +14,8 @@ export const spaceScanMessages = defineMessages('spaceScan', {
   snapshotsUnread: 'The snapshots of {count} {count:guest|guests} were not checked.',
   deduplicated:
     'The backup server frees only the data that no other backup shares, at a garbage collection at least a day later.',
+  thinningRefused:
+    'The old backups of {vmids} are not listed, because the backup server refused the preview. Check there whether they belong to another user.',
   thinningUnread:
     'Old backups are not listed, because Proxmox could not preview the retention. Check that the storage holds backups. On a backup server, its user needs Datastore.Prune.',
   thin: 'Proxmox does not report how much space each volume occupies on this type of storage.',
