@@ -26,6 +26,17 @@ const jobSchema = z.object({
 });
 export type PbsJob = z.infer<typeof jobSchema>;
 
+const pruneJobSchema = jobSchema.extend({
+  /** Absent for all levels. */
+  'max-depth': pveNumber,
+  'keep-last': pveNumber,
+  'keep-hourly': pveNumber,
+  'keep-daily': pveNumber,
+  'keep-weekly': pveNumber,
+  'keep-monthly': pveNumber,
+  'keep-yearly': pveNumber,
+});
+
 const syncJobSchema = jobSchema.extend({
   /** Absent if both datastores are on this server. */
   remote: pveText,
@@ -164,7 +175,7 @@ export const pbsApi = {
   /** Omits push jobs unless the direction is `all`. Versions before 3.3 refuse that parameter. */
   syncJobs: defineListReader('/admin/sync', syncJobSchema, ['sync-direction']),
   verifyJobs: defineListReader('/admin/verify', jobSchema),
-  pruneJobs: defineListReader('/admin/prune', jobSchema),
+  pruneJobs: defineListReader('/admin/prune', pruneJobSchema),
   /** Since version 3.2. `upid` is that of the last success, and without one the result is omitted too. */
   garbageCollections: defineListReader('/admin/gc', jobSchema.omit({ id: true }).extend({ upid: pveText })),
   /** Newest first, including running tasks. `typefilter` matches a substring, and `since` the start time. `errors` omits only successes. */

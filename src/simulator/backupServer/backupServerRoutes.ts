@@ -271,6 +271,8 @@ function jobRows(
       'remote-store': job.sync?.remoteStore,
       'sync-direction': job.sync?.isPush ? 'push' : undefined,
       'group-filter': job.sync?.groupFilter,
+      ...(type === 'prune' && (job.prune ?? { 'keep-last': 7 })),
+      ...(job.isDisabled && { disable: true, 'next-run': undefined }),
     }));
 }
 

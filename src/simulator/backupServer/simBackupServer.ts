@@ -52,6 +52,9 @@ export interface SimJob {
   lastTask?: SimTask;
   /** Whether it has no schedule. */
   isManual?: boolean;
+  isDisabled?: boolean;
+  /** The rules and the scope of a prune job. Default: the last seven backups in all namespaces. */
+  prune?: Readonly<Record<string, string | number>>;
   /** For a sync. Without `remote`, the other datastore is on the same server. */
   readonly sync?: {
     readonly remote?: SimBackupServer;

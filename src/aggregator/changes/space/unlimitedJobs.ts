@@ -1,4 +1,5 @@
 import type { Clock } from '../../../base/clock.ts';
+import { groupBy } from '../../../base/groupBy.ts';
 import { dayMs, hourMs, minuteMs } from '../../../base/units.ts';
 import { waitWithTimeout } from '../../../base/waitWithTimeout.ts';
 import type { FleetRecords } from '../../../contract/model/fleet.ts';
@@ -15,22 +16,28 @@ import type { ScheduledJob } from '../../collect/backups/scheduledJob.ts';
 import { selectsGuest, toScheduledJob } from '../../collect/backups/scheduledJob.ts';
 import type { FleetCollector } from '../../collect/collector.ts';
 import { readRetention } from '../guards/backups/jobRetention.ts';
+import { looksUnpruned } from './looksUnpruned.ts';
 
 const maxAgeMs = 6 * hourMs;
 const retryMs = 5 * minuteMs;
 const timeoutMs = 4_000;
 
 type Sources = {
-  readonly backupServers?: Pick<BackupServers, 'all' | 'usesOf'> | undefined;
+  readonly backupServers?: Pick<BackupServers, 'prunes'> | undefined;
   readonly clock: Clock;
   readonly collector: Pick<FleetCollector, 'records' | 'apiClient'>;
 };
+
+interface Candidate extends UnlimitedJob {
+  /** Whether its listed backups leave open that a backup server prunes them. */
+  readonly mayBePruned: boolean;
+}
 
 interface Reading {
   /** The jobs' settings at that time. */
   readonly version: string;
   dueAtMs: number;
-  jobs: UnlimitedJob[] | null;
+  jobs: Candidate[] | null;
   done?: Promise<void>;
 }
 
@@ -45,7 +52,7 @@ export class UnlimitedJobReader {
 
   /** Returns within a few seconds; `null` if the jobs could not be checked. */
   async read(key: string): Promise<UnlimitedJob[] | null> {
-    const { collector, clock } = this.#sources;
+    const { collector, clock, backupServers } = this.#sources;
     const records = collector.records(key);
     const api = collector.apiClient(key);
     const cluster = records?.clusters[0];
@@ -64,18 +71,22 @@ export class UnlimitedJobReader {
     const isCurrent = last?.version === version && clock.now() < last.dueAtMs;
     const reading: Reading = isCurrent ? last : { version, dueAtMs: clock.now() + retryMs, jobs: null };
     this.#readings.set(key, reading);
-    reading.done ??= orNull(this.#find(api, records)).then((jobs) => {
+    reading.done ??= orNull(this.#find(key, api, records)).then((jobs) => {
       reading.jobs = jobs;
       if (jobs !== null) reading.dueAtMs = clock.now() + maxAgeMs;
     });
     await waitWithTimeout(reading.done, clock, timeoutMs);
-    return reading.jobs?.filter(({ storage }) => !this.#mayPruneItself(key, records, storage)) ?? null;
+    return (
+      reading.jobs?.filter(
+        ({ storage, mayBePruned }) => !(backupServers?.prunes(key, storage) ?? mayBePruned),
+      ) ?? null
+    );
   }
 
-  async #find(api: PveSource, records: FleetRecords): Promise<UnlimitedJob[] | null> {
+  async #find(key: string, api: PveSource, records: FleetRecords): Promise<Candidate[] | null> {
     const nowMs = this.#sources.clock.now();
     const jobs = (await pveApi.backupJobs.readAll(api)).filter(({ dumpdir }) => !dumpdir);
-    const found: UnlimitedJob[] = [];
+    const found: Candidate[] = [];
     for (const { name: storage, node, nodes, unresponsiveNodes, type } of records.storages) {
       const reader = nodes.find((name) => !unresponsiveNodes.includes(name));
       const unlimited: ScheduledJob[] = [];
@@ -90,44 +101,35 @@ export class UnlimitedJobReader {
         // A retention also removes the backups that other jobs make of its guests.
         else guests = guests.filter((guest) => !selectsGuest(job, guest));
       }
-      if (reader === undefined) continue;
-      const sizes =
-        unlimited.length === 0 || type === 'pbs' ? null : await readNewestSizes(api, reader, storage);
+      if (reader === undefined || unlimited.length === 0) continue;
+      const isServer = type === 'pbs';
+      const needsList = !isServer || this.#sources.backupServers?.prunes(key, storage) == null;
+      const backups = needsList ? await readBackups(api, reader, storage) : null;
       for (const job of unlimited) {
-        const members = guests.filter((guest) => selectsGuest(job, guest));
-        const runBytes = members.reduce((sum, { vmid }) => sum + (sizes?.get(vmid) ?? 0), 0);
-        if (members.length > 0)
-          found.push({ job: job.id, storage, node, bytesPerDay: runBytes * runsPerDay(job, nowMs) || null });
+        const series = guests
+          .filter((guest) => selectsGuest(job, guest))
+          .map(({ vmid }) => backups?.get(vmid) ?? []);
+        if (series.length === 0) continue;
+        const rate = runsPerDay(job, nowMs);
+        const runBytes = isServer ? 0 : series.reduce((sum, own) => sum + (own.at(-1)?.size ?? 0), 0);
+        const mayBePruned = isServer && !series.some((own) => looksUnpruned(own, rate));
+        found.push({ job: job.id, storage, node, bytesPerDay: runBytes * rate || null, mayBePruned });
       }
     }
     return found;
   }
-
-  /** Only a monitored backup server can show that it has no prune job. */
-  #mayPruneItself(key: string, { storages }: FleetRecords, storage: string): boolean {
-    const { backupServers } = this.#sources;
-    if (storages.find(({ name }) => name === storage)?.type !== 'pbs') return false;
-    for (const { name, state, notChecked, isLimited, jobs } of backupServers?.all ?? []) {
-      const use = backupServers
-        ?.usesOf(name)
-        .find(({ cluster, config }) => cluster === key && config.name === storage);
-      if (use === undefined || state !== 'ok' || isLimited || notChecked.length > 0) continue;
-      return jobs.some(
-        (job) => job.type === 'prune' && job.datastore === use.place.store && job.state !== 'disabled',
-      );
-    }
-    return true;
-  }
 }
 
-async function readNewestSizes(api: PveSource, node: string, storage: string) {
+/** Returns the backups by VMID, oldest first. */
+async function readBackups(api: PveSource, node: string, storage: string) {
   const volumes = await pveApi.storageContent.readAll(
     api,
     { node, storage, content: 'backup' },
     backupReadTimeoutMs,
   );
-  return new Map(
-    volumes.toSorted((a, b) => (a.ctime ?? 0) - (b.ctime ?? 0)).map(({ vmid, size }) => [vmid, size]),
+  return groupBy(
+    volumes.toSorted((a, b) => (a.ctime ?? 0) - (b.ctime ?? 0)),
+    ({ vmid }) => vmid,
   );
 }
 

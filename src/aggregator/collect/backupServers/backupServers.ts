@@ -11,6 +11,7 @@ import { BackupTopology, type Server, type StorageUse } from './backupTopology.t
 import { ClusterServerBackups } from './clusterServerBackups.ts';
 import { ClusterStorages, type ClusterStoragesOptions } from './clusterStorages.ts';
 import { describeServer, placesOn } from './describeServer.ts';
+import { isPruned } from './isPruned.ts';
 import { compareSync, copyKey } from './missingCopies.ts';
 import { ServerPoller, type ServerPollerOptions } from './serverPoller.ts';
 import type { BackupServerAccess } from './serverState.ts';
@@ -140,6 +141,12 @@ export class BackupServers implements Disposable {
   /** Returns the storages that are directly on a server. */
   usesOf(server: string): StorageUse[] {
     return this.#topology.uses.filter(({ place }) => place.server?.access.name === server);
+  }
+
+  /** Returns whether the server behind a storage prunes it; `null` if that is unknown. */
+  prunes(cluster: string, storage: string): boolean | null {
+    const use = this.#topology.uses.find((each) => each.cluster === cluster && each.config.name === storage);
+    return use === undefined ? null : isPruned(use.place);
   }
 
   /** Returns the servers as a caller sees them that is limited to these clusters: without what others keep there. */

@@ -39,7 +39,13 @@ export const jobReaders: Readonly<Record<Job['type'], (context: JobReadContext) 
   verify: async (context) =>
     (await pbsApi.verifyJobs.readAll(context.get)).map((row) => toJob(context, 'verify', row)),
   prune: async (context) =>
-    (await pbsApi.pruneJobs.readAll(context.get)).map((row) => toJob(context, 'prune', row)),
+    (await pbsApi.pruneJobs.readAll(context.get)).map((row) => ({
+      ...toJob(context, 'prune', row),
+      prune: {
+        hasRules: Object.entries(row).some(([key, count]) => key.startsWith('keep-') && Number(count) > 0),
+        maxDepth: row['max-depth'],
+      },
+    })),
   gc: readGarbageCollections,
 };
 

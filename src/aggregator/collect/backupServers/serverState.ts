@@ -108,6 +108,7 @@ const jobSchema = z.object({
   lastSuccess: runSchema.nullable().default(null),
   /** The last two finished runs that were seen, newest first. */
   runs: z.array(runSchema),
+  prune: z.object({ hasRules: z.boolean(), maxDepth: number }).optional(),
   sync: z
     .object({
       remote: text,

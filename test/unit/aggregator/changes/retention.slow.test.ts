@@ -126,7 +126,7 @@ describe('the retention of a backup job', () => {
     assert.deepEqual(backups(), [third]);
   });
 
-  it('is missed on a filling share, but not on a backup server that is not monitored', async () => {
+  it('is missed on a filling share, but not on a backup server that may prune by itself', async () => {
     const isReported = async (storage: string) => {
       await perform(site, [setBackupJob({ storage }), fill(storage, 0.97)]);
       await site.run(10 * minuteMs);

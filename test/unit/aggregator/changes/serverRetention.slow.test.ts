@@ -1,11 +1,13 @@
 import assert from 'node:assert/strict';
 import { dayMs, minuteMs } from '../../../../src/base/units.ts';
+import type { Attention } from '../../../../src/contract/attentionRoutes.ts';
 import type { ReclaimableSpace } from '../../../../src/contract/intent/reclaimableSpace.ts';
+import { addBackupServers, onMain } from '../../../support/alarmLifecycle/backupServerSteps.ts';
 import { enableWrites } from '../../../support/alarmLifecycle/contradictions.ts';
 import { addDailyBackups, previewRetention } from '../../../support/alarmLifecycle/retention.ts';
 import { perform, type Step } from '../../../support/alarmLifecycle/scenario.ts';
 import { Site } from '../../../support/alarmLifecycle/site.ts';
-import { deleteBackups } from '../../../support/alarmLifecycle/steps.ts';
+import { deleteBackups, fill } from '../../../support/alarmLifecycle/steps.ts';
 
 describe('retention on a backup server', () => {
   const job = 'nightly';
@@ -54,4 +56,30 @@ describe('retention on a backup server', () => {
     assert.equal((await preview()).blocker?.code, 'retention_unknown');
     assert.match((await thin()).notes.join(), /Datastore\.Prune/);
   });
+
+  const pruneJob = (fields: object): Step[] => [
+    addBackupServers,
+    onMain((_server, own) => Object.assign(own, fields)),
+  ];
+  const keepWeekly: Step = ({ actualState: { volumes } }) => {
+    for (const [index, volume] of volumes.listByStorage('sim-n01', 'pbs').entries())
+      if (index > 14 && index % 7 !== 0) volumes.free(volume);
+  };
+  for (const [title, steps, isReported] of [
+    ['with a prune job', [daily(100, 60), ...pruneJob({})], false],
+    ['with a disabled prune job', pruneJob({ isDisabled: true }), true],
+    ['with a prune job without rules', pruneJob({ prune: {} }), true],
+    ['that prunes another namespace', pruneJob({ prune: { ns: 'other', 'keep-last': 1 } }), true],
+    ['that is not monitored and has every backup', [daily(100, 60)], true],
+    ['that is not monitored and has a month of backups', [daily(100, 30)], false],
+    ['that is not monitored and has thinned backups', [daily(100, 60), keepWeekly], false],
+  ] as const)
+    it(`is ${isReported ? '' : 'not '}reported as missing on a filling server ${title}`, async () => {
+      await start(...steps, fill('pbs', 0.97));
+      const { items } = await site.request<Attention>('GET', '/fleet/attention');
+      assert.equal(
+        items.some(({ kind }) => kind === 'jobKeepsAll'),
+        isReported,
+      );
+    });
 });
