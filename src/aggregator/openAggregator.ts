@@ -125,6 +125,10 @@ export async function openAggregator(input: OpenAggregatorOptions): Promise<Open
       knownReplication: (): ClusterReplication | undefined =>
         collector.records(key)?.clusters[0]?.replication,
       knownHardware: (): FleetRecords | null => collector.records(key),
+      async isPrunedByServer(storage: string): Promise<boolean | null> {
+        await backups.sources.servers.ensureCurrent(config.callDeadlineMs);
+        return backups.sources.servers.prunes(key, storage);
+      },
       readFleetMacs: () => macs.read(clusters.intentClusters, key),
       readMonitoredClusters: (): ReturnType<typeof readMonitoredClusters> =>
         readMonitoredClusters(clusters.intentClusters, collector, backups.sources.inventory, key),

@@ -80,6 +80,8 @@ export interface ClusterApi {
   readLostVmids?(): Promise<readonly number[]>;
   /** Returns the replication as last polled, with the failovers that Proxmox does not record. */
   knownReplication?(): ClusterReplication | undefined;
+  /** Returns whether the backup server behind a storage has a prune job for it; `null` if that is unknown. */
+  isPrunedByServer?(storage: string): Promise<boolean | null>;
   /** Returns the nodes and storages as last polled. */
   knownHardware?(): Pick<FleetRecords, 'nodes' | 'storages'> | null;
   /** Reads the MAC addresses of the guests of all clusters, or else uses their last known ones. */

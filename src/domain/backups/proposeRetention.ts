@@ -17,26 +17,33 @@ export const proposedRetentions = [
 /** The rest is left for the growth of guests, and for other data. */
 const usableShare = 0.7;
 
+/** The share of a guest's data that is assumed to differ between two backups on a backup server. */
+export const changedShare = 0.05;
+
 /** The space of a job on one storage of one node, or on a shared storage. */
 export interface JobSpace {
   /** The size of one backup of each guest. */
   readonly runBytes: number;
   /** The free space, and that of the backups that the retention would replace. */
   readonly availableBytes: number;
+  readonly isDeduplicated?: boolean;
 }
 
 /** Returns the space that a retention needs at most, or `null` if it has no limit. A run adds a backup before it prunes. */
-export function estimateBytes(retention: string, runBytes: number): number | null {
+export function estimateBytes(
+  retention: string,
+  { runBytes, isDeduplicated }: Omit<JobSpace, 'availableBytes'>,
+): number | null {
   const counts = [...keepCounts(retention).values()];
-  return counts.length === 0 ? null : runBytes * counts.reduce((sum, count) => sum + count, 1);
+  const share = isDeduplicated ? changedShare : 1;
+  return counts.length === 0
+    ? null
+    : Math.round(runBytes * counts.reduce((sum, count) => sum + count * share, 1));
 }
 
 /** Returns the longest retention that fits everywhere, or else the shortest. */
 export function proposeRetention(spaces: readonly JobSpace[]): string {
   const fits = (retention: string): boolean =>
-    spaces.every(
-      ({ runBytes, availableBytes }) =>
-        (estimateBytes(retention, runBytes) ?? 0) <= usableShare * availableBytes,
-    );
+    spaces.every((space) => (estimateBytes(retention, space) ?? 0) <= usableShare * space.availableBytes);
   return proposedRetentions.find(fits) ?? shortest;
 }

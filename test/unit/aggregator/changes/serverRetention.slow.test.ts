@@ -82,4 +82,30 @@ describe('retention on a backup server', () => {
         isReported,
       );
     });
+
+  const setStorage =
+    (fields: object): Step =>
+    () =>
+      void Object.assign(site.storage('pbs'), fields);
+  for (const [title, steps, isProposed] of [
+    ['is empty and not monitored', [], true],
+    ['has a prune job', pruneJob({}), false],
+    ['has a prune job without rules', pruneJob({ prune: {} }), true],
+    ['denies pruning', [daily(100, 1), setStorage({ deniesPruning: true })], false],
+    [
+      "shows another owner's group",
+      [daily(100, 1), daily(101, 1), setStorage({ foreignVmids: [100] })],
+      true,
+    ],
+  ] as const)
+    it(`is ${isProposed ? '' : 'not '}proposed and estimated if the server ${title}`, async () => {
+      delete site.storage('pbs').configuration['prune-backups'];
+      await start(...steps);
+      const {
+        retention,
+        estimated_bytes: bytes,
+        blocker,
+      } = await previewRetention(site, { create: { storage: 'pbs', schedule: '03:00' }, vmids: [102] });
+      assert.deepEqual([retention !== 'keep-all=1', bytes !== null, blocker], [isProposed, isProposed, null]);
+    });
 });

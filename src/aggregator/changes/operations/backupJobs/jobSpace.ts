@@ -1,8 +1,12 @@
-import { formatBytes } from '../../../../base/format.ts';
+import { formatBytes, formatPercent } from '../../../../base/format.ts';
 import { groupBy } from '../../../../base/groupBy.ts';
 import { keepAll } from '../../../../contract/operate/retention.ts';
 import type { JobSpace } from '../../../../domain/backups/proposeRetention.ts';
-import { estimateBytes, proposeRetention } from '../../../../domain/backups/proposeRetention.ts';
+import {
+  changedShare,
+  estimateBytes,
+  proposeRetention,
+} from '../../../../domain/backups/proposeRetention.ts';
 import { defaultStorage } from '../../../../domain/model/systemDisk.ts';
 import { orNull } from '../../../../http/orNull.ts';
 import { pveApi } from '../../../../pve/api/pveApi.ts';
@@ -12,12 +16,14 @@ import { readRetention } from '../../guards/backups/jobRetention.ts';
 import { listMembers } from '../../guards/backups/jobRules.ts';
 import type { ClusterProbe } from '../../probe/clusterProbe.ts';
 import { retentionMessages as messages } from './retentionMessages.ts';
+import { readServerPruning, type ServerPruning } from './serverPruning.ts';
 
 /** Estimates the space of a job's backups. Functions reject with `HttpFailure`. */
 
 export interface SpaceFacts {
   readonly storage: string;
-  readonly isBackupServer: boolean;
+  /** `null` unless the storage is on a backup server. */
+  readonly server: ServerPruning | null;
   /** One for each node of a local storage. Empty if a size is unknown. */
   readonly places: readonly JobSpace[];
   /** Whether the size of a disk stands in for a backup. */
@@ -30,24 +36,23 @@ export async function readJobSpace(probe: ClusterProbe, job: BackupJobRecord): P
   const facts = await probe.facts();
   const rows = facts.storages.filter((row) => row.storage === storage);
   const shared = rows.find((row) => row.shared && row.available);
+  const members = await listMembers(probe, job);
+  const reader = shared ?? rows[0];
+  const isDeduplicated = reader?.type === 'pbs';
   const space = {
     storage,
-    isBackupServer: rows[0]?.type === 'pbs',
+    server: isDeduplicated ? await readServerPruning(probe, reader.node, storage, members) : null,
     places: [] as JobSpace[],
     isRough: false,
   };
-  if (space.isBackupServer) return space;
-  for (const [node, guests] of groupBy(
-    await listMembers(probe, job),
-    (guest) => shared?.node ?? guest.node,
-  )) {
+  for (const [node, guests] of groupBy(members, (guest) => shared?.node ?? guest.node)) {
     const freeBytes = rows.find((row) => row.node === node)?.freeBytes;
     if (freeBytes == null) return { ...space, places: [] };
     const volumes = await orNull(
       pveApi.storageContent.readAll(probe.api, { node, storage, content: 'backup' }, backupReadTimeoutMs),
     );
     const byGuest = groupBy(volumes ?? [], (volume) => `${backupKindOf(volume)}/${volume.vmid}`);
-    const place = { runBytes: 0, availableBytes: freeBytes };
+    const place = { runBytes: 0, availableBytes: freeBytes, isDeduplicated };
     for (const { kind, vmid } of guests) {
       const backups =
         byGuest.get(`${kind}/${vmid}`)?.toSorted((a, b) => (b.ctime ?? 0) - (a.ctime ?? 0)) ?? [];
@@ -55,50 +60,58 @@ export async function readJobSpace(probe: ClusterProbe, job: BackupJobRecord): P
       if (bytes == null) return { ...space, places: [] };
       space.isRough ||= !backups[0]?.size;
       place.runBytes += bytes;
-      for (const backup of backups) if (!backup.protected) place.availableBytes += backup.size ?? 0;
+      for (const [index, backup] of backups.entries())
+        if (!backup.protected)
+          place.availableBytes += (backup.size ?? 0) * (isDeduplicated && index > 0 ? changedShare : 1);
     }
     space.places.push(place);
   }
   return space;
 }
 
-/** Proposes the storage's own retention for a new job. A backup server without one may prune by itself, or deny pruning. */
+/** Proposes the storage's own retention for a new job, or else one that fits, unless a backup server prunes or denies it. */
 export async function proposeForNewJob(
   probe: ClusterProbe,
   space: SpaceFacts,
   node: string,
 ): Promise<string> {
+  if (space.server?.isDenied) return keepAll;
   const inherited = (await readRetention(probe.api, { id: '', storage: space.storage }, node)) ?? keepAll;
-  return inherited !== keepAll || space.isBackupServer ? inherited : proposeRetention(space.places);
+  return inherited !== keepAll || space.server?.hasPruneJob ? inherited : proposeRetention(space.places);
 }
 
 /** Returns the space that a retention will need, and the sentences that say so. */
 export function describeSpace(
-  { storage, isBackupServer, places, isRough }: SpaceFacts,
+  { storage, server, places, isRough }: SpaceFacts,
   retention: string | null,
 ): { readonly bytes: number | null; readonly notes: string[] } {
-  if (isBackupServer)
-    return {
-      bytes: null,
-      notes: [retention === keepAll ? messages.serverMustPrune() : messages.serverSpace()],
-    };
-  if (retention === null || places.length === 0) return { bytes: null, notes: [messages.spaceUnknown()] };
-  const total = (key: keyof JobSpace): number => places.reduce((sum, place) => sum + place[key], 0);
-  const bytes = estimateBytes(retention, total('runBytes'));
+  const serverNotes = server === null ? [] : [describeServer(server, retention)];
+  if (server !== null && retention === keepAll) return { bytes: null, notes: serverNotes };
+  if (retention === null || places.length === 0)
+    return { bytes: null, notes: [messages.spaceUnknown(), ...serverNotes] };
+  const total = (key: 'runBytes' | 'availableBytes'): number =>
+    places.reduce((sum, place) => sum + place[key], 0);
+  const bytes = estimateBytes(retention, { runBytes: total('runBytes'), isDeduplicated: server !== null });
   const params = {
     storage,
     size: formatBytes(bytes ?? total('runBytes')),
     available: formatBytes(total('availableBytes')),
   };
-  const isTooLarge = places.some(
-    (place) => (estimateBytes(retention, place.runBytes) ?? 0) > place.availableBytes,
-  );
+  const isTooLarge = places.some((place) => (estimateBytes(retention, place) ?? 0) > place.availableBytes);
   return {
     bytes,
     notes: [
       bytes === null ? messages.growth(params) : messages.estimate(params),
+      ...(server === null ? [] : [messages.serverEstimate({ share: formatPercent(changedShare) })]),
       ...(isRough ? [messages.roughEstimate()] : []),
       ...(isTooLarge ? [messages.tooLarge({ storage })] : []),
+      ...serverNotes,
     ],
   };
+}
+
+function describeServer({ hasPruneJob, isDenied }: ServerPruning, retention: string | null): string {
+  if (hasPruneJob && retention === keepAll) return messages.serverPrunes();
+  if (isDenied) return messages.serverDenies();
+  return retention === keepAll ? messages.serverMustPrune() : messages.serverSpace();
 }

@@ -16,8 +16,13 @@ export const retentionMessages = defineMessages('retention', {
     'A guest without a listed backup there is estimated by its root disk, without compression or further disks.',
   tooLarge: 'That may not fit on {storage}. Keep fewer backups, or use a larger storage.',
   spaceUnknown: 'The space that the backups will need could not be estimated.',
+  serverEstimate:
+    'A backup server deduplicates. The estimate assumes no compression, and that {share} of the data changes between two backups.',
+  serverPrunes: 'A prune job on the backup server removes old backups, so this job needs no retention.',
+  serverDenies:
+    "The backup server refused to preview pruning, so a run with a retention will probably end with an error. Add a prune job there, or grant the storage's user Datastore.Prune.",
   serverSpace:
-    "A backup server deduplicates, so the space depends on how much data changes, and is freed only at garbage collection. It counts days in its own time zone, and its prune jobs may remove more. The storage's user needs Datastore.Prune there, or each run will end with an error.",
+    "A backup server frees space only at garbage collection. It counts days in its own time zone, and its prune jobs may remove more. The storage's user needs Datastore.Prune there, or each run will end with an error.",
   serverMustPrune:
     'A backup server deduplicates, so the space depends on how much data changes. Check that it has a prune job, or set a retention here.',
   guestUnknown: 'The API token sees no guest with the VMID {vmid}. Check that number.',
