@@ -64,6 +64,10 @@ const summaryFields = () => ({
   storage: lenientText,
   retention: lenientText.describe('The retention after the change; `null` if it cannot be read.'),
   notes: z.array(z.string()).describe('What will change, as sentences.'),
+  other_jobs: z
+    .array(z.string())
+    .optional()
+    .describe('The other jobs whose backups the retention also removes.'),
   fingerprint: z
     .string()
     .describe("Changes with the job's settings, and with those of other jobs for its backups."),

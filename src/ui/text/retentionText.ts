@@ -1,5 +1,6 @@
+import { formatNameList } from '../../base/format.ts';
 import { formatUtc } from '../../base/formatTime.ts';
-import { plainText } from '../../base/text.ts';
+import { joinSentences, plainText } from '../../base/text.ts';
 import { guestLabel } from '../../contract/guestName.ts';
 import type { RetentionSummary } from '../../contract/intent/jobChange.ts';
 import type { ReclaimableSpace } from '../../contract/intent/reclaimableSpace.ts';
@@ -38,15 +39,21 @@ export function retentionTable(summary: RetentionSummary): Block | null {
   };
 }
 
-/** Says how many backups the next run removes. */
-export function retentionLoss({ guests, retention }: RetentionSummary): string {
+/** Says how many backups the next run removes, and which other jobs lose theirs. */
+export function retentionLoss({ guests, retention, other_jobs: others = [] }: RetentionSummary): string {
   if (guests.length === 0) return messages.noLoss();
   const total = (key: 'kept' | 'removed'): number => guests.reduce((sum, guest) => sum + guest[key], 0);
-  return messages.loss({
+  const loss = messages.loss({
     retention: plainText(retention ?? '', 120),
     removed: total('removed'),
     count: total('kept') + total('removed'),
   });
+  if (others.length === 0) return loss;
+  const jobs = formatNameList(
+    others.map((id) => plainText(id, 64)),
+    3,
+  );
+  return joinSentences(loss, messages.otherJobsLoss({ jobs, count: others.length }));
 }
 
 /** Says what thinning leaves of each guest that loses backups. */

@@ -12,6 +12,8 @@ export const retentionViewMessages = defineMessages('retentionView', {
   oldest: 'Oldest kept',
   onNode: '{guest} on {node}',
   loss: 'With {retention}, the next run will permanently remove {removed} of {count} existing {count:backup|backups}. Later runs will remove more, except protected ones.',
+  otherJobsLoss:
+    'This also removes the backups that the {count:job|jobs} {jobs} made of the same guests, regardless of {count:its|their} own retention.',
   noLoss: 'No existing backup is affected.',
   needsApproval: 'This change can remove existing backups, so it needs an approved request.',
   typeJob: "Type the job's ID to confirm.",

@@ -4,6 +4,7 @@ import type { Attention } from '../../../../src/contract/attentionRoutes.ts';
 import type { ReclaimableSpace } from '../../../../src/contract/intent/reclaimableSpace.ts';
 import { runBackupJob } from '../../../../src/simulator/world/backupJobs.ts';
 import { nextRunMs } from '../../../../src/simulator/world/calendar.ts';
+import { retentionLoss } from '../../../../src/ui/text/retentionText.ts';
 import { enableWrites } from '../../../support/alarmLifecycle/contradictions.ts';
 import {
   approveDeletion,
@@ -135,5 +136,12 @@ describe('the retention of a backup job', () => {
       );
     };
     assert.deepEqual([await isReported('nas'), await isReported('pbs')], [true, false]);
+  });
+
+  it("warns the approver that another job's backups are removed too", async () => {
+    const { backupJobs } = site.actualState;
+    backupJobs.push({ ...(backupJobs[0] ?? assert.fail()), id: 'archive', schedule: 'sun 05:00' });
+    const { retention } = await approveJobChange(site, { job, retention: 'keep-last=2' });
+    assert.match(retentionLoss(retention ?? assert.fail()), /archive/);
   });
 });

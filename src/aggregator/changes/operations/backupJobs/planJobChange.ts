@@ -92,6 +92,7 @@ async function plan(probe: ClusterProbe, input: JobChange, nowMs: number): Promi
       node,
       retention,
       guests,
+      other_jobs: rivals.map(({ id }) => id),
       space_notes: estimate.notes,
       estimated_bytes: estimate.bytes,
       needs_approval: (await firstRefusal(unapprovedRules, facts)) !== null,
