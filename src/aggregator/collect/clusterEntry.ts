@@ -60,6 +60,8 @@ export interface ClusterEntry {
   readonly loop: ClusterLoop;
   /** Returns the maximum age of a response while the cluster is polled on schedule. */
   expectedAgeMs(): number;
+  /** Whether the aggregator has created a guest that no round can have listed yet. */
+  lacksNewGuest(): boolean;
   readonly configChanges: ConfigChangeDetector;
   readonly apiClient: ClusterApiClient;
   /** The last result of `duplicateCheckKey`. When it changes, the clusters are checked for duplicates again. */
@@ -114,6 +116,10 @@ export function createClusterEntry(
     collector.localResources.useArchive(
       new PlacementArchive({ repository, cluster: reader.key, clock, logger }),
     );
+  const creations = { sent: 0, polled: 0 };
+  reader.endpoints.onDidWrite((path) => {
+    if (/^\/nodes\/[^/]+\/(?:qemu|lxc)(?:\/\d+\/clone)?$/.test(path)) creations.sent += 1;
+  });
   const loop = new ClusterLoop({
     intervalMs: () => pollInterval.intervalMs,
     statusCheck: {
@@ -128,7 +134,9 @@ export function createClusterEntry(
     random: options.random,
     round: async () => {
       const startedMs = clock.monotonicMs();
+      const { sent } = creations;
       const { outcome } = await collector.round();
+      creations.polled = sent;
       lastRound.durationMs = clock.monotonicMs() - startedMs;
       recheckDuplicates(entry);
       publish(entry);
@@ -147,6 +155,7 @@ export function createClusterEntry(
     publishedRecords: records,
     loop,
     expectedAgeMs,
+    lacksNewGuest: () => creations.polled < creations.sent,
     configChanges: new ConfigChangeDetector(),
     apiClient: {
       key: reader.key,
@@ -183,7 +192,7 @@ export async function refreshEntry(
   if (hasFailedSection(entry)) await entry.loop.runNow();
 }
 
-/** Polls the clusters whose data is older than `maxAgeMs`, and waits for up to `waitMs`. */
+/** Polls the clusters whose data is older than `maxAgeMs` or lacks a new guest, and waits for up to `waitMs`. */
 export async function ensureFresh(
   entries: readonly ClusterEntry[],
   maxAgeMs: number,
@@ -191,8 +200,8 @@ export async function ensureFresh(
   clock: Clock,
 ): Promise<void> {
   // A cluster that is polled on schedule does not need an extra round shortly before its next one.
-  const isFresh = ({ collector, loop, expectedAgeMs }: ClusterEntry): boolean =>
-    collector.freshness.ageMs <= Math.max(maxAgeMs, loop.isEnabled ? expectedAgeMs() : 0);
+  const isFresh = ({ collector, loop, expectedAgeMs, lacksNewGuest }: ClusterEntry): boolean =>
+    !lacksNewGuest() && collector.freshness.ageMs <= Math.max(maxAgeMs, loop.isEnabled ? expectedAgeMs() : 0);
   const due = entries.filter((entry) => !isFresh(entry));
   const rounds = due.flatMap((entry) => {
     const { collector, loop } = entry;
@@ -200,7 +209,7 @@ export async function ensureFresh(
     // Subtract the time that the round has already been running, so that a hanging cluster does not delay every
     // caller.
     const remainingMs = waitMs - (loop.inFlightMs ?? 0);
-    const run = loop.runIfDue();
+    const run = entry.lacksNewGuest() && !isFailing ? loop.runNow() : loop.runIfDue();
     return isFailing || remainingMs <= 0 ? [] : [{ entry, run, remainingMs }];
   });
   if (rounds.length > 0) await waitForRounds(rounds, isFresh, clock);
