@@ -5,6 +5,7 @@ export const changeTextMessages = defineMessages('changeText', {
   missingVmid: 'without VMID',
   guestOnCluster: '{guest} on {cluster}',
   node: 'Node {name}',
+  job: 'Job {name}',
   rule: 'Rule {name}',
   group: 'Group {name}',
   withSnapshot: '{subject} to snapshot {snapshot}',

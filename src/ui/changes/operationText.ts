@@ -48,6 +48,7 @@ export function itemLabel(item: ItemSubject): string {
   if (actsOn(item.op, 'cluster')) return 'HA';
   if (actsOn(item.op, 'group')) return changeTextMessages.group({ name: plainText(item.name ?? '', 100) });
   if (actsOn(item.op, 'rule')) return changeTextMessages.rule({ name: plainText(item.name ?? '', 100) });
+  if (actsOn(item.op, 'job')) return changeTextMessages.job({ name: plainText(item.name ?? '', 64) });
   return isNodeItem(item)
     ? changeTextMessages.node({ name: plainText(item.node ?? '', 63) })
     : formatGuestLabel(item);

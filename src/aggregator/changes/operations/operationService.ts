@@ -56,7 +56,7 @@ import {
 } from './operationStep.ts';
 import { operationStepMessages } from './operationStepMessages.ts';
 import { createOperationWork, type OperationWorkOptions } from './operationWork.ts';
-import { type OrderedStep, queueOperations } from './queueOperations.ts';
+import { type OrderedStep, queueOperations, subjectNameOf } from './queueOperations.ts';
 import { readReplicationLog } from './readReplicationLog.ts';
 import { guestSourceOf, requireValidReferences } from './stepReferences.ts';
 import { drillOf } from './testRestore/drillOrder.ts';
@@ -437,7 +437,7 @@ function parseForCheck(step: OperationStep): ParsedStep {
 function withOptions(step: OperationStep, options: unknown): ParsedStep {
   const operation = operationByName(step.operation);
   const kind = options === undefined ? null : (operation.newGuestKind?.(options) ?? null);
-  const subject = { vmid: step.vmid ?? null, node: step.node ?? null, name: step.name ?? null, kind };
+  const subject = { vmid: step.vmid ?? null, node: step.node ?? null, name: subjectNameOf(step), kind };
   if (step.guest_from === undefined && operation.subjectKind.label(subject) === null)
     throw new ChangeRejectedError(
       422,

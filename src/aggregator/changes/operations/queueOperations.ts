@@ -1,5 +1,6 @@
 import { plainText } from '../../../base/text.ts';
 import type { OperationStep } from '../../../contract/operate/operationRoutes.ts';
+import { actsOn } from '../../../contract/operate/operations.ts';
 import type { RunItemRecord } from '../../store/repositories/runRepository.ts';
 import type { ClusterApi } from '../clusterAccess.ts';
 import { ClusterProbe } from '../probe/clusterProbe.ts';
@@ -13,9 +14,15 @@ import { guestSourceOf } from './stepReferences.ts';
 /** A step that the aggregator has planned, which may follow others without needing their success. */
 export type OrderedStep = OperationStep & Pick<Dependencies, 'after'>;
 
+/** Returns the name of a step's subject. A backup job is named in the options. */
+export function subjectNameOf({ operation, name = null, options }: OperationStep): string | null {
+  return actsOn(operation, 'job') && typeof options?.job === 'string' ? options.job : name;
+}
+
 /** Returns the item of a run that stands for an operation. */
 export function queuedOperation(runUuid: string, index: number, step: OperationStep): RunItemRecord {
-  const { operation, vmid = null, node = null, name, options } = step;
+  const { operation, vmid = null, node = null, options } = step;
+  const name = subjectNameOf(step);
   return queuedItem({
     run_uuid: runUuid,
     item_index: index,

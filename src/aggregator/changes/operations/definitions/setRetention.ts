@@ -13,11 +13,21 @@ import {
 import type { NodeSubject } from '../nodeSubject.ts';
 import { nodes } from '../nodeSubject.ts';
 import type { Operation } from '../operation.ts';
+import type { SubjectKind } from '../subject.ts';
+
+/** A step on a job has the job's ID as its name, and is sent through a node. */
+const backupJobs: SubjectKind<NodeSubject> = {
+  label: nodes.label,
+  async read(api, ref) {
+    const node = await nodes.read(api, ref);
+    return node && { ...node, name: ref.name };
+  },
+};
 
 /** Sets a retention that puts no existing backup at risk. Any other needs an approved request. */
 export const setRetention: Operation<NodeSubject, OperationOptions<'set_retention'>> = {
   ...editsBackupJob,
-  subjectKind: nodes,
+  subjectKind: backupJobs,
   taskTypes: [],
   successMessage: backupJobMessages.retentionSet,
   noOpMessage: backupJobMessages.retentionSet,
