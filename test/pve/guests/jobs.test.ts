@@ -53,7 +53,7 @@ function defineTests(lab: Lab): void {
     assert.deepEqual([await job(), await replicaCount()], [undefined, 0]);
   });
 
-  it('creates a backup job that keeps all backups, adds a guest, and enables it again', async function () {
+  it('creates a backup job that keeps all backups, adds a guest, enables it again, and limits it', async function () {
     const { backupStorage: storage } = settings;
     const jobs = () => pve.get<Row[]>('/cluster/backup');
     if ((await jobs()).some((row) => row.all && row.enabled !== 0 && (row.storage ?? storage) === storage))
@@ -62,6 +62,7 @@ function defineTests(lab: Lab): void {
         'add_to_backup_job',
         'enable_backup_job',
         'remove_from_backup_job',
+        'set_retention',
       ]);
     const first = await lab.createContainer(layout.nodeA);
     guests.push(first);
@@ -81,6 +82,12 @@ function defineTests(lab: Lab): void {
     const { vmid, enabled, 'prune-backups': retention } = await read();
     assert.deepEqual([vmid, enabled], [`${first.vmid},${second.vmid}`, 1]);
     assert.match(JSON.stringify(retention), /keep-all/);
+    await aggregator.expectSuccess({
+      operation: 'set_retention',
+      node: layout.nodeA,
+      options: { job, retention: 'keep-last=3' },
+    });
+    assert.match(JSON.stringify((await read())['prune-backups']), /keep-last/);
 
     for (const guest of [first, second])
       await aggregator.expectSuccess({

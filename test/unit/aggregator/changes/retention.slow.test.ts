@@ -1,4 +1,6 @@
 import assert from 'node:assert/strict';
+import { renameSync } from 'node:fs';
+import { sql } from 'kysely';
 import { dayMs, minuteMs } from '../../../../src/base/units.ts';
 import type { Attention } from '../../../../src/contract/attentionRoutes.ts';
 import type { ReclaimableSpace } from '../../../../src/contract/intent/reclaimableSpace.ts';
@@ -9,9 +11,11 @@ import { enableWrites } from '../../../support/alarmLifecycle/contradictions.ts'
 import {
   approveDeletion,
   executeDeletion,
+  finishDeletion,
   listReclaimable,
   startDeletion,
 } from '../../../support/alarmLifecycle/freeSpace.ts';
+import { operate } from '../../../support/alarmLifecycle/operate.ts';
 import {
   addDailyBackups,
   approveJobChange,
@@ -144,4 +148,59 @@ describe('the retention of a backup job', () => {
     const { retention } = await approveJobChange(site, { job, retention: 'keep-last=2' });
     assert.match(retentionLoss(retention ?? assert.fail()), /archive/);
   });
+
+  it('names the job in a run that needs no approval', async () => {
+    await perform(site, deleteBackups(100));
+    const run = await operate(site, [
+      { verb: 'set_retention', node: 'sim-n01', options: { job, retention: 'keep-last=2' } },
+    ]);
+    assert.partialDeepStrictEqual(run.results, [{ status: 'succeeded', name: job }]);
+  });
+
+  it('keeps the newest test-restored backup when it thins out the others', async () => {
+    const backUp = administer((admin) => admin.backUp(100, { storage: 'nas' }));
+    await perform(site, [deleteBackups(100), backUp, backUp, backUp, backUp]);
+    const [first, second, , newest] = backups();
+    for (const [index, backup] of [second, first].entries()) {
+      const run = await operate(site, [
+        { verb: 'test_restore', vmid: 900 + index, node: 'sim-n01', options: { backup: backup?.volid } },
+      ]);
+      assert.partialDeepStrictEqual(run.results, [{ status: 'succeeded' }]);
+    }
+    const list = await site.request<ReclaimableSpace>(
+      'GET',
+      '/intent/clusters/sim/storages/nas/reclaimable?thin=keep-last%3D1',
+    );
+    await executeDeletion(site, await approveDeletion(site, list));
+    assert.deepEqual(backups(), [second, newest]);
+  });
+
+  for (const hasArrived of [true, false])
+    it(`is not sent again after a crash ${hasArrived ? 'after' : 'before'} Proxmox received it`, async () => {
+      const request = await approveJobChange(site, { job, retention: 'keep-last=2' });
+      let writes = 0;
+      let release = (): void => undefined;
+      for (const endpoint of site.endpoints) {
+        const write = endpoint.write.bind(endpoint);
+        endpoint.write = async (...call) => {
+          writes += 1;
+          if (hasArrived) await write(...call);
+          return new Promise((resolve) => {
+            release = () => resolve(null);
+          });
+        };
+      }
+      await startDeletion(site, request);
+      await site.run(1_000);
+      // A crash leaves the store as it is while the call is in flight.
+      const file = site.config.store?.sqlite ?? assert.fail();
+      await sql`vacuum into ${`${file}.crashed`}`.execute(site.store.db);
+      release();
+      await site.start(() => renameSync(`${file}.crashed`, file));
+      const { state } = await finishDeletion(site, request);
+      assert.deepEqual(
+        [writes, state, site.actualState.backupJobs[0]?.retention],
+        hasArrived ? [1, 'succeeded', 'keep-last=2'] : [1, 'failed', 'keep-all=1'],
+      );
+    });
 });

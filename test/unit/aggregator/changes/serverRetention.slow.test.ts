@@ -8,6 +8,7 @@ import { addDailyBackups, previewRetention } from '../../../support/alarmLifecyc
 import { perform, type Step } from '../../../support/alarmLifecycle/scenario.ts';
 import { Site } from '../../../support/alarmLifecycle/site.ts';
 import { deleteBackups, fill } from '../../../support/alarmLifecycle/steps.ts';
+import { administer } from '../../../support/refusals/storageSteps.ts';
 
 describe('retention on a backup server', () => {
   const job = 'nightly';
@@ -39,7 +40,9 @@ describe('retention on a backup server', () => {
     site.request<ReclaimableSpace>('GET', '/intent/clusters/sim/storages/pbs/reclaimable?thin=keep-last%3D1');
 
   it("is previewed beside another owner's group, also for thinning", async () => {
-    await start(daily(100, 4), daily(102, 4));
+    await start(daily(102, 4));
+    const backUp = administer((admin) => admin.backUp(100, { storage: 'pbs' }));
+    await perform(site, [backUp, backUp, backUp, backUp]);
     site.storage('pbs').foreignVmids = [102];
     assert.partialDeepStrictEqual(await preview(), { blocker: null, guests: [{ vmid: 100, removed: 3 }] });
     const { thinned, notes } = await thin();
