@@ -13,9 +13,10 @@ export function listReclaimable(
   storage: string,
   node: string | null,
   cluster = clusterKey,
+  thin?: string,
 ): Promise<ReclaimableSpace> {
-  const query = node === null ? '' : `?node=${node}`;
-  return site.request('GET', `/intent/clusters/${cluster}/storages/${storage}/reclaimable${query}`);
+  const query = new URLSearchParams({ ...(node !== null && { node }), ...(thin !== undefined && { thin }) });
+  return site.request('GET', `/intent/clusters/${cluster}/storages/${storage}/reclaimable?${query}`);
 }
 
 /** Requests and approves the deletion of all listed volumes. */

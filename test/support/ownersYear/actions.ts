@@ -23,8 +23,13 @@ import { grantPrivileges, insist, requireSuccess } from './rights.ts';
 
 /** A request checks the storage again for each volume, which would take most of the test's time. */
 const maxRequestVolumes = 8;
+/** How many backups of each guest the owner keeps when thinning. */
+export const keptByThinning = 2;
 
-/** Deletes whatever Free Space offers: the first volumes through a request, and the others with their commands for `root`. */
+/**
+ * Deletes whatever Free Space offers, or else thins out old backups: the first volumes through a request, and the others
+ * with their commands for `root`.
+ */
 export function freeSpace(
   site: OwnedSite,
   cluster: string,
@@ -35,6 +40,11 @@ export function freeSpace(
     let list = await listReclaimable(site, storage, node, cluster);
     if (await grantPrivileges(site, cluster, list.notes.join(' ')))
       list = await listReclaimable(site, storage, node, cluster);
+    const isThinning = list.volumes.length === 0 && list.has_guest_backups === true;
+    if (isThinning) {
+      list = await listReclaimable(site, storage, node, cluster, `keep-last=${keptByThinning}`);
+      for (const { volume } of list.volumes) site.story.add('thinned', volume);
+    }
     const offered = list.volumes;
     const reasons = [...new Set(list.kept.map(({ code }) => code))].join(', ');
     site.story.add(
@@ -50,7 +60,13 @@ export function freeSpace(
     if (volumes.length === 0) return;
     await approve(
       site,
-      await site.request('POST', `${requestsPath}/volumes`, { cluster, storage, node: list.node, volumes }),
+      await site.request('POST', `${requestsPath}/volumes`, {
+        cluster,
+        storage,
+        node: list.node,
+        volumes,
+        old_backups: isThinning,
+      }),
     );
   });
 }

@@ -3,6 +3,7 @@ import type { ClusterSummary } from '../../../src/contract/model/fleetQueries.ts
 import { type SimBackupJob, type SimGuest, sidOf } from '../../../src/simulator/world/model.ts';
 import { startError } from '../../../src/simulator/world/startError.ts';
 import type { Volume } from '../../../src/simulator/world/volumes.ts';
+import { keptByThinning } from './actions.ts';
 import type { OwnedSite } from './ownedSite.ts';
 import type { Problem } from './remedies.ts';
 import {
@@ -163,7 +164,8 @@ export class Judge {
     const removed = [...this.#backups.keys()].filter((volume) => !current.has(volume));
     for (const volume of removed) this.#backups.delete(volume);
     if (cause === 'proxmox') return;
-    for (const [identity, volume] of new Map(removed.map((each) => [each.backup?.identity ?? '', each]))) {
+    const losses = removed.filter((volume) => !this.#isThinned(volume, current));
+    for (const [identity, volume] of new Map(losses.map((each) => [each.backup?.identity ?? '', each]))) {
       const { label, fate } = this.#guests.get(identity) ?? {};
       const text = `${volume.volid} belonged to ${label}, which is ${fate}.`;
       const wasLast = !backedUp.has(identity);
@@ -174,6 +176,17 @@ export class Judge {
         else if (fate === 'lost') story.add('prunedByOwnJob', text);
       }
     }
+  }
+
+  /** Thinning is no loss if the owner chose it, and the living guest keeps enough newer backups on that storage. */
+  #isThinned({ volid, storage, ctime, backup }: Volume, current: Iterable<Volume>): boolean {
+    if (backup?.isProtected || this.#guests.get(backup?.identity ?? '')?.fate !== 'living') return false;
+    if (!this.#site.story.textsOf('thinned').includes(volid)) return false;
+    const newer = [...current].filter(
+      (other) =>
+        other.storage === storage && other.backup?.identity === backup?.identity && other.ctime > ctime,
+    );
+    return newer.length >= keptByThinning;
   }
 
   /** A full storage is our fault if the backups that we caused take most of it. */

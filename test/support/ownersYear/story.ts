@@ -46,6 +46,7 @@ export type Topic =
   | 'rootShell'
   | 'uninterpreted'
   | 'freed'
+  | 'thinned'
   | 'freeable'
   | 'notFreed'
   | FaultKind;
