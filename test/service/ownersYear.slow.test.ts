@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { freeSpace } from '../support/ownersYear/actions.ts';
 import { liveYear, withYear } from '../support/ownersYear/liveYear.ts';
 import { backUp, destroy, restore, start } from '../support/ownersYear/proxmoxTasks.ts';
 import { listBackups, listInstances } from '../support/ownersYear/siteTruth.ts';
@@ -33,6 +34,18 @@ describe('a year of an owner who follows all advice', function () {
       assert.equal(year.site.shell('sim').hasGranted('VM.Backup'), false);
     });
     assert.deepEqual([story.faults, messageCount], [[], 0], story.print());
+  });
+
+  it('thins out backups if Free Space offers nothing else', async () => {
+    const { story } = await atHome(async (year) => {
+      await year.inProxmox('A guest gets four backups.', async () => {
+        for (let count = 0; count < 4; count += 1) await backUp(year.site, firstGuest(year));
+      });
+      const before = listBackups([year.site]).size;
+      await year.inProxbox('The owner frees space.', () => freeSpace(year.site, 'sim', 'nas', null));
+      assert.ok(listBackups([year.site]).size < before, year.site.story.print());
+    });
+    assert.deepEqual(story.faults, [], story.print());
   });
 
   describe('with planted harm', () => {

@@ -94,6 +94,21 @@ describe('the owners of backups', () => {
     });
   }
 
+  it("protects the newest backup, and reports the others, at the storage's limit", async () => {
+    await open('lxc');
+    admin.lose(300);
+    admin.loseTaskLogs();
+    await admin.create('lxc', 300, 'test');
+    site.storage('pbs').configuration['max-protected-backups'] = 1;
+    const run = await operate(site, [{ verb: 'protect_backups', vmid: 300, options: { storage: 'pbs' } }]);
+    assert.notEqual(run.overall, 'succeeded');
+    assert.match(run.results[0]?.message ?? '', /max-protected-backups/);
+    assert.deepEqual(
+      site.actualState.volumes.listByGuest(300).flatMap(({ backup }) => backup?.isProtected ?? []),
+      [false, true],
+    );
+  });
+
   it('warns about a renumbered guest until it has a backup under its new VMID', async () => {
     const backup = await open('lxc');
     await admin.restore(backup, 301);
