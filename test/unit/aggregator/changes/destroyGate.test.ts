@@ -85,6 +85,7 @@ describe('the ability to destroy a guest', () => {
       '{guest}/status/stop overrule-shutdown',
       '{guest}/status/suspend',
       '{node}/replication/{job}/schedule_now',
+      '{node}/storage/{storage}/content/{volume} protected',
       '{node}/vzdump vmid storage mode remove protected compress prune-backups notes-template',
     ]);
     const cluster = new FakeCluster();

@@ -77,6 +77,18 @@ describe('a job for a VMID that has older backups', () => {
     });
   }
 
+  it('is permitted after protecting those of a renumbered guest that has newer ones', async () => {
+    const backup = await open('lxc');
+    await admin.restore(backup, 301);
+    await admin.backUp(301);
+    await admin.destroy(300);
+    await admin.create('lxc', 300, 'test');
+    await site.run(130_000);
+    await site.request('GET', '/fleet/backups');
+    await operate(site, [{ verb: 'protect_backups', vmid: 300, options: { storage: 'pbs' } }]);
+    assert.deepEqual(await tryPaths(), permitted);
+  });
+
   it('is permitted if they are protected', async () => {
     await open('lxc', { protected: 1 });
     admin.lose(300);

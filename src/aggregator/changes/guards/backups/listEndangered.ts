@@ -24,6 +24,8 @@ interface Search {
   readonly known: Pick<Ownership, 'series' | 'deleted'>;
   /** Later backups are known to be the guest's own. */
   readonly untilSeconds?: number;
+  /** Whether to add the backups that raise no alarm, but for which a job edit is refused. */
+  readonly includesClaimed?: boolean;
 }
 
 /**
@@ -31,7 +33,7 @@ interface Search {
  * a job edit, it needs evidence of another guest, because an alarm rests on it. Rejects with `HttpFailure`.
  */
 export async function listEndangered(
-  { probe, owners, known, untilSeconds = Number.POSITIVE_INFINITY }: Search,
+  { probe, owners, known, includesClaimed = false, untilSeconds = Number.POSITIVE_INFINITY }: Search,
   guest: Omit<JobGuest, 'pool'>,
   location: { readonly node: string; readonly storage: string },
 ): Promise<{ backups: EndangeredBackup[]; hasDoubt: boolean }> {
@@ -59,7 +61,8 @@ export async function listEndangered(
             (row) => identity && ctime < row.atSeconds && isSameInstance(row, { vmid, identity }),
           ) && (await tasks.deletionAfter(backup, ctime)) === undefined
         : needsOldBackups(owner, vmid);
-    if (isNeeded) backups.push({ ...backup, isLost, name: identity?.name ?? (isLost ? owner.name : null) });
+    if (isNeeded || (includesClaimed && (await owners.findClaim(backup, [])) !== null))
+      backups.push({ ...backup, isLost, name: identity?.name ?? (isLost ? owner.name : null) });
   }
   return { backups: backups.sort((a, b) => b.ctime - a.ctime), hasDoubt };
 }

@@ -47,7 +47,7 @@ async function search(api: ClusterApi, guest: GuestSubject, storage: string) {
   const probe = new ClusterProbe(api);
   const known = (await api.storedEvidence?.ownership?.()) ?? noOwnership;
   const { backups, hasDoubt } = await listEndangered(
-    { probe, known, owners: new BackupOwners(probe, node) },
+    { probe, known, includesClaimed: true, owners: new BackupOwners(probe, node) },
     guest,
     { node, storage },
   );
