@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { approvalRequestSchema } from '../../../src/contract/intent/approvalRequest.ts';
 import { backupListSchema, restorePreviewSchema } from '../../../src/contract/operate/restore.ts';
 import { parseResponse } from '../../support/parseResponse.ts';
+import { listBackups } from '../support/clusterState.ts';
 import type { Guest } from '../support/guest.ts';
 import type { AcceptanceTests, Lab } from '../support/lab.ts';
 
@@ -135,4 +136,26 @@ function defineTests(lab: Lab, kind: Guest['kind']): void {
       [1, 1, mac, 'stopped', [lab.tag]],
     );
   });
+
+  if (kind === 'lxc')
+    test('protects the backup of a renumbered guest whose VMID is used again', async () => {
+      const { vmid } = original;
+      const { backupStorage: storage } = settings;
+      await aggregator.expectSuccess({
+        operation: 'restore',
+        vmid: reserve().vmid,
+        node,
+        options: { backup },
+      });
+      await original.write('DELETE', '');
+      await pve.write('POST', `/nodes/${node}/lxc`, {
+        vmid,
+        ostemplate: settings.ctTemplate,
+        rootfs: `${settings.sharedStorage}:1`,
+        unprivileged: 1,
+        tags: lab.tag,
+      });
+      await aggregator.expectSuccess({ operation: 'protect_backups', vmid, options: { storage } });
+      assert.ok((await listBackups(pve, node, storage)).find(({ volid }) => volid === backup)?.protected);
+    });
 }

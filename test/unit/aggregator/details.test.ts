@@ -92,8 +92,22 @@ describe('guest facts', () => {
       ['responding', 'db', 'Debian GNU/Linux 13'],
     );
     assert.deepEqual(facts.backups, [
-      { storage: 'pbs', takenAtSeconds: 200, sizeBytes: 5, verification: 'ok', verdict: 'usable' },
-      { storage: 'pbs', takenAtSeconds: 100, sizeBytes: 5, verification: null, verdict: 'usable' },
+      {
+        storage: 'pbs',
+        takenAtSeconds: 200,
+        sizeBytes: 5,
+        verification: 'ok',
+        verdict: 'usable',
+        volume: 'pbs:b',
+      },
+      {
+        storage: 'pbs',
+        takenAtSeconds: 100,
+        sizeBytes: 5,
+        verification: null,
+        verdict: 'usable',
+        volume: 'pbs:a',
+      },
     ]);
     assert.deepEqual([facts.hasAllBackups, facts.count], [true, 2]);
     assert.deepEqual(

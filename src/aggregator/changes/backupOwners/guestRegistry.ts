@@ -56,16 +56,20 @@ export class GuestRegistry {
     const current = same.filter(({ state, isReplaced }) => state === 'living' && !isReplaced);
     const unmoved = current.filter(({ vmid }) => vmid === past.vmid);
     if (unmoved.length > 0) return unmoved;
+    // Equal IDs alone do not end a loss, because a copy that was kept beside the guest has them too.
+    const lost = same.filter(
+      ({ state, vmid, isReplaced }) => state === 'lost' && vmid === past.vmid && !isReplaced,
+    );
+    const candidates = lost.length > 0 ? lost : same;
     // What was restored while the original was still in use is a clone.
-    const usedUntil = Math.max(0, ...same.map((guest) => (guest.isReplaced ? 0 : guest.lastSeenSeconds)));
+    const usedUntil = Math.max(0, ...candidates.map(rank));
     const restored = this.restores.flatMap((restore) => {
       const { kind, from, to, atSeconds } = restore;
       if (kind !== past.kind || visited.has(restore) || !isSameInstance(from, past)) return [];
       if (atSeconds < Math.max(past.atSeconds, usedUntil)) return [];
       return this.trace({ ...to, kind, atSeconds }, visited.add(restore));
     });
-    const all = [...new Set([...current, ...restored, ...same])];
-    const rank = (guest: RegisteredGuest): number => (guest.isReplaced ? 0 : guest.lastSeenSeconds);
+    const all = [...new Set([...restored, ...candidates])];
     const best = Math.max(...all.map(rank));
     return all.filter((guest) => rank(guest) === best);
   }
@@ -85,6 +89,8 @@ export class GuestRegistry {
       return guest.isOwn ? isSameInstance(past, guest) : haveSameIds(past.identity, identity);
     if (!haveSameIds(past.identity, identity) || (origin !== null && origin.atSeconds < past.atSeconds))
       return false;
+    if (this.restores.some(({ to, atSeconds }) => atSeconds < past.atSeconds && isSameInstance(to, guest)))
+      return false;
     if (origin !== null || guest.state === 'lost' || compareIdentities(past.identity, identity) === 'same')
       return true;
     // A new container is often given an old MAC address, to keep its DHCP lease.
@@ -95,6 +101,11 @@ export class GuestRegistry {
 /** Whether two records describe one guest under one VMID. */
 export function isSameInstance(a: GuestInstance, b: GuestInstance): boolean {
   return a.vmid === b.vmid && isSameIdentity(a.identity, b.identity);
+}
+
+/** A living guest ranks before a lost one, and that before one that a recovery has replaced. */
+function rank({ isReplaced, lastSeenSeconds }: RegisteredGuest): number {
+  return isReplaced ? 0 : lastSeenSeconds;
 }
 
 function idsOf({ vmid, identity: { uuid, macs } }: GuestInstance): (string | number)[] {

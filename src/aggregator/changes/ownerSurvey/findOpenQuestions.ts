@@ -12,6 +12,8 @@ import type { ClusterTask } from '../../store/records/historyStore.ts';
 
 /** Selects what a survey must look at, from data that has already been read. A site whose VMIDs never changed has nothing. */
 
+const maxUninspectedSeconds = 3 * 3_600;
+
 /** Backups under one VMID that may not be those of the guest that has it. */
 export interface StrayBackups {
   readonly storage: string;
@@ -89,12 +91,22 @@ function findHandover(reader: BackupReader, guest: Guest): number {
       ? volid
       : [],
   );
-  const volumes =
-    foreign.length === 0 ? [] : reader.content.listingsOf(vmid).flatMap((listing) => listing.volumes);
+  const listings = reader.content.listingsOf(vmid);
+  const volumes = foreign.length === 0 ? [] : listings.flatMap((listing) => listing.volumes);
   return Math.max(
     (creationsSince(reader, vmid, 0)[0]?.startMs ?? 0) / 1000,
     (reader.profiles.get(vmid)?.createdAtMs ?? 0) / 1000,
+    ...listings.map(findCloseSuccession),
     ...series.map(({ untilSeconds }) => untilSeconds),
     ...volumes.map(({ volid, ctime }) => (foreign.includes(volid) ? (ctime ?? 0) : 0)),
   );
+}
+
+/**
+ * Returns the time of the newest backup if it followed the one before unusually soon; otherwise 0. Another host's backup
+ * is then never the newest for long enough to be inspected.
+ */
+function findCloseSuccession({ volumes }: BackupListing): number {
+  const [newest = 0, second = 0, third = 0] = volumes.map(({ ctime }) => ctime ?? 0).sort((a, b) => b - a);
+  return newest - second < Math.min(maxUninspectedSeconds, (second - third) / 2) ? newest : 0;
 }

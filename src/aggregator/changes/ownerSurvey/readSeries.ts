@@ -9,6 +9,8 @@ import { toListedBackups } from '../restore/backupList.ts';
 import type { StrayBackups } from './findOpenQuestions.ts';
 
 const maxReadsPerGroup = 30;
+/** If an original was backed up for longer after a restore, the restored guest is a clone. */
+const maxOverlapSeconds = 3 * 86_400;
 
 /** Divides stray backups by their guests, and finds those guests. A backup in a `known` series is not read again. */
 export async function readSeries(
@@ -49,7 +51,14 @@ export async function readSeries(
       open.fromSeconds = atSeconds;
     }
   }
-  return found;
+  const wasCloned = ({ identity, untilSeconds }: StraySeries): boolean =>
+    found.some(
+      (later) =>
+        later.identity === identity &&
+        later.owner === null &&
+        later.untilSeconds > untilSeconds + maxOverlapSeconds,
+    );
+  return found.map((series) => (wasCloned(series) ? { ...series, owner: null } : series));
 }
 
 function findListedOwner(registry: GuestRegistry, past: PastGuest): StraySeries['owner'] {

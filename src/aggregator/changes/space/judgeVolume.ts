@@ -22,8 +22,9 @@ export async function judgeVolume(
   row: PveVolume,
   includesOldBackups = false,
 ): Promise<Offer | KeptVolume | null> {
-  const ruling =
-    (await guardVolumeDeletion(scan, row)) ?? (includesOldBackups ? await judgeOldBackup(scan, row) : null);
+  const unused = await guardVolumeDeletion(scan, row);
+  const mayBeOld = includesOldBackups && unused?.obstacle !== null;
+  const ruling = (mayBeOld ? await judgeOldBackup(scan, row) : null) ?? unused;
   if (ruling === null) return null;
   const { category, obstacle, origin, entry } = ruling;
   const fields = { volume: row.volid, category, vmid: row.vmid, size_bytes: row.size, created_at: row.ctime };

@@ -17,6 +17,8 @@ export interface LossEvidence {
   readonly candidatesFor: (row: VanishedGuest) => readonly Guest[];
   /** Resolves to `null` if the guest's configuration is unreadable or incomplete. */
   readonly identityOf: (guest: Guest) => Promise<GuestIdentity | null>;
+  /** Returns the guests that had the same IDs under other VMIDs, and vanished with it. */
+  readonly twinsOf: (row: VanishedGuest) => readonly VanishedGuest[];
   /** Whether a recovery has restored the guest, or it runs on another cluster. */
   readonly isRecovered: (row: VanishedGuest) => boolean;
   /** Updates the task history, and resolves to whether it would show a deletion on this node. */
@@ -53,17 +55,19 @@ export async function judgeLoss(
 
 async function isBack(
   row: VanishedGuest,
-  { reader, candidatesFor, identityOf }: LossEvidence,
+  { reader, candidatesFor, identityOf, twinsOf }: LossEvidence,
 ): Promise<boolean> {
   const lost = lastIdentityOf(row);
   for (const guest of candidatesFor(row)) {
     const identity = guest.kind === row.kind && !isTestCopy(guest) ? await identityOf(guest) : null;
     if (identity === null) continue;
     const comparison = compareIdentities(lost, identity);
-    if (comparison === 'different') continue;
+    const [creation] = creationsSince(reader, guest.vmid, row.lastSeenMs);
+    if (comparison === 'different' || creation?.type.endsWith('create')) continue;
+    const mayBeTwin = twinsOf(row).some(({ vmid, name }) => vmid === guest.vmid || name === identity.name);
+    if (mayBeTwin && (guest.vmid !== row.vmid || identity.name !== row.name)) continue;
     if (comparison !== 'similar' && lost.macs.length > 0 && identity.macs.length > 0) return true;
     // A restore with `unique` keeps only the name, which a guest that was set up anew can have too.
-    const [creation] = creationsSince(reader, guest.vmid, row.lastSeenMs);
     const hasSameName =
       lost.name === ownName({ ...guest, name: identity.name }) &&
       (lost.name !== null || guest.vmid === row.vmid);

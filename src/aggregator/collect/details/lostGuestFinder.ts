@@ -8,7 +8,12 @@ import { orNull } from '../../../http/orNull.ts';
 import { pveApi } from '../../../pve/api/pveApi.ts';
 import type { PveGet } from '../../../pve/api/reader.ts';
 import { parseGuestConfig } from '../../../pve/guestConfig.ts';
-import { type GuestIdentity, isSameIdentity, toGuestIdentity } from '../../../pve/guestIdentity.ts';
+import {
+  type GuestIdentity,
+  haveSameIds,
+  isSameIdentity,
+  toGuestIdentity,
+} from '../../../pve/guestIdentity.ts';
 import { originalsIn, type RecoveryStore } from '../../store/repositories/recoveryRepository.ts';
 import { hasKnownBackup, type VanishedGuest } from '../backups/backupInventory.ts';
 import type { BackupReader } from '../backups/backupReader.ts';
@@ -73,6 +78,13 @@ export class LostGuestFinder {
       readTasks,
       candidatesFor: indexCandidates(reader, Math.min(...open.map(({ lastSeenMs }) => lastSeenMs))),
       identityOf: this.#createIdentityReader(key, reader, get),
+      twinsOf: (row) =>
+        guests.filter(
+          (other) =>
+            other.vmid !== row.vmid &&
+            other.lastSeenMs === row.lastSeenMs &&
+            haveSameIds(lastIdentityOf(other), lastIdentityOf(row)),
+        ),
       isRecovered: await this.#readRecovered(key),
     };
     const changes = new Map<VanishedGuest, VanishedGuest['loss'] | null>();

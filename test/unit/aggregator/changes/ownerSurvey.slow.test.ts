@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import type { ReclaimableSpace } from '../../../../src/contract/intent/reclaimableSpace.ts';
 import type { FleetAlarm } from '../../../../src/contract/model/alarms/fleetAlarm.ts';
 import type { FleetBackups } from '../../../../src/contract/model/storage/backupCoverage.ts';
 import { attachBackups, reinstall } from '../../../../src/simulator/world/disasters.ts';
@@ -31,11 +32,11 @@ describe('the owners of backups', () => {
       (await report()).guests.find((row) => row.vmid === vmid && row.cluster === cluster) ?? assert.fail();
     return copies.reduce((sum, { usableCount }) => sum + usableCount, 0);
   }
-  async function isExposed(): Promise<boolean> {
+  async function isRaised(alarm = 'backupsExposed'): Promise<boolean> {
     await report();
     await site.run(360_000);
     const { alarms } = await site.request<{ alarms: FleetAlarm[] }>('GET', '/fleet/alarms');
-    return alarms.some(({ kind }) => kind === 'backupsExposed');
+    return alarms.some(({ kind }) => kind === alarm);
   }
   function addJob(fields = {}): void {
     site.actualState.backupJobs = [
@@ -81,16 +82,16 @@ describe('the owners of backups', () => {
       await admin.create(kind, 300, 'test');
       await admin.backUp(300);
       addJob({ isDisabled: true });
-      assert.equal(await isExposed(), false);
+      assert.equal(await isRaised(), false);
       addJob();
-      assert.equal(await isExposed(), true);
+      assert.equal(await isRaised(), true);
       const run = await operate(site, [{ verb: 'protect_backups', vmid: 300, options: { storage: 'pbs' } }]);
       assert.equal(run.overall, 'succeeded', JSON.stringify(run.results));
       assert.deepEqual(
         site.actualState.volumes.listByGuest(300).flatMap(({ backup }) => backup?.isProtected ?? []),
         [true, true, false],
       );
-      assert.equal(await isExposed(), false);
+      assert.equal(await isRaised(), false);
     });
   }
 
@@ -115,10 +116,70 @@ describe('the owners of backups', () => {
     await admin.destroy(300);
     await admin.create('lxc', 300, 'test');
     addJob();
-    assert.equal(await isExposed(), true);
+    assert.equal(await isRaised(), true);
     await admin.backUp(301);
-    assert.equal(await isExposed(), false);
+    assert.equal(await isRaised(), false);
   });
+
+  it('does not take a copy that was kept beside a lost guest for that guest', async () => {
+    const backup = await open('qemu');
+    await admin.restore(backup, 900);
+    await admin.rename(900, 'staging');
+    await admin.backUp(900);
+    await admin.backUp(300);
+    await report();
+    reinstall(site.actualState);
+    await report();
+    await recover(site, { source: 'sim', target: 'sim', only: [900] });
+    await admin.create('qemu', 300, 'new');
+    addJob();
+    assert.deepEqual(
+      [await isRaised('guestsLost'), await isRaised(), await usableCountOf(900)],
+      [true, true, 1],
+    );
+  });
+
+  it('does not take an empty container with the old name and address for the lost one', async () => {
+    await open('lxc');
+    const net0 = site.guest(300).config.get('net0') ?? assert.fail();
+    await report();
+    admin.lose(300);
+    await admin.create('lxc', 300, 'wiki');
+    site.guest(300).config.set('net0', net0);
+    assert.equal(await isRaised('guestsLost'), true);
+  });
+
+  it("notices another host's backup that is followed closely by an own one", async () => {
+    await open('qemu');
+    addJob();
+    await report();
+    const foreign =
+      site.actualState.volumes.find(site.node(0).name, await admin.backUp(300))?.backup ?? assert.fail();
+    Object.assign(foreign, { config: foreign.config.replace(/ctime=\d+/, 'ctime=1') });
+    admin.loseTaskLogs();
+    await admin.backUp(300);
+    assert.deepEqual([await isRaised(), await usableCountOf(300)], [true, 3]);
+  });
+
+  for (const [fate, isOffered] of [
+    ['deleted', true],
+    ['renumbered', true],
+    ['copied and lost', false],
+  ] as const)
+    it(`${isOffered ? 'lets the user delete' : 'keeps'} the backup of a ${fate} guest whose VMID is used again`, async () => {
+      const backup = await open('lxc');
+      if (fate !== 'deleted') {
+        await admin.restore(backup, 301);
+        await admin.backUp(301);
+      }
+      await admin[isOffered ? 'destroy' : 'lose'](300);
+      await admin.create('lxc', 300, 'test');
+      const { volumes } = await site.request<ReclaimableSpace>(
+        'GET',
+        `/intent/clusters/sim/storages/pbs/reclaimable?backup=${encodeURIComponent(backup)}`,
+      );
+      assert.equal(volumes.length, Number(isOffered));
+    });
 
   it('remembers a deletion after the task log is gone', async () => {
     await open('lxc');
@@ -128,7 +189,7 @@ describe('the owners of backups', () => {
     admin.loseTaskLogs();
     await admin.create('lxc', 300, 'test');
     addJob();
-    assert.equal(await isExposed(), false);
+    assert.equal(await isRaised(), false);
   });
 
   it('counts them neither for a new container with the old name and address, nor for one of two copies', async () => {

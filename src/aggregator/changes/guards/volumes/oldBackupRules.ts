@@ -8,6 +8,7 @@ import { backupKindOf, withStorageSettings } from '../../../collect/backups/back
 import type { JudgedBackup } from '../../../collect/backups/judgeBackups.ts';
 import { judgeBackups } from '../../../collect/backups/judgeBackups.ts';
 import { backupNameOf, checksOf } from '../../../collect/backups/testedBackups.ts';
+import type { Owner } from '../../backupOwners/backupOwners.ts';
 import type { GuestFacts } from '../../probe/clusterFacts.ts';
 import type { Rules } from '../rules.ts';
 import { firstRefusal } from '../rules.ts';
@@ -32,9 +33,9 @@ interface Essentials {
   readonly judged: readonly JudgedBackup[];
 }
 
-const essentialsByGuest = new WeakMap<GuestFacts, Promise<Essentials>>();
+const essentialsByGuest = new WeakMap<GuestFacts, Map<number | null, Promise<Essentials>>>();
 
-/** Why a backup with the VMID of an existing guest is kept. None depends on a backup that may itself be deleted. */
+/** Why a backup of an existing guest is kept. None depends on a backup that may itself be deleted. */
 export const oldBackupRules = {
   protected: ({ volume }) => volume.protected === true && reasons.protected.message(),
   activity: ({ scan, volume }) => firstRefusal(activityRules, { scan, volume, isNodeLocal: false }),
@@ -56,32 +57,53 @@ export const oldBackupRules = {
   },
 } satisfies Rules<OldBackup, Message>;
 
-/** Returns `null` unless a volume is a backup with the VMID of an existing guest. */
+/** Returns `null` unless a volume is a backup of an existing guest, or has the VMID of one. */
 export async function judgeOldBackup(scan: StorageScan, volume: PveVolume): Promise<Ruling | null> {
-  const guest = scan.facts.guests.get(volume.vmid ?? 0);
-  if (volume.content !== 'backup' || guest === undefined) return null;
-  const obstacle = await firstRefusal(oldBackupRules, { scan, volume, guest });
+  if (volume.content !== 'backup') return null;
+  const owner = await ownerOf(scan, volume);
+  const vmid = owner?.state === 'living' ? owner.guest?.vmid : undefined;
+  const guest = scan.facts.guests.get(vmid ?? volume.vmid ?? 0);
+  if (guest === undefined) return null;
+  const { protected: isProtected, activity } = oldBackupRules;
+  const rules: Rules<OldBackup, Message> =
+    owner?.state === 'deleted' ? { isProtected, activity } : oldBackupRules;
+  const obstacle = await firstRefusal(rules, { scan, volume, guest });
   return { category: 'old_backup', obstacle, origin: scan.tasks.creationOf(guest.vmid)?.upid };
 }
 
-function backupsOf({ scan, guest: { vmid, kind } }: OldBackup): PveVolume[] {
+async function ownerOf(scan: StorageScan, volume: PveVolume): Promise<Owner | null> {
+  const { vmid } = volume;
+  const kind = backupKindOf(volume);
+  if (vmid === null || kind === null) return null;
+  const toArchive = ({ volid, ctime }: PveVolume) => ({ volid, kind, vmid, ctime: ctime ?? 0 });
+  return scan.owners.ownerOf(toArchive(volume), backupsOf(scan, { vmid, kind }).map(toArchive));
+}
+
+function backupsOf(scan: StorageScan, { vmid, kind }: Pick<GuestFacts, 'vmid' | 'kind'>): PveVolume[] {
   return scan.volumes.filter(
     (row) => row.vmid === vmid && row.content === 'backup' && backupKindOf(row) === kind,
   );
 }
 
-async function isOwn(backup: OldBackup): Promise<boolean> {
-  const { kind, vmid } = backup.guest;
-  if (backupKindOf(backup.volume) !== kind) return false;
-  const toArchive = ({ volid, ctime }: PveVolume) => ({ volid, kind, vmid, ctime: ctime ?? 0 });
-  const owner = await backup.scan.owners.ownerOf(toArchive(backup.volume), backupsOf(backup).map(toArchive));
-  return owner.state === 'living' && owner.guest?.vmid === vmid;
+async function isOwn({ scan, volume, guest }: OldBackup): Promise<boolean> {
+  const owner = await ownerOf(scan, volume);
+  if (owner?.state !== 'living' || owner.guest?.vmid !== guest.vmid) return false;
+  if (volume.vmid === guest.vmid) return true;
+  // Unless the original was deleted or recovered, it may be lost, and the guest only a copy of it.
+  const former = { kind: guest.kind, vmid: volume.vmid ?? 0 };
+  const originals = (await scan.probe.api.storedEvidence?.originals?.()) ?? [];
+  return (
+    originals.some(({ vmid, newVmid }) => vmid === former.vmid && newVmid === guest.vmid) ||
+    (await scan.tasks.deletionAfter(former, volume.ctime ?? 0)) !== undefined
+  );
 }
 
 /** Each scan has its own guest objects, so a result does not outlive it. */
 function essentialsOf(backup: OldBackup): Promise<Essentials> {
-  const essentials = essentialsByGuest.get(backup.guest) ?? readEssentials(backup);
-  essentialsByGuest.set(backup.guest, essentials);
+  const { guest, volume } = backup;
+  const byVmid = essentialsByGuest.get(guest) ?? new Map<number | null, Promise<Essentials>>();
+  const essentials = byVmid.get(volume.vmid) ?? readEssentials(backup);
+  essentialsByGuest.set(guest, byVmid.set(volume.vmid, essentials));
   return essentials;
 }
 
@@ -94,9 +116,13 @@ async function readEssentials(backup: OldBackup): Promise<Essentials> {
   const listing = await withStorageSettings(api, {
     node: scan.node,
     storage: scan.storage.storage,
-    volumes: backupsOf(backup),
+    volumes: [...new Set([guest.vmid, backup.volume.vmid ?? 0])].flatMap((vmid) =>
+      backupsOf(scan, { ...guest, vmid }),
+    ),
   });
-  const tests = (await api.storedEvidence?.testedBackups(guest.vmid)) ?? [];
+  const tests = ((await api.storedEvidence?.testedBackups()) ?? []).filter(
+    ({ vmid }) => vmid === guest.vmid || vmid === backup.volume.vmid,
+  );
   const subject = await readBackupSubject(
     api,
     address,
