@@ -244,7 +244,7 @@ describe('a row menu disables operations that are currently unavailable', () => 
     assert.match(guest({}, {}, { writes_enabled: false }), /^start .*: intent\.turnOnWrites$/);
     assert.match(
       guest({}, {}, { permissions: ['manage_ha'] }),
-      /^start .* move_disk grow_disk: off\.notPermitted$/,
+      /^start .* move_disk grow_disk protect_backups: off\.notPermitted$/,
     );
     for (const id of ['node:demo.prod/pve1', 'cluster:demo.prod'])
       assert.match(

@@ -3,10 +3,10 @@ import * as z from 'zod';
 /** Another guest's backups that will be pruned, because a job backs up the guest that has their VMID now. */
 export const exposedBackupsSchema = z.object({
   vmid: z.number(),
-  kind: z.enum(['qemu', 'lxc']),
+  kind: z.enum(['qemu', 'lxc']).describe('The type of both guests.'),
   name: z.string().nullable().describe('The name of the guest in the backups.'),
-  job: z.string(),
-  storage: z.string(),
+  job: z.string().describe('The ID of the job.'),
+  storage: z.string().describe('The storage that holds the backups.'),
   count: z.number().describe('How many of the backups are not protected.'),
   isLost: z.boolean().describe('Whether that guest is known to be lost. Otherwise, it may be.'),
   isJobPruning: z.boolean().describe('False if only the backup server may prune them.'),

@@ -71,6 +71,7 @@ describe('the buttons of a guest', () => {
       ...disabled(hasStatus('running'), 'start'),
       ...enabled('shutdown', 'reboot', 'stop', 'suspend', 'reset', 'migrate', 'snapshot'),
       ...enabled('delete_snapshot', 'revert', 'set_pool', 'backup', 'clone', 'move_disk', 'grow_disk'),
+      ...enabled('protect_backups'),
     ]);
     assert.deepEqual(buttons({ status: 'paused' }).slice(0, 2), [
       ...enabled('resume'),
@@ -87,7 +88,7 @@ describe('the buttons of a guest', () => {
       buttons({ template: true, status: 'stopped' }).filter(
         (label) => !label.endsWith(availabilityMessages.isTemplate()),
       ),
-      enabled('set_pool', 'backup', 'clone'),
+      enabled('set_pool', 'backup', 'clone', 'protect_backups'),
     );
   });
 
@@ -97,6 +98,7 @@ describe('the buttons of a guest', () => {
       ...disabled(locked, 'delete_snapshot', 'revert'),
       ...enabled('set_pool'),
       ...disabled(locked, 'backup', 'clone', 'move_disk', 'grow_disk'),
+      ...enabled('protect_backups'),
     ]);
     assert.deepEqual(buttons({ status: 'stopped', lock: 'suspended' }).slice(0, 1), enabled('start'));
     assert.deepEqual(
