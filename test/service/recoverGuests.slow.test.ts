@@ -653,7 +653,7 @@ describe('recovering many guests', function () {
           );
       });
 
-    it('lifts the protection of a restored guest while its surviving disk is attached', async () => {
+    it('keeps the protection of a restored VM while its surviving disk is attached', async () => {
       await open({ spec: withDataDisks('sim-n01') }, {}, () => {
         site.guest(100).config.set('protection', '1');
         backUp(100);
@@ -661,10 +661,18 @@ describe('recovering many guests', function () {
       await reinstallHost();
       const backup = guestOf(await planFor(site, inPlace), 100).backups[0]?.volume;
       const { findings } = guestOf(await planFor(site, { ...inPlace, guests: [{ vmid: 100, backup }] }), 100);
-      assert.match(
-        findings.map(({ message }) => message).join(),
-        /qm set 102 --protection 0 && qm set 102 --scsi1 .* && qm set 102 --protection 1/,
-      );
+      const advice = findings.map(({ message }) => message).join();
+      assert.match(advice, /qm set 102 --scsi1 /);
+      assert.doesNotMatch(advice, /qm set 102 --protection/);
+    });
+
+    it('attaches a surviving TPM that no backup describes as version 2.0', async () => {
+      await open({ guests: 1, storage: 'nas' }, {}, () => {
+        site.guest(100).config.set('tpmstate0', `${putDisk(site.actualState, 100, 'nas').volid},version=v2.0`);
+      });
+      await reinstallHost();
+      const { findings } = guestOf(await planFor(site, inPlace), 100);
+      assert.match(findings.map(({ message }) => message).join(), /--tpmstate0 \S+,version=v2\.0/);
     });
 
     it('is not ready if the backup server runs on the source', async () => {

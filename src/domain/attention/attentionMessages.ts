@@ -62,7 +62,7 @@ export const attentionRemedyMessages = defineMessages('attentionRemedy', {
   addToJob: 'Also add the guests to a backup job, so that they keep getting backups.',
   renameDisks: 'Rename Disks…',
   renameAdvice:
-    "Shut the guest down first, or the command does nothing. It renames the disks in place, but copies a container's root disk. If it fails, move any disk back from the temporary VM 999999 before you delete that.",
+    "Shut the guest down first, or the command does nothing. It renames the disks in place, but copies a container's root disk and any .subvol volume. If it fails, fix the cause and continue with the failed step. Do not delete the temporary VM 999999 while it has a disk.",
   moveMisnamed:
     'Move the disk to another storage, and choose to keep the original. A command that renames it in place is offered once no snapshot or other guest can be using it.',
   oneAtATime: 'The form opens the first of them.',

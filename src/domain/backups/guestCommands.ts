@@ -14,7 +14,19 @@ export interface DiskSettings {
   readonly bootOrder?: string | undefined;
 }
 
-/** If a guest has this VMID, the command ends before it touches a disk. */
+interface DiskOwner extends DiskSettings {
+  readonly kind: string;
+  readonly vmid: number | string;
+}
+
+interface Disk {
+  readonly key: string;
+  readonly volume: string;
+}
+
+type Call = readonly (string | number)[];
+
+/** If a guest has this VMID, the command ends before it renames a disk. */
 const helperVmid = 999_999;
 
 /** Returns the path of a guest's configuration file as one word. Every node of a cluster with quorum can edit it. */
@@ -34,53 +46,48 @@ export function bootOffCommand(guests: readonly CommandGuest[], node: string | n
  * @param attach the arguments of `set` that attach the disks first.
  */
 export function renameDisksCommand(
-  {
-    kind,
-    vmid,
-    isProtected,
-    bootOrder,
-  }: DiskSettings & { readonly kind: string; readonly vmid: number | string },
-  disks: readonly { readonly key: string; readonly volume: string }[],
+  guest: DiskOwner,
+  disks: readonly Disk[],
   attach: readonly string[] = [],
 ): string {
-  const tool = kind === 'lxc' ? 'pct' : 'qm';
-  const set = (...words: string[]) => [tool, 'set', vmid, ...words];
-  const moveMount = (from: string, to: string) => [
-    'pct',
-    'move-volume',
-    vmid,
-    from,
-    '--target-vmid',
-    vmid,
-    '--target-volume',
-    to,
-  ];
-  const moves =
-    kind === 'lxc'
-      ? disks.flatMap(({ key, volume }) =>
-          // A root disk cannot be reassigned, so it is copied.
-          key === 'rootfs'
-            ? [['pct', 'move-volume', vmid, key, storageOfVolume(volume)]]
-            : [moveMount(key, 'mp255'), moveMount('mp255', key)],
-        )
-      : [
-          ['qm', 'create', helperVmid],
-          ...disks.flatMap(({ key }) => [
-            ['qm', 'disk', 'move', vmid, key, '--target-vmid', helperVmid],
-            ['qm', 'disk', 'move', helperVmid, key, '--target-vmid', vmid],
-          ]),
-          ...(bootOrder === undefined ? [] : [set('--boot', bootOrder)]),
-          ['qm', 'destroy', helperVmid],
-        ];
-  const calls = [
-    // Protection would refuse a disk after it was renamed, and may have been turned on since the last read.
-    set('--protection', '0'),
-    ...(attach.length === 0 ? [] : [set(...attach)]),
-    ...moves,
-    ...(isProtected ? [set('--protection', '1')] : []),
-  ];
+  const tool = guest.kind === 'lxc' ? 'pct' : 'qm';
+  const attaching = attach.length === 0 ? [] : [[tool, 'set', guest.vmid, ...attach]];
+  const calls =
+    guest.kind === 'lxc'
+      ? whileUnprotected(guest, [...attaching, ...disks.flatMap((disk) => renameMount(guest, disk))])
+      : [...attaching, ...renameVmDisks(guest, disks)];
   return [
-    `${tool} status ${vmid} | grep stopped`,
+    `${tool} status ${guest.vmid} | grep stopped`,
     ...calls.map((words) => words.map(shellWord).join(' ')),
   ].join(' && ');
+}
+
+/** After a failure, the temporary VM can have the only copy of a disk. It is therefore protected until it is empty. */
+function renameVmDisks({ vmid, bootOrder }: DiskOwner, disks: readonly Disk[]): Call[] {
+  return [
+    ['qm', 'create', helperVmid, '--name', `holds-disk-of-${vmid}`, '--protection', 1],
+    ...disks.flatMap(({ key }) => [
+      ['qm', 'disk', 'move', vmid, key, '--target-vmid', helperVmid],
+      ['qm', 'disk', 'move', helperVmid, key, '--target-vmid', vmid],
+    ]),
+    ...(bootOrder === undefined ? [] : [['qm', 'set', vmid, '--boot', bootOrder]]),
+    ['qm', 'set', helperVmid, '--protection', 0],
+    ['qm', 'destroy', helperVmid],
+  ];
+}
+
+function renameMount({ vmid }: DiskOwner, { key, volume }: Disk): Call[] {
+  const move = ['pct', 'move-volume', vmid];
+  // Proxmox cannot reassign a root disk, or a volume that is a directory, so those are copied.
+  if (key === 'rootfs' || volume.endsWith('.subvol')) return [[...move, key, storageOfVolume(volume)]];
+  return [
+    [...move, key, '--target-vmid', vmid, '--target-volume', 'mp255'],
+    [...move, 'mp255', '--target-vmid', vmid, '--target-volume', key],
+  ];
+}
+
+/** A container's protection would refuse a disk after it was renamed, and may have been turned on since the last read. */
+function whileUnprotected({ vmid, isProtected }: DiskOwner, calls: readonly Call[]): Call[] {
+  const set = ['pct', 'set', vmid, '--protection'];
+  return [[...set, 0], ...calls, ...(isProtected ? [[...set, 1]] : [])];
 }

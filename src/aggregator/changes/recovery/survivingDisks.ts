@@ -22,6 +22,9 @@ const installerStorages = ['local', 'local-lvm', 'local-zfs', 'local-btrfs'];
 /** Stands for the VMID in a command until the plan has chosen one. */
 export const newVmidWord = 'NEW_VMID';
 
+/** A profile lacks a TPM's version. Proxmox's web interface creates 2.0, but a setting without a version means 1.2. */
+const assumedOptions: Readonly<Record<string, string>> = { rootfs: '', tpmstate0: ',version=v2.0' };
+
 interface KnownDisk {
   readonly key: string;
   readonly volume: string;
@@ -125,10 +128,7 @@ function knownDisks({ guest: { profile }, backup }: GuestDraft): KnownDisk[] {
     if (storage !== null) disks.set(key, { key, volume, options: value.replace(/^[^,]*/, '') });
   }
   for (const { key, volume, storage, mountPath, isBackedUp } of profile?.disks ?? []) {
-    const options =
-      key === 'rootfs' || key.startsWith('tpm')
-        ? ''
-        : `${mountPath ? `,mp=${mountPath}` : ''},backup=${Number(isBackedUp)}`;
+    const options = assumedOptions[key] ?? `${mountPath ? `,mp=${mountPath}` : ''},backup=${Number(isBackedUp)}`;
     if (storage !== null) disks.set(key, { key, options, ...disks.get(key), volume });
   }
   return [...disks.values()];
