@@ -19,7 +19,7 @@ import { toPlanFile } from '../../src/ui/recovery/planFile.ts';
 import { operate } from '../support/alarmLifecycle/operate.ts';
 import { Site } from '../support/alarmLifecycle/site.ts';
 import type { SiteOptions } from '../support/alarmLifecycle/siteOptions.ts';
-import { putGuest } from '../support/putGuest.ts';
+import { putDisk, putGuest } from '../support/putGuest.ts';
 import {
   enableAllWrites,
   finishRecovery,
@@ -666,9 +666,24 @@ describe('recovering many guests', function () {
       assert.doesNotMatch(advice, /qm set 102 --protection/);
     });
 
+    it('attaches a surviving EFI disk that was renamed after the backup', async () => {
+      await open({ guests: 1, storage: 'nas' }, {}, () => {
+        const { config } = site.guest(100);
+        config.set('bios', 'ovmf');
+        config.set('efidisk0', 'nas:150/vm-150-disk-0.raw,efitype=4m');
+        backUp(100);
+        config.set('efidisk0', `${putDisk(site.actualState, 100, 'nas').volid},efitype=4m`);
+      });
+      await reinstallHost();
+      const { findings } = guestOf(await planFor(site, inPlace), 100);
+      assert.match(findings.map(({ message }) => message).join(), /--efidisk0 \S+vm-100-\S+,efitype=4m/);
+    });
+
     it('attaches a surviving TPM that no backup describes as version 2.0', async () => {
       await open({ guests: 1, storage: 'nas' }, {}, () => {
-        site.guest(100).config.set('tpmstate0', `${putDisk(site.actualState, 100, 'nas').volid},version=v2.0`);
+        site
+          .guest(100)
+          .config.set('tpmstate0', `${putDisk(site.actualState, 100, 'nas').volid},version=v2.0`);
       });
       await reinstallHost();
       const { findings } = guestOf(await planFor(site, inPlace), 100);

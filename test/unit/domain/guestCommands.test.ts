@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
 import { renameDisksCommand } from '../../../src/domain/backups/guestCommands.ts';
 
-const stepsOf = (...input: Parameters<typeof renameDisksCommand>) => renameDisksCommand(...input).split(' && ');
+const stepsOf = (...input: Parameters<typeof renameDisksCommand>) =>
+  renameDisksCommand(...input).split(' && ');
 
 // Commands of these forms ran on Proxmox VE 9.2.
 describe('renameDisksCommand', () => {

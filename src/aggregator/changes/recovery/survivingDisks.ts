@@ -128,9 +128,13 @@ function knownDisks({ guest: { profile }, backup }: GuestDraft): KnownDisk[] {
     if (storage !== null) disks.set(key, { key, volume, options: value.replace(/^[^,]*/, '') });
   }
   for (const { key, volume, storage, mountPath, isBackedUp } of profile?.disks ?? []) {
-    const options = assumedOptions[key] ?? `${mountPath ? `,mp=${mountPath}` : ''},backup=${Number(isBackedUp)}`;
+    const options =
+      assumedOptions[key] ?? `${mountPath ? `,mp=${mountPath}` : ''},backup=${Number(isBackedUp)}`;
     if (storage !== null) disks.set(key, { key, options, ...disks.get(key), volume });
   }
+  // Only a backup has the type of an EFI disk.
+  const efiDisk = disks.get('efidisk0');
+  if (efiDisk && profile?.efiDisk) disks.set(efiDisk.key, { ...efiDisk, volume: profile.efiDisk.volume });
   return [...disks.values()];
 }
 
