@@ -135,6 +135,24 @@ describe('what a recovery leaves behind', function () {
     });
   });
 
+  it("prefers a storage's own former job to one that has to move there", async () => {
+    await open({ guests: 1 }, () => {
+      const { backupJobs } = site.actualState;
+      const [own] = backupJobs;
+      assert.ok(own);
+      Object.assign(own, { schedule: '03:30' });
+      backupJobs.unshift({ ...own, id: 'a-local', storage: 'local', schedule: '05:00' });
+    });
+    await loseHost();
+    const choices = { ...inPlace, former_jobs: true };
+    assert.equal(countWith(await planFor(site, choices), 'job_merged'), 1);
+    await recover(site, choices);
+    assert.deepEqual(
+      site.actualState.backupJobs.map(({ storage, schedule }) => [storage, schedule]),
+      [['pbs', '03:30']],
+    );
+  });
+
   it("backs up to the chosen storage of the old backups if the target's own job uses it", async () => {
     await open({ guests: 1 }, () => {
       site.addSpare({ nodes: 1, guests: 0 });

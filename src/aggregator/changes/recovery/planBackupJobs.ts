@@ -47,8 +47,12 @@ export async function planBackupJobs(
     const { draft, guest } = member;
     const formerJobs = context.choices.former_jobs ? draft.guest.setup?.backupJobs : undefined;
     const storages = new Set<string>();
-    for (const former of formerJobs ?? [undefined]) {
+    const candidates = (formerJobs ?? [undefined]).map((former) => {
       const storage = chooseStorage(context, member, restoredFrom, former);
+      return { former, storage, isMoved: storage !== former?.storage };
+    });
+    // A storage's own job comes first, so that it does not get the retention of another storage.
+    for (const { former, storage } of candidates.sort((a, b) => Number(a.isMoved) - Number(b.isMoved))) {
       if (storage === undefined)
         omit(draft, messages.anyJobLabel(), messages.noJobStorage({ node: guest.node }), 'backup_storage');
       else if (storages.has(storage))
