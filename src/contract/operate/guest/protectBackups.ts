@@ -5,6 +5,7 @@ import { declareGuestOperation } from './guestOperationDeclaration.ts';
 /** Protects the backups that other guests have under a guest's VMID, so that no retention removes them. */
 export const protectBackups = declareGuestOperation({
   title: 'Protect Backups',
+  commandTitle: 'Protect Backups of Earlier Guests',
   progressTitle: messages.protectProgress(),
   icon: 'shield',
   command: 'proxbox.guest.protectBackups',

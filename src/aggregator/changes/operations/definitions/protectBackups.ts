@@ -13,6 +13,7 @@ import { changeResult } from '../../changeResult.ts';
 import type { ClusterApi } from '../../clusterAccess.ts';
 import { listEndangered } from '../../guards/backups/listEndangered.ts';
 import { ClusterProbe } from '../../probe/clusterProbe.ts';
+import { findStorageBlocker } from '../backupJobs/jobChecks.ts';
 import { protectionMessages as messages } from '../backupJobs/protectionMessages.ts';
 import { runFurtherCall } from '../furtherCall.ts';
 import { guestOperation } from '../guestOperation.ts';
@@ -41,6 +42,10 @@ async function listProtected(
   return volumes.flatMap((volume) => (volume.protected === true ? volume.volid : []));
 }
 
+function checkStorage(api: ClusterApi, guest: GuestSubject, storage: string) {
+  return findStorageBlocker(new ClusterProbe(api), { ...guest, pool: null }, storage);
+}
+
 /** A storage can limit the protected backups, so the newest of each guest comes first. */
 async function search(api: ClusterApi, guest: GuestSubject, storage: string) {
   const { node } = guest;
@@ -63,11 +68,14 @@ export const protectBackups = guestOperation(declaration, {
   async isInDesiredState(guest, { storage }, api, sent) {
     // The follow-up checks each backup again.
     if (sent?.isConfirmed) return true;
+    if ((await checkStorage(api, guest, storage)) !== null) return false;
     const { volumes, hasDoubt } = await search(api, guest, storage);
     return volumes.length === 0 && !hasDoubt;
   },
 
   async blocker(guest, { storage }, api) {
+    const unusable = await checkStorage(api, guest, storage);
+    if (unusable !== null) return unusable;
     const { volumes } = await search(api, guest, storage);
     return volumes.length > 0
       ? null
