@@ -4,6 +4,7 @@ import { guestLabel, type NamedGuest } from '../../../contract/guestName.ts';
 import { type GuestIdentity, isSameIdentity } from '../../../pve/guestIdentity.ts';
 import { readSavedContent } from '../../collect/backups/backupEvidence.ts';
 import { type BackupSubject, isSameGuest } from '../../collect/backups/judgeBackups.ts';
+import type { SeriesIndex } from '../../collect/backups/seriesIndex.ts';
 import type { ClusterProbe } from '../probe/clusterProbe.ts';
 import { readTaskHistory, type Task, type TaskHistory } from '../probe/taskHistory.ts';
 import { backupOwnerMessages as messages } from './backupOwnerMessages.ts';
@@ -11,6 +12,7 @@ import { type ClusterGuests, readClusterGuests } from './clusterGuests.ts';
 import { type DeletedGuest, findSuccessor } from './findSuccessor.ts';
 import { type GuestRegistry, isSameInstance, type RegisteredGuest } from './guestRegistry.ts';
 import { readRegistry } from './readRegistry.ts';
+import { readSeriesIndex } from './readSeriesIndex.ts';
 import { readSubject, type VmidHolder } from './readSubject.ts';
 
 /** A backup, with the guest type and the VMID in its name. */
@@ -44,6 +46,7 @@ export class BackupOwners {
   readonly #node: string;
   readonly #identities = new Map<string, Promise<GuestIdentity | null>>();
   readonly #subjects = new Map<number, Promise<BackupSubject | null>>();
+  #surveyed: Promise<SeriesIndex> | undefined;
   #registry: Promise<GuestRegistry> | undefined;
   #tasks: Promise<TaskHistory> | undefined;
   #fleet: Promise<ClusterGuests[] | null> | undefined;
@@ -118,6 +121,12 @@ export class BackupOwners {
       ([tasks, clusters]) => readRegistry(this.#probe, tasks, clusters ?? []),
     );
     return this.#registry;
+  }
+
+  /** Returns the result of the last survey. It may be outdated, so it must not permit a deletion. */
+  surveyed(): Promise<SeriesIndex> {
+    this.#surveyed ??= readSeriesIndex(this.#probe.api);
+    return this.#surveyed;
   }
 
   /** Returns the identity in a backup; `null` if it cannot be read. */

@@ -30,19 +30,25 @@ export interface PastGuest extends GuestInstance {
   readonly atSeconds: number;
 }
 
+/** Evidence that a guest had a VMID at a time. */
+export type Sighting = Omit<PastGuest, 'kind'>;
+
 /** Follows guests across names, VMIDs and clusters, by their IDs and the recorded restores. It sends no request. */
 export class GuestRegistry {
   readonly restores: readonly RestoreRecord[];
   readonly #byId = new Map<string | number, RegisteredGuest[]>();
+  readonly #sightings: readonly Sighting[];
   readonly #isLogged: (sinceSeconds: number) => boolean;
 
   /** @param isLogged whether the own cluster's task logs show every creation since a time. */
   constructor(
     guests: readonly RegisteredGuest[],
     restores: readonly RestoreRecord[],
+    sightings: readonly Sighting[],
     isLogged: (sinceSeconds: number) => boolean,
   ) {
     this.restores = restores;
+    this.#sightings = [...sightings, ...restores.map(({ to, atSeconds }) => ({ ...to, atSeconds }))];
     this.#isLogged = isLogged;
     for (const guest of guests)
       for (const id of idsOf(guest)) this.#byId.set(id, [...(this.#byId.get(id) ?? []), guest]);
@@ -89,7 +95,8 @@ export class GuestRegistry {
       return guest.isOwn ? isSameInstance(past, guest) : haveSameIds(past.identity, identity);
     if (!haveSameIds(past.identity, identity) || (origin !== null && origin.atSeconds < past.atSeconds))
       return false;
-    if (this.restores.some(({ to, atSeconds }) => atSeconds < past.atSeconds && isSameInstance(to, guest)))
+    // A guest that already existed at that time is a copy.
+    if (this.#sightings.some((seen) => seen.atSeconds < past.atSeconds && isSameInstance(seen, guest)))
       return false;
     if (origin !== null || guest.state === 'lost' || compareIdentities(past.identity, identity) === 'same')
       return true;

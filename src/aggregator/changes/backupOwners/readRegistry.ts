@@ -4,13 +4,14 @@ import type { GuestIdentity } from '../../../pve/guestIdentity.ts';
 import type { SavedGuest } from '../../collect/backups/backupInventory.ts';
 import { parseBackupName } from '../../collect/backups/backupListing.ts';
 import type { RestoreRecord } from '../../collect/backups/ownership.ts';
+import { noOwnership } from '../../collect/backups/ownership.ts';
 import { lastIdentityOf } from '../../collect/backups/vanishedGuests.ts';
 import type { RecoveredGuest } from '../../store/repositories/recoveryRepository.ts';
 import type { MonitoredCluster } from '../clusterAccess.ts';
 import type { ClusterProbe } from '../probe/clusterProbe.ts';
 import type { TaskHistory } from '../probe/taskHistory.ts';
 import { readCurrentIdentity } from './clusterGuests.ts';
-import { GuestRegistry, isSameInstance, type RegisteredGuest } from './guestRegistry.ts';
+import { GuestRegistry, isSameInstance, type RegisteredGuest, type Sighting } from './guestRegistry.ts';
 
 const maxConcurrentReads = 4;
 /** If more guests were never saved, the background reads will supply their identities. */
@@ -25,10 +26,13 @@ export async function readRegistry(
   clusters: readonly MonitoredCluster[],
 ): Promise<GuestRegistry> {
   const guests: RegisteredGuest[] = [];
+  const sightings: Sighting[] = [];
   const restores = ((await probe.api.copySources?.listRecovered()) ?? []).map(toRestoreRecord);
   for (const cluster of clusters) {
     const { api, isOwn, isUnreachable, saved, vanished } = cluster;
-    restores.push(...((await api.storedEvidence?.ownership?.())?.restores ?? []));
+    const known = (await api.storedEvidence?.ownership?.()) ?? noOwnership;
+    restores.push(...known.restores);
+    for (const series of known.series) sightings.push({ ...series, atSeconds: series.fromSeconds });
     const originals = (await api.storedEvidence?.originals?.()) ?? [];
     const listed = isOwn
       ? await readListed(probe, tasks, cluster)
@@ -45,7 +49,7 @@ export async function readRegistry(
       guests.push({ ...guest, isOwn, isReplaced });
     }
   }
-  return new GuestRegistry(guests, restores, (seconds) => tasks.reachesBackTo(seconds));
+  return new GuestRegistry(guests, restores, sightings, (seconds) => tasks.reachesBackTo(seconds));
 }
 
 /** Describes the recovery of a guest like any other restore. */

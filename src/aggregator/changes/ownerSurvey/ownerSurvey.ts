@@ -136,6 +136,8 @@ export class OwnerSurvey implements OwnerSurveyor {
         !questions.reused.some(({ vmid }) => vmid === row.vmid)
       )
         exposed.push(row);
+    // A new series can show that two guests with the same IDs existed side by side.
+    if (series.length > known.series.length && series.some(({ owner }) => owner)) this.#repeatIn(0);
     if (exposed.length > 0) this.#repeatIn(repeatsMs.open);
     await reader.stored.setOwnership({ ...current, exposed });
   }

@@ -34,7 +34,10 @@ export async function readExposure(
     if (retention === null) return null;
     const isJobPruning = retention !== keepAll;
     // Most backup servers have their own prune job, which also goes by VMID.
-    const mayPrune = isJobPruning || storages.some(({ name, type }) => name === storage && type === 'pbs');
+    const mayPrune =
+      isJobPruning ||
+      (storages.some(({ name, type }) => name === storage && type === 'pbs') &&
+        (await probe.api.isPrunedByServer?.(storage)) !== false);
     if (!mayPrune || exposed.some((row) => row.storage === storage)) continue;
     const { backups, hasDoubt } = await listEndangered({ probe, owners, known, untilSeconds }, guest, {
       node,

@@ -29,14 +29,18 @@ export async function findDoubts(
   const own = guests.filter((guest) => !doubts.has(guest));
   // The other host may be the lost one, if its replacement was already running. Its guests therefore count too.
   const byVmid = groupBy(guests, ({ vmid }) => vmid);
-  // The guests that were set up after the loss say nothing about the time before it.
-  const latest = guests.find(({ isOnTarget, vmid }) => !(isOnTarget && tasks?.wasCreatedEmpty(vmid)));
+  // What was backed up after a creation or a recovery says nothing about the time before the loss.
+  const latestSeconds = guests.reduce((max, { isOnTarget, vmid, backups }) => {
+    const arrival = isOnTarget ? tasks?.originOf(vmid)?.atSeconds : undefined;
+    const last = backups.find(({ taken_at: seconds }) => arrival === undefined || (seconds ?? 0) < arrival);
+    return Math.max(max, last?.taken_at ?? 0);
+  }, 0);
   for (const guest of own) {
     const { vmid } = guest;
     const lastSeconds = lastBackupOf(guest);
     const rivals =
       byVmid.get(vmid)?.filter((other) => other !== guest && !isNewGuest(context, other, tasks)) ?? [];
-    const lagSeconds = lastBackupOf(latest ?? guest) - lastSeconds;
+    const lagSeconds = latestSeconds - lastSeconds;
     const flag = (code: string, message: string) => doubts.set(guest, warning(code, message, 'start'));
     if (await tasks?.deletionAfter(guest, lastSeconds)) flag('may_be_deleted', messages.deletedSince());
     else if (rivals.some((other) => own.includes(other) && haveCoexisted(guest, other)))

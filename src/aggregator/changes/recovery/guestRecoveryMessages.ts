@@ -174,7 +174,7 @@ export const guestRecoveryMessages = defineMessages('guestRecovery', {
   groupOmitted:
     'The guest does not join the HA group {name}, because the target has no such group that prefers its node.',
   noJobStorage:
-    'Choose a storage of {node} for the new backup job, or add one on other hardware. The one that is attached to read the old backups cannot be used.',
+    'Choose a storage of {node} for the new backup job, or add one on other hardware. The one with the old backups is not proposed, because it may be read-only or another host may use it.',
   jobPrunes:
     'The existing job {job} includes this VMID, and its retention will remove the old backups. To keep them, change that job or choose another VMID.',
   jobKeepsAll: 'The new backup job keeps all backups. Give it a retention once you have checked the guests.',

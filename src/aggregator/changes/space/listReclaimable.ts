@@ -1,5 +1,3 @@
-import { formatNameList } from '../../../base/format.ts';
-import { groupBy } from '../../../base/groupBy.ts';
 import { shellWord } from '../../../base/shellLine.ts';
 import { storageOfVolume } from '../../../base/volumeId.ts';
 import type { ReclaimableSpace } from '../../../contract/intent/reclaimableSpace.ts';
@@ -7,11 +5,11 @@ import { hasOldSnapshot } from '../../../domain/queries/guestFacets.ts';
 import { pveApi } from '../../../pve/api/pveApi.ts';
 import { backupKindOf } from '../../collect/backups/backupListing.ts';
 import type { IntentCluster } from '../clusterAccess.ts';
-import { readPruneMarks } from '../guards/backups/previewPruning.ts';
 import { spaceScanMessages as messages } from '../guards/volumes/spaceScanMessages.ts';
 import { type StorageAddress, type StorageScan, scanStorage } from '../guards/volumes/storageScan.ts';
 import { listsAllDisks, mayBeBackingFile } from '../guards/volumes/volumeUsers.ts';
 import { judgeVolume } from './judgeVolume.ts';
+import { countByOwner, planThinning } from './planThinning.ts';
 
 /** Lists what can be deleted from a storage. Rejects with `ChangeRejectedError`. */
 export function listReclaimable(
@@ -30,11 +28,11 @@ export function listReclaimable(
       notes: [],
     };
     const { thin, backup } = address;
-    const surplus = thin === undefined ? new Set() : await listSurplus(scan, thin, list.notes);
-    if (surplus === null) list.notes.push(messages.thinningUnread());
+    const plan = thin === undefined ? undefined : await planThinning(scan, thin, list.notes);
+    if (plan === null) list.notes.push(messages.thinningUnread());
     const rows = scan.volumes.filter(({ volid }) => volid === (backup ?? volid));
     for (const row of rows.toSorted((a, b) => (b.size ?? 0) - (a.size ?? 0))) {
-      const verdict = await judgeVolume(scan, row, backup !== undefined || surplus?.has(row.volid));
+      const verdict = await judgeVolume(scan, row, backup !== undefined || plan?.surplus.has(row.volid));
       if (verdict === null) continue;
       if ('code' in verdict) list.kept.push(verdict);
       else {
@@ -42,9 +40,8 @@ export function listReclaimable(
         list.volumes.push(volume);
       }
     }
-    const counts = countByGuest(scan, list);
-    if (counts?.some(({ kept, removed }) => kept + removed > 1)) list.has_guest_backups = true;
-    if (thin !== undefined && surplus !== null) list.thinned = counts;
+    if (hasOlderBackups(scan)) list.has_guest_backups = true;
+    if (plan != null) list.thinned = countByOwner(scan, plan, list);
     if (list.volumes.some(({ freed_bytes: bytes }) => bytes === null))
       list.notes.push(type === 'pbs' ? messages.deduplicated() : messages.thin());
     if (!(await listsAllDisks(scan)))
@@ -57,35 +54,11 @@ export function listReclaimable(
   });
 }
 
-/** Returns the backups that Proxmox would prune now; `null` if it cannot tell. */
-async function listSurplus(
-  { probe, facts, node, storage: { storage } }: StorageScan,
-  retention: string,
-  notes: string[],
-): Promise<Set<string> | null> {
-  const query = { node, storage, 'prune-backups': retention };
-  const refused: number[] = [];
-  const marks = await readPruneMarks(probe.api, query, [...facts.guests.values()], refused);
-  if (refused.length > 0) {
-    if (!marks?.length) return null;
-    notes.push(messages.thinningRefused({ vmids: formatNameList(refused.map(String), 6) }));
-  }
-  return marks && new Set(marks.flatMap(({ mark, volid }) => (mark === 'remove' ? volid : [])));
-}
-
-function countByGuest({ facts, volumes }: StorageScan, list: ReclaimableSpace): ReclaimableSpace['thinned'] {
-  const offered = new Set(
-    list.volumes.flatMap(({ category, volume }) => (category === 'old_backup' ? volume : [])),
+function hasOlderBackups({ facts, volumes }: StorageScan): boolean {
+  const backups = volumes.filter(
+    (row) => row.content === 'backup' && facts.guests.get(row.vmid ?? 0)?.kind === backupKindOf(row),
   );
-  const byVmid = groupBy(
-    volumes.filter(({ content }) => content === 'backup'),
-    ({ vmid }) => vmid,
-  );
-  return [...facts.guests.values()].flatMap(({ vmid, name, kind }) => {
-    const backups = byVmid.get(vmid)?.filter((row) => backupKindOf(row) === kind) ?? [];
-    const removed = backups.filter(({ volid }) => offered.has(volid)).length;
-    return backups.length === 0 ? [] : { vmid, kind, name, kept: backups.length - removed, removed };
-  });
+  return new Set(backups.map(({ vmid }) => vmid)).size < backups.length;
 }
 
 async function addOldSnapshots(

@@ -181,6 +181,39 @@ describe('the owners of backups', () => {
       assert.equal(volumes.length, Number(isOffered));
     });
 
+  it('thins out and counts the backups of each guest that has had a VMID separately', async () => {
+    await open('lxc');
+    await admin.restore(await admin.backUp(300), 301);
+    await admin.destroy(300);
+    await admin.create('lxc', 300, 'test');
+    for (const vmid of [301, 300, 300, 300]) await admin.backUp(vmid);
+    await report();
+    const { thinned } = await site.request<ReclaimableSpace>(
+      'GET',
+      '/intent/clusters/sim/storages/pbs/reclaimable?thin=keep-last%3D2',
+    );
+    assert.deepEqual(
+      thinned?.map(({ vmid, kept, removed }) => [vmid, kept, removed]),
+      [
+        [300, 2, 1],
+        [301, 3, 1],
+      ],
+    );
+  });
+
+  it('tells a lost guest from its copy by their overlapping backups alone', async () => {
+    const backup = await open('qemu');
+    await admin.restore(backup, 900);
+    admin.loseTaskLogs();
+    const ofCopy = await admin.backUp(900);
+    await admin.backUp(300);
+    admin.lose(300);
+    await admin.restore(ofCopy, 900, { force: 1 });
+    await admin.create('qemu', 300, 'new');
+    addJob();
+    assert.equal(await isRaised(), true);
+  });
+
   it('remembers a deletion after the task log is gone', async () => {
     await open('lxc');
     await report();

@@ -60,7 +60,7 @@ export const oldBackupRules = {
 /** Returns `null` unless a volume is a backup of an existing guest, or has the VMID of one. */
 export async function judgeOldBackup(scan: StorageScan, volume: PveVolume): Promise<Ruling | null> {
   if (volume.content !== 'backup') return null;
-  const owner = await ownerOf(scan, volume);
+  const owner = await ownerOfVolume(scan, volume);
   const vmid = owner?.state === 'living' ? owner.guest?.vmid : undefined;
   const guest = scan.facts.guests.get(vmid ?? volume.vmid ?? 0);
   if (guest === undefined) return null;
@@ -71,7 +71,8 @@ export async function judgeOldBackup(scan: StorageScan, volume: PveVolume): Prom
   return { category: 'old_backup', obstacle, origin: scan.tasks.creationOf(guest.vmid)?.upid };
 }
 
-async function ownerOf(scan: StorageScan, volume: PveVolume): Promise<Owner | null> {
+/** Returns `null` if a backup's name has no guest type or VMID. */
+export async function ownerOfVolume(scan: StorageScan, volume: PveVolume): Promise<Owner | null> {
   const { vmid } = volume;
   const kind = backupKindOf(volume);
   if (vmid === null || kind === null) return null;
@@ -86,7 +87,7 @@ function backupsOf(scan: StorageScan, { vmid, kind }: Pick<GuestFacts, 'vmid' | 
 }
 
 async function isOwn({ scan, volume, guest }: OldBackup): Promise<boolean> {
-  const owner = await ownerOf(scan, volume);
+  const owner = await ownerOfVolume(scan, volume);
   if (owner?.state !== 'living' || owner.guest?.vmid !== guest.vmid) return false;
   if (volume.vmid === guest.vmid) return true;
   // Unless the original was deleted or recovered, it may be lost, and the guest only a copy of it.
@@ -113,15 +114,17 @@ async function readEssentials(backup: OldBackup): Promise<Essentials> {
   const address = { node: guest.node ?? scan.node, kind: guest.kind, vmid: guest.vmid };
   const config = await orNull(pveApi.guestConfig.read(api, { ...address, current: 1 }));
   if (config === null) return { usable: undefined, tested: undefined, verified: undefined, judged: [] };
+  const volumes = backupsOf(scan, guest);
+  const vmid = backup.volume.vmid ?? guest.vmid;
+  for (const volume of vmid === guest.vmid ? [] : backupsOf(scan, { ...guest, vmid }))
+    if (await isOwn({ ...backup, volume })) volumes.push(volume);
   const listing = await withStorageSettings(api, {
     node: scan.node,
     storage: scan.storage.storage,
-    volumes: [...new Set([guest.vmid, backup.volume.vmid ?? 0])].flatMap((vmid) =>
-      backupsOf(scan, { ...guest, vmid }),
-    ),
+    volumes,
   });
   const tests = ((await api.storedEvidence?.testedBackups()) ?? []).filter(
-    ({ vmid }) => vmid === guest.vmid || vmid === backup.volume.vmid,
+    (test) => test.vmid === guest.vmid || test.vmid === vmid,
   );
   const subject = await readBackupSubject(
     api,

@@ -1,6 +1,8 @@
 import type { Message } from '../../../../base/messageCatalog.ts';
+import { guestLabel } from '../../../../contract/guestName.ts';
 import type { PveVolume } from '../../../../pve/storageRecords.ts';
 import { backupKindOf } from '../../../collect/backups/backupListing.ts';
+import { findSeries } from '../../../collect/backups/seriesIndex.ts';
 import { backupOwnerMessages } from '../../backupOwners/backupOwnerMessages.ts';
 import { firstRefusal, type Rules } from '../rules.ts';
 import { judgeDisk, type Ruling } from './diskRules.ts';
@@ -24,7 +26,14 @@ export const imageRules = {
 export const backupRules = {
   protected: ({ volume }) => volume.protected === true && reasons.protected.message(),
   activity: ({ scan, volume }) => firstRefusal(activityRules, { scan, volume, isNodeLocal: false }),
-  notDeleted: ({ scan, vmid }) => !scan.tasks.deletionOf(vmid) && reasons.notDeleted.message({ vmid }),
+  async notDeleted({ scan, volume, vmid }) {
+    if (scan.tasks.deletionOf(vmid)) return null;
+    const owner = findSeries((await scan.owners.surveyed()).under(vmid), volume)?.owner;
+    const guest = owner && scan.facts.guests.get(owner.vmid);
+    return guest
+      ? backupOwnerMessages.guestNotDeleted.message({ guest: guestLabel(guest) })
+      : reasons.notDeleted.message({ vmid });
+  },
   claimed({ scan, volume, vmid }) {
     const kind = backupKindOf(volume);
     if (kind === null) return backupOwnerMessages.foreignBackup.message();

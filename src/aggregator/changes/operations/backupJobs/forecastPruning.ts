@@ -2,12 +2,12 @@ import type { PrunedBackup, RetentionPreview } from '../../../../contract/intent
 import { keepAll } from '../../../../contract/operate/retention.ts';
 import { nextOccurrence, parseCalendarEvent } from '../../../../pve/calendarEvent.ts';
 import type { BackupJobRecord } from '../../../../pve/clusterRecords.ts';
+import { applyRetention } from '../../guards/backups/applyRetention.ts';
 import type { JobGuest } from '../../guards/backups/jobRetention.ts';
 import { includesGuest, readRetention } from '../../guards/backups/jobRetention.ts';
 import type { Pruning } from '../../guards/backups/previewPruning.ts';
 import type { RetentionFacts } from '../../guards/backups/retentionRules.ts';
 import { readTimeZone } from '../jobSchedule.ts';
-import { applyRetention } from './applyRetention.ts';
 
 /** Extends Proxmox's preview to the next runs, each of which adds a backup before it prunes. */
 
