@@ -2,16 +2,31 @@ import { guestLabel } from '../../../../contract/guestName.ts';
 import { backup as declaration } from '../../../../contract/operate/guest/backup.ts';
 import { keepAll } from '../../../../contract/operate/retention.ts';
 import { readLogLines } from '../../../../pve/taskLog.ts';
+import type { ClusterApi } from '../../clusterAccess.ts';
+import { findSharedDirectory } from '../../guards/backups/findSharedDirectory.ts';
 import { readJob, unknownJob } from '../backupJobs/jobChecks.ts';
 import { findBackupLimit, mayExceedLimit, readCompression } from '../backupSettings.ts';
 import { applicabilityBlocker, guestOperation } from '../guestOperation.ts';
 import { guestStepMessages } from '../guestStepMessages.ts';
+import type { GuestSubject } from '../guestSubject.ts';
 import { listStorages } from '../storageChoices.ts';
 
 /** The server side of the backup operation: checks its preconditions, lists its storages and identifies its task. */
 
 /** Number of log lines to search for the vzdump command line, which comes first. */
 const headerLineCount = 5;
+
+/** Returns why another cluster's job would prune this backup. That is no refusal, because any backup is better than none. */
+async function findPruningRisk(
+  api: ClusterApi,
+  guest: GuestSubject,
+  storage: string,
+): Promise<string | null> {
+  const refusal = await findSharedDirectory(api, { id: '', storage, 'prune-backups': keepAll }, [
+    { ...guest, pool: null },
+  ]);
+  return refusal?.code === 'shared_retention' ? refusal.message : null;
+}
 
 export const backup = guestOperation(declaration, {
   cancelHint: guestStepMessages.backupCanceled(),
@@ -37,6 +52,12 @@ export const backup = guestOperation(declaration, {
         }
       : findBackupLimit(api, guest, storage, isProtected, await mayExceedLimit(api, storage, atLimit))),
 
+  async notes(guest, api, options) {
+    const risk =
+      options && options.protected !== true ? await findPruningRisk(api, guest, options.storage) : null;
+    return risk === null ? [] : [risk];
+  },
+
   async extraParams({ node }, { storage, at_limit: atLimit, job: id }, { api }) {
     const job = id === undefined ? undefined : (await readJob(api, id)).job;
     return {
@@ -49,19 +70,23 @@ export const backup = guestOperation(declaration, {
   choices: {
     async storage(guest, { api }) {
       const storages = await listStorages(api, guest.node, 'backup');
+      const risky = new Set<string>();
       const choices = await Promise.all(
         storages.choices.map(async (choice) => {
-          const limit = await findBackupLimit(api, guest, choice.value);
+          const risk = await findPruningRisk(api, guest, choice.value);
+          if (risk !== null) risky.add(choice.value);
+          const warning = risk ?? (await findBackupLimit(api, guest, choice.value))?.message;
           // The storage remains selectable for a protected backup.
-          return limit === null
+          return warning === undefined
             ? choice
             : {
                 ...choice,
-                detail: [choice.detail ?? [], limit.message].flat().join(' · '),
+                detail: [choice.detail ?? [], warning].flat().join(' · '),
                 hasWarning: true,
               };
         }),
       );
+      choices.sort((a, b) => Number(risky.has(a.value)) - Number(risky.has(b.value)));
       return { ...storages, choices };
     },
   },
