@@ -36,7 +36,10 @@ describeRefusals('retiring an original', {
       ],
       'its copy cannot be reached': loseSpare,
       'a guest with the same name has its VMID': (site) =>
-        site.guest(100).config.set('net0', 'virtio=BC:24:11:AB:CD:EF,bridge=vmbr0'),
+        site
+          .guest(100)
+          .config.set('smbios1', 'uuid=00000000-0000-4000-8000-000000000001')
+          .set('net0', 'virtio=BC:24:11:AB:CD:EF,bridge=vmbr0'),
     },
     harmless: { 'both are stopped': [onCopy('status/stop'), operate(100, 'status/stop')] },
   },

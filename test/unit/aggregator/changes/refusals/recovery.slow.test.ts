@@ -45,6 +45,7 @@ import type { Attempt } from '../../../../support/refusals/scenario.ts';
 import { failRead, showOnly } from '../../../../support/refusals/withholdings.ts';
 
 const otherNic = 'virtio=BC:24:11:AB:CD:EF,bridge=vmbr0';
+const otherIds = { net0: otherNic, smbios1: 'uuid=00000000-0000-4000-8000-000000000001' };
 let lost: SimGuest;
 let survivor: Volume;
 
@@ -109,10 +110,7 @@ describeRefusals<typeof backupRules>('choosing the backup of a lost guest', {
       ...reinstalled,
       code: 'backup_not_found',
       hazards: {
-        'the only backup is of another guest with the same name': [
-          deleteBackups(100),
-          backUp({ net0: otherNic }),
-        ],
+        'the only backup is of another guest with the same name': [deleteBackups(100), backUp(otherIds)],
         'it is of a guest that was created at another time': [
           deleteBackups(100),
           backUp({ meta: 'ctime=1' }),
@@ -124,9 +122,9 @@ describeRefusals<typeof backupRules>('choosing the backup of a lost guest', {
       ...reinstalled,
       attempt: planNewest(),
       code: 'unrelated_guest',
-      hazards: { 'the chosen backup is of another guest': backUp({ net0: otherNic, name: 'other' }) },
+      hazards: { 'the chosen backup is of another guest': backUp({ ...otherIds, name: 'other' }) },
       harmless: {
-        'the chosen backup only has another MAC address': backUp({ net0: otherNic }),
+        'the chosen backup only has other generated IDs': backUp(otherIds),
         'the chosen backup has no disk': backUpNoDisk,
       },
     },
