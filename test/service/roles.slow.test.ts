@@ -14,9 +14,10 @@ const documented: readonly (readonly [RegExp, readonly Role[]])[] = [
   [/\/(approve|reject)$/, ['approver', 'administrator']],
   [/\/execute$/, ['approver', ...operators]],
   [/deletion-requests\/volumes$/, ['storage_manager']],
+  [/deletion-requests\/retention$/, ['job_manager']],
   [/ \/consoles/, operators],
   [
-    /^GET|acknowledgements|attention\/dismissals|\/(mcp|refresh|what-if|fixes|maintenance-readiness|placement|plan|restore-preview|root-command|(rolling-updates|operate)\/preview)$/,
+    /^GET|acknowledgements|attention\/dismissals|\/(mcp|refresh|what-if|fixes|maintenance-readiness|placement|plan|restore-preview|root-command|(rolling-updates|operate|retention)\/preview)$/,
     roles,
   ],
   [
