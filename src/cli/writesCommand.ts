@@ -68,7 +68,7 @@ export async function runWritesCommand(args: readonly string[]): Promise<number>
  * Enables writes to these clusters. If writes were globally off, it disables all other clusters, so that an old
  * per-cluster setting does not take effect again.
  */
-function enablingPatch(clusters: readonly string[], current: Settings): IntentSettingsPatch {
+export function enablingPatch(clusters: readonly string[], current: Settings): IntentSettingsPatch {
   const endpoints = clusters.map((cluster) => ({ cluster, allow_writes: true }));
   if (current.netbox_to_proxmox_enabled) return { endpoints };
   const endpointsToDisable = current.endpoints

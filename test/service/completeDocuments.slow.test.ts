@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { operatorPrivileges } from '../../src/contract/config/pveumCommands.ts';
+import { operatorPrivileges } from '../../src/contract/config/accessLevels.ts';
 import { publicKey } from '../support/publicKey.ts';
 import { type Documents, type Entry, startDocuments } from './documentHarness.ts';
 import { eventually } from './harness.ts';

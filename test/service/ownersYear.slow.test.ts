@@ -19,7 +19,7 @@ describe('a year of an owner who follows all advice', function () {
 
   /** One host whose guests have a backup job. */
   const atHome = (play: (year: Year) => Promise<void>) =>
-    withYear(1, play, { tokenPurpose: 'watch', spare: null, hasBackupJob: true });
+    withYear(1, play, { access: 'watch', spare: null, hasBackupJob: true });
   const firstGuest = ({ site }: Year) => listInstances([site])[0] ?? assert.fail();
 
   it('has no fault, no message and no further right if nothing happens', async () => {

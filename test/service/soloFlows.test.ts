@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { guestDataMessages } from '../../src/aggregator/changes/guards/guestData/guestDataMessages.ts';
+import { operatorPrivileges } from '../../src/contract/config/accessLevels.ts';
 import { parsePveToken } from '../../src/contract/config/pveToken.ts';
-import { operatorPrivileges } from '../../src/contract/config/pveumCommands.ts';
 import { requestPageMessages } from '../../src/ui/approvals/requestPageMessages.ts';
 import { changeTextMessages } from '../../src/ui/changes/changeTextMessages.ts';
 import { requestStateMessages } from '../../src/ui/changes/requestStateMessages.ts';

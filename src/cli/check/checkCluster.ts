@@ -3,7 +3,7 @@ import {
   missingReadPrivileges,
 } from '../../aggregator/collect/model/missingPrivileges.ts';
 import type { ResolvedCluster, ResolvedEndpoint } from '../../aggregator/config/config.ts';
-import { operatorPrivileges } from '../../contract/config/pveumCommands.ts';
+import { operatorPrivileges } from '../../contract/config/accessLevels.ts';
 import type { PvePermissions } from '../../pve/permissions.ts';
 import { checkMessages } from './checkMessages.ts';
 import type { CheckResult } from './checkResult.ts';

@@ -1,9 +1,12 @@
 import path from 'node:path';
+import { hasSingleUser } from '../../aggregator/identity/singleUser.ts';
 import { canCreate } from '../check/checkStore.ts';
 import { CommandError, UsageError } from '../commandLine.ts';
 import { loadConfig, readConfigFile } from '../configFile.ts';
+import { withStore } from '../withStore.ts';
+import { chooseAccess, chooseWrites, reportWrites, saveWrites } from './chooseAccess.ts';
 import { extendConfig } from './extendConfig.ts';
-import { defaultConfigFile, type InitOptions, serviceDirectory } from './initArguments.ts';
+import { defaultConfigFile, type InitOptions, initVariables, serviceDirectory } from './initArguments.ts';
 import { initMessages } from './initMessages.ts';
 import { type Prompter, printInfo } from './prompter.ts';
 import { printBackupServerHints, setUpBackupServer } from './setUpBackupServer.ts';
@@ -15,7 +18,12 @@ import { nextCommand } from './setupCommand.ts';
 export async function addCluster(options: InitOptions, prompter: Prompter | null): Promise<void> {
   const { file, clusters, backupServers = [] } = openConfig(options);
   requireUnused(options.name, clusters);
-  const cluster = await setUpCluster(options, prompter);
+  // A script that names the cluster and its token expects no question, even if it runs in a terminal.
+  const isScripted =
+    options.url !== undefined && Boolean(options.tokenFile ?? process.env[initVariables.token]);
+  const accessPrompter = isScripted ? null : prompter;
+  const access = await chooseAccess(options, accessPrompter);
+  const cluster = await setUpCluster(options, prompter, access);
   const urls = cluster.endpoints.map(({ url }) => url);
   // Every cluster generates its own CA, which identifies it at any node's address.
   const same = clusters.find(
@@ -25,9 +33,24 @@ export async function addCluster(options: InitOptions, prompter: Prompter | null
   );
   if (same !== undefined) throw new CommandError(initMessages.clusterConfigured({ name: same.name }));
   requireUnused(cluster.name, clusters);
-  prompter?.signal?.throwIfAborted();
-  extendConfig(file, ['clusters'], toClusterEntry(cluster));
-  reportAdded(cluster.name, file);
+  const add = (): void => {
+    prompter?.signal?.throwIfAborted();
+    extendConfig(file, ['clusters'], toClusterEntry(cluster));
+    reportAdded(cluster.name, file);
+  };
+  if (access === null || access.level === 'watch') add();
+  else {
+    const config = loadConfig(file);
+    await withStore(config, async (store) => {
+      const offersSelfApproval =
+        !(await store.settings.read()).intent_apply_authorization_self_approve_allowed &&
+        hasSingleUser(config, await store.keys.list(), store.clock.now());
+      const writes = await chooseWrites(options, access, accessPrompter, offersSelfApproval);
+      add();
+      await saveWrites(store, cluster.name, writes);
+      reportWrites(options, access, cluster.name, writes);
+    });
+  }
   printBackupServerHints(options, cluster, backupServers);
   printInfo(initMessages.nextCheck({ command: nextCommand(options, 'check') }));
 }

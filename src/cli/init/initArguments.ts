@@ -1,7 +1,9 @@
 import { clusterNameSchema } from '../../contract/access/accessSchemas.ts';
+import { type AccessLevel, accessLevels } from '../../contract/config/accessLevels.ts';
 import { channelTypes } from '../../contract/config/notificationConfig.ts';
 import { fingerprintSchema } from '../../contract/fingerprint.ts';
 import { actorSchema } from '../../contract/intent/permissions.ts';
+import { enableWritesPhrase } from '../../contract/intent/settings.ts';
 import { cliMessages } from '../cliMessages.ts';
 import { collect, createCommand, helpSection, parseOptions, UsageError } from '../commandLine.ts';
 import { initMessages } from './initMessages.ts';
@@ -18,6 +20,11 @@ export interface InitOptions {
   readonly caFile?: string;
   /** False with `--no-discover`. */
   readonly discover: boolean;
+  readonly access?: AccessLevel;
+  readonly logs?: boolean;
+  /** The confirmation phrase. */
+  readonly enableWrites?: string;
+  readonly selfApproval?: true;
   readonly mayBeOff?: true;
   readonly store?: string;
   readonly actor?: string;
@@ -79,7 +86,11 @@ function createSetupCommand(name: SetupCommand) {
       .option('--token-file <FILE>', help.tokenFileOption())
       .option('--fingerprint <SHA256>', help.fingerprintOption())
       .option('--ca-file <FILE>', help.caFileOption())
-      .option('--no-discover', help.noDiscoverOption());
+      .option('--no-discover', help.noDiscoverOption())
+      .option('--access <LEVEL>', help.accessOption(), (level) => level.toLowerCase())
+      .option('--logs', help.logsOption())
+      .option('--no-logs', help.noLogsOption())
+      .option('--enable-writes <PHRASE>', help.enableWritesOption({ phrase: enableWritesPhrase }));
     variables[initVariables.token] = help.tokenVariable();
   }
   if (name === 'init' || name === 'add-channel') {
@@ -95,6 +106,7 @@ function createSetupCommand(name: SetupCommand) {
     command
       .option('--store <FILE>', help.storeOption())
       .option('--actor <NAME>', help.actorOption())
+      .option('--self-approval', help.selfApprovalOption())
       .option('--https <ADDRESS>', help.httpsOption());
     variables[initVariables.storeUrl] = help.storeVariable();
   }
@@ -108,7 +120,12 @@ export function readInitArguments(command: SetupCommand, args: readonly string[]
   const help = initMessages;
   const options = parseOptions<InitOptions>(createSetupCommand(command), args);
   if (options === null) return null;
-  const { name, fingerprint, caFile, actor, store, channel } = options;
+  const { name, fingerprint, caFile, actor, store, channel, access = 'watch', enableWrites } = options;
+  if (!accessLevels.includes(access)) throw new UsageError(help.invalidAccess());
+  if (enableWrites !== undefined && enableWrites !== enableWritesPhrase)
+    throw new UsageError(help.invalidPhrase({ phrase: enableWritesPhrase }));
+  if ((enableWrites !== undefined || options.selfApproval) && access === 'watch')
+    throw new UsageError(help.writesNeedAccess());
   if (channel && ![...channelTypes, 'none'].includes(channel.toLowerCase()))
     throw new UsageError(help.invalidChannel({ types: channelTypes.join(', ') }));
   if (name !== undefined && !clusterNameSchema.safeParse(name).success)

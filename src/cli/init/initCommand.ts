@@ -2,6 +2,7 @@ import { existsSync, lstatSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { stringify } from 'yaml';
 import { ensureDirectory } from '../../aggregator/store/ensureDirectory.ts';
+import { ownerPermissions } from '../../contract/access/rolePermissions.ts';
 import type { AggregatorConfigInput } from '../../contract/config/aggregatorConfig.ts';
 import type { NewChannel } from '../../contract/config/channelSetup.ts';
 import { actorSchema } from '../../contract/intent/permissions.ts';
@@ -13,6 +14,7 @@ import { defaultHost, defaultPort } from '../defaultListener.ts';
 import { formatSecrets } from '../secretsFile.ts';
 import { signInInstructions, toServiceAddress } from '../service/serviceAddress.ts';
 import { commandLineActor, systemUserName, withStore } from '../withStore.ts';
+import { chooseAccess, chooseWrites, reportWrites, saveWrites } from './chooseAccess.ts';
 import { defaultConfigFile, type InitOptions, initVariables, serviceDirectory } from './initArguments.ts';
 import { initialPermissions, initialSettings } from './initialSettings.ts';
 import { initMessages } from './initMessages.ts';
@@ -53,11 +55,14 @@ export async function initialize(options: InitOptions, prompter: Prompter | null
   await checkPrerequisites(files, storeUrl);
   const address = options.https?.trim();
   let https = address === undefined || address === 'none' ? null : await setUpHttps(address);
-  const cluster = await setUpCluster(options, prompter);
-  const type = await chooseChannelType(options, prompter);
-  const channel = type === null ? null : await setUpChannel(type, options, prompter);
   // A script that names the cluster and the channel expects no question, even if it runs in a terminal.
   const isScripted = prompter === null || (options.url !== undefined && options.channel !== undefined);
+  const accessPrompter = isScripted ? null : prompter;
+  const access = await chooseAccess(options, accessPrompter);
+  const cluster = await setUpCluster(options, prompter, access);
+  const writes = await chooseWrites(options, access, accessPrompter, true);
+  const type = await chooseChannelType(options, prompter);
+  const channel = type === null ? null : await setUpChannel(type, options, prompter);
   if (address === undefined && !isScripted) https = await offerHttps(prompter);
   prompter?.signal?.throwIfAborted();
   const { config, secrets } = buildFileContents(files, { cluster, channel, https, storeUrl });
@@ -83,10 +88,14 @@ export async function initialize(options: InitOptions, prompter: Prompter | null
       create(files.tls.keyFile, https.certificate.key);
     }
     if (files.sqlite !== null) create(files.sqlite, '');
-    const firstKey = { actor, label: null, permissions: initialPermissions, expiresAtMs: null };
+    const permissions = access === null ? initialPermissions : ownerPermissions;
+    const firstKey = { actor, label: null, permissions, expiresAtMs: null };
     ({ key } = await withStore(
       loadConfig(files.config),
-      ({ keys }) => keys.bootstrap(null, firstKey, commandLineActor()),
+      async (store) => {
+        await saveWrites(store, cluster.name, writes);
+        return store.keys.bootstrap(null, firstKey, commandLineActor());
+      },
       'error',
     ));
   } catch (error) {
@@ -96,6 +105,7 @@ export async function initialize(options: InitOptions, prompter: Prompter | null
   printInfo(initMessages.created({ files: created.join(', ') }));
   printInfo(initMessages.newKeyIntro({ actor }));
   print(key);
+  reportWrites(options, access, cluster.name, writes);
   printHowToStart(options, files.config);
   printInfo(
     channel === null

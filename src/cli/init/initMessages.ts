@@ -30,7 +30,13 @@ export const initMessages = defineMessages('cliInit', {
   caFileOption: 'PEM file containing the CAs to trust, instead of --fingerprint',
   noDiscoverOption: "do not add the cluster's other nodes as endpoints",
   storeOption: 'SQLite file to create (default: next to the configuration)',
-  actorOption: 'owner of the first key, which gets the view and admin permissions (default: your user name)',
+  actorOption: 'owner of the first key (default: your user name)',
+  accessOption:
+    'what Proxbox may do: watch, operate, or full, which includes fixes and recovery (default: watch)',
+  logsOption: "let the new token read the nodes' system logs",
+  noLogsOption: 'do not offer that',
+  enableWritesOption: 'enable write access to the cluster; the phrase is {phrase}',
+  selfApprovalOption: 'let users approve their own deletions, for a person who works alone',
   httpsOption:
     'serve HTTPS to other machines with a generated certificate, under this name or address and optional port, or none (default: loopback only)',
   channelOption: 'type of the notification channel: {types} or none',
@@ -45,7 +51,14 @@ export const initMessages = defineMessages('cliInit', {
   storeVariable: 'connection string of a PostgreSQL store, instead of SQLite',
 
   askUrl: 'Address of a Proxmox node:',
-  createToken: 'If you have no API token, create a read-only one as root on any Proxmox node:\n\n{commands}',
+  askAccess: 'What may Proxbox do (watch, operate, full)? [watch]:',
+  askLogs: 'Allow reading system logs? [y/N]',
+  askWrites: 'To enable write access now, type {phrase}, or press Enter to stay read-only:',
+  selfApprovalIntro:
+    'Deletions, rollbacks and overwrites need the approval of a second person. With self-approval, you will see what will be lost, and confirm by typing its name.',
+  askSelfApproval: 'Allow self-approval, because you work alone? [y/N]',
+  createToken:
+    'To create an API token with this access, paste these commands into a root shell on any Proxmox node:\n\n{commands}',
   askTokenId: 'API token ID (user@realm!tokenid), or the table that pveum printed:',
   askTokenSecret: 'API token secret (hidden):',
   certificate:
@@ -82,6 +95,10 @@ export const initMessages = defineMessages('cliInit', {
   added: 'Added {name} to {file}.',
   noServiceManager:
     'systemd is not running, so the service was not started. As the user proxbox, run: proxbox-aggregator --config {file}',
+  writesEnabled: 'Write access to {cluster} is enabled.',
+  tokenIncomplete:
+    'For the chosen access, the token lacks {privileges}. The Access page and "proxbox access" will show the commands that grant them.',
+  nextWrites: 'The cluster is read-only until you run: {command}',
   nextStart: 'Start the aggregator: {command}',
   nextTest: 'Send a test notification: {command}',
   nextChannel: 'Add a notification channel: {command}',
@@ -132,6 +149,9 @@ export const initMessages = defineMessages('cliInit', {
     'The address for other machines must be a host name or an IP address with an optional port, such as proxbox.example.net:8800, or an https:// URL without a path.',
   portUnavailable:
     'Cannot listen on port {port} ({code}). Add a free port above 1023 to the address, as in proxbox.example.net:8443.',
+  invalidAccess: 'The access must be watch, operate or full.',
+  invalidPhrase: 'Enabling write access requires the exact phrase {phrase}.',
+  writesNeedAccess: '--enable-writes and --self-approval require --access operate or --access full.',
   yesOrNo: 'Answer y or n.',
   invalidToken: 'The token must have the format user@realm!tokenid=secret, or be the output of pveum.',
   invalidChannel: 'The channel must be one of {types} or none.',

@@ -1,9 +1,6 @@
 /** What `init` sets up without asking. */
 
-/** The purpose of the token whose commands it prints. */
-export const initialTokenPurpose = 'watch';
-
-/** The permissions of the first key. */
+/** The permissions of the first key, if a script chooses no access level. */
 export const initialPermissions = ['view', 'admin'] as const;
 
 /** The settings of a new configuration that differ from the defaults. */

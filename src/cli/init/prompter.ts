@@ -87,6 +87,17 @@ export async function askUntilValid<T>(
   }
 }
 
+/** Asks until the answer is yes, no or empty. */
+export function askYesOrNo(prompter: Prompter, question: string, defaultAnswer: boolean): Promise<boolean> {
+  return askUntilValid(
+    () => prompter.ask(question),
+    (answer) => {
+      if (!/^(y(es)?|no?)?$/i.test(answer)) throw new CommandError(initMessages.yesOrNo());
+      return answer === '' ? defaultAnswer : /^y/i.test(answer);
+    },
+  );
+}
+
 /** Writes a line for the user. Standard output is reserved for the key. */
 export function printInfo(text: string): void {
   process.stderr.write(`${text}\n`);

@@ -1,16 +1,23 @@
-import { randomBytes } from 'node:crypto';
+import { randomUUID } from 'node:crypto';
 import { lookup } from 'node:dns/promises';
 import { isIPv6 } from 'node:net';
 import path from 'node:path';
+import { findUnmetPrivileges } from '../../aggregator/changes/access/tokenPrivileges.ts';
 import { readClusterAddresses } from '../../aggregator/collect/endpoints/clusterAddresses.ts';
 import type { ResolvedEndpoint } from '../../aggregator/config/config.ts';
 import { systemClock } from '../../base/clock.ts';
 import { plainText } from '../../base/text.ts';
 import { clusterNameSchema } from '../../contract/access/accessSchemas.ts';
+import {
+  type AccessChoice,
+  chosenFeatures,
+  privilegeNames,
+  rightsOfFeatures,
+} from '../../contract/config/accessLevels.ts';
 import type { SuggestedServer } from '../../contract/config/backupServerSetup.ts';
 import { type EndpointConfig, endpointConfigSchema } from '../../contract/config/clusterConfig.ts';
 import { findPveToken, formatPveToken, parsePastedToken } from '../../contract/config/pveToken.ts';
-import { createTokenCommands } from '../../contract/config/pveumCommands.ts';
+import { dedicatedTokenId, setupBlock } from '../../contract/config/pveumCommands.ts';
 import type { ClusterAddresses } from '../../contract/model/clusterAddresses.ts';
 import type { Certificate } from '../../contract/model/fleetError.ts';
 import { checkPrivileges } from '../check/checkCluster.ts';
@@ -24,7 +31,6 @@ import { CommandError, UsageError, warn } from '../commandLine.ts';
 import { readSecretFile } from '../readSecretFile.ts';
 import { findBackupServers } from './findBackupServers.ts';
 import { type InitOptions, initVariables } from './initArguments.ts';
-import { initialTokenPurpose } from './initialSettings.ts';
 import { initMessages } from './initMessages.ts';
 import { askUntilValid, type Prompter, printInfo } from './prompter.ts';
 
@@ -48,9 +54,13 @@ interface Connection {
 const requestTimeoutMs = 10_000;
 
 /** Sets up the cluster from the options, and prompts for missing values. @throws CommandError */
-export async function setUpCluster(options: InitOptions, prompter: Prompter | null): Promise<NewCluster> {
+export async function setUpCluster(
+  options: InitOptions,
+  prompter: Prompter | null,
+  access: AccessChoice | null = null,
+): Promise<NewCluster> {
   const [url = await askForUrl(prompter), ...otherUrls] = new Set(options.url?.map(toOrigin));
-  const token = await readToken(options, prompter);
+  const token = await readToken(options, prompter, access ?? { level: 'watch', readsLogs: false });
   const enteredEndpoint: ResolvedEndpoint = {
     url,
     credential: { kind: 'token', token },
@@ -68,6 +78,16 @@ export async function setUpCluster(options: InitOptions, prompter: Prompter | nu
   );
   const privileges = probe.permissions === null ? null : checkPrivileges(probe.permissions, false);
   if (privileges?.state === 'failed') warn(privileges.message);
+  else if (access !== null && probe.permissions !== null) {
+    const token = {
+      granted: probe.permissions,
+      majorVersion: Number.parseInt(probe.version ?? '', 10) || null,
+    };
+    const missing = privilegeNames(
+      findUnmetPrivileges(rightsOfFeatures(chosenFeatures(access)).privileges, token),
+    );
+    if (missing.length > 0) warn(initMessages.tokenIncomplete({ privileges: missing.join(', ') }));
+  }
 
   const addresses = await withEndpoint(trustedEndpoint, requestTimeoutMs, (api) =>
     readClusterAddresses(api, systemClock),
@@ -193,11 +213,15 @@ function toOrigin(text: string): string {
   return url;
 }
 
-async function readToken({ tokenFile }: InitOptions, prompter: Prompter | null): Promise<string> {
+async function readToken(
+  { tokenFile }: InitOptions,
+  prompter: Prompter | null,
+  access: AccessChoice,
+): Promise<string> {
   const enteredToken =
     tokenFile === undefined ? process.env[initVariables.token] || null : readSecretFile(tokenFile);
   if (enteredToken !== null) return toToken(enteredToken);
-  const commands = createTokenCommands(initialTokenPurpose, `aggregator-${randomBytes(2).toString('hex')}`);
+  const commands = setupBlock({ ...access, tokenId: dedicatedTokenId('aggregator', randomUUID()) });
   printInfo(initMessages.createToken({ commands }));
   if (prompter === null) throw new UsageError(initMessages.tokenRequired({ variable: initVariables.token }));
   return askUntilValid(async () => {

@@ -6,7 +6,7 @@ import { CommandError, codeOf } from '../commandLine.ts';
 import { defaultPort } from '../defaultListener.ts';
 import { serviceDirectory } from './initArguments.ts';
 import { initMessages } from './initMessages.ts';
-import { askUntilValid, type Prompter } from './prompter.ts';
+import { askUntilValid, askYesOrNo, type Prompter } from './prompter.ts';
 
 /** Sets up access from other machines: the listener, the public URL and a certificate. */
 
@@ -18,7 +18,7 @@ export interface HttpsAccess {
 
 /** Offers access from other machines. Returns `null` if the user declines. */
 export async function offerHttps(prompter: Prompter): Promise<HttpsAccess | null> {
-  const isWanted = await askUntilValid(() => prompter.ask(initMessages.askHttps()), toYesOrNo);
+  const isWanted = await askYesOrNo(prompter, initMessages.askHttps(), true);
   if (!isWanted) return null;
   const suggestion = `${ownAddresses()[0] ?? hostname()}:${defaultPort}`;
   return askUntilValid(
@@ -50,11 +50,6 @@ export async function setUpHttps(address: string): Promise<HttpsAccess> {
     config: { listen, publicUrl: url.origin, allowedHosts: otherNames },
     certificate: await createSelfSignedCertificate([...names]),
   };
-}
-
-function toYesOrNo(answer: string): boolean {
-  if (!/^(y(es)?|no?)?$/i.test(answer)) throw new CommandError(initMessages.yesOrNo());
-  return !/^n/i.test(answer);
 }
 
 /** Only a URL with a scheme implies port 443. */

@@ -30,6 +30,9 @@ export const rolePermissions = {
   storage_manager: ['view', 'delete_volumes'],
 } satisfies Record<string, readonly Permission[]>;
 
+/** The permissions of a person who runs the aggregator. The token and the write switches still limit what they can change. */
+export const ownerPermissions: readonly Permission[] = [...new Set(Object.values(rolePermissions).flat())];
+
 /** Returns the name of the smallest role that has a permission. */
 export function roleWith(permission: Permission): string | undefined {
   return Object.entries<readonly Permission[]>(rolePermissions).find(([, list]) =>

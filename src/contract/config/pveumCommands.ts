@@ -1,101 +1,74 @@
-/** The Proxmox roles of Proxbox, and the `pveum` commands that create a token with them. */
+import { accessLevelMessages } from './accessLevelMessages.ts';
+import { type AccessChoice, privilegesOf, version9Privileges } from './accessLevels.ts';
 
-/** What a token is for. `operate` includes `watch`. */
-export type TokenPurpose = 'watch' | 'operate';
+/**
+ * The `pveum` commands that create a token or add privileges to it, for a root shell on any node. A token has a user and
+ * a role of its own, so that no other token gains a privilege.
+ */
 
-/** The dedicated user. It has no password, so it cannot log in. */
-const dedicatedUser = 'proxbox@pve';
+/** Before 0.8.0, all tokens shared the user `proxbox@pve`. */
+const dedicatedIdPattern = /^(proxbox(?:-[0-9a-f]{6})?@pve)!([\w.-]+)$/;
 
-const readRoles = {
-  ProxboxRead: ['Sys.Audit', 'VM.Audit', 'Datastore.Audit', 'Pool.Audit', 'SDN.Audit', 'Mapping.Audit'],
-};
+/** Proxmox rejects a whole command that names an unknown privilege. Early releases of version 8 lack the last one. */
+const newerPrivileges = [...version9Privileges, 'Sys.AccessNetwork'];
 
-const operatorRoles = {
-  ProxboxGuests: [
-    'VM.PowerMgmt',
-    'VM.Migrate',
-    'VM.Snapshot',
-    'VM.Backup',
-    'VM.Clone',
-    'VM.Allocate',
-    'VM.Config.CDROM',
-    'VM.Config.CPU',
-    'VM.Config.Cloudinit',
-    'VM.Config.Disk',
-    'VM.Config.HWType',
-    'VM.Config.Memory',
-    'VM.Config.Network',
-    'VM.Config.Options',
-    'Datastore.AllocateSpace',
-    'SDN.Use',
-  ],
-  ProxboxNodes: ['Sys.Console', 'Sys.PowerMgmt'],
-  ProxboxConsoles: ['VM.Console'],
-  ProxboxDownloads: ['Datastore.AllocateTemplate', 'Sys.AccessNetwork'],
-};
-
-/** Roles that no token gets by default, because their privileges allow more than Proxbox does with them. */
-export const optionalRoles = {
-  ProxboxReplication: ['VM.Replicate'],
-  ProxboxStorage: ['Datastore.Allocate'],
-  ProxboxSystem: ['Sys.Modify'],
-};
-
-/** Returns the optional role that has a privilege, if there is one. */
-export function optionalRoleOf(privilege: string): string | undefined {
-  return Object.entries(optionalRoles).find(([, privileges]) => privileges.includes(privilege))?.[0];
+/**
+ * Returns the ID for a new token. Its user has no password, and so cannot log in.
+ *
+ * @param uuid a random UUID. Proxmox shows a secret only once, so every setup needs a new ID.
+ */
+export function dedicatedTokenId(program: 'aggregator' | 'editor', uuid: string): string {
+  return `proxbox-${uuid.slice(0, 6)}@pve!${program}`;
 }
 
-/** The privileges that operating needs in addition to watching. */
-export const operatorPrivileges: readonly string[] = Object.values(operatorRoles).flat();
-
-/** Returns the ID of the token that {@link createTokenCommands} creates. */
-export function dedicatedTokenId(tokenName: string): string {
-  return `${dedicatedUser}!${tokenName}`;
+/** Returns whether the setup has created a token. Granting a role to any other user would also widen that user's logins. */
+export function isDedicatedToken(tokenId: string): boolean {
+  return dedicatedIdPattern.test(tokenId);
 }
 
 /**
- * Returns the commands that create the roles, the user and a token, for a root shell on any node. They work if the roles
- * and the user exist, and remove no privilege. `findPveToken` parses their output.
- *
- * @param tokenName an unused name of letters, digits and hyphens that starts with a letter.
+ * Returns the commands that create a dedicated token. `findPveToken` parses their output. Running them again keeps the
+ * token's secret, and removes no privilege.
  */
-export function createTokenCommands(purpose: TokenPurpose, tokenName: string): string {
-  const roles = Object.entries(purpose === 'watch' ? readRoles : { ...readRoles, ...operatorRoles });
+export function setupBlock({ tokenId, ...choice }: AccessChoice & { readonly tokenId: string }): string {
+  const { user, name } = parseId(tokenId);
+  return (
+    toBlock([
+      `user add ${user} 2>/dev/null`,
+      `user token add ${user} ${name} --privsep 1 2>/dev/null || echo '${accessLevelMessages.tokenNotCreated()}'`,
+    ]) + grantBlock(tokenId, privilegesOf(choice))
+  );
+}
+
+/** Returns the commands that add privileges to a dedicated token. */
+export function grantBlock(tokenId: string, privileges: readonly string[]): string {
+  const { user } = parseId(tokenId);
+  const role = tokenId.replace('@pve!', '-');
+  const append = `role modify ${role} --append 1 --privs`;
+  const common = privileges.filter((name) => !newerPrivileges.includes(name));
   return toBlock([
-    ...roles.flatMap(roleCommands),
-    // Proxmox VE 8 does not have this privilege.
-    'role modify ProxboxRead --append 1 --privs VM.GuestAgent.Audit 2>/dev/null',
-    `user add ${dedicatedUser} 2>/dev/null`,
-    `user token add ${dedicatedUser} ${tokenName} --privsep 1`,
-    aclCommand(roles, [dedicatedTokenId(tokenName)]),
+    `role add ${role} 2>/dev/null`,
+    // With Sys.Modify on /access, a token could edit its own role. A role on that path replaces the inherited one.
+    ...(privileges.includes('Sys.Modify')
+      ? [`acl modify /access --tokens '${tokenId}' --roles PVEAuditor`]
+      : []),
+    ...(common.length === 0 ? [] : [`${append} ${common.join(',')}`]),
+    ...privileges.filter((name) => !common.includes(name)).map((name) => `${append} ${name} 2>/dev/null`),
+    // A token with privilege separation has only the privileges that its user has too.
+    `acl modify / --users ${user} --tokens '${tokenId}' --roles ${role}`,
   ]);
 }
 
-/**
- * Returns the commands that grant missing privileges to tokens of the dedicated user, or `null` for any other token.
- * Granting a role to another user would also widen that user's logins, and replace the roles of their groups.
- */
-export function grantCommands(tokenIds: readonly string[], missing: readonly string[]): string | null {
-  const prefix = dedicatedTokenId('');
-  const isDedicated = (id: string): boolean =>
-    id.startsWith(prefix) && /^[\w.-]+$/.test(id.slice(prefix.length));
-  const roles = Object.entries({ ...operatorRoles, ...optionalRoles }).filter(([, privileges]) =>
-    privileges.some((privilege) => missing.includes(privilege)),
-  );
-  if (roles.length === 0 || tokenIds.length === 0 || !tokenIds.every(isDedicated)) return null;
-  return toBlock([...roles.flatMap(roleCommands), aclCommand(roles, tokenIds)]);
+/** Returns the commands that add privileges to all tokens of a cluster, or `null` unless they are dedicated. */
+export function grantCommands(tokenIds: readonly string[], privileges: readonly string[]): string | null {
+  if (privileges.length === 0 || tokenIds.length === 0 || !tokenIds.every(isDedicatedToken)) return null;
+  return tokenIds.map((id) => grantBlock(id, privileges)).join('');
 }
 
-type Role = readonly [name: string, privileges: readonly string[]];
-
-function roleCommands([name, privileges]: Role): string[] {
-  return [`role add ${name} 2>/dev/null`, `role modify ${name} --append 1 --privs ${privileges.join(',')}`];
-}
-
-/** A token with privilege separation has only the privileges that its user has too. */
-function aclCommand(roles: readonly Role[], tokenIds: readonly string[]): string {
-  return `acl modify / --users ${dedicatedUser} --tokens '${tokenIds.join(',')}' --roles ${roles.map(([name]) => name).join(',')}`;
+function parseId(tokenId: string): { readonly user: string; readonly name: string } {
+  const [, user, name] = dedicatedIdPattern.exec(tokenId) ?? [];
+  if (user === undefined || name === undefined) throw new RangeError(`${tokenId} is not a dedicated token`);
+  return { user, name };
 }
 
 function toBlock(commands: readonly string[]): string {

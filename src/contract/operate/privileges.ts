@@ -25,14 +25,14 @@ export interface TokenPrivileges {
   readonly missingOptionalPrivileges?: readonly string[] | undefined;
 }
 
-/** Returns a requirement of an operation that the cluster's token meets on no path. */
-export function findMissingPrivilege(
+/** Returns the requirements of an operation that the cluster's token meets on no path. */
+export function findMissingPrivileges(
   operation: OperationName,
   { missingPrivileges = [], missingOptionalPrivileges = [] }: TokenPrivileges,
-): RequiredPrivilege | undefined {
+): RequiredPrivilege[] {
   const missing = [...missingPrivileges, ...missingOptionalPrivileges];
-  if (missing.length === 0) return undefined;
-  return requiredPrivileges(operation, { vmid: null, node: null }).find(({ privileges }) =>
+  if (missing.length === 0) return [];
+  return requiredPrivileges(operation, { vmid: null, node: null }).filter(({ privileges }) =>
     privileges.every((privilege) => missing.includes(privilege)),
   );
 }

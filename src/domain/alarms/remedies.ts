@@ -4,7 +4,7 @@ import type { Remedy } from '../../contract/model/alarms/remedy.ts';
 import { declarationOf, isGuestOperation } from '../../contract/operate/guest/guestOperations.ts';
 import { actsOn, cliCommandOf, type OperationName, operations } from '../../contract/operate/operations.ts';
 import { flagOf } from '../../contract/operate/optionDeclarations.ts';
-import { findMissingPrivilege } from '../../contract/operate/privileges.ts';
+import { findMissingPrivileges } from '../../contract/operate/privileges.ts';
 import type { ActionButton, PageAction, PresetOptions } from '../../contract/pageElements.ts';
 import type { ClusterEntry } from '../model/fleetRecordLookup.ts';
 import { alarmMessages } from './alarmMessages.ts';
@@ -38,7 +38,7 @@ export function isRemedy({ action }: ActionButton): boolean {
 export function describeRemedies(entry: ClusterEntry, buttons: readonly ActionButton[]): Remedy[] {
   const { record } = entry;
   const lacksPrivilege = ({ action }: ActionButton): number =>
-    Number(action.kind === 'operate' && findMissingPrivilege(action.operation, record) !== undefined);
+    Number(action.kind === 'operate' && findMissingPrivileges(action.operation, record).length > 0);
   // During an outage, the guests may still return, and the target of a recovery is the user's choice.
   const areGuestsLost = buttons.some(({ action }) => action.kind === 'dismissLostGuests');
   return buttons

@@ -1,5 +1,5 @@
 import { operations } from '../../contract/operate/operations.ts';
-import { findMissingPrivilege } from '../../contract/operate/privileges.ts';
+import { findMissingPrivileges } from '../../contract/operate/privileges.ts';
 import type { ActionButton } from '../../contract/pageElements.ts';
 import { alarmMessages } from '../alarms/alarmMessages.ts';
 import type { FleetModel } from '../fleet/fleetModel.ts';
@@ -17,7 +17,7 @@ export function replicateButton(model: FleetModel, guestId: string, target: stri
 export function orAsRoot(model: FleetModel, button: ActionButton): ActionButton {
   if (button.action.kind !== 'operate') return button;
   const { operation, ids } = button.action;
-  return findMissingPrivilege(operation, model.entryOf(ids[0] ?? '')?.record ?? {}) === undefined
+  return findMissingPrivileges(operation, model.entryOf(ids[0] ?? '')?.record ?? {}).length === 0
     ? button
     : rootButton(button, alarmMessages.operationAsRoot({ operation: operations[operation].title }));
 }

@@ -1,7 +1,8 @@
 import { randomUUID } from 'node:crypto';
 import * as vscode from 'vscode';
-import type { TokenPurpose } from '../../contract/config/pveumCommands.ts';
-import { createTokenCommands, dedicatedTokenId } from '../../contract/config/pveumCommands.ts';
+import { accessLevelMessages } from '../../contract/config/accessLevelMessages.ts';
+import { type AccessChoice, type AccessLevel, accessLevels } from '../../contract/config/accessLevels.ts';
+import { dedicatedTokenId, setupBlock } from '../../contract/config/pveumCommands.ts';
 import {
   type ConnectionDraft,
   draftNode,
@@ -33,19 +34,17 @@ function applyAnswer<T>(answer: StepAnswer<T>, apply: (value: T) => void): 'next
   return 'next';
 }
 
-type Goal = TokenPurpose | 'aggregator' | 'demo';
+type Goal = AccessLevel | 'aggregator' | 'demo';
+
+const levelIcons: Readonly<Record<AccessLevel, string>> = { watch: 'eye', operate: 'server', full: 'tools' };
 
 const goals: readonly PickItem<Goal>[] = [
-  {
-    label: `$(eye) ${connectionSetupMessages.watchCluster()}`,
-    description: connectionSetupMessages.watchDescription(),
-    value: 'watch',
-  },
-  {
-    label: `$(server) ${connectionSetupMessages.operateCluster()}`,
-    description: connectionSetupMessages.operateDescription(),
-    value: 'operate',
-  },
+  ...accessLevels.map((level) => ({
+    label: `$(${levelIcons[level]}) ${connectionSetupMessages[`${level}Cluster`]()}`,
+    description: accessLevelMessages[level](),
+    detail: accessLevelMessages[`${level}Limits`](),
+    value: level,
+  })),
   {
     label: `$(cloud) ${connectionSetupMessages.joinAggregator()}`,
     description: connectionSetupMessages.aggregatorDescription(),
@@ -58,7 +57,7 @@ const goals: readonly PickItem<Goal>[] = [
   },
 ];
 
-const goalOf = ({ kind, purpose }: ConnectionDraft): Goal => (kind === 'proxmox' ? purpose : kind);
+const goalOf = ({ kind, access }: ConnectionDraft): Goal => (kind === 'proxmox' ? access : kind);
 
 export const kindStep: Step = async (draft, position) =>
   applyAnswer(
@@ -70,7 +69,7 @@ export const kindStep: Step = async (draft, position) =>
     ),
     (goal) => {
       if (goal === 'aggregator' || goal === 'demo') draft.kind = goal;
-      else Object.assign(draft, { kind: 'proxmox', purpose: goal, useHttps: true });
+      else Object.assign(draft, { kind: 'proxmox', access: goal, useHttps: true });
     },
   );
 
@@ -194,21 +193,30 @@ export const timeoutStep: Step = async (draft, position) =>
 
 /** Offers the commands that create a token. The clipboard is changed only at the user's request. */
 export const tokenSourceStep: Step = async (draft, position) => {
-  // Proxmox shows a secret only once, so every attempt needs a new name.
-  const newTokenName = `editor-${randomUUID().slice(0, 6)}`;
-  const id = dedicatedTokenId(newTokenName);
-  const answer = await showPickStep(position, connectionSetupMessages.selectTokenSource(), [
-    {
-      label: `$(copy) ${connectionSetupMessages.copyTokenCommands()}`,
-      detail: connectionSetupMessages.copyTokenCommandsDetail({ id }),
-      value: true,
-    },
-    { label: `$(key) ${connectionSetupMessages.useExistingToken()}`, value: false },
-  ]);
-  if (typeof answer === 'object' && answer.value)
-    await vscode.env.clipboard.writeText(createTokenCommands(draft.purpose, newTokenName));
-  return applyAnswer(answer, (isCopied) => {
-    draft.expectedTokenId = isCopied ? id : undefined;
+  const tokenId = dedicatedTokenId('editor', randomUUID());
+  const { access: level } = draft;
+  const answer = await showPickStep<AccessChoice | null>(
+    position,
+    connectionSetupMessages.selectTokenSource(),
+    [
+      {
+        label: `$(copy) ${connectionSetupMessages.copyTokenCommands()}`,
+        description: tokenId,
+        detail: accessLevelMessages[`${level}Risk`](),
+        value: { level, readsLogs: false },
+      },
+      {
+        label: `$(copy) ${connectionSetupMessages.copyTokenCommandsWithLogs()}`,
+        detail: accessLevelMessages.logs(),
+        value: { level, readsLogs: true },
+      },
+      { label: `$(key) ${connectionSetupMessages.useExistingToken()}`, value: null },
+    ],
+  );
+  if (typeof answer === 'object' && answer.value !== null)
+    await vscode.env.clipboard.writeText(setupBlock({ ...answer.value, tokenId }));
+  return applyAnswer(answer, (choice) => {
+    draft.expectedTokenId = choice === null ? undefined : tokenId;
   });
 };
 

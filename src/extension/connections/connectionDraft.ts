@@ -1,5 +1,5 @@
+import type { AccessLevel } from '../../contract/config/accessLevels.ts';
 import { formatPveToken, pasteSeparators } from '../../contract/config/pveToken.ts';
-import type { TokenPurpose } from '../../contract/config/pveumCommands.ts';
 import type { ConnectionSetting, ProxmoxEndpointSetting } from '../settings/connectionSettings.ts';
 import type { ConnectionSecret } from '../storage/connectionSecrets.ts';
 import { connectionSetupMessages } from './connectionSetupMessages.ts';
@@ -31,7 +31,7 @@ export interface ConnectionDraft {
   /** Timeout for each Proxmox API call. */
   callDeadlineSeconds: number | undefined;
   /** What the user wants to do with a new direct connection. */
-  purpose: TokenPurpose;
+  access: AccessLevel;
 
   /** The token that the copied commands create. */
   expectedTokenId?: string;
@@ -82,7 +82,7 @@ export function emptyDraft(): ConnectionDraft {
     nodes: [],
     ca: undefined,
     callDeadlineSeconds: undefined,
-    purpose: 'watch',
+    access: 'watch',
     tokenId: '',
     hasFullToken: false,
     secret: '',

@@ -4,10 +4,7 @@ import { defineMessages } from '../../base/messageCatalog.ts';
 export const availabilityMessages = defineMessages('availability', {
   missingPermission: 'This requires the {role} role on {connection}. Ask an administrator for it.',
   clusterReadOnly: '{cluster} is read-only in Proxbox.',
-  missingPrivilege:
-    "The cluster's API token does not have the {privilege} privilege on {path}. Grant it in Proxmox, then run Refresh Clusters.",
-  missingOptionalRole:
-    "The cluster's API token does not have the {privilege} privilege. Grant the optional role {role} in Proxmox, then run Refresh Clusters.",
+  missingPrivileges: "The cluster's API token lacks {privileges}. The Access page has the commands for that.",
   noQuorum: 'The cluster has no quorum.',
   haNeedsQuorum: 'HA settings cannot be changed without quorum. Bring the offline nodes back online first.',
   isTemplate: 'The guest is a template.',

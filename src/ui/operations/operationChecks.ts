@@ -1,14 +1,14 @@
 import { plainText } from '../../base/text.ts';
 import { hasPermission } from '../../contract/access/grants.ts';
 import { roleWith } from '../../contract/access/rolePermissions.ts';
-import { optionalRoleOf } from '../../contract/config/pveumCommands.ts';
+import { privilegeNames } from '../../contract/config/accessLevels.ts';
 import type { Permission } from '../../contract/intent/permissions.ts';
 import type { Cluster } from '../../contract/model/cluster.ts';
 import type { Guest } from '../../contract/model/guests/guest.ts';
 import { declarationOf, type GuestOperation } from '../../contract/operate/guest/guestOperations.ts';
 import { actsOn, type OperationName, type OperationOn } from '../../contract/operate/operations.ts';
 import { type OperationBlocker, operationBlocker } from '../../contract/operate/preconditions.ts';
-import { findMissingPrivilege, type TokenPrivileges } from '../../contract/operate/privileges.ts';
+import { findMissingPrivileges, type TokenPrivileges } from '../../contract/operate/privileges.ts';
 import type { WritePermissions } from '../../domain/model/writePermissions.ts';
 import { readOnlyMessages } from '../changes/changeTextMessages.ts';
 import { availabilityMessages } from './availabilityMessages.ts';
@@ -101,16 +101,10 @@ export function checkPrivileges(
   operation: OperationName,
   cluster: TokenPrivileges,
 ): OperationRejection | null {
-  const missing = findMissingPrivilege(operation, cluster);
-  if (missing === undefined) return null;
-  const [privilege = ''] = missing.privileges;
-  const role = optionalRoleOf(privilege);
-  return rejection(
-    'notPermitted',
-    role === undefined
-      ? availabilityMessages.missingPrivilege({ privilege, path: missing.path })
-      : availabilityMessages.missingOptionalRole({ privilege, role }),
-  );
+  const privileges = privilegeNames(findMissingPrivileges(operation, cluster)).join(', ');
+  return privileges === ''
+    ? null
+    : rejection('notPermitted', availabilityMessages.missingPrivileges({ privileges }));
 }
 
 /** Checks whether a cluster's HA configuration can be changed, based on its last reported state. */

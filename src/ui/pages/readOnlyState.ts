@@ -1,4 +1,4 @@
-import { optionalRoles } from '../../contract/config/pveumCommands.ts';
+import { broadPrivileges } from '../../contract/config/accessLevels.ts';
 import { operationNames } from '../../contract/operate/operations.ts';
 import { requiredPrivileges } from '../../contract/operate/privileges.ts';
 import type { Span } from '../../contract/page.ts';
@@ -25,7 +25,7 @@ export function readOnlyState(model: FleetModel, recordId: string): Span[] {
   // An older server uses no optional privilege, and so never reports one as missing.
   const token = supportsRemedies(permissions)
     ? entry.record
-    : { ...entry.record, missingOptionalPrivileges: Object.values(optionalRoles).flat() };
+    : { ...entry.record, missingOptionalPrivileges: broadPrivileges };
   const tokenRejection: OperationRejection | null = operationNames.every(
     // The privileges of some operations, such as downloads, are known only once their options are chosen.
     (name) =>

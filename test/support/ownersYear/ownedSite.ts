@@ -1,14 +1,15 @@
 import assert from 'node:assert/strict';
 import { dayMs } from '../../../src/base/units.ts';
-import { initialPermissions, initialSettings } from '../../../src/cli/init/initialSettings.ts';
+import { initialSettings } from '../../../src/cli/init/initialSettings.ts';
 import { commandLineActor } from '../../../src/cli/withStore.ts';
-import { createTokenCommands } from '../../../src/contract/config/pveumCommands.ts';
+import { ownerPermissions } from '../../../src/contract/access/rolePermissions.ts';
+import { setupBlock } from '../../../src/contract/config/pveumCommands.ts';
 import { stepBackupJobs } from '../../../src/simulator/world/backupJobs.ts';
 import type { VolumeStore } from '../../../src/simulator/world/volumes.ts';
 import { jumpMs, recordedChannel, Site } from '../alarmLifecycle/site.ts';
 import type { SimulatedCluster } from '../alarmSimulation/simulatedCluster.ts';
 import { RootShell } from './rootShell.ts';
-import { type SitePlan, secondBridge, tokenName } from './sitePlan.ts';
+import { type SitePlan, secondBridge, tokenId } from './sitePlan.ts';
 import { Story } from './story.ts';
 
 /** Rounds take most of the test's time, so the clusters are polled less often than by default. */
@@ -60,14 +61,16 @@ export class OwnedSite extends Site {
   async install(): Promise<void> {
     for (const { actualState } of this.clusters) await this.createToken(actualState.name);
     await this.start();
-    const firstKey = { actor: 'owner', label: null, permissions: initialPermissions, expiresAtMs: null };
+    const firstKey = { actor: 'owner', label: null, permissions: ownerPermissions, expiresAtMs: null };
     this.apiKey = (await this.store.keys.bootstrap(null, firstKey, commandLineActor())).key;
   }
 
   /** Pastes the setup's commands into a new installation. */
   async createToken(cluster: string): Promise<void> {
     this.#shells.set(cluster, new RootShell(this.cluster(cluster)));
-    assert.ok(await this.runAsRoot(cluster, createTokenCommands(this.plan.tokenPurpose, tokenName)));
+    assert.ok(
+      await this.runAsRoot(cluster, setupBlock({ level: this.plan.access, readsLogs: false, tokenId })),
+    );
   }
 
   cluster(name: string): SimulatedCluster {

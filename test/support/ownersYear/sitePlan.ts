@@ -1,11 +1,12 @@
-import { initialTokenPurpose } from '../../../src/cli/init/initialSettings.ts';
-import { dedicatedTokenId, type TokenPurpose } from '../../../src/contract/config/pveumCommands.ts';
+import type { AccessLevel } from '../../../src/contract/config/accessLevels.ts';
+import { accessLevels } from '../../../src/contract/config/accessLevels.ts';
+import { dedicatedTokenId } from '../../../src/contract/config/pveumCommands.ts';
 import { local, localZfs, nfs } from '../../../src/simulator/world/defaultWorld/commonSpecs.ts';
 import type { GuestSpec } from '../../../src/simulator/world/guestSpec.ts';
 import type { Random } from '../../../src/simulator/world/random.ts';
 import { localLvm, type SiteOptions } from '../alarmLifecycle/siteOptions.ts';
 
-export const tokenName = 'aggregator';
+export const tokenId = dedicatedTokenId('aggregator', '0a1b2c');
 export const secondBridge = 'vmbr1';
 export const image = 'nas:iso/debian-12.11.0-amd64-netinst.iso';
 
@@ -16,8 +17,8 @@ export interface SitePlan {
   readonly spare: SiteOptions | null;
   /** The local storage for disks. */
   readonly storage: string;
-  /** `init` creates a token for watching, and the editor also offers one for operating. */
-  readonly tokenPurpose: TokenPurpose;
+  /** The owner's answer in the setup. */
+  readonly access: AccessLevel;
   readonly hasBackupJob: boolean;
   /** The retention that the owner gives to a job. */
   readonly retention: string;
@@ -36,7 +37,7 @@ export function planSite(random: Random): SitePlan {
     nodes: names.length,
     release,
     addressing: 'everyNode',
-    tokenId: dedicatedTokenId(tokenName),
+    tokenId,
     spec: {
       nodes: names.map((name, index) => ({
         name,
@@ -77,20 +78,20 @@ export function planSite(random: Random): SitePlan {
     main: { ...cluster(nodes, 1, guests), replications },
     spare: chance(0.3) ? cluster(['spare1'], 2, [resident]) : null,
     storage: disks.storage,
-    tokenPurpose: chance(0.6) ? initialTokenPurpose : 'operate',
+    access: random.pick(accessLevels),
     hasBackupJob: chance(0.7),
     retention: random.pick(['keep-last=2', 'keep-last=7', 'keep-daily=3,keep-weekly=2']),
     vmShare,
   };
 }
 
-export function describePlan({ main: { release, spec }, spare, storage, tokenPurpose }: SitePlan): string {
+export function describePlan({ main: { release, spec }, spare, storage, access }: SitePlan): string {
   const nodes = spec?.nodes?.map(({ name }) => name).join(', ');
   const guests = spec?.guests?.map(
     ({ vmid, name, node, ha }) => `${vmid} (${name}${ha ? ', HA' : ''}) on ${node}`,
   );
   return [
     `The site has ${nodes} with Proxmox VE ${release} on ${storage}${spare ? ', and a second host' : ''}.`,
-    `Its guests are ${guests?.join(', ')}. The token may ${tokenPurpose}.`,
+    `Its guests are ${guests?.join(', ')}. The access level is ${access}.`,
   ].join(' ');
 }

@@ -5,12 +5,16 @@ import {
 } from '../../../src/aggregator/collect/model/missingPrivileges.ts';
 import { checkPrivileges } from '../../../src/cli/check/checkCluster.ts';
 import { checkMessages } from '../../../src/cli/check/checkMessages.ts';
-import { createTokenCommands } from '../../../src/contract/config/pveumCommands.ts';
+import { setupBlock } from '../../../src/contract/config/pveumCommands.ts';
 import type { PvePermissions } from '../../../src/pve/permissions.ts';
 
 /** Returns the permissions of a token that the wizard's commands create. */
 function wizardToken(without?: string): PvePermissions {
-  const privileges = [...createTokenCommands('operate', 'test').matchAll(/--privs (\S+)/g)]
+  const privileges = [
+    ...setupBlock({ level: 'operate', readsLogs: false, tokenId: 'proxbox@pve!editor-1' }).matchAll(
+      /--privs (\S+)/g,
+    ),
+  ]
     .flatMap(([, list = '']) => list.split(','))
     .filter((privilege) => privilege !== without);
   const granted = new Map(privileges.map((privilege) => [privilege, true]));

@@ -1,38 +1,84 @@
 import assert from 'node:assert/strict';
+import { type AccessLevel, accessLevels } from '../../../src/contract/config/accessLevels.ts';
 import {
-  createTokenCommands,
+  dedicatedTokenId,
+  grantBlock,
   grantCommands,
-  optionalRoleOf,
+  setupBlock,
 } from '../../../src/contract/config/pveumCommands.ts';
+import { guestOptions } from '../../../src/contract/intent/options/guestOptions.ts';
 import { operationNames } from '../../../src/contract/operate/operations.ts';
 import { requiredPrivileges } from '../../../src/contract/operate/privileges.ts';
 
 describe('the pveum commands', () => {
-  const privilegesOf = (block: string | null) =>
-    [...(block ?? '').matchAll(/--privs (\S+)/g)].flatMap(([, list = '']) => list.split(','));
+  const tokenId = dedicatedTokenId('editor', '0a1b2c3d');
+  const valuesOf = (block: string | null, option: string) =>
+    [...(block ?? '').matchAll(new RegExp(`--${option} (\\S+)`, 'g'))].flatMap(([, list = '']) =>
+      list.split(','),
+    );
+  const granted = (level: AccessLevel, readsLogs = false) =>
+    valuesOf(setupBlock({ level, readsLogs, tokenId }), 'privs');
 
   it('grant only audit privileges for watching', () => {
-    const kinds = privilegesOf(createTokenCommands('watch', 'a1')).map((name) => name.split('.').at(-1));
-    assert.deepEqual([...new Set(kinds)], ['Audit']);
+    assert.deepEqual([...new Set(granted('watch').map((name) => name.split('.').at(-1)))], ['Audit']);
   });
 
-  it('grant what every operation needs, for operating or in an optional role', () => {
-    const granted = privilegesOf(createTokenCommands('operate', 'a1'));
-    for (const operation of operationNames)
-      for (const { privileges } of requiredPrivileges(
-        operation,
-        { vmid: null, node: null },
-        { storage: 'nas' },
-      ))
-        assert.ok(
-          privileges.some((name) => granted.includes(name) || optionalRoleOf(name) !== undefined),
-          operation,
-        );
+  it('grant the released privileges for operating', () => {
+    const released =
+      `Datastore.AllocateSpace Datastore.AllocateTemplate SDN.Use Sys.AccessNetwork Sys.Console Sys.PowerMgmt
+      VM.Allocate VM.Backup VM.Clone VM.Config.CDROM VM.Config.CPU VM.Config.Cloudinit VM.Config.Disk VM.Config.HWType
+      VM.Config.Memory VM.Config.Network VM.Config.Options VM.Console VM.Migrate VM.PowerMgmt VM.Snapshot`.split(
+        /\s+/,
+      );
+    assert.deepEqual(granted('operate').sort(), [...granted('watch'), ...released].sort());
   });
 
-  it('add only the missing roles, and only to tokens of the dedicated user', () => {
-    assert.deepEqual(privilegesOf(grantCommands(['proxbox@pve!a1'], ['VM.Console'])), ['VM.Console']);
-    for (const id of ['ops@pve!a1', "proxbox@pve!a'b", 'proxbox@pve'])
+  it('grant what every operation and every guest setting needs, with full access', () => {
+    const full = granted('full');
+    const options = { storage: 'nas', pool: 'web', url: 'https://example.net/a.iso' };
+    const required = [
+      ...operationNames.flatMap((name) => requiredPrivileges(name, { vmid: null, node: null }, options)),
+      ...Object.values(guestOptions)
+        .flat()
+        .filter(({ applies }) => applies !== 'creation'),
+    ];
+    assert.deepEqual(
+      required.filter(({ privileges }) => !privileges.some((name) => full.includes(name))),
+      [],
+    );
+  });
+
+  it('allow reading logs at every level, but only on request', () => {
+    for (const level of accessLevels)
+      assert.deepEqual(
+        granted(level, true).filter((name) => !granted(level).includes(name)),
+        ['Sys.Syslog'],
+      );
+  });
+
+  it('name a privilege of version 9 only in a command of its own', () => {
+    for (const line of setupBlock({ level: 'full', readsLogs: true, tokenId }).split('\n'))
+      if (/VM\.(?:Replicate|GuestAgent)/.test(line)) assert.equal(valuesOf(line, 'privs').length, 1);
+  });
+
+  it('share no user and no role between two tokens', () => {
+    const [first = [], second = []] = [tokenId, dedicatedTokenId('editor', 'ffffff')].map((id) =>
+      valuesOf(setupBlock({ level: 'operate', readsLogs: true, tokenId: id }), '(?:users|roles)'),
+    );
+    assert.equal(new Set([...first, ...second]).size, 4);
+  });
+
+  it('withhold Sys.Modify from the path on which it would allow editing roles', () => {
+    assert.match(
+      grantBlock(tokenId, ['Sys.Modify']),
+      /acl modify \/access --tokens \S+ --roles PVEAuditor\n.*Sys\.Modify/,
+    );
+  });
+
+  it('add only the missing privileges, and only to dedicated tokens', () => {
+    for (const id of [tokenId, 'proxbox@pve!a1'])
+      assert.deepEqual(valuesOf(grantCommands([id], ['VM.Console']), 'privs'), ['VM.Console']);
+    for (const id of ['ops@pve!a1', "proxbox@pve!a'b", 'proxbox@pve', 'proxbox-admin@pve!a1'])
       assert.equal(grantCommands([id], ['VM.Console']), null, id);
   });
 });

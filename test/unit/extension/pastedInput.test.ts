@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { findPveToken } from '../../../src/contract/config/pveToken.ts';
-import { createTokenCommands } from '../../../src/contract/config/pveumCommands.ts';
+import { setupBlock } from '../../../src/contract/config/pveumCommands.ts';
 import { parseAddressList } from '../../../src/extension/connections/connectionDraft.ts';
 
 const id = 'proxbox@pve!editor-1';
@@ -20,7 +20,7 @@ describe('a pasted token', () => {
       `full-tokenid: ${id}\r\nvalue: ${secret}`,
       ` “${id} = ${secret}” `,
       `-H 'Authorization: PVEAPIToken=${id}=${secret}'`,
-      `old@pve!one ${secret.replace('0', 'f')} root@pve1:~# ${createTokenCommands('operate', 'editor-1')}${table}\nroot@pve1:~#`,
+      `old@pve!one ${secret.replace('0', 'f')} root@pve1:~# ${setupBlock({ level: 'operate', readsLogs: false, tokenId: 'proxbox@pve!editor-1' })}${table}\nroot@pve1:~#`,
     ])
       assert.deepEqual(findPveToken(text), { id, secret }, text);
   });

@@ -1,6 +1,6 @@
 import { snapshotFormat, storageCapabilities } from '../../../base/storageCapabilities.ts';
 import { compareNatural } from '../../../base/text.ts';
-import { operatorPrivileges } from '../../../contract/config/pveumCommands.ts';
+import { operatorPrivileges } from '../../../contract/config/accessLevels.ts';
 import { guestLabel } from '../../../contract/guestName.ts';
 import type {
   GuestSettings,

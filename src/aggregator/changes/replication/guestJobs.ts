@@ -1,4 +1,3 @@
-import { optionalRoleOf } from '../../../contract/config/pveumCommands.ts';
 import { guestLabel, type NamedGuest } from '../../../contract/guestName.ts';
 import type { OptionChoices } from '../../../contract/operate/optionChoices.ts';
 import { HttpFailure } from '../../../http/httpFailure.ts';
@@ -6,6 +5,7 @@ import type { GuestAddress } from '../../../pve/api/paths.ts';
 import { pveApi } from '../../../pve/api/pveApi.ts';
 import type { ReplicationState } from '../../../pve/clusterRecords.ts';
 import type { ClusterApi } from '../clusterAccess.ts';
+import { preflightMessages } from '../preflight/preflightMessages.ts';
 import { lacksPrivilege } from '../preflight/privilegeFindings.ts';
 import { ClusterProbe } from '../probe/clusterProbe.ts';
 import { replicationStepMessages as messages } from './replicationStepMessages.ts';
@@ -76,7 +76,11 @@ export async function privilegeBlocker(
   return (await lacksPrivilege(probe, path, [privilege]))
     ? {
         code: 'token_lacks_privilege',
-        message: messages.privilegeMissing({ privilege, path, role: optionalRoleOf(privilege) ?? '' }),
+        message: preflightMessages.privilegeMissing({
+          privileges: privilege,
+          path,
+          purposes: preflightMessages.forOperation(),
+        }),
       }
     : null;
 }

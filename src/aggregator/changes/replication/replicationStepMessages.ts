@@ -8,8 +8,6 @@ export const replicationStepMessages = defineMessages('replicationStep', {
   jobExists: '{guest} already has job {job} to {target}. Enable, sync or repair that job instead.',
   jobDisabled: 'Job {job} is disabled. Enable it first.',
   syncRunning: 'Job {job} is running. Wait until it has finished.',
-  privilegeMissing:
-    "The cluster's API token lacks {privilege} on {path}. Grant the optional role {role} in Proxmox, then try again.",
   noOtherNode: 'Replication needs a second node.',
   ownNode: '{guest} is on {target}. Choose another node.',
   targetUnknown: 'The cluster has no node {target}. Check its name.',

@@ -1,4 +1,4 @@
-import { optionalRoleOf } from '../../../contract/config/pveumCommands.ts';
+import { broadPrivileges } from '../../../contract/config/accessLevels.ts';
 import type { HiddenDataKind, MissingPrivilege } from '../../../contract/model/missingPrivilege.ts';
 import { operationNames } from '../../../contract/operate/operations.ts';
 import { requiredPrivileges } from '../../../contract/operate/privileges.ts';
@@ -41,12 +41,12 @@ export function missingReadPrivileges(permissions: PvePermissions): MissingPrivi
  * of several privileges, they are listed only if all of them are missing.
  */
 export function missingOperationPrivileges(permissions: PvePermissions): string[] {
-  return findMissing(permissions).filter((privilege) => optionalRoleOf(privilege) === undefined);
+  return findMissing(permissions).filter((privilege) => !broadPrivileges.includes(privilege));
 }
 
-/** Like {@link missingOperationPrivileges}, for the privileges of the optional roles. */
+/** Like {@link missingOperationPrivileges}, for the privileges that only full access has. */
 export function missingOptionalPrivileges(permissions: PvePermissions): string[] {
-  return findMissing(permissions).filter((privilege) => optionalRoleOf(privilege) !== undefined);
+  return findMissing(permissions).filter((privilege) => broadPrivileges.includes(privilege));
 }
 
 function findMissing(permissions: PvePermissions): string[] {

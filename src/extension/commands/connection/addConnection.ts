@@ -49,7 +49,7 @@ export async function addConnection(services: Services): Promise<void> {
   await registry.add(setting, draftToSecret(draft));
   if (setting.kind !== 'demo') void promptToRemoveDemo(services);
   await vscode.commands.executeCommand('proxbox.showOverview');
-  if (setting.kind === 'proxmox' && draft.purpose === 'operate') await offerWriteAccess(services, setting);
+  if (setting.kind === 'proxmox' && draft.access !== 'watch') await offerWriteAccess(services, setting);
 }
 
 function withoutCredentials(draft: ConnectionDraft): ConnectionDraft {

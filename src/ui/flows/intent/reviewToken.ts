@@ -1,10 +1,7 @@
 import { formatNameList } from '../../../base/format.ts';
 import { joinSentences, plainText } from '../../../base/text.ts';
-import {
-  createTokenCommands,
-  grantCommands,
-  operatorPrivileges,
-} from '../../../contract/config/pveumCommands.ts';
+import { operatorPrivileges } from '../../../contract/config/accessLevels.ts';
+import { dedicatedTokenId, grantCommands, setupBlock } from '../../../contract/config/pveumCommands.ts';
 import { clusterDisplayName } from '../../../domain/fleet/clusterNames.ts';
 import type { ClusterEntry } from '../../../domain/model/fleetRecordLookup.ts';
 import type { FlowContext } from '../flowContext.ts';
@@ -23,7 +20,7 @@ export async function reviewToken(
   const { host, model } = context;
   const { id: connectionId, kind } = entry.connection;
   const cluster = plainText(clusterDisplayName(model, entry), 60);
-  const tokenName = `operate-${context.newUuid().slice(0, 6)}`;
+  const tokenId = dedicatedTokenId(kind === 'proxmox' ? 'editor' : 'aggregator', context.newUuid());
   let isCopied = false;
   for (;;) {
     const check = await context
@@ -56,7 +53,8 @@ export async function reviewToken(
     );
     if (choice === undefined) return 'canceled';
     if (choice === 'accept') return 'accepted';
-    if (choice === 'copy') await host.copy(grants ?? createTokenCommands('operate', tokenName));
+    if (choice === 'copy')
+      await host.copy(grants ?? setupBlock({ level: 'operate', readsLogs: false, tokenId }));
     if (choice === 'paste')
       await host.changeConnection?.({ kind: 'connection', connectionId, command: 'updateKey' });
     isCopied = choice === 'copy';

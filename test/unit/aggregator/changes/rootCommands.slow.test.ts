@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { createTokenCommands } from '../../../../src/contract/config/pveumCommands.ts';
+import { privilegesOf } from '../../../../src/contract/config/accessLevels.ts';
 import { operationRoutes } from '../../../../src/contract/operate/operationRoutes.ts';
 import type { SimBackupJob } from '../../../../src/simulator/world/model.ts';
 import { enableWrites } from '../../../support/alarmLifecycle/contradictions.ts';
@@ -78,9 +78,7 @@ describe('the command for root', () => {
     sites.push(site);
     site.config.apiKeys?.push({ key: viewerKey, permissions: ['view'] });
     if (token === 'watch')
-      site.setPermissions([
-        { path: '/', privileges: createTokenCommands('watch', 'test').match(/\w+\.Audit/g) ?? [] },
-      ]);
+      site.setPermissions([{ path: '/', privileges: privilegesOf({ level: 'watch', readsLogs: false }) }]);
     await site.start();
     await site.run(minuteMs);
     prepare?.(site);

@@ -1,0 +1,17 @@
+import { defineMessages } from '../../base/messageCatalog.ts';
+
+/** What each access level enables, what it leaves out, and what else its token could do. */
+export const accessLevelMessages = defineMessages('accessLevel', {
+  watch: 'Shows state, alarms and predictions.',
+  watchLimits: 'Backups on storages stay unchecked.',
+  watchRisk: 'The token can read all settings, but change nothing.',
+  operate: 'Also manages guests, nodes and HA, and checks backups.',
+  operateLimits: 'Jobs, services, cleanups and parts of a recovery need a root shell.',
+  operateRisk: 'Outside Proxbox, the token could delete guests and backups.',
+  full: 'Also edits jobs, frees space, starts services and recovers hosts.',
+  fullLimits: 'Only root-only settings, such as bind mounts, need a shell.',
+  fullRisk: 'Outside Proxbox, the token could delete all data, and change storages, networks and firewalls.',
+  logs: 'System logs help to explain failures, and show who changed a VM.',
+  logsRisk: 'Every user of Proxbox will be able to read the logs.',
+  tokenNotCreated: 'No token was created. If it already exists, its secret is unchanged.',
+});
