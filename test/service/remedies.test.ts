@@ -81,8 +81,8 @@ describe('remedies', () => {
     it('is computed after the prompts of its operation', async () => {
       const { vmid } = await put('qemu');
       const create = presetButton('create_backup_job', [guestId(vmid)], { storage: 'nas' });
-      const prompts = await select(rootButton(create).action, 'local', 'sat 03:00', 'copy');
-      assert.match(flows.shown.clipboard ?? '', /^pvesh create .*--storage local.*'sat 03:00'/);
+      const prompts = await select(rootButton(create).action, 'local', 'sat 03:00', 'keep-last=2', 'copy');
+      assert.match(flows.shown.clipboard ?? '', /^pvesh create .*--storage local.*'sat 03:00'.*keep-last=2/);
       assert.match(JSON.stringify(prompts.at(-1)), /system disk/);
     });
 
@@ -233,6 +233,17 @@ describe('remedies', () => {
       world().backupJobs.map((job) => [job.id, job.vmids]),
       [['nightly', vmids]],
     );
+  });
+
+  it('estimates a new job in a dry run, and gives it a retention only on request', async () => {
+    const { vmid } = await put('qemu');
+    const line = `create-backup-job ${vmid} --cluster lab --job sized --storage nas --schedule 01:17`;
+    const estimateOf = async (flags: string) => JSON.parse((await cli(`${line} ${flags}`)).stdout).estimate;
+    const unlimited = await estimateOf('--dry-run --json');
+    assert.ok(unlimited.length > 0);
+    assert.notDeepEqual(await estimateOf('--dry-run --json --auto-retention'), unlimited);
+    assert.equal((await cli(`${line} --auto-retention --yes`)).code, exitCodes.ok);
+    assert.match(world().backupJobs.pop()?.retention ?? '', /keep-last/);
   });
 
   it('runs a backup job for exactly its guests, unless it is disabled', async () => {

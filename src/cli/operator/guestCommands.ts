@@ -1,10 +1,8 @@
 import type { GuestState } from '../../contract/model/fleetQueries.ts';
 import { mayHaveConsequences } from '../../contract/operate/consequences.ts';
-import type { NewBackupJob } from '../../contract/operate/newBackupJob.ts';
 import type { OptionValues } from '../../contract/operate/optionDeclarations.ts';
 import { readServerProtection } from '../../ui/flows/protection.ts';
 import { fetchPreview, needsConfirmation, previewLines } from '../../ui/operations/consequenceText.ts';
-import { newJobChange } from '../../ui/operations/jobChanges.ts';
 import { type GuestRowOperation, isHaOperation } from '../../ui/operations/operationChecks.ts';
 import {
   guestOperationImpact,
@@ -39,16 +37,6 @@ export function planGuestSteps(
     const request = await findRequiredRequest(server, operation, guests, options);
     if (request !== null)
       return (await import('./approvalCommands.ts')).requestInstead(server, request, given);
-    if (operation === 'create_backup_job' && options.retention !== undefined) {
-      const { reviewNewJob } = await import('./jobRequests.ts');
-      const exitCode = await reviewNewJob(
-        server,
-        cluster,
-        newJobChange(options as NewBackupJob, guests),
-        given,
-      );
-      if (exitCode !== null) return exitCode;
-    }
     const preview = await fetchPreview(server, cluster, steps);
     printNotes(...previewLines(preview, Number.POSITIVE_INFINITY));
     const notes =

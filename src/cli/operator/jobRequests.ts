@@ -1,7 +1,6 @@
 import { longTimeoutMs } from '../../client/apiCaller.ts';
 import { intentRoutes } from '../../contract/intent/intentRoutes.ts';
 import type { JobChange, RetentionPreview } from '../../contract/intent/jobChange.ts';
-import { previewJobChange } from '../../ui/operations/jobChanges.ts';
 import { retentionLoss, retentionRows } from '../../ui/text/retentionText.ts';
 import { retentionViewMessages } from '../../ui/text/retentionViewMessages.ts';
 import { printNotes } from '../commandLine.ts';
@@ -14,19 +13,6 @@ import { operatorMessages as messages } from './operatorMessages.ts';
 import { tableLines } from './table.ts';
 
 /** Requests the changes of backup jobs that need approval. */
-
-/** Prints the space that a new job needs. If it needs approval, requests it and returns the exit code. */
-export async function reviewNewJob(
-  server: ServerConnection,
-  cluster: string,
-  change: JobChange,
-  options: CommonOptions,
-): Promise<number | null> {
-  const preview = await previewJobChange(server, cluster, change);
-  if (preview.needs_approval) return requestJobChange(server, cluster, change, preview, options);
-  printNotes(...preview.space_notes);
-  return null;
-}
 
 /** Shows a preview, and creates its request. The exit code says that the change has not been made. */
 export async function requestJobChange(

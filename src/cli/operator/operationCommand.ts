@@ -18,6 +18,8 @@ export function operationCommand(operation: OperationName): OperatorCommand {
       addOperationFlags(command, operation, isEdit);
       if (operations[operation].nodePower === 'off')
         command.option('--accept-risks', messages.outageRisksOption());
+      if (operation === 'create_backup_job')
+        command.option('--auto-retention', messages.autoRetentionOption());
       return withRunOptions(command.option('--as-root', messages.asRootOption()));
     },
     async (server, args, given) => {
@@ -31,6 +33,10 @@ export function operationCommand(operation: OperationName): OperatorCommand {
       requireValidOptions(operation, options);
       if (isGuestOperation(operation) || actsOn(operation, 'haResource')) {
         const guests = await resolveGuests(server, names, given.cluster);
+        if (operation === 'create_backup_job') {
+          const { planNewJob } = await import('./planNewJob.ts');
+          return runSteps(server, await planNewJob(server, guests, options, given), given);
+        }
         return runSteps(server, planGuestSteps(server, operation, guests, options, given), given);
       }
       const { planNodeSteps } = await import('./planNodeSteps.ts');

@@ -129,6 +129,7 @@ export const operatorMessages = defineMessages('cliOperator', {
   addGuestsOption: 'request to add guests, by default with its own retention',
   oldBackupsOption: 'also accept older backups of existing guests',
   confirmRetention: 'Set the retention of {job}?',
+  autoRetentionOption: 'without --retention, use the retention that the aggregator proposes for the storage',
   noRootRetention:
     'No command for root can replace an approved request. Omit --as-root, or change the job in Proxmox.',
   thinHint:

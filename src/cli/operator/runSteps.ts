@@ -25,6 +25,8 @@ export interface StepPlan {
   readonly concurrency?: number;
   /** What the steps will do, beyond their predicted consequences. */
   readonly notes?: readonly string[];
+  /** The space that the steps will need. Unlike `notes`, it does not replace the server's notes in a dry run. */
+  readonly estimate?: readonly string[];
   /** Resolves to an exit code if the command ends without a run. @throws CommandError */
   confirm(): Promise<number | null>;
 }
@@ -35,10 +37,10 @@ export async function runSteps(
   plan: StepPlan,
   given: CommonOptions,
 ): Promise<number> {
-  const { cluster, steps, concurrency, notes = [] } = plan;
+  const { cluster, steps, concurrency, notes = [], estimate = [] } = plan;
   if (given.asRoot) return printRootCommand(server, plan, given);
   if (given.dryRun) return dryRun(server, plan, given);
-  printNotes(...notes);
+  printNotes(...notes, ...estimate);
   return (
     (await plan.confirm()) ??
     executeRun(server, given, (runUuid) => server.operate(cluster, { runUuid, steps, concurrency }))
@@ -60,12 +62,12 @@ export function fetchRootCommand(
 /** Standard output gets only the command. */
 async function printRootCommand(
   server: ServerConnection,
-  { cluster, steps, notes = [] }: StepPlan,
+  { cluster, steps, notes = [], estimate = [] }: StepPlan,
   given: CommonOptions,
 ): Promise<number> {
   const reply = await fetchRootCommand(server, cluster, steps);
   const { command, node, results, unchecked } = reply;
-  if (command !== null) reply.notes = [...new Set([...notes, ...reply.notes])];
+  if (command !== null) reply.notes = [...new Set([...notes, ...reply.notes, ...estimate])];
   if (!given.json)
     printNotes(...rootCommandLines(reply, steps), ...(node === null ? [] : [messages.runAsRoot({ node })]));
   printResult(given, reply, () => (command === null ? [] : [command]));
@@ -75,7 +77,7 @@ async function printRootCommand(
 
 /** Prints the refusals and the consequences of steps. Unlike a real run, it fails if the server offers no preview. */
 async function dryRun(server: ServerConnection, plan: StepPlan, given: CommonOptions): Promise<number> {
-  const { cluster, steps } = plan;
+  const { cluster, steps, estimate } = plan;
   const review = steps.some((step) => isGuestOperation(step.operation) || mayHaveConsequences(step))
     ? await server.reviewSteps(cluster, steps)
     : { preview: { consequences: [], ha: [] } };
@@ -88,8 +90,12 @@ async function dryRun(server: ServerConnection, plan: StepPlan, given: CommonOpt
   const notes = plan.notes
     ? [...plan.notes, ...skipped, ...refusals]
     : await readStepNotes(server, cluster, steps, checks);
-  const lines = [...(notes ?? refusals), ...previewLines(preview, Number.POSITIVE_INFINITY)];
-  printResult(given, { ...preview, refusals, ...(notes && { notes }) }, () =>
+  const lines = [
+    ...(notes ?? refusals),
+    ...(estimate ?? []),
+    ...previewLines(preview, Number.POSITIVE_INFINITY),
+  ];
+  printResult(given, { ...preview, refusals, ...(notes && { notes }), ...(estimate && { estimate }) }, () =>
     lines.length === 0 ? [plan.notes ? messages.checksPassed() : messages.noConsequences()] : lines,
   );
   return refusals.length > 0 || preview.consequences.some(isWarning) ? exitCodes.blocked : exitCodes.ok;

@@ -41,7 +41,7 @@ export const alarmMessages = defineMessages('alarm', {
     'Copy DISK and all of its SETTINGS except "backup" from "{tool} config {vmid}". Proxmox resets any setting that you omit. A running container applies the change at its next start.',
   listCommandAdvice: 'The new list replaces the current one.',
   newJobKeepsAll:
-    'The new job will keep all backups. Unless a backup server prunes them, add --retention, or use "proxbox set-retention" before the storage fills up.',
+    'The command proposes a retention, unless a backup server prunes by itself or denies pruning. A job without a retention will keep all backups.',
   newJobPrunes:
     'The command estimates the space before it asks. If the guests already have backups on that storage, the retention needs an approved request.',
   jobMayKeepAll:

@@ -126,6 +126,7 @@ function describeAction(entry: ClusterEntry, action: PageAction): Partial<Remedy
       const node = nodeId === undefined ? null : nameOf(nodeId);
       const advice = adviceFor(verb, options);
       const flags = (action.options ? null : haFixWords(entry, verb, ids[0])) ?? optionWords(verb, options);
+      if (verb === 'create_backup_job' && options.retention === undefined) flags.push('--auto-retention');
       const command = proxbox(cliCommandOf(verb), ...subjectWords(verb, ids), ...flags);
       return { verb, vmids, node, options, command, ...(advice !== null && { advice }) };
     }
@@ -172,7 +173,8 @@ function adviceFor(operation: OperationName, { storage, retention }: PresetOptio
   if (operation !== 'create_backup_job') return null;
   return joinSentences(
     storage === undefined ? alarmMessages.chooseJobStorage() : null,
-    retention === undefined ? alarmMessages.newJobKeepsAll() : alarmMessages.newJobPrunes(),
+    retention === undefined ? alarmMessages.newJobKeepsAll() : null,
+    alarmMessages.newJobPrunes(),
   );
 }
 

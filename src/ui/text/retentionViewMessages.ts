@@ -16,6 +16,10 @@ export const retentionViewMessages = defineMessages('retentionView', {
     'This also removes the backups that the {count:job|jobs} {jobs} made of the same guests, regardless of {count:its|their} own retention.',
   noLoss: 'No existing backup is affected.',
   needsApproval: 'This change can remove existing backups, so it needs an approved request.',
+  noProposal: 'No retention is proposed.',
+  noRootProposal:
+    'The guests already have backups on that storage, so a retention needs an approved request.',
+  earlierGuest: 'Former {guest}',
   typeJob: "Type the job's ID to confirm.",
   jobMismatch: "The text does not match the job's ID.",
   checkJob: 'Check the job in Proxmox before you create a new request.',

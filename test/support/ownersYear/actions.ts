@@ -54,7 +54,9 @@ export function freeSpace(
     const forRoot = offered.filter(
       ({ missing_privilege: privilege }, index) => privilege !== null || index >= maxRequestVolumes,
     );
-    for (const [host, rows] of groupBy(forRoot, (row) => row.node))
+    // The older backups of a guest have no command, and wait for the next visit.
+    const commanded = forRoot.filter(({ command }) => command !== null);
+    for (const [host, rows] of groupBy(commanded, (row) => row.node))
       await site.runAsRoot(cluster, rows.map(({ command }) => command).join('\n'), host);
     const volumes = offered.filter((row) => !forRoot.includes(row)).map(({ volume }) => volume);
     if (volumes.length === 0) return;

@@ -4,7 +4,8 @@ import type { FleetAlarm } from '../../../src/contract/model/alarms/fleetAlarm.t
 import type { Remedy } from '../../../src/contract/model/alarms/remedy.ts';
 import { defaultBackupSchedule } from '../../../src/contract/operate/guest/backupJobs.ts';
 import { toWireStep } from '../../../src/contract/operate/operationRoutes.ts';
-import { newJobChange } from '../../../src/ui/operations/jobChanges.ts';
+import { keepAll } from '../../../src/contract/operate/retention.ts';
+import { newJobChange, proposalOf } from '../../../src/ui/operations/jobChanges.ts';
 import { recoverySteps } from '../../../src/ui/operations/recovery.ts';
 import { operate } from '../alarmLifecycle/operate.ts';
 import { previewRetention } from '../alarmLifecycle/retention.ts';
@@ -96,16 +97,15 @@ async function runOperation(site: OwnedSite, cluster: string, remedy: Remedy): P
             `/operate/clusters/${cluster}/guests/${vmids[0]}/choices/${verb}/${name}?as_root=${asRoot}`,
           );
   }
-  if (verb === 'create_backup_job' && options.retention !== undefined) {
+  if (verb === 'create_backup_job') {
     const change = newJobChange(
       { storage: '', schedule: '', ...options },
       vmids.map((vmid) => ({ vmid })),
     );
-    const { needs_approval: needsApproval, blocker } = await previewRetention(site, change, cluster);
-    const isRefused = blocker !== null && blocker.code !== 'token_lacks_privilege';
-    // These refusals advise a job that keeps all backups.
-    if (isRefused || (needsApproval && asRoot)) delete options.retention;
-    else if (needsApproval) return changeJob(site, cluster, change);
+    const preview = await previewRetention(site, change, cluster);
+    // The refusal of a preset retention also advises a job that keeps all backups.
+    options.retention = proposalOf(preview, asRoot).retention;
+    if (preview.needs_approval && options.retention !== keepAll) return changeJob(site, cluster, change);
   }
   const steps = [
     ...(vmids.length === 0 ? [{ verb, node, options }] : vmids.map((vmid) => ({ verb, vmid, options }))),

@@ -72,8 +72,8 @@ export function proposeJobStorage(
 }
 
 /**
- * Returns the option for a new job's retention, sized by the guests' root disks. A backup server gets none, because it
- * may prune by itself or deny pruning. Nor does a guest whose VMID has only backups that may be another guest's.
+ * Returns the option for a new job's retention, sized by the guests' root disks. It is empty if only a live preview
+ * can propose one: a backup server may prune by itself or deny pruning, and a VMID may have another guest's backups.
  */
 export function proposeJobRetention(
   records: RelatedRecordLookup,

@@ -1,5 +1,7 @@
+import { joinSentences } from '../../../base/text.ts';
 import { longTimeoutMs } from '../../../client/apiCaller.ts';
 import { isGuestOperation } from '../../../contract/operate/guest/guestOperations.ts';
+import type { NewBackupJob } from '../../../contract/operate/newBackupJob.ts';
 import {
   type OperationStep,
   operationRoutes,
@@ -8,7 +10,9 @@ import {
 import { operations } from '../../../contract/operate/operations.ts';
 import { validateRetention } from '../../../contract/operate/retention.ts';
 import type { PageAction } from '../../../contract/pageElements.ts';
+import { supportsRetention } from '../../../domain/model/writePermissions.ts';
 import { UserFacingError } from '../../host/userFacingError.ts';
+import { newJobChange, previewJobChange, proposalOf } from '../../operations/jobChanges.ts';
 import { rootCommandLines } from '../../operations/rootCommandText.ts';
 import { retentionViewMessages } from '../../text/retentionViewMessages.ts';
 import { fetchFrom } from '../drafts/prompts.ts';
@@ -46,12 +50,21 @@ export async function showRootCommand(
       : known;
   if (answers === undefined) return;
   const { as_root: _forChoices, ...options } = answers;
-  // The proposed retention was sized for the proposed storage.
-  if (presets.retention !== undefined && 'storage' in options && options.storage === presets.storage) {
+  if (
+    guest &&
+    operation === 'create_backup_job' &&
+    supportsRetention(model.permissions(entry.connection.id))
+  ) {
+    const change = newJobChange(options as NewBackupJob, [guest, ...others]);
+    const preview = await fetchFrom(access, (client, cluster) => previewJobChange(client, cluster, change));
+    const { retention: value, notes } = proposalOf(preview, true);
     const retention = await host.input({
       title: operations[operation].title,
-      prompt: retentionViewMessages.hint(),
-      value: presets.retention,
+      prompt: joinSentences(
+        retentionViewMessages.hint(),
+        ...(notes.length > 0 ? notes : preview.space_notes),
+      ),
+      value,
       validateInput: validateRetention,
     });
     if (retention === undefined) return;

@@ -34,11 +34,11 @@ describe('the remedies for guests without a backup job', () => {
     return { remedies, storages, asksForStorage: nextStep?.includes(alarmMessages.noJobStorage()) };
   }
 
-  it('propose the backup server to a read-only token, and say that the job keeps everything', async () => {
+  it('propose the backup server to a read-only token, and leave its retention to a preview', async () => {
     site.setPermissions([{ path: '/', privileges: ['Sys.Audit', 'VM.Audit', 'Datastore.Audit'] }]);
     const { remedies, storages, asksForStorage } = await alarmWith();
     assert.deepEqual([storages, asksForStorage], [['pbs', 'pbs'], false]);
-    for (const { advice } of remedies) assert.equal(advice, alarmMessages.newJobKeepsAll());
+    for (const { command } of remedies) assert.match(command ?? '', / --auto-retention/);
   });
 
   it('neither extend, enable nor copy a job on the system disk', async () => {
