@@ -1,5 +1,6 @@
 import type { OperationStep } from '../../contract/operate/operationRoutes.ts';
 import type { ListedBackup } from '../../contract/operate/restore.ts';
+import { ownerVmidOf, withFormerBackups } from '../../contract/operate/restore.ts';
 import { formatGuestLabel } from '../../ui/changes/planText.ts';
 import { restoreViewMessages } from '../../ui/restore/restoreViewMessages.ts';
 import { CommandError, printNotes } from '../commandLine.ts';
@@ -41,7 +42,11 @@ export const restoreCommand = defineCommand<Options>(
         ? { cluster: options.cluster, vmid: parseId(name) }
         : await resolveGuest(server, name, options.cluster);
     const { cluster } = original;
-    const { volume: backup, kind, node: backupNode } = await chooseBackup(server, original, options);
+    const {
+      volume: backup,
+      kind,
+      node: backupNode,
+    } = await chooseBackup(server, original, options, /^\d+$/.test(name));
     const settings = {
       backup,
       disconnect_network: options.disconnectNetwork,
@@ -77,13 +82,18 @@ export const restoreCommand = defineCommand<Options>(
   },
 );
 
+/** Prefers the guest's own backups. A VMID, unlike a name, can also mean a guest that had it before. */
 async function chooseBackup(
   server: ServerConnection,
   { cluster, vmid }: { readonly cluster: string; readonly vmid: number },
   { backup }: Options,
+  isVmid: boolean,
 ): Promise<ListedBackup> {
-  const { backups, problems } = await server.backups(cluster, { vmid });
-  printNotes(...problems.map(({ message }) => message));
+  const list = await server.backups(cluster, { vmid });
+  printNotes(...list.problems.map(({ message }) => message));
+  const all = withFormerBackups(list);
+  const own = all.filter((each) => ownerVmidOf(each) === vmid);
+  const backups = backup !== undefined || (isVmid && own.length === 0) ? all : own;
   const [newest] = backups;
   const chosen = backups.find(({ volume, verdict = 'usable' }) =>
     backup === undefined ? verdict === 'usable' : volume === backup,

@@ -51,6 +51,7 @@ const guestFields = () => ({
   vmid: z.number(),
   kind: openEnum(['qemu', 'lxc']),
   name: lenientText,
+  is_other_guest: z.boolean().optional().describe('Set if it is not the guest that has this VMID now.'),
   node: lenientText.describe('The node that has the backups; `null` on a shared storage.'),
   kept: z
     .number()

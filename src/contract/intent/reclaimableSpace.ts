@@ -80,6 +80,7 @@ export const reclaimableSpaceSchema = lazyObject(() => ({
         name: lenientText,
         kept: z.number(),
         removed: z.number(),
+        volumes: z.array(z.string()).describe('The offered backups, which can have a former VMID.'),
       }),
     )
     .optional()
@@ -88,3 +89,8 @@ export const reclaimableSpaceSchema = lazyObject(() => ({
   notes: lenientRows(z.string()).describe('What could not be listed, and why freed space is unknown.'),
 }));
 export type ReclaimableSpace = z.infer<typeof reclaimableSpaceSchema>;
+
+/** Whether a volume is a backup on a backup server, whose space only a garbage collection frees. */
+export function isOnBackupServer({ volume }: { readonly volume: string }): boolean {
+  return /:backup\/(?:vm|ct)\//.test(volume);
+}

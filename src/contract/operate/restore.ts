@@ -55,18 +55,38 @@ export const listedBackupSchema = lazyObject(() => ({
   verification: lenientText,
   /** What the list shows about the backup, whichever guest it belongs to. Omitted by older servers. */
   verdict: backupVerdictSchema.optional(),
+  owner: z
+    .object({
+      vmid: lenientNumber.describe("That guest's current VMID; `null` if the cluster does not list it."),
+      name: lenientText.describe('Its name in the backup.'),
+    })
+    .optional()
+    .describe('Set if the backup is known to belong to a guest that no longer has its VMID.'),
 }));
 export type ListedBackup = z.infer<typeof listedBackupSchema>;
 
 export const backupListSchema = lazyObject(() => ({
   /** Newest first. */
   backups: lenientRows(listedBackupSchema),
+  former_backups: lenientRows(listedBackupSchema)
+    .optional()
+    .describe('For a query with `vmid`, the backups that this guest has under its former VMIDs.'),
   /** The number of older backups that were left out. A query for one VMID returns them. */
   omitted: z.number().catch(0),
   /** Why the list may be incomplete. If there is a problem, an empty list does not mean that no backup exists. */
   problems: lenientRows(z.object({ code: z.string(), message: z.string() })),
 }));
 export type BackupList = z.infer<typeof backupListSchema>;
+
+/** Returns the backups of a list together with those under former VMIDs, newest first. */
+export function withFormerBackups({ backups, former_backups: former = [] }: BackupList): ListedBackup[] {
+  return [...backups, ...former].sort((a, b) => (b.taken_at ?? 0) - (a.taken_at ?? 0));
+}
+
+/** Returns the current VMID of a backup's guest; `null` if that guest is known not to be listed. */
+export function ownerVmidOf({ owner, vmid }: ListedBackup): number | null {
+  return owner === undefined ? vmid : owner.vmid;
+}
 
 const backupQuerySchema = lazyStrictObject(() => ({
   vmid: vmid.optional(),

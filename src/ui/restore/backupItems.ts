@@ -1,6 +1,7 @@
 import { formatAge, formatBytes } from '../../base/format.ts';
 import { formatDayAndTime } from '../../base/formatTime.ts';
 import type { BackupList, ListedBackup } from '../../contract/operate/restore.ts';
+import { ownerVmidOf, withFormerBackups } from '../../contract/operate/restore.ts';
 import { backupVerdictState } from '../../domain/states/backupStates.ts';
 import { formatGuestLabel } from '../changes/planText.ts';
 import { escapeIcons } from '../text/markdown.ts';
@@ -39,25 +40,18 @@ export function backupKey({ node, volume }: ListedBackup): string {
 
 /** Returns the backups sorted by VMID and then newest first, followed by warnings if the list is incomplete. */
 export function backupRows(list: BackupList, guestOf: GuestLookup, nowMs: number): PickRow<BackupChoice>[] {
-  const rows = list.backups
-    .toSorted((a, b) => (a.vmid ?? 0) - (b.vmid ?? 0))
+  const rows = withFormerBackups(list)
+    .sort((a, b) => (ownerVmidOf(a) ?? a.vmid ?? 0) - (ownerVmidOf(b) ?? b.vmid ?? 0))
     .map((backup): PickRow<BackupChoice> => {
-      const {
-        vmid,
-        kind,
-        storage,
-        node,
-        size_bytes: sizeBytes,
-        taken_at: takenAtSeconds,
-        verification,
-      } = backup;
+      const { kind, storage, node, size_bytes: sizeBytes, taken_at: takenAtSeconds, verification } = backup;
+      const vmid = ownerVmidOf(backup);
       const guest = vmid === null ? undefined : guestOf(vmid);
       const exists = guest?.kind === kind;
       const problem = verification === 'failed' ? messages.corrupt() : backupVerdictState(backup)?.label;
       const description = [
         backupTime(backup, nowMs),
         takenAtSeconds === null ? null : messages.age({ age: formatAge(nowMs - takenAtSeconds * 1000) }),
-        exists ? null : messages.deletedGuest(),
+        describeOwner(backup, exists, guestOf),
       ];
       const detail = [
         node === null ? storage : messages.storageOnNode({ storage, node }),
@@ -66,7 +60,7 @@ export function backupRows(list: BackupList, guestOf: GuestLookup, nowMs: number
         backup.notes,
       ];
       return {
-        label: `${problem === undefined || backup.verdict === 'unknown' ? '' : '$(error) '}${escapeIcons(formatGuestLabel({ kind, vmid, name: exists ? guest.name : null }))}`,
+        label: `${problem === undefined || backup.verdict === 'unknown' ? '' : '$(error) '}${escapeIcons(formatGuestLabel(exists ? { kind, vmid, name: guest.name } : { ...backup, name: backup.owner?.name ?? null }))}`,
         description: joinParts(description),
         detail: joinParts(detail),
         value: { backup },
@@ -87,6 +81,12 @@ export function backupRows(list: BackupList, guestOf: GuestLookup, nowMs: number
       value: { problem: message },
     })),
   ];
+}
+
+function describeOwner({ owner, vmid }: ListedBackup, exists: boolean, guestOf: GuestLookup): string | null {
+  if (owner === undefined || vmid === null) return exists ? null : messages.deletedGuest();
+  if (exists) return messages.formerVmid({ vmid });
+  return guestOf(vmid) === undefined ? messages.deletedGuest() : messages.otherGuest();
 }
 
 function joinParts(parts: readonly (string | null)[]): string {

@@ -2,6 +2,7 @@ import { formatBytes } from '../../base/format.ts';
 import { plainText } from '../../base/text.ts';
 import type { ListedBackup, RestorePreview } from '../../contract/operate/restore.ts';
 import { backupVerdictState } from '../../domain/states/backupStates.ts';
+import { formatGuestLabel } from '../changes/planText.ts';
 import { optional, parseVmid } from '../drafts/settingInputs.ts';
 import { nameOptions } from '../drafts/sourceOptions.ts';
 import type { FormFields } from '../forms/formFields.ts';
@@ -80,7 +81,10 @@ export function restoreFields(
     shouldKeepMacs: fields.checkbox('keepMacs', {
       label: messages.keepMacs(),
       hint: messages.keepMacsHint(),
-      initial: guest === null && (vmid ?? preview?.vmid ?? backup.vmid) === backup.vmid,
+      initial:
+        guest === null &&
+        backup.owner?.vmid == null &&
+        (vmid ?? preview?.vmid ?? backup.vmid) === backup.vmid,
     }),
     isDisconnected: fields.checkbox('disconnect', {
       label: messages.disconnect(),
@@ -119,6 +123,7 @@ function backupLabel(backup: ListedBackup, nowMs: number): string {
   const problem = verification === 'failed' ? messages.corrupt() : backupVerdictState(backup)?.label;
   const parts = [
     backupTime(backup, nowMs),
+    backup.owner ? formatGuestLabel({ ...backup, name: backup.owner.name }) : null,
     node === null ? storage : messages.storageOnNode({ storage, node }),
     sizeBytes === null ? null : formatBytes(sizeBytes),
     problem ?? (verification === 'ok' ? messages.verified() : null),

@@ -9,6 +9,8 @@ export const restoreViewMessages = defineMessages('restoreView', {
   noneVisible: 'No backups could be listed. {reason}',
   selectBackup: 'Select a backup, or type a name, VMID or date',
   deletedGuest: 'Deleted guest',
+  otherGuest: 'Another guest with this VMID',
+  formerVmid: 'Former VMID {vmid}',
   unknownTime: 'Time not checked',
   age: '{age} ago',
   storageOnNode: '{storage} on {node}',

@@ -14,12 +14,18 @@ import { retentionViewMessages as messages } from './retentionViewMessages.ts';
 export function retentionRows({ guests }: RetentionSummary): string[][] {
   return guests.map(({ node, kept, removed, oldest_kept_at: oldest, ...guest }) => [
     node === null
-      ? guestLabel(guest)
-      : messages.onNode({ guest: guestLabel(guest), node: plainText(node, 63) }),
+      ? ownerLabel(guest)
+      : messages.onNode({ guest: ownerLabel(guest), node: plainText(node, 63) }),
     String(kept),
     String(removed),
     oldest === null ? '' : formatUtc(oldest * 1000),
   ]);
+}
+
+function ownerLabel(
+  row: Pick<RetentionSummary['guests'][number], 'vmid' | 'kind' | 'name' | 'is_other_guest'>,
+): string {
+  return row.is_other_guest ? messages.earlierGuest({ guest: guestLabel(row) }) : guestLabel(row);
 }
 
 /** Returns the table of {@link retentionRows}; `null` if no guest has backups. */

@@ -1,6 +1,7 @@
 import { formatAge, formatBytes, formatNameList } from '../../base/format.ts';
 import { joinSentences, plainText } from '../../base/text.ts';
 import type { DeletableVolume, KeptVolume } from '../../contract/intent/reclaimableSpace.ts';
+import { isOnBackupServer } from '../../contract/intent/reclaimableSpace.ts';
 import type { ListColumn } from '../../contract/page.ts';
 import { commonMessages } from './commonMessages.ts';
 import { volumeMessages as messages } from './volumeMessages.ts';
@@ -60,6 +61,6 @@ export function volumeLossWarning(volumes: readonly Volume[]): string {
     volumes.some(({ category }) => category.endsWith('_disk')) ? messages.disksLoss() : null,
     volumes.some(({ category }) => category === 'backup') ? messages.backupsLoss() : null,
     freedText(volumes),
-    volumes.some(({ volume }) => /:backup\/(?:vm|ct)\//.test(volume)) ? messages.serverFreesLater() : null,
+    volumes.some(isOnBackupServer) ? messages.serverFreesLater() : null,
   );
 }

@@ -18,9 +18,9 @@ export function guestLives(site: Site, cluster: SimulatedCluster = site) {
   const post = (path: string, params: PveParams) =>
     finish(api.write('POST', `/nodes/${node}/${path}`, params));
   return {
-    create(kind: 'qemu' | 'lxc', vmid: number, name: string): Promise<void> {
+    create(kind: 'qemu' | 'lxc', vmid: number, name: string, params: PveParams = {}): Promise<void> {
       if (kind === 'qemu')
-        return post(kind, { vmid, name, scsi0: `${storage}:1`, net0: 'virtio,bridge=vmbr0' });
+        return post(kind, { vmid, name, scsi0: `${storage}:1`, net0: 'virtio,bridge=vmbr0', ...params });
       const ostemplate =
         state.volumes.listByStorage(node, 'local').find(({ content }) => content === 'vztmpl')?.volid ?? '';
       return post(kind, {
@@ -30,6 +30,7 @@ export function guestLives(site: Site, cluster: SimulatedCluster = site) {
         unprivileged: 1,
         rootfs: `${storage}:1`,
         net0: 'name=eth0,bridge=vmbr0',
+        ...params,
       });
     },
     async backUp(vmid: number, params: PveParams = {}): Promise<string> {

@@ -2,6 +2,7 @@ import { formatBytes } from '../../../base/format.ts';
 import { redactText } from '../../../base/redact.ts';
 import { joinSentences } from '../../../base/text.ts';
 import type { RequestVolume } from '../../../contract/intent/reclaimableSpace.ts';
+import { isOnBackupServer } from '../../../contract/intent/reclaimableSpace.ts';
 import { orNull } from '../../../http/orNull.ts';
 import { pveApi } from '../../../pve/api/pveApi.ts';
 import type {
@@ -175,8 +176,6 @@ function summarize(record: VolumeRequestRecord, freedBytes: number | null): Acti
   const kept = volumes.filter(({ state }) => state === 'kept');
   const deleted = volumes.filter(({ state }) => state === 'deleted').length;
   const observed = deleted === 0 ? 'none' : kept.length === 0 ? 'all' : 'partial';
-  const freed = (bytes: number): string =>
-    bytes > 0 ? messages.freed({ size: formatBytes(bytes) }) : messages.notFreed();
   return {
     outcome: deriveOutcome(
       unknown.length > 0 ? 'unknown' : observed,
@@ -184,7 +183,7 @@ function summarize(record: VolumeRequestRecord, freedBytes: number | null): Acti
     ),
     message: joinSentences(
       subjectDeclarations[record.kind].messages.deleted({ deleted, count: volumes.length }),
-      deleted === 0 || freedBytes === null ? null : freed(freedBytes),
+      deleted === 0 ? null : describeFreed(record, freedBytes),
       ...[...unknown, ...kept]
         .slice(0, 3)
         .map(({ volume, state, message }) =>
@@ -192,4 +191,11 @@ function summarize(record: VolumeRequestRecord, freedBytes: number | null): Acti
         ),
     ),
   };
+}
+
+/** A change in the usage of a backup server has another cause than the deletion. */
+function describeFreed({ volumes }: VolumeRequestRecord, bytes: number | null): string | null {
+  if (volumes.some(isOnBackupServer)) return messages.freedLater();
+  if (bytes === null) return null;
+  return bytes > 0 ? messages.freed({ size: formatBytes(bytes) }) : messages.notFreed();
 }

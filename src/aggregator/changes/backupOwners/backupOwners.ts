@@ -3,14 +3,20 @@ import { storageOfVolume } from '../../../base/volumeId.ts';
 import { guestLabel, type NamedGuest } from '../../../contract/guestName.ts';
 import { type GuestIdentity, isSameIdentity } from '../../../pve/guestIdentity.ts';
 import { readSavedContent } from '../../collect/backups/backupEvidence.ts';
+import {
+  type GuestRegistry,
+  isSameInstance,
+  type RegisteredGuest,
+} from '../../collect/backups/guestRegistry.ts';
 import { type BackupSubject, isSameGuest } from '../../collect/backups/judgeBackups.ts';
+import type { StraySeries } from '../../collect/backups/ownership.ts';
 import type { SeriesIndex } from '../../collect/backups/seriesIndex.ts';
+import { findSeries } from '../../collect/backups/seriesIndex.ts';
 import type { ClusterProbe } from '../probe/clusterProbe.ts';
 import { readTaskHistory, type Task, type TaskHistory } from '../probe/taskHistory.ts';
 import { backupOwnerMessages as messages } from './backupOwnerMessages.ts';
 import { type ClusterGuests, readClusterGuests } from './clusterGuests.ts';
 import { type DeletedGuest, findSuccessor } from './findSuccessor.ts';
-import { type GuestRegistry, isSameInstance, type RegisteredGuest } from './guestRegistry.ts';
 import { readRegistry } from './readRegistry.ts';
 import { readSeriesIndex } from './readSeriesIndex.ts';
 import { readSubject, type VmidHolder } from './readSubject.ts';
@@ -73,7 +79,7 @@ export class BackupOwners {
 
   /** Returns whether a backup is of the guest that has its type and VMID. */
   async compare(backup: Archive, holder: VmidHolder): Promise<'guest' | 'other' | 'unknown'> {
-    if (holder.restoredIdentity === undefined && (await this.isOfCurrentGuest(backup))) return 'guest';
+    if (holder.restoredIdentity === undefined && (await this.#isOfCurrentGuest(backup))) return 'guest';
     const reading = this.#subjects.get(holder.vmid) ?? readSubject(this.#probe, holder);
     this.#subjects.set(holder.vmid, reading);
     const [saved, subject] = await Promise.all([this.identityIn(backup), reading]);
@@ -129,6 +135,21 @@ export class BackupOwners {
     return this.#surveyed;
   }
 
+  /**
+   * Returns the series of a backup that is not of the guest with its VMID. It reads no backup, so it suits long lists. Like
+   * {@link surveyed}, it must not permit a deletion.
+   */
+  async findStray(backup: Archive): Promise<StraySeries | undefined> {
+    const series = findSeries((await this.surveyed()).under(backup.vmid), backup);
+    const holder = series && (await this.#probe.facts()).guests.get(backup.vmid);
+    if (series === undefined || holder?.kind !== backup.kind) return series;
+    const known = { ...backup, knownIdentity: series.identity };
+    const isHolders = (await this.trace(known)).some(
+      ({ isOwn, state, vmid }) => isOwn && state === 'living' && vmid === holder.vmid,
+    );
+    return !isHolders && (await this.compare(known, holder)) === 'other' ? series : undefined;
+  }
+
   /** Returns the identity in a backup; `null` if it cannot be read. */
   identityIn({ volid, kind, listedOn = this.#node, knownIdentity }: Archive): Promise<GuestIdentity | null> {
     if (knownIdentity !== undefined) return Promise.resolve(knownIdentity);
@@ -142,7 +163,7 @@ export class BackupOwners {
   }
 
   /** Whether the task logs prove that a backup was made of the guest that has its VMID now. */
-  async isOfCurrentGuest(backup: Archive): Promise<boolean> {
+  async #isOfCurrentGuest(backup: Archive): Promise<boolean> {
     const tasks = await this.readTasks();
     const isUnchanged = tasks.unreadNodes.length === 0 && tasks.nextReplacement(backup) === undefined;
     return isUnchanged && (await tasks.hasCreatedBackup(backup)) === true;

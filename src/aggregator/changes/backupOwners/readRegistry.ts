@@ -3,6 +3,12 @@ import { isTestCopy } from '../../../contract/model/guests/testCopy.ts';
 import type { GuestIdentity } from '../../../pve/guestIdentity.ts';
 import type { SavedGuest } from '../../collect/backups/backupInventory.ts';
 import { parseBackupName } from '../../collect/backups/backupListing.ts';
+import {
+  GuestRegistry,
+  isSameInstance,
+  type RegisteredGuest,
+  type Sighting,
+} from '../../collect/backups/guestRegistry.ts';
 import type { RestoreRecord } from '../../collect/backups/ownership.ts';
 import { noOwnership } from '../../collect/backups/ownership.ts';
 import { lastIdentityOf } from '../../collect/backups/vanishedGuests.ts';
@@ -11,7 +17,6 @@ import type { MonitoredCluster } from '../clusterAccess.ts';
 import type { ClusterProbe } from '../probe/clusterProbe.ts';
 import type { TaskHistory } from '../probe/taskHistory.ts';
 import { readCurrentIdentity } from './clusterGuests.ts';
-import { GuestRegistry, isSameInstance, type RegisteredGuest, type Sighting } from './guestRegistry.ts';
 
 const maxConcurrentReads = 4;
 /** If more guests were never saved, the background reads will supply their identities. */

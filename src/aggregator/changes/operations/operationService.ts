@@ -31,7 +31,7 @@ import { previewRestoreWithConsequences } from '../consequences/restoreConsequen
 import type { ActorLookup, IntentActor } from '../intentActor.ts';
 import { type ReadIntentSettings, requireWrites } from '../intentSettings.ts';
 import { ClusterProbe } from '../probe/clusterProbe.ts';
-import { listBackups } from '../restore/backupList.ts';
+import { listOwnedBackups } from '../restore/listOwnedBackups.ts';
 import { PlannedVmids } from '../restore/plannedVmids.ts';
 import { planTestRestores } from '../restore/planTestRestores.ts';
 import { RunInterruptedError } from '../runErrors.ts';
@@ -320,7 +320,7 @@ export class OperationService {
 
   /** Lists the backups that can be restored. Rejects with a 502 {@link ChangeRejectedError} when the cluster cannot be read. */
   backups(cluster: IntentCluster, query: BackupQuery): Promise<BackupList> {
-    return mapReadErrors(cluster, listBackups(cluster.api, query));
+    return mapReadErrors(cluster, listOwnedBackups(cluster.api, query));
   }
 
   /**

@@ -33,26 +33,33 @@ export interface OpenQuestions {
   readonly reused: readonly ReusedVmid[];
   /** The restores that have created listed guests. */
   readonly restores: readonly ClusterTask[];
+  /** The versions of the guests that raise no question about their backups, by VMID. */
+  readonly settled: ReadonlyMap<number, number>;
 }
 
 /**
  * @param departures when a guest was lost or replaced, by its VMID.
  * @param lastArrivalSeconds a later backup under another VMID cannot be that of a listed guest.
+ * @param settled the result of the last search with the same arrivals and departures. Those backups are not examined again.
  */
 export function findOpenQuestions(
   { inputs: { reader, guests: listed }, guests }: ClusterBackups,
   departures: ReadonlyMap<number, number>,
   lastArrivalSeconds: number,
+  settled: OpenQuestions['settled'],
 ): OpenQuestions {
   const { content, stored } = reader;
   const limits = new Map(
-    guests.map(({ guest }) => [
-      guest.vmid,
-      Math.max(departures.get(guest.vmid) ?? 0, findHandover(reader, guest)),
-    ]),
+    guests
+      .filter(({ guest, version }) => settled.get(guest.vmid) !== version)
+      .map(({ guest }) => [
+        guest.vmid,
+        Math.max(departures.get(guest.vmid) ?? 0, findHandover(reader, guest)),
+      ]),
   );
   const strays = content.storages.flatMap((storage) =>
     [...content.vmidsOn(storage)].flatMap((vmid) => {
+      if (listed.has(vmid) && !limits.has(vmid)) return [];
       const untilSeconds = limits.get(vmid) ?? lastArrivalSeconds;
       const isStray = (volume: PveVolume): boolean =>
         ((volume.ctime ?? 0) <= untilSeconds ||
@@ -79,7 +86,9 @@ export function findOpenQuestions(
     const task = creationOf(guest.vmid);
     return task?.type.endsWith('restore') && hasTaskSucceeded(task) && !isTestCopy(guest) ? task : [];
   });
-  return { strays, reused, restores };
+  const versions = new Map(guests.map(({ guest, version }) => [guest.vmid, version]));
+  for (const { vmid } of [...strays, ...reused]) versions.delete(vmid);
+  return { strays, reused, restores, settled: versions };
 }
 
 /** Returns the latest time at which another guest may have had a guest's VMID; 0 if nothing suggests one. */

@@ -9,13 +9,13 @@ import { orNull } from '../../../http/orNull.ts';
 import type { BackupReader } from '../../collect/backups/backupReader.ts';
 import type { ClusterBackups } from '../../collect/backups/backupRecords.ts';
 import type { OwnerSurveyor } from '../../collect/backups/backupTracker.ts';
+import { isSameInstance } from '../../collect/backups/guestRegistry.ts';
 import { jobDefinition } from '../../collect/backups/jobDefinition.ts';
 import type { Ownership, RestoreRecord, StraySeries } from '../../collect/backups/ownership.ts';
 import { creationsSince, isBeingCreated } from '../../collect/backups/vanishedGuests.ts';
 import { clusterProblem } from '../../collect/details/knownBackups.ts';
 import { isStoreFailure } from '../../store/storeFailure.ts';
 import { BackupOwners } from '../backupOwners/backupOwners.ts';
-import { isSameInstance } from '../backupOwners/guestRegistry.ts';
 import type { ClusterApi } from '../clusterAccess.ts';
 import { ClusterProbe } from '../probe/clusterProbe.ts';
 import { findOpenQuestions, type OpenQuestions, type StrayBackups } from './findOpenQuestions.ts';
@@ -41,6 +41,7 @@ export class OwnerSurvey implements OwnerSurveyor {
   #checked: { readonly backups: ClusterBackups; readonly atMs: number } | null = null;
   /** When the list of guests last changed. */
   #arrivals: { readonly signature: string; readonly atSeconds: number } | null = null;
+  #searched: { readonly changes: string; readonly settled: OpenQuestions['settled'] } | null = null;
   #signature = '';
   #dueAtMs = 0;
 
@@ -96,16 +97,23 @@ export class OwnerSurvey implements OwnerSurveyor {
       .join();
     if (arrivals !== this.#arrivals?.signature)
       this.#arrivals = { signature: arrivals, atSeconds: (this.#clock.now() + minuteMs) / 1000 };
-    const questions = findOpenQuestions(backups, departures, this.#arrivals.atSeconds);
+    const changes = `${arrivals} ${[...departures]}`;
+    const last = nowMs < this.#dueAtMs && this.#searched?.changes === changes ? this.#searched : null;
+    const questions = findOpenQuestions(
+      backups,
+      departures,
+      this.#arrivals.atSeconds,
+      last?.settled ?? new Map(),
+    );
+    this.#searched = { changes, settled: questions.settled };
     const signature = JSON.stringify([
-      arrivals,
+      changes,
       // The deletion of an original in another cluster makes its copy the guest.
       known.restores.length > 0 &&
         (await api.readMonitoredClusters?.())?.map(({ saved, isUnreachable }) => [
           saved?.guests.size,
           isUnreachable,
         ]),
-      [...departures],
       lost.map(({ loss }) => loss),
       questions.reused,
       questions.strays.map(describeGroup),

@@ -2,10 +2,10 @@ import { findRestoredVolume } from '../../../pve/restoreLog.ts';
 import { readLogLines } from '../../../pve/taskLog.ts';
 import { readSavedContent } from '../../collect/backups/backupEvidence.ts';
 import { parseBackupName } from '../../collect/backups/backupListing.ts';
+import { isSameInstance } from '../../collect/backups/guestRegistry.ts';
 import type { RestoreRecord } from '../../collect/backups/ownership.ts';
 import type { ClusterTask } from '../../store/records/historyStore.ts';
 import { readCurrentIdentity } from '../backupOwners/clusterGuests.ts';
-import { isSameInstance } from '../backupOwners/guestRegistry.ts';
 import type { ClusterProbe } from '../probe/clusterProbe.ts';
 
 /** A restore names its archive before it reports progress. */

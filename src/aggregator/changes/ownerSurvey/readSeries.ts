@@ -1,9 +1,9 @@
 import { groupBy } from '../../../base/groupBy.ts';
 import type { ListedBackup } from '../../../contract/operate/restore.ts';
+import { type GuestRegistry, isSameInstance, type PastGuest } from '../../collect/backups/guestRegistry.ts';
 import type { StraySeries } from '../../collect/backups/ownership.ts';
 import { findSeries } from '../../collect/backups/seriesIndex.ts';
 import type { BackupOwners } from '../backupOwners/backupOwners.ts';
-import { type GuestRegistry, isSameInstance, type PastGuest } from '../backupOwners/guestRegistry.ts';
 import { splitBackups } from '../backupOwners/splitBackups.ts';
 import { toListedBackups } from '../restore/backupList.ts';
 import type { StrayBackups } from './findOpenQuestions.ts';

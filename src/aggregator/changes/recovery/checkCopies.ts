@@ -10,7 +10,7 @@ import {
 } from '../guards/duplicates/copyReader.ts';
 import { copyRules } from '../guards/duplicates/recoveryRules.ts';
 import { firstRefusal } from '../guards/rules.ts';
-import { note, warning } from '../preflight/findings.ts';
+import { blocked, note, warning } from '../preflight/findings.ts';
 import { listsAllGuests } from '../preflight/volumeUse.ts';
 import { guestRecoveryMessages as messages } from './guestRecoveryMessages.ts';
 import { hasVanished, identityOf, isRecoveryOf, savedIdentityOf } from './lostGuests.ts';
@@ -35,6 +35,7 @@ export async function checkCopies(
     kind,
     identity,
     hasVanished: hasVanished(guest, choices),
+    seenAtSeconds: hasVanished(guest, choices) ? seenAtSecondsOf(draft) : undefined,
   };
   const rows = context.earlier.filter((row) => isRecoveryOf(row, guest, backup));
   if (await skipIfFinished(context, draft, rows)) return;
@@ -51,12 +52,15 @@ export async function checkCopies(
     const key = `${address.cluster}/${address.vmid}`;
     if (isOriginal(address) || seen.has(key)) continue;
     seen.add(key);
-    if (await applyCopy(context, draft, address, await copies.read(address), own.includes(address))) return;
+    const copy = await copies.read(address);
+    applyReplacement(context, draft, address, copy);
+    if (await applyCopy(context, draft, address, copy, own.includes(address))) return;
   }
 
   if (guest.isObsolete && !guest.isRequested && draft.existing === undefined)
     return skip(draft, messages.goneEarlier());
   const state = await copies.read(original);
+  if (!hasVanishedHere) applyReplacement(context, draft, original, state);
   if (state.hasNamesake && !draft.existing?.isRunning) {
     draft.start &&= guest.choices.start === true;
     addFindings(draft, warning('may_be_replaced', messages.namesake({ vmid }), 'start'));
@@ -90,6 +94,34 @@ export async function checkCopies(
     addFindings(draft, warning('original_starts_at_boot', messages.originalStartsAtBoot()));
 }
 
+/** Without records, only its backup shows when a guest existed. */
+function seenAtSecondsOf({
+  guest,
+  backup,
+}: {
+  guest: GuestDraft['guest'];
+  backup?: GuestDraft['backup'];
+}): number | undefined {
+  return guest.lastSeenMs / 1000 || (backup?.listEntry.taken_at ?? undefined);
+}
+
+/** Keeps a guest off if a new guest has its MAC address. The caller may not be allowed to view another cluster. */
+function applyReplacement(
+  { choices }: PlanContext,
+  draft: GuestDraft,
+  address: CopyAddress,
+  { replacement }: CopyState,
+): void {
+  if (replacement === undefined || draft.existing?.isRunning) return;
+  draft.start &&= draft.guest.choices.start === true;
+  const text =
+    address.cluster === choices.target
+      ? messages.macReused({ guest: guestLabel(address) })
+      : messages.macReusedElsewhere();
+  const report = draft.start && replacement === 'running' ? blocked : warning;
+  addFindings(draft, report('may_be_replaced', text, 'start'));
+}
+
 /** Returns the guests that may have been restored by other means. */
 function findLookalikes(
   { facts, choices }: PlanContext,
@@ -102,7 +134,13 @@ function findLookalikes(
     .filter(({ vmid, name }) => vmid === guest.vmid || (name !== null && name === identity.name))
     .map(({ vmid }) => ({ cluster: choices.target, vmid }));
   return [...onTarget, ...identity.macs.flatMap((mac) => fleetByMac.get(mac) ?? [])].map(
-    ({ cluster, vmid }) => ({ cluster, vmid, kind: guest.kind, identity }),
+    ({ cluster, vmid }) => ({
+      cluster,
+      vmid,
+      kind: guest.kind,
+      identity,
+      seenAtSeconds: seenAtSecondsOf({ guest, backup }),
+    }),
   );
 }
 

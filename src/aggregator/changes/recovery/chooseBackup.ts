@@ -6,6 +6,7 @@ import { isOwnBackup } from '../../../domain/states/backupStates.ts';
 import { parseNics } from '../../../pve/guestConfig.ts';
 import { compareIdentities } from '../../../pve/guestIdentity.ts';
 import { readNumber } from '../../../pve/values.ts';
+import { isCreatedAfter } from '../../collect/backups/guestRegistry.ts';
 import { backupNameOf } from '../../collect/backups/testedBackups.ts';
 import { backupRules } from '../guards/duplicates/recoveryRules.ts';
 import { firstRefusal } from '../guards/rules.ts';
@@ -72,7 +73,10 @@ async function search(
   isThorough: boolean,
 ): Promise<SearchResult> {
   const all = toListedBackups(listing, listing.isShared);
-  const candidates = all.filter((row) => row.kind === guest.kind && isOwnBackup(row));
+  const handoverSeconds = await findHandover(context, guest);
+  const isOfSuccessor = ({ vmid, volume, taken_at: time }: ListedBackup): boolean =>
+    vmid === guest.vmid && (time ?? 0) >= handoverSeconds && volume !== guest.choices.backup;
+  const candidates = all.filter((row) => row.kind === guest.kind && isOwnBackup(row) && !isOfSuccessor(row));
   const tryRows = async (rows: readonly ListedBackup[], chosen?: string) => {
     const attempts = rows.filter((row, index) =>
       chosen === undefined ? index < maxAttempts || isKnownBackup(guest, row) : row.volume === chosen,
@@ -98,12 +102,25 @@ async function search(
     });
     rows = candidates.filter((row) => own.includes(row));
   }
-  const isNewestForeign = all[0]?.kind !== guest.kind || rows[0] !== candidates[0];
+  const isNewestForeign = all[0]?.kind !== guest.kind || rows[0] !== candidates[0] || all.some(isOfSuccessor);
   return {
     ...(await tryRows(chosen === undefined ? rows : candidates, chosen)),
     rows,
     isVmidContested: all[0]?.vmid === guest.vmid && isNewestForeign,
   };
+}
+
+/** Returns when a new guest took a lost guest's VMID. If it also took its MAC address, their backups look alike. */
+async function findHandover(
+  { choices, copies, probe, facts }: PlanContext,
+  { vmid, listed, lastSeenMs }: LostGuest,
+): Promise<number> {
+  const mayBeTaken =
+    choices.source === choices.target && listed === undefined && lastSeenMs > 0 && facts.guests.has(vmid);
+  const origin = mayBeTaken ? await copies.originOf(probe, vmid) : null;
+  return origin !== null && isCreatedAfter(origin, lastSeenMs / 1000)
+    ? origin.atSeconds
+    : Number.POSITIVE_INFINITY;
 }
 
 function hasFailedTest({ tests }: PlanContext, { volume }: ListedBackup): boolean {

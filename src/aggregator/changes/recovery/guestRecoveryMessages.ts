@@ -107,6 +107,10 @@ export const guestRecoveryMessages = defineMessages('guestRecovery', {
     'Its backups ended {days} {days:day|days} before those of other guests, so it may have been deleted or moved. It starts only if you choose to start it.',
   notRecorded:
     'It is not among the last known guests, so it may have been deleted or may run on another host. It starts only if you choose to start it.',
+  macReused:
+    "{guest} is a new guest with this guest's MAC address. Shut it down or change its address before you start this one.",
+  macReusedElsewhere:
+    "A new guest on another cluster has this guest's MAC address. Shut it down or change its address before you start this one.",
   namesake:
     'The new guest with VMID {vmid} has the same name, and may use the same IP address. This one starts only if you choose to start it.',
   originUnknown:

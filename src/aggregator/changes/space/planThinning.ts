@@ -102,14 +102,17 @@ export function countByOwner(
   const offered = new Set(
     list.volumes.flatMap(({ category, volume }) => (category === 'old_backup' ? volume : [])),
   );
-  const counts = new Map<string, Subject & { kept: number; removed: number }>();
+  const counts = new Map<string, Subject & { kept: number; volumes: string[] }>();
   for (const row of volumes.filter(({ content }) => content === 'backup')) {
     const guest = owners.has(row.volid) ? owners.get(row.volid) : facts.guests.get(row.vmid ?? 0);
     if (guest == null || guest.kind !== backupKindOf(row)) continue;
     const { vmid, kind, name } = guest;
-    const count = counts.get(guestLabel(guest)) ?? { vmid, kind, name, kept: 0, removed: 0 };
-    count[offered.has(row.volid) ? 'removed' : 'kept'] += 1;
+    const count = counts.get(guestLabel(guest)) ?? { vmid, kind, name, kept: 0, volumes: [] };
+    if (offered.has(row.volid)) count.volumes.push(row.volid);
+    else count.kept += 1;
     counts.set(guestLabel(guest), count);
   }
-  return [...counts.values()].sort((a, b) => a.vmid - b.vmid);
+  return [...counts.values()]
+    .map((count) => ({ ...count, removed: count.volumes.length }))
+    .sort((a, b) => a.vmid - b.vmid);
 }

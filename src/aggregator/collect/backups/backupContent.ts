@@ -18,9 +18,10 @@ import type { BackupListing } from './backupListing.ts';
 import { compactBackups, listingsByVmid, withStorageSettings } from './backupListing.ts';
 import { backupMessages } from './backupMessages.ts';
 import { isUnfinished } from './judgeBackups.ts';
+import { listSyncedCopies } from './listSyncedCopies.ts';
 import type { StraySeries } from './ownership.ts';
 import { findSeries } from './seriesIndex.ts';
-import type { ServerBackups } from './serverBackups.ts';
+import type { ServerBackups, SyncedListing } from './serverBackups.ts';
 
 /** Lists the backups on the storages of a cluster's backup jobs, to detect removed backups. */
 
@@ -262,6 +263,12 @@ export class BackupContent {
     return this.storages
       .flatMap((storage) => this.#listsWithFormer(storage, vmid))
       .flatMap(({ listing }) => (listing === undefined || listing.node === '' ? [] : listing));
+  }
+
+  /** Returns a guest's synced copies, with those of the backups under its former VMIDs. */
+  copiesOf(vmid: number): SyncedListing[] | undefined {
+    const { servers } = this;
+    return servers ? listSyncedCopies(servers, vmid, this.formerSeriesOf(vmid)) : undefined;
   }
 
   /** Returns the VMIDs that have backups on a storage. */

@@ -129,12 +129,9 @@ export class BackupReader implements Disposable {
       internalError: options.internalError,
       profiles: this.profiles,
       copiedVolumesOf: (vmid) =>
-        (this.content.servers?.copiesOf(vmid) ?? []).flatMap(
+        (this.content.copiesOf(vmid) ?? []).flatMap(
           ({ listing }) =>
-            listing.volumes
-              .map(({ volid }) => volid)
-              .sort()
-              .at(-1) ?? [],
+            listing.volumes.toSorted((a, b) => (a.ctime ?? 0) - (b.ctime ?? 0)).at(-1)?.volid ?? [],
         ),
       stored: this.stored,
       get,

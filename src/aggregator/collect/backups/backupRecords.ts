@@ -10,12 +10,18 @@ import { SharedValues } from './sharedValues.ts';
 /** The records of a cluster's guests. It is replaced when a record or a shared input changes. */
 export interface ClusterBackups {
   readonly inputs: ClusterInputs;
-  readonly guests: readonly { readonly guest: Guest; readonly record: BackupRecord }[];
+  readonly guests: readonly {
+    readonly guest: Guest;
+    readonly record: BackupRecord;
+    /** Changes with the guest's own inputs, such as its listed backups, even if the record does not. */
+    readonly version: number;
+  }[];
 }
 
 interface Entry {
   guest: Guest;
   inputs: GuestInputs;
+  version: number;
   readonly record: BackupRecord;
 }
 
@@ -80,14 +86,17 @@ export class BackupRecords {
     if (guest === undefined) return this.#entries.delete(vmid);
     const inputs = cluster.of(guest);
     const known = this.#entries.get(vmid);
-    const record = known && areInputsEqual(known.inputs, inputs) ? known.record : this.#evaluate(inputs);
+    const isSame = known !== undefined && areInputsEqual(known.inputs, inputs);
+    const record = isSame ? known.record : this.#evaluate(inputs);
+    const version = isSame ? known.version : this.evaluationCount;
     if (known === undefined || !deepEqual(known.record, record)) {
-      this.#entries.set(vmid, { guest, inputs, record });
+      this.#entries.set(vmid, { guest, inputs, record, version });
       return true;
     }
     // Equal inputs are replaced too, so that they do not keep an earlier list of the storage in memory.
     known.inputs = inputs;
     known.guest = guest;
+    known.version = version;
     return false;
   }
 

@@ -97,9 +97,9 @@ export class ClusterInputs {
         ? storages
         : this.#storages.share(node, storages),
       synced:
-        content.servers
-          ?.copiesOf(vmid)
-          .map((synced) => toSyncedList(synced, this.isPresumedOwn(guest, synced.listing.storage))) ?? none,
+        content
+          .copiesOf(vmid)
+          ?.map((synced) => toSyncedList(synced, this.isPresumedOwn(guest, synced.listing.storage))) ?? none,
       hiddenStoragesReason: this.#hiddenStoragesReason,
       evidence: inspector.evidenceOf(guest),
       awaitsInspection: inspector.awaitsInspection(guest),

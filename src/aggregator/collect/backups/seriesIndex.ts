@@ -26,6 +26,7 @@ export class SeriesIndex {
   }
 
   formerVmidsOf(vmid: number): number[] {
+    if (!this.#byOwner.has(vmid)) return [];
     return [...new Set(this.formerOf(vmid).map((series) => series.vmid))];
   }
 

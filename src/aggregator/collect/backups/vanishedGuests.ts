@@ -9,6 +9,7 @@ import type { ClusterTask } from '../../store/records/historyStore.ts';
 import { hasTaskSucceeded, isMigrationTask, isStartTask, replacesGuest } from '../tasks/taskTypes.ts';
 import type { SavedCluster, SavedGuest, VanishedGuest } from './backupInventory.ts';
 import type { BackupReader } from './backupReader.ts';
+import type { RegisteredGuest } from './guestRegistry.ts';
 
 /** Compares a cluster's saved guests with its list and its tasks, without sending a request. */
 
@@ -56,6 +57,16 @@ export function creationsSince(reader: BackupReader, vmid: number, sinceMs: numb
       (task) =>
         /^(?:qm|vz)(?:create|restore)$/.test(task.type) && task.startMs - offsetOf(reader, task) > sinceMs,
     );
+}
+
+/** Returns how the guest that has a VMID got it, with the time on the aggregator's clock. */
+export function originOf(reader: BackupReader, vmid: number): RegisteredGuest['origin'] {
+  const [task] = creationsSince(reader, vmid, 0);
+  if (task === undefined) return null;
+  return {
+    isRestore: task.type.endsWith('restore'),
+    atSeconds: (task.startMs - offsetOf(reader, task)) / 1000,
+  };
 }
 
 /** Whether a task has deleted the guest that had this VMID at a time, or has moved it to another cluster. */

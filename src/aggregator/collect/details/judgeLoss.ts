@@ -2,10 +2,17 @@ import { ownName } from '../../../contract/guestName.ts';
 import type { Guest } from '../../../contract/model/guests/guest.ts';
 import { isTestCopy } from '../../../contract/model/guests/testCopy.ts';
 import type { PveGet } from '../../../pve/api/reader.ts';
-import { compareIdentities, type GuestIdentity, isSameIdentity } from '../../../pve/guestIdentity.ts';
+import {
+  compareIdentities,
+  type GuestIdentity,
+  haveSameIds,
+  isSameIdentity,
+} from '../../../pve/guestIdentity.ts';
 import type { VanishedGuest } from '../backups/backupInventory.ts';
 import type { BackupReader } from '../backups/backupReader.ts';
-import { creationsSince, lastIdentityOf, wasRemoved } from '../backups/vanishedGuests.ts';
+import { GuestRegistry, type RegisteredGuest } from '../backups/guestRegistry.ts';
+import { type GuestInstance, noOwnership } from '../backups/ownership.ts';
+import { creationsSince, lastIdentityOf, originOf, wasRemoved } from '../backups/vanishedGuests.ts';
 import { explainMissingGuest } from '../inventory/explainAbsence.ts';
 import { hasTaskSucceeded } from '../tasks/taskTypes.ts';
 
@@ -31,7 +38,12 @@ export async function judgeLoss(
   evidence: LossEvidence,
 ): Promise<VanishedGuest['loss'] | null> {
   if (evidence.isRecovered(row)) return 'closed';
-  if (row.loss === 'confirmed') return (await isBack(row, evidence)) ? 'closed' : 'confirmed';
+  if (row.loss === 'confirmed') {
+    if (!(await isBack(row, evidence))) return 'confirmed';
+    // A new guest can be listed before the task that has created it.
+    await evidence.readTasks(null);
+    return (await isBack(row, evidence)) ? 'closed' : 'confirmed';
+  }
   const { reader, get } = evidence;
   const { vmid, lastSeenMs } = row;
   if (wasRemoved(reader, vmid, lastSeenMs)) return null;
@@ -57,25 +69,60 @@ async function isBack(
   row: VanishedGuest,
   { reader, candidatesFor, identityOf, twinsOf }: LossEvidence,
 ): Promise<boolean> {
-  const lost = lastIdentityOf(row);
   for (const guest of candidatesFor(row)) {
     const identity = guest.kind === row.kind && !isTestCopy(guest) ? await identityOf(guest) : null;
     if (identity === null) continue;
-    const comparison = compareIdentities(lost, identity);
-    const [creation] = creationsSince(reader, guest.vmid, row.lastSeenMs);
-    if (comparison === 'different' || creation?.type.endsWith('create')) continue;
     const mayBeTwin = twinsOf(row).some(({ vmid, name }) => vmid === guest.vmid || name === identity.name);
     if (mayBeTwin && (guest.vmid !== row.vmid || identity.name !== row.name)) continue;
-    if (comparison !== 'similar' && lost.macs.length > 0 && identity.macs.length > 0) return true;
-    // A restore with `unique` keeps only the name, which a guest that was set up anew can have too.
-    const hasSameName =
-      lost.name === ownName({ ...guest, name: identity.name }) &&
-      (lost.name !== null || guest.vmid === row.vmid);
-    const isRestored =
-      creation === undefined
-        ? comparison !== 'similar'
-        : creation.type.endsWith('restore') && hasTaskSucceeded(creation);
-    if (hasSameName && isRestored) return true;
+    if (isSuccessor(row, { vmid: guest.vmid, identity }, reader)) return true;
   }
   return false;
+}
+
+/** The registry decides wherever IDs or a recorded restore show where a guest came from. */
+function isSuccessor(row: VanishedGuest, guest: GuestInstance, reader: BackupReader): boolean {
+  const kind = row.kind === 'lxc' ? 'lxc' : 'qemu';
+  const past = {
+    vmid: row.vmid,
+    kind,
+    identity: lastIdentityOf(row),
+    atSeconds: row.lastSeenMs / 1000,
+  } as const;
+  const { restores } = reader.stored.ownership ?? noOwnership;
+  const source = restores.findLast(
+    ({ to }) => to.vmid === guest.vmid && haveSameIds(to.identity, guest.identity),
+  )?.from;
+  const isTraceable = source !== undefined && !row.formerVmids?.includes(source.vmid);
+  if (!isTraceable && !haveSameIds(past.identity, guest.identity))
+    return isRestoredNamesake(row, guest, reader);
+  const listed: RegisteredGuest = {
+    ...guest,
+    kind,
+    name: guest.identity.name,
+    state: 'living',
+    origin: originOf(reader, guest.vmid),
+    lastSeenSeconds: Number.POSITIVE_INFINITY,
+    isOwn: true,
+    isReplaced: false,
+    isDismissed: false,
+    hasOwnBackup: false,
+  };
+  return new GuestRegistry([listed], restores, [], () => true).trace(past).length > 0;
+}
+
+/** A restore with `unique` keeps only the name, and a token that may only watch cannot read its backup to record it. */
+function isRestoredNamesake(
+  row: VanishedGuest,
+  { vmid, identity }: GuestInstance,
+  reader: BackupReader,
+): boolean {
+  const lost = lastIdentityOf(row);
+  const comparison = compareIdentities(lost, identity);
+  const hasSameName =
+    lost.name === ownName({ vmid, name: identity.name }) && (lost.name !== null || vmid === row.vmid);
+  if (comparison === 'different' || !hasSameName) return false;
+  const [creation] = creationsSince(reader, vmid, row.lastSeenMs);
+  return creation === undefined
+    ? comparison !== 'similar'
+    : creation.type.endsWith('restore') && hasTaskSucceeded(creation);
 }

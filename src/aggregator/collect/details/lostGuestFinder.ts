@@ -17,12 +17,14 @@ import {
 import { originalsIn, type RecoveryStore } from '../../store/repositories/recoveryRepository.ts';
 import { hasKnownBackup, type VanishedGuest } from '../backups/backupInventory.ts';
 import type { BackupReader } from '../backups/backupReader.ts';
+import { isCreatedAfter } from '../backups/guestRegistry.ts';
 import {
   creationsSince,
   findMissing,
   findVanished,
   isBeingCreated,
   lastIdentityOf,
+  originOf,
 } from '../backups/vanishedGuests.ts';
 import type { LossResult } from '../guests/lostGuestSubject.ts';
 import { onlineNodesOf } from '../model/onlineNodes.ts';
@@ -155,8 +157,9 @@ export class LostGuestFinder {
       )
       .flatMap((other) => {
         const { guests, readAtMs = 0 } = sources.inventory.get(other) ?? {};
+        const reader = sources.getTracker(other)?.reader;
         return [...(guests?.values() ?? [])].flatMap((row) =>
-          row.setup?.wasRunning ? { row, readAtMs } : [],
+          reader && row.setup?.wasRunning ? { row, readAtMs, reader } : [],
         );
       });
     const byMac = groupBy(elsewhere, ({ row }) => row.profile?.networks[0]?.mac);
@@ -171,7 +174,10 @@ export class LostGuestFinder {
         identity.macs
           .flatMap((mac) => byMac.get(mac) ?? [])
           .some(
-            (copy) => copy.readAtMs > row.lastSeenMs && isSameIdentity(lastIdentityOf(copy.row), identity),
+            (copy) =>
+              copy.readAtMs > row.lastSeenMs &&
+              isSameIdentity(lastIdentityOf(copy.row), identity) &&
+              !isCreatedAfter(originOf(copy.reader, copy.row.vmid), row.lastSeenMs / 1000),
           )
       );
     };

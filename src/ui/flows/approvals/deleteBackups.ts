@@ -41,7 +41,7 @@ export async function thinBackups(
       : {
           label: messages.thinned({ guest: guestLabel(guest), kept, removed }),
           picked: true,
-          vmid: guest.vmid,
+          volumes: guest.volumes,
         },
   );
   if (guests.length === 0) {
@@ -49,9 +49,8 @@ export async function thinBackups(
     return void host.notify('info', joinSentences(messages.nothingToThin(), reason, ...list.notes));
   }
   const chosen = (await host.pickMany(guests, { title, placeHolder: volumeMessages.pickPrompt() })) ?? [];
-  const volumes = list.volumes.filter(
-    (row) => row.category === 'old_backup' && chosen.some(({ vmid }) => vmid === row.vmid),
-  );
+  const selected = new Set(chosen.flatMap((guest) => guest.volumes));
+  const volumes = list.volumes.filter(({ volume }) => selected.has(volume));
   if (volumes.length > maxRequestVolumes)
     void host.notify('info', messages.partOfThinning({ max: maxRequestVolumes }));
   if (volumes.length > 0)

@@ -48,7 +48,9 @@ export const loadRestoreForm: FormLoader = async (context, subject) => {
   };
   return {
     subtitle: formMessages.onCluster({
-      subject: existingGuest(newest) ?? formatGuestLabel({ ...newest, name: null }),
+      subject:
+        (backups.some((backup) => backup.owner) ? null : existingGuest(newest)) ??
+        formatGuestLabel({ ...newest, name: null }),
       cluster: target.cluster,
     }),
     submitLabel: messages.restoreButton(),

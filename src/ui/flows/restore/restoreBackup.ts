@@ -1,5 +1,6 @@
 import { operations } from '../../../contract/operate/operations.ts';
 import type { BackupQuery, ListedBackup } from '../../../contract/operate/restore.ts';
+import { withFormerBackups } from '../../../contract/operate/restore.ts';
 import { formatIntentError } from '../../changes/intentErrors.ts';
 import type { PickOptions } from '../../host/prompts.ts';
 import { UserFacingError } from '../../host/userFacingError.ts';
@@ -66,11 +67,12 @@ async function pickBackup(
     messages.listing(),
     access.active.intent.backups(access.cluster, query),
   );
-  const [match, secondMatch] = list.backups.filter(
+  const backups = withFormerBackups(list);
+  const [match, secondMatch] = backups.filter(
     ({ storage, taken_at }) => `${storage}/${taken_at}` === requested,
   );
   if (match !== undefined && secondMatch === undefined) return match;
-  if (list.backups.length === 0 && (query.vmid !== undefined || !canSearchByVmid(list))) {
+  if (backups.length === 0 && (query.vmid !== undefined || !canSearchByVmid(list))) {
     const reason = list.problems.map(({ message }) => message).join(' ');
     void (reason === ''
       ? context.host.notify('info', messages.noBackups())

@@ -2,9 +2,13 @@ import assert from 'node:assert/strict';
 import type { ReclaimableSpace } from '../../../../src/contract/intent/reclaimableSpace.ts';
 import type { FleetAlarm } from '../../../../src/contract/model/alarms/fleetAlarm.ts';
 import type { FleetBackups } from '../../../../src/contract/model/storage/backupCoverage.ts';
+import { type BackupList, ownerVmidOf, withFormerBackups } from '../../../../src/contract/operate/restore.ts';
 import { attachBackups, reinstall } from '../../../../src/simulator/world/disasters.ts';
+import { addBackupServers, pullWithout } from '../../../support/alarmLifecycle/backupServerSteps.ts';
 import { guestLives } from '../../../support/alarmLifecycle/guestLives.ts';
 import { operate } from '../../../support/alarmLifecycle/operate.ts';
+import { previewRetention } from '../../../support/alarmLifecycle/retention.ts';
+import { perform } from '../../../support/alarmLifecycle/scenario.ts';
 import { Site } from '../../../support/alarmLifecycle/site.ts';
 import { dayMs } from '../../../support/alarmLifecycle/steps.ts';
 import { planFor, recover, setPower, watchSite } from '../../../support/recovery/recover.ts';
@@ -14,9 +18,13 @@ describe('the owners of backups', () => {
   let admin: ReturnType<typeof guestLives>;
   afterEach(() => site.dispose());
 
-  async function open(kind: 'qemu' | 'lxc', { nodes = 1, hasSpare = false } = {}): Promise<string> {
+  async function open(
+    kind: 'qemu' | 'lxc',
+    { nodes = 1, hasSpare = false, hasServers = false } = {},
+  ): Promise<string> {
     site = new Site({ nodes, guests: 0, addressing: 'everyNode', storage: 'local-lvm' });
     if (hasSpare) site.addSpare({ nodes: 1, guests: 0 });
+    if (hasServers) await perform(site, addBackupServers);
     await watchSite(site);
     admin = guestLives(site);
     await admin.create(kind, 300, 'wiki');
@@ -108,6 +116,68 @@ describe('the owners of backups', () => {
       site.actualState.volumes.listByGuest(300).flatMap(({ backup }) => backup?.isProtected ?? []),
       [false, true],
     );
+  });
+
+  for (const vmid of [300, 305])
+    it(`takes no new container ${vmid} with a lost one's MAC address for its copy`, async () => {
+      const backup = await open('lxc');
+      const net0 = site.guest(300).config.get('net0') ?? '';
+      await report();
+      admin.lose(300);
+      admin.loseTaskLogs();
+      await report();
+      await admin.create('lxc', vmid, 'wiki', { net0, start: 1 });
+      await admin.backUp(vmid);
+      assert.equal(await isRaised('guestsLost'), true);
+      const choices = { source: 'sim', target: 'sim' };
+      assert.partialDeepStrictEqual((await planFor(site, choices)).guests, [
+        { status: 'ready', start: false, backup },
+      ]);
+      const started = await planFor(site, { ...choices, guests: [{ vmid: 300, start: true }] });
+      assert.equal(started.guests[0]?.status, 'blocked');
+      await recover(site, choices);
+      assert.deepEqual(site.guests.map(({ status }) => status).sort(), ['running', 'stopped']);
+      assert.deepEqual([await isRaised('guestsLost'), await isRaised('originalReturned')], [false, false]);
+    });
+
+  it('ends a loss after a restore with new IDs and a new name', async () => {
+    const backup = await open('lxc');
+    await report();
+    reinstall(site.actualState);
+    assert.equal(await isRaised('guestsLost'), true);
+    await admin.restore(backup, 301, { unique: 1, hostname: 'docs' });
+    assert.equal(await isRaised('guestsLost'), false);
+  });
+
+  it('lists backups to restore, and their synced copies, under their guest', async () => {
+    const backup = await open('lxc', { hasServers: true });
+    await admin.restore(backup, 301, { unique: 1 });
+    await admin.destroy(300);
+    await admin.create('lxc', 300, 'test');
+    await admin.backUp(300);
+    await perform(site, pullWithout());
+    await site.run(1_800_000);
+    assert.deepEqual([await usableCountOf(300), await usableCountOf(301)], [2, 4]);
+    const ownersUnder = async (vmid: number) =>
+      withFormerBackups(
+        await site.request<BackupList>('GET', `/operate/clusters/sim/backups?vmid=${vmid}`),
+      ).map(ownerVmidOf);
+    assert.deepEqual(await ownersUnder(300), [300, 301, 301]);
+    assert.deepEqual(await ownersUnder(301), [301, 301]);
+  });
+
+  it("previews a retention separately for a deleted guest and its VMID's new guest", async () => {
+    await open('lxc');
+    await admin.destroy(300);
+    await admin.create('lxc', 300, 'test');
+    await admin.backUp(300);
+    addJob({ retention: 'keep-all=1' });
+    await report();
+    const change = { job: 'all', retention: 'keep-last=2' };
+    assert.partialDeepStrictEqual((await previewRetention(site, change)).guests, [
+      { name: 'wiki', is_other_guest: true, kept: 0, removed: 2 },
+      { name: 'test', kept: 1, removed: 0 },
+    ]);
   });
 
   it('warns about a renumbered guest until it has a backup under its new VMID', async () => {

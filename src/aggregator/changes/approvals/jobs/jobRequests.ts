@@ -1,3 +1,4 @@
+import { groupBy } from '../../../../base/groupBy.ts';
 import type { RequestComparison } from '../../../../contract/intent/approvalRequest.ts';
 import { requestComparisonSchema } from '../../../../contract/intent/approvalRequest.ts';
 import type { JobChange, JobRequestInput, RetentionPreview } from '../../../../contract/intent/jobChange.ts';
@@ -61,9 +62,11 @@ export class JobRequests {
       summary: retentionSummarySchema.parse(preview),
       expected: pruningSettingsOf(after),
       removals: Object.fromEntries(
-        preview.guests.map((guest) => [
-          placeOf(guest),
-          Object.fromEntries(prunableOf(guest).map((backup) => [backup.created_at, backup.removed_at])),
+        [...groupBy(preview.guests, placeOf)].map(([place, guests]) => [
+          place,
+          Object.fromEntries(
+            guests.flatMap(prunableOf).map((backup) => [backup.created_at, backup.removed_at]),
+          ),
         ]),
       ),
     };

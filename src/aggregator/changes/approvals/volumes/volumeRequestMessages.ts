@@ -23,6 +23,8 @@ export const volumeRequestMessages = defineMessages('volumeRequest', {
   kept: '{volume} was kept. {reason}',
   unknown: 'It is unknown whether {volume} was deleted. Check it in Proxmox. {reason}',
   freed: 'The storage now uses {size} less.',
+  freedLater:
+    'No space is freed until a garbage collection runs on the backup server, at least a day from now.',
   notFreed: 'The storage does not report more free space yet.',
 });
 

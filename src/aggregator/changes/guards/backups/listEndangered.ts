@@ -1,10 +1,10 @@
 import { pveApi } from '../../../../pve/api/pveApi.ts';
 import { canSeeBackups } from '../../../../pve/permissions.ts';
 import { backupReadTimeoutMs, parseBackupName } from '../../../collect/backups/backupListing.ts';
+import { isSameInstance, type RegisteredGuest } from '../../../collect/backups/guestRegistry.ts';
 import type { Ownership } from '../../../collect/backups/ownership.ts';
 import { findSeries } from '../../../collect/backups/seriesIndex.ts';
 import type { Archive, BackupOwners } from '../../backupOwners/backupOwners.ts';
-import { isSameInstance, type RegisteredGuest } from '../../backupOwners/guestRegistry.ts';
 import type { ClusterProbe } from '../../probe/clusterProbe.ts';
 import type { JobGuest } from './jobRetention.ts';
 

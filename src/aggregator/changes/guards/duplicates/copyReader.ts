@@ -4,7 +4,13 @@ import { isIsolated } from '../../../../domain/states/nodeStates.ts';
 import { HttpFailure } from '../../../../http/httpFailure.ts';
 import { orNull } from '../../../../http/orNull.ts';
 import type { ParsedGuestConfig } from '../../../../pve/guestConfig.ts';
-import { compareIdentities, type GuestIdentity, toGuestIdentity } from '../../../../pve/guestIdentity.ts';
+import {
+  compareIdentities,
+  type GuestIdentity,
+  haveSameIds,
+  toGuestIdentity,
+} from '../../../../pve/guestIdentity.ts';
+import { isCreatedAfter, type RegisteredGuest } from '../../../collect/backups/guestRegistry.ts';
 import type { RecoveredGuest } from '../../../store/repositories/recoveryRepository.ts';
 import type { CopySources } from '../../clusterAccess.ts';
 import type { GuestFacts } from '../../probe/clusterFacts.ts';
@@ -25,6 +31,8 @@ export interface CopyAddress {
   readonly identity: GuestIdentity;
   /** Whether it is known to have left this VMID, so that only a restore can have brought it back. */
   readonly hasVanished?: boolean | undefined;
+  /** When it is known to have existed. A guest that was set up anew after that is another one. */
+  readonly seenAtSeconds?: number | undefined;
 }
 
 export interface FoundCopy extends Pick<GuestFacts, 'vmid' | 'kind' | 'name' | 'pool'> {
@@ -40,6 +48,8 @@ export interface CopyState {
   readonly isUnread?: boolean;
   /** Whether it is gone, and a new guest has its VMID and its name. */
   readonly hasNamesake?: boolean;
+  /** Set if it is gone, and a new guest with this VMID has its MAC address. */
+  readonly replacement?: 'running' | 'stopped';
   /** Set if it was read, and has exactly the expected identity. */
   readonly found?: FoundCopy;
 }
@@ -102,7 +112,7 @@ export class CopyReader {
   async #readListed(
     probe: ClusterProbe,
     guest: GuestFacts,
-    { cluster, identity, hasVanished }: CopyAddress,
+    { cluster, identity, hasVanished, seenAtSeconds }: CopyAddress,
   ): Promise<CopyState> {
     const facts = await probe.facts();
     const { vmid, kind } = guest;
@@ -129,8 +139,11 @@ export class CopyReader {
     const match = compareIdentities(identity, toGuestIdentity(config));
     // A failed restore leaves an empty VM, which contradicts no identity.
     if (match === 'different' || config.disks.length + config.nics.length === 0) return { state: 'gone' };
-    if (match === 'similar' && hasVanished && (await this.#wasCreatedEmpty(probe, vmid)))
-      return { state: 'gone', hasNamesake: identity.name !== null && identity.name === config.name };
+    const sinceSeconds = match === 'similar' ? (hasVanished ? 0 : undefined) : seenAtSeconds;
+    if (sinceSeconds !== undefined && isCreatedAfter(await this.originOf(probe, vmid), sinceSeconds))
+      return haveSameIds(identity, toGuestIdentity(config))
+        ? { state: 'gone', replacement: status === 'stopped' && !willStart ? 'stopped' : 'running' }
+        : { state: 'gone', hasNamesake: identity.name !== null && identity.name === config.name };
     const idleState = willStart ? 'haStarts' : 'stopped';
     return {
       state: status === 'stopped' ? idleState : 'running',
@@ -138,10 +151,11 @@ export class CopyReader {
     };
   }
 
-  async #wasCreatedEmpty(probe: ClusterProbe, vmid: number): Promise<boolean> {
+  /** Returns how the guest that has a VMID got it. Rejects with `HttpFailure`. */
+  async originOf(probe: ClusterProbe, vmid: number): Promise<RegisteredGuest['origin']> {
     const tasks = this.#tasks.get(probe) ?? readTaskHistory(probe);
     this.#tasks.set(probe, tasks);
-    return (await tasks).wasCreatedEmpty(vmid);
+    return (await tasks).originOf(vmid);
   }
 
   /** A reinstalled host rejects the connection. A cluster that accepts the token and then fails is still there. */

@@ -1,7 +1,10 @@
+import { groupBy } from '../../../../base/groupBy.ts';
+import { redactText } from '../../../../base/redact.ts';
 import type { PrunedBackup, RetentionPreview } from '../../../../contract/intent/jobChange.ts';
 import { keepAll } from '../../../../contract/operate/retention.ts';
 import { nextOccurrence, parseCalendarEvent } from '../../../../pve/calendarEvent.ts';
 import type { BackupJobRecord } from '../../../../pve/clusterRecords.ts';
+import { BackupOwners } from '../../backupOwners/backupOwners.ts';
 import { applyRetention } from '../../guards/backups/applyRetention.ts';
 import type { JobGuest } from '../../guards/backups/jobRetention.ts';
 import { includesGuest, readRetention } from '../../guards/backups/jobRetention.ts';
@@ -32,6 +35,7 @@ export async function forecastPruning(
 ): Promise<Forecast> {
   const { storages } = await probe.facts();
   const guests: Forecast['guests'] = [];
+  const owners = new BackupOwners(probe, prunings[0]?.node ?? '');
   let isExact = true;
   for (const pruning of prunings) {
     const { node, storage, retention } = pruning;
@@ -54,22 +58,38 @@ export async function forecastPruning(
         runs.filter(({ job }) => jobs.includes(job)),
         { zone, agrees },
       );
-      const kept = backups.filter((backup) => backup.removed_by_run !== 1);
-      const { vmid, kind, name } = guest;
-      guests.push({
-        vmid,
-        kind,
-        name,
-        node: isShared ? null : node,
-        kept: kept.length,
-        removed: backups.length - kept.length,
-        oldest_kept_at: kept[0]?.created_at ?? null,
-        backups,
-      });
+      guests.push(...(await toRows(owners, guest, isShared ? null : node, backups)));
       isExact &&= isKnown && agrees;
     }
   }
   return { guests: guests.sort((a, b) => a.vmid - b.vmid), isExact };
+}
+
+/** Proxmox prunes all backups of a VMID together, but each guest that has had it gets its own row. */
+async function toRows(
+  owners: BackupOwners,
+  { vmid, kind, name }: JobGuest,
+  node: string | null,
+  all: readonly PrunedBackup[],
+): Promise<Forecast['guests']> {
+  const earlierNames = new Map<PrunedBackup, string | null>();
+  for (const backup of all) {
+    const series = await owners.findStray({ vmid, kind, volid: backup.volume, ctime: backup.created_at });
+    if (series !== undefined) earlierNames.set(backup, series.identity.name);
+  }
+  return [...groupBy(all, (backup) => earlierNames.get(backup))].map(([earlier, backups]) => {
+    const kept = backups.filter((backup) => backup.removed_by_run !== 1);
+    return {
+      vmid,
+      kind,
+      ...(earlier === undefined ? { name } : { name: earlier && redactText(earlier), is_other_guest: true }),
+      node,
+      kept: kept.length,
+      removed: backups.length - kept.length,
+      oldest_kept_at: kept[0]?.created_at ?? null,
+      backups,
+    };
+  });
 }
 
 function listRuns(job: BackupJobRecord, retention: string, zone: string, nowMs: number): Run[] {

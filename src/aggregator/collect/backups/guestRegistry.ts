@@ -4,7 +4,7 @@ import {
   haveSameIds,
   isSameIdentity,
 } from '../../../pve/guestIdentity.ts';
-import type { GuestInstance, RestoreRecord } from '../../collect/backups/ownership.ts';
+import type { GuestInstance, RestoreRecord } from './ownership.ts';
 
 /** A living or lost guest of any monitored cluster. Test copies are left out. */
 export interface RegisteredGuest extends GuestInstance {
@@ -90,7 +90,7 @@ export class GuestRegistry {
 
   #isSame(past: PastGuest, guest: RegisteredGuest): boolean {
     const { origin, identity } = guest;
-    if (origin !== null && !origin.isRestore && origin.atSeconds > past.atSeconds) return false;
+    if (isCreatedAfter(origin, past.atSeconds)) return false;
     if (guest.vmid === past.vmid)
       return guest.isOwn ? isSameInstance(past, guest) : haveSameIds(past.identity, identity);
     if (!haveSameIds(past.identity, identity) || (origin !== null && origin.atSeconds < past.atSeconds))
@@ -103,6 +103,11 @@ export class GuestRegistry {
     // A new container is often given an old MAC address, to keep its DHCP lease.
     return haveSameName(past.identity, identity) && (!guest.isOwn || this.#isLogged(past.atSeconds));
   }
+}
+
+/** Whether a guest was set up anew after a time. It then has no data of an earlier guest, whatever its addresses are. */
+export function isCreatedAfter(origin: RegisteredGuest['origin'], seconds: number): boolean {
+  return origin !== null && !origin.isRestore && origin.atSeconds > seconds;
 }
 
 /** Whether two records describe one guest under one VMID. */
