@@ -67,7 +67,7 @@ async function printRootCommand(
 ): Promise<number> {
   const reply = await fetchRootCommand(server, cluster, steps);
   const { command, node, results, unchecked } = reply;
-  if (command !== null) reply.notes = [...new Set([...notes, ...reply.notes, ...estimate])];
+  if (command !== null) reply.notes = [...new Set([...notes, ...estimate, ...reply.notes])];
   if (!given.json)
     printNotes(...rootCommandLines(reply, steps), ...(node === null ? [] : [messages.runAsRoot({ node })]));
   printResult(given, reply, () => (command === null ? [] : [command]));

@@ -66,6 +66,8 @@ class GuestPage extends BasePage implements PageController {
   #isVisible = false;
   /** The UUID and state of the server's latest run at the last check. */
   #lastRun = '';
+  /** The IDs and states of the server's requests to delete volumes at the last check. */
+  #lastDeletions = '';
   /** The guest's status and node at the last check; `null` before the first one. */
   #lastStatus: string | null = null;
   /** The guest's record at the last check of its backups. */
@@ -96,6 +98,7 @@ class GuestPage extends BasePage implements PageController {
       poller.onDidChange(() => {
         this.changed.fire();
         this.#checkLatestRun();
+        this.#checkDeletions();
       }),
     );
     this.#view = new GuestView(services.model, guestId);
@@ -229,6 +232,15 @@ class GuestPage extends BasePage implements PageController {
     this.#detail.refreshIfVisible();
     this.#attention.refresh();
     if (this.#tab === 'backups') this.#backups.refreshIfVisible();
+  }
+
+  /** Reloads the backups when a deletion progresses, which is a request rather than a run. */
+  #checkDeletions(): void {
+    const deletions = (this.#serverSnapshot()?.requests ?? [])
+      .flatMap(({ action, id, state }) => (action === 'delete_volumes' ? `${id} ${state}` : []))
+      .join();
+    if (deletions !== this.#lastDeletions && this.#tab === 'backups') this.#backups.refreshIfVisible();
+    this.#lastDeletions = deletions;
   }
 
   /** Reloads the details after the guest starts, stops or moves, or its node comes back online. */

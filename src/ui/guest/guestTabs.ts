@@ -211,24 +211,29 @@ export function backupsTab(page: GuestPageModel, actions: GuestActions | null): 
         { title: messages.verificationColumn() },
         { title: messages.actionsColumn() },
       ],
-      rows: rows.map(({ takenAtSeconds, storage, sizeBytes, verification, verdict, volume }) => ({
-        cells: [
-          timeCell(takenAtSeconds),
-          nameText(storage),
-          sizeBytes === null ? commonMessages.unknown() : formatBytes(sizeBytes),
-          [{ state: backupVerdictState({ storage, verdict }) ?? verificationState(verification) }],
-          actions?.readOnlyReason != null
-            ? ''
-            : [
-                ...rowLinks(
-                  { restore: messages.restore(), overwrite: messages.overwriteLink() },
-                  `${storage}/${takenAtSeconds}`,
-                  takenAtSeconds === null ? nameText(storage) : formatDayAndTime(takenAtSeconds * 1000),
-                ),
-                ...deleteBackupLink(page.id, volume),
-              ],
-        ],
-      })),
+      rows: rows.map(
+        ({ takenAtSeconds, storage, sizeBytes, verification, verdict, volume, hasFormerVmid }) => ({
+          cells: [
+            timeCell(takenAtSeconds),
+            nameText(storage),
+            sizeBytes === null ? commonMessages.unknown() : formatBytes(sizeBytes),
+            [{ state: backupVerdictState({ storage, verdict }) ?? verificationState(verification) }],
+            actions?.readOnlyReason != null
+              ? ''
+              : [
+                  ...rowLinks(
+                    {
+                      restore: messages.restore(),
+                      ...(!hasFormerVmid && { overwrite: messages.overwriteLink() }),
+                    },
+                    `${storage}/${takenAtSeconds}`,
+                    takenAtSeconds === null ? nameText(storage) : formatDayAndTime(takenAtSeconds * 1000),
+                  ),
+                  ...deleteBackupLink(page.id, volume),
+                ],
+          ],
+        }),
+      ),
     }),
   ];
 }

@@ -26,6 +26,9 @@ export const retentionViewMessages = defineMessages('retentionView', {
   enable: 'Also enable the job',
   thin: 'Thin out old backups…',
   thinDetail: 'Choose how many backups of each guest to keep.',
+  thinPrompt:
+    'Enter the backups to keep of each guest, such as keep-daily=7,keep-weekly=4. The next step shows how many will be deleted.',
+  selectThinned: 'Select the guests whose older backups to delete',
   thinned: '{guest} will keep {kept} {kept:backup|backups}, and lose {removed}.',
   nothingToThin: 'No backup is offered for deletion with this retention.',
   partOfThinning: 'A request can have at most {max} backups. Repeat this for the others.',

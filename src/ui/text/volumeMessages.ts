@@ -32,6 +32,7 @@ export const volumeMessages = defineMessages('volume', {
   frees: 'Deleting {count:this volume|these volumes} will free about {size}.',
   freesUnknown: 'The nominal size is {size}. How much space will be freed is unknown.',
   loss: '{count} {count:volume|volumes} will be permanently deleted: {volumes}.',
+  oldBackupsLoss: '{count} {count:backup|backups} will be permanently deleted: {volumes}.',
   disksLoss: 'Backups do not include detached or leftover disks.',
   backupsLoss: 'A deleted guest cannot be restored once its last backup is gone.',
   copiesLoss:

@@ -57,7 +57,10 @@ export function volumeLossWarning(volumes: readonly Volume[]): string {
     3,
   );
   return joinSentences(
-    messages.loss({ count: volumes.length, volumes: names }),
+    (volumes.every(({ category }) => category === 'old_backup') ? messages.oldBackupsLoss : messages.loss)({
+      count: volumes.length,
+      volumes: names,
+    }),
     volumes.some(({ category }) => category.endsWith('_disk')) ? messages.disksLoss() : null,
     volumes.some(({ category }) => category === 'backup') ? messages.backupsLoss() : null,
     freedText(volumes),

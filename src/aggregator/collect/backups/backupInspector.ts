@@ -203,7 +203,10 @@ export class BackupInspector {
   }
 
   /** Inspects a guest's backups if that is due. */
-  inspect(guest: Guest, listings = this.#options.listingsOf(guest.vmid)): Promise<void> {
+  inspect(
+    guest: Guest,
+    listings: readonly BackupListing[] = this.#options.listingsOf(guest.vmid),
+  ): Promise<void> {
     return this.#singleFlight.run(String(guest.vmid), async () => {
       const { clock, profiles } = this.#options;
       let failure: string | null = null;

@@ -16,7 +16,6 @@ import type { GuestProfiles } from './guestProfiles.ts';
 import { type JobMembership, observeMembership } from './jobMembership.ts';
 import type { JudgedBackup } from './judgeBackups.ts';
 import { judgeBackups } from './judgeBackups.ts';
-import { findSeries } from './seriesIndex.ts';
 import {
   awaitsFirstReads,
   findReadFailure,
@@ -84,15 +83,8 @@ export class BackupTracker implements Disposable {
   }
 
   /** Judges backups that were just listed, with the same evidence as the cached ones. */
-  async judge(guest: Guest, listed: readonly BackupListing[]): Promise<JudgedBackup[]> {
-    const { inspector, content, stored } = this.reader;
-    const former = content.listingsOf(guest.vmid).flatMap((listing) => {
-      const volumes = listing.volumes.filter((volume) =>
-        findSeries(stored.series.formerOf(guest.vmid), volume),
-      );
-      return volumes.length === 0 ? [] : { ...listing, volumes };
-    });
-    const listings = [...listed, ...former];
+  async judge(guest: Guest, listings: readonly BackupListing[]): Promise<JudgedBackup[]> {
+    const { inspector, content } = this.reader;
     await waitWithTimeout(inspector.inspect(guest, listings), this.#options.clock, firstContentTimeoutMs);
     const { inputs } = await this.records.update();
     return listings.flatMap((listing) =>

@@ -16,6 +16,7 @@ import type { BackupTracker } from '../backups/backupTracker.ts';
 import { excludedDisksOf } from '../backups/guestProfiles.ts';
 import type { JudgedBackup } from '../backups/judgeBackups.ts';
 import { judgeListings } from '../backups/judgeBackups.ts';
+import type { StraySeries } from '../backups/ownership.ts';
 import { summarizeCluster } from '../backups/summarizeCluster.ts';
 import type { FleetCollector } from '../collector.ts';
 import { GuestReadThrottle } from '../guestConfigs/guestReadThrottle.ts';
@@ -208,6 +209,11 @@ export class FleetBackupReader implements Disposable {
           null,
       };
     });
+  }
+
+  /** Returns the backups that a guest has under its former VMIDs. */
+  formerSeriesOf(key: string, vmid: number): readonly StraySeries[] {
+    return this.#sources?.getTracker(key)?.reader.stored.series.formerOf(vmid) ?? [];
   }
 
   /** Judges a guest's backups that were just listed. Those of a deleted guest are judged by the list alone. */

@@ -9,6 +9,8 @@ import type { PveGet } from '../../../pve/api/reader.ts';
 import type { BackupListing } from '../backups/backupListing.ts';
 import { listingsByVmid } from '../backups/backupListing.ts';
 import type { JudgedBackup } from '../backups/judgeBackups.ts';
+import type { StraySeries } from '../backups/ownership.ts';
+import { findSeries } from '../backups/seriesIndex.ts';
 import type { ClusterApiClient } from '../clusterApiClient.ts';
 import { readStorageBackups } from './backups.ts';
 
@@ -23,6 +25,8 @@ const timeoutMs = 12_000;
 /**
  * Reads the newest backups of a guest. Never rejects. If a storage cannot be read, the result is marked as
  * incomplete.
+ *
+ * @param former the guest's series under its former VMIDs.
  */
 export async function readGuestBackups(
   { get }: ClusterApiClient,
@@ -30,12 +34,25 @@ export async function readGuestBackups(
   vmid: number,
   clock: Clock,
   judge: (listings: readonly BackupListing[]) => Promise<JudgedBackup[]>,
+  former: readonly StraySeries[] = [],
 ): Promise<GuestBackups> {
   const read: PveGet = (path) => get(path, timeoutMs);
   const storages = await orNull(pveApi.storages.readAll(read));
-  const found = storages === null ? null : await readStorageBackups(storages, nodes, read, vmid);
-  const judged =
-    found && (await judge(found.listings.flatMap((listing) => listingsByVmid(listing).get(vmid) ?? [])));
+  const vmids = [...new Set([vmid, ...former.map((series) => series.vmid)])];
+  const lists =
+    storages === null
+      ? []
+      : await Promise.all(vmids.map((each) => readStorageBackups(storages, nodes, read, each)));
+  const [found, ...earlier] = lists;
+  const own = found?.listings.flatMap((listing) => listingsByVmid(listing).get(vmid) ?? []);
+  const moved = earlier
+    .flatMap((list) => list?.listings ?? [])
+    .map((listing) => ({
+      ...listing,
+      volumes: listing.volumes.filter((volume) => findSeries(former, volume)),
+    }))
+    .filter(({ volumes }) => volumes.length > 0);
+  const judged = own && (await judge([...own, ...moved]));
   const guestBackups = judged
     ?.map(({ storage, volume, verdict }) => ({
       storage,
@@ -44,13 +61,14 @@ export async function readGuestBackups(
       sizeBytes: volume.size,
       verification: volume.verification?.state ?? null,
       verdict,
+      ...(findSeries(former, volume) && { hasFormerVmid: true }),
     }))
     .sort((a, b) => (b.takenAtSeconds ?? 0) - (a.takenAtSeconds ?? 0));
   return {
     serverTimeMs: clock.now(),
     backups: guestBackups?.slice(0, backupLimit) ?? null,
     count: guestBackups?.length ?? null,
-    hasAllBackups: found?.hasAllBackups ?? false,
+    hasAllBackups: lists.length > 0 && lists.every((list) => list?.hasAllBackups),
     isHidden: found?.isHidden ?? false,
   };
 }

@@ -81,8 +81,13 @@ export function registerDetailRoutes(registrar: RouteRegistrar, options: DetailR
   registrar.route(routes.guestBackups, async ({ params }) => {
     const { client, records } = await loadCluster(params.cluster);
     const [backupList, cached] = await Promise.all([
-      readGuestBackups(client, records, params.vmid, clock, (listings) =>
-        backups.judge(params.cluster, params.vmid, listings),
+      readGuestBackups(
+        client,
+        records,
+        params.vmid,
+        clock,
+        (listings) => backups.judge(params.cluster, params.vmid, listings),
+        backups.formerSeriesOf(params.cluster, params.vmid),
       ),
       backups.read([params.cluster], { vmid: params.vmid, includeContent: false }),
     ]);

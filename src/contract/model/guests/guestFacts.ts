@@ -32,6 +32,13 @@ export const guestBackupSchema = lazyObject(() => ({
   verification: lenientText,
   /** Omitted by older servers. */
   verdict: backupVerdictSchema.optional(),
+  hasFormerVmid: z
+    .boolean()
+    .optional()
+    .catch(undefined)
+    .describe(
+      'Set if it was made under an earlier VMID of the guest, so that it cannot overwrite the guest.',
+    ),
 }));
 
 /** A guest's replication job and its status. Times are epoch seconds. */

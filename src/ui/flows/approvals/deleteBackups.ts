@@ -29,7 +29,7 @@ export async function thinBackups(
   const { host } = context;
   const thin = await host.input({
     title,
-    prompt: messages.hint(),
+    prompt: messages.thinPrompt(),
     value: proposedRetentions[0],
     validateInput: validateRetention,
   });
@@ -48,7 +48,7 @@ export async function thinBackups(
     const reason = list.kept.find(({ category }) => category === 'old_backup')?.message ?? null;
     return void host.notify('info', joinSentences(messages.nothingToThin(), reason, ...list.notes));
   }
-  const chosen = (await host.pickMany(guests, { title, placeHolder: volumeMessages.pickPrompt() })) ?? [];
+  const chosen = (await host.pickMany(guests, { title, placeHolder: messages.selectThinned() })) ?? [];
   const selected = new Set(chosen.flatMap((guest) => guest.volumes));
   const volumes = list.volumes.filter(({ volume }) => selected.has(volume));
   if (volumes.length > maxRequestVolumes)

@@ -48,6 +48,7 @@ export async function freeSpace(context: FlowContext, storageId: string): Promis
   const thin: Choice = {
     label: retentionViewMessages.thin(),
     description: retentionViewMessages.thinDetail(),
+    picked: choices.length === 0,
   };
   if (list.has_guest_backups) choices.push(thin);
   if (choices.length === 0) {

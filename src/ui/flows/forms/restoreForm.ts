@@ -33,6 +33,8 @@ export const loadRestoreForm: FormLoader = async (context, subject) => {
       joinSentences(messages.backupGone(), ...list.problems.map(({ message }) => message)),
     );
   const existingGuest = (backup: ListedBackup): string | null => {
+    // The user has selected a renumbered guest's backup, and must not be led to overwrite the guest with its old VMID.
+    if (backup.owner?.vmid != null) return null;
     const guest = model.guest(model.guestId(clusterId, backup.vmid ?? 0));
     return guest?.kind === backup.kind ? formatGuestLabel(guest) : null;
   };

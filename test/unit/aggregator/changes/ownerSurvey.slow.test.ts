@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import type { ReclaimableSpace } from '../../../../src/contract/intent/reclaimableSpace.ts';
 import type { FleetAlarm } from '../../../../src/contract/model/alarms/fleetAlarm.ts';
+import type { GuestBackups } from '../../../../src/contract/model/guests/guestFacts.ts';
 import type { FleetBackups } from '../../../../src/contract/model/storage/backupCoverage.ts';
 import { type BackupList, ownerVmidOf, withFormerBackups } from '../../../../src/contract/operate/restore.ts';
 import { attachBackups, reinstall } from '../../../../src/simulator/world/disasters.ts';
@@ -164,6 +165,13 @@ describe('the owners of backups', () => {
       ).map(ownerVmidOf);
     assert.deepEqual(await ownersUnder(300), [300, 301, 301]);
     assert.deepEqual(await ownersUnder(301), [301, 301]);
+    const { volumes } = site.actualState;
+    volumes.free(volumes.listByGuest(300).find(({ volid }) => volid === backup) ?? assert.fail());
+    const page = await site.request<GuestBackups>('GET', '/fleet/clusters/sim/guests/301/backups');
+    assert.deepEqual(
+      page.backups?.map(({ hasFormerVmid }) => hasFormerVmid),
+      [true],
+    );
   });
 
   it("previews a retention separately for a deleted guest and its VMID's new guest", async () => {
@@ -262,6 +270,7 @@ describe('the owners of backups', () => {
       'GET',
       '/intent/clusters/sim/storages/pbs/reclaimable?thin=keep-last%3D2',
     );
+    assert.match(thinned?.find(({ vmid }) => vmid === 301)?.volumes.join() ?? '', /\/300\//);
     assert.deepEqual(
       thinned?.map(({ vmid, kept, removed }) => [vmid, kept, removed]),
       [
