@@ -54,10 +54,7 @@ export function renderBlock(block: Block | TableChange, level = 2): TemplateResu
     case 'facts':
       return renderFacts(block.facts);
     case 'form':
-      return renderForm(
-        block,
-        block.plan.map((child) => renderBlock(child, level + 1)),
-      );
+      return renderForm(block, (child) => renderBlock(child, level + 1));
     case 'chart':
       return renderChart(block, true);
     case 'tiles':

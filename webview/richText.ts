@@ -1,7 +1,8 @@
 import { html, nothing, type TemplateResult } from 'lit';
+import { live } from 'lit/directives/live.js';
 import { formatDay, formatTime } from '../src/base/formatTime.ts';
 import type { Line, Span } from '../src/contract/page.ts';
-import { isSupported } from './host.ts';
+import { isSupported, sendAction } from './host.ts';
 import { actionLink } from './links.ts';
 import { renderMenu } from './menuButton.ts';
 import { meter, statusMarkers } from './miniCharts.ts';
@@ -49,6 +50,8 @@ function renderSpan(span: Span): RenderedSpan {
   if ('untilMs' in span) return countdown(span.untilMs);
   if ('ratio' in span)
     return html`<progress max="1" .value=${span.ratio} aria-label=${span.label}></progress>`;
+  if ('checkbox' in span)
+    return html`<input type="checkbox" aria-label=${span.checkbox} .checked=${live(span.isChecked)} @change=${() => sendAction(span.action)}>`;
   if ('note' in span) return html`<span class="note">${span.note}</span>`;
   if ('menu' in span) {
     const { button, menu } = span;

@@ -1,6 +1,7 @@
 import type { Disposable } from '../base/lifecycle.ts';
 import { notificationRoutes } from '../contract/notificationRoutes.ts';
 import type { AggregatorOptions } from './aggregatorOptions.ts';
+import { EmptyHostBackups } from './changes/recovery/emptyHostBackups.ts';
 import { UnlimitedJobReader } from './changes/space/unlimitedJobs.ts';
 import { FillingStorages } from './collect/details/fillingStorages.ts';
 import { FleetAddressIndex } from './collect/details/fleetAddressIndex.ts';
@@ -99,6 +100,7 @@ export function registerReadRoutes(
       ...readers,
       alarms,
       fillingStorages,
+      emptyHosts: new EmptyHostBackups({ collector, clock }),
       unlimitedJobs: new UnlimitedJobReader({ collector, backupServers, clock }),
       store: writeServices?.store ?? null,
     });

@@ -11,6 +11,7 @@ import { noParams, noQuery, route, segment } from './routeDefinition.ts';
 
 export const attentionKinds = [
   'guestsLost',
+  'emptyHost',
   'storageFilling',
   'jobKeepsAll',
   'noBackup',

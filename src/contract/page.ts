@@ -61,6 +61,8 @@ export type Span =
   | { readonly atMs: number }
   /** A labeled progress bar, from 0 to 1. */
   | { readonly ratio: number; readonly label: string }
+  /** A checkbox with a label for screen readers. Changing it sends the action. */
+  | { readonly checkbox: string; readonly isChecked: boolean; readonly action: PageAction }
   /** An additional sentence on its own line. */
   | { readonly note: string }
   /** The actions of a row: at most one button, and a menu whose label only screen readers get. */
@@ -368,6 +370,8 @@ export interface FilterField {
 /** A form. `plan` shows what submitting it would do. */
 export interface FormBlock extends FormLayout {
   readonly kind: 'form';
+  /** What the form acts on, shown above its fields. */
+  readonly subjects?: readonly Block[] | undefined;
   readonly plan: readonly Block[];
 }
 

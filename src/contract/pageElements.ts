@@ -111,6 +111,7 @@ export const pageActionSchema = z.discriminatedUnion('kind', [
   z.strictObject({ kind: z.literal('retireOriginals'), id: z.string().max(400) }),
   /** Marks the lost guests of a cluster as not needed, after a confirmation. */
   z.strictObject({ kind: z.literal('dismissLostGuests'), id: z.string().max(400) }),
+  z.strictObject({ kind: z.literal('recoverFromBackups'), id: z.string().max(400) }),
   /** Stops the alarms about one file system of a guest. */
   z.strictObject({
     kind: z.literal('ignoreMount'),

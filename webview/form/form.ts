@@ -2,7 +2,7 @@ import { html, nothing, type TemplateResult } from 'lit';
 import { ref } from 'lit/directives/ref.js';
 import { repeat } from 'lit/directives/repeat.js';
 import type { FormSection } from '../../src/contract/form.ts';
-import type { FormBlock } from '../../src/contract/page.ts';
+import type { Block, FormBlock } from '../../src/contract/page.ts';
 import { sendAction } from '../host.ts';
 import { actionLink } from '../links.ts';
 import { stateBadge } from '../stateBadge.ts';
@@ -13,13 +13,15 @@ import './form.css';
 const handledFocus = new WeakMap<Element, number>();
 
 /** Renders a form's fields, and its plan with the submit button. */
-export function renderForm(form: FormBlock, plan: readonly TemplateResult[]): TemplateResult {
-  const { sections, isLocked, planTitle, planState, isPlanStale, links } = form;
+export function renderForm(form: FormBlock, renderBlock: (block: Block) => TemplateResult): TemplateResult {
+  const { sections, isLocked, planTitle, planState, isPlanStale, links, subjects = [] } = form;
+  const table =
+    subjects.length === 0 ? nothing : html`<div class="form-subjects">${subjects.map(renderBlock)}</div>`;
   return html`<div class="form" ${ref((root) => focusRequestedField(root, form))} @keydown=${handleKey}>
-    <fieldset class="form-fields" ?disabled=${isLocked}>${repeat(sections, ({ title }) => title, renderSection)}</fieldset>
+    <fieldset class="form-fields" ?disabled=${isLocked}>${table}${repeat(sections, ({ title }) => title, renderSection)}</fieldset>
     <section class="form-plan" aria-labelledby="form-plan-title">
       <header><h2 id="form-plan-title">${planTitle}</h2>${stateBadge(planState)}</header>
-      <div class="form-plan-content ${isPlanStale ? 'stale' : ''}">${plan}</div>
+      <div class="form-plan-content ${isPlanStale ? 'stale' : ''}">${form.plan.map(renderBlock)}</div>
       <footer>${renderSubmit(form)}${links.map(({ label, action }) => actionLink(label, () => sendAction(action)))}</footer>
     </section>
   </div>`;

@@ -3,21 +3,22 @@ import { writeFileSync } from 'node:fs';
 import { Option } from 'commander';
 import { formatDuration, formatNameList, formatPercent } from '../../base/format.ts';
 import { formatDayAndTime } from '../../base/formatTime.ts';
-import { groupBy } from '../../base/groupBy.ts';
 import { shellWord } from '../../base/shellLine.ts';
 import { joinSentences } from '../../base/text.ts';
 import { longTimeoutMs } from '../../client/apiCaller.ts';
 import type { RecoveryPlan, RecoveryProgress } from '../../contract/operate/recovery.ts';
 import { type RecoveryPlanRequest, recoveryRoutes as routes } from '../../contract/operate/recoveryRoutes.ts';
 import { formatGuestLabel } from '../../ui/changes/planText.ts';
-import { toPlanFile } from '../../ui/recovery/planFile.ts';
+import { describeUnlisted, toPlanFile } from '../../ui/recovery/planFile.ts';
 import {
-  findingsOf,
+  groupFindings,
+  groupMessages,
   obstaclesOf,
   originalLines,
   placeText,
   planTimeoutMs,
   roomLines,
+  rootStepsOf,
   runLabel,
   sourceOffConfirmation,
   takenText,
@@ -53,6 +54,7 @@ const planOptions = [
   'backupStorage',
   'formerJobs',
   'fromStorage',
+  'fromBackups',
   'overcommitMemory',
   'overcommitStorage',
   'useExisting',
@@ -76,6 +78,7 @@ export const recoverCommand = defineCommand<Options>(
       .option('--backup-storage <NAME>', messages.backupStorageOption())
       .option('--former-jobs', messages.formerJobsOption())
       .option('--from-storage <NAME>', messages.fromStorageOption())
+      .option('--from-backups', messages.fromBackupsOption())
       .option('--overcommit-memory', messages.overcommitMemoryOption())
       .option('--overcommit-storage', messages.overcommitStorageOption())
       .option('--use-existing', messages.useExistingOption())
@@ -97,7 +100,22 @@ export const recoverCommand = defineCommand<Options>(
     const request = { choices: await readChoices(server, vmids, options), drill };
     const onlyPlans = options.dryRun === true || save !== undefined;
     const unfinished = onlyPlans ? undefined : await findUnfinished(server, request);
-    const plan = await server.call(routes.plan, { body: request, timeoutMs: planTimeoutMs });
+    const readPlan = () => server.call(routes.plan, { body: request, timeoutMs: planTimeoutMs });
+    let plan = await readPlan();
+    // Only a person who will see the plan gets guests that the command did not select.
+    if (
+      plan.suggests_backups &&
+      plan.guests.length === 0 &&
+      isInteractive() &&
+      !options.yes &&
+      !options.json
+    ) {
+      printNotes(messages.usingBackups());
+      request.choices.from_backups = true;
+      plan = await readPlan();
+    }
+    const unlisted = options.file === undefined ? null : describeUnlisted(plan, request.choices);
+    if (unlisted !== null) plan.warnings.push(unlisted);
     if (unfinished !== undefined) {
       const run = {
         uuid: shellWord(unfinished.run_uuid),
@@ -145,7 +163,7 @@ export const retireOriginalsCommand = defineCommand<{ readonly cluster: string; 
   async (server, _args, options) => {
     const request = { params: { cluster: options.cluster }, timeoutMs: longTimeoutMs };
     const found = await server.call(routes.originals, request);
-    const lines = [found.summary, ...originalLines(found)];
+    const lines = [found.summary, ...(found.missing_rights?.commands ?? []), ...originalLines(found)];
     const vmids = vmidsToRetire(found);
     const success = found.unchecked_count === 0 ? exitCodes.ok : exitCodes.unknown;
     if (options.dryRun === true || vmids.length === 0) {
@@ -238,9 +256,10 @@ async function follow(
 
 function progressText({ state, progress, guests }: RecoveryProgress): string | null {
   if (state !== 'running') return null;
-  const working = guests.filter(({ status }) => status === 'working');
+  const working = guests.filter((guest) => guest.status === 'working' && guest.up_after_seconds === null);
   return [
     formatPercent(progress),
+    messages.upCount({ count: guests.filter((guest) => guest.up_after_seconds !== null).length }),
     ...working.map(
       (guest) => `${guest.name ?? guest.vmid}: ${guest.status_text} ${formatPercent(guest.progress)}`,
     ),
@@ -248,8 +267,9 @@ function progressText({ state, progress, guests }: RecoveryProgress): string | n
 }
 
 function planLines(plan: RecoveryPlan): string[] {
-  const read = findingsOf(plan);
-  const findings = plan.guests.flatMap((guest) => read(guest).map((message) => ({ guest, message })));
+  const stopped = plan.guests
+    .filter((guest) => guest.status === 'ready' && !guest.start && !guest.is_template)
+    .map(formatGuestLabel);
   return [
     ...tableLines(
       messages.planColumns(),
@@ -262,12 +282,13 @@ function planLines(plan: RecoveryPlan): string[] {
         guest.settings.join(', ') || null,
       ]),
     ),
-    ...[...groupBy(findings, ({ message }) => message)].map(([message, rows]) => {
-      const labels = rows.map(({ guest }) => formatGuestLabel(guest));
-      return `${formatNameList(labels, 20)}: ${message}`;
-    }),
+    ...groupFindings(plan, 20).map(({ message }) => message),
+    ...(stopped.length === 0 ? [] : [messages.stayOff({ guests: formatNameList(stopped, 20) })]),
     ...roomLines(plan),
-    ...plan.attach.flatMap(({ text, commands }) => [text, ...commands.map((command) => `  ${command}`)]),
+    ...rootStepsOf(plan).flatMap(({ text, commands }) => [
+      text,
+      ...commands.map((command) => `  ${command}`),
+    ]),
     ...plan.warnings,
     plan.summary,
     ...obstaclesOf(plan).map(({ message }) => message),
@@ -297,7 +318,9 @@ function optionHints({
   ].filter((hint) => hint !== false);
 }
 
-function resultLines({ guests, summary, state, deletion_request_id: id }: RecoveryProgress): string[] {
+function resultLines(run: RecoveryProgress): string[] {
+  const { summary, state, deletion_request_id: id } = run;
+  const { guests, shared } = groupMessages(run);
   return [
     ...tableLines(
       messages.resultColumns(),
@@ -309,6 +332,7 @@ function resultLines({ guests, summary, state, deletion_request_id: id }: Recove
         guest.messages.join(' ') || null,
       ]),
     ),
+    ...shared,
     summary,
     ...(state === 'paused' ? [messages.repeat()] : []),
     ...(id === null ? [] : [messages.deleteCopies({ id })]),

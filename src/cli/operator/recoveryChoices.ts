@@ -19,6 +19,7 @@ export interface ChoiceOptions {
   readonly backupStorage?: string;
   readonly formerJobs?: true;
   readonly fromStorage?: string;
+  readonly fromBackups?: true;
   readonly overcommitMemory?: true;
   readonly overcommitStorage?: true;
   readonly useExisting?: true;
@@ -58,6 +59,7 @@ export async function readChoices(
     backup_storage: options.backupStorage,
     former_jobs: options.formerJobs,
     from_storage: options.fromStorage,
+    from_backups: options.fromBackups,
     overcommit_memory: options.overcommitMemory,
     overcommit_storage: options.overcommitStorage,
   }).filter(([, value]) => value !== undefined);

@@ -37,6 +37,11 @@ export const planFindingSchema = lazyObject(() => ({
   message: z.string().describe('Explains the problem and its fix to the operator.'),
   field: lenientText.describe('The affected payload field, such as `memory_mib` or `disks.0`.'),
   suggestion: lenientText.optional().describe('Not in proxbox-api: a suggested value for the field.'),
+  privilege: z
+    .object({ name: z.string().describe('Its name.'), path: z.string().describe('Where it is needed.') })
+    .optional()
+    .catch(undefined)
+    .describe('Not in proxbox-api: the Proxmox privilege that would resolve the finding.'),
 }));
 export type PlanFinding = z.infer<typeof planFindingSchema>;
 

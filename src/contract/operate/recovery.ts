@@ -58,6 +58,7 @@ export const recoveryChoicesSchema = lazyStrictObject(() => ({
     .describe(
       'Also selects every guest that has a backup on this storage of the target, but no saved record.',
     ),
+  from_backups: flag('Like `from_storage`, for all storages of the target.'),
   storage: storageNameSchema.optional().describe('The storage for the disks of all guests.'),
   bridges: bridgeMapSchema.optional().describe('The new bridge for each bridge in the backups.'),
   backup_storage: storageNameSchema
@@ -86,6 +87,29 @@ const guestFields = () => ({
   status_text: z.string().describe('The status in a few words.'),
 });
 
+const findingSchema = lazyObject(() => ({
+  ...planFindingSchema.shape,
+  commands: z.array(z.string()).optional().catch(undefined).describe('The commands that the message quotes.'),
+}));
+export type RecoveryFinding = z.infer<typeof findingSchema>;
+
+export const rootStepSchema = lazyObject(() => ({
+  text: z.string().describe('Where to run the commands, and why.'),
+  commands: sentences('The command lines for root.'),
+}));
+export type RootStep = z.infer<typeof rootStepSchema>;
+
+const missingRightsField = () =>
+  z
+    .object({
+      ...rootStepSchema.shape,
+      privileges: sentences('What the Proxmox token lacks.'),
+      permissions: sentences('What the caller lacks.'),
+    })
+    .optional()
+    .catch(undefined)
+    .describe('Every right that a step lacks, and how to grant it. Omitted if none is missing.');
+
 const plannedGuestSchema = lazyObject(() => ({
   ...guestFields(),
   key: z.string().optional().catch(undefined).describe('Set if the plan has several guests with this VMID.'),
@@ -97,6 +121,7 @@ const plannedGuestSchema = lazyObject(() => ({
     .optional()
     .catch(undefined)
     .describe('The requested choices that apply to it, without the proposals.'),
+  is_template: z.boolean().catch(false).describe('Whether it is a template, which cannot start.'),
   is_restored: z.boolean().catch(false).describe('Whether its copy exists, so that only later steps remain.'),
   backup: lenientText.describe('The volume ID of the backup.'),
   taken_at: lenientNumber.describe('When that backup was made.'),
@@ -106,9 +131,7 @@ const plannedGuestSchema = lazyObject(() => ({
   disk_bytes: lenientNumber.describe('The full size of the restored disks.'),
   start: z.boolean().catch(false).describe('Whether it will be started.'),
   settings: sentences('The settings that will be put back, as short labels.'),
-  findings: lenientRows(planFindingSchema).describe(
-    'Worst first. `field` names the choice that resolves one.',
-  ),
+  findings: lenientRows(findingSchema).describe('Worst first. `field` names the choice that resolves one.'),
   backups: lenientRows(
     z.object({
       volume: z.string().describe('The volume ID.'),
@@ -154,12 +177,15 @@ export const recoveryPlanSchema = lazyObject(() => ({
   ).describe('The choices for `storage`, with their space.'),
   backup_storages: sentences('The choices for `backup_storage`.'),
   former_jobs: sentences('The jobs that `former_jobs` puts back.'),
-  attach: lenientRows(
-    z.object({
-      text: z.string().describe('Where to run the commands, and why.'),
-      commands: sentences('The command lines for root.'),
-    }),
-  ).describe('How to give the target read-only access to the backups that it lacks. Then plan again.'),
+  job_storages: sentences('The storages that the new backup jobs will write to.'),
+  suggests_backups: z
+    .boolean()
+    .catch(false)
+    .describe('Whether `from_backups` is advisable, because the host has backups but no known guests.'),
+  missing_rights: missingRightsField(),
+  attach: lenientRows(rootStepSchema).describe(
+    'How to give the target the storages that it had, or read-only access to the backups. Then plan again.',
+  ),
   choices: z
     .object({
       ...recoveryChoicesSchema.shape,
@@ -207,6 +233,7 @@ export type RecoveryProgress = z.infer<typeof recoverySchema>;
 
 export const originalsSchema = lazyObject(() => ({
   summary: z.string().describe('What to do, as sentences.'),
+  missing_rights: missingRightsField(),
   unchecked_count: lenientNumber.describe(
     'The originals that are left alone because they could not be checked.',
   ),

@@ -4,7 +4,13 @@ import { runSchema } from '../intent/run.ts';
 import { lenientRows } from '../lenient.ts';
 import { plainLine } from '../plainLine.ts';
 import { noParams, noQuery, route, segment } from '../routeDefinition.ts';
-import { originalsSchema, recoveryChoicesSchema, recoveryPlanSchema, recoverySchema } from './recovery.ts';
+import {
+  originalsSchema,
+  recoveryChoicesSchema,
+  recoveryPlanSchema,
+  recoverySchema,
+  rootStepSchema,
+} from './recovery.ts';
 
 const runUuid = z.string().min(1).max(255).pipe(plainLine).describe('Repeating it returns the same run.');
 
@@ -80,6 +86,14 @@ export const recoveryRoutes = {
       vmids: z.array(z.number().int()).min(1).max(2_000).optional().describe('Default: all of them.'),
     }),
     reply: z.object({ vmids: lenientRows(z.number()).describe('The guests that were marked.') }),
+  }),
+  storageCommands: route({
+    ...inCluster,
+    method: 'GET',
+    path: '/operate/clusters/{cluster}/storage-commands',
+    permission: 'operate_guests',
+    summary: 'Returns the commands that add the last known storages to a reinstalled host',
+    reply: rootStepSchema,
   }),
   originals: route({
     ...inCluster,

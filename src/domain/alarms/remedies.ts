@@ -27,6 +27,7 @@ const remedyKinds: ReadonlySet<PageAction['kind']> = new Set([
   'ignoreWarnings',
   'retireOriginals',
   'dismissLostGuests',
+  'recoverFromBackups',
 ]);
 
 /** Whether a button changes something or shows a command, rather than only opening a page. */
@@ -97,6 +98,8 @@ function describeAction(entry: ClusterEntry, action: PageAction): Partial<Remedy
     }
     case 'recoverGuests':
       return { command: proxbox('recover') };
+    case 'recoverFromBackups':
+      return { command: proxbox('recover', '--from-backups') };
     case 'dismissLostGuests':
       return { command: proxbox('dismiss-lost') };
     case 'retireOriginals':

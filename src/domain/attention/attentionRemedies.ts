@@ -6,6 +6,7 @@ import { backupJobButtons, withStorageAdvice } from '../alarms/rules/backupJobBu
 import { failedNodes } from '../alarms/rules/failedNodes.ts';
 import { writesToSystemDisk } from '../alarms/rules/jobStorage.ts';
 import { lostGuestButtons } from '../alarms/rules/lostGuestAlarms.ts';
+import { recoverGuestsButton } from '../alarms/rules/recoverGuestsButton.ts';
 import type { FleetModel } from '../fleet/fleetModel.ts';
 import type { ClusterEntry } from '../model/fleetRecordLookup.ts';
 import { nameText } from '../text/labels.ts';
@@ -66,6 +67,12 @@ export const attentionRemedies: Readonly<Record<AttentionKind, AttentionRemedy>>
   guestsLost: {
     ...guestKinds.guestsLost.remedy,
     offer: ({ clusterId }) => ({ buttons: lostGuestButtons(clusterId) }),
+  },
+  emptyHost: {
+    ...remedy.operation('Recover the guests from their backups.'),
+    offer: ({ clusterId: id }) => ({
+      buttons: [{ ...recoverGuestsButton(id), action: { kind: 'recoverFromBackups', id } }],
+    }),
   },
   storageFilling: {
     ...remedy.operation(

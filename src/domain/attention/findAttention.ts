@@ -37,6 +37,8 @@ export interface AttentionEvidence {
   readonly datastores?: readonly FillingDatastore[];
   /** `null` if they could not be read. */
   readonly unlimitedJobs?: readonly UnlimitedJob[] | null;
+  /** The VMIDs in the backups of a cluster without guests; `null` if they could not be listed. */
+  readonly recoverableVmids?: readonly number[] | null;
   readonly coverage: readonly GuestDetails[];
   readonly updates: ClusterUpdates | undefined;
 }
@@ -45,7 +47,14 @@ export interface AttentionEvidence {
 export function findAttention(
   model: FleetModel,
   entry: ClusterEntry,
-  { forecasts, datastores = [], unlimitedJobs = [], coverage, updates }: AttentionEvidence,
+  {
+    forecasts,
+    datastores = [],
+    unlimitedJobs = [],
+    recoverableVmids = [],
+    coverage,
+    updates,
+  }: AttentionEvidence,
   nowMs: number,
 ): CheckResult {
   if (model.staleReason(entry.id) !== null || entry.record.sections.resources.state !== 'read')
@@ -68,6 +77,7 @@ export function findAttention(
   );
   const results = [
     checkLostGuests(entry),
+    checkEmptyHost(entry, guests.length === 0 && hidden.length === 0 ? recoverableVmids : []),
     checkStorages(forecasts, datastores, nowMs),
     checkRetentions(model, entry.id, unlimitedJobs, forecasts),
     checkBackups(guests),
@@ -98,6 +108,17 @@ function checkLostGuests({ record }: ClusterEntry): CheckResult {
     subjects: names,
   });
   return { items: lost.length > 0 ? [item] : [], notChecked: [] };
+}
+
+function checkEmptyHost({ record }: ClusterEntry, vmids: readonly number[] | null): CheckResult {
+  if (vmids === null) return { items: [], notChecked: [lostGuestMessages.backupsNotListed()] };
+  const item = foundItem({
+    kind: 'emptyHost',
+    severity: 'info',
+    text: lostGuestMessages.emptyHost({ count: vmids.length }),
+    subjects: vmids.map(String),
+  });
+  return { items: vmids.length === 0 || record.checks?.lostGuests?.length ? [] : [item], notChecked: [] };
 }
 
 /** Returns the ID of the item about a filling storage. */

@@ -5,6 +5,7 @@ import type { PageAction } from '../../contract/pageElements.ts';
 import { toTaskReference } from '../../domain/model/taskReference.ts';
 import { guestEdits } from '../drafts/editActions.ts';
 import { guestsViewOf } from '../guestTable/guestsPage.ts';
+import { allStorages } from '../recovery/recoveryFields.ts';
 import { ignoreMount, ignoreWarnings } from './alarms/ignoreProblem.ts';
 import { deleteBackup } from './approvals/deleteBackups.ts';
 import { freeSpace } from './approvals/freeSpace.ts';
@@ -81,6 +82,13 @@ export async function runPageAction(
       await context.host.openPage('proxbox.plan', recoveryPageKey(connectionId, action.runUuid));
       return;
     }
+    case 'recoverFromBackups':
+      await context.host.form({
+        kind: 'recovery',
+        subject: action.id,
+        presets: { from_storage: allStorages },
+      });
+      return;
     case 'dismissLostGuests':
       await dismissLostGuests(context, action.id);
       return;

@@ -20,6 +20,10 @@ export interface Form<Request> {
   readonly fieldAliases?: Readonly<Record<string, string | undefined>>;
   /** Declares the fields in display order, and returns their values. It is called after every change. */
   read(fields: FormFields): Request;
+  /** Lists what the form acts on, above its fields. Its controls set fields that `read` declares as `unlisted`. */
+  subjects?(fields: FormFields): Block[];
+  /** Returns the values for an input that sets several fields, such as Select All. */
+  expandInput?(name: string, value: string): Record<string, string> | undefined;
   /** Loads the choices that depend on the values. It is called instead of `plan` while a field is invalid. */
   prepare?(request: Request): Promise<unknown>;
   /** Asks for a saved plan, and returns it as values by field name. Rejects with a user-facing error. */
@@ -62,6 +66,8 @@ export interface FormPlanView {
 }
 
 export interface PlanNotice extends FormNotice {
+  /** What follows the text in the plan, such as commands to copy. */
+  readonly blocks?: readonly Block[];
   /** The name of the field that also shows the notice. */
   readonly field?: string | undefined;
 }

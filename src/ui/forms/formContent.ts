@@ -1,4 +1,4 @@
-import { type FormField, type FormNotice, noticeIcons } from '../../contract/form.ts';
+import { type FormField, noticeIcons } from '../../contract/form.ts';
 import type { Block, FormBlock, Span } from '../../contract/page.ts';
 import type { ActionButton, Banner } from '../../contract/pageElements.ts';
 import type { StateView, Tone } from '../../contract/stateView.ts';
@@ -6,7 +6,7 @@ import { notReportedState } from '../../domain/states/states.ts';
 import { lines, pageButton, text, verdictBanner } from '../pages/blocks.ts';
 import type { PageContent } from '../pages/pageController.ts';
 import { commonMessages } from '../text/commonMessages.ts';
-import type { FormPlanView } from './form.ts';
+import type { FormPlanView, PlanNotice } from './form.ts';
 import type { FormFields } from './formFields.ts';
 import { formMessages as messages } from './formMessages.ts';
 import type { FormPlanner } from './formPlanner.ts';
@@ -83,7 +83,7 @@ function formBlock(planner: FormPlanner, page: FormPageState, submitLabel: strin
   const needsInput = !fields.invalid.every(isLoading);
   const planState = stateOf(planner, page, needsInput, current?.plan == null ? null : view);
   const isReady = current !== null && view !== null && canSubmit(view) && !page.isSubmitting;
-  const notices: FormNotice[] = [
+  const notices: PlanNotice[] = [
     ...(view?.notices ?? []),
     ...(failure === null ? [] : [{ tone: 'fail', text: failure } as const]),
     ...(page.submitFailure === null
@@ -102,11 +102,14 @@ function formBlock(planner: FormPlanner, page: FormPageState, submitLabel: strin
     Object.keys(planner.draft.edits).length > 0 && pageButton('reset', messages.reset()),
   ];
   const allFields = fields.sections.flatMap((section) => section.fields);
+  const subjects = planner.form?.subjects?.(fields);
   const focused =
     fields.find(planner.form?.fieldAliases?.[page.focus.field] ?? page.focus.field) ??
-    allFields.find(({ control }) => control === 'text');
+    // Focusing a field would scroll the subjects out of view.
+    allFields.find(({ control }) => control === 'text' && subjects === undefined);
   return {
     kind: 'form',
+    ...(subjects && { subjects }),
     sections: fields.sections.map((section) => ({
       ...section,
       fields: section.fields.map((field) => ({
@@ -124,7 +127,7 @@ function formBlock(planner: FormPlanner, page: FormPageState, submitLabel: strin
     isPlanStale: current === null && view !== null,
     plan: [
       ...(needsInput ? missingFields(fields) : planBlocks(view)),
-      ...notices.map(noticeBlock),
+      ...notices.flatMap(noticeBlocks),
       ...(view?.details ?? []),
     ],
     submit: {
@@ -150,8 +153,8 @@ function missingFields({ invalid }: FormFields): Block[] {
   return [text([{ muted: messages.completeFields() }]), lines(links)];
 }
 
-function noticeBlock({ tone, text: message }: FormNotice): Block {
-  return text([{ icon: noticeIcons[tone], tone, label: '' }, message]);
+function noticeBlocks({ tone, text: message, blocks = [] }: PlanNotice): Block[] {
+  return [text([{ icon: noticeIcons[tone], tone, label: '' }, message]), ...blocks];
 }
 
 /** @param view the plan for the current values, if there is one. */

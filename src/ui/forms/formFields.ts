@@ -40,6 +40,7 @@ export class FormFields {
   /** The fields that prevent planning. */
   readonly invalid: FormField[] = [];
   readonly #draft: FormDraft;
+  readonly #unlisted = new Map<string, FormField>();
   readonly #sections: { readonly title: string; readonly fields: FormField[] }[] = [
     { title: messages.general(), fields: [] },
   ];
@@ -89,6 +90,13 @@ export class FormFields {
     return value === 'true';
   }
 
+  /** Declares a field whose control is among the form's subjects. Its value is empty by default. */
+  unlisted(name: string): string {
+    const value = this.chosen(name) ?? '';
+    this.#unlisted.set(name, { name, value, label: '', control: 'text', width: 'full', notices: [] });
+    return value;
+  }
+
   select(name: string, { initial, options, control, ...spec }: SelectSpec): string | undefined {
     const value = this.chosen(name) ?? initial ?? options[0]?.value ?? '';
     const isListed = options.some((option) => option.value === value);
@@ -128,7 +136,10 @@ export class FormFields {
   }
 
   find(name: string): FormField | undefined {
-    return this.#sections.flatMap(({ fields }) => fields).find((field) => field.name === name);
+    return (
+      this.#unlisted.get(name) ??
+      this.#sections.flatMap(({ fields }) => fields).find((field) => field.name === name)
+    );
   }
 
   /**

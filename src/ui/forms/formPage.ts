@@ -147,9 +147,10 @@ export class FormPage extends BasePage implements PageController {
 
   #setValue(name: string, input: string): void {
     const field = this.#planner.read().fields.find(name);
-    if (field === undefined) return;
-    const value = field.control === 'checklist' ? toggle(field.value, input) : input;
-    this.#setEdits({ ...this.#planner.draft.edits, [name]: value });
+    const value = field?.control === 'checklist' ? toggle(field.value, input) : input;
+    const edits = field === undefined ? this.#planner.form?.expandInput?.(name, input) : { [name]: value };
+    if (edits === undefined) return;
+    this.#setEdits({ ...this.#planner.draft.edits, ...edits });
     this.#planner.schedule(planDelayMs);
   }
 

@@ -37,6 +37,7 @@ function spanText(segment: Span): string {
       .map(({ event, atMs }) => commonMessages.eventAt({ event, time: isoTime(atMs) }))
       .join(', ');
   if ('ratio' in segment) return formatPercent(segment.ratio);
+  if ('checkbox' in segment) return segment.isChecked ? '[x]' : '[ ]';
   if ('menu' in segment) return segment.button?.label ?? '';
   if ('link' in segment) return segment.link;
   if ('coloredText' in segment) return segment.coloredText;
@@ -86,7 +87,7 @@ function blockLines(block: Block | ContentBlock): string[] {
     case 'columns':
       return block.blocks.flatMap(blockLines);
     case 'form':
-      return block.plan.flatMap(blockLines);
+      return [...(block.subjects ?? []), ...block.plan].flatMap(blockLines);
     case 'facts':
       return factLines(block.facts).map((line) => `- ${line}`);
     case 'strips':

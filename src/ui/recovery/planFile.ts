@@ -55,6 +55,20 @@ export function parsePlanFile(file: string, text: string): RecoveryChoices | Sou
   return artifacts.length > 0 ? artifacts : [...errors];
 }
 
+/** Names the guests that a run includes although the file's list of guests omits them; `null` if there are none. */
+export function describeUnlisted(
+  plan: RecoveryPlan,
+  { guests: entries, only = [] }: RecoveryChoices,
+): string | null {
+  if (entries === undefined) return null;
+  const listed = new Set([...entries.map(planRowId), ...only.map(String)]);
+  const labels = plan.guests
+    .filter(({ status }) => status === 'ready' || status === 'standby')
+    .filter((guest) => !listed.has(planRowId(guest)) && !listed.has(String(guest.vmid)))
+    .map(formatGuestLabel);
+  return labels.length === 0 ? null : messages.notInFile({ guests: labels.join(', ') });
+}
+
 function findDuplicates({ guests = [] }: RecoveryChoices, source: SourceTree): SourceError[] {
   const lastIndex = new Map(guests.map((guest, index) => [planRowId(guest), index]));
   return guests.flatMap(({ vmid, key }, index) =>

@@ -1,3 +1,4 @@
+import { formatNameList } from '../../base/format.ts';
 import { compareNatural } from '../../base/text.ts';
 import type { FormOption } from '../../contract/form.ts';
 import type {
@@ -14,6 +15,7 @@ import { formatGuestLabel } from '../changes/planText.ts';
 import { optional, parseVmid } from '../drafts/settingInputs.ts';
 import { nameOptions } from '../drafts/sourceOptions.ts';
 import { type FormFields, type ParseResult, textUpTo } from '../forms/formFields.ts';
+import { formMessages } from '../forms/formMessages.ts';
 import { restoreViewMessages } from '../restore/restoreViewMessages.ts';
 import { otherClusters } from './proposeTarget.ts';
 import { takenText } from './recoveryText.ts';
@@ -23,6 +25,8 @@ import { recoveryViewMessages as messages } from './recoveryViewMessages.ts';
 
 /** The field that selects a guest whose own fields are shown. */
 export const guestField = 'guest';
+/** The value of `from_storage` that stands for `from_backups`. */
+export const allStorages = '*';
 /** No storage can have this name. */
 const noJob = '-';
 const concurrencies = Array.from({ length: 10 }, (_, index) => String(index + 1));
@@ -40,13 +44,19 @@ export function recoveryFields(
   plan: RecoveryPlan | null,
   proposedTarget?: string,
 ): RecoveryPlanRequest {
+  const guests = plan?.guests ?? [];
+  const edited = fields.editedNames.filter((name) => !/\.(?:skip|start)$/.test(name) && fields.chosen(name));
+  const shown = new Set([fields.unlisted(guestField), ...edited.map((name) => name.split('.')[0])]);
+  const changed = guests.flatMap(
+    (guest) => guestChoices(fields, guest, shown.has(planRowId(guest)), plan) ?? [],
+  );
+  fields.section(formMessages.general());
   const { lostNode, target } = placeFields(fields, model, source, proposedTarget);
   const drill = fields.checkbox('drill', {
     label: messages.drill(),
     hint: messages.drillHint(),
     width: 'full',
   });
-  const guests = plan?.guests ?? [];
   const backupStorages = [...model.index(target.id).ids.storage]
     .flatMap((id) => model.storage(id) ?? [])
     .flatMap(({ name, content }) => (content.includes('backup') ? name : []));
@@ -56,14 +66,18 @@ export function recoveryFields(
     'storage',
     messages.storage(),
     unique(plan?.storages.map(({ name }) => name)),
+    guests.map((guest) => guest.storage),
   );
   const bridges = bridgeFields(fields, '', guests, plan);
   const jobStorage = drill
     ? undefined
-    : choose(fields, 'backup_storage', messages.backupStorage(), [
-        ...unique(plan?.backup_storages),
-        { value: noJob, label: messages.noJob() },
-      ]);
+    : choose(
+        fields,
+        'backup_storage',
+        messages.backupStorage(),
+        [...unique(plan?.backup_storages), { value: noJob, label: messages.noJob() }],
+        plan?.job_storages,
+      );
   const choices = {
     source: source.record.key,
     source_node: lostNode,
@@ -82,22 +96,24 @@ export function recoveryFields(
       at_once: Number(choose(fields, 'at_once', messages.atOnce(), unique(concurrencies))) || undefined,
     }),
     only: fields.text('only', { label: messages.only(), parse: optional(parseVmids) }),
-    from_storage: choose(
-      fields,
-      'from_storage',
-      messages.fromStorage(),
-      unique(backupStorages),
-      messages.none(),
-    ),
   };
-  const guestOptions = guests.map((guest) => ({ value: planRowId(guest), label: formatGuestLabel(guest) }));
-  const selected = choose(fields, guestField, messages.changeGuest(), guestOptions, messages.none());
+  const fromStorage = fields.select('from_storage', {
+    label: messages.fromStorage(),
+    options: [
+      { value: '', label: messages.none() },
+      { value: allStorages, label: messages.allStorages() },
+      ...unique(backupStorages),
+    ],
+    initial: plan?.suggests_backups ? allStorages : '',
+  });
+  const unlisted =
+    fromStorage === allStorages ? { from_backups: true } : { from_storage: fromStorage || undefined };
   const limits = {
     overcommit_memory: flag(fields, 'overcommit_memory', messages.overcommitMemory()),
     overcommit_storage: flag(fields, 'overcommit_storage', messages.overcommitStorage()),
   };
   const offersFormerJobs =
-    !drill && (Boolean(plan?.former_jobs.length) || fields.chosen('former_jobs') !== undefined);
+    !drill && (Boolean(plan?.former_jobs.length) || fields.chosen('former_jobs') === 'true');
   const usesFormerJobs =
     offersFormerJobs &&
     fields.checkbox('former_jobs', {
@@ -105,13 +121,15 @@ export function recoveryFields(
       hint: plan?.former_jobs.join(' '),
       width: 'full',
     });
-  const shown = new Set([selected, ...fields.editedNames.map((name) => name.split('.')[0])]);
-  const changed = guests.flatMap((guest) =>
-    shown.has(planRowId(guest)) ? guestFields(fields, guest, plan) : [],
-  );
   return {
     drill,
-    choices: { ...choices, ...limits, ...(usesFormerJobs && { former_jobs: true }), guests: changed },
+    choices: {
+      ...choices,
+      ...unlisted,
+      ...limits,
+      ...(usesFormerJobs && { former_jobs: true }),
+      guests: changed,
+    },
   };
 }
 
@@ -120,6 +138,7 @@ export function toFieldValues({
   source: _source,
   source_node: lost = '',
   guests = [],
+  from_backups: isFromBackups,
   ...all
 }: RecoveryChoices): Record<string, string> {
   const entries = (prefix: string, { bridges = {}, ...choices }: Pick<GuestChoices, 'bridges'>) => [
@@ -128,7 +147,9 @@ export function toFieldValues({
   ];
   return Object.fromEntries([
     ['lost', lost],
+    ['former_jobs', 'false'],
     ...entries('', all),
+    ['from_storage', isFromBackups ? allStorages : (all.from_storage ?? '')],
     ...guests.flatMap(({ vmid, key, ...own }) => entries(`${planRowId({ vmid, key })}.`, own)),
   ]);
 }
@@ -155,13 +176,13 @@ function placeFields(
   const nodes = [...model.index(source.id).ids.node].flatMap((id) => model.node(id)?.name ?? []);
   const lostNode =
     nodes.length > 1 || fields.editedNames.includes('lost')
-      ? choose(
-          fields,
-          'lost',
-          messages.lost(),
-          unique(nodes.sort(compareNatural)),
-          messages.everything({ cluster }),
-        )
+      ? fields.select('lost', {
+          label: messages.lost(),
+          options: [
+            { value: '', label: messages.everything({ cluster }) },
+            ...unique(nodes.sort(compareNatural)),
+          ],
+        }) || undefined
       : undefined;
   const others = otherClusters(model, source);
   const key = fields.select('target', {
@@ -178,9 +199,30 @@ function placeFields(
   return { lostNode, target: others.find(({ record }) => record.key === key) ?? source };
 }
 
-function guestFields(fields: FormFields, guest: PlannedGuest, plan: RecoveryPlan | null): GuestChoices {
-  const { vmid, key, kind, findings } = guest;
+/** Returns `null` for a guest without a choice of its own. Its checkboxes are in the table. */
+function guestChoices(
+  fields: FormFields,
+  guest: PlannedGuest,
+  isShown: boolean,
+  plan: RecoveryPlan | null,
+): GuestChoices | null {
+  const { vmid, key } = guest;
   const address = { vmid, ...(key !== undefined && { key }) };
+  const start = fields.unlisted(`${planRowId(guest)}.start`);
+  if (fields.unlisted(`${planRowId(guest)}.skip`) === 'true') return { ...address, skip: true };
+  const own = {
+    ...(isShown && guestFields(fields, guest, plan)),
+    start: start === '' ? undefined : start === 'true',
+  };
+  return Object.values(own).some((value) => value !== undefined) ? { ...address, ...own } : null;
+}
+
+function guestFields(
+  fields: FormFields,
+  guest: PlannedGuest,
+  plan: RecoveryPlan | null,
+): Omit<GuestChoices, 'vmid'> {
+  const { kind, findings } = guest;
   const prefix = `${planRowId(guest)}.`;
   /** Whether a rare choice would resolve a finding, or has been made. */
   const isRelevant = (name: string): boolean =>
@@ -193,25 +235,23 @@ function guestFields(fields: FormFields, guest: PlannedGuest, plan: RecoveryPlan
     return value === undefined ? undefined : value === 'true';
   };
   fields.section(formatGuestLabel(guest));
-  if (fields.checkbox(`${prefix}skip`, { label: messages.skip(), width: 'full' }))
-    return { ...address, skip: true };
   const backups = guest.backups.map(({ volume, ...backup }) => ({
     value: volume,
     label: `${takenText(backup) ?? restoreViewMessages.unknownTime()}, ${volume.split(':')[0]}`,
   }));
   const storages = plan?.storages.flatMap(({ name, kinds }) => (kinds.includes(kind) ? name : []));
   return {
-    ...address,
-    backup: choose(fields, `${prefix}backup`, messages.backup(), backups, messages.newest()),
+    backup: choose(fields, `${prefix}backup`, messages.backup(), backups, [takenText(guest)]),
     new_vmid: fields.text(`${prefix}new_vmid`, {
       label: messages.vmid(),
       placeholder: guest.new_vmid?.toString(),
       parse: optional(parseVmid),
     }),
-    node: choose(fields, `${prefix}node`, messages.node(), unique(plan?.nodes.map(({ name }) => name))),
-    storage: choose(fields, `${prefix}storage`, messages.storage(), unique(storages)),
+    node: choose(fields, `${prefix}node`, messages.node(), unique(plan?.nodes.map(({ name }) => name)), [
+      guest.node,
+    ]),
+    storage: choose(fields, `${prefix}storage`, messages.storage(), unique(storages), [guest.storage]),
     bridges: bridgeFields(fields, prefix, [guest], plan),
-    start: yesOrNo('start', messages.start()),
     use_existing: isRelevant('use_existing') ? yesOrNo('use_existing', messages.useExisting()) : undefined,
     skip_bind_mounts: isRelevant('skip_bind_mounts')
       ? flag(fields, `${prefix}skip_bind_mounts`, restoreViewMessages.skipBindMounts())
@@ -229,7 +269,13 @@ function bridgeFields(
   const pairs = [...new Set(guests.flatMap(({ bridges }) => Object.keys(bridges)))]
     .sort()
     .flatMap((bridge) => {
-      const value = choose(fields, `${prefix}bridge.${bridge}`, messages.bridge({ bridge }), options);
+      const value = choose(
+        fields,
+        `${prefix}bridge.${bridge}`,
+        messages.bridge({ bridge }),
+        options,
+        guests.map(({ bridges }) => bridges[bridge] ?? null),
+      );
       return value === undefined ? [] : [[bridge, value] as const];
     });
   return pairs.length === 0 ? undefined : Object.fromEntries(pairs);
@@ -240,8 +286,12 @@ function choose(
   name: string,
   label: string,
   options: readonly FormOption[],
-  emptyLabel = messages.proposed(),
+  planned: readonly (string | null)[] = [],
 ): string | undefined {
+  // After a choice, the plan no longer shows what it would propose.
+  const values = fields.chosen(name) ? [] : [...new Set(planned)].filter((value) => value !== null);
+  const emptyLabel =
+    values.length === 0 ? messages.automatic() : messages.proposed({ values: formatNameList(values, 3) });
   return fields.select(name, { label, options: [{ value: '', label: emptyLabel }, ...options] }) || undefined;
 }
 

@@ -6,12 +6,12 @@ import type { ActionButton } from '../../contract/pageElements.ts';
 import type { StateView, Tone } from '../../contract/stateView.ts';
 import { formatGuestLabel } from '../changes/planText.ts';
 import { BasePage } from '../pages/basePage.ts';
-import { bannerBlock, pageButton, section, text, verdictBanner } from '../pages/blocks.ts';
+import { bannerBlock, lines, pageButton, section, text, verdictBanner } from '../pages/blocks.ts';
 import { requestErrorText, warningNotice } from '../pages/dataNotices.ts';
 import type { PageContent, PageController } from '../pages/pageController.ts';
 import { PagePoller } from '../pages/pagePoller.ts';
 import { commonMessages } from '../text/commonMessages.ts';
-import { placeText } from './recoveryText.ts';
+import { groupMessages, placeText } from './recoveryText.ts';
 import { recoveryViewMessages as messages } from './recoveryViewMessages.ts';
 
 /** What the page needs from its server and its host. */
@@ -120,9 +120,12 @@ function buttonsOf({ state, drill, deletion_request_id: requestId }: RecoveryPro
   ].filter((button) => button !== false);
 }
 
-function blocksOf({ state, summary, guests }: RecoveryProgress): PageBlock[] {
+function blocksOf(recovery: RecoveryProgress): PageBlock[] {
+  const { state, summary } = recovery;
+  const { guests, shared } = groupMessages(recovery);
   return [
     bannerBlock(verdictBanner('verdict', recoveryStates[state], summary)),
+    ...(shared.length === 0 ? [] : [{ id: 'notes', ...lines(shared) }]),
     section('guests', messages.guests(), {
       kind: 'list',
       caption: messages.guests(),

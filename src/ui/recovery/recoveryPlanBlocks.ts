@@ -1,14 +1,16 @@
-import { formatBytes } from '../../base/format.ts';
 import { fieldInputPrefix } from '../../contract/form.ts';
 import type { PlannedGuest, RecoveryPlan } from '../../contract/operate/recovery.ts';
 import { planRowId } from '../../contract/operate/recovery.ts';
 import type { Block, ListRow } from '../../contract/page.ts';
+import type { ActionButton, PageAction } from '../../contract/pageElements.ts';
 import type { Tone } from '../../contract/stateView.ts';
 import { formatGuestLabel } from '../changes/planText.ts';
-import { buttons, lines, section, text } from '../pages/blocks.ts';
+import type { PlanNotice } from '../forms/form.ts';
+import type { FormFields } from '../forms/formFields.ts';
+import { buttons, text } from '../pages/blocks.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { guestField } from './recoveryFields.ts';
-import { findingsOf, placeText, takenText } from './recoveryText.ts';
+import { groupFindings, placeText, rootStepsOf, takenText } from './recoveryText.ts';
 import { recoveryViewMessages as messages } from './recoveryViewMessages.ts';
 
 const tones: Readonly<Record<PlannedGuest['status'], Tone>> = {
@@ -20,58 +22,115 @@ const tones: Readonly<Record<PlannedGuest['status'], Tone>> = {
   unknown: 'unknown',
 };
 
-/** Lays out the commands that give the target access to the backups. */
-export function attachBlocks({ attach }: RecoveryPlan): Block[] {
-  return attach.flatMap(({ text: instruction, commands }) => [
-    text(instruction),
-    ...(commands.length === 0
-      ? []
-      : [
-          lines(commands.map((code) => [{ code }])),
-          buttons({ label: messages.copyCommands(), action: { kind: 'copy', text: commands.join('\n') } }),
-        ]),
-  ]);
-}
+const maxNames = 8;
+/** The input of Select All and Select None. */
+const skipAllInput = 'skip_all';
 
-/** Lays out what a plan proposes for each guest. */
-export function plannedGuestsBlock(plan: RecoveryPlan): Block | null {
-  const { guests } = plan;
-  const read = findingsOf(plan);
-  if (guests.length === 0) return null;
-  return section('guests', messages.guests(), {
-    kind: 'list',
-    caption: messages.guests(),
-    isDense: true,
-    columns: [
-      { title: commonMessages.guest() },
-      { title: messages.status() },
-      { title: messages.backup() },
-      { title: messages.place() },
-      { title: messages.storage(), priority: 2 },
-      { title: messages.memory(), align: 'end', priority: 3 },
-      { title: messages.notes(), isWrapped: true },
-    ],
-    rows: guests.map((guest) => guestRow(guest, read(guest))),
+/** Returns the steps for `root` and the guests' findings, each once and with its commands. */
+export function guestNotices(plan: RecoveryPlan): PlanNotice[] {
+  const copy = (label: string, command: string): ActionButton => ({
+    label,
+    action: { kind: 'copy', text: command },
   });
+  const steps = rootStepsOf(plan).map(({ text: instruction, commands }): PlanNotice => {
+    const blocks: Block[] = [
+      {
+        kind: 'section',
+        title: messages.showCommands(),
+        isCollapsed: true,
+        blocks: commands.map((code) => text([{ code }])),
+      },
+      buttons(copy(messages.copyCommands(), `${commands.join('\n')}\n`)),
+    ];
+    return { tone: 'warn', text: instruction, blocks: commands.length === 0 ? [] : blocks };
+  });
+  const findings = groupFindings(plan, maxNames).map(({ verdict, message, commands = [] }): PlanNotice => {
+    const label = (index: number): string =>
+      commands.length === 1 ? messages.copyCommand() : messages.copyNumbered({ number: index + 1 });
+    return {
+      // A blocked guest does not prevent the recovery of the others.
+      tone: verdict === 'permitted' ? 'neutral' : 'warn',
+      text: message,
+      blocks: commands.map((command, index) => buttons(copy(label(index), command))),
+    };
+  });
+  return [...steps, ...findings];
 }
 
-function guestRow(guest: PlannedGuest, findings: readonly string[]): ListRow {
+/** Returns the values that Select All or Select None sets; `undefined` for any other input. */
+export function expandSelection(
+  guests: readonly PlannedGuest[],
+  name: string,
+  value: string,
+): Record<string, string> | undefined {
+  if (name !== skipAllInput) return undefined;
+  return Object.fromEntries(guests.map((guest) => [`${planRowId(guest)}.skip`, value]));
+}
+
+/** Lays out what a plan proposes for each guest. The checkboxes show a change before it has been planned. */
+export function plannedGuestBlocks(guests: readonly PlannedGuest[], fields: FormFields): Block[] {
+  if (guests.length === 0) return [];
+  return [
+    text([
+      { strong: messages.guests() },
+      ' · ',
+      { link: messages.selectAll(), action: setField(skipAllInput, false) },
+      ' · ',
+      { link: messages.selectNone(), action: setField(skipAllInput, true) },
+    ]),
+    {
+      kind: 'list',
+      caption: messages.guests(),
+      isDense: true,
+      columns: [
+        { title: commonMessages.guest() },
+        { title: messages.status() },
+        { title: messages.backup(), isTitleRequired: true },
+        { title: messages.place() },
+        { title: messages.storage() },
+        { title: messages.start(), isTitleRequired: true },
+      ],
+      rows: guests.map((guest) => guestRow(guest, fields)),
+    },
+  ];
+}
+
+function setField(name: string, value: string | boolean): PageAction {
+  return { kind: 'input', name: fieldInputPrefix + name, value: String(value) };
+}
+
+function guestRow(guest: PlannedGuest, fields: FormFields): ListRow {
+  const { status, findings } = guest;
   const id = planRowId(guest);
-  const label = formatGuestLabel(guest);
-  const action = { kind: 'input', name: fieldInputPrefix + guestField, value: id } as const;
-  const hasWarning =
-    guest.status === 'ready' && guest.findings.some(({ verdict }) => verdict !== 'permitted');
+  const named = { guest: formatGuestLabel(guest) };
+  const isCleared = fields.chosen(`${id}.skip`) === 'true';
+  // A guest that the plan itself leaves out is included once the user chooses whether it starts.
+  const isLeftOut = !isCleared && status === 'skipped' && guest.chosen?.skip !== true;
+  const toggle = isLeftOut ? setField(`${id}.start`, false) : setField(`${id}.skip`, !isCleared);
+  const starts = (fields.chosen(`${id}.start`) || String(guest.start)) === 'true';
+  const canStart = !isCleared && !guest.is_template && status !== 'skipped' && status !== 'recovered';
+  const hasWarning = tones[status] === 'ok' && findings.some(({ verdict }) => verdict !== 'permitted');
+  const hint = findings.map(({ message }) => message).join(' ');
   return {
     id,
-    ...(guest.status === 'blocked' && { tone: 'fail' }),
     cells: [
-      [{ link: label, accessibleLabel: messages.changeNamed({ guest: label }), action }],
-      [{ coloredText: guest.status_text, tone: hasWarning ? 'warn' : tones[guest.status] }],
+      [
+        { checkbox: messages.include(named), isChecked: !isCleared && !isLeftOut, action: toggle },
+        { link: named.guest, accessibleLabel: messages.changeNamed(named), action: setField(guestField, id) },
+      ],
+      [{ coloredText: guest.status_text, tone: hasWarning ? 'warn' : tones[status], hint }],
       takenText(guest) ?? '',
       placeText(guest) ?? '',
       guest.storage ?? '',
-      guest.memory_bytes === null ? '' : formatBytes(guest.memory_bytes),
-      [...findings.map((message) => `${message} `), { muted: guest.settings.join(', ') }],
+      canStart
+        ? [
+            {
+              checkbox: messages.startNamed(named),
+              isChecked: starts,
+              action: setField(`${id}.start`, !starts),
+            },
+          ]
+        : '',
     ],
   };
 }

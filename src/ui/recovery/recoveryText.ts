@@ -1,6 +1,15 @@
-import { formatBytes } from '../../base/format.ts';
+import { formatBytes, formatNameList } from '../../base/format.ts';
 import { formatDayAndTime } from '../../base/formatTime.ts';
-import type { Originals, PlannedGuest, RecoveryPlan } from '../../contract/operate/recovery.ts';
+import { groupBy } from '../../base/groupBy.ts';
+import type {
+  GuestProgress,
+  Originals,
+  PlannedGuest,
+  RecoveryFinding,
+  RecoveryPlan,
+  RecoveryProgress,
+  RootStep,
+} from '../../contract/operate/recovery.ts';
 import type { Confirmation } from '../changes/applyConfirmation.ts';
 import { formatGuestLabel } from '../changes/planText.ts';
 import { restoreViewMessages } from '../restore/restoreViewMessages.ts';
@@ -22,11 +31,57 @@ export function obstaclesOf({ blockers, is_complete: isComplete }: RecoveryPlan)
   return blockers.filter(({ code }) => !isComplete || code !== 'nothing_to_recover');
 }
 
-/** Returns the reader of a guest's findings. If no guest is ready, only the summary says that the originals are active. */
-export function findingsOf({ guests }: RecoveryPlan): (guest: PlannedGuest) => string[] {
+/**
+ * Returns each finding once, with its guests in front of its message, and blocking ones first. If no guest is ready,
+ * only the summary says that the originals are active.
+ */
+export function groupFindings({ guests }: RecoveryPlan, maxNames: number): RecoveryFinding[] {
   const isRehearsal = guests.every(({ status }) => status !== 'ready');
-  return ({ findings }) =>
-    findings.flatMap(({ code, message }) => (isRehearsal && code === 'original_active' ? [] : message));
+  const rows = guests
+    .flatMap((guest) => guest.findings.map((finding) => ({ guest, finding })))
+    .filter(({ finding }) => !isRehearsal || finding.code !== 'original_active');
+  const rank = ({ verdict }: RecoveryFinding): number => ['blocked', 'warning', 'permitted'].indexOf(verdict);
+  return [...groupBy(rows, ({ finding }) => finding.message)]
+    .flatMap(([message, group]) =>
+      group.slice(0, 1).map(({ finding }) => ({
+        ...finding,
+        message: messages.note({ guests: nameGuests(group, guests.length, maxNames), message }),
+      })),
+    )
+    .sort((a, b) => rank(a) - rank(b));
+}
+
+/** Takes the messages that several guests of a run share out of their rows, and returns each of them once. */
+export function groupMessages({ guests }: RecoveryProgress): { guests: GuestProgress[]; shared: string[] } {
+  const rows = guests.flatMap((guest) => guest.messages.map((message) => ({ guest, message })));
+  const shared = new Map([...groupBy(rows, ({ message }) => message)].filter(([, { length }]) => length > 1));
+  return {
+    guests: guests.map((guest) => ({
+      ...guest,
+      messages: guest.messages.filter((text) => !shared.has(text)),
+    })),
+    shared: [...shared].map(([message, group]) =>
+      messages.note({ guests: nameGuests(group, guests.length, 20), message }),
+    ),
+  };
+}
+
+function nameGuests(
+  rows: readonly { guest: PlannedGuest | GuestProgress }[],
+  count: number,
+  maxNames: number,
+): string {
+  return rows.length === count && count > 2
+    ? messages.everyGuest({ count })
+    : formatNameList(
+        rows.map(({ guest }) => formatGuestLabel(guest)),
+        maxNames,
+      );
+}
+
+/** Returns what `root` has to do before the plan is complete. */
+export function rootStepsOf({ missing_rights: rights, attach }: RecoveryPlan): RootStep[] {
+  return rights === undefined ? attach : [rights, ...attach];
 }
 
 /** Returns the typed confirmation that the originals are off; `null` if the server has checked them. */

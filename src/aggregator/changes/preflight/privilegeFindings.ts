@@ -96,11 +96,15 @@ export async function missingPrivilegeFindings(
   const mayHave = (path: string, privilege: string): boolean =>
     hasPrivilege(privilegesByPath, path, privilege) ??
     !(probe.api.onlyMyGuests && ['VM.Allocate', 'SDN.Use', 'Datastore.AllocateSpace'].includes(privilege));
-  const missing = new Map<string, { privileges: string; path: string; purposes: Set<string> }>();
+  const missing = new Map<
+    string,
+    { name: string; privileges: string; path: string; purposes: Set<string> }
+  >();
   for (const { privileges, paths, purpose } of requirements) {
     if (paths.some((path) => privileges.some((privilege) => mayHave(path, privilege)))) continue;
     const key = [paths[0], ...privileges].join();
     const entry = missing.get(key) ?? {
+      name: privileges[0] ?? '',
       privileges: privileges.join(' or '),
       path: paths[0],
       purposes: new Set<string>(),
@@ -108,12 +112,13 @@ export async function missingPrivilegeFindings(
     entry.purposes.add(purpose);
     missing.set(key, entry);
   }
-  return [...missing.values()].map(({ privileges, path, purposes }) =>
-    blocked(
+  return [...missing.values()].map(({ name, privileges, path, purposes }) => ({
+    ...blocked(
       'token_lacks_privilege',
       preflightMessages.privilegeMissing({ privileges, path, purposes: [...purposes].join(', ') }),
     ),
-  );
+    privilege: { name, path },
+  }));
 }
 
 /**

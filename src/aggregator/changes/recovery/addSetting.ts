@@ -1,5 +1,4 @@
 import type { OperationStep } from '../../../contract/operate/operationRoutes.ts';
-import { findMissingPermission, stepPrivilegeFindings } from '../operations/accessFindings.ts';
 import { warning } from '../preflight/findings.ts';
 import { guestRecoveryMessages as messages } from './guestRecoveryMessages.ts';
 import { addFindings, type GuestDraft, type PlacedDraft, type PlanContext } from './planContext.ts';
@@ -12,17 +11,13 @@ export function omit(draft: GuestDraft, label: string, reason: string, field: st
 
 /** Adds the steps that put back a setting. Returns false if the caller or the token lacks a right. */
 export async function addSetting(
-  { actor, probe }: PlanContext,
+  { rights }: PlanContext,
   draft: PlacedDraft,
   label: string,
   steps: readonly OperationStep[],
 ): Promise<boolean> {
-  for (const { operation, options } of steps) {
-    const permission = findMissingPermission(operation, actor, draft.guest.kind);
-    if (permission !== undefined) return omit(draft, label, messages.permissionMissing({ permission }));
-    const [missing] = await stepPrivilegeFindings(operation, draft.placement, options, probe);
-    if (missing !== undefined) return omit(draft, label, missing.message);
-  }
+  const missing = await rights.check(steps, { ...draft.guest, ...draft.placement });
+  if (missing.length > 0) return omit(draft, label, messages.rightsMissing({ rights: missing.join(', ') }));
   draft.settings.push({
     label,
     steps: steps.map((step) => (step.node ? step : { ...step, vmid: draft.placement.vmid })),

@@ -1,3 +1,4 @@
+import { groupBy } from '../../../base/groupBy.ts';
 import { guestLabel } from '../../../contract/guestName.ts';
 import { bootOffCommand } from '../../../domain/backups/guestCommands.ts';
 import type { SavedGuest } from '../../collect/backups/backupInventory.ts';
@@ -82,14 +83,7 @@ export async function checkCopies(
     addFindings(draft, warning('original_may_be_newer', messages.originalMayBeNewer()));
   const isOnLostNode =
     state.state === 'unknown' && guest.listed !== undefined && choices.source === choices.target;
-  if (isOnLostNode && guest.profile?.startsOnBoot !== false)
-    addFindings(
-      draft,
-      warning(
-        'original_starts_at_boot',
-        messages.turnOffOriginal({ command: bootOffCommand([guest], guest.node) }),
-      ),
-    );
+  if (isOnLostNode && guest.profile?.startsOnBoot !== false) draft.mayStartWithNode = true;
   if (state.found?.config.values.onboot === '1')
     addFindings(draft, warning('original_starts_at_boot', messages.originalStartsAtBoot()));
 }
@@ -120,6 +114,19 @@ function applyReplacement(
       : messages.macReusedElsewhere();
   const report = draft.start && replacement === 'running' ? blocked : warning;
   addFindings(draft, report('may_be_replaced', text, 'start'));
+}
+
+/** Gives the guests of each lost node one command that keeps their originals off. */
+export function warnOfOriginals(drafts: readonly GuestDraft[]): void {
+  const affected = drafts.filter(({ mayStartWithNode, status }) => mayStartWithNode && status !== 'blocked');
+  for (const [node, group] of groupBy(affected, ({ guest }) => guest.node)) {
+    const command = bootOffCommand(
+      group.map(({ guest }) => guest),
+      node,
+    );
+    const finding = warning('original_starts_at_boot', messages.turnOffOriginal({ command }));
+    for (const draft of group) addFindings(draft, { ...finding, commands: [command] });
+  }
 }
 
 /** Returns the guests that may have been restored by other means. */

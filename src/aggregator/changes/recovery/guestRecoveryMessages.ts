@@ -6,6 +6,10 @@ export const guestRecoveryMessages = defineMessages('guestRecovery', {
     '{count} of {total} {total:guest|guests} can be recovered on {target}, with {memory} of memory and {disks} of disks.',
   standbyCount:
     '{count} {count:is|are} on standby, because {count:its original is|their originals are} still active.',
+  partialCount: '{count} will be incomplete.',
+  lacksDataCount: '{count} {count:lacks|lack} the data of a disk or mount point.',
+  notInThisLoss:
+    'Left out as deleted before this loss or as not needed: {guests}. To recover such a guest, select it by its VMID.',
   blockedCount: '{count} {count:guest is|guests are} blocked.',
   recoveredCount: '{count} {count:guest is|guests are} already recovered.',
   skippedCount: '{count} {count:guest is|guests are} left out.',
@@ -31,6 +35,9 @@ export const guestRecoveryMessages = defineMessages('guestRecovery', {
   vmidRepeated: 'The VMID {vmid} was chosen for several guests. Choose another one.',
 
   readyStatus: 'Ready',
+  partialStatus: 'Will be incomplete',
+  lacksDataStatus: 'Will lack data',
+  passedWithGapsStatus: 'Passed, lacks data',
   staysOffStatus: 'Ready, stays off',
   standbyStatus: 'Standby',
   blockedStatus: 'Blocked',
@@ -130,6 +137,15 @@ export const guestRecoveryMessages = defineMessages('guestRecovery', {
     "The datacenter's security groups, IP sets and aliases are not put back. Check that {target} has those that the guests' firewall rules use.",
   createToken:
     'On the backup server {server}, give a token read-only access. Note its secret when it is created.',
+  addStorages:
+    'The host had {storages}. To add them again, run these commands on it as root. They erase nothing.',
+  mountFirst: 'First mount the file system of {storages} at its old path, and add it to /etc/fstab.',
+  forceImport: 'If zpool reports that another system used a pool, and only this host has its disks, add -f.',
+  asksForPassword: 'You will be asked for the password of {storages}.',
+  addManually:
+    'Add {storages} under Datacenter > Storage, with the old name and the existing volume group or pool.',
+  templateSurvives:
+    'The remaining nodes have the disks of this template. To use it there, keep its node off, and run "{command}" as root.',
   attachStorage: 'On a node of {target}, attach the backups of {storage}.',
   attachKey: 'Replace KEY_FILE with the saved encryption key.',
   attachDisk:
@@ -149,8 +165,7 @@ export const guestRecoveryMessages = defineMessages('guestRecovery', {
   bridgeReplaced:
     'The target has no bridge {bridge}, so the guest will use {other}. Check that this is the right network.',
   willEject: 'The ISO images that the node lacks will be ejected.',
-  cannotAdapt:
-    'Adapting this guest to the target needs the permission {permission}. Ask an administrator for it.',
+  cannotRecover: 'The recovery needs {rights}.',
   mappingMissing: '{key} needs the resource mapping {name}, which was not found on {node}. Create it there.',
   deviceUnchecked: 'The guest starts only if {node} has the device of {key}, which cannot be checked.',
   restoreAsRoot: 'As root on {node}, run "{command}". Then repeat the recovery with the existing copy.',
@@ -171,14 +186,20 @@ export const guestRecoveryMessages = defineMessages('guestRecovery', {
     'The job {job} keeps all backups for now, because its former retention would remove old ones. Once you have checked the guests, run "proxbox set-retention {job} {retention}".',
   anyJobLabel: 'A backup job',
   omitted: '{label} is not put back. {reason}',
-  permissionMissing: 'That needs the permission {permission}.',
+  rightsMissing: 'That needs {rights}.',
+  permissionsMissing:
+    'Your key lacks {permissions}. Use a key that has them, which an administrator can create on the Access page.',
+  grantWithCommands:
+    'The Proxmox token lacks {privileges}. To grant them, run these commands as root on a node.',
+  grantManually: 'The Proxmox token lacks {privileges}. Grant them to the token and to its user in Proxmox.',
+  sourceNotPermitted: 'Your key lacks operate_guests on {source}. Use a key that has it on both clusters.',
   cannotFailOver: 'No other node has the disks and bridges of this guest, so it could not fail over.',
   ruleOmitted:
     'The HA rule {name} is not put back, because it does not fit the nodes and guests of the target. Create a new one if you need it.',
   groupOmitted:
     'The guest does not join the HA group {name}, because the target has no such group that prefers its node.',
   noJobStorage:
-    'Choose a storage of {node} for the new backup job, or add one on other hardware. The one with the old backups is not proposed, because it may be read-only or another host may use it.',
+    'Choose a storage of {node} for the new backup job, or add one on other hardware. The system disk and the backup storage of another cluster are not proposed.',
   jobPrunes:
     'The existing job {job} includes this VMID, and its retention will remove the old backups. To keep them, change that job or choose another VMID.',
   jobKeepsAll: 'The new backup job keeps all backups. Give it a retention once you have checked the guests.',

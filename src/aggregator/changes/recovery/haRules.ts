@@ -4,6 +4,7 @@ import type { OperationStep } from '../../../contract/operate/operationRoutes.ts
 import { type PveHaRule, parsePrioritizedNodes, splitList } from '../../../pve/haConfig.ts';
 import { warning } from '../preflight/findings.ts';
 import { haSid } from '../preflight/haConsequences.ts';
+import { omit } from './addSetting.ts';
 import { guestRecoveryMessages as messages } from './guestRecoveryMessages.ts';
 import {
   addFindings,
@@ -84,13 +85,16 @@ export async function planHaRules(
         ? toRuleStep(context, rule, members)
         : null;
     if (step === 'done') continue;
-    for (const draft of members)
+    for (const draft of members) {
+      const rights = step && (await context.rights.check([step], draft.guest)).join(', ');
       if (step === null) addFindings(draft, warning('setting_omitted', messages.ruleOmitted({ name })));
+      else if (rights) omit(draft, messages.ruleLabel({ name }), messages.rightsMissing({ rights }));
       else
         draft.settings.push({
           label: messages.ruleLabel({ name }),
           steps: draft === members.at(-1) ? [step] : [],
         });
+    }
   }
 }
 

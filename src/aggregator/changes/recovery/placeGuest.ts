@@ -1,17 +1,16 @@
 import { holdsGuestData } from '../../../base/guestDisk.ts';
 import { joinSentences } from '../../../base/text.ts';
+import { permissionSchema } from '../../../contract/intent/permissions.ts';
 import type { PlanFinding } from '../../../contract/intent/plan.ts';
+import type { RecoveryFinding } from '../../../contract/operate/recovery.ts';
 import { parseNics } from '../../../pve/guestConfig.ts';
 import { readMappings } from '../../collect/placement/nodeReads.ts';
 import { guestSize } from '../guest/guestChanges.ts';
 import { mappingPath } from '../guest/hostDevices.ts';
-import { permissionFor } from '../intentActor.ts';
 import { pveshLine } from '../operations/rootCommand/pveshLine.ts';
 import { blocked, note, warning } from '../preflight/findings.ts';
 import { machineFindings } from '../preflight/machineFindings.ts';
 import { nicFindings } from '../preflight/nicFindings.ts';
-import { preflightMessages } from '../preflight/preflightMessages.ts';
-import { missingPrivilegeFindings } from '../preflight/privilegeFindings.ts';
 import { settingConflicts } from '../preflight/settingConflicts.ts';
 import { vcpuFindings } from '../preflight/startFindings.ts';
 import type { ClusterProbe } from '../probe/clusterProbe.ts';
@@ -28,9 +27,11 @@ import {
   addFindings,
   type InspectedDraft,
   type NodeLookup,
+  type PlacedDraft,
   type Placement,
   type PlanContext,
 } from './planContext.ts';
+import { drillSteps, startSteps } from './runSteps.ts';
 import { newVmidWord } from './survivingDisks.ts';
 import type { TargetRoom } from './targetRoom.ts';
 
@@ -96,8 +97,31 @@ export async function placeGuest(
     return addFindings(draft, blocked('node_unusable', message, 'node'));
   }
   draft.placement = best.placement;
-  for (const found of draft.findings) found.message = found.message.replaceAll(newVmidWord, String(vmid));
-  addFindings(draft, ...(context.isDrill ? best.findings : withRootCommand(draft, best)));
+  const withVmid = (text: string): string => text.replaceAll(newVmidWord, String(vmid));
+  for (const found of draft.findings) {
+    found.message = withVmid(found.message);
+    found.commands &&= found.commands.map(withVmid);
+  }
+  const findings = context.isDrill ? best.findings : withRootCommand(draft, best);
+  addFindings(draft, ...findings.filter(({ privilege }) => privilege === undefined));
+  addFindings(draft, ...(await checkRights(context, { ...draft, placement: best.placement }, findings)));
+}
+
+/** Names all rights that the restore and the start lack in one finding, which is the same for similar guests. */
+async function checkRights(
+  { rights, isDrill }: PlanContext,
+  draft: PlacedDraft,
+  findings: readonly PlanFinding[],
+): Promise<PlanFinding[]> {
+  const steps = isDrill ? drillSteps([draft], false) : startSteps(draft);
+  const names = [
+    ...rights.add(findings),
+    ...(await rights.check(steps, { ...draft.guest, ...draft.placement })),
+  ];
+  if (names.length === 0) return [];
+  const lacksPermission = names.some((name) => permissionSchema.safeParse(name).success);
+  const message = messages.cannotRecover({ rights: [...new Set(names)].join(', ') });
+  return [blocked(lacksPermission ? 'permission_missing' : 'token_lacks_privilege', message)];
 }
 
 function candidatesOn(
@@ -177,7 +201,7 @@ async function checkPlace(
   draft: InspectedDraft,
   target: Placement,
 ): Promise<PlanFinding[]> {
-  const { probe, actor, isDrill } = context;
+  const { probe, isDrill } = context;
   const { guest, existing, start } = draft;
   const backup = withBridges(draft.backup, target.bridges);
   const check = { backup, target, probe, users: context.target.users };
@@ -203,31 +227,19 @@ async function checkPlace(
     return firstBlocker(findings) === null
       ? findings.concat((await testRestoreBlocker(check)) ?? [])
       : findings;
-  const permission = permissionFor('update', guest.kind);
-  const isEdited =
-    findings.some(({ code }) => code === 'iso_missing') ||
-    Object.entries(target.bridges).some(([a, b]) => a !== b);
-  if (isEdited && !actor.has(permission))
-    findings.push(blocked('permission_missing', messages.cannotAdapt({ permission })));
   return findings;
 }
 
 async function startProblems(
   probe: ClusterProbe,
   { config: { values }, listEntry: { kind } }: InspectedBackup,
-  { node, vmid }: Placement,
+  { node }: Placement,
 ): Promise<PlanFinding[]> {
-  const power = {
-    privileges: ['VM.PowerMgmt'],
-    paths: [`/vms/${vmid}`],
-    purpose: preflightMessages.forOperation(),
-  } as const;
   const findings = [
     ...settingConflicts(kind, values),
     ...(await nicFindings(probe, node, parseNics(values))),
     ...(await machineFindings(probe, node, values.machine)),
     ...(await vcpuFindings(probe, node, guestSize(kind, values).vcpus)),
-    ...(await missingPrivilegeFindings([power], probe)),
   ];
   for (const [key, value] of Object.entries(values)) {
     const [, , type, name = ''] = mappingPath(key, value)?.split('/') ?? [];
@@ -243,12 +255,14 @@ async function startProblems(
 }
 
 /** Adds the restore as a command, if the lack of `root` is all that prevents it. */
-function withRootCommand({ backup }: InspectedDraft, { placement, findings }: Candidate): PlanFinding[] {
+function withRootCommand({ backup }: InspectedDraft, { placement, findings }: Candidate): RecoveryFinding[] {
   const others = findings.filter(({ code }) => code !== 'root_only' && code !== 'token_lacks_privilege');
   const command = pveshLine(newGuestCall(backup, placement, { keep_mac_addresses: true }));
   if (command === null || firstBlocker(others) !== null) return findings;
   const advice = messages.restoreAsRoot({ node: placement.node, command });
   return findings.map((found) =>
-    found.code === 'root_only' ? { ...found, message: joinSentences(found.message, advice) } : found,
+    found.code === 'root_only'
+      ? { ...found, message: joinSentences(found.message, advice), commands: [command] }
+      : found,
   );
 }

@@ -143,6 +143,10 @@ function chooseStorage(
         !disks.has(row.storage) &&
         !restoredFrom.has(row.storage) &&
         !hasBackupsOn(context, guest.vmid, row.storage),
+    ) ??
+    // Without a record, the place of its backup is the best evidence of its former job.
+    separate.find(
+      (row) => choices.source === choices.target && row.storage === draft.backup.listEntry.storage,
     );
   const storage = choices.backup_storage ?? proposed?.storage;
   return rows.find((row) => row.storage === storage)?.storage;

@@ -3,7 +3,12 @@ import type { PlanFinding } from '../../../contract/intent/plan.ts';
 import type { BackupCopy } from '../../../contract/model/storage/backupCopy.ts';
 import type { GuestCoverage } from '../../../contract/model/storage/backupCoverage.ts';
 import type { OperationStep } from '../../../contract/operate/operationRoutes.ts';
-import type { GuestChoices, PlannedGuest, RecoveryChoices } from '../../../contract/operate/recovery.ts';
+import type {
+  GuestChoices,
+  PlannedGuest,
+  RecoveryChoices,
+  RecoveryFinding,
+} from '../../../contract/operate/recovery.ts';
 import type { ListedBackup } from '../../../contract/operate/restore.ts';
 import type { LostHardware } from '../../../domain/hardware/lostHardware.ts';
 import type { BackupJobRecord } from '../../../pve/clusterRecords.ts';
@@ -23,6 +28,7 @@ import type { ClusterProbe, OrphanedVolumes } from '../probe/clusterProbe.ts';
 import type { InspectedBackup } from '../restore/inspectBackup.ts';
 import type { RestoreTarget } from '../restore/restoreCall.ts';
 import { firstBlocker } from '../restore/restoreFindings.ts';
+import type { MissingRights } from './missingRights.ts';
 import type { RecoverySources, SavedSource } from './recoverySources.ts';
 import type { TargetBackups, TargetListing } from './targetBackups.ts';
 
@@ -69,6 +75,7 @@ export interface PlanContext {
   readonly actor: IntentActor;
   readonly target: IntentCluster;
   readonly probe: ClusterProbe;
+  readonly rights: MissingRights;
   readonly facts: ClusterFacts;
   /** The nodes that may receive guests. */
   readonly nodes: readonly string[];
@@ -102,7 +109,7 @@ export interface Placement extends RestoreTarget {
 /** The plan for one guest, which each stage of the planner adds to. */
 export interface GuestDraft {
   readonly guest: LostGuest;
-  readonly findings: PlanFinding[];
+  readonly findings: RecoveryFinding[];
   /** The steps that follow its start, with their labels. */
   readonly settings: { readonly label: string; readonly steps: readonly OperationStep[] }[];
   /** What the user still has to do after the run. */
@@ -113,6 +120,8 @@ export interface GuestDraft {
   hasForeignBackups: boolean;
   needsConfirmation: boolean;
   start: boolean;
+  /** Whether its original is on a lost node, and may have Start at boot. */
+  mayStartWithNode?: boolean;
   backup?: InspectedBackup;
   /** Its copy on the target, if that exists already. */
   existing?: FoundCopy & { readonly isRunning: boolean };
@@ -132,9 +141,16 @@ export function isPlaced(draft: GuestDraft): draft is PlacedDraft {
 }
 
 /** Adds findings to a guest's plan, which a blocking one ends. */
-export function addFindings(draft: GuestDraft, ...findings: readonly PlanFinding[]): void {
+export function addFindings(draft: GuestDraft, ...findings: readonly RecoveryFinding[]): void {
   draft.findings.push(...findings);
   if (firstBlocker(findings) !== null) draft.status = 'blocked';
+}
+
+/** Returns the warnings about data that the restored guest will lack. */
+export function dataGapsOf({ findings }: GuestDraft): string[] {
+  return findings.flatMap(({ code, message }) =>
+    code === 'disks_not_in_backup' || code === 'bind_mounts_skipped' ? message : [],
+  );
 }
 
 /** Returns the configured memory and the full disk size of the guest in a backup. */

@@ -1,20 +1,24 @@
 import { forEachBounded } from '../../../base/forEachBounded.ts';
 import { groupBy } from '../../../base/groupBy.ts';
+import { attachedPrefix } from '../../../domain/backups/attachCommand.ts';
 import { LostHardware } from '../../../domain/hardware/lostHardware.ts';
 import { HttpFailure } from '../../../http/httpFailure.ts';
 import { storageAliases } from '../../../pve/restoreLog.ts';
 import type { SavedGuest } from '../../collect/backups/backupInventory.ts';
 import { listingsByVmid } from '../../collect/backups/backupListing.ts';
+import type { StorageConfig } from '../../collect/storage/storageSites.ts';
 import { blocked } from '../preflight/findings.ts';
 import { ClusterProbe } from '../probe/clusterProbe.ts';
 import { readListings } from '../restore/backupList.ts';
 import { haStateOf } from '../restore/restoreFindings.ts';
 import { checkBackupSurvival } from './backupSurvival.ts';
-import { checkCopies } from './checkCopies.ts';
+import { checkCopies, warnOfOriginals } from './checkCopies.ts';
 import { checkFirewall } from './checkFirewall.ts';
 import { chooseBackup } from './chooseBackup.ts';
+import { foreseeRights } from './foreseeRights.ts';
 import { guestRecoveryMessages as messages } from './guestRecoveryMessages.ts';
 import { wasInUse } from './lostGuests.ts';
+import { MissingRights } from './missingRights.ts';
 import { placeGuest } from './placeGuest.ts';
 import {
   addFindings,
@@ -46,6 +50,8 @@ export interface DraftPlan {
   readonly drafts: readonly GuestDraft[];
   /** The storages of the target that show the old backups. */
   readonly restoredFrom: ReadonlySet<string>;
+  /** The storages that a reinstalled target had, and lacks now. */
+  readonly missingStorages: readonly StorageConfig[];
   /** What concerns several guests. */
   readonly warnings: readonly string[];
   /** Why the target's list of backups may be incomplete. */
@@ -87,6 +93,7 @@ export async function planRecovery(inputs: PlanInputs): Promise<DraftPlan> {
   const context: PlanContext = {
     ...inputs,
     probe,
+    rights: new MissingRights(inputs.actor, probe),
     facts,
     saved,
     hardware,
@@ -114,9 +121,28 @@ export async function planRecovery(inputs: PlanInputs): Promise<DraftPlan> {
     drafts.flatMap(({ backup }) => (backup ? storageAliases(backup.listEntry.storage, configs) : [])),
   );
   if (!isDrill) await planSettings(context, placed, nodeOf, restoredFrom);
+  warnOfOriginals(drafts);
   const warnings = isDrill ? [] : await checkFirewall(context, drafts);
   for (const draft of placed) if (isFinished(draft)) draft.status = 'recovered';
+  await foreseeRights(
+    context,
+    drafts,
+    lists.problems.some(({ code }) => code === 'backups_hidden'),
+  );
+  const isReinstalled =
+    choices.source === choices.target &&
+    drafts.some(
+      ({ guest, status }) => guest.listed === undefined && (status === 'ready' || status === 'blocked'),
+    );
+  const formerStorages = isReinstalled ? await sources.readStorages(choices.source) : [];
+  const present = new Set([
+    ...configs.map(({ name }) => name),
+    ...facts.storages.map(({ storage }) => storage),
+  ]);
   return {
+    missingStorages: formerStorages.filter(
+      ({ name }) => !present.has(name) && !present.has(attachedPrefix + name),
+    ),
     context,
     room,
     drafts,

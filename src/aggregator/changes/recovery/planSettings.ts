@@ -33,7 +33,6 @@ export async function planSettings(
     members.push({ draft, guest: { ...guest, ...draft.placement, pool } });
   }
   await planBackupJobs(context, members, restoredFrom);
-  if (!context.actor.has('manage_ha')) return;
   for (const group of groupBy(managed, ({ status }) => status).values())
     await planHaRules(context, group, nodeOf);
 }

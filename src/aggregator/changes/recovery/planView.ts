@@ -1,5 +1,6 @@
-import { formatBytes } from '../../../base/format.ts';
+import { formatBytes, formatNameList } from '../../../base/format.ts';
 import { joinSentences } from '../../../base/text.ts';
+import { dayMs } from '../../../base/units.ts';
 import { guestLabel } from '../../../contract/guestName.ts';
 import type { PlanFinding } from '../../../contract/intent/plan.ts';
 import type { OperationStep } from '../../../contract/operate/operationRoutes.ts';
@@ -12,8 +13,9 @@ import { guestRecoveryMessages as messages } from './guestRecoveryMessages.ts';
 import { hashChoices } from './hashChoices.ts';
 import { savedIdentityOf, vmidsOf } from './lostGuests.ts';
 import { acceptsNewBackups } from './planBackupJobs.ts';
-import { type GuestDraft, isPlaced, sizeOf } from './planContext.ts';
+import { dataGapsOf, type GuestDraft, isPlaced, sizeOf } from './planContext.ts';
 import type { DraftPlan } from './planRecovery.ts';
+import { storageCommands } from './storageCommands.ts';
 
 /** Presents a plan to its caller. */
 
@@ -23,7 +25,8 @@ const accessCodes = ['backup_not_found', 'backup_needs_key', 'newer_backup_elsew
 
 /** @param blockers what prevents any run, apart from the guests */
 export function toRecoveryPlan(plan: DraftPlan, blockers: readonly PlanFinding[]): RecoveryPlan {
-  const { context, room, drafts } = plan;
+  const { context, room } = plan;
+  const drafts = plan.drafts.filter((draft) => !isFromEarlierLoss(draft));
   const { choices, facts, saved } = context;
   const place = choices.source_node ?? choices.source;
   const count = (status: GuestDraft['status']): number =>
@@ -32,6 +35,7 @@ export function toRecoveryPlan(plan: DraftPlan, blockers: readonly PlanFinding[]
     formatBytes(rows.reduce((sum, row) => sum + row.planned_bytes, 0));
   const possible = count('ready') + count('standby');
   const incomplete = drafts.filter(isIncomplete).length;
+  const partial = drafts.filter((draft) => isPlaced(draft) && omitsSetting(draft)).length;
   const summary = joinSentences(
     drafts.length === 0 ? messages.noGuests({ place }) : null,
     possible === 0
@@ -43,6 +47,7 @@ export function toRecoveryPlan(plan: DraftPlan, blockers: readonly PlanFinding[]
           memory: planned(room.nodes),
           disks: planned(room.storages),
         }),
+    partial === 0 ? null : messages.partialCount({ count: partial }),
     ...(['standby', 'blocked', 'recovered', 'skipped'] as const).map((status) =>
       count(status) === 0 ? null : messages[`${status}Count`]({ count: count(status) }),
     ),
@@ -76,14 +81,42 @@ export function toRecoveryPlan(plan: DraftPlan, blockers: readonly PlanFinding[]
       ),
     ].sort(),
     former_jobs: describeFormerJobs(drafts),
-    attach: attachSteps(plan),
+    job_storages: [...new Set(drafts.flatMap(newJobsOf).map(({ options }) => String(options?.storage)))],
+    suggests_backups: suggestsBackups(plan),
+    missing_rights: context.rights.describe(context.target.users),
+    attach: [storageCommands(plan.missingStorages), ...attachSteps(plan)].filter(({ text }) => text !== ''),
     choices_hash: hashChoices(choices),
     choices: { ...choices, guests: drafts.map((draft) => pinChoices(draft, context.isDrill)) },
   };
 }
 
+/** Such a guest is no part of this loss, so one warning names it instead of a row. */
+function isFromEarlierLoss({ guest, status }: GuestDraft): boolean {
+  return (
+    status === 'skipped' && guest.isObsolete === true && !guest.isRequested && guest.choices.key === undefined
+  );
+}
+
+function suggestsBackups({ context, drafts }: DraftPlan): boolean {
+  const { choices, facts, listings, earlier, saved } = context;
+  // Repeating a recovery from backups does what is left, although the host is no longer empty.
+  const isUnderWay = earlier.some(
+    ({ recovery }) =>
+      recovery.target === choices.target &&
+      recovery.sourceNode === null &&
+      recovery.createdAtMs > saved.lastSeenMs - dayMs,
+  );
+  return (
+    choices.source === choices.target &&
+    choices.from_storage === undefined &&
+    listings.size > 0 &&
+    (facts.guests.size === 0 || isUnderWay) &&
+    drafts.every(({ guest }) => guest.lastSeenMs === 0)
+  );
+}
+
 function warningsOf({
-  context: { choices, saved, sources, facts, orphans, isDrill },
+  context: { choices, saved, sources, facts, orphans, isDrill, listings },
   drafts,
   problems,
   warnings,
@@ -91,7 +124,14 @@ function warningsOf({
   const { source } = choices;
   const error = sources.errorOf(source);
   const selected = new Set(drafts.flatMap(({ guest }) => vmidsOf(guest)));
-  const unused = choices.only ? [] : (choices.guests ?? []).filter(({ vmid }) => !selected.has(vmid));
+  const known = new Set([
+    ...[...saved.guests, ...saved.vanished].map(({ vmid }) => vmid),
+    ...listings.keys(),
+  ]);
+  const unused = (choices.guests ?? []).filter(
+    ({ vmid }) => !selected.has(vmid) && !(choices.only && known.has(vmid)),
+  );
+  const earlier = drafts.filter(isFromEarlierLoss).map(({ guest }) => guestLabel(guest));
   // HA moves a guest away from a lost node even if its disks were there.
   const stranded = [...facts.guests.values()].filter(
     ({ vmid, haState }) => source === choices.target && haState === 'error' && !selected.has(vmid),
@@ -111,9 +151,10 @@ function warningsOf({
     ...(error !== null && isRejection(error.code) ? [messages.sourceResponds({ source })] : []),
     ...(startsUnrecorded && !isDrill ? [messages.originUnknown()] : []),
     ...warnings,
+    ...(earlier.length === 0 ? [] : [messages.notInThisLoss({ guests: formatNameList(earlier, 10) })]),
     ...stranded.map((guest) => messages.haFailed({ guest: guestLabel(guest) })),
     ...unused.map(({ vmid }) => messages.guestUnknown({ vmid, source })),
-    ...(drafts.some(lacksAccess) ? problems : []),
+    ...(drafts.some(lacksAccess) || drafts.length === 0 || choices.from_backups ? problems : []),
     ...(hasJob ? [messages.jobKeepsAll()] : []),
   ];
 }
@@ -153,6 +194,7 @@ function toPlannedGuest(draft: GuestDraft): PlannedGuest {
       ? messages.rootStatus()
       : messages[`${statusWord(draft)}Status`](),
     chosen: guest.choices,
+    is_template: draft.backup?.config.values.template === '1',
     is_restored: existing !== undefined || status === 'recovered',
     new_vmid: placement?.vmid ?? null,
     node: placement?.node ?? null,
@@ -175,9 +217,10 @@ function toPlannedGuest(draft: GuestDraft): PlannedGuest {
 
 function statusWord(draft: GuestDraft) {
   if (isIncomplete(draft)) return 'incomplete';
-  return draft.status === 'ready' && draft.guest.doubt !== undefined && !draft.start
-    ? 'staysOff'
-    : draft.status;
+  if (draft.status !== 'ready') return draft.status;
+  if (omitsSetting(draft)) return 'partial';
+  if (dataGapsOf(draft).length > 0) return 'lacksData';
+  return draft.guest.doubt !== undefined && !draft.start ? 'staysOff' : 'ready';
 }
 
 function pinChoices(draft: GuestDraft, isDrill: boolean): GuestChoices {
@@ -196,8 +239,12 @@ function pinChoices(draft: GuestDraft, isDrill: boolean): GuestChoices {
   };
 }
 
-function isIncomplete({ status, findings }: GuestDraft): boolean {
-  return status === 'recovered' && findings.some(({ code }) => code === 'setting_omitted');
+function isIncomplete(draft: GuestDraft): boolean {
+  return draft.status === 'recovered' && omitsSetting(draft);
+}
+
+function omitsSetting({ findings }: GuestDraft): boolean {
+  return findings.some(({ code }) => code === 'setting_omitted');
 }
 
 function lacksAccess({ findings }: GuestDraft): boolean {
@@ -207,9 +254,11 @@ function lacksAccess({ findings }: GuestDraft): boolean {
 function attachSteps({
   context: {
     saved,
-    choices: { target },
+    facts,
+    choices: { source, target },
   },
   drafts,
+  missingStorages,
 }: DraftPlan): RecoveryPlan['attach'] {
   const names = drafts
     .filter(lacksAccess)
@@ -218,6 +267,10 @@ function attachSteps({
     );
   const servers = new Set<string | null>();
   return [...new Set(names)].flatMap((storage) => {
+    const isOwn =
+      missingStorages.some(({ name }) => name === storage) ||
+      (source === target && facts.storages.some((row) => row.storage === storage && row.shared));
+    if (isOwn) return [];
     const site = saved.storages.find(({ name }) => name === storage);
     const command = site && attachCommand(site);
     if (site === undefined || command == null)

@@ -66,6 +66,7 @@ export function toRecoveryProgress(
       ? String(vmid)
       : [],
   );
+  const withGaps = record.isDrill ? record.guests.filter(({ followUps }) => followUps?.length).length : 0;
   const totals = { total: guests.length, target: record.target };
   return {
     run_uuid: record.runUuid,
@@ -79,6 +80,7 @@ export function toRecoveryProgress(
       record.isDrill
         ? messages.drillResult({ ...totals, count: count('succeeded') })
         : messages.result({ ...totals, count: back }),
+      withGaps > 0 ? messages.lacksDataCount({ count: withGaps }) : null,
       allUp === null ? null : messages.allUp({ count: times.length, duration: formatDuration(allUp * 1000) }),
       count('incomplete') > 0 ? messages.incompleteCount({ count: count('incomplete') }) : null,
       count('failed') > 0 ? messages.failedCount({ count: count('failed') }) : null,
@@ -130,6 +132,7 @@ function toGuestProgress(
   let status: GuestProgress['status'] = isWhole ? 'succeeded' : 'incomplete';
   if (open.length > 0) status = active === undefined && upAtMs == null ? 'waiting' : 'working';
   if (hasFailed) status = 'failed';
+  const passed = guest.followUps?.length ? messages.passedWithGapsStatus : messages.passedStatus;
   const texts = {
     waiting: restore?.ended_at_ms === null ? messages.waitingStatus : messages.restoredStatus,
     working:
@@ -138,7 +141,7 @@ function toGuestProgress(
         : active === restore
           ? messages.restoringStatus
           : messages.startingStatus,
-    succeeded: isDrill ? messages.passedStatus : messages.recoveredStatus,
+    succeeded: isDrill ? passed : messages.recoveredStatus,
     incomplete: messages.incompleteStatus,
     failed: messages.failedStatus,
   };
@@ -162,7 +165,7 @@ function toGuestProgress(
     messages: [
       ...new Set(reported.flatMap(({ message }) => message ?? [])),
       ...(status === 'incomplete' ? guest.omissions : []),
-      ...(open.length + failures.length === 0 && !isDrill ? (guest.followUps ?? []) : []),
+      ...(open.length + failures.length === 0 ? (guest.followUps ?? []) : []),
     ],
     up_after_seconds: upAtMs == null || hasFailed ? null : Math.round((upAtMs - startedMs) / 1000),
   };

@@ -1,7 +1,12 @@
 import { createHash, randomUUID } from 'node:crypto';
 import { joinSentences } from '../../../base/text.ts';
 import { allClusters, type ClusterLimit, canAccessCluster } from '../../../contract/clusterLimit.ts';
-import type { RecoveryChoices, RecoveryPlan, RecoveryProgress } from '../../../contract/operate/recovery.ts';
+import type {
+  RecoveryChoices,
+  RecoveryPlan,
+  RecoveryProgress,
+  RootStep,
+} from '../../../contract/operate/recovery.ts';
 import type { RecoveryPlanRequest, RecoveryRequest } from '../../../contract/operate/recoveryRoutes.ts';
 import { toGuestIdentity } from '../../../pve/guestIdentity.ts';
 import { originalsIn, type RecoveryRecord } from '../../store/repositories/recoveryRepository.ts';
@@ -22,13 +27,14 @@ import { withReadRetry } from '../withReadRetry.ts';
 import { guestRecoveryMessages as messages } from './guestRecoveryMessages.ts';
 import { hashChoices } from './hashChoices.ts';
 import { hasVanished, identityOf, savedIdentityOf } from './lostGuests.ts';
-import { type GuestDraft, isPlaced, type PlacedDraft, sizeOf } from './planContext.ts';
+import { dataGapsOf, type GuestDraft, isPlaced, type PlacedDraft, sizeOf } from './planContext.ts';
 import { type PlanInputs, planRecovery } from './planRecovery.ts';
 import { nameOf, toRecoveryPlan } from './planView.ts';
 import { toRecoveryProgress } from './progressView.ts';
 import type { RecoverySources } from './recoverySources.ts';
 import { planRetirement } from './retireOriginals.ts';
 import { drillSteps, recoverySteps } from './runSteps.ts';
+import { storageCommands } from './storageCommands.ts';
 
 /** Implements the routes that recover many guests. A recovery is an ordinary run, with a record of its guests. */
 
@@ -52,8 +58,22 @@ export class RecoveryService {
     this.#sources = sources;
   }
 
-  async plan(target: IntentCluster, actor: IntentActor, request: RecoveryPlanRequest): Promise<RecoveryPlan> {
-    return (await this.#plan(target, actor, request)).view;
+  /** @param sourceActor the caller with their permissions on the source, which a run needs too */
+  async plan(
+    target: IntentCluster,
+    actor: IntentActor,
+    request: RecoveryPlanRequest,
+    sourceActor: IntentActor,
+  ): Promise<RecoveryPlan> {
+    const { view } = await this.#plan(target, actor, request);
+    if (!sourceActor.has('operate_guests'))
+      view.blockers.push(blocked('permission_missing', messages.sourceNotPermitted(request.choices)));
+    return view;
+  }
+
+  /** Returns the commands for a cluster's last known storages, without reading the cluster. */
+  async storageCommands({ key }: IntentCluster): Promise<RootStep> {
+    return storageCommands(await this.#sources.readStorages(key));
   }
 
   /** Starts what is left of a recovery, or returns the one that the same request has started. */
@@ -107,7 +127,7 @@ export class RecoveryService {
         source: choices.source,
         sourceNode: choices.source_node ?? null,
         isConfirmed: confirmation !== null,
-        guests: ready.map((draft) => toStoredGuest(draft, choices)),
+        guests: ready.map((draft) => toStoredGuest(draft, choices, isDrill)),
         leftOut: drafts.flatMap(toLeftOut),
       });
       await this.#intent.operate.start(withReadRetry(target), actor, { runUuid, steps, concurrency });
@@ -213,7 +233,11 @@ export class RecoveryService {
   }
 }
 
-function toStoredGuest(draft: PlacedDraft, choices: RecoveryChoices): RecoveryRecord['guests'][number] {
+function toStoredGuest(
+  draft: PlacedDraft,
+  choices: RecoveryChoices,
+  isDrill: boolean,
+): RecoveryRecord['guests'][number] {
   const { guest, backup, placement, existing, start, findings } = draft;
   return {
     vmid: guest.vmid,
@@ -227,7 +251,11 @@ function toStoredGuest(draft: PlacedDraft, choices: RecoveryChoices): RecoveryRe
     diskBytes: existing ? 0 : sizeOf(backup).diskBytes,
     start,
     isRestored: existing !== undefined,
-    followUps: [...draft.followUps, ...(guest.doubt && !start ? [guest.doubt.message] : [])],
+    followUps: [
+      ...dataGapsOf(draft),
+      ...draft.followUps,
+      ...(guest.doubt && !start && !isDrill ? [guest.doubt.message] : []),
+    ],
     omissions: findings.flatMap(({ code, message }) => (code === 'setting_omitted' ? message : [])),
   };
 }

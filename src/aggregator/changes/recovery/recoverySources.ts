@@ -6,11 +6,14 @@ import type { ListedBackup } from '../../../contract/operate/restore.ts';
 import type { Recovery } from '../../../domain/effective/chooseRecovery.ts';
 import type { StorageMap } from '../../../domain/hardware/storageMap.ts';
 import type { SavedGuest, VanishedGuests } from '../../collect/backups/backupInventory.ts';
+import type { StorageConfig } from '../../collect/storage/storageSites.ts';
 
 /** What the collector has read or saved. None of it needs a reply from the cluster. */
 export interface RecoverySources {
   /** Returns the last known guests of a cluster, including those that a reinstallation has removed. */
   readSaved(cluster: string): Promise<SavedSource>;
+  /** Returns the storages that a cluster had when it was last read, or before an open loss. */
+  readStorages(cluster: string): Promise<StorageConfig[]>;
   /** Returns the last known guests of all clusters. */
   fleetGuests(): readonly SavedGuest[];
   /** Returns why the last poll of a cluster failed, or `null`. */

@@ -20,17 +20,16 @@ import {
   originalOf,
 } from '../guards/duplicates/copyReader.ts';
 import type { IntentActor } from '../intentActor.ts';
-import { accessFindings } from '../operations/accessFindings.ts';
 import { findEditBlocker } from '../operations/backupJobs/jobChecks.ts';
 import { operationStepMessages } from '../operations/operationStepMessages.ts';
 import type { OrderedStep } from '../operations/queueOperations.ts';
 import { ClusterProbe } from '../probe/clusterProbe.ts';
 import { guestRecoveryMessages as messages } from './guestRecoveryMessages.ts';
+import { MissingRights } from './missingRights.ts';
 
 /** Plans the run that keeps the originals of recovered guests off. It deletes no guest and no backup. */
 
 const maxConcurrentGuests = 8;
-const maxObstacles = 5;
 
 type Action = readonly [label: string, step: OperationStep];
 
@@ -43,7 +42,7 @@ interface Retirement {
 
 /** Returns the originals that may still exist, and the steps for those that need any. Rejects with `HttpFailure`. */
 export async function planRetirement(
-  { api }: IntentCluster,
+  { api, users }: IntentCluster,
   recovered: readonly RecoveredGuest[],
   copies: CopyReader,
   limit: ClusterLimit,
@@ -103,6 +102,7 @@ export async function planRetirement(
     ) || messages.nothingToRetire();
   const preview = async (actor: IntentActor): Promise<Originals> => {
     const probe = new ClusterProbe(api);
+    const rights = new MissingRights(actor, probe);
     const obstacles = new Set<string>();
     const originals: Originals['originals'] = [];
     for (const row of rows) {
@@ -110,18 +110,20 @@ export async function planRetirement(
       for (const [label, step] of row.actions) {
         const job = jobs.find(({ id }) => id === step.options?.job);
         // The other preconditions depend on the earlier steps.
-        const [obstacle = job && (await findEditBlocker(probe, job))] = await accessFindings([step], probe, {
-          actor,
-          kind: row.kind,
-        });
-        if (obstacle) obstacles.add(obstacle.message);
-        labels.add(obstacle ? operationStepMessages.willFailLabel({ label }) : label);
+        const missing = await rights.check([step], { ...row, node: null });
+        const blocker = job && (await findEditBlocker(probe, job));
+        if (blocker?.code === 'token_lacks_privilege')
+          await rights.checkPath(`/storage/${job?.storage ?? 'local'}`, 'Datastore.Allocate');
+        else if (blocker) obstacles.add(blocker.message);
+        labels.add(blocker || missing.length > 0 ? operationStepMessages.willFailLabel({ label }) : label);
       }
       originals.push({ ...row, actions: [...labels] });
     }
-    const warning = obstacles.size > 0 ? operationStepMessages.stepsWillFail() : null;
+    const missingRights = rights.describe(users);
+    const warning = missingRights || obstacles.size > 0 ? operationStepMessages.stepsWillFail() : null;
     return {
-      summary: joinSentences(summary, warning, ...[...obstacles].slice(0, maxObstacles)),
+      summary: joinSentences(summary, warning, ...obstacles, missingRights?.text ?? null),
+      missing_rights: missingRights,
       unchecked_count: uncheckedCount,
       originals,
     };

@@ -75,7 +75,7 @@ function restoreStep({ guest, backup, placement: { vmid, node, storage } }: Plac
 }
 
 /** Returns the steps that adapt a restored guest and start it. */
-function startSteps({
+export function startSteps({
   backup,
   existing,
   findings,

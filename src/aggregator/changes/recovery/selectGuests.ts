@@ -38,7 +38,10 @@ export async function selectLostGuests(context: PlanContext): Promise<LostGuest[
       ({ node }) => only !== undefined || (lostNode ?? node) === node,
     ),
   );
-  const all = choices.from_storage === undefined ? recorded : await addStorageGuests(context, recorded);
+  const all =
+    choices.from_storage === undefined && !choices.from_backups
+      ? recorded
+      : await addStorageGuests(context, recorded);
   const named = only?.flatMap((vmid) => {
     const found = [
       all.filter((row) => row.vmid === vmid),

@@ -6,7 +6,7 @@ import { toListedBackups } from '../restore/backupList.ts';
 import type { PlanContext, StorageGuest } from './planContext.ts';
 import { byNewest } from './targetBackups.ts';
 
-/** Lists the guests that have backups on the storage `from_storage`. */
+/** Lists the guests that have backups on the storage `from_storage`, or on any with `from_backups`. */
 
 const maxConcurrentReads = 8;
 
@@ -14,7 +14,9 @@ const maxConcurrentReads = 8;
 export async function readStorageGuests(context: PlanContext): Promise<StorageGuest[]> {
   const { choices, listings, backups } = context;
   const lists = [...listings].flatMap(([vmid, all]) =>
-    all.flatMap((listing) => (listing.storage === choices.from_storage ? { vmid, listing } : [])),
+    all.flatMap((listing) =>
+      choices.from_backups || listing.storage === choices.from_storage ? { vmid, listing } : [],
+    ),
   );
   const found: StorageGuest[] = [];
   await forEachBounded(lists, maxConcurrentReads, async ({ vmid, listing }) => {

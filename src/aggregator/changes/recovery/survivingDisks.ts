@@ -13,11 +13,9 @@ import { blocked, warning } from '../preflight/findings.ts';
 import { usesFirewall } from './checkFirewall.ts';
 import { guestRecoveryMessages as messages } from './guestRecoveryMessages.ts';
 import { addFindings, type GuestDraft, type PlanContext } from './planContext.ts';
+import { installerStorages } from './storageCommands.ts';
 
 /** Finds the disks that have outlived their guest. They have newer data than its backup. */
-
-/** The installer creates these anew. */
-const installerStorages = ['local', 'local-lvm', 'local-zfs', 'local-btrfs'];
 
 /** Stands for the VMID in a command until the plan has chosen one. */
 export const newVmidWord = 'NEW_VMID';
@@ -53,6 +51,13 @@ export async function checkSurvivingDisks(context: PlanContext, draft: GuestDraf
       (name) =>
         !installerStorages.includes(name) && disks.some(({ volume }) => storageOfVolume(volume) === name),
     );
+  const commands = new Set<string>();
+  const quote = (command: string): string => {
+    commands.add(command);
+    return command;
+  };
+  const moveTo = (target: string): string =>
+    quote(`mv ${configFileWord(guest, guest.node)} ${configFileWord(guest, target)}`);
   const refusal = await firstRefusal(survivorRules, {
     completeOn,
     replicaNodes: newer.map(({ job }) => job.target),
@@ -65,18 +70,26 @@ export async function checkSurvivingDisks(context: PlanContext, draft: GuestDraf
           vmid: guest.vmid,
         }),
         guest.choices.key === undefined ? null : messages.volumeOwnerUnknown({ vmid: guest.vmid }),
-        adviseOn(draft, node, found, isWhole),
+        adviseOn(draft, node, found, isWhole, quote),
         guest.listed !== undefined && context.choices.source === context.choices.target
-          ? messages.originalSharesDisks({ command: `mv ${configFileWord(guest, guest.node)} /root/` })
+          ? messages.originalSharesDisks({ command: quote(`mv ${configFileWord(guest, guest.node)} /root/`) })
           : null,
       ),
     unreadStorage,
-    moveTo: (target) => `mv ${configFileWord(guest, guest.node)} ${configFileWord(guest, target)}`,
+    moveTo,
   });
   // A guest with the old VMID would adopt any disks there.
   const mayAdopt = unreadStorage !== undefined && (guest.choices.new_vmid ?? guest.vmid) === guest.vmid;
   const toFinding = guest.choices.backup === undefined || mayAdopt ? blocked : warning;
-  if (refusal !== null) addFindings(draft, toFinding('disks_survive', refusal, 'backup'));
+  if (refusal !== null) {
+    const isTemplate = guest.listed?.isTemplate === true;
+    const message =
+      completeOn && isTemplate ? messages.templateSurvives({ command: moveTo(completeOn) }) : refusal;
+    addFindings(draft, {
+      ...toFinding('disks_survive', message, 'backup'),
+      commands: [...commands].filter((command) => message.includes(command)),
+    });
+  }
   if (completeOn !== undefined) return;
   // The last known state of a job can be outdated, and is lost with its node, so every replica is named.
   if (replicas === null && mayBeReplicated(context, disks))
@@ -190,7 +203,13 @@ async function locateUnderSuccessor(
 }
 
 /** The saved configuration is offered only if it works as it is. A guest that cannot start invites its deletion. */
-function adviseOn(draft: GuestDraft, node: string, found: readonly KnownDisk[], isWhole: boolean): string {
+function adviseOn(
+  draft: GuestDraft,
+  node: string,
+  found: readonly KnownDisk[],
+  isWhole: boolean,
+  quote: (command: string) => string,
+): string {
   const { guest, backup } = draft;
   if (
     backup &&
@@ -204,7 +223,7 @@ function adviseOn(draft: GuestDraft, node: string, found: readonly KnownDisk[], 
     const command = `(set -C; c=$(pvesm extractconfig ${shellWord(backup.listEntry.volume)}) && grep -v '^#qmdump' <<<$c > ${configFileWord(guest, node)})`;
     const mayHaveRules = usesFirewall(backup) && guest.setup?.hasClusterFirewall !== false;
     return joinSentences(
-      messages.useSavedConfig({ command }),
+      messages.useSavedConfig({ command: quote(command) }),
       mayHaveRules ? messages.rulesNotExtracted({ vmid: guest.vmid }) : null,
     );
   }
@@ -212,7 +231,7 @@ function adviseOn(draft: GuestDraft, node: string, found: readonly KnownDisk[], 
   const { protection, boot: bootOrder } = backup?.config.values ?? {};
   const restored = { kind: guest.kind, vmid: newVmidWord, isProtected: protection === '1', bootOrder };
   const command = renameDisksCommand(restored, found, settings);
-  return (backup ? messages.attachToRestored : messages.attachToNew)({ command });
+  return (backup ? messages.attachToRestored : messages.attachToNew)({ command: quote(command) });
 }
 
 /** Returns why a storage on which no disk was found may still have one. */

@@ -102,7 +102,7 @@ interface Entry {
 /** How often the store is updated only to record that an unchanged cluster is still current. */
 const confirmIntervalMs = 5 * 60_000;
 
-/** Loads each cluster once, and writes only what has changed. Only `loadVanished` and `setLosses` reject. */
+/** Loads each cluster once, and writes only what has changed. Only `loadVanished`, `loadStorages` and `setLosses` reject. */
 export class BackupInventory {
   readonly #repository: BackupInventoryRepository;
   readonly #clock: Clock;
@@ -149,6 +149,15 @@ export class BackupInventory {
   /** See {@link loadVanished}. */
   loadVanished(cluster: string): Promise<VanishedGuests> {
     return loadVanished(this.#repository, cluster);
+  }
+
+  /** Returns the storages that a cluster had when it was last read, or before an open loss. Rejects if the store fails. */
+  async loadStorages(cluster: string): Promise<StorageConfig[]> {
+    const last = savedSchema.safeParse((await this.#repository.load(`cluster:${cluster}`))?.value).data;
+    const { storages, guests } = await this.loadVanished(cluster);
+    const isOpen = guests.some(({ loss }) => loss !== 'closed' && loss !== 'dismissed');
+    const all = [...(isOpen ? storages : []), ...(last?.storages ?? [])];
+    return [...new Map(all.map((row) => [row.name, row])).values()];
   }
 
   /** Keeps rows that the next save will remove or replace. Returns whether they are stored. */

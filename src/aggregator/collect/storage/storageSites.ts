@@ -12,6 +12,8 @@ import type { StorageRecord } from '../../../pve/storageRecords.ts';
 export const storageConfigSchema = storageSiteSchema.extend({
   username: z.string().nullable(),
   instanceId: z.string().nullable(),
+  /** What else is needed to add it again. Versions before 0.8.0 did not save it. */
+  options: z.record(z.string(), z.string().nullable()).optional(),
 });
 export type StorageConfig = z.infer<typeof storageConfigSchema>;
 
@@ -88,6 +90,15 @@ export function toStorageConfig(record: StorageRecord): StorageConfig {
     server: null,
     username,
     instanceId: null,
+    options: {
+      content: content?.split(',').sort().join() ?? null,
+      pool: record.pool,
+      thinpool: record.thinpool,
+      is_mountpoint: record.is_mountpoint,
+      sparse: record.sparse ? '1' : null,
+      disable: record.disable ? '1' : null,
+      'snapshot-as-volume-chain': record['snapshot-as-volume-chain'] ? '1' : null,
+    },
   };
 }
 

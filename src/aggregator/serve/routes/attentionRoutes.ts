@@ -6,6 +6,7 @@ import { attentionMessages } from '../../../domain/attention/attentionMessages.t
 import { attentionFix } from '../../../domain/attention/attentionRemedies.ts';
 import { findAttention } from '../../../domain/attention/findAttention.ts';
 import type { AlarmEngine } from '../../alarms/engine/alarmEngine.ts';
+import type { EmptyHostBackups } from '../../changes/recovery/emptyHostBackups.ts';
 import type { UnlimitedJobReader } from '../../changes/space/unlimitedJobs.ts';
 import { AttentionEvidenceReader, type EvidenceSources } from '../../collect/details/attentionEvidence.ts';
 import type { StorageForecastReader } from '../../collect/details/storageForecasts.ts';
@@ -18,6 +19,7 @@ import { loadClusterEntries } from './loadClusterEntries.ts';
 export interface AttentionRoutesOptions extends EvidenceSources {
   readonly alarms: AlarmEngine;
   readonly forecasts: Pick<StorageForecastReader, 'read'>;
+  readonly emptyHosts: Pick<EmptyHostBackups, 'read'>;
   readonly unlimitedJobs: Pick<UnlimitedJobReader, 'read'>;
   /** Without a store, items cannot be dismissed. */
   readonly store: Pick<Store, 'dismissals' | 'audit'> | null;
@@ -35,9 +37,10 @@ export function registerAttentionRoutes(registrar: RouteRegistrar, options: Atte
     const entries = await loadClusterEntries(alarms, request, key);
     const byKey = new Map(entries.map((entry) => [entry.record.key, entry]));
     const keys = [...byKey.keys()];
-    const [all, jobs] = await Promise.all([
+    const [all, jobs, recoverable] = await Promise.all([
       maxAgeSeconds === null ? reader.readKnown(keys) : reader.read(keys, maxAgeSeconds * 1000),
       Promise.all(keys.map((each) => options.unlimitedJobs.read(each))),
+      Promise.all(keys.map((each) => options.emptyHosts.read(each))),
     ]);
     return all.flatMap((evidence) => {
       const { cluster } = evidence;
@@ -47,7 +50,11 @@ export function registerAttentionRoutes(registrar: RouteRegistrar, options: Atte
       const { items, notChecked } = findAttention(
         alarms.model,
         current,
-        { ...evidence, unlimitedJobs: jobs[keys.indexOf(cluster)] ?? null },
+        {
+          ...evidence,
+          unlimitedJobs: jobs[keys.indexOf(cluster)] ?? null,
+          recoverableVmids: recoverable[keys.indexOf(cluster)] ?? null,
+        },
         clock.now(),
       );
       return {

@@ -21,7 +21,10 @@ export function registerRecoveryRoutes(
   };
   registrar.route(
     recoveryRoutes.plan,
-    translateErrors(async ({ body }, request) => recovery.plan(...resolve(body.choices, request), body)),
+    translateErrors(async ({ body }, request) => {
+      const [, sourceActor] = clusterAndActor({ cluster: body.choices.source }, request);
+      return recovery.plan(...resolve(body.choices, request), body, sourceActor);
+    }),
   );
   registrar.route(
     recoveryRoutes.start,
@@ -33,6 +36,10 @@ export function registerRecoveryRoutes(
   registrar.route(
     recoveryRoutes.progress,
     translateErrors(({ params }, request) => recovery.progress(params.run_uuid, identityOf(request))),
+  );
+  registrar.route(
+    recoveryRoutes.storageCommands,
+    translateErrors(async ({ params }, request) => recovery.storageCommands(clusterOf(params, request))),
   );
   registrar.route(
     recoveryRoutes.originals,

@@ -33,6 +33,7 @@ export function createRecoverySources({
   const errorOf = (cluster: string) => collector.records(cluster)?.clusters[0]?.freshness.error ?? null;
   return {
     errorOf,
+    readStorages: (cluster) => inventory.loadStorages(cluster),
     async readSaved(cluster) {
       await alarms.ensureCurrent(cluster);
       const [addresses] = await Promise.all([

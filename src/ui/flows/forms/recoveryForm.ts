@@ -12,15 +12,16 @@ import { isWritesDisabledCode } from '../../changes/intentErrors.ts';
 import type { Form, FormPlanView, PlanNotice } from '../../forms/form.ts';
 import { UserFacingError } from '../../host/userFacingError.ts';
 import { lines, text, verdictBanner } from '../../pages/blocks.ts';
-import { parsePlanFile, toPlanFile } from '../../recovery/planFile.ts';
+import { describeUnlisted, parsePlanFile, toPlanFile } from '../../recovery/planFile.ts';
 import { proposeTarget } from '../../recovery/proposeTarget.ts';
 import { recoveryFields, toFieldValues } from '../../recovery/recoveryFields.ts';
 import { recoveryStates } from '../../recovery/recoveryPage.ts';
-import { attachBlocks, plannedGuestsBlock } from '../../recovery/recoveryPlanBlocks.ts';
+import { expandSelection, guestNotices, plannedGuestBlocks } from '../../recovery/recoveryPlanBlocks.ts';
 import {
   obstaclesOf,
   planTimeoutMs,
   roomLines,
+  rootStepsOf,
   runLabel,
   sourceOffConfirmation,
 } from '../../recovery/recoveryText.ts';
@@ -34,6 +35,9 @@ import { findingNotice } from './intentPlan.ts';
 
 /** How long the form waits for the plans that compare its targets. */
 const proposalTimeoutMs = 4_000;
+
+/** How often a plan is made again while no guest is ready and `root` has commands to run. */
+const recheckMs = 15_000;
 
 /** Loads the form of Recover Guests. Its subject is the lost cluster, which may never have responded. */
 export const loadRecoveryForm: FormLoader = async (context, clusterId) => {
@@ -59,21 +63,29 @@ export const loadRecoveryForm: FormLoader = async (context, clusterId) => {
     subtitle: clusterDisplayName(model, source),
     submitLabel: messages.title(),
     read: (fields) => recoveryFields(fields, model, source, lastPlan, proposedTarget),
+    subjects: (fields) => plannedGuestBlocks(lastPlan?.guests ?? [], fields),
+    expandInput: (name, value) => expandSelection(lastPlan?.guests ?? [], name, value),
     prepare,
     async open() {
       const choices = await openPlanFile(context, source.record.key);
       if (choices === undefined) return undefined;
       // The plan has the options of the fields, and says which guest each entry is for.
-      const { guests } = await prepare({ choices });
-      const entries = guests.flatMap(({ chosen }) => chosen ?? []);
+      const plan = await prepare({ choices });
+      const unlisted = describeUnlisted(plan, choices);
+      if (unlisted !== null) void host.notify('warning', unlisted);
+      const entries = plan.guests.flatMap(({ chosen }) => chosen ?? []);
       return toFieldValues(entries.length === 0 ? choices : { ...choices, guests: entries });
     },
     async plan(request) {
       const plan = await prepare(request);
       const isDrill = request.drill === true;
       const view = { ...planView(plan, isDrill), banners };
+      const isWaiting =
+        rootStepsOf(plan).length > 0 && plan.guests.every(({ status }) => status === 'blocked');
+      const dueAtMs = context.clock.now() + recheckMs;
       return {
         view: () => view,
+        isOutdated: () => isWaiting && context.clock.now() > dueAtMs,
         async submit(didStart) {
           const runUuid = await start(context, source.connection.id, plan, isDrill);
           if (runUuid !== null) didStart(recoveryPageKey(source.connection.id, runUuid));
@@ -119,6 +131,8 @@ function lastRunBanner(id: string, recovery: RecoveryProgress): Banner {
 function planView(plan: RecoveryPlan, isDrill: boolean): FormPlanView {
   const warning = (message: string): PlanNotice => ({ tone: 'warn', text: message });
   const hasWork = plan.guests.some(({ status }) => status === 'ready');
+  const settings = [...new Set(plan.guests.flatMap((guest) => guest.settings))].join(', ');
+  const details = [...(settings === '' ? [] : [messages.putBack({ settings })]), ...roomLines(plan)];
   return {
     blocks: plan.is_complete ? [text(plan.summary)] : [],
     notices: [
@@ -129,12 +143,12 @@ function planView(plan: RecoveryPlan, isDrill: boolean): FormPlanView {
           ? warning(blocker.message)
           : findingNotice(blocker, blocker.field ?? undefined),
       ),
+      ...guestNotices(plan),
       ...plan.warnings.map(warning),
     ],
     hasNoChanges: !hasWork && plan.is_complete,
     idleLabel: messages.nothingLost(),
-    details: [lines(roomLines(plan).map((muted) => [{ muted }])), ...attachBlocks(plan)],
-    picture: plannedGuestsBlock(plan),
+    details: [lines(details.map((muted) => [{ muted }]))],
     submitLabel: hasWork ? runLabel(plan, isDrill) : undefined,
   };
 }
