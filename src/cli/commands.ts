@@ -1,3 +1,4 @@
+import { reconnectMessages } from '../contract/config/reconnectMessages.ts';
 import { runBackupCommand } from './backupCommand.ts';
 import { runCheckCommand } from './check/checkCommand.ts';
 import { checkMessages } from './check/checkMessages.ts';
@@ -12,6 +13,7 @@ import {
 import { addBackupServer, addChannel, addCluster } from './init/addCommands.ts';
 import { initialize } from './init/initCommand.ts';
 import { initMessages } from './init/initMessages.ts';
+import { reconnect } from './init/reconnectCommand.ts';
 import { setupCommand } from './init/setupCommand.ts';
 import { runKeysCommand } from './keysCommand.ts';
 import { runPeopleCommand } from './peopleCommand.ts';
@@ -50,6 +52,7 @@ export const subcommands: ReadonlyMap<string, Subcommand> = new Map<string, Subc
     'add-backup-server',
     { summary: initMessages.addBackupServerSummary, run: setupCommand('add-backup-server', addBackupServer) },
   ],
+  ['reconnect', { summary: reconnectMessages.summary, run: setupCommand('reconnect', reconnect) }],
   ['wait', { summary: serviceMessages.summary, run: runWaitCommand }],
   ['check', { summary: checkMessages.summary, run: runCheckCommand }],
   ['status', { summary: statusMessages.summary, run: runStatusCommand }],

@@ -31,3 +31,6 @@ async function ask(question: string, option: string): Promise<string | null> {
     .catch(() => null)
     .finally(prompter.close);
 }
+
+/** Whether a person can read a question and answer it. */
+export const isInteractive = (): boolean => process.stdin.isTTY && process.stderr.isTTY;

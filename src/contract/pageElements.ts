@@ -148,6 +148,8 @@ export const pageActionSchema = z.discriminatedUnion('kind', [
   /** Prompts for the confirmation phrase that enables write access to this cluster. */
   z.strictObject({ kind: z.literal('turnOnWrites'), id: z.string().max(400) }),
   z.strictObject({ kind: z.literal('manageTrust') }),
+  /** Takes the new certificate and token of this cluster after its reinstallation. */
+  z.strictObject({ kind: z.literal('reconnect'), id: z.string().max(400) }),
   z.strictObject({
     kind: z.literal('connection'),
     connectionId: z.string().max(100),
@@ -159,7 +161,10 @@ export const pageActionSchema = z.discriminatedUnion('kind', [
       'enableHttps',
       'disableHttps',
       'disableVerify',
+      'reconnect',
     ]),
+    /** The key of the cluster to reconnect. */
+    cluster: z.string().max(100).optional(),
     /** The failing `host:port`. If the connection has several endpoints, only this one is changed. */
     endpoint: z.string().max(300).optional(),
   }),

@@ -755,7 +755,7 @@ describe('recovering many guests', function () {
       assert.deepEqual(statusesOf(await planFor(site, inPlace)), ['skipped', 'skipped', 'recovered']);
       assert.deepEqual(statusesOf(await planFor(site, { ...inPlace, only: [101] })), ['ready']);
       await reinstallHost();
-      assert.deepEqual(statusesOf(await planFor(site, inPlace)), ['ready', 'skipped', 'ready']);
+      assert.deepEqual(statusesOf(await planFor(site, inPlace)), ['ready', 'ready']);
     });
 
     it('warns of an outdated backup, and adds no job to the old backups', async () => {

@@ -174,6 +174,22 @@ describe('the clients of a recovery', () => {
     await flows.until(() => lostCount() === undefined);
   });
 
+  it('name the guests that a plan file omits, and a mistyped VMID beside a selection', async () => {
+    const warningsFor = async (choices: object): Promise<string> => {
+      writeFileSync(file, stringify({ source: 'lab', target: 'spare', ...choices }));
+      return JSON.parse(
+        (await cli(exitCodes.ok, `recover --file ${file} --dry-run --json`)).stdout,
+      ).warnings.join();
+    };
+    const vmidsIn = (text: string) => text.match(/\b1\d\d\b/g);
+    assert.deepEqual(vmidsIn(await warningsFor({ guests: [{ vmid: 100 }, { vmid: 102, skip: true }] })), [
+      '101',
+    ]);
+    assert.deepEqual(vmidsIn(await warningsFor({ only: [100], guests: [{ vmid: 101 }, { vmid: 110 }] })), [
+      '110',
+    ]);
+  });
+
   it('name the line of each mistake in a plan', async () => {
     for (const rest of [
       '    nod: pve1',
@@ -262,8 +278,12 @@ describe('the clients of a recovery', () => {
   it("lead from the outage to a form that changes single guests, and from the source's return to its retirement", async () => {
     await setPower(false);
     await selectInAlarm('recoverGuests');
-    const form = await flows.form().fill({ guest: '100', '100.new_vmid': '500' });
-    await form.fill({ guest: '101', '101.skip': 'true' });
+    const form = await flows.form().settled();
+    await form.send('field.skip_all', 'true');
+    assert.notEqual((await form.settled()).block?.submit.disabledReason, null);
+    for (const vmid of [100, 102]) await form.send(`field.${vmid}.skip`, 'false');
+    await form.send('field.guest', '100');
+    await form.fill({ '100.new_vmid': '500' });
     flows.answers.push(null, 'lab is off');
     await form.submit();
     assert.equal(world('spare').guests.size, 0);

@@ -81,7 +81,8 @@ export async function addChannel(options: InitOptions, prompter: Prompter | null
   printInfo(initMessages.nextTest({ command: nextCommand(options, 'test-notification', '--channel', name) }));
 }
 
-function openConfig({ config: file = defaultConfigFile }: InitOptions) {
+/** Reads a configuration that this user can change. */
+export function openConfig({ config: file = defaultConfigFile }: InitOptions) {
   const config = readConfigFile(file);
   if (!canCreate(path.resolve(file))) throw new CommandError(initMessages.notWritable({ file }));
   return { ...config, file };

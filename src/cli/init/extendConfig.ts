@@ -10,7 +10,7 @@ import {
   writeFileSync,
 } from 'node:fs';
 import path from 'node:path';
-import { type Document, isScalar, isSeq, parseDocument } from 'yaml';
+import { type Document, isMap, isScalar, isSeq, parseDocument } from 'yaml';
 import { parseConfigText } from '../../aggregator/config/parseConfig.ts';
 import { decodeConfig } from '../../base/decodeConfig.ts';
 import { parseJson } from '../../base/parseJson.ts';
@@ -30,6 +30,21 @@ interface NewEntry {
  * is written unless the result is valid.
  */
 export function extendConfig(file: string, listPath: readonly string[], entry: NewEntry): void {
+  editConfig(file, entry, (document, config) => appendEntry(document, listPath, config));
+}
+
+/** Replaces the endpoints and the CA of a cluster. The old secret stays, because another entry may use it. */
+export function replaceConnection(file: string, index: number, entry: NewEntry): void {
+  editConfig(file, entry, (document, config) => {
+    const cluster = document.getIn(['clusters', index]);
+    if (!isMap(cluster)) throw new CommandError(initMessages.listIsAlias({ key: 'clusters' }));
+    cluster.delete('ca');
+    for (const [key, value] of Object.entries(config))
+      if (key !== 'name') cluster.set(key, document.createNode(value));
+  });
+}
+
+function editConfig(file: string, entry: NewEntry, edit: (document: Document, config: object) => void): void {
   const text = decodeConfig(readFileSync(file));
   const current = parseConfigText(text);
   const secretsText = readSecretsText(file, current);
@@ -43,7 +58,7 @@ export function extendConfig(file: string, listPath: readonly string[], entry: N
 
   const document = parseDocument(text);
   document.set('secretsFile', secretsFile);
-  appendEntry(document, listPath, config);
+  edit(document, config);
   const extended =
     parseJson(text) !== undefined
       ? `${JSON.stringify(document, null, 2)}\n`

@@ -1,6 +1,7 @@
 import { clusterNameSchema } from '../../contract/access/accessSchemas.ts';
 import { type AccessLevel, accessLevels } from '../../contract/config/accessLevels.ts';
 import { channelTypes } from '../../contract/config/notificationConfig.ts';
+import { reconnectMessages } from '../../contract/config/reconnectMessages.ts';
 import { fingerprintSchema } from '../../contract/fingerprint.ts';
 import { actorSchema } from '../../contract/intent/permissions.ts';
 import { enableWritesPhrase } from '../../contract/intent/settings.ts';
@@ -54,7 +55,7 @@ export function serviceDirectory(): string | null {
   return process.env.PROXBOX_SERVICE_DIR || null;
 }
 
-export type SetupCommand = 'init' | 'add-cluster' | 'add-channel' | 'add-backup-server';
+export type SetupCommand = 'init' | 'add-cluster' | 'add-channel' | 'add-backup-server' | 'reconnect';
 
 function createSetupCommand(name: SetupCommand) {
   const help = initMessages;
@@ -62,6 +63,7 @@ function createSetupCommand(name: SetupCommand) {
     {
       init: [help.description, help.nameOption],
       'add-cluster': [help.addClusterDescription, help.nameOption],
+      reconnect: [reconnectMessages.description, reconnectMessages.nameOption],
       'add-channel': [help.addChannelDescription, help.channelNameOption],
       'add-backup-server': [help.addBackupServerDescription, help.backupServerNameOption],
     } as const
@@ -80,17 +82,19 @@ function createSetupCommand(name: SetupCommand) {
       .option('--may-be-off', help.mayBeOffOption());
     variables[initVariables.backupServerToken] = help.backupServerTokenVariable();
   }
-  if (name === 'init' || name === 'add-cluster') {
+  if (name === 'init' || name === 'add-cluster' || name === 'reconnect') {
     command
-      .option('--url <URL>', help.urlOption(), collect)
+      .option('--url <URL>', (name === 'reconnect' ? reconnectMessages : help).urlOption(), collect)
       .option('--token-file <FILE>', help.tokenFileOption())
       .option('--fingerprint <SHA256>', help.fingerprintOption())
       .option('--ca-file <FILE>', help.caFileOption())
-      .option('--no-discover', help.noDiscoverOption())
       .option('--access <LEVEL>', help.accessOption(), (level) => level.toLowerCase())
       .option('--logs', help.logsOption())
-      .option('--no-logs', help.noLogsOption())
-      .option('--enable-writes <PHRASE>', help.enableWritesOption({ phrase: enableWritesPhrase }));
+      .option('--no-logs', help.noLogsOption());
+    if (name !== 'reconnect')
+      command
+        .option('--no-discover', help.noDiscoverOption())
+        .option('--enable-writes <PHRASE>', help.enableWritesOption({ phrase: enableWritesPhrase }));
     variables[initVariables.token] = help.tokenVariable();
   }
   if (name === 'init' || name === 'add-channel') {

@@ -111,9 +111,10 @@ export const initMessages = defineMessages('cliInit', {
   storeUnusable: '{reason} The variable {variable} selects a PostgreSQL store.',
   storeInUse:
     'This database already has a store with API keys. Use an empty database, or copy the configuration of the aggregator that uses it.',
-  nameTaken: 'The name {name} is already in use, so nothing was changed. Choose another one with --name.',
+  nameTaken:
+    'The name {name} is already in use, so nothing was changed. Choose another one with --name. For a reinstalled host, use reconnect.',
   clusterConfigured:
-    'This cluster is already configured as {name}, which has the same address or CA. To add another node or a cloned cluster, edit the configuration.',
+    'This cluster is already configured as {name}, which has the same address or CA. If it was reinstalled, use reconnect. To add another node or a cloned cluster, edit the configuration.',
   backupServerConfigured: 'This backup server is already configured as {name}.',
   oneBackupServer: 'Use --url only once. Run the command again for each backup server.',
   invalidBackupServerUrl: 'The address must be a host name or a URL such as https://pbs.example.net:8007.',

@@ -51,7 +51,7 @@ interface Connection {
   readonly probe: EndpointProbe;
 }
 
-const requestTimeoutMs = 10_000;
+export const requestTimeoutMs = 10_000;
 
 /** Sets up the cluster from the options, and prompts for missing values. @throws CommandError */
 export async function setUpCluster(
@@ -170,7 +170,8 @@ async function connect(endpoint: ResolvedEndpoint, prompter: Prompter | null): P
   return connect({ ...endpoint, fingerprint, clusterCa: null }, null);
 }
 
-async function confirmCertificate(certificate: Certificate, prompter: Prompter): Promise<boolean> {
+/** Shows a certificate, and asks whether its fingerprint is the node's. */
+export async function confirmCertificate(certificate: Certificate, prompter: Prompter): Promise<boolean> {
   const { subject, issuer, fingerprint256: fingerprint } = certificate;
   printInfo(
     initMessages.certificate({ subject: plainText(subject), issuer: plainText(issuer), fingerprint }),
@@ -204,7 +205,7 @@ function askForUrl(prompter: Prompter | null): Promise<string> {
 }
 
 /** Accepts a host name, or an address that was copied from the browser with its path and fragment. */
-function toOrigin(text: string): string {
+export function toOrigin(text: string): string {
   const hostText = isIPv6(text) ? `[${text}]` : text.trim();
   const [, scheme = 'https://', hostAndPort = ''] = /^([a-z]+:\/\/)?([^/?#]*)/i.exec(hostText) ?? [];
   const url = `${scheme.toLowerCase()}${hostAndPort}${/:\d+$/.test(hostAndPort) ? '' : ':8006'}`;
@@ -213,16 +214,20 @@ function toOrigin(text: string): string {
   return url;
 }
 
-async function readToken(
+/** Reads the token from the options, or prints the commands that create one, with `moreCommands`, and asks for it. */
+export async function readToken(
   { tokenFile }: InitOptions,
   prompter: Prompter | null,
   access: AccessChoice,
+  moreCommands: readonly string[] = [],
 ): Promise<string> {
   const enteredToken =
     tokenFile === undefined ? process.env[initVariables.token] || null : readSecretFile(tokenFile);
   if (enteredToken !== null) return toToken(enteredToken);
   const commands = setupBlock({ ...access, tokenId: dedicatedTokenId('aggregator', randomUUID()) });
-  printInfo(initMessages.createToken({ commands }));
+  printInfo(
+    initMessages.createToken({ commands: commands + moreCommands.map((line) => `${line}\n`).join('') }),
+  );
   if (prompter === null) throw new UsageError(initMessages.tokenRequired({ variable: initVariables.token }));
   return askUntilValid(async () => {
     const answer = await prompter.ask(initMessages.askTokenId());

@@ -5,7 +5,7 @@ import { decodeConfig } from '../../base/decodeConfig.ts';
 import { toFleetError } from '../../client/clientError.ts';
 import { identityRoutes } from '../../contract/intent/identity.ts';
 import { CommandError, parseOptions, printLines, printNotes, UsageError } from '../commandLine.ts';
-import { confirm } from '../confirm.ts';
+import { confirm, isInteractive } from '../confirm.ts';
 import { exitCodes } from '../exitCodes.ts';
 import { openTerminalPrompter } from '../init/prompter.ts';
 import { findSavedServer, readSavedServers, savedServersFile, writeSavedServers } from '../savedServers.ts';
@@ -32,8 +32,6 @@ function defineLocalCommand<Options extends object>(
     },
   };
 }
-
-const isInteractive = (): boolean => process.stdin.isTTY && process.stderr.isTTY;
 
 export const loginCommand = defineLocalCommand<ServerOptions & { readonly name?: string }>(
   (command) =>

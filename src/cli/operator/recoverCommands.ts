@@ -26,7 +26,7 @@ import {
 } from '../../ui/recovery/recoveryText.ts';
 import { recoveryViewMessages } from '../../ui/recovery/recoveryViewMessages.ts';
 import { CommandError, codeOf, collect, printNotes, UsageError } from '../commandLine.ts';
-import { confirm } from '../confirm.ts';
+import { confirm, isInteractive } from '../confirm.ts';
 import { exitCodes } from '../exitCodes.ts';
 import type { ServerConnection } from '../serverConnection.ts';
 import { confirmOnCluster } from './confirmOnCluster.ts';

@@ -66,3 +66,9 @@ export function parsePastedToken(text: string, defaultId?: string): PveToken | n
 export function formatPveToken({ id, secret }: PveToken): string {
   return `${id}=${secret}`;
 }
+
+/** A token that no host knows. A request with it shows a certificate's status without sending a secret. */
+export const placeholderToken: PveToken = {
+  id: 'proxbox@pve!certificate-check',
+  secret: '00000000-0000-0000-0000-000000000000',
+};

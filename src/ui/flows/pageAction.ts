@@ -14,6 +14,7 @@ import { showNodeCommand } from './operations/showNodeCommand.ts';
 import { showReplicationLog } from './operations/showReplicationLog.ts';
 import { showRootCommand } from './operations/showRootCommand.ts';
 import { dismissLostGuests } from './recovery/dismissLostGuests.ts';
+import { offerReconnect } from './recovery/offerReconnect.ts';
 import { recoveryPageKey } from './recovery/openRecovery.ts';
 import { retireOriginals } from './recovery/retireOriginals.ts';
 import { previewReboot } from './rolling/openRollingUpdate.ts';
@@ -82,6 +83,9 @@ export async function runPageAction(
       await context.host.openPage('proxbox.plan', recoveryPageKey(connectionId, action.runUuid));
       return;
     }
+    case 'reconnect':
+      await offerReconnect(context, action.id);
+      return;
     case 'recoverFromBackups':
       await context.host.form({
         kind: 'recovery',

@@ -24,7 +24,9 @@ export async function proposeTarget(
   source: ClusterEntry,
   planFor: (target: string) => Promise<RecoveryPlan>,
 ): Promise<string | undefined> {
-  if (model.staleReason(source.id) === null && model.index(source.id).ids.guest.size === 0) return undefined;
+  const isReinstalled =
+    model.index(source.id).ids.guest.size === 0 || Boolean(source.record.checks?.lostGuests?.length);
+  if (model.staleReason(source.id) === null && isReinstalled) return undefined;
   const keys = otherClusters(model, source)
     .filter(({ id }) => model.staleReason(id) === null)
     .sort((a, b) => freeMemoryBytes(model, b) - freeMemoryBytes(model, a))

@@ -113,7 +113,9 @@ export function recoveryFields(
     overcommit_storage: flag(fields, 'overcommit_storage', messages.overcommitStorage()),
   };
   const offersFormerJobs =
-    !drill && (Boolean(plan?.former_jobs.length) || fields.chosen('former_jobs') === 'true');
+    !drill &&
+    !plan?.suggests_backups &&
+    (Boolean(plan?.former_jobs.length) || fields.chosen('former_jobs') !== undefined);
   const usesFormerJobs =
     offersFormerJobs &&
     fields.checkbox('former_jobs', {

@@ -88,8 +88,10 @@ async function runRemedy(
     const { state, error } = await executeDeletion(site, await approveDeletion(site, list));
     return assert.equal(state, 'succeeded', error ?? '');
   }
-  if (command === `proxbox recover --cluster ${cluster}`)
-    return assert.equal((await recover(site, { source: cluster, target: cluster })).state, 'succeeded');
+  if (command?.startsWith(`proxbox recover --cluster ${cluster}`)) {
+    const choices = { source: cluster, target: cluster, from_backups: command.endsWith('--from-backups') };
+    return assert.equal((await recover(site, choices)).state, 'succeeded');
+  }
   if (command?.startsWith('proxbox retire-originals '))
     return assert.equal((await retire(site)).overall, 'succeeded');
   if (command?.startsWith('proxbox rolling-update start '))

@@ -32,8 +32,13 @@ async function checkUsualSteps(
   const names: OperationName[] = isDrill ? ['test_restore'] : ['restore', 'start', 'set_boot'];
   if (!isDrill && pool !== null) names.push('ensure_pool', 'set_pool');
   if (!isDrill && isHaManaged) names.push('add_to_ha');
-  const hasJob = jobs.some((job) => includesGuest(job, { ...guest, pool }));
-  if (!isDrill && !hasJob && choices.backup_storage !== null) names.push('create_backup_job');
+  const hasJob = jobs.some((job) =>
+    includesGuest(job, { ...guest, name: null, node: guest.node ?? '', pool }),
+  );
+  if (!isDrill && !hasJob && choices.backup_storage !== null) {
+    names.push('create_backup_job');
+    await rights.checkPath('/storage', 'Datastore.Allocate');
+  }
   const options = { ...(pool !== null && { pool }) };
   await rights.check(
     names.map((operation) => ({ operation, options })),

@@ -1,5 +1,6 @@
 import { formatTime } from '../../../base/formatTime.ts';
 import { joinSentences } from '../../../base/text.ts';
+import { reconnectMessages } from '../../../contract/config/reconnectMessages.ts';
 import type { FleetError } from '../../../contract/model/fleetError.ts';
 import type { ActionButton } from '../../../contract/pageElements.ts';
 import { defaultTimedText, timedText } from '../../../contract/timedText.ts';
@@ -26,6 +27,13 @@ import { recoverGuestsButton } from './recoverGuestsButton.ts';
 
 /** How long the first request may take before the server counts as unresponsive. */
 const firstResponseTimeoutMs = 10_000;
+
+/** A reinstallation replaces the certificate, and removes the token. */
+const reinstallationCodes: readonly FleetError['code'][] = [
+  'tlsUntrusted',
+  'tlsFingerprintMismatch',
+  'unauthorized',
+];
 
 /** The impact text for each last known quorum state. */
 const lastQuorumImpacts = {
@@ -121,6 +129,16 @@ function unreachableAlarm(input: AlarmContext, error: FleetError | null, isServe
     label: messages.showRecoveryList(),
     action: { kind: 'dataLoss', id: entry.id },
   };
+  const mayBeReinstalled =
+    !isServerFailure && !record.onlyMyGuests && reinstallationCodes.includes(error.code);
+  const reconnect: ActionButton = {
+    label: reconnectMessages.button(),
+    action: { kind: 'reconnect', id: entry.id },
+  };
+  // A rejected token alone has more likely expired.
+  const fixes = mayBeReinstalled
+    ? buttons.toSpliced(error.code === 'unauthorized' ? 1 : 0, 0, reconnect)
+    : buttons;
   const state = isServerFailure ? failureState(error, null, nowMs) : clusterFailureState(error, nowMs);
   return clusterAlarm(entry, {
     ...common,
@@ -139,13 +157,16 @@ function unreachableAlarm(input: AlarmContext, error: FleetError | null, isServe
       .filter((part) => part !== '')
       .join(' '),
     nextStep: joinSentences(
+      mayBeReinstalled
+        ? reconnectMessages[connection.kind === 'proxmox' ? 'nextStep' : 'nextStepOnServer']()
+        : null,
       isDaemonDown ? messages.daemonDownNextStep() : nextStep,
       mayBeLost && (error.code === 'timeout' || error.code === 'unreachable')
         ? messages.consoleNextStep()
         : null,
       mayBeLost ? messages.recoveryNextStep({ cluster: record.key }) : null,
     ),
-    actions: mayBeLost ? [...buttons, recovery, recoverGuestsButton(entry.id)] : buttons,
+    actions: mayBeLost ? [...buttons, recovery, recoverGuestsButton(entry.id)] : fixes,
   });
 }
 

@@ -6,11 +6,12 @@ import { prepareDisableHttps, withoutVerification } from '../../connections/tlsS
 import { confirmUnverified } from '../../connections/trustCertificate.ts';
 import { showError, showModal } from '../../dialogs.ts';
 import type { Services } from '../../services.ts';
+import { reconnectCluster } from './reconnectCluster.ts';
 
 /** Runs the remedy that a page offers for a failed connection. */
 export async function runConnectionAction(
   services: Services,
-  { connectionId, command, endpoint }: Extract<PageAction, { kind: 'connection' }>,
+  { connectionId, command, endpoint, cluster = '' }: Extract<PageAction, { kind: 'connection' }>,
 ): Promise<void> {
   const setting = services.registry.find(connectionId);
   if (setting === undefined) return;
@@ -25,6 +26,9 @@ export async function runConnectionAction(
         id: connectionId,
         endpoint,
       });
+      return;
+    case 'reconnect':
+      if (setting.kind === 'proxmox') await reconnectCluster(services, setting, cluster);
       return;
     case 'enableHttps':
       if (setting.kind === 'aggregator') await services.registry.save({ ...setting, useHttps: true });

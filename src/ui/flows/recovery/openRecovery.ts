@@ -17,7 +17,13 @@ export async function recoverGuests(context: FlowContext, argument: unknown): Pr
   const { model, host } = context;
   const subject = await pickClusterId(context, argument, messages.selectCluster());
   const lost = model.node(knownRecordId(model, argument) ?? '')?.name ?? '';
-  if (subject !== undefined) await host.form({ kind: 'recovery', subject, presets: { lost } });
+  if (subject === undefined) return;
+  const isReinstalled = model.staleReason(subject) === null && model.index(subject).ids.guest.size === 0;
+  await host.form({
+    kind: 'recovery',
+    subject,
+    presets: { lost, ...(isReinstalled && { former_jobs: 'true' }) },
+  });
 }
 
 /** Returns the key of the plan page that shows a recovery. */

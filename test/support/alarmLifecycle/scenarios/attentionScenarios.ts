@@ -12,6 +12,7 @@ import {
 import { installUpdates, publishUpdates } from '../../../../src/simulator/world/packages.ts';
 import { createSnapshot } from '../../../../src/simulator/world/snapshots.ts';
 import { putDisk } from '../../putGuest.ts';
+import { enableAllWrites, recover } from '../../recovery/recover.ts';
 import { addBackupServers, onOffsite } from '../backupServerSteps.ts';
 import { attentionProbe } from '../probes.ts';
 import { reasons } from '../reasons.ts';
@@ -88,6 +89,21 @@ const aboutBackups = {
 export const attentionScenarios: Readonly<
   Record<Exclude<(typeof attentionKinds)[number], 'storageFilling' | 'guestsLost'>, Scenario>
 > = {
+  emptyHost: {
+    ...item,
+    site: { ...item.site, nodes: 1, guests: 2, ha: 0, storage: 'local-zfs' },
+    harmless: destroy(101),
+    fault: destroy(100),
+    evidence: ['storageContent'],
+    move: 'A guest that is gone cannot be moved.',
+    worse: { 'the storage goes offline': setReachable('pbs', false), 'the host fails': powerOff(0) },
+    recovery: [
+      enableAllWrites,
+      (site) => recover(site, { source: 'sim', target: 'sim', from_backups: true }),
+    ],
+    removal: [deleteBackups(100), deleteBackups(101), skipTime(5 * minuteMs)],
+    remedy: {},
+  },
   jobKeepsAll: {
     ...aboutVm,
     prepare: [

@@ -1,0 +1,25 @@
+import { shellWord } from '../../../base/shellLine.ts';
+import { reconnectMessages as messages } from '../../../contract/config/reconnectMessages.ts';
+import { clusterDisplayName } from '../../../domain/fleet/clusterNames.ts';
+import type { FlowContext } from '../flowContext.ts';
+
+/** Reconnects a reinstalled host, or shows the command for a server, which cannot write its own configuration. */
+export async function offerReconnect({ model, host }: FlowContext, clusterId: string): Promise<void> {
+  const entry = model.clusterEntry(clusterId);
+  if (entry === undefined) return;
+  const {
+    connection,
+    record: { key: cluster },
+  } = entry;
+  if (connection.kind === 'proxmox')
+    return host.changeConnection?.({
+      kind: 'connection',
+      connectionId: connection.id,
+      command: 'reconnect',
+      cluster,
+    });
+  const command = `proxbox-aggregator reconnect --name ${shellWord(cluster)} --access full`;
+  const title = messages.title({ cluster: clusterDisplayName(model, entry) });
+  if (await host.ask(title, messages.runOnServer({ command }), { copy: messages.copyCommand() }))
+    await host.copy(command);
+}
