@@ -15,7 +15,7 @@ const documented: readonly (readonly [RegExp, readonly Role[]])[] = [
   [/\/execute$/, ['approver', ...operators]],
   [/deletion-requests\/volumes$/, ['storage_manager']],
   [/deletion-requests\/retention$/, ['job_manager']],
-  [/ \/consoles/, operators],
+  [/ \/consoles|storage-commands$/, operators],
   [
     /^GET|acknowledgements|attention\/dismissals|\/(mcp|refresh|what-if|fixes|maintenance-readiness|placement|plan|restore-preview|root-command|(rolling-updates|operate|retention)\/preview)$/,
     roles,
