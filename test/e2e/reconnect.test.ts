@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { guestRecoveryMessages } from '../../src/aggregator/changes/recovery/guestRecoveryMessages.ts';
 import { reconnectMessages } from '../../src/contract/config/reconnectMessages.ts';
 import { tlsPromptMessages } from '../../src/extension/connections/tlsPromptMessages.ts';
 import { type Simulator, startSimulator } from '../../src/simulator/simulator.ts';
@@ -44,9 +45,13 @@ describe('a reinstalled host in the editor', function () {
     await overview.locator('tr[data-id$="/218"] [data-column=disk] .meter').waitFor();
     await overview.getByText(guestTableMessages.notLoadedCell()).first().waitFor({ state: 'detached' });
     const { port } = new URL(simulator.clusters[0]?.url ?? '');
+    const backups = simulator.world.cluster('home').world.volumes.listByStorage('', 'pbs');
     await simulator.close();
     simulator = await startHost(Number(port));
-    reinstall(simulator.world.cluster('home').world);
+    const { world } = simulator.world.cluster('home');
+    reinstall(world);
+    for (const volume of [...world.volumes.all]) world.volumes.free(volume);
+    for (const volume of backups) world.volumes.put(volume);
     const [host = assert.fail()] = simulator.clusters;
 
     await overview.getByText(reconnectMessages.button()).first().click({ timeout: 120_000 });
@@ -55,14 +60,14 @@ describe('a reinstalled host in the editor', function () {
     await workbench.saveForReview('reconnect-certificate');
     await dialog.getByText(tlsPromptMessages.trustCertificateButton(), { exact: true }).click();
     await workbench.choose(messagePattern(reconnectMessages.full));
-    await workbench.page.getByText(messagePattern(reconnectMessages.copiedStorages)).first().waitFor();
+    await workbench.page.getByText(messagePattern(guestRecoveryMessages.addStorages)).first().waitFor();
     await workbench.saveForReview('reconnect-token');
     const output = workbench.quickInput().locator('input[type=password]');
     await output.fill(host.token);
     await output.press('Enter');
 
     const form = await workbench.webviewFrame(`${recoveryViewMessages.title()}: edge-01`);
-    await waitForText(form, messagePattern(recoveryViewMessages.recoverButton));
+    await form.locator('.form-submit[aria-disabled=false]').waitFor();
     await workbench.saveForReview('reconnect-recovery');
     await form.getByText(recoveryViewMessages.selectNone()).click();
     await waitForText(form, messagePattern(recoveryViewMessages.nothingLost));

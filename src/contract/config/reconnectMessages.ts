@@ -28,5 +28,4 @@ export const reconnectMessages = defineMessages('reconnect', {
   watch: 'Watch',
   operate: 'Operate',
   full: 'Everything, including recovery',
-  copiedStorages: 'The copied commands also add the former storages. {advice}',
 });

@@ -221,12 +221,15 @@ export const tokenSourceStep: Step = async (draft, position) => {
 };
 
 export const tokenIdStep: Step = async (draft, position) =>
-  applyAnswer(await promptForTokenId(position, draft.tokenId, draft.expectedTokenId), (answer) => {
-    const fullToken = typeof answer === 'string' ? null : answer;
-    draft.tokenId = typeof answer === 'string' ? answer : answer.id;
-    if (fullToken !== null) draft.secret = fullToken.secret;
-    draft.hasFullToken = fullToken !== null;
-  });
+  applyAnswer(
+    await promptForTokenId(position, draft.tokenId, draft.expectedTokenId, draft.commandsNote),
+    (answer) => {
+      const fullToken = typeof answer === 'string' ? null : answer;
+      draft.tokenId = typeof answer === 'string' ? answer : answer.id;
+      if (fullToken !== null) draft.secret = fullToken.secret;
+      draft.hasFullToken = fullToken !== null;
+    },
+  );
 
 export const tokenSecretStep: Step = async (draft, position) =>
   applyAnswer(await promptForTokenSecret(position, draft.tokenId), ({ id, secret }) => {

@@ -35,6 +35,8 @@ export interface ConnectionDraft {
 
   /** The token that the copied commands create. */
   expectedTokenId?: string;
+  /** What else those commands do. */
+  commandsNote?: string;
   tokenId: string;
   /** Whether the secret was entered together with the ID, so that its step is skipped. */
   hasFullToken: boolean;

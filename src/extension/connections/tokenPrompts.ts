@@ -1,3 +1,4 @@
+import { joinSentences } from '../../base/text.ts';
 import {
   findPveToken,
   isPveTokenId,
@@ -15,18 +16,20 @@ import { type StepAnswer, type StepPosition, showInputStep } from './wizardSteps
  * is cleared.
  *
  * @param expectedId the token that the copied commands create. Its secret alone is then sufficient.
+ * @param note what else to know about those commands.
  */
 export async function promptForTokenId(
   position: StepPosition,
   value: string,
   expectedId?: string,
+  note: string | null = null,
 ): Promise<StepAnswer<string | PveToken>> {
   const parse = (text: string) => parsePastedToken(text, expectedId) ?? findPveToken(text).id;
   const answer = await showInputStep(position, {
     prompt:
       expectedId === undefined
         ? connectionSetupMessages.tokenIdPrompt()
-        : connectionSetupMessages.pasteOutputPrompt(),
+        : joinSentences(connectionSetupMessages.pasteOutputPrompt(), note),
     placeholder: expectedId === undefined ? 'ops@pve!console' : '',
     value: expectedId === undefined ? value : '',
     check(text) {

@@ -1,3 +1,4 @@
+import { compareNatural } from '../../base/text.ts';
 import { fieldInputPrefix } from '../../contract/form.ts';
 import type { PlannedGuest, RecoveryPlan } from '../../contract/operate/recovery.ts';
 import { planRowId } from '../../contract/operate/recovery.ts';
@@ -72,7 +73,7 @@ export function plannedGuestBlocks(guests: readonly PlannedGuest[], fields: Form
   if (guests.length === 0) return [];
   return [
     text([
-      { strong: messages.guests() },
+      { strong: messages.guestCount({ count: guests.length }) },
       ' · ',
       { link: messages.selectAll(), action: setField(skipAllInput, false) },
       ' · ',
@@ -80,7 +81,7 @@ export function plannedGuestBlocks(guests: readonly PlannedGuest[], fields: Form
     ]),
     {
       kind: 'list',
-      caption: messages.guests(),
+      caption: messages.guestCount({ count: guests.length }),
       isDense: true,
       columns: [
         { title: commonMessages.guest() },
@@ -90,7 +91,10 @@ export function plannedGuestBlocks(guests: readonly PlannedGuest[], fields: Form
         { title: messages.storage() },
         { title: messages.start(), isTitleRequired: true },
       ],
-      rows: guests.map((guest) => guestRow(guest, fields)),
+      // In the plan's start order, a row would move away when its checkbox changes.
+      rows: guests
+        .toSorted((a, b) => compareNatural(planRowId(a), planRowId(b)))
+        .map((guest) => guestRow(guest, fields)),
     },
   ];
 }

@@ -50,6 +50,7 @@ export const recoveryViewMessages = defineMessages('recoveryView', {
   no: 'No',
   useExisting: 'Continue with the existing copy',
   guests: 'Guests in start order',
+  guestCount: '{count} {count:guest|guests}',
   status: 'Status',
   place: 'Target',
   placeText: '{vmid} on {node}',

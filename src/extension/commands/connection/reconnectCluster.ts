@@ -6,7 +6,7 @@ import { joinSentences } from '../../../base/text.ts';
 import { waitWithTimeout } from '../../../base/waitWithTimeout.ts';
 import { accessLevelMessages } from '../../../contract/config/accessLevelMessages.ts';
 import { type AccessLevel, accessLevels } from '../../../contract/config/accessLevels.ts';
-import { formatPveToken, placeholderToken } from '../../../contract/config/pveToken.ts';
+import { formatPveToken, parsePveToken, placeholderToken } from '../../../contract/config/pveToken.ts';
 import { dedicatedTokenId, setupBlock } from '../../../contract/config/pveumCommands.ts';
 import { reconnectMessages as messages } from '../../../contract/config/reconnectMessages.ts';
 import type { FleetError } from '../../../contract/model/fleetError.ts';
@@ -18,6 +18,7 @@ import { tokenIdStep, tokenSecretStep } from '../../connections/addConnectionSte
 import { type ConnectionDraft, draftNode, settingToDraft } from '../../connections/connectionDraft.ts';
 import { connectionSetupMessages } from '../../connections/connectionSetupMessages.ts';
 import { trustReportedNodes } from '../../connections/nodeTrustStep.ts';
+import type { ProbeResult } from '../../connections/probeConnection.ts';
 import { failureOf, isSuccessful, probeDraft, type WizardOptions } from '../../connections/probeStep.ts';
 import { withFullVerification } from '../../connections/tlsSettings.ts';
 import { confirmCertificate } from '../../connections/trustCertificate.ts';
@@ -48,18 +49,23 @@ export async function reconnectCluster(
   };
   const draft = settingToDraft(withFullVerification({ ...setting, clusters: [cluster] }));
   if (!(await trustHost(draft, options))) return;
-  const storages = await registry.active
-    .get(setting.id)
-    ?.intent.call(recoveryRoutes.storageCommands, { params: { cluster: key } })
-    // The plan of the recovery lists them too.
-    .catch(() => undefined);
-  const copy = copyStep(storages);
-  const test = testStep(options);
-  const steps = () => [copy, tokenIdStep, ...(draft.hasFullToken ? [] : [tokenSecretStep]), test];
-  if (!(await runWizard(messages.title({ cluster: key }), draft, steps, [test]))) return;
-
   const stored = await secrets.read(setting.id);
   const tokens = stored.state === 'found' && stored.secret.kind === 'proxmox' ? stored.secret.tokens : {};
+  // If only the certificate was renewed, the old token still works.
+  const { id: tokenId, secret } = parsePveToken(tokens[key] ?? '') ?? placeholderToken;
+  Object.assign(draft, { tokenId, secret });
+  if (!isSuccessful(await testToken(draft, options))) {
+    const storages = await registry.active
+      .get(setting.id)
+      ?.intent.call(recoveryRoutes.storageCommands, { params: { cluster: key } })
+      // The plan of the recovery lists them too.
+      .catch(() => undefined);
+    const copy = copyStep(storages);
+    const test = testStep(options);
+    const steps = () => [copy, tokenIdStep, ...(draft.hasFullToken ? [] : [tokenSecretStep]), test];
+    if (!(await runWizard(messages.title({ cluster: key }), draft, steps, [test]))) return;
+  }
+
   const token = formatPveToken({ id: draft.tokenId, secret: draft.secret });
   const renewed = { ...cluster, endpoints: draft.nodes, ca: draft.ca };
   // In this order, the new token is never sent under the old certificate settings.
@@ -121,23 +127,26 @@ function copyStep({ text, commands }: RootStep = { text: '', commands: [] }): Wi
     if (answer.value === null) return 'next';
     const block = setupBlock({ level: answer.value, readsLogs: false, tokenId });
     await vscode.env.clipboard.writeText(block + commands.map((line) => `${line}\n`).join(''));
-    if (commands.length > 0) void showInfo(messages.copiedStorages({ advice: text }));
+    if (commands.length > 0) draft.commandsNote = text;
     return 'next';
   };
 }
 
 /** Tests the token, and then trusts the host's CA, which survives the renewal of its certificate. */
+async function testToken(draft: ConnectionDraft, options: WizardOptions): Promise<ProbeResult> {
+  const probe = await probeDraft(draft, options);
+  const [cluster] = probe.state === 'connected' && isSuccessful(probe) ? probe.clusters : [];
+  if (cluster !== undefined) await trustReportedNodes(draft, cluster, () => probeDraft(draft, options));
+  return probe;
+}
+
 function testStep(options: WizardOptions): WizardStep<ConnectionDraft> {
   return async (draft) => {
-    const probe = await probeDraft(draft, options);
-    const [cluster] = probe.state === 'connected' && isSuccessful(probe) ? probe.clusters : [];
-    if (cluster === undefined) {
-      const { summary, details } = failureOf(draft, probe, options.open);
-      await showModal(summary, details);
-      return 'back';
-    }
-    await trustReportedNodes(draft, cluster, () => probeDraft(draft, options));
-    return 'next';
+    const probe = await testToken(draft, options);
+    if (isSuccessful(probe)) return 'next';
+    const { summary, details } = failureOf(draft, probe, options.open);
+    await showModal(summary, details);
+    return 'back';
   };
 }
 

@@ -21,7 +21,6 @@ import {
   obstaclesOf,
   planTimeoutMs,
   roomLines,
-  rootStepsOf,
   runLabel,
   sourceOffConfirmation,
 } from '../../recovery/recoveryText.ts';
@@ -36,7 +35,7 @@ import { findingNotice } from './intentPlan.ts';
 /** How long the form waits for the plans that compare its targets. */
 const proposalTimeoutMs = 4_000;
 
-/** How often a plan is made again while no guest is ready and `root` has commands to run. */
+/** How often a plan is made again while it finds no backup, as before their storage is attached. */
 const recheckMs = 15_000;
 
 /** Loads the form of Recover Guests. Its subject is the lost cluster, which may never have responded. */
@@ -81,7 +80,9 @@ export const loadRecoveryForm: FormLoader = async (context, clusterId) => {
       const isDrill = request.drill === true;
       const view = { ...planView(plan, isDrill), banners };
       const isWaiting =
-        rootStepsOf(plan).length > 0 && plan.guests.every(({ status }) => status === 'blocked');
+        !plan.is_complete &&
+        plan.guests.length > 0 &&
+        plan.guests.every(({ backups, is_restored: isRestored }) => backups.length === 0 && !isRestored);
       const dueAtMs = context.clock.now() + recheckMs;
       return {
         view: () => view,
