@@ -4,6 +4,7 @@ import { defineMessages } from '../../base/messageCatalog.ts';
 export const notificationMessages = defineMessages('notification', {
   alarm: '{cluster}: {headline}.',
   withImpact: '{headline} ({impact})',
+  lost: 'lost',
   severalGuests: '{count} guests {condition}: {names}',
   recoveryFinished: '{cluster}: HA has finished recovering guests from {nodes}.',
   reminder: '{cluster}: {headline} (still unresolved).',

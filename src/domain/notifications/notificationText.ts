@@ -77,7 +77,9 @@ function buildText(transition: TransitionName, content: NotificationContent): st
   return messages.alarm({ cluster, headline });
 }
 
-function guestsHeadline(guests: readonly AlarmGuest[], { condition }: Alarm): string {
+function guestsHeadline(guests: readonly AlarmGuest[], alarm: Alarm): string {
+  // That alarm's own condition includes the number of guests.
+  const condition = alarm.kind === 'guestsLost' ? messages.lost() : alarm.condition;
   const names = listText(guests.map(({ label }) => label));
   return guests.length === 1
     ? alarmMessages.withSubject({ subject: names, condition })
