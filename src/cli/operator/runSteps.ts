@@ -9,7 +9,7 @@ import {
 } from '../../contract/operate/operationRoutes.ts';
 import { isWarning, previewLines } from '../../ui/operations/consequenceText.ts';
 import { rootCommandLines } from '../../ui/operations/rootCommandText.ts';
-import { checkAllSteps, readStepNotes } from '../../ui/operations/stepNotes.ts';
+import { checkAllSteps, readBackupWarnings, readStepNotes } from '../../ui/operations/stepNotes.ts';
 import { CommandError, printNotes } from '../commandLine.ts';
 import { exitCodes } from '../exitCodes.ts';
 import type { ServerConnection } from '../serverConnection.ts';
@@ -39,6 +39,7 @@ export async function runSteps(
 ): Promise<number> {
   const { cluster, steps, concurrency, notes = [], estimate = [] } = plan;
   if (given.asRoot) return printRootCommand(server, plan, given);
+  printNotes(...(await readBackupWarnings(server, cluster, steps)));
   if (given.dryRun) return dryRun(server, plan, given);
   printNotes(...notes, ...estimate);
   return (

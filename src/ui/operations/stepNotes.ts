@@ -44,3 +44,17 @@ export async function readStepNotes(
   const lines = results.flatMap(({ notes, message }) => notes ?? message ?? []);
   return [...new Set(lines.map((line) => plainText(line, 600)))];
 }
+
+/**
+ * Returns the server's warnings about backups, whose storage was chosen for the first guest or without a prompt. Never
+ * rejects, because a failed check must not prevent a backup.
+ */
+export async function readBackupWarnings(
+  server: StepChecker,
+  cluster: string,
+  steps: readonly OperationStep[],
+): Promise<string[]> {
+  const backups = steps.filter(({ operation }) => operation === 'backup');
+  const checks = await checkAllSteps(server, cluster, backups).catch(() => []);
+  return checks.flatMap(({ notes }) => notes ?? []).map((line) => plainText(line, 600));
+}

@@ -3,7 +3,7 @@ import type { Attention } from '../../../src/contract/attentionRoutes.ts';
 import type { FleetAlarm } from '../../../src/contract/model/alarms/fleetAlarm.ts';
 import type { Remedy } from '../../../src/contract/model/alarms/remedy.ts';
 import { defaultBackupSchedule } from '../../../src/contract/operate/guest/backupJobs.ts';
-import { toWireStep } from '../../../src/contract/operate/operationRoutes.ts';
+import { type StepCheck, toWireStep } from '../../../src/contract/operate/operationRoutes.ts';
 import { keepAll } from '../../../src/contract/operate/retention.ts';
 import { newJobChange, proposalOf } from '../../../src/ui/operations/jobChanges.ts';
 import { recoverySteps } from '../../../src/ui/operations/recovery.ts';
@@ -113,12 +113,25 @@ async function runOperation(site: OwnedSite, cluster: string, remedy: Remedy): P
       ? []
       : vmids.map((vmid) => ({ verb: followUp, vmid, options: { storage: options.storage } }))),
   ];
+  if (verb === 'backup' && vmids.length > 1 && (await hasWarning(site, cluster, steps))) {
+    site.story.add('action', 'After a warning, chooses a storage for each guest.');
+    for (const vmid of vmids) await runOperation(site, cluster, { ...remedy, vmids: [vmid] });
+    return;
+  }
   if (!asRoot) return void requireSuccess(await operate(site, steps, cluster));
   const reply = await rootCommandFor(site, steps, cluster);
   if (reply.command !== null)
     assert.ok(await site.runAsRoot(cluster, reply.command, reply.node), reply.command);
   const refused = reply.results.find(({ verdict }) => verdict === 'refused');
   if (refused !== undefined) throw new Refusal(refused.message ?? '');
+}
+
+async function hasWarning(site: OwnedSite, cluster: string, steps: readonly object[]): Promise<boolean> {
+  const { results } = await site.request<{ results: StepCheck[] }>('POST', '/operate/check', {
+    cluster,
+    steps,
+  });
+  return results.some(({ notes }) => notes?.length);
 }
 
 async function firstChoice(site: OwnedSite, path: string): Promise<string> {

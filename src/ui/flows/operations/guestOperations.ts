@@ -23,7 +23,12 @@ import {
 import { placeholderGuest } from '../../operations/placeholderGuest.ts';
 import { findRequiredRequest } from '../../operations/replicaRequest.ts';
 import { sortForRun } from '../../operations/runOrder.ts';
-import { checkAllSteps, confirmsWithNotes, readStepNotes } from '../../operations/stepNotes.ts';
+import {
+  checkAllSteps,
+  confirmsWithNotes,
+  readBackupWarnings,
+  readStepNotes,
+} from '../../operations/stepNotes.ts';
 import { withHaSteps } from '../../operations/withHaSteps.ts';
 import { submitRequest } from '../approvals/submitRequest.ts';
 import type { FlowContext } from '../flowContext.ts';
@@ -197,6 +202,7 @@ async function promptForSteps(
     () => readStepNotes(active.intent, access.cluster, steps, review?.results),
     connection.name,
   );
+  const warnings = await readBackupWarnings(active.intent, access.cluster, steps);
   const confirmation = operationConfirmation(
     operation,
     guests,
@@ -207,10 +213,11 @@ async function promptForSteps(
       sideEffects: [
         ...(effects?.sideEffects ?? []),
         ...(notes ?? []),
+        ...warnings,
         ...(withHa ? [withHa.note] : []),
         ...previewLines(preview),
       ],
-      hasWarnings: isAlwaysConfirmed || needsConfirmation(operation, preview),
+      hasWarnings: isAlwaysConfirmed || warnings.length > 0 || needsConfirmation(operation, preview),
     },
   );
   if (confirmation === null) return steps;
