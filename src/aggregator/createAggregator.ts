@@ -123,6 +123,8 @@ export function createAggregator(options: AggregatorOptions): Aggregator {
     configuredKeys: writeServices?.configuredKeys ?? null,
     keys,
     clusters: collector.readers,
+    hasStrictApprovals: writeServices?.hasStrictApprovals === true,
+    hasSingleUser: () => writeServices?.hasSingleUser() === true,
     withdrawVoidApprovals: async () => writeServices?.intent.approvers.withdrawAllVoid(),
     bootstrapSecret: writeServices?.bootstrapSecret ?? null,
   });

@@ -12,6 +12,7 @@ import type { ConfiguredKeys } from './identity/apiKeys.ts';
 import { BootstrapSecret } from './identity/bootstrapSecret.ts';
 import { IdentityProvider } from './identity/identityProvider.ts';
 import { KeyRing } from './identity/keyRing.ts';
+import { hasSingleUser } from './identity/singleUser.ts';
 import type { Store } from './store/store.ts';
 import { StoreHealth } from './store/storeHealth.ts';
 import { isStoreUnreachable } from './store/storeUnreachableError.ts';
@@ -74,6 +75,9 @@ export async function openWriteServices(
   return {
     store,
     requiresPersonToApprove: config.approvals.peopleOnly,
+    hasStrictApprovals: config.approvals.strict,
+    hasSingleUser: () =>
+      hasSingleUser({ ...config, apiKeys: configuredKeys.identities }, keyRing.keys, clock.now()),
     storeHealth: new StoreHealth(store, clock, logger),
     keyRing,
     configuredKeys,

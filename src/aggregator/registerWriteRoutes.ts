@@ -10,6 +10,7 @@ import type { RouteRegistrar } from './serve/routeRegistrar.ts';
 import { registerAcknowledgementRoutes } from './serve/routes/acknowledgementRoutes.ts';
 import { registerApprovalRoutes } from './serve/routes/approvalRoutes.ts';
 import { registerAuditRoutes } from './serve/routes/auditRoutes.ts';
+import { registerClusterAccessRoute } from './serve/routes/clusterAccessRoute.ts';
 import { registerGuidedChangeRoutes } from './serve/routes/guidedChangeRoutes.ts';
 import { identityOf } from './serve/routes/identityRoutes.ts';
 import { registerIntentRoutes } from './serve/routes/intentRoutes.ts';
@@ -37,6 +38,7 @@ export function registerWriteRoutes(
     readAddresses: async () => (await addressIndex.list(key, snapshotSource.waitMs)).guests,
   });
   registerGuidedChangeRoutes(registrar, intent);
+  registerClusterAccessRoute(registrar, intent, store);
   const actorOf: ActorOf = (request, cluster) => {
     requireIntactStore(request, writeServices.storeHealth);
     const identity = identityOf(request);

@@ -26,6 +26,8 @@ export type ServerTarget = Pick<SavedServer, 'url' | 'key' | 'caFile' | 'fingerp
 
 export interface ServerConnection extends IntentClient, ApiCaller {
   readonly origin: string;
+  /** The cluster that the names on the command line were found in. */
+  readonly selection: { cluster?: string };
   /** Describes a failed request. */
   explain(error: unknown): string;
   /** Repeats an idempotent request while the aggregator is down. */
@@ -100,6 +102,7 @@ export async function withTarget<T>(
       ...createIntentClient(client),
       ...createApiCaller(client),
       origin,
+      selection: {},
       explain,
       retry: (request) => retryDuringOutage(request, onOutage, systemClock),
     }).finally(() => http.dispose());

@@ -7,8 +7,9 @@ import {
   type Revocation,
   type SessionSummary,
 } from '../contract/access/accessRoutes.ts';
+import type { AccessNeed, RightsCheck } from '../contract/access/clusterAccess.ts';
 import { limitedKeyReason } from '../contract/clusterLimit.ts';
-import { identityRoutes } from '../contract/intent/identity.ts';
+import { identityRoutes, type newKeyReplySchema, type newKeySchema } from '../contract/intent/identity.ts';
 import { createApiCaller, isUnsupportedRoute, ServerRejectionError } from './apiCaller.ts';
 import type { HttpClient } from './httpClient.ts';
 
@@ -19,9 +20,16 @@ export interface AccessList extends z.output<typeof identityRoutes.keys.reply> {
   readonly unownedApproverKeys: readonly KeyReference[];
 }
 
-/** The administrator's client for keys, sessions and people. Its promises reject like those of {@link createApiCaller}. */
+/** A new or rotated key, with its secret. */
+export type IssuedKey = z.output<typeof newKeyReplySchema>;
+
+/** The client for rights, keys, sessions and people. Its promises reject like those of {@link createApiCaller}. */
 export interface AccessClient {
   list(): Promise<AccessList>;
+  /** Checks a need, or every feature. Resolves to `null` for an aggregator before 0.8.0. */
+  check(cluster: string, need?: AccessNeed): Promise<readonly RightsCheck[] | null>;
+  createKey(key: z.input<typeof newKeySchema>): Promise<IssuedKey>;
+  rotateKey(id: string): Promise<IssuedKey>;
   revokeKey(id: string): Promise<unknown>;
   revokeSession(id: string): Promise<unknown>;
   revokePerson(id: string): Promise<Revocation>;
@@ -45,6 +53,13 @@ export function createAccessClient(client: () => Promise<HttpClient>): AccessCli
         unownedApproverKeys: people?.unownedApproverKeys ?? [],
       };
     },
+    check: (cluster, need) =>
+      call(accessRoutes.clusterAccess, { params: { cluster }, query: { for: need } }).then(
+        ({ checks }) => checks,
+        nullIfUnavailable,
+      ),
+    createKey: (body) => call(identityRoutes.createKey, { body }),
+    rotateKey: (id) => call(identityRoutes.rotateKey, { params: { id } }),
     revokeKey: (id) => callText(identityRoutes.revokeKey, { params: { id } }),
     revokeSession: (id) => callText(accessRoutes.revokeSession, { params: { id } }),
     revokePerson: (id) => call(accessRoutes.revokePerson, { params: { id } }),

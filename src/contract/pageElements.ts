@@ -146,6 +146,11 @@ export const pageActionSchema = z.discriminatedUnion('kind', [
   /** Acknowledges the alarm with this ID. */
   z.strictObject({ kind: z.literal('acknowledge'), id: z.string().max(600) }),
   /** Prompts for the confirmation phrase that enables write access to this cluster. */
+  z.strictObject({
+    kind: z.literal('getAccess'),
+    id: z.string().max(400),
+    need: z.string().max(60).optional(),
+  }),
   z.strictObject({ kind: z.literal('turnOnWrites'), id: z.string().max(400) }),
   z.strictObject({ kind: z.literal('manageTrust') }),
   /** Takes the new certificate and token of this cluster after its reinstallation. */
@@ -191,6 +196,8 @@ export interface ActionButton {
    * readers.
    */
   readonly isReasonShownElsewhere?: boolean;
+  /** Whether the action will first ask for rights that are missing. */
+  readonly needsAccess?: boolean;
   /** Whether this is the primary action. */
   readonly isPrimary?: boolean;
   /** Whether the action cannot be undone. */

@@ -19,6 +19,7 @@ import { loadDeferredCode } from './loadDeferredCode.ts';
 import type { MemoryLog } from './memoryLog.ts';
 import { loadPreference, savePreference } from './preferences.ts';
 import { Router } from './router.ts';
+import { switchKey } from './signIn.ts';
 import { webMessages } from './webMessages.ts';
 
 /** Implements {@link Host} for the browser. Pages are drawn into `root`. */
@@ -73,6 +74,10 @@ export function createBrowserHost(
     openFile,
     form: (request) => openForm(host, request, connection.clock.now()),
     drafts: draftStorage,
+    async replaceKey(id, issue) {
+      await switchKey(issue);
+      await connection.server(id)?.connection.refresh();
+    },
     // Some browsers allow copying only directly after a click.
     copy: (text) => navigator.clipboard.writeText(text).catch(() => showText(webMessages.copy(), text)),
     async openExternal(url) {

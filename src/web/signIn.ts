@@ -5,6 +5,7 @@ import type { HttpRequest } from '../client/httpClient.ts';
 import { describeSignInError } from '../contract/access/signInErrorMessages.ts';
 import { signInRoutes } from '../contract/access/signInRoutes.ts';
 import { identityRoutes } from '../contract/intent/identity.ts';
+import { UserFacingError } from '../ui/host/userFacingError.ts';
 import { apiUrl, createFetchTransport } from './connection/fetchTransport.ts';
 import { button } from './dialogs/dialog.ts';
 import { toasts } from './dialogs/toasts.ts';
@@ -40,10 +41,23 @@ function showFailure(error: unknown): Promise<never> {
   return new Promise(() => undefined);
 }
 
+let isSwitchingKey = false;
+
+/** Signs in with the key that `issue` returns. A reload in the meantime would discard the only copy of its secret. */
+export async function switchKey(issue: () => Promise<string>): Promise<void> {
+  isSwitchingKey = true;
+  try {
+    const problem = await tryKey(await issue());
+    if (problem !== null) throw new UserFacingError(problem);
+  } finally {
+    isSwitchingKey = false;
+  }
+}
+
 /** Call it after a 401. If the session has ended, the page is reloaded, which discards its data. */
 export function leaveIfSignedOut(): void {
   hasSession().then(
-    (isSignedIn) => isSignedIn || location.reload(),
+    (isSignedIn) => isSignedIn || isSwitchingKey || location.reload(),
     () => undefined,
   );
 }

@@ -95,7 +95,7 @@ async function showAccountMenu({ host, poller }: FlowContext): Promise<void> {
           : `$(bell) ${webMessages.turnNotificationsOn()}`,
         run: toggleEventNotifications,
       },
-      ...(me?.intent_available && hasPermissionAnywhere(me, 'admin')
+      ...(me?.intent_available
         ? [
             {
               label: `$(key) ${webMessages.manageAccess()}`,

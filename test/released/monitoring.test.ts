@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { existsSync, readFileSync } from 'node:fs';
 import path from 'node:path';
+import { approvalRequestSchema } from '../../src/contract/intent/approvalRequest.ts';
 import type { Simulator } from '../../src/simulator/simulator.ts';
 import { waitUntil } from '../support/processes.ts';
 import { monitoringGuarantees } from './monitoringGuarantees.ts';
@@ -49,6 +50,22 @@ async function repeatDrain({ clusters: [lab] }: Simulator, guests: readonly Drai
   await Promise.all(guests.map(migrate));
 }
 
+/** A simulation dates its VMs from its start. With other creation times, the saved guests would rightly count as lost. */
+function restoreCreationTimes({ world, clusters }: Simulator, vmid: number, recordedMeta: string): void {
+  const pattern = /(?<=ctime=)\d+/;
+  const simulatedMeta = world.cluster('lab').world.guests.get(vmid)?.config.get('meta') ?? '';
+  const shift = Number(pattern.exec(recordedMeta)) - Number(pattern.exec(simulatedMeta));
+  for (const { name } of clusters)
+    for (const { config } of world.cluster(name).world.guests.values()) {
+      const meta = config.get('meta');
+      if (meta !== undefined)
+        config.set(
+          'meta',
+          meta.replace(pattern, (time) => String(Number(time) + shift)),
+        );
+    }
+}
+
 for (const version of openedVersions) {
   const folder = path.join(import.meta.dirname, version, 'monitoring');
   if (!existsSync(folder)) continue;
@@ -68,7 +85,13 @@ for (const version of openedVersions) {
 
         before(async () => {
           running = await startMonitoring(await locate(extendRequests), async (simulator) => {
-            restoreApprovedGuest(simulator, contents['deletion requests'][overwrite.id]);
+            const request = contents['deletion requests'][overwrite.id];
+            restoreCreationTimes(
+              simulator,
+              overwrite.target.vmid,
+              String(approvalRequestSchema.parse(request).metadata_snapshot?.config.meta),
+            );
+            restoreApprovedGuest(simulator, request);
             simulator.world.cluster('lab').world.volumes.put(overwrite.backup);
             await repeatDrain(simulator, drained);
           });
@@ -121,7 +144,10 @@ for (const version of openedVersions) {
               field,
               async () => (await call('asker', 'GET', rollingRoute))[field] ?? undefined,
               deadlineMs,
-            );
+            ).catch(async (error: Error) => {
+              const { state, reason } = await call('asker', 'GET', rollingRoute);
+              assert.fail(`${error.message} The run is ${state}: ${reason?.text}`);
+            });
           assert.deepEqual(returned(), []);
           await controlSimulator(running, '/clusters/lab/nodes/pve2/packages', { action: 'install' });
           await call('asker', 'POST', `${rollingRoute}/resume`, {});

@@ -8,6 +8,7 @@ import { loopbackHosts } from '../../src/aggregator/serve/access/sameSite.ts';
 import type { ResolvedStore } from '../../src/aggregator/store/store.ts';
 import { type Clock, systemClock } from '../../src/base/clock.ts';
 import { type Logger, nullLogger } from '../../src/base/logger.ts';
+import type { AccessLevel } from '../../src/contract/config/accessLevels.ts';
 import type { AggregatorConfigInput } from '../../src/contract/config/aggregatorConfig.ts';
 import { permissions } from '../../src/contract/intent/permissions.ts';
 import { enableWritesPhrase } from '../../src/contract/intent/settings.ts';
@@ -15,6 +16,7 @@ import { type Simulator, startSimulator } from '../../src/simulator/simulator.ts
 import type { ClusterSpec } from '../../src/simulator/world/clusterSpec.ts';
 import { defaultClusterSpecs } from '../../src/simulator/world/defaultWorld.ts';
 import { generateClusterSpecs } from '../../src/simulator/world/generatedClusters.ts';
+import { blockFor, pasteBlock } from '../support/pasteBlock.ts';
 import { configFor } from './harness.ts';
 
 /** Runs aggregators with a store against the simulator, for service tests that change a cluster. */
@@ -79,6 +81,8 @@ export interface IntentServiceOptions {
   readonly config?: Partial<AggregatorConfigInput>;
   /** Returns a token for some guests, which the aggregator then uses with `onlyMyGuests`. */
   readonly prepareLimitedToken?: (simulator: Simulator) => Promise<string>;
+  /** Uses the token that the setup creates for this level. */
+  readonly access?: AccessLevel;
   /** The port of the first aggregator. */
   readonly port?: number;
   readonly pollIntervalMs?: number;
@@ -114,10 +118,18 @@ export async function startIntentService(options: IntentServiceOptions = {}): Pr
   });
   const token = await options.prepareLimitedToken?.(simulator);
   const limited = token && configFor(simulator.clusters.map((cluster) => ({ ...cluster, token }))).clusters;
+  const { access } = options;
+  const connected = await Promise.all(
+    simulator.clusters.map(async (each) =>
+      access === undefined
+        ? each
+        : { ...each, token: await pasteBlock(simulator, each.name, blockFor(access)) },
+    ),
+  );
   const config = {
     ...resolveConfig(
       parseConfig(
-        configFor(simulator.clusters, {
+        configFor(connected, {
           apiKeys: Object.entries(people).map(([actor, key]) => ({
             actor,
             key,

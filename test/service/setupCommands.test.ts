@@ -13,9 +13,13 @@ import { initMessages } from '../../src/cli/init/initMessages.ts';
 import { openTerminalPrompter } from '../../src/cli/init/prompter.ts';
 import { readServiceAddress } from '../../src/cli/service/serviceAddress.ts';
 import { withStore } from '../../src/cli/withStore.ts';
+import { ownerPermissions } from '../../src/contract/access/rolePermissions.ts';
+import { enableWritesPhrase } from '../../src/contract/intent/settings.ts';
 import { HttpConnection } from '../../src/http/httpConnection.ts';
 import type { TlsTrust } from '../../src/http/tlsConnect.ts';
 import { type SimulatedCluster, type Simulator, startSimulator } from '../../src/simulator/simulator.ts';
+import { messagePattern } from '../support/messagePattern.ts';
+import { blockFor, pasteBlock } from '../support/pasteBlock.ts';
 import { aggregatorBundle, startProgram } from '../support/processes.ts';
 import { captureOutput, runCommand } from '../support/runCommand.ts';
 
@@ -94,6 +98,9 @@ describe('setting up an aggregator', () => {
       const [id = '', secret = ''] = first.token.split('=');
       const port = await freePort();
       const answers = [
+        'root',
+        '',
+        '',
         'not a host',
         `${first.url}/#v1:0:18`,
         id,
@@ -188,7 +195,7 @@ describe('setting up an aggregator', () => {
         const input = new PassThrough();
         const terminal = openTerminalPrompter(input);
         const ask = (question: string) => {
-          if (input.writable) input.end(keys);
+          if (input.writable) input.end(`\n\n${keys}`);
           return terminal.ask(question);
         };
         return initialize(
@@ -224,7 +231,10 @@ describe('setting up an aggregator', () => {
       assert.equal((await init(['--fingerprint', second.fingerprint ?? ''])).code, 2);
       await assert.rejects(
         captureOutput(() =>
-          initialize({ config: file, discover: false, input: true }, answering([first.url, first.token, ''])),
+          initialize(
+            { config: file, discover: false, input: true },
+            answering(['', '', first.url, first.token, '']),
+          ),
         ),
         { message: initMessages.notTrusted() },
       );
@@ -255,6 +265,59 @@ describe('setting up an aggregator', () => {
         ],
         { [initVariables.token]: token },
       );
+
+    const readAccess = () =>
+      withStore(loadConfig(file), async ({ keys, settings }) => {
+        const current = await settings.read();
+        return {
+          permissions: (await keys.list())[0]?.permissions,
+          writable: current.endpoints.flatMap((row) =>
+            current.netbox_to_proxmox_enabled && row.allow_writes ? row.cluster : [],
+          ),
+          selfApproval: current.intent_apply_authorization_self_approve_allowed,
+        };
+      });
+
+    it('gives an unchanged script the released key, and no write access', async () => {
+      await init(trust());
+      assert.deepEqual(await readAccess(), {
+        permissions: ['view', 'admin'],
+        writable: [],
+        selfApproval: false,
+      });
+    });
+
+    it('enables writes only with the phrase, and only for the cluster that it adds', async () => {
+      for (const more of [
+        ['--access', 'root'],
+        ['--access', 'full', '--enable-writes', 'yes'],
+        ['--enable-writes', enableWritesPhrase],
+      ])
+        assert.notEqual((await init([...trust(), ...more])).code, 0);
+      await init([...trust(), '--access', 'full']);
+      assert.deepEqual(await readAccess(), {
+        permissions: ownerPermissions,
+        writable: [],
+        selfApproval: false,
+      });
+      await addCluster(second, '--access', 'operate', '--enable-writes', enableWritesPhrase);
+      assert.deepEqual((await readAccess()).writable, ['south']);
+    });
+
+    it('offers write access and self-approval after a level that can make changes', async () => {
+      const token = await pasteBlock(simulator, first.name, blockFor('operate'));
+      const answers = ['Full', 'y', first.url, token, 'y', 'yes', enableWritesPhrase, 'y', 'none', 'n'];
+      const { stderr } = await captureOutput(() =>
+        initialize({ config: file, discover: false, input: true }, answering(answers)),
+      );
+      assert.match(stderr, /^pveum role modify .*Sys\.Modify.*Sys\.Syslog/m);
+      assert.match(stderr, messagePattern(initMessages.tokenIncomplete));
+      assert.deepEqual(await readAccess(), {
+        permissions: ownerPermissions,
+        writable: ['north'],
+        selfApproval: true,
+      });
+    });
 
     it('is extended by a cluster, and keeps its comments', async () => {
       await init(trust());

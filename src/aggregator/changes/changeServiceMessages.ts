@@ -29,7 +29,7 @@ export const changeServiceMessages = defineMessages('changeService', {
     'The aggregator is read-only. An administrator can change that with "Enable Write Access…".',
   clusterReadOnly: '{cluster} is read-only. An administrator can change that with "Enable Write Access…".',
   permissionMissing:
-    'You lack the permission to {action} in this cluster. Ask an administrator for a role or key that has it.',
+    'You lack the permission to {action} in this cluster. An administrator can create a key with it on the Access page.',
   auditLogUnavailable:
     'The audit journal could not be written, so nothing was changed. Contact the aggregator administrator.',
   orphanedEntry: 'The result of this action was never recorded.',

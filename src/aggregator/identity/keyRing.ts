@@ -50,6 +50,11 @@ export class KeyRing implements ApiKeyVerifier, Disposable {
     return !this.#isLoaded || this.#keysById.size > 0;
   }
 
+  /** The cached keys, including revoked ones. */
+  get keys(): Iterable<StoredKey> {
+    return this.#keysById.values();
+  }
+
   get onDidRevoke(): Event<string> {
     return this.#revokeEmitter.event;
   }

@@ -7,7 +7,7 @@ export const apiErrorMessages = defineMessages('apiError', {
   callerLeft: 'The caller has disconnected.',
   crossOrigin: 'Cross-origin requests are not allowed.',
   permissionMissing:
-    'You lack the permission to {action}. Ask an administrator for a role or key that has it.',
+    'You lack the permission to {action}. An administrator can create a key with it on the Access page.',
   fleetAccessRequired:
     'This request affects all clusters, but your permission is restricted to specific clusters. Ask an administrator for access to all clusters.',
 

@@ -18,6 +18,7 @@ export const operatorCommands: ReadonlyMap<string, CommandEntry> = new Map<strin
   entry('use', async () => (await import('./loginCommands.ts')).useCommand),
   entry('logout', async () => (await import('./loginCommands.ts')).logoutCommand),
   entry('whoami', async () => (await import('./statusCommands.ts')).whoamiCommand),
+  entry('access', async () => (await import('./accessCommand.ts')).accessCommand),
   entry('status', async () => (await import('./statusCommands.ts')).statusCommand),
   entry('clusters', async () => (await import('./fleetCommands.ts')).clustersCommand),
   entry('nodes', async () => (await import('./listCommands.ts')).nodesCommand),

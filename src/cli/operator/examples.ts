@@ -4,6 +4,7 @@ export const examples: Readonly<Record<string, readonly string[]>> = {
   use: ['lab'],
   logout: ['', 'lab'],
   whoami: [''],
+  access: ['', 'full', 'logs --cluster prod'],
   status: ['', '--cluster prod'],
   clusters: ['', '--json'],
   nodes: ['', '--cluster prod'],

@@ -1,7 +1,8 @@
 import type { Command } from 'commander';
 import { toSentence } from '../../base/text.ts';
+import { ServerRejectionError } from '../../client/apiCaller.ts';
 import { cliHelpMessages } from '../cliHelpMessages.ts';
-import { createCommand, parseOptions, UsageError } from '../commandLine.ts';
+import { CommandError, createCommand, parseOptions, UsageError } from '../commandLine.ts';
 import { exitCodes } from '../exitCodes.ts';
 import { type ServerConnection, withServer } from '../serverConnection.ts';
 import { addServerOptions, type ServerOptions } from '../serverOptions.ts';
@@ -65,9 +66,30 @@ export function defineCommand<Options extends object = object>(
       // An unset shell variable must not widen the selection.
       if (args.includes('') || Object.values(options).includes(''))
         throw new UsageError(messages.emptyArgument());
-      return withServer(options, (server) => run(server, command.args, options));
+      return withServer(options, (server) =>
+        runWithRights(server, heading.name, options, () => run(server, command.args, options)),
+      );
     },
   };
+}
+
+/** Runs a command. If it fails and lacks rights, it names all of them, and can start again once they are granted. */
+async function runWithRights(
+  server: ServerConnection,
+  name: string,
+  options: CommonOptions,
+  run: () => Promise<number>,
+): Promise<number> {
+  for (;;) {
+    const result = run();
+    const mayLackRights = await result.then(
+      (code) => code !== exitCodes.ok,
+      (error: unknown) => error instanceof ServerRejectionError || error instanceof CommandError,
+    );
+    if (!mayLackRights || options.asRoot) return result;
+    const { offerMissingRights } = await import('./missingRights.ts');
+    if (!(await offerMissingRights(server, name, options).catch(() => false))) return result;
+  }
 }
 
 /** Adds `--cluster`. */

@@ -14,6 +14,7 @@ export const operatorMessages = defineMessages('cliOperator', {
   servers: 'list the saved servers',
   use: 'make a saved server the default',
   logout: 'remove a saved server and its key',
+  access: 'show what works in a cluster, and how to allow the rest',
   whoami: 'show the server, and the identity and permissions of the key',
   status: 'show each cluster and the current alarms',
   nodes: 'list nodes with their state and usage',

@@ -45,12 +45,14 @@ export async function resolveGuest(
     const names = (await readGuests(server, '', cluster)).guests.flatMap((guest) => guest.name ?? []);
     throw notFound(name, names);
   }
-  return selectOne(name, matches, clusters, (guest) => `${guest.cluster}: ${formatGuestLabel(guest)}`);
+  const match = selectOne(name, matches, clusters, (guest) => `${guest.cluster}: ${formatGuestLabel(guest)}`);
+  server.selection.cluster = match.cluster;
+  return match;
 }
 
 /** Returns the key of the one cluster that has all of these nodes. */
 export async function clusterOfNodes(
-  { call }: ServerConnection,
+  { call, selection }: ServerConnection,
   nodes: readonly string[],
   cluster: string | undefined,
 ): Promise<string> {
@@ -65,7 +67,8 @@ export async function clusterOfNodes(
   const names = clusters.flatMap(({ nodeNames }) => nodeNames);
   const unknown = nodes.find((node) => !names.includes(node));
   if (unknown !== undefined && unlisted.length === 0) throw notFound(unknown, names);
-  return selectOne(nodes.join(', '), matches, unlisted, (match) => match.cluster).cluster;
+  selection.cluster = selectOne(nodes.join(', '), matches, unlisted, (match) => match.cluster).cluster;
+  return selection.cluster;
 }
 
 /** Returns the only match, unless a cluster that could not be searched may have another. */

@@ -3,8 +3,9 @@ import { lazyObject, lazyStrictObject } from '../lazyObject.ts';
 import { lenientRows, openEnum } from '../lenient.ts';
 import { noParams, noQuery, route } from '../routeDefinition.ts';
 import { grantSchema } from './accessSchemas.ts';
+import { clusterAccessRoute } from './clusterAccess.ts';
 
-/** The administrator's routes for sessions and people. */
+/** The routes for sessions, people and missing rights. */
 
 const sessionClients = ['browser', 'editor'] as const;
 export type SessionClient = (typeof sessionClients)[number];
@@ -69,6 +70,7 @@ export type Revocation = z.infer<typeof revocationSchema>;
 const idParams = z.strictObject({ id: z.string().regex(/^[0-9a-f]{12}$/) });
 
 export const accessRoutes = {
+  clusterAccess: clusterAccessRoute,
   sessions: route({
     method: 'GET',
     path: '/auth/sessions',

@@ -265,7 +265,7 @@ export const clusterSchema = lazyObject(() => ({
     .array(z.string())
     .optional()
     .catch(undefined)
-    .describe('Like `missingPrivileges`, for the optional roles. Absent if there are none.'),
+    .describe('Like `missingPrivileges`, for those that only full access has. Absent if there are none.'),
   failedBackups: z
     .array(failedBackupSchema)
     .nullable()

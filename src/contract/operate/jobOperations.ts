@@ -21,7 +21,11 @@ export const jobOperations = {
       retention: { type: 'text', description: messages.retentionOption(), validate: validateRetention },
     },
     permission: 'manage_jobs',
-    requiredPrivileges: () => privilegesOn('/', 'Sys.Modify'),
+    requiredPrivileges: ({ nodePath }) => [
+      ...privilegesOn('/', 'Sys.Modify'),
+      // For a given job, the operation's own checks find the storage.
+      ...(nodePath === '/nodes' ? privilegesOn('/storage', 'Datastore.Allocate') : []),
+    ],
     preconditions: { quorum: 'always' },
     effects: ({ job, retention }) => [
       { kind: 'changeRetention', job: String(job), retention: String(retention) },

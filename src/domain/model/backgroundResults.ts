@@ -129,6 +129,7 @@ export class BackgroundResults {
               writes_enabled: me.writes_enabled,
               writable_clusters: me.writable_clusters,
               is_demo: me.is_demo,
+              works_alone: me.works_alone,
               guarded_actions: me.guarded_actions,
             },
     };

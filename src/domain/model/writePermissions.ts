@@ -9,7 +9,7 @@ export interface WritePermissions {
   readonly supportsChanges: boolean | null;
   readonly me:
     | (Pick<Me, 'permissions' | 'grants' | 'writes_enabled' | 'writable_clusters' | 'is_demo'> &
-        Partial<Pick<Me, 'guarded_actions'>>)
+        Partial<Pick<Me, 'guarded_actions' | 'works_alone'>>)
     | null;
 }
 

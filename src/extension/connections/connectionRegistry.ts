@@ -70,9 +70,7 @@ export class ConnectionRegistry implements Disposable {
         this.#syncWithSettings();
       }),
     );
-    this.#disposables.add(
-      secrets.onDidChange((connectionId) => this.#active.get(connectionId)?.opened.reloadCredentials()),
-    );
+    this.#disposables.add(secrets.onDidChange((connectionId) => this.reconnect(connectionId)));
     this.ready = load().then((backend) => {
       this.#backend = backend;
       if (!this.#isDisposed) this.#syncWithSettings();
@@ -126,6 +124,11 @@ export class ConnectionRegistry implements Disposable {
   restartEmbedded(): void {
     for (const { setting, opened } of this.#active.values())
       if (setting.kind === 'proxmox') opened.reloadCredentials();
+  }
+
+  /** Opens a connection again, with its current secret. */
+  reconnect(connectionId: string): void {
+    this.#active.get(connectionId)?.opened.reloadCredentials();
   }
 
   /** Opens all connections except the demo again, with the current proxy. */

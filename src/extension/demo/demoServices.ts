@@ -1,8 +1,12 @@
+import { randomUUID } from 'node:crypto';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import * as z from 'zod';
+import { privilegesOf } from '../../contract/config/accessLevels.ts';
 import { backupServerListSchema } from '../../contract/config/backupServerConfig.ts';
+import { formatPveToken } from '../../contract/config/pveToken.ts';
+import { dedicatedTokenId } from '../../contract/config/pveumCommands.ts';
 import { demoActors, tourCluster } from '../../ui/demo/demoSetup.ts';
 import { type AggregatorHostOptions, readyTimeoutMs, startEmbeddedAggregator } from '../aggregatorHost.ts';
 import { startChildService } from '../childService.ts';
@@ -60,9 +64,16 @@ export async function startDemoServices(options: AggregatorHostOptions): Promise
       from: tourCluster,
       storage: 'pbs',
     }).catch((error: unknown) => options.logger.debug(`Failed to attach the backups: ${error}`));
+    const { admin } = ready.data;
+    const clusters = await Promise.all(
+      ready.data.clusters.map(async (cluster) => ({
+        ...cluster,
+        token: await createSetupToken(admin, cluster.name),
+      })),
+    );
     const aggregator = await startEmbeddedAggregator(
       {
-        clusters: ready.data.clusters.map(({ name, token, endpoints }) => ({
+        clusters: clusters.map(({ name, token, endpoints }) => ({
           name,
           endpoints: endpoints.map(({ url, fingerprint }) => ({
             url,
@@ -94,4 +105,12 @@ export async function startDemoServices(options: AggregatorHostOptions): Promise
     await stopSimulator();
     throw error;
   }
+}
+
+/** Creates a token with exactly the privileges that the setup grants for full access, so that the demo promises no more. */
+async function createSetupToken(admin: DemoAccess['simulatorAdmin'], cluster: string): Promise<string> {
+  const token = { id: dedicatedTokenId('editor', randomUUID()), secret: randomUUID() };
+  const permissions = [{ path: '/', privileges: privilegesOf({ level: 'full', readsLogs: true }) }];
+  await callSimulator(admin, 'POST', `/clusters/${cluster}/tokens`, { action: 'set', ...token, permissions });
+  return formatPveToken(token);
 }

@@ -153,6 +153,11 @@ function createHost(
         return documents.openNew(await unusedUri(documents), text, connectionId);
       },
     },
+    async replaceKey(connectionId, issue) {
+      await services.secrets.store(connectionId, { kind: 'aggregator', apiKey: await issue() });
+      // The event of the secret storage can arrive after the next request.
+      services.registry.reconnect(connectionId);
+    },
     changeConnection: (action) => runConnectionAction(services, action),
   };
   return host;

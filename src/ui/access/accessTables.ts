@@ -12,7 +12,7 @@ import { accessMessages as messages } from './accessMessages.ts';
 import { describeGrants } from './describeGrants.ts';
 
 /** The inputs that the rows send. Their value is the row's ID. */
-export const accessActions = ['revokeKey', 'revokeSession', 'revokePerson', 'link'] as const;
+export const accessActions = ['rotateKey', 'revokeKey', 'revokeSession', 'revokePerson', 'link'] as const;
 export type AccessAction = (typeof accessActions)[number];
 
 /** Builds the tables of people, sessions and active keys. People are omitted if there are none. */
@@ -109,7 +109,11 @@ function keyRow(key: KeyRow, me: Me | null): ListRow {
       ...[key.last_used_at, key.expires_at].map((seconds) =>
         seconds === null ? messages.never() : formatDate(seconds * 1_000),
       ),
-      [actionLink('revokeKey', id, actorName(key.actor))],
+      [
+        actionLink('rotateKey', id, actorName(key.actor)),
+        '\u2003',
+        actionLink('revokeKey', id, actorName(key.actor)),
+      ],
     ],
   };
 }
@@ -136,7 +140,7 @@ function userCell(user: string, isCurrent: boolean): Line {
 
 function actionLink(name: AccessAction, value: string, accessibleLabel: string): Span {
   return {
-    link: name === 'link' ? messages.link() : messages.revoke(),
+    link: name === 'link' ? messages.link() : name === 'rotateKey' ? messages.rotate() : messages.revoke(),
     accessibleLabel,
     action: { kind: 'input', name, value },
   };

@@ -1,12 +1,18 @@
 import { joinSentences } from '../../base/text.ts';
+import { isOperationName } from '../../contract/operate/operations.ts';
 import type { ActionButton } from '../../contract/pageElements.ts';
 import { isRemedy } from '../../domain/alarms/remedies.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
-import { checkAvailability, readOnlyServerReason } from '../operations/availability.ts';
+import {
+  checkAvailability,
+  type OperationCommand,
+  readOnlyServerReason,
+} from '../operations/availability.ts';
+import { checkPrivileges } from '../operations/operationChecks.ts';
 
 /** Prepares the buttons of a problem for its row. */
 
-/** Disables the operations that are not available, and gives each command the advice that belongs to it. */
+/** Disables the operations that cannot work even with more rights, and gives each command the advice that belongs to it. */
 export function prepareButtons(
   model: FleetModel,
   list: readonly ActionButton[],
@@ -14,10 +20,19 @@ export function prepareButtons(
 ): ActionButton[] {
   return list.map((button) => {
     const { action } = button;
-    const check = (...args: [Parameters<typeof checkAvailability>[1], readonly string[]]): ActionButton => ({
-      ...button,
-      disabledReason: checkAvailability(model, ...args)?.text ?? null,
-    });
+    const check = (command: OperationCommand, ids: readonly string[]): ActionButton => {
+      const found = checkAvailability(model, command, ids);
+      const [id = ''] = ids;
+      const lacksRights = found?.reason === 'notPermitted' || found?.reason === 'writesOff';
+      const record = model.entryOf(id)?.record ?? {};
+      return {
+        ...button,
+        disabledReason: lacksRights ? readOnlyServerReason(model, id) : (found?.text ?? null),
+        ...((lacksRights || (isOperationName(command) && checkPrivileges(command, record) !== null)) && {
+          needsAccess: true,
+        }),
+      };
+    };
     switch (action.kind) {
       case 'operate':
         return check(action.operation, action.ids);
@@ -41,12 +56,16 @@ export function prepareButtons(
   });
 }
 
-/** Returns the button for the row: the first remedy that is available, or else the first other button. */
+/** Returns the button for the row: a remedy, preferably one that needs no further rights, or else another button. */
 export function chooseFix(list: readonly ActionButton[]): ActionButton | undefined {
   // Ignoring a problem is never the suggested fix.
   const available = list.filter(
     ({ disabledReason, action }) =>
       disabledReason == null && !['ignoreMount', 'ignoreWarnings', 'dismissLostGuests'].includes(action.kind),
   );
-  return available.find(isRemedy) ?? available[0];
+  return (
+    available.find((button) => isRemedy(button) && !button.needsAccess) ??
+    available.find(isRemedy) ??
+    available[0]
+  );
 }

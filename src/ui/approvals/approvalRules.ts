@@ -2,6 +2,7 @@ import { plainText } from '../../base/text.ts';
 import type { Me } from '../../contract/intent/identity.ts';
 import type { IntentSettings } from '../../contract/intent/settings.ts';
 import type { StateView } from '../../contract/stateView.ts';
+import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { stateMessages } from '../../domain/states/stateMessages.ts';
 import { stateView } from '../../domain/states/states.ts';
 import type { Confirmation } from '../changes/applyConfirmation.ts';
@@ -89,4 +90,13 @@ export function approvalRuleState(me: Me): StateView {
         messages.selfApprovalExplanation(),
       )
     : stateView(messages.fourEyesEnforced, 'neutral', 'account', messages.fourEyesEnforcedExplanation());
+}
+
+/** Returns whether the user could approve their own requests on a server, and no other person can. */
+export function worksAlone(model: FleetModel, connectionId: string): boolean {
+  const me = model.permissions(connectionId)?.me;
+  return (
+    model.connection(connectionId)?.kind === 'proxmox' ||
+    (me?.works_alone === true && me.permissions.includes('authorize_deletion_request'))
+  );
 }

@@ -52,7 +52,7 @@ export interface RequestPageInput {
   readonly comparison: ComparisonResult;
   readonly me: Me | null;
   /** Whether the connection is direct, and therefore has only one user. */
-  readonly isDirect?: boolean;
+  readonly isOnlyUser?: boolean;
   /** In the demo, the user who is not the current one. */
   readonly otherDemoActor?: string | undefined;
   /** The error of the latest poll. */
@@ -198,11 +198,11 @@ function requestLine(request: ApprovalRequest, serverNowMs: number, clockOffsetM
  */
 function decisionOf(
   request: ApprovalRequest,
-  { comparison, offlineNode, me, isDirect, otherDemoActor }: RequestPageInput,
+  { comparison, offlineNode, me, isOnlyUser, otherDemoActor }: RequestPageInput,
 ): { readonly button: ActionButton; readonly nextStep: string | null } {
   const isPending = request.state === 'pending';
   const permission = permissionFor(request, isPending ? 'approve' : 'execute');
-  if (isDirect === true && permission?.code === 'self_approval_not_allowed')
+  if (isOnlyUser === true && permission?.code === 'self_approval_not_allowed')
     return {
       button: pageButton('allowSelfApproval', requestPageMessages.allowSelfApproval()),
       nextStep: requestPageMessages.needsSelfApproval(),

@@ -12,6 +12,7 @@ import { checkAvailability } from '../operations/availability.ts';
 import { BasePage } from '../pages/basePage.ts';
 import type { PageContent, PageController, PageServices } from '../pages/pageController.ts';
 import type { RequestReference } from './approvalRequestRows.ts';
+import { worksAlone } from './approvalRules.ts';
 import type { ComparisonResult } from './requestComparison.ts';
 import { isOpen, type RequestPageInput, requestContent } from './requestContent.ts';
 
@@ -75,7 +76,7 @@ class RequestPage extends BasePage implements PageController {
       request: this.#request === null ? null : withClusterDisplayName(model, connectionId, this.#request),
       comparison: this.#comparison,
       me: snapshot?.me ?? null,
-      isDirect: model.connection(connectionId)?.kind === 'proxmox',
+      isOnlyUser: worksAlone(model, connectionId),
       otherDemoActor: this.#otherDemoActor(),
       failure: snapshot?.failure ?? this.#failure,
       clockOffsetMs: model.clockOffsetMs(connectionId),

@@ -6,6 +6,7 @@ import { toTaskReference } from '../../domain/model/taskReference.ts';
 import { guestEdits } from '../drafts/editActions.ts';
 import { guestsViewOf } from '../guestTable/guestsPage.ts';
 import { allStorages } from '../recovery/recoveryFields.ts';
+import { requestAccess } from './access/obtainAccess.ts';
 import { ignoreMount, ignoreWarnings } from './alarms/ignoreProblem.ts';
 import { deleteBackup } from './approvals/deleteBackups.ts';
 import { freeSpace } from './approvals/freeSpace.ts';
@@ -113,6 +114,9 @@ export async function runPageAction(
       return;
     case 'freeSpace':
       await freeSpace(context, action.id);
+      return;
+    case 'getAccess':
+      await requestAccess(context, action.id, action.need);
       return;
     case 'copy':
       await context.host.copy(action.text);

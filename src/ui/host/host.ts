@@ -72,6 +72,8 @@ export interface Host {
 
   /** Runs a command of the command table or of the host. The host shows the command's errors. */
   runCommand(id: CommandId, argument?: unknown, selection?: unknown): Promise<void>;
+  /** Continues a connection with the key that `issue` returns. The current key may stop working meanwhile. */
+  replaceKey(connectionId: string, issue: () => Promise<string>): Promise<void>;
   readonly settings: HostSettings;
   readonly drafts: DraftStorage;
 

@@ -1,9 +1,10 @@
 import { formatTime } from '../../base/formatTime.ts';
 import { plainText } from '../../base/text.ts';
 import type { Block, ListRow } from '../../contract/page.ts';
+import { rightsMessages } from '../access/rightsMessages.ts';
 import { buttons, pageButton } from '../pages/blocks.ts';
 import { commonMessages } from '../text/commonMessages.ts';
-import { listContent, mutedText, type NodeContext } from './nodeContext.ts';
+import { listContent, mutedText, type NodeContext, partNotices } from './nodeContext.ts';
 import { nodeLogMessages as messages } from './nodeTabMessages.ts';
 
 /** Builds the System Log tab of the node page. */
@@ -21,8 +22,16 @@ export function matchingLines(lines: readonly string[], filter: string): string[
 }
 
 /** Builds the System Log tab. */
-export function logBlocks({ partResult }: NodeContext, filter: string): Block[] {
+export function logBlocks({ partResult, entry }: NodeContext, filter: string): Block[] {
   const log = partResult('log');
+  if (log.lacksPrivilege)
+    return [
+      ...partNotices(log),
+      buttons(
+        { label: rightsMessages.getAccess(), action: { kind: 'getAccess', id: entry.id, need: 'logs' } },
+        pageButton(logInputs.refresh, commonMessages.refresh()),
+      ),
+    ];
   return listContent(log, messages.empty(), (lines) => {
     const visibleLines = matchingLines(lines, filter).slice(-maxRows).reverse();
     const total = lines.length;

@@ -24,6 +24,7 @@ export interface PartResult<T> {
   readonly readAtMs: number | null;
   /** The error of the last read. If both this and `data` are `null`, the part is still loading. */
   readonly errorText: string | null;
+  readonly lacksPrivilege?: boolean;
   readonly omittedRows: number;
 }
 
@@ -112,7 +113,11 @@ export class NodeReader implements Disposable {
         return { ...previous, errorText: joinSentences(messages[`${name}Failed`](), reply) };
       const part = reply[name];
       return part?.data == null || part.error !== null
-        ? { ...previous, errorText: errorTextOf(name, part, model.isOffline(entry.id, node.name)) }
+        ? {
+            ...previous,
+            errorText: errorTextOf(name, part, model.isOffline(entry.id, node.name)),
+            lacksPrivilege: part?.missingPrivilege != null,
+          }
         : { data: part.data, readAtMs: clock.now(), errorText: null, omittedRows: part.omittedRows };
     };
     return Object.fromEntries(parts.map((name) => [name, toPartResult(name)]));

@@ -106,12 +106,16 @@ export function pickerRejection(
     guest !== undefined && (isGuestOperation(command) || isHaOperation(command))
       ? inapplicableReason(command, guest)
       : null;
-  return reason === null ? availabilityOf(model, id)(command) : rejection('notApplicable', reason);
+  if (reason !== null) return rejection('notApplicable', reason);
+  const found = availabilityOf(model, id)(command);
+  return found?.reason === 'notPermitted' && checkAvailability(model, command, [id]) === null
+    ? { ...found, remedy: 'recheck' }
+    : found;
 }
 
 /**
- * Returns a rejection if a page's button is unavailable for all of the given records; otherwise `null`. A read-only
- * cluster counts as writable for a user who may make it so.
+ * Returns a rejection if a page's button is unavailable for all of the given records; otherwise `null`. Missing rights
+ * do not count for an administrator, because the command offers them.
  */
 export function checkAvailability(
   model: FleetModel,
@@ -120,8 +124,12 @@ export function checkAvailability(
 ): OperationRejection | null {
   const rejections = ids.map((id) => {
     const entry = model.entryOf(id);
-    const assumed = entry && assumeWriteAccess(model.permissions(entry.connection.id), entry.record.key);
-    return availabilityOf(model, id, assumed)(command);
+    if (entry === undefined) return null;
+    const actual = model.permissions(entry.connection.id);
+    const assumed = assumeWriteAccess(actual, entry.record.key);
+    const found = availabilityOf(model, id, assumed)(command);
+    const canGrant = assumed !== actual && actual?.supportsChanges === true && !entry.record.onlyMyGuests;
+    return canGrant && found?.reason === 'notPermitted' ? null : found;
   });
   return rejections.includes(null) ? null : (rejections[0] ?? null);
 }

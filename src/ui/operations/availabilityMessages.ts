@@ -2,7 +2,7 @@ import { defineMessages } from '../../base/messageCatalog.ts';
 
 /** Reasons why an operation is not available. */
 export const availabilityMessages = defineMessages('availability', {
-  missingPermission: 'This requires the {role} role on {connection}. Ask an administrator for it.',
+  missingPermission: 'This requires the {role} role on {connection}. The Access page shows how to get it.',
   clusterReadOnly: '{cluster} is read-only in Proxbox.',
   missingPrivileges: "The cluster's API token lacks {privileges}. The Access page has the commands for that.",
   noQuorum: 'The cluster has no quorum.',

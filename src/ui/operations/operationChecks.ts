@@ -1,6 +1,6 @@
 import { plainText } from '../../base/text.ts';
 import { hasPermission } from '../../contract/access/grants.ts';
-import { roleWith } from '../../contract/access/rolePermissions.ts';
+import { ownerPermissions, roleWith } from '../../contract/access/rolePermissions.ts';
 import { privilegeNames } from '../../contract/config/accessLevels.ts';
 import type { Permission } from '../../contract/intent/permissions.ts';
 import type { Cluster } from '../../contract/model/cluster.ts';
@@ -48,13 +48,14 @@ export function checkWriteAccess(
     );
   if (permissions === undefined || me === null) return null;
   if (!hasPermission(me, permission, cluster))
-    return rejection(
-      'notPermitted',
-      availabilityMessages.missingPermission({
+    return {
+      reason: 'notPermitted',
+      text: availabilityMessages.missingPermission({
         connection: permissions.connectionName,
         role: roleWith(permission) ?? 'operator',
       }),
-    );
+      remedy: hasPermission(me, 'admin', cluster) ? 'recheck' : null,
+    };
   if (me.writes_enabled === null) return null;
   if (!me.writes_enabled || !me.writable_clusters.includes(cluster))
     return {
@@ -66,15 +67,23 @@ export function checkWriteAccess(
 }
 
 /**
- * Returns the permissions as if a cluster were writable, provided that the user may make it so. A page's buttons use them,
- * because their commands offer to enable write access and then continue.
+ * Returns the permissions that an administrator can give themselves in a cluster. A page's buttons use them,
+ * because their commands offer what is missing and then continue.
  */
 export function assumeWriteAccess<Permissions extends WritePermissions>(
   permissions: Permissions | undefined,
   cluster: string,
 ): Permissions | undefined {
   if (permissions?.me == null || !hasPermission(permissions.me, 'admin', cluster)) return permissions;
-  return { ...permissions, me: { ...permissions.me, writes_enabled: true, writable_clusters: [cluster] } };
+  return {
+    ...permissions,
+    me: {
+      ...permissions.me,
+      permissions: [...ownerPermissions],
+      writes_enabled: true,
+      writable_clusters: [cluster],
+    },
+  };
 }
 
 /** Creates a rejection without a remedy. */

@@ -2,7 +2,7 @@ import { plainText } from '../../base/text.ts';
 import type { IntentClient } from '../../client/intentClient.ts';
 import type { OperationStep } from '../../contract/operate/operationRoutes.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
-import { checkAvailability } from './availability.ts';
+import { availabilityOf } from './availability.ts';
 import { fetchPreview, isWarning } from './consequenceText.ts';
 import { haImpactMessages as messages } from './haImpactMessages.ts';
 
@@ -30,11 +30,9 @@ export async function withHaSteps(
   ];
   const preview = await fetchPreview(client, entry.record.key, steps);
   const reason =
-    checkAvailability(
-      model,
-      'add_to_ha',
-      first.map(({ vmid }) => model.guestId(entry.id, vmid)),
-    )?.text ??
+    first
+      .map(({ vmid }) => availabilityOf(model, model.guestId(entry.id, vmid))('add_to_ha'))
+      .find((found) => found !== null && found.reason !== 'notApplicable')?.text ??
     preview.consequences.find((each) => isWarning(each) && ['failover', 'unknown'].includes(each.topic))
       ?.message;
   return reason === undefined

@@ -1,4 +1,3 @@
-import { hasPermissionAnywhere } from '../../contract/access/grants.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { intentionallyOffMarkOf } from '../../domain/model/intentionallyOff.ts';
 import { isNodeOffline } from '../../domain/states/nodeStates.ts';
@@ -38,10 +37,7 @@ const clusterTests = {
     entry.record.missingPrivileges.length > 0,
   writableCluster: (model, { connection, record }) =>
     model.permissions(connection.id)?.me?.writable_clusters.includes(record.key) === true,
-  administeredAggregator: (model, { connection }) => {
-    const me = model.permissions(connection.id)?.me;
-    return connection.kind === 'aggregator' && me != null && hasPermissionAnywhere(me, 'admin');
-  },
+  accessPage: (model, { connection }) => model.permissions(connection.id)?.supportsChanges === true,
   offlineNode: hasOfflineNode,
   offlineDemoNode: (model, entry) => entry.connection.kind === 'demo' && hasOfflineNode(model, entry),
   nodeInMaintenance: (model, entry) => nodesOf(model, entry).some((node) => isInMaintenance(node) === true),

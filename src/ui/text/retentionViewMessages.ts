@@ -35,5 +35,4 @@ export const retentionViewMessages = defineMessages('retentionView', {
   deleteBackup: 'Delete Backup',
   deleteLink: 'Delete…',
   backupGone: 'The backup is no longer listed. Refresh the page.',
-  privilegeMissing: 'The Proxmox token lacks {privilege}. Grant it, or delete the backups in Proxmox.',
 });

@@ -4,6 +4,7 @@ import { tlsPromptMessages } from '../../../src/extension/connections/tlsPromptM
 import type { Simulator } from '../../../src/simulator/simulator.ts';
 import { overviewMessages } from '../../../src/ui/overview/overviewMessages.ts';
 import { messagePattern } from '../../support/messagePattern.ts';
+import { blockFor, pasteBlock } from '../../support/pasteBlock.ts';
 import type { Workbench } from './workbench.ts';
 
 /** Adds a simulated cluster through the connection wizard and waits for its row. */
@@ -17,7 +18,10 @@ export async function connectNodes(
   assert.ok(cluster);
   await startWizard(workbench, new URL(cluster.url).host);
   await workbench.choose(messagePattern(connectionSetupMessages.useExistingToken));
-  await workbench.fillInputBox(messagePattern(connectionSetupMessages.tokenIdPrompt), cluster.token);
+  await workbench.fillInputBox(
+    messagePattern(connectionSetupMessages.tokenIdPrompt),
+    await pasteBlock(simulator, name, blockFor('full', true)),
+  );
   await workbench.page
     .locator('.monaco-dialog-box')
     .getByText(tlsPromptMessages.trustClusterButton(), { exact: true })

@@ -39,7 +39,7 @@ export async function openFlows(
   const transport = disposables.add(
     await createHttpTransport({
       baseUrl: service.urls[0] ?? '',
-      apiKey: async () => people[person],
+      apiKey: async (): Promise<string> => shown.newKey ?? people[person],
       tls: { verify: true, fingerprint: null, caFile: null },
       clock,
       logger,

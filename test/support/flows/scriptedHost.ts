@@ -40,6 +40,7 @@ export function createScriptedHost(
     texts: [] as TextSource[],
     urls: [] as string[],
     clipboard: '',
+    newKey: null as string | null,
     /** The stored drafts, as JSON. */
     drafts: '{}',
   };
@@ -124,6 +125,9 @@ export function createScriptedHost(
       const editable = await load();
       const text = editable && (await answer('input', editable.text));
       if (text != null) await editable?.apply(text, unsupported);
+    },
+    async replaceKey(_connectionId, issue) {
+      shown.newKey = await issue();
     },
     showConsole: unsupported,
     saveFile: unsupported,

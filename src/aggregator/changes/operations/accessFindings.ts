@@ -1,9 +1,13 @@
+import { joinSentences } from '../../../base/text.ts';
 import { permissionParams } from '../../../contract/access/permissionMessages.ts';
+import { privilegeNames, rightsOfOperation } from '../../../contract/config/accessLevels.ts';
 import type { PlanFinding } from '../../../contract/intent/plan.ts';
 import { noPool } from '../../../contract/operate/guest/setPool.ts';
 import type { OperationStep } from '../../../contract/operate/operationRoutes.ts';
 import { type OperationName, operations } from '../../../contract/operate/operations.ts';
 import { requiredPrivileges } from '../../../contract/operate/privileges.ts';
+import { readTokenFacts } from '../access/checkAccess.ts';
+import { findUnmetPrivileges } from '../access/tokenPrivileges.ts';
 import { changeServiceMessages } from '../changeServiceMessages.ts';
 import type { IntentActor } from '../intentActor.ts';
 import { blocked } from '../preflight/findings.ts';
@@ -83,4 +87,27 @@ export function stepPrivilegeFindings(
     }),
   );
   return missingPrivilegeFindings(requirements, probe);
+}
+
+/** Refuses a step for which the token lacks a privilege. It also names those that only later checks would find. */
+export async function findPrivilegeBlocker(
+  ...[name, subject, options, probe]: Parameters<typeof stepPrivilegeFindings>
+): Promise<PlanFinding | null> {
+  const [first, ...others] = await stepPrivilegeFindings(name, subject, options, probe);
+  if (first === undefined) return null;
+  const checked = requiredPrivileges(name, subject, options).flatMap(({ privileges }) => privileges);
+  const token = await readTokenFacts(probe);
+  const later = privilegeNames(
+    token === null ? [] : findUnmetPrivileges(rightsOfOperation(name).privileges, token),
+  )
+    .filter((privilege) => !checked.includes(privilege))
+    .join(', ');
+  const sentences = [first, ...others].map(({ message }) => message);
+  return {
+    ...first,
+    message: joinSentences(
+      ...sentences,
+      later === '' ? null : preflightMessages.alsoLacks({ privileges: later }),
+    ),
+  };
 }

@@ -23,7 +23,7 @@ import { type ReadIntentSettings, writeBlocker } from '../intentSettings.ts';
 import { ClusterProbe } from '../probe/clusterProbe.ts';
 import { type Membership, readMembership } from '../probe/membership.ts';
 import type { RetryOnStoreOutage } from '../runs/storeRetry.ts';
-import { stepPrivilegeFindings } from './accessFindings.ts';
+import { findPrivilegeBlocker } from './accessFindings.ts';
 import { guardHaMoves } from './guardHaMoves.ts';
 import { NodeOfflineError, readGuestSubject } from './guestSubject.ts';
 import type { Operation, StepBlocker } from './operation.ts';
@@ -226,7 +226,7 @@ async function commonBlocker(
     ...(await operation.subjectKind.conditions?.(subject, api)),
   });
   if (blocker !== null) return { code: blocker.code, message: blockerMessage(blocker, subject) };
-  return (await stepPrivilegeFindings(name, subject, options, probe))[0] ?? null;
+  return findPrivilegeBlocker(name, subject, options, probe);
 }
 
 /** Returns why a step cannot run, for a check that has not tried to run it. */

@@ -14,6 +14,7 @@ export const preflightMessages = defineMessages('preflight', {
     'HA rule {rule} will lose its last resource and be deleted. Before pve-ha-manager 5.0.7, the rule remains and applies to the next guest with this VMID.',
   privilegeMissing:
     "The cluster's API token lacks {privileges} on {path}, which is required for {purposes}. The Access page shows how to grant it.",
+  alsoLacks: 'The token also lacks {privileges}.',
   poolRequired:
     "The cluster's API token can create this guest only in a pool. Choose one of these pools: {pools}.",
   forPrivilegedContainer: 'a privileged container',

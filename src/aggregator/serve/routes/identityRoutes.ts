@@ -14,7 +14,7 @@ import {
   type KeyIdentity,
   ownerIdOf,
 } from '../../identity/apiKeys.ts';
-import { authorize } from '../../identity/authorize.ts';
+import { authorize, wholeFleet } from '../../identity/authorize.ts';
 import type { BootstrapSecret } from '../../identity/bootstrapSecret.ts';
 import type { KeyRing } from '../../identity/keyRing.ts';
 import { apiKeyMessages } from '../../store/accounts/apiKeyMessages.ts';
@@ -45,6 +45,8 @@ export interface IdentityRoutesOptions {
   readonly keys: Pick<ApiKeyVerifier, 'isConfigured'>;
   /** The current clusters. */
   readonly clusters: readonly { readonly key: string }[];
+  readonly hasStrictApprovals: boolean;
+  readonly hasSingleUser: () => boolean;
   /** Called when a stored key is no longer valid. */
   readonly withdrawVoidApprovals: () => Promise<void>;
   readonly bootstrapSecret: BootstrapSecret | null;
@@ -72,6 +74,9 @@ export function registerIdentityRoutes(registrar: RouteRegistrar, options: Ident
       guarded_actions: store === null ? [] : [...allRequestActions],
       consoles_available: store !== null,
       self_approval_allowed: settings?.intent_apply_authorization_self_approve_allowed ?? null,
+      ...(authorize(identityOf(request), 'admin', wholeFleet) &&
+        options.hasSingleUser() && { works_alone: true }),
+      ...(options.hasStrictApprovals && { strict_approvals: true }),
       writes_enabled: settings?.netbox_to_proxmox_enabled ?? null,
       writable_clusters: (settings?.endpoints ?? [])
         .filter((row) => row.allow_writes === 1 && canAccessCluster({ clusters }, row.cluster))

@@ -28,5 +28,5 @@ export const silenceMessages = defineMessages('silenceApi', {
   configuredMark:
     "{name} is marked as intentionally off in the aggregator's configuration file, so it cannot be changed here. Edit intentionallyOff in that file.",
   permissionMissing:
-    'You lack the permission to silence alarms or mark objects as intentionally off. Ask an administrator for the operator role, or acknowledge the alarm instead.',
+    'You lack the permission to silence alarms or mark objects as intentionally off. An administrator can create a key with the operator role on the Access page. You can also acknowledge the alarm.',
 });

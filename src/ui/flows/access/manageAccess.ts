@@ -5,17 +5,27 @@ import {
   type PersonSummary,
   personLinkSchema,
 } from '../../../contract/access/accessRoutes.ts';
+import { hasPermissionAnywhere } from '../../../contract/access/grants.ts';
+import type { Me } from '../../../contract/intent/identity.ts';
+import { clusterDisplayName } from '../../../domain/fleet/clusterNames.ts';
+import type { ClusterEntry } from '../../../domain/model/fleetRecordLookup.ts';
 import { actorName } from '../../../domain/text/actorName.ts';
 import { accessMessages as messages } from '../../access/accessMessages.ts';
-import type { AccessSource, AccessState } from '../../access/accessPage.ts';
+import type { AccessSource } from '../../access/accessPage.ts';
 import type { AccessAction } from '../../access/accessTables.ts';
+import type { ClusterRights } from '../../access/clusterSections.ts';
 import { describeKeys } from '../../access/describeKeys.ts';
+import { approvalRuleRows } from '../../approvals/approvalRules.ts';
+import { formatIntentError } from '../../changes/intentErrors.ts';
 import type { Host } from '../../host/host.ts';
 import { UserFacingError } from '../../host/userFacingError.ts';
 import { escapeIcons } from '../../text/markdown.ts';
 import type { FlowContext } from '../flowContext.ts';
 import type { Server } from '../flowServices.ts';
 import { callServer, pickServer } from '../pickServer.ts';
+import { readProtection } from '../protection.ts';
+import { createKey, rotateKey } from './issueKeys.ts';
+import { requestAccess } from './obtainAccess.ts';
 
 /** Opens the Access page of an aggregator. */
 export async function showAccess(context: FlowContext): Promise<void> {
@@ -31,29 +41,83 @@ export function createAccessSource(context: FlowContext, connectionId: string): 
     return server;
   };
   return {
-    async read() {
+    async read(clusterId) {
+      const { model } = context;
       const server = requireServer();
-      const [list, me] = await callServer(server, (intent) =>
-        Promise.all([intent.access.list(), intent.me()]),
+      const [me, settings] = await callServer(server, (intent) =>
+        Promise.all([intent.me(), intent.settings()]),
       );
-      return { connectionName: server.name, list, me };
+      // The editor generates the keys of its own aggregator.
+      const hasKeys =
+        model.connection(connectionId)?.kind === 'aggregator' && hasPermissionAnywhere(me, 'admin');
+      const entries = model.clustersOf(connectionId);
+      const entry = entries.find(({ id }) => id === clusterId) ?? entries[0];
+      const [list, cluster] = await Promise.all([
+        hasKeys ? callServer(server, ({ access }) => access.list()) : null,
+        entry === undefined ? null : readClusterRights(context, server, entry),
+      ]);
+      const clusters = entries.map((each) => ({
+        value: each.id,
+        label: plainText(clusterDisplayName(model, each), 60),
+      }));
+      const rules = approvalRuleRows(settings).map(({ label, description }) => ({
+        label,
+        line: description,
+      }));
+      return { connectionName: server.name, list, me, rules, clusters, cluster };
     },
-    async run(action, id, state) {
-      const { keys, sessions, people } = state.list;
-      const row = [...keys, ...sessions, ...people].find((candidate) => candidate.id === id);
-      if (row !== undefined)
-        await actions[action](context.host, requireServer(), { ...state, id, user: actorName(row.actor) });
+    async run(action, id, { list, me }) {
+      const { host } = context;
+      switch (action) {
+        case 'allow':
+          return requestAccess(context, id.slice(id.indexOf(' ') + 1), id.split(' ')[0]);
+        case 'enableWrites':
+          return host.runCommand('proxbox.intent.turnOnWrites', id);
+        case 'disableWrites':
+          return host.runCommand('proxbox.intent.turnOffWrites', id);
+        case 'protect':
+          return host.runCommand('proxbox.cluster.setProtection', id);
+        case 'changeRules':
+          return host.runCommand('proxbox.intent.changeRules', { connectionId });
+        case 'createKey':
+          return createKey(context, requireServer(), me);
+        case 'rotateKey': {
+          const key = list?.keys.find((candidate) => candidate.id === id);
+          return key && rotateKey(context, requireServer(), me, key);
+        }
+        default: {
+          if (list === null) return;
+          const row = [...list.keys, ...list.sessions, ...list.people].find(
+            (candidate) => candidate.id === id,
+          );
+          return row && actions[action](host, requireServer(), { list, me, id, user: actorName(row.actor) });
+        }
+      }
     },
   };
+}
+
+async function readClusterRights(
+  context: FlowContext,
+  server: Server,
+  entry: ClusterEntry,
+): Promise<ClusterRights> {
+  const { id, record } = entry;
+  const [checks, protection] = await Promise.all([
+    server.intent.access.check(record.key).catch((error: unknown) => formatIntentError(error, server.name)),
+    readProtection(context, id),
+  ]);
+  const name = plainText(clusterDisplayName(context.model, entry), 60);
+  return { id, key: record.key, name, protection, checks: checks ?? messages.featuresUnsupported() };
 }
 
 type RowAction = (
   host: Host,
   server: Server,
-  row: AccessState & { id: string; user: string },
+  row: { list: AccessList; me: Me; id: string; user: string },
 ) => Promise<void>;
 
-const actions: Readonly<Record<AccessAction, RowAction>> = {
+const actions: Readonly<Record<Exclude<AccessAction, 'rotateKey'>, RowAction>> = {
   async revokeKey(host, server, { id, user, me }) {
     const title = messages.revokeKeyQuestion({ id, user });
     if (await confirmRevocation(host, title, messages.revokeKeyDetail(), id === me.key_id))

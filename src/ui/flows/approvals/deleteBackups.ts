@@ -12,6 +12,7 @@ import type { ClusterEntry } from '../../../domain/model/fleetRecordLookup.ts';
 import { UserFacingError } from '../../host/userFacingError.ts';
 import { retentionViewMessages as messages } from '../../text/retentionViewMessages.ts';
 import { volumeMessages } from '../../text/volumeMessages.ts';
+import { obtainAccess } from '../access/obtainAccess.ts';
 import type { FlowContext } from '../flowContext.ts';
 import { readAccessTo } from '../operations/clusterAccess.ts';
 import { callServer } from '../pickServer.ts';
@@ -94,11 +95,12 @@ function listBackups(
 
 async function request(
   context: FlowContext,
-  { id }: ClusterEntry,
+  entry: ClusterEntry,
   list: ReclaimableSpace,
   title: string,
 ): Promise<void> {
-  const [privilege] = list.volumes.flatMap((volume) => volume.missing_privilege ?? []);
-  if (privilege !== undefined) throw new UserFacingError(messages.privilegeMissing({ privilege }));
-  await requestVolumeDeletion(context, id, list, title);
+  const lacksPrivilege = list.volumes.some((volume) => volume.missing_privilege !== null);
+  if (lacksPrivilege && (await obtainAccess(context, entry, 'space', volumeMessages.operation())) === false)
+    return;
+  await requestVolumeDeletion(context, entry.id, list, title);
 }

@@ -5,7 +5,9 @@ import { longTimeoutMs } from '../../../client/apiCaller.ts';
 import { guestLabel } from '../../../contract/guestName.ts';
 import { intentRoutes } from '../../../contract/intent/intentRoutes.ts';
 import type { DeletableVolume, ReclaimableSpace } from '../../../contract/intent/reclaimableSpace.ts';
+import type { ClusterEntry } from '../../../domain/model/fleetRecordLookup.ts';
 import { storageLabel } from '../../../domain/text/labels.ts';
+import { rightsMessages } from '../../access/rightsMessages.ts';
 import { capacityMessages } from '../../capacity/capacityMessages.ts';
 import type { PickItem } from '../../host/prompts.ts';
 import { UserFacingError } from '../../host/userFacingError.ts';
@@ -13,6 +15,7 @@ import { escapeIcons } from '../../text/markdown.ts';
 import { retentionViewMessages } from '../../text/retentionViewMessages.ts';
 import { volumeMessages as messages } from '../../text/volumeMessages.ts';
 import { sizeText, volumeLossWarning } from '../../text/volumeText.ts';
+import { obtainAccess } from '../access/obtainAccess.ts';
 import type { FlowContext } from '../flowContext.ts';
 import { readAccessTo } from '../operations/clusterAccess.ts';
 import { showNodeCommand } from '../operations/showNodeCommand.ts';
@@ -41,9 +44,11 @@ export async function freeSpace(context: FlowContext, storageId: string): Promis
     query: { node: storage.node ?? undefined },
     timeoutMs: longTimeoutMs,
   };
-  const list = await host.progress(messages.checking(), () =>
-    callServer(active, (intent) => intent.call(intentRoutes.reclaimableSpace, request)),
-  );
+  const readList = () =>
+    host.progress(messages.checking(), () =>
+      callServer(active, (intent) => intent.call(intentRoutes.reclaimableSpace, request)),
+    );
+  const list = await readList();
   const choices = toChoices(context, entry.id, list);
   const thin: Choice = {
     label: retentionViewMessages.thin(),
@@ -60,7 +65,8 @@ export async function freeSpace(context: FlowContext, storageId: string): Promis
     (await host.pickMany(choices, { title, placeHolder: messages.pickPrompt(), matchOnDescription: true })) ??
     [];
   const volumes = chosen.flatMap(({ volume }) => volume ?? []);
-  const permitted = volumes.filter((volume) => volume.missing_privilege === null);
+  const permitted = await findDeletable(context, entry, volumes, async () => (await readList()).volumes);
+  if (permitted === undefined) return;
   if (
     permitted.length > 0 &&
     !(await requestVolumeDeletion(context, entry.id, { ...list, volumes: permitted }, title))
@@ -83,6 +89,35 @@ export async function freeSpace(context: FlowContext, storageId: string): Promis
   for (const { snapshot } of chosen)
     if (snapshot !== undefined)
       await host.runCommand('proxbox.guest.deleteSnapshot', snapshot, [snapshot.id]);
+}
+
+/** Offers the privileges that some volumes need, and returns those that the token may then delete. */
+async function findDeletable(
+  context: FlowContext,
+  entry: ClusterEntry,
+  chosen: readonly DeletableVolume[],
+  readAgain: () => Promise<readonly DeletableVolume[]>,
+): Promise<DeletableVolume[] | undefined> {
+  const privileges = [...new Set(chosen.flatMap((volume) => volume.missing_privilege ?? []))].join(', ');
+  if (privileges === '') return [...chosen];
+  const answer = await context.host.ask(
+    rightsMessages.lacksPrivileges({ privileges }),
+    rightsMessages.grantOrRoot(),
+    {
+      grant: rightsMessages.getAccess(),
+      root: rightsMessages.showRootCommand(),
+    },
+  );
+  if (
+    answer === undefined ||
+    (answer === 'grant' && (await obtainAccess(context, entry, 'space', messages.operation())) === false)
+  )
+    return undefined;
+  const current = answer === 'grant' ? await readAgain() : chosen;
+  // A volume that is no longer listed must get the request's refusal, never a command.
+  return chosen.filter(
+    ({ volume }) => current.find((row) => row.volume === volume)?.missing_privilege == null,
+  );
 }
 
 function toChoices(

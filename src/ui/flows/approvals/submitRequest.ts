@@ -100,11 +100,13 @@ export async function submitDraft(
   }
   const isDirect = context.model.connection(active.id)?.kind === 'proxmox';
   const canSelfApprove =
-    me.self_approval_allowed === true && hasPermission(me, 'authorize_deletion_request', cluster);
-  if (isDirect && !canSelfApprove && !(await offerSelfApproval(context, active))) return false;
+    (me.self_approval_allowed === true && hasPermission(me, 'authorize_deletion_request', cluster)) ||
+    (await offerSelfApproval(context, active));
+  // On a server, the request can wait for a second person who has no key yet.
+  if (isDirect && !canSelfApprove) return false;
   const draft = initial.complete === undefined ? initial : await initial.complete();
   if (draft === undefined) return false;
-  const preview = isDirect || canSelfApprove ? await draft.preview() : null;
+  const preview = canSelfApprove ? await draft.preview() : null;
   if (preview !== null) return confirmAndExecute(context, access, draft.create, preview);
 
   const text = await context.host.input({

@@ -1,6 +1,7 @@
 import { ServerRejectionError } from '../../../client/apiCaller.ts';
 import { type ConsoleDisplay, consoleDisplays } from '../../../contract/consoles.ts';
 import { isNodeOffline } from '../../../domain/states/nodeStates.ts';
+import { rightsMessages } from '../../access/rightsMessages.ts';
 import { formatIntentError, isWritesDisabledCode } from '../../changes/intentErrors.ts';
 import type { ConsoleOpener, TerminalOptions } from '../../consoles/consoleOpener.ts';
 import { consoleTabMessages } from '../../consoles/consoleTabMessages.ts';
@@ -9,6 +10,7 @@ import { hostMessages } from '../../host/hostMessages.ts';
 import { UserFacingError } from '../../host/userFacingError.ts';
 import { availabilityMessages } from '../../operations/availabilityMessages.ts';
 import type { OperationRejection } from '../../operations/operationChecks.ts';
+import { obtainAccess } from '../access/obtainAccess.ts';
 import { argumentText, knownRecordId } from '../commandArguments.ts';
 import type { FlowContext } from '../flowContext.ts';
 import { offerWriteAccess } from '../offerWriteAccess.ts';
@@ -33,6 +35,14 @@ export async function openConsole(
   // A fixable problem may have been fixed since the last poll, so let the aggregator decide in that case.
   if (rejection !== null && rejection.remedy === null)
     throw new UserFacingError(consoleTabMessages.unavailable({ name: target.title, reason: rejection.text }));
+  const entry = context.model.entryOf(target.id);
+  const mayLackRights =
+    entry &&
+    (entry.record.missingPrivileges.length > 0 || (rejection !== null && rejection.remedy !== 'start'));
+  // A node's shell needs another privilege, which the aggregator reports by itself.
+  const isChecked = mayLackRights && (target.id.startsWith('guest:') || rejection !== null);
+  if (isChecked && (await obtainAccess(context, entry, 'consoles', rightsMessages.consoleAction())) === false)
+    return;
   const opener = createOpener(context, target, display);
   try {
     const session = await context.host.progress(consoleTabMessages.openingNamed({ name: target.title }), () =>

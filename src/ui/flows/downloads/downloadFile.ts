@@ -31,10 +31,10 @@ export async function downloadFile(
   argument: unknown,
 ): Promise<void> {
   const { title, progressTitle } = operations[operation];
-  const { content, permission } = downloadKinds[operation];
+  const { content } = downloadKinds[operation];
   const clusterId = await pickMonitoredClusterId(context, argument, messages.selectCluster());
   if (clusterId === undefined) return;
-  const access = await checkClusterAccess(context, clusterId, title, permission);
+  const access = await checkClusterAccess(context, clusterId, title, operation);
   if (access === null) return;
   const node = await pickNode(context, clusterId, title, argument);
   if (node === undefined) return;

@@ -82,7 +82,7 @@ export function planJobRequest(
   return {
     view: () => previewView(preview),
     async submit(didStart) {
-      const access = await checkClusterAccess(context, entry.id, declaration.title, declaration.permission);
+      const access = await checkClusterAccess(context, entry.id, declaration.title, 'set_retention');
       if (access === null) return;
       const { cluster } = access;
       const subject = { action: 'set_retention', cluster, vmid: 0, kind: 'unknown', name: preview.job };

@@ -6,6 +6,7 @@ import {
   approvalRuleRows,
   selfApprovalConfirmation,
   validateTtl,
+  worksAlone,
 } from '../../approvals/approvalRules.ts';
 import { UserFacingError } from '../../host/userFacingError.ts';
 import { argumentText } from '../commandArguments.ts';
@@ -27,7 +28,9 @@ export async function changeApprovalRules(context: FlowContext, argument: unknow
   // The page of a request passes its connection.
   const requested = context.server(argumentText(argument, 'selfApprovalOn') ?? '');
   if (requested !== undefined) return void (await offerSelfApproval(context, requested));
-  const server = await pickServer(context, intentCommandMessages.selectServerForRules());
+  const server =
+    context.server(argumentText(argument, 'connectionId') ?? '') ??
+    (await pickServer(context, intentCommandMessages.selectServerForRules()));
   if (server === undefined) return;
   const name = plainText(server.name, 60);
   const [me, settings] = await callServer(server, (intent) => Promise.all([intent.me(), intent.settings()]));
@@ -90,9 +93,9 @@ async function promptForChange(
   }
 }
 
-/** Offers self-approval to the only user of a direct connection. Resolves to whether it was enabled. */
+/** Offers self-approval to a person who works alone. Resolves to whether it was enabled. */
 export async function offerSelfApproval(context: FlowContext, server: Server): Promise<boolean> {
-  if (context.model.connection(server.id)?.kind !== 'proxmox') return false;
+  if (!worksAlone(context.model, server.id)) return false;
   const isConfirmed = await context.host.confirm({
     kind: 'modal',
     title: intentCommandMessages.selfApprovalQuestion({ name: plainText(server.name, 60) }),

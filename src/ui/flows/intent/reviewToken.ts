@@ -1,9 +1,11 @@
 import { formatNameList } from '../../../base/format.ts';
-import { joinSentences, plainText } from '../../../base/text.ts';
+import { plainText } from '../../../base/text.ts';
+import { accessLevelMessages } from '../../../contract/config/accessLevelMessages.ts';
 import { operatorPrivileges } from '../../../contract/config/accessLevels.ts';
 import { dedicatedTokenId, grantCommands, setupBlock } from '../../../contract/config/pveumCommands.ts';
 import { clusterDisplayName } from '../../../domain/fleet/clusterNames.ts';
 import type { ClusterEntry } from '../../../domain/model/fleetRecordLookup.ts';
+import { offerGrant } from '../access/offerGrant.ts';
 import type { FlowContext } from '../flowContext.ts';
 import { intentCommandMessages as messages } from './intentCommandMessages.ts';
 
@@ -17,11 +19,10 @@ export async function reviewToken(
   context: FlowContext,
   entry: ClusterEntry,
 ): Promise<'accepted' | 'notChecked' | 'canceled'> {
-  const { host, model } = context;
+  const { model } = context;
   const { id: connectionId, kind } = entry.connection;
   const cluster = plainText(clusterDisplayName(model, entry), 60);
   const tokenId = dedicatedTokenId(kind === 'proxmox' ? 'editor' : 'aggregator', context.newUuid());
-  let isCopied = false;
   for (;;) {
     const check = await context
       .server(connectionId)
@@ -34,29 +35,19 @@ export async function reviewToken(
     // Such a token is limited on purpose, and its user is not root.
     if (entry.record.onlyMyGuests && !isReadOnly) return 'accepted';
     const grants = grantCommands(credentials, missing);
-    const canPaste = grants === null && kind === 'proxmox';
-    const copy = { copy: messages.copyCommands() };
-    const next = { paste: canPaste ? messages.pasteToken() : null, check: messages.checkAgain() };
-    const choice: 'copy' | 'paste' | 'check' | 'accept' | undefined = await host.ask(
-      isReadOnly
+    const choice = await offerGrant(context, entry, {
+      question: isReadOnly
         ? messages.tokenReadOnly({ cluster })
         : messages.tokenIncomplete({ cluster, privileges: formatNameList(missing, maxListedPrivileges) }),
-      joinSentences(
-        grants === null ? messages.newTokenAdvice() : messages.grantAdvice(),
-        grants === null && !canPaste ? messages.replaceOnServer() : null,
-        isCopied ? messages.commandsCopied() : null,
-      ),
-      {
-        ...(isCopied ? { ...next, ...copy } : { ...copy, ...next }),
-        accept: isReadOnly ? null : messages.continueAnyway(),
+      lines: [],
+      grant: {
+        commands: grants ?? setupBlock({ level: 'operate', readsLogs: false, tokenId }),
+        createsToken: grants === null,
+        risk: accessLevelMessages.operateRisk(),
       },
-    );
+      isOptional: !isReadOnly,
+    });
     if (choice === undefined) return 'canceled';
     if (choice === 'accept') return 'accepted';
-    if (choice === 'copy')
-      await host.copy(grants ?? setupBlock({ level: 'operate', readsLogs: false, tokenId }));
-    if (choice === 'paste')
-      await host.changeConnection?.({ kind: 'connection', connectionId, command: 'updateKey' });
-    isCopied = choice === 'copy';
   }
 }

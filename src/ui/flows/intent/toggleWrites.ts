@@ -20,7 +20,7 @@ import { reviewToken } from './reviewToken.ts';
 
 /**
  * Checks the token, and turns on the server's master switch and the switch of one cluster after the user has typed the
- * cluster's name. On a direct connection, it also offers self-approval. Resolves to whether the user typed the name.
+ * cluster's name. It offers self-approval to a person who works alone. Resolves to whether the user typed the name.
  *
  * @param plan a plan that the same prompt confirms. The caller applies it.
  */
@@ -55,7 +55,8 @@ export async function turnOnWrites(
   return !isEnabled;
 }
 
-async function confirmAndEnable(
+/** Enables write access after the user has typed the cluster's name. Resolves to `false` if the user cancels. */
+export async function confirmAndEnable(
   context: FlowContext,
   chosen: SelectedCluster,
   me: Me,
@@ -65,7 +66,9 @@ async function confirmAndEnable(
   const isDirect = entry.connection.kind === 'proxmox';
   const confirmation = enableWritesConfirmation(isDirect ? null : active.name, entry.record.name, name, plan);
   const allowsSelfApproval =
-    isDirect && me.self_approval_allowed !== true && (await pickSelfApproval(context, confirmation.title));
+    (isDirect || me.works_alone === true) &&
+    me.self_approval_allowed !== true &&
+    (await pickSelfApproval(context, confirmation.title));
   if (allowsSelfApproval === undefined || !(await context.host.confirm(confirmation))) return false;
   await patchSettings(context, chosen, {
     netbox_to_proxmox_enabled: true,

@@ -1,5 +1,7 @@
 import { plainText } from '../../../base/text.ts';
+import { featureOfOperation, levelOfFeature } from '../../../contract/config/accessLevels.ts';
 import type { Permission } from '../../../contract/intent/permissions.ts';
+import { isOperationName, type OperationName, operations } from '../../../contract/operate/operations.ts';
 import { clusterDisplayName } from '../../../domain/fleet/clusterNames.ts';
 import type { ClusterEntry } from '../../../domain/fleet/fleetModel.ts';
 import { hostMessages } from '../../host/hostMessages.ts';
@@ -10,6 +12,7 @@ import {
   checkWriteAccess,
   type OperationRejection,
 } from '../../operations/operationChecks.ts';
+import { obtainAccess } from '../access/obtainAccess.ts';
 import type { FlowContext } from '../flowContext.ts';
 import type { Server } from '../flowServices.ts';
 import { offerWriteAccess } from '../offerWriteAccess.ts';
@@ -59,7 +62,7 @@ export interface ClusterAccess {
 }
 
 /**
- * Checks that the user may run an operation on a cluster. If not, shows the reason and resolves to `null`.
+ * Checks that the user may run an operation on a cluster. If not, it offers what is missing, or resolves to `null`.
  *
  * @param title the operation's title, such as "Shut Down".
  */
@@ -67,23 +70,31 @@ export async function checkClusterAccess(
   context: FlowContext,
   clusterId: string,
   title: string,
-  permission: Permission,
+  need: OperationName | Permission,
 ): Promise<ClusterAccess | null> {
   const { poller } = context;
   const entry = context.model.clusterEntry(clusterId);
   if (entry === undefined) return null;
   const { connection, record } = entry;
+  const permission = isOperationName(need) ? operations[need].permission : need;
   const findRejection = (): OperationRejection | null =>
-    checkWriteAccess(poller.snapshot(connection.id), record.key, permission) ??
-    (permission === 'manage_ha' ? checkHaAvailable(record) : null);
-  // Another user may have turned on writes since the last poll.
-  if (findRejection() !== null) await poller.refresh();
-  const rejection = findRejection();
+    checkWriteAccess(poller.snapshot(connection.id), record.key, permission);
+  const mayLackPrivilege =
+    record.missingPrivileges.length > 0 ||
+    (isOperationName(need) && levelOfFeature(featureOfOperation(need)) === 'full');
+  let rejection = permission === 'manage_ha' ? checkHaAvailable({ quorum: record.quorum }) : null;
+  if (rejection === null && (findRejection() !== null || mayLackPrivilege)) {
+    const isObtained = await obtainAccess(context, entry, need, title);
+    if (isObtained !== null) return isObtained ? readAccessTo(context, entry) : null;
+    // An aggregator before 0.8.0 has no such check. Another user may have turned on writes since the last poll.
+    await poller.refresh();
+    rejection = findRejection();
+  }
   if (rejection === null) return readAccessTo(context, entry);
   const refusal = operationCommandMessages.notPossible({ operation: title, reason: rejection.text });
-  if (rejection.remedy === null) await context.host.notify('warning', refusal);
+  if (rejection.remedy !== 'turnOnWrites') await context.host.notify('warning', refusal);
   else if (await offerWriteAccess(context, connection.id, record.key, refusal))
-    return checkClusterAccess(context, clusterId, title, permission);
+    return checkClusterAccess(context, clusterId, title, need);
   return null;
 }
 

@@ -108,7 +108,7 @@ async function openOperationForm(
   const { model, host } = context;
   const permitted = await Promise.all(
     [...byCluster].map(async ([clusterId, guests]) =>
-      (await checkClusterAccess(context, clusterId, operations[operation].title, 'operate_guests')) === null
+      (await checkClusterAccess(context, clusterId, operations[operation].title, operation)) === null
         ? []
         : guests.map(({ vmid }) => model.guestId(clusterId, vmid)),
     ),
@@ -232,8 +232,8 @@ async function runOnCluster(
   guests: readonly Guest[],
   batch: Batch,
 ): Promise<void> {
-  const { title, progressTitle, permission, isCancellable } = operations[operation];
-  const access = await checkClusterAccess(context, clusterId, title, permission);
+  const { title, progressTitle, isCancellable } = operations[operation];
+  const access = await checkClusterAccess(context, clusterId, title, operation);
   if (access === null) return;
   if (operation === 'create_backup_job') {
     const presets = {

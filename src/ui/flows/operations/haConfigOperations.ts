@@ -50,11 +50,11 @@ export async function runHaConfigOperation(
   const { model, host } = context;
   const kind = actsOn(operation, 'rule') ? 'rule' : 'group';
   const section = sections[kind];
-  const { title, progressTitle, permission } = operations[operation];
+  const { title, progressTitle } = operations[operation];
   const entry = model.clusterEntry((await chooseCluster(context, argument, title)) ?? '');
   if (entry === undefined) return;
   if (entry.record.placementModel === section.otherModel) throw new UserFacingError(section.unsupported());
-  const access = await checkClusterAccess(context, entry.id, title, permission);
+  const access = await checkClusterAccess(context, entry.id, title, operation);
   if (access === null) return;
   await preflightSteps(access, title, [{ operation, name: 'unnamed' }]);
   if (operation.startsWith('create')) {

@@ -39,7 +39,7 @@ export async function runHaStackOperation(
   operation: OperationOn<'cluster'>,
   argument: unknown,
 ): Promise<void> {
-  const { title, progressTitle, permission } = operations[operation];
+  const { title, progressTitle } = operations[operation];
   const { model } = context;
   const clusterId = await chooseCluster(context, argument, title);
   const entry = clusterId === undefined ? undefined : model.clusterEntry(clusterId);
@@ -48,7 +48,7 @@ export async function runHaStackOperation(
   const { fencing } = entry.record;
   if (fencing.state === 'unsupported')
     throw new UserFacingError(haCommandMessages.disarmUnsupported({ cluster: name }));
-  const access = await checkClusterAccess(context, clusterId, title, permission);
+  const access = await checkClusterAccess(context, clusterId, title, operation);
   if (access === null) return;
   const { connection, cluster } = access;
   let options = {};

@@ -52,8 +52,12 @@ export async function chooseNode(
   const node = id === undefined ? undefined : model.node(id);
   const clusterId = id === undefined ? undefined : model.clusterIdOf(id);
   if (node === undefined || clusterId === undefined) return undefined;
-  const permission = operation === 'drain' ? 'operate_guests' : operations[operation].permission;
-  const access = await checkClusterAccess(context, clusterId, title, permission);
+  const access = await checkClusterAccess(
+    context,
+    clusterId,
+    title,
+    operation === 'drain' ? 'operate_guests' : operation,
+  );
   return access === null ? undefined : { ...access, node: node.name, clusterId };
 }
 

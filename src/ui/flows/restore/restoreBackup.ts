@@ -20,7 +20,7 @@ export async function restoreBackup(context: FlowContext, argument: unknown): Pr
   const { model } = context;
   const clusterId = await pickClusterId(context, argument, messages.selectCluster());
   if (clusterId === undefined) return;
-  const access = await checkClusterAccess(context, clusterId, operations.restore.title, 'operate_guests');
+  const access = await checkClusterAccess(context, clusterId, operations.restore.title, 'restore');
   if (access === null) return;
   const { name } = access.connection;
   const me = await access.active.intent.me().catch((error: unknown) => {

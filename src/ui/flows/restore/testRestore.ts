@@ -44,7 +44,7 @@ async function confirmTests(
   guests: readonly Guest[],
 ): Promise<RunRequest | null> {
   const { title, progressTitle } = operations.test_restore;
-  const access = await checkClusterAccess(context, clusterId, title, 'operate_guests');
+  const access = await checkClusterAccess(context, clusterId, title, 'test_restore');
   if (access === null) return null;
   const { active, connection, cluster } = access;
   const tests = await context.host

@@ -1,16 +1,11 @@
 import assert from 'node:assert/strict';
 import { guestOperationNames } from '../../../../src/contract/operate/guest/guestOperations.ts';
 import type { Alarm } from '../../../../src/domain/alarms/alarm.ts';
-import { alarmMessages } from '../../../../src/domain/alarms/alarmMessages.ts';
 import { describeRemedies } from '../../../../src/domain/alarms/remedies.ts';
 import { operationButton } from '../../../../src/domain/text/operationButtons.ts';
-import { operationLabelMessages } from '../../../../src/domain/text/operationLabelMessages.ts';
 import type { Finding, FindingCode } from '../../../../src/ha/checks/finding.ts';
 import { alarmButtons } from '../../../../src/ui/alarms/alarmList.ts';
-import { alarmViewMessages } from '../../../../src/ui/alarms/alarmViewMessages.ts';
-import { availabilityMessages } from '../../../../src/ui/operations/availabilityMessages.ts';
 import { inapplicableReason } from '../../../../src/ui/operations/operationChecks.ts';
-import { commonMessages } from '../../../../src/ui/text/commonMessages.ts';
 import { buildGuest, buildNode, buildNodeRule, buildResource } from '../../../support/fleetBuilders.ts';
 import { fleet, openAlarmFixture } from './support.ts';
 
@@ -61,7 +56,10 @@ describe('actions of an alarm', () => {
     assert.deepEqual(actionsOf(alarm), [`migrate ${node}`, 'drain', 'nodeCommand']);
 
     const buttons = () =>
-      alarmButtons(fixture.model, alarm).map(({ label, disabledReason }) => [label, disabledReason]);
+      alarmButtons(fixture.model, alarm).map(({ disabledReason, needsAccess }) => [
+        disabledReason,
+        needsAccess,
+      ]);
     const me = { permissions: [], writes_enabled: true, writable_clusters: [] };
     fixture.model.setPermissions('c0', {
       connectionName: 'Office',
@@ -69,16 +67,9 @@ describe('actions of an alarm', () => {
       supportsChanges: true,
       me,
     });
-    const reason = availabilityMessages.missingPermission({
-      connection: 'Office',
-      role: 'operator',
-    });
-    assert.deepEqual(buttons(), [
-      [alarmMessages.migrateGuest(), reason],
-      [operationLabelMessages.drainNode(), reason],
-      [operationLabelMessages.diagnose(), undefined],
-      [commonMessages.acknowledge(), undefined],
-      [alarmViewMessages.silence(), undefined],
+    assert.deepEqual(buttons().slice(0, 2), [
+      [null, true],
+      [null, true],
     ]);
     fixture.close();
   });

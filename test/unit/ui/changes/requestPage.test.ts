@@ -317,7 +317,7 @@ describe('the page of an approval request', () => {
               approve: { allowed: false, code: 'self_approval_not_allowed' },
             },
           }),
-          isDirect: true,
+          isOnlyUser: true,
         }),
       )[requestPageMessages.allowSelfApproval()],
       null,

@@ -89,7 +89,7 @@ describe('the Command Palette', () => {
       'proxbox.has.aggregator': false,
     });
 
-    assert.ok(commands.length <= 55, commands.join());
+    assert.ok(commands.length <= 56, commands.join());
     assert.doesNotMatch(commands.join(), /\.ha\.|HaStatus|migrate|drain|rolling|maintenance/i);
   });
 
