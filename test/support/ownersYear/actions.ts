@@ -75,11 +75,26 @@ export function freeSpace(
 
 /** Changes a job as `proxbox set-retention` does, and approves its request. */
 export async function changeJob(site: OwnedSite, cluster: string, change: JobChange): Promise<void> {
-  const preview = await previewRetention(site, change, cluster);
+  const preview = await protectAsAdvised(site, cluster, change);
   site.story.add('action', preview.notes.join(' '));
   if (preview.needs_approval)
     return approve(site, await site.request('POST', `${requestsPath}/retention`, { cluster, change }));
   requireSuccess(await operate(site, [toWireStep(retentionStep(preview))], cluster));
+}
+
+/** Protects other guests' backups for as long as a refusal advises that for another VMID. Returns the last preview. */
+async function protectAsAdvised(site: OwnedSite, cluster: string, change: JobChange) {
+  const tried = new Set<number>();
+  for (;;) {
+    const preview = await previewRetention(site, change, cluster);
+    const { blocker, storage } = preview;
+    const vmid = Number(/(?:VM|CT) (\d+)/.exec(blocker?.message ?? '')?.[1]);
+    if (blocker?.code !== 'other_guest_backups' || tried.has(vmid)) return preview;
+    tried.add(vmid);
+    site.story.add('action', `proxbox protect-backups ${vmid} --storage ${storage}`);
+    const steps = [{ verb: 'protect_backups', vmid, options: { storage } }];
+    await insist(site, cluster, async () => requireSuccess(await operate(site, steps, cluster)));
+  }
 }
 
 /** Approves and executes a request. */

@@ -77,11 +77,11 @@ export class Year {
       const problem = problems.find(
         ({ id, kind, cluster, remedy }) =>
           remedy !== undefined &&
-          !followed.has(id) &&
+          !followed.has(attemptOf({ id, kind, remedy })) &&
           (postponed.get(`${cluster} ${kind} ${remedy.title}`) ?? 0) < site.clock.now(),
       );
       if (problem === undefined) break;
-      followed.add(problem.id);
+      followed.add(attemptOf(problem));
       problems = (await this.#follow(problem)) ?? problems;
     }
     await this.#giveUp(problems);
@@ -139,4 +139,9 @@ export class Year {
     }
     return problems;
   }
+}
+
+/** The alarm about exposed backups asks for one command after another. */
+function attemptOf({ id, kind, remedy }: Pick<Problem, 'id' | 'kind' | 'remedy'>): string {
+  return kind === 'backupsExposed' ? `${id} ${remedy?.command}` : id;
 }

@@ -24,7 +24,7 @@ export function exposedBackupAlarms({ source, entry }: AlarmContext): Alarm[] {
       icon: 'archive',
       condition: messages.condition.message({ storage, guests: formatNameList(rows.map(guestLabel), 2) }),
       explanation: joinSentences(...rows.slice(0, maxExplained).flatMap(explain)),
-      nextStep: messages.nextStep(),
+      nextStep: joinSentences(messages.nextStep(), ids.size > 1 ? messages.repeatAsRoot() : null),
       // A command for root is checked for one guest at a time.
       actions: [protect, rootButton(presetButton('protect_backups', [...ids].slice(0, 1), { storage }))],
     });
