@@ -113,11 +113,13 @@ export async function openAggregator(input: OpenAggregatorOptions): Promise<Open
     recordsOf: (cluster) => collector.records(cluster),
     readSaved: (cluster) => backups.sources.inventory.loadLatest(cluster, config.callDeadlineMs),
   };
+  let { enforceNodeSafety, guards, publicUrl } = config;
   const clusters: ClusterSet = new ClusterSet(
     config,
     clock,
     (key) => ({
       readWorkInProgress: async () => store && readWorkInProgress(store, key),
+      hasStrictGuards: () => guards.strict,
       findOpenRequest: async (vmid) => store?.approvalRequests.findOpen(key, vmid),
       copySources: { ...copySources, ownKey: key },
       storedEvidence: storedEvidence(key),
@@ -137,7 +139,6 @@ export async function openAggregator(input: OpenAggregatorOptions): Promise<Open
     }),
     input.clients,
   );
-  let { enforceNodeSafety, publicUrl } = config;
   const { readers } = clusters;
   const configuredKeys = createConfiguredKeys(config.apiKeys);
   const writeServices =
@@ -236,6 +237,9 @@ export async function openAggregator(input: OpenAggregatorOptions): Promise<Open
       tls: (next) => {
         aggregator.setCertificate(next.tls);
         certificateWatch.replace(next.tls);
+      },
+      guards: (next) => {
+        guards = next.guards;
       },
       enforceNodeSafety: (next) => {
         enforceNodeSafety = next.enforceNodeSafety;

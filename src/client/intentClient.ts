@@ -54,7 +54,7 @@ import type {
 } from '../contract/model/alarms/acknowledgement.ts';
 import { type ChannelTestResult, notificationRoutes } from '../contract/notificationRoutes.ts';
 import type { Preview } from '../contract/operate/consequences.ts';
-import type { DrainPlan } from '../contract/operate/drain.ts';
+import type { DrainPlan, MaintenanceCheck } from '../contract/operate/drain.ts';
 import type { GuestOperation } from '../contract/operate/guest/guestOperations.ts';
 import {
   maxCheckedSteps,
@@ -179,6 +179,8 @@ export interface IntentClient {
   ): Promise<{ readonly results?: readonly StepCheck[]; readonly preview?: Preview | undefined }>;
   /** Returns the steps that would drain a node, without changing anything. */
   drainPlan(cluster: string, node: string): Promise<DrainPlan>;
+  /** Checks the migrations that HA makes when a node enters or leaves maintenance mode. */
+  checkMaintenance(cluster: string, node: string, action: 'enable' | 'disable'): Promise<MaintenanceCheck>;
   /** Returns the log of the last run of a guest's replication job to a node. */
   replicationLog(cluster: string, vmid: number, target: string): Promise<ReplicationLog>;
   /** Returns the steps that bring guests back to a drained node. */
@@ -279,6 +281,12 @@ export function createIntentClient(client: () => Promise<HttpClient>): IntentCli
       }),
     drainPlan: (cluster, node) =>
       call(operationRoutes.drainPlan, { params: { cluster, node }, timeoutMs: longTimeoutMs }),
+    checkMaintenance: (cluster, node, action) =>
+      call(operationRoutes.maintenanceCheck, {
+        params: { cluster, node },
+        query: { action },
+        timeoutMs: longTimeoutMs,
+      }),
     replicationLog: (cluster, vmid, target) =>
       call(operationRoutes.replicationLog, { params: { cluster, vmid, target }, timeoutMs: longTimeoutMs }),
     async returnSteps(cluster, node) {

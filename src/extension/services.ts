@@ -86,6 +86,7 @@ export function createServices(context: vscode.ExtensionContext): Services {
             ...openOptions,
             secrets,
             onRemovedElsewhere,
+            hasStrictGuards: () => getUserSetting('guards.strict') === true,
             locations: () => backend.locationSettings(getUserSetting),
             thresholds: () => backend.thresholdSettings(getUserSetting),
           }),
@@ -96,7 +97,7 @@ export function createServices(context: vscode.ExtensionContext): Services {
   disposables.add(toDisposable(() => netboxChanges.dispose()));
   disposables.add(
     vscode.workspace.onDidChangeConfiguration((event) => {
-      if (event.affectsConfiguration('proxbox.thresholds') || event.affectsConfiguration('proxbox.locations'))
+      if (['thresholds', 'locations', 'guards'].some((name) => event.affectsConfiguration(`proxbox.${name}`)))
         void registry.restartEmbedded();
       if (proxySettingNames.some((name) => event.affectsConfiguration(`http.${name}`)))
         registry.reconnectAll();

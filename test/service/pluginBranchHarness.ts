@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import type { OpenedAggregator } from '../../src/aggregator/openAggregator.ts';
 import type { PlanReply } from '../../src/contract/intent/plan.ts';
 import type { IntentRun } from '../../src/contract/intent/run.ts';
 import { enableWritesPhrase } from '../../src/contract/intent/settings.ts';
@@ -16,14 +17,18 @@ export const endpointsPath = '/plugins/proxbox/endpoints/proxmox/';
 /** The clusters `lab` and `edge`, which both have a VM 101, synced into a NetBox stand-in that has one open branch. */
 export class BranchFixture {
   readonly fixture: PluginFixture;
+  readonly opened: OpenedAggregator;
   readonly netbox: NetBoxUnderTest;
   readonly branch: BranchStandIn;
   readonly plugin: PluginClient;
   readonly admin: PluginClient;
   readonly endpoints: { readonly lab: number; readonly edge: number };
 
-  private constructor(parts: Pick<BranchFixture, 'fixture' | 'netbox' | 'plugin' | 'admin' | 'endpoints'>) {
+  private constructor(
+    parts: Pick<BranchFixture, 'fixture' | 'opened' | 'netbox' | 'plugin' | 'admin' | 'endpoints'>,
+  ) {
     this.fixture = parts.fixture;
+    this.opened = parts.opened;
     this.netbox = parts.netbox;
     this.plugin = parts.plugin;
     this.admin = parts.admin;
@@ -34,7 +39,7 @@ export class BranchFixture {
   static async start(): Promise<BranchFixture> {
     const fixture = await PluginFixture.start();
     const netbox = await startStandIn({ hasPlugin: true });
-    const { plugin, admin } = await fixture.open(['lab', 'edge'], {
+    const { opened, plugin, admin } = await fixture.open(['lab', 'edge'], {
       netboxPlugin: { encryptionKey: 'what-encrypts-credentials-of-netbox-01' },
       apiKeys: [
         {
@@ -52,7 +57,7 @@ export class BranchFixture {
     await plugin.call('POST', '/netbox/endpoint', pushedNetBox(netbox.url, netbox.token));
     await plugin.call('POST', '/proxmox/endpoints', fixture.endpoint('lab', lab));
     await plugin.call('POST', '/proxmox/endpoints', fixture.endpoint('edge', edge));
-    const started = new BranchFixture({ fixture, netbox, plugin, admin, endpoints: { lab, edge } });
+    const started = new BranchFixture({ fixture, opened, netbox, plugin, admin, endpoints: { lab, edge } });
     await started.allowWrites({ lab: true, edge: true });
     await started.sync();
     return started;

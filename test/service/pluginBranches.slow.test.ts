@@ -1,5 +1,7 @@
 import assert from 'node:assert/strict';
 import { branchChangeMessages } from '../../src/aggregator/plugin/changes/branchChangeMessages.ts';
+import { parseGuestConfig } from '../../src/pve/guestConfig.ts';
+import { toGuestIdentity } from '../../src/pve/guestIdentity.ts';
 import type { Row } from '../support/netbox/netboxRow.ts';
 import { disksPath, vmsPath } from '../support/plugin/branchStandIn.ts';
 import { eventually } from './harness.ts';
@@ -198,6 +200,28 @@ describe('a NetBox branch that is applied to Proxmox', () => {
       result?.message?.includes(branchChangeMessages.fieldsNotApplied({ fields })),
       JSON.stringify(result),
     );
+  });
+
+  it('refuses start on boot for an original whose recovered copy runs', async () => {
+    const identityOf = (cluster: string, vmid: number) =>
+      toGuestIdentity(parseGuestConfig(world.config(cluster, vmid)));
+    const recovered = {
+      vmid: 105,
+      newVmid: 101,
+      kind: 'qemu',
+      originalIdentity: identityOf('lab', 105),
+      identity: identityOf('edge', 101),
+      recovery: { source: 'lab', target: 'edge', isRunning: false },
+    };
+    for (const { api } of world.opened.writeServices?.intent.clusters ?? [])
+      Object.assign(api.copySources ?? {}, { listRecovered: async () => [recovered] });
+    const wiki = await world.vm('old-wiki');
+    world.branch.update(vmsPath, wiki, { start_on_boot: 'on' });
+    assert.equal((await world.plan()).verdicts[0]?.reason, 'other_copy_active');
+    world.branch.merge();
+    const [result] = await world.apply(world.branch.diffOf('update', wiki));
+    assert.equal(result?.reason, 'other_copy_active');
+    assert.notEqual(world.config('lab', 105).onboot, '1');
   });
 
   it('gives a new container start on boot and one address per family, and names the others', async () => {

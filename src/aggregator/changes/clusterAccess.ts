@@ -97,6 +97,10 @@ export interface ClusterApi {
   readonly canView?: ((cluster: string) => boolean) | undefined;
   /** Set if `root` will make the change, so that the token needs no right to. Collects the checks that it cannot make. */
   readonly forRoot?: { readonly unchecked: Set<string> };
+  /** Returns `guards.strict` of the configuration. Default: off. */
+  hasStrictGuards?(): boolean;
+  /** Collects the warnings of the rules that could not check one change. */
+  readonly unchecked?: Set<string>;
   /** Whether the token is deliberately limited to some guests, so that it cannot read quorum, HA or others' tasks. */
   readonly onlyMyGuests?: boolean;
   /** `null` without a store. */

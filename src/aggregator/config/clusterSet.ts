@@ -13,6 +13,7 @@ type StoreAccess = (
 ) => Pick<
   ClusterApi,
   | 'readWorkInProgress'
+  | 'hasStrictGuards'
   | 'findOpenRequest'
   | 'copySources'
   | 'storedEvidence'

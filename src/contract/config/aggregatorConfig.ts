@@ -158,6 +158,15 @@ export const approvalsConfigSchema = lazyStrictObject(() => ({
 }));
 export type ApprovalsConfig = z.infer<typeof approvalsConfigSchema>;
 
+const guardsConfigSchema = lazyStrictObject(() => ({
+  strict: z
+    .boolean()
+    .default(false)
+    .describe(
+      'Refuses a change if the API token lacks a privilege that one of its safety checks needs. Otherwise, the change is made with a warning.',
+    ),
+}));
+
 const listenConfigSchema = lazyStrictObject(() => ({
   host: z
     .string()
@@ -237,6 +246,7 @@ export const aggregatorConfigSchema = z
       .describe(
         'Refuses a risky reboot or shutdown of a node for all callers, unless they accept the risks. `init` turns it on.',
       ),
+    guards: guardsConfigSchema.prefault({}).describe('The safety checks of changes.'),
     thresholds: thresholdsConfigSchema.optional().describe('The alarm thresholds of all clusters.'),
     notifications: notificationsConfigSchema.prefault({}).describe('Where alarms are sent.'),
     netbox: netboxConfigSchema.optional().describe('The NetBox instance to sync.'),

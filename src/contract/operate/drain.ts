@@ -42,3 +42,10 @@ export const drainPlanSchema = lazyObject(() => ({
     ),
 }));
 export type DrainPlan = z.infer<typeof drainPlanSchema>;
+
+/** Whether HA can safely move the guests of a node for maintenance mode. */
+export const maintenanceCheckSchema = lazyObject(() => ({
+  refusal: z.object({ code: z.string(), message: z.string() }).nullable(),
+  warnings: z.array(z.string()).describe('What the API token could not check.'),
+}));
+export type MaintenanceCheck = z.infer<typeof maintenanceCheckSchema>;

@@ -11,6 +11,16 @@ export type Effect =
     }
   | { readonly kind: 'stopGuest' }
   | { readonly kind: 'takeNodeAway'; readonly acceptedRisks: readonly OutageRiskKind[] | undefined }
+  | {
+      /** The node starts its guests that have Start at boot. */
+      readonly kind: 'bootNode';
+      /** Whether the user confirms that no guest with a second copy is among them. */
+      readonly copiesStayOff?: boolean;
+    }
+  | {
+      /** The node becomes available to HA, which moves the guests that prefer it. */
+      readonly kind: 'returnNode';
+    }
   | { readonly kind: 'removeSnapshot'; readonly name: string }
   | { readonly kind: 'removeDisk'; readonly disk: string }
   | {
@@ -25,7 +35,9 @@ export type Effect =
       /** The guest's job to `target` runs, which makes the replica equal to the guest. */
       readonly kind: 'overwriteReplica';
       readonly target: string;
-      readonly ifJobIs?: 'enabled' | 'disabled';
+      readonly ifJobIs?: 'enabled';
+      /** Whether a migration runs the job, which it does even if the job is disabled. */
+      readonly isMigration?: boolean;
       readonly acceptsNewerData?: boolean;
     };
 

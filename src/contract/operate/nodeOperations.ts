@@ -28,6 +28,7 @@ const services = startableServices.join(', ');
 export const nodeOperations = {
   reboot_node: {
     ...powerOff,
+    effects: (options) => [...powerOff.effects(options), { kind: 'bootNode' }],
     title: messages.rebootNode(),
     shortTitle: messages.reboot(),
     progressTitle: messages.rebootNodeProgress(),
@@ -49,11 +50,16 @@ export const nodeOperations = {
     progressTitle: messages.wakeNodeProgress(),
     command: 'proxbox.node.wake',
     cli: { summary: messages.wakeNodeSummary() },
-    options: {},
+    options: {
+      copies_stay_off: { type: 'flag', description: messages.copiesStayOffOption(), isOptional: true },
+    },
     requiredPrivileges: powerOff.requiredPrivileges,
     nodePower: 'on',
     isImmediate: true,
-    effects: noEffects,
+    effects: (options) => [
+      { kind: 'bootNode', copiesStayOff: options.copies_stay_off === true },
+      { kind: 'returnNode' },
+    ],
   },
   start_service: {
     ...onNode,

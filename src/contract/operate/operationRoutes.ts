@@ -6,7 +6,7 @@ import { outageRiskKinds, outageRiskSchema } from '../model/nodeOutage.ts';
 import { plainLine } from '../plainLine.ts';
 import { noParams, noQuery, route, segment, vmid } from '../routeDefinition.ts';
 import { previewSchema } from './consequences.ts';
-import { drainPlanSchema } from './drain.ts';
+import { drainPlanSchema, maintenanceCheckSchema } from './drain.ts';
 import { guestOperationNames } from './guest/guestOperations.ts';
 import { operationNames, operations } from './operations.ts';
 import { optionChoicesSchema } from './optionChoices.ts';
@@ -270,6 +270,19 @@ export const operationRoutes = {
     params: z.strictObject({ cluster: segment, node: segment }),
     query: noQuery,
     reply: drainPlanSchema,
+  }),
+  maintenanceCheck: route({
+    method: 'GET',
+    path: '/operate/clusters/{cluster}/nodes/{node}/maintenance',
+    isPublic: false,
+    isCostly: true,
+    scope: 'cluster',
+    summary: 'Checks the migrations that HA makes when a node enters or leaves maintenance mode',
+    params: z.strictObject({ cluster: segment, node: segment }),
+    query: z.strictObject({
+      action: z.enum(['enable', 'disable']).optional().describe('Default: `enable`.'),
+    }),
+    reply: maintenanceCheckSchema,
   }),
   returnPlan: route({
     method: 'GET',

@@ -83,6 +83,8 @@ export interface OpenConnectionOptions {
   readonly remote?: RemoteWindow | undefined;
   /** Number of days that embedded aggregators retain the timeline. */
   readonly timelineRetentionDays: () => number;
+  /** `guards.strict` of embedded aggregators. */
+  readonly hasStrictGuards?: () => boolean;
   /** The alarm thresholds of embedded aggregators. */
   readonly thresholds?: () => ThresholdsConfig;
   /** The declared locations of storages, for embedded aggregators. */
@@ -196,6 +198,7 @@ function createClient(setting: ConnectionSetting, options: OpenConnectionOptions
           })),
         },
         history: { retentionDays: options.timelineRetentionDays() },
+        guards: { strict: options.hasStrictGuards?.() ?? false },
         locations: options.locations?.() ?? [],
         thresholds: options.thresholds?.() ?? {},
       },

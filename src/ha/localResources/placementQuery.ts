@@ -117,6 +117,7 @@ export type PlacementTopic =
   | 'storageSpace'
   | 'diskCopy'
   | 'volumeUse'
+  | 'replicaData'
   | 'replica'
   | 'replicationJob'
   | 'localFile'

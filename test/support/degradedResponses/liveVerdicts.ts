@@ -4,8 +4,8 @@ import { readLiveGuest } from '../../../src/aggregator/changes/approvals/guestSn
 import { readLastBackup } from '../../../src/aggregator/changes/approvals/readLastBackup.ts';
 import { readAffectedUse } from '../../../src/aggregator/changes/approvals/volumeGuard.ts';
 import { compareDeletions } from '../../../src/aggregator/changes/consequences/compareDeletions.ts';
+import { volumeFindings } from '../../../src/aggregator/changes/guards/guestData/volumeFindings.ts';
 import { readOutageInputs } from '../../../src/aggregator/changes/guards/nodes/readOutageInputs.ts';
-import { volumeFindings } from '../../../src/aggregator/changes/preflight/volumeFindings.ts';
 import { ClusterProbe } from '../../../src/aggregator/changes/probe/clusterProbe.ts';
 import { checkOutage } from '../../../src/ha/prediction/checkOutage.ts';
 import { startGuest, stopGuest } from '../../../src/simulator/world/guestJobs.ts';
@@ -55,7 +55,11 @@ const deletionVerdict = {
       new ClusterProbe(cluster.intentCluster.api),
     );
     const use = await readAffectedUse(destroyGuest, subject, cluster.intentCluster);
-    return blocker === null && volumeFindings(use).length === 0 && sideEffects.length === 0;
+    return (
+      blocker === null &&
+      volumeFindings(use, cluster.intentCluster.api).length === 0 &&
+      sideEffects.length === 0
+    );
   },
 };
 

@@ -1,13 +1,15 @@
 import assert from 'node:assert/strict';
+import { guardMessages } from '../../../src/aggregator/changes/guards/guardMessages.ts';
 import { enableWrites } from '../alarmLifecycle/contradictions.ts';
 import { perform, type Step } from '../alarmLifecycle/scenario.ts';
 import { jumpMs } from '../alarmLifecycle/site.ts';
+import { messagePattern } from '../messagePattern.ts';
 import { RefusalSite } from './refusalSite.ts';
 import type { Answer, RefusalScenario, RefusalScenarios } from './scenario.ts';
-import { degradedReaders, failedReads, filteringTokens } from './withholdings.ts';
+import { degradedReaders, failedReads, filteringTokens, omittedFields } from './withholdings.ts';
 
-/** Whether every hazard gets every withholding. */
-const isExhaustive = process.env.PROXBOX_TEST_SAMPLES !== undefined;
+/** Whether each field of each response is also omitted in turn, which doubles the duration. */
+const omitsFields = process.env.PROXBOX_TEST_SAMPLES !== undefined;
 
 /** Declares the tests of a guard: `describeRefusals<typeof diskRules>('deleting a disk', { … })`. */
 export function describeRefusals<Rules>(change: string, table: RefusalScenarios<Rules>): void {
@@ -23,7 +25,7 @@ function declareTests(scenario: RefusalScenario): void {
   const hazards = Object.entries(scenario.hazards);
   assert.ok(hazards.length > 0, 'a scenario needs a hazard');
   for (const [index, [title, hazard]] of hazards.entries())
-    it(`is refused if ${title}`, () => checkHazard(scenario, hazard, index === 0 || isExhaustive));
+    it(`is refused if ${title}`, () => checkHazard(scenario, hazard, index === 0));
   for (const [title, step] of Object.entries(scenario.harmless ?? {}))
     it(`is permitted if ${title}`, () =>
       withSite(scenario, async (site) => {
@@ -32,9 +34,8 @@ function declareTests(scenario: RefusalScenario): void {
       }));
 }
 
-/** @param isThorough whether reads are also forbidden, malformed and filtered, besides failing. */
-async function checkHazard(scenario: RefusalScenario, hazard: Step, isThorough: boolean): Promise<void> {
-  if (scenario.executes && isThorough) await withSite(scenario, (site) => expectPermitted(site, scenario));
+async function checkHazard(scenario: RefusalScenario, hazard: Step, isFirst: boolean): Promise<void> {
+  if (scenario.executes && isFirst) await withSite(scenario, (site) => expectPermitted(site, scenario));
   await withSite(scenario, async (site) => {
     const twinPaths = scenario.executes ? [] : await expectPermitted(site, scenario);
     await perform(site, hazard);
@@ -42,23 +43,44 @@ async function checkHazard(scenario: RefusalScenario, hazard: Step, isThorough: 
     const allPaths = [...paths, ...twinPaths];
     const withholdings = [
       ...failedReads(site, paths),
-      ...(isThorough ? degradedReaders(site, allPaths, ['forbidden', 'malformed']) : []),
-      ...(isThorough ? await filteringTokens(site) : []),
+      ...degradedReaders(site, allPaths, ['forbidden', 'malformed']),
+      ...(isFirst && omitsFields ? omittedFields(site, allPaths) : []),
+      ...(await filteringTokens(site)),
     ];
     const permittedWith: string[] = [];
+    await setStrict(site, false);
     for (const [title, apply] of withholdings) {
-      const allowed = scenario.exceptions?.find(({ when }) => when.test(title))?.warning;
-      if (typeof allowed === 'string') continue;
       const restore = apply();
-      const { code, warnings = [] } = await scenario.attempt(site);
+      const fault = await findFault(site, scenario, /^token without| forbidden$/.test(title));
       restore();
-      if (code === null && !warnings.some((warning) => allowed?.test(warning))) permittedWith.push(title);
+      if (fault !== null) permittedWith.push(`${title} (${fault})`);
     }
     assert.ok(permittedWith.length === 0, `permitted with: ${permittedWith.join('; ')}`);
     // Otherwise, a lasting effect of one withholding could have caused all later refusals.
     await expectRefused(site, scenario);
   });
 }
+
+/**
+ * Only a missing privilege may turn a refusal into a warning that names it, and never with `guards.strict`. That
+ * setting only adds refusals, so an attempt is repeated with it only if it was permitted.
+ */
+async function findFault(
+  site: RefusalSite,
+  { attempt }: RefusalScenario,
+  lacksPrivilege: boolean,
+): Promise<string | null> {
+  const { code, warnings = [] } = await attempt(site);
+  if (code !== null) return null;
+  if (!lacksPrivilege) return 'unread';
+  if (!warnings.some((text) => messagePattern(guardMessages.checkNeeds).test(text))) return 'no warning';
+  await setStrict(site, true);
+  const strict = await attempt(site);
+  await setStrict(site, false);
+  return strict.code === null ? 'strict' : null;
+}
+
+const setStrict = (site: RefusalSite, strict: boolean) => site.configure({ guards: { strict } });
 
 /** Runs a test on a scenario's staged site. */
 export async function withSite(
@@ -68,6 +90,8 @@ export async function withSite(
   const site = new RefusalSite(scenario.site);
   try {
     await perform(site, scenario.prepare ?? []);
+    // Strict guards must permit every harmless case, unless the token is limited to a pool.
+    site.config.guards ??= { strict: !site.config.clusters[0]?.onlyMyGuests };
     await site.start();
     await site.run(jumpMs);
     await enableWrites(site);

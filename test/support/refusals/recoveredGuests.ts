@@ -76,5 +76,5 @@ export const planGuest =
         return findings.find(({ code }) => code === 'original_active') ?? assert.fail();
       if (status !== 'ready') return findings[0] ?? { code: status };
       if (plan.confirmation !== null && !isConfirmed) return { code: 'confirmation_required' };
-      return plan.blockers[0] ?? { code: null, warnings: findings.map(({ code }) => code) };
+      return plan.blockers[0] ?? { code: null, warnings: findings.map(({ message }) => message) };
     });

@@ -1,4 +1,4 @@
-import type { Reason, Step } from '../alarmLifecycle/scenario.ts';
+import type { Step } from '../alarmLifecycle/scenario.ts';
 import type { Site } from '../alarmLifecycle/site.ts';
 import type { SiteOptions } from '../alarmLifecycle/siteOptions.ts';
 
@@ -7,20 +7,12 @@ export interface Answer {
   /** The reason for the refusal; `null` if the change is permitted. */
   readonly code: string | null;
   readonly message?: string | null | undefined;
-  /** The codes or texts of the warnings that come with a permission. */
+  /** The texts of the warnings that come with a permission. */
   readonly warnings?: readonly string[] | undefined;
 }
 
 /** Asks the product for a change, through its routes. A refused attempt must be repeatable. */
 export type Attempt = (site: Site) => Promise<Answer>;
-
-/** A documented case in which the product permits a change although it could not check it. */
-export interface Exception {
-  /** Matches the titles of `withholdings.ts`, such as `backupJobs forbidden` or `token without /vms/101`. */
-  readonly when: RegExp;
-  /** The warning that the permission must have, or the reason that there is none. */
-  readonly warning: RegExp | Reason;
-}
 
 /** One reason for refusing a change. `describeRefusals.ts` runs it. */
 export interface RefusalScenario {
@@ -39,7 +31,6 @@ export interface RefusalScenario {
   readonly code: string;
   /** Tells apart the rules that share a code. */
   readonly message?: RegExp;
-  readonly exceptions?: readonly Exception[];
 }
 
 /** At least one scenario for each of a guard's rules. */

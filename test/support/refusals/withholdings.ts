@@ -34,6 +34,15 @@ export function degradedReaders(
     .map((degradation) => degrade(site, degradation));
 }
 
+/** Without these, a response describes a harmless cluster. A backup's type and VMID then come from its name. */
+const defaultedFields =
+  /^(?:snapshots .* snapstate|resources .* (?:hastate|pool)|.* (?:enabled|protected|prune-backups|keep-\w+)|options .*|storageContent .* (?:subtype|vmid|state))$/;
+
+/** Omits each field of the endpoints that these requests use. */
+export function omittedFields(site: Site, paths: readonly string[]): Withholding[] {
+  return degradedReaders(site, paths, ['missingField']).filter(([title]) => !defaultedFields.test(title));
+}
+
 /** Takes one privilege or one path from the token, which keeps its other privileges for changes. */
 export async function filteringTokens(site: RefusalSite): Promise<Withholding[]> {
   const original = site.permissions;

@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import type { PlanReply } from '../../../src/contract/intent/plan.ts';
 import type { IntentRun } from '../../../src/contract/intent/run.ts';
-import type { DrainPlan } from '../../../src/contract/operate/drain.ts';
+import type { DrainPlan, MaintenanceCheck } from '../../../src/contract/operate/drain.ts';
 import { operationRoutes, type RootCommand } from '../../../src/contract/operate/operationRoutes.ts';
 import { routePath } from '../../../src/contract/routeDefinition.ts';
 import { requestsPath } from '../alarmLifecycle/freeSpace.ts';
@@ -23,10 +23,13 @@ export interface WritePath {
 export const pluginKey = 'key-of-the-netbox-plugin-0123456789';
 const cluster = 'sim';
 
-const resultOf = ({ results: [first] }: IntentRun): Answer => ({
-  code: first?.status === 'succeeded' ? null : (first?.reason ?? 'failed'),
-  message: first?.message,
-});
+function resultOf({ results }: IntentRun): Answer {
+  const first = results.find(({ status }) => status !== 'skipped') ?? results[0];
+  return {
+    code: first?.status === 'succeeded' ? null : (first?.reason ?? 'failed'),
+    message: first?.message,
+  };
+}
 
 export function byOperation(verb: string, subject: number | object, options: object = {}): WritePath {
   const step = { verb, ...(typeof subject === 'number' ? { vmid: subject } : subject), options };
@@ -123,4 +126,20 @@ export function byRollingUpdate(node: string, code: string, reason: RegExp): Wri
       }),
     );
   return { title: 'a rolling update', previews: { preview } };
+}
+
+/** The check that precedes the command for maintenance mode. */
+export const checkMaintenance =
+  (node: string, action: 'enable' | 'disable'): Attempt =>
+  (site) =>
+    answerOf<MaintenanceCheck>(
+      site.send(
+        'GET',
+        `${routePath(operationRoutes.maintenanceCheck.path, { cluster, node })}?action=${action}`,
+      ),
+      ({ refusal, warnings }) => refusal ?? { code: null, warnings },
+    );
+
+export function byMaintenance(node: string, action: 'enable' | 'disable'): WritePath {
+  return { title: `maintenance mode (${action})`, previews: { check: checkMaintenance(node, action) } };
 }

@@ -195,7 +195,7 @@ export class ApprovalService {
       );
     }
     const volumeUse = await this.guests.volumeUse(actionOf(record), { ...record, node: live.node }, cluster);
-    requireUnusedVolumes(volumeUse, approvalRequestMessages.notApprovedNow());
+    requireUnusedVolumes(volumeUse, cluster, approvalRequestMessages.notApprovedNow());
     const activity = await this.guests.readActivity(record, live, cluster);
     return { fingerprint: approvalFingerprint(live.snapshot), activity, volumeGaps: volumeGaps(volumeUse) };
   }

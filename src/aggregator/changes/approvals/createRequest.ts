@@ -110,7 +110,7 @@ export async function createRequest(
     actor,
     request,
   );
-  requireUnusedVolumes(volumeUse, approvalRequestMessages.notCreated());
+  requireUnusedVolumes(volumeUse, cluster, approvalRequestMessages.notCreated());
   const entry = await beginAuditEntry(options, {
     actor: actor.actor,
     keyId: actor.keyId,

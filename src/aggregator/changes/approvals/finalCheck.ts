@@ -6,7 +6,7 @@ import type { ApprovalRequestRecord } from '../../store/repositories/approvalReq
 import { ChangeRejectedError } from '../changeRejectedError.ts';
 import type { IntentCluster } from '../clusterAccess.ts';
 import { firstRefusal, type Refusal, type Rules, refuse } from '../guards/rules.ts';
-import { volumeBlocker, volumeWarnings } from '../preflight/volumeFindings.ts';
+import { firstBlocker } from '../preflight/findings.ts';
 import { volumeUseMessages } from '../preflight/volumeUseMessages.ts';
 import { hasQuorumForChanges } from '../probe/membership.ts';
 import { actionOf } from './actions/guardedActions.ts';
@@ -15,7 +15,7 @@ import { approvedStateOf } from './approvedState.ts';
 import { hasLostTag } from './guestReplacement.ts';
 import { approvalFingerprint, type LiveGuest } from './guestSnapshot.ts';
 import { guestUnreadable, type LiveGuests } from './liveGuests.ts';
-import { volumeGaps } from './volumeGuard.ts';
+import { requestFindings, volumeGaps } from './volumeGuard.ts';
 
 /** The final check of a guest before an approved request is sent to Proxmox. */
 
@@ -60,8 +60,12 @@ export const executionRules = {
     const use = await guests.volumeUse(actionOf(record), record, cluster);
     const acceptedGaps = new Set(approvedStateOf(record).volumeGaps);
     const hasNewGap = volumeGaps(use).some((gap) => !acceptedGaps.has(gap));
-    const message = joinSentences(...volumeWarnings(use), volumeUseMessages.uncheckedSinceApproval());
-    return volumeBlocker(use) ?? (hasNewGap && { code: volumeUseUnknown, message });
+    const findings = requestFindings(use, cluster);
+    const message = joinSentences(
+      ...findings.map((gap) => gap.message),
+      volumeUseMessages.uncheckedSinceApproval(),
+    );
+    return firstBlocker(findings) ?? (hasNewGap && { code: volumeUseUnknown, message });
   },
   async usedSinceApproval({ record, live, cluster, guests }) {
     const activity = await guests.activitySinceApproval(record, live, cluster);

@@ -1,13 +1,13 @@
 import { guestLabel } from '../../../contract/guestName.ts';
 import type { RequestPreview } from '../../../contract/intent/approvalRequest.ts';
 import { HttpFailure } from '../../../http/httpFailure.ts';
-import { volumeBlocker, volumeFindings } from '../preflight/volumeFindings.ts';
+import { firstBlocker } from '../preflight/findings.ts';
 import { approvalRequestMessages } from './approvalRequestMessages.ts';
 import { toWireTarget } from './approvalRequestView.ts';
 import { checkNewRequest } from './createRequest.ts';
 import { guestUnreadable } from './liveGuests.ts';
 import { readLastBackup } from './readLastBackup.ts';
-import { withVolumeEffects } from './volumeGuard.ts';
+import { requestFindings, withVolumeEffects } from './volumeGuard.ts';
 
 /** Runs the checks of a new request and lists what it would destroy. It stores nothing and does not tag the guest. */
 export async function previewRequest(
@@ -32,14 +32,15 @@ export async function previewRequest(
   ]).catch((error: unknown) => {
     throw error instanceof HttpFailure ? guestUnreadable(cluster, guest, error) : error;
   });
-  const obstacle = volumeBlocker(volumeUse) ?? blocker;
+  const findings = requestFindings(volumeUse, cluster);
+  const obstacle = firstBlocker(findings) ?? blocker;
   return {
     ...guest,
     ...toWireTarget(target),
     action: action.name,
     name: live.snapshot.name,
     metadata_snapshot: live.snapshot,
-    side_effects: withVolumeEffects(volumeFindings(volumeUse), sideEffects),
+    side_effects: withVolumeEffects(findings, sideEffects),
     last_backup: lastBackup,
     blocker: obstacle && { code: obstacle.code, message: obstacle.message },
   };

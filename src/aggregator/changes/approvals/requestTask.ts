@@ -93,7 +93,7 @@ export class RequestTask extends ClaimedRequest<ApprovalRequestRecord> {
     call: () => Promise<unknown>,
   ): Promise<Result> {
     const { taskRunner, clock, requireAuthority } = this.#options;
-    if (!this.#hasSent)
+    if (!this.#hasSent && !(await actionOf(this.record).canResume?.(this.record, this.#cluster, clock.now())))
       throw new ChangeRejectedError(409, 'interrupted', approvedActionMessages.interrupted());
     await requireAuthority();
     await this.change({ lease_expires_at_ms: clock.now() + sendLeaseMs });

@@ -4,8 +4,10 @@ import type { PlanFinding } from '../../../contract/intent/plan.ts';
 import type { ApprovalRequestRecord } from '../../store/repositories/approvalRequestRepository.ts';
 import { ChangeRejectedError } from '../changeRejectedError.ts';
 import type { IntentCluster } from '../clusterAccess.ts';
-import { warning } from '../preflight/findings.ts';
-import { describeFailedSearch, volumeBlocker, volumeFindings } from '../preflight/volumeFindings.ts';
+import { guardMessages } from '../guards/guardMessages.ts';
+import { describeFailedSearch, volumeFindings } from '../guards/guestData/volumeFindings.ts';
+import { notChecked } from '../guards/notChecked.ts';
+import { firstBlocker, warning } from '../preflight/findings.ts';
 import { readVolumeUse, type VolumeUse } from '../preflight/volumeUse.ts';
 import { ClusterProbe } from '../probe/clusterProbe.ts';
 import type { ActionSubject, GuardedAction } from './actions/guardedAction.ts';
@@ -27,9 +29,19 @@ export async function readAffectedUse(
   );
 }
 
-/** Throws a 409 if another guest uses a volume. `consequence` is the sentence that ends the message. */
-export function requireUnusedVolumes(use: VolumeUse, consequence: string): void {
-  const blocker = volumeBlocker(use);
+/** Returns the findings about a request's volumes, and about what a token for one pool cannot check. */
+export function requestFindings(use: VolumeUse, { api }: IntentCluster): PlanFinding[] {
+  const activity = {
+    code: 'activity_unknown',
+    text: guardMessages.activityHidden(),
+    needs: { 'Sys.Audit': '/' },
+  };
+  return [...volumeFindings(use, api), ...(api.onlyMyGuests ? [notChecked(api, activity)] : [])];
+}
+
+/** Throws a 409 if one of the {@link requestFindings} blocks. `consequence` is the sentence that ends the message. */
+export function requireUnusedVolumes(use: VolumeUse, cluster: IntentCluster, consequence: string): void {
+  const blocker = firstBlocker(requestFindings(use, cluster));
   if (blocker !== null) throw new ChangeRejectedError(409, blocker.code, `${blocker.message} ${consequence}`);
 }
 
@@ -38,7 +50,7 @@ export function volumeGaps(use: VolumeUse): string[] {
   return [
     ...[...use.unreadable, ...use.offline].map(({ vmid }) => String(vmid)),
     ...(use.mayHaveHiddenGuests ? ['hidden'] : []),
-    ...(use.mayHaveAliases ? ['aliases'] : []),
+    ...(use.hiddenStorage !== undefined ? ['aliases'] : []),
   ];
 }
 
@@ -74,7 +86,7 @@ export class DisplayedVolumeFindings {
     const cached = this.#searches.get(record.id);
     if (cached !== undefined) return cached.findings;
     const findings = readAffectedUse(actionOf(record), record, cluster).then(
-      volumeFindings,
+      (use) => requestFindings(use, cluster),
       (error: unknown) => [warning(volumeUseUnknown, describeFailedSearch(error))],
     );
     const search = { findings, expiresMs: Number.POSITIVE_INFINITY };

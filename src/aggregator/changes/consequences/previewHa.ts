@@ -3,7 +3,7 @@ import { type Consequence, changesHaConfig, type HaMove } from '../../../contrac
 import type { PredictedMove } from '../../../ha/checks/predictChange.ts';
 import type { ClusterSnapshot } from '../../../ha/prediction/clusterSnapshot.ts';
 import { unknownCapabilities } from '../../collect/model/knownCapabilities.ts';
-import { guardMove } from '../guards/guardEffects.ts';
+import { guardMove } from '../guards/replicas/haMoves.ts';
 import { blocked, warning } from '../preflight/findings.ts';
 import type { ClusterProbe } from '../probe/clusterProbe.ts';
 import { unknownCapacity } from './compareCapacity.ts';

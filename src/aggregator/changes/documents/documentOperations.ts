@@ -19,7 +19,7 @@ import { readText } from '../../../pve/values.ts';
 import { GuestTasks } from '../../collect/tasks/guestTasks.ts';
 import { changeServiceMessages } from '../changeServiceMessages.ts';
 import type { ClusterApi } from '../clusterAccess.ts';
-import { guardEffects } from '../guards/guardEffects.ts';
+import { effectFindings } from '../guards/guardEffects.ts';
 import { cloneSourceOf } from '../guest/cloneSource.ts';
 import type { PreparedChange } from '../guest/preparedChange.ts';
 import { accessFindings } from '../operations/accessFindings.ts';
@@ -175,8 +175,7 @@ async function guardFindings(
   if (guest?.node == null) return [];
   const effects = steps.flatMap(({ operation, options }) => effectsOf(operation, options));
   try {
-    const found = await guardEffects(effects, guest, probe);
-    return found === null ? [] : [blocked(found.code, found.message)];
+    return await effectFindings(effects, guest, probe);
   } catch (error) {
     if (!(error instanceof HttpFailure)) throw error;
     return [blocked('not_readable', planFindingMessages.dependencyUnreadable({ error: error.message }))];

@@ -1,19 +1,17 @@
+import type { PlanFinding } from '../../../contract/intent/plan.ts';
 import type { Effect } from '../../../contract/operate/effects.ts';
-import { effectsOf } from '../../../contract/operate/operations.ts';
+import { advice, blocked } from '../preflight/findings.ts';
 import type { ClusterProbe } from '../probe/clusterProbe.ts';
 import { toNewJob } from './backups/jobEdit.ts';
 import { guardScheduledBackups } from './backups/jobRules.ts';
 import { guardJobEdit, guardRetention } from './backups/retentionRules.ts';
+import { guardBoot } from './duplicates/guardBoot.ts';
 import { guardRun } from './duplicates/runRules.ts';
 import { guardDiskRemoval } from './guestData/movedDiskRules.ts';
 import { nodeWorkRules, snapshotWorkRules } from './otherWorkRules.ts';
 import { stopRules } from './ownGuest.ts';
-import {
-  guardNewReplica,
-  guardReplicaOverwrite,
-  guardReplicaRemoval,
-  guardShutdownMoves,
-} from './replicas/replicaRules.ts';
+import { guardFailbacks, guardShutdownMoves } from './replicas/haMoves.ts';
+import { guardNewReplica, guardReplicaOverwrite, guardReplicaRemoval } from './replicas/replicaRules.ts';
 import { firstRefusal, type Refusal } from './rules.ts';
 
 /** The entry to the safety rules, for operations, documents, approval requests and commands for root. */
@@ -39,14 +37,17 @@ export async function guardEffects(
   return null;
 }
 
-/** Returns why a guest must not move to a node, whether a user or HA migrates it. Rejects like {@link guardEffects}. */
-export async function guardMove(
+/** Like {@link guardEffects}, for a plan. Returns the blocker, or else a warning for each rule that could not check. */
+export async function effectFindings(
+  effects: readonly Effect[],
+  subject: EffectSubject,
   probe: ClusterProbe,
-  vmid: number | null,
-  target: string,
-): Promise<Refusal | null> {
-  const guest = (await probe.facts()).guests.get(vmid ?? 0);
-  return guest === undefined ? null : guardEffects(effectsOf('migrate', { target }), guest, probe);
+): Promise<PlanFinding[]> {
+  const unchecked = new Set<string>();
+  const refusal = await guardEffects(effects, subject, probe.collecting(unchecked));
+  return refusal === null
+    ? [...unchecked].map((text) => advice('not_checked', text))
+    : [blocked(refusal.code, refusal.message)];
 }
 
 async function guardEffect(
@@ -63,6 +64,8 @@ async function guardEffect(
         update: (await api.readWorkInProgress?.())?.runningUpdate,
       })) ?? guardShutdownMoves(probe, node ?? '')
     );
+  if (effect.kind === 'bootNode') return guardBoot(probe, node ?? '', effect);
+  if (effect.kind === 'returnNode') return guardFailbacks(probe, { returningNode: node ?? '' });
   if (effect.kind === 'changeRetention') return guardRetention(probe, effect.job, effect.retention);
   if (kind === null || vmid === null) throw new Error(`${effect.kind} needs a guest`);
   const guest = { kind, vmid, node: node ?? '', name };

@@ -1,7 +1,22 @@
 import { defineMessages } from '../../../base/messageCatalog.ts';
 
-/** The refusals of starting or recovering a guest, and of disturbing other work. */
+/** The refusals of starting or recovering a guest, of disturbing other work, and of unchecked changes. */
 export const guardMessages = defineMessages('guard', {
+  privilegeOnPath: '{privilege} on {path}',
+  checkNeeds: 'For that check, the API token needs {privileges}.',
+  strictRefusal: 'Grant that access and try again, or turn off "guards.strict" to accept unchecked changes.',
+  retryRead: 'Try again when Proxmox returns that list.',
+  guestListMalformed: 'The list of guests has a row that could not be read.',
+  startsAtBoot: '{guest} may start when {node} boots. Turn off its Start at boot first.',
+  confirmBootOff:
+    'That setting cannot be read while the node is off. If it is off, use "proxbox wake-node" with --copies-stay-off, or wake the node in Proxmox.',
+  bootGuestHidden: '{guest} has a second copy since a recovery, and was not checked for Start at boot.',
+  poolJobsHidden:
+    'The backup jobs of the pool {pool} were not checked, and may prune the backups of this guest.',
+  haGuestsHidden: 'HA may migrate guests that the API token cannot see. Their replicas were not checked.',
+  replicaHidden: 'The replica on {target} was not checked for data that {guest} lacks.',
+  activityHidden:
+    'Starts by other users, the requested HA state and the health of ZFS pools are not checked.',
   running: '{guest} is running on {cluster}. Shut it down first.',
   haStarts:
     'HA is going to start {guest} on {cluster}, which needs quorum. If the start fails, remove that guest from HA first.',
@@ -12,6 +27,8 @@ export const guardMessages = defineMessages('guard', {
     '{guest} on {cluster} could not be read. Check that the API token has VM.Audit on it, and try again.',
   replacementOffline:
     '{guest} on {cluster} cannot be reached, and may still run. Shut it down when it responds, and turn off its Start at boot. If it stays off, start this guest in Proxmox.',
+  replacementLastSeenOff:
+    'Its copy, {guest} on {cluster}, cannot be reached. It was off when last seen. Make sure that it still is.',
   replacementStartsAtBoot: '{guest} on {cluster} has Start at boot. Turn that off first.',
   sourceLostMeanwhile:
     'The original of this guest can no longer be checked. Repeat the recovery, and confirm that it is off.',

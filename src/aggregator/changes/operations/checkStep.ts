@@ -56,6 +56,13 @@ export interface CheckOptions {
   readonly preview?: Previewer | undefined;
 }
 
+/** A step that may be sent. */
+interface CheckedStep {
+  readonly subject: Subject;
+  /** The warnings of the rules that could not check it. */
+  readonly unchecked: readonly string[];
+}
+
 /** Why a step is not sent: it cannot work, or there is nothing to do. */
 export interface StepRejection {
   readonly status: 'failed' | 'skipped';
@@ -68,11 +75,14 @@ export interface StepRejection {
 /** Checks every precondition of a step against the live cluster, and returns its subject if the step may be sent. */
 export async function checkStep(
   step: ParsedStep,
-  { cluster, actor, settings, withStoreRetry, preview }: CheckOptions,
-): Promise<{ readonly subject: Subject } | StepRejection> {
+  checkOptions: CheckOptions,
+): Promise<CheckedStep | StepRejection> {
+  const { cluster, actor, settings, withStoreRetry, preview } = checkOptions;
   const { operation, options, expectedName } = step;
+  const unchecked = new Set<string>();
   const api: ClusterApi = {
     ...cluster.api,
+    unchecked,
     readWorkInProgress: () => withStoreRetry(async () => cluster.api.readWorkInProgress?.() ?? null),
   };
   const [currentActor, currentSettings] = await withStoreRetry(() =>
@@ -133,16 +143,16 @@ export async function checkStep(
       (await commonBlocker(step, subject, membership, api, probe)) ??
       (options === undefined ? null : await operation.blocker(subject, options, api, cluster.users)) ??
       (await withStoreRetry(() => guardEffects(effects, subject, probe))) ??
-      (hasOptions ? await guardHaMoves(toRequestStep(step), probe, { cluster, preview }) : null);
-    if (blocker === null) return { subject };
+      (hasOptions
+        ? await guardHaMoves(toRequestStep(step), subject, probe, { cluster: { ...cluster, api }, preview })
+        : null);
+    if (blocker === null) return { subject, unchecked: [...unchecked] };
     const offersRoot =
       blocker.code === 'token_lacks_privilege' &&
       !api.forRoot &&
       hasRootCommand(operation) &&
       'summary' in operations[step.name].cli;
-    const nextStep = offersRoot
-      ? rootCommandMessages.available({ name: cliCommandOf(step.name) })
-      : undefined;
+    const nextStep = offersRoot ? await adviseRootCommand(step, checkOptions) : undefined;
     return { ...rejectStep(blocker.code, blocker.message, nextStep), rejectedSubject: subject };
   } catch (error) {
     if (error instanceof NodeOfflineError)
@@ -157,6 +167,15 @@ export async function checkStep(
       adviceForFailedRead(error),
     );
   }
+}
+
+/** Offers the command for `root`, or else says what refuses that too. */
+async function adviseRootCommand(step: ParsedStep, options: CheckOptions): Promise<string | undefined> {
+  const api = { ...options.cluster.api, forRoot: { unchecked: new Set<string>() } };
+  const checked = await checkStep(step, { ...options, cluster: { ...options.cluster, api } });
+  if ('subject' in checked) return rootCommandMessages.available({ name: cliCommandOf(step.name) });
+  // Some checks, such as that of a migration, need the missing privilege themselves.
+  return checked.reason === 'cluster_unreachable' ? undefined : describeRefusal(checked);
 }
 
 function toRequestStep({ name: operation, subject: { vmid, name }, options }: ParsedStep): OperationStep {
@@ -184,7 +203,7 @@ export async function checkSteps(steps: readonly ParsedStep[], options: CheckOpt
 /** Returns the result of a check. If the preconditions hold, it has the step's risks and side effects. */
 export async function toStepCheck(
   { name, operation, options }: ParsedStep,
-  checked: { readonly subject: Subject } | StepRejection,
+  checked: CheckedStep | StepRejection,
   checkOptions: CheckOptions,
   probe: ClusterProbe,
 ): Promise<StepCheck> {
@@ -194,9 +213,10 @@ export async function toStepCheck(
       reason: checked.reason,
       message: redactText(describeRefusal(checked)),
     };
-  const { subject } = checked;
-  const notes = operation.notes && (await orNull(operation.notes(subject, probe.api, options, probe)));
-  if (notes === null) probe.api.forRoot?.unchecked.add(rootCommandMessages.notesUnread());
+  const { subject, unchecked } = checked;
+  const own = operation.notes && (await orNull(operation.notes(subject, probe.api, options, probe)));
+  if (own === null) probe.api.forRoot?.unchecked.add(rootCommandMessages.notesUnread());
+  const notes = unchecked.length === 0 ? own : [...new Set([...(own ?? []), ...unchecked])];
   const ready: StepCheck = {
     verdict: 'ready',
     reason: null,

@@ -14,7 +14,7 @@ import { reserveTarget } from '../../../ha/localResources/reserveTarget.ts';
 import type { ClusterSnapshot } from '../../../ha/prediction/clusterSnapshot.ts';
 import { isPlacementConfigMissing } from '../../../ha/prediction/missingInputs.ts';
 import { simulateDrain } from '../../../ha/prediction/simulateRounds.ts';
-import type { LiveHaRules } from './liveHaRules.ts';
+import type { LiveHaRules } from '../probe/liveHaRules.ts';
 import { migrationCheckMessages as messages } from './migrationCheckMessages.ts';
 import { blockersOf, findingsOf, type MigrationTarget } from './migrationTargets.ts';
 import { type CheckedTarget, isRisk, isRiskOrUnknown, rankTargets } from './targetRanking.ts';
@@ -219,7 +219,7 @@ function asPartnerFinding(guest: NamedGuest, found: PlacementFinding): Placement
 
 /** Whether a blocker depends on other guests or is lifted by maintenance mode, and so does not justify a shutdown. */
 function isAvoidable({ topic }: PlacementFinding): boolean {
-  return topic === 'haPartner' || topic === 'storageSpace' || topic === 'haFailback';
+  return ['haPartner', 'storageSpace', 'haFailback', 'replicaData'].includes(topic);
 }
 
 /** Whether a node could take the guest later, such as after its update. */
@@ -244,7 +244,7 @@ function canRelocate({ query, findings }: Candidate): boolean {
 function explainBlockers(candidates: readonly Candidate[]): string {
   const groups = new Map<string, { blocker: PlacementFinding; others: string[] }>();
   for (const { node, findings } of candidates) {
-    const [blocker] = blockersOf(findings);
+    const blocker = findings.find(({ topic }) => topic === 'replicaData') ?? blockersOf(findings)[0];
     if (blocker === undefined) continue;
     const withoutNode = blocker.text.replaceAll(node, '');
     const group = groups.get(withoutNode);

@@ -3,6 +3,7 @@ import { forEachBounded } from '../../../base/forEachBounded.ts';
 import { joinSentences } from '../../../base/text.ts';
 import type { DrainPlan, DrainStep } from '../../../contract/operate/drain.ts';
 import { effectsOf } from '../../../contract/operate/operations.ts';
+import { finding } from '../../../ha/localResources/placementQuery.ts';
 import { checkOutage } from '../../../ha/prediction/checkOutage.ts';
 import type { ClusterSnapshot } from '../../../ha/prediction/clusterSnapshot.ts';
 import { sidOf } from '../../../ha/prediction/guestIds.ts';
@@ -12,12 +13,13 @@ import { ChangeRejectedError } from '../changeRejectedError.ts';
 import type { ClusterApi } from '../clusterAccess.ts';
 import { guardEffects } from '../guards/guardEffects.ts';
 import { type ReadableCluster, readOutageInputs } from '../guards/nodes/readOutageInputs.ts';
+import { guardMove } from '../guards/replicas/haMoves.ts';
 import { haSid } from '../preflight/haConsequences.ts';
 import type { GuestFacts } from '../probe/clusterFacts.ts';
 import { ClusterProbe } from '../probe/clusterProbe.ts';
 import { readHaOptions } from '../probe/haOptions.ts';
+import { LiveHaRules } from '../probe/liveHaRules.ts';
 import { DrainAssignment } from './drainAssignment.ts';
-import { LiveHaRules } from './liveHaRules.ts';
 import { migrationCheckMessages } from './migrationCheckMessages.ts';
 import {
   assessMigration,
@@ -28,6 +30,8 @@ import {
 import { readRemainingGuests } from './remainingGuests.ts';
 
 /** Plans the migrations and shutdowns that empty a node. */
+
+type DrainQuery = MigrationQuery & { readonly probe: ClusterProbe };
 
 const stepOrder: readonly string[] = ['migrating', 'maintenance', 'migrate', 'shutdown', 'undecided'];
 
@@ -128,9 +132,8 @@ export async function assessDrain(
   });
   for (const [index, guest] of running.entries()) {
     const step = steps[index];
-    if (step === undefined || (step.action !== 'shutdown' && step.target === null)) continue;
-    const effects = effectsOf(step.action === 'shutdown' ? 'shutdown' : 'migrate', { target: step.target });
-    const blocker = await guardEffects(effects, guest, probe).catch((error: unknown) => {
+    if (step?.action !== 'shutdown') continue;
+    const blocker = await guardEffects(effectsOf('shutdown', {}), guest, probe).catch((error: unknown) => {
       if (!(error instanceof HttpFailure)) throw error;
       migrations.set(guest.vmid, error.message);
       return error;
@@ -149,8 +152,12 @@ export async function assessDrain(
     stopped: guestsOnNode.length - running.length,
     warnings: willRefill ? [migrationCheckMessages.haRebalances({ node })] : [],
   };
+  // Like a lock, the state of a replica is temporary.
+  const isHeldByReplica = (vmid: number, { targets }: MigrationAssessment): boolean =>
+    targets.some(({ reportedFindings }) => reportedFindings.some(({ topic }) => topic === 'replicaData')) &&
+    steps.some((step) => step.vmid === vmid && step.action === 'undecided');
   const undetermined = [...migrations].filter(
-    ([, found]) => typeof found === 'string' || found.lock !== null,
+    ([vmid, found]) => typeof found === 'string' || found.lock !== null || isHeldByReplica(vmid, found),
   );
   return { plan, undeterminedVmids: new Set(undetermined.map(([vmid]) => vmid)) };
 }
@@ -163,7 +170,7 @@ async function readMigrations(
   api: ClusterApi,
   node: string,
   guests: readonly GuestFacts[],
-  query: MigrationQuery,
+  query: DrainQuery,
   clock: Clock,
 ): Promise<Map<number, MigrationAssessment | string>> {
   const found = new Map<number, MigrationAssessment | string>();
@@ -184,10 +191,17 @@ async function readMigrations(
 async function tryReadMigration(
   api: ClusterApi,
   guest: GuestFacts & { readonly node: string },
-  query: MigrationQuery,
+  query: DrainQuery,
 ): Promise<MigrationAssessment | string> {
   try {
-    return await assessMigration(api, guest, query);
+    const assessment = await assessMigration(api, guest, query);
+    const targets = assessment.targets.map(async (target) => {
+      const refusal = await guardMove(query.probe, guest.vmid, target.query.target.name);
+      if (refusal === null) return target;
+      const blocker = finding('blocker', 'replicaData', refusal.message);
+      return { ...target, reportedFindings: [blocker, ...target.reportedFindings] };
+    });
+    return { ...assessment, targets: await Promise.all(targets) };
   } catch (error) {
     if (!(error instanceof HttpFailure)) throw error;
     return error.message;

@@ -36,7 +36,7 @@ function sections<Entry extends { readonly digest: string | null }>({
     label: ({ name }) => (name === null ? null : haStepMessages.sectionLabel({ section: sectionType, name })),
     async read(api, { name }) {
       if (name === null) return null;
-      const [facts, rows] = await Promise.all([new ClusterProbe(api).facts(), readRows(api, list)]);
+      const [facts, rows] = await Promise.all([new ClusterProbe(api).facts(), readSections(api, list)]);
       const entries = rows ?? [];
       const entry = entries.find((candidate) => nameOf(candidate) === name) ?? null;
       return {
@@ -60,7 +60,7 @@ function sections<Entry extends { readonly digest: string | null }>({
 }
 
 /** Reads a list; `null` if this Proxmox version does not have it. Rejects with `HttpFailure`. */
-async function readRows<Entry>(
+export async function readSections<Entry>(
   api: ClusterApi,
   list: ListReader<object, Entry>,
 ): Promise<readonly Entry[] | null> {

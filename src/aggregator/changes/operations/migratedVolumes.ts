@@ -4,7 +4,8 @@ import { volumeInUse } from '../../../contract/intent/approvalRequest.ts';
 import { finding, type PlacementFinding } from '../../../ha/localResources/placementQuery.ts';
 import { isJsonObject } from '../../../pve/values.ts';
 import { isOwnedBy, type VolumeReference } from '../../../pve/volumeReferences.ts';
-import { describeFailedSearch, unreadableGuestsBlocker, volumeBlocker } from '../preflight/volumeFindings.ts';
+import { describeFailedSearch, volumeFindings } from '../guards/guestData/volumeFindings.ts';
+import { firstBlocker } from '../preflight/findings.ts';
 import { readVolumeUse, type VolumeUse } from '../preflight/volumeUse.ts';
 import type { ClusterProbe } from '../probe/clusterProbe.ts';
 import { type MigratingGuest, readMigratingConfig } from './migrationQueries.ts';
@@ -33,7 +34,7 @@ export async function migratedVolumeFindings(
 ): Promise<PlacementFinding[]> {
   try {
     const use = await readMigratedVolumeUse(probe, guest);
-    const problem = use && (volumeBlocker(use) ?? unreadableGuestsBlocker(use));
+    const problem = use && firstBlocker(volumeFindings(use, probe.api));
     return problem === null
       ? []
       : [finding(problem.code === volumeInUse ? 'blocker' : 'unknown', 'volumeUse', problem.message)];

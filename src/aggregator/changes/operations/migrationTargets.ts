@@ -15,7 +15,7 @@ import type { ClusterApi } from '../clusterAccess.ts';
 import { haSid } from '../preflight/haConsequences.ts';
 import { nicFindings } from '../preflight/nicFindings.ts';
 import { ClusterProbe } from '../probe/clusterProbe.ts';
-import { LiveHaRules } from './liveHaRules.ts';
+import { LiveHaRules } from '../probe/liveHaRules.ts';
 import { migratedVolumeFindings } from './migratedVolumes.ts';
 import { readMigrationCheck, reportedBlockers } from './migrationCheck.ts';
 import { migrationCheckMessages } from './migrationCheckMessages.ts';

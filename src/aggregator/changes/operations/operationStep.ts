@@ -71,7 +71,7 @@ export async function executeOperationStep(
     const guest = subject?.kind == null ? {} : { kind: subject.kind, name: subject.name };
     return finishItem({ ...started, ...guest }, clock, status, reason, message);
   }
-  const { subject } = checkResult;
+  const { subject, unchecked } = checkResult;
   const { kind, vmid, node, name } = subject;
   const request = outageOf(effectsOf(step.name, step.options), subject.node);
   const decision = request && (await claimOutage(request, queued, options.store.runs, options));
@@ -91,6 +91,7 @@ export async function executeOperationStep(
       name,
       options: step.operation.redactOptions?.(step.options) ?? step.options,
       ...(risks && { risks }),
+      ...(unchecked.length > 0 && { unchecked }),
     },
   };
   return runAudited(item, auditFields, options, async (onTask, update) => {
@@ -107,10 +108,17 @@ export async function executeOperationStep(
       },
     };
     const stepId = stepIdOf(item);
-    const result = await send({ ...step, stepId }, subject, decision, options, context, (record) => {
-      sentJson = JSON.stringify(record);
-      return update({ sent_json: sentJson });
-    });
+    const result = await send(
+      { ...step, stepId, unchecked },
+      subject,
+      decision,
+      options,
+      context,
+      (record) => {
+        sentJson = JSON.stringify(record);
+        return update({ sent_json: sentJson });
+      },
+    );
     if (step.operation.followUp === undefined) return result;
     const live = liveFollowUp({ ...item, sent_json: sentJson }, options, update);
     return step.operation.followUp(result, step.options, {
@@ -173,18 +181,23 @@ function initialRecord(decision: OutageDecision | undefined): SentRecord {
 }
 
 /** Adds the choices or risks with which a call was sent to its result. */
-function withSentDetails(result: ChangeResult, { outage, remark }: SentRecord): ChangeResult {
+function withSentDetails(result: ChangeResult, { outage, remark, unchecked = [] }: SentRecord): ChangeResult {
   const sentences = [result.message];
   if (remark !== undefined && result.status === 'succeeded') sentences.push(remark);
   if (outage !== undefined && outage.risks.length > 0) {
     const format = outage.isEnforced ? outageMessages.accepted : outageMessages.notAccepted;
     sentences.push(format({ risks: describeRisks(outage.risks) }));
   }
-  return { ...result, message: sentences.join(' ') };
+  return { ...result, message: [...sentences, ...unchecked].join(' ') };
 }
 
 async function send(
-  { operation, options, stepId }: ParsedStep & { readonly stepId: string },
+  {
+    operation,
+    options,
+    stepId,
+    unchecked,
+  }: ParsedStep & { readonly stepId: string; readonly unchecked: readonly string[] },
   subject: Subject,
   decision: OutageDecision | undefined,
   { clock, taskRunner, vmids, listLease }: StepOptions,
@@ -192,7 +205,11 @@ async function send(
   saveRecord: (record: SentRecord) => Promise<void>,
 ): Promise<ChangeResult> {
   const { cluster } = context;
-  let record: SentRecord = { ...initialRecord(decision), statusBefore: subject.status ?? null };
+  let record: SentRecord = {
+    ...initialRecord(decision),
+    statusBefore: subject.status ?? null,
+    ...(unchecked.length > 0 && { unchecked }),
+  };
   const reservations: Disposable[] = [];
   const reserveVmid = async (requested?: number): Promise<number> => {
     const reservation = await vmids.reserve(cluster, requested);

@@ -6,12 +6,16 @@ import type { ApprovalRequestRecord } from '../../store/repositories/approvalReq
 import { actionOf, guardedActions, privilegeRequirementOf } from '../approvals/actions/guardedActions.ts';
 import { identityOf } from '../approvals/guestSnapshot.ts';
 import { changeServiceMessages } from '../changeServiceMessages.ts';
+import {
+  describeFailedSearch,
+  destroyedVolumes,
+  volumeFindings,
+} from '../guards/guestData/volumeFindings.ts';
 import { blockedChange, type PreparedChange } from '../guest/preparedChange.ts';
 import { removalFindings } from '../preflight/diskAccessFindings.ts';
 import { blocked, warning } from '../preflight/findings.ts';
 import { haConsequencesOfDeletion } from '../preflight/haConsequences.ts';
 import { missingPrivilegeFindings } from '../preflight/privilegeFindings.ts';
-import { describeFailedSearch, destroyedVolumes, volumeFindings } from '../preflight/volumeFindings.ts';
 import { readVolumeUse } from '../preflight/volumeUse.ts';
 import type { ClusterProbe } from '../probe/clusterProbe.ts';
 import { linkedClonesText } from '../probe/linkedClones.ts';
@@ -102,9 +106,10 @@ export async function prepareDelete(
   }
   const address = { node, kind: diff.kind, vmid };
   findings.push(
-    ...(await readVolumeUse(probe, address, destroyedVolumes(vmid)).then(volumeFindings, (error: unknown) => [
-      blocked(volumeUseUnknown, describeFailedSearch(error)),
-    ])),
+    ...(await readVolumeUse(probe, address, destroyedVolumes(vmid)).then(
+      (use) => volumeFindings(use, probe.api),
+      (error: unknown) => [blocked(volumeUseUnknown, describeFailedSearch(error))],
+    )),
   );
   findings.push(...(await removalFindings(probe, address, config.values)));
   if (current.status !== 'stopped')

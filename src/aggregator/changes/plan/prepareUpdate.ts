@@ -6,7 +6,7 @@ import { reasonCodes } from '../../../contract/intent/reasonCodes.ts';
 import { HttpFailure } from '../../../http/httpFailure.ts';
 import { changeServiceMessages } from '../changeServiceMessages.ts';
 import { effectsOfSettings } from '../guards/duplicates/runRules.ts';
-import { guardEffects } from '../guards/guardEffects.ts';
+import { effectFindings } from '../guards/guardEffects.ts';
 import { withBootDisk } from '../guest/bootDisk.ts';
 import type { DesiredDevice } from '../guest/devices.ts';
 import { displayValue, guestSize } from '../guest/guestChanges.ts';
@@ -164,8 +164,8 @@ export async function prepareUpdate(
   const size = guestSize(kind, config);
   const isResized = !isTemplate && changes.some(({ key }) => ['memory', 'cores', 'sockets'].includes(key));
   const mayBeRunning = async () => (await probe.guestStatus(node, kind, guest.vmid)).status !== 'stopped';
-  const refusal = await guardEffects(await effectsOfSettings(state.next, config, mayBeRunning), guest, probe);
-  findings.push(...effects, ...(refusal === null ? [] : [blocked(refusal.code, refusal.message)]));
+  const guarded = await effectsOfSettings(state.next, config, mayBeRunning);
+  findings.push(...effects, ...(await effectFindings(guarded, guest, probe)));
   const ha = haConsequencesOfUpdate(kind, payload.vmid, facts.ha);
   if (ha === null && !probe.api.onlyMyGuests)
     findings.push(warning('ha_unknown', planFindingMessages.haMembershipUnknown()));

@@ -55,7 +55,8 @@ export async function removalFindings(
 /** A token for one pool can never read the ZFS pools. */
 async function unconfirmedFinding(probe: ClusterProbe, node: string, { storage }: GuestVolume) {
   const row = (await probe.facts()).storages.find((each) => each.node === node && each.storage === storage);
-  const isActive = row?.available !== false || (await probe.isStorageActive(node, storage));
+  const isConfigured = (await probe.storageConfigs())?.some(({ name }) => name === storage);
+  const isActive = (row?.available ?? !isConfigured) || (await probe.isStorageActive(node, storage));
   if (isActive && (!row?.zfsPool || probe.api.onlyMyGuests || (await probe.isZfsPoolWorking(row))))
     return null;
   return blocked('storage_unavailable', preflightMessages.storageUnconfirmed({ storage, node }));

@@ -37,3 +37,8 @@ export function mostSevere(findings: readonly ClassifiedFinding[]): PlanFinding 
       worst = finding;
   return worst;
 }
+
+/** Returns the first finding that prevents the change, or `null`. */
+export function firstBlocker(findings: readonly PlanFinding[]): PlanFinding | null {
+  return findings.find(({ verdict }) => verdict === 'blocked') ?? null;
+}

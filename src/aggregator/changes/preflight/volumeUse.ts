@@ -27,8 +27,10 @@ export interface VolumeUse {
   /** The guests on offline nodes, which cannot be read either. */
   readonly offline: readonly GuestFacts[];
   readonly mayHaveHiddenGuests: boolean;
-  /** Whether a storage's configuration is missing, so that only identical volume IDs were recognized. */
-  readonly mayHaveAliases: boolean;
+  /** A storage whose configuration the token cannot see, so that only identical volume IDs were recognized. */
+  readonly hiddenStorage?: string | undefined;
+  /** Whether the list of storages or a row of the list of guests could not be read. */
+  readonly hasUnreadList?: boolean;
 }
 
 const maxConcurrentReads = 8;
@@ -46,8 +48,7 @@ export async function readVolumeUse(
       .map(({ volume }) => volume)
       .filter((volume) => parseVolumeId(volume) !== null),
   );
-  if (affected.size === 0)
-    return { users: [], unreadable: [], offline: [], mayHaveHiddenGuests: false, mayHaveAliases: false };
+  if (affected.size === 0) return { users: [], unreadable: [], offline: [], mayHaveHiddenGuests: false };
   const [facts, configs, { disks }] = await Promise.all([
     probe.facts(),
     probe.storageConfigs(),
@@ -85,10 +86,21 @@ export async function readVolumeUse(
     unreadable: online.filter((guest) => !found.has(guest)),
     offline: others.filter(isOffline),
     mayHaveHiddenGuests: !(await listsAllGuests(probe)),
-    mayHaveAliases: volumes.some(
-      ({ volume }) => !storages.some(({ name }) => name === storageOfVolume(volume)),
-    ),
+    hiddenStorage: await findHiddenStorage(probe, [...affected].map(storageOfVolume)),
+    hasUnreadList: configs === null || facts.hasMalformedGuests,
   };
+}
+
+/** Returns the first of these storages that the token cannot see. One that was removed from Proxmox is not hidden. */
+export async function findHiddenStorage(
+  probe: ClusterProbe,
+  names: readonly string[],
+): Promise<string | undefined> {
+  const listed = new Set((await probe.storageConfigs())?.map(({ name }) => name));
+  for (const name of names)
+    if (!listed.has(name) && !(await probe.holdsPrivilege(`/storage/${name}`, 'Datastore.Audit')))
+      return name;
+  return undefined;
 }
 
 /** Omits the guests that cannot be read. It gives up on a node that does not respond, to avoid one timeout per guest. */

@@ -10,10 +10,12 @@ export const volumeUseMessages = defineMessages('volumeUse', {
     'That data would be lost. Detach the volume from the other guest, or give that guest its own copy.',
   guestsUnreadable:
     'Could not read {guests} to check for shared disks. Check their configurations, or try again when their nodes respond.',
-  guestsHidden:
-    'Some guests may be hidden from the API token, and were not checked for shared disks. Grant VM.Audit on /vms.',
-  storagesUnreadable:
-    'Could not read the storage configuration, so a disk that is shared by path or through another storage would be missed. Check that the API token has Datastore.Audit.',
+  guestsHidden: 'Some guests may be hidden from the API token, and were not checked for shared disks.',
+  storageHidden:
+    'The storage {storage} was not checked for its state, its limits, and disks that are shared by path or through another storage.',
+  listUnreadable:
+    'Could not read all storages and guests to check for shared disks. Try again when Proxmox lists them.',
+  keepOriginal: 'To move the disk now, choose to keep the original.',
   notChecked: 'Could not check whether other guests use the disks of this guest: {error}.',
   uncheckedSinceApproval:
     'The approval does not cover this risk. If the cause persists, reject the request and create a new one.',

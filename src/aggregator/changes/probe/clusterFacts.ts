@@ -182,3 +182,10 @@ export function hasArmCpu({ nodes }: ClusterFacts, node: string): boolean {
 export function acceptsNewVolumes(storage: StorageFacts, content: string): boolean {
   return storage.available && storage.content.includes(content) && storageCapabilities(storage).canAllocate;
 }
+
+/** Returns the requested state of a VMID's HA resource; `null` if it has none, and `undefined` if that is unknown. */
+export function haStateOf({ ha }: ClusterFacts, vmid: number): string | null | undefined {
+  if (ha.resources === null) return undefined;
+  const resource = ha.resources.find(({ sid }) => sid.endsWith(`:${vmid}`));
+  return resource === undefined ? null : (resource.state ?? 'started');
+}

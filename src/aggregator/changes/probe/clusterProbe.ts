@@ -59,10 +59,19 @@ const maxVmidChecks = 20;
  */
 export class ClusterProbe {
   readonly api: ClusterApi;
-  readonly #cache = new Map<string, Promise<unknown>>();
+  /** The probe whose reads this one shares, or else itself. */
+  readonly origin: ClusterProbe;
+  readonly #cache: Map<string, Promise<unknown>>;
 
-  constructor(api: ClusterApi) {
+  constructor(api: ClusterApi, origin?: ClusterProbe) {
     this.api = api;
+    this.origin = origin ?? this;
+    this.#cache = origin === undefined ? new Map() : origin.#cache;
+  }
+
+  /** Returns a probe with the same reads, which collects the warnings of one change in `unchecked`. */
+  collecting(unchecked: Set<string>): ClusterProbe {
+    return new ClusterProbe({ ...this.api, unchecked }, this.origin);
   }
 
   /**

@@ -12,4 +12,5 @@ export const clusterProbeMessages = defineMessages('clusterProbe', {
 
   haResourcesUnreadable: 'the HA resources cannot be read',
   noFreeVmid: 'Proxmox returned no free VMID',
+  haSectionLabel: 'HA {section} {name}',
 });

@@ -10,6 +10,7 @@ import {
   describeConflict,
 } from '../guards/duplicates/copyReader.ts';
 import { copyRules } from '../guards/duplicates/recoveryRules.ts';
+import { notChecked, toSeeAllGuests } from '../guards/notChecked.ts';
 import { firstRefusal } from '../guards/rules.ts';
 import { blocked, note, warning } from '../preflight/findings.ts';
 import { listsAllGuests } from '../preflight/volumeUse.ts';
@@ -70,7 +71,14 @@ export async function checkCopies(
   if (state.state === 'unknown' || state.state === 'gone') await checkSurvivingDisks(context, draft);
   if (!wasViable) return;
   if (!(await listsAllGuests(context.probe)))
-    addFindings(draft, warning('copy_unknown', messages.copiesHidden()));
+    addFindings(
+      draft,
+      notChecked(context.probe.api, {
+        code: 'copy_unknown',
+        text: messages.copiesHidden(),
+        needs: toSeeAllGuests,
+      }),
+    );
   if (hasVanishedHere && state.found !== undefined) return;
   draft.needsConfirmation ||= state.state === 'unknown';
   const conflict = describeConflict(state, original);

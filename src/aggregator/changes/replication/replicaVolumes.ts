@@ -49,6 +49,7 @@ export async function listZfsVolumes(
   const { storages } = await probe.facts();
   // Proxmox omits the storages that the token cannot see.
   if (needed.some((name) => storages.every(({ storage }) => storage !== name))) return null;
+  if (storages.some((row) => row.node === node && row.type === null)) return null;
   const names = storages
     .filter((row) => row.node === node && isZfs(row) && (row.available || needed.includes(row.storage)))
     .map(({ storage }) => storage);

@@ -37,6 +37,10 @@ export const replicationStepMessages = defineMessages('replicationStep', {
     'To keep any such data, disable the job and copy it. To overwrite it, use the button on the Backups tab of the guest, or set newer_data (--newer-data) to overwrite.',
   enableFirst:
     'A migration runs the disabled job. Copy that data first if you need it, and then enable the job.',
+  awaitSync:
+    'A migration runs the job, which overwrites that data. To keep it, disable the job now and copy it. Otherwise, try again after the next sync.',
+  retryListing: 'Try again when {target} is online and lists its volumes.',
+  haWillFailBack: 'HA will migrate {guest} back to {target}, unless its failback is off.',
   haMayMigrate: 'HA may migrate {guest} to {target}, unless you shut it down first.',
   requestRepair:
     'Any sync deletes it, so the job must be disabled until you have copied it. To delete it now, request Repair Replication, which needs an approval.',

@@ -1,14 +1,18 @@
 import { parsePropertyString } from '../../../base/propertyString.ts';
+import { joinSentences } from '../../../base/text.ts';
 import { guestLabel } from '../../../contract/guestName.ts';
 import type { PlanFinding } from '../../../contract/intent/plan.ts';
+import { guardMessages } from '../guards/guardMessages.ts';
+import { notChecked } from '../guards/notChecked.ts';
 import { blocked, note, warning } from '../preflight/findings.ts';
 import { outageFindings } from '../preflight/outageFindings.ts';
 import { preflightMessages } from '../preflight/preflightMessages.ts';
 import { missingPrivilegeFindings } from '../preflight/privilegeFindings.ts';
+import { haStateOf } from '../probe/clusterFacts.ts';
+import type { ClusterProbe } from '../probe/clusterProbe.ts';
 import { findOriginal } from './inspectBackup.ts';
 import { bindMountsOf, type NewGuestOptions, newGuestCall } from './restoreCall.ts';
 import {
-  haStateOf,
   isPrivileged,
   type RestoreCheck,
   readRestoreFacts,
@@ -41,7 +45,7 @@ export async function newGuestFindings(
   const findings: PlanFinding[] = [];
   const haState = haStateOf(facts, vmid);
   if (!isFree) findings.push(blocked('vmid_taken', restoreMessages.vmidTaken({ vmid }), 'vmid'));
-  else if (haState === undefined) findings.push(warning('ha_unknown', restoreMessages.haUnknown({ vmid })));
+  else if (haState === undefined) findings.push(await unknownHaFinding(probe, vmid));
   else if (haState !== null) findings.push(blocked('vmid_in_ha', restoreMessages.vmidInHa({ vmid }), 'vmid'));
   const volumes = orphans.byVmid
     .get(vmid)
@@ -83,6 +87,14 @@ export async function newGuestFindings(
   if (config.values.onboot === '1') findings.push(note('onboot_off', restoreMessages.onbootOff()));
   if (config.values.template === '1') findings.push(note('template', restoreMessages.restoredAsTemplate()));
   return findings;
+}
+
+async function unknownHaFinding(probe: ClusterProbe, vmid: number): Promise<PlanFinding> {
+  const code = 'ha_unknown';
+  const text = restoreMessages.haUnknown({ vmid });
+  return (await probe.holdsPrivilege('/', 'Sys.Audit'))
+    ? blocked(code, joinSentences(text, guardMessages.retryRead()))
+    : notChecked(probe.api, { code, text, needs: { 'Sys.Audit': '/' } });
 }
 
 /** Returns the static addresses of a container's interfaces or of a VM's cloud-init settings. */

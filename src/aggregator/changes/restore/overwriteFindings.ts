@@ -1,9 +1,10 @@
 import { volumesOf } from '../../../base/guestDisk.ts';
-import { guestLabel } from '../../../contract/guestName.ts';
 import type { PlanFinding } from '../../../contract/intent/plan.ts';
+import { overwriteTargetRules } from '../guards/guestData/removalRules.ts';
+import { destroyedVolumes } from '../guards/guestData/volumeFindings.ts';
+import { firstRefusal } from '../guards/rules.ts';
 import { removalFindings } from '../preflight/diskAccessFindings.ts';
 import { blocked } from '../preflight/findings.ts';
-import { destroyedVolumes } from '../preflight/volumeFindings.ts';
 import type { VolumeFilter } from '../preflight/volumeUse.ts';
 import type { InspectedBackup } from './inspectBackup.ts';
 import { restoreCall } from './restoreCall.ts';
@@ -15,7 +16,6 @@ import {
   settingFindings,
   spaceFindings,
 } from './restoreFindings.ts';
-import { restoreMessages } from './restoreMessages.ts';
 
 /** Checks a restore that overwrites an existing guest. */
 
@@ -36,19 +36,8 @@ export async function overwriteFindings(
   const { backup, target, probe } = check;
   const { vmid } = target;
   const { kind, config } = guest;
-  const params = { guest: guestLabel({ kind, vmid, name: config.name ?? config.hostname }) };
-  if (backup.listEntry.vmid !== vmid)
-    return [
-      blocked(
-        'backup_vmid_mismatch',
-        restoreMessages.vmidMismatch({ volume: backup.listEntry.volume, vmid }),
-      ),
-    ];
-  if (backup.listEntry.kind !== kind)
-    return [blocked('backup_type_mismatch', restoreMessages.guestTypeMismatch(params))];
-  if (config.protection === '1') return [blocked('guest_protected', restoreMessages.guestProtected(params))];
-  if (config.template === '1') return [blocked('guest_is_template', restoreMessages.guestIsTemplate(params))];
-
+  const refusal = await firstRefusal(overwriteTargetRules, { ...guest, vmid, backup: backup.listEntry });
+  if (refusal !== null) return [blocked(refusal.code, refusal.message)];
   // Only a VM's old disks are freed before the new ones are allocated.
   const freedBytes = new Map<string, number>();
   for (const volume of kind === 'qemu' ? volumesOf(config) : []) {

@@ -8,10 +8,10 @@ import { parseBackupName } from '../../collect/backups/backupListing.ts';
 import { ChangeRejectedError } from '../changeRejectedError.ts';
 import { changeServiceMessages } from '../changeServiceMessages.ts';
 import type { IntentCluster } from '../clusterAccess.ts';
+import { volumeFindings } from '../guards/guestData/volumeFindings.ts';
 import { guestSize } from '../guest/guestChanges.ts';
 import { warning } from '../preflight/findings.ts';
 import { reusedVmidFindings } from '../preflight/reusedVmidFindings.ts';
-import { volumeFindings } from '../preflight/volumeFindings.ts';
 import { readVolumeUse } from '../preflight/volumeUse.ts';
 import type { ClusterFacts } from '../probe/clusterFacts.ts';
 import { ClusterProbe } from '../probe/clusterProbe.ts';
@@ -95,7 +95,7 @@ export async function previewRestore(
         : []),
       ...damage,
       ...(await overwriteFindings(check, { kind, config: values })),
-      ...volumeFindings(use),
+      ...volumeFindings(use, api),
     ]);
   }
 

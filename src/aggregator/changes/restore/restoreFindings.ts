@@ -190,15 +190,3 @@ export async function restorePrivilegeFindings(
     ...tagProblems,
   ];
 }
-
-/** Returns the requested state of a VMID's HA resource; `null` if it has none, and `undefined` if that is unknown. */
-export function haStateOf({ ha }: ClusterFacts, vmid: number): string | null | undefined {
-  if (ha.resources === null) return undefined;
-  const resource = ha.resources.find(({ sid }) => sid.endsWith(`:${vmid}`));
-  return resource === undefined ? null : (resource.state ?? 'started');
-}
-
-/** Returns the first finding that prevents a restore, or `null`. */
-export function firstBlocker(findings: readonly PlanFinding[]): PlanFinding | null {
-  return findings.find(({ verdict }) => verdict === 'blocked') ?? null;
-}

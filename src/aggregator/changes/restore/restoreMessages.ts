@@ -88,13 +88,6 @@ export const restoreMessages = defineMessages('restore', {
   onbootOff: 'Start at boot will be turned off.',
   restoredAsTemplate: 'This is a backup of a template, so it will be restored as a template.',
 
-  vmidMismatch: 'Backup {volume} does not belong to VMID {vmid}. Restore it to a new VMID instead.',
-  guestTypeMismatch:
-    'The backup and {guest} are of different types. A VM cannot be overwritten with a container, or vice versa. Restore the backup to a new VMID instead.',
-  guestProtected: '{guest} is protected and cannot be overwritten. Disable its protection in Proxmox first.',
-  guestIsTemplate:
-    '{guest} is a template, and linked clones may depend on its disks. Restore the backup to a new VMID instead.',
-
   targetLabel: 'VMID {vmid}',
   vmidFree: 'VMID {vmid} is not in use.',
   vmidInUse: 'A guest with VMID {vmid} exists.',

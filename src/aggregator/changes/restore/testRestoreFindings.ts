@@ -4,7 +4,7 @@ import type { PlanFinding } from '../../../contract/intent/plan.ts';
 import { testCopyTag } from '../../../contract/model/guests/testCopy.ts';
 import { copyMark } from '../../collect/testCopies/copyMark.ts';
 import { guestSize } from '../guest/guestChanges.ts';
-import { blocked } from '../preflight/findings.ts';
+import { blocked, firstBlocker } from '../preflight/findings.ts';
 import type { ClusterProbe } from '../probe/clusterProbe.ts';
 import { startRefusal } from './copySafety.ts';
 import { readFreeMemory } from './freeMemory.ts';
@@ -12,7 +12,7 @@ import type { InspectedBackup } from './inspectBackup.ts';
 import { findMissingImages } from './missingFiles.ts';
 import { newGuestFindings } from './newGuestFindings.ts';
 import { bindMountsOf, newGuestCall, type RestoreCall, type RestoreTarget } from './restoreCall.ts';
-import { firstBlocker, type RestoreCheck } from './restoreFindings.ts';
+import type { RestoreCheck } from './restoreFindings.ts';
 import { testRestoreMessages as messages } from './testRestoreMessages.ts';
 
 /** Checks and builds the restore with which a test begins. */

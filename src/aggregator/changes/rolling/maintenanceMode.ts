@@ -1,9 +1,9 @@
 import type { RollingMode } from '../../../contract/rolling/rollingPreview.ts';
 import type { HaOptions } from '../../../pve/datacenterOptions.ts';
 import { requestedHaState, stoppedHaGuests } from '../guards/nodes/stoppedGuests.ts';
-import { LiveHaRules } from '../operations/liveHaRules.ts';
 import { haSid } from '../preflight/haConsequences.ts';
 import type { ClusterFacts } from '../probe/clusterFacts.ts';
+import { LiveHaRules } from '../probe/liveHaRules.ts';
 import type { GuestState, NodeState } from './rollingState.ts';
 
 /** Decides whether a node must be in HA maintenance mode while a rolling update works on it. */

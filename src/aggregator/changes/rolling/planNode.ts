@@ -6,8 +6,10 @@ import type { PlannedNode } from '../../../contract/rolling/rollingPreview.ts';
 import { checkOutage, type OutageInputs } from '../../../ha/prediction/checkOutage.ts';
 import type { OutdatedCephDaemon } from '../../../pve/ceph/cephVersions.ts';
 import type { HaOptions } from '../../../pve/datacenterOptions.ts';
-import { guardEffects, guardMove } from '../guards/guardEffects.ts';
+import { guardBoot } from '../guards/duplicates/guardBoot.ts';
+import { guardEffects } from '../guards/guardEffects.ts';
 import { bootWarnings, formatGuests, readBootGuests } from '../guards/nodes/stoppedGuests.ts';
+import { guardMove } from '../guards/replicas/haMoves.ts';
 import { preflightMessages } from '../preflight/preflightMessages.ts';
 import type { ClusterProbe } from '../probe/clusterProbe.ts';
 import { needsCephRestart } from './cephGate.ts';
@@ -130,7 +132,8 @@ async function guestBlockers(
         : messages.guestRefused.message({ ...params, reason: refusal.message }),
     ];
   }
-  return [];
+  const boot = await guardBoot(probe, node);
+  return boot === null ? [] : [messages.bootRefused.message({ node, reason: boot.message })];
 }
 
 function planSteps(

@@ -54,6 +54,7 @@ export const previewMessages = defineMessages('rollingPreview', {
   alreadyActive:
     'A rolling update of {cluster}, started by {actor}, is already in progress. Wait for it to finish, or cancel it.',
   nodeRepeated: '{node} is listed more than once. List each node once.',
+  bootRefused: '{node} cannot be rebooted. {reason}',
   guestRefused: 'The update cannot safely move or restart {guest}. {reason}',
   guestTargetUnknown: 'Cannot determine a target node for {guest} on {node}. {reason}',
   forRollingUpdate: 'a rolling update',
@@ -129,6 +130,7 @@ export const rollingMessages = defineMessages('rolling', {
 
   installUpdates:
     'Install the updates on {node}, and confirm when the command has finished. Do not reboot the node.',
+  maintenanceRefused: 'The maintenance mode of {node} cannot be changed yet. {reason}',
   enableMaintenance: 'Enable HA maintenance mode for {node}.',
   disableMaintenance: 'Disable HA maintenance mode for {node}.',
   setNoout: 'Set the Ceph flag "noout".',

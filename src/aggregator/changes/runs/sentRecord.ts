@@ -17,6 +17,8 @@ const sentRecordSchema = z.object({
   claimedMacs: z.array(z.string()).readonly().optional(),
   /** A sentence about a choice that was made for the call, which is added to a successful result. */
   remark: z.string().optional(),
+  /** The warnings of the rules that could not check the call. */
+  unchecked: z.array(z.string()).readonly().optional(),
   /** The settings of the replication job that a repair removes and creates again. */
   replicationJob: z.record(z.string(), z.union([z.string(), z.number()])).optional(),
   /** When that repair was about to create the job. */

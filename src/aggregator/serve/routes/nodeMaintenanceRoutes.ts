@@ -13,17 +13,20 @@ import { dataStatus } from '../../../domain/queries/fleetQueries.ts';
 import { knownNodeNames, queryGuests } from '../../../domain/queries/guestQueries.ts';
 import { checkOutage } from '../../../ha/prediction/checkOutage.ts';
 import type { AlarmEngine } from '../../alarms/engine/alarmEngine.ts';
+import { guardDepartures, guardReturns } from '../../changes/guards/replicas/haMoves.ts';
 import type { IntentService } from '../../changes/intentService.ts';
+import { mapReadErrors } from '../../changes/operations/operationService.ts';
 import {
   guestListLagSeconds,
   type PolledGuests,
   readRecentRuns,
   returnSteps,
 } from '../../changes/operations/returnSteps.ts';
+import { ClusterProbe } from '../../changes/probe/clusterProbe.ts';
 import { apiErrorMessages } from '../apiErrorMessages.ts';
 import { ReplyError, unknownCluster } from '../replyError.ts';
 import type { RouteRegistrar } from '../routeRegistrar.ts';
-import { resolveCluster } from './changeRequests.ts';
+import { resolveCluster, translateErrors } from './changeRequests.ts';
 import type { FleetRoutesOptions } from './fleetRoutes.ts';
 import type { IntentRoutesOptions } from './intentRoutes.ts';
 
@@ -102,11 +105,27 @@ export function registerNodeMaintenanceRoutes(
     };
   };
 
-  if (intent !== null)
-    registrar.route(operationRoutes.returnPlan, async ({ params }) => {
-      const { cluster, node } = params;
-      const entry = await loadCluster(params);
-      const runs = await readRecentRuns(intent.store, cluster);
-      return { steps: returnSteps(runs, cluster, node, polledGuests(entry)).map(toWireStep) };
-    });
+  if (intent === null) return;
+  registrar.route(
+    operationRoutes.maintenanceCheck,
+    translateErrors(async ({ params, query }, request) => {
+      await loadCluster(params);
+      const cluster = resolveCluster(intent, params, request);
+      const unchecked = new Set<string>();
+      const probe = new ClusterProbe({ ...cluster.api, unchecked, forRoot: { unchecked } });
+      const guard = query.action === 'disable' ? guardReturns : guardDepartures;
+      const refusal = await mapReadErrors(cluster, guard(probe, params.node));
+      return {
+        refusal: refusal && { code: refusal.code, message: refusal.message },
+        warnings: [...unchecked],
+      };
+    }),
+  );
+
+  registrar.route(operationRoutes.returnPlan, async ({ params }) => {
+    const { cluster, node } = params;
+    const entry = await loadCluster(params);
+    const runs = await readRecentRuns(intent.store, cluster);
+    return { steps: returnSteps(runs, cluster, node, polledGuests(entry)).map(toWireStep) };
+  });
 }

@@ -21,6 +21,7 @@ import { knownRecordId, presetOptionsOf, rowIdsOf } from '../commandArguments.ts
 import type { FlowContext } from '../flowContext.ts';
 import { pickBySearch } from '../pickers.ts';
 import { type ClusterAccess, checkClusterAccess, confirmOnCluster } from './clusterAccess.ts';
+import { confirmHaMoves } from './confirmHaMoves.ts';
 import { operationCommandMessages } from './operationCommandMessages.ts';
 import { promptForOptions } from './optionPrompts.ts';
 import { preflightSteps } from './preflight.ts';
@@ -199,7 +200,7 @@ async function confirmAndDrain(
       terminal: terminalButton(plan),
     },
   );
-  if (choice === 'terminal') openMaintenanceTerminal(context, clusterId, node, true);
+  if (choice === 'terminal') await openMaintenanceTerminal(context, clusterId, node, true);
   if (choice !== 'drain') return;
   const movable = undecided.filter((step) => step.possible_target !== undefined);
   const vmidsToMigrate = await pickGuests(
@@ -298,17 +299,19 @@ export async function setNodeMaintenance(
       : commandTarget;
   if (id === undefined) return;
   const node = model.node(id);
-  if (node !== undefined) openMaintenanceTerminal(context, model.clusterIdOf(id), node.name, enable);
+  if (node !== undefined) await openMaintenanceTerminal(context, model.clusterIdOf(id), node.name, enable);
 }
 
 /** Opens a terminal with the `ha-manager` command that toggles maintenance mode. */
-function openMaintenanceTerminal(
+async function openMaintenanceTerminal(
   context: FlowContext,
   clusterId: string | undefined,
   node: string,
   enable: boolean,
-): void {
-  const args = ['ha-manager', 'crm-command', 'node-maintenance', enable ? 'enable' : 'disable', node];
+): Promise<void> {
+  const action = enable ? 'enable' : 'disable';
+  if (!(await confirmHaMoves(context, clusterId ?? '', node, action))) return;
+  const args = ['ha-manager', 'crm-command', 'node-maintenance', action, node];
   openSshTerminal(context, {
     clusterId,
     node,

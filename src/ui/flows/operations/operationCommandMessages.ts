@@ -48,6 +48,7 @@ export const operationCommandMessages = defineMessages('operationCommand', {
   showAll: 'Show All',
 
   selectMaintenanceNode: 'Select a node',
+  haMovesUnchecked: 'The migrations by HA may overwrite replicas that were not checked.',
   openMaintenanceTerminal: 'Open Maintenance Terminal',
   maintenanceTerminalName: '{node}: maintenance',
   unlockTerminalName: '{node}: unlock {vmid}',

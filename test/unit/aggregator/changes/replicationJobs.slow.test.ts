@@ -382,9 +382,17 @@ describe('the operations on replication jobs', () => {
       );
     });
 
-    it('reports a repair that a restart has left without a job', async () => {
+    it('finishes a repair after a restart', async () => {
       const { execute, finish } = await approve('repair_replication');
       await execute();
+      await Promise.all([site.start(), site.clock.advance(10_000)]);
+      assert.deepEqual([(await finish()).outcome, job().settings], ['done', settings]);
+    });
+
+    it('creates no job after a restart if the target has volumes of the guest', async () => {
+      const { execute, finish } = await approve('repair_replication');
+      await execute();
+      job().hasLostTargetSnapshots = true;
       await Promise.all([site.start(), site.clock.advance(10_000)]);
       assert.deepEqual([(await finish()).state, jobs()], ['failed', []]);
     });

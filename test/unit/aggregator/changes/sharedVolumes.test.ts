@@ -89,16 +89,31 @@ describe('deleting a guest with shared volumes', () => {
     await assertBlockedBy(106, finalCheck());
   });
 
+  const failedReads: Record<string, () => void> = {
+    'an unreadable guest': () => cluster.set('/nodes/pve1/qemu/106/config', failure),
+    'an incomplete configuration': () => cluster.setConfig('pve1', 'qemu', 106, { name: 'web' }),
+    'a malformed snapshot': () => cluster.set('/nodes/pve1/qemu/106/snapshot', [{}]),
+    'unreadable storages': () => cluster.set('/storage', failure),
+  };
+  for (const [name, degrade] of Object.entries(failedReads)) {
+    it(`cannot be requested with ${name}`, async () => {
+      degrade();
+      await assertRejected(create(), 409, volumeUseUnknown);
+    });
+
+    it(`cannot be executed with ${name}`, async () => {
+      await harness.createApprovedRequest();
+      degrade();
+      await assertRejected(finalCheck(), 409, volumeUseUnknown);
+    });
+  }
+
   const gaps: Record<string, () => void> = {
     'an offline node': () => cluster.change(201, { node: 'pve3' }),
     'a hidden HA guest': () => {
       cluster.hidden.add(300);
       (cluster.responses.get('/cluster/ha/resources') as object[]).push({ sid: 'vm:300', type: 'vm' });
     },
-    'an unreadable guest': () => cluster.set('/nodes/pve1/qemu/106/config', failure),
-    'an incomplete configuration': () => cluster.setConfig('pve1', 'qemu', 106, { name: 'web' }),
-    'a malformed snapshot': () => cluster.set('/nodes/pve1/qemu/106/snapshot', [{}]),
-    'unreadable storages': () => cluster.set('/storage', failure),
     'a token for one guest': () =>
       cluster.set('/access/permissions', {
         '/': { 'Sys.Audit': 1 },

@@ -104,6 +104,8 @@ export interface GuardedAction {
     evidence: FailureEvidence,
     cluster: IntentCluster,
   ): ActionResult | Promise<ActionResult>;
+  /** Returns whether {@link followUp} may still send its calls after a restart. Default: no. */
+  canResume?(record: ApprovalRequestRecord, cluster: IntentCluster, nowMs: number): Promise<boolean>;
   /** Sends the calls that follow a successful first one, and returns the result of all of them. */
   followUp?(
     record: ApprovalRequestRecord,
@@ -115,7 +117,7 @@ export interface GuardedAction {
 export interface FollowUpContext {
   readonly cluster: IntentCluster;
   readonly clock: Clock;
-  /** Sends a call and verifies it. Rejects with `ChangeRejectedError` after a restart, or if the approval no longer holds. */
+  /** Sends a call and verifies it. Rejects with `ChangeRejectedError` if the action cannot resume, or the approval no longer holds. */
   run<Result extends object>(job: TaskJob<Result>, call: () => Promise<unknown>): Promise<Result>;
 }
 

@@ -138,6 +138,13 @@ export const repairReplica: GuardedAction = {
 
   blocker: async (...args) => (await removeReplica.blocker(...args)) ?? repairReplica.requestBlocker(...args),
 
+  // Much later, the job may be absent on purpose. A new job would delete volumes that were put on the target since.
+  async canResume(record, { api }, nowMs) {
+    if (nowMs - (record.destroy_sent_at_ms ?? 0) > waitsForScheduler.timeoutMs) return false;
+    const volumes = await orNull(listLeftovers(new ClusterProbe(api), record, replicaOf(record).target));
+    return volumes?.length === 0;
+  },
+
   async followUp(record, result, { cluster: { api }, clock, run }) {
     const replica = replicaOf(record);
     const { target } = replica;

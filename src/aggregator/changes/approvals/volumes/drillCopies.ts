@@ -6,7 +6,7 @@ import { HttpFailure } from '../../../../http/httpFailure.ts';
 import type { GuestAddress } from '../../../../pve/api/paths.ts';
 import { hasCopySettings } from '../../../collect/testCopies/copyMark.ts';
 import type { IntentCluster } from '../../clusterAccess.ts';
-import { volumeBlocker } from '../../preflight/volumeFindings.ts';
+import { volumeBlocker } from '../../guards/guestData/volumeFindings.ts';
 import { ClusterProbe } from '../../probe/clusterProbe.ts';
 import { hasQuorumForChanges } from '../../probe/membership.ts';
 import { listRecentTasks } from '../../tasks/listTasks.ts';
@@ -68,7 +68,7 @@ export async function checkCopy(
       (await destroy.requestBlocker(subject, copy.live, cluster)) ??
       (await destroy.blocker(subject, copy.live, cluster)) ??
       volumeBlocker(use);
-    return blocker?.message ?? (volumeGaps(use).length > 0 ? messages.notSearched() : copy);
+    return blocker?.message ?? (use.hasUnreadList || volumeGaps(use).length > 0 ? messages.notSearched() : copy);
   } catch (error) {
     if (error instanceof HttpFailure) return guestUnreadable(cluster, { vmid: vmid ?? 0 }, error).detail;
     throw error;

@@ -9,6 +9,8 @@ import type { BackupJobRecord } from '../../../../pve/clusterRecords.ts';
 import { mayBeSameStorage } from '../../../collect/backups/scheduledJob.ts';
 import { listsAllGuests } from '../../preflight/volumeUse.ts';
 import type { ClusterProbe } from '../../probe/clusterProbe.ts';
+import { guardMessages } from '../guardMessages.ts';
+import { refuseIfStrict } from '../notChecked.ts';
 import { firstRefusal, type Refusal, type Rules } from '../rules.ts';
 import { findExposedBackups } from './findExposedBackups.ts';
 import { findSharedDirectory } from './findSharedDirectory.ts';
@@ -150,9 +152,15 @@ export function jobsBeside(
 /** Applies {@link guardBackupJob} to the jobs of the pool that a guest joins. A token for one pool cannot list those. */
 async function guardPoolJobs(probe: ClusterProbe, guest: JobGuest): Promise<Refusal | null> {
   const jobs = await pveApi.backupJobs.readAll(probe.api).catch((error: unknown) => {
-    if (error instanceof HttpFailure && error.httpStatus === 403) return [];
+    if (error instanceof HttpFailure && error.httpStatus === 403) return null;
     throw error;
   });
+  if (jobs === null)
+    return refuseIfStrict(probe.api, {
+      code: 'retention_unknown',
+      text: guardMessages.poolJobsHidden({ pool: guest.pool ?? '' }),
+      needs: { 'Sys.Audit': '/' },
+    });
   // The jobs of one pool already share their retention for all of its guests.
   const others = jobs.filter(({ pool }) => pool !== guest.pool);
   for (const job of jobs.filter(({ pool }) => pool === guest.pool)) {

@@ -14,9 +14,9 @@ import { isCreatedAfter, type RegisteredGuest } from '../../../collect/backups/g
 import type { RecoveredGuest } from '../../../store/repositories/recoveryRepository.ts';
 import type { CopySources } from '../../clusterAccess.ts';
 import type { GuestFacts } from '../../probe/clusterFacts.ts';
+import { haStateOf } from '../../probe/clusterFacts.ts';
 import { ClusterProbe } from '../../probe/clusterProbe.ts';
 import { readTaskHistory, type TaskHistory } from '../../probe/taskHistory.ts';
-import { haStateOf } from '../../restore/restoreFindings.ts';
 import { guardMessages as messages } from '../guardMessages.ts';
 
 /** Reads whether a particular guest, an original or a copy, exists and runs. */
@@ -129,7 +129,8 @@ export class CopyReader {
       // A node that was removed from the cluster keeps its guests.
       return {
         state: 'unknown',
-        isUnread: member === undefined ? guest.status === 'running' : member.online === null,
+        isUnread:
+          member === undefined ? guest.node === null || guest.status === 'running' : member.online === null,
       };
     }
     const [config, { status }] = await Promise.all([

@@ -69,8 +69,8 @@ export async function guardRun(
   const ownRow = recovered.find((row) => addressesOf(row).some(isOwn));
   const own = ownRow && addressesOf(ownRow).findLast(isOwn);
   if (ownRow === undefined || own === undefined) return null;
-  const copies = readers.get(probe) ?? new CopyReader(sources);
-  readers.set(probe, copies);
+  const copies = readers.get(probe.origin) ?? new CopyReader(sources);
+  readers.set(probe.origin, copies);
   const ownState = await copies.read(own);
   if (ownState.state === 'gone' || (isOffNetwork(ownState) && !effect.connects)) return null;
   const relatives = recovered.filter((row) => isSameIdentity(row.originalIdentity, ownRow.originalIdentity));
@@ -81,15 +81,19 @@ export async function guardRun(
     const state = await copies.read(other);
     if (isOffNetwork(state)) continue;
     const isNamed = other.cluster === sources.ownKey || canView?.(other.cluster);
+    const label = { guest: guestLabel(other), cluster: isNamed ? other.cluster : messages.otherCluster() };
+    const isReplacement = other.cluster === recovery.target && other.vmid === latest.newVmid;
     const refusal = await firstRefusal(runRules, {
       ...state,
-      label: { guest: guestLabel(other), cluster: isNamed ? other.cluster : messages.otherCluster() },
-      isReplacement: other.cluster === recovery.target && other.vmid === latest.newVmid,
+      label,
+      isReplacement,
       recovery: recovery.isRunning && isOwn(copyOf(latest)) ? recovery : null,
       isInSource: other.cluster === recovery.source,
       wasLastSeenOff: () => wasLastSeenOff(sources, other, recovery),
     });
     if (refusal !== null) return refusal;
+    if (isReplacement && state.state === 'unknown')
+      probe.api.unchecked?.add(messages.replacementLastSeenOff(label));
   }
   return null;
 }
@@ -102,12 +106,15 @@ async function wasLastSeenOff(
   { cluster, vmid }: CopyAddress,
   { createdAtMs }: RecoveryRecord,
 ): Promise<boolean> {
-  // The saved list survives a restart, but can be older than the last poll.
-  const polled = sources.recordsOf(cluster)?.guests.find((row) => row.vmid === vmid)?.status;
-  if (polled === 'running' || polled === 'stopped') return polled === 'stopped';
   const saved = await sources.readSaved(cluster);
+  const guest = saved?.guests.get(vmid);
+  // Its host may have booted since, without becoming reachable.
+  if (guest?.profile?.startsOnBoot) return false;
+  // The saved list survives a restart, but can be older than the last poll. For a node that has left its cluster, it
+  // repeats a state of unknown age.
+  const polled = sources.recordsOf(cluster)?.guests.find((row) => row.vmid === vmid);
+  if (polled !== undefined) return polled.status === 'stopped';
   if (saved == null || saved.readAtMs <= createdAtMs) return false;
-  const guest = saved.guests.get(vmid);
   return guest === undefined ? saved.hasAllGuests : guest.setup?.wasRunning === false;
 }
 

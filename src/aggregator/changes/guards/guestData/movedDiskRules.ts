@@ -1,11 +1,14 @@
 import { type GuestDisk, parseDisks } from '../../../../base/guestDisk.ts';
 import { guestLabel } from '../../../../contract/guestName.ts';
-import { unreadableGuestsBlocker, volumeBlocker } from '../../preflight/volumeFindings.ts';
+import type { ClusterApi } from '../../clusterAccess.ts';
+import { firstBlocker } from '../../preflight/findings.ts';
 import { readVolumeUse, type VolumeUse } from '../../preflight/volumeUse.ts';
+import { volumeUseMessages } from '../../preflight/volumeUseMessages.ts';
 import type { ClusterProbe } from '../../probe/clusterProbe.ts';
 import type { Guest } from '../../replication/guestJobs.ts';
-import { firstRefusal, type Refusal, type Rules } from '../rules.ts';
+import { firstRefusal, type Refusal, type Rules, refuse } from '../rules.ts';
 import { guestDataMessages as messages } from './guestDataMessages.ts';
+import { unreadableGuestsBlocker, volumeBlocker, volumeFindings } from './volumeFindings.ts';
 
 /** Proxmox deletes the source of a moved disk even if another guest owns or uses it. */
 export const movedDiskRules = {
@@ -19,11 +22,20 @@ export const movedDiskRules = {
       code: 'disk_shared',
       message: messages.diskShared({ disk: disk.key, guest: guestLabel(guest) }),
     },
-  guestsUnreadable: ({ use }) => unreadableGuestsBlocker(use),
-} satisfies Rules<{ readonly guest: Guest; readonly disk: GuestDisk | undefined; readonly use: VolumeUse }>;
+  guestsUnreadable({ use, api }) {
+    const gap =
+      firstBlocker(volumeFindings(use, api)) ?? unreadableGuestsBlocker({ unreadable: use.offline });
+    return gap && refuse(gap.code, gap.message, volumeUseMessages.keepOriginal());
+  },
+} satisfies Rules<{
+  readonly api: ClusterApi;
+  readonly guest: Guest;
+  readonly disk: GuestDisk | undefined;
+  readonly use: VolumeUse;
+}>;
 
 /** Reads which other guests use a disk. */
-export function readDiskUse(probe: ClusterProbe, guest: Guest, key: string): Promise<VolumeUse> {
+function readDiskUse(probe: ClusterProbe, guest: Guest, key: string): Promise<VolumeUse> {
   return readVolumeUse(
     probe,
     guest,
@@ -39,5 +51,10 @@ export async function guardDiskRemoval(
 ): Promise<Refusal | null> {
   const { live } = await probe.guestState(guest.node, guest.kind, guest.vmid);
   const disk = parseDisks(live).find((candidate) => candidate.key === key);
-  return firstRefusal(movedDiskRules, { guest, disk, use: await readDiskUse(probe, guest, key) });
+  return firstRefusal(movedDiskRules, {
+    api: probe.api,
+    guest,
+    disk,
+    use: await readDiskUse(probe, guest, key),
+  });
 }

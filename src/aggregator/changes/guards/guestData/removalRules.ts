@@ -2,9 +2,10 @@ import { guestLabel } from '../../../../contract/guestName.ts';
 import type { GuestAddress } from '../../../../pve/api/paths.ts';
 import { changeServiceMessages } from '../../changeServiceMessages.ts';
 import { removalFindings } from '../../preflight/diskAccessFindings.ts';
+import { firstBlocker } from '../../preflight/findings.ts';
+import { haStateOf } from '../../probe/clusterFacts.ts';
 import type { ClusterProbe } from '../../probe/clusterProbe.ts';
 import { linkedClonesText } from '../../probe/linkedClones.ts';
-import { firstBlocker, haStateOf } from '../../restore/restoreFindings.ts';
 import type { Rules } from '../rules.ts';
 import { guestDataMessages as messages } from './guestDataMessages.ts';
 
@@ -55,3 +56,35 @@ export const overwriteRules = {
     return wouldStart && { code: 'ha_would_start', message: messages.haWouldStart(params) };
   },
 } satisfies Rules<RemovalFacts>;
+
+interface OverwriteFacts extends Pick<RemovalFacts, 'kind' | 'vmid' | 'config'> {
+  readonly backup: { readonly volume: string; readonly vmid: number | null; readonly kind: string | null };
+}
+
+const labelOf = ({ kind, vmid, config }: OverwriteFacts) => ({
+  guest: guestLabel({ kind, vmid, name: config.name ?? config.hostname }),
+});
+
+/** Why a backup cannot overwrite a guest, whatever its state. */
+export const overwriteTargetRules = {
+  otherVmid: ({ backup, vmid }) =>
+    backup.vmid !== vmid && {
+      code: 'backup_vmid_mismatch',
+      message: messages.vmidMismatch({ volume: backup.volume, vmid }),
+    },
+  otherType: (facts) =>
+    facts.backup.kind !== facts.kind && {
+      code: 'backup_type_mismatch',
+      message: messages.guestTypeMismatch(labelOf(facts)),
+    },
+  guestProtected: (facts) =>
+    facts.config.protection === '1' && {
+      code: 'guest_protected',
+      message: messages.overwriteProtected(labelOf(facts)),
+    },
+  template: (facts) =>
+    facts.config.template === '1' && {
+      code: 'guest_is_template',
+      message: messages.guestIsTemplate(labelOf(facts)),
+    },
+} satisfies Rules<OverwriteFacts>;

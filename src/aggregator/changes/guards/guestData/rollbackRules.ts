@@ -57,7 +57,10 @@ export async function guardRollback(api: ClusterApi, rollback: Rollback): Promis
   const snapshot = rollback.target?.name ?? '';
   const snapshots = await readSnapshots(api, rollback);
   const found = snapshots.find(({ name }) => name === snapshot);
-  const newer = snapshots.filter(({ snaptime }) => (snaptime ?? 0) > (found?.snaptime ?? 0));
+  const newer = snapshots.filter(
+    ({ name, snaptime }) =>
+      name !== snapshot && (snaptime ?? Number.POSITIVE_INFINITY) > (found?.snaptime ?? 0),
+  );
   const params = { snapshot, guest: guestLabel(rollback), cluster: rollback.cluster };
   return firstRefusal(rollbackRules, { ...rollback, api, found, newer, params });
 }

@@ -12,6 +12,8 @@ import {
   readLocalDisks,
   storagesOf,
 } from '../../replication/replicaVolumes.ts';
+import { guardMessages } from '../guardMessages.ts';
+import type { HiddenFact } from '../notChecked.ts';
 import { firstRefusal, type Rules } from '../rules.ts';
 
 /** Decides whether a replica holds data that its guest does not have. Functions reject with `HttpFailure`. */
@@ -30,6 +32,8 @@ interface ReplicaFacts {
 export interface ReplicaRisk {
   readonly text: string;
   readonly deletedCount?: number;
+  /** Whether the replica's volumes are unknown, so that it may have such volumes too. */
+  readonly isUnlisted?: boolean;
 }
 
 const mayBeOnly = ({ guest: { node }, job: { target }, deleted, unreadable }: ReplicaFacts): string =>
@@ -76,11 +80,34 @@ export async function findReplicaRisk(
     generatedVolume.test(volume) ||
     disks.some((disk) => disk.volume === volume);
   const deleted = (replicas ?? []).filter((volume) => !isKept(volume)).sort();
-  return firstRefusal<ReplicaFacts, ReplicaRisk>(replicaRisks, {
+  const isListed = replicas !== null || (isHidden && isOnline);
+  const risk = await firstRefusal<ReplicaFacts, ReplicaRisk>(replicaRisks, {
     guest,
     job,
-    isListed: replicas !== null || (isHidden && isOnline),
+    isListed,
     deleted,
     unreadable,
   });
+  return risk && { ...risk, isUnlisted: !isListed };
+}
+
+/** Returns what the token lacks for {@link findReplicaRisk}; `null` unless it is known to lack a privilege. */
+export async function findHiddenReplica(
+  probe: ClusterProbe,
+  guest: Guest,
+  target: string,
+): Promise<HiddenFact | null> {
+  if ((await probe.privileges()) === null) return null;
+  const needs: Record<string, string> = {};
+  const check = async (path: string, privilege: string): Promise<void> => {
+    if (!(await probe.holdsPrivilege(path, privilege))) needs[privilege] = path;
+  };
+  await check('/', 'Sys.Audit');
+  for (const storage of storagesOf(await readLocalDisks(probe, guest))) {
+    await check(`/storage/${storage}`, 'Datastore.Audit');
+    if (!(await probe.holdsPrivilege(`/storage/${storage}`, 'Datastore.Allocate')))
+      await check(`/vms/${guest.vmid}`, 'VM.Config.Disk');
+  }
+  const text = guardMessages.replicaHidden({ guest: guestLabel(guest), target });
+  return Object.keys(needs).length === 0 ? null : { code: 'volumes_unknown', text, needs };
 }

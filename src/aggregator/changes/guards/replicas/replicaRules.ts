@@ -6,16 +6,16 @@ import type { Effect } from '../../../../contract/operate/effects.ts';
 import { orNull } from '../../../../http/orNull.ts';
 import { pveApi } from '../../../../pve/api/pveApi.ts';
 import { refersTo, volumeLocations } from '../../../../pve/volumeLocations.ts';
-import { unreadableGuestsBlocker } from '../../preflight/volumeFindings.ts';
 import { listsAllGuests, readGuests } from '../../preflight/volumeUse.ts';
 import { volumeUseMessages } from '../../preflight/volumeUseMessages.ts';
 import type { ClusterProbe } from '../../probe/clusterProbe.ts';
-import { readHaOptions } from '../../probe/haOptions.ts';
 import { findJob, type Guest, requireJob, targetBlocker } from '../../replication/guestJobs.ts';
 import { replicationStepMessages as messages } from '../../replication/replicationStepMessages.ts';
 import { areVolumesLeftToRoot, listLeftovers, readLocalDisks } from '../../replication/replicaVolumes.ts';
+import { hiddenVolumeUsers, unreadableGuestsBlocker } from '../guestData/volumeFindings.ts';
+import { refuseIfStrict } from '../notChecked.ts';
 import { firstRefusal, type Refusal, type Rules, refuse } from '../rules.ts';
-import { findReplicaRisk } from './replicaRisk.ts';
+import { findHiddenReplica, findReplicaRisk } from './replicaRisk.ts';
 
 /** The rules for creating, overwriting and removing a replica. Functions reject with `HttpFailure`. */
 
@@ -75,61 +75,55 @@ export async function guardReplicaRemoval(
 export async function guardReplicaOverwrite(
   probe: ClusterProbe,
   guest: Guest,
-  { target, ifJobIs, acceptsNewerData }: Extract<Effect, { kind: 'overwriteReplica' }>,
+  { target, ifJobIs, isMigration, acceptsNewerData }: Extract<Effect, { kind: 'overwriteReplica' }>,
 ): Promise<Refusal | null> {
-  // Most migrations have no disabled job, and must not depend on a further read from the node.
+  // Most migrations have no job, and must not depend on a further read from the node.
   const own = (await orNull(probe.replicationJobs()))?.filter((row) => row.guest === guest.vmid);
-  if (ifJobIs === 'disabled' && own?.every(({ disable }) => !disable)) return null;
+  if (isMigration && own?.length === 0) return null;
   const job = await findJob(probe.api, guest, target);
-  if (job === undefined || ifJobIs === (job.disable ? 'enabled' : 'disabled')) return null;
+  if (job === undefined || (ifJobIs === 'enabled' && job.disable)) return null;
   const isOffline = (await probe.facts()).nodes.some(
     ({ name, online }) => name === target && online === false,
   );
   // Nothing can sync now, and an enabled job continues by itself when its target returns.
-  if (isOffline && !job.disable && job.last_sync) return null;
+  if (isOffline && !job.disable && (job.last_sync || isMigration)) return null;
   const user = job.disable && !isOffline && (await findReplicaUser({ probe, guest, target }));
   if (user) return user;
   const risk = await findReplicaRisk(probe, guest, job);
-  if (risk?.deletedCount) {
+  if (risk === null) return null;
+  const isRoutineMove = isMigration && !job.disable;
+  if (risk.deletedCount) {
     // A moved disk leaves its old replica too. That is no proof, so it counts only for a job that will run anyway.
     const moves = job.disable || !job.last_sync ? 0 : await countDiskMoves(probe, guest, job.last_sync);
-    return moves < risk.deletedCount ? refuse(approvalRequired, risk.text, messages.requestRepair()) : null;
+    const advice = isRoutineMove ? messages.awaitSync() : messages.requestRepair();
+    return moves < risk.deletedCount ? refuse(approvalRequired, risk.text, advice) : null;
   }
-  if (risk === null || acceptsNewerData) return null;
-  const advice = ifJobIs === 'disabled' ? messages.enableFirst() : messages.confirmOverwrite();
-  return refuse('replica_may_be_newer', risk.text, advice);
+  if (acceptsNewerData && !risk.isUnlisted) return null;
+  const hidden = isOffline ? null : await findHiddenReplica(probe, guest, target);
+  if (hidden !== null && (acceptsNewerData || (isRoutineMove && (job.last_sync || risk.isUnlisted))))
+    return isMigration && (await isOnlyPredicted(probe)) ? null : refuseIfStrict(probe.api, hidden);
+  const code = 'replica_may_be_newer';
+  // Giving up newer data does not cover the only copy of a disk, which that list would show.
+  if (risk.isUnlisted && hidden === null) return refuse(code, risk.text, messages.retryListing({ target }));
+  if (isRoutineMove) return refuse(code, risk.text, messages.awaitSync());
+  return refuse(code, risk.text, isMigration ? messages.enableFirst() : messages.confirmOverwrite());
+}
+
+/** A token that only watches cannot list volumes, but cannot cause the moves that it predicts either. */
+async function isOnlyPredicted(probe: ClusterProbe): Promise<boolean> {
+  const privileges = [...((await probe.privileges())?.values() ?? [])].flatMap((granted) => [
+    ...granted.keys(),
+  ]);
+  return (
+    !probe.api.forRoot &&
+    !privileges.some((name) => /^(?:VM\.(?:Migrate|PowerMgmt)|Sys\.(?:Console|PowerMgmt))$/.test(name))
+  );
 }
 
 async function countDiskMoves({ api }: ClusterProbe, { node, vmid }: Guest, since: number): Promise<number> {
   const { rows } = await pveApi.nodeTasks.read(api, { node, vmid, since });
   return rows.filter(({ type, status }) => (type === 'qmmove' || type === 'move_volume') && status === 'OK')
     .length;
-}
-
-/** With the shutdown policy `migrate`, returns why HA must not move one of a node's guests. */
-export async function guardShutdownMoves(probe: ClusterProbe, node: string): Promise<Refusal | null> {
-  const jobs =
-    (await orNull(pveApi.replicationStates.readAll(probe.api, { node }))) ??
-    (await orNull(probe.replicationJobs()));
-  const disabled = jobs?.filter(({ disable }) => disable) ?? [];
-  if (disabled.length === 0 || ((await readHaOptions(probe.api))?.shutdownPolicy ?? 'migrate') !== 'migrate')
-    return null;
-  for (const { guest: vmid, target } of disabled) {
-    const guest = (await probe.facts()).guests.get(vmid);
-    if (guest?.node !== node || guest.haState !== 'started' || (await targetBlocker(probe, target))) continue;
-    const refusal = await guardReplicaOverwrite(
-      probe,
-      { ...guest, node },
-      { kind: 'overwriteReplica', target, ifJobIs: 'disabled' },
-    );
-    if (refusal !== null)
-      return refuse(
-        refusal.code,
-        messages.haMayMigrate({ guest: guestLabel(guest), target }),
-        refusal.message,
-      );
-  }
-  return null;
 }
 
 /** Finds a guest on the target that has the replica attached, such as one that rescues its data. */
@@ -154,5 +148,8 @@ async function findReplicaUser({ probe, guest, target }: Replica): Promise<Refus
         message: messages.replicaInUse({ guest: guestLabel(user), key: used.key, target }),
       };
   }
-  return unreadableGuestsBlocker({ unreadable: others.filter((other) => !found.has(other)) });
+  return (
+    unreadableGuestsBlocker({ unreadable: others.filter((other) => !found.has(other)) }) ??
+    ((await listsAllGuests(probe)) ? null : refuseIfStrict(probe.api, hiddenVolumeUsers()))
+  );
 }

@@ -3,11 +3,13 @@ import { reasonCodes } from '../../../../contract/intent/reasonCodes.ts';
 import { guestOperationMessages } from '../../../../contract/operate/guest/guestOperationMessages.ts';
 import type { OperationOptions } from '../../../../contract/operate/operations.ts';
 import { blockerMessage } from '../../../../contract/operate/preconditions.ts';
+import { pveApi } from '../../../../pve/api/pveApi.ts';
 import type { PveParams } from '../../../../pve/pveClient.ts';
 import type { ClusterApi } from '../../clusterAccess.ts';
 import { readGuestSubject } from '../guestSubject.ts';
 import { findHaFailure, haProgress, isHaInTransition } from '../haProgress.ts';
 import { type HaResourceSubject, haResources, requestedStateOf } from '../haResourceSubject.ts';
+import { readSections } from '../haSectionSubject.ts';
 import { disarmStateOf } from '../haStatusSnapshot.ts';
 import { haStepMessages } from '../haStepMessages.ts';
 import { findMoveFailure } from '../moveResult.ts';
@@ -70,6 +72,12 @@ function notManagedBlocker(resource: HaResourceSubject): StepBlocker | null {
     : null;
 }
 
+async function groupBlocker(name: string | undefined, api: ClusterApi): Promise<StepBlocker | null> {
+  return name && (await readSections(api, pveApi.haGroups)) === null
+    ? { code: reasonCodes.unsupported, message: haStepMessages.groupsUnsupported() }
+    : null;
+}
+
 type Settings = OperationOptions<'change_ha_resource'>;
 
 /** Converts settings to Proxmox parameters. An empty group or comment is removed separately, with `delete`. */
@@ -91,13 +99,13 @@ export const addToHa: Operation<HaResourceSubject, OperationOptions<'add_to_ha'>
   findFailure: (resource, _options, api, sent) => findHaFailure(resource, resource.haState, api, sent),
   isInDesiredState: (resource, _options, api, sent) =>
     sent === null ? resource.entry !== null : isInRequestedState(resource, api),
-  blocker: (resource, { comment }) =>
+  blocker: (resource, { comment, group }, api) =>
     resource.isTemplate
       ? {
           code: 'guest_is_template',
           message: haStepMessages.templateNotAllowed({ guest: guestLabel(resource) }),
         }
-      : resourceCommentBlocker(comment),
+      : (resourceCommentBlocker(comment) ?? groupBlocker(group, api)),
   async call({ sid, vmid }, { state, ...settings }, { api }) {
     // Default to the current power state, because HA would otherwise start or stop the guest.
     const isRunning = state === undefined && (await readGuestSubject(api, vmid))?.status !== 'stopped';
@@ -173,7 +181,8 @@ export const changeHaResource: Operation<HaResourceSubject, Settings> = withPres
   noOpMessage: () => haStepMessages.settingsUnchanged(),
   isRecorded: hasSettings,
   isInDesiredState: (resource, options, _api, sent) => hasSettings(resource, options, sent),
-  blocker: (resource, { comment }) => notManagedBlocker(resource) ?? resourceCommentBlocker(comment),
+  blocker: (resource, { comment, group }, api) =>
+    notManagedBlocker(resource) ?? resourceCommentBlocker(comment) ?? groupBlocker(group, api),
   call({ sid, entry }, options) {
     const clearedKeys = (['group', 'comment'] as const).filter(
       (key) => options[key]?.trim() === '' && entry?.[key] != null,

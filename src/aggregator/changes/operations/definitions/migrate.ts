@@ -10,7 +10,7 @@ import { summarize, toVerdict } from '../../../../ha/localResources/checkPlaceme
 import { orNull } from '../../../../http/orNull.ts';
 import { pveApi } from '../../../../pve/api/pveApi.ts';
 import type { ClusterApi } from '../../clusterAccess.ts';
-import { volumeWarnings } from '../../preflight/volumeFindings.ts';
+import { volumeFindings } from '../../guards/guestData/volumeFindings.ts';
 import { ClusterProbe, readGuestConfig } from '../../probe/clusterProbe.ts';
 import { applicabilityBlocker, guestOperation, lockRecoveryHint } from '../guestOperation.ts';
 import type { GuestSubject } from '../guestSubject.ts';
@@ -149,7 +149,10 @@ export async function migrationNotes(
   const { targets } = await assessMigration(api, guest, { ...options, probe });
   const risks = targets.flatMap((target) => findingsOf(target)).filter(isRiskOrUnknown);
   const use = await readMigratedVolumeUse(probe, guest);
-  return [...risks.map(({ text }) => text), ...(use === null ? [] : volumeWarnings(use))];
+  return [
+    ...risks.map(({ text }) => text),
+    ...(use === null ? [] : volumeFindings(use, api).map(({ message }) => message)),
+  ];
 }
 
 function formatFreeMemory(freeBytes: number | null): string {

@@ -5,9 +5,6 @@ import type { OptionChoices } from '../../../../contract/operate/optionChoices.t
 import { readVolumeReferences } from '../../../../pve/volumeReferences.ts';
 import { changeServiceMessages } from '../../changeServiceMessages.ts';
 import type { ClusterApi } from '../../clusterAccess.ts';
-import { readDiskUse } from '../../guards/guestData/movedDiskRules.ts';
-import { volumeWarnings } from '../../preflight/volumeFindings.ts';
-import { ClusterProbe } from '../../probe/clusterProbe.ts';
 import { describeDisk, readDisks } from '../guestDisks.ts';
 import { applicabilityBlocker, guestOperation } from '../guestOperation.ts';
 import { guestStepMessages } from '../guestStepMessages.ts';
@@ -84,10 +81,6 @@ export const moveDisk = guestOperation(declaration, {
         };
   },
 
-  notes: async (guest, api, options) =>
-    options === undefined || options.keep_original === true
-      ? []
-      : volumeWarnings(await readDiskUse(new ClusterProbe(api), guest, options.disk)),
   choices: {
     async disk(guest, { api }) {
       const blocker = runningContainerBlocker(guest)?.message ?? null;

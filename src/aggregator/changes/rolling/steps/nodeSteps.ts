@@ -2,6 +2,8 @@ import type { Message } from '../../../../base/messageCatalog.ts';
 import type { NodeUpdates } from '../../../../contract/model/updateStatus.ts';
 import type { ClusterApi } from '../../clusterAccess.ts';
 import { formatGuests, readBootGuests } from '../../guards/nodes/stoppedGuests.ts';
+import { guardMove, guardReturns } from '../../guards/replicas/haMoves.ts';
+import type { Refusal } from '../../guards/rules.ts';
 import { ClusterProbe } from '../../probe/clusterProbe.ts';
 import { isBootStartPending, readRunningTasks, readUptime } from '../../probe/nodeActivity.ts';
 import { isNooutSet, needsCephRestart, readCephStatus, readOutdatedDaemons } from '../cephGate.ts';
@@ -51,14 +53,29 @@ export const enterMaintenance: Step = async (context) => {
   }
   const [waitReason] = await healthWaitReasons(input);
   if (waitReason !== undefined) return waitReason;
+  for (const { vmid, action, target } of node.guests) {
+    const refusal =
+      action === 'ha' &&
+      target !== null &&
+      active.has(vmid) &&
+      (await guardMove(input.liveState.probe, vmid, target));
+    if (refusal) return waitForSafeMoves(node.name, refusal);
+  }
   node.isMaintenanceRequested = true;
   const instruction = messages.enableMaintenance.message({ node: node.name });
   return { kind: 'manual', manual: { command: maintenanceCommand('enable', node.name), instruction } };
 };
 
+function waitForSafeMoves(node: string, { message: reason }: Refusal): WaitReason {
+  return pauseIfPersistent(messages.maintenanceRefused.message({ node, reason }));
+}
+
 /** Waits until a user has disabled maintenance mode. */
 export const leaveMaintenance: Step = async ({ cluster, node }) => {
-  if (isInMaintenance(await readLiveState(cluster.api), node.name)) {
+  const liveState = await readLiveState(cluster.api);
+  if (isInMaintenance(liveState, node.name)) {
+    const refusal = await guardReturns(liveState.probe, node.name);
+    if (refusal !== null) return waitForSafeMoves(node.name, refusal);
     const instruction = messages.disableMaintenance.message({ node: node.name });
     return { kind: 'manual', manual: { command: maintenanceCommand('disable', node.name), instruction } };
   }

@@ -89,12 +89,6 @@ const enable = path('enable_backup_job', { job: 'nightly' }, { isDisabled: true 
 const createJob = path('create_backup_job', { storage: 'nas', schedule: '02:00' }, { vmids: [999] });
 const joinPool = {
   ...path('set_pool', { pool: 'team' }, { pool: 'team' }),
-  exceptions: [
-    {
-      when: /backupJobs forbidden|without Sys.Audit/,
-      warning: 'A token for one pool cannot list jobs, as the manual says.',
-    },
-  ],
 } as const;
 const withSpare = (base: Pick<RefusalScenario, 'attempt'> & { stage: Step }) => ({
   ...base,
@@ -363,8 +357,10 @@ describeRefusals<typeof jobRules & typeof pruningRules>('giving a guest a backup
         "the pool's job is disabled": [twoBackups, setBackupJob({ isDisabled: true })],
         "the pool's job runs on another node": [twoBackups, setBackupJob({ node: 'elsewhere' })],
         'the job already includes the guest': [twoBackups, setBackupJob({ pool: undefined })],
-        'the token cannot list jobs': (site) =>
-          Object.assign(site.degrader, { current: { reader: 'backupJobs', mode: 'forbidden' } }),
+        'the token cannot list jobs, and the guards are not strict': [
+          (site) => site.configure({ guards: { strict: false } }),
+          (site) => Object.assign(site.degrader, { current: { reader: 'backupJobs', mode: 'forbidden' } }),
+        ],
       },
     },
   ],
@@ -431,9 +427,6 @@ describeRefusals('joining a pool beside a job for all guests', {
       'their retentions differ': (site) =>
         site.operatorApi.write('PUT', '/cluster/backup/all', { 'prune-backups': 'keep-monthly=12' }),
     },
-    exceptions: [
-      { when: /backupJobs forbidden|without Sys.Audit/, warning: 'A token for one pool cannot list jobs.' },
-    ],
   },
 });
 

@@ -2,6 +2,9 @@ import assert from 'node:assert/strict';
 import { guardMessages } from '../../../../../src/aggregator/changes/guards/guardMessages.ts';
 import { preflightMessages } from '../../../../../src/aggregator/changes/preflight/preflightMessages.ts';
 import { replicationStepMessages } from '../../../../../src/aggregator/changes/replication/replicationStepMessages.ts';
+import type { PlanReply } from '../../../../../src/contract/intent/plan.ts';
+import { reasonCodes } from '../../../../../src/contract/intent/reasonCodes.ts';
+import type { DrainPlan } from '../../../../../src/contract/operate/drain.ts';
 import type { Effect } from '../../../../../src/contract/operate/effects.ts';
 import { noEffects } from '../../../../../src/contract/operate/effects.ts';
 import { operationNames, operations } from '../../../../../src/contract/operate/operations.ts';
@@ -14,23 +17,35 @@ import {
 import { requestsPath } from '../../../../support/alarmLifecycle/freeSpace.ts';
 import { perform, type Step } from '../../../../support/alarmLifecycle/scenario.ts';
 import type { Site } from '../../../../support/alarmLifecycle/site.ts';
-import { minuteMs, operate, powerOff, wait } from '../../../../support/alarmLifecycle/steps.ts';
+import {
+  enterMaintenance,
+  minuteMs,
+  operate,
+  powerOff,
+  wait,
+} from '../../../../support/alarmLifecycle/steps.ts';
 import { messagePattern } from '../../../../support/messagePattern.ts';
 import { putDisk } from '../../../../support/putGuest.ts';
+import { checkStep } from '../../../../support/refusals/attempts.ts';
 import { withSite } from '../../../../support/refusals/describeRefusals.ts';
 import { hostAggregatorIn } from '../../../../support/refusals/otherWork.ts';
 import {
   addSpare,
   disconnect,
+  inPlace,
   keepOff,
   onCopy,
   recoverAndReturn,
+  recoverTo,
+  saveGuests,
 } from '../../../../support/refusals/recoveredGuests.ts';
 import type { RefusalScenario } from '../../../../support/refusals/scenario.ts';
 import { administer } from '../../../../support/refusals/storageSteps.ts';
+import { revoke } from '../../../../support/refusals/withholdings.ts';
 import {
   byDocument,
   byDrain,
+  byMaintenance,
   byOperation,
   byRequest,
   byRollingUpdate,
@@ -81,6 +96,17 @@ const onlyCopy = {
 const disableJob: Step = (site) =>
   site.operatorApi.write('PUT', '/cluster/replication/101-0', { disable: 1 });
 
+const addRule = (params: object): Step => [
+  (site) => site.operatorApi.write('POST', '/cluster/ha/rules', { rule: 'home', ...params }),
+  (site) => site.refresh(),
+  wait(minuteMs),
+];
+const prefer = (nodes: string) => addRule({ type: 'node-affinity', resources: 'vm:101', nodes });
+const setFailback =
+  (failback: number): Step =>
+  (site) =>
+    site.operatorApi.write('PUT', '/cluster/ha/resources/vm:101', { failback });
+const byReplicaDrain = byDrain(101, 'approval_required', messagePattern(replicationStepMessages.mayBeOnly));
 const addJob =
   (id: string, params: object): Step =>
   (site) =>
@@ -158,6 +184,32 @@ const table: Record<Effect['kind'], readonly Row[]> = {
       paths: ['reboot_node', 'shut_down_node'].map((verb) =>
         byOperation(verb, { node: 'sim-n02' }, { accept_risks: [] }),
       ),
+    },
+  ],
+  bootNode: [
+    {
+      ...original(
+        operate(100, 'config', { onboot: 1 }),
+        byOperation('reboot_node', { node: 'sim-n01' }),
+        byRollingUpdate('sim-n01', 'other_copy_active', messagePattern(guardMessages.startsAtBoot)),
+      ),
+      site: { ...oneVm, nodes: 3 },
+    },
+    {
+      site: { guests: 2, storage: 'local-zfs' },
+      stage: [saveGuests, powerOff(1), wait(minuteMs)],
+      hazard: recoverTo({ ...inPlace, source_node: 'sim-n02' }),
+      code: 'other_copy_active',
+      paths: [byOperation('wake_node', { node: 'sim-n02' })],
+    },
+  ],
+  returnNode: [
+    {
+      site: onlyCopy.site,
+      stage: [addToHa(101, 'started'), powerOff(2), wait(3 * minuteMs), prefer(target.target)],
+      hazard: disableJob,
+      code: 'replica_may_be_newer',
+      paths: [byOperation('wake_node', { node: target.target }), byMaintenance(target.target, 'disable')],
     },
   ],
   removeSnapshot: [
@@ -249,20 +301,35 @@ const table: Record<Effect['kind'], readonly Row[]> = {
         byOperation('schedule_replication', 101, { ...target, schedule: '*/5' }),
       ],
     },
-    {
+    ...[disableJob, []].map((jobState) => ({
       ...onlyCopy,
-      stage: [disableJob, addToHa(101, 'started')],
+      site: { ...onlyCopy.site, spec: { shutdownPolicy: 'migrate' as const } },
+      stage: [jobState, addToHa(101, 'started')],
       paths: [
-        ...['enable_replication', 'migrate', 'migrate_with_ha', 'relocate_with_ha'].map((verb) =>
-          byOperation(verb, 101, target),
-        ),
+        ...['migrate', 'migrate_with_ha', 'relocate_with_ha'].map((verb) => byOperation(verb, 101, target)),
         byOperation(
           'create_ha_rule',
           { name: 'home' },
           { type: 'node-affinity', resources: ['vm:101'], nodes: [{ name: target.target }] },
         ),
-        byDrain(101, 'approval_required', messagePattern(replicationStepMessages.mayBeOnly)),
+        byReplicaDrain,
+        byMaintenance('sim-n02', 'enable'),
+        ...['reboot_node', 'shut_down_node'].map((verb) => byOperation(verb, { node: 'sim-n02' })),
       ],
+    })),
+    {
+      ...onlyCopy,
+      stage: [disableJob, addToHa(101, 'started'), setFailback(0), prefer(target.target)],
+      paths: [
+        byOperation('enable_replication', 101, target),
+        byOperation('change_ha_resource', 101, { failback: true }),
+        byDocument(101, { ha: { failback: true } }),
+      ],
+    },
+    {
+      ...onlyCopy,
+      stage: [disableJob, addToHa(101, 'stopped'), prefer(target.target)],
+      paths: [byOperation('start', 101), byOperation('set_ha_state', 101, { state: 'started' })],
     },
     {
       ...onlyCopy,
@@ -270,16 +337,46 @@ const table: Record<Effect['kind'], readonly Row[]> = {
         disableJob,
         addToHa(101, 'started'),
         (site) =>
-          site.operatorApi.write('POST', '/cluster/ha/rules', {
-            rule: 'home',
-            type: 'node-affinity',
-            resources: 'vm:101',
-            nodes: 'sim-n02:2,sim-n03:1',
-          }),
-        (site) => site.refresh(),
+          site.operatorApi.write('POST', '/cluster/ha/status/disarm-ha', { 'resource-mode': 'freeze' }),
         wait(minuteMs),
+        prefer(target.target),
       ],
+      paths: [byOperation('arm_ha', {})],
+    },
+    {
+      ...onlyCopy,
+      stage: [
+        disableJob,
+        addToHa(101, 'started'),
+        enterMaintenance(2),
+        wait(minuteMs),
+        prefer(target.target),
+      ],
+      paths: [byMaintenance(target.target, 'disable')],
+    },
+    {
+      ...onlyCopy,
+      site: { ...onlyCopy.site, nodes: 2, replications: [{ guest: 101, target: 'sim-n01' }] },
+      stage: [addToHa(101, 'started'), enterMaintenance(1), wait(5 * minuteMs)],
+      hazard: (site) => putDisk(site.actualState, 101, 'local-zfs', { node: 'sim-n02' }),
+      paths: [byMaintenance('sim-n02', 'disable')],
+    },
+    {
+      ...onlyCopy,
+      site: { ...onlyCopy.site, guests: 5, replications: [101, 104].map((guest) => ({ guest, ...target })) },
+      stage: [
+        disableJob,
+        addToHa(101, 'started'),
+        addToHa(104, 'started'),
+        addRule({ type: 'resource-affinity', affinity: 'positive', resources: 'vm:101,vm:104' }),
+      ],
+      paths: ['migrate', 'migrate_with_ha'].map((verb) => byOperation(verb, 104, target)),
+    },
+    {
+      ...onlyCopy,
+      stage: [disableJob, addToHa(101, 'started'), prefer('sim-n02:2,sim-n03:1')],
       paths: [
+        byReplicaDrain,
         byRollingUpdate('sim-n02', 'approval_required', messagePattern(replicationStepMessages.mayBeOnly)),
       ],
     },
@@ -328,6 +425,65 @@ describe('every path to an effect', () => {
       [],
     );
   });
+
+  it('wakes the node of an original once the user confirms that it stays off', () => {
+    const row = table.bootNode[1] ?? assert.fail();
+    return withSite(row, async (site) => {
+      await perform(site, row.hazard);
+      const wake = checkStep({ verb: 'wake_node', node: 'sim-n02', options: { copies_stay_off: true } });
+      assert.equal((await wake(site)).code, null);
+    });
+  });
+
+  for (const [unsafe, safe] of [
+    ['sim-n01', 'sim-n03'],
+    ['sim-n03', 'sim-n01'],
+  ] as const)
+    it(`drains to ${safe} if the replica on ${unsafe} is the only copy of a disk`, () => {
+      const replications = [unsafe, safe].map((node) => ({ guest: 101, target: node }));
+      return withSite({ site: { ...onlyCopy.site, replications } }, async (site) => {
+        putDisk(site.actualState, 101, 'local-zfs', { node: unsafe });
+        const { steps } = await site.request<DrainPlan>('GET', '/operate/clusters/sim/nodes/sim-n02/drain');
+        assert.equal(steps[0]?.target, safe);
+      });
+    });
+
+  it('offers a command for root only if that would not be refused', () =>
+    withSite({ ...ownGuest, stage: revoke('VM.PowerMgmt') }, async (site) => {
+      const stop = checkStep({ verb: 'stop', vmid: 100 });
+      assert.match((await stop(site)).message ?? '', /--as-root/);
+      await perform(site, ownGuest.hazard);
+      const { code, message } = await stop(site);
+      assert.deepEqual([code, message?.includes('--as-root')], ['token_lacks_privilege', false]);
+    }));
+
+  it('refuses an HA group on a cluster with rules', () =>
+    withSite({ site: oneVm }, async (site) => {
+      const { code } = await checkStep({ verb: 'add_to_ha', vmid: 100, options: { group: 'old' } })(site);
+      assert.equal(code, reasonCodes.unsupported);
+    }));
+
+  it('names a missing privilege in the plan and in the result, and refuses only with strict guards', () =>
+    withSite(
+      {
+        site: { ...oneVm, spec: { pools: { team: '' } } },
+        prepare: [
+          (site) => Object.assign(site.config.clusters[0] ?? {}, { onlyMyGuests: true }),
+          revoke('Sys.Audit'),
+        ],
+      },
+      async (site) => {
+        const diffs = [{ op: 'update', kind: 'qemu', payload: { vmid: 100, node: 'sim-n01', pool: 'team' } }];
+        const plan = await site.request<PlanReply>('POST', '/intent/plan', { cluster: 'sim', diffs });
+        assert.ok(plan.permitted && plan.verdicts[0]?.findings.some(({ code }) => code === 'not_checked'));
+        for (const strict of [true, false]) {
+          await site.configure({ guards: { strict } });
+          const answer = await byOperation('set_pool', 100, { pool: 'team' }).executions?.run?.(site);
+          assert.equal(answer?.code, strict ? 'retention_unknown' : null);
+          assert.match(answer?.message ?? '', /Sys\.Audit on \//);
+        }
+      },
+    ));
 
   it('names the cluster of the other copy only in the plan of a caller who may view it', () => {
     const key = 'key-that-is-limited-to-sim-0123456789';

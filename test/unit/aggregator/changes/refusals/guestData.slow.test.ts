@@ -4,6 +4,7 @@ import type {
   deletionRequestRules,
   deletionRules,
   overwriteRules,
+  overwriteTargetRules,
 } from '../../../../../src/aggregator/changes/guards/guestData/removalRules.ts';
 import type { rollbackRules } from '../../../../../src/aggregator/changes/guards/guestData/rollbackRules.ts';
 import type { RequestPreview } from '../../../../../src/contract/intent/approvalRequest.ts';
@@ -29,7 +30,7 @@ import {
 } from '../../../../support/alarmLifecycle/steps.ts';
 import { answerOf } from '../../../../support/refusals/attempts.ts';
 import { describeRefusals } from '../../../../support/refusals/describeRefusals.ts';
-import type { Attempt, Exception } from '../../../../support/refusals/scenario.ts';
+import type { Attempt } from '../../../../support/refusals/scenario.ts';
 import {
   administer,
   editWhere,
@@ -78,7 +79,7 @@ const previewing = (target: Target, ...steps: Step[]) => ({
     answerOf<RequestPreview>(
       site.send('POST', `${requestsPath}/preview`, inCluster(target)(site)),
       ({ blocker, side_effects }) =>
-        blocker ?? { code: null, warnings: side_effects?.map(({ id }) => id ?? '') },
+        blocker ?? { code: null, warnings: side_effects?.map(({ message }) => message) },
     ),
 });
 const approving = (target: Target, ...steps: Step[]) => ({
@@ -110,7 +111,6 @@ const manage =
   (site) =>
     site.responseEdits.set('haResources', () => [{ sid: 'vm:100', type: 'vm', state }]);
 const editBackups = (fields: object) => editRows('storageContent', () => fields);
-const warnsApprover: Exception = { when: /./, warning: /^volume_use_unknown$/ };
 const onZfs = setOption(103, 'mp0', 'local-zfs:subvol-103-disk-1,mp=/data,size=1G');
 
 describeRefusals<typeof deletionRequestRules & typeof deletionRules>('deleting a guest', {
@@ -148,7 +148,6 @@ describeRefusals<typeof deletionRequestRules & typeof deletionRules>('deleting a
     {
       ...previewing(deleteContainer, onZfs),
       code: 'storage_disabled',
-      exceptions: [warnsApprover],
       hazards: {
         "a container's storage is disabled": (site) =>
           Object.assign(site.storage('local-zfs').configuration, { disable: 1 }),
@@ -157,7 +156,6 @@ describeRefusals<typeof deletionRequestRules & typeof deletionRules>('deleting a
     {
       ...previewing(deleteContainer, onZfs),
       code: 'storage_unavailable',
-      exceptions: [warnsApprover],
       hazards: {
         "a container's storage is inactive": setReachable('nas', false),
         "a container's pool has failed": setNode(0, { diskFaults: { poolHealth: 'SUSPENDED' } }),
@@ -190,7 +188,6 @@ describeRefusals<typeof rollbackRules>('rolling a guest back', {
   snapshotNotLatest: {
     ...previewing(rollBack, putSnapshot(100, 'before', { scsi7: 'local-zfs:vm-100-disk-7' })),
     code: 'snapshot_not_newest',
-    exceptions: [warnsApprover],
     hazards: {
       'a ZFS disk has a newer snapshot': putSnapshot(100, 'later', {}, 0),
       'a volume chain has a newer snapshot': [
@@ -206,93 +203,96 @@ describeRefusals<typeof rollbackRules>('rolling a guest back', {
   },
 });
 
-describeRefusals<typeof overwriteRules & Record<'guestUnsuitable' | 'backupUnsuitable', never>>(
-  'overwriting a guest',
-  {
-    notStopped: {
-      ...previewing(overwrite(vm)),
-      code: 'guest_not_stopped',
-      hazards: { 'it is running': start(100) },
-    },
-    haWouldStart: [
-      {
-        ...previewing(overwrite(vm)),
-        code: 'ha_would_start',
-        hazards: {
-          'HA is to keep it running': manage('started'),
-          'its HA state is the alias "enabled"': manage('enabled'),
-          'its HA state is the default': manage(),
-        },
-        harmless: { 'HA is to keep it stopped': manage('stopped') },
-      },
-      {
-        ...previewing(overwrite(vm)),
-        prepare: [
-          (site) => Object.assign(site.config.clusters[0] ?? {}, { onlyMyGuests: true }),
-          revoke('Sys.Audit'),
-        ],
-        code: 'ha_would_start',
-        hazards: {
-          'a token for one pool sees that HA has started it': editWhere(
-            'resources',
-            { vmid: 100 },
-            { hastate: 'started' },
-          ),
-        },
-      },
-    ],
-    guestUnsuitable: [
-      {
-        ...previewing(overwrite(vm)),
-        code: 'guest_protected',
-        hazards: { 'it is protected': setOption(100, 'protection', '1') },
-      },
-      {
-        ...previewing(overwrite(vm)),
-        code: 'guest_is_template',
-        hazards: { 'it is a template': setGuest(100, { template: true }) },
-      },
-      {
-        ...executing(overwrite(container), onZfs),
-        code: 'storage_disabled',
-        hazards: {
-          'a mount point cannot be freed': (site) =>
-            Object.assign(site.storage('local-zfs').configuration, { disable: 1 }),
-        },
-      },
-    ],
-    backupUnsuitable: [
-      {
-        ...executing(overwrite(vm)),
-        code: 'backup_changed',
-        hazards: {
-          'the backup has another size': editBackups({ size: 12_345_678 }),
-          'the backup has another time': editBackups({ ctime: 1 }),
-          'the backup has other settings': (site) =>
-            site.responseEdits.set('savedConfig', (text) => `tablet: 0\n${text}`),
-        },
-      },
-      {
-        ...executing(overwrite(vm)),
-        code: 'backup_corrupt',
-        hazards: { 'its verification has failed': editBackups({ verification: { state: 'failed' } }) },
-      },
-      {
-        ...previewing(overwrite(vm)),
-        code: 'backup_type_mismatch',
-        hazards: {
-          'it is the backup of a container': [
-            editBackups({ subtype: 'lxc' }),
-            (site) =>
-              site.responseEdits.set('savedConfig', () => 'rootfs: nas:100/vm-100-disk-0.raw,size=1G'),
-          ],
-        },
-      },
-    ],
+describeRefusals<
+  typeof overwriteRules & typeof overwriteTargetRules & Record<'guestUnsuitable' | 'backupUnsuitable', never>
+>('overwriting a guest', {
+  notStopped: {
+    ...previewing(overwrite(vm)),
+    code: 'guest_not_stopped',
+    hazards: { 'it is running': start(100) },
   },
-);
+  haWouldStart: [
+    {
+      ...previewing(overwrite(vm)),
+      code: 'ha_would_start',
+      hazards: {
+        'HA is to keep it running': manage('started'),
+        'its HA state is the alias "enabled"': manage('enabled'),
+        'its HA state is the default': manage(),
+      },
+      harmless: { 'HA is to keep it stopped': manage('stopped') },
+    },
+    {
+      ...previewing(overwrite(vm)),
+      prepare: [
+        (site) => Object.assign(site.config.clusters[0] ?? {}, { onlyMyGuests: true }),
+        revoke('Sys.Audit'),
+      ],
+      code: 'ha_would_start',
+      hazards: {
+        'a token for one pool sees that HA has started it': editWhere(
+          'resources',
+          { vmid: 100 },
+          { hastate: 'started' },
+        ),
+      },
+    },
+  ],
+  otherType: {
+    ...previewing(overwrite(vm)),
+    code: 'backup_type_mismatch',
+    hazards: {
+      'it is the backup of a container': [
+        editBackups({ subtype: 'lxc' }),
+        (site) => site.responseEdits.set('savedConfig', () => 'rootfs: nas:100/vm-100-disk-0.raw,size=1G'),
+      ],
+    },
+  },
+  otherVmid: {
+    ...previewing(overwrite(vm)),
+    code: 'backup_vmid_mismatch',
+    hazards: { 'it is the backup of another VMID': editBackups({ vmid: 101 }) },
+  },
+  guestProtected: {
+    ...previewing(overwrite(vm)),
+    code: 'guest_protected',
+    hazards: { 'it is protected': setOption(100, 'protection', '1') },
+  },
+  template: {
+    ...previewing(overwrite(vm)),
+    code: 'guest_is_template',
+    hazards: { 'it is a template': setGuest(100, { template: true }) },
+  },
+  guestUnsuitable: [
+    {
+      ...executing(overwrite(container), onZfs),
+      code: 'storage_disabled',
+      hazards: {
+        'a mount point cannot be freed': (site) =>
+          Object.assign(site.storage('local-zfs').configuration, { disable: 1 }),
+      },
+    },
+  ],
+  backupUnsuitable: [
+    {
+      ...executing(overwrite(vm)),
+      code: 'backup_changed',
+      hazards: {
+        'the backup has another size': editBackups({ size: 12_345_678 }),
+        'the backup has another time': editBackups({ ctime: 1 }),
+        'the backup has other settings': (site) =>
+          site.responseEdits.set('savedConfig', (text) => `tablet: 0\n${text}`),
+      },
+    },
+    {
+      ...executing(overwrite(vm)),
+      code: 'backup_corrupt',
+      hazards: { 'its verification has failed': editBackups({ verification: { state: 'failed' } }) },
+    },
+  ],
+});
 
-const inUse = { code: 'volume_in_use', exceptions: [warnsApprover] };
+const inUse = { code: 'volume_in_use' };
 describeRefusals('destroying volumes that another guest uses', {
   deletion: {
     ...previewing(deleteVm),
@@ -471,7 +471,7 @@ describeRefusals<typeof executionRules & Record<'otherGuest' | 'changedBeforeApp
         hazards: { 'another guest has attached its disk': share(disk) },
       },
       {
-        ...executing(deleteVm, failRead('snapshots', /\/102\//)),
+        ...executing(deleteVm, loseThirdNode),
         code: 'volume_use_unknown',
         hazards: {
           'a second guest has become unreadable': failRead('snapshots', /\/10[12]\//),

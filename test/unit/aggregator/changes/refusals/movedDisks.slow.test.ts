@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
 import type { movedDiskRules } from '../../../../../src/aggregator/changes/guards/guestData/movedDiskRules.ts';
-import { volumeUseMessages } from '../../../../../src/aggregator/changes/preflight/volumeUseMessages.ts';
 import {
   backupServer,
   local,
@@ -8,7 +7,7 @@ import {
   nfs,
 } from '../../../../../src/simulator/world/defaultWorld/commonSpecs.ts';
 import type { Site } from '../../../../support/alarmLifecycle/site.ts';
-import { messagePattern } from '../../../../support/messagePattern.ts';
+import { powerOff, wait } from '../../../../support/alarmLifecycle/steps.ts';
 import { putDisk } from '../../../../support/putGuest.ts';
 import { checkStep } from '../../../../support/refusals/attempts.ts';
 import { describeRefusals } from '../../../../support/refusals/describeRefusals.ts';
@@ -19,7 +18,6 @@ const move = {
   site: { nodes: 1, guests: 2, spec: { storages: [local, localZfs, nfs, backupServer] } },
   attempt: checkStep({ verb: 'move_disk', vmid: 100, options: { disk: 'scsi0', storage: 'local-zfs' } }),
   code: 'disk_shared',
-  exceptions: [{ when: /^token without/, warning: messagePattern(volumeUseMessages.guestsHidden) }],
 };
 
 describeRefusals<typeof movedDiskRules>('deleting the source of a moved disk', {
@@ -37,8 +35,10 @@ describeRefusals<typeof movedDiskRules>('deleting the source of a moved disk', {
   },
   guestsUnreadable: {
     ...move,
+    site: { ...move.site, nodes: 3 },
     code: 'volume_use_unknown',
     hazards: {
+      'another guest is on an offline node': [powerOff(1), wait(30_000)],
       'another guest cannot be read': [failRead('guestPending', /101/), failRead('guestConfig', /101/)],
     },
   },

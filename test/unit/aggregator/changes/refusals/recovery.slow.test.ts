@@ -101,7 +101,6 @@ const reinstalled = {
   site: { nodes: 1, guests: 1, storage: 'local-zfs' },
   stage: [remember(100), saveGuests, reinstallSite],
   attempt: planGuest(inPlace),
-  exceptions: [{ when: /token without VM.Audit/, warning: /copy_unknown/ }],
 } as const;
 
 describeRefusals<typeof backupRules>('choosing the backup of a lost guest', {
@@ -348,7 +347,6 @@ describeRefusals('recovering a guest for other reasons', {
       'HA would start whatever gets its new VMID': ({ actualState }) =>
         actualState.store.resources.set('vm:500', { sid: 'vm:500', state: 'started' }),
     },
-    exceptions: [{ when: /^haResources/, warning: /ha_unknown/ }],
   },
   vmidTaken: {
     ...reinstalled,

@@ -22,7 +22,7 @@ import { answerOf, checkStep } from '../../../../support/refusals/attempts.ts';
 import { describeRefusals } from '../../../../support/refusals/describeRefusals.ts';
 import { editWhere } from '../../../../support/refusals/storageSteps.ts';
 import { failRead, revoke, showOnly } from '../../../../support/refusals/withholdings.ts';
-import { byRequest } from '../../../../support/refusals/writePaths.ts';
+import { byRequest, checkMaintenance } from '../../../../support/refusals/writePaths.ts';
 
 const vmid = 101;
 const source = 'sim-n02';
@@ -50,6 +50,13 @@ const attachReplica =
 const failTargetList = failRead('storageContent', /sim-n03/);
 const reportInactive = (node: string) =>
   editWhere('resources', { id: `storage/${node}/local-zfs` }, { status: 'unknown' });
+const preferTarget: Step = (site) =>
+  site.operatorApi.write('POST', '/cluster/ha/rules', {
+    rule: 'home',
+    type: 'node-affinity',
+    resources: `vm:${vmid}`,
+    nodes: target,
+  });
 const loseTarget = [powerOff(2), wait(30_000)];
 
 const unreplicated = { guests: 3, storage: 'local-zfs' } as const;
@@ -87,7 +94,6 @@ describeRefusals<typeof replicaRisks>('removing or overwriting a replica', {
       code: 'approval_required',
       hazards: { 'the user only accepts the loss of newer data': putOnTarget },
       harmless: { 'the replica only has newer data, which the user gives up': setJob({ lastSync: 0 }) },
-      exceptions: [{ when: /./, warning: messagePattern(messages.willOverwrite) }],
     },
     {
       ...removal,
@@ -102,10 +108,11 @@ describeRefusals<typeof replicaRisks>('removing or overwriting a replica', {
       ...enabling,
       attempt: attemptOf('migrate'),
       code: 'approval_required',
-      hazards: { 'a migration would run the disabled job': putOnTarget },
-      harmless: {
-        'the job of the migrating guest runs anyway': [putOnTarget, setJob({ isDisabled: false })],
+      hazards: {
+        'a migration would run the disabled job': putOnTarget,
+        'a migration would run the enabled job early': [putOnTarget, setJob({ isDisabled: false })],
       },
+      harmless: { 'the enabled job has nothing to delete': setJob({ isDisabled: false }) },
     },
     {
       attempt: attemptOf('sync_replication'),
@@ -139,12 +146,6 @@ describeRefusals<typeof replicaRisks>('removing or overwriting a replica', {
         'an HA rule would migrate the guest there': putOnTarget,
         'it would do so once the guest is started': [putOnTarget, operate(vmid, 'status/stop'), wait(60_000)],
       },
-      exceptions: [
-        {
-          when: /without (?:VM.Audit|\/vms)/,
-          warning: 'Proxmox hides the jobs of a hidden guest, as the manual says.',
-        },
-      ],
     },
     {
       site: { ...site, ha: 2, spec: { shutdownPolicy: 'migrate' } },
@@ -155,9 +156,26 @@ describeRefusals<typeof replicaRisks>('removing or overwriting a replica', {
       harmless: {
         'that guest was shut down first': [putOnTarget, operate(vmid, 'status/stop'), wait(60_000)],
       },
-      exceptions: [
-        { when: /without (?:VM.Audit|\/vms)/, warning: 'Proxmox hides the jobs of a hidden guest.' },
-      ],
+    },
+    {
+      site: { ...site, ha: 2 },
+      stage: [enabling.stage, wait(60_000)],
+      attempt: checkMaintenance(source, 'enable'),
+      code: 'approval_required',
+      hazards: { 'HA would migrate the guest for maintenance mode': putOnTarget },
+    },
+    {
+      site: { ...site, ha: 2 },
+      stage: [enabling.stage, wait(60_000), operate(vmid, 'status/stop'), wait(60_000), preferTarget],
+      attempt: checkStep({ verb: 'start', vmid }),
+      code: 'approval_required',
+      hazards: { 'the guest would fail back once it runs': putOnTarget },
+      harmless: {
+        'its failback is off': [
+          putOnTarget,
+          (site) => site.operatorApi.write('PUT', `/cluster/ha/resources/vm:${vmid}`, { failback: 0 }),
+        ],
+      },
     },
   ],
   originalUnreadable: {
@@ -194,7 +212,10 @@ describeRefusals<typeof replicaRisks>('removing or overwriting a replica', {
         'the replica cannot be listed': failTargetList,
         'the storage of the replica is inactive': [reportInactive(target), failTargetList],
         'Proxmox hides the volumes from the token': revoke('VM.Config.Disk', 'Datastore.Allocate'),
-        'the token cannot see the other guests': showOnly(vmid),
+        'the token cannot see the other guests': [
+          showOnly(vmid),
+          (site) => site.configure({ guards: { strict: false } }),
+        ],
       },
     },
     {

@@ -2,10 +2,12 @@ import type { runRules } from '../../../../../src/aggregator/changes/guards/dupl
 import { guardMessages as messages } from '../../../../../src/aggregator/changes/guards/guardMessages.ts';
 import { sendDestroy } from '../../../../../src/pve/pveClient.ts';
 import type { Step } from '../../../../support/alarmLifecycle/scenario.ts';
+import { perform } from '../../../../support/alarmLifecycle/scenario.ts';
 import {
   destroy,
   isolate,
   minuteMs,
+  nodeOf,
   operate,
   powerOff,
   powerOn,
@@ -168,11 +170,40 @@ describeRefusals<typeof runRules>('letting a recovered guest or its original run
   ],
   replacementOffline: [
     {
+      site: { guests: 2, storage: 'local-zfs', addressing: 'everyNode' },
+      stage: [
+        saveGuests,
+        powerOff(1),
+        wait(minuteMs),
+        recoverTo({ ...inPlace, source_node: 'sim-n02' }),
+        keepOff(102),
+        powerOn(1),
+        wait(3 * minuteMs),
+        keepOff(101),
+        (site) => site.refresh(),
+        saveGuests,
+      ],
+      attempt: checkStep({ verb: 'start', vmid: 101 }),
+      code: 'other_copy_unknown',
+      hazards: {
+        'the node of a copy that was saved as stopped has left the cluster': [
+          (site) => perform(site, powerOff(site.nodes.indexOf(nodeOf(site, 102)))),
+          wait(10 * minuteMs),
+        ],
+      },
+    },
+    {
       ...bothStopped,
       attempt: startOriginal,
       code: 'other_copy_unknown',
       hazards: {
         'the copy ran when its host became unreachable': [onCopy('status/start'), saveGuests, loseSpare],
+        'the stopped copy had Start at boot': [
+          onCopy('config', { onboot: 1 }),
+          (site) => site.refresh(),
+          saveGuests,
+          loseSpare,
+        ],
         'only the saved guests show that the copy ran': [
           onCopy('status/start'),
           saveGuests,
@@ -230,4 +261,24 @@ describeRefusals<typeof runRules>('letting a recovered guest or its original run
     message: messagePattern(messages.replacementStartsAtBoot),
     hazards: { 'the stopped copy has Start at boot': onCopy('config', { onboot: 1 }) },
   },
+});
+
+describeRefusals('booting a node', {
+  startsSecondCopy: [
+    {
+      ...bothStopped,
+      stage: [bothStopped.stage, onCopy('status/start')],
+      attempt: checkStep({ verb: 'reboot_node', node: 'sim-n01' }),
+      hazards: { 'the stopped original has Start at boot': operate(100, 'config', { onboot: 1 }) },
+      harmless: {
+        'it would start without a network': [operate(100, 'config', { onboot: 1 }), disconnect(100)],
+      },
+    },
+    {
+      ...bothStopped,
+      stage: [bothStopped.stage, runOriginal],
+      attempt: checkStep({ verb: 'reboot_node', node: 'spare-n01' }, 'spare'),
+      hazards: { 'the stopped copy has Start at boot': onCopy('config', { onboot: 1 }) },
+    },
+  ],
 });

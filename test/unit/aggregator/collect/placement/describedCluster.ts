@@ -220,6 +220,7 @@ export function describedProxmox(cluster: ClusterDescription): FakeProxmox {
       value,
     }));
     responses[`${path}/snapshot`] = [];
+    responses[`/nodes/${guest.node ?? node}/replication?guest=${guest.vmid}`] = jobs;
     responses[`${path}/status/current`] = {
       status: 'running',
       'running-machine': guest.running?.[0],
@@ -245,6 +246,9 @@ export async function readSnapshotAndDrainPlan(
     1_000,
   );
   const snapshot = toClusterSnapshot(collector.records);
+  // The token only watches, so the drain cannot list the volumes of replicas.
+  const watching = { '/': { 'Sys.Audit': 1, 'VM.Audit': 1, 'Datastore.Audit': 1, 'Mapping.Audit': 1 } };
+  Object.assign(proxmox.lists, { '/access/permissions': watching });
   const plan = await planDrain({ api: proxmox }, description.nodes[0]?.name ?? '', clock, snapshot);
   collector.dispose();
   if (snapshot === null || plan === null) throw new Error('the cluster was not read');

@@ -5,8 +5,8 @@ import { findInfeasibleRules } from '../../../ha/rules/checkRules.ts';
 import { type CompiledRules, compileFeasible } from '../../../ha/rules/compileRules.ts';
 import type { Section } from '../../../ha/rules/sections.ts';
 import { type PveHaResource, type PveHaRule, parsePrioritizedNodes } from '../../../pve/haConfig.ts';
-import type { ClusterFacts } from '../probe/clusterFacts.ts';
-import { haStepMessages } from './haStepMessages.ts';
+import type { ClusterFacts } from './clusterFacts.ts';
+import { clusterProbeMessages } from './clusterProbeMessages.ts';
 
 /** Determines where the cluster's current HA rules and groups allow a guest to run. */
 export class LiveHaRules {
@@ -65,7 +65,7 @@ export class LiveHaRules {
       return node == null ? [] : [[other, node] as const];
     });
     return {
-      label: haStepMessages.sectionLabel(
+      label: clusterProbeMessages.haSectionLabel(
         group === undefined
           ? { section: 'rule', name: rule?.id ?? '' }
           : { section: 'group', name: group.group },
