@@ -76,7 +76,7 @@ export function createBrowserHost(
     drafts: draftStorage,
     async replaceKey(id, issue) {
       await switchKey(issue);
-      await connection.server(id)?.connection.refresh();
+      connection.server(id)?.connection.reconnect();
     },
     // Some browsers allow copying only directly after a click.
     copy: (text) => navigator.clipboard.writeText(text).catch(() => showText(webMessages.copy(), text)),

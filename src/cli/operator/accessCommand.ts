@@ -1,7 +1,7 @@
 import { accessRoutes } from '../../contract/access/accessRoutes.ts';
 import { accessNeeds } from '../../contract/access/clusterAccess.ts';
 import { accessLevels, featureNames } from '../../contract/config/accessLevels.ts';
-import { checkTitle, describeMissing } from '../../ui/access/describeCheck.ts';
+import { checkTitle, summarizeMissing } from '../../ui/access/describeCheck.ts';
 import { rightsMessages as messages } from '../../ui/access/rightsMessages.ts';
 import { printNotes, UsageError } from '../commandLine.ts';
 import { exitCodes } from '../exitCodes.ts';
@@ -10,8 +10,6 @@ import { defineCommand, withCluster } from './operatorCommand.ts';
 import { printResult } from './output.ts';
 import { tableLines } from './table.ts';
 import { clusterOfNodes } from './targets.ts';
-
-const maxListedPrivileges = 3;
 
 /** `proxbox access`: lists what works in a cluster, or says how to allow a level, a feature or an operation. */
 export const accessCommand = defineCommand(
@@ -28,11 +26,7 @@ export const accessCommand = defineCommand(
       server.call(accessRoutes.clusterAccess, { params: { cluster }, query: { for: need } }),
       server.me(),
     ]);
-    const rows = checks.map((check) => [
-      check.name,
-      messages[check.state](),
-      describeMissing(check, maxListedPrivileges).join(' '),
-    ]);
+    const rows = checks.map((check) => [check.name, messages[check.state](), summarizeMissing(check)]);
     printResult(options, { cluster, checks }, () =>
       need === undefined
         ? tableLines(messages.headings(), rows)

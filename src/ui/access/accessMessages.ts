@@ -72,7 +72,7 @@ export const accessMessages = defineMessages('access', {
   selectLifetime: 'Select when the key expires',
   afterDays: 'After {days} days',
   newKey: 'New key of {user}',
-  saveKey: 'Save it now, because it will not be shown again.',
+  saveKey: 'The key is already valid. Save it now, because it will not be shown again.',
   copyKey: 'Copy Key',
   windowUsesKey: 'This window will use it from now on.',
   earlierKeyStays: 'Your earlier key stays valid until you revoke it on the Access page.',

@@ -8,7 +8,7 @@ import { stateView } from '../../domain/states/states.ts';
 import { hostMessages } from '../host/hostMessages.ts';
 import { buttons, pageButton, section, text } from '../pages/blocks.ts';
 import { accessMessages as messages } from './accessMessages.ts';
-import { checkTitle, describeMissing } from './describeCheck.ts';
+import { checkTitle, describeMissing, summarizeMissing } from './describeCheck.ts';
 import { rightsMessages } from './rightsMessages.ts';
 
 /** The sections of the Access page about clusters and approval rules. */
@@ -40,8 +40,6 @@ const looks: Readonly<Record<RightsCheck['state'], readonly [Tone, icon: string]
   unavailable: ['off', 'lock'],
   unknown: ['unknown', 'question'],
 };
-
-const maxListedPrivileges = 3;
 
 /** Builds a cluster's section, with its switches and the state of each feature. */
 export function clusterSection({ id, key, name, protection, checks }: ClusterRights, me: Me): PageBlock {
@@ -78,7 +76,6 @@ export function clusterSection({ id, key, name, protection, checks }: ClusterRig
     {
       kind: 'list',
       caption: name,
-      isDense: true,
       columns: [
         { title: messages.featureColumn() },
         { title: messages.stateColumn() },
@@ -120,7 +117,7 @@ function featureRow(clusterId: string, check: RightsCheck): ListRow {
     cells: [
       title,
       [{ state: stateView(rightsMessages[state], ...looks[state], describeMissing(check).join(' ')) }],
-      [{ muted: describeMissing(check, maxListedPrivileges).join(' ') }],
+      [{ muted: summarizeMissing(check) }],
       state === 'unavailable'
         ? [inputLink(rightsMessages.allow(), 'allow', `${name} ${clusterId}`, title)]
         : '',

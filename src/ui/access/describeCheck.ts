@@ -1,4 +1,3 @@
-import { formatNameList } from '../../base/format.ts';
 import { plainText } from '../../base/text.ts';
 import type { RightsCheck } from '../../contract/access/clusterAccess.ts';
 import { roleWith } from '../../contract/access/rolePermissions.ts';
@@ -14,20 +13,31 @@ export function checkTitle({ name }: RightsCheck): string {
 }
 
 /** Returns the roles that have the missing permissions. */
-export function missingRoles({ missingPermissions }: RightsCheck): string[] {
+function missingRoles({ missingPermissions }: RightsCheck): string[] {
   return [...new Set(missingPermissions.map((permission) => roleWith(permission) ?? permission))];
 }
 
 /** Returns one sentence for each kind of right that is missing. */
-export function describeMissing(check: RightsCheck, maxPrivileges = 50): string[] {
+export function describeMissing(check: RightsCheck): string[] {
   const { state, missingPrivileges, needsWriteAccess } = check;
   if (state === 'limited' || state === 'unknown') return [messages[`${state}Detail`]()];
   const roles = missingRoles(check);
   return [
     ...(missingPrivileges.length === 0
       ? []
-      : [messages.lacksPrivileges({ privileges: formatNameList(missingPrivileges, maxPrivileges) })]),
+      : [messages.lacksPrivileges({ privileges: missingPrivileges.join(', ') })]),
     ...(roles.length === 0 ? [] : [messages.lacksRoles({ count: roles.length, roles: roles.join(', ') })]),
     ...(needsWriteAccess ? [messages.writesOff()] : []),
   ];
+}
+
+/** Returns a short list of what is missing, for a table. */
+export function summarizeMissing(check: RightsCheck): string {
+  const { state, missingPrivileges: privileges, needsWriteAccess } = check;
+  if (state !== 'unavailable') return describeMissing(check).join(' ');
+  return [
+    ...(privileges.length > 2 ? [messages.privilegeCount({ count: privileges.length })] : privileges),
+    ...missingRoles(check).map((role) => messages.role({ role })),
+    ...(needsWriteAccess ? [messages.writeAccess()] : []),
+  ].join(', ');
 }

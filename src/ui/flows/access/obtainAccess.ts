@@ -15,8 +15,6 @@ import { offerGrant } from './offerGrant.ts';
 
 /** Names every right that an action lacks, and leads the user through getting them. */
 
-const maxListedPrivileges = 8;
-
 /**
  * Resolves to whether the action can continue, or to `null` if the aggregator cannot check it.
  *
@@ -44,7 +42,7 @@ export async function obtainAccess(
       : messages.refused({ action, cluster: name });
   const obstacle = findObstacle(check, me, entry);
   if (obstacle !== null) {
-    const detail = [...describeMissing(check, maxListedPrivileges), obstacle].join('\n');
+    const detail = [...describeMissing(check), obstacle].join('\n');
     if (await host.ask(question, detail, { open: messages.openAccess() }))
       await openAccessPage(context, entry);
     return false;
@@ -100,5 +98,5 @@ function describeSteps(check: RightsCheck): string[] {
     check.needsWriteAccess ? messages.writesFollow() : null,
     check.missingPermissions.length > 0 ? messages.keyFollows() : null,
   );
-  return [...describeMissing(check, maxListedPrivileges), ...(steps === '' ? [] : [steps])];
+  return [...describeMissing(check), ...(steps === '' ? [] : ['', steps])];
 }

@@ -31,7 +31,7 @@ export async function offerGrant(
     );
     const choice: 'copy' | 'paste' | 'check' | 'accept' | undefined = await host.ask(
       question,
-      [...lines, advice].join('\n'),
+      [...lines, '', advice].join('\n').trim(),
       {
         ...(isCopied ? { ...next, ...copy } : { ...copy, ...next }),
         accept: isOptional ? messages.continueAnyway() : null,
