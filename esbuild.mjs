@@ -14,6 +14,7 @@ import { fileURLToPath } from 'node:url';
 import { brotliCompressSync } from 'node:zlib';
 import * as esbuild from 'esbuild';
 import { messageOf } from './scripts/lib/base.mjs';
+import { writeManual } from './scripts/lib/manual.mjs';
 import { noticesFileName, thirdPartyNotices } from './scripts/lib/thirdPartyNotices.mjs';
 
 /** @typedef {{ production?: boolean, tests?: boolean, outdir?: string, only?: string }} Settings */
@@ -434,6 +435,7 @@ export async function build(options = {}) {
   const list = all.filter(({ name }) => settings.only === undefined || name === settings.only);
   const results = await Promise.all(list.map(({ options: buildOptions }) => esbuild.build(buildOptions)));
   copyIcons(outdir);
+  if (settings.only === undefined) writeManual(path.join(outdir, 'manual'));
   if (settings.production) writeNotices(results, outdir, [path.join(iconsDir, 'codicon.ttf')]);
   const written = new Set();
   const files = [];
@@ -473,6 +475,7 @@ export async function buildPrograms(outdir) {
   );
   rmSync(outdir, { recursive: true, force: true });
   writeNotices(await Promise.all(programs.map(({ options }) => esbuild.build(options))), outdir);
+  writeManual(path.join(outdir, 'manual'));
   // Brotli's best level takes seconds, which is too slow for the server. The VSIX has no room for these copies.
   for (const name of readdirSync(path.join(outdir, 'web'))) {
     const file = path.join(outdir, 'web', name);

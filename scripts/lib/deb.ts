@@ -1,5 +1,5 @@
 import { execFileSync, spawnSync } from 'node:child_process';
-import { cpSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdirSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { cacheDir, rootDir } from './base.mjs';
@@ -80,6 +80,8 @@ export async function buildDeb(): Promise<string> {
     );
   for (const file of ['CHANGELOG.md', 'deploy/prometheus-rules.yml'])
     copy(file, `${docs}/${path.basename(file)}`);
+  // The changelog links to `docs/`.
+  symlinkSync('../../../lib/proxbox/dist/programs/manual', path.join(stage, docs, 'docs'));
   write(
     `${docs}/${noticesFileName}`,
     read('dist/programs', noticesFileName) + read(runtime, noticesFileName),

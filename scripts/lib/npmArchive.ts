@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process';
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { cp } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
@@ -14,8 +14,10 @@ export async function buildNpmArchive(folder: string): Promise<string> {
   try {
     // npm applies the exclusions when it packs.
     const included = shippedManifest().files.filter((name) => !name.startsWith('!'));
-    for (const name of [...included, 'README.md', 'LICENSE'])
+    for (const name of [...included, 'LICENSE'])
       await cp(path.join(rootDir, name), path.join(stageDir, name), { recursive: true });
+    const readme = readFileSync(path.join(rootDir, 'README.md'), 'utf8');
+    writeFileSync(path.join(stageDir, 'README.md'), readme.replaceAll('](docs/', '](dist/programs/manual/'));
     writeShippedManifest(stageDir);
     const output = execFileSync(...npmCommand(['pack', '--loglevel=error', '--pack-destination', folder]), {
       cwd: stageDir,

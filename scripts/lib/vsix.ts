@@ -18,14 +18,14 @@ import { shippedManifest } from './shippedManifest.mjs';
 
 /** Builds the VSIX and checks its contents and size. */
 
-/** The size limit that packaging enforces. It catches a dependency that is bundled by accident. */
-export const vsixLimitBytes = 5_000_000;
+/** The size limit that packaging enforces, of which the manual takes about 2 MB. It catches a dependency that is bundled by accident. */
+export const vsixLimitBytes = 7_500_000;
 
 /** The inputs of the VSIX. A change to any of them makes an existing VSIX stale. */
 const sources = [
   'package.json',
   'package-lock.json',
-  'docs/marketplace.md',
+  'docs',
   'CHANGELOG.md',
   'LICENSE',
   '.vscodeignore',
@@ -51,6 +51,7 @@ const allowedFiles = [
   /^extension\/dist\/webview\/[\w-]+\.(js|css)$/,
   /^extension\/dist\/webview\/codicon\.ttf$/,
   /^extension\/dist\/web\/[\w-]+\.(js|css|ttf|svg)$/,
+  /^extension\/dist\/manual\/[\w./-]+\.(md|html|css|png|yaml)$/,
   /^extension\/media\/[\w/-]+\.(svg|png|md)$/,
   /^extension\/schemas\/[\w.-]+\.json$/,
 ];
@@ -66,6 +67,7 @@ const requiredFiles = [
   'extension/dist/simulator.js',
   'extension/dist/demo.js',
   'extension/dist/mcpSdk.js',
+  'extension/dist/manual/README.md',
   'extension/dist/web/main.js',
   'extension/dist/web/startup.js',
   'extension/dist/webview/page.js',

@@ -15,6 +15,7 @@ export const cliHelpMessages = defineMessages('cliHelp', {
   embedded:
     'read one JSON line with "config" and "apiKey" from standard input, listen on a free loopback port, and exit once standard input closes and active runs have finished',
   version: 'print the version',
+  manual: 'Manual: {file}\nA running aggregator also serves it at /ui/manual/.',
   commandsHeading: 'Commands (each has its own --help):',
   keysSummary: 'manage API keys',
   syncSummary: 'sync Proxmox to NetBox once',

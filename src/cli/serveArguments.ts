@@ -4,6 +4,7 @@ import { cliHelpMessages } from './cliHelpMessages.ts';
 import { collect, createCommand, helpSection, parseOptions } from './commandLine.ts';
 import { subcommands } from './commands.ts';
 import { defaultHost, defaultPort } from './defaultListener.ts';
+import { manualPath } from './manualPath.ts';
 
 /** Parses the arguments of the default command, which starts the server. */
 
@@ -42,6 +43,7 @@ export function readServeArguments(args: readonly string[]): ServeOptions | null
         Object.fromEntries([...subcommands].map(([name, { summary }]) => [name, summary()])),
       ),
     )
-    .addHelpText('after', `\n${help.serveOutput({ example: '{"ready":true,"url":"http://..."}' })}`);
+    .addHelpText('after', `\n${help.serveOutput({ example: '{"ready":true,"url":"http://..."}' })}`)
+    .addHelpText('after', `\n${help.manual({ file: manualPath() })}`);
   return parseOptions<ServeOptions>(command, args);
 }

@@ -1,12 +1,13 @@
 import { readFileSync } from 'node:fs';
 import { systemClock } from '../base/clock.ts';
 import { nullLogger } from '../base/logger.ts';
-import { plainText } from '../base/text.ts';
+import { joinSentences, plainText } from '../base/text.ts';
 import { type ApiCaller, createApiCaller, ServerRejectionError } from '../client/apiCaller.ts';
 import { ClientError, toFleetError } from '../client/clientError.ts';
 import type { HttpClient } from '../client/httpClient.ts';
 import { createHttpTransport } from '../client/httpTransport.ts';
 import { createIntentClient, type IntentClient } from '../client/intentClient.ts';
+import { certificateNameAdvice } from '../domain/text/addressAdvice.ts';
 import { loadCaFile } from '../http/caFile.ts';
 import { HttpFailure } from '../http/httpFailure.ts';
 import { serverConnectionMessages as messages } from './cliMessages.ts';
@@ -142,7 +143,11 @@ function openTransport({ url: address, key, caFile, fingerprint }: ServerTarget)
 function explainFailure(error: unknown, server: string): string {
   if (error instanceof ServerRejectionError) return error.message;
   const { code, httpStatus: status, message, certificate } = toFleetError(error);
-  if (certificate != null) return messages.untrusted({ server, fingerprint: certificate.fingerprint256 });
+  if (certificate != null)
+    return joinSentences(
+      certificateNameAdvice(certificate),
+      messages.untrusted({ server, fingerprint: certificate.fingerprint256 }),
+    );
   if (code === 'unsupported') return messages.notSupported({ server });
   if (code === 'unexpectedShape') return messages.invalidReply({ server });
   const reason = plainText(message).replace(/\.$/, '');

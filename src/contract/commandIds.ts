@@ -171,6 +171,7 @@ export type HostCommandId =
   | 'proxbox.demo.switchIdentity'
   | 'proxbox.row.revealInTree'
   | 'proxbox.view.openLog'
+  | 'proxbox.view.openManual'
   | 'workbench.trust.manage';
 
 export type CommandId = SharedCommandId | HostCommandId;

@@ -151,6 +151,7 @@ export const pageActionSchema = z.discriminatedUnion('kind', [
     id: z.string().max(400),
     need: z.string().max(60).optional(),
   }),
+  z.strictObject({ kind: z.literal('manual'), id: z.string().max(200) }),
   z.strictObject({ kind: z.literal('turnOnWrites'), id: z.string().max(400) }),
   z.strictObject({ kind: z.literal('manageTrust') }),
   /** Takes the new certificate and token of this cluster after its reinstallation. */

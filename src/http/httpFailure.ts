@@ -8,6 +8,8 @@ export type HttpFailureCode = (typeof requestFailureCodes)[number];
 export interface PresentedCertificate {
   readonly subject: string;
   readonly issuer: string;
+  /** Set if a trusted CA has signed it, but only for these other names. */
+  readonly validNames?: string[] | undefined;
   readonly validFrom: string;
   readonly validTo: string;
   /** SHA-256 as uppercase hex pairs separated by colons. */

@@ -22,6 +22,7 @@ export const httpMessages = defineMessages('http', {
   tlsUnsupported: 'the port does not support TLS',
   tlsTooOld: 'the server does not support TLS 1.2 or later',
   certificateUntrusted: 'the certificate is not trusted',
+  certificateForOtherName: 'the certificate is valid only for {names}',
   certificateUntrustedWithReason: 'the certificate is not trusted ({reason})',
   fingerprintMismatch: 'the certificate does not match the pinned fingerprint',
   unnamedCertificate: 'unnamed',

@@ -134,13 +134,16 @@ export function createConnector(
           return;
         }
         socket.destroy();
+        if (verifyError.certificate?.validNames !== undefined) preferredIndex = index;
         const fingerprint = verifyError.certificate?.fingerprint256 ?? '';
         const wasRecentlyRejected =
           lastRejected?.fingerprint === fingerprint && performance.now() < lastRejected.expiresAtMs;
         if (attemptCount + 1 === verifiers.length)
           lastRejected = { fingerprint, expiresAtMs: performance.now() + 60_000 };
-        // The first error is reported, because it concerns the configured CA.
-        attempt(wasRecentlyRejected ? verifiers.length : attemptCount + 1, rejection ?? verifyError);
+        // The first error is reported, because it concerns the configured CA, unless another CA rejects only the name.
+        const reported =
+          verifyError.certificate?.validNames === undefined ? (rejection ?? verifyError) : verifyError;
+        attempt(wasRecentlyRejected ? verifiers.length : attemptCount + 1, reported);
       });
     };
     attempt(0, null);
@@ -209,14 +212,40 @@ function verifyPin(socket: tls.TLSSocket, fingerprint: string): CertificateRejec
 }
 
 /** The host name is checked last, so a name mismatch implies a valid CA signature. */
+function hasOnlyWrongName({ authorizationError }: tls.TLSSocket): boolean {
+  const reason: unknown = authorizationError;
+  return (
+    (reason instanceof Error && 'code' in reason ? reason.code : reason) === 'ERR_TLS_CERT_ALTNAME_INVALID'
+  );
+}
+
 function verifyClusterNode(socket: tls.TLSSocket): CertificateRejectedError | null {
-  const reason: unknown = socket.authorizationError;
-  const code = reason instanceof Error && 'code' in reason ? reason.code : reason;
-  return code === 'ERR_TLS_CERT_ALTNAME_INVALID' ? null : verifyAuthorized(socket);
+  return hasOnlyWrongName(socket) ? null : verifyAuthorized(socket);
+}
+
+const maxValidNames = 5;
+
+function rejectWrongName(peer: tls.PeerCertificate): CertificateRejectedError {
+  const listed = [...(peer.subjectaltname ?? '').matchAll(/(?:DNS|IP Address):([\w.:*-]{1,253})/g)].map(
+    ([, name = '']) => name,
+  );
+  // Every node's certificate also names the loopback addresses, which are no help.
+  const remote = listed.filter((name) => !/^(?:localhost|127\.0\.0\.1|[0:]+1)$/.test(name));
+  const details = certificateDetails(peer);
+  const validNames = ([remote, listed].find(({ length }) => length > 0) ?? [details?.subject ?? '']).slice(
+    0,
+    maxValidNames,
+  );
+  return new CertificateRejectedError(
+    'untrusted',
+    httpMessages.certificateForOtherName({ names: validNames.join(', ') }),
+    details && { ...details, validNames },
+  );
 }
 
 function verifyAuthorized(socket: tls.TLSSocket): CertificateRejectedError | null {
   if (socket.authorized) return null;
+  if (hasOnlyWrongName(socket)) return rejectWrongName(socket.getPeerCertificate());
   const reason: unknown = socket.authorizationError;
   const text = reason instanceof Error ? reason.message : String(reason ?? 'not trusted');
   return new CertificateRejectedError(

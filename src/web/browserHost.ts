@@ -1,6 +1,7 @@
 import { redactText } from '../base/redact.ts';
 import type { CommandId, HostCommandId } from '../contract/commandIds.ts';
 import { chosenProtectionSchema } from '../contract/intent/protection.ts';
+import { parseManualPage } from '../contract/manualPage.ts';
 import { rowIdOf } from '../ui/flows/commandArguments.ts';
 import { createFlowContext, type Flow, type FlowContext } from '../ui/flows/flowContext.ts';
 import { runPageAction } from '../ui/flows/pageAction.ts';
@@ -29,6 +30,10 @@ export function createBrowserHost(
   log: MemoryLog,
 ): { readonly context: FlowContext; readonly router: Router } {
   const hostCommands: Readonly<Record<HostCommandId, Flow>> = {
+    'proxbox.view.openManual': (_context, argument) => {
+      const { file, anchor } = parseManualPage(argument);
+      return host.openExternal(new URL(`manual/${file}.html#${anchor}`, location.href).href);
+    },
     'proxbox.view.openLog': async () => showText(webMessages.log(), log.text()),
     'proxbox.connection.test': () => host.runCommand('proxbox.view.refresh'),
     'proxbox.row.revealInTree': openRecord,

@@ -135,7 +135,7 @@ function describeFailure(error: unknown): string {
 
 function draw(problem: string, controls?: TemplateResult): void {
   render(
-    html`<main class="sign-in"><h1>${messages.signInTitle()}</h1><p class="problem" role="alert">${problem}</p>${controls}</main>`,
+    html`<main class="sign-in"><h1>${messages.signInTitle()}</h1><p class="problem" role="alert">${problem}</p>${controls}<p class="description"><a href="manual/README.html">${messages.openManual()}</a></p></main>`,
     document.body,
   );
 }

@@ -103,6 +103,7 @@ async function showAccountMenu({ host, poller }: FlowContext): Promise<void> {
             },
           ]
         : []),
+      { label: `$(book) ${webMessages.openManual()}`, run: () => host.runCommand('proxbox.view.openManual') },
       { label: `$(sign-out) ${webMessages.signOut()}`, run: signOut },
     ] as (PickItem & { run?(): unknown })[],
     {

@@ -14,6 +14,7 @@ export const webMessages = defineMessages('web', {
     'Signing in requires HTTPS. Ask an administrator to enable TLS on the aggregator or on its proxy.',
   serverFailed: 'The aggregator could not be reached: {reason}. Check your connection, and try again.',
   retry: 'Try Again',
+  openManual: 'Open Manual',
   manageAccess: 'Manage Access',
   signOut: 'Sign Out',
   signedInAs: 'Signed in as {user}',

@@ -114,6 +114,22 @@ describe('incidents in a 1024x768 window while another connection is failing', f
     }
   });
 
+  it('opens the manual of the installed package', async () => {
+    await workbench.runCommand('Proxbox: Open Manual');
+    const isShown = async (): Promise<boolean> => {
+      const links = workbench.page.frames().map((frame) =>
+        frame
+          .locator('a[href$="guide/recovery.md"]')
+          .count()
+          .catch(() => 0),
+      );
+      return (await Promise.all(links)).some(Boolean);
+    };
+    await waitUntil('the preview', isShown, waitMs);
+    await workbench.saveForReview('manual');
+    await workbench.runCommand('View: Close Editor');
+  });
+
   it('shows an ignored HA rule on the HA tab, and predicts that a pinned guest will stay down', async () => {
     await workbench.tree('Clusters').chooseInContextMenu('prod', 'Open HA Status');
     const cluster = await workbench.webviewFrame(clusterPageMessages.tab({ cluster: 'prod' }));

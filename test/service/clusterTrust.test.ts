@@ -180,7 +180,9 @@ describe("a cluster's CA", () => {
     };
     try {
       assert.equal(await ask('clusterCa'), 200);
-      await assert.rejects(ask('customCa'), { code: 'tlsUntrusted' });
+      const failure = await ask('customCa').catch((error) => error);
+      assert.equal(failure.code, 'tlsUntrusted');
+      assert.ok(failure.certificate.validNames.includes('pve1'), failure.message);
     } finally {
       server.closeAllConnections();
       server.close();

@@ -9,16 +9,22 @@ import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import { apiErrorMessages } from './apiErrorMessages.ts';
 import { notFound, ReplyError } from './replyError.ts';
 
-/** Serves the files of the browser console at `/ui/`. They contain no data, so they need no credential. */
+/** Serves the files of the browser console and the manual at `/ui/`. They contain no data, so they need no credential. */
 
 /** The build puts the files next to the program. */
 const folder = fileURLToPath(
   new URL(import.meta.url.endsWith('.ts') ? '../../../dist/web/' : 'web/', import.meta.url),
 );
 
+const manualPolicy =
+  "default-src 'none'; style-src 'self' 'unsafe-inline'; img-src 'self'; frame-ancestors 'none'";
+
 const contentTypes: Readonly<Record<string, string>> = {
   '.js': 'text/javascript; charset=utf-8',
   '.css': 'text/css; charset=utf-8',
+  '.html': 'text/html; charset=utf-8',
+  '.yaml': 'text/plain; charset=utf-8',
+  '.png': 'image/png',
   '.ttf': 'font/ttf',
   '.svg': 'image/svg+xml',
 };
@@ -53,6 +59,7 @@ export function registerBrowserConsole(app: FastifyInstance): void {
   async function serve({ url, headers }: FastifyRequest, reply: FastifyReply): Promise<FastifyReply> {
     const [pathname = ''] = url.split('?', 1);
     if (pathname === '/ui') return reply.redirect('ui/');
+    if (pathname === '/ui/manual') return reply.redirect('manual/');
     const [, name, extension] = /^\/ui\/([\w-]*(\.[a-z]+)?)$/.exec(pathname) ?? [];
     if (name === undefined) throw notFound();
     if (extension === undefined) {
@@ -60,7 +67,23 @@ export function registerBrowserConsole(app: FastifyInstance): void {
         throw ReplyError.detail(404, apiErrorMessages.consoleMissing());
       return sendPage(reply);
     }
-    const type = contentTypes[extension];
+    return sendAsset(name, headers, reply);
+  }
+
+  async function serveManual({ url, headers }: FastifyRequest, reply: FastifyReply): Promise<FastifyReply> {
+    const [pathname = ''] = url.split('?', 1);
+    if (pathname === '/ui/manual/') return reply.redirect('README.html');
+    const name = /^\/ui\/(manual\/(?:[\w-]+\/)?\w[\w.-]*)$/.exec(pathname)?.[1];
+    if (name === undefined) throw notFound();
+    return sendAsset(`../${name}`, headers, reply.header('content-security-policy', manualPolicy));
+  }
+
+  async function sendAsset(
+    name: string,
+    headers: FastifyRequest['headers'],
+    reply: FastifyReply,
+  ): Promise<FastifyReply> {
+    const type = contentTypes[path.extname(name)];
     const accepted = headers['accept-encoding']?.split(',').map((item) => item.trim()) ?? [];
     const encoding = (['br', 'gzip'] as const).find((candidate) => accepted.includes(candidate));
     const asset = type === undefined ? null : await load(name, encoding);
@@ -77,6 +100,7 @@ export function registerBrowserConsole(app: FastifyInstance): void {
   }
   for (const url of ['/ui', '/ui/:name'])
     app.get(url, { config: { isPublic: true }, exposeHeadRoute: true }, serve);
+  app.get('/ui/manual/*', { config: { isPublic: true }, exposeHeadRoute: true }, serveManual);
 }
 
 async function readAsset(name: string, encoding: Encoding): Promise<Asset> {

@@ -4,7 +4,10 @@ import { toFleetError } from '../../aggregator/collect/toFleetError.ts';
 import type { ResolvedEndpoint } from '../../aggregator/config/config.ts';
 import { createReaders } from '../../aggregator/config/createReaders.ts';
 import { systemClock } from '../../base/clock.ts';
+import { joinSentences } from '../../base/text.ts';
 import type { FleetError } from '../../contract/model/fleetError.ts';
+import { certificateNameAdvice, proxyPortAdvice } from '../../domain/text/addressAdvice.ts';
+import { connectionErrorMessages } from '../../domain/text/connectionErrorMessages.ts';
 import { pveApi } from '../../pve/api/pveApi.ts';
 import type { PveGet } from '../../pve/api/reader.ts';
 import { clusterNameFromStatus } from '../../pve/clusterStatus.ts';
@@ -63,10 +66,16 @@ export function probeEndpoint(
 }
 
 /** Explains why an endpoint cannot be used, and what to do. */
-export function describeProbeError({ code, message, certificate }: FleetError): string {
+export function describeProbeError(error: FleetError): string {
+  const { code, message, certificate } = error;
+  const nameAdvice = certificateNameAdvice(certificate);
+  if (nameAdvice !== null)
+    return joinSentences(connectionErrorMessages.certificateForOtherName(), nameAdvice);
   const reason = message.replace(/\.$/, '');
   if (certificate !== null && (code === 'tlsUntrusted' || code === 'tlsFingerprintMismatch'))
     return checkMessages.untrusted({ reason, fingerprint: certificate.fingerprint256 });
   if (code === 'unauthorized' || code === 'secretUnavailable') return checkMessages.unauthorized({ reason });
-  return code === 'forbidden' ? checkMessages.forbidden({ reason }) : checkMessages.unreachable({ reason });
+  return code === 'forbidden'
+    ? checkMessages.forbidden({ reason })
+    : joinSentences(checkMessages.unreachable({ reason }), proxyPortAdvice(error));
 }

@@ -164,6 +164,7 @@ async function connect(endpoint: ResolvedEndpoint, prompter: Prompter | null): P
   if (error.code !== 'tlsUntrusted' || error.certificate === null || endpoint.caFile !== null)
     throw new CommandError(`${url}: ${describeProbeError(error)}`);
   const fingerprint = error.certificate.fingerprint256;
+  if (error.certificate.validNames !== undefined) warn(describeProbeError(error));
   if (prompter === null) throw new CommandError(initMessages.fingerprintRequired({ url, fingerprint }));
   if (!(await confirmCertificate(error.certificate, prompter)))
     throw new CommandError(initMessages.notTrusted());

@@ -13,15 +13,17 @@ import { mountMarkName } from '../../contract/model/alarms/suppressionScope.ts';
 import { dataStatusSchema } from '../../contract/model/fleetQueries.ts';
 import { queryRoutes } from '../../contract/queryRoutes.ts';
 import { toWire } from '../../contract/wireNames.ts';
+import { procedures } from '../../domain/alarms/procedures.ts';
 import { CommandError, parseDuration, printNotes, UsageError } from '../commandLine.ts';
 import { exitCodes } from '../exitCodes.ts';
+import { manualPath } from '../manualPath.ts';
 import { readAlarms } from '../readAlarms.ts';
 import type { ServerConnection } from '../serverConnection.ts';
 import { isDataPendingAlarm } from '../status/fleetStatus.ts';
 import { defineCommand, withCluster } from './operatorCommand.ts';
 import { operatorMessages as messages } from './operatorMessages.ts';
 import { printResult, reportGaps } from './output.ts';
-import { printRemedies } from './remedyNotes.ts';
+import { printRemedies, showsRemedies } from './remedyNotes.ts';
 import { tableLines, terminalWidth } from './table.ts';
 import { clusterOfNodes, resolveGuest } from './targets.ts';
 
@@ -89,6 +91,8 @@ export const alarmsCommand = defineCommand<{ readonly minSeverity?: AlarmSeverit
       options,
       alarms.map(({ summary: text, remedies }) => ({ text, remedies })),
     );
+    const pages = new Set(alarms.flatMap(({ kind }) => procedures.get(kind) ?? []).map(manualPath));
+    if (showsRemedies(options)) printNotes(...[...pages].map((file) => messages.procedure({ file })));
     const code = reportGaps(clusters, ...alarmGaps(all));
     if (code === exitCodes.ok && alarms.length === 0) printNotes(messages.noMatches());
     return code;

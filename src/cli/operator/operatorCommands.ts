@@ -2,6 +2,7 @@ import { productVersion } from '../../base/productVersion.ts';
 import { redactText } from '../../base/redact.ts';
 import { joinSentences } from '../../base/text.ts';
 import { UserFacingError } from '../../ui/host/userFacingError.ts';
+import { cliHelpMessages } from '../cliHelpMessages.ts';
 import { cliMessages } from '../cliMessages.ts';
 import {
   CommandError,
@@ -13,6 +14,7 @@ import {
   UsageError,
 } from '../commandLine.ts';
 import { exitCodes } from '../exitCodes.ts';
+import { manualPath } from '../manualPath.ts';
 import { addServerOptions } from '../serverOptions.ts';
 import { operatorCommands } from './commandTable.ts';
 import { operatorMessages as messages } from './operatorMessages.ts';
@@ -74,7 +76,7 @@ function showHelp(args: readonly string[]): number {
     .version(productVersion, '--version')
     .addHelpText(
       'after',
-      `${helpSection(messages.commandsHeading(), summaries)}\n\n${messages.overviewExamples()}\n\n${messages.exitCodes()}`,
+      `${helpSection(messages.commandsHeading(), summaries)}\n\n${messages.overviewExamples()}\n\n${messages.exitCodes()}\n\n${cliHelpMessages.manual({ file: manualPath() })}`,
     );
   if (parseOptions(program, args) === null) return exitCodes.ok;
   program.outputHelp({ error: true });

@@ -49,6 +49,7 @@ export const operatorMessages = defineMessages('cliOperator', {
   asRootUnsupported:
     '--as-root needs version 0.8.0 or later on {origin}. Update the aggregator, or make the change in Proxmox.',
   runAsRoot: 'Run this command as root on {node}:',
+  procedure: 'The manual has the steps: {file}',
   remedyOnNode: '{problem}. Run as root on {node}:',
   replicationLog: 'show the log of a replication job',
   jobTargetOption: 'the target node of the job',

@@ -24,6 +24,10 @@ export type FleetErrorCode = z.infer<typeof fleetErrorCodeSchema>;
 export const certificateSchema = lazyObject(() => ({
   subject: z.string().describe('The subject of the certificate.'),
   issuer: z.string().describe('Its issuer.'),
+  validNames: z
+    .array(z.string())
+    .optional()
+    .describe('Present if a trusted CA has signed it, but only for these other names.'),
   validFrom: z.string().describe('The start of its validity.'),
   validTo: z.string().describe('The end of its validity.'),
   fingerprint256: z.string().describe('SHA-256 of the DER form, as uppercase hex pairs separated by colons.'),

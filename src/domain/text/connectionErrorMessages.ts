@@ -26,6 +26,11 @@ export const connectionErrorMessages = defineMessages('connectionError', {
   unreachableNextStep: 'Check the network, VPN and firewall.',
 
   certificateUntrusted: 'The certificate is not trusted.',
+  certificateForOtherName: 'The certificate is for another name.',
+  useCertificateName:
+    'Connect with a name that the certificate is valid for: {names}. Adding its CA will not help, and a pinned fingerprint will stop working at the next renewal.',
+  useProxyPort:
+    'If you open Proxmox through a reverse proxy, without a port in the address, use https://{host}:443.',
   certificateDetails: 'It was issued to {subject} by {issuer} and is valid until {validTo}.',
   certificateUntrustedNextStep:
     'Verify the fingerprint on the server and trust the certificate, or turn off "Verify SSL" on a trusted network.',

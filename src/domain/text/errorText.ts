@@ -2,10 +2,11 @@ import { formatAge, formatDuration } from '../../base/format.ts';
 import { formatTime } from '../../base/formatTime.ts';
 import type { MessageFormat } from '../../base/messageCatalog.ts';
 import { redactText } from '../../base/redact.ts';
-import { plainText } from '../../base/text.ts';
+import { joinSentences, plainText } from '../../base/text.ts';
 import type { Certificate, FleetError, FleetErrorCode } from '../../contract/model/fleetError.ts';
 import type { ActionButton, PageAction } from '../../contract/pageElements.ts';
 import { minHaRoutesVersion } from '../../contract/version.ts';
+import { certificateNameAdvice, proxyPortAdvice } from './addressAdvice.ts';
 import { connectionErrorMessages as messages } from './connectionErrorMessages.ts';
 
 /** Explains the errors of connections and clusters to the user. */
@@ -19,6 +20,8 @@ export interface ErrorContext {
   readonly connectionId?: string | undefined;
   /** Whether the cluster's token is stored on an aggregator, where the extension cannot change it. */
   readonly isOnAggregator?: boolean | undefined;
+  /** Whether the cluster has not delivered any data yet, so that its address may be wrong. */
+  readonly hasNeverConnected?: boolean | undefined;
   readonly serverVersion?: string | null | undefined;
   /** When the displayed data was loaded, on the local clock. */
   readonly dataLoadedAtMs?: number | null | undefined;
@@ -102,7 +105,18 @@ export function formatFleetError(error: FleetError, context: ErrorContext): stri
 
 function templateFor(error: FleetError, context: ErrorContext): ErrorTemplate {
   const isCluster = context.clusterName !== undefined;
-  const template = templates[error.code](error, context, isCluster);
+  const nameAdvice = certificateNameAdvice(error.certificate);
+  if (nameAdvice !== null)
+    return {
+      summary: messages.certificateForOtherName(),
+      cause: messages.nothingSent(),
+      nextStep: nameAdvice,
+      actions: isCluster && context.isOnAggregator ? [testAction] : [editAction, reviewCertificateAction],
+      includesEndpoint: true,
+    };
+  const general = templates[error.code](error, context, isCluster);
+  const portAdvice = isCluster && context.hasNeverConnected ? proxyPortAdvice(error) : null;
+  const template = { ...general, nextStep: joinSentences(general.nextStep, portAdvice) };
   if (!isCluster || context.isOnAggregator !== true) return template;
   return {
     ...template,

@@ -31,6 +31,7 @@ import { confirmAndRemoveDemo, startDemo } from './demo/demoLifecycle.ts';
 import { runScenario, simulateFailure } from './demo/runScenario.ts';
 import { switchIdentity } from './demo/switchIdentity.ts';
 import { connectNetBox, disconnectNetBox } from './netbox/connectNetBox.ts';
+import { openManual } from './openManual.ts';
 import { editFilter } from './view/editFilter.ts';
 import { groupGuests, pickGuestGrouping } from './view/groupGuests.ts';
 import { setFilter } from './view/setFilter.ts';
@@ -105,6 +106,7 @@ export function editorCommands(
     'proxbox.view.groupBy': () => pickGuestGrouping(services),
     'proxbox.view.sortByName': () => sortClusters(services, 'name'),
     'proxbox.view.sortBySeverity': () => sortClusters(services, 'severity'),
+    'proxbox.view.openManual': (argument) => openManual(services.extensionUri, argument),
     'proxbox.view.openLog': () => services.channel.show(true),
     'proxbox.row.revealNode': (argument) => reveal(treeView, hostingNodeId(services.model, argument)),
     'proxbox.row.revealInTree': (argument) => reveal(treeView, rowIdOf(argument)),

@@ -248,6 +248,7 @@ export function failureOf(
   const { source, summary, cause, nextStep } = explainFleetError(error, {
     connectionName,
     clusterName: failed?.name,
+    hasNeverConnected: true,
     requiredRoute: haSummaryRoute,
   });
   // An aggregator reaches its clusters from its own machine.

@@ -2,6 +2,8 @@ import * as vscode from 'vscode';
 import { plainText } from '../../base/text.ts';
 import type { ClusterCa } from '../../contract/model/clusterAddresses.ts';
 import type { Certificate } from '../../contract/model/fleetError.ts';
+import { certificateNameAdvice } from '../../domain/text/addressAdvice.ts';
+import { connectionErrorMessages } from '../../domain/text/connectionErrorMessages.ts';
 import { editorPrompts } from '../host/editorPrompts.ts';
 import { tlsPromptMessages } from './tlsPromptMessages.ts';
 
@@ -74,7 +76,9 @@ export async function confirmFingerprints(
 }
 
 function certificateLines(certificate: Certificate): string[] {
+  const nameAdvice = certificateNameAdvice(certificate);
   return [
+    ...(nameAdvice === null ? [] : [connectionErrorMessages.certificateForOtherName(), nameAdvice, '']),
     tlsPromptMessages.subjectLine({ subject: plainText(certificate.subject, 100) }),
     tlsPromptMessages.issuerLine({ issuer: plainText(certificate.issuer, 100) }),
     tlsPromptMessages.validityLine({

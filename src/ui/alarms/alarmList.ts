@@ -6,6 +6,7 @@ import { type Alarm, severityOf } from '../../domain/alarms/alarm.ts';
 import { alarmTone } from '../../domain/alarms/alarmProminence.ts';
 import { acknowledgementText } from '../../domain/alarms/alarmStatus.ts';
 import { staticHeadline } from '../../domain/alarms/alarmText.ts';
+import { procedures } from '../../domain/alarms/procedures.ts';
 import type { Acknowledgement } from '../../domain/alarms/suppression/acknowledgement.ts';
 import { canBeSilenced } from '../../domain/alarms/suppression/silences.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
@@ -175,6 +176,10 @@ function recentChangesButton({ clusterId, recordId, guests, actions }: Alarm): A
 export function alarmButtons(model: FleetModel, alarm: Alarm): ActionButton[] {
   const { id, actions, acknowledged } = alarm;
   const list = prepareButtons(model, actions, alarm.nextStep);
+  // An alarm about the aggregator itself has its exact kind only in its ID.
+  const procedure = procedures.get(alarm.kind) ?? procedures.get(id.split(' ', 1).join());
+  if (procedure !== undefined)
+    list.push({ label: messages.openProcedure(), action: { kind: 'manual', id: procedure } });
   if (acknowledged === null)
     list.push({ label: commonMessages.acknowledge(), action: { kind: 'acknowledge', id } });
   if (canBeSilenced(alarm))

@@ -38,6 +38,7 @@ export const alarmViewMessages = defineMessages('alarmView', {
   copy: 'Copy',
   started: 'Started',
   firstSeen: 'First seen',
+  openProcedure: 'Open Manual',
   silence: 'Silence…',
 
   retry: 'Retry',

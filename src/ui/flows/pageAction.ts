@@ -142,6 +142,7 @@ const commands = {
   openInNetBox: 'proxbox.row.openInNetBox',
   drain: 'proxbox.node.drain',
   refresh: 'proxbox.view.refresh',
+  manual: 'proxbox.view.openManual',
   openLog: 'proxbox.view.openLog',
   demoTour: 'proxbox.demo.openTourStep',
   removeDemo: 'proxbox.demo.remove',

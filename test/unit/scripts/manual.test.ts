@@ -1,6 +1,11 @@
 import assert from 'node:assert/strict';
-import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { pathToFileURL } from 'node:url';
+import { anchorOf, writeManual } from '../../../scripts/lib/manual.mjs';
 import { referencePages } from '../../../scripts/lib/referencePages.ts';
+import { parseManualPage } from '../../../src/contract/manualPage.ts';
+import { procedures } from '../../../src/domain/alarms/procedures.ts';
 
 const root = new URL('../../../', import.meta.url);
 const link = /\]\((?!https?:|command:)([^)]+)\)/g;
@@ -14,6 +19,41 @@ describe('the manual', () => {
   it('links only to files and headings that exist', () => {
     const broken = findInPages(link, (target, page) => isBroken(new URL(target, page)));
     assert.deepEqual(broken, []);
+  });
+
+  it('has the section that each alarm links to, and documents that alarm', () => {
+    for (const [kind, reference] of procedures) {
+      const { file, anchor } = parseManualPage(reference);
+      assert.ok(
+        reference.startsWith(file) && !isBroken(new URL(`docs/${file}.md#${anchor}`, root)),
+        reference,
+      );
+      assert.ok(read('docs/reference/alarms.md').includes(`\`${kind}\``), kind);
+    }
+  });
+
+  it('has every linked page, heading and picture in a package', () => {
+    const folder = mkdtempSync(`${tmpdir()}/proxbox-manual-`);
+    try {
+      writeManual(folder);
+      const pages = readdirSync(folder, { recursive: true, encoding: 'utf8' }).filter((name) =>
+        name.endsWith('.html'),
+      );
+      const links = pages.flatMap((name) =>
+        [
+          ...readFileSync(`${folder}/${name}`, 'utf8').matchAll(/(?:href|src)="(?!https?:|mailto:)([^"]+)"/g),
+        ].map(([, target = '']) => new URL(target, pathToFileURL(`${folder}/${name}`))),
+      );
+      assert.ok(links.length > pages.length);
+      const broken = links.filter(
+        (url) =>
+          !existsSync(url) ||
+          (url.hash !== '' && !readFileSync(url, 'utf8').includes(`id="${url.hash.slice(1)}"`)),
+      );
+      assert.deepEqual(broken.map(String), []);
+    } finally {
+      rmSync(folder, { recursive: true });
+    }
   });
 
   it('lists every page in its index', () => {
@@ -78,10 +118,5 @@ function findInPages(pattern: RegExp, isWrong: (text: string, page: URL) => bool
 }
 
 function anchorsOf(page: URL): string[] {
-  return [...readFileSync(page, 'utf8').matchAll(/^#+ (.+)$/gm)].map(([, heading = '']) =>
-    heading
-      .toLowerCase()
-      .replaceAll(/[^\w -]/g, '')
-      .replaceAll(' ', '-'),
-  );
+  return [...readFileSync(page, 'utf8').matchAll(/^#+ (.+)$/gm)].map(([, heading = '']) => anchorOf(heading));
 }

@@ -11,7 +11,7 @@ import { clusterFailureState, failureState } from '../../states/failureStates.ts
 import { connectionStateView, isRejection, lastingFailure } from '../../states/freshnessStates.ts';
 import { isMaintenanceRequested } from '../../states/nodeStates.ts';
 import { stateMessages } from '../../states/stateMessages.ts';
-import { explainFleetError } from '../../text/errorText.ts';
+import { type ErrorContext, explainFleetError } from '../../text/errorText.ts';
 import { nameText } from '../../text/labels.ts';
 import { type Alarm, type AlarmDetails, alarmTextFields, clusterAlarm, labelMessage } from '../alarm.ts';
 import type { AlarmContext } from '../alarmContext.ts';
@@ -117,7 +117,9 @@ function unreachableAlarm(input: AlarmContext, error: FleetError | null, isServe
     error,
     connection,
     nowMs,
-    isServerFailure ? undefined : record.name,
+    isServerFailure
+      ? {}
+      : { clusterName: record.name, hasNeverConnected: input.source.index(entry.id).ids.node.size === 0 },
   );
   const isRejected = isRejection(error.code);
   // No other node is involved in reading the status, so pveproxy itself reports that it cannot reach pvedaemon.
@@ -130,7 +132,10 @@ function unreachableAlarm(input: AlarmContext, error: FleetError | null, isServe
     action: { kind: 'dataLoss', id: entry.id },
   };
   const mayBeReinstalled =
-    !isServerFailure && !record.onlyMyGuests && reinstallationCodes.includes(error.code);
+    !isServerFailure &&
+    !record.onlyMyGuests &&
+    reinstallationCodes.includes(error.code) &&
+    error.certificate?.validNames === undefined;
   const reconnect: ActionButton = {
     label: reconnectMessages.button(),
     action: { kind: 'reconnect', id: entry.id },
@@ -333,12 +338,17 @@ function toneOf(error: FleetError): 'fail' | 'warn' {
   return failureState(error, null, 0).tone === 'fail' ? 'fail' : 'warn';
 }
 
-function explain(error: FleetError, connection: ModelConnection, nowMs: number, clusterName?: string) {
+function explain(
+  error: FleetError,
+  connection: ModelConnection,
+  nowMs: number,
+  cluster: Partial<ErrorContext> = {},
+) {
   const { state, capabilities } = connection.connection;
   return explainFleetError(error, {
     connectionName: connection.name,
     connectionId: connection.id,
-    clusterName,
+    ...cluster,
     isOnAggregator: connection.kind === 'aggregator',
     serverVersion: capabilities?.version,
     retryAtMs: state.kind === 'waiting' ? state.retryAtMs : null,

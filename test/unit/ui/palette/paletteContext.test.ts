@@ -73,7 +73,9 @@ describe('the Command Palette', () => {
   it('lists only the commands that need no cluster before the first connection', () => {
     assert.deepEqual(
       commandsInPalette({ isWorkspaceTrusted: true }).sort(),
-      ['connection.add', 'demo.start', 'intent.newDocument', 'view.openLog'].map((id) => `proxbox.${id}`),
+      ['connection.add', 'demo.start', 'intent.newDocument', 'view.openLog', 'view.openManual'].map(
+        (id) => `proxbox.${id}`,
+      ),
     );
   });
 
@@ -89,7 +91,7 @@ describe('the Command Palette', () => {
       'proxbox.has.aggregator': false,
     });
 
-    assert.ok(commands.length <= 56, commands.join());
+    assert.ok(commands.length <= 58, commands.join());
     assert.doesNotMatch(commands.join(), /\.ha\.|HaStatus|migrate|drain|rolling|maintenance/i);
   });
 
