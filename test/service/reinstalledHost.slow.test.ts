@@ -6,7 +6,7 @@ import { reinstall } from '../../src/simulator/world/disasters.ts';
 import { groupFindings } from '../../src/ui/recovery/recoveryText.ts';
 import { perform } from '../support/alarmLifecycle/scenario.ts';
 import { Site } from '../support/alarmLifecycle/site.ts';
-import { destroy } from '../support/alarmLifecycle/steps.ts';
+import { destroy, setReachable } from '../support/alarmLifecycle/steps.ts';
 import { RootShell } from '../support/ownersYear/rootShell.ts';
 import { planFor, recover, watchSite } from '../support/recovery/recover.ts';
 
@@ -101,6 +101,14 @@ describe('the recovery of a reinstalled host', function () {
     assert.deepEqual(await added(), ['pvesm add pbs pbs']);
     storages.push(...removed);
     assert.equal(await added(), null);
+  });
+
+  it('waits for a storage that Proxmox does not report as active yet', async () => {
+    await watchSite(site);
+    await perform(site, setReachable('pbs', false));
+    await loseHost();
+    site.clock.setTimeout(() => void perform(site, setReachable('pbs', true)), 3_000);
+    assert.equal((await planFor(site, inPlace)).is_complete, true);
   });
 
   it('reports a disk that the backup lacks in the result of a drill', async () => {

@@ -23,7 +23,7 @@ const tones: Readonly<Record<PlannedGuest['status'], Tone>> = {
   unknown: 'unknown',
 };
 
-const maxNames = 8;
+const maxNames = 3;
 /** The input of Select All and Select None. */
 const skipAllInput = 'skip_all';
 

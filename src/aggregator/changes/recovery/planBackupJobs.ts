@@ -205,6 +205,6 @@ async function addJob(
       job: jobIdOf(options),
     });
     draft.followUps.push(advice);
-    addFindings(draft, warning('retention_needs_approval', advice));
+    addFindings(draft, note('retention_needs_approval', advice));
   }
 }

@@ -9,7 +9,6 @@ import { listingsByVmid } from '../../collect/backups/backupListing.ts';
 import type { StorageConfig } from '../../collect/storage/storageSites.ts';
 import { blocked } from '../preflight/findings.ts';
 import { haStateOf } from '../probe/clusterFacts.ts';
-import { ClusterProbe } from '../probe/clusterProbe.ts';
 import { readListings } from '../restore/backupList.ts';
 import { checkBackupSurvival } from './backupSurvival.ts';
 import { checkCopies, warnOfOriginals } from './checkCopies.ts';
@@ -61,7 +60,7 @@ export interface DraftPlan {
 export interface PlanInputs
   extends Pick<
     PlanContext,
-    'choices' | 'isDrill' | 'actor' | 'target' | 'sources' | 'copies' | 'tests' | 'earlier'
+    'choices' | 'isDrill' | 'actor' | 'target' | 'probe' | 'sources' | 'copies' | 'tests' | 'earlier'
   > {
   /** The VMIDs that unfinished runs will create on the target. */
   readonly queuedVmids: readonly (number | null)[];
@@ -69,8 +68,7 @@ export interface PlanInputs
 
 /** Rejects with `HttpFailure` if the target cannot be read, and with a 422 `ChangeRejectedError` for invalid choices. */
 export async function planRecovery(inputs: PlanInputs): Promise<DraftPlan> {
-  const { choices, sources, isDrill } = inputs;
-  const probe = new ClusterProbe(inputs.target.api);
+  const { choices, sources, isDrill, probe } = inputs;
   const [facts, saved, lists] = await Promise.all([
     probe.facts(),
     sources.readSaved(choices.source),
@@ -92,7 +90,6 @@ export async function planRecovery(inputs: PlanInputs): Promise<DraftPlan> {
   const jobs = (await probe.backupJobs())?.filter(({ enabled }) => enabled !== false) ?? [];
   const context: PlanContext = {
     ...inputs,
-    probe,
     rights: new MissingRights(inputs.actor, probe),
     facts,
     saved,

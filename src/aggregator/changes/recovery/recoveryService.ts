@@ -26,6 +26,7 @@ import { withReadRetry } from '../withReadRetry.ts';
 import { guestRecoveryMessages as messages } from './guestRecoveryMessages.ts';
 import { hashChoices } from './hashChoices.ts';
 import { hasVanished, identityOf, savedIdentityOf } from './lostGuests.ts';
+import { NewStorageWaiter } from './newStorageWaiter.ts';
 import { dataGapsOf, type GuestDraft, isPlaced, type PlacedDraft, sizeOf } from './planContext.ts';
 import { type PlanInputs, planRecovery } from './planRecovery.ts';
 import { nameOf, toRecoveryPlan } from './planView.ts';
@@ -50,11 +51,13 @@ export class RecoveryService {
   readonly #intent: IntentService;
   readonly #store: RecoveryStores;
   readonly #sources: RecoverySources;
+  readonly #newStorages: NewStorageWaiter;
 
   constructor(intent: IntentService, store: RecoveryStores, sources: RecoverySources) {
     this.#intent = intent;
     this.#store = store;
     this.#sources = sources;
+    this.#newStorages = new NewStorageWaiter(intent.clock);
   }
 
   /** @param sourceActor the caller with their permissions on the source, which a run needs too */
@@ -205,6 +208,7 @@ export class RecoveryService {
       actor,
       target: withReadRetry(target),
       sources: this.#sources,
+      probe: await mapReadErrors(target, this.#newStorages.probe(withReadRetry(target))),
       copies: new CopyReader(target.api.copySources),
       tests: [
         ...(await restoreTests.listBackups(choices.source)),

@@ -92,8 +92,14 @@ export const attentionScenarios: Readonly<
   emptyHost: {
     ...item,
     site: { ...item.site, nodes: 1, guests: 2, ha: 0, storage: 'local-zfs' },
-    harmless: destroy(101),
-    fault: destroy(100),
+    prepare: destroy(101),
+    harmless: wait(minuteMs),
+    fault: [
+      destroy(100),
+      ({ actualState: { volumes } }) => {
+        for (const disk of volumes.listByStorage('sim-n01', 'local-zfs')) volumes.free(disk);
+      },
+    ],
     evidence: ['storageContent'],
     move: 'A guest that is gone cannot be moved.',
     worse: { 'the storage goes offline': setReachable('pbs', false), 'the host fails': powerOff(0) },
