@@ -7,6 +7,7 @@ import { alarmTone } from '../../domain/alarms/alarmProminence.ts';
 import { acknowledgementText } from '../../domain/alarms/alarmStatus.ts';
 import { staticHeadline } from '../../domain/alarms/alarmText.ts';
 import { procedures } from '../../domain/alarms/procedures.ts';
+import { serverAlarmId } from '../../domain/alarms/reportedAlarms.ts';
 import type { Acknowledgement } from '../../domain/alarms/suppression/acknowledgement.ts';
 import { canBeSilenced } from '../../domain/alarms/suppression/silences.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
@@ -177,7 +178,7 @@ export function alarmButtons(model: FleetModel, alarm: Alarm): ActionButton[] {
   const { id, actions, acknowledged } = alarm;
   const list = prepareButtons(model, actions, alarm.nextStep);
   // An alarm about the aggregator itself has its exact kind only in its ID.
-  const procedure = procedures.get(alarm.kind) ?? procedures.get(id.split(' ', 1).join());
+  const procedure = procedures.get(serverAlarmId(alarm)?.split(' ')[0] ?? alarm.kind);
   if (procedure !== undefined)
     list.push({ label: messages.openProcedure(), action: { kind: 'manual', id: procedure } });
   if (acknowledged === null)

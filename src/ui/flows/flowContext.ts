@@ -10,7 +10,7 @@ export interface FlowContext extends FlowServices {
   readonly plans: PlanRegistry;
   readonly selections: PageSelections;
   readonly drains: ActiveDrains;
-  /** Fires when a run of operations that was started in this window has finished. */
+  /** Fires when a run of operations that was started in this window has finished, or rights were granted. */
   readonly runFinished: Emitter<void>;
   /** The IDs of the rolling updates that were started in this window. */
   readonly startedRollingUpdates: Set<string>;

@@ -1,7 +1,7 @@
 import { formatTime } from '../../base/formatTime.ts';
 import { plainText } from '../../base/text.ts';
 import type { Block, ListRow } from '../../contract/page.ts';
-import { rightsMessages } from '../access/rightsMessages.ts';
+import { accessButton } from '../access/accessButton.ts';
 import { buttons, pageButton } from '../pages/blocks.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { listContent, mutedText, type NodeContext, partNotices } from './nodeContext.ts';
@@ -27,10 +27,7 @@ export function logBlocks({ partResult, entry }: NodeContext, filter: string): B
   if (log.lacksPrivilege)
     return [
       ...partNotices(log),
-      buttons(
-        { label: rightsMessages.getAccess(), action: { kind: 'getAccess', id: entry.id, need: 'logs' } },
-        pageButton(logInputs.refresh, commonMessages.refresh()),
-      ),
+      buttons(accessButton(entry.id, 'logs'), pageButton(logInputs.refresh, commonMessages.refresh())),
     ];
   return listContent(log, messages.empty(), (lines) => {
     const visibleLines = matchingLines(lines, filter).slice(-maxRows).reverse();

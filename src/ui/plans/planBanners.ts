@@ -1,5 +1,6 @@
 import type { ActionButton, Banner } from '../../contract/pageElements.ts';
 import type { Tone } from '../../contract/stateView.ts';
+import { accessButton, levelFor } from '../access/accessButton.ts';
 import { rightsMessages } from '../access/rightsMessages.ts';
 import { changeTextMessages } from '../changes/changeTextMessages.ts';
 import { countVerdicts } from '../changes/planText.ts';
@@ -117,12 +118,10 @@ export function planBanners(input: PlanViewInput): Banner[] {
       input.plan === null ? input.failure : `${input.failure} ${planPageMessages.previousPlanShown()}`,
     );
   if (run !== null) return list;
-  const lacksRights = input.plan?.verdicts.some(({ findings }) =>
-    findings.some(({ code }) => code === 'token_lacks_privilege' || code === 'permission_missing'),
-  );
-  if (lacksRights && input.clusterId !== null)
+  const level = levelFor(input.plan?.verdicts.flatMap(({ findings }) => findings) ?? []);
+  if (level !== null && input.clusterId !== null)
     add('plan/rights', 'notice', 'lock', rightsMessages.planRefused(), null, [
-      { label: rightsMessages.getAccess(), action: { kind: 'getAccess', id: input.clusterId } },
+      accessButton(input.clusterId, level),
     ]);
   for (const { code, label, text } of input.blockers) {
     if (blockersWithoutBanner.has(code)) continue;

@@ -56,13 +56,14 @@ export async function mappingFindings(
   for (const [key, value] of calls.flatMap(({ params }) => Object.entries(params))) {
     const path = mappingPath(key, String(value));
     if (path !== undefined && !(await probe.holdsPrivilege(path, 'Mapping.Use')))
-      findings.push(
-        blocked(
+      findings.push({
+        privilege: { name: 'Mapping.Use', path },
+        ...blocked(
           'token_lacks_privilege',
           preflightMessages.privilegeMissing({ privileges: 'Mapping.Use', path, purposes: key }),
           key,
         ),
-      );
+      });
   }
   return findings;
 }

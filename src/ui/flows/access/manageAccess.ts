@@ -70,7 +70,8 @@ export function createAccessSource(context: FlowContext, connectionId: string): 
       const { host } = context;
       switch (action) {
         case 'allow':
-          return requestAccess(context, id.slice(id.indexOf(' ') + 1), id.split(' ')[0]);
+          await requestAccess(context, id.slice(id.indexOf(' ') + 1), id.split(' ')[0]);
+          return;
         case 'enableWrites':
           return host.runCommand('proxbox.intent.turnOnWrites', id);
         case 'disableWrites':

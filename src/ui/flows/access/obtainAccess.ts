@@ -18,7 +18,7 @@ import { offerGrant } from './offerGrant.ts';
 /**
  * Resolves to whether the action can continue, or to `null` if the aggregator cannot check it.
  *
- * @param action its title, such as "Shut Down".
+ * @param action its title, such as "Shut Down". Without an action, `null` also means that nothing is missing.
  */
 export async function obtainAccess(
   context: FlowContext,
@@ -32,7 +32,7 @@ export async function obtainAccess(
   const read = async () => (await active.intent.access.check(entry.record.key, need))?.[0];
   let check = await read().catch(() => undefined);
   if (check === undefined) return null;
-  if (check.state !== 'unavailable') return true;
+  if (check.state !== 'unavailable') return action === undefined ? null : true;
 
   const me = await callServer(active, (intent) => intent.me());
   const name = plainText(clusterDisplayName(model, entry), 60);
@@ -65,12 +65,19 @@ export async function obtainAccess(
   return true;
 }
 
-/** Runs {@link obtainAccess} for a button. Without a need, or without a check, it opens the Access page. */
-export async function requestAccess(context: FlowContext, recordId: string, name?: string): Promise<void> {
+/**
+ * Runs {@link obtainAccess} for a button, and resolves to whether rights were granted. If there is nothing to offer, as
+ * for a token that is limited to some guests, it opens the Access page.
+ */
+export async function requestAccess(context: FlowContext, recordId: string, name?: string): Promise<boolean> {
   const entry = context.model.entryOf(recordId);
+  if (entry === undefined) return false;
   const need = accessNeeds.find((each) => each === name);
-  if (entry !== undefined && (need === undefined || (await obtainAccess(context, entry, need)) === null))
-    await openAccessPage(context, entry);
+  const isGranted = need === undefined ? null : await obtainAccess(context, entry, need);
+  if (isGranted === null) await openAccessPage(context, entry);
+  // Open forms plan again.
+  context.runFinished.fire();
+  return isGranted === true;
 }
 
 async function openAccessPage({ host }: FlowContext, { id, connection }: ClusterEntry): Promise<void> {

@@ -1,14 +1,17 @@
 import { plainText } from '../../../base/text.ts';
+import type { AccessNeed } from '../../../contract/access/clusterAccess.ts';
 import type { DocumentGuest } from '../../../contract/intent/intentDocument.ts';
 import type { PlanFinding, PlanVerdict } from '../../../contract/intent/plan.ts';
 import type { Block } from '../../../contract/page.ts';
+import { accessButton, levelFor } from '../../access/accessButton.ts';
+import { rightsMessages } from '../../access/rightsMessages.ts';
 import { changeText, haChanges, haConsequenceText } from '../../changes/planText.ts';
 import { isRunSuccessful } from '../../changes/runStates.ts';
 import { draftMessages } from '../../drafts/draftMessages.ts';
 import type { FormPlan, FormPlanView, PlanNotice } from '../../forms/form.ts';
 import { formMessages } from '../../forms/formMessages.ts';
 import { UserFacingError } from '../../host/userFacingError.ts';
-import { lines } from '../../pages/blocks.ts';
+import { buttons, lines } from '../../pages/blocks.ts';
 import type { IntentSession } from '../../plans/intentSession.ts';
 import { runPageKey } from '../../plans/planPage.ts';
 import { Draft, withDrafts } from '../drafts/draft.ts';
@@ -40,6 +43,19 @@ export function findingNotice(
   return { tone, text, field: tone === 'neutral' ? undefined : field };
 }
 
+/** Returns the notice that offers the rights for a need. */
+export function accessNotices(clusterId: string, need: AccessNeed | null): PlanNotice[] {
+  return need === null
+    ? []
+    : [
+        {
+          tone: 'neutral',
+          text: `${rightsMessages.planRefused()}.`,
+          blocks: [buttons(accessButton(clusterId, need))],
+        },
+      ];
+}
+
 /** Plans one entry. Each plan has its own document, so it can never apply other values than it shows. */
 export async function planIntent(
   { context, entry }: FormTarget,
@@ -68,7 +84,10 @@ const explainedBlockers = ['blockedChanges', 'noChanges', 'expired', 'clusterCha
 
 function viewOf(session: IntentSession, verdict: PlanVerdict, options: IntentPlanOptions): FormPlanView {
   const own = options.describe(verdict);
-  const findings = verdict.findings.map((finding) => findingNotice(finding, options.fieldOf(finding)));
+  const findings = [
+    ...verdict.findings.map((finding) => findingNotice(finding, options.fieldOf(finding))),
+    ...accessNotices(entry.id, levelFor(verdict.findings)),
+  ];
   const blockers = session.blockers();
   const isExplained = findings.some(({ tone }) => tone === 'fail');
   const blocker = blockers.find(

@@ -30,7 +30,7 @@ import type { FlowContext } from '../flowContext.ts';
 import { checkClusterAccess, confirmIfProtected, readAccessTo } from '../operations/clusterAccess.ts';
 import { recoveryPageKey } from '../recovery/openRecovery.ts';
 import type { FormLoader } from './formTarget.ts';
-import { findingNotice } from './intentPlan.ts';
+import { accessNotices, findingNotice } from './intentPlan.ts';
 
 /** How long the form waits for the plans that compare its targets. */
 const proposalTimeoutMs = 4_000;
@@ -78,7 +78,10 @@ export const loadRecoveryForm: FormLoader = async (context, clusterId) => {
     async plan(request) {
       const plan = await prepare(request);
       const isDrill = request.drill === true;
-      const view = { ...planView(plan, isDrill), banners };
+      const view = {
+        ...planView(plan, isDrill, toFleetId(source.connection.id, `cluster:${request.choices.target}`)),
+        banners,
+      };
       const isWaiting =
         !plan.is_complete &&
         plan.guests.length > 0 &&
@@ -129,7 +132,7 @@ function lastRunBanner(id: string, recovery: RecoveryProgress): Banner {
   };
 }
 
-function planView(plan: RecoveryPlan, isDrill: boolean): FormPlanView {
+function planView(plan: RecoveryPlan, isDrill: boolean, targetId: string): FormPlanView {
   const warning = (message: string): PlanNotice => ({ tone: 'warn', text: message });
   const hasWork = plan.guests.some(({ status }) => status === 'ready');
   const settings = [...new Set(plan.guests.flatMap((guest) => guest.settings))].join(', ');
@@ -144,6 +147,7 @@ function planView(plan: RecoveryPlan, isDrill: boolean): FormPlanView {
           ? warning(blocker.message)
           : findingNotice(blocker, blocker.field ?? undefined),
       ),
+      ...accessNotices(targetId, plan.missing_rights === undefined ? null : 'recovery'),
       ...guestNotices(plan),
       ...plan.warnings.map(warning),
     ],

@@ -1,6 +1,7 @@
 import { joinSentences } from '../../../base/text.ts';
 import { operations } from '../../../contract/operate/operations.ts';
 import type { ListedBackup, RestorePreview } from '../../../contract/operate/restore.ts';
+import { levelFor } from '../../access/accessButton.ts';
 import { formatGuestLabel } from '../../changes/planText.ts';
 import { planHeading, summaryFacts } from '../../drafts/planSummary.ts';
 import type { Form, FormPlan } from '../../forms/form.ts';
@@ -13,7 +14,7 @@ import { submitRequest } from '../approvals/submitRequest.ts';
 import { fetchFrom } from '../drafts/prompts.ts';
 import { startAndTrackRun } from '../operations/trackRun.ts';
 import { type FormLoader, type FormTarget, formTarget } from './formTarget.ts';
-import { findingNotice } from './intentPlan.ts';
+import { accessNotices, findingNotice } from './intentPlan.ts';
 
 /** The form of Restore Backup. Its subject is the cluster's ID, followed by a VMID or, for a renamed file, a storage. */
 
@@ -100,6 +101,7 @@ function planRestore(
       ],
       notices: [
         ...findings.map((finding) => findingNotice(finding, finding.field ?? undefined)),
+        ...accessNotices(target.entry.id, levelFor(findings)),
         { tone: shouldOverwrite ? 'warn' : 'neutral', text: effect },
       ],
       submitLabel: shouldOverwrite ? messages.overwriteButton() : undefined,

@@ -1,9 +1,10 @@
 import { longTimeoutMs } from '../../../client/apiCaller.ts';
 import { recoveryRoutes as routes } from '../../../contract/operate/recoveryRoutes.ts';
-import { formMessages } from '../../forms/formMessages.ts';
+import { rightsMessages } from '../../access/rightsMessages.ts';
 import { runPageKey } from '../../plans/planPage.ts';
 import { originalLines, vmidsToRetire } from '../../recovery/recoveryText.ts';
 import { recoveryViewMessages as messages } from '../../recovery/recoveryViewMessages.ts';
+import { requestAccess } from '../access/obtainAccess.ts';
 import { fetchFrom } from '../drafts/prompts.ts';
 import type { FlowContext } from '../flowContext.ts';
 import { checkClusterAccess, confirmOnCluster } from '../operations/clusterAccess.ts';
@@ -19,17 +20,17 @@ export async function retireOriginals(context: FlowContext, clusterId: string): 
   const lines = [found.summary, ...originalLines(found)];
   const vmids = vmidsToRetire(found);
   if (vmids.length === 0) return void host.notify('info', lines.join(' '));
-  const { text, commands = [] } = found.missing_rights ?? {};
-  while (text !== undefined) {
-    const choice = await host.ask(title, [text, '', ...commands].join('\n').trimEnd(), {
-      copy: commands.length > 0 ? messages.copyCommands() : null,
-      check: formMessages.checkAgain(),
-      accept: messages.retireAnyway(),
-    });
+  if (found.missing_rights !== undefined) {
+    const choice = await host.ask(
+      title,
+      [found.missing_rights.text, ...found.missing_rights.commands].join('\n'),
+      { grant: rightsMessages.getAccess(), accept: messages.retireAnyway() },
+    );
     if (choice === undefined) return;
-    if (choice === 'check') return retireOriginals(context, clusterId);
-    if (choice === 'accept') break;
-    await host.copy(`${commands.join('\n')}\n`);
+    if (choice === 'grant')
+      return (await requestAccess(context, clusterId, 'recovery'))
+        ? retireOriginals(context, clusterId)
+        : undefined;
   }
   if ((await confirmOnCluster(context, clusterId, { title, lines }, { retire: title })) === undefined) return;
   const runUuid = context.newUuid();
