@@ -71,7 +71,7 @@ export async function planIntent(
     throw new UserFacingError(session.failure ?? draftMessages.serverTooOld());
   }
   return {
-    view: () => viewOf(session, verdict, options),
+    view: () => viewOf(session, verdict, options, entry.id),
     isOutdated: () => ['expired', 'clusterChanged'].includes(session.status().kind),
     submit: (didStart) => withDrafts([draft], () => apply(draft, options, didStart)),
     save: () => draft.save(),
@@ -82,11 +82,16 @@ export async function planIntent(
 /** The blockers that the findings explain, or that the next plan resolves. */
 const explainedBlockers = ['blockedChanges', 'noChanges', 'expired', 'clusterChanged', 'submitting'];
 
-function viewOf(session: IntentSession, verdict: PlanVerdict, options: IntentPlanOptions): FormPlanView {
+function viewOf(
+  session: IntentSession,
+  verdict: PlanVerdict,
+  options: IntentPlanOptions,
+  clusterId: string,
+): FormPlanView {
   const own = options.describe(verdict);
   const findings = [
     ...verdict.findings.map((finding) => findingNotice(finding, options.fieldOf(finding))),
-    ...accessNotices(entry.id, levelFor(verdict.findings)),
+    ...accessNotices(clusterId, levelFor(verdict.findings)),
   ];
   const blockers = session.blockers();
   const isExplained = findings.some(({ tone }) => tone === 'fail');
