@@ -68,7 +68,9 @@ export async function checkCopy(
       (await destroy.requestBlocker(subject, copy.live, cluster)) ??
       (await destroy.blocker(subject, copy.live, cluster)) ??
       volumeBlocker(use);
-    return blocker?.message ?? (use.hasUnreadList || volumeGaps(use).length > 0 ? messages.notSearched() : copy);
+    return (
+      blocker?.message ?? (use.hasUnreadList || volumeGaps(use).length > 0 ? messages.notSearched() : copy)
+    );
   } catch (error) {
     if (error instanceof HttpFailure) return guestUnreadable(cluster, { vmid: vmid ?? 0 }, error).detail;
     throw error;
