@@ -12,6 +12,7 @@ import type { BackupListing } from '../../collect/backups/backupListing.ts';
 import { readBackupListing } from '../../collect/backups/backupListing.ts';
 import type { BackupEvidence, JudgedBackup } from '../../collect/backups/judgeBackups.ts';
 import { judgeListings } from '../../collect/backups/judgeBackups.ts';
+import { readSeriesIndex } from '../backupOwners/readSeriesIndex.ts';
 import type { ClusterApi } from '../clusterAccess.ts';
 import type { ClusterFacts, StorageFacts } from '../probe/clusterFacts.ts';
 import { usableLocations } from '../restore/backupList.ts';
@@ -61,7 +62,8 @@ export async function readLastBackup(
           { tests },
         );
   const newVolumes = (await api.storedEvidence?.newVolumes())?.get(guest.vmid);
-  const backups = judgeListings(listings, { ...evidence, newVolumes });
+  const series = (await readSeriesIndex(api)).ofTwins(guest.vmid);
+  const backups = judgeListings(listings, { ...evidence, newVolumes, series });
   const usable = backups.find(({ verdict }) => verdict === 'usable');
   const reason = explainVerdict(backups.find(isOwnBackup) ?? backups[0]);
   const isCertain = isComplete && backups.every(({ verdict }) => verdict !== 'unknown');

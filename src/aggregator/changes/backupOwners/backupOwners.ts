@@ -2,6 +2,7 @@ import type { Message } from '../../../base/messageCatalog.ts';
 import { storageOfVolume } from '../../../base/volumeId.ts';
 import { guestLabel, type NamedGuest } from '../../../contract/guestName.ts';
 import { type GuestIdentity, isSameIdentity } from '../../../pve/guestIdentity.ts';
+import { findRestoredArchive } from '../../../pve/restoreLog.ts';
 import { readSavedContent } from '../../collect/backups/backupEvidence.ts';
 import {
   type GuestRegistry,
@@ -12,11 +13,13 @@ import { type BackupSubject, isSameGuest } from '../../collect/backups/judgeBack
 import type { StraySeries } from '../../collect/backups/ownership.ts';
 import type { SeriesIndex } from '../../collect/backups/seriesIndex.ts';
 import { findSeries } from '../../collect/backups/seriesIndex.ts';
+import type { MonitoredCluster } from '../clusterAccess.ts';
 import type { ClusterProbe } from '../probe/clusterProbe.ts';
 import { readTaskHistory, type Task, type TaskHistory } from '../probe/taskHistory.ts';
 import { backupOwnerMessages as messages } from './backupOwnerMessages.ts';
 import { type ClusterGuests, readClusterGuests } from './clusterGuests.ts';
 import { type DeletedGuest, findSuccessor } from './findSuccessor.ts';
+import { hasTwin } from './hasTwin.ts';
 import { readRegistry } from './readRegistry.ts';
 import { readSeriesIndex } from './readSeriesIndex.ts';
 import { readSubject, type VmidHolder } from './readSubject.ts';
@@ -55,6 +58,7 @@ export class BackupOwners {
   #surveyed: Promise<SeriesIndex> | undefined;
   #registry: Promise<GuestRegistry> | undefined;
   #tasks: Promise<TaskHistory> | undefined;
+  #clusters: Promise<readonly MonitoredCluster[]> | undefined;
   #fleet: Promise<ClusterGuests[] | null> | undefined;
 
   /** @param node the node that lists the backups. */
@@ -69,7 +73,7 @@ export class BackupOwners {
     const holder = (await this.#probe.facts()).guests.get(backup.vmid);
     const relation = holder?.kind === backup.kind ? await this.compare(backup, holder) : 'other';
     if (holder !== undefined && relation === 'guest')
-      return toOwner({ ...holder, state: 'living', isOwn: true });
+      return toOwner({ ...holder, state: 'living', isOwn: !(await this.#isOfLivingOriginal(backup)) });
     const [guest, rival] = await this.trace(backup);
     const isDoubtedHolder = guest?.isOwn && guest.state === 'living' && guest.vmid === backup.vmid;
     if (guest !== undefined && rival === undefined && !isDoubtedHolder) return toOwner(guest);
@@ -84,15 +88,43 @@ export class BackupOwners {
     this.#subjects.set(holder.vmid, reading);
     const [saved, subject] = await Promise.all([this.identityIn(backup), reading]);
     if (saved === null || subject === null) return 'unknown';
-    // Without a UUID, only the task log tells a guest from one that was created again with the same addresses.
-    if (isSameGuest(saved, backup.ctime, subject))
+    if (isSameGuest(saved, backup.ctime, subject)) {
+      if (holder.restoredIdentity === undefined && (await this.isOfTwin(backup))) return 'other';
+      // Without a UUID, only the task log tells a guest from one that was created again with the same addresses.
       return saved.uuid === null && subject.origin === 'unreadable' ? 'unknown' : 'guest';
+    }
     const [guest, rival] = await this.trace(backup);
     const hasNewIds =
       guest?.isOwn &&
       !isSameIdentity(saved, guest.identity) &&
       isSameInstance(guest, { ...holder, ...subject });
     return hasNewIds && rival === undefined ? 'guest' : 'other';
+  }
+
+  /**
+   * Whether another host made a backup while this cluster had the guest with its VMID. A restore keeps the IDs, so only the
+   * task logs tell an original from its copy. They lack the tasks of a removed node, so there must be a sign of a copy too.
+   */
+  async isOfTwin(backup: Archive): Promise<boolean> {
+    const { vmid, kind, ctime } = backup;
+    const tasks = await this.readTasks();
+    const origin = tasks.originOf(vmid);
+    const isEarlier = origin !== null && ctime <= origin.atSeconds;
+    if (isEarlier && origin.isRestore) return false;
+    // The result must outlast the task logs.
+    if (findSeries((await this.surveyed()).under(vmid), backup)?.isOfTwin) return true;
+    const archive = findRestoredArchive(backup.volid);
+    if (isEarlier || archive === null || (await this.#probe.facts()).guests.get(vmid)?.kind !== kind)
+      return false;
+    // A migration from another cluster arrives through a tunnel.
+    if (tasks.of(vmid).some(({ type, startSeconds }) => type.endsWith('tunnel') && ctime < startSeconds))
+      return false;
+    const restore = origin?.isRestore ? tasks.creationOf(vmid) : undefined;
+    if (restore === undefined && !hasTwin(await this.#readClusters(), vmid)) return false;
+    const life = { fromSeconds: origin?.atSeconds ?? 0, untilSeconds: Number.POSITIVE_INFINITY };
+    if (await tasks.mayHaveWritten(archive, life)) return false;
+    // A file from another time zone can seem newer than the restore that has read it.
+    return restore === undefined || (await tasks.sourceOf(restore))?.name !== archive.name;
   }
 
   /** Returns the living or lost guests that the guest in a backup has become. See {@link GuestRegistry.trace}. */
@@ -123,8 +155,8 @@ export class BackupOwners {
 
   /** Returns the guests of all clusters. It is empty if they cannot be loaded, which permits nothing. */
   registry(): Promise<GuestRegistry> {
-    this.#registry ??= Promise.all([this.readTasks(), this.#probe.api.readMonitoredClusters?.()]).then(
-      ([tasks, clusters]) => readRegistry(this.#probe, tasks, clusters ?? []),
+    this.#registry ??= Promise.all([this.readTasks(), this.#readClusters()]).then(([tasks, clusters]) =>
+      readRegistry(this.#probe, tasks, clusters),
     );
     return this.#registry;
   }
@@ -142,7 +174,7 @@ export class BackupOwners {
   async findStray(backup: Archive): Promise<StraySeries | undefined> {
     const series = findSeries((await this.surveyed()).under(backup.vmid), backup);
     const holder = series && (await this.#probe.facts()).guests.get(backup.vmid);
-    if (series === undefined || holder?.kind !== backup.kind) return series;
+    if (series === undefined || series.isOfTwin || holder?.kind !== backup.kind) return series;
     const known = { ...backup, knownIdentity: series.identity };
     const isHolders = (await this.trace(known)).some(
       ({ isOwn, state, vmid }) => isOwn && state === 'living' && vmid === holder.vmid,
@@ -160,6 +192,20 @@ export class BackupOwners {
       );
     this.#identities.set(volid, identity);
     return identity;
+  }
+
+  #readClusters(): Promise<readonly MonitoredCluster[]> {
+    this.#clusters ??= Promise.resolve(this.#probe.api.readMonitoredClusters?.()).then((all) => all ?? []);
+    return this.#clusters;
+  }
+
+  /** Whether a backup is from before its guest was restored here, and another cluster still has the original. */
+  async #isOfLivingOriginal(backup: Archive): Promise<boolean> {
+    const tasks = await this.readTasks();
+    const origin = tasks.originOf(backup.vmid);
+    if (!origin?.isRestore || origin.atSeconds < backup.ctime || (await tasks.hasCreatedBackup(backup)))
+      return false;
+    return (await this.trace(backup)).some(({ isOwn, vmid }) => !isOwn && vmid === backup.vmid);
   }
 
   /** Whether the task logs prove that a backup was made of the guest that has its VMID now. */

@@ -13,6 +13,7 @@ import type { ClusterTask } from '../../store/records/historyStore.ts';
 /** Selects what a survey must look at, from data that has already been read. A site whose VMIDs never changed has nothing. */
 
 const maxUninspectedSeconds = 3 * 3_600;
+const taskMarginMs = 60_000;
 
 /** Backups under one VMID that may not be those of the guest that has it. */
 export interface StrayBackups {
@@ -41,12 +42,14 @@ export interface OpenQuestions {
  * @param departures when a guest was lost or replaced, by its VMID.
  * @param lastArrivalSeconds a later backup under another VMID cannot be that of a listed guest.
  * @param settled the result of the last search with the same arrivals and departures. Those backups are not examined again.
+ * @param twinBackups the time of a backup that may be that of a guest's copy on another host, by VMID.
  */
 export function findOpenQuestions(
   { inputs: { reader, guests: listed }, guests }: ClusterBackups,
   departures: ReadonlyMap<number, number>,
   lastArrivalSeconds: number,
   settled: OpenQuestions['settled'],
+  twinBackups: ReadonlyMap<number, number>,
 ): OpenQuestions {
   const { content, stored } = reader;
   const limits = new Map(
@@ -54,7 +57,11 @@ export function findOpenQuestions(
       .filter(({ guest, version }) => settled.get(guest.vmid) !== version)
       .map(({ guest }) => [
         guest.vmid,
-        Math.max(departures.get(guest.vmid) ?? 0, findHandover(reader, guest)),
+        Math.max(
+          departures.get(guest.vmid) ?? 0,
+          twinBackups.get(guest.vmid) ?? 0,
+          findHandover(reader, guest),
+        ),
       ]),
   );
   const strays = content.storages.flatMap((storage) =>
@@ -89,6 +96,25 @@ export function findOpenQuestions(
   const versions = new Map(guests.map(({ guest, version }) => [guest.vmid, version]));
   for (const { vmid } of [...strays, ...reused]) versions.delete(vmid);
   return { strays, reused, restores, settled: versions };
+}
+
+/** Returns the time of each unsettled guest's newest backup on a storage, if none of its latest tasks explains it. */
+export function findUnexplainedBackups(
+  { inputs: { reader, index }, guests }: ClusterBackups,
+  settled: OpenQuestions['settled'],
+): [vmid: number, seconds: number][] {
+  return guests.flatMap(({ guest: { vmid }, version }): [number, number][] => {
+    if (settled.get(vmid) === version) return [];
+    const isExplained = (ms: number): boolean =>
+      index
+        .ownBackups(vmid)
+        .some(({ run }) => run.startMs - taskMarginMs <= ms && ms <= (run.endMs ?? ms) + taskMarginMs);
+    const times = reader.content
+      .listingsOf(vmid)
+      .map(({ volumes }) => volumes.reduce((max, { ctime }) => Math.max(max, ctime ?? 0), 0))
+      .filter((seconds) => !isExplained(seconds * 1000));
+    return times.length === 0 ? [] : [[vmid, Math.max(...times)]];
+  });
 }
 
 /** Returns the latest time at which another guest may have had a guest's VMID; 0 if nothing suggests one. */

@@ -16,9 +16,15 @@ import { creationsSince, isBeingCreated } from '../../collect/backups/vanishedGu
 import { clusterProblem } from '../../collect/details/knownBackups.ts';
 import { isStoreFailure } from '../../store/storeFailure.ts';
 import { BackupOwners } from '../backupOwners/backupOwners.ts';
+import { hasTwin } from '../backupOwners/hasTwin.ts';
 import type { ClusterApi } from '../clusterAccess.ts';
 import { ClusterProbe } from '../probe/clusterProbe.ts';
-import { findOpenQuestions, type OpenQuestions, type StrayBackups } from './findOpenQuestions.ts';
+import {
+  findOpenQuestions,
+  findUnexplainedBackups,
+  type OpenQuestions,
+  type StrayBackups,
+} from './findOpenQuestions.ts';
 import { readExposure } from './readExposure.ts';
 import { readRestoreRecord } from './readRestoreRecord.ts';
 import { readSeries } from './readSeries.ts';
@@ -99,11 +105,13 @@ export class OwnerSurvey implements OwnerSurveyor {
       this.#arrivals = { signature: arrivals, atSeconds: (this.#clock.now() + minuteMs) / 1000 };
     const changes = `${arrivals} ${[...departures]}`;
     const last = nowMs < this.#dueAtMs && this.#searched?.changes === changes ? this.#searched : null;
+    const settled = last?.settled ?? new Map<number, number>();
     const questions = findOpenQuestions(
       backups,
       departures,
       this.#arrivals.atSeconds,
-      last?.settled ?? new Map(),
+      settled,
+      await findTwinBackups(api, backups, settled),
     );
     this.#searched = { changes, settled: questions.settled };
     const signature = JSON.stringify([
@@ -207,6 +215,19 @@ export class OwnerSurvey implements OwnerSurveyor {
   #repeatIn(delayMs: number): void {
     this.#dueAtMs = Math.min(this.#dueAtMs, this.#clock.monotonicMs() + delayMs);
   }
+}
+
+/** Returns the unexplained backups of the guests that were restored, or have a twin in another cluster. */
+async function findTwinBackups(
+  api: ClusterApi,
+  backups: ClusterBackups,
+  settled: OpenQuestions['settled'],
+): Promise<Map<number, number>> {
+  const unexplained = findUnexplainedBackups(backups, settled);
+  const clusters = (unexplained.length === 0 ? null : await api.readMonitoredClusters?.()) ?? [];
+  const wasRestored = (vmid: number) =>
+    creationsSince(backups.inputs.reader, vmid, 0)[0]?.type.endsWith('restore');
+  return new Map(unexplained.filter(([vmid]) => wasRestored(vmid) || hasTwin(clusters, vmid)));
 }
 
 function keyOf({ storage, vmid }: Pick<StraySeries, 'storage' | 'vmid'>): string {

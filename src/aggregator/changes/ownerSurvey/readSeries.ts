@@ -44,8 +44,15 @@ export async function readSeries(
       }
       const { identity } = guest;
       const owner = findListedOwner(registry, { vmid, kind, identity, atSeconds });
-      if (open?.identity !== identity || open.owner?.vmid !== owner?.vmid) {
-        open = { storage, vmid, kind, identity, owner, fromSeconds: atSeconds, untilSeconds: atSeconds };
+      const isOfTwin =
+        owner === null && (await owners.isOfTwin({ volid: backup.volume, kind, vmid, ctime: atSeconds }));
+      if (
+        open?.identity !== identity ||
+        open.owner?.vmid !== owner?.vmid ||
+        Boolean(open.isOfTwin) !== isOfTwin
+      ) {
+        const period = { fromSeconds: atSeconds, untilSeconds: atSeconds };
+        open = { storage, vmid, kind, identity, owner, ...period, ...(isOfTwin && { isOfTwin }) };
         found.push(open);
       }
       open.fromSeconds = atSeconds;

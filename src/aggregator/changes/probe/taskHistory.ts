@@ -188,7 +188,7 @@ export class TaskHistory {
     if (fromSeconds > untilSeconds) return false;
     for (const task of this.#backupsBetween(vmid, fromSeconds, untilSeconds)) {
       const log = await this.#readLog(task, maxLogLines);
-      if (!log || log.includes(name)) return true;
+      if (!log || log.includes(name) || log.split('\n').length >= maxLogLines) return true;
     }
     return !this.reachesBackTo(fromSeconds);
   }

@@ -4,7 +4,7 @@ import type { PlanFinding } from '../../../contract/intent/plan.ts';
 import type { ListedBackup } from '../../../contract/operate/restore.ts';
 import { isOwnBackup } from '../../../domain/states/backupStates.ts';
 import { parseNics } from '../../../pve/guestConfig.ts';
-import { compareIdentities } from '../../../pve/guestIdentity.ts';
+import { compareIdentities, haveSameIds } from '../../../pve/guestIdentity.ts';
 import { readNumber } from '../../../pve/values.ts';
 import { isCreatedAfter } from '../../collect/backups/guestRegistry.ts';
 import { backupNameOf } from '../../collect/backups/testedBackups.ts';
@@ -74,9 +74,11 @@ async function search(
 ): Promise<SearchResult> {
   const all = toListedBackups(listing, listing.isShared);
   const handoverSeconds = await findHandover(context, guest);
-  const isOfSuccessor = ({ vmid, volume, taken_at: time }: ListedBackup): boolean =>
-    vmid === guest.vmid && (time ?? 0) >= handoverSeconds && volume !== guest.choices.backup;
-  const candidates = all.filter((row) => row.kind === guest.kind && isOwnBackup(row) && !isOfSuccessor(row));
+  const isOfLookalike = ({ vmid, volume, taken_at: time }: ListedBackup): boolean =>
+    vmid === guest.vmid &&
+    volume !== guest.choices.backup &&
+    ((time ?? 0) >= handoverSeconds || isOfTwin(context, guest, time ?? 0));
+  const candidates = all.filter((row) => row.kind === guest.kind && isOwnBackup(row) && !isOfLookalike(row));
   const tryRows = async (rows: readonly ListedBackup[], chosen?: string) => {
     const attempts = rows.filter((row, index) =>
       chosen === undefined ? index < maxAttempts || isKnownBackup(guest, row) : row.volume === chosen,
@@ -102,7 +104,7 @@ async function search(
     });
     rows = candidates.filter((row) => own.includes(row));
   }
-  const isNewestForeign = all[0]?.kind !== guest.kind || rows[0] !== candidates[0] || all.some(isOfSuccessor);
+  const isNewestForeign = all[0]?.kind !== guest.kind || rows[0] !== candidates[0] || all.some(isOfLookalike);
   return {
     ...(await tryRows(chosen === undefined ? rows : candidates, chosen)),
     rows,
@@ -121,6 +123,18 @@ async function findHandover(
   return origin !== null && isCreatedAfter(origin, lastSeenMs / 1000)
     ? origin.atSeconds
     : Number.POSITIVE_INFINITY;
+}
+
+/** Whether another host made the backup of this time. One that did so until the loss continues afterward. */
+function isOfTwin({ saved }: PlanContext, guest: LostGuest, seconds: number): boolean {
+  const lostAtMs = guest.lastSeenMs || saved.lastSeenMs;
+  return (saved.series?.ofTwins(guest.vmid) ?? []).some(
+    ({ identity, fromSeconds, untilSeconds }) =>
+      haveSameIds(identity, identityOf(guest)) &&
+      (seconds * 1000 > lostAtMs
+        ? lostAtMs - untilSeconds * 1000 < maxUsualAgeMs
+        : fromSeconds <= seconds && seconds <= untilSeconds),
+  );
 }
 
 function hasFailedTest({ tests }: PlanContext, { volume }: ListedBackup): boolean {

@@ -6,6 +6,7 @@ import type { ListedBackup } from '../../../contract/operate/restore.ts';
 import type { Recovery } from '../../../domain/effective/chooseRecovery.ts';
 import type { StorageMap } from '../../../domain/hardware/storageMap.ts';
 import type { SavedGuest, VanishedGuests } from '../../collect/backups/backupInventory.ts';
+import type { SeriesIndex } from '../../collect/backups/seriesIndex.ts';
 import type { StorageConfig } from '../../collect/storage/storageSites.ts';
 
 /** What the collector has read or saved. None of it needs a reply from the cluster. */
@@ -29,6 +30,8 @@ export interface SavedSource {
   readonly vanished: VanishedGuests['guests'];
   /** The nodes of the vanished guests, as they were before. */
   readonly formerNodes: VanishedGuests['nodes'];
+  /** What the last survey has found about the owners of its backups. */
+  readonly series: SeriesIndex | null;
   readonly storages: readonly StorageSite[];
   readonly map: StorageMap | null;
   readonly hasAllGuests: boolean;

@@ -75,10 +75,12 @@ async function planTest(context: PlanContext, vmid: number): Promise<PlannedTest
   if (hasCopySettings(vmid, values)) return messages.isCopy();
 
   const reasons = list.problems.map(({ message }) => message);
-  const former = (await readSeriesIndex(intentCluster.api)).formerOf(vmid);
+  const series = await readSeriesIndex(intentCluster.api);
+  const former = series.formerOf(vmid);
   const candidates = list.backups.filter(
     (backup) =>
       (backup.vmid === vmid || findSeries(former, { volid: backup.volume, ctime: backup.taken_at })) &&
+      !findSeries(series.ofTwins(vmid), { volid: backup.volume, ctime: backup.taken_at }) &&
       backup.kind === guest.kind &&
       isOwnBackup(backup),
   );

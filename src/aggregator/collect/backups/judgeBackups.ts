@@ -128,8 +128,8 @@ export function judgeBackups(listing: BackupListing, evidence: BackupEvidence): 
       volume,
       storage: listing.storage,
       verdict:
-        content === 'otherGuest'
-          ? content
+        content === 'otherGuest' || isOfTwin(volume, evidence)
+          ? 'otherGuest'
           : (problem ?? content ?? (predatesExclusion ? presumed : inherited)),
       disks,
       newerVolumes,
@@ -264,6 +264,12 @@ function judgeContent(
   if (dataDisks.length > 0 && !hasData) return 'noData';
   if (saved === 'unsupported') return 'usable';
   return match === null || (match !== 'same' && subject.origin === 'unreadable') ? null : 'usable';
+}
+
+/** A later restore may have read the twin's backup, which the next survey finds out. */
+function isOfTwin(volume: PveVolume, { series, subject }: BackupEvidence): boolean {
+  if (!series?.length || findSeries(series, volume)?.isOfTwin !== true) return false;
+  return typeof subject?.origin !== 'object' || subject.origin.at <= (volume.ctime ?? 0);
 }
 
 /** Whether a guest that had this identity at a time, in epoch seconds, is the subject. */

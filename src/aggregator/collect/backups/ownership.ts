@@ -20,6 +20,8 @@ const seriesSchema = instanceSchema.extend({
   untilSeconds: z.number(),
   /** The same guest as this cluster lists it now, if its VMID or its IDs have changed. */
   owner: instanceSchema.nullable(),
+  /** Whether another host made these backups of a guest with the same VMID and IDs, while this cluster had its own. */
+  isOfTwin: z.boolean().optional(),
 });
 /** Consecutive backups of one guest under one VMID. */
 export type StraySeries = z.infer<typeof seriesSchema>;

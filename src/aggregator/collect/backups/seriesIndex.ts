@@ -20,6 +20,11 @@ export class SeriesIndex {
     return this.#byVmid.get(vmid) ?? none;
   }
 
+  /** Returns the series that another host has made of a copy or the original of the guest with a VMID. */
+  ofTwins(vmid: number): readonly StraySeries[] {
+    return this.under(vmid).filter(({ isOfTwin }) => isOfTwin);
+  }
+
   /** Returns the series that a guest has under its former VMIDs. */
   formerOf(vmid: number): readonly StraySeries[] {
     return this.#byOwner.get(vmid)?.filter((series) => series.vmid !== vmid) ?? none;

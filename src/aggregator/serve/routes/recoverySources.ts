@@ -8,7 +8,7 @@ import type { FleetCollector } from '../../collect/collector.ts';
 import type { FleetAddressIndex } from '../../collect/details/fleetAddressIndex.ts';
 import type { BackupSources, FleetBackupReader } from '../../collect/details/fleetBackups.ts';
 
-interface Options extends Pick<BackupSources, 'maps'> {
+interface Options extends Pick<BackupSources, 'maps' | 'getTracker'> {
   readonly addressIndex: FleetAddressIndex;
   readonly collector: FleetCollector;
   readonly alarms: AlarmEngine;
@@ -27,6 +27,7 @@ export function createRecoverySources({
   backups,
   inventory,
   maps,
+  getTracker,
   addressIndex,
   clock,
 }: Options): RecoverySources {
@@ -49,6 +50,7 @@ export function createRecoverySources({
         guests: report?.guests ?? [],
         vanished: vanished.guests,
         formerNodes: vanished.nodes,
+        series: getTracker(cluster)?.reader.stored.series ?? null,
         storages: [...(report?.cluster.storages ?? []), ...vanished.storages],
         map: report?.map ?? null,
         hasAllGuests: report?.hasAllGuests === true,

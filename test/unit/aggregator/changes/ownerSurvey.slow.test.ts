@@ -340,6 +340,55 @@ describe('the owners of backups', () => {
     assert.equal(await usableCountOf(400, 'spare'), 2);
   });
 
+  describe('of a guest that was restored in another cluster with its VMID', () => {
+    const share = (): void => attachBackups(site.spare.actualState, site.actualState, 'pbs');
+    /** Returns the backups of the original before and after the restore, and that of the copy between them. */
+    async function copyGuest(): Promise<string[]> {
+      const before = await open('qemu', { hasSpare: true });
+      await report();
+      share();
+      const other = guestLives(site, site.spare);
+      await other.restore(`old-${before}`, 300);
+      const own = await other.backUp(300, { storage: 'old-pbs' });
+      const after = await admin.backUp(300);
+      share();
+      await site.run(1_800_000);
+      return [`old-${before}`, own, `old-${after}`];
+    }
+
+    it("counts none of the original's later backups, and warns of a job that prunes them", async () => {
+      await copyGuest();
+      assert.deepEqual([await usableCountOf(300), await usableCountOf(300, 'spare')], [3, 3]);
+      const job = { id: 'all', storage: 'old-pbs', retention: 'keep-last=2' };
+      site.spare.actualState.backupJobs = [{ ...job, nextRunMs: site.clock.now() + dayMs }];
+      assert.equal(await isRaised(), true);
+      guestLives(site, site.spare).loseTaskLogs();
+      await site.start();
+      assert.equal(await usableCountOf(300, 'spare'), 3);
+    });
+
+    it("deletes neither the original's backups nor the copy's newest", async () => {
+      for (const backup of await copyGuest()) {
+        const { volumes } = await site.request<ReclaimableSpace>(
+          'GET',
+          `/intent/clusters/spare/storages/old-pbs/reclaimable?backup=${encodeURIComponent(backup)}`,
+        );
+        assert.deepEqual(volumes, []);
+      }
+    });
+
+    it('recovers the copy from its own backup', async () => {
+      const [, own] = await copyGuest();
+      await report();
+      reinstall(site.spare.actualState);
+      await report();
+      await admin.backUp(300);
+      share();
+      const { guests } = await planFor(site, { source: 'spare', target: 'spare' });
+      assert.equal(guests[0]?.backup, own);
+    });
+  });
+
   it('gives no new guest the VMID of a lost one whose backups are not listed', async () => {
     await open('qemu');
     await admin.create('qemu', 100, 'mail');
