@@ -88,7 +88,11 @@ export class BackupOwners {
     this.#subjects.set(holder.vmid, reading);
     const [saved, subject] = await Promise.all([this.identityIn(backup), reading]);
     if (saved === null || subject === null) return 'unknown';
-    if (isSameGuest(saved, backup.ctime, subject)) {
+    const isRenumbered =
+      holder.restoredIdentity === undefined &&
+      !isSameIdentity(saved, subject.identity) &&
+      (await this.#isRenumbered(holder.vmid));
+    if (isSameGuest(saved, backup.ctime, { ...subject, isRenumbered })) {
       if (holder.restoredIdentity === undefined && (await this.isOfTwin(backup))) return 'other';
       // Without a UUID, only the task log tells a guest from one that was created again with the same addresses.
       return saved.uuid === null && subject.origin === 'unreadable' ? 'unknown' : 'guest';
@@ -197,6 +201,14 @@ export class BackupOwners {
   #readClusters(): Promise<readonly MonitoredCluster[]> {
     this.#clusters ??= Promise.resolve(this.#probe.api.readMonitoredClusters?.()).then((all) => all ?? []);
     return this.#clusters;
+  }
+
+  /** Whether the guest that has a VMID was restored from the backup of another VMID. */
+  async #isRenumbered(vmid: number): Promise<boolean> {
+    const tasks = await this.readTasks();
+    const task = tasks.creationOf(vmid);
+    const source = task?.type.endsWith('restore') ? await tasks.sourceOf(task) : null;
+    return source !== null && source.vmid !== vmid;
   }
 
   /** Whether a backup is from before its guest was restored here, and another cluster still has the original. */

@@ -29,6 +29,8 @@ export interface BackupSubject {
   readonly identity: GuestIdentity;
   /** The MAC addresses and UUIDs that its history shows, in lowercase. */
   readonly formerIds?: readonly string[];
+  /** Whether it was restored from the backup of another VMID. A namesake under its own VMID is then another guest. */
+  readonly isRenumbered?: boolean;
   readonly disks: readonly Pick<GuestDisk, 'key' | 'role' | 'isBackedUp' | 'volume' | 'sizeBytes'>[];
   /** The guest's last creation or restore in its node's task history. */
   readonly origin: { readonly type: 'create' | 'restore'; readonly at: number } | 'notListed' | 'unreadable';
@@ -290,12 +292,12 @@ function compareWithSubject(
 
 function isOfOtherGuest(
   ctime: number | null,
-  { identity, origin }: BackupSubject,
+  { identity, origin, isRenumbered }: BackupSubject,
   match: ReturnType<typeof compareIdentities> | null,
 ): boolean {
   if (match === 'same' || match === 'different') return match === 'different';
   const isBefore = (seconds: number | null): boolean => ctime !== null && seconds !== null && ctime < seconds;
   const laterEvent = typeof origin === 'object' && isBefore(origin.at) ? origin.type : null;
-  if (match === 'similar') return laterEvent !== 'restore';
+  if (match === 'similar') return laterEvent !== 'restore' || isRenumbered === true;
   return laterEvent === 'create' || isBefore(identity.createdAtSeconds);
 }

@@ -1,7 +1,12 @@
 import { groupBy } from '../../../base/groupBy.ts';
-import { type GuestIdentity, generatedIdsOf, isSameIdentity } from '../../../pve/guestIdentity.ts';
+import {
+  type GuestIdentity,
+  generatedIdsOf,
+  haveSameIds,
+  isSameIdentity,
+} from '../../../pve/guestIdentity.ts';
 import { parseBackupName } from './backupListing.ts';
-import type { StraySeries } from './ownership.ts';
+import type { Ownership, RestoreRecord, StraySeries } from './ownership.ts';
 
 const none: readonly StraySeries[] = [];
 
@@ -9,8 +14,11 @@ const none: readonly StraySeries[] = [];
 export class SeriesIndex {
   readonly #byVmid: ReadonlyMap<number, readonly StraySeries[]>;
   readonly #byOwner: ReadonlyMap<number | undefined, readonly StraySeries[]>;
+  /** The last recorded restore to each VMID. */
+  readonly #restores: ReadonlyMap<number, RestoreRecord>;
 
-  constructor(series: readonly StraySeries[]) {
+  constructor({ series, restores }: Pick<Ownership, 'series' | 'restores'>) {
+    this.#restores = new Map(restores.map((restore) => [restore.to.vmid, restore]));
     this.#byVmid = groupBy(series, ({ vmid }) => vmid);
     this.#byOwner = groupBy(series, ({ owner }) => owner?.vmid);
   }
@@ -35,7 +43,7 @@ export class SeriesIndex {
     return [...new Set(this.formerOf(vmid).map((series) => series.vmid))];
   }
 
-  /** Adds the IDs that a guest had before a restore gave it new ones. */
+  /** Adds the IDs that a guest had before a restore gave it new ones, and whether that restore changed its VMID. */
   withFormerIds<Subject extends { identity: GuestIdentity; formerIds?: readonly string[] }>(
     vmid: number,
     subject: Subject,
@@ -45,7 +53,15 @@ export class SeriesIndex {
       ?.flatMap(({ owner, identity }) =>
         owner && isSameIdentity(owner.identity, subject.identity) ? generatedIdsOf(identity) : [],
       );
-    return ids === undefined ? subject : { ...subject, formerIds: [...(subject.formerIds ?? []), ...ids] };
+    const restore = this.#restores.get(vmid);
+    const isRenumbered =
+      restore && restore.from.vmid !== vmid && haveSameIds(restore.to.identity, subject.identity);
+    if (ids === undefined && !isRenumbered) return subject;
+    return {
+      ...subject,
+      formerIds: [...(subject.formerIds ?? []), ...(ids ?? [])],
+      ...(isRenumbered && { isRenumbered }),
+    };
   }
 }
 

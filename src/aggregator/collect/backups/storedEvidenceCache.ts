@@ -30,7 +30,7 @@ export class StoredEvidenceCache {
   source: StoredEvidence | null = null;
   readonly #options: StoredEvidenceCacheOptions;
   #ownership: Ownership | null = null;
-  #series = new SeriesIndex([]);
+  #series = new SeriesIndex(noOwnership);
   #lastTests = new Map<number, StoredRestoreTest>();
   #backups = new Map<number, TestedBackup[]>();
   #newVolumes = new Map<number, NewVolumes>();
@@ -158,7 +158,7 @@ export class StoredEvidenceCache {
   #useOwnership(ownership: Ownership): void {
     const hasChanged = !deepEqual(ownership, this.#ownership ?? noOwnership);
     this.#ownership = ownership;
-    this.#series = new SeriesIndex(ownership.series);
+    this.#series = new SeriesIndex(ownership);
     if (hasChanged) this.#options.changed();
   }
 

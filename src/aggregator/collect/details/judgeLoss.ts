@@ -26,6 +26,8 @@ export interface LossEvidence {
   readonly identityOf: (guest: Guest) => Promise<GuestIdentity | null>;
   /** Returns the guests that had the same IDs under other VMIDs, and vanished with it. */
   readonly twinsOf: (row: VanishedGuest) => readonly VanishedGuest[];
+  /** Whether another guest of its type had its name, and vanished with it. */
+  readonly sharesName: (row: VanishedGuest) => boolean;
   /** Whether a recovery has restored the guest, or it runs on another cluster. */
   readonly isRecovered: (row: VanishedGuest) => boolean;
   /** Updates the task history, and resolves to whether it would show a deletion on this node. */
@@ -67,20 +69,25 @@ export async function judgeLoss(
 
 async function isBack(
   row: VanishedGuest,
-  { reader, candidatesFor, identityOf, twinsOf }: LossEvidence,
+  { reader, candidatesFor, identityOf, twinsOf, sharesName }: LossEvidence,
 ): Promise<boolean> {
   for (const guest of candidatesFor(row)) {
     const identity = guest.kind === row.kind && !isTestCopy(guest) ? await identityOf(guest) : null;
     if (identity === null) continue;
     const mayBeTwin = twinsOf(row).some(({ vmid, name }) => vmid === guest.vmid || name === identity.name);
     if (mayBeTwin && (guest.vmid !== row.vmid || identity.name !== row.name)) continue;
-    if (isSuccessor(row, { vmid: guest.vmid, identity }, reader)) return true;
+    if (isSuccessor(row, { vmid: guest.vmid, identity }, reader, sharesName(row))) return true;
   }
   return false;
 }
 
 /** The registry decides wherever IDs or a recorded restore show where a guest came from. */
-function isSuccessor(row: VanishedGuest, guest: GuestInstance, reader: BackupReader): boolean {
+function isSuccessor(
+  row: VanishedGuest,
+  guest: GuestInstance,
+  reader: BackupReader,
+  isNameShared: boolean,
+): boolean {
   const kind = row.kind === 'lxc' ? 'lxc' : 'qemu';
   const past = {
     vmid: row.vmid,
@@ -94,7 +101,7 @@ function isSuccessor(row: VanishedGuest, guest: GuestInstance, reader: BackupRea
   )?.from;
   const isTraceable = source !== undefined && !row.formerVmids?.includes(source.vmid);
   if (!isTraceable && !haveSameIds(past.identity, guest.identity))
-    return isRestoredNamesake(row, guest, reader);
+    return !isNameShared && isRestoredNamesake(row, guest, reader);
   const listed: RegisteredGuest = {
     ...guest,
     kind,

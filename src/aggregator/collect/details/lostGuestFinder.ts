@@ -87,6 +87,12 @@ export class LostGuestFinder {
             other.lastSeenMs === row.lastSeenMs &&
             haveSameIds(lastIdentityOf(other), lastIdentityOf(row)),
         ),
+      sharesName: (row) =>
+        ownName(row) !== null &&
+        guests.some(
+          ({ vmid, kind, name, lastSeenMs }) =>
+            vmid !== row.vmid && kind === row.kind && name === row.name && lastSeenMs === row.lastSeenMs,
+        ),
       isRecovered: await this.#readRecovered(key),
     };
     const changes = new Map<VanishedGuest, VanishedGuest['loss'] | null>();

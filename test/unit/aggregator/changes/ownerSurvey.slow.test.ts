@@ -150,6 +150,21 @@ describe('the owners of backups', () => {
     assert.equal(await isRaised('guestsLost'), false);
   });
 
+  it('does not end the loss of a guest when another with its name is restored', async () => {
+    await open('lxc');
+    await admin.create('lxc', 301, 'wiki');
+    const ofNamesake = await admin.backUp(301);
+    await report();
+    reinstall(site.actualState);
+    await report();
+    await admin.restore(ofNamesake, 300);
+    addJob();
+    assert.deepEqual(
+      [await isRaised('guestsLost'), await isRaised(), await usableCountOf(300)],
+      [true, true, 1],
+    );
+  });
+
   it('lists backups to restore, and their synced copies, under their guest', async () => {
     const backup = await open('lxc', { hasServers: true });
     await admin.restore(backup, 301, { unique: 1 });
