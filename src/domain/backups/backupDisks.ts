@@ -83,3 +83,12 @@ export function findUnsavedDisks(
     (disk) => disk.isBackedUp && usable.every((copy) => holdsDisk(copy, disk, disks) === false),
   );
 }
+
+/** Returns the total size of the disks that a backup includes; `null` if none has a known size. */
+export function backedUpBytes(
+  disks: readonly { readonly isBackedUp: boolean; readonly sizeBytes: number | null }[],
+): number | null {
+  return (
+    disks.reduce((sum, { isBackedUp, sizeBytes }) => sum + (isBackedUp ? (sizeBytes ?? 0) : 0), 0) || null
+  );
+}

@@ -4,7 +4,7 @@ import type { ProfileDisk } from '../../../contract/model/guests/guestProfile.ts
 import type { BackupAvailability } from '../../../contract/model/storage/backupAvailability.ts';
 import type { BackupCopy } from '../../../contract/model/storage/backupCopy.ts';
 import type { GuestBackupStorage, GuestCoverage } from '../../../contract/model/storage/backupCoverage.ts';
-import { findUnsavedDisks } from '../../../domain/backups/backupDisks.ts';
+import { backedUpBytes, findUnsavedDisks } from '../../../domain/backups/backupDisks.ts';
 import { backupHealthOf, withSyncedCopies } from '../../../domain/backups/backupHealth.ts';
 import { recentBackupPlaces, type SharedHardware } from '../../../domain/backups/sharedHardware.ts';
 import type { CopyLocation } from '../../../domain/hardware/storageMap.ts';
@@ -144,7 +144,10 @@ function findRisks(
     ({ storage }) => storage !== null && stopped.some((copy) => copy.storage === storage),
   )?.id;
   const unsavedDisks = findUnsavedDisks(disks, copies).map(({ key }) => key);
+  const needsEstimate = disks.length > 1 && jobs.every(({ state }) => state === 'disabled');
+  const diskBytes = needsEstimate ? backedUpBytes(disks) : null;
   return {
+    ...(diskBytes !== null && { diskBytes }),
     ...(sharedStorage !== null && { sharedStorage }),
     ...(sharedStorage === null && suspected !== null && { possiblySharedStorage: suspected }),
     ...(stopped.length > 0 && { hasStoppedCopy: true }),

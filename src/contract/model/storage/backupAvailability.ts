@@ -49,6 +49,13 @@ export const backupAvailabilitySchema = lazyObject(() => ({
     .catch(undefined)
     .describe('Whether a copy is behind because its job was disabled or removed.'),
   stoppedJob: z.string().optional().catch(undefined).describe('The disabled backup job of such a copy.'),
+  diskBytes: z
+    .number()
+    .optional()
+    .catch(undefined)
+    .describe(
+      'The size of the disks that a backup would include. Set only for a guest that has several, and no job.',
+    ),
   unsavedDisks: z
     .array(z.string())
     .optional()

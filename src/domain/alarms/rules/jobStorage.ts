@@ -72,7 +72,7 @@ export function proposeJobStorage(
 }
 
 /**
- * Returns the option for a new job's retention, sized by the guests' root disks. It is empty if only a live preview
+ * Returns the option for a new job's retention, sized by the guests' disks. It is empty if only a live preview
  * can propose one: a backup server may prune by itself or deny pruning, and a VMID may have another guest's backups.
  */
 export function proposeJobRetention(
@@ -89,7 +89,10 @@ export function proposeJobRetention(
   )
     return {};
   const spaces = places.map(([storage, members]) => ({
-    runBytes: members.reduce((sum, { maxDiskBytes }) => sum + (maxDiskBytes ?? 0), 0),
+    runBytes: members.reduce(
+      (sum, { backup, maxDiskBytes }) => sum + (backup?.diskBytes ?? maxDiskBytes ?? 0),
+      0,
+    ),
     availableBytes: storage === undefined ? 0 : unusedBytes(storage),
   }));
   return { retention: proposeRetention(spaces) };

@@ -5,6 +5,7 @@ import { alarmMessages } from '../../../../src/domain/alarms/alarmMessages.ts';
 import { local, localZfs, nfs } from '../../../../src/simulator/world/defaultWorld/commonSpecs.ts';
 import type { SimBackupJob } from '../../../../src/simulator/world/model.ts';
 import { operate } from '../../../support/alarmLifecycle/operate.ts';
+import { previewRetention } from '../../../support/alarmLifecycle/retention.ts';
 import { Site } from '../../../support/alarmLifecycle/site.ts';
 import { dayMs } from '../../../support/alarmLifecycle/steps.ts';
 import { watchSite } from '../../../support/recovery/recover.ts';
@@ -72,6 +73,28 @@ describe('the remedies for guests without a backup job', () => {
       }
       assert.deepEqual(outcomes, [outcome, 'succeeded']);
     });
+
+  it("size a new job's retention by all disks that a backup includes", async () => {
+    await site.dispose();
+    site = new Site({
+      nodes: 1,
+      guests: 1,
+      storage: 'local-zfs',
+      spec: { storages: [local, localZfs, nfs] },
+    });
+    site.guest(100).config.set('scsi1', 'local-zfs:vm-100-disk-1,size=1T');
+    site.guest(100).config.set('scsi2', 'local-zfs:vm-100-disk-2,size=9T,backup=0');
+    await alarmWith();
+    await site.run(600_000);
+    const { remedies } =
+      site.aggregator.alarms.all().find(({ kind }) => kind === 'noBackupJob') ?? assert.fail();
+    const preview = await previewRetention(site, {
+      create: { storage: 'nas', schedule: '02:00' },
+      vmids: [100],
+    });
+    assert.deepEqual([remedies?.[0]?.options?.retention, preview.retention], ['keep-last=2', 'keep-last=2']);
+    assert.equal(Math.floor((preview.estimated_bytes ?? 0) / 1024 ** 4), 3);
+  });
 
   const directory = { plugintype: 'dir', shared: 0 };
   const cases: readonly (readonly [string, boolean, (node: Row) => Row])[] = [

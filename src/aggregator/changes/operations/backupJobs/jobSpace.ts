@@ -1,6 +1,8 @@
 import { formatBytes, formatPercent } from '../../../../base/format.ts';
 import { groupBy } from '../../../../base/groupBy.ts';
+import { holdsGuestData } from '../../../../base/guestDisk.ts';
 import { keepAll } from '../../../../contract/operate/retention.ts';
+import { backedUpBytes } from '../../../../domain/backups/backupDisks.ts';
 import type { JobSpace } from '../../../../domain/backups/proposeRetention.ts';
 import {
   changedShare,
@@ -12,13 +14,17 @@ import { orNull } from '../../../../http/orNull.ts';
 import { pveApi } from '../../../../pve/api/pveApi.ts';
 import type { BackupJobRecord } from '../../../../pve/clusterRecords.ts';
 import { backupKindOf, backupReadTimeoutMs } from '../../../collect/backups/backupListing.ts';
-import { readRetention } from '../../guards/backups/jobRetention.ts';
+import type { MonitoredCluster } from '../../clusterAccess.ts';
+import { type JobGuest, readRetention } from '../../guards/backups/jobRetention.ts';
 import { listMembers } from '../../guards/backups/jobRules.ts';
 import type { ClusterProbe } from '../../probe/clusterProbe.ts';
 import { retentionMessages as messages } from './retentionMessages.ts';
 import { readServerPruning, type ServerPruning } from './serverPruning.ts';
 
 /** Estimates the space of a job's backups. Functions reject with `HttpFailure`. */
+
+/** Further guests are measured by their saved disks. */
+const maxConfigReads = 50;
 
 export interface SpaceFacts {
   readonly storage: string;
@@ -30,7 +36,7 @@ export interface SpaceFacts {
   readonly isRough: boolean;
 }
 
-/** Measures each guest by its newest backup on the job's storage, or else by its root disk. */
+/** Measures each guest by its newest backup on the job's storage, or else by the disks that a backup includes. */
 export async function readJobSpace(probe: ClusterProbe, job: BackupJobRecord): Promise<SpaceFacts> {
   const storage = job.storage ?? defaultStorage;
   const facts = await probe.facts();
@@ -45,6 +51,7 @@ export async function readJobSpace(probe: ClusterProbe, job: BackupJobRecord): P
     places: [] as JobSpace[],
     isRough: false,
   };
+  const readDiskBytes = createDiskReader(probe);
   for (const [node, guests] of groupBy(members, (guest) => shared?.node ?? guest.node)) {
     const freeBytes = rows.find((row) => row.node === node)?.freeBytes;
     if (freeBytes == null) return { ...space, places: [] };
@@ -53,10 +60,11 @@ export async function readJobSpace(probe: ClusterProbe, job: BackupJobRecord): P
     );
     const byGuest = groupBy(volumes ?? [], (volume) => `${backupKindOf(volume)}/${volume.vmid}`);
     const place = { runBytes: 0, availableBytes: freeBytes, isDeduplicated };
-    for (const { kind, vmid } of guests) {
+    for (const guest of guests) {
+      const { kind, vmid } = guest;
       const backups =
         byGuest.get(`${kind}/${vmid}`)?.toSorted((a, b) => (b.ctime ?? 0) - (a.ctime ?? 0)) ?? [];
-      const bytes = backups[0]?.size || facts.guests.get(vmid)?.diskBytes;
+      const bytes = backups[0]?.size || (await readDiskBytes(guest)) || facts.guests.get(vmid)?.diskBytes;
       if (bytes == null) return { ...space, places: [] };
       space.isRough ||= !backups[0]?.size;
       place.runBytes += bytes;
@@ -67,6 +75,20 @@ export async function readJobSpace(probe: ClusterProbe, job: BackupJobRecord): P
     space.places.push(place);
   }
   return space;
+}
+
+/** Proxmox lists only the size of a guest's root disk. */
+function createDiskReader(probe: ClusterProbe): (guest: JobGuest) => Promise<number | null> {
+  let clusters: Promise<readonly MonitoredCluster[] | null> | undefined;
+  let readCount = 0;
+  return async ({ node, kind, vmid }) => {
+    readCount += 1;
+    const config = readCount > maxConfigReads ? null : await orNull(probe.guestConfig(node, kind, vmid));
+    if (config !== null) return backedUpBytes(config.disks.filter(holdsGuestData));
+    clusters ??= probe.api.readMonitoredClusters?.();
+    const saved = (await clusters)?.find(({ isOwn }) => isOwn)?.saved;
+    return backedUpBytes(saved?.guests.get(vmid)?.profile?.disks ?? []);
+  };
 }
 
 /** Proposes the storage's own retention for a new job, or else one that fits, unless a backup server prunes or denies it. */

@@ -13,7 +13,7 @@ export const retentionMessages = defineMessages('retention', {
   estimate: 'The backups will need about {size}. The storage {storage} has {available} for them.',
   growth: 'Each run will add about {size}, until the {available} that is available on {storage} is used up.',
   roughEstimate:
-    'A guest without a listed backup there is estimated by its root disk, without compression or further disks.',
+    'A guest without a listed backup there is estimated by the full size of its disks, without compression.',
   tooLarge: 'That may not fit on {storage}. Keep fewer backups, or use a larger storage.',
   spaceUnknown: 'The space that the backups will need could not be estimated.',
   serverEstimate:
