@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { renameSync } from 'node:fs';
 import { sql } from 'kysely';
+import { retentionMessages } from '../../../../src/aggregator/changes/operations/backupJobs/retentionMessages.ts';
 import { dayMs, minuteMs } from '../../../../src/base/units.ts';
 import type { Attention } from '../../../../src/contract/attentionRoutes.ts';
 import type { ReclaimableSpace } from '../../../../src/contract/intent/reclaimableSpace.ts';
@@ -76,6 +77,16 @@ describe('the retention of a backup job', () => {
         shown.filter(({ removed_by_run: by }) => by !== null && by <= run),
       );
     }
+  });
+
+  it('says to thin out first if the storage has no room for the run that would prune', async () => {
+    const change = { job, retention: 'keep-last=2' };
+    const advice = retentionMessages.thinFirst({ storage: 'nas', retention: change.retention });
+    const isAdvised = async () => (await previewRetention(site, change)).notes.includes(advice);
+    assert.equal(await isAdvised(), false);
+    await perform(site, fill('nas', 1));
+    await site.run(minuteMs);
+    assert.equal(await isAdvised(), true);
   });
 
   it('enables a paused job whose next run removes backups', async () => {

@@ -34,6 +34,8 @@ export interface SpaceFacts {
   readonly places: readonly JobSpace[];
   /** Whether the size of a disk stands in for a backup. */
   readonly isRough: boolean;
+  /** Whether a guest's next backup will not fit beside its existing ones. */
+  readonly isFull: boolean;
 }
 
 /** Measures each guest by its newest backup on the job's storage, or else by the disks that a backup includes. */
@@ -50,6 +52,7 @@ export async function readJobSpace(probe: ClusterProbe, job: BackupJobRecord): P
     server: isDeduplicated ? await readServerPruning(probe, reader.node, storage, members) : null,
     places: [] as JobSpace[],
     isRough: false,
+    isFull: false,
   };
   const readDiskBytes = createDiskReader(probe);
   for (const [node, guests] of groupBy(members, (guest) => shared?.node ?? guest.node)) {
@@ -67,6 +70,7 @@ export async function readJobSpace(probe: ClusterProbe, job: BackupJobRecord): P
       const bytes = backups[0]?.size || (await readDiskBytes(guest)) || facts.guests.get(vmid)?.diskBytes;
       if (bytes == null) return { ...space, places: [] };
       space.isRough ||= !backups[0]?.size;
+      space.isFull ||= !isDeduplicated && backups.length > 1 && bytes > freeBytes;
       place.runBytes += bytes;
       for (const [index, backup] of backups.entries())
         if (!backup.protected)
@@ -104,7 +108,7 @@ export async function proposeForNewJob(
 
 /** Returns the space that a retention will need, and the sentences that say so. */
 export function describeSpace(
-  { storage, server, places, isRough }: SpaceFacts,
+  { storage, server, places, isRough, isFull }: SpaceFacts,
   retention: string | null,
 ): { readonly bytes: number | null; readonly notes: string[] } {
   const serverNotes = server === null ? [] : [describeServer(server, retention)];
@@ -126,6 +130,7 @@ export function describeSpace(
       bytes === null ? messages.growth(params) : messages.estimate(params),
       ...(server === null ? [] : [messages.serverEstimate({ share: formatPercent(changedShare) })]),
       ...(isRough ? [messages.roughEstimate()] : []),
+      ...(isFull && bytes !== null ? [messages.thinFirst({ storage, retention })] : []),
       ...(isTooLarge ? [messages.tooLarge({ storage })] : []),
       ...serverNotes,
     ],

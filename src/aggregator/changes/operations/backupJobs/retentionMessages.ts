@@ -15,6 +15,8 @@ export const retentionMessages = defineMessages('retention', {
   roughEstimate:
     'A guest without a listed backup there is estimated by the full size of its disks, without compression.',
   tooLarge: 'That may not fit on {storage}. Keep fewer backups, or use a larger storage.',
+  thinFirst:
+    'The next backup will probably not fit on {storage}, and Proxmox removes old backups only after a successful one. First use Free Space, or run "proxbox thin-backups {storage} {retention}".',
   spaceUnknown: 'The space that the backups will need could not be estimated.',
   serverEstimate:
     'A backup server deduplicates. The estimate assumes no compression, and that {share} of the data changes between two backups.',
