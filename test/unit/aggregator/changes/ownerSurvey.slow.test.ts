@@ -254,6 +254,21 @@ describe('the owners of backups', () => {
     assert.deepEqual([await isRaised(), await usableCountOf(300)], [true, 3]);
   });
 
+  it('refuses a retention while another host saves the same VMID, even if its backups are protected', async () => {
+    await open('qemu');
+    addJob({ retention: 'keep-all=1' });
+    const foreign =
+      site.actualState.volumes.find(site.node(0).name, await admin.backUp(300))?.backup ?? assert.fail();
+    Object.assign(foreign, { config: foreign.config.replace(/ctime=\d+/, 'ctime=1'), isProtected: true });
+    admin.loseTaskLogs();
+    const blocker = async () =>
+      (await previewRetention(site, { job: 'all', retention: 'keep-last=2' })).blocker;
+    assert.equal((await blocker())?.code, 'shared_retention');
+    site.clock.sleep(9 * dayMs);
+    await site.run(60_000);
+    assert.equal(await blocker(), null);
+  });
+
   for (const [fate, isOffered] of [
     ['deleted', true],
     ['renumbered', true],

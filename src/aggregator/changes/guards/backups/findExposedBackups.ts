@@ -1,5 +1,6 @@
 import { forEachBounded } from '../../../../base/forEachBounded.ts';
 import { guestLabel } from '../../../../contract/guestName.ts';
+import { pveApi } from '../../../../pve/api/pveApi.ts';
 import type { BackupJobRecord } from '../../../../pve/clusterRecords.ts';
 import type { GuestIdentity } from '../../../../pve/guestIdentity.ts';
 import { type Archive, BackupOwners } from '../../backupOwners/backupOwners.ts';
@@ -13,6 +14,10 @@ import { pruningMessages as messages } from './pruningMessages.ts';
 /** Proxmox prunes by type and VMID, so a guest's job also removes the backups of every other guest that had its VMID. */
 
 const maxConcurrentReads = 4;
+/** A host that has saved nothing for this long has stopped. A weekly job stays below it. */
+const maxRivalAgeSeconds = 8 * 86_400;
+/** How many further backups are read in search of such a host. */
+const maxSamples = 3;
 const exposedCode = 'other_guest_backups';
 
 /** Refuses if the runs of a job would, now or later, remove a backup of another guest that was not deleted on purpose. */
@@ -45,11 +50,11 @@ export async function findExposingJob(
 async function checkGuest(
   probe: ClusterProbe,
   owners: BackupOwners,
-  { job, storage, retention, backupsOf }: Pruning,
+  pruning: Pruning,
   guest: JobGuest,
 ): Promise<Refusal | null> {
+  const { job, storage, retention, backupsOf } = pruning;
   const backups = backupsOf(guest);
-  if (backups.length === 0) return null;
   const exposed: (Archive & Pick<GuestIdentity, 'name'>)[] = [];
   let doubtful: Archive | undefined;
   for (const backup of backups) {
@@ -59,6 +64,12 @@ async function checkGuest(
     else doubtful = backup;
   }
   const params = { job, storage, retention, guest: guestLabel(guest) };
+  const rival = await findRivalBackup(probe, owners, pruning, guest, exposed);
+  if (rival !== undefined)
+    return {
+      code: 'shared_retention',
+      message: messages.otherHostWrites({ ...params, volume: rival.volid }),
+    };
   const newest = exposed.at(-1);
   if (newest !== undefined) {
     const others = [...new Set(exposed.map((backup) => guestLabel(backup)))].join(', ');
@@ -74,4 +85,30 @@ async function checkGuest(
     (await isLeftToRoot(probe, `/vms/${guest.vmid}`, 'VM.Backup', messages.ownerLeftToRoot(params)))
     ? null
     : { code: 'retention_unknown', message: messages.ownerNotChecked({ ...params, volume: doubtful.volid }) };
+}
+
+/** Returns a recent backup that another host made under a guest's VMID. Protecting it would not cover that host's next ones. */
+async function findRivalBackup(
+  probe: ClusterProbe,
+  owners: BackupOwners,
+  { node, allBackupsOf }: Pruning,
+  guest: JobGuest,
+  exposed: readonly Archive[],
+): Promise<Archive | undefined> {
+  const all = guest.restoredIdentity === undefined ? allBackupsOf(guest) : [];
+  const others = [...exposed];
+  for (const backup of all.filter(({ mark }) => mark === 'protected').slice(-maxSamples))
+    if ((await owners.compare(backup, guest)) === 'other') others.push(backup);
+  const newest = others.sort((a, b) => a.ctime - b.ctime).at(-1);
+  if (newest === undefined) return undefined;
+  const tasks = await owners.readTasks();
+  const sinceSeconds = tasks.originOf(guest.vmid)?.atSeconds;
+  let hasCoexisted = tasks.reachesBackTo(newest.ctime) && tasks.nextReplacement(newest) === undefined;
+  for (const earlier of all
+    .filter(({ ctime }) => ctime < newest.ctime && ctime > (sinceSeconds ?? 0))
+    .slice(-maxSamples))
+    hasCoexisted ||= (await owners.compare(earlier, guest)) === 'guest';
+  if (!hasCoexisted || (await tasks.hasCreatedBackup(newest)) === true) return undefined;
+  const { time } = await pveApi.nodeTime.read(probe.api, { node });
+  return time === null || time - newest.ctime < maxRivalAgeSeconds ? newest : undefined;
 }
