@@ -49,7 +49,7 @@ export const alarmMessages = defineMessages('alarm', {
   chooseJobStorage:
     'Choose a storage with free space on other hardware, not the system disk. If there is none, add one in Proxmox first.',
   noJobStorage:
-    'No backup storage with free space was found on other hardware. First add one in Proxmox, such as a backup server or a NAS.',
+    'No suitable backup storage was found. It needs free space on other hardware, in a directory that no other cluster uses for the same VMIDs. First add one in Proxmox, such as a backup server or a NAS.',
   showJobLog: 'Show Log',
   recoverGuests: 'Recover Guests…',
   keepNewerData: 'Keep Newer Data…',

@@ -24,6 +24,7 @@ import { ClusterProbe } from '../probe/clusterProbe.ts';
 import { type Membership, readMembership } from '../probe/membership.ts';
 import type { RetryOnStoreOutage } from '../runs/storeRetry.ts';
 import { findPrivilegeBlocker } from './accessFindings.ts';
+import { describeRefusal } from './describeRefusal.ts';
 import { guardHaMoves } from './guardHaMoves.ts';
 import { NodeOfflineError, readGuestSubject } from './guestSubject.ts';
 import type { Operation, StepBlocker } from './operation.ts';
@@ -247,11 +248,6 @@ async function commonBlocker(
   });
   if (blocker !== null) return { code: blocker.code, message: blockerMessage(blocker, subject) };
   return findPrivilegeBlocker(name, subject, options, probe);
-}
-
-/** Returns why a step cannot run, for a check that has not tried to run it. */
-export function describeRefusal({ message }: Pick<StepRejection, 'message'>): string {
-  return message.replace(` ${changeServiceMessages.stepChangedNothing()}`, '');
 }
 
 function rejectStep(reason: string, cause: string, nextStep?: string): StepRejection {

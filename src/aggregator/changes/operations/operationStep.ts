@@ -22,7 +22,8 @@ import { parseSentRecord, type SentRecord, unsentRecord } from '../runs/sentReco
 import type { Dispatch, TaskContext } from '../tasks/taskJob.ts';
 import type { TaskRunner } from '../tasks/taskRunner.ts';
 import { taskRunnerMessages } from '../tasks/taskRunnerMessages.ts';
-import { type CheckOptions, checkStep, describeRefusal, type ParsedStep } from './checkStep.ts';
+import { type CheckOptions, checkStep, type ParsedStep } from './checkStep.ts';
+import { describeRefusal } from './describeRefusal.ts';
 import type { CallContext, FollowUpContext, StepBlocker } from './operation.ts';
 import { OperationJob } from './operationJob.ts';
 import { operationByName } from './operationRegistry.ts';

@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { changeServiceMessages } from '../../../../src/aggregator/changes/changeServiceMessages.ts';
 import type { ReclaimableSpace } from '../../../../src/contract/intent/reclaimableSpace.ts';
 import type { FleetAlarm } from '../../../../src/contract/model/alarms/fleetAlarm.ts';
 import type { GuestBackups } from '../../../../src/contract/model/guests/guestFacts.ts';
@@ -113,6 +114,7 @@ describe('the owners of backups', () => {
     const run = await operate(site, [{ verb: 'protect_backups', vmid: 300, options: { storage: 'pbs' } }]);
     assert.notEqual(run.overall, 'succeeded');
     assert.match(run.results[0]?.message ?? '', /max-protected-backups/);
+    assert.ok(!run.results[0]?.message?.includes(changeServiceMessages.stepChangedNothing()));
     assert.deepEqual(
       site.actualState.volumes.listByGuest(300).flatMap(({ backup }) => backup?.isProtected ?? []),
       [false, true],

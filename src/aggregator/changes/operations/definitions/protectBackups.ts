@@ -15,6 +15,7 @@ import { listEndangered } from '../../guards/backups/listEndangered.ts';
 import { ClusterProbe } from '../../probe/clusterProbe.ts';
 import { findStorageBlocker } from '../backupJobs/jobChecks.ts';
 import { protectionMessages as messages } from '../backupJobs/protectionMessages.ts';
+import { describeRefusal } from '../describeRefusal.ts';
 import { runFurtherCall } from '../furtherCall.ts';
 import { guestOperation } from '../guestOperation.ts';
 import { type GuestSubject, readGuestSubject } from '../guestSubject.ts';
@@ -123,7 +124,7 @@ export const protectBackups = guestOperation(declaration, {
     for (const volume of found.volumes) {
       const next =
         context.live && (await orNull(runFurtherCall(context, guest, protectVolume(volume), options)));
-      if (next?.status !== 'succeeded') return unfinished(next?.message);
+      if (next?.status !== 'succeeded') return unfinished(next ? describeRefusal(next) : undefined);
     }
     return result;
   },
