@@ -2,6 +2,7 @@ import type { Disposable } from '../base/lifecycle.ts';
 import { notificationRoutes } from '../contract/notificationRoutes.ts';
 import type { AggregatorOptions } from './aggregatorOptions.ts';
 import { EmptyHostBackups } from './changes/recovery/emptyHostBackups.ts';
+import { SurvivingDiskReader } from './changes/recovery/survivingDiskReader.ts';
 import { UnlimitedJobReader } from './changes/space/unlimitedJobs.ts';
 import { FillingStorages } from './collect/details/fillingStorages.ts';
 import { FleetAddressIndex } from './collect/details/fleetAddressIndex.ts';
@@ -101,6 +102,11 @@ export function registerReadRoutes(
       alarms,
       fillingStorages,
       emptyHosts: new EmptyHostBackups({ collector, clock }),
+      survivingDisks: new SurvivingDiskReader({
+        collector,
+        clock,
+        recoveries: writeServices?.store.recoveries,
+      }),
       unlimitedJobs: new UnlimitedJobReader({ collector, backupServers, clock }),
       store: writeServices?.store ?? null,
     });

@@ -16,6 +16,7 @@ export const attentionKinds = [
   'jobKeepsAll',
   'noBackup',
   'backupOnSameHardware',
+  'survivingDisks',
   'misnamedDisks',
   'stoppedCopies',
   'failureTolerance',

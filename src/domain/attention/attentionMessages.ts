@@ -26,6 +26,11 @@ export const attentionMessages = defineMessages('attention', {
   unsavedDisksDetail: 'Run a backup, or wait for the next one.',
   misnamedDisks: '{guest} has {count:a disk that is|disks that are} named after VMID {owners}.',
   misnamedDisksDetail: 'Deleting a guest with that VMID can delete {volumes}. Replication skips such a disk.',
+  survivingDisks:
+    '{guest} was recovered without {count:a disk that remains|disks that remain} under its former VMID {vmid}.',
+  survivingDisksDetail:
+    'Deleting a guest with that VMID can delete {volumes}, which may be newer than any backup.',
+  survivorsNotChecked: 'The disks under the former VMIDs of recovered guests could not be checked.',
   excludedDisk: '{guest} has a disk that its backups omit.',
   excludedDisks: '{count} guests have disks that their backups omit.',
   failureTolerance: 'A node failure would not be tolerated.',
@@ -65,6 +70,9 @@ export const attentionRemedyMessages = defineMessages('attentionRemedy', {
     "Shut the guest down first, or the command does nothing. It renames the disks in place, but copies a container's root disk and any .subvol volume. If it fails, fix the cause and continue with the failed step. Do not delete the temporary VM 999999 while it has a disk.",
   moveMisnamed:
     'Move the disk to another storage, and choose to keep the original. A command that renames it in place is offered once no snapshot or other guest can be using it.',
+  attachSurvivor:
+    'Attach the disk to the guest as root, with "qm set" or "pct set". Proxbox then offers a command that renames it. If its data is not needed, delete it in Proxmox.',
+  showStorages: 'Show Storages',
   oneAtATime: 'The form opens the first of them.',
   pruneDatastore:
     'On the backup server, lower the retention under Prune & GC Jobs, and run a garbage collection.',

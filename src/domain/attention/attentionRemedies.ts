@@ -104,6 +104,15 @@ export const attentionRemedies: Readonly<Record<AttentionKind, AttentionRemedy>>
       buttons: [secondJobButton(ids), backupJobsButton(clusterId)],
     }),
   },
+  survivingDisks: {
+    ...remedy.step(
+      'Attach the disk to the guest as `root`, and then rename it. Delete it if it is not needed.',
+    ),
+    offer: ({ clusterId: id }) => ({
+      buttons: [{ label: messages.showStorages(), action: { kind: 'open', id, tab: 'storage' } }],
+      instruction: messages.attachSurvivor(),
+    }),
+  },
   misnamedDisks: {
     ...remedy.operation('Rename the disk with the command for `root`, or move it to another storage.'),
     offer({ model, clusterId, ids, item: { command = null } }) {

@@ -17,6 +17,7 @@ import { checkRetentions } from './checkRetentions.ts';
 import { fillingWarningDays } from './forecastStorage.ts';
 import { checkBackups, checkGuestDetails, checkTestCopies, type GuestDetails } from './guestChecks.ts';
 import { checkDiskNames } from './misnamedDisks.ts';
+import { checkSurvivingDisks, type SurvivingDisk } from './survivingDisks.ts';
 
 /** A dismissed storage returns when it has this many days left. */
 const urgentDays = 7;
@@ -39,6 +40,8 @@ export interface AttentionEvidence {
   readonly unlimitedJobs?: readonly UnlimitedJob[] | null;
   /** The VMIDs in the backups of a cluster without guests; `null` if they could not be listed. */
   readonly recoverableVmids?: readonly number[] | null;
+  /** `null` if they could not be listed. */
+  readonly survivingDisks?: readonly SurvivingDisk[] | null;
   readonly coverage: readonly GuestDetails[];
   readonly updates: ClusterUpdates | undefined;
 }
@@ -52,6 +55,7 @@ export function findAttention(
     datastores = [],
     unlimitedJobs = [],
     recoverableVmids = [],
+    survivingDisks = [],
     coverage,
     updates,
   }: AttentionEvidence,
@@ -88,6 +92,7 @@ export function findAttention(
       coverage,
       nowMs,
     ),
+    checkSurvivingDisks(guests, coverage, survivingDisks),
     checkDiskNames(guests, coverage),
     checkTestCopies(guests),
   ];

@@ -7,6 +7,7 @@ import { attentionFix } from '../../../domain/attention/attentionRemedies.ts';
 import { findAttention } from '../../../domain/attention/findAttention.ts';
 import type { AlarmEngine } from '../../alarms/engine/alarmEngine.ts';
 import type { EmptyHostBackups } from '../../changes/recovery/emptyHostBackups.ts';
+import type { SurvivingDiskReader } from '../../changes/recovery/survivingDiskReader.ts';
 import type { UnlimitedJobReader } from '../../changes/space/unlimitedJobs.ts';
 import { AttentionEvidenceReader, type EvidenceSources } from '../../collect/details/attentionEvidence.ts';
 import type { StorageForecastReader } from '../../collect/details/storageForecasts.ts';
@@ -20,6 +21,7 @@ export interface AttentionRoutesOptions extends EvidenceSources {
   readonly alarms: AlarmEngine;
   readonly forecasts: Pick<StorageForecastReader, 'read'>;
   readonly emptyHosts: Pick<EmptyHostBackups, 'read'>;
+  readonly survivingDisks: Pick<SurvivingDiskReader, 'read'>;
   readonly unlimitedJobs: Pick<UnlimitedJobReader, 'read'>;
   /** Without a store, items cannot be dismissed. */
   readonly store: Pick<Store, 'dismissals' | 'audit'> | null;
@@ -37,10 +39,11 @@ export function registerAttentionRoutes(registrar: RouteRegistrar, options: Atte
     const entries = await loadClusterEntries(alarms, request, key);
     const byKey = new Map(entries.map((entry) => [entry.record.key, entry]));
     const keys = [...byKey.keys()];
-    const [all, jobs, recoverable] = await Promise.all([
+    const [all, jobs, recoverable, survivors] = await Promise.all([
       maxAgeSeconds === null ? reader.readKnown(keys) : reader.read(keys, maxAgeSeconds * 1000),
       Promise.all(keys.map((each) => options.unlimitedJobs.read(each))),
       Promise.all(keys.map((each) => options.emptyHosts.read(each))),
+      Promise.all(keys.map((each) => options.survivingDisks.read(each))),
     ]);
     return all.flatMap((evidence) => {
       const { cluster } = evidence;
@@ -54,6 +57,7 @@ export function registerAttentionRoutes(registrar: RouteRegistrar, options: Atte
           ...evidence,
           unlimitedJobs: jobs[keys.indexOf(cluster)] ?? null,
           recoverableVmids: recoverable[keys.indexOf(cluster)] ?? null,
+          survivingDisks: survivors[keys.indexOf(cluster)] ?? null,
         },
         clock.now(),
       );

@@ -9,6 +9,7 @@ import {
   localZfs,
   nfs,
 } from '../../../../src/simulator/world/defaultWorld/commonSpecs.ts';
+import { reinstall } from '../../../../src/simulator/world/disasters.ts';
 import { installUpdates, publishUpdates } from '../../../../src/simulator/world/packages.ts';
 import { createSnapshot } from '../../../../src/simulator/world/snapshots.ts';
 import { putDisk } from '../../putGuest.ts';
@@ -209,6 +210,33 @@ export const attentionScenarios: Readonly<
     evidence: ['guestConfig'],
     recovery: setDiskBackup(101, 'scsi1', true),
     remedy: { edit: { disks: [{ key: 'scsi1', backup: true }] } },
+  },
+  survivingDisks: {
+    ...item,
+    site: {
+      ...item.site,
+      nodes: 1,
+      guests: 1,
+      ha: 0,
+      storage: 'local-zfs',
+      spec: { storages: [local, localZfs, nfs, backupServer] },
+    },
+    harmless: (site) => void putDisk(site.actualState, 150, 'nas'),
+    fault: async (site) => {
+      await enableAllWrites(site);
+      await site.request('GET', '/fleet/backups');
+      await site.run(2 * minuteMs);
+      reinstall(site.actualState);
+      await site.run(2 * minuteMs);
+      putDisk(site.actualState, 100, 'nas');
+      await recover(site, { source: 'sim', target: 'sim', guests: [{ vmid: 100, new_vmid: 101 }] });
+      await site.run(3 * minuteMs);
+    },
+    evidence: ['storageContent'],
+    move: rename(101),
+    worse: { 'the storage goes offline': setReachable('nas', false), 'the host fails': powerOff(0) },
+    recovery: operate(101, 'config', { scsi1: 'nas:100/vm-100-disk-0.raw' }),
+    removal: destroy(101),
   },
   misnamedDisks: {
     ...aboutVm,

@@ -1,0 +1,54 @@
+import { groupBy } from '../../base/groupBy.ts';
+import { plainText } from '../../base/text.ts';
+import { guestLabel } from '../../contract/guestName.ts';
+import type { Guest } from '../../contract/model/guests/guest.ts';
+import type { CheckResult } from './attentionItem.ts';
+import { foundItem } from './attentionItem.ts';
+import { attentionMessages as messages } from './attentionMessages.ts';
+import type { GuestDetails } from './guestChecks.ts';
+
+/** A disk that is named after the VMID that a recovered guest had before. */
+export interface SurvivingDisk {
+  readonly volume: string;
+  readonly vmid: number;
+  readonly formerVmid: number;
+}
+
+/** Returns one item for each recovered guest with such a disk that no guest uses. */
+export function checkSurvivingDisks(
+  guests: readonly Guest[],
+  coverage: readonly GuestDetails[],
+  disks: readonly SurvivingDisk[] | null,
+): CheckResult {
+  if (disks === null) return { items: [], notChecked: [messages.survivorsNotChecked()] };
+  if (disks.length === 0) return { items: [], notChecked: [] };
+  const listed = new Map(guests.map((guest) => [guest.vmid, guest]));
+  const profiles = new Map(coverage.map(({ vmid, profile }) => [vmid, profile]));
+  const used = new Set(
+    [...profiles.values()]
+      .flatMap((profile) => (profile ? profile.disks.concat(profile.unusedDisks, profile.efiDisk ?? []) : []))
+      .map(({ volume }) => volume),
+  );
+  const unused = disks.filter(({ volume, vmid }) => listed.has(vmid) && !used.has(volume));
+  const isUnread = ({ vmid, formerVmid }: SurvivingDisk): boolean =>
+    [vmid, formerVmid].some((each) => listed.has(each) && profiles.get(each) == null);
+  const certain = unused.filter((disk) => !isUnread(disk));
+  const items = [...groupBy(certain, ({ vmid }) => listed.get(vmid))].flatMap(([guest, own]) => {
+    if (guest === undefined) return [];
+    const volumes = own.map(({ volume }) => volume);
+    return foundItem({
+      kind: 'survivingDisks',
+      id: `survivingDisks:${guest.vmid}`,
+      severity: 'warning',
+      text: messages.survivingDisks({
+        guest: guestLabel(guest),
+        count: own.length,
+        vmid: own[0]?.formerVmid ?? 0,
+      }),
+      detail: messages.survivingDisksDetail({ volumes: plainText(volumes.join(', '), 200) }),
+      vmids: [guest.vmid],
+      subjects: volumes,
+    });
+  });
+  return { items, notChecked: certain.length < unused.length ? [messages.survivorsNotChecked()] : [] };
+}
