@@ -1,14 +1,16 @@
 import type { AttentionItem, AttentionKind } from '../../contract/attentionRoutes.ts';
+import { defaultBackupSchedule } from '../../contract/operate/guest/backupJobs.ts';
 import type { ActionButton } from '../../contract/pageElements.ts';
 import { guestKinds } from '../alarms/kinds/guestKinds.ts';
 import { type RemedyDeclaration, remedy } from '../alarms/kinds/kindDefinition.ts';
 import { backupJobButtons, withStorageAdvice } from '../alarms/rules/backupJobButtons.ts';
 import { failedNodes } from '../alarms/rules/failedNodes.ts';
-import { writesToSystemDisk } from '../alarms/rules/jobStorage.ts';
+import { proposeJobStorage, writesToSystemDisk } from '../alarms/rules/jobStorage.ts';
 import { lostGuestButtons } from '../alarms/rules/lostGuestAlarms.ts';
 import { recoverGuestsButton } from '../alarms/rules/recoverGuestsButton.ts';
 import type { FleetModel } from '../fleet/fleetModel.ts';
 import type { ClusterEntry } from '../model/fleetRecordLookup.ts';
+import { defaultStorage } from '../model/systemDisk.ts';
 import { nameText } from '../text/labels.ts';
 import {
   commandButtons,
@@ -54,8 +56,16 @@ const showBackups = ({ clusterId, ids: [first, second] }: ItemContext): Attentio
     action: { kind: 'open', id: second === undefined ? (first ?? clusterId) : clusterId, tab: 'backups' },
   });
 
-const secondJobButton = (ids: readonly string[]): ActionButton =>
-  withFollowUp(operationButton('create_backup_job', ids), 'backup');
+/** Proposes only a storage that has no job yet, because a job's storage may be the one that shares their hardware. */
+function secondJobButton({ model, clusterId, ids, item: { vmids } }: ItemContext): ActionButton {
+  const used = model.cluster(clusterId)?.backups?.jobs?.map(({ storage }) => storage ?? defaultStorage);
+  const proposal = used && proposeJobStorage(model, clusterId, vmids, used);
+  const button =
+    proposal?.vmids.length === ids.length
+      ? presetButton('create_backup_job', ids, { storage: proposal.storage, schedule: defaultBackupSchedule })
+      : operationButton('create_backup_job', ids);
+  return withFollowUp(button, 'backup');
+}
 
 function snapshotsButton({ clusterId, ids, item: { query } }: ItemContext): ActionButton {
   return ids.length === 1 || query === null
@@ -100,9 +110,7 @@ export const attentionRemedies: Readonly<Record<AttentionKind, AttentionRemedy>>
   },
   backupOnSameHardware: {
     ...remedy.operation('Add a backup job that writes to other hardware.'),
-    offer: ({ clusterId, ids }) => ({
-      buttons: [secondJobButton(ids), backupJobsButton(clusterId)],
-    }),
+    offer: (context) => ({ buttons: [secondJobButton(context), backupJobsButton(context.clusterId)] }),
   },
   survivingDisks: {
     ...remedy.step(
@@ -155,7 +163,7 @@ export const attentionRemedies: Readonly<Record<AttentionKind, AttentionRemedy>>
     ...remedy.operation(
       'Add a backup job that writes to other hardware, or declare where the backups are in the location settings.',
     ),
-    offer: (context) => ({ buttons: [secondJobButton(context.ids), ...showBackups(context).buttons] }),
+    offer: (context) => ({ buttons: [secondJobButton(context), ...showBackups(context).buttons] }),
   },
   unsavedDisks: {
     ...remedy.operation('Back up the guests.'),

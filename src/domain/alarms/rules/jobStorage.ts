@@ -46,12 +46,16 @@ export function proposeJobStorage(
   records: RelatedRecordLookup,
   clusterId: string,
   vmids: readonly number[],
+  excluded: readonly string[] = [],
 ): { readonly storage: string; readonly vmids: number[] } | undefined {
   const guests = vmids.flatMap((vmid) => records.guest(records.guestId(clusterId, vmid)) ?? []);
   const storages = [...records.index(clusterId).ids.storage].flatMap((id) => records.storage(id) ?? []);
   const forDisks = storages.filter(takesDisks);
   const names = storages
-    .filter(({ content, name }) => content.includes('backup') && !name.startsWith(attachedPrefix))
+    .filter(
+      ({ content, name }) =>
+        content.includes('backup') && !name.startsWith(attachedPrefix) && !excluded.includes(name),
+    )
     .sort(
       (a, b) =>
         Number(takesDisks(a)) - Number(takesDisks(b)) ||

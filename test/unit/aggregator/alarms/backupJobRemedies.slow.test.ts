@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { backupJobStepMessages } from '../../../../src/aggregator/changes/operations/backupJobs/backupJobStepMessages.ts';
+import type { Attention } from '../../../../src/contract/attentionRoutes.ts';
 import type { StepCheck } from '../../../../src/contract/operate/operationRoutes.ts';
 import { alarmMessages } from '../../../../src/domain/alarms/alarmMessages.ts';
 import { local, localZfs, nfs } from '../../../../src/simulator/world/defaultWorld/commonSpecs.ts';
@@ -94,6 +95,25 @@ describe('the remedies for guests without a backup job', () => {
     });
     assert.deepEqual([remedies?.[0]?.options?.retention, preview.retention], ['keep-last=2', 'keep-last=2']);
     assert.equal(Math.floor((preview.estimated_bytes ?? 0) / 1024 ** 4), 3);
+  });
+
+  it("propose other hardware for a second job if the first writes to the guest's own server", async () => {
+    await site.dispose();
+    site = new Site({
+      nodes: 1,
+      guests: 1,
+      storage: 'local-zfs',
+      spec: { storages: [local, localZfs, nfs] },
+    });
+    site.actualState.backupJobs = [{ id: 'own', storage: 'local', nextRunMs: site.clock.now() }];
+    await watchSite(site);
+    await site.run(600_000);
+    const { items } = await site.request<Attention>('GET', '/fleet/attention');
+    const [remedy] = items.find(({ kind }) => kind === 'backupOnSameHardware')?.remedies ?? [];
+    assert.match(
+      remedy?.command ?? '',
+      /--storage nas --schedule 02:00 --auto-retention && .* --storage nas$/,
+    );
   });
 
   const directory = { plugintype: 'dir', shared: 0 };
