@@ -100,6 +100,19 @@ describe('missing rights', () => {
     assert.deepEqual([permissions, self_approval_allowed], [['view', 'admin'], false]);
   });
 
+  it('are granted by a block whose every privilege the dialog names', async () => {
+    await start('watch', ownerPermissions);
+    const [dialog] = await flows.run('guest.start', guest, 'copy', null);
+    const granted = [...flows.shown.clipboard.matchAll(/--privs (\S+)/g)].flatMap(([, list = '']) =>
+      list.split(','),
+    );
+    assert.ok(granted.includes('VM.Allocate'));
+    assert.deepEqual(
+      granted.filter((name) => !dialog?.text.includes(name)),
+      [],
+    );
+  });
+
   it('stay missing if the user does not type the name of the cluster', async () => {
     await start('full', ['view', 'admin']);
     await flows.run('guest.start', guest, 'enable', intentCommandMessages.allowSelfApproval(), 'other');

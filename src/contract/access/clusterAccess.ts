@@ -31,6 +31,7 @@ const rightsCheckSchema = lazyObject(() => ({
     .object({
       commands: z.string().describe('The commands for a root shell on any node.'),
       createsToken: z.boolean().describe('Whether they create a token that must replace the current one.'),
+      furtherPrivileges: lenientRows(z.string()).describe('What they grant besides the missing privileges.'),
       risk: z.string().describe('What else the token could then do.'),
     })
     .nullable()

@@ -26,6 +26,7 @@ export const rightsMessages = defineMessages('rights', {
   planRefused: 'This plan needs more access',
   allowTitle: 'Allow more in {cluster}',
   lacksPrivileges: 'The Proxmox token lacks {privileges}.',
+  grantsFurther: 'For related actions, they also grant {privileges}.',
   lacksRoles: 'You lack the {count:role|roles} {roles}.',
   privilegeCount: '{count} Proxmox privileges',
   role: 'role {role}',

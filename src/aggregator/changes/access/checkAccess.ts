@@ -56,7 +56,7 @@ export function checkAccess(name: AccessNeed, facts: AccessFacts): RightsCheck {
     return {
       ...check,
       state: 'unavailable',
-      grant: facts.onlyMyGuests ? null : planGrant(features, token, facts.tokenIds),
+      grant: facts.onlyMyGuests ? null : planGrant(features, missingPrivileges, token, facts.tokenIds),
     };
   if (needsWriteAccess || missingPermissions.length > 0) return { ...check, state: 'unavailable' };
   if (token === null) return { ...check, state: 'unknown' };
@@ -88,6 +88,7 @@ function lacksAll(required: readonly RequiredPrivilege[], token: TokenFacts): bo
 /** Covers whole features, and for a first change all of `operate`, so that the next action needs no further root shell. */
 function planGrant(
   needed: readonly FeatureName[],
+  missing: readonly string[],
   token: TokenFacts,
   tokenIds: readonly string[],
 ): RightsCheck['grant'] {
@@ -97,7 +98,8 @@ function planGrant(
   const isFirstChange =
     rightsOfFeatures(needed).permissions.length > 0 &&
     lacksAll(rightsOfFeatures(['guests']).privileges, token);
-  const commands = grantCommands(tokenIds, missingFor(isFirstChange ? [...operating, ...needed] : needed));
+  const added = missingFor(isFirstChange ? [...operating, ...needed] : needed);
+  const commands = grantCommands(tokenIds, added);
   // A new token must not lose a feature that the current one has.
   const features =
     commands === null
@@ -105,10 +107,12 @@ function planGrant(
       : needed;
   const level = accessLevels.findLast((each) => features.map(levelOfFeature).includes(each)) ?? 'watch';
   const readsLogs = features.includes('logs');
+  const gained = commands === null ? missingFor(chosenFeatures({ level, readsLogs })) : added;
   return {
     commands:
       commands ?? setupBlock({ level, readsLogs, tokenId: dedicatedTokenId('aggregator', randomUUID()) }),
     createsToken: commands === null,
+    furtherPrivileges: gained.filter((name) => !missing.includes(name)),
     risk:
       readsLogs && level === 'watch' ? accessLevelMessages.logsRisk() : accessLevelMessages[`${level}Risk`](),
   };

@@ -1,6 +1,7 @@
 import { joinSentences, plainText } from '../../../base/text.ts';
 import type { RightsCheck } from '../../../contract/access/clusterAccess.ts';
 import type { ClusterEntry } from '../../../domain/model/fleetRecordLookup.ts';
+import { rightsMessages } from '../../access/rightsMessages.ts';
 import type { FlowContext } from '../flowContext.ts';
 import { intentCommandMessages as messages } from '../intent/intentCommandMessages.ts';
 
@@ -20,12 +21,15 @@ export async function offerGrant(
   { question, lines, grant, isOptional }: GrantOffer,
 ): Promise<'check' | 'accept' | undefined> {
   const canPaste = grant.createsToken && connection.kind === 'proxmox';
+  // The dialog does not show the commands.
+  const further = plainText(grant.furtherPrivileges.join(', '), 1_000);
   const copy = { copy: messages.copyCommands() };
   const next = { paste: canPaste ? messages.pasteToken() : null, check: messages.checkAgain() };
   for (let isCopied = false; ; isCopied = true) {
     const advice = joinSentences(
       grant.createsToken ? messages.newTokenAdvice() : messages.grantAdvice(),
       grant.createsToken && !canPaste ? messages.replaceOnServer() : null,
+      further === '' ? null : rightsMessages.grantsFurther({ privileges: further }),
       plainText(grant.risk, 300),
       isCopied ? messages.commandsCopied() : null,
     );

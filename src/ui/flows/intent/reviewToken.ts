@@ -43,6 +43,7 @@ export async function reviewToken(
       grant: {
         commands: grants ?? setupBlock({ level: 'operate', readsLogs: false, tokenId }),
         createsToken: grants === null,
+        furtherPrivileges: [],
         risk: accessLevelMessages.operateRisk(),
       },
       isOptional: !isReadOnly,

@@ -60,6 +60,15 @@ describe('the check of missing rights', () => {
     ]);
   });
 
+  it('names what a new token gains besides the missing privileges', () => {
+    const { grant } = checkAccess('backups', { ...facts({ '/': of('watch') }), tokenIds: ['ops@pve!a'] });
+    const named = [...of('watch'), 'VM.Backup', 'Datastore.AllocateSpace'];
+    assert.deepEqual(
+      grant?.furtherPrivileges,
+      of('operate').filter((name) => !named.includes(name)),
+    );
+  });
+
   it("replaces another user's token instead of widening that user, and keeps its features", () => {
     const { grant } = checkAccess('logs', { ...facts({ '/': of('operate') }), tokenIds: ['ops@pve!a'] });
     assert.ok(grant?.createsToken && !grant.commands.includes('ops@pve'));
