@@ -2,8 +2,8 @@ import { parseJson } from '../base/parseJson.ts';
 import { joinSentences } from '../base/text.ts';
 
 /**
- * Parses an error body: `{reason, detail}` for a rejection, `{detail: […]}` for a validation error, or `{message,
- * detail}` for a server error.
+ * Parses an error body: `{reason, detail}` for a rejection, `{detail: {code, message}}` for one about a key,
+ * `{detail: […]}` for a validation error, or `{message, detail}` for a server error.
  */
 export function parseErrorBody(
   body: string,
@@ -18,7 +18,7 @@ export function parseErrorBody(
       reason: null,
       detail: joinSentences(message.replace(/[.]?$/, '.'), typeof detail === 'string' ? detail : null),
     };
-  if (!Array.isArray(detail)) return null;
+  if (!Array.isArray(detail)) return parseCodedDetail(detail);
   const issues = detail.flatMap((problem: unknown): string[] => {
     if (typeof problem !== 'object' || problem === null) return [];
     const { loc, msg } = problem as Readonly<Record<string, unknown>>;
@@ -26,4 +26,10 @@ export function parseErrorBody(
     return typeof msg === 'string' ? [fieldPath === '' ? msg : `${fieldPath}: ${msg}`] : [];
   });
   return issues.length === 0 ? null : { reason: 'request_invalid', detail: issues.join('; ') };
+}
+
+function parseCodedDetail(detail: unknown): { readonly reason: string; readonly detail: string } | null {
+  if (typeof detail !== 'object' || detail === null) return null;
+  const { code, message } = detail as Readonly<Record<string, unknown>>;
+  return typeof code === 'string' && typeof message === 'string' ? { reason: code, detail: message } : null;
 }

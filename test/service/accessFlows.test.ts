@@ -175,6 +175,11 @@ describe('missing rights', () => {
     assert.deepEqual([await statusWith(first), await statusWith(flows.shown.clipboard)], [401, 200]);
   });
 
+  it("keep the server's reason for refusing to change a key", async () => {
+    await start('full', ownerPermissions);
+    await assert.rejects(flows.server.intent.access.revokeKey('0123456789ab'), { reason: 'unknown_key' });
+  });
+
   it('include no offer of self-approval or of an approver key with strict approvals', async () => {
     await start('full', ownerPermissions, { approvals: { strict: true } });
     await flows.run('intent.turnOnWrites', cluster, 'lab');
