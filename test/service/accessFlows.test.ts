@@ -3,6 +3,7 @@ import { runOperatorCommandLine } from '../../src/cli/operator/operatorCommands.
 import { ownerPermissions } from '../../src/contract/access/rolePermissions.ts';
 import { type AccessLevel, featureNames } from '../../src/contract/config/accessLevels.ts';
 import type { Permission } from '../../src/contract/intent/permissions.ts';
+import { accessButton } from '../../src/ui/access/accessButton.ts';
 import { accessMessages } from '../../src/ui/access/accessMessages.ts';
 import { rightsMessages } from '../../src/ui/access/rightsMessages.ts';
 import { intentCommandMessages } from '../../src/ui/flows/intent/intentCommandMessages.ts';
@@ -136,6 +137,21 @@ describe('missing rights', () => {
       assert.ok(stderr.includes(part), stderr);
     await pasteBlock(service.simulator, 'lab', blockFor('operate') + stderr);
     assert.deepEqual(JSON.parse((await cli('access jobs --json')).stdout).checks[0].missingPrivileges, []);
+  });
+
+  it('are offered by the form of a recovery that the key may not plan', async () => {
+    await start('full', ['view', 'admin']);
+    const form = await flows.showForm(`form:recovery/${cluster}`).settled();
+    const { plan = [], submit } = form.block ?? {};
+    assert.ok(JSON.stringify(plan).includes(JSON.stringify(accessButton(cluster, 'recovery'))), form.text);
+    assert.notEqual(submit?.disabledReason, null);
+  });
+
+  it('are printed for the target and the whole of a refused recovery', async () => {
+    await start('full', ['view', 'admin']);
+    const { stderr } = await cli('recover --cluster prod --to lab --yes');
+    for (const part of ['operate_guests', 'manage_jobs', 'manage_ha', 'writes enable --cluster lab'])
+      assert.ok(stderr.includes(part), stderr);
   });
 
   it('are both named by the check of a job edit', async () => {

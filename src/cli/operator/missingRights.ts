@@ -25,6 +25,15 @@ const commandNeeds: Readonly<Record<string, AccessNeed>> = {
   'thin-backups': 'delete_volumes',
 };
 
+interface CommandOptions {
+  readonly cluster?: string;
+  /** The target of a recovery. */
+  readonly to?: string;
+  readonly drill?: true;
+  readonly yes?: true;
+  readonly json?: true;
+}
+
 /** Returns what a check lacks, and the commands that provide it. */
 export function rightsLines(check: RightsCheck, cluster: string, me: Me): string[] {
   const { grant, needsWriteAccess, missingPermissions } = check;
@@ -66,18 +75,20 @@ export function rightsLines(check: RightsCheck, cluster: string, me: Me): string
 export async function offerMissingRights(
   server: ServerConnection,
   command: string,
-  {
-    cluster = server.selection.cluster,
-    yes,
-    json,
-  }: { readonly cluster?: string; readonly yes?: true; readonly json?: true },
+  options: CommandOptions,
 ): Promise<boolean> {
+  const { yes, json, drill } = options;
+  const isRecovery = command === 'recover';
+  const cluster = (isRecovery ? options.to : undefined) ?? options.cluster ?? server.selection.cluster;
   const need =
     commandNeeds[command] ??
     operationNames.find((name) => 'summary' in operations[name].cli && cliCommandOf(name) === command);
   if (need === undefined || cluster === undefined) return false;
-  const [check] = (await server.access.check(cluster, need)) ?? [];
-  if (check?.state !== 'unavailable') return false;
+  const [basic] = (await server.access.check(cluster, need)) ?? [];
+  if (basic?.state !== 'unavailable') return false;
+  // A recovery can start with the rights of a restore, but would then end incomplete.
+  const [check = basic] =
+    (isRecovery && !drill ? await server.access.check(cluster, 'recovery') : null) ?? [];
   printNotes(
     messages.refused({ action: `proxbox ${command}`, cluster }),
     ...rightsLines(check, cluster, await server.me()),

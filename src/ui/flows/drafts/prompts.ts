@@ -42,6 +42,7 @@ export async function fetchFrom<T>(
       isUnsupportedRoute(error) && !hasReason
         ? `${plainText(connection.name, 60)}: ${draftMessages.serverTooOld()}`
         : formatIntentError(error, connection.name),
+      { cause: error },
     );
   }
 }

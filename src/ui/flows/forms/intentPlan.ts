@@ -1,4 +1,5 @@
 import { plainText } from '../../../base/text.ts';
+import { ServerRejectionError } from '../../../client/apiCaller.ts';
 import type { AccessNeed } from '../../../contract/access/clusterAccess.ts';
 import type { DocumentGuest } from '../../../contract/intent/intentDocument.ts';
 import type { PlanFinding, PlanVerdict } from '../../../contract/intent/plan.ts';
@@ -54,6 +55,22 @@ export function accessNotices(clusterId: string, need: AccessNeed | null): PlanN
           blocks: [buttons(accessButton(clusterId, need))],
         },
       ];
+}
+
+/** Returns a plan that offers the rights for a need, if the server refused to plan without them. Rethrows other errors. */
+export function refusedPlan(error: unknown, clusterId: string, need: AccessNeed): FormPlan {
+  const isRefused =
+    error instanceof UserFacingError &&
+    error.cause instanceof ServerRejectionError &&
+    error.cause.reason === 'permission_missing';
+  if (!isRefused) throw error;
+  return {
+    view: () => ({
+      blocks: [],
+      notices: [{ tone: 'fail', text: error.message }, ...accessNotices(clusterId, need)],
+    }),
+    submit: () => Promise.reject(error),
+  };
 }
 
 /** Plans one entry. Each plan has its own document, so it can never apply other values than it shows. */

@@ -30,7 +30,7 @@ import type { FlowContext } from '../flowContext.ts';
 import { checkClusterAccess, confirmIfProtected, readAccessTo } from '../operations/clusterAccess.ts';
 import { recoveryPageKey } from '../recovery/openRecovery.ts';
 import type { FormLoader } from './formTarget.ts';
-import { accessNotices, findingNotice } from './intentPlan.ts';
+import { accessNotices, findingNotice, refusedPlan } from './intentPlan.ts';
 
 /** How long the form waits for the plans that compare its targets. */
 const proposalTimeoutMs = 4_000;
@@ -76,12 +76,15 @@ export const loadRecoveryForm: FormLoader = async (context, clusterId) => {
       return toFieldValues(entries.length === 0 ? choices : { ...choices, guests: entries });
     },
     async plan(request) {
-      const plan = await prepare(request);
+      const targetId = toFleetId(source.connection.id, `cluster:${request.choices.target}`);
       const isDrill = request.drill === true;
-      const view = {
-        ...planView(plan, isDrill, toFleetId(source.connection.id, `cluster:${request.choices.target}`)),
-        banners,
-      };
+      let plan: RecoveryPlan;
+      try {
+        plan = await prepare(request);
+      } catch (error) {
+        return refusedPlan(error, targetId, isDrill ? 'test_restore' : 'recovery');
+      }
+      const view = { ...planView(plan, isDrill, targetId), banners };
       const isWaiting =
         !plan.is_complete &&
         plan.guests.length > 0 &&
