@@ -15,6 +15,8 @@ describe('the manual in the browser', () => {
       await page.locator('a[href="guide/recovery.html"]').first().click();
       await page.waitForFunction('document.images[0]?.naturalWidth > 0');
       assert.deepEqual(await screenFaults(page, 'manual'), []);
+      for (const path of ['manual', 'manual/'])
+        assert.equal((await fetch(`${service.urls[0]}/ui/${path}`)).status, 200, path);
       for (const name of ['guide/absent.html', '..%2Faggregator.js'])
         assert.equal((await fetch(`${service.urls[0]}/ui/manual/${name}`)).status, 404, name);
     } finally {

@@ -60,6 +60,8 @@ export function registerBrowserConsole(app: FastifyInstance): void {
     const [pathname = ''] = url.split('?', 1);
     if (pathname === '/ui') return reply.redirect('ui/');
     if (pathname === '/ui/manual') return reply.redirect('manual/');
+    // The router ignores a trailing slash, so this path does not reach the manual's route.
+    if (pathname === '/ui/manual/') return reply.redirect('README.html');
     const [, name, extension] = /^\/ui\/([\w-]*(\.[a-z]+)?)$/.exec(pathname) ?? [];
     if (name === undefined) throw notFound();
     if (extension === undefined) {
@@ -72,7 +74,6 @@ export function registerBrowserConsole(app: FastifyInstance): void {
 
   async function serveManual({ url, headers }: FastifyRequest, reply: FastifyReply): Promise<FastifyReply> {
     const [pathname = ''] = url.split('?', 1);
-    if (pathname === '/ui/manual/') return reply.redirect('README.html');
     const name = /^\/ui\/(manual\/(?:[\w-]+\/)?\w[\w.-]*)$/.exec(pathname)?.[1];
     if (name === undefined) throw notFound();
     return sendAsset(`../${name}`, headers, reply.header('content-security-policy', manualPolicy));
