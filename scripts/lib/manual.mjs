@@ -40,8 +40,11 @@ export function writeManual(folder) {
         const name = path.join(path.dirname(page), file);
         // The packages have no other files of the repository, and cannot list a folder.
         if (name.startsWith('..') || path.extname(name) === '') return label;
-        if (!name.endsWith('.md')) copyFileSync(path.join(docsDir, name), target(name));
-        return link;
+        if (name.endsWith('.md')) return link;
+        // The editor's preview loads only pictures below the folder of their page.
+        const copy = name.endsWith('.png') ? path.join('guide', path.basename(name)) : name;
+        copyFileSync(path.join(docsDir, name), target(copy));
+        return `[${label}](${path.relative(path.dirname(page), copy).replaceAll(path.sep, '/')})`;
       },
     );
     writeFileSync(target(page), text);

@@ -16,7 +16,8 @@ export async function buildNpmArchive(folder: string): Promise<string> {
     const included = shippedManifest().files.filter((name) => !name.startsWith('!'));
     for (const name of [...included, 'LICENSE'])
       await cp(path.join(rootDir, name), path.join(stageDir, name), { recursive: true });
-    const readme = readFileSync(path.join(rootDir, 'README.md'), 'utf8');
+    // The packages omit the README's animation.
+    const readme = readFileSync(path.join(rootDir, 'README.md'), 'utf8').replaceAll(/^!\[.*\n\n/gm, '');
     writeFileSync(path.join(stageDir, 'README.md'), readme.replaceAll('](docs/', '](dist/programs/manual/'));
     writeShippedManifest(stageDir);
     const output = execFileSync(...npmCommand(['pack', '--loglevel=error', '--pack-destination', folder]), {

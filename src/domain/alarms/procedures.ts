@@ -2,6 +2,7 @@
 export const procedures: ReadonlyMap<string, string> = new Map(
   Object.entries({
     unreachable: 'admin/troubleshooting#a-cluster-does-not-connect',
+    connection: 'admin/troubleshooting#a-cluster-does-not-connect',
     nodeLost: 'guide/recovery#if-only-one-node-is-lost',
     quorumLost: 'guide/recovery#if-only-one-node-is-lost',
     guestsLost: 'guide/recovery',

@@ -32,6 +32,10 @@ describe('the manual', () => {
     }
   });
 
+  it('is linked from the alarms of a host that is unreachable or has been reinstalled', () => {
+    for (const kind of ['unreachable', 'connection', 'guestsLost']) assert.ok(procedures.has(kind), kind);
+  });
+
   it('has every linked page, heading and picture in a package', () => {
     const folder = mkdtempSync(`${tmpdir()}/proxbox-manual-`);
     try {
@@ -51,6 +55,10 @@ describe('the manual', () => {
           (url.hash !== '' && !readFileSync(url, 'utf8').includes(`id="${url.hash.slice(1)}"`)),
       );
       assert.deepEqual(broken.map(String), []);
+      // The editor's preview cannot load a picture from outside the page's folder.
+      const hasOuterPicture = (name: string) =>
+        readFileSync(`${folder}/${name}`, 'utf8').includes('<img src="../');
+      assert.deepEqual(pages.filter(hasOuterPicture), []);
     } finally {
       rmSync(folder, { recursive: true });
     }
