@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { guestRecoveryMessages } from '../../src/aggregator/changes/recovery/guestRecoveryMessages.ts';
 import { reconnectMessages } from '../../src/contract/config/reconnectMessages.ts';
+import { connectionSetupMessages } from '../../src/extension/connections/connectionSetupMessages.ts';
 import { tlsPromptMessages } from '../../src/extension/connections/tlsPromptMessages.ts';
 import { type Simulator, startSimulator } from '../../src/simulator/simulator.ts';
 import { reinstall } from '../../src/simulator/world/disasters.ts';
@@ -59,7 +60,7 @@ describe('a reinstalled host in the editor', function () {
     await dialog.getByText(String(host.fingerprint)).waitFor();
     await workbench.saveForReview('reconnect-certificate');
     await dialog.getByText(tlsPromptMessages.trustCertificateButton(), { exact: true }).click();
-    await workbench.choose(messagePattern(reconnectMessages.full));
+    await workbench.choose(new RegExp(`${reconnectMessages.full()}.*${connectionSetupMessages.withLogs()}`));
     await workbench.page.getByText(messagePattern(guestRecoveryMessages.addStorages)).first().waitFor();
     await workbench.saveForReview('reconnect-token');
     const output = workbench.quickInput().locator('input[type=password]');

@@ -104,6 +104,7 @@ export const connectionSetupMessages = defineMessages('connectionSetup', {
   selectTokenSource: 'Proxbox needs a Proxmox API token',
   copyTokenCommands: 'Copy the commands that create a token',
   copyTokenCommandsWithLogs: 'Copy them, and also allow reading system logs',
+  withLogs: 'and read system logs',
   useExistingToken: 'Use an existing token',
   pasteOutputPrompt:
     'The commands were copied. Run them as root in the shell of any node, then paste their output here.',

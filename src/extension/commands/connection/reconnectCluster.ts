@@ -5,7 +5,7 @@ import { DisposableStore } from '../../../base/lifecycle.ts';
 import { joinSentences } from '../../../base/text.ts';
 import { waitWithTimeout } from '../../../base/waitWithTimeout.ts';
 import { accessLevelMessages } from '../../../contract/config/accessLevelMessages.ts';
-import { type AccessLevel, accessLevels } from '../../../contract/config/accessLevels.ts';
+import { type AccessChoice, accessLevels } from '../../../contract/config/accessLevels.ts';
 import { formatPveToken, parsePveToken, placeholderToken } from '../../../contract/config/pveToken.ts';
 import { dedicatedTokenId, setupBlock } from '../../../contract/config/pveumCommands.ts';
 import { reconnectMessages as messages } from '../../../contract/config/reconnectMessages.ts';
@@ -113,11 +113,16 @@ async function trustHost(draft: ConnectionDraft, options: WizardOptions): Promis
 /** Copies one block that creates the token and adds the storages. */
 function copyStep({ text, commands }: RootStep = { text: '', commands: [] }): WizardStep<ConnectionDraft> {
   return async (draft, position) => {
-    const answer = await showPickStep<AccessLevel | null>(position, messages.selectAccess(), [
+    const answer = await showPickStep<AccessChoice | null>(position, messages.selectAccess(), [
       ...accessLevels.map((level) => ({
         label: `$(copy) ${messages[level]()}`,
         detail: accessLevelMessages[`${level}Risk`](),
-        value: level,
+        value: { level, readsLogs: false },
+      })),
+      ...accessLevels.map((level) => ({
+        label: `$(copy) ${messages[level]()}`,
+        description: connectionSetupMessages.withLogs(),
+        value: { level, readsLogs: true },
       })),
       { label: `$(key) ${connectionSetupMessages.useExistingToken()}`, value: null },
     ]);
@@ -125,7 +130,7 @@ function copyStep({ text, commands }: RootStep = { text: '', commands: [] }): Wi
     const tokenId = dedicatedTokenId('editor', randomUUID());
     draft.expectedTokenId = answer.value === null ? undefined : tokenId;
     if (answer.value === null) return 'next';
-    const block = setupBlock({ level: answer.value, readsLogs: false, tokenId });
+    const block = setupBlock({ ...answer.value, tokenId });
     await vscode.env.clipboard.writeText(block + commands.map((line) => `${line}\n`).join(''));
     if (commands.length > 0) draft.commandsNote = text;
     return 'next';
