@@ -6,8 +6,10 @@ import type { Permission } from '../../src/contract/intent/permissions.ts';
 import { accessButton } from '../../src/ui/access/accessButton.ts';
 import { accessMessages } from '../../src/ui/access/accessMessages.ts';
 import { rightsMessages } from '../../src/ui/access/rightsMessages.ts';
+import { requestAccess } from '../../src/ui/flows/access/obtainAccess.ts';
 import { intentCommandMessages } from '../../src/ui/flows/intent/intentCommandMessages.ts';
 import { createPage } from '../../src/ui/flows/pageKinds.ts';
+import { offerReconnect } from '../../src/ui/flows/recovery/offerReconnect.ts';
 import { pageText } from '../../src/ui/pages/pageText.ts';
 import { type FlowHarness, openFlows } from '../support/flows/flowHarness.ts';
 import type { Answer } from '../support/flows/scriptedHost.ts';
@@ -80,6 +82,21 @@ describe('missing rights', () => {
       assert.deepEqual(await unavailable(), expected);
     });
 
+  for (const [level, isWritable, isFull] of [
+    ['operate', true, false],
+    ['full', false, false],
+    ['full', true, true],
+  ] as const)
+    it(`are not widened by Reconnect for ${level} ${isWritable ? 'with' : 'without'} write access`, async () => {
+      await start(level, ownerPermissions);
+      if (isWritable) await enableWrites(service);
+      await flows.context.poller.refresh();
+      await flows.until(() => flows.context.model.cluster(cluster)?.missingReadPrivileges != null);
+      flows.answers.push('copy');
+      await offerReconnect(flows.context, cluster);
+      assert.equal(flows.shown.clipboard.includes('--access'), isFull, flows.shown.clipboard);
+    });
+
   it('are named together and granted in one pass, after which the action continues', async () => {
     await start('watch', ['view', 'admin']);
     const keep = intentCommandMessages.keepApprovals();
@@ -145,6 +162,9 @@ describe('missing rights', () => {
     const { plan = [], submit } = form.block ?? {};
     assert.ok(JSON.stringify(plan).includes(JSON.stringify(accessButton(cluster, 'recovery'))), form.text);
     assert.notEqual(submit?.disabledReason, null);
+    flows.answers.push('enable', intentCommandMessages.keepApprovals(), 'lab', 'copy');
+    await requestAccess(flows.context, cluster, 'recovery');
+    assert.ok(!(await form.settled()).text.includes(rightsMessages.planRefused()), form.text);
   });
 
   it('are printed for the target and the whole of a refused recovery', async () => {
