@@ -58,6 +58,7 @@ const collectLevels: readonly (readonly string[])[] = [
     'nodes',
     'placement',
     'replication',
+    'startability',
     'storage',
     'tasks',
     'testCopies',

@@ -40,3 +40,15 @@ export function acceptsVlans({
 }): boolean {
   return type !== 'vnet' || vlanaware === true;
 }
+
+/** Sorts a node's bridges and SDN vnets by whether they are active. */
+export function splitBridges(rows: readonly { readonly iface: string; readonly active: boolean | null }[]): {
+  readonly bridges: string[];
+  readonly inactiveBridges: string[];
+} {
+  // Proxmox omits the flag for an inactive interface.
+  const hasFlags = rows.some(({ active }) => active !== null);
+  const names = (isActive: boolean): string[] =>
+    rows.flatMap(({ iface, active }) => ((active ?? !hasFlags) === isActive ? [iface] : [])).sort();
+  return { bridges: names(true), inactiveBridges: names(false) };
+}

@@ -86,11 +86,16 @@ export const pveScheduledRun = z.object({ timestamp: z.number() });
 /** A backup job (`/cluster/backup`). */
 export type BackupJobRecord = z.infer<typeof pveBackupJob>;
 
+const mappingChecks = z.array(z.object({ severity: pveText, message: z.string() })).catch([]);
+
 /** Row of `/cluster/mapping/{type}`. */
 export const pveMapping = z.object({
   id: z.string().min(1),
   map: z.array(z.string()).default([]),
   'live-migration-capable': pveFlag,
+  /** The results for the node in `check-node`. USB mappings have them in `errors`. */
+  checks: mappingChecks,
+  errors: mappingChecks,
 });
 
 /** A node's `vzdump.conf`, merged with the retention of a storage. */

@@ -182,12 +182,16 @@ function addDevice(resources: LocalResourceList, value: string, key: string): bo
   return true;
 }
 
+/** Returns the files that a `hookscript` or `cicustom` setting names. */
+export function scriptVolumes(value: string): string[] {
+  const { head, pairs } = parsePropertyString(value);
+  // A cleared field remains in the configuration with an empty value.
+  return [...(head === null ? [] : [head]), ...pairs.values()].filter((volume) => volume.trim() !== '');
+}
+
 /** Adds hook scripts and custom cloud-init snippets, which are files on storages. */
 function addScripts(resources: LocalResourceList, value: string): boolean {
-  const { head, pairs } = parsePropertyString(value);
-  for (const volume of [...(head === null ? [] : [head]), ...pairs.values()]) {
-    // A cleared field remains in the configuration with an empty value.
-    if (volume.trim() === '') continue;
+  for (const volume of scriptVolumes(value)) {
     const id = parseVolumeId(volume);
     if (id === null) return false;
     resources.addStorage(id.storage, 'file', false);

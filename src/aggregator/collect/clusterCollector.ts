@@ -38,6 +38,7 @@ import type { RoundOutcome } from './rounds/clusterLoop.ts';
 import { ClusterRounds, taskListTimeoutMs } from './rounds/clusterRounds.ts';
 import type { FreshnessTracker } from './rounds/freshnessTracker.ts';
 import type { SavedState } from './savedState.ts';
+import { StartabilitySubject } from './startability/startabilitySubject.ts';
 import { StorageSubject } from './storage/storageSubject.ts';
 import type { Subject, SubjectContext } from './subject.ts';
 import { TaskHistory } from './tasks/taskHistory.ts';
@@ -80,6 +81,7 @@ export class ClusterCollector {
   readonly freshness: FreshnessTracker;
   readonly #nodes: NodeSubject;
   readonly #storage: StorageSubject;
+  readonly #startability: StartabilitySubject;
   readonly #subjects: readonly Subject[];
   readonly #checks: readonly BackgroundCheck[];
   readonly #rounds: ClusterRounds;
@@ -143,7 +145,8 @@ export class ClusterCollector {
       clock,
       random,
       throttle,
-      onDidRead: (guest, config) => {
+      onDidRead: (guest, config, includesPending) => {
+        if (includesPending) this.#startability.needs.record(guest, config);
         this.backups.tracker.profiles.record(guest, config);
         this.replication.recordConfig(guest.vmid, config);
         identities.record({ cluster: reader.key, vmid: guest.vmid }, config, clock.monotonicMs());
@@ -187,6 +190,7 @@ export class ClusterCollector {
     });
     this.backups = new BackupSubject(context, this.tasks, this.access, throttle);
     this.#storage = new StorageSubject(context);
+    this.#startability = new StartabilitySubject(context, this.tasks, this.access, this.guestConfigs);
     this.guests = new GuestSubject(context, this.tasks, this.guestConfigs, identities);
     this.lostGuests = new LostGuestSubject(context);
     this.#nodes = new NodeSubject(context, this.tasks);
@@ -198,6 +202,7 @@ export class ClusterCollector {
       this.localResources,
       this.backups,
       this.#storage,
+      this.#startability,
       this.guests,
       this.lostGuests,
       this.#nodes,
@@ -327,9 +332,13 @@ export class ClusterCollector {
         .map(({ vmid }) => vmid);
       await this.localResources.ensure(vmidsToLoad, timeoutMs);
     };
+    const readGuests = async (): Promise<void> => {
+      await this.localResources.ensure(needed, timeoutMs);
+      if (this.#isReadable) await this.#startability.ensure([...needed]);
+    };
     this.#waitingPredictions += 1;
     await Promise.all([
-      this.localResources.ensure(needed, timeoutMs),
+      waitWithTimeout(readGuests(), this.#clock, timeoutMs),
       waitWithTimeout(readCeph(), this.#clock, timeoutMs),
       this.#isReadable
         ? waitWithTimeout(this.#storage.disks.readZfsCache(this.#records), this.#clock, timeoutMs)
@@ -360,6 +369,7 @@ export class ClusterCollector {
         this.guests.missedStarts.ensure(guests, timeoutMs),
         this.reader.read('tasks').then((result) => this.tasks.recordPoll(result)),
       ]);
+      if (this.#isReadable) await this.#startability.ensure(vmids);
       // Tasks that arrive during an evaluation would otherwise wait for the next round.
       await this.backups.tracker.whenEvaluated();
       await this.reader.endpoints.backgroundReads.whenIdle(this.#clock);

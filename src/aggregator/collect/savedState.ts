@@ -7,6 +7,7 @@ import type { SavedInventory } from './inventory/inventory.ts';
 import { savedInventorySchema } from './inventory/inventory.ts';
 import { savedNodesSchema } from './nodes/nodeSubject.ts';
 import { savedReplicationSchema } from './replication/replicationSubject.ts';
+import { savedObstaclesSchema } from './startability/obstacleLedger.ts';
 import { savedStorageSchema } from './storage/storageSubject.ts';
 import { savedTasksSchema } from './tasks/taskSubject.ts';
 
@@ -18,6 +19,7 @@ const fieldsSchema = z.object({
   ...savedGuestsSchema.shape,
   ...savedLossesSchema.shape,
   ...savedStorageSchema.shape,
+  ...savedObstaclesSchema.shape,
   ...savedReplicationSchema.shape,
   ...savedBackupsSchema.shape,
   levels: reachedLevelsSchema.catch({}),

@@ -1,6 +1,7 @@
 import * as z from 'zod';
 import { lazyObject } from '../lazyObject.ts';
 import { lenientRows, lenientText, openEnum } from '../lenient.ts';
+import { startObstacleSchema } from './guests/startObstacle.ts';
 
 /** The results of the aggregator's background checks of a cluster. Times are epoch milliseconds. */
 
@@ -20,6 +21,7 @@ export const checkNames = [
   'storageConfig',
   'qemu',
   'tasks',
+  'start',
 ] as const;
 export type CheckName = (typeof checkNames)[number];
 
@@ -170,6 +172,13 @@ export const healthChecksSchema = lazyObject(() => ({
     .optional()
     .catch(undefined)
     .describe('The storages that are disabled.'),
+  startObstacles: z
+    .array(startObstacleSchema)
+    .optional()
+    .catch(undefined)
+    .describe(
+      'What guests that run, start at boot or are in HA lack for their next start. Omitted if there is none.',
+    ),
   credentials: lenientRows(
     z.object({
       id: z.string().describe('The ID of the token or user.'),

@@ -39,6 +39,8 @@ export const alarmMessages = defineMessages('alarm', {
   operationAsRoot: '{operation} as root…',
   diskCommandAdvice:
     'Copy DISK and all of its SETTINGS except "backup" from "{tool} config {vmid}". Proxmox resets any setting that you omit. A running container applies the change at its next start.',
+  networkCommandAdvice:
+    'Copy all SETTINGS of the device except "bridge" from "{tool} config {vmid}". Without its MAC address, it gets a new one.',
   listCommandAdvice: 'The new list replaces the current one.',
   newJobKeepsAll:
     'The command proposes a retention, unless a backup server prunes by itself or denies pruning. A job without a retention will keep all backups.',

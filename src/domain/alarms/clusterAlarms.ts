@@ -30,6 +30,7 @@ import { replicationAlarms } from './rules/replicationAlarms.ts';
 import { riskAlarms } from './rules/riskAlarms.ts';
 import { rollingUpdateAlarms } from './rules/rollingUpdateAlarms.ts';
 import { skippedCheckAlarms } from './rules/skippedChecks.ts';
+import { startObstacleAlarms } from './rules/startObstacleAlarms.ts';
 
 /** Runs all alarm rules for one cluster. */
 
@@ -45,6 +46,7 @@ const currentDataRules = [
   guestAlarms,
   storageAlarms,
   disabledStorageAlarms,
+  startObstacleAlarms,
   cephAlarms,
   loadAlarms,
   missingDataAlarms,

@@ -11,15 +11,29 @@ export function rootEquivalent(
   { record: { key }, connection }: ClusterEntry,
   { label, action }: ActionButton,
 ): ActionButton[] {
-  if (action.kind !== 'editGuest' || action.setting !== 'disk') return [];
+  if (action.kind !== 'editGuest') return [];
   const vmid = vmidOf(action.ids[0] ?? '');
   const guest = connection.connection.store.list('guests').get(`guest:${key}/${vmid}`);
   if (guest?.node == null) return [];
   const tool = guest.kind === 'lxc' ? 'pct' : 'qm';
-  return commandButtons(
-    toFleetId(connection.id, `node:${key}/${guest.node}`),
-    shellLine`${tool} set ${vmid} --DISK SETTINGS,backup=1`,
-    label,
-    messages.diskCommandAdvice({ tool, vmid }),
-  );
+  const nodeId = toFleetId(connection.id, `node:${key}/${guest.node}`);
+  const { setting, disk: device } = action;
+  if (setting === 'disk')
+    return commandButtons(
+      nodeId,
+      shellLine`${tool} set ${vmid} --DISK SETTINGS,backup=1`,
+      label,
+      messages.diskCommandAdvice({ tool, vmid }),
+    );
+  if (device === undefined) return [];
+  if (setting === 'iso')
+    return commandButtons(nodeId, shellLine`qm set ${vmid} --${device} none,media=cdrom`, label);
+  return setting === 'network'
+    ? commandButtons(
+        nodeId,
+        shellLine`${tool} set ${vmid} --${device} SETTINGS,bridge=BRIDGE`,
+        label,
+        messages.networkCommandAdvice({ tool, vmid }),
+      )
+    : [];
 }

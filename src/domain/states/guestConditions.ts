@@ -1,5 +1,6 @@
 import type { Cluster } from '../../contract/model/cluster.ts';
 import type { Guest } from '../../contract/model/guests/guest.ts';
+import type { StartObstacle } from '../../contract/model/guests/startObstacle.ts';
 import type { ClusterNode } from '../../contract/model/node.ts';
 import type { CephStorage } from '../../contract/model/storage/ceph.ts';
 import { unthawedVmidsOf } from '../../contract/model/storage/failedThaw.ts';
@@ -30,6 +31,8 @@ export interface GuestConditions {
   readonly ownStatuses: OwnStatuses;
   /** The VMs whose QEMU process is not responding. */
   readonly hungVms: readonly number[];
+  /** What guests lack for their next start. */
+  readonly startObstacles: readonly StartObstacle[];
   /** The guests that a backup keeps frozen. */
   readonly frozenByBackup: readonly number[];
   /** The guests that a failed backup froze and did not resume. They may be frozen for as long as they are locked. */
@@ -47,6 +50,7 @@ export const normalConditions: GuestConditions = {
   staleNodes: [],
   ownStatuses: {},
   hungVms: [],
+  startObstacles: [],
   frozenByBackup: [],
   notResumed: [],
   notThawed: [],
@@ -90,6 +94,7 @@ export function guestConditions(
       .sort(),
     ownStatuses: ownStatuses(nodes),
     hungVms: cluster?.checks?.hungVms ?? [],
+    startObstacles: cluster?.checks?.startObstacles ?? [],
     frozenByBackup: cluster?.backups?.stalled.flatMap(({ frozenVmid }) => frozenVmid ?? []) ?? [],
     notResumed: cluster?.failedBackups?.flatMap(({ frozenVmid }) => frozenVmid ?? []) ?? [],
     notThawed: unthawedVmidsOf(cluster),

@@ -58,7 +58,7 @@ function checkMapped(key: string, mapping: string, query: PlacementQuery): Place
       findings.push(finding('blocker', 'device', messages.mappingBlocksLiveMigration(params)));
   }
   if (entryOf(target) !== undefined) return findings;
-  return target.mappings != null && isVisibleToToken(query, (node) => entryOf(node) !== undefined)
+  return target.mappings != null && isVisibleToToken(query, mapping, (node) => entryOf(node) !== undefined)
     ? [...findings, finding('blocker', 'mapping', messages.mappingAbsent(params))]
     : [...findings, finding('unknown', 'mapping', messages.mappingMayBeAbsent(params))];
 }

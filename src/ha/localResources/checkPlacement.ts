@@ -4,6 +4,7 @@ import { checkDevices } from './checkDevices.ts';
 import { checkDiskCopy, checkVolumeOwners } from './checkDiskCopy.ts';
 import { checkHaRules } from './checkHaRules.ts';
 import { checkMemory } from './checkMemory.ts';
+import { checkObstacles } from './checkObstacles.ts';
 import { checkPendingOutage } from './checkPendingOutage.ts';
 import { checkQemu } from './checkQemu.ts';
 import { checkReplicaSpace, checkReplicas } from './checkReplicas.ts';
@@ -21,6 +22,7 @@ import {
 /** Checks whether a guest can run on a given node, by combining the individual checks in this folder. */
 
 const checks: readonly ((query: PlacementQuery) => PlacementFinding[])[] = [
+  checkObstacles,
   checkReplicas,
   checkReplicationJob,
   checkReplicaSpace,
@@ -106,6 +108,7 @@ function checkNetworks(query: PlacementQuery): PlacementFinding[] {
       return mode === 'create' ? [] : finding('unknown', 'bridge', messages.bridgeInactive(params));
     return isVisibleToToken(
       query,
+      bridge,
       (node) => isActive(node) || node.inactiveBridges?.includes(bridge) === true,
     )
       ? finding('blocker', 'bridge', messages.bridgeAbsent(params))

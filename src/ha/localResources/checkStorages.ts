@@ -81,7 +81,7 @@ function missingStorageFinding(
 ): PlacementFinding {
   const params = { storage: name, node: query.target.name };
   if (query.target.storages == null) return finding('unknown', 'storage', messages.storagesMissing(params));
-  return isVisibleToToken(query, (node) => storageOf(node, name) !== undefined)
+  return isVisibleToToken(query, name, (node) => storageOf(node, name) !== undefined)
     ? finding('blocker', 'storage', storageAbsentMessages[use](params))
     : finding('unknown', 'storage', messages.storageHidden(params));
 }

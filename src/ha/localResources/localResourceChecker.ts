@@ -1,5 +1,6 @@
 import type { Guest } from '../../contract/model/guests/guest.ts';
 import type { GuestLocalResources } from '../../contract/model/guests/guestLocalResources.ts';
+import { type GuestObstacle, obstaclesByGuest } from '../../contract/model/guests/startObstacle.ts';
 import type { ClusterNode } from '../../contract/model/node.ts';
 import { usedMemoryBytes } from '../../contract/model/nodeMemory.ts';
 import type { ClusterStorage } from '../../contract/model/storage/storage.ts';
@@ -7,6 +8,7 @@ import { freeBytesOf, hasFailedPool } from '../../contract/model/storage/storage
 import type { ClusterSnapshot } from '../prediction/clusterSnapshot.ts';
 import { shuttingDownNodeNames } from '../prediction/clusterSnapshot.ts';
 import { guestsBySid } from '../prediction/guestIds.ts';
+import { checkObstacles } from './checkObstacles.ts';
 import { checkPlacement, type PlacementVerdict, toVerdict } from './checkPlacement.ts';
 import { dataLossMs, isLocalDisk } from './checkReplicas.ts';
 import { expectedMemoryBytes } from './expectedMemory.ts';
@@ -31,6 +33,7 @@ type CheckedSnapshot = Pick<ClusterSnapshot, 'guests' | 'nodes' | 'storages'> &
 export class LocalResourceChecker {
   readonly #guests: ReadonlyMap<string, Guest>;
   readonly #hungVms: readonly number[];
+  readonly #obstacles: ReadonlyMap<number, readonly GuestObstacle[]>;
   readonly #nodes: readonly PlacementNode[];
   readonly #nodeByName: ReadonlyMap<string | null, PlacementNode>;
   /** When each node failed, or the time of the snapshot for a node that is still online. */
@@ -39,6 +42,7 @@ export class LocalResourceChecker {
   constructor({ cluster, guests, nodes, storages = [] }: CheckedSnapshot) {
     this.#guests = guestsBySid(guests);
     this.#hungVms = cluster?.checks?.hungVms ?? [];
+    this.#obstacles = obstaclesByGuest(cluster?.checks?.startObstacles);
     const shuttingDown = shuttingDownNodeNames({ nodes });
     const outageOf = (name: string): PendingOutage | null =>
       shuttingDown.includes(name) ? 'shuttingDown' : name === cluster?.updatingNode ? 'updating' : null;
@@ -96,6 +100,7 @@ export class LocalResourceChecker {
         kind: guest?.kind ?? 'unknown',
         isTemplate: guest?.template ?? false,
         isHung: guest !== undefined && this.#hungVms.includes(guest.vmid),
+        obstacles: this.#obstacles.get(guest?.vmid ?? 0) ?? [],
         memoryBytes: guest === undefined ? null : expectedMemoryBytes(guest),
         requirements: guest?.localResources == null ? null : toGuestRequirements(guest.localResources),
       },
@@ -109,7 +114,7 @@ export class LocalResourceChecker {
 
 function check(query: PlacementQuery): PlacementVerdict {
   const isInPlace = query.source === query.target && query.guest.requirements !== null;
-  return toVerdict(isInPlace ? [] : checkPlacement(query));
+  return toVerdict(isInPlace ? checkObstacles(query) : checkPlacement(query));
 }
 
 function withoutLocalDisks(query: PlacementQuery): PlacementQuery {

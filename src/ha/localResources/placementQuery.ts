@@ -5,6 +5,7 @@ import type {
   GuestStorage,
   NodeStorage,
 } from '../../contract/model/guests/guestLocalResources.ts';
+import type { GuestObstacle } from '../../contract/model/guests/startObstacle.ts';
 import type { NodeCapabilities } from '../../contract/model/nodeCapabilities.ts';
 import type { Reservations } from './reservations.ts';
 
@@ -32,6 +33,8 @@ export interface PlacedGuest {
   readonly memoryBytes?: number | null;
   /** `null` if its configuration has not been loaded. */
   readonly requirements: GuestRequirements | null;
+  /** What it is known to lack for a start on its own node. */
+  readonly obstacles?: readonly GuestObstacle[];
   /** The versions that a running VM uses, where they are known. */
   readonly running?: Readonly<Record<'machineVersion' | 'qemuVersion', string | undefined>> | null;
 }
@@ -111,6 +114,7 @@ export type PlacementTopic =
   | 'config'
   | 'nodeState'
   | 'guestState'
+  | 'obstacle'
   | 'storage'
   | 'storageState'
   | 'storageContent'
@@ -157,11 +161,16 @@ export function finding(
 /**
  * Returns whether the token can see an object, so that its absence from a node's list is conclusive. Proxmox filters
  * these lists by privileges that are the same on all nodes. Always `true` in `create` mode, where a hidden object is as
- * unusable as a missing one.
+ * unusable as a missing one. An obstacle is reported only with the privilege to see its object.
  */
 export function isVisibleToToken(
-  { mode, nodes }: PlacementQuery,
+  { mode, guest, nodes }: PlacementQuery,
+  name: string,
   isListed: (node: PlacementNode) => boolean,
 ): boolean {
-  return mode === 'create' || nodes.some(isListed);
+  return (
+    mode === 'create' ||
+    nodes.some(isListed) ||
+    guest.obstacles?.some((known) => known.name === name) === true
+  );
 }

@@ -97,7 +97,7 @@ export const pveApi = {
   replicationJob: defineReader('/cluster/replication/{id}', pveReplicationJob.extend({ digest: pveText })),
   /** Omits the pools that the token may not audit. */
   pools: defineListReader('/pools', (row: RawRow) => readText(row.poolid)),
-  mappings: defineListReader('/cluster/mapping/{type}', pveMapping),
+  mappings: defineListReader('/cluster/mapping/{type}', pveMapping, ['check-node']),
 
   haStatus: defineListReader('/cluster/ha/status/current', pveHaStatusRow),
   managerStatus: defineReader('/cluster/ha/status/manager_status', pveManagerStatus),

@@ -11,7 +11,7 @@ const deviceOptions = {
 
 /** `/cluster/mapping/{pci,usb,dir}`: the resource mappings that the caller may use or audit. */
 export const mappingRoutes: readonly Route[] = Object.entries(deviceOptions).map(([kind, device]) =>
-  get(`/cluster/mapping/${kind}`, null, ({ view, hasPrivilege }) =>
+  get(`/cluster/mapping/${kind}`, null, ({ view, hasPrivilege, query }) =>
     reply(
       [...view.cluster.deviceMappings]
         .filter(([, mapping]) => (mapping.kind ?? 'pci') === kind)
@@ -20,13 +20,21 @@ export const mappingRoutes: readonly Route[] = Object.entries(deviceOptions).map
             hasPrivilege(`/mapping/${kind}/${id}`, privilege),
           ),
         )
-        .map(([id, { nodes, isLiveMigratable }]) => ({
+        .map(([id, { nodes, isLiveMigratable, error }]) => ({
           id,
           type: kind,
           map: nodes.map((node) => `node=${node},${device}`),
           digest: '5c1f0e7a9b3d2c4e6f8a0b1c2d3e4f5a6b7c8d9e',
           ...(isLiveMigratable === true ? { 'live-migration-capable': 1 } : {}),
+          ...(query.has('check-node') && {
+            [kind === 'usb' ? 'errors' : 'checks']: checkOnNode(query.get('check-node') ?? '', nodes, error),
+          }),
         })),
     ),
   ),
 );
+
+function checkOnNode(node: string, nodes: readonly string[], error: string | undefined): object[] {
+  if (!nodes.includes(node)) return [{ severity: 'warning', message: `No mapping for node ${node}.` }];
+  return error === undefined ? [] : [{ severity: 'error', message: `Invalid configuration: ${error}\n` }];
+}

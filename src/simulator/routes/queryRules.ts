@@ -26,6 +26,9 @@ const byTemplate: Readonly<Record<string, Rules>> = {
   '/pools': { poolid: text(), type: allowedValues('qemu', 'lxc', 'storage') },
   '/pools/{poolid}': { type: allowedValues('qemu', 'lxc', 'storage') },
   '/storage': { type: text() },
+  '/cluster/mapping/pci': { 'check-node': text() },
+  '/cluster/mapping/usb': { 'check-node': text() },
+  '/cluster/mapping/dir': { 'check-node': text() },
   '/nodes/{node}/network': {
     type: allowedValues(
       'bridge',

@@ -145,7 +145,7 @@ function canViewVolume({ hasPrivilege }: RouteContext, { storage, content, vmid 
   const aclPath = `/storage/${storage}`;
   if (hasPrivilege(aclPath, 'Datastore.Allocate')) return true;
   if (content === 'images' || content === 'rootdir') return hasPrivilege(`/vms/${vmid}`, 'VM.Config.Disk');
-  if (content !== 'backup') return true;
+  if (content !== 'backup') return content !== 'snippets';
   return hasPrivilege(aclPath, 'Datastore.AllocateSpace') && hasPrivilege(`/vms/${vmid}`, 'VM.Backup');
 }
 

@@ -385,6 +385,8 @@ export interface SimCluster {
       readonly kind?: 'pci' | 'usb' | 'dir';
       readonly nodes: readonly string[];
       readonly isLiveMigratable?: boolean;
+      /** Why its device no longer matches the hardware. */
+      readonly error?: string;
     }
   >;
   readonly timings: Timings;

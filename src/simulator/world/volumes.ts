@@ -4,7 +4,7 @@ import { type SimStorage, totalBytesOn } from './storage.ts';
 /** Allocates and frees the volumes on simulated storages. */
 
 /** Volume content types, as named in the storage configuration. */
-export type VolumeContent = 'images' | 'rootdir' | 'iso' | 'vztmpl' | 'import' | 'backup';
+export type VolumeContent = 'images' | 'rootdir' | 'iso' | 'vztmpl' | 'import' | 'snippets' | 'backup';
 
 /** The metadata that a storage keeps with a backup. */
 export interface BackupMetadata {

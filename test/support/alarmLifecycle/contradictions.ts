@@ -30,6 +30,7 @@ const deniedAlways: Readonly<Record<string, readonly Ability[]>> = {
   guestHalted: ['run'],
   guestUnresponsive: ['run', 'move'],
   guestStopped: ['run'],
+  guestCannotStart: ['start', 'move', 'recover'],
   guestPaused: ['run'],
   staleLock: ['start', 'move'],
   storageDisabled: ['start', 'move', 'recover'],

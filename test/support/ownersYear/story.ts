@@ -35,6 +35,7 @@ export const keptRules: readonly FaultKind[] = [
   'otherGuestChanged',
   'ranTwice',
   'okWithLostGuest',
+  'okWithUnstartableGuest',
   'falseLoss',
   'falseUnreachable',
   'internalError',

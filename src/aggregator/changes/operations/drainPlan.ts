@@ -15,6 +15,7 @@ import { guardEffects } from '../guards/guardEffects.ts';
 import { type ReadableCluster, readOutageInputs } from '../guards/nodes/readOutageInputs.ts';
 import { guardMove } from '../guards/replicas/haMoves.ts';
 import { haSid } from '../preflight/haConsequences.ts';
+import { stopWarnings } from '../preflight/stopWarnings.ts';
 import type { GuestFacts } from '../probe/clusterFacts.ts';
 import { ClusterProbe } from '../probe/clusterProbe.ts';
 import { readHaOptions } from '../probe/haOptions.ts';
@@ -138,12 +139,13 @@ export async function assessDrain(
       migrations.set(guest.vmid, error.message);
       return error;
     });
-    if (blocker !== null)
+    const objection = blocker?.message ?? (await stopWarnings(probe, [{ ...guest, node }]))[0]?.text;
+    if (objection !== undefined)
       steps[index] = {
         ...step,
         action: 'undecided',
         target: null,
-        reason: joinSentences(blocker.message, step.reason),
+        reason: objection.includes(step.reason ?? '') ? objection : joinSentences(objection, step.reason),
       };
   }
   const plan = {

@@ -15,6 +15,7 @@ import { isJsonObject } from '../../../pve/values.ts';
 import { withSharedFlags } from '../../collect/model/localResourceRecords.ts';
 import type { ClusterFacts, NodeFacts } from '../probe/clusterFacts.ts';
 import type { ClusterProbe } from '../probe/clusterProbe.ts';
+import { readObstacles } from '../probe/readObstacles.ts';
 import { toPlacementNode } from '../probe/toPlacementNode.ts';
 import type { GuestSubject } from './guestSubject.ts';
 
@@ -59,6 +60,11 @@ export async function readMigrationQueries(
   ).then((found) => found.map((node) => withMappings(node, guest, requirements, check)));
   const { memoryBytes = null, memoryUsedBytes = null, template = false } = facts.guests.get(guest.vmid) ?? {};
   const isStopped = guest.status === 'stopped';
+  const { certain } = await readObstacles(probe, guest, {
+    isRunning: !isStopped,
+    config: await readMigratingConfig(probe, guest),
+    includes: ({ type }) => type === 'disk' || type === 'image' || type === 'script',
+  });
   const shared = {
     mode: isStopped ? 'migrateStopped' : 'migrate',
     guest: {
@@ -66,6 +72,8 @@ export async function readMigrationQueries(
       isTemplate: template,
       isHung: await probe.isHung(guest.vmid),
       requirements,
+      // The checks of the target report a disabled storage themselves.
+      obstacles: certain.filter(({ cause }) => cause !== 'storageDisabled'),
       running:
         guest.kind === 'qemu' && !isStopped ? await probe.runningVersions(guest.node, guest.vmid) : null,
       memoryBytes: isStopped

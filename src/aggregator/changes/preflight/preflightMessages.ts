@@ -39,10 +39,9 @@ export const preflightMessages = defineMessages('preflight', {
     '{key} is on the thin pool {storage}, which is full on {node}, so writes can fail. Extend the pool first.',
   storageInactive:
     '{key} is on the storage {storage}, which is not active on {node}. Check the storage first.',
-  storageLacksContent:
-    '{key} is on the storage {storage}, which does not allow the content type {content}. Allow it first.',
-  imageMissing: 'The image {volume} in {key} was not found on {node}. Eject it first.',
-  bridgeNotListed: '{key} uses the bridge {bridge}, which was not found on {node}.',
+  ejectFirst: 'Eject the image first.',
+  lastCopyOpen:
+    'The running guest may hold the last copy of that disk. Do not stop it before you have copied its data out from inside the guest.',
   numaRequired: 'Memory hotplug and huge pages require NUMA. Enable NUMA for the VM.',
   memoryNotHotpluggable:
     'With memory hotplug, the VM cannot start with {size} MiB. The next valid size is {valid} MiB.',

@@ -1,58 +1,102 @@
 import { type GuestVolume, isOnStorage } from '../../../base/guestDisk.ts';
+import { joinSentences } from '../../../base/text.ts';
 import type { PlanFinding } from '../../../contract/intent/plan.ts';
+import type { GuestObstacle } from '../../../contract/model/guests/startObstacle.ts';
 import { checkCpu } from '../../../ha/localResources/checkCpu.ts';
+import { describeObstacle } from '../../../ha/localResources/checkObstacles.ts';
 import { localResourceMessages } from '../../../ha/localResources/localResourceMessages.ts';
-import { orNull } from '../../../http/orNull.ts';
 import type { GuestAddress } from '../../../pve/api/paths.ts';
-import type { GuestNic } from '../../../pve/guestConfig.ts';
+import { parseGuestConfig } from '../../../pve/guestConfig.ts';
+import { readObject } from '../../../pve/values.ts';
 import { guestSize } from '../guest/guestChanges.ts';
 import type { ClusterProbe } from '../probe/clusterProbe.ts';
+import { readObstacles } from '../probe/readObstacles.ts';
 import { toPlacementNode } from '../probe/toPlacementNode.ts';
 import { storageAccessFinding } from './diskAccessFindings.ts';
 import { blocked, warning } from './findings.ts';
 import { machineFindings } from './machineFindings.ts';
 import { nicFindings } from './nicFindings.ts';
 import { preflightMessages } from './preflightMessages.ts';
-import { lacksPrivilege } from './privilegeFindings.ts';
 import { settingConflicts } from './settingConflicts.ts';
 
 /** Predicts whether a guest can start on its node, with its pending changes applied. */
 
+const obstacleCodes: Readonly<Record<GuestObstacle['cause'], string>> = {
+  storageMissing: 'storage_unknown',
+  storageDisabled: 'storage_disabled',
+  storageContent: 'storage_content',
+  disk: 'disk_missing',
+  image: 'iso_missing',
+  script: 'snippet_missing',
+  bridge: 'bridge_unknown',
+  mapping: 'mapping_unavailable',
+  unknown: 'cannot_start',
+};
+
 /** Returns the obstacles to a start. Those with the field `node` may not exist elsewhere. Rejects with `HttpFailure`. */
 export async function startFindings(
   probe: ClusterProbe,
-  { node, kind, vmid }: GuestAddress,
+  guest: GuestAddress & { readonly status?: string | null },
 ): Promise<PlanFinding[]> {
-  const { values, disks, nics } = await probe.guestConfig(node, kind, vmid);
+  const { node, kind, vmid, status = 'stopped' } = guest;
+  const config = await probe.rawGuestConfig(node, kind, vmid, false);
+  const { values, disks, nics } = parseGuestConfig(readObject(config) ?? {});
   const attached = disks.filter(isOnStorage).filter(({ role }) => role !== 'unused');
-  const [diskProblems, nodeProblems] = await Promise.all([
+  const accessProblems = await Promise.all(attached.map((disk) => storageAccessFinding(probe, node, disk)));
+  const unreachable = attached.filter((_, index) => accessProblems[index] !== null).map(({ key }) => key);
+  const isRunning = status !== 'stopped';
+  const [{ certain, possible }, fullPools, nodeProblems] = await Promise.all([
+    readObstacles(probe, guest, { isRunning, config, includes: ({ key }) => !unreachable.includes(key) }),
     Promise.all(
-      attached.map(
-        async (disk) =>
-          (await storageAccessFinding(probe, node, disk)) ??
-          (kind === 'qemu' ? await contentFinding(probe, node, disk) : null) ??
-          fullPoolFinding(probe, node, disk),
-      ),
+      attached
+        .filter(({ key }) => !unreachable.includes(key))
+        .map((disk) => fullPoolFinding(probe, node, disk)),
     ),
     Promise.all([
       nicFindings(probe, node, nics),
-      unlistedBridgeFindings(probe, node, nics),
       machineFindings(probe, node, values.runningmachine ?? values.machine),
       vcpuFindings(probe, node, guestSize(kind, values).vcpus),
     ]),
   ]);
   const findings = [
-    ...diskProblems.filter((found) => found !== null),
+    ...[...accessProblems, ...fullPools].filter((found) => found !== null),
     ...(await cephFindings(probe, attached)),
     ...nodeProblems.flat().map((found) => ({ ...found, field: 'node' })),
   ];
+  const toFindings = (obstacles: readonly GuestObstacle[]): Promise<PlanFinding[]> =>
+    Promise.all(obstacles.map((obstacle) => obstacleFinding(probe, obstacle, isRunning)));
+  const toWarning = ({ code, message }: PlanFinding): PlanFinding => warning(code, message);
   // A hook script runs first, and may enable a storage or create a bridge.
   return [
+    ...(await toFindings(certain)),
     ...settingConflicts(kind, values),
-    ...(values.hookscript === undefined
-      ? findings
-      : findings.map(({ code, message }) => warning(code, message))),
+    ...(values.hookscript === undefined ? findings : findings.map(toWarning)),
+    ...(await toFindings(possible)).map(toWarning),
   ];
+}
+
+async function obstacleFinding(
+  probe: ClusterProbe,
+  obstacle: GuestObstacle,
+  isRunning: boolean,
+): Promise<PlanFinding> {
+  const { cause, name, node } = obstacle;
+  const code = obstacleCodes[cause];
+  const message = joinSentences(
+    describeObstacle(obstacle),
+    cause === 'image' ? preflightMessages.ejectFirst() : null,
+    cause === 'disk' && isRunning ? preflightMessages.lastCopyOpen() : null,
+  );
+  // A bridge can be defined outside Proxmox, so its absence is certain only if another node lists it.
+  if (cause === 'bridge' && !(await isBridgeListedAnywhere(probe, name)))
+    return warning(code, message, 'node');
+  return node === null || cause === 'disk' ? blocked(code, message) : blocked(code, message, 'node');
+}
+
+async function isBridgeListedAnywhere(probe: ClusterProbe, bridge: string): Promise<boolean> {
+  const online = (await probe.facts()).nodes.filter((node) => node.online === true);
+  const lists = await Promise.all(online.map(({ name }) => probe.bridges(name)));
+  return lists.some((list) => list?.bridges.includes(bridge));
 }
 
 async function fullPoolFinding(
@@ -73,45 +117,6 @@ async function cephFindings(probe: ClusterProbe, disks: readonly GuestVolume[]):
       findings.push(blocked('storage_unavailable', localResourceMessages.cephBlocked({ storage })));
     if (outage === 'unresponsive')
       findings.push(warning('storage_unavailable', localResourceMessages.cephUnresponsive({ storage })));
-  }
-  return findings;
-}
-
-async function contentFinding(
-  probe: ClusterProbe,
-  node: string,
-  { key, storage, volume, owner }: GuestVolume,
-): Promise<PlanFinding | null> {
-  const isImage = /^[^:]+:iso\/[^/]+$/.test(volume);
-  if (!isImage && owner === null) return null;
-  const content = isImage ? 'iso' : 'images';
-  const config = (await probe.storageConfigs())?.find(({ name }) => name === storage);
-  if (config?.content?.split(',').includes(content) === false)
-    return blocked('storage_content', preflightMessages.storageLacksContent({ key, storage, content }));
-  const files = isImage ? await orNull(probe.storageFiles(node, storage, 'iso')) : null;
-  if (files === null || files.some(({ volid }) => volid === volume)) return null;
-  return blocked('iso_missing', preflightMessages.imageMissing({ key, volume, node }), 'node');
-}
-
-/** A bridge can be hidden from the token or defined outside Proxmox, so its absence is certain only if another node lists it. */
-async function unlistedBridgeFindings(
-  probe: ClusterProbe,
-  node: string,
-  nics: readonly GuestNic[],
-): Promise<PlanFinding[]> {
-  const findings: PlanFinding[] = [];
-  for (const { key, bridge } of nics) {
-    if (bridge === null || (await probe.bridges(node))?.bridges.includes(bridge) !== false) continue;
-    const online = (await probe.facts()).nodes.filter((other) => other.online === true);
-    const lists = await Promise.all(online.map(({ name }) => probe.bridges(name)));
-    const isVisible = lists.some((list) => list?.bridges.includes(bridge));
-    if (
-      !isVisible &&
-      (await lacksPrivilege(probe, `/sdn/zones/localnetwork/${bridge}`, ['SDN.Use', 'SDN.Audit']))
-    )
-      continue;
-    const report = isVisible ? blocked : warning;
-    findings.push(report('bridge_unknown', preflightMessages.bridgeNotListed({ key, bridge, node })));
   }
   return findings;
 }

@@ -1,5 +1,6 @@
 import { groupBy } from '../../../base/groupBy.ts';
 import { compareNatural } from '../../../base/text.ts';
+import type { StartObstacle } from '../../../contract/model/guests/startObstacle.ts';
 import type { NodeCpu } from '../../../contract/model/nodeCapabilities.ts';
 import type { Replica } from '../../../contract/model/storage/replication.ts';
 import { zfsPoolCondition } from '../../../contract/model/storage/zfsPoolCondition.ts';
@@ -27,6 +28,7 @@ import {
   readRunningVersions,
   readStorageStatus,
 } from '../../collect/placement/nodeReads.ts';
+import { StartEvidence } from '../../collect/startability/startEvidence.ts';
 import type { ClusterApi, FleetMacs } from '../clusterAccess.ts';
 import { readUnconfirmedVmids } from './backedUpVmids.ts';
 import { type ClusterFacts, type StorageFacts, toClusterFacts } from './clusterFacts.ts';
@@ -52,6 +54,7 @@ export interface StorageFile {
 
 /** The maximum number of VMIDs to test. Each needs a request, because the token may not see every guest. */
 const maxVmidChecks = 20;
+const maxFilteredListings = 3;
 
 /**
  * Reads the live cluster for all changes of one plan, and sends each distinct request only once. A probe must not
@@ -61,11 +64,14 @@ export class ClusterProbe {
   readonly api: ClusterApi;
   /** The probe whose reads this one shares, or else itself. */
   readonly origin: ClusterProbe;
+  /** The lists that show what guests lack for a start. */
+  readonly startEvidence: StartEvidence;
   readonly #cache: Map<string, Promise<unknown>>;
 
   constructor(api: ClusterApi, origin?: ClusterProbe) {
     this.api = api;
     this.origin = origin ?? this;
+    this.startEvidence = origin?.startEvidence ?? new StartEvidence(api, maxFilteredListings);
     this.#cache = origin === undefined ? new Map() : origin.#cache;
   }
 
@@ -420,6 +426,11 @@ export class ClusterProbe {
   /** Returns whether an alarm reports that a VM's QEMU process is not responding. */
   async isHung(vmid: number): Promise<boolean> {
     return (await this.#storageConditions()).hungVms.includes(vmid);
+  }
+
+  /** Returns the obstacles that the alarms report. */
+  async reportedObstacles(): Promise<readonly StartObstacle[]> {
+    return (await this.#storageConditions()).startObstacles;
   }
 
   #storageConditions(): Promise<GuestConditions> {

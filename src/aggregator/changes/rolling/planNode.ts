@@ -11,6 +11,7 @@ import { guardEffects } from '../guards/guardEffects.ts';
 import { bootWarnings, formatGuests, readBootGuests } from '../guards/nodes/stoppedGuests.ts';
 import { guardMove } from '../guards/replicas/haMoves.ts';
 import { preflightMessages } from '../preflight/preflightMessages.ts';
+import { stopWarnings } from '../preflight/stopWarnings.ts';
 import type { ClusterProbe } from '../probe/clusterProbe.ts';
 import { needsCephRestart } from './cephGate.ts';
 import { riskMessage } from './gates.ts';
@@ -72,6 +73,12 @@ export async function planNode(
     maintenance !== null && mode === 'update' ? guestsToStopFirst(state, liveState.facts) : [];
   const check = checkOutage(inputs.outageInputs, node);
   const { remainsQuorate, votesAfter, neededVotes } = check.quorum;
+  const stopped = guests.filter(({ action }) => action === 'shutdown').map((guest) => ({ ...guest, node }));
+  const unstartable = await stopWarnings(liveState.probe, stopped);
+  const unstartableMessages = (losesData: boolean): Message[] =>
+    unstartable
+      .filter((warning) => warning.losesData === losesData)
+      .map(({ text: reason }) => messages.guestCannotRestart.message({ node, reason }));
   const fullDisk = updates && explainFullDisk(updates, mode);
   return {
     state,
@@ -82,6 +89,7 @@ export async function planNode(
     ],
     blockers: [
       ...outageBlockers(check, inputs),
+      ...unstartableMessages(true),
       ...(await guestBlockers(liveState.probe, node, guests)),
       ...(fullDisk === null ? [] : [fullDisk]),
       ...undetermined.map((guest) =>
@@ -89,6 +97,7 @@ export async function planNode(
       ),
     ],
     warnings: [
+      ...unstartableMessages(false),
       ...(updates === null ? [] : updateWarnings(updates, inputs)),
       ...bootWarnings(bootGuests, node),
       ...(stoppedEarly.length === 0

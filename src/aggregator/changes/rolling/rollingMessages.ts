@@ -56,6 +56,7 @@ export const previewMessages = defineMessages('rollingPreview', {
   nodeRepeated: '{node} is listed more than once. List each node once.',
   bootRefused: '{node} cannot be rebooted. {reason}',
   guestRefused: 'The update cannot safely move or restart {guest}. {reason}',
+  guestCannotRestart: '{reason} The update would stop it to reboot {node}.',
   guestTargetUnknown: 'Cannot determine a target node for {guest} on {node}. {reason}',
   forRollingUpdate: 'a rolling update',
 

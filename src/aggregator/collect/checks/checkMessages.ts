@@ -5,6 +5,8 @@ export const checkMessages = defineMessages('healthCheck', {
   pending: 'The check has not run yet.',
   turnedOff: 'The check is turned off in the thresholds.',
   missingPrivilege: 'The token lacks {privilege}.',
+  hiddenNeeds:
+    'Without {privilege}, the token cannot see whether some of the things that guests need still exist.',
   noUsage: 'No disk usage was reported.',
   noSmart: '{count} {count:disk reports|disks report} no SMART result.',
   agentDisabled: 'The guest agent is not enabled.',

@@ -20,7 +20,7 @@ export interface GuestConfigCacheOptions {
   /** Limits background reads across all clusters. */
   readonly throttle?: GuestReadThrottle;
   /** Receives every configuration that a view reads. */
-  readonly onDidRead?: (guest: GuestLocation, config: RawRow) => void;
+  readonly onDidRead?: (guest: GuestLocation, config: RawRow, includesPending: boolean) => void;
 }
 
 /** How long a task that changes a snapshot or a setting is assumed to last. */
@@ -144,7 +144,7 @@ export class GuestConfigCache implements Disposable {
       onDidChange,
       read: async (guest) => {
         const config = await pveApi.guestConfig.read(get, { ...guest, current: currentOnly ? 1 : undefined });
-        this.#onDidRead?.(guest, config);
+        this.#onDidRead?.(guest, config, !currentOnly);
         const value = await derive(config, guest);
         if (value === null) throw new HttpFailure('unexpectedShape', '', guestConfigMessages.malformed());
         return value;

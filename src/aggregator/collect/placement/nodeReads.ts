@@ -11,6 +11,7 @@ import type { Replica } from '../../../contract/model/storage/replication.ts';
 import { orNull } from '../../../http/orNull.ts';
 import { pveApi } from '../../../pve/api/pveApi.ts';
 import type { PveSource } from '../../../pve/api/reader.ts';
+import { splitBridges } from '../../../pve/bridgeCapabilities.ts';
 import type { PveNodeStorage } from '../../../pve/storageRecords.ts';
 import { toReplica } from '../replication/replicationState.ts';
 
@@ -24,12 +25,7 @@ export type NodeBridges = Pick<NodeCapabilities, 'inactiveBridges'> & { readonly
 /** Reads a node's bridges and SDN vnets. The list includes changes that have not been applied. */
 export async function readBridges(get: PveSource, node: string): Promise<NodeBridges | null> {
   const rows = await orNull(pveApi.network.readAll(get, { node, type: 'any_bridge' }));
-  if (rows === null) return null;
-  // Proxmox omits the flag for an inactive interface.
-  const hasFlags = rows.some(({ active }) => active !== null);
-  const names = (isActive: boolean): string[] =>
-    rows.flatMap(({ iface, active }) => ((active ?? !hasFlags) === isActive ? [iface] : [])).sort();
-  return { bridges: names(true), inactiveBridges: names(false) };
+  return rows && splitBridges(rows);
 }
 
 /** Reads a node's CPU. Proxmox VE 8 reports no vendor, so the model name is used instead. */

@@ -38,6 +38,16 @@ export function wasChecked(
   );
 }
 
+/** Whether these guests have had their first check for obstacles. After that, a failed read keeps an obstacle listed. */
+export function wereStartsChecked({ cluster }: InputContext, guests: readonly number[]): boolean {
+  return !cluster.checks?.notChecked.some(
+    ({ check, cause, vmids, guestCount }) =>
+      check === 'start' &&
+      cause === 'pending' &&
+      guests.some((vmid) => vmids.includes(vmid) || vmids.length === 0 || guestCount > vmids.length),
+  );
+}
+
 /** Whether a cluster was checked for lost guests since it began to respond. Its all-clear must name them. */
 export function wereLossesChecked({ cluster }: InputContext): boolean {
   return cluster.checks?.isLossCheckPending !== true;

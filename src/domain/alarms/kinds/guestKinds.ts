@@ -1,5 +1,11 @@
 import { isLimitedByPool } from '../rules/fullPools.ts';
-import { guestDown, guestInputs, wasChecked, wereLossesChecked } from './commonProperties.ts';
+import {
+  guestDown,
+  guestInputs,
+  wasChecked,
+  wereLossesChecked,
+  wereStartsChecked,
+} from './commonProperties.ts';
 import type { AlarmInputs, AlarmKindDefinitions } from './kindDefinition.ts';
 import { remedy } from './kindDefinition.ts';
 
@@ -121,6 +127,27 @@ export const guestKinds = {
     escalates: true,
     isUrgentWarning: true,
     notification: { kind: 'resource', settleMs: 0 },
+  },
+  guestCannotStart: {
+    name: 'Guest cannot start',
+    description:
+      'A guest runs, starts at boot or is in HA, but a storage, disk, image, script, bridge or mapped device in its configuration is missing. One alarm names all guests that need the same thing. A missing disk is critical.',
+    severities: ['warning', 'critical'],
+    remedy: remedy.operation(
+      'Eject the image, choose another bridge, or put back what is missing. Do not stop a guest whose disk is missing.',
+    ),
+    area: 'guests',
+    order: 231,
+    outageRole: 'independent',
+    worsensInto: ['guestCannotStart', 'storageDisabled'],
+    inputs: {
+      sections: ['status', 'resources'],
+      isKnown: (context, _recordId, _topic, vmids = []) => wereStartsChecked(context, vmids),
+    },
+    isRisk: true,
+    isUrgentWarning: true,
+    scope: 'guests',
+    notification: { kind: 'resource', settleMs: 30_000 },
   },
   guestPaused: {
     name: 'Guest paused',

@@ -152,7 +152,7 @@ export const storageKinds = {
   storageDisabled: {
     name: 'Storage disabled',
     description:
-      'A storage is disabled although a running guest has a disk on it, or a backup job without a hook script writes to it.',
+      'A storage is disabled although a guest that runs, starts at boot or is in HA needs it, or a backup job without a hook script writes to it.',
     severities: ['warning'],
     remedy: remedy.command('Enable the storage.'),
     area: 'storage',

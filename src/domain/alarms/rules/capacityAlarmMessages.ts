@@ -9,6 +9,8 @@ export const capacityAlarmMessages = defineMessages('capacityAlarm', {
   storageDisabled: 'Storage {storage} disabled',
   disabledWithGuests:
     '{count} running {count:guest has|guests have} disks on this storage, and cannot be restarted, migrated or backed up.',
+  disabledBlocksStart: '{count} {count:guest needs|guests need} this storage to start.',
+  disabledBlocksMore: '{count} more {count:guest needs|guests need} it to start.',
   disabledWithJobs: 'The next run of the backup {count:job|jobs} {jobs} will fail.',
   disabledNextStep:
     'Enable the storage in Proxmox (Datacenter > Storage). If it is enabled only for its backups, mark it as intentionally off in the configuration.',

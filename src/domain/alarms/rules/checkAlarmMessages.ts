@@ -96,5 +96,6 @@ export const checkNameMessages = defineMessages('checkName', {
   tasks: 'Task history',
   qemu: 'QEMU processes',
   storageConfig: 'Disabled storages',
+  start: 'Ability to start',
   unknown: 'Other checks',
 });

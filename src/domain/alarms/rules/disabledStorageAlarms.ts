@@ -9,14 +9,19 @@ import type { AlarmContext } from '../alarmContext.ts';
 import { alarmIdOf } from '../alarmIds.ts';
 import { alarmMessages } from '../alarmMessages.ts';
 import { shellNodeOf } from '../diagnosis.ts';
+import { toAlarmGuests } from '../guestNames.ts';
 import { capacityAlarmMessages as messages } from './capacityAlarmMessages.ts';
 import { guestsOnDisabledStorage } from './storageUsers.ts';
 
-/** Returns a warning for each disabled storage that a running guest or a backup job needs. */
+/** Returns a warning for each disabled storage that a guest or a backup job needs. */
 export function disabledStorageAlarms(input: AlarmContext): Alarm[] {
-  const { entry } = input;
+  const { source, entry } = input;
   return (entry.record.checks?.disabledStorages ?? []).flatMap(({ name, jobIds, nodes }) => {
-    const { guests } = guestsOnDisabledStorage(input, name);
+    const { guests: withDisks } = guestsOnDisabledStorage(input, name);
+    const blockedIds = (entry.record.checks?.startObstacles ?? [])
+      .filter((obstacle) => obstacle.cause === 'storageDisabled' && obstacle.name === name)
+      .flatMap((obstacle) => obstacle.guests.map(({ vmid }) => source.guestId(entry.id, vmid)));
+    const guests = toAlarmGuests(source, [...withDisks.map(({ id }) => id), ...blockedIds]);
     const count = guests.length;
     const jobs =
       intentionallyOffMarkOf(entry.record, 'storage', name) === undefined ? jobIds.map(nameText) : [];
@@ -34,7 +39,12 @@ export function disabledStorageAlarms(input: AlarmContext): Alarm[] {
       condition: messages.storageDisabled.message({ storage: nameText(name) }),
       impact: count === 0 ? messages.backupsAtRisk : alarmMessages.guestsAtRisk.message({ count }),
       explanation: joinSentences(
-        count === 0 ? null : messages.disabledWithGuests({ count }),
+        withDisks.length === 0 ? null : messages.disabledWithGuests({ count: withDisks.length }),
+        count === withDisks.length
+          ? null
+          : (withDisks.length === 0 ? messages.disabledBlocksStart : messages.disabledBlocksMore)({
+              count: count - withDisks.length,
+            }),
         jobs.length === 0
           ? null
           : messages.disabledWithJobs({ count: jobs.length, jobs: formatNameList(jobs, 3) }),

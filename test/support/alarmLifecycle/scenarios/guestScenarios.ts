@@ -1,4 +1,5 @@
 import type { guestKinds } from '../../../../src/domain/alarms/kinds/guestKinds.ts';
+import { sendDestroy } from '../../../../src/pve/pveClient.ts';
 import { attachBackups, reinstall } from '../../../../src/simulator/world/disasters.ts';
 import { moveGuest } from '../../../../src/simulator/world/model.ts';
 import { enableAllWrites, recover } from '../../recovery/recover.ts';
@@ -30,6 +31,12 @@ const onSpare = (vmid: number, action: string, params = {}): Step => [
   ({ spare }) => spare.operatorApi.write('POST', `/nodes/${spare.nodes[0]}/qemu/${vmid}/${action}`, params),
   wait(10_000),
 ];
+
+const image = 'nas:iso/debian-12.11.0-amd64-netinst.iso';
+const deleteImage =
+  (volid: string): Step =>
+  ({ operatorApi, nodes }) =>
+    operatorApi[sendDestroy](`/nodes/${nodes[0]}/storage/nas/content/${encodeURIComponent(volid)}`);
 
 const failSnapshot = endTask(101, 'qmsnapshot', 'out of space');
 const failMigration = endTask(101, 'qmigrate', 'migration aborted');
@@ -120,6 +127,15 @@ export const guestScenarios: ScenariosOf<typeof guestKinds> = {
     move: renameAndMigrate(101),
     recovery: skipTime(30 * minuteMs),
     restageAfterMs: 20 * minuteMs,
+  },
+  guestCannotStart: {
+    ...aboutVm,
+    prepare: (site) => site.guest(101).config.set('ide2', `${image},media=cdrom`),
+    harmless: deleteImage('nas:iso/windows-server-2025.iso'),
+    fault: deleteImage(image),
+    evidence: ['storageContent', 'guestConfig'],
+    recovery: operate(101, 'config', { ide2: 'none,media=cdrom' }),
+    remedy: { edit: { disks: [{ key: 'ide2', iso: 'none' }] } },
   },
   guestPaused: {
     ...aboutVm,

@@ -2,7 +2,7 @@ import { forEachBounded } from '../../../../base/forEachBounded.ts';
 import { guestLabel } from '../../../../contract/guestName.ts';
 import type { OperationOptions } from '../../../../contract/operate/operations.ts';
 import { orNull } from '../../../../http/orNull.ts';
-import { nodePath } from '../../../../pve/api/paths.ts';
+import { type GuestAddress, nodePath } from '../../../../pve/api/paths.ts';
 import type { PveParams } from '../../../../pve/pveClient.ts';
 import type { ClusterApi } from '../../clusterAccess.ts';
 import { outageMessages } from '../../guards/nodes/outageMessages.ts';
@@ -14,7 +14,8 @@ import {
 } from '../../guards/nodes/stoppedGuests.ts';
 import { ownGuestBlocker } from '../../guards/ownGuest.ts';
 import { preflightMessages } from '../../preflight/preflightMessages.ts';
-import type { ClusterFacts } from '../../probe/clusterFacts.ts';
+import { stopWarnings } from '../../preflight/stopWarnings.ts';
+import type { GuestFacts } from '../../probe/clusterFacts.ts';
 import { ClusterProbe } from '../../probe/clusterProbe.ts';
 import { readHaOptions } from '../../probe/haOptions.ts';
 import { type NodeSubject, nodes } from '../nodeSubject.ts';
@@ -59,8 +60,12 @@ function powerOff(
       );
       const failsOver = !isInMaintenance && failoverPolicies.includes(options?.shutdownPolicy ?? '');
       const displaced = failsOver ? stoppedHaGuests(facts, node) : [];
+      const running = [...facts.guests.values()]
+        .filter((guest) => guest.node === node && guest.status !== 'stopped')
+        .map((guest) => ({ ...guest, node }));
       return [
-        ...(await ownNodeNotes(api, facts, node)),
+        ...(await stopWarnings(probe, running)).map(({ text }) => text),
+        ...(await ownNodeNotes(api, running)),
         ...bootWarnings(await readBootGuests(probe, node), node).map(({ text }) => text),
         ...(displaced.length === 0
           ? []
@@ -94,11 +99,13 @@ export const wakeNode: Operation<NodeSubject, OperationOptions<'wake_node'>> = {
   call: (node) => call(node, 'wakeonlan'),
 };
 
-async function ownNodeNotes(api: ClusterApi, { guests }: ClusterFacts, node: string): Promise<string[]> {
+async function ownNodeNotes(
+  api: ClusterApi,
+  running: readonly (GuestFacts & GuestAddress)[],
+): Promise<string[]> {
   const notes: string[] = [];
-  const running = [...guests.values()].filter((guest) => guest.node === node && guest.status === 'running');
   await forEachBounded(running, maxConcurrentReads, async (guest) => {
-    if ((await orNull(ownGuestBlocker(api, { ...guest, node }))) !== null)
+    if ((await orNull(ownGuestBlocker(api, guest))) !== null)
       notes.push(preflightMessages.ownNode({ guest: guestLabel(guest) }));
   });
   return notes;

@@ -1,0 +1,31 @@
+import { forEachBounded } from '../../../base/forEachBounded.ts';
+import { guestLabel } from '../../../contract/guestName.ts';
+import { describeStop, losesDataAtStop } from '../../../ha/localResources/checkObstacles.ts';
+import { orNull } from '../../../http/orNull.ts';
+import type { GuestAddress } from '../../../pve/api/paths.ts';
+import type { ClusterProbe } from '../probe/clusterProbe.ts';
+import { readObstacles } from '../probe/readObstacles.ts';
+
+/** Why a running guest should not be stopped. */
+export interface StopWarning {
+  readonly vmid: number;
+  readonly text: string;
+  /** Whether the guest may hold the last copy of a disk. */
+  readonly losesData: boolean;
+}
+
+const maxConcurrentReads = 4;
+
+/** Returns a warning for each of these running guests that could not start again, with the worst first. */
+export async function stopWarnings(
+  probe: ClusterProbe,
+  guests: readonly (GuestAddress & { readonly name: string | null })[],
+): Promise<StopWarning[]> {
+  const warnings: StopWarning[] = [];
+  await forEachBounded(guests, maxConcurrentReads, async (guest) => {
+    const { certain = [] } = (await orNull(readObstacles(probe, guest, { isRunning: true }))) ?? {};
+    const text = describeStop(guestLabel(guest), certain);
+    if (text !== null) warnings.push({ vmid: guest.vmid, text, losesData: losesDataAtStop(certain) });
+  });
+  return warnings.sort((a, b) => Number(b.losesData) - Number(a.losesData) || a.vmid - b.vmid);
+}

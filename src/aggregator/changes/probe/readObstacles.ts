@@ -1,0 +1,41 @@
+import { type GuestObstacle, obstaclesByGuest } from '../../../contract/model/guests/startObstacle.ts';
+import type { GuestAddress } from '../../../pve/api/paths.ts';
+import { parseStartNeeds, type StartNeed } from '../../../pve/startNeeds.ts';
+import { findObstacles, mayHookResolve } from '../../collect/startability/findObstacles.ts';
+import type { ClusterProbe } from './clusterProbe.ts';
+
+/** Finds in the live cluster what a guest lacks for its next start, by the same rule as its alarm. */
+
+export interface LiveObstacles {
+  readonly certain: GuestObstacle[];
+  /** Those that the guest's hookscript may remove. */
+  readonly possible: GuestObstacle[];
+}
+
+export interface ObstacleOptions {
+  readonly isRunning: boolean;
+  /** Default: the guest's configuration with its pending changes. */
+  readonly config?: unknown;
+  /** Selects the needs to check. Default: all. */
+  readonly includes?: (need: StartNeed) => boolean;
+}
+
+/** Returns a guest's obstacles on its node. Rejects with `HttpFailure` if the guest cannot be read. */
+export async function readObstacles(
+  probe: ClusterProbe,
+  guest: GuestAddress,
+  { isRunning, config, includes = () => true }: ObstacleOptions,
+): Promise<LiveObstacles> {
+  const { node, kind, vmid } = guest;
+  const { needs = [] } =
+    parseStartNeeds(kind, config ?? (await probe.rawGuestConfig(node, kind, vmid, false))) ?? {};
+  const { obstacles } = await findObstacles({
+    guest,
+    needs: needs.filter(includes),
+    storages: (await probe.facts()).storages,
+    read: probe.startEvidence.reader(),
+    known: obstaclesByGuest(await probe.reportedObstacles()).get(vmid) ?? [],
+  });
+  const possible = obstacles.filter((obstacle) => mayHookResolve(obstacle, needs, isRunning));
+  return { certain: obstacles.filter((obstacle) => !possible.includes(obstacle)), possible };
+}

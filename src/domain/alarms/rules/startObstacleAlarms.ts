@@ -1,0 +1,123 @@
+import { formatNameList } from '../../../base/format.ts';
+import { groupBy } from '../../../base/groupBy.ts';
+import { shellLine } from '../../../base/shellLine.ts';
+import { joinSentences, plainText } from '../../../base/text.ts';
+import { storageOfVolume } from '../../../base/volumeId.ts';
+import type { Guest } from '../../../contract/model/guests/guest.ts';
+import type { GuestObstacle } from '../../../contract/model/guests/startObstacle.ts';
+import type { ActionButton } from '../../../contract/pageElements.ts';
+import { describeObstacle } from '../../../ha/localResources/checkObstacles.ts';
+import { commandButtons } from '../../text/operationButtons.ts';
+import { type Alarm, clusterAlarm } from '../alarm.ts';
+import type { AlarmContext } from '../alarmContext.ts';
+import { alarmIdOf } from '../alarmIds.ts';
+import { alarmMessages } from '../alarmMessages.ts';
+import { toAlarmGuests } from '../guestNames.ts';
+import { startObstacleMessages as messages } from './startObstacleMessages.ts';
+
+/** The alarms about guests that run, start at boot or are in HA, but could not start. */
+
+interface BlockedGuest extends GuestObstacle {
+  readonly cause: Exclude<GuestObstacle['cause'], 'storageDisabled'>;
+  readonly id: string;
+  readonly guest: Guest;
+}
+
+/** Returns one alarm for each missing thing, on however many nodes. A disabled storage has its own alarm. */
+export function startObstacleAlarms(input: AlarmContext): Alarm[] {
+  const { source, entry } = input;
+  const blocked = (entry.record.checks?.startObstacles ?? []).flatMap(({ guests, cause, ...obstacle }) =>
+    guests.flatMap(({ vmid, key }): BlockedGuest[] => {
+      const id = source.guestId(entry.id, vmid);
+      const guest = source.guest(id);
+      return guest === undefined || cause === 'storageDisabled'
+        ? []
+        : [{ ...obstacle, cause, key, id, guest }];
+    }),
+  );
+  return [...groupBy(blocked, topicOf)].flatMap(([topic, group]) => toAlarm(input, topic, group) ?? []);
+}
+
+/** Returns the name that an alarm is about. A storage that is not mounted loses all its disks at once. */
+function subjectOf({ cause, name }: BlockedGuest): string {
+  return cause === 'disk' ? storageOfVolume(name) : name;
+}
+
+function topicOf(blocked: BlockedGuest): string {
+  // Spaces separate the parts of an ID.
+  return `${blocked.cause}:${subjectOf(blocked).replace(/[% ]/g, encodeURIComponent)}`;
+}
+
+function toAlarm(input: AlarmContext, topic: string, group: readonly BlockedGuest[]): Alarm | null {
+  const { source, entry } = input;
+  const running = group.filter(({ guest }) => guest.status !== 'stopped');
+  const first = running[0] ?? group[0];
+  if (first === undefined) return null;
+  const { cause, detail = '' } = first;
+  const guests = toAlarmGuests(
+    source,
+    group.map(({ id }) => id),
+  );
+  const others = guests.filter(({ id }) => id !== first.id).map(({ label }) => label);
+  const describe = running.length > 0 ? messages.runningReason : messages.guestReason;
+  return clusterAlarm(entry, {
+    kind: 'guestCannotStart',
+    id: alarmIdOf('guestCannotStart', entry.id, topic),
+    tone: cause === 'disk' ? 'fail' : 'warn',
+    icon: 'debug-disconnect',
+    condition: messages[cause].message({
+      name: plainText(subjectOf(first), 120),
+      detail,
+      count: group.length,
+    }),
+    impact: messages.impact.message({ count: guests.length }),
+    explanation: joinSentences(
+      describe({
+        guest: guests.find(({ id }) => id === first.id)?.label ?? '',
+        reason: plainText(describeObstacle(first), 600),
+      }),
+      others.length === 0 ? null : messages.othersToo({ guests: formatNameList(others, 5) }),
+    ),
+    nextStep:
+      cause === 'disk' && running.length > 0
+        ? messages.runningDiskStep({ count: new Set(running.map(({ id }) => id)).size })
+        : messages[`${cause}Step`](),
+    guests,
+    actions: [
+      ...fixButtons(input, first),
+      { label: alarmMessages.openGuest(), action: { kind: 'open', id: first.id } },
+    ],
+  });
+}
+
+/** Returns the fix for one guest. The row then offers that of the next one. */
+function fixButtons(
+  { source, entry }: AlarmContext,
+  { cause, name, key, id, guest }: BlockedGuest,
+): ActionButton[] {
+  const edit = (label: string, setting: 'iso' | 'network'): ActionButton[] => [
+    { label, action: { kind: 'editGuest', setting, ids: [id], disk: key } },
+  ];
+  const command = (line: string | null, label?: string, advice?: string): ActionButton[] =>
+    commandButtons(source.nodeId(entry.id, guest.node ?? ''), line, label, advice);
+  switch (cause) {
+    case 'image':
+      return edit(messages.eject(), 'iso');
+    case 'bridge':
+      return edit(messages.chooseBridge(), 'network');
+    case 'storageMissing':
+      return command('pvesm status');
+    case 'disk':
+      return guest.kind === 'qemu' && guest.status !== 'stopped' && name.includes('/')
+        ? command(
+            shellLine`find /proc/$(cat /run/qemu-server/${guest.vmid}.pid)/fd -lname '*(deleted)' -ls`,
+            messages.findOpenDisk(),
+            messages.openDiskAdvice(),
+          )
+        : command(shellLine`pvesm list ${storageOfVolume(name)}`);
+    case 'script':
+      return command(shellLine`pvesm path ${name}`);
+    default:
+      return [];
+  }
+}

@@ -1,0 +1,17 @@
+import { defineMessages } from '../../base/messageCatalog.ts';
+
+/** What a guest lacks for its next start. */
+export const obstacleMessages = defineMessages('startObstacle', {
+  storageMissing: 'Its {key} is on the storage {name}, which {node} does not have.',
+  storageDisabled: 'Its {key} is on the storage {name}, which is disabled.',
+  storageContent: 'Its {key} is on the storage {name}, which does not allow the content type {detail}.',
+  volumeMissing: 'Its {key} names {name}, which does not exist.',
+  volumeMissingOnNode: 'Its {key} names {name}, which does not exist on {node}.',
+  bridge: 'Its {key} uses the bridge {name}, which was not found on {node}.',
+  mapping: 'Its {key} uses the resource mapping {name}, which has no device on {node}.',
+  mappingInvalid: 'Its {key} uses the resource mapping {name}, for which {node} reports "{detail}".',
+  unknown: 'Its {key} needs {name}, which is missing.',
+  wouldStayDown: '{guest} could not start again. {reason}',
+  stopLosesData:
+    'Do not stop {guest}. {reason} The running guest may hold the last copy of that disk, so first copy its data out from inside the guest.',
+});

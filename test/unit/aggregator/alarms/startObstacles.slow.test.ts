@@ -1,0 +1,321 @@
+import assert from 'node:assert/strict';
+import type * as z from 'zod';
+import { operationRoutes } from '../../../../src/contract/operate/operationRoutes.ts';
+import type { RollingPreview } from '../../../../src/contract/rolling/rollingPreview.ts';
+import { routes } from '../../../../src/contract/routes.ts';
+import { obstacleMessages } from '../../../../src/ha/localResources/obstacleMessages.ts';
+import { sendDestroy } from '../../../../src/pve/pveClient.ts';
+import { localZfs, nfs } from '../../../../src/simulator/world/defaultWorld/commonSpecs.ts';
+import { enableWrites } from '../../../support/alarmLifecycle/contradictions.ts';
+import { perform, type Step } from '../../../support/alarmLifecycle/scenario.ts';
+import { Site } from '../../../support/alarmLifecycle/site.ts';
+import { localLvm, type SiteOptions } from '../../../support/alarmLifecycle/siteOptions.ts';
+import {
+  deleteStorage,
+  editRows,
+  hourMs,
+  minuteMs,
+  operate,
+  setGuest,
+  wait,
+} from '../../../support/alarmLifecycle/steps.ts';
+import { clusterKey as cluster } from '../../../support/alarmSimulation/simulatedCluster.ts';
+import { messagePattern } from '../../../support/messagePattern.ts';
+import { parseResponse } from '../../../support/parseResponse.ts';
+
+const image = 'nas:iso/debian-12.11.0-amd64-netinst.iso';
+const hook = 'nas:snippets/hook.sh';
+
+const set =
+  (vmid: number, key: string, value: string): Step =>
+  (site) =>
+    site.guest(vmid).config.set(key, value);
+const remove =
+  (volid: string, node = ''): Step =>
+  ({ actualState: { volumes } }) =>
+    volumes.free(volumes.find(node, volid) ?? assert.fail(volid));
+const removeDisk =
+  (vmid: number): Step =>
+  ({ actualState: { volumes } }) =>
+    volumes.free(volumes.listByGuest(vmid).find(({ volid }) => /-disk-0/.test(volid)) ?? assert.fail());
+const addSnippet: Step = (site) => {
+  const { volumes } = site.actualState;
+  Object.assign(site.storage('nas'), { content: `${site.storage('nas').content},snippets` });
+  volumes.put({ ...(volumes.find('', image) ?? assert.fail()), volid: hook, content: 'snippets' });
+};
+const insertImage = (vmid: number): Step => set(vmid, 'ide2', `${image},media=cdrom`);
+const useSecondBridge = (vmid: number): Step => [
+  set(vmid, 'net1', 'virtio=BC:24:11:00:00:01,bridge=vmbr1'),
+  ({ actualState, nodes }) => actualState.bridgeNodes.set('vmbr1', nodes),
+];
+const removeSecondBridge: Step = ({ actualState }) => actualState.bridgeNodes.set('vmbr1', []);
+const mapDevice =
+  (fields: { nodes?: string[]; error?: string } = {}): Step =>
+  ({ actualState, nodes }) =>
+    actualState.deviceMappings.set('gpu', { nodes, ...fields });
+const stopped = (vmid: number, startsOnBoot: boolean): Step => [
+  operate(vmid, 'status/stop'),
+  setGuest(vmid, { onboot: startsOnBoot }),
+  set(vmid, 'onboot', startsOnBoot ? '1' : '0'),
+];
+const onlyAudit =
+  (...privileges: string[]): Step =>
+  (site) =>
+    site.setPermissions([
+      { path: '/', privileges: ['Sys.Audit', 'VM.Audit', 'Datastore.Audit', ...privileges] },
+    ]);
+
+describe('a guest that could not start again', function () {
+  this.timeout(120_000);
+  let site: Site;
+  afterEach(() => site.dispose());
+
+  async function watch(prepare: Step, options?: SiteOptions): Promise<void> {
+    site = new Site(options);
+    await perform(site, prepare);
+    await site.start();
+    await site.run(minuteMs);
+  }
+  async function after(step: Step): Promise<void> {
+    await perform(site, step);
+    await site.refresh();
+    await site.run(minuteMs);
+  }
+  const reported = (kind = 'guestCannotStart') =>
+    site.aggregator.alarms
+      .all()
+      .filter((alarm) => alarm.kind === kind)
+      .map(({ id, severity, guests }) => [
+        id.split(' ')[2]?.split(':')[0],
+        severity,
+        guests.map(({ vmid }) => vmid),
+      ]);
+  const ask = async <Reply extends z.ZodType>(
+    { path, reply }: { path: string; reply: Reply },
+    body?: object,
+  ) => parseResponse(reply, await site.request(body === undefined ? 'GET' : 'POST', path, body));
+  async function check(verb: string, subject: object, options = {}) {
+    await enableWrites(site);
+    const steps = [{ verb, ...subject, options }];
+    const { results } = await site.request<{
+      results: { verdict: string; reason: string; notes?: string[] }[];
+    }>('POST', '/operate/check', { cluster, steps });
+    return results[0] ?? assert.fail();
+  }
+
+  const faults: Record<string, [prepare: Step, fault: Step, alarm: unknown[], reason: string | null]> = {
+    'a deleted image': [
+      [insertImage(101), insertImage(102)],
+      remove(image),
+      ['image', 'warning', [101, 102]],
+      'iso_missing',
+    ],
+    'a deleted disk of a VM': [[], removeDisk(101), ['disk', 'critical', [101]], 'disk_missing'],
+    'a deleted disk of a container': [[], removeDisk(103), ['disk', 'critical', [103]], 'disk_missing'],
+    'a deleted hookscript': [
+      [addSnippet, set(103, 'hookscript', hook)],
+      remove(hook),
+      ['script', 'warning', [103]],
+      'snippet_missing',
+    ],
+    'a deleted cloud-init snippet': [
+      [
+        addSnippet,
+        set(101, 'cicustom', `vendor=${hook}`),
+        set(101, 'ide0', 'nas:101/vm-101-cloudinit.qcow2,media=cdrom'),
+      ],
+      remove(hook),
+      ['script', 'warning', [101]],
+      'snippet_missing',
+    ],
+    'a removed bridge': [useSecondBridge(101), removeSecondBridge, ['bridge', 'warning', [101]], null],
+    'a mapping without a device on its node': [
+      [mapDevice(), set(101, 'hostpci0', 'mapping=gpu')],
+      mapDevice({ nodes: [] }),
+      ['mapping', 'warning', [101]],
+      'mapping_unavailable',
+    ],
+    'a mapped device that no longer matches': [
+      [mapDevice(), set(101, 'hostpci0', 'mapping=gpu')],
+      mapDevice({ error: "'iommugroup' does not match" }),
+      ['mapping', 'warning', [101]],
+      'mapping_unavailable',
+    ],
+    'a storage that Proxmox omits': [
+      [],
+      deleteStorage('nas'),
+      ['storageMissing', 'warning', [100, 101, 102, 103, 104, 105]],
+      'storage_unknown',
+    ],
+    'a content type that is no longer allowed': [
+      insertImage(101),
+      (current) => Object.assign(current.storage('nas'), { content: 'images,rootdir' }),
+      ['storageContent', 'warning', [101]],
+      'storage_content',
+    ],
+  };
+  for (const [title, [prepare, fault, alarm, reason]] of Object.entries(faults))
+    it(`has one alarm for ${title}, and its reboot and shutdown say so`, async () => {
+      await watch(prepare);
+      assert.deepEqual(reported(), []);
+      await after(fault);
+      assert.deepEqual(reported(), [alarm]);
+      const [vmid] = alarm[2] as number[];
+      const reboot = await check('reboot', { vmid });
+      assert.deepEqual([reboot.verdict, reboot.reason], [reason === null ? 'ready' : 'refused', reason]);
+      const shutdown = await check('shutdown', { vmid });
+      const warning = alarm[0] === 'disk' ? obstacleMessages.stopLosesData : obstacleMessages.wouldStayDown;
+      assert.equal(shutdown.verdict, 'ready');
+      assert.match(shutdown.notes?.[0] ?? '', messagePattern(warning, {}));
+    });
+
+  const harmless: Record<string, [prepare: Step, change: Step]> = {
+    'the image of a guest that is off': [[insertImage(101), stopped(101, false)], remove(image)],
+    'an image that was ejected before its deletion': [
+      insertImage(101),
+      [set(101, 'ide2', 'none,media=cdrom'), remove(image)],
+    ],
+    'an image that a pending change ejects': [
+      [insertImage(101), (current) => current.guest(101).pending.set('ide2', null)],
+      remove(image),
+    ],
+    'a detached disk': [[], set(101, 'unused0', 'nas:101/vm-101-disk-9.qcow2')],
+    'a cloud-init drive, which a start creates': [
+      set(101, 'ide0', 'nas:101/vm-101-cloudinit.qcow2,media=cdrom'),
+      [],
+    ],
+    'snippets without a cloud-init drive': [
+      [addSnippet, set(101, 'cicustom', `vendor=${hook}`)],
+      remove(hook),
+    ],
+    'a disk that the token cannot list': [onlyAudit('SDN.Audit'), removeDisk(101)],
+    'a hookscript that the token cannot list': [
+      [addSnippet, set(101, 'hookscript', hook), onlyAudit('SDN.Audit')],
+      [],
+    ],
+    'bridges that the token cannot see': [[useSecondBridge(101), onlyAudit()], []],
+    'a mapping that the token cannot see': [
+      [mapDevice(), set(101, 'hostpci0', 'mapping=gpu'), onlyAudit()],
+      [],
+    ],
+    'a bridge that the hookscript may create': [
+      [addSnippet, set(101, 'hookscript', hook), useSecondBridge(101)],
+      removeSecondBridge,
+    ],
+    'a storage that lists no disk': [
+      [100, 101, 102, 103, 104, 105].map(
+        (vmid): Step =>
+          ({ actualState: { volumes } }) => {
+            for (const volume of volumes.listByGuest(vmid))
+              if (volume.content !== 'backup') volumes.free(volume);
+          },
+      ),
+      [],
+    ],
+    'the removal of an unused storage': [[], deleteStorage('local')],
+  };
+  for (const [title, [prepare, change]] of Object.entries(harmless))
+    it(`has no alarm for ${title}`, async () => {
+      await watch(prepare);
+      await after(change);
+      assert.deepEqual(reported(), []);
+    });
+
+  it('is reported while it is stopped, if it starts at boot', async () => {
+    await watch([insertImage(101), stopped(101, true), remove(image)]);
+    assert.deepEqual(reported(), [['image', 'warning', [101]]]);
+  });
+
+  it('is reported for an image with a token that only watches', async () => {
+    await watch([insertImage(101), onlyAudit('SDN.Audit'), remove(image)]);
+    assert.deepEqual(reported(), [['image', 'warning', [101]]]);
+  });
+
+  it('is reported for a bridge that only a pending change names', async () => {
+    await watch([
+      removeSecondBridge,
+      (current) => current.guest(101).pending.set('net1', 'virtio,bridge=vmbr1'),
+    ]);
+    assert.deepEqual(reported(), [['bridge', 'warning', [101]]]);
+  });
+
+  it('is reported within a minute if an image is deleted in Proxmox', async () => {
+    await watch([]);
+    await perform(site, [
+      insertImage(101),
+      ({ operatorApi, nodes }) =>
+        operatorApi[sendDestroy](`/nodes/${nodes[0]}/storage/nas/content/${encodeURIComponent(image)}`),
+      wait(minuteMs),
+    ]);
+    assert.deepEqual(reported(), [['image', 'warning', [101]]]);
+  });
+
+  it('is part of the alarm about a disabled storage that holds only its image', async () => {
+    await watch([insertImage(101)], { storage: 'local-zfs', spec: { storages: [localZfs, nfs] } });
+    await after((current) => Object.assign(current.storage('nas').configuration, { disable: 1 }));
+    assert.deepEqual([reported(), reported('storageDisabled').map((alarm) => alarm[2])], [[], [[101]]]);
+  });
+
+  it('is no longer reported once it has started with a bridge that Proxmox does not list', async () => {
+    await watch([
+      useSecondBridge(101),
+      editRows('network', ({ iface }) => ({ iface: iface === 'vmbr1' ? 'other' : iface })),
+    ]);
+    assert.deepEqual(reported(), [['bridge', 'warning', [101]]]);
+    await perform(site, [operate(101, 'status/stop'), operate(101, 'status/start'), wait(minuteMs)]);
+    assert.deepEqual(reported(), []);
+    await site.start();
+    await site.run(2 * minuteMs);
+    assert.deepEqual(reported(), []);
+  });
+
+  it('is predicted to stay down when its node fails, without waiting for the next check', async () => {
+    await watch(insertImage(100), { ha: 1 });
+    const predict = async () =>
+      (await ask(routes.whatIf, { cluster, nodes: [site.nodes[0]] })).resources.find(
+        ({ sid }) => sid === 'vm:100',
+      )?.outcome;
+    assert.equal(await predict(), 'recovers');
+    await perform(site, [remove(image), wait(35_000)]);
+    assert.equal(await predict(), 'fails');
+  });
+
+  it('is not shut down by a drain or a rolling update while its disk is missing', async () => {
+    await watch([]);
+    await after(removeDisk(103));
+    await enableWrites(site);
+    const [node] = site.nodes;
+    const warning = messagePattern(obstacleMessages.stopLosesData, {});
+    const drain = await ask({
+      ...operationRoutes.drainPlan,
+      path: `/operate/clusters/${cluster}/nodes/${node}/drain`,
+    });
+    assert.deepEqual(drain.steps.map(({ vmid, action }) => [vmid, action]).sort(), [
+      [100, 'migrate'],
+      [103, 'undecided'],
+    ]);
+    const preview = await site.request<RollingPreview>('POST', '/rolling-updates/preview', {
+      cluster,
+      mode: 'reboot',
+      nodes: [node],
+    });
+    assert.deepEqual(
+      preview.blockers.map(({ text }) => warning.test(text)),
+      [true],
+    );
+    const readiness = await ask(routes.maintenanceReadiness, { cluster, node });
+    assert.equal(readiness.verdict, 'blocked');
+    assert.match(readiness.reasons[0] ?? '', warning);
+    assert.match((await check('reboot_node', { node })).notes?.[0] ?? '', warning);
+  });
+
+  it('costs one listing for all guests of a storage, and lets a local data disk sleep', async () => {
+    const data = { ...localLvm, storage: 'local-lvm', type: 'dir', configuration: { path: '/mnt/data' } };
+    await watch([], { nodes: 1, storage: 'local-lvm', spec: { storages: [data] } });
+    const listings = () => site.requests.filter((path) => path.endsWith('/local-lvm/content'));
+    await site.run(2 * minuteMs);
+    assert.equal(listings().length, 2);
+    await site.run(hourMs / 2);
+    assert.equal(listings().length, 2);
+  });
+});
