@@ -139,7 +139,7 @@ export const guestKinds = {
     area: 'guests',
     order: 231,
     outageRole: 'independent',
-    worsensInto: ['guestCannotStart', 'storageDisabled'],
+    worsensInto: ['guestCannotStart', 'storageDisabled', 'guestStopped', 'resourceError'],
     inputs: {
       sections: ['status', 'resources'],
       isKnown: (context, _recordId, _topic, vmids = []) => wereStartsChecked(context, vmids),

@@ -20,7 +20,7 @@ export const startObstacleMessages = defineMessages('startAlarm', {
     'Add the storage again, or allow it on this node. If an update has broken its plugin, pvesm status names the error. Do not stop the running guests until the storage is back.',
   storageContentStep: 'Allow the content type in Proxmox (Datacenter > Storage).',
   diskStep:
-    'Check that the storage is mounted. Otherwise, restore the guest from a backup, or detach the disk.',
+    'Check that the storage is mounted, and that the disk was not left on another node. Otherwise, restore the guest from a backup, or detach the disk.',
   runningDiskStep:
     'Do not stop, reboot or migrate the running {count:guest|guests}, which may hold the last copy of the disk. Proxmox cannot back up a missing disk, so copy the data out from inside the guest. Then check whether the storage is mounted, or restore a backup.',
   imageStep: 'Eject the image, or upload it again.',
