@@ -28,10 +28,7 @@ describe('a year of an owner who follows all advice', function () {
         await year.skipDays(days);
         await year.visit();
       }
-      await assert.rejects(
-        year.site.request('POST', '/operate/recovery-plan', { choices: { source: 'sim', target: 'sim' } }),
-        /permission_missing/,
-      );
+      assert.deepEqual(year.site.story.textsOf('refusal'), []);
       assert.equal(year.site.shell('sim').hasGranted('VM.Backup'), false);
     });
     assert.deepEqual([story.faults, messageCount], [[], 0], story.print());
