@@ -1,5 +1,5 @@
 import type { CheckName } from '../../../contract/model/healthChecks.ts';
-import { mayBeTransient } from '../../model/guestTransitions.ts';
+import { type GuestTransition, mayBeTransient } from '../../model/guestTransitions.ts';
 import { isStarting } from '../../model/nodeRejoin.ts';
 import { isNotReporting } from '../../states/nodeStates.ts';
 import { failedNodes } from '../rules/failedNodes.ts';
@@ -67,15 +67,20 @@ export function haveRejoinedNodesReported(context: InputContext): boolean {
   );
 }
 
+/** A stop is confirmed by the task list, which is read every 30s. */
+const stopConfirmationMs = 60_000;
+
 /** The inputs of a rule about an online node. They are known only while the node's uptime is seen to advance. */
 export const nodeInputs: AlarmInputs = {
   ...guestInputs,
   isKnown: ({ source, clusterId, cluster, nowMs }, recordId) => {
     const node = source.node(recordId ?? '');
     // The first new report can reveal a crash, whose alarm is about to be raised.
+    const isNew = (transition: GuestTransition | undefined): boolean =>
+      mayBeTransient(transition, nowMs) || nowMs - (transition?.sinceMs ?? 0) < stopConfirmationMs;
     const hasNewStop = cluster.unexplainedStops
       .map((vmid) => source.guestId(clusterId, vmid))
-      .some((id) => source.guest(id)?.node === node?.name && mayBeTransient(source.transitionOf(id), nowMs));
+      .some((id) => source.guest(id)?.node === node?.name && isNew(source.transitionOf(id)));
     return node?.statistics === undefined && !isNotReporting(node) && !hasNewStop;
   },
 };
