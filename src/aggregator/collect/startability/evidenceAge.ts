@@ -3,7 +3,12 @@ import type { EvidenceRead } from './startEvidence.ts';
 
 /** Decides how long monitoring reuses a list before it reads it again. */
 
-const intervalsMs = { disks: 10 * minuteMs, sleeping: 6 * hourMs, retry: minuteMs };
+const intervalsMs = {
+  disks: 10 * minuteMs,
+  onlyBridge: 30 * minuteMs,
+  sleeping: 6 * hourMs,
+  retry: minuteMs,
+};
 /** Each node has its own lists, so a larger cluster reads them less often. */
 const listIntervalsMs = { perNode: 30_000, min: 90_000, max: 5 * minuteMs };
 /** The shortest interval, for the data behind a new obstacle or a prediction. */
@@ -17,13 +22,15 @@ const durationFactor = 100;
  * @param obstacleAgeMs for how long the read has shown an obstacle. A repair is likeliest soon after the alarm.
  */
 export function maxAgeOf(
-  { listing, durationMs, hasFailed }: EvidenceRead,
+  { listing, isOnlyBridge, durationMs, hasFailed }: EvidenceRead,
   nodeCount: number,
   obstacleAgeMs?: number,
 ): number {
   const { perNode, min, max } = listIntervalsMs;
   const listMs = Math.min(max, Math.max(min, nodeCount * perNode));
   let maxAgeMs = listing === undefined || isListOfFiles(listing) ? listMs : intervalsMs.disks;
+  // A node that loses its only bridge loses its own network too.
+  if (isOnlyBridge === true) maxAgeMs = intervalsMs.onlyBridge;
   if (maySleep(listing)) maxAgeMs = hasFailed ? intervalsMs.disks : intervalsMs.sleeping;
   else if (hasFailed) maxAgeMs = intervalsMs.retry;
   if (obstacleAgeMs !== undefined) maxAgeMs = Math.min(maxAgeMs, Math.max(recheckMs, obstacleAgeMs / 20));

@@ -26,6 +26,8 @@ export type NeededContent = 'images' | 'rootdir' | 'iso' | 'snippets';
 export interface EvidenceRead {
   /** Set for the volumes of a storage. */
   readonly listing?: { readonly storage: ListedStorage; readonly content: NeededContent };
+  /** Set for the bridges of a node that has only one. */
+  isOnlyBridge?: boolean;
   /** On the monotonic clock. */
   readonly startedMs: number;
   /** `null` until the request has ended. */
@@ -84,11 +86,14 @@ export class StartEvidence {
         ),
       /** The active bridges and SDN vnets of a node. */
       bridges: (node: string): Promise<readonly string[]> =>
-        once(
-          `bridges ${node}`,
-          async () =>
-            splitBridges(await pveApi.network.readAll(source, { node, type: 'any_bridge' })).bridges,
-        ),
+        once(`bridges ${node}`, async () => {
+          const { bridges } = splitBridges(
+            await pveApi.network.readAll(source, { node, type: 'any_bridge' }),
+          );
+          const read = this.#reads.get(`bridges ${node}`);
+          if (read !== undefined) read.isOnlyBridge = bridges.length === 1;
+          return bridges;
+        }),
       /** The mappings that have a device on a node, each with the error of Proxmox's check or else `null`. */
       mappings: (node: string, type: MappingKind): Promise<ReadonlyMap<string, string | null>> =>
         once(`mappings ${node} ${type}`, async () => {
