@@ -32,6 +32,12 @@ export const pveStorageConfig = z
     subdir: pveText,
     mountpoint: pveText,
     is_mountpoint: pveText,
+    /** Mount options. Those of CIFS can contain a password. */
+    options: pveText,
+    domain: pveText,
+    smbversion: pveText,
+    /** By content type. Proxmox takes a list such as `backup=nightly`, but returns an object. */
+    'content-dirs': z.record(z.string(), z.string()).nullable().catch(null).default(null),
     preallocation: pveText,
     format: pveText,
     'prune-backups': pveText,

@@ -53,6 +53,8 @@ function addCommand(storage: StorageConfig): string {
     ...locationOf(storage),
     content:
       options?.content ?? [holdsBackups && 'backup', holdsDisks && 'images,rootdir'].filter(Boolean).join(),
+    // Proxmox lists backups only in the configured directory.
+    'content-dirs': options?.['content-dirs'],
     // Proxmox limits a single host's own disks to its name, which the new installation may not have.
     nodes: nodes !== null && nodes.length > 1 ? nodes.join() : null,
     'snapshot-as-volume-chain': options?.['snapshot-as-volume-chain'],
@@ -75,9 +77,17 @@ function locationOf(storage: StorageConfig): Options | null {
       // An empty directory on the system disk would hide that the real one is not mounted.
       return { path, shared, is_mountpoint: options.is_mountpoint, 'create-base-path': '0' };
     case 'nfs':
-      return { ...mount, export: storage.exportPath };
+      // Without `vers=4`, Proxmox probes with `showmount`, which a server with only NFSv4 does not answer.
+      return { ...mount, export: storage.exportPath, options: options.options };
     case 'cifs':
-      return { ...mount, share: storage.share, subdir: storage.subdirectory, username };
+      return {
+        ...mount,
+        share: storage.share,
+        subdir: storage.subdirectory,
+        username,
+        domain: options.domain,
+        smbversion: options.smbversion,
+      };
     case 'pbs': {
       const { port, datastore, namespace, fingerprint, key } = storage;
       return {

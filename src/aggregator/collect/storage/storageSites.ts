@@ -66,6 +66,7 @@ export function toStorageConfig(record: StorageRecord): StorageConfig {
   const { name, type, content, port, datastore, namespace, fingerprint, username } = record;
   const key = record['encryption-key'];
   const address = record.server ?? record.portal ?? record.monhost;
+  const directories = Object.entries(record['content-dirs'] ?? {}).map((pair) => pair.join('='));
   const isShared = record.shared === true || networkTypes.includes(type ?? '');
   return {
     name,
@@ -95,6 +96,10 @@ export function toStorageConfig(record: StorageRecord): StorageConfig {
       pool: record.pool,
       thinpool: record.thinpool,
       is_mountpoint: record.is_mountpoint,
+      options: type === 'nfs' ? record.options : null,
+      domain: record.domain,
+      smbversion: record.smbversion,
+      'content-dirs': directories.sort().join() || null,
       sparse: record.sparse ? '1' : null,
       disable: record.disable ? '1' : null,
       'snapshot-as-volume-chain': record['snapshot-as-volume-chain'] ? '1' : null,

@@ -184,6 +184,9 @@ export const allowedFields: Readonly<Record<keyof typeof pveApi, AllowedFields |
   storages: {
     plain: `type content nodes port fingerprint is_mountpoint preallocation format prune-backups max-protected-backups
       encryption-key base sparse snapshot-as-volume-chain shared disable`,
+    version: 'smbversion',
+    opaque: 'options domain content-dirs.*',
+    map: 'content-dirs',
     storage: 'storage',
     host: 'server portal monhost',
     user: 'username',

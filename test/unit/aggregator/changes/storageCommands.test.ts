@@ -21,6 +21,20 @@ describe('the commands for former storages', () => {
     );
   });
 
+  it('keep the NFS version and the directory of the backups', () => {
+    const row = { server: 'nas', export: '/pve', options: 'vers=4.2', 'content-dirs': { backup: 'nightly' } };
+    assert.deepEqual(stepFor({ type: 'nfs', content: 'backup', ...row }).commands, [
+      'pvesm add nfs old --server nas --export /pve --options vers=4.2 --content backup --content-dirs backup=nightly',
+    ]);
+  });
+
+  it('keep the domain and version of a CIFS share, whose mount options are not saved', () => {
+    const row = { storage: 'old', type: 'cifs', server: 'nas', share: 'pve', options: 'password=secret' };
+    const saved = toStorageConfig(pveStorageConfig.parse({ ...row, domain: 'CORP', smbversion: '2.1' }));
+    assert.match(storageCommands([saved]).commands.join(), /--domain CORP --smbversion 2\.1/);
+    assert.doesNotMatch(JSON.stringify(saved), /secret/);
+  });
+
   it('ask for the password and the old key of a backup server', () => {
     const { commands } = stepFor({
       type: 'pbs',
