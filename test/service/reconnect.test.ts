@@ -8,6 +8,7 @@ import { loadConfig } from '../../src/cli/configFile.ts';
 import { initVariables } from '../../src/cli/init/initArguments.ts';
 import { reconnect } from '../../src/cli/init/reconnectCommand.ts';
 import { formatPveToken, placeholderToken } from '../../src/contract/config/pveToken.ts';
+import { reconnectMessages } from '../../src/contract/config/reconnectMessages.ts';
 import { type SimulatedCluster, type Simulator, startSimulator } from '../../src/simulator/simulator.ts';
 import { captureOutput, runCommand } from '../support/runCommand.ts';
 
@@ -62,6 +63,15 @@ describe('reconnecting a reinstalled host', () => {
     assert.match(readFileSync(file, 'utf8'), /^# Our hosts/);
     assert.ok(!readFileSync(file, 'utf8').includes(host.token));
     assert.equal((await run([])).code, 0);
+  });
+
+  it('says that a new token will not read logs, unless that was chosen', async () => {
+    configure([oldEndpoint()]);
+    const isSaid = async (...flags: string[]) =>
+      (await run([...trust(), '--access', 'full', ...flags], '')).stderr.includes(
+        reconnectMessages.withoutLogs(),
+      );
+    assert.deepEqual([await isSaid(), await isSaid('--logs')], [true, false]);
   });
 
   it('changes nothing without the right fingerprint and token, even if verification was off', async () => {

@@ -36,6 +36,9 @@ export async function reconnect(options: InitOptions, prompter: Prompter | null)
   const host = await trustReinstalledHost(cluster, options, prompter);
   const hasToken = options.tokenFile !== undefined || Boolean(process.env[initVariables.token]);
   const access = await chooseAccess(options, hasToken || options.access !== undefined ? null : prompter);
+  // The former token's privileges are not saved, and it may have had this one.
+  if (!hasToken && options.access !== undefined && options.logs === undefined)
+    printInfo(messages.withoutLogs());
   const storages = await readFormerStorages(file, name);
   const { text, commands } = storageCommands(host.isNew && !hasToken ? storages : []);
   if (text !== '') printInfo(text);

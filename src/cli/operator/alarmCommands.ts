@@ -89,7 +89,11 @@ export const alarmsCommand = defineCommand<{ readonly minSeverity?: AlarmSeverit
     printResult(options, { alarms, clusters }, () => alarmLines(alarms));
     printRemedies(
       options,
-      alarms.map(({ summary: text, remedies }) => ({ text, remedies })),
+      alarms.map(({ summary: text, remedies, severity, nextStep }) => ({
+        text,
+        remedies,
+        nextStep: severity === 'critical' ? nextStep : null,
+      })),
     );
     const pages = new Set(alarms.flatMap(({ kind }) => procedures.get(kind) ?? []).map(manualPath));
     if (showsRemedies(options)) printNotes(...[...pages].map((file) => messages.procedure({ file })));

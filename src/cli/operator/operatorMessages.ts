@@ -45,6 +45,7 @@ export const operatorMessages = defineMessages('cliOperator', {
   readiness: 'predict the effect of putting a node in maintenance',
   okToStop: 'check whether a node can be rebooted or powered off now',
   remedy: '{problem}. Run:',
+  nextStep: '{problem}. {step}',
   asRootOption: 'only print the checked command for root',
   asRootUnsupported:
     '--as-root needs version 0.8.0 or later on {origin}. Update the aggregator, or make the change in Proxmox.',

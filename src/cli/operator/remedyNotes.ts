@@ -9,20 +9,25 @@ export function showsRemedies({ json }: CommonOptions): boolean {
   return json !== true && process.stderr.isTTY;
 }
 
+interface Problem {
+  readonly text: string;
+  readonly remedies?: readonly Remedy[] | undefined;
+  /** Printed if no remedy has a command. */
+  readonly nextStep?: string | null;
+}
+
 /** Prints the command that fixes each problem, if standard error is a terminal. Scripts find the commands in the JSON. */
-export function printRemedies(
-  options: CommonOptions,
-  problems: readonly { readonly text: string; readonly remedies?: readonly Remedy[] | undefined }[],
-): void {
-  const lines = problems.flatMap(({ text, remedies = [] }) => {
+export function printRemedies(options: CommonOptions, problems: readonly Problem[]): void {
+  const lines = problems.flatMap(({ text, remedies = [], nextStep }) => {
     const {
       type,
       command = null,
       node = null,
       advice,
     } = remedies.find((remedy) => remedy.command !== null) ?? {};
-    if (command === null) return [];
     const problem = plainText(text, 200).replace(/\.$/, '');
+    if (command === null)
+      return nextStep ? [messages.nextStep({ problem, step: plainText(nextStep, 1_000) })] : [];
     return [
       type === 'command'
         ? messages.remedyOnNode({ problem, node: node ?? '' })

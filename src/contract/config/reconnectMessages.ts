@@ -4,8 +4,7 @@ export const reconnectMessages = defineMessages('reconnect', {
   button: 'Reconnect…',
   title: 'Reconnect {cluster}',
   nextStep: 'If the host was reinstalled, select Reconnect.',
-  nextStepOnServer:
-    'If the host was reinstalled, run "proxbox-aggregator reconnect" on the aggregator\'s machine.',
+  nextStepOnServer: 'If the host was reinstalled, run "{command}" on the aggregator\'s machine.',
   runOnServer:
     "If the host was reinstalled, run this command as root on the aggregator's machine. Without the Debian package, run it as the owner of the configuration, and add --config FILE.\n\n{command}\n\nIt shows the new fingerprint, and gives the commands for a token and the storages. All saved data is kept.",
   copyCommand: 'Copy Command',
@@ -21,9 +20,10 @@ export const reconnectMessages = defineMessages('reconnect', {
     'Nothing was changed, because {address} still has its trusted certificate. Join the reinstalled node to that cluster instead.',
   otherCluster: 'Nothing was changed, because this host is configured as {name}. Check the address.',
   notTrusted: 'The certificate was not accepted, so no secret was sent and nothing was changed.',
+  withoutLogs: 'The new token will not read system logs. To allow that, cancel and add --logs.',
   storagesUnreadable: 'The former storages could not be read. The plan of the recovery will list them.',
   reconnected: 'Reconnected {name}. Its saved guests, history and settings are kept.',
-  nextRecover: 'Then select Recover Guests in its alarm, or run: {command}',
+  nextRecover: 'To restore its guests, select Recover Guests in its alarm, or run: {command}',
   selectAccess: 'Choose what the new token may do. Its commands will be copied.',
   watch: 'Watch',
   operate: 'Operate',

@@ -29,6 +29,17 @@ describe('the remedies that proxbox prints', () => {
     assert.match(stderr, /It deletes data/);
   });
 
+  it('are replaced by the next step if none has a command', async () => {
+    Object.assign(process.stderr, { isTTY: true });
+    const { stderr } = await captureOutput(async () =>
+      printRemedies({}, [
+        { text: 'cron is stopped', remedies: [remedy], nextStep: 'Start it.' },
+        { text: 'Certificate not trusted', nextStep: 'Reconnect it.' },
+      ]),
+    );
+    assert.deepEqual([stderr.includes('Start it.'), stderr.includes('Reconnect it.')], [false, true]);
+  });
+
   it("leave a script's output unchanged", async () => {
     const { stdout, stderr } = await print(false);
     assert.deepEqual([stdout, stderr], ['', '']);

@@ -1,5 +1,6 @@
 import { formatTime } from '../../../base/formatTime.ts';
 import { joinSentences } from '../../../base/text.ts';
+import { reconnectCommandLine } from '../../../contract/config/reconnectCommandLine.ts';
 import { reconnectMessages } from '../../../contract/config/reconnectMessages.ts';
 import type { FleetError } from '../../../contract/model/fleetError.ts';
 import type { ActionButton } from '../../../contract/pageElements.ts';
@@ -140,6 +141,15 @@ function unreachableAlarm(input: AlarmContext, error: FleetError | null, isServe
     label: reconnectMessages.button(),
     action: { kind: 'reconnect', id: entry.id },
   };
+  // After a restart, the former token's privileges are unknown, and none is listed as missing.
+  const hadFullAccess =
+    record.missingReadPrivileges?.length === 0 &&
+    record.missingPrivileges.length === 0 &&
+    !record.missingOptionalPrivileges?.includes('Sys.Modify');
+  const reconnectStep =
+    connection.kind === 'proxmox'
+      ? reconnectMessages.nextStep()
+      : reconnectMessages.nextStepOnServer({ command: reconnectCommandLine(record.key, hadFullAccess) });
   // A rejected token alone has more likely expired.
   const fixes = mayBeReinstalled
     ? buttons.toSpliced(error.code === 'unauthorized' ? 1 : 0, 0, reconnect)
@@ -162,9 +172,7 @@ function unreachableAlarm(input: AlarmContext, error: FleetError | null, isServe
       .filter((part) => part !== '')
       .join(' '),
     nextStep: joinSentences(
-      mayBeReinstalled
-        ? reconnectMessages[connection.kind === 'proxmox' ? 'nextStep' : 'nextStepOnServer']()
-        : null,
+      mayBeReinstalled ? reconnectStep : null,
       isDaemonDown ? messages.daemonDownNextStep() : nextStep,
       mayBeLost && (error.code === 'timeout' || error.code === 'unreachable')
         ? messages.consoleNextStep()

@@ -1,4 +1,4 @@
-import { shellWord } from '../../../base/shellLine.ts';
+import { reconnectCommandLine } from '../../../contract/config/reconnectCommandLine.ts';
 import { reconnectMessages as messages } from '../../../contract/config/reconnectMessages.ts';
 import { clusterDisplayName } from '../../../domain/fleet/clusterNames.ts';
 import type { FlowContext } from '../flowContext.ts';
@@ -23,8 +23,7 @@ export async function offerReconnect({ model, host, poller }: FlowContext, clust
     me.writable_clusters.includes(cluster) &&
     record.missingPrivileges.length === 0 &&
     !record.missingOptionalPrivileges?.includes('Sys.Modify');
-  // Without the option, the command asks for the level.
-  const command = `proxbox-aggregator reconnect --name ${shellWord(cluster)}${hadFullAccess ? ' --access full' : ''}`;
+  const command = reconnectCommandLine(cluster, hadFullAccess);
   const title = messages.title({ cluster: clusterDisplayName(model, entry) });
   if (await host.ask(title, messages.runOnServer({ command }), { copy: messages.copyCommand() }))
     await host.copy(command);
