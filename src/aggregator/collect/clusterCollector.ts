@@ -181,6 +181,8 @@ export class ClusterCollector {
       if (path.startsWith('/cluster/backup')) this.backups.tracker.reader.invalidateJobs();
       if (/\/storage\/[^/]+\/content\//.test(path)) this.backups.tracker.surveyor?.invalidate();
       const vmid = this.guestConfigs.recordWrite(path);
+      // Proxmox logs no change of a container. This read also updates the profile that a recovery uses.
+      if (vmid !== null) this.#startability.needs.invalidate([vmid]);
       // Adding a disk need not start a task, and the configuration cannot be read once its node has failed.
       if (vmid !== null && this.replication.replicas?.has(vmid)) this.localResources.invalidateGuests([vmid]);
     });

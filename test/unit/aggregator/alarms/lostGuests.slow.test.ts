@@ -64,6 +64,17 @@ describe('lost guests', function () {
     return site.operatorApi.write('POST', '/nodes/sim-n01/qemu', { vmid, archive, ...options });
   }
 
+  it('are recovered with a setting that Proxbox changed shortly before the loss', async () => {
+    await open({ guests: 6 });
+    const { type: kind, vmid, onboot } = site.guests.find(({ type }) => type === 'lxc') ?? assert.fail();
+    const diffs = [{ op: 'update', kind, payload: { vmid, node: site.nodes[0], onboot: !onboot } }];
+    await site.request('POST', '/intent/apply?cluster=sim', { run_uuid: 'edit', diffs });
+    await site.run(saveMs);
+    await lose();
+    assert.equal((await recover(site, inPlace)).state, 'succeeded');
+    assert.equal(site.guest(vmid).onboot, !onboot);
+  });
+
   it('are critical with a read-only token, and are named in the all-clear of the outage', async () => {
     await open({}, () => site.setPermissions([auditor]));
     await setPower(site, false, site.nodes, 120_000);
