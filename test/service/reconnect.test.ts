@@ -50,9 +50,9 @@ describe('reconnecting a reinstalled host', () => {
     });
   const trust = () => ['--fingerprint', host.fingerprint ?? ''];
 
-  it('asks for the fingerprint and then the token, and keeps the rest of the configuration', async () => {
+  it('asks for the fingerprint, then for a token until one works, and keeps the rest of the configuration', async () => {
     configure([oldEndpoint()]);
-    const answers = ['y', host.token];
+    const answers = ['y', formatPveToken(placeholderToken), host.token];
     const ask = async () => answers.shift() ?? assert.fail('too many questions');
     await captureOutput(() =>
       reconnect({ config: file, access: 'full', discover: true, input: true }, { ask, askSecret: ask }),

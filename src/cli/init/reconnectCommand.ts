@@ -42,11 +42,16 @@ export async function reconnect(options: InitOptions, prompter: Prompter | null)
   const storages = await readFormerStorages(file, name);
   const { text, commands } = storageCommands(host.isNew && !hasToken ? storages : []);
   if (text !== '') printInfo(text);
-  const token = await readToken(options, prompter, access ?? { level: 'watch', readsLogs: false }, commands);
-  const { endpoint, ca, storageNames } = await inspectHost({
-    ...host.endpoint,
-    credential: { kind: 'token', token },
-  });
+  const { token, endpoint, ca, storageNames } = await readToken(
+    options,
+    prompter,
+    access ?? { level: 'watch', readsLogs: false },
+    async (entered) => ({
+      token: entered,
+      ...(await inspectHost({ ...host.endpoint, credential: { kind: 'token', token: entered } })),
+    }),
+    commands,
+  );
   const same = clusters.find(
     (other) =>
       other !== cluster &&

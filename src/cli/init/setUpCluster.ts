@@ -60,7 +60,12 @@ export async function setUpCluster(
   access: AccessChoice | null = null,
 ): Promise<NewCluster> {
   const [url = await askForUrl(prompter), ...otherUrls] = new Set(options.url?.map(toOrigin));
-  const token = await readToken(options, prompter, access ?? { level: 'watch', readsLogs: false });
+  const token = await readToken(
+    options,
+    prompter,
+    access ?? { level: 'watch', readsLogs: false },
+    (text) => text,
+  );
   const enteredEndpoint: ResolvedEndpoint = {
     url,
     credential: { kind: 'token', token },
@@ -215,27 +220,35 @@ export function toOrigin(text: string): string {
   return url;
 }
 
-/** Reads the token from the options, or prints the commands that create one, with `moreCommands`, and asks for it. */
-export async function readToken(
+/**
+ * Reads the token from the options, or prints the commands that create one, with `moreCommands`, and asks for it.
+ *
+ * @param check throws a CommandError for a token that does not work, which is then asked for again.
+ */
+export async function readToken<Checked>(
   { tokenFile }: InitOptions,
   prompter: Prompter | null,
   access: AccessChoice,
+  check: (token: string) => Checked | Promise<Checked>,
   moreCommands: readonly string[] = [],
-): Promise<string> {
+): Promise<Checked> {
   const enteredToken =
     tokenFile === undefined ? process.env[initVariables.token] || null : readSecretFile(tokenFile);
-  if (enteredToken !== null) return toToken(enteredToken);
+  if (enteredToken !== null) return check(toToken(enteredToken));
   const commands = setupBlock({ ...access, tokenId: dedicatedTokenId('aggregator', randomUUID()) });
   printInfo(
     initMessages.createToken({ commands: commands + moreCommands.map((line) => `${line}\n`).join('') }),
   );
   if (prompter === null) throw new UsageError(initMessages.tokenRequired({ variable: initVariables.token }));
-  return askUntilValid(async () => {
-    const answer = await prompter.ask(initMessages.askTokenId());
-    const { id } = findPveToken(answer);
-    if (id === undefined || parsePastedToken(answer) !== null) return answer;
-    return `${id}=${await prompter.askSecret(initMessages.askTokenSecret())}`;
-  }, toToken);
+  return askUntilValid(
+    async () => {
+      const answer = await prompter.ask(initMessages.askTokenId());
+      const { id } = findPveToken(answer);
+      if (id === undefined || parsePastedToken(answer) !== null) return answer;
+      return `${id}=${await prompter.askSecret(initMessages.askTokenSecret())}`;
+    },
+    (answer) => check(toToken(answer)),
+  );
 }
 
 function toToken(text: string): string {
