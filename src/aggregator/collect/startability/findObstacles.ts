@@ -4,6 +4,7 @@ import { parseVolumeId, storageOfVolume, type VolumeId } from '../../../base/vol
 import type { GuestObstacle } from '../../../contract/model/guests/startObstacle.ts';
 import { mappingKindOf } from '../../../contract/model/nodeCapabilities.ts';
 import { HttpFailure } from '../../../http/httpFailure.ts';
+import { orNull } from '../../../http/orNull.ts';
 import type { GuestAddress } from '../../../pve/api/paths.ts';
 import type { StartNeed } from '../../../pve/startNeeds.ts';
 import type { EvidenceReader, ListedStorage, NeededContent } from './startEvidence.ts';
@@ -176,12 +177,18 @@ async function checkFile(
   return isPlugin && !read.hasListed(storage, content) ? unknown : 'absent';
 }
 
-async function checkBridge(name: string, { guest: { node }, read }: ObstacleSearch): Promise<Verdict> {
+async function checkBridge(
+  name: string,
+  { guest: { node }, storages, read }: ObstacleSearch,
+): Promise<Verdict> {
   const bridges = await read.bridges(node);
   if (bridges.includes(name)) return present;
+  const reportingNodes = new Set(storages.flatMap((storage) => (storage.available ? storage.node : [])));
+  const lists = await Promise.all([...reportingNodes].map((other) => orNull(read.bridges(other))));
   // The name can be that of a bridge, or of a vnet in any zone.
-  for (const path of [`/sdn/zones/localnetwork/${name}`, '/sdn/zones'])
-    if (!(await read.holds(path, 'SDN.Audit', 'SDN.Use'))) return { is: 'unknown', privilege: 'SDN.Audit' };
+  if (!lists.some((list) => list?.includes(name)))
+    for (const path of [`/sdn/zones/localnetwork/${name}`, '/sdn/zones'])
+      if (!(await read.holds(path, 'SDN.Audit', 'SDN.Use'))) return { is: 'unknown', privilege: 'SDN.Audit' };
   // A node without any bridge configures its network in another way.
   return bridges.length === 0 ? unknown : { is: 'missing', cause: 'bridge', name, node };
 }
