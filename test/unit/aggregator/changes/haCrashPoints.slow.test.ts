@@ -24,6 +24,8 @@ function createWorld(clock: FakeClock): World {
     ]);
   setState('started');
   cluster.set('/cluster/ha/rules', []);
+  cluster.set('/access/permissions', { '/': { 'Sys.Audit': 1, 'Sys.Console': 1, 'VM.Audit': 1 } });
+  cluster.set('/access/permissions?path=%2Fvms', { '/vms': { 'VM.Audit': 1 } });
   cluster.onWrite = async ({ path, params }) => {
     if (path === '/cluster/ha/rules') cluster.set(path, [{ ...params }]);
     else {
