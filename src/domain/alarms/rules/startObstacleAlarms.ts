@@ -41,8 +41,12 @@ export function startObstacleAlarms(input: AlarmContext): Alarm[] {
 
 /** HA recovers a guest without its local disks. The guest is then down, and the alarm about that has the right advice. */
 function isFailedRecovery({ entry }: AlarmContext, { cause, node, guest }: BlockedGuest): boolean {
-  if (cause !== 'disk' || node === null || guest.status === 'running' || guest.status === 'paused') return false;
-  return guest.haManaged === 'managed' || entry.record.failedStarts?.some(({ vmid }) => vmid === guest.vmid) === true;
+  if (cause !== 'disk' || node === null || guest.status === 'running' || guest.status === 'paused')
+    return false;
+  return (
+    guest.haManaged === 'managed' ||
+    entry.record.failedStarts?.some(({ vmid }) => vmid === guest.vmid) === true
+  );
 }
 
 /** Returns the name that an alarm is about. A storage that is not mounted loses all its disks at once. */

@@ -76,7 +76,7 @@ describe('a guest that could not start again', function () {
     await site.start();
     await site.run(minuteMs);
   }
-  async function after(step: Step): Promise<void> {
+  async function change(step: Step): Promise<void> {
     await perform(site, step);
     await site.refresh();
     await site.run(minuteMs);
@@ -158,7 +158,7 @@ describe('a guest that could not start again', function () {
     it(`has one alarm for ${title}, and its reboot and shutdown say so`, async () => {
       await watch(prepare);
       assert.deepEqual(reported(), []);
-      await after(fault);
+      await change(fault);
       assert.deepEqual(reported(), [alarm]);
       const [vmid] = alarm[2] as number[];
       const reboot = await check('reboot', { vmid });
@@ -214,10 +214,10 @@ describe('a guest that could not start again', function () {
     ],
     'the removal of an unused storage': [[], deleteStorage('local')],
   };
-  for (const [title, [prepare, change]] of Object.entries(harmless))
+  for (const [title, [prepare, step]] of Object.entries(harmless))
     it(`has no alarm for ${title}`, async () => {
       await watch(prepare);
-      await after(change);
+      await change(step);
       assert.deepEqual(reported(), []);
     });
 
@@ -252,7 +252,7 @@ describe('a guest that could not start again', function () {
 
   it('is part of the alarm about a disabled storage that holds only its image', async () => {
     await watch([insertImage(101)], { storage: 'local-zfs', spec: { storages: [localZfs, nfs] } });
-    await after((current) => Object.assign(current.storage('nas').configuration, { disable: 1 }));
+    await change((current) => Object.assign(current.storage('nas').configuration, { disable: 1 }));
     assert.deepEqual([reported(), reported('storageDisabled').map((alarm) => alarm[2])], [[], [[101]]]);
   });
 
@@ -282,7 +282,7 @@ describe('a guest that could not start again', function () {
 
   it('is not shut down by a drain or a rolling update while its disk is missing', async () => {
     await watch([]);
-    await after(removeDisk(103));
+    await change(removeDisk(103));
     await enableWrites(site);
     const [node] = site.nodes;
     const warning = messagePattern(obstacleMessages.stopLosesData, {});
