@@ -72,10 +72,13 @@ export class GuestNeeds {
   }
 
   /** Queues the guests that no other view has read recently, and forgets those that are gone. */
-  select(guests: readonly GuestLocation[], availability: ClusterAvailability): void {
+  select(
+    guests: readonly (GuestLocation & { readonly lock: string | null })[],
+    availability: ClusterAvailability,
+  ): void {
     const vmids = new Set(guests.map(({ vmid }) => vmid));
     for (const vmid of this.#entries.keys()) if (!vmids.has(vmid)) this.#entries.delete(vmid);
-    this.#guests = guests;
+    this.#guests = guests.filter(({ lock }) => !isBeingChanged(lock));
     this.#availability = availability;
     this.#queueDue();
   }

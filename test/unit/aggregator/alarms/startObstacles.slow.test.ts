@@ -309,6 +309,16 @@ describe('a guest that could not start again', function () {
     assert.match((await check('reboot_node', { node })).notes?.[0] ?? '', warning);
   });
 
+  it('is not read again and again while a migration has left it locked', async () => {
+    await watch(insertImage(101));
+    await change(remove(image));
+    await change(setGuest(101, { lock: 'migrate' }));
+    site.requests.length = 0;
+    await site.run(5 * minuteMs);
+    assert.ok(site.requests.filter((path) => path.endsWith('/101/config')).length <= 1);
+    assert.deepEqual(reported(), [['image', 'warning', [101]]]);
+  });
+
   it('costs one listing for all guests of a storage, and lets a local data disk sleep', async () => {
     const data = { ...localLvm, storage: 'local-lvm', type: 'dir', configuration: { path: '/mnt/data' } };
     await watch([], { nodes: 1, storage: 'local-lvm', spec: { storages: [data] } });
