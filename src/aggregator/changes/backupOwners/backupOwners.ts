@@ -131,6 +131,30 @@ export class BackupOwners {
     return restore === undefined || (await tasks.sourceOf(restore))?.name !== archive.name;
   }
 
+  /**
+   * Whether a backup is of a twin that a monitored cluster has since deleted on purpose, as the last step of a move does.
+   * It does not count for the guest here, but no other guest needs it.
+   */
+  async isOfDeletedTwin(backup: Archive): Promise<boolean> {
+    if (!(await this.isOfTwin(backup))) return false;
+    // The old host is usually retired soon afterward.
+    if (findSeries((await this.surveyed()).under(backup.vmid), backup)?.isTwinDeleted) return true;
+    const guests = await this.trace(backup);
+    if (guests.length === 0 || guests.some(({ isOwn }) => !isOwn)) return false;
+    this.#fleet ??= this.#readFleet(await this.readTasks());
+    for (const { isOwn, isComplete, tasks } of (await this.#fleet) ?? []) {
+      if (isOwn || !isComplete || !(await tasks.deletionAfter(backup, backup.ctime))) continue;
+      // A guest that was restored from it under another VMID may have no other backup.
+      const restores = tasks
+        .restoresOf(backup.kind)
+        .filter(({ startSeconds }) => startSeconds >= backup.ctime);
+      const sources = await Promise.all(restores.map((restore) => tasks.sourceOf(restore)));
+      if (sources.some((source) => source === null || source.vmid === backup.vmid)) continue;
+      if (await tasks.hasCreatedBackup(backup)) return true;
+    }
+    return false;
+  }
+
   /** Returns the living or lost guests that the guest in a backup has become. See {@link GuestRegistry.trace}. */
   async trace(backup: Archive): Promise<RegisteredGuest[]> {
     const [identity, registry] = await Promise.all([this.identityIn(backup), this.registry()]);

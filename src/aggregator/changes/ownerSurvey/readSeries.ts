@@ -44,15 +44,18 @@ export async function readSeries(
       }
       const { identity } = guest;
       const owner = findListedOwner(registry, { vmid, kind, identity, atSeconds });
-      const isOfTwin =
-        owner === null && (await owners.isOfTwin({ volid: backup.volume, kind, vmid, ctime: atSeconds }));
+      const archive = { volid: backup.volume, kind, vmid, ctime: atSeconds, knownIdentity: identity };
+      const isOfTwin = owner === null && (await owners.isOfTwin(archive));
+      const isTwinDeleted = isOfTwin && (await owners.isOfDeletedTwin(archive));
       if (
         open?.identity !== identity ||
         open.owner?.vmid !== owner?.vmid ||
-        Boolean(open.isOfTwin) !== isOfTwin
+        Boolean(open.isOfTwin) !== isOfTwin ||
+        Boolean(open.isTwinDeleted) !== isTwinDeleted
       ) {
         const period = { fromSeconds: atSeconds, untilSeconds: atSeconds };
-        open = { storage, vmid, kind, identity, owner, ...period, ...(isOfTwin && { isOfTwin }) };
+        const twin = { ...(isOfTwin && { isOfTwin }), ...(isTwinDeleted && { isTwinDeleted }) };
+        open = { storage, vmid, kind, identity, owner, ...period, ...twin };
         found.push(open);
       }
       open.fromSeconds = atSeconds;

@@ -22,6 +22,8 @@ const seriesSchema = instanceSchema.extend({
   owner: instanceSchema.nullable(),
   /** Whether another host made these backups of a guest with the same VMID and IDs, while this cluster had its own. */
   isOfTwin: z.boolean().optional(),
+  /** Whether that host has since deleted its guest on purpose. */
+  isTwinDeleted: z.boolean().optional(),
 });
 /** Consecutive backups of one guest under one VMID. */
 export type StraySeries = z.infer<typeof seriesSchema>;

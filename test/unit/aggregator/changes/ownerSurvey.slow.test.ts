@@ -54,6 +54,12 @@ describe('the owners of backups', () => {
     ];
   }
 
+  /** Gives the second cluster the first one's backups, under the same storage name. */
+  function shareAsPbs(): void {
+    for (const volume of site.actualState.volumes.listByStorage('', 'pbs'))
+      site.spare.actualState.volumes.put({ ...volume });
+  }
+
   for (const kind of ['qemu', 'lxc'] as const) {
     it(`counts them for a renumbered ${kind} guest with new IDs and a new name, but not for a clone`, async () => {
       const backup = await open(kind);
@@ -407,6 +413,29 @@ describe('the owners of backups', () => {
         );
         assert.deepEqual(volumes, []);
       }
+    });
+
+    it('ends the alarm and the refusal once the original is deleted, also without its logs', async () => {
+      const before = await open('qemu', { hasSpare: true });
+      await report();
+      shareAsPbs();
+      await guestLives(site, site.spare).restore(before, 300);
+      await site.run(60_000);
+      await admin.backUp(300);
+      shareAsPbs();
+      const job = { id: 'all', storage: 'pbs', retention: 'keep-last=2' };
+      site.spare.actualState.backupJobs = [{ ...job, nextRunMs: site.clock.now() + dayMs }];
+      await site.run(1_800_000);
+      const refusal = async () =>
+        (await previewRetention(site, { job: 'all', retention: 'keep-last=1' }, 'spare')).blocker?.code;
+      assert.deepEqual([await isRaised(), await refusal()], [true, 'shared_retention']);
+      await admin.destroy(300);
+      await site.run(600_000);
+      assert.deepEqual([await isRaised(), await refusal()], [false, undefined]);
+      admin.loseTaskLogs();
+      await site.start();
+      assert.deepEqual([await isRaised(), await refusal()], [false, undefined]);
+      assert.equal(await usableCountOf(300, 'spare'), 2);
     });
 
     it('recovers the copy from its own backup', async () => {

@@ -60,6 +60,7 @@ async function checkGuest(
   for (const backup of backups) {
     const owner = await owners.compare(backup, guest);
     if (owner === 'guest' || (await owners.findClaim(backup, backups)) === null) continue;
+    if (owner === 'other' && (await owners.isOfDeletedTwin(backup))) continue;
     if (owner === 'other') exposed.push({ ...backup, name: (await owners.identityIn(backup))?.name ?? null });
     else doubtful = backup;
   }
@@ -98,7 +99,8 @@ async function findRivalBackup(
   const all = guest.restoredIdentity === undefined ? allBackupsOf(guest) : [];
   const others = [...exposed];
   for (const backup of all.filter(({ mark }) => mark === 'protected').slice(-maxSamples))
-    if ((await owners.compare(backup, guest)) === 'other') others.push(backup);
+    if ((await owners.compare(backup, guest)) === 'other' && !(await owners.isOfDeletedTwin(backup)))
+      others.push(backup);
   const newest = others.sort((a, b) => a.ctime - b.ctime).at(-1);
   if (newest === undefined) return undefined;
   const tasks = await owners.readTasks();

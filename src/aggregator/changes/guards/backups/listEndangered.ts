@@ -48,7 +48,7 @@ export async function listEndangered(
     const knownIdentity = findSeries(known.series, { volid, ctime })?.identity;
     const backup = { volid, vmid, kind, ctime, knownIdentity, listedOn: location.node };
     const relation = await owners.compare(backup, guest);
-    if (relation === 'guest') continue;
+    if (relation === 'guest' || (relation === 'other' && (await owners.isOfDeletedTwin(backup)))) continue;
     const [identity, [owner]] = await Promise.all([owners.identityIn(backup), owners.trace(backup)]);
     const isLost = owner?.state === 'lost' && owner.isOwn;
     if (relation === 'unknown' && !isLost && !(origin?.isRestore === false && ctime < origin.atSeconds)) {
