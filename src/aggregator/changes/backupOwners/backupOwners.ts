@@ -155,6 +155,18 @@ export class BackupOwners {
     return false;
   }
 
+  /** Whether a recovery has replaced the guest in a backup since that backup was made. */
+  async isOfRecoveredOriginal(backup: Archive): Promise<boolean> {
+    const identity = await this.identityIn(backup);
+    if (identity === null) return false;
+    return ((await this.#probe.api.copySources?.listRecovered()) ?? []).some(
+      ({ kind, vmid, originalIdentity, recovery }) =>
+        kind === backup.kind &&
+        backup.ctime * 1000 <= recovery.createdAtMs &&
+        isSameInstance({ vmid, identity: originalIdentity }, { vmid: backup.vmid, identity }),
+    );
+  }
+
   /** Returns the living or lost guests that the guest in a backup has become. See {@link GuestRegistry.trace}. */
   async trace(backup: Archive): Promise<RegisteredGuest[]> {
     const [identity, registry] = await Promise.all([this.identityIn(backup), this.registry()]);

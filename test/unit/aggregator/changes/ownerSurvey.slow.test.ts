@@ -262,6 +262,51 @@ describe('the owners of backups', () => {
     assert.deepEqual([await isRaised(), await usableCountOf(300)], [true, 3]);
   });
 
+  it('allows a retention once the guest that another host saved under the VMID is recovered', async () => {
+    site = new Site({ nodes: 1, guests: 0, addressing: 'everyNode', storage: 'local-lvm' });
+    site.addSpare({ nodes: 1, guests: 0 });
+    await watchSite(site);
+    await guestLives(site, site.spare).create('qemu', 300, 'build');
+    await site.run(60_000);
+    admin = guestLives(site);
+    await admin.create('qemu', 300, 'wiki', { net0: 'virtio=BC:24:11:77:00:01,bridge=vmbr0' });
+    const volume = site.actualState.volumes.find(site.node(0).name, await admin.backUp(300));
+    Object.assign(volume?.backup ?? assert.fail(), { isProtected: true });
+    shareAsPbs();
+    const job = { id: 'own', storage: 'pbs', vmids: [300], retention: 'keep-all=1' };
+    site.spare.actualState.backupJobs = [{ ...job, nextRunMs: site.clock.now() + dayMs }];
+    await report();
+    const refusal = async () =>
+      (await previewRetention(site, { job: 'own', retention: 'keep-last=2' }, 'spare')).blocker?.code;
+    assert.equal(await refusal(), 'shared_retention');
+    await setPower(site, false, site.nodes);
+    await recover(site, { source: 'sim', target: 'spare' });
+    assert.equal(await refusal(), undefined);
+  });
+
+  it('counts the earlier backups of a guest that was migrated from another cluster', async () => {
+    const backup = await open('qemu', { hasSpare: true });
+    shareAsPbs();
+    await guestLives(site, site.spare).restore(backup, 300);
+    // A remote migration leaves only this task on its target, whose log is older than the backups.
+    const { tasks } = site.spare.actualState;
+    const node = site.spare.node(0).name;
+    tasks.clear();
+    for (const [type, id, atMs] of [
+      ['startall', '', site.clock.now() - 30 * dayMs],
+      ['qmtunnel', '300', site.clock.now()],
+    ] as const)
+      tasks.finish(tasks.start(node, type, id, atMs), atMs);
+    await site.start();
+    await report();
+    await site.run(600_000);
+    assert.equal(await usableCountOf(300, 'spare'), 2);
+    const job = { id: 'all', storage: 'pbs', retention: 'keep-all=1' };
+    site.spare.actualState.backupJobs = [{ ...job, nextRunMs: site.clock.now() + dayMs }];
+    const { blocker } = await previewRetention(site, { job: 'all', retention: 'keep-last=2' }, 'spare');
+    assert.equal(blocker, null);
+  });
+
   it('refuses a retention while another host saves the same VMID, even if its backups are protected', async () => {
     await open('qemu');
     addJob({ retention: 'keep-all=1' });

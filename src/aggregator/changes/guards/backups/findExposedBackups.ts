@@ -102,7 +102,7 @@ async function findRivalBackup(
     if ((await owners.compare(backup, guest)) === 'other' && !(await owners.isOfDeletedTwin(backup)))
       others.push(backup);
   const newest = others.sort((a, b) => a.ctime - b.ctime).at(-1);
-  if (newest === undefined) return undefined;
+  if (newest === undefined || (await owners.isOfRecoveredOriginal(newest))) return undefined;
   const tasks = await owners.readTasks();
   const sinceSeconds = tasks.originOf(guest.vmid)?.atSeconds;
   let hasCoexisted = tasks.reachesBackTo(newest.ctime) && tasks.nextReplacement(newest) === undefined;
