@@ -117,8 +117,8 @@ export class BackupOwners {
     if (isEarlier && origin.isRestore) return false;
     // The result must outlast the task logs.
     if (findSeries((await this.surveyed()).under(vmid), backup)?.isOfTwin) return true;
-    const archive = findRestoredArchive(backup.volid);
-    if (isEarlier || archive === null || (await this.#probe.facts()).guests.get(vmid)?.kind !== kind)
+    const file = findRestoredArchive(backup.volid);
+    if (isEarlier || file === null || (await this.#probe.facts()).guests.get(vmid)?.kind !== kind)
       return false;
     // A migration from another cluster arrives through a tunnel.
     if (tasks.of(vmid).some(({ type, startSeconds }) => type.endsWith('tunnel') && ctime < startSeconds))
@@ -126,9 +126,9 @@ export class BackupOwners {
     const restore = origin?.isRestore ? tasks.creationOf(vmid) : undefined;
     if (restore === undefined && !hasTwin(await this.#readClusters(), vmid)) return false;
     const life = { fromSeconds: origin?.atSeconds ?? 0, untilSeconds: Number.POSITIVE_INFINITY };
-    if (await tasks.mayHaveWritten(archive, life)) return false;
+    if (await tasks.mayHaveWritten(file, life)) return false;
     // A file from another time zone can seem newer than the restore that has read it.
-    return restore === undefined || (await tasks.sourceOf(restore))?.name !== archive.name;
+    return restore === undefined || (await tasks.sourceOf(restore))?.name !== file.name;
   }
 
   /**

@@ -44,9 +44,9 @@ export async function readSeries(
       }
       const { identity } = guest;
       const owner = findListedOwner(registry, { vmid, kind, identity, atSeconds });
-      const archive = { volid: backup.volume, kind, vmid, ctime: atSeconds, knownIdentity: identity };
-      const isOfTwin = owner === null && (await owners.isOfTwin(archive));
-      const isTwinDeleted = isOfTwin && (await owners.isOfDeletedTwin(archive));
+      const listed = { volid: backup.volume, kind, vmid, ctime: atSeconds, knownIdentity: identity };
+      const isOfTwin = owner === null && (await owners.isOfTwin(listed));
+      const isTwinDeleted = isOfTwin && (await owners.isOfDeletedTwin(listed));
       if (
         open?.identity !== identity ||
         open.owner?.vmid !== owner?.vmid ||
