@@ -57,7 +57,11 @@ async function checkHazard(scenario: RefusalScenario, hazard: Step, isFirst: boo
     }
     assert.ok(permittedWith.length === 0, `permitted with: ${permittedWith.join('; ')}`);
     // Otherwise, a lasting effect of one withholding could have caused all later refusals.
-    await expectRefused(site, scenario);
+    await expectRefused(site, scenario).catch(async () => {
+      // The last poll may have run during a withholding.
+      await site.run(2 * jumpMs);
+      await expectRefused(site, scenario);
+    });
   });
 }
 
