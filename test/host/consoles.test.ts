@@ -1,9 +1,9 @@
 import { strict as assert } from 'node:assert';
 import * as vscode from 'vscode';
-import { changeServiceMessages } from '../../src/aggregator/changes/changeServiceMessages.ts';
 import { consoleProxyMessages } from '../../src/aggregator/changes/consoleProxy/consoleProxyMessages.ts';
 import { enableWritesPhrase } from '../../src/contract/intent/settings.ts';
 import type { TestApi } from '../../src/extension/extension.ts';
+import { rightsMessages } from '../../src/ui/access/rightsMessages.ts';
 import { consoleTabMessages } from '../../src/ui/consoles/consoleTabMessages.ts';
 import { hostMessages } from '../../src/ui/host/hostMessages.ts';
 import { messagePattern } from '../support/messagePattern.ts';
@@ -58,7 +58,7 @@ describe('consoles in a real extension host', () => {
       (...args) => void promptArgs.push(...args),
       async () => open('guest:consoles.lab/201'),
     );
-    assert.match(String(promptArgs[0]), messagePattern(changeServiceMessages.writesDisabled));
+    assert.match(String(promptArgs[0]), messagePattern(rightsMessages.refused, { cluster: 'lab' }));
     assert.ok(promptArgs.includes(hostMessages.turnOnWrites()), String(promptArgs));
     const active = parts.services.registry.active.get('consoles');
     await active?.intent.changeSettings({

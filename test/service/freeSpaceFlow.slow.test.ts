@@ -143,7 +143,7 @@ describe('Free Space', () => {
         { path: '/', privileges: ['Sys.Audit', 'VM.Audit', 'Datastore.Audit', 'VM.Config.Disk'] },
       ],
     });
-    await freeSpace('copy');
+    await freeSpace('root', 'copy');
     assert.equal(flows.shown.clipboard, 'qm set 500 --delete unused0');
   });
 });

@@ -44,7 +44,8 @@ describe('a recording of real nodes', function () {
   it('treats a reboot as planned, and never as an isolation', async () => {
     const { messages, raisedKinds } = await replayFixture('node-reboot');
     assert.deepEqual(messages, []);
-    assert.deepEqual(raisedKinds, new Set(['noBackupJob', 'plannedOutage', 'guestsStarting']));
+    // The recording lacks the lists of bridges and disks.
+    assert.deepEqual(raisedKinds, new Set(['noBackupJob', 'notChecked', 'plannedOutage', 'guestsStarting']));
   });
 
   it('sends no message for a QDevice that reboots, and one when it later stays off', async () => {
