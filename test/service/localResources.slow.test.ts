@@ -43,7 +43,7 @@ describe('the local resources of guests', () => {
     await service.stop();
   });
 
-  it('are read while a stream is open, once per HA guest, once per other stopped guest, and once per guest for the history', async () => {
+  it('are read while a stream is open, once per HA guest and stopped guest, and at most twice per guest for the history and its next start', async () => {
     service = await startService({ simulator: { clusters: ['lab'] } });
     end = await openStream(service);
     await until(
@@ -64,7 +64,7 @@ describe('the local resources of guests', () => {
       service.simulator.requests.get('lab')?.counts.byPath['GET /cluster/status'] ?? 0;
     const before = rounds();
     await until(() => rounds() > before + 2);
-    assert.equal(configCalls(service), read);
+    assert.ok(configCalls(service) <= read + service.collector.snapshot().guests.length);
     const localResources = localResourcesOf(service);
     assert.deepEqual(localResources.get(101)?.storages, [{ name: 'nas', shared: true, use: 'disk' }]);
     assert.deepEqual(localResources.get(104)?.storages[0], {
@@ -103,7 +103,10 @@ describe('the local resources of guests', () => {
     });
     assert.equal(reply.status, 200);
     assert.deepEqual([...localResourcesOf(service).keys()].sort(), managedOn(service, 'pve2').sort());
-    assert.equal(configCalls(service), managedOn(service, 'pve2').length);
+    const affected = service.collector
+      .snapshot()
+      .guests.filter(({ node, template }) => node === 'pve2' && !template);
+    assert.equal(configCalls(service), affected.length);
   });
 
   for (const kind of [

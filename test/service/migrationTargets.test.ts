@@ -78,6 +78,10 @@ describe('migration targets', () => {
         `local-zfs:${disk.replace('N', String(nextVmid + 1))}`,
       ]);
       const vmid = guestWith(Object.fromEntries(disks), spec);
+      const [model = assert.fail()] = cluster.volumes.listByStorage('pve1', 'local-zfs');
+      const content = 'rootfs' in config ? 'rootdir' : 'images';
+      for (const [, disk = ''] of disks)
+        cluster.volumes.put({ ...model, vmid, content, volid: disk.split(',')[0] ?? '' });
       await allowed(vmid);
       const steps = [{ verb: 'migrate', vmid, options: { target: 'pve2', storage: 'nas' } }];
       const { text } = await service.request('mira', 'POST', '/operate/check', { cluster: 'lab', steps });
