@@ -758,6 +758,19 @@ describe('recovering many guests', function () {
       assert.deepEqual(statusesOf(await planFor(site, inPlace)), ['ready', 'ready']);
     });
 
+    it('leaves out a recovered guest that was deleted as the last one of its host', async () => {
+      await open({ guests: 1, storage: 'local-zfs' });
+      await reinstallHost();
+      await recover(site, inPlace);
+      await stop(site, 100);
+      await site.operatorApi[sendDestroy]('/nodes/sim-n01/qemu/100');
+      await site.run(120_000);
+      for (const choices of [inPlace, { ...inPlace, from_backups: true }]) {
+        assert.deepEqual(statusesOf(await planFor(site, choices)), ['skipped']);
+        assert.deepEqual(statusesOf(await planFor(site, { ...choices, only: [100] })), ['ready']);
+      }
+    });
+
     it('warns of an outdated backup, and adds no job to the old backups', async () => {
       await open({ guests: 1 }, { spec: { hasBackupJob: false } }, () => {
         const { volumes } = site.actualState;

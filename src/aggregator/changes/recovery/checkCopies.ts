@@ -215,10 +215,25 @@ async function skipIfFinished(
   const { state } = await context.copies.read(copyOf(started));
   // If all copies are gone, the target may have been lost too.
   const wasDeleted =
-    state === 'gone' && started.recovery.guests.some(({ newVmid }) => context.facts.guests.has(newVmid));
+    state === 'gone' &&
+    (started.recovery.guests.some(({ newVmid }) => context.facts.guests.has(newVmid)) ||
+      (await isDeletionLogged(context, draft, started)));
   if (!wasDeleted && state !== 'stopped') return false;
   skip(draft, messages.recoveredEarlier());
   return true;
+}
+
+/** Only a recovery in place asks this. On a spare cluster, users delete all copies in order to repeat a recovery. */
+async function isDeletionLogged(
+  { choices, copies, probe }: PlanContext,
+  { guest }: GuestDraft,
+  copy: RecoveredGuest,
+): Promise<boolean> {
+  if (choices.source !== choices.target) return false;
+  const tasks = await copies.tasksOf(probe);
+  return (
+    (await tasks.deletionAfter(copyOf(copy), copy.recovery.createdAtMs / 1000, guest.vmid)) !== undefined
+  );
 }
 
 function skip(draft: GuestDraft, reason: string): void {

@@ -154,9 +154,14 @@ export class CopyReader {
 
   /** Returns how the guest that has a VMID got it. Rejects with `HttpFailure`. */
   async originOf(probe: ClusterProbe, vmid: number): Promise<RegisteredGuest['origin']> {
+    return (await this.tasksOf(probe)).originOf(vmid);
+  }
+
+  /** Returns a cluster's tasks. Rejects with `HttpFailure`. */
+  tasksOf(probe: ClusterProbe): Promise<TaskHistory> {
     const tasks = this.#tasks.get(probe) ?? readTaskHistory(probe);
     this.#tasks.set(probe, tasks);
-    return (await tasks).originOf(vmid);
+    return tasks;
   }
 
   /** A reinstalled host rejects the connection. A cluster that accepts the token and then fails is still there. */
