@@ -35,6 +35,7 @@ import { type ClusterFacts, type StorageFacts, toClusterFacts } from './clusterF
 import {
   type GuestState,
   locateGuest,
+  readCurrentGuest,
   readGuestState,
   readGuestStatus,
   supportsFeature,
@@ -229,23 +230,16 @@ export class ClusterProbe {
     );
   }
 
-  /**
-   * Reads a guest's references to volumes, following it if it has just been migrated or deleted. Rejects with
-   * `HttpFailure`.
-   */
+  /** Reads the references to volumes of the guest that has a VMID now. Rejects with `HttpFailure`. */
   volumeReferences(
     guest: GuestAddress,
   ): Promise<{ readonly node: string; readonly references: readonly VolumeReference[] }> {
     return this.#memoize(`volumes ${guest.vmid}`, async () => {
-      try {
-        return { node: guest.node, references: await readVolumeReferences(this.api, guest) };
-      } catch (error) {
-        if (!(error instanceof HttpFailure) || error.code !== 'httpError') throw error;
-        const node = (await locateGuest(this.api, guest.vmid))?.node;
-        if (node === guest.node) throw error;
-        if (node === undefined) return { node: guest.node, references: [] };
-        return { node, references: await readVolumeReferences(this.api, { ...guest, node }) };
-      }
+      const found = await readCurrentGuest(this.api, guest, async (current) => ({
+        node: current.node,
+        references: await readVolumeReferences(this.api, current),
+      }));
+      return found ?? { node: guest.node, references: [] };
     });
   }
 

@@ -1,5 +1,6 @@
 import { HttpFailure } from '../../../http/httpFailure.ts';
 import { orNull } from '../../../http/orNull.ts';
+import type { GuestAddress } from '../../../pve/api/paths.ts';
 import { pveApi } from '../../../pve/api/pveApi.ts';
 import type { PveGuestRow } from '../../../pve/clusterResources.ts';
 import type { PveGuestStatus } from '../../../pve/guestDetail.ts';
@@ -9,6 +10,8 @@ import { clusterProbeMessages } from './clusterProbeMessages.ts';
 import { isVmidFree } from './vmidAvailability.ts';
 
 /** Reads the location, status and configuration of a single guest. */
+
+const maxReads = 3;
 
 /** A guest's configuration now and after its next start. */
 export type GuestState = PendingConfig;
@@ -37,10 +40,38 @@ export async function locateGuest(
   api: ClusterApi,
   vmid: number,
 ): Promise<(PveGuestRow & { readonly node: string }) | null> {
-  const row = await findGuest(api, vmid);
+  let row = await findGuest(api, vmid);
+  if (row === null) {
+    if (await isVmidFree(api, vmid)) return null;
+    // A guest may have been created between the two reads.
+    row = await findGuest(api, vmid);
+  }
   if (row?.node != null) return { ...row, node: row.node };
-  if (row === null && (await isVmidFree(api, vmid))) return null;
   throw new HttpFailure('unexpectedShape', 'the cluster', clusterProbeMessages.guestHidden({ vmid }));
+}
+
+/**
+ * Reads whichever guest has a listed VMID now; `null` only if the VMID is free. Proxmox responds with a 500 if the
+ * guest has migrated, was deleted or replaced, or has lost a snapshot since it was listed. Rejects with `HttpFailure`.
+ */
+export async function readCurrentGuest<T>(
+  api: ClusterApi,
+  listed: GuestAddress,
+  read: (guest: GuestAddress) => Promise<T>,
+): Promise<T | null> {
+  let guest = listed;
+  for (let attempt = 1; ; attempt += 1)
+    try {
+      return await read(guest);
+    } catch (error) {
+      if (!(error instanceof HttpFailure) || error.code !== 'httpError' || attempt === maxReads) throw error;
+      const current = await locateGuest(api, guest.vmid);
+      if (current === null) return null;
+      const hasMoved = current.node !== guest.node || current.type !== guest.kind;
+      // A lasting error must not multiply the reads of every guest on a node.
+      if (!hasMoved && (attempt > 1 || error.httpStatus !== 500)) throw error;
+      guest = { node: current.node, kind: current.type, vmid: guest.vmid };
+    }
 }
 
 /**

@@ -6,6 +6,7 @@ import {
 import { readVolumeUse } from '../../../../src/aggregator/changes/preflight/volumeUse.ts';
 import { ClusterProbe } from '../../../../src/aggregator/changes/probe/clusterProbe.ts';
 import { volumeInUse, volumeUseUnknown } from '../../../../src/contract/intent/approvalRequest.ts';
+import { HttpFailure } from '../../../../src/http/httpFailure.ts';
 import { ApprovalHarness, target } from './approvalHarness.ts';
 import { type FakeCluster, lostResponse } from './fakeCluster.ts';
 
@@ -128,6 +129,72 @@ describe("the search for other users of a guest's volumes", () => {
       addRow('/cluster/resources', { type: 'qemu', id: `qemu/${vmid}`, vmid, node: 'pve1' });
     setDisks(320, { scsi0: volume });
     assert.deepEqual(await findUsers(), [320]);
+  });
+
+  describe('while another guest changes', () => {
+    const row = { type: 'lxc', id: 'lxc/201', vmid: 201, node: 'pve2' };
+    const remove = (): void => {
+      cluster.change(201, null);
+      for (const node of ['pve1', 'pve2']) cluster.responses.delete(`/nodes/${node}/lxc/201/config`);
+    };
+    const put = (node: string, type: 'qemu' | 'lxc' = 'lxc') => {
+      return (): void => {
+        remove();
+        addRow('/cluster/resources', { ...row, type, id: `${type}/201`, node });
+        cluster.setConfig(node, type, 201, { digest: 'd', unused0: volume });
+      };
+    };
+    const snapshots = '/nodes/pve2/lxc/201/snapshot';
+    const onFirst = '/nodes/pve2/lxc/201/pending';
+    const onSecond = '/nodes/pve1/lxc/201/pending';
+    const list = '/cluster/resources?type=vm';
+    const freeCheck = '/cluster/nextid?vmid=201';
+
+    /** Makes each change right before the next read of its path. Returns the users and the unreadable guests. */
+    async function searchDuring(...changes: [path: string, apply: () => unknown][]): Promise<number[][]> {
+      const get = (path: string) => {
+        if (path === changes[0]?.[0]) changes.shift()?.[1]();
+        return cluster.api.get(path);
+      };
+      const use = await readVolumeUse(new ClusterProbe({ ...cluster.api, get }), target, () => true);
+      assert.deepEqual(changes, []);
+      return [use.users.map(({ guest }) => guest.vmid), use.unreadable.map(({ vmid }) => vmid)];
+    }
+
+    it('omits a deleted guest', async () =>
+      assert.deepEqual(await searchDuring([onFirst, remove]), [[], []]));
+
+    it('reads a migrated guest on its new node', async () =>
+      assert.deepEqual(await searchDuring([onFirst, put('pve1')]), [[201], []]));
+
+    it('omits a guest that is migrated and then deleted', async () =>
+      assert.deepEqual(await searchDuring([onFirst, put('pve1')], [onSecond, remove]), [[], []]));
+
+    for (const type of ['lxc', 'qemu'] as const)
+      it(`reads the ${type} guest that takes the VMID of a deleted one`, async () =>
+        assert.deepEqual(await searchDuring([onFirst, remove], [list, put('pve2', type)]), [[201], []]));
+
+    it('reads a guest that takes the VMID after the second listing', async () =>
+      assert.deepEqual(await searchDuring([onFirst, remove], [freeCheck, put('pve2')]), [[201], []]));
+
+    it('reads a guest again whose snapshot is deleted', async () => {
+      cluster.set(snapshots, [{ name: 'vzdump' }]);
+      const path = '/nodes/pve2/lxc/201/config?snapshot=vzdump';
+      const deleteSnapshot = (): void => {
+        cluster.set(snapshots, []);
+        cluster.set(path, new HttpFailure('httpError', 'pve1:8006', 'no snapshot', { httpStatus: 500 }));
+      };
+      assert.deepEqual(await searchDuring([path, deleteSnapshot]), [[201], []]);
+    });
+
+    const gaps: Record<string, () => unknown> = {
+      'is hidden from the token': () => cluster.hidden.add(201),
+      'is unlisted, if its VMID cannot be checked': () => cluster.set(freeCheck, lostResponse()),
+      'stays listed without a configuration': () => addRow('/cluster/resources', row),
+    };
+    for (const [title, apply] of Object.entries(gaps))
+      it(`reports a guest as unreadable that ${title}`, async () =>
+        assert.deepEqual(await searchDuring([onFirst, remove], [list, apply]), [[], [201]]));
   });
 
   it('is repeated for each refresh of a request, and its failure is shown', async () => {
