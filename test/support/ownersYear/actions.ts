@@ -6,7 +6,7 @@ import { documentToDiffs } from '../../../src/contract/intent/intentDocument.ts'
 import type { JobChange } from '../../../src/contract/intent/jobChange.ts';
 import { planReplySchema } from '../../../src/contract/intent/plan.ts';
 import { toWireStep } from '../../../src/contract/operate/operationRoutes.ts';
-import type { RecoveryChoices } from '../../../src/contract/operate/recovery.ts';
+import type { RecoveryChoices, RecoveryPlan } from '../../../src/contract/operate/recovery.ts';
 import { parseWire } from '../../../src/contract/wireNames.ts';
 import { parseIntent } from '../../../src/ui/documents/parseIntent.ts';
 import { targetOf } from '../../../src/ui/flows/approvals/requestExecution.ts';
@@ -111,7 +111,7 @@ export async function approve(site: OwnedSite, request: ApprovalRequest): Promis
 /** Runs the recovery as it is proposed, and again if a guest lacks something that a further right would give it. */
 export function recoverGuests(site: OwnedSite, choices: RecoveryChoices): Promise<void> {
   return insist(site, choices.target, async () => {
-    const plan = await planFor(site, choices);
+    const plan = await planWithoutDeleted(site, choices);
     const findings = [...plan.blockers, ...plan.guests.flatMap((guest) => guest.findings)];
     const texts = [...new Set(findings.map(({ code, message }) => `${message} (${code})`)), ...plan.warnings];
     if (plan.blockers.length > 0 || !plan.guests.some(({ status }) => status === 'ready'))
@@ -124,6 +124,16 @@ export function recoverGuests(site: OwnedSite, choices: RecoveryChoices): Promis
     if (state !== 'succeeded')
       throw new Refusal([...new Set(guests.flatMap(({ messages }) => messages))].join(' '));
   });
+}
+
+/** A recovery from backups includes guests that were deleted on purpose. The owner leaves out those that the plan marks. */
+async function planWithoutDeleted(site: OwnedSite, choices: RecoveryChoices): Promise<RecoveryPlan> {
+  const plan = await planFor(site, choices);
+  const marked = plan.guests.filter(({ findings }) => findings.some(({ code }) => code === 'may_be_deleted'));
+  if (marked.length === 0) return plan;
+  site.story.add('action', `Leaves out ${marked.map(({ vmid }) => vmid).join(', ')}, which may be deleted.`);
+  const guests = marked.map(({ vmid, key }) => ({ vmid, ...(key != null && { key }), skip: true }));
+  return planFor(site, { ...choices, guests });
 }
 
 /** Applies a document as `proxbox apply --yes --fail-on-warning` does. */

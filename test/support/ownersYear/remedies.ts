@@ -71,6 +71,7 @@ function interpret(site: OwnedSite, cluster: string, remedy: Remedy): (() => Pro
           source: cluster,
           target: options.to ?? cluster,
           source_node: options.node,
+          ...('from-backups' in options && { from_backups: true }),
           ...(words.length > 2 && { only: words.slice(2).map(Number) }),
         });
     case 'recover-ha': {

@@ -51,6 +51,7 @@ export class RootShell {
           `/nodes/${node}/storage/${volid.split(':')[0]}/content/${encodeURIComponent(volid)}`,
         ),
       'pvesh delete': ([path = '']) => api[sendDestroy](path),
+      'sed -i /^onboot:/d': (files) => this.#removeOnboot(files),
       'systemctl reset-failed': () => undefined,
     };
   }
@@ -84,6 +85,16 @@ export class RootShell {
       if (!(error instanceof HttpFailure)) throw error;
       return { status: 'failed', error: error.message };
     }
+  }
+
+  #removeOnboot(files: readonly string[]): void {
+    for (const node of this.#cluster.nodes)
+      for (const guest of this.#cluster.guestsOn(node)) {
+        const folder = guest.type === 'lxc' ? 'lxc' : 'qemu-server';
+        if (!files.includes(`/etc/pve/nodes/${node}/${folder}/${guest.vmid}.conf`)) continue;
+        guest.config.delete('onboot');
+        guest.onboot = false;
+      }
   }
 
   async #waitUntilGone(path: string): Promise<void> {

@@ -26,7 +26,7 @@ export class Year {
   /** The repairs that the owner has yet to make, by what is broken. */
   readonly repairs = new Map<string, () => unknown>();
   /** The remedies that have changed nothing, with the time until which the owner does not try them for that kind of problem. */
-  readonly #postponed = new Map<string, number>();
+  readonly #postponed = new Map<string, { readonly untilMs: number; readonly wasNodeOff: boolean }>();
 
   constructor(site: OwnedSite, random: Random) {
     this.site = site;
@@ -71,14 +71,16 @@ export class Year {
     const { site, judge } = this;
     let problems = await this.look();
     // The first attempt for each row of this visit is not affected by the others.
-    const postponed = new Map(this.#postponed);
+    const postponed = new Map(
+      [...this.#postponed].filter(([, { wasNodeOff }]) => !wasNodeOff || this.#isNodeOff),
+    );
     const followed = new Set<string>();
     while (followed.size < maxRemediesPerVisit) {
       const problem = problems.find(
         ({ id, kind, cluster, remedy }) =>
           remedy !== undefined &&
           !followed.has(attemptOf({ id, kind, remedy })) &&
-          (postponed.get(`${cluster} ${kind} ${remedy.title}`) ?? 0) < site.clock.now(),
+          (postponed.get(`${cluster} ${kind} ${remedy.title}`)?.untilMs ?? 0) < site.clock.now(),
       );
       if (problem === undefined) break;
       followed.add(attemptOf(problem));
@@ -105,6 +107,13 @@ export class Year {
     site.story.add('event', `Proxbox shows ${states}${kinds && `, with ${kinds}`}.`);
     judge.checkReport(clusters, problems);
     return problems;
+  }
+
+  /** A remedy that has failed during an outage is worth another attempt after it. */
+  get #isNodeOff(): boolean {
+    return this.site.clusters.some(({ actualState }) =>
+      [...actualState.nodes.values()].some(({ power }) => power !== 'on'),
+    );
   }
 
   /** If no lost guest has a backup, the owner says that they are not needed. Their alarm would hide a later false "OK". */
@@ -135,7 +144,10 @@ export class Year {
     const isOfferedAgain = problems.some((row) => row.id === id && row.remedy?.command === remedy.command);
     if (isOfferedAgain && fingerprintOf(site.clusters) === before) {
       site.story.add('futileRemedy', `${remedy.title} for ${kind}`);
-      this.#postponed.set(`${cluster} ${kind} ${remedy.title}`, site.clock.now() + retryMs);
+      this.#postponed.set(`${cluster} ${kind} ${remedy.title}`, {
+        untilMs: site.clock.now() + retryMs,
+        wasNodeOff: this.#isNodeOff,
+      });
     }
     return problems;
   }
