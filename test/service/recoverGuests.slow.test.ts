@@ -11,10 +11,11 @@ import { routes } from '../../src/contract/routes.ts';
 import { HttpFailure } from '../../src/http/httpFailure.ts';
 import { pveApi } from '../../src/pve/api/pveApi.ts';
 import { selectionOfJob } from '../../src/pve/backupSelection.ts';
-import { sendDestroy } from '../../src/pve/pveClient.ts';
+import { type PveParams, sendDestroy } from '../../src/pve/pveClient.ts';
 import { storeBackup } from '../../src/simulator/world/backups.ts';
 import { backupServer, local, localZfs, nfs } from '../../src/simulator/world/defaultWorld/commonSpecs.ts';
 import { attachBackups, reinstall } from '../../src/simulator/world/disasters.ts';
+import { removeGuest } from '../../src/simulator/world/guestLifecycle.ts';
 import { toPlanFile } from '../../src/ui/recovery/planFile.ts';
 import { operate } from '../support/alarmLifecycle/operate.ts';
 import { Site } from '../support/alarmLifecycle/site.ts';
@@ -769,6 +770,66 @@ describe('recovering many guests', function () {
         assert.deepEqual(statusesOf(await planFor(site, choices)), ['skipped']);
         assert.deepEqual(statusesOf(await planFor(site, { ...choices, only: [100] })), ['ready']);
       }
+    });
+
+    describe('a recovered guest that is lost again while the aggregator is stopped', () => {
+      const guestsPath = '/nodes/sim-n01/qemu';
+      const write = async (path: string, params: PveParams) => {
+        await site.operatorApi.write('POST', `${guestsPath}${path}`, params);
+        await site.run(60_000);
+      };
+      const destroy = async () => {
+        await site.operatorApi[sendDestroy](`${guestsPath}/100`);
+        await site.run(60_000);
+      };
+      const statuses = async () => {
+        await site.start();
+        await site.run(60_000);
+        return statusesOf(await planFor(site, inPlace));
+      };
+      beforeEach(async () => {
+        await open({ guests: 1, storage: 'local-zfs' });
+        await reinstallHost();
+        await recover(site, inPlace);
+        await site.stop();
+      });
+
+      it('is recovered although a new guest has its VMID', async () => {
+        await reinstallHost();
+        await write('', { vmid: 100, name: 'new', net0: 'virtio=BC:24:11:AB:CD:EF,bridge=vmbr0' });
+        assert.deepEqual(await statuses(), ['ready']);
+      });
+
+      it('is recovered although a clone with its VMID was deleted', async () => {
+        await reinstallHost();
+        await write('', { vmid: 200, name: 'new' });
+        await write('/200/clone', { newid: 100 });
+        await destroy();
+        assert.deepEqual(await statuses(), ['ready']);
+      });
+
+      it('is recovered if it was restored after its deletion', async () => {
+        const archive = [...site.actualState.volumes.all].findLast(({ backup }) => backup)?.volid ?? '';
+        await stop(site, 100);
+        await destroy();
+        await write('', { vmid: 100, archive, storage: 'local-zfs' });
+        const { volumes } = site.actualState;
+        for (const volume of volumes.listByGuest(100)) if (!volume.backup) volumes.free(volume);
+        removeGuest(site.actualState, site.guest(100));
+        assert.deepEqual(await statuses(), ['ready']);
+      });
+    });
+
+    it('leaves out a recovered guest that was deleted, although a new guest has its VMID', async () => {
+      await open({ guests: 1, storage: 'local-zfs' });
+      await reinstallHost();
+      await recover(site, inPlace);
+      await stop(site, 100);
+      await site.operatorApi[sendDestroy]('/nodes/sim-n01/qemu/100');
+      await site.run(120_000);
+      await site.operatorApi.write('POST', '/nodes/sim-n01/qemu', { vmid: 100, name: 'new' });
+      await site.run(120_000);
+      assert.deepEqual(statusesOf(await planFor(site, inPlace)), ['skipped']);
     });
 
     it('warns of an outdated backup, and adds no job to the old backups', async () => {

@@ -139,7 +139,7 @@ export class Site extends SimulatedCluster {
 
   /** Starts the aggregator. One that is running is stopped first, so that only its store remains. */
   async start(whileStopped?: () => void): Promise<void> {
-    await this.#stop();
+    await this.stop();
     whileStopped?.();
     const file = this.config.store?.sqlite ?? assert.fail('no store');
     if (!existsSync(file)) await createStore(file, { clock: this.clock, logger: this.logger, secrets: [] });
@@ -222,13 +222,14 @@ export class Site extends SimulatedCluster {
   }
 
   override async dispose(): Promise<void> {
-    await this.#stop();
+    await this.stop();
     await this.#spare?.dispose();
     await super.dispose();
     rmSync(this.folder, { recursive: true });
   }
 
-  async #stop(): Promise<void> {
+  /** Stops the aggregator. */
+  async stop(): Promise<void> {
     const aggregator = this.#aggregator;
     this.#aggregator = null;
     if (aggregator !== null) await this.waitFor(aggregator.dispose());

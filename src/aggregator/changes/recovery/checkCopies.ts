@@ -225,14 +225,24 @@ async function skipIfFinished(
 
 /** Only a recovery in place asks this. On a spare cluster, users delete all copies in order to repeat a recovery. */
 async function isDeletionLogged(
-  { choices, copies, probe }: PlanContext,
+  { choices, copies, probe, facts }: PlanContext,
   { guest }: GuestDraft,
   copy: RecoveredGuest,
 ): Promise<boolean> {
   if (choices.source !== choices.target) return false;
   const tasks = await copies.tasksOf(probe);
+  const { vmid, kind } = copyOf(copy);
+  const sinceSeconds = copy.recovery.createdAtMs / 1000;
+  const deletion = await tasks.deletionAfter({ vmid, kind }, sinceSeconds, guest.vmid);
+  if (deletion === undefined) return false;
+  // A guest that was restored after its deletion has vanished in another way.
+  if (!facts.guests.has(vmid) && tasks.originOf(vmid)?.isRestore) return false;
+  // A log that begins after the recovery may show the deletion of a clone, which has no task under its own VMID.
   return (
-    (await tasks.deletionAfter(copyOf(copy), copy.recovery.createdAtMs / 1000, guest.vmid)) !== undefined
+    tasks.reachesBackTo(sinceSeconds) ||
+    tasks
+      .restoresOf(kind)
+      .some(({ id, startSeconds }) => id === String(vmid) && startSeconds < deletion.startSeconds)
   );
 }
 
