@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
+import { guestRecoveryMessages } from '../../src/aggregator/changes/recovery/guestRecoveryMessages.ts';
 import type { Attention } from '../../src/contract/attentionRoutes.ts';
-import type { RecoveryPlan } from '../../src/contract/operate/recovery.ts';
+import type { Originals, RecoveryPlan } from '../../src/contract/operate/recovery.ts';
 import { countGuestStates } from '../../src/domain/effective/effectiveState.ts';
 import { pveApi } from '../../src/pve/api/pveApi.ts';
 import { backupServer, local, localZfs, nfs } from '../../src/simulator/world/defaultWorld/commonSpecs.ts';
@@ -8,7 +9,7 @@ import { attachBackups, reinstall } from '../../src/simulator/world/disasters.ts
 import { Site } from '../support/alarmLifecycle/site.ts';
 import type { SiteOptions } from '../support/alarmLifecycle/siteOptions.ts';
 import { putDisk, putGuest } from '../support/putGuest.ts';
-import { planFor, recover, setPower, watchSite } from '../support/recovery/recover.ts';
+import { planFor, recover, retire, setPower, watchSite } from '../support/recovery/recover.ts';
 
 const inPlace = { source: 'sim', target: 'sim' };
 
@@ -54,6 +55,39 @@ describe('what a recovery leaves behind', function () {
     assert.deepEqual(counts(), [0, 0, 0]);
     await setPower(site, true, ['sim-n02'], 200_000);
     assert.ok(alarmOf('originalReturned'));
+  });
+
+  describe('an original that has returned', () => {
+    const remedies = () =>
+      ((alarmOf('originalReturned') ?? assert.fail('no alarm')).remedies ?? []).map(
+        ({ command }) => command?.split(' --')[0],
+      );
+    beforeEach(async () => {
+      await open({ nodes: 3, guests: 3 });
+      await setPower(site, false, ['sim-n02']);
+      await recover(site, { ...inPlace, source_node: 'sim-n02', guests: [{ vmid: 101, node: 'sim-n03' }] });
+      await setPower(site, true, ['sim-n02'], 200_000);
+    });
+
+    it('keeps running while the node of its copy is offline, and can be retired afterward', async () => {
+      await setPower(site, false, ['sim-n03'], 120_000);
+      assert.deepEqual(remedies(), []);
+      const found = await site.request<Originals>('GET', '/operate/clusters/sim/originals');
+      assert.deepEqual(
+        [found.summary, found.unchecked_count, found.originals[0]?.actions],
+        [guestRecoveryMessages.unknownCopyCount({ count: 1 }), 1, []],
+      );
+      await setPower(site, true, ['sim-n03'], 200_000);
+      assert.deepEqual(remedies(), ['proxbox retire-originals']);
+      await retire(site);
+      await site.run(90_000);
+      assert.equal(alarmOf('originalReturned'), undefined);
+    });
+
+    it('has the command that keeps it off as its remedy if its node fails again', async () => {
+      await setPower(site, false, ['sim-n02'], 120_000);
+      assert.deepEqual(remedies(), ["sed -i '/^onboot:/d' /etc/pve/nodes/sim-n02/qemu-server/101.conf"]);
+    });
   });
 
   it('lets an original run after a failback, although the spare host is off', async () => {

@@ -152,6 +152,11 @@ export const healthChecksSchema = lazyObject(() => ({
     .optional()
     .catch(undefined)
     .describe('The guests that run or will start, although they were recovered elsewhere.'),
+  originalsWithUnknownCopy: z
+    .array(z.number())
+    .optional()
+    .catch(undefined)
+    .describe('Those of `returnedOriginals` whose copy cannot be checked.'),
   lostGuests: z
     .array(lostGuestSchema)
     .optional()

@@ -214,12 +214,15 @@ export const guestRecoveryMessages = defineMessages('guestRecovery', {
   repeat: 'Repeating the recovery does only what is left.',
 
   recoveredAs: 'Recovered as {guest} on {cluster}.',
-  originalUnchecked: 'It is left alone, because it or its copy could not be identified.',
+  originalUnchecked: 'It is left alone, because it could not be identified.',
+  copyMayBeDown: 'It is left alone, because its copy could not be checked and may be down.',
   originalInUse: 'It is left alone, because it is running and its copy is not.',
   mustStayOff:
     '{count} {count:guest was|guests were} recovered elsewhere and must stay off here. No disk or backup will be deleted.',
   uncheckedCount:
     '{count} {count:original|originals} could not be checked. Try again when all nodes respond.',
+  unknownCopyCount:
+    '{count} {count:original is|originals are} left alone, because {count:its copy|their copies} may be down. Try again when the {count:copy is|copies are} back.',
   nothingToRetire: 'No original needs a change.',
   bootOffLabel: 'Turn off Start at boot',
   haOffLabel: 'Remove from HA',

@@ -51,6 +51,7 @@ export async function planRetirement(
   const rows: (Omit<Originals['originals'][number], 'actions'> &
     Pick<RecoveredGuest, 'kind'> & { actions: Action[] })[] = [];
   let uncheckedCount = 0;
+  let unknownCopyCount = 0;
   await forEachBounded(recovered, maxConcurrentGuests, async (guest) => {
     const {
       vmid,
@@ -63,7 +64,9 @@ export async function planRetirement(
     const isChecked = original.found !== undefined && copy.state !== 'unknown';
     // Stopping the only copy that runs would cause an outage.
     const isInUse = original.state === 'running' && copy.state === 'stopped';
-    if (!isChecked) uncheckedCount += 1;
+    const isCopyUnknown = original.found !== undefined && !isChecked;
+    if (isCopyUnknown) unknownCopyCount += 1;
+    else if (!isChecked) uncheckedCount += 1;
     const facts = await (await copies.probeOf(guest.recovery.source))?.facts();
     const lostNode = facts?.nodes.find(
       ({ name, online }) => name === facts.guests.get(vmid)?.node && online === false,
@@ -73,7 +76,8 @@ export async function planRetirement(
         guest: guestLabel(copyOf(guest)),
         cluster: canAccessCluster(limit, target) ? target : messages.otherCluster(),
       }),
-      isChecked ? null : messages.originalUnchecked(),
+      original.found === undefined ? messages.originalUnchecked() : null,
+      isCopyUnknown ? messages.copyMayBeDown() : null,
       lostNode && copy.state === 'running' && !guest.hasVanished
         ? messages.turnOffOriginal({ command: bootOffCommand([guest], lostNode.name) })
         : null,
@@ -99,6 +103,7 @@ export async function planRetirement(
     joinSentences(
       previous.size > 0 ? messages.mustStayOff({ count: previous.size }) : null,
       uncheckedCount > 0 ? messages.uncheckedCount({ count: uncheckedCount }) : null,
+      unknownCopyCount > 0 ? messages.unknownCopyCount({ count: unknownCopyCount }) : null,
     ) || messages.nothingToRetire();
   const preview = async (actor: IntentActor): Promise<Originals> => {
     const probe = new ClusterProbe(api);
@@ -124,7 +129,7 @@ export async function planRetirement(
     return {
       summary: joinSentences(summary, warning, ...obstacles, missingRights?.text ?? null),
       missing_rights: missingRights,
-      unchecked_count: uncheckedCount,
+      unchecked_count: uncheckedCount + unknownCopyCount,
       originals,
     };
   };

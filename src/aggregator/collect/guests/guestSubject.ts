@@ -170,6 +170,9 @@ export class GuestSubject implements Subject<SavedGuests> {
       crashes: this.#crashes.crashes,
       hungVms: [...this.#hangs.hung],
       ...(this.originals.vmids.length > 0 && { returnedOriginals: this.originals.vmids }),
+      ...(this.originals.withUnknownCopy.length > 0 && {
+        originalsWithUnknownCopy: this.originals.withUnknownCopy,
+      }),
       // A key that is limited to this cluster must not learn the name of the other one.
       duplicateGuests: this.#duplicates.duplicates.map(({ vmid, mac }) => ({ vmid, mac })),
     };

@@ -16,6 +16,8 @@ type Settings = 'harmless' | 'startsAtBoot' | 'staysOff';
 /** Finds the guests that run or will start by themselves, although their recovered copy is running. */
 export class OriginalCheck implements BackgroundCheck {
   vmids: number[] = [];
+  /** Those of {@link vmids} whose copy may be down. A retirement leaves them alone. */
+  withUnknownCopy: number[] = [];
   /** All originals whose copy is running, or was to stay stopped. The set is replaced when it changes. */
   replaced: ReadonlySet<number> = new Set();
   /** The copies that were last seen stopped or deleted. After a failback, their host is usually powered off. */
@@ -56,9 +58,15 @@ export class OriginalCheck implements BackgroundCheck {
     );
     if (replaced.length !== this.replaced.size || replaced.some(({ vmid }) => !this.replaced.has(vmid)))
       this.replaced = new Set(replaced.map(({ vmid }) => vmid));
-    this.vmids = replaced
+    const returned = replaced
       .filter((original) => !this.idleCopies.has(copyKeyOf(original)))
-      .filter((original) => this.#isActive(original, records) ?? this.vmids.includes(original.vmid))
+      .filter((original) => this.#isActive(original, records) ?? this.vmids.includes(original.vmid));
+    this.vmids = returned.map(({ vmid }) => vmid);
+    this.withUnknownCopy = returned
+      .filter(
+        ({ recovery, newVmid }) =>
+          this.#fleet.isRunning({ cluster: recovery.target, vmid: newVmid }) === null,
+      )
       .map(({ vmid }) => vmid);
     return this.#settings.readDue([...this.#suspects.keys()]);
   }

@@ -45,6 +45,10 @@ export const checkAlarmMessages = defineMessages('checkAlarm', {
     '{count:This guest was|These guests were} recovered from a backup, but the {count:original is|originals are} running or will start automatically. Two copies conflict on the network, and their data diverges.',
   originalNextStep:
     'Retire the originals, which stops them and turns off their Start at boot, HA and backups. To keep an original instead, stop its copy.',
+  originalOfflineNextStep:
+    '{count} {count:original is|originals are} on an offline node. Turn off Start at boot from another node now, and retire {count:it|them} when the node returns.',
+  copyUnknownNextStep:
+    'The {count:copy|copies} of {count} {count:original|originals} cannot be checked, so stopping the {count:original|originals} could cause an outage. Retire the {count:original|originals} as soon as the {count:copy is|copies are} back. To keep an original instead, keep its copy from starting.',
   retireOriginals: 'Retire Originals…',
   nodeClock: 'Clock of {node}',
   clusterClock: 'Proxmox clock',

@@ -1,5 +1,6 @@
 import { formatAge, formatDuration, formatNameList, formatPercent } from '../../../base/format.ts';
 import { formatDayAndTime } from '../../../base/formatTime.ts';
+import { groupBy } from '../../../base/groupBy.ts';
 import { shellLine } from '../../../base/shellLine.ts';
 import { joinSentences, plainText } from '../../../base/text.ts';
 import { mountMarkName, parseMountMarkName } from '../../../contract/model/alarms/suppressionScope.ts';
@@ -21,6 +22,7 @@ import { capacityAlarmMessages } from './capacityAlarmMessages.ts';
 import { checkAlarmMessages as messages } from './checkAlarmMessages.ts';
 import { dataProtectionAlarmMessages } from './dataProtectionAlarmMessages.ts';
 import { describeLocks } from './guestLocks.ts';
+import { keepOffButtons } from './keepOffButtons.ts';
 import { startServiceButtons } from './startServiceButtons.ts';
 
 /** The alarm rules for the results of the background checks. */
@@ -232,9 +234,28 @@ function duplicateAlarms(input: AlarmContext, { duplicateGuests = [] }: HealthCh
   ];
 }
 
-function originalAlarms(input: AlarmContext, { returnedOriginals = [] }: HealthChecks): Alarm[] {
+/** A retirement must read both guests. Stopping an original whose copy is down would cause an outage. */
+function originalAlarms(
+  input: AlarmContext,
+  { returnedOriginals = [], originalsWithUnknownCopy = [] }: HealthChecks,
+): Alarm[] {
+  const { source, entry } = input;
   const guests = guestsWithVmids(input, returnedOriginals);
   if (guests.length === 0) return [];
+  const nodeOf = ({ id }: AlarmGuest): string => source.guest(id)?.node ?? '';
+  const withKnownCopy = guestsWithVmids(
+    input,
+    returnedOriginals.filter((vmid) => !originalsWithUnknownCopy.includes(vmid)),
+  );
+  const offline = withKnownCopy.filter(
+    (guest) => source.node(source.nodeId(entry.id, nodeOf(guest)))?.online === false,
+  );
+  const canRetire = withKnownCopy.length > offline.length;
+  const waitingCount = guests.length - withKnownCopy.length;
+  const retire: ActionButton = {
+    label: messages.retireOriginals(),
+    action: { kind: 'retireOriginals', id: entry.id },
+  };
   return [
     clusterAlarm(input.entry, {
       kind: 'originalReturned',
@@ -244,9 +265,14 @@ function originalAlarms(input: AlarmContext, { returnedOriginals = [] }: HealthC
       ...aboutGuests(guests),
       condition: messages.originalReturned,
       explanation: messages.originalExplanation({ count: guests.length }),
-      nextStep: messages.originalNextStep(),
+      nextStep: joinSentences(
+        canRetire ? messages.originalNextStep() : null,
+        offline.length > 0 ? messages.originalOfflineNextStep({ count: offline.length }) : null,
+        waitingCount > 0 ? messages.copyUnknownNextStep({ count: waitingCount }) : null,
+      ),
       actions: [
-        { label: messages.retireOriginals(), action: { kind: 'retireOriginals', id: input.entry.id } },
+        ...(canRetire ? [retire] : []),
+        ...[...groupBy(offline, nodeOf)].flatMap(([node, group]) => keepOffButtons(input, node, group)),
       ],
     }),
   ];

@@ -1,11 +1,8 @@
 import { formatCoarseDuration } from '../../../base/format.ts';
-import { safeLinePattern } from '../../../base/shellLine.ts';
 import { joinSentences } from '../../../base/text.ts';
 import type { ClusterNode } from '../../../contract/model/node.ts';
-import type { ActionButton } from '../../../contract/pageElements.ts';
 import { timedText } from '../../../contract/timedText.ts';
 import { fenceTimeSeconds } from '../../../ha/prediction/haTimings.ts';
-import { bootOffCommand } from '../../backups/guestCommands.ts';
 import { flappingThreshold, stableAfterMs } from '../../model/nodeDepartures.ts';
 import { isOutagePlanned, type NodeOutage, plannedOutageMs } from '../../model/nodeOutages.ts';
 import { nodeStateMessages } from '../../states/nodeStateMessages.ts';
@@ -17,15 +14,15 @@ import {
 } from '../../states/nodeStates.ts';
 import { stateMessages } from '../../states/stateMessages.ts';
 import { nameText } from '../../text/labels.ts';
-import { commandButtons, drainButton } from '../../text/operationButtons.ts';
+import { drainButton } from '../../text/operationButtons.ts';
 import { type Alarm, type AlarmDetails, clusterAlarm } from '../alarm.ts';
 import type { AlarmContext } from '../alarmContext.ts';
 import { alarmMessages } from '../alarmMessages.ts';
-import { shellNodeOf } from '../diagnosis.ts';
 import { withUnknownStatus } from '../guestNames.ts';
 import { describeCephImpactOfOutage } from './cephAlarms.ts';
 import { expectedGuests } from './expectedGuests.ts';
 import { hasOtherOnlineNode } from './failedNodes.ts';
+import { keepOffButtons } from './keepOffButtons.ts';
 import { nodeAlarmMessages as messages } from './nodeAlarmMessages.ts';
 import {
   affectedGuests,
@@ -35,7 +32,6 @@ import {
   offlineNodeGuests,
 } from './offlineNodeGuests.ts';
 import { recoverGuestsButton } from './recoverGuestsButton.ts';
-import { recoveryMessages } from './recoveryMessages.ts';
 import { describeRecovery } from './recoveryText.ts';
 import { wakeButtons } from './replicationButtons.ts';
 import { describeSelfFencing, selfFencingNodes } from './selfFencing.ts';
@@ -128,24 +124,11 @@ function offlineNodeAlarm(input: AlarmContext, id: string, node: ClusterNode, ou
     guests: mayBeRunning ? withUnknownStatus(affectedGuests(affected)) : affectedGuests(affected),
     actions: [
       { label: alarmMessages.whatIf(), action: { kind: 'whatIf', id } },
-      ...keepOffButtons(input, node.name, affected),
+      ...keepOffButtons(input, node.name, affected.replaced),
       ...wakeButtons(input, node.name),
       ...(down.length > 0 && !mayBeRunning && !affected.isWaiting ? [recoverGuestsButton(id)] : []),
     ],
   });
-}
-
-function keepOffButtons(input: AlarmContext, node: string, { replaced }: OfflineNodeGuests): ActionButton[] {
-  const guests = replaced.flatMap(({ id }) => input.source.guest(id) ?? []);
-  const shellId = shellNodeOf(input, { kind: 'nodeLost', recordId: input.entry.id, guests: [] });
-  if (guests.length === 0 || shellId === null) return [];
-  const command = bootOffCommand(guests, node);
-  return commandButtons(
-    shellId,
-    safeLinePattern.test(command) ? command : null,
-    recoveryMessages.keepOff(),
-    recoveryMessages.keepOffAdvice(),
-  );
 }
 
 function describeIsolation(
