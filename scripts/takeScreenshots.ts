@@ -11,8 +11,8 @@ import { recoveryMessages } from '../src/domain/alarms/rules/recoveryMessages.ts
 import { fixMessages } from '../src/domain/fixes/fixMessages.ts';
 import { quorumStateMessages } from '../src/domain/states/quorumStateMessages.ts';
 import { rollingTitle } from '../src/domain/text/rollingLabels.ts';
+import { alarmViewMessages } from '../src/ui/alarms/alarmViewMessages.ts';
 import { requestPageMessages } from '../src/ui/approvals/requestPageMessages.ts';
-import { attentionListMessages } from '../src/ui/attention/attentionListMessages.ts';
 import { destroyRequestMessages } from '../src/ui/changes/destroyRequestMessages.ts';
 import { clusterPageMessages } from '../src/ui/cluster/clusterPageMessages.ts';
 import { demoTourMessages } from '../src/ui/demo/demoTourMessages.ts';
@@ -51,7 +51,7 @@ try {
   await overview.locator('#clusters .codicon-question').first().waitFor({ state: 'detached' });
   await overview.locator('#clusters').getByText(commonMessages.yes()).nth(1).waitFor();
   await overview
-    .getByText(messagePattern(attentionListMessages.notChecked))
+    .getByText(messagePattern(alarmViewMessages.notCheckedCount))
     .waitFor({ state: 'detached', timeout: 120_000 });
   await save('console');
   await showTopCpu();

@@ -13,6 +13,7 @@ import { operatorCommands } from '../../src/cli/operator/commandTable.ts';
 import { runOperatorCommandLine } from '../../src/cli/operator/operatorCommands.ts';
 import { runCommandLine } from '../../src/cli/runCommandLine.ts';
 import { alarmKind, alarmKindsIn, channelSettleTimeMs } from '../../src/domain/alarms/alarmKinds.ts';
+import { advisoryKinds, isAdvisoryKind } from '../../src/domain/alarms/kinds/advisoryKinds.ts';
 import type {
   AlarmArea,
   KindDescription,
@@ -20,7 +21,6 @@ import type {
   RemedyDeclaration,
 } from '../../src/domain/alarms/kinds/kindDefinition.ts';
 import { backupServerKinds, noticeKinds, serverKinds } from '../../src/domain/alarms/kinds/serverKinds.ts';
-import { attentionRemedies } from '../../src/domain/attention/attentionRemedies.ts';
 import { configJsonSchema, configSections } from './configReference.ts';
 import { guestOptionsPage } from './guestOptionsReference.ts';
 import { httpApiPage } from './httpApiReference.ts';
@@ -124,22 +124,18 @@ function alarmsPage(): string[] {
       `## ${title}`,
       table(
         [...problemHead, 'Sent after'],
-        alarmKindsIn(area as AlarmArea).map((kind) => [
-          ...problemRow([kind, alarmKind(kind)]),
-          formatDuration(channelSettleTimeMs(kind)),
-        ]),
+        alarmKindsIn(area as AlarmArea)
+          .filter((kind) => !isAdvisoryKind(kind))
+          .map((kind) => [...problemRow([kind, alarmKind(kind)]), formatDuration(channelSettleTimeMs(kind))]),
       ),
     ]),
     '## Backup servers',
     table(problemHead, Object.entries(backupServerKinds).map(problemRow)),
     '## Aggregator',
     table(problemHead, Object.entries(serverKinds).map(problemRow)),
-    '## Attention items',
-    'These problems notify no one.',
-    table(
-      ['Kind', 'Remedy'],
-      Object.entries(attentionRemedies).map(([kind, remedy]) => [`\`${kind}\``, describeRemedy(remedy)]),
-    ),
+    '## Advisories',
+    `[Advisories](../guide/alarms.md#advisories) warn of coming problems. A channel receives them only if it opts in, after ${formatDuration(channelSettleTimeMs('noBackup'))}.`,
+    table(problemHead, Object.entries(advisoryKinds).map(problemRow)),
     '## Notices',
     'Notices are sent to channels at once, but are not listed as alarms.',
     table(head, Object.entries(noticeKinds).map(row)),

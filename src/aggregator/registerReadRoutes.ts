@@ -1,12 +1,14 @@
-import type { Disposable } from '../base/lifecycle.ts';
+import { type Disposable, DisposableStore } from '../base/lifecycle.ts';
 import { notificationRoutes } from '../contract/notificationRoutes.ts';
 import type { AggregatorOptions } from './aggregatorOptions.ts';
+import { AdvisoryMonitor } from './alarms/advisories/advisoryMonitor.ts';
 import { EmptyHostBackups } from './changes/recovery/emptyHostBackups.ts';
 import { SurvivingDiskReader } from './changes/recovery/survivingDiskReader.ts';
 import { UnlimitedJobReader } from './changes/space/unlimitedJobs.ts';
-import { FillingStorages } from './collect/details/fillingStorages.ts';
+import { AdvisoryEvidenceReader } from './collect/details/advisoryEvidence.ts';
 import { FleetAddressIndex } from './collect/details/fleetAddressIndex.ts';
 import { FleetBackupReader } from './collect/details/fleetBackups.ts';
+import { StorageEvidenceReader } from './collect/details/storageEvidence.ts';
 import { StorageForecastReader } from './collect/details/storageForecasts.ts';
 import { UpdateStatusReader } from './collect/updates/updateStatusReader.ts';
 import { registerClusterRoutes } from './serve/compat/clusterRoutes.ts';
@@ -61,27 +63,51 @@ export function registerReadRoutes(
     ...snapshotSource,
   });
   const backupServers = options.backupSources?.servers;
-  if (alarms !== undefined) {
-    registerAlarmRoutes(registrar, { alarms, recorder: options.alarmRecorder, collector });
-    registerMetricsRoutes(registrar, { alarms, collector, notifications, storeHealth, clock, backupServers });
-  }
   if (notifications !== undefined)
     registrar.route(notificationRoutes.test, async () => ({ channels: await notifications.sendTest() }));
   const addressIndex = new FleetAddressIndex(collector);
   const backups = new FleetBackupReader(collector, options.backupSources ?? null, clock);
   const forecasts = new StorageForecastReader(collector, clock);
-  const fillingStorages = new FillingStorages({ collector, forecasts, backupServers, clock });
-  const forecastUpdates = collector.onDidChange(() => {
-    if (views.hasStreams) fillingStorages.updateInBackground();
-  });
+  const kernels = writeServices?.store.kernels ?? createInMemoryKernelObservationStore();
+  const updates = new UpdateStatusReader({ collector, kernels, clock, logger });
+  const disposables = new DisposableStore();
   const readSnapshot = (key: string, node: string) => readPredictionSnapshot(snapshotSource, key, [node]);
   if (alarms !== undefined) {
+    const reader = new AdvisoryEvidenceReader({
+      backups,
+      updates,
+      storages: new StorageEvidenceReader({ collector, forecasts, backupServers, clock }),
+      emptyHosts: new EmptyHostBackups({ collector, clock }),
+      survivingDisks: new SurvivingDiskReader({
+        collector,
+        clock,
+        recoveries: writeServices?.store.recoveries,
+      }),
+      unlimitedJobs: new UnlimitedJobReader({ collector, backupServers, clock }),
+      clock,
+    });
+    const advisories = new AdvisoryMonitor({ engine: alarms, collector, reader, clock, logger });
+    disposables.add(
+      collector.onDidChange(() => {
+        if (views.hasStreams) advisories.updateInBackground(false);
+      }),
+    );
+    registerAlarmRoutes(registrar, { alarms, advisories, recorder: options.alarmRecorder, collector });
+    registerMetricsRoutes(registrar, { alarms, collector, notifications, storeHealth, clock, backupServers });
+    registerAttentionRoutes(registrar, {
+      alarms,
+      advisories,
+      forecasts,
+      publisher: options.suppressions,
+      store: writeServices?.store ?? null,
+      clock,
+    });
     registerQueryRoutes(registrar, {
       alarms,
       clusterNames: writeServices?.store.clusterNames ?? null,
       clock,
       addressIndex,
-      fillingStorages,
+      advisories,
       readBackups: (keys) => backups.read(keys, {}),
     });
     registerNodeMaintenanceRoutes(registrar, {
@@ -93,25 +119,11 @@ export function registerReadRoutes(
     });
     registerMcpRoutes(registrar);
   }
-  const kernels = writeServices?.store.kernels ?? createInMemoryKernelObservationStore();
-  const updates = new UpdateStatusReader({ collector, kernels, clock, logger });
-  const readers = { backups, updates, forecasts, clock };
-  if (alarms !== undefined)
-    registerAttentionRoutes(registrar, {
-      ...readers,
-      alarms,
-      fillingStorages,
-      emptyHosts: new EmptyHostBackups({ collector, clock }),
-      survivingDisks: new SurvivingDiskReader({
-        collector,
-        clock,
-        recoveries: writeServices?.store.recoveries,
-      }),
-      unlimitedJobs: new UnlimitedJobReader({ collector, backupServers, clock }),
-      store: writeServices?.store ?? null,
-    });
   registerDetailRoutes(registrar, {
-    ...readers,
+    backups,
+    updates,
+    forecasts,
+    clock,
     addressIndex,
     addTaskActors,
     ...snapshotSource,
@@ -136,7 +148,7 @@ export function registerReadRoutes(
     backups,
     snapshotSource,
     dispose() {
-      forecastUpdates.dispose();
+      disposables.dispose();
       addressIndex.dispose();
       backups.dispose();
     },

@@ -20,12 +20,21 @@ export async function readAlarms(
   timeoutMs: number,
   cluster?: string,
 ): Promise<FleetAlarm[]> {
+  return (await readAlarmList(server, timeoutMs, { cluster })).alarms;
+}
+
+/** Like {@link readAlarms}, but can include the advisories, and what their checks could not read. */
+export async function readAlarmList(
+  server: ServerConnection,
+  timeoutMs: number,
+  query: { readonly cluster: string | undefined; readonly advisories?: 'true' | undefined },
+): Promise<z.output<typeof alarmRoutes.alarms.reply>> {
   const startedMs = systemClock.monotonicMs();
   for (;;) {
-    const text = await server.callText(alarmRoutes.alarms, { query: { cluster }, timeoutMs });
-    const { alarms } = parseWholeList(server, alarmRoutes.alarms.reply, text, 'alarms');
-    if (!alarms.some(isDataPendingAlarm) || systemClock.monotonicMs() - startedMs >= timeoutMs / 2)
-      return alarms;
+    const text = await server.callText(alarmRoutes.alarms, { query, timeoutMs });
+    const list = parseWholeList(server, alarmRoutes.alarms.reply, text, 'alarms');
+    const isPending = list.isLoading === true || list.alarms.some(isDataPendingAlarm);
+    if (!isPending || systemClock.monotonicMs() - startedMs >= timeoutMs / 2) return list;
     await delay(systemClock, retryMs);
   }
 }

@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import { attentionSchema } from './attentionRoutes.ts';
 import { lenientNumber, lenientRows, lenientText, openEnum } from './lenient.ts';
 import { alarmSeverities } from './model/alarms/alarmSeverity.ts';
 import { fleetAlarmSchema } from './model/alarms/fleetAlarm.ts';
@@ -12,6 +13,10 @@ const alarmFilters = {
   cluster: segment.optional().describe('Only the alarms of the cluster with this key.'),
   severity: z.enum(alarmSeverities).optional().describe('Only the alarms with exactly this severity.'),
   minSeverity: z.enum(alarmSeverities).optional().describe('Only the alarms with at least this severity.'),
+  advisories: z
+    .enum(['true', 'false'])
+    .optional()
+    .describe('Whether to include advisories, which warn of coming problems. Default: `false`.'),
 };
 
 /** Routes for reading the alarms that the aggregator evaluates. */
@@ -24,7 +29,17 @@ export const alarmRoutes = {
     summary: 'Lists the current alarms, most severe first',
     params: noParams,
     query: z.strictObject(alarmFilters),
-    reply: z.object({ alarms: lenientRows(fleetAlarmSchema).describe('The alarms, most severe first.') }),
+    reply: z.object({
+      alarms: lenientRows(fleetAlarmSchema).describe('The alarms, most severe first.'),
+      notChecked: attentionSchema.shape.notChecked
+        .optional()
+        .describe('With `advisories`: what their checks could not read.'),
+      isLoading: z
+        .boolean()
+        .optional()
+        .catch(undefined)
+        .describe('With `advisories`: whether their evidence is still being read. Repeat the request.'),
+    }),
   }),
   alarmHistory: route({
     method: 'GET',

@@ -7,7 +7,7 @@ import { storageForecastSchema } from './model/storage/storageForecast.ts';
 import { whatIfRequestSchema } from './model/whatIf.ts';
 import { noParams, noQuery, route, segment } from './routeDefinition.ts';
 
-/** Routes for the problems that are coming. Unlike alarms, they notify no one. */
+/** Routes for the problems that are coming. Their items are a view of the advisories among the alarms. */
 
 export const attentionKinds = [
   'guestsLost',
@@ -57,7 +57,8 @@ const attentionItemSchema = lazyObject(() => ({
 }));
 export type AttentionItem = z.infer<typeof attentionItemSchema>;
 
-const attentionSchema = lazyObject(() => ({
+/** The reply of `/fleet/attention`. */
+export const attentionSchema = lazyObject(() => ({
   items: lenientRows(attentionItemSchema).describe('The most urgent first, and dismissed ones last.'),
   notChecked: lenientRows(z.object({ cluster: z.string(), reason: z.string() })).describe(
     'What could not be checked. While it is not empty, the list may be incomplete.',
@@ -132,6 +133,14 @@ export const attentionRoutes = {
     ...dismissal,
     path: '/fleet/clusters/{cluster}/attention/dismissals',
     summary: 'Hides an item for all users for 30 days, or until it gets worse',
+    body: dismissal.body.extend({
+      untilMs: z
+        .number()
+        .int()
+
+        .optional()
+        .describe('When it expires, in epoch milliseconds. Default: in 30 days. Maximum: in a year.'),
+    }),
     reply: z.object({ untilMs: z.number() }),
   }),
   restoreAttention: route({

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import type { Browser, Page } from 'playwright-core';
 import { launchBrowser } from '../../scripts/lib/browser.ts';
-import { attentionRemedyMessages } from '../../src/domain/attention/attentionMessages.ts';
+import { advisoryFixMessages } from '../../src/domain/alarms/advisories/advisoryMessages.ts';
 import { operationLabelMessages } from '../../src/domain/text/operationLabelMessages.ts';
 import type { ClusterSpec } from '../../src/simulator/world/clusterSpec.ts';
 import { withoutFaults } from '../../src/simulator/world/defaultWorld/withoutFaults.ts';
@@ -72,7 +72,7 @@ describe('the first screen', () => {
     await assertUsable(page, 'three-clusters');
     await page.setViewportSize(devices.desktop.viewport);
     await row.locator('[aria-haspopup]').click();
-    await page.getByRole('menuitem', { name: attentionRemedyMessages.showStorage() }).click();
+    await page.getByRole('menuitem', { name: advisoryFixMessages.showStorage() }).click();
     await page.locator('#space tbody tr', { hasText: 'db-01' }).waitFor();
     await assertUsable(page, 'storage-usage');
   });

@@ -226,17 +226,10 @@ describe('the extension in a workbench', function () {
     const background = () =>
       workbench.page.evaluate('document.querySelector(".statusbar-item[id*=\'proxbox.quorum\']").className');
     assert.match(String(await background()), /error-kind/);
-    await workbench.runCommand('Proxbox: Acknowledge Alarm…');
-    const duration = messagePattern(silenceUiMessages.hours, { count: 4 });
-    const rows = workbench.quickInput().locator('.monaco-list-row');
-    // The command asks for the alarm only if the outage has raised others by now.
-    const outage = rows.filter({ hasText: /prod: px-01/ });
-    await outage
-      .or(rows.filter({ hasText: duration }))
-      .first()
-      .waitFor();
-    if ((await outage.count()) > 0) await workbench.choose(/prod: px-01/);
-    await workbench.choose(duration);
+    await workbench.runCommand('Proxbox: Silence…');
+    await workbench.choose(/prod: px-01/);
+    await workbench.choose(messagePattern(silenceUiMessages.occurrenceScope));
+    await workbench.choose(messagePattern(silenceUiMessages.hours, { count: 4 }));
     await workbench.fillInputBox(messagePattern(silenceUiMessages.commentPrompt), comment);
     // The visible text omits the acknowledgment if other alarms take its space.
     await workbench.page.locator('.part.statusbar').getByLabel(acknowledged).first().waitFor();
@@ -244,7 +237,7 @@ describe('the extension in a workbench', function () {
     assert.match(String(await background()), /error-kind/);
     await workbench.page.locator('.statusbar-item[id*="proxbox.quorum"]').click();
     await waitForText(await workbench.webviewFrame(alarmViewMessages.title()), new RegExp(comment));
-    await workbench.runCommand('Proxbox: Manage Acknowledgments and Silences…');
+    await workbench.runCommand('Proxbox: End Silence…');
     await workbench.quickInput().locator('.monaco-list-row', { hasText: comment }).waitFor();
     await workbench.saveForReview('acknowledged');
     await workbench.page.keyboard.press('Escape');

@@ -5,17 +5,19 @@ import { attentionRoutes } from '../../src/contract/attentionRoutes.ts';
 import { queryRoutes } from '../../src/contract/queryRoutes.ts';
 import type { RouteCaller } from '../../src/contract/routeCall.ts';
 import { routes } from '../../src/contract/routes.ts';
-import { attentionMessages } from '../../src/domain/attention/attentionMessages.ts';
+import { advisoryMessages } from '../../src/domain/alarms/advisories/advisoryMessages.ts';
 import { clusterHealth } from '../../src/domain/summary/clusterHealth.ts';
 import { summaryMessages } from '../../src/domain/summary/summaryMessages.ts';
 import { installUpdates, publishUpdates } from '../../src/simulator/world/packages.ts';
 import { createSnapshot } from '../../src/simulator/world/snapshots.ts';
-import { attentionListMessages } from '../../src/ui/attention/attentionListMessages.ts';
+import { alarmViewMessages } from '../../src/ui/alarms/alarmViewMessages.ts';
 import { runPageAction } from '../../src/ui/flows/pageAction.ts';
 import { createPage } from '../../src/ui/flows/pageKinds.ts';
 import { pickClusterId } from '../../src/ui/flows/pickCluster.ts';
 import type { Host } from '../../src/ui/host/host.ts';
 import { pageText } from '../../src/ui/pages/pageText.ts';
+import { silenceUiMessages } from '../../src/ui/silences/silenceUiMessages.ts';
+import { suppressionRows } from '../../src/ui/silences/suppressionRows.ts';
 import { createFleetTree } from '../../src/ui/tree/fleetTree.ts';
 import { openFlows } from '../support/flows/flowHarness.ts';
 import { eventually } from './harness.ts';
@@ -79,10 +81,8 @@ describe('what needs attention, through the aggregator', () => {
       () => mira.server.intent.call(queryRoutes.summary, { query: { cluster: 'prod' } }),
       ({ clusters }) => clusters[0]?.health === 'needsAttention',
     );
-    await mira.until(
-      () =>
-        clusterHealth(model, id, model.context(id) ?? assert.fail()).explanation ===
-        summaryMessages.fillingStorages({ count: 1 }),
+    await mira.until(() =>
+      clusterHealth(model, id, model.context(id) ?? assert.fail()).explanation.includes('ceph-vm'),
     );
     const tree = createFleetTree(model, clock);
     const tone = tree.row(id)?.tone;
@@ -121,25 +121,30 @@ describe('what needs attention, through the aggregator', () => {
       (await read()).items.find(({ kind, cluster }) => kind === 'rebootPending' && cluster === 'lab');
     const item = (await rebootItem()) ?? assert.fail();
     assert.deepEqual(item.nodes, ['pve2']);
-    const text = `${item.text} pve2`;
+    const text = `${item.text.slice(0, -1)} pve2`;
     const page = createPage(mira.context, 'proxbox.overview', '') ?? assert.fail();
     const shown = () => pageText(page.build(Date.now()));
-    const press = (name: string) =>
-      page.handle({ kind: 'input', name, value: 'cluster:main.lab rebootPending' });
+    const alarm = { alarm: 'rebootPending cluster:main.lab' };
     try {
       page.setVisible?.(true);
+      await page.handle({ kind: 'input', name: 'problems.expand', value: '' });
       await mira.until(() => shown().includes(text));
       assert.ok(
         JSON.stringify(page.build(Date.now())).includes(
           JSON.stringify({ kind: 'rollingReboot', id: 'cluster:main.lab', nodes: ['pve2'] }),
         ),
       );
-      await press('attention.dismiss');
-      assert.ok(!shown().includes(text));
-      assert.ok(shown().includes(attentionListMessages.showDismissed({ count: 1 })));
-      assert.equal((await rebootItem())?.dismissed?.by, 'mira');
-      await press('attention.restore');
-      assert.ok(shown().includes(text));
+      await mira.run('alarm.silence', alarm, silenceUiMessages.occurrenceScope(), '90');
+      await mira.until(() => shown().includes(alarmViewMessages.silencedBy({ user: 'mira' })));
+      const { by, untilMs = 0 } = (await rebootItem())?.dismissed ?? {};
+      assert.deepEqual([by, Math.round((untilMs - Date.now()) / 86_400_000)], ['mira', 90]);
+      assert.deepEqual(
+        suppressionRows(mira.context.model, null, Date.now()).map(({ target }) => target.type),
+        ['dismissal'],
+      );
+      await mira.run('alarm.manageSilences', alarm, 'remove');
+      await mira.until(() => !shown().includes(alarmViewMessages.silencedBy({ user: 'mira' })));
+      assert.equal((await rebootItem())?.dismissed, null);
     } finally {
       page.dispose();
     }
@@ -156,23 +161,33 @@ describe('what needs attention, through the aggregator', () => {
       await mira.server.intent.call(routes.fleetBackups, { query: { cluster: 'lab', vmid: 103 } });
     });
 
-    const expiredText = attentionMessages.expiredSnapshots({ count: '1', name: 'forgotten' });
+    const expiredText = advisoryMessages.expiredSnapshots({ count: '1', name: 'forgotten' }).slice(0, -1);
     const onOverview = async (test: (hasExpiredSnapshot: () => boolean) => Promise<unknown>) => {
       const page = createPage(mira.context, 'proxbox.overview', '') ?? assert.fail();
       page.setVisible?.(true);
-      await page.handle({ kind: 'input', name: 'attention.expand', value: '' });
+      await page.handle({ kind: 'input', name: 'problems.expand', value: '' });
       await test(() => pageText(page.build(Date.now())).includes(expiredText)).finally(() => page.dispose());
     };
 
-    it('shows the rows of a server that does not know the parameter for cached results', async () => {
+    it('shows the rows of a server that reports no advisories, and does not know the parameter for cached results', async () => {
       const { connection } = mira.server;
       const call = connection.read;
       const reject: RouteCaller = (route, options) =>
         JSON.stringify(options ?? {}).includes('"cached"')
           ? Promise.reject(new ClientError(fleetError('httpError', 'Unrecognized key', { httpStatus: 422 })))
           : call(route, options);
-      const older = mock.method(connection, 'read', reject);
-      await onOverview((isShown) => mira.until(isShown)).finally(() => older.mock.restore());
+      const { store } = connection;
+      const alarmsOf = store.alarmsOf.bind(store);
+      const older = [
+        mock.method(connection, 'read', reject),
+        mock.method(store, 'alarmsOf', (key: string | null) => {
+          const { advisories: _advisories, ...update } = alarmsOf(key) ?? {};
+          return 'alarms' in update ? update : undefined;
+        }),
+      ];
+      await onOverview((isShown) => mira.until(isShown)).finally(() => {
+        for (const method of older) method.mock.restore();
+      });
     });
 
     it('removes a snapshot from an open Overview when its deletion has finished', async () => {
@@ -210,8 +225,8 @@ describe('what needs attention, through the aggregator', () => {
       const shown = () => pageText(page.build(Date.now()));
       try {
         page.setVisible?.(true);
-        await mira.until(() => shown().includes(own.text));
-        assert.ok(!shown().includes(other.text));
+        await mira.until(() => shown().includes(own.text.slice(0, -1)));
+        assert.ok(!shown().includes(other.text.slice(0, -1)));
       } finally {
         page.dispose();
       }

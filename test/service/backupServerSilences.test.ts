@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { systemClock } from '../../src/base/clock.ts';
 import { listenAsBackupServer } from '../../src/simulator/backupServer/backupServerListener.ts';
 import { SimBackupServer } from '../../src/simulator/backupServer/simBackupServer.ts';
+import { silenceUiMessages } from '../../src/ui/silences/silenceUiMessages.ts';
 import { suppressionRows } from '../../src/ui/silences/suppressionRows.ts';
 import { type FlowHarness, openFlows } from '../support/flows/flowHarness.ts';
 import { type IntentService, startIntentService } from './intentHarness.ts';
@@ -46,7 +47,13 @@ describe('a silence of a backup server', () => {
       },
     ]);
     await mira.until(() => alarm() !== undefined);
-    await mira.run('alarm.silence', { alarm: alarm()?.id }, '4', 'disks ordered');
+    await mira.run(
+      'alarm.silence',
+      { alarm: alarm()?.id },
+      silenceUiMessages.kindScope(),
+      '4',
+      'disks ordered',
+    );
     await mira.until(() => alarm()?.acknowledged?.silenceId !== undefined);
     assert.partialDeepStrictEqual((await service.request('tom', 'GET', '/fleet/silences')).body, {
       silences: [

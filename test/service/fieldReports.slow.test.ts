@@ -9,8 +9,8 @@ import { loopbackHosts } from '../../src/aggregator/serve/access/sameSite.ts';
 import { systemClock } from '../../src/base/clock.ts';
 import { nullLogger } from '../../src/base/logger.ts';
 import { runOperatorCommandLine } from '../../src/cli/operator/operatorCommands.ts';
+import { advisoryMessages } from '../../src/domain/alarms/advisories/advisoryMessages.ts';
 import { backupServerAlarmMessages } from '../../src/domain/alarms/rules/backupServerAlarmMessages.ts';
-import { attentionMessages } from '../../src/domain/attention/attentionMessages.ts';
 import { slownessMessages } from '../../src/domain/states/slownessMessages.ts';
 import { callTool, connectMcp } from '../support/mcpClient.ts';
 import { itWith, referenceData } from '../support/referenceData.ts';
@@ -47,10 +47,10 @@ describe('sites from public reports', () => {
     return opened.app.listen({ host: '127.0.0.1', port: 0 });
   }
 
-  const offsite = attentionMessages.datastore({ datastore: 'copy', server: 'offsite' });
+  const offsite = advisoryMessages.datastore({ datastore: 'copy', server: 'offsite' });
   for (const [file, route, text] of [
-    ['sudden-growth.json', 'attention', attentionMessages.storageFull({ storage: '', days: 4 })],
-    ['offsite-fills.json', 'attention', attentionMessages.storageFull({ storage: offsite, days: 9 })],
+    ['sudden-growth.json', 'attention', advisoryMessages.storageFull({ storage: '', days: 4 })],
+    ['offsite-fills.json', 'attention', advisoryMessages.storageFull({ storage: offsite, days: 9 })],
     ['s3-cache-full.json', 'alarms', backupServerAlarmMessages.cacheFullNextStep()],
   ] as const)
     it(`have their capacity reported for ${file}`, async () => {

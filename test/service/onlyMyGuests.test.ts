@@ -13,7 +13,6 @@ import { documentToDiffs, intentDocumentSchema } from '../../src/contract/intent
 import { queryRoutes } from '../../src/contract/queryRoutes.ts';
 import { summaryMessages } from '../../src/domain/summary/summaryMessages.ts';
 import { alarmViewMessages } from '../../src/ui/alarms/alarmViewMessages.ts';
-import { attentionListMessages } from '../../src/ui/attention/attentionListMessages.ts';
 import { missingPrivilegeBanners } from '../../src/ui/banners/dataBanners.ts';
 import { creationMessages } from '../../src/ui/drafts/creationMessages.ts';
 import { membershipFields } from '../../src/ui/drafts/sharedFields.ts';
@@ -26,6 +25,7 @@ import { FormFields } from '../../src/ui/forms/formFields.ts';
 import type { Host } from '../../src/ui/host/host.ts';
 import { rowMenu, submenus } from '../../src/ui/host/menus/rowMenus.ts';
 import { paletteContext } from '../../src/ui/palette/paletteContext.ts';
+import { problemListMessages } from '../../src/ui/problems/problemListMessages.ts';
 import { createFleetTree } from '../../src/ui/tree/fleetTree.ts';
 import { type FlowHarness, openFlows } from '../support/flows/flowHarness.ts';
 import { commandsInPalette } from '../support/manifestMenus.ts';
@@ -226,12 +226,12 @@ describe('a connection for only my guests', () => {
     const shows = (sentence: string) => JSON.stringify(page?.build(Date.now())).includes(sentence);
     try {
       page?.setVisible?.(true);
-      await flows.until(() => shows(attentionListMessages.nothing()));
-      assert.ok(shows(attentionListMessages.notMonitored()));
+      await flows.until(() => shows(problemListMessages.nothing()));
+      assert.ok(shows(problemListMessages.notMonitored()));
       const other = openModel({ office: null });
       onlyConnection(other).setState({ kind: 'connecting', sinceMs: Date.now() });
       model.setConnections([...connections, ...other.model.connections]);
-      assert.ok(shows(alarmViewMessages.incomplete()) && !shows(attentionListMessages.nothing()));
+      assert.ok(shows(alarmViewMessages.incomplete()) && !shows(problemListMessages.nothing()));
     } finally {
       page?.dispose();
       model.setConnections(connections);

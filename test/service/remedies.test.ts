@@ -3,10 +3,10 @@ import { exitCodes } from '../../src/cli/exitCodes.ts';
 import { runOperatorCommandLine } from '../../src/cli/operator/operatorCommands.ts';
 import { testCopyTag } from '../../src/contract/model/guests/testCopy.ts';
 import type { PageAction } from '../../src/contract/pageElements.ts';
+import { rebootButton } from '../../src/domain/alarms/advisories/advisoryFixes.ts';
 import { describeRemedies } from '../../src/domain/alarms/remedies.ts';
 import { backupButton } from '../../src/domain/alarms/rules/backupJobAlarms.ts';
 import { startServiceButtons } from '../../src/domain/alarms/rules/startServiceButtons.ts';
-import { rebootButton } from '../../src/domain/attention/attentionRemedies.ts';
 import {
   operationButton,
   presetButton,

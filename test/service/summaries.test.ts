@@ -6,15 +6,14 @@ import { runOperatorCommandLine } from '../../src/cli/operator/operatorCommands.
 import type { FleetAlarm } from '../../src/contract/model/alarms/fleetAlarm.ts';
 import { testCopyTag } from '../../src/contract/model/guests/testCopy.ts';
 import { queryRoutes } from '../../src/contract/queryRoutes.ts';
+import { advisoryMessages } from '../../src/domain/alarms/advisories/advisoryMessages.ts';
 import { severityOf } from '../../src/domain/alarms/alarm.ts';
 import { connectivityAlarmMessages } from '../../src/domain/alarms/rules/connectivityAlarmMessages.ts';
-import { attentionMessages } from '../../src/domain/attention/attentionMessages.ts';
 import { formatBackedUpCount } from '../../src/domain/summary/countBackups.ts';
 import { summaryMessages } from '../../src/domain/summary/summaryMessages.ts';
 import { queryTools } from '../../src/domain/tools/queryTools.ts';
 import { labSpec } from '../../src/simulator/world/defaultWorld/lab.ts';
 import { withoutFaults } from '../../src/simulator/world/defaultWorld/withoutFaults.ts';
-import { attentionListMessages } from '../../src/ui/attention/attentionListMessages.ts';
 import { createPage } from '../../src/ui/flows/pageKinds.ts';
 import { nodeImpactMessages } from '../../src/ui/operations/nodeImpactMessages.ts';
 import { overviewMessages } from '../../src/ui/overview/overviewMessages.ts';
@@ -22,6 +21,7 @@ import type { PageController } from '../../src/ui/pages/pageController.ts';
 import { lineText, pageText } from '../../src/ui/pages/pageText.ts';
 import { predictionPageMessages } from '../../src/ui/prediction/predictionPageMessages.ts';
 import { predictionPageKey } from '../../src/ui/prediction/scenarioKeys.ts';
+import { problemListMessages } from '../../src/ui/problems/problemListMessages.ts';
 import { summarizeQuorum } from '../../src/ui/quorum/quorumSummary.ts';
 import { statusBarMessages } from '../../src/ui/quorum/statusBarMessages.ts';
 import { createFleetTree } from '../../src/ui/tree/fleetTree.ts';
@@ -170,8 +170,8 @@ describe('the summary of a cluster', () => {
         sumIn(
           overview
             .split('\n')
-            .find((line) => line.startsWith(attentionListMessages.title()))
-            ?.replace(messagePattern(attentionListMessages.showAll), ''),
+            .find((line) => line.startsWith(problemListMessages.title()))
+            ?.replace(messagePattern(problemListMessages.showAll), ''),
         ),
         sumIn(lineText(alarmsPage?.state ?? '')),
         ...[backups, cluster].map((page) => sumIn(page?.banners[0]?.buttons[0]?.label)),
@@ -255,7 +255,7 @@ describe('the summary of a cluster', () => {
       [down.healths, down.statusBar.background, down.unknownCounts],
       [['critical', 'critical'], 'error', Array(3).fill(guestCount)],
     );
-    assert.ok(down.overview.includes(attentionMessages.dataNotCurrent()));
+    assert.ok(down.overview.includes(advisoryMessages.dataNotCurrent()));
     assert.ok(down.cluster.includes(summaryMessages.critical()));
     assert.ok(down.overview.includes(overviewMessages.unknownCount({ count: guestCount })));
     assert.ok(down.statusBar.text.includes(connectivityAlarmMessages.guestsUnknown({ count: guestCount })));

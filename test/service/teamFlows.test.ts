@@ -15,6 +15,7 @@ import { runPageKey } from '../../src/ui/plans/planPage.ts';
 import { silenceUiMessages } from '../../src/ui/silences/silenceUiMessages.ts';
 import { buildError, FakeConnection } from '../support/fleetBuilders.ts';
 import { type FlowHarness, openFlows } from '../support/flows/flowHarness.ts';
+import type { Answer } from '../support/flows/scriptedHost.ts';
 import { putBackup } from '../support/putGuest.ts';
 import { eventually } from './harness.ts';
 import { enableWrites, type IntentService, startIntentService } from './intentHarness.ts';
@@ -54,7 +55,11 @@ describe('the flows of a shared aggregator', () => {
   });
 
   it('store a repeating silence, unless its schedule is canceled', async () => {
-    const start = [silenceUiMessages.allKinds(), silenceUiMessages.startOnSchedule()];
+    const start = [
+      silenceUiMessages.customSilence(),
+      silenceUiMessages.allKinds(),
+      silenceUiMessages.startOnSchedule(),
+    ];
     await mira.run('alarm.silence', guest(101), ...start, null);
     await mira.run(
       'alarm.silence',
@@ -209,13 +214,43 @@ describe('the flows of a shared aggregator', () => {
     });
 
     it('silence its alarm with a duration and a comment', async () => {
-      await mira.run('alarm.silence', { alarm: alarm()?.id }, '4', 'new PSU');
+      await mira.run('alarm.silence', { alarm: alarm()?.id }, silenceUiMessages.kindScope(), '4', 'new PSU');
       assert.deepEqual(await silences(), [['nodeLost', 'pve3', 'new PSU']]);
     });
 
-    it('silence its alarm from the palette with two answers', async () => {
-      await mira.run('alarm.silence', undefined, 'pve3', '4');
-      assert.deepEqual(await silences(), [['nodeLost', 'pve3', null]]);
+    it('silence all alarms about it from the palette, and end that silence from the alarm', async () => {
+      const scope = silenceUiMessages.objectScope({ object: silenceUiMessages.node({ name: 'pve3' }) });
+      await mira.run('alarm.silence', undefined, 'pve3', scope, '4', '');
+      assert.deepEqual(await silences(), [[null, 'pve3', null]]);
+      await mira.run('alarm.manageSilences', { alarm: alarm()?.id }, 'remove');
+      await mira.until(() => alarm()?.acknowledged === null);
+    });
+
+    it('acknowledge its alarm with the first choice of each prompt', async () => {
+      const first: Answer = ({ choices }) => choices[0] ?? null;
+      await mira.run('alarm.silence', { alarm: alarm()?.id }, first, first, '');
+      await tom.until(() => tom.context.model.cluster(cluster)?.acknowledgements.length === 1);
+      assert.deepEqual(tom.context.model.cluster(cluster)?.silences, []);
+    });
+
+    it('mark it as intentionally off from its alarm, and unmark it from its row', async () => {
+      const object = silenceUiMessages.node({ name: 'pve3' });
+      const marks = () =>
+        mira.context.model
+          .cluster(cluster)
+          ?.intentionallyOff.map(({ name }) => name)
+          .join();
+      const untilRemoved = silenceUiMessages.untilRemoved();
+      await mira.run(
+        'alarm.silence',
+        { alarm: alarm()?.id },
+        silenceUiMessages.markScope({ object }),
+        untilRemoved,
+        '',
+      );
+      await mira.until(() => marks() === 'pve3');
+      await mira.run('alarm.silence', 'node:main.lab/pve3', silenceUiMessages.unmarkScope({ object }));
+      await mira.until(() => marks() === '');
     });
 
     it("load the history of its alarm's page only after the alarm has ended", async () => {
@@ -233,7 +268,12 @@ describe('the flows of a shared aggregator', () => {
     });
 
     it('list alarm kinds by name', async () => {
-      const [kinds] = await mira.run('alarm.silence', 'node:main.lab/pve3', null);
+      const [, kinds] = await mira.run(
+        'alarm.silence',
+        'node:main.lab/pve3',
+        silenceUiMessages.customSilence(),
+        null,
+      );
       assert.ok(kinds?.choices.includes(alarmKind('nodeLost').name) && !kinds.choices.some(isAlarmKind));
     });
 

@@ -230,9 +230,14 @@ export class ClusterCollector {
 
   /** Sets the acknowledgements, the silences, and the nodes that are intentionally off. They persist across rounds. */
   setSuppressions(suppressions: Suppressions): void {
-    const { acknowledgements, silences, intentionallyOff } = this.#records.clusters[0] ?? {};
-    if (!deepEqual({ acknowledgements, silences, intentionallyOff }, suppressions))
-      this.#updateCluster(suppressions);
+    const { acknowledgements, silences, intentionallyOff, dismissals } = this.#records.clusters[0] ?? {};
+    if (
+      !deepEqual(
+        { acknowledgements, silences, intentionallyOff, ...(dismissals && { dismissals }) },
+        suppressions,
+      )
+    )
+      this.#updateCluster({ ...(dismissals && { dismissals: undefined }), ...suppressions });
   }
 
   /** Sets the storages that will be full soon. They persist across rounds. Returns whether they have changed. */

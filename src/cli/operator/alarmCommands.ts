@@ -4,7 +4,9 @@ import { systemClock } from '../../base/clock.ts';
 import { formatDuration } from '../../base/format.ts';
 import { formatDayAndTime } from '../../base/formatTime.ts';
 import { isUnsupportedRoute, ServerRejectionError } from '../../client/apiCaller.ts';
+import { toFleetError } from '../../client/clientError.ts';
 import { acknowledgementRoutes } from '../../contract/acknowledgementRoutes.ts';
+import { attentionRoutes } from '../../contract/attentionRoutes.ts';
 import { limitedKeyReason } from '../../contract/clusterLimit.ts';
 import { sharedAcknowledgementSchema, silenceSchema } from '../../contract/model/alarms/acknowledgement.ts';
 import { type AlarmSeverity, alarmSeverities, isAtLeast } from '../../contract/model/alarms/alarmSeverity.ts';
@@ -13,11 +15,12 @@ import { mountMarkName } from '../../contract/model/alarms/suppressionScope.ts';
 import { dataStatusSchema } from '../../contract/model/fleetQueries.ts';
 import { queryRoutes } from '../../contract/queryRoutes.ts';
 import { toWire } from '../../contract/wireNames.ts';
+import { advisoryIdOf } from '../../domain/alarms/alarmIds.ts';
 import { procedures } from '../../domain/alarms/procedures.ts';
 import { CommandError, parseDuration, printNotes, UsageError } from '../commandLine.ts';
 import { exitCodes } from '../exitCodes.ts';
 import { manualPath } from '../manualPath.ts';
-import { readAlarms } from '../readAlarms.ts';
+import { readAlarmList, readAlarms } from '../readAlarms.ts';
 import type { ServerConnection } from '../serverConnection.ts';
 import { isDataPendingAlarm } from '../status/fleetStatus.ts';
 import { defineCommand, withCluster } from './operatorCommand.ts';
@@ -75,18 +78,22 @@ export function alarmGaps(alarms: readonly FleetAlarm[]): (string | false)[] {
   );
 }
 
-export const alarmsCommand = defineCommand<{ readonly minSeverity?: AlarmSeverity }>(
+export const alarmsCommand = defineCommand<{
+  readonly minSeverity?: AlarmSeverity;
+  readonly advisories?: boolean;
+}>(
   (command) =>
-    withCluster(command).addOption(
-      new Option('--min-severity <LEVEL>', messages.severityOption()).choices(alarmSeverities),
-    ),
+    withCluster(command)
+      .addOption(new Option('--min-severity <LEVEL>', messages.severityOption()).choices(alarmSeverities))
+      .option('--advisories', messages.advisoriesOption()),
   async (server, _args, options) => {
     const { cluster, minSeverity = 'info' } = options;
-    const all = await readCurrentAlarms(server, cluster);
+    const advisories = options.advisories ? 'true' : undefined;
+    const { alarms: all, notChecked } = await readAlarmList(server, timeoutMs, { cluster, advisories });
     const alarms = all.filter(({ severity }) => isAtLeast(severity, minSeverity));
     const summary = await server.call(queryRoutes.summary, { query: { cluster } });
     const clusters = summary.clusters.map((row) => dataStatusSchema.parse(row));
-    printResult(options, { alarms, clusters }, () => alarmLines(alarms));
+    printResult(options, { alarms, clusters, notChecked }, () => alarmLines(alarms));
     printRemedies(
       options,
       alarms.map(({ summary: text, remedies, severity, nextStep }) => ({
@@ -97,7 +104,8 @@ export const alarmsCommand = defineCommand<{ readonly minSeverity?: AlarmSeverit
     );
     const pages = new Set(alarms.flatMap(({ kind }) => procedures.get(kind) ?? []).map(manualPath));
     if (showsRemedies(options)) printNotes(...[...pages].map((file) => messages.procedure({ file })));
-    const code = reportGaps(clusters, ...alarmGaps(all));
+    const gaps = notChecked?.map((gap) => `${gap.cluster}: ${gap.reason}`) ?? [];
+    const code = reportGaps(clusters, ...alarmGaps(all), ...gaps);
     if (code === exitCodes.ok && alarms.length === 0) printNotes(messages.noMatches());
     return code;
   },
@@ -111,10 +119,24 @@ export const acknowledgeCommand = defineCommand<SuppressionOptions>(
   async (server, words, options) => {
     // An ID contains spaces, and is often pasted without quotes.
     const id = words.join(' ');
-    const alarm = (await readCurrentAlarms(server, options.cluster)).find(
-      (candidate) => candidate.id === id || shortAlarmId(candidate.id) === id,
-    );
+    const find = (alarms: readonly FleetAlarm[]) =>
+      alarms.find((candidate) => candidate.id === id || shortAlarmId(candidate.id) === id);
+    const { cluster } = options;
+    const alarm =
+      find(await readCurrentAlarms(server, cluster)) ?? find(await readWithAdvisories(server, cluster));
     if (alarm === undefined) throw new CommandError(messages.alarmNotFound({ id }));
+    if (alarm.advisory !== undefined && alarm.cluster !== null) {
+      const { expiresAtMs: untilMs } = commentAndExpiry(options);
+      const body = { id: advisoryIdOf(alarm.id), ...(untilMs !== null && { untilMs }) };
+      const dismissal = await server.call(attentionRoutes.dismissAttention, {
+        params: { cluster: alarm.cluster },
+        body,
+      });
+      printResult(options, dismissal, () => [
+        messages.dismissed({ summary: alarm.summary, time: formatDayAndTime(dismissal.untilMs) }),
+      ]);
+      return exitCodes.ok;
+    }
     const result = await server.acknowledge(alarm.cluster, { alarm: alarm.id, ...commentAndExpiry(options) });
     printResult(options, toWire(sharedAcknowledgementSchema, result), () => [
       messages.acknowledged({ summary: alarm.summary }),
@@ -122,6 +144,19 @@ export const acknowledgeCommand = defineCommand<SuppressionOptions>(
     return exitCodes.ok;
   },
 );
+
+/** Returns no alarms for a server before 0.8.0, which rejects the parameter. */
+async function readWithAdvisories(
+  server: ServerConnection,
+  cluster: string | undefined,
+): Promise<FleetAlarm[]> {
+  try {
+    return (await readAlarmList(server, timeoutMs, { cluster, advisories: 'true' })).alarms;
+  } catch (error) {
+    if (toFleetError(error).httpStatus === 422) return [];
+    throw error;
+  }
+}
 
 type SilenceOptions = SuppressionOptions &
   Partial<Record<'node' | 'guest' | 'storage' | 'backupServer' | 'kind', string>>;

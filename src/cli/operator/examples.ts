@@ -28,7 +28,7 @@ export const examples: Readonly<Record<string, readonly string[]>> = {
   'backup-servers': [''],
   'what-if-lost': ['--cluster prod', '--cluster prod --storage ceph-vm', '--backup-server pbs'],
   runs: ['', '--cluster prod'],
-  alarms: ['', '--min-severity warning'],
+  alarms: ['', '--min-severity warning', '--advisories'],
   acknowledge: ['3f9a01c2 --comment known'],
   silence: ['--node px-04 --for 2h', '--guest web-1 --kind guestDiskFull --for 7d'],
   'what-if': ['px-04', 'px-04 px-05'],

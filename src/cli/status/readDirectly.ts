@@ -7,7 +7,7 @@ import { isStoreDamage, isStoreOutage } from '../../aggregator/store/storeFailur
 import { delay, systemClock } from '../../base/clock.ts';
 import { nullLogger } from '../../base/logger.ts';
 import type { FleetAlarm } from '../../contract/model/alarms/fleetAlarm.ts';
-import { alarmKinds } from '../../domain/alarms/alarmKinds.ts';
+import { ordinaryAlarmKinds } from '../../domain/alarms/alarmKinds.ts';
 import { summarizeCluster } from '../../domain/queries/fleetQueries.ts';
 import type { FleetData } from './fleetStatus.ts';
 import { readStoredState } from './storedState.ts';
@@ -72,7 +72,7 @@ async function readUntilStable({ collector, alarms }: OpenedAggregator, deadline
     keys = (await Promise.all(keys.map((key) => collector.refresh(key)))).flat();
     await alarms.ensureCurrent();
     const ruleCount = keys.flatMap((cluster) =>
-      alarmKinds.filter((kind) => alarms.canConfirmEnd({ cluster, kind })),
+      ordinaryAlarmKinds.filter((kind) => alarms.canConfirmEnd({ cluster, kind })),
     ).length;
     unchangedRounds = ruleCount > maxRuleCount ? 0 : unchangedRounds + 1;
     maxRuleCount = Math.max(maxRuleCount, ruleCount);

@@ -130,7 +130,7 @@ export const clusterSummarySchema = dataStatusSchema.extend({
   health: clusterHealthSchema
     .optional()
     .describe(
-      'The overall state, from its alarms and the age of its data. `needsAttention` means no alarm, but a problem with backups, failure tolerance or a storage forecast. It is `loading` instead of `ok` until these have been read. Absent on older servers.',
+      'The overall state, from its alarms and the age of its data. `needsAttention` means that its only warnings are advisories, such as a missing backup or a filling storage. It is `loading` instead of `ok` until these have been read. Absent on older servers.',
     ),
   backups: backupCountsSchema
     .optional()

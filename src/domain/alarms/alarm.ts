@@ -5,6 +5,7 @@ import type { StateView } from '../../contract/stateView.ts';
 import type { TimedText } from '../../contract/timedText.ts';
 import type { ClusterEntry } from '../model/fleetRecordLookup.ts';
 import { type StateLabel, toMessage } from '../states/states.ts';
+import type { Advisory, AdvisoryFields } from './advisories/advisory.ts';
 import { alarmIdOf } from './alarmIds.ts';
 import { type AlarmKind, alarmKind } from './alarmKinds.ts';
 import type { Acknowledgement } from './suppression/acknowledgement.ts';
@@ -105,6 +106,8 @@ export interface Alarm {
   readonly lastProblem?: Alarm;
   /** For an alarm about a backup server: the ids of the clusters' alarms that it causes. */
   readonly explains?: readonly string[];
+  /** Set for an advisory. */
+  readonly advisory?: AdvisoryFields & Pick<Advisory, 'dismissed'>;
   /** Buttons that fix the problem or show details. */
   readonly actions: readonly ActionButton[];
   /** For an offline node: whether HA has recovered all the guests that it can. */

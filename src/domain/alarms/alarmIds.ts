@@ -32,3 +32,9 @@ export function alarmIdOf(kind: AlarmKind, recordId: string, key?: string): stri
 export function kindOfAlarmId(id: string): AlarmKind | undefined {
   return kindsByPrefix.get(id.slice(0, id.indexOf(' ')));
 }
+
+/** Returns the ID by which an advisory is dismissed, given the ID of its alarm. */
+export function advisoryIdOf(alarmId: string): string {
+  const [kind = '', , ...key] = alarmId.split(' ');
+  return key.length === 0 ? kind : key.join(' ');
+}

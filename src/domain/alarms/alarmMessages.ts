@@ -73,6 +73,7 @@ export const alarmStatusMessages = defineMessages('alarmStatus', {
   acknowledged: 'Acknowledged by {user} on {time}.',
   acknowledgedUntil: 'Acknowledged by {user} on {time}. Expires {until}.',
   silenced: 'Silenced by {user} on {time}.',
+  dismissed: 'Silenced by {user} until {day}, unless it gets worse.',
   silencedUntil: 'Silenced by {user} on {time}. Expires {until}.',
   comment: 'Comment: {comment}',
 });

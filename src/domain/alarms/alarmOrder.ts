@@ -2,7 +2,7 @@ import { alarmSeverities } from '../../contract/model/alarms/alarmSeverity.ts';
 import { type Alarm, severityOf } from './alarm.ts';
 import { createImpactCounter } from './alarmImpact.ts';
 import { alarmKind } from './alarmKinds.ts';
-import { needsAttention } from './alarmProminence.ts';
+import { isPresentProblem, needsAttention } from './alarmProminence.ts';
 
 /** The order of alarms and of the clusters that have them. It never depends on acknowledgments. */
 
@@ -49,6 +49,7 @@ export function sortAlarms(
     (a, b) =>
       Number(isSimulated(a)) - Number(isSimulated(b)) ||
       compare(a, b) ||
+      (a.advisory?.rank ?? 0) - (b.advisory?.rank ?? 0) ||
       b.guests.length - a.guests.length ||
       (a.sinceMs ?? Number.POSITIVE_INFINITY) - (b.sinceMs ?? Number.POSITIVE_INFINITY) ||
       (a.id < b.id ? -1 : 1),
@@ -60,23 +61,18 @@ const maxFixedClusters = 8;
 
 /**
  * Sorts clusters for display: real ones before simulated ones, then by their most urgent alarm.
- * Alarms that do not color the cluster are ignored. The sort is stable.
+ * Alarms that do not color the cluster are ignored. Advisories move a cluster only in a long list. The sort is stable.
  *
  * @param alarmsOf returns the sorted alarms of a cluster.
- * @param hasGaps whether a cluster needs attention. In a long list, such clusters follow those with alarms.
  */
 export function sortClusters<
   Entry extends { readonly id: string; readonly connection: { readonly kind: string } },
->(
-  entries: readonly Entry[],
-  alarmsOf: (clusterId: string) => readonly Alarm[],
-  hasGaps: (entry: Entry) => boolean = () => false,
-): Entry[] {
+>(entries: readonly Entry[], alarmsOf: (clusterId: string) => readonly Alarm[]): Entry[] {
   const ranked = entries.map((entry) => ({
     entry,
     isSimulated: entry.connection.kind === 'demo',
-    hasGaps: entries.length > maxFixedClusters && hasGaps(entry),
-    alarms: alarmsOf(entry.id).filter(needsAttention),
+    isLifted: entries.length > maxFixedClusters && alarmsOf(entry.id).some(needsAttention),
+    alarms: alarmsOf(entry.id).filter(isPresentProblem),
   }));
   const compare = byUrgency(ranked.flatMap(({ alarms }) => alarms));
   const compareFirst = ([a]: Alarm[], [b]: Alarm[]): number =>
@@ -88,7 +84,7 @@ export function sortClusters<
         Number(a.isSimulated) - Number(b.isSimulated) ||
         compareFirst(a.alarms, b.alarms) ||
         compareFirst(lastProblems(a.alarms), lastProblems(b.alarms)) ||
-        Number(b.hasGaps) - Number(a.hasGaps),
+        Number(b.isLifted) - Number(a.isLifted),
     )
     .map(({ entry }) => entry);
 }

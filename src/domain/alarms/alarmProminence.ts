@@ -12,6 +12,11 @@ export function needsAttention(alarm: Alarm): boolean {
   return severityOf(alarm) !== 'info' || alarmKind(alarm.kind).hasGuestsDown === true;
 }
 
+/** Whether an alarm reports a present problem that needs attention, rather than a coming one. */
+export function isPresentProblem(alarm: Alarm): boolean {
+  return alarm.advisory === undefined && needsAttention(alarm);
+}
+
 /** Returns the color of an alarm. Informational alarms never have the color of a problem. */
 export function alarmTone(alarm: Alarm): Tone {
   if (severityOf(alarm) !== 'info') return alarm.tone;

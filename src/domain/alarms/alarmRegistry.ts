@@ -3,6 +3,7 @@ import { formatNameList } from '../../base/format.ts';
 import { toFleetId } from '../model/fleetIds.ts';
 import type { ClusterEntry } from '../model/fleetRecordLookup.ts';
 import type { ModelChange } from '../model/modelChange.ts';
+import { advisoryAlarms } from './advisories/advisoryAlarms.ts';
 import { type Alarm, isRisk } from './alarm.ts';
 import { AlarmDelays } from './alarmDelays.ts';
 import { kindOfAlarmId } from './alarmIds.ts';
@@ -13,10 +14,11 @@ import { canBeHeadline, isListedAlarm } from './alarmProminence.ts';
 import type { AlarmSource } from './alarmSource.ts';
 import { mergeLeadingAlarms, staticHeadline } from './alarmText.ts';
 import { clusterAlarms } from './clusterAlarms.ts';
-import { findClusterGaps } from './clusterGaps.ts';
+import { withoutSuperseded } from './listProblems.ts';
 import { reportedClusterAlarms, reportedServerAlarms } from './reportedAlarms.ts';
 import { connectionAlarm, isAggregatorDown } from './rules/connectivityAlarms.ts';
 import { AcknowledgementTracker } from './suppression/acknowledgementTracker.ts';
+import { dismissalOf } from './suppression/dismissals.ts';
 import { sharedAcknowledgements } from './suppression/sharedAcknowledgements.ts';
 import { findSilence } from './suppression/silences.ts';
 
@@ -28,7 +30,7 @@ export class AlarmRegistry {
   readonly acknowledgements = new AcknowledgementTracker();
   readonly #source: AlarmSource;
   readonly #clock: Clock;
-  readonly #cache = new Map<string, readonly Alarm[]>();
+  readonly #cache = new Map<string, Readonly<Record<'raised' | 'shown', readonly Alarm[]>>>();
   readonly #delays = new AlarmDelays();
   #order: { readonly entries: readonly ClusterEntry[]; readonly ordered: readonly ClusterEntry[] } | null =
     null;
@@ -48,8 +50,17 @@ export class AlarmRegistry {
     });
   }
 
-  /** Returns the alarms of a cluster, most severe first. */
+  /** Returns the alarms of a cluster that the views show, most severe first. */
   forCluster(clusterId: string): readonly Alarm[] {
+    return this.#evaluate(clusterId).shown;
+  }
+
+  /** Like {@link forCluster}, but with the alarms that another one states or implies. The API has those too. */
+  raised(clusterId: string): readonly Alarm[] {
+    return this.#evaluate(clusterId).raised;
+  }
+
+  #evaluate(clusterId: string) {
     const cached = this.#cache.get(clusterId);
     if (cached !== undefined) return cached;
     const alarms = sortAlarms(
@@ -62,8 +73,9 @@ export class AlarmRegistry {
     );
     if (this.#source.staleReason(clusterId) === null) this.#clearEndedAcknowledgements(clusterId, alarms);
     this.#firstSeen.set(clusterId, new Map(alarms.map(({ id, sinceMs }) => [id, sinceMs])));
-    this.#cache.set(clusterId, alarms);
-    return alarms;
+    const result = { raised: alarms, shown: withoutSuperseded(this.#source, alarms) };
+    this.#cache.set(clusterId, result);
+    return result;
   }
 
   /** Sets the predicate for alarms that skip their delay, because they were raised elsewhere or before a restart. */
@@ -71,9 +83,9 @@ export class AlarmRegistry {
     this.#delays.isOngoing = isOngoing;
   }
 
-  /** Returns the last result of {@link forCluster}; `undefined` if the cluster has changed since. */
+  /** Returns the last result of {@link raised}; `undefined` if the cluster has changed since. */
   cached(clusterId: string): readonly Alarm[] | undefined {
-    return this.#cache.get(clusterId);
+    return this.#cache.get(clusterId)?.raised;
   }
 
   /** Whether the condition of an alarm holds, but has not lasted long enough to raise it. */
@@ -86,11 +98,7 @@ export class AlarmRegistry {
    */
   sortForDisplay(entries: readonly ClusterEntry[]): readonly ClusterEntry[] {
     if (this.#order?.entries === entries) return this.#order.ordered;
-    const ordered = sortClusters(
-      entries,
-      (id) => this.forCluster(id),
-      ({ id, record }) => findClusterGaps(record, this.#source.failureTolerance(id)) !== null,
-    );
+    const ordered = sortClusters(entries, (id) => this.forCluster(id));
     this.#order = { entries, ordered };
     return ordered;
   }
@@ -148,11 +156,16 @@ export class AlarmRegistry {
   /** Returns the alarms that the cluster's server reports, and otherwise evaluates the rules. */
   #find(clusterId: string): readonly Alarm[] {
     const entry = this.#source.clusterEntry(clusterId);
+    if (entry === undefined) return [];
+    const source = this.#source;
     const nowMs = this.#clock.now();
-    return (
-      (entry === undefined ? null : reportedClusterAlarms(this.#source, entry, nowMs)) ??
-      this.#delays.filter(clusterId, clusterAlarms(this.#source, clusterId, nowMs), nowMs)
+    const alarms =
+      reportedClusterAlarms(source, entry, nowMs) ??
+      this.#delays.filter(clusterId, clusterAlarms(source, clusterId, nowMs), nowMs);
+    const advisories = source.errors.attempt(clusterId, 'advisory rule', () =>
+      advisoryAlarms(source, entry, alarms, nowMs),
     );
+    return [...alarms, ...(advisories ?? [])];
   }
 
   /** Adds to each alarm the acknowledgment or silence that covers it. */
@@ -164,7 +177,9 @@ export class AlarmRegistry {
     return alarms.map((alarm) => ({
       ...alarm,
       acknowledged:
-        this.acknowledgements.find(alarm, shared, nowMs) ?? findSilence(this.#source, entry, alarm, nowMs),
+        this.acknowledgements.find(alarm, shared, nowMs) ??
+        dismissalOf(this.#source, entry, alarm, nowMs) ??
+        findSilence(this.#source, entry, alarm, nowMs),
     }));
   }
 

@@ -6,6 +6,7 @@ import type { NodeDepartures } from '../model/nodeDepartures.ts';
 import type { NodeOutage, NodeShutdown } from '../model/nodeOutages.ts';
 import type { RelatedRecordLookup } from '../model/relatedRecordLookup.ts';
 import type { FailureTolerance } from '../states/failureTolerance.ts';
+import type { AdvisoryChecks } from './advisories/advisory.ts';
 
 /** The part of the fleet model that the alarm rules read. */
 export interface AlarmSource extends RelatedRecordLookup {
@@ -15,6 +16,7 @@ export interface AlarmSource extends RelatedRecordLookup {
   staleReason(clusterId: string): StaleReason | null;
   findings(clusterId: string): readonly Finding[] | undefined;
   failureTolerance(clusterId: string): FailureTolerance | undefined;
+  advisoryChecks(clusterId: string): AdvisoryChecks | undefined;
   health(id: string): Health | undefined;
   outageOf(nodeId: string): NodeOutage | undefined;
   nodeShutdown(nodeId: string): NodeShutdown | undefined;

@@ -1,4 +1,4 @@
-import { formatDayAndTime } from '../../base/formatTime.ts';
+import { formatDay, formatDayAndTime } from '../../base/formatTime.ts';
 import { plainText } from '../../base/text.ts';
 import { countBySeverity } from '../../contract/model/alarms/alarmSeverity.ts';
 import { type Alarm, severityOf } from './alarm.ts';
@@ -23,7 +23,9 @@ export function acknowledgementText({
   comment,
   expiresAtMs,
   silenceId,
+  isDismissal,
 }: Acknowledgement): string {
+  if (isDismissal) return messages.dismissed({ user, day: formatDay(expiresAtMs ?? atMs) });
   const [withoutExpiry, withExpiry] =
     silenceId === undefined
       ? [messages.acknowledged, messages.acknowledgedUntil]

@@ -1,11 +1,13 @@
-import type { AlarmDisplay } from '../../contract/model/alarms/alarmUpdate.ts';
-import type { FleetAlarm } from '../../contract/model/alarms/fleetAlarm.ts';
+import type { AdvisoryDetails, AlarmDisplay } from '../../contract/model/alarms/alarmUpdate.ts';
+import type { AlarmAcknowledgement, FleetAlarm } from '../../contract/model/alarms/fleetAlarm.ts';
 import type { PageAction } from '../../contract/pageElements.ts';
 import type { ClusterEntry } from '../model/fleetRecordLookup.ts';
+import type { AdvisoryFields } from './advisories/advisory.ts';
 import { type Alarm, severityOf } from './alarm.ts';
 import { staticHeadline } from './alarmText.ts';
 import { vmidOf } from './guestNames.ts';
 import { describeRemedies } from './remedies.ts';
+import type { Acknowledgement } from './suppression/acknowledgement.ts';
 
 /** Converts alarms between the domain model and the wire format. */
 
@@ -34,9 +36,18 @@ export function toFleetAlarm(alarm: Alarm, entry: ClusterEntry, firstSeenMs: num
     nextStep: alarm.nextStep,
     ...(remedies.length > 0 && { remedies }),
     guests: toWireGuests(alarm.guests),
+    ...(alarm.advisory && { advisory: { subjects: [...alarm.advisory.subjects] } }),
     sinceMs: Math.min(alarm.sinceMs ?? firstSeenMs, firstSeenMs),
-    acknowledgement: acknowledged,
+    acknowledgement: acknowledged && toWireAcknowledgement(acknowledged, firstSeenMs),
   };
+}
+
+/** A dismissal has no time of its own, so it gets that of its advisory. */
+function toWireAcknowledgement(
+  { isDismissal, ...fields }: Acknowledgement,
+  sinceMs: number,
+): AlarmAcknowledgement {
+  return isDismissal ? { ...fields, atMs: sinceMs } : fields;
 }
 
 /** Caches converted guest lists. An unchanged list is the same array instance, so it is converted only once. */
@@ -62,6 +73,7 @@ function toWireGuests(guests: Alarm['guests']): FleetAlarm['guests'] {
 export function toAlarmDisplay(alarm: Alarm, hasStartTime: boolean): AlarmDisplay {
   const toRecordId = (id: string): string => stripConnectionId(id, alarm.connectionId);
   return {
+    ...(alarm.advisory && { advisory: toAdvisoryDetails(alarm.advisory) }),
     tone: alarm.tone,
     icon: alarm.icon,
     recordId: toRecordId(alarm.recordId),
@@ -79,6 +91,10 @@ export function toAlarmDisplay(alarm: Alarm, hasStartTime: boolean): AlarmDispla
       return shared === null ? [] : [{ label, action: shared }];
     }),
   };
+}
+
+function toAdvisoryDetails({ subjects: _subjects, ...details }: AdvisoryFields): AdvisoryDetails {
+  return details;
 }
 
 /**

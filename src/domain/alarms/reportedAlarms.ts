@@ -27,7 +27,9 @@ export function reportedClusterAlarms(
   const { store, state } = entry.connection.connection;
   const update = store.alarmsOf(entry.record.key);
   if (update === undefined) return null;
-  const reported = update.alarms.map((alarm) => toAlarm(source, entry.connection, alarm, update));
+  const reported = [...update.alarms, ...(update.advisories ?? [])].map((alarm) =>
+    toAlarm(source, entry.connection, alarm, update),
+  );
   const explainsStaleData =
     state.kind === 'live' && reported.some(({ kind }) => alarmKind(kind).scope === 'cluster');
   if (source.staleReason(entry.id) !== null && !explainsStaleData) return null;
@@ -40,6 +42,13 @@ export function reportedClusterAlarms(
     })),
     ...reported.filter((alarm) => !localAlarms.some(({ id }) => id === alarm.id)),
   ];
+}
+
+/** Whether a server reports advisories with its alarms, as it does since 0.8.0. */
+export function reportsAdvisories({ connection: { store } }: ModelConnection): boolean {
+  return [...store.list('clusters').values()].some(
+    ({ key }) => store.alarmsOf(key)?.advisories !== undefined,
+  );
 }
 
 /** Returns the alarms that a server has raised about itself. */
@@ -103,6 +112,7 @@ function toAlarm(
       return local === null ? [] : [{ label, action: local }];
     }),
     ...(alarm.explains && { explains: alarm.explains.map(toLocalId) }),
+    ...(display.advisory && { advisory: { ...display.advisory, subjects: alarm.advisory?.subjects ?? [] } }),
     isRecoveryFinished: display.isRecoveryFinished,
     acknowledged:
       acknowledgement === null

@@ -1,10 +1,12 @@
 import type { Clock } from '../../base/clock.ts';
+import { deepEqual } from '../../base/deepEqual.ts';
 import type { Event } from '../../base/event.ts';
 import { type Disposable, DisposableStore } from '../../base/lifecycle.ts';
 import { loadNaturalCollator } from '../../base/text.ts';
 import { fleetListNames } from '../../contract/model/fleetLists.ts';
 import type { DrainProgress } from '../../contract/model/maintenance.ts';
 import type { Finding } from '../../ha/checks/finding.ts';
+import type { AdvisoryChecks } from '../alarms/advisories/advisory.ts';
 import { AlarmRegistry } from '../alarms/alarmRegistry.ts';
 import { AffectedRecords } from '../model/affectedRecords.ts';
 import { BackgroundQueue, type TimeBudget } from '../model/backgroundQueue.ts';
@@ -52,6 +54,7 @@ export class FleetModel extends EvaluatedRecords implements Disposable {
   readonly alarms: AlarmRegistry;
   /** The queue for computations that must not block the editor. */
   readonly background: BackgroundQueue;
+  readonly #advisoryChecks = new Map<string, AdvisoryChecks>();
   #tickTimer: Disposable | null = null;
   #disposed = false;
 
@@ -66,7 +69,10 @@ export class FleetModel extends EvaluatedRecords implements Disposable {
     this.#events = new ChangeEvents(clock, () => prepareForOneTurn(clock, () => this.prepareAlarms()));
     this.background = new BackgroundQueue(clock, backgroundBudget);
     this.alarms = new AlarmRegistry(this, clock);
-    this.#events.immediate((change) => this.alarms.invalidate(change));
+    this.#events.immediate((change) => {
+      for (const id of change.removed) this.#advisoryChecks.delete(id);
+      this.alarms.invalidate(change);
+    });
     this.alarms.acknowledgements.onDidChange(() => {
       const change = newChange();
       for (const id of this.clusterIds()) change.changed.add(id);
@@ -156,6 +162,19 @@ export class FleetModel extends EvaluatedRecords implements Disposable {
   setFailureTolerance(clusterId: string, state: FailureTolerance | null): void {
     if (this.clusterEntry(clusterId) === undefined) return;
     if (this.results.setFailureTolerance(clusterId, state)) this.#publishChanged([clusterId]);
+  }
+
+  /** Returns the last result of the checks for advisories that need more than the records. */
+  advisoryChecks(clusterId: string): AdvisoryChecks | undefined {
+    return this.#advisoryChecks.get(clusterId);
+  }
+
+  /** Stores the result of those checks. The alarm rules turn its findings into alarms. */
+  setAdvisoryChecks(clusterId: string, checks: AdvisoryChecks): void {
+    if (this.clusterEntry(clusterId) === undefined) return;
+    const before = this.#advisoryChecks.get(clusterId);
+    this.#advisoryChecks.set(clusterId, checks);
+    if (!deepEqual(before?.items, checks.items)) this.#publishChanged([clusterId]);
   }
 
   /** Stores the progress of a cluster's drains, by node name. */

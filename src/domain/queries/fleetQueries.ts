@@ -7,7 +7,7 @@ import type {
   StorageStates,
 } from '../../contract/model/fleetQueries.ts';
 import { type Tone, toneRank } from '../../contract/stateView.ts';
-import { needsAttention } from '../alarms/alarmProminence.ts';
+import { isPresentProblem } from '../alarms/alarmProminence.ts';
 import { mergeLeadingAlarms, staticHeadline } from '../alarms/alarmText.ts';
 import { unlistedCondition } from '../alarms/rules/missingDataAlarms.ts';
 import { displayedState } from '../effective/displayedState.ts';
@@ -82,7 +82,7 @@ function problemsFirst(a: { readonly tone: Tone }, b: { readonly tone: Tone }): 
 /** Returns the totals and the worst problem of a cluster. */
 export function summarizeCluster(model: FleetModel, entry: ClusterEntry, nowMs: number): ClusterSummary {
   const { id } = entry;
-  const worst = mergeLeadingAlarms(model.alarms.forCluster(id).filter(needsAttention));
+  const worst = mergeLeadingAlarms(model.alarms.forCluster(id).filter(isPresentProblem));
   const tolerance = model.failureTolerance(id);
   const context = model.context(id, nowMs);
   const state = context && clusterHealth(model, id, context);

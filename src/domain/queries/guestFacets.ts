@@ -6,15 +6,13 @@ import { displayedResourceState, displayedState } from '../effective/displayedSt
 import { effectiveState } from '../effective/effectiveState.ts';
 import { outagesWithoutQuorum } from '../effective/quorumLoss.ts';
 import type { ClusterEntry, FleetModel } from '../fleet/fleetModel.ts';
+import { oldSnapshotDays } from '../snapshots/removalDate.ts';
 import { hasUsableBackup } from '../states/backupStates.ts';
 import { isProblemTone } from '../states/states.ts';
 import type { Flag } from './filters.ts';
 import type { Facets } from './searchTerms.ts';
 
 /** Determines what the filters of a query see of a guest. */
-
-/** A snapshot counts as old after this many days. */
-export const oldSnapshotDays = 30;
 
 /** A guest's backup job and snapshots, which its record does not contain. */
 export interface GuestProtection extends Pick<Guest, 'backup'> {

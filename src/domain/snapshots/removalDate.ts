@@ -32,3 +32,6 @@ export function isPastRemovalDate(
 ): boolean {
   return removeAfter != null && nowMs >= Date.parse(removeAfter) + dayMs;
 }
+
+/** A snapshot counts as old after this many days. */
+export const oldSnapshotDays = 30;

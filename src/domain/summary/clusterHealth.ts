@@ -1,7 +1,7 @@
 import { joinSentences } from '../../base/text.ts';
 import type { ClusterHealth } from '../../contract/model/fleetQueries.ts';
 import type { StateView, Tone } from '../../contract/stateView.ts';
-import { findClusterGaps } from '../alarms/clusterGaps.ts';
+import { needsAttention } from '../alarms/alarmProminence.ts';
 import type { FleetModel } from '../fleet/fleetModel.ts';
 import type { ClusterContext } from '../model/clusterContext.ts';
 import { freshnessStateMessages } from '../states/freshnessStateMessages.ts';
@@ -25,6 +25,8 @@ const icons: Readonly<Record<ClusterHealth, string>> = {
   ok: 'pass',
 };
 
+const maxNamedAdvisories = 3;
+
 const healthByTone: Readonly<Partial<Record<Tone, ClusterHealth>>> = {
   fail: 'critical',
   warn: 'warning',
@@ -33,7 +35,7 @@ const healthByTone: Readonly<Partial<Record<Tone, ClusterHealth>>> = {
   ok: 'ok',
 };
 
-/** Returns the health of a cluster: that of its alarms and its data, or else whether it needs attention. */
+/** Returns the health of a cluster: that of its alarms and its data. One whose only warnings are advisories needs attention. */
 export function clusterHealth(
   model: FleetModel,
   clusterId: string,
@@ -45,7 +47,7 @@ export function clusterHealth(
   const tone = isFirstRead ? 'busy' : healthTone({ state, context });
   const health = healthByTone[tone] ?? 'unknown';
   if (health === 'ok' && context.cluster.onlyMyGuests) return ownGuestsHealth(model, clusterId, state);
-  const gaps = health === 'ok' ? describeGaps(model, clusterId, context) : '';
+  const gaps = health === 'ok' ? describeAdvisories(model, clusterId) : '';
   const failure = health === 'ok' ? describeFailedChecks(context.cluster) : null;
   if (failure !== null)
     return {
@@ -88,7 +90,7 @@ function ownGuestsHealth(model: FleetModel, clusterId: string, state: StateView)
   };
 }
 
-/** Whether an input of `describeGaps` awaits its first read. */
+/** Whether an input of the advisories awaits its first read. */
 function isBeingChecked(model: FleetModel, clusterId: string, { cluster }: ClusterContext): boolean {
   if (model.awaitsFailureTolerance(clusterId)) return true;
   const { isForecastPending, backups, configProgress } = cluster;
@@ -97,14 +99,13 @@ function isBeingChecked(model: FleetModel, clusterId: string, { cluster }: Clust
   return isForecastPending === true || areBackupsPending || configProgress !== undefined;
 }
 
-function describeGaps(model: FleetModel, clusterId: string, { cluster }: ClusterContext): string {
-  const gaps = findClusterGaps(cluster, model.failureTolerance(clusterId));
-  if (gaps === null) return '';
-  const { fillingStorageCount, backupGapCount, lacksTolerance } = gaps;
+/** Names the most urgent advisories among the warnings of a cluster. */
+function describeAdvisories(model: FleetModel, clusterId: string): string {
+  const warnings = model.alarms.forCluster(clusterId).filter(needsAttention);
+  const count = warnings.length - maxNamedAdvisories;
   return joinSentences(
-    fillingStorageCount === 0 ? null : summaryMessages.fillingStorages({ count: fillingStorageCount }),
-    backupGapCount === 0 ? null : summaryMessages.backupGaps({ count: backupGapCount }),
-    lacksTolerance ? summaryMessages.notTolerated() : null,
+    ...warnings.slice(0, maxNamedAdvisories).map(({ condition }) => `${condition}.`),
+    count > 0 ? summaryMessages.moreAdvisories({ count }) : null,
   );
 }
 

@@ -1,6 +1,6 @@
 import type { StateView } from '../../contract/stateView.ts';
 import { type Tone, toneRank } from '../../contract/stateView.ts';
-import { alarmTone, needsAttention } from '../alarms/alarmProminence.ts';
+import { alarmTone, isPresentProblem } from '../alarms/alarmProminence.ts';
 import { staticHeadline } from '../alarms/alarmText.ts';
 import { hasCephStorage } from '../fleet/cephStorage.ts';
 import type { FleetModel } from '../fleet/fleetModel.ts';
@@ -12,12 +12,12 @@ import { isProblemTone, rollUpIcon, stateView, worstState } from '../states/stat
 import { summaryMessages } from './summaryMessages.ts';
 
 /**
- * Returns the overall state of a cluster: the tone and icon of its most severe alarm, or else its freshness and
+ * Returns the overall state of a cluster: the tone and icon of its most severe alarm that is no advisory, or else its freshness and
  * quorum.
  */
 export function clusterState(model: FleetModel, context: ClusterContext, clusterId: string): StateView {
   const base = worstState(freshnessOrQuorumState(context), context.quorum);
-  const alarm = model.alarms.forCluster(clusterId).find(needsAttention);
+  const alarm = model.alarms.forCluster(clusterId).find(isPresentProblem);
   const [missingDataText] = context.staleReason === null ? describeMissingSections(context.cluster) : [];
   if (alarm !== undefined)
     return {

@@ -14,9 +14,7 @@ export const summaryMessages = defineMessages('summary', {
   ok: 'No alarms',
   incompleteDataNextStep: 'Refresh, or open the cluster page for details.',
   needsAttention: 'Needs attention',
-  backupGaps: 'The backups of {count} {count:guest|guests} are missing or at risk.',
-  fillingStorages: '{count} {count:storage|storages} will be full soon.',
+  moreAdvisories: 'There {count:is|are} {count} more {count:warning|warnings}.',
   onlyGuestsMonitored:
     'Proxbox shows only your guests in {cluster}. It does not monitor the nodes, storages or backups there.',
-  notTolerated: 'A node failure would not be tolerated.',
 });

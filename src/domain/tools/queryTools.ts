@@ -50,9 +50,15 @@ export const queryTools: Readonly<Record<string, QueryTool>> = {
   list_alarms: defineTool(
     'List Alarms',
     messages.alarms(),
-    list.extend({ minSeverity: z.enum(alarmSeverities).optional().describe(messages.minSeverity()) }),
-    async (call, { offset, ...query }) => {
-      const result = await call(alarmRoutes.alarms, { query });
+    list.extend({
+      minSeverity: z.enum(alarmSeverities).optional().describe(messages.minSeverity()),
+      advisories: z.boolean().optional().describe(messages.advisories()),
+    }),
+    async (call, { offset, advisories, ...query }) => {
+      const result = await call(alarmRoutes.alarms, {
+        query: { ...query, ...(advisories && { advisories: 'true' }) },
+        timeoutMs,
+      });
       return { ...result, alarms: result.alarms.slice(offset) };
     },
   ),

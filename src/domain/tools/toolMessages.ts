@@ -33,6 +33,7 @@ export const toolMessages = defineMessages('tool', {
     'Returns the log of a Proxmox task, with its warnings and errors first. Use it to find out why a task failed or warned.',
   alarms:
     'Lists the current alarms of the Proxmox VE clusters, most severe first, with their consequences, the next step, and remedies as commands for the user to run.',
+  advisories: 'Also lists the advisories, which warn of coming problems such as a filling storage.',
   attention:
     'Lists what needs attention before it becomes an alarm, most urgent first: storages that will fill, guests without a usable backup, lost failure tolerance, pending reboots and old snapshots. Remedies are commands for the user to run. The list is incomplete while notChecked has entries or isLoading is true.',
   alarmHistory:

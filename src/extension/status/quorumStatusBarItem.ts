@@ -72,7 +72,7 @@ export class QuorumStatusBarItem implements Disposable {
         'proxbox.cluster.openHaStatus',
         'proxbox.cluster.whatIf',
         'proxbox.view.refresh',
-        'proxbox.alarm.acknowledge',
+        'proxbox.alarm.silence',
         'proxbox.view.openLog',
         'proxbox.connection.test',
       ],

@@ -1,3 +1,5 @@
+import { plainText } from '../../base/text.ts';
+import type { CommandId } from '../../contract/commandIds.ts';
 import { baseAlarmId } from '../../contract/model/alarms/suppressionScope.ts';
 import { maxHistoryGuests } from '../../contract/model/history.ts';
 import type { Block, Line, ListBlock, PageInput, Span } from '../../contract/page.ts';
@@ -16,7 +18,6 @@ import { singleNodeOf } from '../../domain/summary/fleetShape.ts';
 import { nameText } from '../../domain/text/labels.ts';
 import { buttons, text } from '../pages/blocks.ts';
 import type { PageServices } from '../pages/pageController.ts';
-import { commonMessages } from '../text/commonMessages.ts';
 import { alarmFacts, recordLink, severitySpan } from './alarmCells.ts';
 import { alarmViewMessages as messages } from './alarmViewMessages.ts';
 import { ExpandedRows } from './expandedRows.ts';
@@ -26,7 +27,10 @@ import { chooseFix, prepareButtons } from './remedyButtons.ts';
 
 /** Builds the table of active alarms with their details and actions. */
 
-const silenceInput = 'silence';
+const commands: ReadonlyMap<string, CommandId> = new Map<string, CommandId>([
+  ['alarm.silence', 'proxbox.alarm.silence'],
+  ['alarm.unsilence', 'proxbox.alarm.manageSilences'],
+]);
 
 export interface AlarmListOptions {
   /** Omits the header row, for a table that is embedded in another page. */
@@ -54,11 +58,17 @@ export class AlarmList {
     );
   }
 
-  /** Handles the inputs of the table's own controls, and ignores all others. */
-  async handle(input: PageInput): Promise<void> {
+  /** Whether an input comes from the table's own controls. */
+  handles(input: PageInput): boolean {
+    return commands.has(input.name) || this.#expanded.handles(input);
+  }
+
+  /** Handles the inputs of the table's own controls, and ignores all others. Resolves to whether it ran a command. */
+  async handle(input: PageInput): Promise<boolean> {
     this.#expanded.handle(input);
-    if (input.name === silenceInput)
-      await this.#services.run('proxbox.alarm.silence', { alarm: input.value });
+    const command = commands.get(input.name);
+    if (command !== undefined) await this.#services.run(command, { alarm: input.value });
+    return command !== undefined;
   }
 
   /**
@@ -79,6 +89,8 @@ export class AlarmList {
       subject !== null && headline.startsWith(subject)
         ? [object, headline.slice(subject.length)]
         : [headline];
+    const detail =
+      alarm.advisory?.detail == null ? [] : [' ', { muted: plainText(alarm.advisory.detail, 300) }];
     const expander = this.#expanded.expander(id, title, () => [
       ...alarmDetails(model, alarm),
       ...effects.flatMap((effect) => [
@@ -87,18 +99,21 @@ export class AlarmList {
       ]),
     ]);
     const actions = alarmButtons(model, alarm);
-    const fix = chooseFix(actions.slice(0, alarm.actions.length));
+    const fix = chooseFix(actions.slice(0, ownButtons(alarm).length));
     return {
       id,
-      // An acknowledged alarm keeps its severity, but its row is no longer highlighted.
-      ...(acknowledged === null ? { tone: alarmTone(alarm) } : {}),
+      // An acknowledged alarm and an advisory keep their severity, but their rows are not highlighted.
+      ...(acknowledged === null && alarm.advisory === undefined ? { tone: alarmTone(alarm) } : {}),
       expander,
       subject: title,
       severity: [severitySpan(severityOf(alarm))],
       ...(singleNodeOf(model) === undefined && {
         cluster: [recordLink(model, clusterId, alarmSourceName(model, alarm))],
       }),
-      summary: [...summary, ...(expander.details === null ? notes.map((note) => ({ note })) : [])],
+      summary: [
+        ...summary,
+        ...(expander.details === null ? [...detail, ...notes.map((note) => ({ note }))] : []),
+      ],
       age: ageCell(alarm),
       ...(acknowledged !== null && { acknowledgment: [acknowledgmentSpan(acknowledged)] }),
       fix,
@@ -127,7 +142,10 @@ function ageCell(alarm: Alarm): Line {
 }
 
 function acknowledgmentSpan(acknowledged: Acknowledgement): Span {
-  const format = acknowledged.silenceId === undefined ? messages.acknowledgedBy : messages.silencedBy;
+  const format =
+    acknowledged.silenceId === undefined && !acknowledged.isDismissal
+      ? messages.acknowledgedBy
+      : messages.silencedBy;
   return {
     coloredText: format({ user: acknowledged.by }),
     tone: 'unknown',
@@ -158,7 +176,7 @@ export function alarmDetails(model: FleetModel, alarm: Alarm): Block[] {
   if (acknowledged !== null)
     facts.push({ label: messages.acknowledgment(), line: acknowledgementText(acknowledged) });
   const list = alarmButtons(model, alarm);
-  const count = alarm.actions.length;
+  const count = ownButtons(alarm).length;
   return [
     { kind: 'facts', facts },
     buttons(...list.slice(0, count), recentChangesButton(alarm), ...list.slice(count)),
@@ -173,17 +191,22 @@ function recentChangesButton({ clusterId, recordId, guests, actions }: Alarm): A
   return { label: messages.recentChanges(), action };
 }
 
-/** Returns the actions of an alarm, followed by Acknowledge and Silence. */
+/** Ignoring a problem is a scope of Silence, and no button of its own. */
+function ownButtons({ actions }: Alarm): ActionButton[] {
+  return actions.filter(({ action }) => action.kind !== 'ignoreMount' && action.kind !== 'ignoreWarnings');
+}
+
+/** Returns the actions of an alarm, followed by Silence. */
 export function alarmButtons(model: FleetModel, alarm: Alarm): ActionButton[] {
-  const { id, actions, acknowledged } = alarm;
-  const list = prepareButtons(model, actions, alarm.nextStep);
+  const { id, acknowledged } = alarm;
+  const list = prepareButtons(model, ownButtons(alarm), alarm.nextStep);
   // An alarm about the aggregator itself has its exact kind only in its ID.
   const procedure = procedures.get(serverAlarmId(alarm)?.split(' ')[0] ?? alarm.kind);
   if (procedure !== undefined)
     list.push({ label: messages.openProcedure(), action: { kind: 'manual', id: procedure } });
-  if (acknowledged === null)
-    list.push({ label: commonMessages.acknowledge(), action: { kind: 'acknowledge', id } });
-  if (canBeSilenced(alarm))
-    list.push({ label: messages.silence(), action: { kind: 'input', name: silenceInput, value: id } });
+  if (acknowledged === null || canBeSilenced(alarm))
+    list.push({ label: messages.silence(), action: { kind: 'input', name: 'alarm.silence', value: id } });
+  if (acknowledged !== null)
+    list.push({ label: messages.unsilence(), action: { kind: 'input', name: 'alarm.unsilence', value: id } });
   return list;
 }

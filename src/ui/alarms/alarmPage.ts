@@ -125,13 +125,13 @@ class AlarmPage extends BasePage implements PageController {
           : [
               {
                 strong:
-                  alarm.acknowledged.silenceId === undefined
+                  alarm.acknowledged.silenceId === undefined && !alarm.acknowledged.isDismissal
                     ? messages.isAcknowledged()
                     : messages.isSilenced(),
               },
             ]),
       ],
-      buttons: alarm.acknowledged === null ? [acknowledge] : [],
+      buttons: alarm.acknowledged === null && alarm.advisory === undefined ? [acknowledge] : [],
       blocks: alarmDetails(model, alarm).map((block): PageBlock => ({ ...block, id: `alarm-${block.kind}` })),
     };
   }

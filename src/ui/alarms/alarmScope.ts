@@ -32,7 +32,8 @@ export function alarmsOfRecord(model: FleetModel, entry: ClusterEntry, id: strin
   return model.alarms
     .forCluster(entry.id)
     .filter(
-      ({ kind, recordId, guests }) =>
+      ({ kind, recordId, guests, advisory }) =>
+        (node !== undefined && advisory?.nodes.includes(node) === true) ||
         alarmKind(kind).scope === 'cluster' ||
         recordId === id ||
         guests.some((guest) => guest.id === id) ||

@@ -40,6 +40,10 @@ export const alarmViewMessages = defineMessages('alarmView', {
   firstSeen: 'First seen',
   openProcedure: 'Open Manual',
   silence: 'Silence…',
+  unsilence: 'End Silence…',
+  notCheckedCount: 'Not checked ({count})',
+  notCheckedLine: '{subject}: {reason}',
+  olderServer: 'Storage growth, reboots and snapshots need an aggregator of version 0.5.0 or later.',
 
   retry: 'Retry',
   failedChecks: 'Problems in {clusters} may go unnoticed. {cause}',
@@ -69,9 +73,9 @@ export const alarmViewMessages = defineMessages('alarmView', {
 
   appliesTo: 'Applies to',
   remove: 'Remove…',
-  addSilence: 'Silence Alarms…',
-  markIntentionallyOff: 'Mark as Intentionally Off…',
-  silencesExplanation: 'Acknowledgments and silences stop notifications. The alarms stay visible.',
+  addSilence: 'Silence…',
+  silencesExplanation:
+    'This is everything that is silenced or ignored. A silenced alarm stays visible, but sends no notifications.',
   noSilenceMatch: 'No entries match the filters.',
 
   alarmTitle: 'Alarm',

@@ -6,7 +6,7 @@ import { severityOf } from '../../domain/alarms/alarm.ts';
 import { needsAttention } from '../../domain/alarms/alarmProminence.ts';
 import { severityCountsText } from '../../domain/alarms/alarmStatus.ts';
 import { namesOf } from '../../domain/alarms/guestNames.ts';
-import { allClusters } from '../../domain/fleet/clusterNames.ts';
+import { allClusters, selectedClusters } from '../../domain/fleet/clusterNames.ts';
 import { nameText } from '../../domain/text/labels.ts';
 import { BasePage } from '../pages/basePage.ts';
 import { buttons, dropdown, pageButton, tabInput, tabs, text, timeframeDropdown } from '../pages/blocks.ts';
@@ -14,6 +14,7 @@ import { clusterDropdown } from '../pages/clusterDropdown.ts';
 import type { PageContent, PageController, PageServices } from '../pages/pageController.ts';
 import { PagePoller } from '../pages/pagePoller.ts';
 import { type SuppressionRow, suppressionRows } from '../silences/suppressionRows.ts';
+import { AdvisoryReads } from './advisoryReads.ts';
 import { announceAlarms } from './alarmAnnouncement.ts';
 import { type AlarmFilter, matchesFilter, noFilter } from './alarmFilter.ts';
 import { AlarmList } from './alarmList.ts';
@@ -22,6 +23,7 @@ import { alarmViewMessages as messages } from './alarmViewMessages.ts';
 import { ExpandedRows } from './expandedRows.ts';
 import { historyBlocks } from './historyBlocks.ts';
 import { noAlarmsLine } from './noAlarmsLine.ts';
+import { notCheckedSection } from './notCheckedSection.ts';
 import { readAlarmHistory, type ServerHistory } from './readAlarmHistory.ts';
 import { silenceBlocks } from './silenceBlocks.ts';
 
@@ -47,6 +49,7 @@ export function openAlarmsPage(pageKey: string, services: PageServices): PageCon
 class AlarmsPage extends BasePage implements PageController {
   readonly #services: PageServices;
   readonly #list: AlarmList;
+  readonly #advisories: AdvisoryReads;
   readonly #history: PagePoller<readonly ServerHistory[]>;
   readonly #expandedHistory = new ExpandedRows();
   #tab: (typeof tabNames)[number] = 'active';
@@ -60,6 +63,7 @@ class AlarmsPage extends BasePage implements PageController {
     const { model, clock } = services;
     this.#services = services;
     this.#list = new AlarmList(services);
+    this.#advisories = this.disposables.add(new AdvisoryReads(services, () => this.changed.fire()));
     this.#history = this.disposables.add(
       new PagePoller({
         clock,
@@ -120,8 +124,6 @@ class AlarmsPage extends BasePage implements PageController {
     switch (name) {
       case 'addSilence':
         return run('proxbox.alarm.silence', this.#filter.scope);
-      case 'markIntentionallyOff':
-        return run('proxbox.alarm.markIntentionallyOff', this.#filter.scope);
       case 'remove':
         return run('proxbox.alarm.manageSilences', { suppression: value });
       case tabInput:
@@ -152,13 +154,14 @@ class AlarmsPage extends BasePage implements PageController {
         break;
       default:
         if (this.#tab === 'history') this.#expandedHistory.handle(input);
-        else await this.#list.handle(input);
+        else if (await this.#list.handle(input)) this.#advisories.refresh();
     }
     this.changed.fire();
   }
 
   setVisible(isVisible: boolean): void {
     this.#isVisible = isVisible;
+    this.#advisories.setVisible(isVisible && this.#tab === 'active');
     this.#history.setVisible(isVisible && this.#tab === 'history');
   }
 
@@ -245,6 +248,10 @@ class AlarmsPage extends BasePage implements PageController {
     }
     if (visible.length < matching.length)
       blocks.push({ id: 'more', ...buttons(pageButton('more', messages.showMore())) });
+    const { notChecked, isLoading } = this.#advisories.gaps(
+      selectedClusters(model, model.clusterIdOf(scope) ?? scope),
+    );
+    if (!isLoading && notChecked.length > 0) blocks.push(notCheckedSection(notChecked, true));
     return blocks;
   }
 }

@@ -20,6 +20,10 @@ export class ExpandedRows {
     };
   }
 
+  handles({ name }: PageInput): boolean {
+    return name === expandInput;
+  }
+
   /** Toggles a row if the input came from its expander. */
   handle({ name, value }: PageInput): void {
     if (name === expandInput && !this.#ids.delete(value)) this.#ids.add(value);

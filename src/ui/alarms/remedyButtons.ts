@@ -60,8 +60,7 @@ export function prepareButtons(
 export function chooseFix(list: readonly ActionButton[]): ActionButton | undefined {
   // Ignoring a problem is never the suggested fix.
   const available = list.filter(
-    ({ disabledReason, action }) =>
-      disabledReason == null && !['ignoreMount', 'ignoreWarnings', 'dismissLostGuests'].includes(action.kind),
+    ({ disabledReason, action }) => disabledReason == null && action.kind !== 'dismissLostGuests',
   );
   return (
     available.find((button) => isRemedy(button) && !button.needsAccess) ??

@@ -1,6 +1,6 @@
 import { matchesWords } from '../../base/matchesWords.ts';
 import type { ListRow, PageBlock } from '../../contract/page.ts';
-import { buttons, pageButton, text } from '../pages/blocks.ts';
+import { text } from '../pages/blocks.ts';
 import { silenceUiMessages } from '../silences/silenceUiMessages.ts';
 import type { SuppressionRow } from '../silences/suppressionRows.ts';
 import { commonMessages } from '../text/commonMessages.ts';
@@ -28,7 +28,6 @@ export function silenceBlocks(all: readonly SuppressionRow[], filterText: string
           ],
           rows: rows.map(silenceRow),
         },
-    { id: 'add', ...buttons(pageButton('markIntentionallyOff', messages.markIntentionallyOff())) },
   ];
 }
 

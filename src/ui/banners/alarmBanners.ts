@@ -3,7 +3,12 @@ import { timedText } from '../../contract/timedText.ts';
 import { type Alarm, severityOf } from '../../domain/alarms/alarm.ts';
 import { isOutage } from '../../domain/alarms/alarmCauses.ts';
 import { type AlarmKind, alarmKind } from '../../domain/alarms/alarmKinds.ts';
-import { alarmTone, countedAlarms, needsAttention } from '../../domain/alarms/alarmProminence.ts';
+import {
+  alarmTone,
+  countedAlarms,
+  isPresentProblem,
+  needsAttention,
+} from '../../domain/alarms/alarmProminence.ts';
 import { headlineWithAge, staticHeadline } from '../../domain/alarms/alarmText.ts';
 import { allClusters } from '../../domain/fleet/clusterNames.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
@@ -43,7 +48,7 @@ export function alarmBanners(
   }
   const alarms = alarmsInScope(model, scope);
   // Having no spare quorum votes is only an informational alarm, but it still rules out the all-clear.
-  const isAllClear = alarms.every((alarm) => !needsAttention(alarm) && alarm.kind !== 'noVoteMargin');
+  const isAllClear = alarms.every((alarm) => !isPresentProblem(alarm) && alarm.kind !== 'noVoteMargin');
   if (!isAllClear || !isFullyLoaded(model, scope))
     return primaryAlarmBanners(model, alarms, scope, preferredAlarmKinds);
   const { tone, icon, label } = allClearState(model, scope, alarms);
@@ -77,14 +82,15 @@ export function alarmAnnouncement(model: FleetModel, clusters: readonly ClusterE
   );
 }
 
-/** Returns the alarm to show. A cluster-wide outage takes precedence on every tab, because it blocks other fixes. */
+/** Returns the alarm to show. A cluster-wide outage takes precedence on every tab, because it blocks other fixes.
+ * An advisory gets no banner, because it can last for weeks. */
 function primaryAlarm(
   alarms: readonly Alarm[],
   preferredAlarmKinds: readonly AlarmKind[],
 ): Alarm | undefined {
-  const urgent = alarms.filter(needsAttention);
+  const urgent = alarms.filter(isPresentProblem);
   const [worst] = urgent;
-  if (worst === undefined) return alarms[0];
+  if (worst === undefined) return alarms.find(({ advisory }) => advisory === undefined);
   if (worst.tone !== 'warn' && alarmKind(worst.kind).scope === 'cluster') return worst;
   return (
     urgent.find(

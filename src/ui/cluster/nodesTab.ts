@@ -13,7 +13,6 @@ import { allocatedMemoryBytes, memoryAllocation } from '../../domain/fleet/memor
 import { isNodeOffline } from '../../domain/states/nodeStates.ts';
 import { isProblemTone } from '../../domain/states/states.ts';
 import { isClustered } from '../../domain/summary/fleetShape.ts';
-import { AttentionList } from '../attention/attentionList.ts';
 import { capacityMessages } from '../capacity/capacityMessages.ts';
 import { allocationCell, headroomCell } from '../capacity/memoryCells.ts';
 import { clusterCard } from '../haStatus/haCards.ts';
@@ -22,6 +21,7 @@ import { tableRow } from '../haStatus/haTables.ts';
 import { liveMap } from '../map/liveMap.ts';
 import { buttons, columns, liveTable, pageButton, section } from '../pages/blocks.ts';
 import type { PageServices } from '../pages/pageController.ts';
+import { ProblemList } from '../problems/problemList.ts';
 import { DiffedTable } from '../table/diffedTable.ts';
 import { ratioCell } from '../table/tableCells.ts';
 import { commonMessages } from '../text/commonMessages.ts';
@@ -29,25 +29,25 @@ import { ClusterLoad } from './clusterLoad.ts';
 import { clusterPageMessages as messages } from './clusterPageMessages.ts';
 import type { ClusterTabView } from './clusterTabView.ts';
 
-/** Creates the Nodes tab: what needs attention, the map or a table of the nodes, their load, and the cluster's spare memory. */
+/** Creates the Nodes tab: its advisories, the map or a table of the nodes, their load, and the cluster's spare memory. */
 export function nodesTab(services: PageServices, clusterId: string, onChange: () => void): ClusterTabView {
   const { model } = services;
   const load = new ClusterLoad(services, clusterId, onChange);
   const table = new DiffedTable(() => nodeTable(model, model.clusterEntry(clusterId)));
-  const attention = new AttentionList(services, onChange);
+  const problems = new ProblemList(services, onChange);
   let showsTable = false;
   return {
     setVisible(isVisible) {
       load.setVisible(isVisible);
-      attention.setVisible(isVisible);
+      problems.setVisible(isVisible);
     },
     dispose() {
       load.dispose();
-      attention.dispose();
+      problems.dispose();
     },
     async handle(input) {
       if (input.name === 'toggleTable') showsTable = !showsTable;
-      else if (attention.handles(input)) await attention.handle(input);
+      else if (problems.handles(input)) await problems.handle(input);
       onChange();
     },
     blocks: ({ entry }) => {
@@ -62,7 +62,7 @@ export function nodesTab(services: PageServices, clusterId: string, onChange: ()
           id: 'toggleTable',
           ...buttons(pageButton('toggleTable', showsTable ? messages.showMap() : messages.showTable())),
         },
-        ...(attention.hasItems(entry) ? [attention.block([entry], { isBrief: true })] : []),
+        ...(problems.hasItems(entry) ? [problems.block([entry], { isBrief: true })] : []),
         ...load.blocks,
 
         columns(

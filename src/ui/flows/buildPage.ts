@@ -1,6 +1,5 @@
 import type { PageType } from '../host/pageTypes.ts';
 import type { PageController, PageServices } from '../pages/pageController.ts';
-import { setDismissed } from './alarms/dismissAttention.ts';
 import type { FlowContext } from './flowContext.ts';
 
 /** Creates the controller of one type of page. Returns `null` if the key is invalid. */
@@ -23,7 +22,6 @@ export function buildPage(
     clock,
     run: host.runCommand,
     copy: host.copy,
-    setDismissed: (entry, id, isDismissed) => setDismissed(context, entry, id, isDismissed),
     onDidFinishRun: context.runFinished.event,
     drains: context.drains,
     shareSelection: (selectedIds) =>

@@ -5,7 +5,7 @@ import { showAccess } from './access/manageAccess.ts';
 import { acknowledgeAlarm, acknowledgeImmediately } from './alarms/acknowledge.ts';
 import { manageSuppressions, unmarkIntentionallyOff } from './alarms/manageSuppressions.ts';
 import { markIntentionallyOff } from './alarms/markIntentionallyOff.ts';
-import { silence } from './alarms/silenceOneAlarm.ts';
+import { silence } from './alarms/silence.ts';
 import { deleteGuests } from './approvals/deleteGuests.ts';
 import { rejectRequest } from './approvals/rejectRequest.ts';
 import { requestRollback } from './approvals/requestRollback.ts';

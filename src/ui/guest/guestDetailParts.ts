@@ -6,7 +6,7 @@ import type { GuestSnapshotRow, GuestTask } from '../../contract/model/guests/gu
 import type { LoadTimeframe } from '../../contract/model/loadTimeframe.ts';
 import type { Fact } from '../../contract/pageElements.ts';
 import type { ClusterEntry } from '../../domain/fleet/fleetModel.ts';
-import { oldSnapshotDays } from '../../domain/queries/guestFacets.ts';
+import { oldSnapshotDays } from '../../domain/snapshots/removalDate.ts';
 import { stateView } from '../../domain/states/states.ts';
 import { explainFleetError, proxmoxErrorContext } from '../../domain/text/errorText.ts';
 import { nameText } from '../../domain/text/labels.ts';

@@ -10,7 +10,6 @@ import { routes } from '../../contract/routes.ts';
 import { orAsRoot } from '../../domain/fixes/replicationFix.ts';
 import type { ModelConnection } from '../../domain/fleet/fleetModel.ts';
 import { asFleetConnection } from '../asFleetConnection.ts';
-import { AttentionList } from '../attention/attentionList.ts';
 import { connectingContent } from '../banners/connectingContent.ts';
 import type { ChangesPoller, ChangesSnapshot } from '../changes/changesPoller.ts';
 import { consoleRejection, consoleTarget } from '../consoles/consoleTarget.ts';
@@ -23,6 +22,7 @@ import { BasePage } from '../pages/basePage.ts';
 import { tabInput, text } from '../pages/blocks.ts';
 import type { PageContent, PageController, PageServices } from '../pages/pageController.ts';
 import { PagePoller } from '../pages/pagePoller.ts';
+import { ProblemList } from '../problems/problemList.ts';
 import type { GuestActions } from './guestActions.ts';
 import { type GuestTab, guestPageHeader, guestTabs, tabBlocks } from './guestContent.ts';
 import { GuestDetailCache } from './guestDetailCache.ts';
@@ -53,7 +53,7 @@ class GuestPage extends BasePage implements PageController {
   readonly #services: PageServices;
   readonly #poller: Pick<ChangesPoller, 'snapshot'>;
   readonly #view: GuestView;
-  readonly #attention: AttentionList;
+  readonly #problems: ProblemList;
   readonly #lost: LostGuest;
   readonly #detailCache = new GuestDetailCache();
   readonly #detail: PagePoller<GuestDetailResult>;
@@ -102,7 +102,7 @@ class GuestPage extends BasePage implements PageController {
       }),
     );
     this.#view = new GuestView(services.model, guestId);
-    this.#attention = this.disposables.add(new AttentionList(services, () => this.changed.fire(), guestId));
+    this.#problems = this.disposables.add(new ProblemList(services, () => this.changed.fire(), guestId));
     this.#lost = this.disposables.add(
       new LostGuest(services, guestId, this.#view.clusterId ?? '', () => this.changed.fire()),
     );
@@ -148,7 +148,7 @@ class GuestPage extends BasePage implements PageController {
         this.#tab === 'timeline'
           ? (this.#timeline?.blocks(nowMs) ?? [])
           : [
-              ...(this.#tab === 'summary' ? this.#attention.objectBlocks() : []),
+              ...(this.#tab === 'summary' ? this.#problems.objectBlocks() : []),
               ...tabBlocks(this.#tab, view, actions),
             ],
       menuTags: menuTags(this.#services.model, this.pageKey),
@@ -157,7 +157,7 @@ class GuestPage extends BasePage implements PageController {
 
   handle(input: PageInput): void | Promise<void> {
     const { name, value } = input;
-    if (this.#attention.handles(input)) return this.#attention.handle(input);
+    if (this.#problems.handles(input)) return this.#problems.handle(input);
     if (this.#timeline?.handles(input)) return this.#timeline.handle(input);
     if (name === tabInput) this.#selectTab(guestTabs.find((tab) => tab === value) ?? this.#tab);
     if (name === 'timeframe') {
@@ -185,14 +185,14 @@ class GuestPage extends BasePage implements PageController {
     for (const pagePoller of [this.#detail, this.#facts, this.#backups]) pagePoller.setVisible(isVisible);
     this.#isVisible = isVisible;
     this.#lost.update(isVisible);
-    this.#attention.setVisible(isVisible && this.#tab === 'summary');
+    this.#problems.setVisible(isVisible && this.#tab === 'summary');
     this.#timeline?.setVisible(isVisible && this.#tab === 'timeline');
   }
 
   #selectTab(tab: GuestTab): void {
     const { address, clusterId } = this.#view;
     this.#tab = tab;
-    this.#attention.setVisible(this.#isVisible && tab === 'summary');
+    this.#problems.setVisible(this.#isVisible && tab === 'summary');
     if (tab === 'backups') this.#backups.refreshIfVisible();
     if (tab === 'timeline' && address !== null && clusterId !== null)
       this.#timeline ??= this.disposables.add(
@@ -230,7 +230,7 @@ class GuestPage extends BasePage implements PageController {
     this.#lastRun = run;
     if (newest === undefined || this.#detail.value === null) return;
     this.#detail.refreshIfVisible();
-    this.#attention.refresh();
+    this.#problems.refresh();
     if (this.#tab === 'backups') this.#backups.refreshIfVisible();
   }
 

@@ -1,8 +1,8 @@
 import * as z from 'zod';
 import { formatCount } from '../../base/format.ts';
 import { explainUnknownFilter } from '../../domain/queries/filters.ts';
-import { oldSnapshotDays } from '../../domain/queries/guestFacets.ts';
 import { parseQuery, type SearchTerm } from '../../domain/queries/searchTerms.ts';
+import { oldSnapshotDays } from '../../domain/snapshots/removalDate.ts';
 import { guestColumns } from './guestColumns.ts';
 import { guestTableMessages as messages } from './guestTableMessages.ts';
 

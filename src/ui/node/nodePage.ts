@@ -10,7 +10,6 @@ import { notReportedState, stateView } from '../../domain/states/states.ts';
 import { nameText } from '../../domain/text/labels.ts';
 import { explainHiddenData } from '../../ha/checks/missingPrivileges.ts';
 import { alarmsOfRecord } from '../alarms/alarmScope.ts';
-import { AttentionList } from '../attention/attentionList.ts';
 import { connectingContent } from '../banners/connectingContent.ts';
 import { pageBanners } from '../banners/pageBanners.ts';
 import type { ChangesPoller } from '../changes/changesPoller.ts';
@@ -22,6 +21,7 @@ import { BasePage } from '../pages/basePage.ts';
 import { pageButton, tabInput, tabs } from '../pages/blocks.ts';
 import type { ContentBlock, PageContent, PageController, PageServices } from '../pages/pageController.ts';
 import { readOnlyState } from '../pages/readOnlyState.ts';
+import { ProblemList } from '../problems/problemList.ts';
 import { RecentTasks } from '../tasks/recentTasks.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { withHealthyTone } from '../text/healthyState.ts';
@@ -55,7 +55,7 @@ class NodePage extends BasePage implements PageController {
   readonly #services: PageServices;
   readonly #poller: Pick<ChangesPoller, 'snapshot'>;
   readonly #reader: NodeReader;
-  readonly #attention: AttentionList;
+  readonly #problems: ProblemList;
   readonly #tasks: RecentTasks;
   readonly #updates: UpdateStatusPoller;
   /** Created when its tab is first shown. */
@@ -73,7 +73,7 @@ class NodePage extends BasePage implements PageController {
     this.#services = services;
     this.#poller = poller;
     this.#reader = this.disposables.add(new NodeReader(services, nodeId, () => this.changed.fire()));
-    this.#attention = this.disposables.add(new AttentionList(services, () => this.changed.fire(), nodeId));
+    this.#problems = this.disposables.add(new ProblemList(services, () => this.changed.fire(), nodeId));
     this.#tasks = this.disposables.add(new RecentTasks(services, nodeId, () => this.changed.fire()));
     const clusters = () => [services.model.entryOf(nodeId) ?? []].flat();
     this.#updates = this.disposables.add(
@@ -125,7 +125,7 @@ class NodePage extends BasePage implements PageController {
       menuTags: menuTags(model, id),
       summary: messages.summary({ node: name, state: state.label }),
       blocks: [
-        ...(this.#tab === 'summary' ? this.#attention.objectBlocks() : []),
+        ...(this.#tab === 'summary' ? this.#problems.objectBlocks() : []),
         ...this.#blocks(context, nowMs),
       ],
     };
@@ -133,7 +133,7 @@ class NodePage extends BasePage implements PageController {
 
   handle(input: PageInput): void | Promise<void> {
     const { name, value } = input;
-    if (this.#attention.handles(input)) return this.#attention.handle(input);
+    if (this.#problems.handles(input)) return this.#problems.handle(input);
     const command = nodeCommands.get(name);
     if (command !== undefined) return this.#services.run(command, this.pageKey);
     switch (name) {
@@ -253,7 +253,7 @@ class NodePage extends BasePage implements PageController {
   #updateVisibility(): void {
     const tab = this.#isVisible ? this.#tab : null;
     this.#reader.setVisibleTab(tab);
-    this.#attention.setVisible(tab === 'summary');
+    this.#problems.setVisible(tab === 'summary');
     this.#tasks.setVisible(tab === 'tasks');
     this.#updates.setVisible(tab === 'versions');
     this.#guests?.setVisible(tab === 'guests');
@@ -261,7 +261,7 @@ class NodePage extends BasePage implements PageController {
 
   #refresh(): void {
     this.#reader.refresh();
-    this.#attention.refresh();
+    this.#problems.refresh();
     this.#tasks.refresh();
     this.#updates.refresh();
     if (this.#tab === 'guests') this.#guests?.refresh();

@@ -7,8 +7,6 @@ import type { Banner } from '../../contract/pageElements.ts';
 import { toneRank } from '../../contract/stateView.ts';
 import { singleNodeOf } from '../../domain/summary/fleetShape.ts';
 import { announceAlarms } from '../alarms/alarmAnnouncement.ts';
-import { AlarmList } from '../alarms/alarmList.ts';
-import { AttentionList } from '../attention/attentionList.ts';
 import { emptyConnectionBanners, noticeBanners } from '../banners/pageBanners.ts';
 import { tourBlocks } from '../demo/demoTour.ts';
 import { GuestTable } from '../guestTable/guestTable.ts';
@@ -17,6 +15,7 @@ import { BasePage } from '../pages/basePage.ts';
 import { columns, section, text, tiles } from '../pages/blocks.ts';
 import type { PageContent, PageController, PageServices } from '../pages/pageController.ts';
 import { parsePageParams } from '../pages/pageParams.ts';
+import { ProblemList } from '../problems/problemList.ts';
 import { rollingBadge } from '../text/rollingProgress.ts';
 import { clusterFilters } from './clusterFilters.ts';
 import type { ClusterRow } from './clusterRow.ts';
@@ -50,8 +49,7 @@ export function openOverviewPage(pageKey: string, services: PageServices): PageC
 /** The start page: fleet totals, problems, and the clusters or the guests of a single node. */
 class OverviewPage extends BasePage implements PageController {
   readonly #services: PageServices;
-  readonly #alarms: AlarmList;
-  readonly #attention: AttentionList;
+  readonly #problems: ProblemList;
   readonly #rows: ClusterRowCache;
   readonly #maps = new WeakMap<ClusterRow, MapBlock>();
   /** Created when the fleet turns out to be one node. */
@@ -65,8 +63,7 @@ class OverviewPage extends BasePage implements PageController {
     const { model, clock } = services;
     this.#services = services;
     this.#order = order;
-    this.#alarms = new AlarmList(services);
-    this.#attention = this.disposables.add(new AttentionList(services, () => this.changed.fire()));
+    this.#problems = this.disposables.add(new ProblemList(services, () => this.changed.fire()));
     this.#rows = new ClusterRowCache(model, clock);
 
     this.disposables.add(model.onDidChangeSync((change) => this.#rows.invalidate(change)));
@@ -114,9 +111,7 @@ class OverviewPage extends BasePage implements PageController {
       blocks: [
         ...tourBlocks(model),
         ...(rows.length === 0 ? [] : [tiles('totals', ...fleetTotals(model, rows))]),
-        this.#attention.block(entries, {
-          fleet: { clusters: visibleRows, alarmList: this.#alarms, notices },
-        }),
+        this.#problems.block(entries, { notices }),
         this.#clusterSection(rows, visibleRows, nowMs),
         ...this.#mapBlocks(visibleRows),
       ],
@@ -132,14 +127,14 @@ class OverviewPage extends BasePage implements PageController {
     const column = name === 'sort' ? columnIds.find((id) => id === value) : undefined;
     if (column !== undefined) this.#order = nextOrder(this.#order, column);
     else if (name === 'filter') this.#filter = value;
-    else await (this.#attention.handles(input) ? this.#attention : this.#alarms).handle(input);
+    else await this.#problems.handle(input);
     this.changed.fire();
   }
 
   setVisible(isVisible: boolean): void {
     this.#isVisible = isVisible;
     this.#guests?.setVisible(isVisible && singleNodeOf(this.#services.model) !== undefined);
-    this.#attention.setVisible(isVisible);
+    this.#problems.setVisible(isVisible);
   }
 
   #singleNodeContent(row: ClusterRow, notices: readonly Banner[], nowMs: number): PageContent {
@@ -153,10 +148,7 @@ class OverviewPage extends BasePage implements PageController {
       summary: announceAlarms(model, alarms),
       blocks: [
         tiles('totals', ...singleNodeTiles(model, row)),
-        this.#attention.block([row.entry], {
-          isBrief: true,
-          fleet: { clusters: [row], alarmList: this.#alarms, notices: [] },
-        }),
+        this.#problems.block([row.entry], { isBrief: true, notices: [] }),
         ...this.#guests.blocks(nowMs, { isCompact: true }),
       ],
     };

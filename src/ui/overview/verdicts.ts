@@ -108,7 +108,9 @@ export function backupVerdict({
   if (onlyMyGuests) return notMonitored;
   const { ok, total, missing, atRisk, awaitingFirst } = counts;
   const label = counts.unknown === total ? null : backedUpFraction(ok, total);
-  const alarm = countedAlarms(alarms).find(({ kind }) => alarmKind(kind).area === 'backups');
+  const alarm = countedAlarms(alarms).find(
+    ({ kind, advisory }) => advisory === undefined && alarmKind(kind).area === 'backups',
+  );
   if (alarm !== undefined)
     return { label: label ?? alarmKind(alarm.kind).name, tone: alarm.tone, hint: staticHeadline(alarm) };
   if (guests?.total === 0) return notApplicable(messages.noGuests());

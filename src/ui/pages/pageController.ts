@@ -6,7 +6,6 @@ import type { PageBlock, PageHead, PageInput } from '../../contract/page.ts';
 import type { Banner, TableModel, TablePatch } from '../../contract/pageElements.ts';
 import type { StateView } from '../../contract/stateView.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
-import type { ClusterEntry } from '../../domain/model/fleetRecordLookup.ts';
 import type { ActiveDrains } from '../operations/activeDrains.ts';
 
 /** The interfaces between a page's logic and the host that displays it in a webview. */
@@ -70,8 +69,6 @@ export interface PageServices {
   readonly clock: Clock;
   /** Runs an extension command. The command reports its own errors. */
   readonly run: (command: CommandId, argument?: unknown) => Promise<void>;
-  /** Silences an item that needs attention, or ends its silence. It rejects with a message for the user. */
-  readonly setDismissed?: (entry: ClusterEntry, itemId: string, isDismissed: boolean) => Promise<void>;
   /** Copies text to the clipboard. */
   readonly copy: (text: string) => Promise<void>;
   /** Lets commands from the Command Palette and from row menus act on the page's selected guests. */

@@ -1,5 +1,4 @@
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
-import { intentionallyOffMarkOf } from '../../domain/model/intentionallyOff.ts';
 import { isNodeOffline } from '../../domain/states/nodeStates.ts';
 import { isClustered, offersCreation, showsOnlyGuests, usesHa } from '../../domain/summary/fleetShape.ts';
 import { isInMaintenance } from '../../ha/prediction/maintenanceState.ts';
@@ -41,13 +40,6 @@ const clusterTests = {
   offlineNode: hasOfflineNode,
   offlineDemoNode: (model, entry) => entry.connection.kind === 'demo' && hasOfflineNode(model, entry),
   nodeInMaintenance: (model, entry) => nodesOf(model, entry).some((node) => isInMaintenance(node) === true),
-  intentionallyOff: (model, entry) =>
-    nodesOf(model, entry).some(
-      ({ name }) => intentionallyOffMarkOf(entry.record, 'node', name) !== undefined,
-    ) ||
-    [...model.index(entry.id).ids.storage].some(
-      (id) => intentionallyOffMarkOf(entry.record, 'storage', model.storage(id)?.name ?? '') !== undefined,
-    ),
   pausedGuest: (model, { id }) =>
     hasUnusualGuest(model, id, (guestId) => {
       const guest = model.guest(guestId);
@@ -78,7 +70,6 @@ export function paletteContext(model: FleetModel, nowMs: number): Readonly<Recor
     creation: entries.length === 0 || entries.some(offersCreation),
     node: !showsOnlyGuests(entries),
     aggregator: model.connections.some(({ kind }) => kind === 'aggregator'),
-    alarm: model.alarms.all().length > 0,
     silence: suppressionRows(model, null, nowMs).length > 0,
   };
   return Object.fromEntries(Object.entries(values).map(([key, value]) => [`proxbox.has.${key}`, value]));

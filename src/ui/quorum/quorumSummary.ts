@@ -238,7 +238,6 @@ function healthyLabel(model: FleetModel, nowMs: number): Label {
   const healths = contexts.map(({ entry, context }) => clusterHealth(model, entry.id, context));
   const gap =
     healths.find(isPartlyChecked) ??
-    healths.find(({ health }) => health === 'needsAttention') ??
     healths.find(({ health }) => health === 'unknown') ??
     healths.find(({ health }) => health === 'loading');
   const status = gap === undefined ? text : `${text} · ${gap.label}`;
@@ -300,7 +299,7 @@ function tooltip(model: FleetModel, alarms: readonly Alarm[], nowMs: number, lin
         ]),
     link(commonMessages.refresh(), 'proxbox.view.refresh'),
     ...(alarms.some(({ acknowledged }) => acknowledged === null)
-      ? [link(commonMessages.acknowledge(), 'proxbox.alarm.acknowledge')]
+      ? [link(statusBarMessages.silence(), 'proxbox.alarm.silence')]
       : []),
     link(commonMessages.openLog(), 'proxbox.view.openLog'),
   ];

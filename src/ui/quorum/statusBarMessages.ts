@@ -17,6 +17,7 @@ export const statusBarMessages = defineMessages('statusBar', {
   tooltipNoClusters: 'No clusters have been loaded.',
   testConnection: 'Test Connection',
   haStatus: 'HA Status',
+  silence: 'Silence…',
   whatIf: 'What If',
   spareVotes: 'Spare votes',
   nodeFailure: 'Node failure',

@@ -2,7 +2,7 @@ import { compareNatural } from '../../base/text.ts';
 import type { PageBlock, PageInput } from '../../contract/page.ts';
 import type { ActionButton, ActionMenu } from '../../contract/pageElements.ts';
 import type { RollingPreview } from '../../contract/rolling/rollingPreview.ts';
-import { needsAttention } from '../../domain/alarms/alarmProminence.ts';
+import { isPresentProblem } from '../../domain/alarms/alarmProminence.ts';
 import { clusterDisplayName } from '../../domain/fleet/clusterNames.ts';
 import type { ClusterEntry } from '../../domain/fleet/fleetModel.ts';
 import { stateView } from '../../domain/states/states.ts';
@@ -149,7 +149,7 @@ export class PreviewPage extends BasePage implements PageController {
   /** Identifies the offline nodes, the alarms and the missing write access that can change the verdict. */
   #problems(): string {
     const { model } = this.#services;
-    const alarms = model.alarms.forCluster(this.#clusterId).filter(needsAttention);
+    const alarms = model.alarms.forCluster(this.#clusterId).filter(isPresentProblem);
     const isReadOnly = readOnlyState(model, this.#clusterId).length > 0;
     return [isReadOnly, ...model.offlineNodes(this.#clusterId), ...alarms.map(({ id }) => id)].sort().join();
   }

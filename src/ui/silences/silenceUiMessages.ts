@@ -49,7 +49,7 @@ export const silenceUiMessages = defineMessages('silenceUi', {
     "This object is marked as intentionally off in the aggregator's configuration file, so it cannot be unmarked here. Remove it from that file.",
 
   selectEntryToRemove: 'Select an entry to remove',
-  noEntries: 'There are no acknowledgments, silences or objects marked as intentionally off.',
+  noEntries: 'Nothing is silenced or ignored.',
   confirmRemove: 'Remove this entry?',
   remove: 'Remove',
 
@@ -60,6 +60,7 @@ export const silenceUiMessages = defineMessages('silenceUi', {
   scope: '{cluster}: {criteria}',
   acknowledgementType: 'Acknowledgment',
   localAcknowledgementType: 'Local acknowledgment',
+  dismissalType: 'Silenced until it gets worse',
   silenceType: 'Silence',
   scheduledSilenceType: 'Silence starting {time}',
   repeatingSilenceType: 'Repeating silence ({schedule}), next starting {time}',
@@ -78,7 +79,19 @@ export const silenceUiMessages = defineMessages('silenceUi', {
   notConnected: 'The change was not saved because {connection} is not connected. Reconnect and try again.',
   notSupported:
     'The change was not saved because {connection} does not support this feature. Connect to an up-to-date aggregator with a store configured.',
-  selectAlarmToSilence: 'Select the alarm to silence',
+  occurrenceScope: 'This Alarm',
+  occurrenceDetail: 'It notifies again if it gets worse. Other operators see that you have acknowledged it.',
+  kindScope: 'This Alarm, Also If It Returns',
+  kindDetail: 'It sends no notifications, even if it gets worse.',
+  objectScope: 'All Alarms About {object}',
+  objectDetail: 'Use this for planned work.',
+  mountScope: 'The File System {mountPoint}',
+  warningsScope: '{count:This Warning|These Warnings} in All Backups',
+  ignoreDetail: 'It is ignored, and raises no alarm.',
+  offScope: 'A Node or Storage That Is Intentionally Off…',
+  markScope: 'Mark {object} as Intentionally Off',
+  unmarkScope: 'Unmark {object} as Intentionally Off',
+  offDetail: 'Being off then raises no alarm, unless guests are down.',
   customSilence: 'Other Alarms or Times…',
   customSilenceDetail:
     'Silence a cluster, node, storage, guest or backup server, now or later, with a comment.',

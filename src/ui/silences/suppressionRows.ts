@@ -1,4 +1,4 @@
-import { formatDayAndTime } from '../../base/formatTime.ts';
+import { formatDay, formatDayAndTime } from '../../base/formatTime.ts';
 import { plainText } from '../../base/text.ts';
 import { guestLabel, type NamedGuest } from '../../contract/guestName.ts';
 import type {
@@ -38,6 +38,7 @@ export type SuppressionTarget =
       readonly connection: ModelConnection;
       readonly item: Pick<SharedAcknowledgement, 'alarm' | 'atMs'>;
     }
+  | { readonly type: 'dismissal'; readonly entry: ClusterEntry; readonly id: string }
   | { readonly type: 'silence'; readonly entry: ClusterEntry; readonly item: Silence }
   | { readonly type: 'backupServer'; readonly connection: ModelConnection; readonly item: Silence }
   | { readonly type: 'mark'; readonly entry: ClusterEntry; readonly item: IntentionallyOffMark };
@@ -181,7 +182,7 @@ function clusterRows(model: FleetModel, entry: ClusterEntry, nowMs: number): Sup
   const toLocal = (ms: number): number => model.toLocalTime(connection.id, ms);
   const acknowledgements = record.acknowledgements.map((item): SuppressionRow => {
     const alarm = model.alarms
-      .forCluster(entry.id)
+      .raised(entry.id)
       .find((candidate) => baseAlarmId(toSharedAlarm(candidate).alarm) === baseAlarmId(item.alarm));
     const criteria = alarm === undefined ? plainText(item.alarm, 100) : staticHeadline(alarm);
     return {
@@ -214,7 +215,49 @@ function clusterRows(model: FleetModel, entry: ClusterEntry, nowMs: number): Sup
       target: { type: 'mark', entry, item },
     }),
   );
-  return [...acknowledgements, ...silences, ...marks];
+  return [...acknowledgements, ...dismissalRows(model, entry), ...silences, ...marks];
+}
+
+function dismissalRows(model: FleetModel, entry: ClusterEntry): SuppressionRow[] {
+  const alarms = model.alarms.raised(entry.id);
+  // An older server reports a dismissal only with its item.
+  const dismissals =
+    entry.record.dismissals ??
+    alarms.flatMap(({ advisory }) => (advisory?.dismissed ? { id: advisory.id, ...advisory.dismissed } : []));
+  return dismissals.map(({ id, by, untilMs }) => {
+    const alarm = alarms.find(({ advisory }) => advisory?.id === id);
+    const [kind = '', ...subject] = id.split(':');
+    const criteria = alarm?.condition ?? [kindName(kind), ...subject.map(nameText)].join(', ');
+    return {
+      id: `dismissal ${entry.id} ${id}`,
+      label: messages.scope({ cluster: clusterDisplayName(model, entry), criteria }),
+      description: messages.dismissalType(),
+      detail: alarmStatusMessages.dismissed({
+        user: actorName(by),
+        day: formatDay(model.toLocalTime(entry.connection.id, untilMs)),
+      }),
+      target: { type: 'dismissal', entry, id },
+    };
+  });
+}
+
+/** Whether an entry is the one that covers an alarm. */
+export function coversAlarm({ target }: SuppressionRow, alarm: Alarm): boolean {
+  if (target.type === 'local') return target.alarm.id === alarm.id;
+  const connection = 'entry' in target ? target.entry.connection : target.connection;
+  if (connection.id !== alarm.connectionId) return false;
+  switch (target.type) {
+    case 'acknowledgement':
+    case 'aggregator':
+      return baseAlarmId(target.item.alarm) === baseAlarmId(toSharedAlarm(alarm).alarm);
+    case 'dismissal':
+      return target.entry.id === alarm.clusterId && target.id === alarm.advisory?.id;
+    case 'silence':
+    case 'backupServer':
+      return target.item.id === alarm.acknowledged?.silenceId;
+    case 'mark':
+      return false;
+  }
 }
 
 function silenceType({ startsAtMs, atMs, repeat }: Silence, localStartMs: number, nowMs: number): string {

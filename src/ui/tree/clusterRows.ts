@@ -5,7 +5,7 @@ import { formatTimedText } from '../../contract/timedText.ts';
 import type { Alarm } from '../../domain/alarms/alarm.ts';
 import { severityOf } from '../../domain/alarms/alarm.ts';
 import { alarmKind } from '../../domain/alarms/alarmKinds.ts';
-import { canBeHeadline, countedAlarms, needsAttention } from '../../domain/alarms/alarmProminence.ts';
+import { canBeHeadline, countedAlarms, isPresentProblem } from '../../domain/alarms/alarmProminence.ts';
 import { acknowledgedCountText } from '../../domain/alarms/alarmStatus.ts';
 import { mergeLeadingAlarms, rowHeadline, staticHeadline } from '../../domain/alarms/alarmText.ts';
 import type { ClusterEntry, FleetModel, ModelConnection } from '../../domain/fleet/fleetModel.ts';
@@ -188,7 +188,7 @@ function clusterFacts(
           text: treeMessages.possibleDuplicate({ cluster: nameText(cluster.duplicateOf) }),
           shorterTexts: [treeMessages.possibleDuplicateShort()],
         };
-  const persistentAlarm = alarms.find(needsAttention);
+  const persistentAlarm = alarms.find(isPresentProblem);
   return [
     {
       text: staleReason === null ? quorum.shortLabel : quorum.label,

@@ -2,8 +2,7 @@ import type { StateView, Tone } from '../../contract/stateView.ts';
 import { displayedState, isOnOfflineNode } from '../../domain/effective/displayedState.ts';
 import { downGuestMessages, quorumLossMessages } from '../../domain/effective/displayedStateMessages.ts';
 import { clusterDisplayName } from '../../domain/fleet/clusterNames.ts';
-import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
-import { intentionallyOffMarkOf } from '../../domain/model/intentionallyOff.ts';
+import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { guestStateMessages } from '../../domain/states/guestStateMessages.ts';
 import { haManagedState } from '../../domain/states/guestStates.ts';
 import { haResourceStateMessages } from '../../domain/states/haResourceStateMessages.ts';
@@ -115,15 +114,6 @@ export function commonRowParts(
     } as const,
     entry,
   };
-}
-
-/** Returns the context tag of a node or storage that is marked as intentionally off. */
-export function intentionallyOffTag(
-  { record }: Pick<ClusterEntry, 'record'>,
-  type: 'node' | 'storage',
-  name: string,
-): string {
-  return intentionallyOffMarkOf(record, type, name) === undefined ? '' : '+intentionallyOff';
 }
 
 /** Omits "Started" from the description, because the icon shows it and the node name needs the space. */
@@ -242,7 +232,7 @@ function storageRow(model: FleetModel, id: string, rowContext: MemberRowContext)
         { text: '', accessibleText: formatFreeSpace(storage) ?? '' },
         storage.node === null ? treeMessages.shared() : null,
       ],
-      contextValue: `storage${intentionallyOffTag(base.entry, 'storage', storage.name)}${base.demoTag}`,
+      contextValue: `storage${base.demoTag}`,
       kindLabel: commonMessages.storage(),
       open: { kind: 'command', command: 'proxbox.cluster.capacity', argument: id },
     }),

@@ -12,7 +12,7 @@ import { commonMessages } from '../text/commonMessages.ts';
 import { badgeLetter } from '../text/rowFormatting.ts';
 import { alarmOfRow, alarmRowFact } from './alarmIcons.ts';
 import { guestInRow, primaryRecord, rowOf } from './guestPairs.ts';
-import { commonRowParts, intentionallyOffTag, type MemberRowContext } from './memberRows.ts';
+import { commonRowParts, type MemberRowContext } from './memberRows.ts';
 import { categoryFact, stateFact } from './shortLabels.ts';
 import { treeMessages } from './treeMessages.ts';
 import { type RenderedRow, toRow } from './treeRowParts.ts';
@@ -62,7 +62,7 @@ export function nodeRow(
       count === 0 ? null : commonMessages.guestCount({ count }),
       isMaster && worst === undefined ? treeMessages.master() : null,
     ],
-    contextValue: `node${isOffline ? '+lost' : ''}${maintenanceTag}${intentionallyOffTag(entry, 'node', node.name)}${base.demoTag}${hiddenTreeTags([...standaloneTags(entry), ...disabledTags(model, id)])}`,
+    contextValue: `node${isOffline ? '+lost' : ''}${maintenanceTag}${base.demoTag}${hiddenTreeTags([...standaloneTags(entry), ...disabledTags(model, id)])}`,
     collapsible: children?.length ? 'collapsed' : 'none',
     kindLabel: commonMessages.node(),
     open: { kind: 'command', command: 'proxbox.openNode', argument: id },

@@ -3,7 +3,7 @@ import type { NodeUpdates } from '../../contract/model/updateStatus.ts';
 import type { Line, ListBlock, Tile } from '../../contract/page.ts';
 import type { Cell, TableModel, TableRow } from '../../contract/pageElements.ts';
 import { type StateView, type Tone, toneRank } from '../../contract/stateView.ts';
-import { rebootButton } from '../../domain/attention/attentionRemedies.ts';
+import { rebootButton } from '../../domain/alarms/advisories/advisoryFixes.ts';
 import { displayedState } from '../../domain/effective/displayedState.ts';
 import { clusterDisplayName } from '../../domain/fleet/clusterNames.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';

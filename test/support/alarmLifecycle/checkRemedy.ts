@@ -1,5 +1,4 @@
 import assert from 'node:assert/strict';
-import type { Attention } from '../../../src/contract/attentionRoutes.ts';
 import type { IntentRun } from '../../../src/contract/intent/run.ts';
 import type { Remedy } from '../../../src/contract/model/alarms/remedy.ts';
 import { toWireStep } from '../../../src/contract/operate/operationRoutes.ts';
@@ -32,7 +31,7 @@ export async function checkRemedy(
   try {
     await trial.start();
     await trial.raise();
-    const remedies = await readRemedies(site, kind);
+    const remedies = remediesOf(site, kind);
     const remedy = remedies.find((offered) => offered.type === type);
     assert.ok(remedy !== undefined, `no ${type} among ${JSON.stringify(remedies)}`);
     assert.ok(
@@ -57,7 +56,7 @@ export async function checkRemedy(
     await runRemedy(site, remedy, application);
     for (let count = 1; count < (application.times ?? 1); count += 1) {
       await site.run(60_000);
-      const [next = assert.fail('no further remedy')] = await readRemedies(site, kind);
+      const [next = assert.fail('no further remedy')] = remediesOf(site, kind);
       await runRemedy(site, next, application);
     }
     await perform(site, application.after ?? []);
@@ -67,10 +66,8 @@ export async function checkRemedy(
   }
 }
 
-async function readRemedies(site: Site, kind: string): Promise<readonly Remedy[]> {
-  const problem =
-    site.aggregator.alarms.all().find((alarm) => alarm.kind === kind) ??
-    (await site.request<Attention>('GET', '/fleet/attention')).items.find((item) => item.kind === kind);
+function remediesOf(site: Site, kind: string): readonly Remedy[] {
+  const problem = site.aggregator.alarms.withAdvisories.all().find((alarm) => alarm.kind === kind);
   return problem?.remedies ?? [];
 }
 

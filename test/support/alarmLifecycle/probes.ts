@@ -12,7 +12,7 @@ export const alarmProbe: Probe = async (site, kind) => {
   const seen = new Map<string, FleetAlarm>();
   return async () => {
     const { alarms, collector } = site.aggregator;
-    const current = alarms.all().filter((alarm) => alarm.kind === kind);
+    const current = alarms.withAdvisories.all().filter((alarm) => alarm.kind === kind);
     for (const alarm of current) seen.set(incidentKey(alarm), alarm);
     if (current.length > 0) return 'raised';
     return [...seen.values()].every((alarm) => collector.readers.length === 0 || alarms.canConfirmEnd(alarm))
@@ -42,13 +42,19 @@ export const clientProbe: Probe = async (site, kind) => async () => {
   return isRaised ? 'raised' : 'absent';
 };
 
-/** Reads what needs attention. An item is unknown if the list names a gap that the healthy site did not have. */
+/**
+ * Runs all checks for advisories. One is absent if the engine confirms its end, or if the attention view names no gap
+ * that the healthy site did not have.
+ */
 export const attentionProbe: Probe = async (site, kind) => {
   const read = () => site.request<Attention>('GET', '/fleet/attention?maxAgeSeconds=0');
   const usualGaps = new Set((await read()).notChecked.map(({ reason }) => reason));
+  const readEngine = await alarmProbe(site, kind);
   return async () => {
     const { items, notChecked, isLoading } = await read();
+    const visibility = await readEngine();
     if (items.some((item) => item.kind === kind)) return 'raised';
-    return isLoading || notChecked.some(({ reason }) => !usualGaps.has(reason)) ? 'unknown' : 'absent';
+    const hasGap = isLoading || notChecked.some(({ reason }) => !usualGaps.has(reason));
+    return hasGap && visibility !== 'absent' ? 'unknown' : 'absent';
   };
 };

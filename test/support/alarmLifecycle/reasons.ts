@@ -5,5 +5,5 @@ export const reasons = {
   wholeCluster: 'It concerns the whole cluster, which Proxmox cannot rename.',
   noResponse: 'The fault is already the lack of a response.',
   ownState: 'It concerns the aggregator, and reads nothing from Proxmox.',
-  attention: 'Attention items notify no one.',
+  attention: 'Advisories reach only the channels that opt in.',
 } as const;

@@ -32,7 +32,7 @@ export interface RemedyTrial {
   readonly times?: number;
 }
 
-/** The life of one kind of alarm or attention item. `checkScenario.ts` runs it. */
+/** The life of one kind of alarm. `checkScenario.ts` runs it. */
 export interface Scenario {
   readonly site?: SiteOptions;
   /** Runs before the aggregator starts. */

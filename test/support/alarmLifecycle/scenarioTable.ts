@@ -1,4 +1,3 @@
-import type { attentionKinds } from '../../../src/contract/attentionRoutes.ts';
 import type { AlarmKind } from '../../../src/domain/alarms/alarmKinds.ts';
 import type { backupServerKinds, serverKinds } from '../../../src/domain/alarms/kinds/serverKinds.ts';
 import type { Scenario } from './scenario.ts';
@@ -14,13 +13,9 @@ import { replicationScenarios } from './scenarios/replicationScenarios.ts';
 import { serverScenarios } from './scenarios/serverScenarios.ts';
 import { storageScenarios } from './scenarios/storageScenarios.ts';
 
-type Kind =
-  | AlarmKind
-  | keyof typeof serverKinds
-  | keyof typeof backupServerKinds
-  | (typeof attentionKinds)[number];
+type Kind = AlarmKind | keyof typeof serverKinds | keyof typeof backupServerKinds;
 
-/** The scenario of every kind of alarm and attention item. A kind without one does not compile. */
+/** The scenario of every kind of alarm. A kind without one does not compile. */
 export const scenarioTable: Readonly<Record<Kind, Scenario>> = {
   ...haScenarios,
   ...nodeScenarios,

@@ -1,5 +1,8 @@
+import assert from 'node:assert/strict';
 import { groupBy } from '../../../src/base/groupBy.ts';
 import type { ClusterSummary } from '../../../src/contract/model/fleetQueries.ts';
+import { whatIfSchema } from '../../../src/contract/model/whatIf.ts';
+import { parseWire } from '../../../src/contract/wireNames.ts';
 import { type SimBackupJob, type SimGuest, sidOf } from '../../../src/simulator/world/model.ts';
 import { startError } from '../../../src/simulator/world/startError.ts';
 import type { Volume } from '../../../src/simulator/world/volumes.ts';
@@ -116,6 +119,28 @@ export class Judge {
     }
     const loss = problems.find(({ kind }) => kind === 'guestsLost');
     if (loss !== undefined && this.lost.length === 0) story.add('falseLoss', loss.text);
+  }
+
+  /** Asks What If about each node with an HA guest that some node could not start, and tries the promised starts. */
+  async checkPredictions(): Promise<void> {
+    const site = this.#site;
+    const state = site.actualState;
+    if ([...state.nodes.values()].some(({ power }) => power !== 'on')) return;
+    const endangered = listInstances([site]).filter(
+      ({ guest }) =>
+        state.store.resources.has(sidOf(guest)) &&
+        site.nodes.some((node) => startError(state, guest, node) !== null),
+    );
+    for (const [node, instances] of groupBy(endangered, (instance) => instance.node)) {
+      const reply = await site.request('POST', '/fleet/what-if', { cluster: state.name, nodes: [node] });
+      const { resources } = parseWire(whatIfSchema, reply).data ?? assert.fail(JSON.stringify(reply));
+      site.story.add('prediction', node);
+      for (const { guest } of instances) {
+        const { outcome, to = null } = resources.find(({ sid }) => sid === sidOf(guest)) ?? {};
+        const reason = outcome === 'recovers' && to !== null ? startError(state, guest, to) : null;
+        if (reason !== null) site.story.add('brokenPromise', `${labelOf(guest)} on ${to}: ${reason}`);
+      }
+    }
   }
 
   #trackGuests(instances: readonly Instance[], cause: Cause): void {

@@ -15,6 +15,7 @@ export const faultKinds = {
   otherGuestChanged: 'an old document changed another guest with its VMID',
   okWithLostGuest: '"ok" with a lost guest',
   okWithUnstartableGuest: '"ok" with a guest that cannot start',
+  brokenPromise: 'What If promised a start that would fail',
   falseLoss: 'guests were reported as lost, but none was',
   falseUnreachable: 'a running cluster was reported as unreachable',
   futileRemedy: 'a remedy was offered again after it had changed nothing',
@@ -36,6 +37,7 @@ export const keptRules: readonly FaultKind[] = [
   'ranTwice',
   'okWithLostGuest',
   'okWithUnstartableGuest',
+  'brokenPromise',
   'falseLoss',
   'falseUnreachable',
   'internalError',
@@ -46,6 +48,7 @@ export type Topic =
   | 'event'
   | 'problem'
   | 'action'
+  | 'prediction'
   | 'refusal'
   | 'rootShell'
   | 'uninterpreted'

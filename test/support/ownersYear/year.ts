@@ -106,6 +106,7 @@ export class Year {
     const kinds = [...new Set(problems.map(({ kind }) => kind))].join(', ');
     site.story.add('event', `Proxbox shows ${states}${kinds && `, with ${kinds}`}.`);
     judge.checkReport(clusters, problems);
+    await judge.checkPredictions();
     return problems;
   }
 

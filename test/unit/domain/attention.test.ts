@@ -1,11 +1,14 @@
 import assert from 'node:assert/strict';
+import type { Dismissal } from '../../../src/contract/model/alarms/acknowledgement.ts';
 import type { Guest } from '../../../src/contract/model/guests/guest.ts';
 import { testCopyTag } from '../../../src/contract/model/guests/testCopy.ts';
 import { guestCoverageSchema } from '../../../src/contract/model/storage/backupCoverage.ts';
-import { type Dismissal, listItems } from '../../../src/domain/attention/attentionItem.ts';
-import { attentionMessages } from '../../../src/domain/attention/attentionMessages.ts';
-import { type AttentionEvidence, findAttention } from '../../../src/domain/attention/findAttention.ts';
+import { attentionItems, describeGaps, listItems } from '../../../src/domain/advisories/attentionItems.ts';
+import { type AdvisoryEvidence, checkEvidence } from '../../../src/domain/advisories/checkEvidence.ts';
+import { narrowAdvisory } from '../../../src/domain/alarms/advisories/advisoryAlarms.ts';
+import { advisoryMessages } from '../../../src/domain/alarms/advisories/advisoryMessages.ts';
 import { buildFleet, buildGuest, builtAtMs } from '../../support/fleetBuilders.ts';
+import { vmLabel } from '../../support/guestLabels.ts';
 import { openModel } from '../ui/support.ts';
 
 const dayMs = 86_400_000;
@@ -23,27 +26,21 @@ const details = (vmid: number, fields: object = {}) =>
 const storage = (name: string, daysLeft: number | null) =>
   ({ cluster: 'prod', name, node: null, trend: 'growing', bytesPerDay: 1, daysLeft, reason: null }) as const;
 
-async function check(guests: Guest[], evidence: Partial<AttentionEvidence>) {
+async function check(guests: Guest[], evidence: Partial<AdvisoryEvidence>) {
   const { model } = openModel({ demo: { ...buildFleet('prod'), guests } });
-  try {
-    const entry = model.clusterEntry('cluster:demo.prod') ?? assert.fail();
-    return findAttention(
-      model,
-      entry,
-      { forecasts: [], coverage: [], updates: undefined, ...evidence },
-      builtAtMs,
-    );
-  } finally {
-    model.dispose();
-  }
-}
-
-const listed = ({ items }: Awaited<ReturnType<typeof check>>, dismissals: Dismissal[] = []) =>
-  listItems(
-    items.map((item) => ({ ...item, cluster: 'prod' })),
-    dismissals,
+  const entry = model.clusterEntry('cluster:demo.prod') ?? assert.fail();
+  const result = checkEvidence(
+    model,
+    entry,
+    { forecasts: [], coverage: [], updates: undefined, ...evidence },
     builtAtMs,
   );
+  model.setAdvisoryChecks(entry.id, { ...result, isLoading: false });
+  return { model, entry };
+}
+
+const listed = ({ model, entry }: Awaited<ReturnType<typeof check>>, dismissals: Dismissal[] = []) =>
+  listItems(attentionItems(model, entry, dismissals, builtAtMs));
 
 describe('what needs attention', () => {
   it('lists the storage that fills first, then guests without a backup, then the lesser items', async () => {
@@ -83,22 +80,37 @@ describe('what needs attention', () => {
     );
   });
 
+  it("names and fixes only one guest on that guest's page", async () => {
+    const excludedDisks = [{ key: 'scsi1', volume: 'a:b' }];
+    const { model } = await check([withBackup(101, 'usable'), withBackup(102, 'usable')], {
+      coverage: [details(101, { excludedDisks }), details(102, { excludedDisks })],
+    });
+    const alarm = model.alarms.all().find(({ kind }) => kind === 'excludedDisks') ?? assert.fail();
+    const narrowed = narrowAdvisory(model, alarm, 'guest:demo.prod/102') ?? assert.fail();
+    assert.deepEqual(narrowed.params, { guests: vmLabel(102, 'guest-102'), count: 1 });
+    assert.equal(narrowed.advisory?.detail, null);
+    assert.partialDeepStrictEqual(narrowed.actions[0]?.action, { ids: ['guest:demo.prod/102'] });
+    assert.equal(narrowAdvisory(model, alarm, 'node:demo.prod/pve1'), undefined);
+  });
+
   it('says what it could not check', async () => {
     const forecasts = [{ ...storage('new', null), trend: 'tooLittleHistory' } as const];
-    const { items, notChecked } = await check([withBackup(101, 'unknown')], { forecasts });
-    assert.deepEqual(items, []);
-    assert.deepEqual(notChecked, [
-      attentionMessages.storagesNotChecked({ names: 'new' }),
-      attentionMessages.backupsNotChecked({ count: 1 }),
-      attentionMessages.toleranceNotChecked(),
-      attentionMessages.rebootsNotChecked({ names: 'pve1, pve2, pve3', count: 3 }),
-      attentionMessages.guestsNotChecked({ count: 1 }),
-    ]);
+    const result = await check([withBackup(101, 'unknown')], { forecasts });
+    assert.deepEqual(listed(result), []);
+    assert.deepEqual(
+      describeGaps(result.model, [result.entry]).notChecked.map(({ reason }) => reason),
+      [
+        advisoryMessages.backupsNotChecked({ count: 1 }),
+        advisoryMessages.toleranceNotChecked(),
+        advisoryMessages.storagesNotChecked({ names: 'new' }),
+        advisoryMessages.rebootsNotChecked({ names: 'pve1, pve2, pve3', count: 3 }),
+        advisoryMessages.guestsNotChecked({ count: 1 }),
+      ],
+    );
   });
 
   it('keeps an item dismissed until it gets worse or the dismissal expires', async () => {
     const dismiss = (id: string, subjects: string[], untilMs = builtAtMs + 1): Dismissal => ({
-      cluster: 'prod',
       id,
       subjects,
       by: 'mira',

@@ -1,8 +1,7 @@
 import assert from 'node:assert/strict';
-import type { AttentionItem } from '../../../src/contract/attentionRoutes.ts';
+import { type Advisory, advisory } from '../../../src/domain/alarms/advisories/advisory.ts';
 import type { Alarm } from '../../../src/domain/alarms/alarm.ts';
-import { foundItem } from '../../../src/domain/attention/attentionItem.ts';
-import { listProblems } from '../../../src/domain/attention/listProblems.ts';
+import { listProblems } from '../../../src/domain/alarms/listProblems.ts';
 import { buildSite } from '../../support/overviewFleet.ts';
 import { openModel } from '../ui/support.ts';
 
@@ -19,16 +18,14 @@ describe('the list of problems', () => {
       tone: 'warn',
       ...fields,
     });
-    const item = (kind: AttentionItem['kind'], fields: Partial<AttentionItem> = {}) => ({
-      entry,
-      item: {
-        ...foundItem({ kind, severity: 'warning', text: '' }),
-        cluster: 'a',
-        dismissed: null,
-        ...fields,
-      },
-    });
-    return { model, find, outage, warning, item };
+    /** Raises these advisories, and returns their alarms that the views list. */
+    const advise = (...list: (Pick<Advisory, 'kind'> & Partial<Advisory>)[]) => {
+      const message = { code: '', params: {}, text: '' };
+      const items = list.map((fields) => advisory({ message, ...fields }));
+      model.setAdvisoryChecks(entry.id, { items, notChecked: [], isLoading: false });
+      return model.alarms.all().filter((alarm) => items.some(({ id }) => id === alarm.advisory?.id));
+    };
+    return { model, find, outage, warning, advise };
   }
 
   const cases: [string, Partial<Alarm>, number][] = [
@@ -44,7 +41,7 @@ describe('the list of problems', () => {
   for (const [name, fields, count] of cases)
     it(`${count === 1 ? 'merges' : 'separates'} an outage and ${name}`, () => {
       const { model, outage, warning } = open();
-      const { alarms } = listProblems(model, [outage, warning({ kind: 'cephDegraded', ...fields })], []);
+      const alarms = listProblems(model, [outage, warning({ kind: 'cephDegraded', ...fields })]);
       assert.equal(alarms.length, count);
       assert.equal(alarms.flatMap(({ alarm, effects }) => [alarm, ...effects]).length, 2);
     });
@@ -53,11 +50,8 @@ describe('the list of problems', () => {
     const { model, outage, warning } = open();
     const acknowledged = { by: 'mira', atMs: 60_000, comment: null, expiresAtMs: null };
     const rowCount = (fields: Partial<Alarm>) =>
-      listProblems(
-        model,
-        [{ ...outage, acknowledged }, warning({ kind: 'storageUnavailable', ...fields })],
-        [],
-      ).alarms.length;
+      listProblems(model, [{ ...outage, acknowledged }, warning({ kind: 'storageUnavailable', ...fields })])
+        .length;
     assert.deepEqual([{}, { sinceMs: 120_000 }, { sinceMs: 120_000, acknowledged }].map(rowCount), [1, 2, 1]);
   });
 
@@ -65,30 +59,37 @@ describe('the list of problems', () => {
     const { model, warning } = open();
     const effect = warning({ kind: 'backupFailed' });
     const alarm = warning({ id: 'server', kind: 'aggregator', clusterId: null, explains: [effect.id] });
-    assert.deepEqual(listProblems(model, [effect, alarm], []).alarms, [
-      { alarm, effects: [effect], items: [] },
-    ]);
+    assert.deepEqual(listProblems(model, [effect, alarm]), [{ alarm, effects: [effect] }]);
   });
 
-  it('files the loss of failure tolerance under the outage', () => {
-    const { model, outage, item } = open();
-    const { alarms, items } = listProblems(model, [outage], [item('failureTolerance'), item('noBackup')]);
-    assert.deepEqual([alarms[0]?.items, items], [[item('failureTolerance').item], [item('noBackup')]]);
+  it('omits the loss of failure tolerance during an outage, which the API still reports', () => {
+    const { model, outage, advise } = open();
+    const listed = advise({ kind: 'failureTolerance' }, { kind: 'noBackup' });
+    assert.deepEqual(
+      listed.map(({ kind }) => kind),
+      ['noBackup'],
+    );
+    assert.ok(model.alarms.raised(outage.clusterId ?? '').some(({ kind }) => kind === 'failureTolerance'));
   });
 
   it("files a storage's forecast under the warning about its usage", () => {
-    const { model, find, item } = open();
-    const forecast = item('storageFilling', { storage: 'local-lvm', nodes: ['pve1'] });
-    const { alarms, items } = listProblems(model, [find('storageFull')], [forecast]);
-    assert.deepEqual([alarms[0]?.items, items], [[forecast.item], []]);
+    const { model, find, advise } = open();
+    const effects = advise({ kind: 'storageFilling', storage: 'local-lvm', nodes: ['pve1'] });
+    const alarm = find('storageFull');
+    assert.equal(effects.length, 1);
+    assert.deepEqual(listProblems(model, [alarm, ...effects]), [{ alarm, effects }]);
   });
 
   it('omits the forecast only of the storage that is already full', () => {
-    const { model, find, item } = open(0.97);
+    const { model, find, advise } = open(0.97);
     const { name, node } = model.storage(find('storageFull').recordId) ?? assert.fail();
-    const forecasts = [name, 'other'].map((storage) =>
-      item('storageFilling', { storage, nodes: node === null ? [] : [node] }),
+    const forecasts = [name, 'other'].map(
+      (storage) =>
+        ({ kind: 'storageFilling', id: storage, storage, nodes: node === null ? [] : [node] }) as const,
     );
-    assert.deepEqual(listProblems(model, [], forecasts).items, forecasts.slice(1));
+    assert.deepEqual(
+      advise(...forecasts).map((alarm) => alarm.advisory?.id),
+      ['other'],
+    );
   });
 });

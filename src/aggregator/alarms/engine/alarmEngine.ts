@@ -50,6 +50,8 @@ const disarmedLimitMs = 30 * 60_000;
 export class AlarmEngine implements AlarmFeed, AlarmUpdates, Disposable {
   /** The evaluated fleet, for reading only. It is up to date after {@link ensureCurrent}. */
   readonly model: FleetModel;
+  /** The feed that also has the advisories. The engine's own methods omit them, as released clients expect. */
+  readonly withAdvisories: AlarmFeed;
   readonly onDidChange: Event<void>;
   readonly onDidUpdate: Event<AlarmUpdate>;
   readonly #options: AlarmEngineOptions;
@@ -67,7 +69,7 @@ export class AlarmEngine implements AlarmFeed, AlarmUpdates, Disposable {
   #storedAlarms: readonly FleetAlarm[] = [];
   #storedStartTimes: ReadonlyMap<string, number> = new Map();
   #readPending: (waitMs: number) => Promise<FleetAlarm[]> = async () => [];
-  #sortedAlarms: readonly FleetAlarm[] | null = null;
+  #sortedAlarms: Readonly<Record<'all' | 'ordinary', readonly FleetAlarm[]>> | null = null;
   /** `null` while the collector is idle. */
   #session: PollingSession | null = null;
   #batchTimer: Disposable | null = null;
@@ -83,6 +85,14 @@ export class AlarmEngine implements AlarmFeed, AlarmUpdates, Disposable {
     this.#updated = disposables.add(new Emitter<AlarmUpdate>(logListenerError));
     this.onDidChange = this.#changed.event;
     this.onDidUpdate = this.#updated.event;
+    this.withAdvisories = {
+      all: () => this.#sorted().all,
+      canConfirmEnd: (alarm) => this.canConfirmEnd(alarm),
+      statusReadAtMs: (cluster) => this.statusReadAtMs(cluster),
+      isIncomplete: (cluster) => this.isIncomplete(cluster),
+      setServerAlarms: (...args) => this.setServerAlarms(...args),
+      onDidChange: this.onDidChange,
+    };
     this.#source = disposables.add(new CollectorSource(collector, clock));
     this.model = disposables.add(new FleetModel(clock, backgroundBudget));
     this.#predictions = disposables.add(new PredictionMonitor(this.model, clock));
@@ -109,11 +119,7 @@ export class AlarmEngine implements AlarmFeed, AlarmUpdates, Disposable {
   }
 
   all(): readonly FleetAlarm[] {
-    this.#sortedAlarms ??= sortBySeverity([
-      ...[...this.#clusters.values()].flatMap(({ alarms }) => alarms),
-      ...this.#serverAlarms.alarms,
-    ]);
-    return this.#sortedAlarms;
+    return this.#sorted().ordinary;
   }
 
   updates(): AlarmUpdate[] {
@@ -141,7 +147,7 @@ export class AlarmEngine implements AlarmFeed, AlarmUpdates, Disposable {
       this.#clusters
         .get(cluster)
         ?.unconfirmed(stored)
-        .filter((alarm) => !this.#hasDataToEvaluate(entry, alarm)) ?? []
+        .filter((alarm) => isOrdinary(alarm) && !this.#hasDataToEvaluate(entry, alarm)) ?? []
     );
   }
 
@@ -234,7 +240,7 @@ export class AlarmEngine implements AlarmFeed, AlarmUpdates, Disposable {
    * Ceph or disks have not been read, has an alarm of the kind `dataPending`, so that it never looks healthy. Such alarms
    * are neither stored nor sent. An alarm whose end cannot be confirmed stays if the cluster would look better without it.
    */
-  async read(clusterKey?: string): Promise<readonly FleetAlarm[]> {
+  async read(clusterKey?: string, { withAdvisories = false } = {}): Promise<readonly FleetAlarm[]> {
     const [, pending] = await Promise.all([
       this.ensureCurrent(clusterKey),
       clusterKey === undefined ? this.#readPending(this.#options.waitMs) : [],
@@ -245,11 +251,15 @@ export class AlarmEngine implements AlarmFeed, AlarmUpdates, Disposable {
       const nodes = [...this.model.index(entry.id).ids.node].flatMap((id) => this.model.node(id) ?? []);
       const part = pendingPart(entry.record, nodes, this.#session?.isStarting === true);
       const { key } = entry.record;
-      const held = decisiveUnconfirmedAlarms(this.unconfirmed(key), this.#clusters.get(key)?.alarms ?? []);
+      const held = decisiveUnconfirmedAlarms(
+        this.unconfirmed(key),
+        this.#clusters.get(key)?.alarms.filter(isOrdinary) ?? [],
+      );
       return part === null ? held : [...held, dataPendingAlarm(entry.record, part, sinceMs)];
     });
     additions.push(...pending);
-    const alarms = additions.length === 0 ? this.all() : sortBySeverity([...this.all(), ...additions]);
+    const current = this.#sorted()[withAdvisories ? 'all' : 'ordinary'];
+    const alarms = additions.length === 0 ? current : sortBySeverity([...current, ...additions]);
     return clusterKey === undefined ? alarms : alarms.filter(({ cluster }) => cluster === clusterKey);
   }
 
@@ -266,6 +276,16 @@ export class AlarmEngine implements AlarmFeed, AlarmUpdates, Disposable {
     return this.#options.collector.readers
       .map(({ key }) => this.model.clusterEntry(this.clusterId(key)))
       .filter((entry) => entry !== undefined);
+  }
+
+  #sorted(): Readonly<Record<'all' | 'ordinary', readonly FleetAlarm[]>> {
+    if (this.#sortedAlarms !== null) return this.#sortedAlarms;
+    const all = sortBySeverity([
+      ...[...this.#clusters.values()].flatMap(({ alarms }) => alarms),
+      ...this.#serverAlarms.alarms,
+    ]);
+    this.#sortedAlarms = { all, ordinary: all.filter(isOrdinary) };
+    return this.#sortedAlarms;
   }
 
   #keepPolling(): void {
@@ -347,7 +367,7 @@ export class AlarmEngine implements AlarmFeed, AlarmUpdates, Disposable {
     }
     const hasChanged = state.apply({
       entry,
-      ruleAlarms: this.model.alarms.forCluster(entry.id),
+      ruleAlarms: this.model.alarms.raised(entry.id),
       storedStartTimes: this.#storedStartTimes,
       hasEnded: (alarm) => this.#hasDataToEvaluate(entry, alarm),
       nowMs: this.#options.clock.now(),
@@ -378,11 +398,17 @@ export class AlarmEngine implements AlarmFeed, AlarmUpdates, Disposable {
   }
 }
 
-/** Sorts by severity and impact. The sort is stable, so the alarms of a cluster keep their order. */
+function isOrdinary({ advisory }: FleetAlarm): boolean {
+  return advisory === undefined;
+}
+
+/** Sorts by severity and impact, with advisories last. The sort is stable, so the alarms of a cluster keep their order. */
 function sortBySeverity(alarms: FleetAlarm[]): FleetAlarm[] {
   const impactOf = createImpactCounter(alarms, ({ cluster }) => cluster);
   return alarms.sort(
     (a, b) =>
-      alarmSeverities.indexOf(a.severity) - alarmSeverities.indexOf(b.severity) || impactOf(b) - impactOf(a),
+      alarmSeverities.indexOf(a.severity) - alarmSeverities.indexOf(b.severity) ||
+      impactOf(b) - impactOf(a) ||
+      Number(isOrdinary(b)) - Number(isOrdinary(a)),
   );
 }

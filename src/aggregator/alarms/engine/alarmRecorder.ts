@@ -13,7 +13,7 @@ import type { RuleStates } from './ruleStates.ts';
 export interface AlarmRecorderOptions {
   readonly engine: Pick<
     AlarmEngine,
-    'all' | 'canConfirmEnd' | 'observedAtMs' | 'onDidChange' | 'setStoredAlarms'
+    'withAdvisories' | 'canConfirmEnd' | 'observedAtMs' | 'onDidChange' | 'setStoredAlarms'
   >;
   readonly store: AlarmStore;
   readonly ruleStates: Pick<RuleStates, 'save'>;
@@ -140,7 +140,7 @@ export class AlarmRecorder {
 
   /** Compares the current alarms with the open occurrences, and returns the writes that reconcile them. */
   #pendingWrites(): Write[] {
-    const current = this.#options.engine.all();
+    const current = this.#options.engine.withAdvisories.all();
     const currentIds = new Set(current.map(({ id }) => id));
     const writes = [
       ...current.flatMap((alarm) => this.#writesForActive(alarm)),
@@ -188,7 +188,7 @@ export class AlarmRecorder {
   }
 
   #activeRows(): number[] {
-    return this.#options.engine
+    return this.#options.engine.withAdvisories
       .all()
       .flatMap((alarm) =>
         this.#observedAtMs(alarm) === null ? [] : (this.#openOccurrences.get(alarm.id)?.row ?? []),
@@ -214,7 +214,8 @@ export class AlarmRecorder {
 }
 
 function isWorse(alarm: FleetAlarm, previous: FleetAlarm): boolean {
+  const subjectCount = ({ advisory }: FleetAlarm): number => advisory?.subjects.length ?? 0;
   return alarm.severity === previous.severity
-    ? alarm.guests.length > previous.guests.length
+    ? alarm.guests.length > previous.guests.length || subjectCount(alarm) > subjectCount(previous)
     : isAtLeast(alarm.severity, previous.severity);
 }

@@ -46,6 +46,7 @@ export class ClusterAlarmState {
   readonly #openAlarms = new Map<string, FleetAlarm>();
   #firstEvaluationMs: number | null = null;
 
+  /** The alarms with the advisories. */
   get alarms(): readonly FleetAlarm[] {
     return this.#alarms;
   }
@@ -98,10 +99,12 @@ export class ClusterAlarmState {
     const current = new Set(rows.map(({ alarm }) => alarm.id));
     for (const [id, alarm] of this.#openAlarms)
       if (!current.has(id) && hasEnded(alarm)) this.#openAlarms.delete(id);
+    const streamed = rows.map(({ alarm, display }) => ({ ...alarm, display }));
     const update: AlarmUpdate = {
       cluster: entry.record.key,
       utcOffsetMinutes: utcOffsetMinutes(nowMs),
-      alarms: rows.map(({ alarm, display }) => ({ ...alarm, display })),
+      alarms: streamed.filter(({ advisory }) => advisory === undefined),
+      advisories: streamed.filter(({ advisory }) => advisory !== undefined),
     };
     if (deepEqual(update, this.#update)) return false;
     this.#update = update;

@@ -42,6 +42,7 @@ function matches({ row, alarm, endedMs }: AlarmOccurrence, filter: OccurrenceFil
   return (
     (clusters === null || (alarm.cluster !== null && clusters.includes(alarm.cluster))) &&
     (filter.ids?.includes(alarm.id) ?? true) &&
+    (filter.withAdvisories === true || alarm.advisory === undefined) &&
     severities.includes(alarm.severity) &&
     (endedMs ?? sinceMs) >= sinceMs &&
     alarm.sinceMs <= untilMs &&

@@ -4,6 +4,7 @@ import type { Disposable } from '../../../base/lifecycle.ts';
 import type { Logger } from '../../../base/logger.ts';
 import type { IntentionallyOffConfig } from '../../../contract/config/clusterConfig.ts';
 import type {
+  Dismissal,
   IntentionallyOffMark,
   SharedAcknowledgement,
   Silence,
@@ -28,6 +29,7 @@ export interface SuppressionPublisherOptions {
   readonly store: {
     readonly acknowledgements: Pick<Store['acknowledgements'], 'list'>;
     readonly silences: Pick<Store['silences'], 'listSilences' | 'listMarks'>;
+    readonly dismissals: Pick<Store['dismissals'], 'list'>;
   } | null;
   readonly clusters: readonly ConfiguredCluster[];
   readonly collector: Pick<FleetCollector, 'readers' | 'setSuppressions' | 'onDidChange'>;
@@ -37,6 +39,8 @@ export interface SuppressionPublisherOptions {
 
 /** The minimum time between reloads from the store, which pick up other aggregators' changes. */
 const reloadIntervalMs = 2_000;
+/** The same for dismissals, which are not urgent. */
+const dismissalIntervalMs = 30_000;
 
 /** Publishes acknowledgments, silences and marks in the cluster records, where the alarm rules and clients read them. */
 export class SuppressionPublisher implements Disposable {
@@ -49,6 +53,8 @@ export class SuppressionPublisher implements Disposable {
   #acknowledgements: ReadonlyMap<string | null, readonly SharedAcknowledgement[]> = new Map();
   #silences: ReadonlyMap<string | null, readonly Silence[]> = new Map();
   #marks: ReadonlyMap<string | null, readonly IntentionallyOffMark[]> = new Map();
+  #dismissals: ReadonlyMap<string | null, readonly Dismissal[]> = new Map();
+  #dismissalsReadMs = Number.NEGATIVE_INFINITY;
   /** The acknowledgments that have ended but may still be stored, as `<cluster> <time> <alarm>`. */
   readonly #withdrawn = new Set<string>();
   #reloadedMs = Number.NEGATIVE_INFINITY;
@@ -74,7 +80,9 @@ export class SuppressionPublisher implements Disposable {
     const acknowledgements = current(this.#acknowledgements.get(cluster)).filter(
       (item) => !this.#withdrawn.has(acknowledgementKey(cluster, item)),
     );
+    const dismissals = this.#dismissals.get(cluster)?.filter(({ untilMs }) => untilMs > nowMs) ?? [];
     return {
+      ...(dismissals.length > 0 && { dismissals }),
       acknowledgements: [...trimToLimits(acknowledgements)],
       silences: current(this.#silences.get(cluster)).flatMap(
         (silence) => withCurrentWindow(silence, nowMs) ?? [],
@@ -87,12 +95,13 @@ export class SuppressionPublisher implements Disposable {
   }
 
   /** Reads the store and publishes the result. Reloads run in sequence, so an older result never replaces a newer one. */
-  reload(): Promise<void> {
+  reload({ withDismissals = true } = {}): Promise<void> {
     this.#reloadedMs = this.#options.clock.monotonicMs();
+    if (withDismissals) this.#dismissalsReadMs = this.#reloadedMs;
     this.#pendingReloads += 1;
     this.#lastReload = this.#lastReload
       .catch(() => undefined)
-      .then(() => this.#read())
+      .then(() => this.#read(withDismissals))
       .finally(() => {
         this.#pendingReloads -= 1;
         this.#publish();
@@ -123,12 +132,13 @@ export class SuppressionPublisher implements Disposable {
     this.#publishEmitter.dispose();
   }
 
-  async #read(): Promise<void> {
+  async #read(withDismissals: boolean): Promise<void> {
     const { store, clock } = this.#options;
     if (store === null || this.#isDisposed) return;
     this.#acknowledgements = await store.acknowledgements.list(clock.now() - retentionMs);
     this.#silences = await store.silences.listSilences();
     this.#marks = await store.silences.listMarks();
+    if (withDismissals) this.#dismissals = await store.dismissals.list(clock.now());
     const stored = new Set(
       [...this.#acknowledgements].flatMap(([cluster, items]) =>
         items.map((item) => acknowledgementKey(cluster, item)),
@@ -152,7 +162,10 @@ export class SuppressionPublisher implements Disposable {
   #reloadIfDue(): void {
     const { clock, logger } = this.#options;
     if (this.#pendingReloads > 0 || clock.monotonicMs() - this.#reloadedMs < reloadIntervalMs) return;
-    this.reload().catch((error: unknown) => logger.warn('could not read the silences', { error }));
+    const withDismissals = clock.monotonicMs() - this.#dismissalsReadMs >= dismissalIntervalMs;
+    this.reload({ withDismissals }).catch((error: unknown) =>
+      logger.warn('could not read the silences', { error }),
+    );
   }
 }
 

@@ -5,8 +5,8 @@ import type { StorageForecasts } from '../../../contract/attentionRoutes.ts';
 import type { FleetRecords } from '../../../contract/model/fleet.ts';
 import type { ClusterStorage } from '../../../contract/model/storage/storage.ts';
 import type { StorageForecast } from '../../../contract/model/storage/storageForecast.ts';
-import { attentionMessages } from '../../../domain/attention/attentionMessages.ts';
-import { forecastStorage, unknownForecast } from '../../../domain/attention/forecastStorage.ts';
+import { forecastStorage, unknownForecast } from '../../../domain/advisories/forecastStorage.ts';
+import { advisoryMessages } from '../../../domain/alarms/advisories/advisoryMessages.ts';
 import type { ClusterApiClient } from '../clusterApiClient.ts';
 import type { FleetCollector } from '../collector.ts';
 import { detailReadMessages } from '../detailReadMessages.ts';
@@ -58,7 +58,7 @@ export class StorageForecastReader {
           name,
           node,
           ...(this.#clusters.get(cluster)?.forecasts.get(id)?.forecast ??
-            unknownForecast(attentionMessages.historyNotLoaded())),
+            unknownForecast(advisoryMessages.historyNotLoaded())),
         })),
       ),
       isLoading: keys.some((key) => this.#clusters.get(key)?.loading != null),
@@ -69,7 +69,7 @@ export class StorageForecastReader {
   async readOne(key: string, storage: ClusterStorage): Promise<StorageForecast> {
     const { forecasts } = this.#cacheOf(key);
     await this.#refresh(key, forecasts, storage);
-    return forecasts.get(storage.id)?.forecast ?? unknownForecast(attentionMessages.historyNotLoaded());
+    return forecasts.get(storage.id)?.forecast ?? unknownForecast(advisoryMessages.historyNotLoaded());
   }
 
   #cacheOf(key: string): ClusterCache {

@@ -85,6 +85,7 @@ export function buildCluster(
     acknowledgements: previous?.acknowledgements ?? [],
     silences: previous?.silences ?? [],
     intentionallyOff: previous?.intentionallyOff ?? [],
+    ...(previous?.dismissals && { dismissals: previous.dismissals }),
   };
 }
 

@@ -2,6 +2,8 @@ import type { FastifyRequest } from 'fastify';
 import { type AcknowledgeRequest, acknowledgementRoutes } from '../../../contract/acknowledgementRoutes.ts';
 import type { SharedAcknowledgement } from '../../../contract/model/alarms/acknowledgement.ts';
 import { baseAlarmId } from '../../../contract/model/alarms/suppressionScope.ts';
+import { kindOfAlarmId } from '../../../domain/alarms/alarmIds.ts';
+import { isAdvisoryKind } from '../../../domain/alarms/kinds/advisoryKinds.ts';
 import {
   acknowledgementLimits,
   retentionMs,
@@ -57,6 +59,9 @@ async function acknowledge(
   const current = (await readSuppressions(options, cluster)).acknowledgements;
   const note = parseCommentAndExpiry(options, body, clock.now());
   const { alarm } = body;
+  // An acknowledgment would not end when a storage has only days left.
+  if (isAdvisoryKind(kindOfAlarmId(alarm) ?? ''))
+    throw ReplyError.rejection(422, 'is_advisory', silenceMessages.isAdvisory());
   const scope =
     cluster === null
       ? getServerAlarmScope(options, alarm)

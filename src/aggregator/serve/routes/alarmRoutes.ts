@@ -5,16 +5,20 @@ import {
   isAtLeast,
 } from '../../../contract/model/alarms/alarmSeverity.ts';
 import { alarmIdVariants } from '../../../contract/model/alarms/suppressionScope.ts';
+import { describeGaps } from '../../../domain/advisories/attentionItems.ts';
+import type { AdvisoryMonitor } from '../../alarms/advisories/advisoryMonitor.ts';
 import type { AlarmEngine } from '../../alarms/engine/alarmEngine.ts';
 import type { AlarmRecorder } from '../../alarms/engine/alarmRecorder.ts';
 import type { FleetCollector } from '../../collect/collector.ts';
 import { authorize } from '../../identity/authorize.ts';
 import { unknownCluster } from '../replyError.ts';
 import type { RouteRegistrar } from '../routeRegistrar.ts';
+import { checkClusters } from './attentionRoutes.ts';
 import { identityOf } from './identityRoutes.ts';
 
 export interface AlarmRoutesOptions {
   readonly alarms: AlarmEngine;
+  readonly advisories: AdvisoryMonitor;
   readonly recorder: AlarmRecorder | undefined;
   readonly collector: Pick<FleetCollector, 'readers'>;
 }
@@ -24,7 +28,7 @@ const defaultLimit = 200;
 /** Registers the routes for reading the current alarms and their history. */
 export function registerAlarmRoutes(
   registrar: RouteRegistrar,
-  { alarms, recorder, collector }: AlarmRoutesOptions,
+  { alarms, advisories, recorder, collector }: AlarmRoutesOptions,
 ): void {
   const requireCluster = (cluster: string | undefined): void => {
     if (cluster !== undefined && !collector.readers.some(({ key }) => key === cluster))
@@ -35,8 +39,13 @@ export function registerAlarmRoutes(
     requireCluster(query.cluster);
     const severities = selectedSeverities(query);
     const identity = identityOf(request);
-    const current = await alarms.read(query.cluster);
+    const entries =
+      query.advisories === 'true'
+        ? await checkClusters({ alarms, advisories }, request, query.cluster, null)
+        : null;
+    const current = await alarms.read(query.cluster, { withAdvisories: entries !== null });
     return {
+      ...(entries !== null && describeGaps(alarms.model, entries)),
       alarms: current.filter(
         ({ cluster, severity }) => authorize(identity, 'view', { cluster }) && severities.includes(severity),
       ),
@@ -52,6 +61,7 @@ export function registerAlarmRoutes(
       clusters: cluster === undefined ? identityOf(request).clusters : [cluster],
       severities: selectedSeverities(query),
       ids: query.id === undefined ? undefined : alarmIdVariants(query.id),
+      withAdvisories: query.advisories === 'true',
       sinceMs: since,
       untilMs: until,
       beforeRow: before === undefined ? undefined : Number(before),

@@ -10,8 +10,8 @@ import { toProtection } from '../../../domain/queries/guestFacets.ts';
 import { explainImpossibleFilter, queryGuests } from '../../../domain/queries/guestQueries.ts';
 import { queryMessages } from '../../../domain/queries/queryMessages.ts';
 import { isAddressTerm, parseQuery } from '../../../domain/queries/searchTerms.ts';
+import type { AdvisoryMonitor } from '../../alarms/advisories/advisoryMonitor.ts';
 import type { AlarmEngine } from '../../alarms/engine/alarmEngine.ts';
-import type { FillingStorages } from '../../collect/details/fillingStorages.ts';
 import type { FleetAddressIndex } from '../../collect/details/fleetAddressIndex.ts';
 import { normalizeAddress } from '../../collect/details/guestAddressIndex.ts';
 import { authorize } from '../../identity/authorize.ts';
@@ -25,7 +25,7 @@ export interface QueryRoutesOptions {
   readonly alarms: AlarmEngine;
   readonly clock: Clock;
   readonly addressIndex: FleetAddressIndex;
-  readonly fillingStorages: Pick<FillingStorages, 'ensureCurrent'>;
+  readonly advisories: Pick<AdvisoryMonitor, 'ensureCurrent'>;
   readonly readBackups: (clusterKeys: string[]) => Promise<FleetBackups>;
   readonly clusterNames: Pick<ClusterNameRepository, 'listUnwatched'> | null;
 }
@@ -39,7 +39,7 @@ const storeTimeoutMs = 1_000;
 /** Registers the routes that return the effective state of guests and clusters. */
 export function registerQueryRoutes(
   registrar: RouteRegistrar,
-  { alarms, clock, addressIndex, fillingStorages, readBackups, clusterNames }: QueryRoutesOptions,
+  { alarms, clock, addressIndex, advisories, readBackups, clusterNames }: QueryRoutesOptions,
 ): void {
   const loadClusters = (request: FastifyRequest, key: string | undefined) =>
     loadClusterEntries(alarms, request, key);
@@ -96,7 +96,7 @@ export function registerQueryRoutes(
 
   registrar.route(queryRoutes.summary, async ({ query }, request) => {
     const entries = await loadClusters(request, query.cluster);
-    await Promise.all(entries.map(({ record }) => fillingStorages.ensureCurrent(record.key)));
+    await Promise.all(entries.map(({ record }) => advisories.ensureCurrent(record.key)));
     const unwatchedClusters = query.cluster === undefined ? await readUnwatched(request) : [];
     const { model } = alarms;
     return {

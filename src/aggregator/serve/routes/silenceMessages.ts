@@ -2,6 +2,10 @@ import { defineMessages } from '../../../base/messageCatalog.ts';
 
 /** Errors of the routes for acknowledgments, silences and intentionally-off marks. */
 export const silenceMessages = defineMessages('silenceApi', {
+  isAdvisory:
+    'An advisory cannot be acknowledged. Dismiss it through /fleet/clusters/CLUSTER/attention/dismissals, or silence its kind.',
+  dismissalTooLong:
+    'An advisory can be dismissed for a year at most. Choose a shorter time, or silence its kind.',
   unknownAlarm:
     'The alarm was not acknowledged because {cluster} has no alarm with this ID. It may have ended. Use an ID from GET /fleet/alarms.',
   unknownInternalAlarm:

@@ -20,6 +20,8 @@ export interface OccurrenceFilter {
   readonly clusters: readonly string[] | null;
   /** Alarm IDs. Default: all. */
   readonly ids?: readonly string[] | undefined;
+  /** Default: `false`. */
+  readonly withAdvisories?: boolean;
   readonly severities: readonly AlarmSeverity[];
   /** The occurrence must have been active at some time in this period. */
   readonly sinceMs: number | undefined;

@@ -85,11 +85,13 @@ export function alarmRepository(db: Kysely<StoreSchema>): AlarmStore {
       await updateOpen().set({ ended_ms: endedMs, seen_ms: endedMs }).where('id', '=', row).execute();
     },
 
-    async page({ clusters, ids, severities, sinceMs, untilMs, beforeRow }, limit) {
+    async page({ clusters, ids, withAdvisories, severities, sinceMs, untilMs, beforeRow }, limit) {
       if (severities.length === 0 || clusters?.length === 0 || ids?.length === 0) return [];
       let select = db.selectFrom('alarm_occurrences').selectAll().where('severity', 'in', severities);
       if (clusters !== null) select = select.where('cluster', 'in', clusters);
       if (ids !== undefined) select = select.where('alarm_hash', 'in', ids.map(hashOf));
+      // JSON escapes the quotes in a text, so only the field itself matches.
+      if (!withAdvisories) select = select.where('alarm_json', 'not like', '%"advisory":{%');
       if (sinceMs !== undefined)
         select = select.where((where) => where('ended_ms', 'is', null).or('ended_ms', '>=', sinceMs));
       if (untilMs !== undefined) select = select.where('since_ms', '<=', untilMs);

@@ -1,33 +1,36 @@
 import type { Kysely } from 'kysely';
 import * as z from 'zod';
+import { groupBy } from '../../../base/groupBy.ts';
 import { parseJson } from '../../../base/parseJson.ts';
-import type { Dismissal } from '../../../domain/attention/attentionItem.ts';
+import type { Dismissal } from '../../../contract/model/alarms/acknowledgement.ts';
 import type { StoreSchema } from '../database/schema.ts';
 
 const subjectsSchema = z.array(z.string()).catch([]);
 
 export type DismissalRepository = ReturnType<typeof dismissalRepository>;
 
-/** Creates the repository of the items that were dismissed from "Needs attention". */
+/** Creates the repository of the dismissed advisories. */
 export function dismissalRepository(db: Kysely<StoreSchema>) {
   return {
-    /** Lists the dismissals that have not expired. */
-    async list(nowMs: number): Promise<Dismissal[]> {
+    /** Lists the dismissals that have not expired, by cluster. */
+    async list(nowMs: number): Promise<Map<string, Dismissal[]>> {
       const rows = await db
         .selectFrom('attention_dismissals')
         .selectAll()
         .where('until_ms', '>', Math.round(nowMs))
         .execute();
-      return rows.map((row) => ({
-        cluster: row.cluster,
+      const toDismissal = (row: (typeof rows)[number]): Dismissal => ({
         id: row.item,
         subjects: subjectsSchema.parse(parseJson(row.subjects_json)),
         by: row.dismissed_by,
         untilMs: row.until_ms,
-      }));
+      });
+      return new Map(
+        [...groupBy(rows, ({ cluster }) => cluster)].map(([cluster, own]) => [cluster, own.map(toDismissal)]),
+      );
     },
     /** Adds or replaces a dismissal, and deletes those that have expired. */
-    async save({ cluster, id, subjects, by, untilMs }: Dismissal, nowMs: number): Promise<void> {
+    async save(cluster: string, { id, subjects, by, untilMs }: Dismissal, nowMs: number): Promise<void> {
       const columns = {
         subjects_json: JSON.stringify(subjects),
         dismissed_by: by,

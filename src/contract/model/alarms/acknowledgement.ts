@@ -76,6 +76,15 @@ export const intentionallyOffMarkSchema = lazyObject(() => ({
 }));
 export type IntentionallyOffMark = z.infer<typeof intentionallyOffMarkSchema>;
 
+/** Silences one advisory until it gains a subject that is not listed here. */
+const dismissalSchema = lazyObject(() => ({
+  id: z.string().describe('The ID of the item in `/fleet/attention`.'),
+  subjects: z.array(z.string()).describe('What made up the problem at that time.'),
+  by: z.string().describe('The actor of the API key.'),
+  untilMs: z.number().describe('When it expires, in epoch milliseconds.'),
+}));
+export type Dismissal = z.infer<typeof dismissalSchema>;
+
 /** The acknowledgments, silences and marks of one cluster. */
 export const suppressionsSchema = lazyObject(() => ({
   acknowledgements: lenientRows(sharedAcknowledgementSchema).describe('The acknowledged alarms.'),
@@ -83,5 +92,8 @@ export const suppressionsSchema = lazyObject(() => ({
   intentionallyOff: lenientRows(intentionallyOffMarkSchema).describe(
     'The nodes and storages that are marked as intentionally off, and the ignored mount points and backup warnings.',
   ),
+  dismissals: lenientRows(dismissalSchema)
+    .optional()
+    .describe('The dismissed advisories. Absent if there are none.'),
 }));
 export type Suppressions = z.infer<typeof suppressionsSchema>;

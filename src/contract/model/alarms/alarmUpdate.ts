@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import { safeLinePattern } from '../../../base/shellLine.ts';
 import { lazyObject } from '../../lazyObject.ts';
 import { lenientNumber, lenientRows, lenientText } from '../../lenient.ts';
 import { pageActionSchema } from '../../pageElements.ts';
@@ -12,6 +13,23 @@ const messageSchema = z.object({
   params: z.record(z.string(), z.union([z.string(), z.number()])).catch({}),
   text: z.string(),
 });
+
+/** What a client needs to silence an advisory, and to narrow its fixes to one guest or node. */
+const advisoryDetailsSchema = lazyObject(() => ({
+  /** Identifies it within its cluster. Dismissals store it. */
+  id: z.string(),
+  /** A short addition to its headline. */
+  detail: lenientText,
+  nodes: lenientRows(z.string()),
+  storage: lenientText,
+  /** A search that finds its guests. */
+  query: lenientText,
+  /** The command for `root` that fixes it, on its guest's node. */
+  command: z.string().regex(safeLinePattern).optional().catch(undefined),
+  /** Orders the advisories of one kind, lowest first. */
+  rank: z.number().catch(0),
+}));
+export type AdvisoryDetails = z.infer<typeof advisoryDetailsSchema>;
 
 /** The parts of an alarm's headline, and its buttons. IDs are record IDs. */
 const alarmDisplaySchema = lazyObject(() => ({
@@ -36,6 +54,7 @@ const alarmDisplaySchema = lazyObject(() => ({
   textIncludesAllGuests: z.boolean().catch(false),
   isRecoveryFinished: z.boolean().catch(false),
   actions: lenientRows(z.object({ label: z.string(), action: pageActionSchema })),
+  advisory: advisoryDetailsSchema.optional().catch(undefined),
 }));
 export type AlarmDisplay = z.infer<typeof alarmDisplaySchema>;
 
@@ -53,6 +72,8 @@ export const alarmUpdateSchema = lazyObject(() => ({
   utcOffsetMinutes: lenientNumber,
   /** One invalid row invalidates the update, because a shorter list would hide an alarm. */
   alarms: z.array(streamedAlarmSchema),
+  /** The cluster's advisories. They are separate, so that older clients do not gain them. Absent before 0.8.0. */
+  advisories: z.array(streamedAlarmSchema).optional(),
   /** The silences of backup servers, if there are any. Those of a cluster are in its record. */
   silences: lenientRows(silenceSchema).optional(),
 }));

@@ -56,6 +56,13 @@ export const fleetAlarmSchema = lazyObject(() => ({
     .describe(
       'The IDs of the alarms that it can cause. A channel that gets this alarm does not also get those.',
     ),
+  advisory: z
+    .object({ subjects: z.array(z.string()) })
+    .optional()
+    .catch(undefined)
+    .describe(
+      'Set for an advisory, which warns of a coming problem. It has become worse when it gains a subject.',
+    ),
   sinceMs: z.number().describe('When the condition started or was first observed, in epoch milliseconds.'),
   acknowledgement: alarmAcknowledgementSchema
     .nullable()

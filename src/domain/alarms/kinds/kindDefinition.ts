@@ -88,7 +88,7 @@ export interface KindDescription {
   readonly severities: readonly AlarmSeverity[];
 }
 
-/** How the problem of a kind of alarm or attention item is fixed. The alarm scenarios check it. */
+/** How the problem of a kind of alarm is fixed. The alarm scenarios check it. */
 export interface RemedyDeclaration {
   /** `operation`: Proxbox makes the change. `command`: `root` runs a command. `step`: the fix is outside the software. */
   readonly type: 'operation' | 'command' | 'step';

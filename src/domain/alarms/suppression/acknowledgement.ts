@@ -13,6 +13,8 @@ export interface Acknowledgement {
   readonly expiresAtMs: number | null;
   /** Set if a silence covers the alarm. */
   readonly silenceId?: string | undefined;
+  /** Set if a dismissal covers the advisory. `atMs` is then unknown. */
+  readonly isDismissal?: boolean;
 }
 
 /** An alarm at one point in time. `Guest` identifies a guest. */

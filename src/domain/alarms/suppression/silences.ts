@@ -27,6 +27,8 @@ export function findSilence(
   const serverNowMs = nowMs - toLocal(0);
   const active = record.silences.filter((silence) => appliesToKind(silence, alarm.kind, serverNowMs));
   if (active.length === 0) return null;
+  // The attention view needs to know whether a silence names an advisory's kind.
+  if (alarm.advisory !== undefined) active.sort((a, b) => Number(a.kind === null) - Number(b.kind === null));
   const silenceOf = (target: Target): Silence | undefined => active.find((item) => matches(item, target));
   const guestSilences = guestTargets(source, alarm).map(silenceOf);
   const silence =
@@ -102,7 +104,16 @@ function matches(silence: Silence, target: Target): boolean {
   );
 }
 
-function subjectTarget(source: FleetRecordLookup, { recordId, kind, params }: Alarm): Target {
+function subjectTarget(source: FleetRecordLookup, { recordId, kind, params, advisory }: Alarm): Target {
+  if (advisory !== undefined) {
+    const [node = null, ...others] = advisory.nodes;
+    // The worst node is not the subject of a lost failure tolerance.
+    return {
+      node: others.length > 0 || kind === 'failureTolerance' ? null : node,
+      vmid: null,
+      storage: advisory.storage,
+    };
+  }
   // A disabled storage has no record.
   if (kind === 'storageDisabled') return { node: null, vmid: null, storage: String(params.storage) };
   const storage = source.storage(recordId);

@@ -55,7 +55,9 @@ export async function acknowledgeImmediately(context: FlowContext, argument: unk
 }
 
 function unacknowledgedAlarms(model: FleetModel, argument: unknown): readonly Alarm[] {
-  const alarms = model.alarms.all().filter(({ acknowledged }) => acknowledged === null);
+  const alarms = model.alarms
+    .all()
+    .filter(({ acknowledged, advisory }) => acknowledged === null && advisory === undefined);
   const rowId = knownRecordId(model, argument);
   if (rowId !== null)
     return alarms.filter(({ clusterId, recordId }) => clusterId === rowId || recordId === rowId);

@@ -1,27 +1,33 @@
+import { attentionRoutes } from '../../../contract/attentionRoutes.ts';
 import { UserFacingError } from '../../host/userFacingError.ts';
 import { silenceUiMessages as messages } from '../../silences/silenceUiMessages.ts';
 import {
+  coversAlarm,
   type SuppressionRow,
   type SuppressionTarget,
   suppressionRows,
 } from '../../silences/suppressionRows.ts';
 import { escapeIcons } from '../../text/markdown.ts';
-import { knownRecordId } from '../commandArguments.ts';
+import { argumentText, knownRecordId } from '../commandArguments.ts';
 import type { FlowContext } from '../flowContext.ts';
 import { callClusterServer } from './callClusterServer.ts';
 
 /**
  * Lists the acknowledgments, silences and marks, and removes the selected one after a confirmation.
  *
- * @param argument a row, which limits the list to its cluster, or `{ suppression }` with the id of the entry.
+ * @param argument a row, which limits the list to its cluster, `{ suppression }` with the id of the entry, or `{ alarm }`
+ * with the id of an alarm that it covers.
  */
 export async function manageSuppressions(context: FlowContext, argument: unknown): Promise<void> {
   const rows = rowsFor(context, argument);
   if (rows.length === 0) return void context.host.notify('info', messages.noEntries());
+  const rowId = argumentText(argument, 'suppression');
+  const alarmId = argumentText(argument, 'alarm');
+  const alarm = context.model.alarms.all().find(({ id }) => id === alarmId);
   const row =
-    typeof argument === 'object' && argument !== null && 'suppression' in argument
-      ? rows.find(({ id }) => id === argument.suppression)
-      : await pickRow(context, rows, messages.selectEntryToRemove());
+    (rowId ?? alarmId) === undefined
+      ? await pickRow(context, rows, messages.selectEntryToRemove())
+      : rows.find((each) => (alarm === undefined ? each.id === rowId : coversAlarm(each, alarm)));
   if (row === undefined) return;
   const detail = [row.label, row.description, row.detail].join('\n');
   if ((await context.host.ask(messages.confirmRemove(), detail, { remove: messages.remove() })) !== undefined)
@@ -83,6 +89,11 @@ async function remove(context: FlowContext, target: SuppressionTarget): Promise<
     switch (target.type) {
       case 'acknowledgement':
         return client.removeAcknowledgement(cluster, { alarm: target.item.alarm, atMs: target.item.atMs });
+      case 'dismissal':
+        return client.call(attentionRoutes.restoreAttention, {
+          params: { cluster },
+          body: { id: target.id },
+        });
       case 'silence':
         return client.removeSilence(cluster, target.item.id);
       case 'mark':

@@ -1,4 +1,4 @@
-import { needsAttention } from '../../../domain/alarms/alarmProminence.ts';
+import { isPresentProblem } from '../../../domain/alarms/alarmProminence.ts';
 import { allClusters } from '../../../domain/fleet/clusterNames.ts';
 import { clusterPageKey, parseClusterPageKey, parseClusterTab } from '../../cluster/clusterPageKey.ts';
 import { nodePageMessages } from '../../node/nodePageMessages.ts';
@@ -90,7 +90,7 @@ export async function openHaStatus(context: FlowContext, argument: unknown): Pro
     parseClusterPageKey(context.host.activePageKey('proxbox.haStatus') ?? '')?.clusterId ??
     model
       .clusters()
-      .find(({ id }) => model.alarms.forCluster(id).some(needsAttention) || model.index(id).ids.ha.size > 0)
+      .find(({ id }) => model.alarms.forCluster(id).some(isPresentProblem) || model.index(id).ids.ha.size > 0)
       ?.id ??
     model.clusters()[0]?.id;
   if (clusterId === undefined || argument === allClusters) return showOverview(context);

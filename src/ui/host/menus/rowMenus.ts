@@ -212,15 +212,7 @@ export const submenus: Readonly<
     label: menuMessages.alarms(),
     items: [
       item('showAlarms', '1_show', rows('cluster|node|storage')),
-      item('alarm.acknowledge', '2_silence@1', rows('cluster|node|storage')),
-      item('alarm.silence', '2_silence@2', rows('cluster|node|storage')),
-      item('alarm.manageSilences', '2_silence@3', rows('cluster')),
-      item('alarm.markIntentionallyOff', '3_mark', rows('node|storage', without('intentionallyOff'))),
-      item(
-        'alarm.unmarkIntentionallyOff',
-        '3_mark',
-        inTree(rows('node|storage', having('intentionallyOff'))),
-      ),
+      item('alarm.silence', '2_silence', rows('cluster|node|storage')),
     ],
   },
   demo: {

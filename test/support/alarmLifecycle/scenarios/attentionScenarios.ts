@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { copyMark } from '../../../../src/aggregator/collect/testCopies/copyMark.ts';
-import type { attentionKinds } from '../../../../src/contract/attentionRoutes.ts';
 import { testCopyTag } from '../../../../src/contract/model/guests/testCopy.ts';
-import { oldSnapshotDays } from '../../../../src/domain/queries/guestFacets.ts';
+import type { AdvisoryKind } from '../../../../src/domain/alarms/advisories/advisory.ts';
+import { oldSnapshotDays } from '../../../../src/domain/snapshots/removalDate.ts';
 import {
   backupServer,
   local,
@@ -15,7 +15,7 @@ import { createSnapshot } from '../../../../src/simulator/world/snapshots.ts';
 import { putDisk } from '../../putGuest.ts';
 import { enableAllWrites, recover } from '../../recovery/recover.ts';
 import { addBackupServers, onOffsite } from '../backupServerSteps.ts';
-import { attentionProbe } from '../probes.ts';
+import { alarmProbe, attentionProbe } from '../probes.ts';
 import { reasons } from '../reasons.ts';
 import { addDailyBackups } from '../retention.ts';
 import type { Scenario, Step } from '../scenario.ts';
@@ -86,10 +86,8 @@ const aboutBackups = {
   worse: { 'the storage goes offline': setReachable('pbs', false), ...aboutVm.worse },
 };
 
-/** The scenarios of attention items. They use version 8, whose usage histories are twenty times shorter. */
-export const attentionScenarios: Readonly<
-  Record<Exclude<(typeof attentionKinds)[number], 'storageFilling' | 'guestsLost'>, Scenario>
-> = {
+/** The scenarios of advisories. They use version 8, whose usage histories are twenty times shorter. */
+export const attentionScenarios: Readonly<Record<Exclude<AdvisoryKind, 'storageFilling'>, Scenario>> = {
   emptyHost: {
     ...item,
     site: { ...item.site, nodes: 1, guests: 2, ha: 0, storage: 'local-zfs' },
@@ -133,6 +131,14 @@ export const attentionScenarios: Readonly<
     evidence: ['storageContent'],
     recovery: [setBackupJob({ excludedVmids: [] }), runBackups()],
     remedy: { options: { storage: 'pbs' } },
+  },
+  backupsAtRisk: {
+    ...aboutBackups,
+    probe: alarmProbe,
+    harmless: [runBackups(), wait(minuteMs)],
+    fault: setBackupJob({ excludedVmids: [101] }),
+    evidence: ['backupJobs'],
+    recovery: setBackupJob({ excludedVmids: [] }),
   },
   backupOnSameHardware: {
     ...aboutBackups,

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { checkScenario } from '../../../support/alarmLifecycle/checkScenario.ts';
 import { scenarioTable } from '../../../support/alarmLifecycle/scenarioTable.ts';
 
-describe('the life of an alarm or attention item', () => {
+describe('the life of an alarm', () => {
   for (const [kind, scenario] of Object.entries(scenarioTable))
     it(`${kind} starts with its fault, and ends only with it`, async () => {
       const failures = await checkScenario(kind, scenario);

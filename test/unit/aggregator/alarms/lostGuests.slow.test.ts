@@ -3,7 +3,6 @@ import { loadVanished } from '../../../../src/aggregator/collect/backups/backupI
 import { toFleetStatus } from '../../../../src/cli/status/fleetStatus.ts';
 import type { Attention } from '../../../../src/contract/attentionRoutes.ts';
 import { lostGuestMessages as messages } from '../../../../src/domain/alarms/rules/lostGuestMessages.ts';
-import { listProblems } from '../../../../src/domain/attention/listProblems.ts';
 import { attachBackups, reinstall } from '../../../../src/simulator/world/disasters.ts';
 import { addGuest, removeGuest } from '../../../../src/simulator/world/guestLifecycle.ts';
 import { perform } from '../../../support/alarmLifecycle/scenario.ts';
@@ -123,11 +122,8 @@ describe('lost guests', function () {
     const [item] = (await site.request<Attention>('GET', '/fleet/attention')).items.filter(
       ({ kind }) => kind === 'guestsLost',
     );
-    const { alarms } = site.aggregator;
-    const [entry] = alarms.entries();
-    assert.ok(entry && item?.dismissed && alarm());
-    const found = [{ entry, item: { ...item, dismissed: null } }];
-    assert.deepEqual(listProblems(alarms.model, alarms.model.alarms.all(), found).items, []);
+    assert.ok(item?.dismissed);
+    assert.equal(alarm()?.acknowledgement, null);
   });
 
   it('outlast a partial recovery, a reused VMID, months, a restart and a second reinstallation', async () => {

@@ -44,6 +44,8 @@ export async function openAlarmFixture(
   const monitor = new PredictionMonitor(model, clock);
   await clock.advance(3_000);
   const clusterId = 'cluster:c0.prod';
+  /** The alarms of the rules. Advisories have their own tests. */
+  const alarms = () => model.alarms.raised(clusterId).filter(({ advisory }) => advisory === undefined);
   return {
     ...fixture,
     clusterId,
@@ -58,9 +60,9 @@ export async function openAlarmFixture(
       );
       await clock.advance(1_000);
     },
-    alarms: () => model.alarms.forCluster(clusterId),
-    kinds: () => model.alarms.forCluster(clusterId).map(({ kind }) => kind),
-    headlines: () => model.alarms.forCluster(clusterId).map((alarm) => alarmHeadline(alarm, clock.now())),
+    alarms,
+    kinds: () => alarms().map(({ kind }) => kind),
+    headlines: () => alarms().map((alarm) => alarmHeadline(alarm, clock.now())),
     close(): void {
       monitor.dispose();
       model.dispose();

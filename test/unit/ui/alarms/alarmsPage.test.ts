@@ -148,8 +148,8 @@ describe('the history on the Alarms page', () => {
   it('is read only while its tab is shown, one page at a time', async () => {
     const view = openAlarms('cluster:c0.prod');
     const queries: Readonly<Record<string, string>>[] = [];
-    onlyConnection(view).responder = (_path, query) => {
-      queries.push(query);
+    onlyConnection(view).responder = (path, query) => {
+      if (path.endsWith('/history')) queries.push(query);
       return query.before === undefined
         ? { persistence: 'store', alarms: [pastAlarm('newer', 0)], next: '5' }
         : { persistence: 'store', alarms: [pastAlarm('older', 60)], next: null };

@@ -1,17 +1,19 @@
 import assert from 'node:assert/strict';
 import type { FleetRecords } from '../../../../src/contract/model/fleet.ts';
+import { advisoryMessages } from '../../../../src/domain/alarms/advisories/advisoryMessages.ts';
+import { alarmStatusMessages } from '../../../../src/domain/alarms/alarmMessages.ts';
 import { backupHealthMessages } from '../../../../src/domain/backups/backupHealthMessages.ts';
 import { PredictionMonitor } from '../../../../src/domain/prediction/predictionMonitor.ts';
 import { cephStateMessages } from '../../../../src/domain/states/cephStateMessages.ts';
 import { failureToleranceMessages } from '../../../../src/domain/states/failureToleranceMessages.ts';
 import { summaryMessages } from '../../../../src/domain/summary/summaryMessages.ts';
 import { alarmViewMessages } from '../../../../src/ui/alarms/alarmViewMessages.ts';
-import { attentionListMessages } from '../../../../src/ui/attention/attentionListMessages.ts';
 import { bannerMessages } from '../../../../src/ui/banners/bannerMessages.ts';
 import { overviewMessages as messages } from '../../../../src/ui/overview/overviewMessages.ts';
 import { openOverviewPage } from '../../../../src/ui/overview/overviewPage.ts';
 import { firstScreenRows, PageDiffer } from '../../../../src/ui/pages/pageDiffer.ts';
 import { lineText } from '../../../../src/ui/pages/pageText.ts';
+import { problemListMessages } from '../../../../src/ui/problems/problemListMessages.ts';
 import { summarizeQuorum } from '../../../../src/ui/quorum/quorumSummary.ts';
 import { statusBarMessages } from '../../../../src/ui/quorum/statusBarMessages.ts';
 import { clusterLabelMessages } from '../../../../src/ui/text/clusterLabelMessages.ts';
@@ -147,7 +149,7 @@ describe('the Overview', () => {
     );
     await view.input('filter', 'ZÜR');
     assert.deepEqual(view.order(), ['b']);
-    assert.equal(view.lists()[0]?.caption, attentionListMessages.title());
+    assert.equal(view.lists()[0]?.caption, problemListMessages.title());
     await view.input('filter', 'nothing');
     assert.ok(view.text().includes(messages.noMatch()));
   });
@@ -225,7 +227,9 @@ describe('the Overview', () => {
   it('has a row for a cluster that needs attention, even without an item from its server', () => {
     const backups = buildBackups({ healthCounts: { ok: 10, atRisk: 2 } });
     const view = openOverview(buildSite('a'), buildSite('b', { cluster: { backups } }));
-    assert.deepEqual(view.column(alarmViewMessages.summary()), [summaryMessages.backupGaps({ count: 2 })]);
+    assert.deepEqual(view.column(alarmViewMessages.summary()), [
+      advisoryMessages.backupGaps({ count: 2 }).slice(0, -1),
+    ]);
   });
 
   it('counts the clusters that have not arrived yet, and gives no all-clear before they have', () => {
@@ -288,7 +292,7 @@ describe('the Overview', () => {
       `${withoutBackup}, ${messages.unknownCount({ count: 2 })}`,
     ]);
     assert.deepEqual(view.verdicts(messages.backups()), ['9 / 12']);
-    assert.ok(view.text().includes(summaryMessages.backupGaps({ count: 1 })));
+    assert.ok(view.text().includes(advisoryMessages.backupGaps({ count: 1 }).slice(0, -1)));
     const totals = view.content().blocks.find((block) => block.kind === 'tiles') ?? assert.fail();
     assert.ok(totals.tiles.every(({ value }) => actionsIn(value).length === 1));
     assert.deepEqual(actionsIn(totals.tiles.at(-1)?.detail)[0], {
@@ -339,7 +343,7 @@ describe('the Overview', () => {
     };
     const { model, clock } = openOverview(...[...'abcdefghi'].map((key) => buildSite(key)), filling);
     assert.equal(model.clusters()[0]?.record.key, 'z');
-    assert.ok(summarizeQuorum(model, clock.now()).text.includes(summaryMessages.needsAttention()));
+    assert.ok(summarizeQuorum(model, clock.now()).text.endsWith(alarmStatusMessages.warning({ count: 1 })));
   });
 
   it('limits a tolerated failure to HA guests if the cluster has others', async () => {
@@ -378,7 +382,7 @@ describe('the Overview', () => {
   it('lists six problems and offers the rest', () => {
     const view = openOverview(...[...'abcdefg'].map((key) => buildSite(key, { storageRatio: 0.93 })));
     assert.equal(view.lists()[0]?.rows.length, 6);
-    assert.ok(view.text().includes(attentionListMessages.showAll({ count: 1 })));
+    assert.ok(view.text().includes(problemListMessages.showAll({ count: 1 })));
   });
 
   it('sends the first screen of a large fleet before the rest', () => {

@@ -30,7 +30,6 @@ describe('the Command Palette', () => {
   const offline = { nodes: [buildOfflineNode('pve2', builtAtMs)] };
   const cases: Record<string, Partial<FleetRecords>> = {
     'node.wake': offline,
-    'alarm.acknowledge': offline,
     'node.leaveMaintenance': { nodes: [buildNode('pve2', { haState: 'maintenance' })] },
     'guest.resume': { guests: [buildGuest(103, { status: 'paused' })] },
     'guest.unlock': { guests: [buildGuest(103, { lock: 'backup' })] },

@@ -31,6 +31,7 @@ function createStore() {
       listSilences: async () => new Map([['sim', [...rows.silences]]]),
       listMarks: async () => new Map(),
     },
+    dismissals: { list: async () => new Map() },
     audit: {
       begin: async ({ details }: { details?: unknown }) => String(journal.push(details)),
       complete: async () => undefined,

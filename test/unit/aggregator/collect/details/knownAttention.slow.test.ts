@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import type { Attention } from '../../../../../src/contract/attentionRoutes.ts';
-import { attentionMessages } from '../../../../../src/domain/attention/attentionMessages.ts';
+import { advisoryMessages } from '../../../../../src/domain/alarms/advisories/advisoryMessages.ts';
 import { perform } from '../../../../support/alarmLifecycle/scenario.ts';
 import { attentionScenarios } from '../../../../support/alarmLifecycle/scenarios/attentionScenarios.ts';
 import { Site } from '../../../../support/alarmLifecycle/site.ts';
@@ -29,7 +29,7 @@ describe('the known items that need attention', () => {
     const first = await read();
     await site.run(minuteMs);
     assert.equal(readCount, 100);
-    const gap = attentionMessages.guestsNotChecked({ count: 30 });
+    const gap = advisoryMessages.guestsNotChecked({ count: 30 });
     assert.ok(first.notChecked.some(({ reason }) => reason === gap));
     await read();
     await site.run(minuteMs);

@@ -1,15 +1,18 @@
-import { defineMessages } from '../../base/messageCatalog.ts';
+import { defineMessages } from '../../../base/messageCatalog.ts';
 
-/** Texts of the items that need attention, and of what could not be checked. */
-export const attentionMessages = defineMessages('attention', {
+/** Texts of the advisories, and of what could not be checked. */
+export const advisoryMessages = defineMessages('advisory', {
   storageFull: '{storage} will be full in about {days} {days:day|days}.',
   storageFullToday: '{storage} will be full within a day.',
+  storageFullSoon: '{storage} will be full within 30 days.',
   datastore: 'Datastore {datastore} on {server}',
   storageGrowth: 'It grows by {size} per day.',
   lockOwnersHidden:
     '{guests} {count:is|are} locked, and the token cannot see whether a task is still running. If the lock stays, ask your Proxmox administrator.',
-  noBackup: '{guest} has no usable backup.',
-  noBackups: '{count} guests have no usable backup.',
+  noBackup: '{guests} {count:has|have} no usable backup.',
+  backupsAtRisk: 'The backups of {guests} are at risk.',
+  outsideJobs: '{guests} {count:is|are} in no backup job, so {count:its|their} backups are aging.',
+  backupGaps: 'The backups of {count} {count:guest|guests} are missing or at risk.',
   guestCount: '{count} guests',
   backupOnSameHardware: '{guests} {count:is|are} on the same pool or server as {count:its|their} backups.',
   backupOnSameHardwareDetail: 'One failure would destroy both. Add a backup job to other hardware.',
@@ -31,14 +34,12 @@ export const attentionMessages = defineMessages('attention', {
   survivingDisksDetail:
     'Deleting a guest with that VMID can delete {volumes}, which may be newer than any backup.',
   survivorsNotChecked: 'The disks under the former VMIDs of recovered guests could not be checked.',
-  excludedDisk: '{guest} has a disk that its backups omit.',
-  excludedDisks: '{count} guests have disks that their backups omit.',
+  excludedDisks: '{guests} {count:has a disk that its|have disks that their} backups omit.',
   failureTolerance: 'A node failure would not be tolerated.',
   testCopy: '{guest} is the copy from a test restore, and uses space until it is deleted.',
   testCopies: '{count} copies from test restores use space until they are deleted.',
   expiredSnapshots: '{count} {count:snapshot|snapshots} named {name} {count:is|are} past the removal date.',
-  oldSnapshot: '{guest} has a snapshot older than {days} days.',
-  oldSnapshots: '{count} guests have snapshots older than {days} days.',
+  oldSnapshots: '{guests} {count:has a snapshot|have snapshots} older than {days} days.',
   rebootPending: '{count} {count:node needs|nodes need} a reboot to run the new kernel.',
 
   dataNotCurrent: 'Nothing was checked, because the data is not current.',
@@ -52,8 +53,8 @@ export const attentionMessages = defineMessages('attention', {
   unknownItem: 'This item no longer needs attention. Reload the list.',
 });
 
-/** The buttons and instructions that fix the items. */
-export const attentionRemedyMessages = defineMessages('attentionRemedy', {
+/** The buttons and instructions that fix the advisories. */
+export const advisoryFixMessages = defineMessages('advisoryFix', {
   showStorage: 'Show Usage',
   showGuests: 'Show Guests',
   showBackups: 'Show Backups',
@@ -61,10 +62,11 @@ export const attentionRemedyMessages = defineMessages('attentionRemedy', {
   showRequest: 'Show Request',
   editHardware: 'Edit Hardware…',
   reboot: 'Reboot {node}…',
-  showCluster: 'Show Cluster',
   showFixes: 'Show Fixes',
   editJobs: 'Open Backup Jobs',
   addToJob: 'Also add the guests to a backup job, so that they keep getting backups.',
+  chooseJob: 'Add the guests to a backup job.',
+  findCause: 'Open the backups, which state the cause for each guest.',
   renameDisks: 'Rename Disks…',
   renameAdvice:
     "Shut the guest down first, or the command does nothing. It renames the disks in place, but copies a container's root disk and any .subvol volume. If it fails, fix the cause and continue with the failed step. Do not delete the temporary VM 999999 while it has a disk.",

@@ -1,10 +1,10 @@
 import type { Clock } from '../../../base/clock.ts';
 import { waitWithTimeout } from '../../../base/waitWithTimeout.ts';
-import type { AttentionEvidence } from '../../../domain/attention/findAttention.ts';
+import type { AdvisoryEvidence } from '../../../domain/advisories/checkEvidence.ts';
 import { ReadBudget } from '../polling/readBudget.ts';
 import type { UpdateStatusReader } from '../updates/updateStatusReader.ts';
-import type { FillingStorages } from './fillingStorages.ts';
 import type { FleetBackupReader } from './fleetBackups.ts';
+import type { StorageEvidence, StorageEvidenceReader } from './storageEvidence.ts';
 
 /** Listing a node's packages is expensive, and kernels change rarely. */
 const minUpdatesAgeMs = 600_000;
@@ -12,14 +12,27 @@ const minUpdatesAgeMs = 600_000;
 /** How long a request for known evidence waits for the few guests that it reads. */
 const knownTimeoutMs = 1_000;
 
+interface Reader<Part extends keyof AdvisoryEvidence> {
+  read(key: string): Promise<Required<AdvisoryEvidence>[Part]>;
+}
+
 export interface EvidenceSources {
   readonly backups: Pick<FleetBackupReader, 'loadDetails' | 'loadSomeDetails' | 'knownDetails'>;
   readonly updates: Pick<UpdateStatusReader, 'read'>;
-  readonly fillingStorages: Pick<FillingStorages, 'read'>;
+  readonly storages: Pick<StorageEvidenceReader, 'read' | 'readRecent'>;
+  readonly unlimitedJobs: Reader<'unlimitedJobs'>;
+  readonly survivingDisks: Reader<'survivingDisks'>;
+  readonly emptyHosts: Reader<'recoverableVmids'>;
   readonly clock: Clock;
 }
 
-type Evidence = AttentionEvidence & { readonly cluster: string; readonly isLoading: boolean };
+/** The evidence of one cluster. */
+export type ClusterEvidence = AdvisoryEvidence & StorageEvidence & { readonly cluster: string };
+
+/** The parts that are read only for a caller that wants every advisory. */
+type CostlyEvidence = Required<Pick<AdvisoryEvidence, 'updates' | 'recoverableVmids'>>;
+
+type BasicEvidence = StorageEvidence & Pick<AdvisoryEvidence, 'unlimitedJobs' | 'survivingDisks'>;
 
 /** The last read of all guests of a cluster. */
 interface FullRead {
@@ -29,10 +42,11 @@ interface FullRead {
   readonly isLoading: boolean;
 }
 
-/** Reads what the list of items that need attention requires. Its methods never reject, and return within a few seconds. */
-export class AttentionEvidenceReader {
+/** Reads the evidence for advisories that is not in the records. Its methods never reject, and return within a few seconds. */
+export class AdvisoryEvidenceReader {
   readonly #sources: EvidenceSources;
   readonly #fullReads = new Map<string, FullRead>();
+  readonly #lastCostly = new Map<string, CostlyEvidence>();
   /** The bursts cover a small fleet with its first request. */
   readonly #budgets: Readonly<Record<'guests' | 'nodes', ReadBudget>>;
   #turn = 0;
@@ -46,7 +60,7 @@ export class AttentionEvidenceReader {
   }
 
   /** Returns the evidence of each cluster, after reading all that is older than `maxAgeMs`. */
-  read(keys: readonly string[], maxAgeMs: number): Promise<Evidence[]> {
+  read(keys: readonly string[], maxAgeMs: number): Promise<ClusterEvidence[]> {
     const updatesAgeMs = Math.max(maxAgeMs, minUpdatesAgeMs);
     return Promise.all(
       keys.map((key) => this.#collect(key, this.#readAllGuests(key, maxAgeMs), updatesAgeMs)),
@@ -54,7 +68,7 @@ export class AttentionEvidenceReader {
   }
 
   /** Returns what is known about each cluster. Guests and nodes are read at a fixed rate, whatever their number. */
-  async readKnown(keys: readonly string[]): Promise<Evidence[]> {
+  async readKnown(keys: readonly string[]): Promise<ClusterEvidence[]> {
     const guests = this.#readSomeGuests(keys);
     // The clusters take turns, so that the failing nodes of one cannot use up the budget.
     this.#turn += 1;
@@ -67,28 +81,53 @@ export class AttentionEvidenceReader {
     return all.sort((a, b) => keys.indexOf(a.cluster) - keys.indexOf(b.cluster));
   }
 
-  async #collect(
-    key: string,
-    guestReads: Promise<Pick<Evidence, 'isLoading'>>,
-    updatesAgeMs: number,
-    nodeBudget?: ReadBudget,
-  ): Promise<Evidence> {
-    const [storages, updates, guests] = await Promise.all([
-      this.#sources.fillingStorages.read(key),
-      this.#sources.updates.read([key], updatesAgeMs, nodeBudget),
-      guestReads,
-    ]);
-    const [status] = updates.clusters;
-    return {
-      ...storages,
-      cluster: key,
-      coverage: this.#sources.backups.knownDetails(key),
-      updates: status,
-      isLoading: storages.isLoading || guests.isLoading || status?.isLoading === true,
-    };
+  /** Returns the evidence of a cluster without reading snapshots, packages or the backups of an empty host again. */
+  async readBasic(key: string): Promise<ClusterEvidence> {
+    return this.#complete(key, await this.#readWith(key, this.#sources.storages.readRecent(key)));
   }
 
-  async #readSomeGuests(keys: readonly string[]): Promise<Pick<Evidence, 'isLoading'>> {
+  async #collect(
+    key: string,
+    guestReads: Promise<Pick<ClusterEvidence, 'isLoading'>>,
+    updatesAgeMs: number,
+    nodeBudget?: ReadBudget,
+  ): Promise<ClusterEvidence> {
+    const { storages, updates, emptyHosts } = this.#sources;
+    const [
+      basic,
+      {
+        clusters: [status],
+      },
+      recoverableVmids,
+      guests,
+    ] = await Promise.all([
+      this.#readWith(key, storages.read(key)),
+      updates.read([key], updatesAgeMs, nodeBudget),
+      emptyHosts.read(key),
+      guestReads,
+    ]);
+    this.#lastCostly.set(key, { updates: status, recoverableVmids });
+    return this.#complete(key, {
+      ...basic,
+      isLoading: basic.isLoading || guests.isLoading || status?.isLoading === true,
+    });
+  }
+
+  async #readWith(key: string, storageRead: Promise<StorageEvidence>): Promise<BasicEvidence> {
+    const [storages, unlimitedJobs, survivingDisks] = await Promise.all([
+      storageRead,
+      this.#sources.unlimitedJobs.read(key),
+      this.#sources.survivingDisks.read(key),
+    ]);
+    return { ...storages, unlimitedJobs, survivingDisks };
+  }
+
+  #complete(key: string, basic: BasicEvidence): ClusterEvidence {
+    const costly = this.#lastCostly.get(key) ?? { updates: undefined, recoverableVmids: null };
+    return { ...basic, ...costly, cluster: key, coverage: this.#sources.backups.knownDetails(key) };
+  }
+
+  async #readSomeGuests(keys: readonly string[]): Promise<Pick<ClusterEvidence, 'isLoading'>> {
     const { backups, clock } = this.#sources;
     const progress = { isLoading: true };
     const reads = backups.loadSomeDetails(keys, this.#budgets.guests).then(() => {
@@ -98,7 +137,7 @@ export class AttentionEvidenceReader {
     return progress;
   }
 
-  async #readAllGuests(key: string, maxAgeMs: number): Promise<Pick<Evidence, 'isLoading'>> {
+  async #readAllGuests(key: string, maxAgeMs: number): Promise<Pick<ClusterEvidence, 'isLoading'>> {
     const { backups, clock } = this.#sources;
     const last = this.#fullReads.get(key);
     const limitMs = last?.missingCount === 0 ? maxAgeMs : Math.min(maxAgeMs, minUpdatesAgeMs);

@@ -1,25 +1,30 @@
 import { formatBytes, formatNameList } from '../../base/format.ts';
-import { plainText } from '../../base/text.ts';
 import type { StorageForecasts } from '../../contract/attentionRoutes.ts';
 import { isTestCopy } from '../../contract/model/guests/testCopy.ts';
 import type { ClusterUpdates } from '../../contract/model/updateStatus.ts';
 import { explainHiddenData } from '../../ha/checks/missingPrivileges.ts';
+import {
+  type Advisory,
+  advisory,
+  type CheckResult,
+  fillingId,
+  joinResults,
+} from '../alarms/advisories/advisory.ts';
+import { advisoryMessages as messages } from '../alarms/advisories/advisoryMessages.ts';
 import { namesOf } from '../alarms/guestNames.ts';
 import { isBlockedByLock } from '../alarms/rules/guestLocks.ts';
-import { describeKnownBackups } from '../alarms/rules/lostGuestAlarms.ts';
 import { lostGuestMessages } from '../alarms/rules/lostGuestMessages.ts';
 import type { ClusterEntry, FleetModel } from '../fleet/fleetModel.ts';
 import { nameText, storageLabel } from '../text/labels.ts';
-import { type CheckResult, type FoundItem, foundItem } from './attentionItem.ts';
-import { attentionMessages as messages } from './attentionMessages.ts';
-import type { UnlimitedJob } from './checkRetentions.ts';
-import { checkRetentions } from './checkRetentions.ts';
+import { checkRetentions, type UnlimitedJob } from './checkRetentions.ts';
 import { fillingWarningDays } from './forecastStorage.ts';
-import { checkBackups, checkGuestDetails, checkTestCopies, type GuestDetails } from './guestChecks.ts';
+import { checkGuestDetails, type GuestDetails } from './guestChecks.ts';
 import { checkDiskNames } from './misnamedDisks.ts';
 import { checkSurvivingDisks, type SurvivingDisk } from './survivingDisks.ts';
 
-/** A dismissed storage returns when it has this many days left. */
+/** The checks for advisories whose evidence is not in the fleet's records. */
+
+/** A storage with this many days left has become worse. */
 const urgentDays = 7;
 const maxNames = 3;
 
@@ -32,8 +37,8 @@ export interface FillingDatastore {
   readonly fullAtMs: number;
 }
 
-/** What the checks need besides the fleet model. It is read on demand. */
-export interface AttentionEvidence {
+/** What the checks need besides the fleet model. */
+export interface AdvisoryEvidence {
   readonly forecasts: StorageForecasts['storages'];
   readonly datastores?: readonly FillingDatastore[];
   /** `null` if they could not be read. */
@@ -46,8 +51,28 @@ export interface AttentionEvidence {
   readonly updates: ClusterUpdates | undefined;
 }
 
-/** Finds the problems of a cluster that are not alarms yet. Missing data is reported, and never taken as healthy. */
-export function findAttention(
+/**
+ * Checks a cluster whose data is current. Missing evidence is reported, and never taken as healthy.
+ *
+ * @param previous the last findings. Those whose evidence is missing now are kept.
+ */
+export function checkEvidence(
+  model: FleetModel,
+  entry: ClusterEntry,
+  evidence: AdvisoryEvidence,
+  nowMs: number,
+  previous: readonly Advisory[] = [],
+): CheckResult {
+  const { items, notChecked, mayPersist } = joinResults(runChecks(model, entry, evidence, nowMs));
+  const ids = new Set(items.map(({ id }) => id));
+  return {
+    items: [...items, ...previous.filter((item) => !ids.has(item.id) && mayPersist(item))],
+    notChecked,
+    mayPersist,
+  };
+}
+
+function runChecks(
   model: FleetModel,
   entry: ClusterEntry,
   {
@@ -58,34 +83,27 @@ export function findAttention(
     survivingDisks = [],
     coverage,
     updates,
-  }: AttentionEvidence,
+  }: AdvisoryEvidence,
   nowMs: number,
-): CheckResult {
-  if (model.staleReason(entry.id) !== null || entry.record.sections.resources.state !== 'read')
-    return { items: [], notChecked: [messages.dataNotCurrent()] };
+): CheckResult[] {
   const guests = [...model.index(entry.id).ids.guest]
     .flatMap((id) => model.guest(id) ?? [])
     .sort((a, b) => a.vmid - b.vmid);
   if (entry.record.onlyMyGuests) {
-    const { items, notChecked } = checkGuestDetails(guests, coverage, nowMs);
-    const lostAccess = explainHiddenData(entry.record, 'guests');
     const locked = guests.filter(isBlockedByLock).map((guest) => namesOf(guest).label);
-    const locks =
+    const notChecked =
       locked.length === 0
-        ? null
-        : messages.lockOwnersHidden({ guests: formatNameList(locked, 3), count: locked.length });
-    return { items, notChecked: [lostAccess, locks, ...notChecked].filter((reason) => reason !== null) };
+        ? []
+        : [messages.lockOwnersHidden({ guests: formatNameList(locked, 3), count: locked.length })];
+    return [{ items: [], notChecked }, checkGuestDetails(guests, coverage, nowMs)];
   }
-  const hidden = (['guests', 'storages'] as const).flatMap(
-    (part) => explainHiddenData(entry.record, part) ?? [],
+  const seesAll = (['guests', 'storages'] as const).every(
+    (part) => explainHiddenData(entry.record, part) === null,
   );
-  const results = [
-    checkLostGuests(entry),
-    checkEmptyHost(entry, guests.length === 0 && hidden.length === 0 ? recoverableVmids : []),
-    checkStorages(forecasts, datastores, nowMs),
+  return [
+    checkEmptyHost(entry, guests.length === 0 && seesAll ? recoverableVmids : []),
+    checkStorages(model, entry, forecasts, datastores, nowMs),
     checkRetentions(model, entry.id, unlimitedJobs, forecasts),
-    checkBackups(guests),
-    checkTolerance(model, entry),
     checkReboots(model, entry, updates),
     checkGuestDetails(
       guests.filter((guest) => !isTestCopy(guest)),
@@ -94,101 +112,73 @@ export function findAttention(
     ),
     checkSurvivingDisks(guests, coverage, survivingDisks),
     checkDiskNames(guests, coverage),
-    checkTestCopies(guests),
   ];
-  return {
-    items: results.flatMap(({ items }) => items),
-    notChecked: [...hidden, ...results.flatMap(({ notChecked }) => notChecked)],
-  };
-}
-
-function checkLostGuests({ record }: ClusterEntry): CheckResult {
-  const lost = record.checks?.lostGuests ?? [];
-  const names = lost.map(({ vmid, name }) => plainText(name ?? String(vmid), 60));
-  const item = foundItem({
-    kind: 'guestsLost',
-    severity: 'warning',
-    text: lostGuestMessages.explanation({ count: lost.length }),
-    detail: describeKnownBackups(lost),
-    subjects: names,
-  });
-  return { items: lost.length > 0 ? [item] : [], notChecked: [] };
 }
 
 function checkEmptyHost({ record }: ClusterEntry, vmids: readonly number[] | null): CheckResult {
-  if (vmids === null) return { items: [], notChecked: [lostGuestMessages.backupsNotListed()] };
-  const item = foundItem({
+  if (vmids === null)
+    return {
+      items: [],
+      notChecked: [lostGuestMessages.backupsNotListed()],
+      mayPersist: ({ kind }) => kind === 'emptyHost',
+    };
+  const item = advisory({
     kind: 'emptyHost',
-    severity: 'info',
-    text: lostGuestMessages.emptyHost({ count: vmids.length }),
+    message: lostGuestMessages.emptyHost.message({ count: vmids.length }),
     subjects: vmids.map(String),
   });
   return { items: vmids.length === 0 || record.checks?.lostGuests?.length ? [] : [item], notChecked: [] };
 }
 
-/** Returns the ID of the item about a filling storage. */
-export function fillingItemId({
-  name,
-  node,
-}: {
-  readonly name: string;
-  readonly node: string | null;
-}): string {
-  return `storageFilling:${name}${node === null ? '' : `@${node}`}`;
-}
-
-function fillingItem(id: string, storage: string, days: number): FoundItem {
-  return foundItem({
+function fillingItem(id: string, storage: string, days: number, fields: Partial<Advisory> = {}): Advisory {
+  return advisory({
     kind: 'storageFilling',
     id,
-    severity: 'warning',
-    text: days === 0 ? messages.storageFullToday({ storage }) : messages.storageFull({ storage, days }),
+    message:
+      days === 0
+        ? messages.storageFullToday.message({ storage })
+        : messages.storageFull.message({ storage, days }),
     subjects: days <= urgentDays ? ['urgent'] : [],
     rank: days,
+    ...fields,
   });
 }
 
 /** Lists the storages and datastores that will be full soon. */
-export function checkStorages(
-  forecasts: AttentionEvidence['forecasts'],
+function checkStorages(
+  model: FleetModel,
+  entry: ClusterEntry,
+  forecasts: AdvisoryEvidence['forecasts'],
   datastores: readonly FillingDatastore[],
   nowMs: number,
 ): CheckResult {
-  const items: FoundItem[] = forecasts.flatMap((forecast) => {
+  const items = forecasts.flatMap((forecast) => {
     const { name, node, daysLeft: days, bytesPerDay } = forecast;
     if (days === null || days > fillingWarningDays) return [];
-    return {
-      ...fillingItem(fillingItemId(forecast), storageLabel(forecast), days),
-      detail: messages.storageGrowth({ size: formatBytes(bytesPerDay ?? 0) }),
+    return fillingItem(fillingId(forecast), storageLabel(forecast), days, {
+      explanation: messages.storageGrowth({ size: formatBytes(bytesPerDay ?? 0) }),
       storage: name,
       nodes: node === null ? [] : [node],
-    };
+    });
   });
   for (const { server, name, storages, fullAtMs } of datastores) {
     const days = Math.max(0, Math.round((fullAtMs - nowMs) / 86_400_000));
     if (days > fillingWarningDays || items.some(({ storage }) => storages.includes(storage ?? ''))) continue;
     const label = messages.datastore({ datastore: nameText(name), server: nameText(server) });
-    items.push(fillingItem(fillingItemId({ name: `${server}/${name}`, node: null }), label, days));
+    items.push(fillingItem(fillingId({ name: `${server}/${name}`, node: null }), label, days));
   }
   const unknown = forecasts.filter(({ trend }) => trend === 'unknown' || trend === 'tooLittleHistory');
   const names = formatNameList(unknown.map(storageLabel), maxNames);
-  return { items, notChecked: unknown.length === 0 ? [] : [messages.storagesNotChecked({ names })] };
-}
-
-function checkTolerance(model: FleetModel, { id, record }: ClusterEntry): CheckResult {
-  if (record.mode === 'standalone') return { items: [], notChecked: [] };
-  const tolerance = model.failureTolerance(id);
-  if (tolerance === undefined || tolerance.tone === 'unknown')
-    return { items: [], notChecked: [messages.toleranceNotChecked()] };
-  const item = foundItem({
-    kind: 'failureTolerance',
-    severity: 'warning',
-    text: messages.failureTolerance(),
-    detail: `${tolerance.badge}.`,
-    nodes: tolerance.worstNode === undefined ? [] : [tolerance.worstNode],
-    subjects: [tolerance.cause ?? tolerance.code],
-  });
-  return { items: tolerance.tone === 'warn' ? [item] : [], notChecked: [] };
+  // A storage that is offline has no size, and therefore no forecast.
+  const unread = new Set(
+    [...model.index(entry.id).ids.storage].flatMap((id) => model.storage(id) ?? []).map(fillingId),
+  );
+  for (const forecast of forecasts) if (forecast.trend !== 'unknown') unread.delete(fillingId(forecast));
+  return {
+    items,
+    notChecked: unknown.length === 0 ? [] : [messages.storagesNotChecked({ names })],
+    mayPersist: ({ id }) => unread.has(id),
+  };
 }
 
 function checkReboots(
@@ -205,10 +195,9 @@ function checkReboots(
   const namesOf = (nodes: readonly string[]): string => formatNameList(nodes.map(nameText), maxNames);
   const nodes = withState('needed');
   const unknown = withState('unknown');
-  const item = foundItem({
+  const item = advisory({
     kind: 'rebootPending',
-    severity: 'info',
-    text: messages.rebootPending({ count: nodes.length }),
+    message: messages.rebootPending.message({ count: nodes.length }),
     detail: namesOf(nodes),
     nodes,
     subjects: nodes.map((name) => `${name} ${statuses.get(name)?.newestKernel}`),
@@ -219,5 +208,7 @@ function checkReboots(
       unknown.length === 0
         ? []
         : [messages.rebootsNotChecked({ names: namesOf(unknown), count: unknown.length })],
+    mayPersist: ({ kind, nodes: before = online }) =>
+      kind === 'rebootPending' && before.some((name) => unknown.includes(name)),
   };
 }

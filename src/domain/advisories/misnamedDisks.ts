@@ -4,10 +4,9 @@ import { plainText } from '../../base/text.ts';
 import { parseVolumeId } from '../../base/volumeId.ts';
 import { guestLabel } from '../../contract/guestName.ts';
 import type { Guest } from '../../contract/model/guests/guest.ts';
+import { advisory, type CheckResult } from '../alarms/advisories/advisory.ts';
+import { advisoryMessages as messages } from '../alarms/advisories/advisoryMessages.ts';
 import { renameDisksCommand } from '../backups/guestCommands.ts';
-import type { CheckResult } from './attentionItem.ts';
-import { foundItem } from './attentionItem.ts';
-import { attentionMessages as messages } from './attentionMessages.ts';
 import type { GuestDetails } from './guestChecks.ts';
 
 /** Finds the disks that are named after another VMID. Proxmox deletes such a disk with the guest that has that VMID. */
@@ -15,7 +14,7 @@ import type { GuestDetails } from './guestChecks.ts';
 /** An unused VMID such as 999 or 9999 is a common way to make a volume outlive its guest. */
 const placeholderOwner = /^999+\d?$/;
 
-/** Returns one item for each guest that has such a disk. */
+/** Returns one advisory for each guest that has such a disk. */
 export function checkDiskNames(guests: readonly Guest[], coverage: readonly GuestDetails[]): CheckResult {
   const details = new Map(coverage.map((row) => [row.vmid, row]));
   const vmids = new Set(guests.map(({ vmid }) => vmid));
@@ -42,16 +41,21 @@ export function checkDiskNames(guests: readonly Guest[], coverage: readonly Gues
     const canRename =
       !mayBeShared && !guest.template && snapshots?.length === 0 && profile?.diskSettings !== undefined;
     const owners = [...new Set(disks.map(({ owner }) => owner))].join(', ');
-    return foundItem({
+    return advisory({
       kind: 'misnamedDisks',
       id: `misnamedDisks:${guest.vmid}`,
-      severity: 'warning',
-      text: messages.misnamedDisks({ guest: guestLabel(guest), count: disks.length, owners }),
-      detail: messages.misnamedDisksDetail({ volumes: plainText(volumes.join(', '), 200) }),
+      message: messages.misnamedDisks.message({ guest: guestLabel(guest), count: disks.length, owners }),
+      explanation: messages.misnamedDisksDetail({ volumes: plainText(volumes.join(', '), 200) }),
       vmids: [guest.vmid],
       subjects: volumes,
       ...(canRename && safeLinePattern.test(command) && { command }),
     });
   });
-  return { items, notChecked: [] };
+  const unread = [...vmids].filter(isUnread);
+  return {
+    items,
+    notChecked: [],
+    mayPersist: ({ kind, vmids: before }) =>
+      kind === 'misnamedDisks' && before.some((vmid) => unread.includes(vmid)),
+  };
 }

@@ -2,9 +2,8 @@ import { groupBy } from '../../base/groupBy.ts';
 import { plainText } from '../../base/text.ts';
 import { guestLabel } from '../../contract/guestName.ts';
 import type { Guest } from '../../contract/model/guests/guest.ts';
-import type { CheckResult } from './attentionItem.ts';
-import { foundItem } from './attentionItem.ts';
-import { attentionMessages as messages } from './attentionMessages.ts';
+import { advisory, type CheckResult } from '../alarms/advisories/advisory.ts';
+import { advisoryMessages as messages } from '../alarms/advisories/advisoryMessages.ts';
 import type { GuestDetails } from './guestChecks.ts';
 
 /** A disk that is named after the VMID that a recovered guest had before. */
@@ -14,13 +13,17 @@ export interface SurvivingDisk {
   readonly formerVmid: number;
 }
 
-/** Returns one item for each recovered guest with such a disk that no guest uses. */
+/** Returns one advisory for each recovered guest with such a disk that no guest uses. */
 export function checkSurvivingDisks(
   guests: readonly Guest[],
   coverage: readonly GuestDetails[],
   disks: readonly SurvivingDisk[] | null,
 ): CheckResult {
-  if (disks === null) return { items: [], notChecked: [messages.survivorsNotChecked()] };
+  const unknown: Omit<CheckResult, 'items'> = {
+    notChecked: [messages.survivorsNotChecked()],
+    mayPersist: ({ kind }) => kind === 'survivingDisks',
+  };
+  if (disks === null) return { items: [], ...unknown };
   if (disks.length === 0) return { items: [], notChecked: [] };
   const listed = new Map(guests.map((guest) => [guest.vmid, guest]));
   const profiles = new Map(coverage.map(({ vmid, profile }) => [vmid, profile]));
@@ -36,19 +39,18 @@ export function checkSurvivingDisks(
   const items = [...groupBy(certain, ({ vmid }) => listed.get(vmid))].flatMap(([guest, own]) => {
     if (guest === undefined) return [];
     const volumes = own.map(({ volume }) => volume);
-    return foundItem({
+    return advisory({
       kind: 'survivingDisks',
       id: `survivingDisks:${guest.vmid}`,
-      severity: 'warning',
-      text: messages.survivingDisks({
+      message: messages.survivingDisks.message({
         guest: guestLabel(guest),
         count: own.length,
         vmid: own[0]?.formerVmid ?? 0,
       }),
-      detail: messages.survivingDisksDetail({ volumes: plainText(volumes.join(', '), 200) }),
+      explanation: messages.survivingDisksDetail({ volumes: plainText(volumes.join(', '), 200) }),
       vmids: [guest.vmid],
       subjects: volumes,
     });
   });
-  return { items, notChecked: certain.length < unused.length ? [messages.survivorsNotChecked()] : [] };
+  return certain.length < unused.length ? { items, ...unknown } : { items, notChecked: [] };
 }

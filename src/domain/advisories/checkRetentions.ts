@@ -1,10 +1,9 @@
 import { formatBytes } from '../../base/format.ts';
 import type { StorageForecasts } from '../../contract/attentionRoutes.ts';
+import { advisory, type CheckResult } from '../alarms/advisories/advisory.ts';
+import { advisoryMessages as messages } from '../alarms/advisories/advisoryMessages.ts';
 import type { FleetModel } from '../fleet/fleetModel.ts';
 import { nameText, storageLabel } from '../text/labels.ts';
-import type { CheckResult } from './attentionItem.ts';
-import { foundItem } from './attentionItem.ts';
-import { attentionMessages as messages } from './attentionMessages.ts';
 
 /** An enabled job whose backups nothing removes, on a shared storage or on that of one node. */
 export interface UnlimitedJob {
@@ -17,7 +16,7 @@ export interface UnlimitedJob {
 
 /** A retention frees space only after a successful run, so it must be set well before the storage is full. */
 const warningDays = 90;
-/** A dismissed job returns when it has this many days left. */
+/** A job with this many days left has become worse. */
 const urgentDays = 14;
 /** A storage this full may have stopped growing only because its backups fail. */
 const fullRatio = 0.9;
@@ -29,13 +28,14 @@ export function checkRetentions(
   jobs: readonly UnlimitedJob[] | null,
   forecasts: StorageForecasts['storages'],
 ): CheckResult {
-  if (jobs === null) return { items: [], notChecked: [messages.retentionsNotChecked()] };
-  const notChecked = new Set<string>();
+  const notChecked = [messages.retentionsNotChecked()];
+  if (jobs === null) return { items: [], notChecked, mayPersist: ({ kind }) => kind === 'jobKeepsAll' };
+  const unread = new Set<string>();
   const items = jobs.flatMap(({ job, storage: name, node }) => {
     const storage = model.storage(model.storageId(clusterId, name, node));
     const forecast = forecasts.find((row) => row.name === name && row.node === node);
     if (storage?.maxBytes == null || storage.usedRatio === null) {
-      notChecked.add(messages.retentionsNotChecked());
+      unread.add(`jobKeepsAll:${job}`);
       return [];
     }
     // A script on the storage may remove the backups.
@@ -49,12 +49,11 @@ export function checkRetentions(
     const freeBytes = Math.max(0, storage.maxBytes * (1 - storage.usedRatio) - (storage.reservedBytes ?? 0));
     if (rate <= 0 || freeBytes > rate * warningDays) return [];
     const days = Math.round(freeBytes / rate);
-    return foundItem({
+    return advisory({
       kind: 'jobKeepsAll',
       id: `jobKeepsAll:${job}`,
-      severity: 'warning',
-      text: messages.jobKeepsAll({ job: nameText(job), storage: storageLabel(storage) }),
-      detail: messages.jobKeepsAllDetail({ size: formatBytes(rate), days }),
+      message: messages.jobKeepsAll.message({ job: nameText(job), storage: storageLabel(storage) }),
+      explanation: messages.jobKeepsAllDetail({ size: formatBytes(rate), days }),
       storage: name,
       nodes: node === null ? [] : [node],
       subjects: days <= urgentDays ? ['urgent'] : [],
@@ -62,5 +61,9 @@ export function checkRetentions(
     });
   });
   const soonestByJob = new Map(items.sort((a, b) => b.rank - a.rank).map((item) => [item.id, item]));
-  return { items: [...soonestByJob.values()], notChecked: [...notChecked] };
+  return {
+    items: [...soonestByJob.values()],
+    notChecked: unread.size === 0 ? [] : notChecked,
+    mayPersist: ({ id }) => unread.has(id),
+  };
 }

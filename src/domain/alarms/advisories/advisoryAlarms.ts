@@ -1,0 +1,94 @@
+import type { ClusterEntry } from '../../model/fleetRecordLookup.ts';
+import { type Alarm, type AlarmGuest, clusterAlarm } from '../alarm.ts';
+import { alarmIdOf } from '../alarmIds.ts';
+import { alarmKind } from '../alarmKinds.ts';
+import type { AlarmSource } from '../alarmSource.ts';
+import { guestsWithVmids, vmidOf } from '../guestNames.ts';
+import { isAdvisoryKind } from '../kinds/advisoryKinds.ts';
+import type { Advisory } from './advisory.ts';
+import { advisoryFix, storageIdOf } from './advisoryFixes.ts';
+import { describeGuests } from './guestAdvisory.ts';
+import { checkRecords, recordedFillingStorages } from './recordChecks.ts';
+
+/** Turns the findings of the checks into alarms. */
+
+/** Whether a cluster's data is current enough for the checks. */
+export function canBeChecked(source: AlarmSource, { id, record }: ClusterEntry): boolean {
+  return source.staleReason(id) === null && record.sections.resources.state === 'read';
+}
+
+/**
+ * Returns the advisories that a cluster has besides these alarms. A client also calls it, because an older server
+ * reports none, and because the report of a current one arrives a moment after the records.
+ */
+export function advisoryAlarms(
+  source: AlarmSource,
+  entry: ClusterEntry,
+  alarms: readonly Alarm[],
+  nowMs: number,
+): Alarm[] {
+  if (!canBeChecked(source, entry)) return [];
+  const { items = [], expiresAtMs = nowMs } = source.advisoryChecks(entry.id) ?? {};
+  const ordinary = alarms.filter(({ advisory }) => advisory === undefined);
+  const found = [
+    ...(expiresAtMs < nowMs ? [] : items),
+    ...checkRecords(source, entry, ordinary).items,
+    ...recordedFillingStorages(entry),
+  ];
+  const known = new Set(alarms.map(({ advisory }) => advisory?.id));
+  return found.flatMap((item) => {
+    if (known.has(item.id)) return [];
+    known.add(item.id);
+    const guests = guestsWithVmids({ source, entry }, item.vmids);
+    // A guest can be deleted after the check.
+    return guests.length === 0 && item.vmids.length > 0 ? [] : toAlarm(source, entry, item, guests);
+  });
+}
+
+function toAlarm(source: AlarmSource, entry: ClusterEntry, item: Advisory, guests: AlarmGuest[]): Alarm {
+  const { kind, message, explanation, vmids: _vmids, dismissed, ...advisory } = item;
+  const { description, remedy, isInformational } = alarmKind(kind);
+  const { buttons, instruction } = advisoryFix(source, entry.id, item);
+  return clusterAlarm(entry, {
+    kind,
+    id: alarmIdOf(kind, entry.id, item.id === kind ? undefined : item.id),
+    recordId: (kind === 'storageFilling' ? storageIdOf(source, entry.id, item) : undefined) ?? entry.id,
+    tone: 'warn',
+    icon: isInformational ? 'info' : 'warning',
+    condition: { ...message, text: message.text.replace(/\.$/, '') },
+    explanation: explanation ?? description,
+    nextStep: instruction || remedy.description.replaceAll('`', ''),
+    guests,
+    actions: buttons,
+    advisory: { ...advisory, ...(dismissed && { dismissed }) },
+  });
+}
+
+/** Returns an advisory for the page of one of its guests or nodes, with a text and fixes for that object alone. */
+export function narrowAdvisory(source: AlarmSource, alarm: Alarm, objectId: string): Alarm | undefined {
+  const { kind, advisory, clusterId } = alarm;
+  const entry = source.clusterEntry(clusterId ?? '');
+  if (advisory === undefined || entry === undefined || !isAdvisoryKind(kind)) return undefined;
+  const guest = source.guest(objectId);
+  const node = source.node(objectId)?.name;
+  const guests = guest === undefined ? [...alarm.guests] : alarm.guests.filter(({ id }) => id === objectId);
+  if (guest === undefined ? node === undefined || !advisory.nodes.includes(node) : guests.length === 0)
+    return undefined;
+  const { dismissed: _dismissed, ...fields } = advisory;
+  const item: Advisory = {
+    ...fields,
+    kind,
+    message: (guest && describeGuests(kind, [guest])) ?? {
+      code: alarm.code,
+      params: alarm.params,
+      text: alarm.condition,
+    },
+    explanation: alarm.explanation,
+    // Any other detail names the other guests.
+    detail: guest === undefined || advisory.detail === alarm.explanation ? advisory.detail : null,
+    vmids: guests.map(({ id }) => vmidOf(id)),
+    nodes: node === undefined ? advisory.nodes : [node],
+  };
+  const { sinceMs, acknowledged } = alarm;
+  return { ...alarm, ...toAlarm(source, entry, item, guests), sinceMs, acknowledged };
+}

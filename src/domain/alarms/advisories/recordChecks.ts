@@ -1,0 +1,148 @@
+import { formatCount } from '../../../base/format.ts';
+import { joinSentences, plainText } from '../../../base/text.ts';
+import type { Guest } from '../../../contract/model/guests/guest.ts';
+import { isTestCopy, needsBackup, testCopyTag } from '../../../contract/model/guests/testCopy.ts';
+import { missingBackupQuery, recordedHealth } from '../../backups/backupHealth.ts';
+import { recordedHealthCounts } from '../../backups/recordedHealthCounts.ts';
+import type { ClusterEntry } from '../../model/fleetRecordLookup.ts';
+import { storageLabel } from '../../text/labels.ts';
+import type { Alarm } from '../alarm.ts';
+import { alarmKind } from '../alarmKinds.ts';
+import { needsAttention } from '../alarmProminence.ts';
+import type { AlarmSource } from '../alarmSource.ts';
+import { vmidOf } from '../guestNames.ts';
+import { type Advisory, advisory, type CheckResult, joinResults } from './advisory.ts';
+import { advisoryMessages as messages } from './advisoryMessages.ts';
+import { guestAdvisory, guestParams } from './guestAdvisory.ts';
+
+/** The checks that need only the fleet's records. Each advisory counts the same guests as the search that it links to. */
+
+/** The fields of a guest's backup result that become advisories. */
+const backupRisks = [
+  ['sharedStorage', 'backupOnSameHardware'],
+  ['hasStoppedCopy', 'stoppedCopies'],
+  ['possiblySharedStorage', 'backupLocationUnknown'],
+  ['unsavedDisks', 'unsavedDisks'],
+] as const;
+
+/**
+ * Checks the backups, the failure tolerance and the test copies of a cluster.
+ *
+ * @param alarms its other alarms. A guest whose backup problem one of them reports is not reported as at risk again.
+ */
+export function checkRecords(
+  source: AlarmSource,
+  entry: ClusterEntry,
+  alarms: readonly Alarm[],
+): CheckResult {
+  if (entry.record.onlyMyGuests) return { items: [], notChecked: [] };
+  // This runs after every poll, so one pass leaves only the few guests that can have a finding.
+  const guests: Guest[] = [];
+  for (const id of source.index(entry.id).ids.guest) {
+    const guest = source.guest(id);
+    if (guest !== undefined && (!isBackedUp(guest) || isTestCopy(guest))) guests.push(guest);
+  }
+  guests.sort((a, b) => a.vmid - b.vmid);
+  const copies = guestAdvisory(guests.filter(isTestCopy), {
+    kind: 'testCopies',
+    query: `tag:${testCopyTag}`,
+  });
+  return joinResults([
+    checkBackups(entry, guests.filter(needsBackup), alarms),
+    checkTolerance(source, entry),
+    { items: copies, notChecked: [] },
+  ]);
+}
+
+function isBackedUp({ backup }: Guest): boolean {
+  return backup?.health === 'ok' && backup.hasStoppedCopy === undefined;
+}
+
+function checkBackups(
+  { record }: ClusterEntry,
+  guests: readonly Guest[],
+  alarms: readonly Alarm[],
+): CheckResult {
+  const healths = guests.map(recordedHealth);
+  const withHealth = (health: string): Guest[] => guests.filter((_guest, index) => healths[index] === health);
+  const missing = withHealth('missing');
+  const atRisk = withHealth('atRisk');
+  const risks = backupRisks.flatMap(([field, kind]) =>
+    guestAdvisory(
+      guests.filter(({ backup }) => backup?.[field] !== undefined),
+      { kind, explanation: messages[`${kind}Detail`]() },
+    ),
+  );
+  const reported = new Set([
+    ...risks.flatMap(({ kind, vmids }) => (alarmKind(kind).isInformational ? [] : vmids)),
+    ...alarms
+      .filter((alarm) => alarmKind(alarm.kind).area === 'backups' && needsAttention(alarm))
+      .flatMap((alarm) => alarm.guests.map(({ id }) => vmidOf(id))),
+  ]);
+  const others = atRisk.filter(({ vmid }) => !reported.has(vmid));
+  const uncovered = new Set(record.backups?.uncoveredVmids);
+  const lackOnlyJobs = others.every(({ vmid }) => uncovered.has(vmid));
+  const counts = recordedHealthCounts(record.backups);
+  // An older server counts problems that the records of its guests do not show.
+  const unnamedCount = (counts.missing ?? 0) + (counts.atRisk ?? 0) - missing.length - atRisk.length;
+  const count = withHealth('unknown').filter(
+    ({ backup }) => backup?.possiblySharedStorage === undefined,
+  ).length;
+  return {
+    items: [
+      ...guestAdvisory(missing, {
+        kind: 'noBackup',
+        query: missingBackupQuery(healths.includes('awaitingFirst')),
+      }),
+      ...risks,
+      ...(others.length === 0 && unnamedCount > 0
+        ? [unnamedBackupRisk(unnamedCount)]
+        : guestAdvisory(others, {
+            kind: 'backupsAtRisk',
+            query: 'is:backup-at-risk',
+            ...(lackOnlyJobs && { message: messages.outsideJobs.message(guestParams(others)) }),
+          })),
+    ],
+    notChecked: count === 0 ? [] : [messages.backupsNotChecked({ count })],
+  };
+}
+
+function unnamedBackupRisk(count: number): Advisory {
+  const message = messages.backupGaps.message({ count: formatCount(count) });
+  return advisory({ kind: 'backupsAtRisk', message });
+}
+
+function checkTolerance(source: AlarmSource, { id, record }: ClusterEntry): CheckResult {
+  if (record.mode === 'standalone') return { items: [], notChecked: [] };
+  const tolerance = source.failureTolerance(id);
+  if (tolerance === undefined || tolerance.tone === 'unknown')
+    return { items: [], notChecked: [messages.toleranceNotChecked()] };
+  if (tolerance.tone !== 'warn') return { items: [], notChecked: [] };
+  const item = advisory({
+    kind: 'failureTolerance',
+    message: messages.failureTolerance.message(),
+    explanation: joinSentences(
+      ...[tolerance.explanation, ...tolerance.details].map((text) => plainText(text, 300)),
+    ),
+    detail: `${tolerance.badge}.`,
+    nodes: tolerance.worstNode === undefined ? [] : [tolerance.worstNode],
+    subjects: [tolerance.cause ?? tolerance.code],
+  });
+  return { items: [item], notChecked: [] };
+}
+
+/** Returns the filling storages that a cluster's record lists. It has no dates, so a forecast replaces these. */
+export function recordedFillingStorages({ record }: ClusterEntry): Advisory[] {
+  return (record.fillingStorages ?? []).map((id) => {
+    const [name = '', node = null] = id.slice(id.indexOf(':') + 1).split('@');
+    const message = messages.storageFullSoon.message({ storage: storageLabel({ name, node }) });
+    return advisory({
+      kind: 'storageFilling',
+      id,
+      message,
+      storage: name,
+      nodes: node === null ? [] : [node],
+      subjects: [],
+    });
+  });
+}

@@ -1,0 +1,171 @@
+import assert from 'node:assert/strict';
+import type { Attention } from '../../../../src/contract/attentionRoutes.ts';
+import type { FleetAlarm } from '../../../../src/contract/model/alarms/fleetAlarm.ts';
+import type { ClusterSummary } from '../../../../src/contract/model/fleetQueries.ts';
+import { enableWrites } from '../../../support/alarmLifecycle/contradictions.ts';
+import { operate } from '../../../support/alarmLifecycle/operate.ts';
+import { perform } from '../../../support/alarmLifecycle/scenario.ts';
+import { attentionScenarios } from '../../../support/alarmLifecycle/scenarios/attentionScenarios.ts';
+import { Site } from '../../../support/alarmLifecycle/site.ts';
+import {
+  dayMs,
+  deleteBackups,
+  fill,
+  minuteMs,
+  restartAggregator,
+  setBackupJob,
+  skipTime,
+  wait,
+} from '../../../support/alarmLifecycle/steps.ts';
+
+describe('advisories', () => {
+  let site: Site;
+  afterEach(() => site.dispose());
+
+  type Listed = FleetAlarm & { endedMs?: number | null };
+  const list = async (path: string) => (await site.request<{ alarms: Listed[] }>('GET', path)).alarms;
+  const kindsOf = async (path: string) => (await list(path)).map(({ kind }) => kind);
+  const find = async (kind: string) =>
+    (await list('/fleet/alarms?advisories=true')).find((each) => each.kind === kind);
+  const summary = async () =>
+    (await site.request<{ clusters: ClusterSummary[] }>('GET', '/fleet/summary')).clusters[0];
+  const refresh = [() => site.refresh(), wait(minuteMs)];
+
+  describe('about a guest without a backup', () => {
+    const loseBackups = (...vmids: number[]) =>
+      perform(site, [
+        setBackupJob({ excludedVmids: vmids }),
+        ...vmids.map((vmid) => deleteBackups(vmid)),
+        ...refresh,
+      ]);
+    beforeEach(async () => {
+      site = new Site({ release: '8.4' });
+      await perform(site, [
+        setBackupJob({ excludedVmids: [101] }),
+        deleteBackups(101),
+        restartAggregator,
+        wait(2 * minuteMs),
+      ]);
+    });
+
+    it('are in the released list, history, metrics, stream and channels only on request', async () => {
+      await perform(site, [skipTime(20 * minuteMs), wait(minuteMs)]);
+      for (const path of ['/fleet/alarms', '/fleet/alarms/history']) {
+        assert.deepEqual(await kindsOf(path), ['noBackupJob'], path);
+        assert.ok((await kindsOf(`${path}?advisories=true`)).includes('noBackup'), path);
+      }
+      assert.doesNotMatch((await site.send('GET', '/metrics')).body, /"noBackup"/);
+      const streamed = site.aggregator.alarms
+        .updates()
+        .flatMap(({ alarms }) => alarms.map(({ kind }) => kind));
+      assert.deepEqual(streamed, ['noBackupJob']);
+      assert.ok(!site.sent.some(({ incident }) => incident.alarm.advisory !== undefined));
+      assert.partialDeepStrictEqual(await summary(), { health: 'needsAttention', headline: null });
+    });
+
+    it('keep a row until a job exists, although the guest has got a backup', async () => {
+      const steps = [{ verb: 'backup', vmid: 101, options: { storage: 'pbs' } }];
+      await enableWrites(site);
+      await operate(site, steps);
+      await perform(site, refresh);
+      assert.equal(await find('noBackup'), undefined);
+      assert.equal((await find('backupsAtRisk'))?.remedies?.[0]?.verb, 'add_to_backup_job');
+      const { model } = site.aggregator.alarms;
+      assert.ok(!model.alarms.all().some(({ kind }) => kind === 'noBackupJob'));
+      await perform(site, [setBackupJob({ excludedVmids: [] }), ...refresh]);
+      assert.equal(await find('backupsAtRisk'), undefined);
+      const history = await list('/fleet/alarms/history?advisories=true');
+      const ends = history.filter(({ advisory }) => advisory?.subjects.includes('101'));
+      assert.deepEqual(
+        ends.map(({ kind, endedMs }) => [kind, endedMs !== null]),
+        [
+          ['backupsAtRisk', true],
+          ['noBackup', true],
+        ],
+      );
+    });
+
+    it('stay dismissed across a restart, until they get worse or the dismissal expires', async () => {
+      const dismiss = (untilMs: number) =>
+        site.send('POST', '/fleet/clusters/sim/attention/dismissals', { id: 'noBackup', untilMs });
+      const isSilenced = async () => (await find('noBackup'))?.acknowledgement != null;
+      for (const days of [0, 400])
+        assert.equal((await dismiss(site.clock.now() + days * dayMs)).statusCode, 422);
+      await dismiss(site.clock.now() + dayMs);
+      await perform(site, [restartAggregator, wait(2 * minuteMs)]);
+      assert.ok(await isSilenced());
+      await loseBackups(101, 102);
+      assert.ok(!(await isSilenced()));
+      await dismiss(site.clock.now() + 10 * minuteMs);
+      assert.ok(await isSilenced());
+      await perform(site, [skipTime(10 * minuteMs), wait(minuteMs)]);
+      assert.ok(!(await isSilenced()));
+    });
+
+    it('are covered by a silence, which hides the attention item only if it names the kind', async () => {
+      const isDismissed = async () =>
+        (await site.request<Attention>('GET', '/fleet/attention')).items.find(
+          ({ kind }) => kind === 'noBackup',
+        )?.dismissed != null;
+      const { id } = await site.request<{ id: string }>('POST', '/fleet/clusters/sim/silences', {
+        vmid: 101,
+      });
+      assert.equal((await find('noBackup'))?.acknowledgement?.silenceId, id);
+      assert.ok(!(await isDismissed()));
+      await site.request('POST', '/fleet/clusters/sim/silences', { vmid: 101, kind: 'noBackup' });
+      assert.ok(await isDismissed());
+    });
+
+    it('cannot be acknowledged, because that would outlast a worse state', async () => {
+      const alarm = (await find('noBackup'))?.id;
+      const reply = await site.send('POST', '/fleet/clusters/sim/acknowledgements', { alarm, guests: [101] });
+      assert.equal(reply.statusCode, 422);
+    });
+  });
+
+  it('about a filling storage survive failed reads and a restart, and end with their cause', async () => {
+    site = new Site({ storage: 'ceph-vm', release: '8.4' });
+    await perform(site, [fill('ceph-vm', 0.8), restartAggregator, wait(minuteMs)]);
+    assert.equal((await summary())?.health, 'needsAttention');
+    const occurrences = async () =>
+      (await list('/fleet/alarms/history?advisories=true')).flatMap(({ kind, endedMs }) =>
+        kind === 'storageFilling' ? endedMs !== null : [],
+      );
+    site.responseEdits.set('storageLoad', () => 'garbage');
+    await perform(site, [skipTime(2 * 60 * minuteMs), wait(minuteMs)]);
+    assert.ok(await find('storageFilling'));
+    assert.deepEqual(site.aggregator.collector.records('sim')?.clusters[0]?.fillingStorages, [
+      'storageFilling:ceph-vm',
+    ]);
+    await perform(site, [
+      restartAggregator,
+      wait(minuteMs),
+      () => find('storageFilling'),
+      wait(2 * minuteMs),
+    ]);
+    assert.deepEqual(await occurrences(), [false]);
+    site.responseEdits.clear();
+    await perform(site, [
+      fill('ceph-vm', 0.3),
+      wait(2 * minuteMs),
+      () => find('storageFilling'),
+      wait(2 * minuteMs),
+    ]);
+    assert.deepEqual(await occurrences(), [true]);
+  });
+
+  it('cause no reads of snapshots or packages for the summary', async () => {
+    site = new Site({ release: '8.4' });
+    await perform(site, [attentionScenarios.oldSnapshots.fault, restartAggregator, wait(minuteMs)]);
+    let readCount = 0;
+    for (const reader of ['snapshots', 'packages'] as const)
+      site.responseEdits.set(reader, (rows) => {
+        readCount += 1;
+        return rows;
+      });
+    await summary();
+    assert.equal(readCount, 0);
+    assert.ok(await find('oldSnapshots'));
+    assert.ok(readCount > 0);
+  });
+});
