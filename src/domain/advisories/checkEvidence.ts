@@ -173,7 +173,7 @@ function checkStorages(
   const unread = new Set(
     [...model.index(entry.id).ids.storage].flatMap((id) => model.storage(id) ?? []).map(fillingId),
   );
-  for (const forecast of forecasts) if (forecast.trend !== 'unknown') unread.delete(fillingId(forecast));
+  for (const forecast of forecasts) if (!unknown.includes(forecast)) unread.delete(fillingId(forecast));
   return {
     items,
     notChecked: unknown.length === 0 ? [] : [messages.storagesNotChecked({ names })],

@@ -1,3 +1,4 @@
+import { testCopyTag } from '../../../contract/model/guests/testCopy.ts';
 import { recordedHealth } from '../../backups/backupHealth.ts';
 import type { AdvisoryKind } from '../advisories/advisory.ts';
 import { placementSections } from './commonProperties.ts';
@@ -195,7 +196,15 @@ export const advisoryKinds = {
     area: 'guests',
     scope: 'guests',
     order: 830,
-    inputs: { sections: ['resources'] },
+    inputs: {
+      sections: ['resources'],
+      // A stopped guest with the tag counts as in use while its configuration cannot be read.
+      isKnown: ({ source, clusterId }, _recordId, _topic, vmids = []) =>
+        vmids.every((vmid) => {
+          const guest = source.guest(source.guestId(clusterId, vmid));
+          return guest === undefined || guest.status === 'running' || !guest.tags.includes(testCopyTag);
+        }),
+    },
   },
   expiredSnapshots: {
     ...info,

@@ -26,6 +26,7 @@ import {
   destroy,
   fill,
   minuteMs,
+  nodeOf,
   operate,
   powerOff,
   reboot,
@@ -135,8 +136,10 @@ export const attentionScenarios: Readonly<Record<Exclude<AdvisoryKind, 'storageF
   backupsAtRisk: {
     ...aboutBackups,
     probe: alarmProbe,
-    harmless: [runBackups(), wait(minuteMs)],
-    fault: setBackupJob({ excludedVmids: [101] }),
+    prepare: [setBackupJob({ excludedVmids: [101] }), deleteBackups(101)],
+    harmless: runBackups(),
+    fault: (site) =>
+      site.operatorApi.write('POST', `/nodes/${nodeOf(site, 101)}/vzdump`, { vmid: 101, storage: 'pbs' }),
     evidence: ['backupJobs'],
     recovery: setBackupJob({ excludedVmids: [] }),
   },
