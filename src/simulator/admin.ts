@@ -31,6 +31,7 @@ const maxBodyBytes = 64 * 1024;
 const permissionSchema = z.strictObject({
   path: z.string().startsWith('/'),
   privileges: z.array(z.string().min(1)).min(1),
+  replacesInherited: z.boolean().optional(),
 });
 
 const routes: readonly AdminRoute[] = [

@@ -21,6 +21,8 @@ export interface Identity {
 export interface TokenPermission {
   readonly path: string;
   readonly privileges: readonly string[];
+  /** Cancels what is granted above the path, as a role does in Proxmox. Otherwise, the entry adds to that. */
+  readonly replacesInherited?: boolean | undefined;
 }
 
 interface Token {
@@ -185,9 +187,10 @@ function isGranted(permissions: readonly TokenPermission[], path: string, privil
     .filter((entry) => entry.path === '/' || path === entry.path || path.startsWith(`${entry.path}/`))
     .sort((a, b) => b.path.length - a.path.length);
   const deciding = nearestFirst.find(
-    ({ privileges }) => privileges.length === 0 || privileges.includes(privilege),
+    ({ privileges, replacesInherited }) =>
+      replacesInherited || privileges.length === 0 || privileges.includes(privilege),
   );
-  return deciding !== undefined && deciding.privileges.length > 0;
+  return deciding?.privileges.includes(privilege) === true;
 }
 
 function constantTimeEquals(a: string, b: string): boolean {

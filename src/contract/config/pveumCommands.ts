@@ -12,6 +12,18 @@ const dedicatedIdPattern = /^(proxbox(?:-[0-9a-f]{6})?@pve)!([\w.-]+)$/;
 /** Proxmox rejects a whole command that names an unknown privilege. Early releases of version 8 lack the last one. */
 const newerPrivileges = [...version9Privileges, 'Sys.AccessNetwork'];
 
+/** The paths on which a token with a privilege gets only the built-in role `PVEAuditor`, which replaces its own. */
+const auditOnlyPaths: Readonly<Record<string, string>> = {
+  // The token could otherwise edit its own role.
+  '/access': 'Sys.Modify',
+};
+
+/** A token's privileges on a path and below it. They replace those that the path would inherit. */
+export interface PathPrivileges {
+  readonly path: string;
+  readonly privileges: readonly string[];
+}
+
 /**
  * Returns the ID for a new token. Its user has no password, and so cannot log in.
  *
@@ -40,6 +52,16 @@ export function setupBlock({ tokenId, ...choice }: AccessChoice & { readonly tok
   );
 }
 
+/** Returns what the token of {@link setupBlock} may do. */
+export function setupPrivileges(choice: AccessChoice): PathPrivileges[] {
+  const privileges = privilegesOf(choice);
+  const auditing = privileges.filter((name) => name.endsWith('.Audit'));
+  return [
+    { path: '/', privileges },
+    ...restrictedPaths(privileges).map((path) => ({ path, privileges: auditing })),
+  ];
+}
+
 /** Returns the commands that add privileges to a dedicated token. */
 export function grantBlock(tokenId: string, privileges: readonly string[]): string {
   const { user } = parseId(tokenId);
@@ -48,10 +70,9 @@ export function grantBlock(tokenId: string, privileges: readonly string[]): stri
   const common = privileges.filter((name) => !newerPrivileges.includes(name));
   return toBlock([
     `role add ${role} 2>/dev/null`,
-    // With Sys.Modify on /access, a token could edit its own role. A role on that path replaces the inherited one.
-    ...(privileges.includes('Sys.Modify')
-      ? [`acl modify /access --tokens '${tokenId}' --roles PVEAuditor`]
-      : []),
+    ...restrictedPaths(privileges).map(
+      (path) => `acl modify ${path} --tokens '${tokenId}' --roles PVEAuditor`,
+    ),
     ...(common.length === 0 ? [] : [`${append} ${common.join(',')}`]),
     ...privileges.filter((name) => !common.includes(name)).map((name) => `${append} ${name} 2>/dev/null`),
     // A token with privilege separation has only the privileges that its user has too.
@@ -63,6 +84,12 @@ export function grantBlock(tokenId: string, privileges: readonly string[]): stri
 export function grantCommands(tokenIds: readonly string[], privileges: readonly string[]): string | null {
   if (privileges.length === 0 || tokenIds.length === 0 || !tokenIds.every(isDedicatedToken)) return null;
   return tokenIds.map((id) => grantBlock(id, privileges)).join('');
+}
+
+function restrictedPaths(privileges: readonly string[]): string[] {
+  return Object.entries(auditOnlyPaths).flatMap(([path, privilege]) =>
+    privileges.includes(privilege) ? path : [],
+  );
 }
 
 function parseId(tokenId: string): { readonly user: string; readonly name: string } {

@@ -3,10 +3,9 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import * as z from 'zod';
-import { privilegesOf } from '../../contract/config/accessLevels.ts';
 import { backupServerListSchema } from '../../contract/config/backupServerConfig.ts';
 import { formatPveToken } from '../../contract/config/pveToken.ts';
-import { dedicatedTokenId } from '../../contract/config/pveumCommands.ts';
+import { dedicatedTokenId, setupPrivileges } from '../../contract/config/pveumCommands.ts';
 import { demoActors, tourCluster } from '../../ui/demo/demoSetup.ts';
 import { type AggregatorHostOptions, readyTimeoutMs, startEmbeddedAggregator } from '../aggregatorHost.ts';
 import { startChildService } from '../childService.ts';
@@ -110,7 +109,10 @@ export async function startDemoServices(options: AggregatorHostOptions): Promise
 /** Creates a token with exactly the privileges that the setup grants for full access, so that the demo promises no more. */
 async function createSetupToken(admin: DemoAccess['simulatorAdmin'], cluster: string): Promise<string> {
   const token = { id: dedicatedTokenId('editor', randomUUID()), secret: randomUUID() };
-  const permissions = [{ path: '/', privileges: privilegesOf({ level: 'full', readsLogs: true }) }];
+  const permissions = setupPrivileges({ level: 'full', readsLogs: true }).map((entry) => ({
+    ...entry,
+    replacesInherited: true,
+  }));
   await callSimulator(admin, 'POST', `/clusters/${cluster}/tokens`, { action: 'set', ...token, permissions });
   return formatPveToken(token);
 }

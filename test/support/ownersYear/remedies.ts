@@ -10,11 +10,11 @@ import { recoverySteps } from '../../../src/ui/operations/recovery.ts';
 import { operate } from '../alarmLifecycle/operate.ts';
 import { previewRetention } from '../alarmLifecycle/retention.ts';
 import { rootCommandFor } from '../alarmLifecycle/rootCommand.ts';
+import { parseCommand } from '../parseCommand.ts';
 import { retire } from '../recovery/recover.ts';
 import { changeJob, freeSpace, recoverGuests } from './actions.ts';
 import { type OwnedSite, Refusal } from './ownedSite.ts';
 import { insist, requireSuccess } from './rights.ts';
-import { parseCommand } from './rootShell.ts';
 
 /** A row of the list of problems, with its first remedy. */
 export interface Problem {

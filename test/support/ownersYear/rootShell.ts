@@ -3,45 +3,29 @@ import { HttpFailure } from '../../../src/http/httpFailure.ts';
 import { orNull } from '../../../src/http/orNull.ts';
 import { sendDestroy } from '../../../src/pve/pveClient.ts';
 import type { SimulatedCluster } from '../alarmSimulation/simulatedCluster.ts';
+import { type Options, parseCommand } from '../parseCommand.ts';
+import { Pveum } from '../pveum.ts';
 
-type Options = Record<string, string>;
 type Command = (args: string[], options: Options, node: string) => unknown;
 
 export type ShellResult =
   | { readonly status: 'done' | 'uninterpreted' }
   | { readonly status: 'failed'; readonly error: string };
 
-/** Splits a simple command into words and `--name value` pairs. Returns `null` for other syntax, or a placeholder. */
-export function parseCommand(line: string): { words: string[]; options: Options } | null {
-  const parts = line.replace(/ 2>\/dev\/null(?: \|\| echo '[^']*')?$/, '').match(/'[^']*'|\S+/g) ?? [];
-  if (parts.some((part) => !part.startsWith("'") && /[|;&<>$`'"]|^(?:--)?[A-Z]{3,}(?:$|,)/.test(part)))
-    return null;
-  const rest = parts.map((part) => part.replace(/^'|'$/g, ''));
-  const words: string[] = [];
-  const options: Options = {};
-  for (let word = rest.shift(); word !== undefined; word = rest.shift()) {
-    if (!word.startsWith('--')) words.push(word);
-    else options[word.slice(2)] = rest[0]?.startsWith('--') ? '1' : (rest.shift() ?? '1');
-  }
-  return { words, options };
-}
-
 /** Runs the commands that Proxbox prints for `root` on a simulated cluster. A new shell has a new installation's roles. */
 export class RootShell {
   readonly #cluster: SimulatedCluster;
-  readonly #roles = new Map<string, Set<string>>();
-  readonly #acl: { readonly path: string; readonly role: string }[] = [];
+  readonly #pveum = new Pveum();
   readonly #commands: Readonly<Record<string, Command>>;
 
   constructor(cluster: SimulatedCluster) {
     this.#cluster = cluster;
     const api = cluster.operatorApi;
     this.#commands = {
-      'pveum role add': ([name = '']) => this.#roles.set(name, this.#roles.get(name) ?? new Set()),
-      'pveum role modify': ([name = ''], options) => this.#modifyRole(name, options),
-      'pveum user add': () => this.#applyAcl(),
-      'pveum user token add': () => this.#applyAcl(),
-      'pveum acl modify': ([path = ''], options) => this.#modifyAcl(path, options),
+      pveum: (words, options) => {
+        this.#pveum.run(words, options, cluster.actualState.release.name);
+        cluster.setPermissions(this.#pveum.permissionsOf(cluster.tokenId));
+      },
       'pvesh create': ([path = ''], options) => api.write('POST', path, options),
       'pvesh set': ([path = ''], options) => api.write('PUT', path, options),
       'qm set': ([vmid], options, node) => api.write('PUT', `/nodes/${node}/qemu/${vmid}/config`, options),
@@ -58,7 +42,9 @@ export class RootShell {
 
   /** Whether the aggregator's token has a privilege on any path. */
   hasGranted(privilege: string): boolean {
-    return this.#acl.some(({ role }) => this.#roles.get(role)?.has(privilege));
+    return this.#pveum
+      .permissionsOf(this.#cluster.tokenId)
+      .some(({ privileges }) => privileges.includes(privilege));
   }
 
   /** Runs a block up to its first error. If any command is unknown, none runs. */
@@ -74,7 +60,8 @@ export class RootShell {
       const entry = Object.entries(this.#commands).find(([name]) =>
         `${words.join(' ')} `.startsWith(`${name} `),
       );
-      if (entry === undefined) return { status: 'uninterpreted' };
+      if (entry === undefined || (words[0] === 'pveum' && !Pveum.knows(words.slice(1))))
+        return { status: 'uninterpreted' };
       const [name, command] = entry;
       steps.push(() => command(words.slice(name.split(' ').length), options, node));
     }
@@ -100,31 +87,5 @@ export class RootShell {
   async #waitUntilGone(path: string): Promise<void> {
     const { operatorApi, clock } = this.#cluster;
     while ((await orNull(operatorApi.get(path))) !== null) await delay(clock, 5_000);
-  }
-
-  /** Proxmox VE 8 rejects the whole command if it names a privilege of version 9. */
-  #modifyRole(name: string, { privs = '', append }: Options): void {
-    const role = this.#roles.get(name);
-    const isVersion8 = this.#cluster.actualState.release.name.startsWith('8');
-    if (role === undefined || (isVersion8 && /VM\.(?:GuestAgent|Replicate)/.test(privs))) return;
-    if (append !== '1') role.clear();
-    for (const privilege of privs.split(',')) role.add(privilege);
-    this.#applyAcl();
-  }
-
-  /** A token has only the privileges that its user has too. */
-  #modifyAcl(path: string, { users, tokens = '', roles = '' }: Options): void {
-    const { tokenId } = this.#cluster;
-    if (!tokens.split(',').includes(tokenId) || !tokenId.startsWith(`${users}!`)) return;
-    this.#acl.push(...roles.split(',').map((role) => ({ path, role })));
-    this.#applyAcl();
-  }
-
-  #applyAcl(): void {
-    const entries = this.#acl.map(({ path, role }) => ({
-      path,
-      privileges: [...(this.#roles.get(role) ?? [])],
-    }));
-    this.#cluster.setPermissions(entries.filter(({ privileges }) => privileges.length > 0));
   }
 }

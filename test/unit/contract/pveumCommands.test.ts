@@ -5,10 +5,13 @@ import {
   grantBlock,
   grantCommands,
   setupBlock,
+  setupPrivileges,
 } from '../../../src/contract/config/pveumCommands.ts';
 import { guestOptions } from '../../../src/contract/intent/options/guestOptions.ts';
 import { operationNames } from '../../../src/contract/operate/operations.ts';
 import { requiredPrivileges } from '../../../src/contract/operate/privileges.ts';
+import { AccessControl } from '../../../src/simulator/auth.ts';
+import { Pveum } from '../../support/pveum.ts';
 
 describe('the pveum commands', () => {
   const tokenId = dedicatedTokenId('editor', '0a1b2c3d');
@@ -72,6 +75,32 @@ describe('the pveum commands', () => {
     assert.match(
       grantBlock(tokenId, ['Sys.Modify']),
       /acl modify \/access --tokens \S+ --roles PVEAuditor\n.*Sys\.Modify/,
+    );
+  });
+
+  it('create the token that the demo uses, also when they run twice', () => {
+    for (const level of accessLevels) {
+      const block = setupBlock({ level, readsLogs: true, tokenId });
+      const created = new Pveum().paste(block + block, '9.2').permissionsOf(tokenId);
+      assert.deepEqual(
+        created.map(({ path, privileges }) => ({ path, privileges })),
+        setupPrivileges({ level, readsLogs: true }),
+      );
+    }
+  });
+
+  it('create a simulated token that can only audit users and roles', () => {
+    const block = setupBlock({ level: 'full', readsLogs: false, tokenId });
+    const access = new AccessControl(null);
+    const token = access.setToken(tokenId, new Pveum().paste(block, '8.4').permissionsOf(tokenId));
+    const { hasPrivilege } = access.authenticate({ authorization: `PVEAPIToken=${token}` }, 'GET', 0);
+    assert.deepEqual(
+      [
+        hasPrivilege('/', 'Sys.Modify'),
+        hasPrivilege('/access', 'Sys.Modify'),
+        hasPrivilege('/access/groups', 'Sys.Audit'),
+      ],
+      [true, false, true],
     );
   });
 
