@@ -46,17 +46,18 @@ describe('adding a backup server to a configuration', () => {
     assert.ok(initOutput.includes(`add-backup-server --url ${main.url}`), initOutput);
   });
 
-  it('suggests the server of the cluster, and trusts the certificate that its storage pins', async () => {
+  it('suggests the server of the cluster, trusts the certificate that its storage pins, and asks until a token works', async () => {
     const { token } = main.server;
     const [id, value] = token.split(':');
     const pasted = `Result: { "tokenid": "${id}", "value": "${value}" }`;
+    const secrets = [offsite.server.token, pasted];
     const questions: string[] = [];
     const prompter = {
       async ask(question: string) {
         questions.push(question);
         return '';
       },
-      askSecret: async () => pasted,
+      askSecret: async () => secrets.shift() ?? assert.fail('too many questions'),
     };
     await captureOutput(() => addBackupServer({ config: file, discover: true, input: true }, prompter));
     assert.equal(questions.length, 1);

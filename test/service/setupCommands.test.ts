@@ -14,6 +14,7 @@ import { openTerminalPrompter } from '../../src/cli/init/prompter.ts';
 import { readServiceAddress } from '../../src/cli/service/serviceAddress.ts';
 import { withStore } from '../../src/cli/withStore.ts';
 import { ownerPermissions } from '../../src/contract/access/rolePermissions.ts';
+import { placeholderToken } from '../../src/contract/config/pveToken.ts';
 import { enableWritesPhrase } from '../../src/contract/intent/settings.ts';
 import { HttpConnection } from '../../src/http/httpConnection.ts';
 import type { TlsTrust } from '../../src/http/tlsConnect.ts';
@@ -122,6 +123,36 @@ describe('setting up an aggregator', () => {
       assert.equal(loadConfig(file).publicUrl, `https://proxbox.example.net:${port}`);
     });
 
+    it('asks again after a wrong secret, with the same commands and no second comparison of fingerprints', async () => {
+      const [id = '', secret = ''] = first.token.split('=');
+      const options = {
+        config: file,
+        url: [first.url],
+        access: 'watch',
+        logs: false,
+        channel: 'none',
+        https: 'none',
+      } as const;
+      const { stderr } = await captureOutput(() =>
+        initialize(
+          { ...options, discover: false, input: true },
+          answering([id, 'y', id], [placeholderToken.secret, secret]),
+        ),
+      );
+      assert.equal(stderr.match(/^pveum user add/gm)?.length, 1);
+      assert.equal((await check()).code, 0);
+    });
+
+    it('does not ask for another token if the address does not respond', async () => {
+      const url = `https://127.0.0.1:${await freePort()}`;
+      await assert.rejects(
+        captureOutput(() =>
+          initialize({ config: file, discover: false, input: true }, answering(['', '', url, first.token])),
+        ),
+        ({ message }: Error) => message.startsWith(url),
+      );
+    });
+
     it('stays on loopback without a question if a script in a terminal gives all values', async () => {
       const options = {
         config: file,
@@ -208,6 +239,7 @@ describe('setting up an aggregator', () => {
       'a table':
         '┌─┬─┐\n│ key │ value │\n╞═╪═╡\n│ full-tokenid │ ID │\n│ info │ {} │\n│ value │ SECRET │\n└─┴─┘',
       'an ASCII table': '+-+-+\r\n| full-tokenid | ID |\r\n+=+=+\r\n| value | SECRET |\r\n+-+-+\r\n',
+      'one line': 'ID=SECRET\n',
       'two values with borders': '│ ID │\nSECRET│\n',
     }))
       it(`accepts a token pasted as ${name}, without showing its secret`, async () => {

@@ -17,6 +17,12 @@ export interface Prompter {
 /** The lines of a table pasted from `pveum` that contain neither the token's ID nor its secret. */
 const tableFillerPattern = /^(?:[\u2500-\u257f]+$|\+[-=+]+$|[│|] (?:key|info) )/;
 
+/** The start of a secret that is entered together with its token's ID. */
+const secretStartPattern = /![\w.-]+=./;
+
+/** An error that no other answer to the same question can fix. */
+export class FinalError extends CommandError {}
+
 /** Creates a prompter for the terminal. It writes to standard error, so that standard output can be redirected. */
 export function openTerminalPrompter(
   input: NodeJS.ReadableStream = process.stdin,
@@ -24,7 +30,8 @@ export function openTerminalPrompter(
   let isMuted = true;
   const output = new Writable({
     write(chunk, _encoding, done) {
-      if (!isMuted) process.stderr.write(chunk);
+      const showsSecret = secretStartPattern.test(terminal.line) && String(chunk) !== '\r\n';
+      if (!isMuted && !showsSecret) process.stderr.write(chunk);
       done();
     },
   });
@@ -38,7 +45,7 @@ export function openTerminalPrompter(
   });
   const interruption = new AbortController();
   terminal.on('SIGINT', () => {
-    interruption.abort(new CommandError(initMessages.canceled()));
+    interruption.abort(new FinalError(initMessages.canceled()));
     terminal.close();
   });
   let isClosed = false;
@@ -55,7 +62,7 @@ export function openTerminalPrompter(
     while (line.done !== true && tableFillerPattern.test(line.value.trim())) line = await lines.next();
     isMuted = true;
     if (isSecret || line.done === true) process.stderr.write('\n');
-    if (line.done === true) throw new CommandError(initMessages.canceled());
+    if (line.done === true) throw new FinalError(initMessages.canceled());
     // If a table was pasted without its last line break, its bottom border precedes the next answer.
     return line.value.replace(/^(?:└.*┘|\+-[-+]+\+)/, '').trim();
   };
@@ -70,7 +77,7 @@ export function openTerminalPrompter(
 /**
  * Asks until the answer is valid.
  *
- * @param parse throws a CommandError with the reason for an invalid answer.
+ * @param parse throws a CommandError with the reason for an invalid answer, or a {@link FinalError}.
  */
 export async function askUntilValid<T>(
   ask: () => Promise<string>,
@@ -81,7 +88,7 @@ export async function askUntilValid<T>(
     try {
       return await parse(answer);
     } catch (error) {
-      if (!(error instanceof CommandError)) throw error;
+      if (!(error instanceof CommandError) || error instanceof FinalError) throw error;
       printInfo(error.message);
     }
   }

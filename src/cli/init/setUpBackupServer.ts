@@ -18,11 +18,13 @@ import { readSecretFile } from '../readSecretFile.ts';
 import { findBackupServers } from './findBackupServers.ts';
 import { type InitOptions, initVariables } from './initArguments.ts';
 import { initMessages } from './initMessages.ts';
-import { askUntilValid, type Prompter, printInfo } from './prompter.ts';
+import { askUntilValid, FinalError, type Prompter, printInfo } from './prompter.ts';
 import type { NewCluster } from './setUpCluster.ts';
 import { nextCommand } from './setupCommand.ts';
 
 /** Connects to a new backup server, and establishes trust in its certificate. */
+
+type EnteredServer = Omit<ResolvedBackupServer, 'token' | 'fingerprint'> & { fingerprint?: string };
 
 /** Prints the command that adds each backup server that a new cluster uses, but the configuration lacks. */
 export function printBackupServerHints(
@@ -49,18 +51,18 @@ export async function setUpBackupServer(
   const same = config.backupServers.find((server) => toBackupServerUrl(server.url) === url);
   if (same !== undefined) throw new CommandError(initMessages.backupServerConfigured({ name: same.name }));
   const { name = suggestServerName(url, config.backupServers), fingerprint, caFile, mayBeOff } = options;
-  const entered: ResolvedBackupServer = {
+  const suggestion = suggestions.find((candidate) => candidate.url === url);
+  // It keeps an accepted fingerprint, so that the user compares it once, however many tokens are tried.
+  const entered: EnteredServer = {
     name,
     url,
-    token: await readToken(options, prompter),
     ...(fingerprint === undefined ? {} : { fingerprint }),
     ...(caFile === undefined ? {} : { caFile: path.resolve(caFile) }),
     ...(mayBeOff && { mayBeOff }),
   };
-  const suggestion = suggestions.find((candidate) => candidate.url === url);
-  const { token, ...server } = await connect(entered, suggestion, prompter);
+  const token = await readToken(options, prompter, (each) => connect(entered, each, suggestion, prompter));
   const tokenEnv = `PBS_TOKEN_${name.toUpperCase().replace(/\W/g, '_')}`;
-  return { config: { ...server, tokenEnv } satisfies BackupServerConfig, secrets: { [tokenEnv]: token } };
+  return { config: { ...entered, tokenEnv } satisfies BackupServerConfig, secrets: { [tokenEnv]: token } };
 }
 
 function isConfigured(suggestion: SuggestedServer, servers: readonly BackupServerConfig[]): boolean {
@@ -92,10 +94,16 @@ async function chooseUrl(
   return askUntilValid(async () => (await prompter.ask(question)) || (url ?? ''), parse);
 }
 
-async function readToken({ tokenFile }: InitOptions, prompter: Prompter | null): Promise<string> {
-  const parse = (text: string, defaultId?: string): string => {
+/** @param check throws a CommandError for a token that does not work, which is then asked for again. */
+async function readToken(
+  { tokenFile }: InitOptions,
+  prompter: Prompter | null,
+  check: (token: string) => Promise<void>,
+): Promise<string> {
+  const parse = async (text: string, defaultId?: string): Promise<string> => {
     const token = parsePastedPbsToken(text, defaultId);
     if (token === null) throw new CommandError(initMessages.invalidPbsToken());
+    await check(token);
     return token;
   };
   const variable = initVariables.backupServerToken;
@@ -112,25 +120,29 @@ async function readToken({ tokenFile }: InitOptions, prompter: Prompter | null):
 
 /** The token is sent only after the certificate is verified, or a cluster or the user has accepted it. */
 async function connect(
-  server: ResolvedBackupServer,
+  server: EnteredServer,
+  token: string,
   suggestion: SuggestedServer | undefined,
   prompter: Prompter | null,
-): Promise<ResolvedBackupServer> {
-  const { error, certificate, version, notChecked } = await probeBackupServer(server);
+): Promise<void> {
+  const { error, certificate, version, notChecked, outage } = await probeBackupServer({ ...server, token });
   if (error === null) {
     printInfo(checkMessages.backupServerConnected({ version: plainText(version ?? '?') }));
     for (const message of notChecked) warn(plainText(message));
-    return server;
+    return;
   }
-  if (certificate === undefined || server.fingerprint !== undefined || server.caFile !== undefined)
-    throw new CommandError(checkMessages.backupServerFailed({ reason: error.replace(/\.$/, '') }));
+  if (certificate === undefined || server.fingerprint !== undefined || server.caFile !== undefined) {
+    const message = checkMessages.backupServerFailed({ reason: error.replace(/\.$/, '') });
+    throw outage?.cause === 'tokenRejected' ? new CommandError(message) : new FinalError(message);
+  }
   const { fingerprint256: fingerprint } = certificate;
   if (!isSuggestedCertificate(suggestion, fingerprint)) {
     const details = initMessages.backupServerCertificate({ url: server.url, fingerprint });
     if (prompter === null) throw new CommandError(`${details} ${initMessages.passFingerprint()}`);
     printInfo(details);
     if (!/^y(es)?$/i.test(await prompter.ask(initMessages.askTrust())))
-      throw new CommandError(initMessages.notTrusted());
+      throw new FinalError(initMessages.notTrusted());
   }
-  return connect({ ...server, fingerprint }, suggestion, null);
+  server.fingerprint = fingerprint;
+  return connect(server, token, suggestion, null);
 }

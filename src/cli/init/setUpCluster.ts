@@ -32,7 +32,7 @@ import { readSecretFile } from '../readSecretFile.ts';
 import { findBackupServers } from './findBackupServers.ts';
 import { type InitOptions, initVariables } from './initArguments.ts';
 import { initMessages } from './initMessages.ts';
-import { askUntilValid, type Prompter, printInfo } from './prompter.ts';
+import { askUntilValid, FinalError, type Prompter, printInfo } from './prompter.ts';
 
 /** Connects to a new cluster, establishes trust in its certificates and finds its other nodes. */
 
@@ -60,21 +60,27 @@ export async function setUpCluster(
   access: AccessChoice | null = null,
 ): Promise<NewCluster> {
   const [url = await askForUrl(prompter), ...otherUrls] = new Set(options.url?.map(toOrigin));
-  const token = await readToken(
+  // The user compares the fingerprint once, however many tokens are tried.
+  let acceptedFingerprint = options.fingerprint ?? null;
+  const { token, enteredEndpoint, connection } = await readToken(
     options,
     prompter,
     access ?? { level: 'watch', readsLogs: false },
-    (text) => text,
+    async (entered) => {
+      const endpoint: ResolvedEndpoint = {
+        url,
+        credential: { kind: 'token', token: entered },
+        verifyTls: true,
+        fingerprint: acceptedFingerprint,
+        caFile: options.caFile === undefined ? null : path.resolve(options.caFile),
+        clusterCa: null,
+      };
+      const attempt = await tryConnect(endpoint, prompter);
+      acceptedFingerprint = attempt.endpoint.fingerprint;
+      return { token: entered, enteredEndpoint: endpoint, connection: requireConnected(attempt) };
+    },
   );
-  const enteredEndpoint: ResolvedEndpoint = {
-    url,
-    credential: { kind: 'token', token },
-    verifyTls: true,
-    fingerprint: options.fingerprint ?? null,
-    caFile: options.caFile === undefined ? null : path.resolve(options.caFile),
-    clusterCa: null,
-  };
-  const { endpoint: trustedEndpoint, probe } = await connect(enteredEndpoint, prompter);
+  const { endpoint: trustedEndpoint, probe } = connection;
   printInfo(
     initMessages.connected({
       cluster: plainText(probe.clusterName ?? url),
@@ -114,10 +120,10 @@ export async function setUpCluster(
     (await isSameCluster(endpointWithClusterCa));
   const endpoints = [canUseCa ? endpointWithClusterCa : trustedEndpoint];
   for (const otherUrl of otherUrls) {
-    const other = await connect(
+    const other = await tryConnect(
       { ...(enteredEndpoint.caFile === null ? endpointWithClusterCa : enteredEndpoint), url: otherUrl },
       prompter,
-    );
+    ).then(requireConnected);
     if (other.probe.clusterName !== probe.clusterName)
       throw new CommandError(initMessages.otherCluster({ url: otherUrl }));
     endpoints.push(other.endpoint);
@@ -161,19 +167,28 @@ export function toClusterEntry({ name, token, endpoints, ca }: NewCluster) {
 }
 
 /** Tests an endpoint. The token is sent only after the certificate is verified, or the user has accepted it. */
-async function connect(endpoint: ResolvedEndpoint, prompter: Prompter | null): Promise<Connection> {
+async function tryConnect(endpoint: ResolvedEndpoint, prompter: Prompter | null): Promise<Connection> {
   const probe = await probeEndpoint(endpoint, requestTimeoutMs);
   const { error } = probe;
-  if (error === null) return { endpoint, probe };
+  if (error?.code !== 'tlsUntrusted' || error.certificate === null || endpoint.caFile !== null)
+    return { endpoint, probe };
   const { url } = endpoint;
-  if (error.code !== 'tlsUntrusted' || error.certificate === null || endpoint.caFile !== null)
-    throw new CommandError(`${url}: ${describeProbeError(error)}`);
   const fingerprint = error.certificate.fingerprint256;
   if (error.certificate.validNames !== undefined) warn(describeProbeError(error));
-  if (prompter === null) throw new CommandError(initMessages.fingerprintRequired({ url, fingerprint }));
+  if (prompter === null) throw new FinalError(initMessages.fingerprintRequired({ url, fingerprint }));
   if (!(await confirmCertificate(error.certificate, prompter)))
-    throw new CommandError(initMessages.notTrusted());
-  return connect({ ...endpoint, fingerprint, clusterCa: null }, null);
+    throw new FinalError(initMessages.notTrusted());
+  return tryConnect({ ...endpoint, fingerprint, clusterCa: null }, null);
+}
+
+/** @throws CommandError, which is final unless another token could help. */
+function requireConnected(connection: Connection): Connection {
+  const { error } = connection.probe;
+  if (error === null) return connection;
+  const message = `${connection.endpoint.url}: ${describeProbeError(error)}`;
+  throw error.code === 'unauthorized' || error.code === 'forbidden'
+    ? new CommandError(message)
+    : new FinalError(message);
 }
 
 /** Shows a certificate, and asks whether its fingerprint is the node's. */
