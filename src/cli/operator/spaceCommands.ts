@@ -8,8 +8,13 @@ import { maxRequestVolumes } from '../../contract/intent/reclaimableSpace.ts';
 import { validateRetention } from '../../contract/operate/retention.ts';
 import { thinningLines } from '../../ui/text/retentionText.ts';
 import { retentionViewMessages } from '../../ui/text/retentionViewMessages.ts';
-import { volumeMessages } from '../../ui/text/volumeMessages.ts';
-import { freedText, sizeText, volumeCells, volumeLossWarning } from '../../ui/text/volumeText.ts';
+import {
+  emptyListText,
+  freedText,
+  sizeText,
+  volumeCells,
+  volumeLossWarning,
+} from '../../ui/text/volumeText.ts';
 import { printNotes, UsageError } from '../commandLine.ts';
 import { exitCodes } from '../exitCodes.ts';
 import { printRequest } from './approvalCommands.ts';
@@ -43,7 +48,8 @@ export const freeSpaceCommand = defineCommand<Options>(
     });
     printResult(options, list, () => describe(list, systemClock.now()));
     if (list.has_guest_backups && !options.json) printNotes(messages.thinHint());
-    return exitCodes.ok;
+    const isEmpty = list.volumes.length + list.snapshots.length === 0;
+    return isEmpty && list.may_hide_volumes ? exitCodes.unknown : exitCodes.ok;
   },
 );
 
@@ -119,15 +125,20 @@ function describeThinning(list: ReclaimableSpace, nowMs: number): string[] {
 }
 
 /** No table is fitted to the terminal, because a shortened ID or command cannot be copied. */
-function describe({ volumes, snapshots, kept, notes }: ReclaimableSpace, nowMs: number): string[] {
+function describe(list: ReclaimableSpace, nowMs: number): string[] {
+  const { volumes, snapshots, kept, notes } = list;
   const paragraphs = [
     tableLines(
       messages.volumeColumns(),
       volumes.map((volume) => [...volumeCells(volume, nowMs), sizeText(volume.freed_bytes)]),
       null,
     ),
-    volumes.length + snapshots.length === 0 ? [volumeMessages.nothing()] : [],
-    volumes.length === 0 ? notes : [freedText(volumes), ...notes, messages.deleteVolumesHint()],
+    volumes.length + snapshots.length === 0 ? [emptyListText(list)] : [],
+    [
+      ...(volumes.length === 0 ? [] : [freedText(volumes)]),
+      ...notes,
+      ...(volumes.some((row) => row.missing_privilege === null) ? [messages.deleteVolumesHint()] : []),
+    ],
     tableLines(
       messages.rootCommandColumns(),
       volumes.flatMap(({ missing_privilege: privilege, node, command }) =>

@@ -72,6 +72,11 @@ export const reclaimableSpaceSchema = lazyObject(() => ({
     .optional()
     .catch(undefined)
     .describe('Set if an existing guest has several backups here, which `thin` can offer.'),
+  may_hide_volumes: z
+    .boolean()
+    .optional()
+    .catch(undefined)
+    .describe('Set if Proxmox may have omitted disks or backups, because the token lacks a privilege.'),
   thinned: z
     .array(
       z.object({

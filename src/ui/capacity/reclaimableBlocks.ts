@@ -7,7 +7,7 @@ import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { freeSpaceButton } from '../../domain/text/operationButtons.ts';
 import { buttons, section, text } from '../pages/blocks.ts';
 import { volumeMessages as messages } from '../text/volumeMessages.ts';
-import { freedText, sizeText, volumeCells, volumeColumns } from '../text/volumeText.ts';
+import { emptyListText, freedText, sizeText, volumeCells, volumeColumns } from '../text/volumeText.ts';
 
 const maxRows = 50;
 
@@ -15,9 +15,10 @@ const maxRows = 50;
 export function reclaimableBlocks(
   model: FleetModel,
   storageId: string,
-  { volumes, snapshots, kept, notes, has_guest_backups: canThin }: ReclaimableSpace,
+  list: ReclaimableSpace,
   nowMs: number,
 ): (Block | null)[] {
+  const { volumes, snapshots, kept, notes, has_guest_backups: canThin } = list;
   const rows = [
     ...volumes.map((volume) => [...volumeCells(volume, nowMs), sizeText(volume.freed_bytes)]),
     ...snapshots.map(({ vmid, name, created_at: createdAt }) => {
@@ -38,7 +39,7 @@ export function reclaimableBlocks(
   const keptRows = kept.map((volume) => [...volumeCells(volume, nowMs), plainText(volume.message, 300)]);
   return [
     ...(rows.length === 0
-      ? [text(canThin ? messages.onlyBackups() : messages.nothing())]
+      ? [text(canThin ? messages.onlyBackups() : emptyListText(list))]
       : table(messages.title(), messages.freedColumn(), rows)),
     summary === '' ? null : text([{ muted: summary }]),
     rows.length === 0 && !canThin ? null : buttons(freeSpaceButton(storageId)),

@@ -50,6 +50,7 @@ export const volumeMessages = defineMessages('volume', {
   more: '{count} more {count:is|are} not shown. Run "proxbox free-space" to list all.',
   nothing:
     'No volume or old snapshot was found that can be deleted safely. Move disks elsewhere, or extend the storage. On thin storage, trimming the guests also returns their free space.',
+  notListed: 'The disks and backups were not checked, because the Proxmox token cannot list them.',
   onlyBackups: 'Nothing is unused, but the older backups of existing guests can be thinned out.',
   operation: 'Free Space',
   pickTitle: 'Free Space on {storage}',

@@ -1,6 +1,10 @@
 import { formatAge, formatBytes, formatNameList } from '../../base/format.ts';
 import { joinSentences, plainText } from '../../base/text.ts';
-import type { DeletableVolume, KeptVolume } from '../../contract/intent/reclaimableSpace.ts';
+import type {
+  DeletableVolume,
+  KeptVolume,
+  ReclaimableSpace,
+} from '../../contract/intent/reclaimableSpace.ts';
 import { isOnBackupServer } from '../../contract/intent/reclaimableSpace.ts';
 import type { ListColumn } from '../../contract/page.ts';
 import { commonMessages } from './commonMessages.ts';
@@ -9,6 +13,11 @@ import { volumeMessages as messages } from './volumeMessages.ts';
 /** Describes volumes for the storage page, approval requests and `proxbox`. */
 
 type Volume = Pick<DeletableVolume, 'volume' | 'category' | 'size_bytes' | 'created_at' | 'freed_bytes'>;
+
+/** Explains a list that offers nothing to delete. */
+export function emptyListText(list: ReclaimableSpace): string {
+  return list.may_hide_volumes ? messages.notListed() : messages.nothing();
+}
 
 /** Returns the headings of {@link volumeCells}. */
 export function volumeColumns(): ListColumn[] {

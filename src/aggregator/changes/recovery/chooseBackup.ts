@@ -1,6 +1,8 @@
+import { formatNameList } from '../../../base/format.ts';
 import { formatUtc } from '../../../base/formatTime.ts';
 import { parseDisk } from '../../../base/guestDisk.ts';
 import type { PlanFinding } from '../../../contract/intent/plan.ts';
+import type { BackupCopy } from '../../../contract/model/storage/backupCopy.ts';
 import type { ListedBackup } from '../../../contract/operate/restore.ts';
 import { isOwnBackup } from '../../../domain/states/backupStates.ts';
 import { parseNics } from '../../../pve/guestConfig.ts';
@@ -51,10 +53,24 @@ export async function chooseBackup(context: PlanContext, draft: GuestDraft): Pro
   }
   const problem = problems.find(({ code }) => chosen !== undefined || code !== 'unrelated_guest');
   const { target } = context.choices;
-  const isKnown = guest.copies.some((copy) => copy.backup !== null);
-  const absence = (isKnown ? messages.backupNotAttached : messages.noBackup)({ target });
-  const message = chosen === undefined ? absence : messages.backupUnknown({ volume: chosen, target });
+  const message =
+    chosen === undefined
+      ? describeAbsence(context, guest)
+      : messages.backupUnknown({ volume: chosen, target });
   addFindings(draft, { ...(problem ?? blocked('backup_not_found', message)), field: 'backup' });
+}
+
+/** A storage's name identifies it only in its own cluster, and a lost node's local storage cannot be attached. */
+function describeAbsence({ choices, searchedStorages }: PlanContext, { copies }: LostGuest): string {
+  const { source, source_node: lostNode, target } = choices;
+  const known = copies.filter(({ backup }) => backup !== null);
+  if (known.length === 0) return messages.noBackup({ target });
+  const names = [...new Set(known.flatMap(({ storage }) => storage ?? []))];
+  const isAttached = ({ storage, node }: BackupCopy): boolean =>
+    storage === null || (searchedStorages.has(storage) && node !== lostNode);
+  return source === target && names.length > 0 && known.every(isAttached)
+    ? messages.backupStorageEmpty({ storages: formatNameList(names, 3), count: names.length, target })
+    : messages.backupNotAttached({ target });
 }
 
 /** What one storage has of a guest under one VMID. */

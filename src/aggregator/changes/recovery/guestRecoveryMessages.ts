@@ -58,6 +58,8 @@ export const guestRecoveryMessages = defineMessages('guestRecovery', {
     'No backup of this guest is known, and {target} lists none. If one exists, attach its storage there.',
   backupNotAttached:
     '{target} lists no backup of this guest. Attach its backup storage there, wait ten seconds, and plan again.',
+  backupStorageEmpty:
+    '{storages} {count:is|are} attached to {target}, but {count:lists|list} no backup of this guest. Check that the path, share or namespace is the former one, and that its disk is mounted.',
   backupUnknown: '{target} does not list {volume} as a backup of this guest. Choose another one.',
   backupUnreadable: 'The backups of this guest could not be read. {error}',
   notNewest: 'The newer backup {volume} is not used.',
@@ -137,8 +139,7 @@ export const guestRecoveryMessages = defineMessages('guestRecovery', {
     "The datacenter's security groups, IP sets and aliases are not put back. Check that {target} has those that the guests' firewall rules use.",
   createToken:
     'On the backup server {server}, give a token read-only access. Note its secret when it is created.',
-  addStorages:
-    'The host had {storages}. To add them again, run these commands on it as root. They erase nothing.',
+  addStorages: 'To add {storages} to the host again, run these commands on it as root. They erase nothing.',
   mountFirst: 'First mount the file system of {storages} at its old path, and add it to /etc/fstab.',
   forceImport: 'If zpool reports that another system used a pool, and only this host has its disks, add -f.',
   asksForPassword: 'You will be asked for the password of {storages}.',

@@ -88,6 +88,8 @@ export interface PlanContext {
   readonly copies: CopyReader;
   /** By VMID. */
   readonly listings: ReadonlyMap<number, readonly TargetListing[]>;
+  /** The storages whose backups are all in `listings`. Empty if any list may be incomplete. */
+  readonly searchedStorages: ReadonlySet<string>;
   readonly backups: TargetBackups;
   /** The enabled backup jobs of the target. */
   readonly jobs: readonly BackupJobRecord[];

@@ -97,6 +97,9 @@ export async function planRecovery(inputs: PlanInputs): Promise<DraftPlan> {
     orphans,
     nodes,
     listings,
+    searchedStorages: new Set(
+      lists.problems.length === 0 ? lists.listings.map(({ storage }) => storage) : [],
+    ),
     backups,
     jobs,
   };

@@ -44,8 +44,11 @@ export function listReclaimable(
     if (plan != null) list.thinned = countByOwner(scan, plan, list);
     if (list.volumes.some(({ freed_bytes: bytes }) => bytes === null))
       list.notes.push(type === 'pbs' ? messages.deduplicated() : messages.thin());
-    if (!(await listsAllDisks(scan)))
+    if (!(await listsAllDisks(scan))) {
       list.notes.push(messages.mayBeHidden({ command: `pvesm list ${shellWord(storage)}` }));
+      if (['images', 'rootdir', 'backup'].some((each) => content.includes(each)))
+        list.may_hide_volumes = true;
+    }
     const offersImages = list.volumes.some(({ volume }) => mayBeBackingFile(volume));
     if (offersImages && !(await scan.probe.holdsPrivilege('/vms', 'VM.Config.Disk')))
       list.notes.push(messages.backingUnchecked());

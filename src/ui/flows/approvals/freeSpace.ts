@@ -14,7 +14,7 @@ import { UserFacingError } from '../../host/userFacingError.ts';
 import { escapeIcons } from '../../text/markdown.ts';
 import { retentionViewMessages } from '../../text/retentionViewMessages.ts';
 import { volumeMessages as messages } from '../../text/volumeMessages.ts';
-import { sizeText, volumeLossWarning } from '../../text/volumeText.ts';
+import { emptyListText, sizeText, volumeLossWarning } from '../../text/volumeText.ts';
 import { obtainAccess } from '../access/obtainAccess.ts';
 import type { FlowContext } from '../flowContext.ts';
 import { readAccessTo } from '../operations/clusterAccess.ts';
@@ -57,7 +57,7 @@ export async function freeSpace(context: FlowContext, storageId: string): Promis
   };
   if (list.has_guest_backups) choices.push(thin);
   if (choices.length === 0) {
-    void host.notify('info', joinSentences(messages.nothing(), ...list.notes));
+    void host.notify('info', joinSentences(emptyListText(list), ...list.notes));
     return host.runCommand('proxbox.cluster.capacity', storageId);
   }
   const title = messages.pickTitle({ storage: storageLabel(storage) });
