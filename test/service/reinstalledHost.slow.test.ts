@@ -3,10 +3,11 @@ import { guestRecoveryMessages } from '../../src/aggregator/changes/recovery/gue
 import type { AccessLevel } from '../../src/contract/config/accessLevels.ts';
 import { setupBlock } from '../../src/contract/config/pveumCommands.ts';
 import { reinstall } from '../../src/simulator/world/disasters.ts';
-import { groupFindings } from '../../src/ui/recovery/recoveryText.ts';
+import { groupFindings, isUndone } from '../../src/ui/recovery/recoveryText.ts';
 import { perform } from '../support/alarmLifecycle/scenario.ts';
 import { Site } from '../support/alarmLifecycle/site.ts';
-import { destroy, setReachable } from '../support/alarmLifecycle/steps.ts';
+import { deleteBackups, destroy, setReachable } from '../support/alarmLifecycle/steps.ts';
+import { messagePattern } from '../support/messagePattern.ts';
 import { RootShell } from '../support/ownersYear/rootShell.ts';
 import { planFor, recover, watchSite } from '../support/recovery/recover.ts';
 
@@ -80,6 +81,23 @@ describe('the recovery of a reinstalled host', function () {
       '101 ready',
       '500 ready',
     ]);
+  });
+
+  it('does not present the report of a recovery whose guests are lost again', async () => {
+    await watchSite(site);
+    await loseHost();
+    const run = await recover(site, inPlace);
+    assert.equal(isUndone(run, await planFor(site, inPlace)), false);
+    await loseHost();
+    assert.equal(isUndone(run, await planFor(site, inPlace)), true);
+  });
+
+  it('does not ask for a backup storage that is attached, but empty', async () => {
+    await watchSite(site);
+    await loseHost();
+    for (const vmid of [100, 101, 102]) await perform(site, deleteBackups(vmid));
+    const [finding] = groupFindings(await planFor(site, inPlace), 5);
+    assert.match(finding?.message ?? '', messagePattern(guestRecoveryMessages.backupStorageEmpty));
   });
 
   it('gives the command for a former storage until it is back', async () => {

@@ -139,3 +139,22 @@ export function originalLines({ originals }: Originals): string[] {
 export function vmidsToRetire({ originals }: Originals): number[] {
   return originals.flatMap(({ vmid, actions }) => (actions.length > 0 ? vmid : []));
 }
+
+/** Whether a plan has to restore a guest again that a finished recovery brought back. That run's report is then outdated. */
+export function isUndone(
+  { drill, ended_at: endedAt, guests }: RecoveryProgress,
+  plan: RecoveryPlan,
+): boolean {
+  const back = new Set(
+    guests.flatMap((guest) =>
+      guest.status === 'succeeded' || guest.status === 'incomplete' ? (guest.new_vmid ?? guest.vmid) : [],
+    ),
+  );
+  return (
+    !drill &&
+    endedAt !== null &&
+    plan.guests.some(
+      ({ vmid, status, is_restored: isRestored }) => back.has(vmid) && status !== 'recovered' && !isRestored,
+    )
+  );
+}

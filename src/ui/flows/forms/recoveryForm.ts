@@ -18,6 +18,7 @@ import { recoveryFields, toFieldValues } from '../../recovery/recoveryFields.ts'
 import { recoveryStates } from '../../recovery/recoveryPage.ts';
 import { expandSelection, guestNotices, plannedGuestBlocks } from '../../recovery/recoveryPlanBlocks.ts';
 import {
+  isUndone,
   obstaclesOf,
   planTimeoutMs,
   roomLines,
@@ -47,7 +48,6 @@ export const loadRecoveryForm: FormLoader = async (context, clusterId) => {
   const { recoveries } = await fetchFrom(access, ({ call }, key) =>
     call(routes.list, { query: { source: key } }),
   );
-  const banners = recoveries.slice(0, 1).map((recovery) => lastRunBanner(clusterId, recovery));
   const proposedTarget = await proposeTarget(model, source, (target) =>
     fetchFrom(access, ({ call }, key) =>
       call(routes.plan, { body: { choices: { source: key, target } }, timeoutMs: proposalTimeoutMs }),
@@ -84,6 +84,9 @@ export const loadRecoveryForm: FormLoader = async (context, clusterId) => {
       } catch (error) {
         return refusedPlan(error, targetId, isDrill ? 'test_restore' : 'recovery');
       }
+      const banners = recoveries
+        .slice(0, 1)
+        .flatMap((recovery) => (isUndone(recovery, plan) ? [] : lastRunBanner(clusterId, recovery)));
       const view = { ...planView(plan, isDrill, targetId), banners };
       const isWaiting =
         !plan.is_complete &&
