@@ -36,12 +36,15 @@ interface CommandOptions {
 
 /** Returns what a check lacks, and the commands that provide it. */
 export function rightsLines(check: RightsCheck, cluster: string, me: Me): string[] {
+  return [...describeMissing(check), ...remedyLines(check, cluster, me)];
+}
+
+function remedyLines(check: RightsCheck, cluster: string, me: Me): string[] {
   const { grant, needsWriteAccess, missingPermissions } = check;
   const onServer = (...words: string[]): string => ['proxbox-aggregator', ...words].map(shellWord).join(' ');
   const permissions = [...new Set([...me.permissions, ...missingPermissions])].join(',');
   const limits = (me.clusters ?? []).flatMap((name) => ['--clusters', name]);
   return [
-    ...describeMissing(check),
     ...(grant === null
       ? []
       : [
@@ -71,11 +74,16 @@ export function rightsLines(check: RightsCheck, cluster: string, me: Me): string
   ];
 }
 
-/** Prints the rights that a failed command lacks, if any. Resolves to whether the user wants to run it again. */
+/**
+ * Prints the rights that a failed command lacks, if any. Resolves to whether the user wants to run it again.
+ *
+ * @param hasRun whether the command has printed the results of a run, whose steps name their missing privileges.
+ */
 export async function offerMissingRights(
   server: ServerConnection,
   command: string,
   options: CommandOptions,
+  hasRun: boolean,
 ): Promise<boolean> {
   const { yes, json, drill } = options;
   const isRecovery = command === 'recover';
@@ -91,7 +99,11 @@ export async function offerMissingRights(
     (isRecovery && !drill ? await server.access.check(cluster, 'recovery') : null) ?? [];
   printNotes(
     messages.refused({ action: `proxbox ${command}`, cluster }),
-    ...rightsLines(check, cluster, await server.me()),
+    ...(hasRun && !isRecovery && check.grant !== null ? remedyLines : rightsLines)(
+      check,
+      cluster,
+      await server.me(),
+    ),
   );
   // This process cannot use a new key.
   if (yes || json || !process.stdin.isTTY || !process.stderr.isTTY || check.missingPermissions.length > 0)

@@ -82,13 +82,14 @@ async function runWithRights(
 ): Promise<number> {
   for (;;) {
     const result = run();
-    const mayLackRights = await result.then(
-      (code) => code !== exitCodes.ok,
-      (error: unknown) => error instanceof ServerRejectionError || error instanceof CommandError,
-    );
-    if (!mayLackRights || options.asRoot) return result;
+    const code = await result.catch((error: unknown) => {
+      if (error instanceof ServerRejectionError || error instanceof CommandError) return exitCodes.failed;
+      throw error;
+    });
+    if (code === exitCodes.ok || options.asRoot) return result;
     const { offerMissingRights } = await import('./missingRights.ts');
-    if (!(await offerMissingRights(server, name, options).catch(() => false))) return result;
+    if (!(await offerMissingRights(server, name, options, code === exitCodes.incomplete).catch(() => false)))
+      return result;
   }
 }
 
