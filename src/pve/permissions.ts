@@ -27,6 +27,11 @@ export function hasPrivilege(permissions: PvePermissions, path: string, privileg
   }
 }
 
+/** Returns the privileges that are granted on `/`, in alphabetical order. */
+export function rootPrivileges(permissions: PvePermissions): string[] {
+  return [...(permissions.get('/')?.keys() ?? [])].sort();
+}
+
 /**
  * Returns whether the caller can see a guest's backups on a storage, or those of all guests if `vmid` is `null`.
  * Proxmox silently omits the backups that the caller is not allowed to restore.

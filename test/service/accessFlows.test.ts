@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { exitCodes } from '../../src/cli/exitCodes.ts';
 import { runOperatorCommandLine } from '../../src/cli/operator/operatorCommands.ts';
 import { ownerPermissions } from '../../src/contract/access/rolePermissions.ts';
 import { type AccessLevel, featureNames } from '../../src/contract/config/accessLevels.ts';
@@ -11,8 +12,10 @@ import { intentCommandMessages } from '../../src/ui/flows/intent/intentCommandMe
 import { createPage } from '../../src/ui/flows/pageKinds.ts';
 import { offerReconnect } from '../../src/ui/flows/recovery/offerReconnect.ts';
 import { pageText } from '../../src/ui/pages/pageText.ts';
+import { volumeMessages } from '../../src/ui/text/volumeMessages.ts';
 import { type FlowHarness, openFlows } from '../support/flows/flowHarness.ts';
 import type { Answer } from '../support/flows/scriptedHost.ts';
+import { messagePattern } from '../support/messagePattern.ts';
 import { blockFor, pasteBlock } from '../support/pasteBlock.ts';
 import { runCommand } from '../support/runCommand.ts';
 import {
@@ -82,20 +85,12 @@ describe('missing rights', () => {
       assert.deepEqual(await unavailable(), expected);
     });
 
-  for (const [level, isWritable, isFull] of [
-    ['operate', true, false],
-    ['full', false, false],
-    ['full', true, true],
-  ] as const)
-    it(`are not widened by Reconnect for ${level} ${isWritable ? 'with' : 'without'} write access`, async () => {
-      await start(level, ownerPermissions);
-      if (isWritable) await enableWrites(service);
-      await flows.context.poller.refresh();
-      await flows.until(() => flows.context.model.cluster(cluster)?.missingReadPrivileges != null);
-      flows.answers.push('copy');
-      await offerReconnect(flows.context, cluster);
-      assert.equal(flows.shown.clipboard.includes('--access'), isFull, flows.shown.clipboard);
-    });
+  it('are not widened by the command that Reconnect copies', async () => {
+    await start('operate', ownerPermissions);
+    flows.answers.push('copy');
+    await offerReconnect(flows.context, cluster);
+    assert.equal(flows.shown.clipboard, 'proxbox-aggregator reconnect --name lab');
+  });
 
   it('are named together and granted in one pass, after which the action continues', async () => {
     await start('watch', ['view', 'admin']);
@@ -154,6 +149,22 @@ describe('missing rights', () => {
       assert.ok(stderr.includes(part), stderr);
     await pasteBlock(service.simulator, 'lab', blockFor('operate') + stderr);
     assert.deepEqual(JSON.parse((await cli('access jobs --json')).stdout).checks[0].missingPrivileges, []);
+  });
+
+  it('are explained once after a run, which keeps its released exit code', async () => {
+    await start('operate', ownerPermissions);
+    await enableWrites(service);
+    const { code, stdout, stderr } = await cli('add-to-backup-job 150 --job nightly --yes');
+    assert.equal(code, exitCodes.incomplete);
+    assert.match(stdout, /Sys\.Modify/);
+    assert.match(stderr, /^pveum role modify .*Sys\.Modify/m);
+    assert.doesNotMatch(stderr, messagePattern(rightsMessages.lacksPrivileges));
+  });
+
+  it('for listing volumes are not reported as a storage with nothing to delete', async () => {
+    await start('watch', ownerPermissions);
+    const { code, stdout } = await cli('free-space local-zfs --cluster lab --node pve1');
+    assert.deepEqual([code, stdout.split('\n')[0]], [exitCodes.unknown, volumeMessages.notListed()]);
   });
 
   it('are offered by the form of a recovery that the key may not plan', async () => {

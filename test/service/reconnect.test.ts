@@ -4,12 +4,18 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { stringify } from 'yaml';
 import { freePort } from '../../scripts/lib/processes.ts';
+import { openAggregator } from '../../src/aggregator/openAggregator.ts';
+import { systemClock } from '../../src/base/clock.ts';
+import { nullLogger } from '../../src/base/logger.ts';
 import { loadConfig } from '../../src/cli/configFile.ts';
 import { initVariables } from '../../src/cli/init/initArguments.ts';
 import { reconnect } from '../../src/cli/init/reconnectCommand.ts';
+import { privilegesOf } from '../../src/contract/config/accessLevels.ts';
 import { formatPveToken, placeholderToken } from '../../src/contract/config/pveToken.ts';
 import { reconnectMessages } from '../../src/contract/config/reconnectMessages.ts';
 import { type SimulatedCluster, type Simulator, startSimulator } from '../../src/simulator/simulator.ts';
+import { blockFor, pasteBlock } from '../support/pasteBlock.ts';
+import { Pveum } from '../support/pveum.ts';
 import { captureOutput, runCommand } from '../support/runCommand.ts';
 
 describe('reconnecting a reinstalled host', () => {
@@ -73,6 +79,69 @@ describe('reconnecting a reinstalled host', () => {
       );
     assert.deepEqual([await isSaid(), await isSaid('--logs')], [true, false]);
   });
+
+  it('keeps a token that works with a changed certificate, and sends it only after the confirmation', async () => {
+    configure([{ url: host.url, tokenEnv: 'HOME_TOKEN', fingerprint: other.fingerprint }]);
+    writeFileSync(file, `${readFileSync(file, 'utf8')}secretsFile: secrets.env\n`);
+    const secrets = `HOME_TOKEN=${host.token}\n`;
+    const secretsFile = path.join(path.dirname(file), 'secrets.env');
+    writeFileSync(secretsFile, secrets, { mode: 0o600 });
+    const received = () => JSON.stringify(simulator.requests.get('new')?.counts);
+    const before = received();
+    const ask = async () => {
+      assert.equal(received(), before);
+      return 'y';
+    };
+    const { stderr } = await captureOutput(() =>
+      reconnect({ config: file, discover: true, input: true }, { ask, askSecret: async () => assert.fail() }),
+    );
+    assert.ok(stderr.includes(reconnectMessages.tokenKept({ name: 'home' })), stderr);
+    assert.doesNotMatch(stderr, /pveum|proxbox recover/);
+    assert.equal(readFileSync(secretsFile, 'utf8'), secrets);
+    assert.equal((await runCommand(['check', '--config', file])).code, 0);
+  });
+
+  it('replaces a working token that has less access than the options ask for', async () => {
+    configure([{ ...oldEndpoint(), token: await pasteBlock(simulator, 'new', blockFor('watch')) }]);
+    assert.match((await run([...trust(), '--access', 'full'], '')).stderr, /^pveum /m);
+    assert.equal((await run([...trust(), '--access', 'watch'], '')).code, 0);
+  });
+
+  for (const choice of [
+    { level: 'full', readsLogs: true },
+    { level: 'operate', readsLogs: false },
+  ] as const)
+    it(`gives the new token the former access ${choice.level}, and its choice about logs`, async () => {
+      const token = await pasteBlock(simulator, 'new', blockFor(choice.level, choice.readsLogs));
+      const store = { sqlite: path.join(path.dirname(file), 'store.db') };
+      const save = (endpoint: object) =>
+        writeFileSync(file, stringify({ store, clusters: [{ name: 'home', endpoints: [endpoint] }] }));
+      const watch = async () => {
+        const aggregator = await openAggregator({
+          config: loadConfig(file),
+          clock: systemClock,
+          logger: nullLogger,
+          random: Math.random,
+          allowedHosts: [],
+        });
+        await aggregator.collector.refresh('home');
+        await aggregator.alarms.ensureCurrent();
+        await aggregator.dispose();
+      };
+      save({ url: host.url, token, fingerprint: host.fingerprint });
+      await watch();
+      // The aggregator restarts while the host is lost.
+      save(oldEndpoint());
+      await watch();
+      const granted = async (...flags: string[]) => {
+        const { stderr } = await run([...trust(), ...flags], '');
+        const id = /--tokens '([^']+)'/.exec(stderr)?.[1] ?? assert.fail(stderr);
+        return new Pveum().paste(stderr, '9').permissionsOf(id)[0]?.privileges;
+      };
+      assert.deepEqual(await granted(), privilegesOf(choice));
+      assert.deepEqual(await granted('--access', 'watch'), privilegesOf({ ...choice, level: 'watch' }));
+      assert.deepEqual(await granted('--no-logs'), privilegesOf({ ...choice, readsLogs: false }));
+    });
 
   it('changes nothing without the right fingerprint and token, even if verification was off', async () => {
     const text = configure([{ ...oldEndpoint(), fingerprint: undefined, verifyTls: false }]);

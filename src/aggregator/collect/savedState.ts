@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import { savedAccessSchema } from './access/accessSubject.ts';
 import { savedBackupsSchema } from './backups/backupSubject.ts';
 import { reachedLevelsSchema } from './checks/levelTracker.ts';
 import { savedGuestsSchema } from './guests/guestSubject.ts';
@@ -14,6 +15,7 @@ import { savedTasksSchema } from './tasks/taskSubject.ts';
 /** The observations of a cluster that survive a restart of the aggregator, because Proxmox cannot report them again. */
 
 const fieldsSchema = z.object({
+  ...savedAccessSchema.shape,
   ...savedNodesSchema.shape,
   ...savedTasksSchema.shape,
   ...savedGuestsSchema.shape,

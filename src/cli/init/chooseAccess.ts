@@ -19,10 +19,15 @@ export interface WriteChoice {
   readonly allowsSelfApproval: boolean;
 }
 
-/** Returns the chosen access, or `null` for a script that chooses none. */
+/**
+ * Returns the chosen access, or `null` for a script that chooses none.
+ *
+ * @param proposed the level that an empty answer selects.
+ */
 export async function chooseAccess(
   { access, logs }: InitOptions,
   prompter: Prompter | null,
+  proposed: AccessLevel = 'watch',
 ): Promise<AccessChoice | null> {
   if (access !== undefined) {
     printInfo(describeLevel(access));
@@ -30,7 +35,10 @@ export async function chooseAccess(
   }
   if (prompter === null) return logs ? { level: 'watch', readsLogs: true } : null;
   printInfo(accessLevels.map(describeLevel).join('\n'));
-  const level = await askUntilValid(() => prompter.ask(initMessages.askAccess()), toLevel);
+  const level = await askUntilValid(
+    async () => (await prompter.ask(initMessages.askAccess({ level: proposed }))) || proposed,
+    toLevel,
+  );
   return { level, readsLogs: logs ?? (await offerLogs(prompter)) };
 }
 
@@ -103,7 +111,6 @@ async function offerLogs(prompter: Prompter | null): Promise<boolean> {
   return askYesOrNo(prompter, initMessages.askLogs(), false);
 }
 
-/** An empty answer selects the first level. */
 function toLevel(answer: string): AccessLevel {
   const level = accessLevels.find((name) => name.startsWith(answer.toLowerCase()));
   if (level === undefined) throw new CommandError(initMessages.invalidAccess());

@@ -50,14 +50,15 @@ function editConfig(file: string, entry: NewEntry, edit: (document: Document, co
   const secretsText = readSecretsText(file, current);
   const { secretsFile = `${path.parse(file).name}.secrets.env` } = current;
   const secretsPath = path.resolve(path.dirname(file), secretsFile);
-  if (current.secretsFile === undefined && existsSync(secretsPath))
+  const hasSecrets = Object.keys(entry.secrets).length > 0;
+  if (hasSecrets && current.secretsFile === undefined && existsSync(secretsPath))
     throw new CommandError(initMessages.secretsUnused({ file: secretsPath }));
   requireDecoded(file, text);
   requireDecoded(secretsPath, secretsText);
   const { config, secrets } = withUnusedVariables(entry, new Set(`${text}\n${secretsText}`.split(/\W+/)));
 
   const document = parseDocument(text);
-  document.set('secretsFile', secretsFile);
+  if (hasSecrets) document.set('secretsFile', secretsFile);
   edit(document, config);
   const extended =
     parseJson(text) !== undefined
@@ -66,7 +67,8 @@ function editConfig(file: string, entry: NewEntry, edit: (document: Document, co
   parseConfigText(extended);
 
   // In this order, an interruption leaves only an unused secret.
-  replaceFile(secretsPath, `${secretsText.replace(/[^\n]$/, '$&\n')}${formatSecrets(secrets)}`, file);
+  if (hasSecrets)
+    replaceFile(secretsPath, `${secretsText.replace(/[^\n]$/, '$&\n')}${formatSecrets(secrets)}`, file);
   replaceFile(file, extended, file);
 }
 
@@ -98,7 +100,9 @@ function withUnusedVariables({ config, secrets }: NewEntry, taken: ReadonlySet<s
     return name;
   };
   return {
-    config: JSON.parse(JSON.stringify(config), (key, value) => (key.endsWith('Env') ? unused(value) : value)),
+    config: JSON.parse(JSON.stringify(config), (key, value) =>
+      key.endsWith('Env') && Object.hasOwn(secrets, value) ? unused(value) : value,
+    ),
     secrets: Object.fromEntries(Object.entries(secrets).map(([name, value]) => [unused(name), value])),
   };
 }

@@ -88,7 +88,9 @@ function createSetupCommand(name: SetupCommand) {
       .option('--token-file <FILE>', help.tokenFileOption())
       .option('--fingerprint <SHA256>', help.fingerprintOption())
       .option('--ca-file <FILE>', help.caFileOption())
-      .option('--access <LEVEL>', help.accessOption(), (level) => level.toLowerCase())
+      .option('--access <LEVEL>', (name === 'reconnect' ? reconnectMessages : help).accessOption(), (level) =>
+        level.toLowerCase(),
+      )
       .option('--logs', help.logsOption())
       .option('--no-logs', help.noLogsOption());
     if (name !== 'reconnect')

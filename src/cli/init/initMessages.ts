@@ -51,7 +51,7 @@ export const initMessages = defineMessages('cliInit', {
   storeVariable: 'connection string of a PostgreSQL store, instead of SQLite',
 
   askUrl: 'Address of a Proxmox node:',
-  askAccess: 'What may Proxbox do (watch, operate, full)? [watch]:',
+  askAccess: 'What may Proxbox do (watch, operate, full)? [{level}]:',
   askLogs: 'Allow reading system logs? [y/N]',
   askWrites: 'To enable write access now, type {phrase}, or press Enter to stay read-only:',
   selfApprovalIntro:

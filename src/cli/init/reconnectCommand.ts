@@ -1,28 +1,34 @@
 import { storageCommands } from '../../aggregator/changes/recovery/storageCommands.ts';
-import { BackupInventory } from '../../aggregator/collect/backups/backupInventory.ts';
 import { readClusterAddresses } from '../../aggregator/collect/endpoints/clusterAddresses.ts';
-import type { StorageConfig } from '../../aggregator/collect/storage/storageSites.ts';
 import type { ResolvedEndpoint } from '../../aggregator/config/config.ts';
-import { StoreError } from '../../aggregator/store/storeError.ts';
 import { systemClock } from '../../base/clock.ts';
-import { shellWord } from '../../base/shellLine.ts';
-import { joinSentences } from '../../base/text.ts';
+import { type AccessChoice, coversChoice } from '../../contract/config/accessLevels.ts';
 import { reconnectMessages as messages } from '../../contract/config/reconnectMessages.ts';
+import { recoverCommandLine } from '../../contract/config/recoveryCommandLines.ts';
 import { orNull } from '../../http/orNull.ts';
 import { pveApi } from '../../pve/api/pveApi.ts';
+import { rootPrivileges } from '../../pve/permissions.ts';
 import { checkPrivileges } from '../check/checkCluster.ts';
 import { describeProbeError, probeEndpoint, withEndpoint } from '../check/probeEndpoint.ts';
 import { CommandError, UsageError, warn } from '../commandLine.ts';
-import { loadStoreConfig } from '../configFile.ts';
-import { withStore } from '../withStore.ts';
 import { openConfig } from './addCommands.ts';
 import { chooseAccess } from './chooseAccess.ts';
 import { replaceConnection } from './extendConfig.ts';
+import { type FormerSetup, readFormerCredential, readFormerSetup } from './formerSetup.ts';
 import { type InitOptions, initVariables, serviceDirectory } from './initArguments.ts';
 import { initMessages } from './initMessages.ts';
 import { type Prompter, printInfo } from './prompter.ts';
 import { readToken, requestTimeoutMs, toClusterEntry } from './setUpCluster.ts';
-import { trustReinstalledHost } from './trustReinstalledHost.ts';
+import { type TrustedHost, trustReinstalledHost } from './trustReinstalledHost.ts';
+
+/** A host that has accepted a credential. */
+interface InspectedHost {
+  readonly endpoint: ResolvedEndpoint;
+  readonly ca: string | null;
+  readonly storageNames: readonly string[];
+  /** The new token. Absent if the former credential is kept. */
+  readonly token?: string;
+}
 
 /** Replaces the certificate and the token of a cluster. Its name stays, and with it all that the store has saved. */
 export async function reconnect(options: InitOptions, prompter: Prompter | null): Promise<void> {
@@ -34,24 +40,10 @@ export async function reconnect(options: InitOptions, prompter: Prompter | null)
     throw new UsageError(messages.nameRequired({ names: clusters.map(({ name }) => name).join(', ') }));
   const { name } = cluster;
   const host = await trustReinstalledHost(cluster, options, prompter);
-  const hasToken = options.tokenFile !== undefined || Boolean(process.env[initVariables.token]);
-  const access = await chooseAccess(options, hasToken || options.access !== undefined ? null : prompter);
-  // The former token's privileges are not saved, and it may have had this one.
-  if (!hasToken && options.access !== undefined && options.logs === undefined)
-    printInfo(messages.withoutLogs());
-  const storages = await readFormerStorages(file, name);
-  const { text, commands } = storageCommands(host.isNew && !hasToken ? storages : []);
-  if (text !== '') printInfo(text);
-  const { token, endpoint, ca, storageNames } = await readToken(
-    options,
-    prompter,
-    access ?? { level: 'watch', readsLogs: false },
-    async (entered) => ({
-      token: entered,
-      ...(await inspectHost({ ...host.endpoint, credential: { kind: 'token', token: entered } })),
-    }),
-    commands,
-  );
+  const former = await readFormerSetup(file, name);
+  const { token, endpoint, ca, storageNames } =
+    (await tryFormerCredential(file, name, host, options)) ??
+    (await takeNewToken(host, former, options, prompter));
   const same = clusters.find(
     (other) =>
       other !== cluster &&
@@ -71,20 +63,103 @@ export async function reconnect(options: InitOptions, prompter: Prompter | null)
   );
   const trustedCa = endpoint.clusterCa ?? (host.isNew ? null : (cluster.ca ?? null));
   prompter?.signal?.throwIfAborted();
-  replaceConnection(
-    file,
-    clusters.indexOf(cluster),
-    toClusterEntry({ name, token, endpoints, ca: trustedCa, backupServers: [] }),
+  const credentials = cluster.endpoints.map(
+    ({ url, fingerprint, caFile, verifyTls, ...credential }) => credential,
   );
-  printInfo(messages.reconnected({ name }));
-  const missing = storageCommands(storages.filter((storage) => !storageNames.includes(storage.name)));
+  const entry =
+    token === undefined
+      ? {
+          config: {
+            endpoints: endpoints.map((each, index) => ({ ...each, ...credentials[index] })),
+            ...(trustedCa !== null && { ca: trustedCa }),
+          },
+          secrets: {},
+        }
+      : toClusterEntry({ name, token, endpoints, ca: trustedCa, backupServers: [] });
+  replaceConnection(file, clusters.indexOf(cluster), entry);
+  printInfo((token === undefined ? messages.tokenKept : messages.reconnected)({ name }));
+  const missing = storageCommands(former.storages.filter((storage) => !storageNames.includes(storage.name)));
   if (missing.text !== '') printInfo([missing.text, '', ...missing.commands, ''].join('\n'));
   if (serviceDirectory() === null) printInfo(initMessages.nextReload());
-  printInfo(messages.nextRecover({ command: `proxbox recover --cluster ${shellWord(name)} --former-jobs` }));
+  if (token !== undefined) printInfo(messages.nextRecover({ command: recoverCommandLine(name) }));
+}
+
+function isTokenGiven({ tokenFile }: InitOptions): boolean {
+  return tokenFile !== undefined || Boolean(process.env[initVariables.token]);
+}
+
+/**
+ * Sends the former credential to a changed certificate, which the user has accepted by now. Resolves to `null` if a
+ * new token is needed. With an unchanged certificate, replacing the token is the command's only purpose.
+ */
+async function tryFormerCredential(
+  file: string,
+  cluster: string,
+  host: TrustedHost,
+  options: InitOptions,
+): Promise<InspectedHost | null> {
+  if (!host.isNew || isTokenGiven(options)) return null;
+  const credential = readFormerCredential(file, cluster, host.index);
+  if (credential === undefined) return null;
+  const endpoint = { ...host.endpoint, credential };
+  const { error, permissions } = await probeEndpoint(endpoint, requestTimeoutMs);
+  if (error !== null || permissions === null) return null;
+  const { access, logs } = options;
+  const wanted = { level: access ?? 'watch', readsLogs: logs === true };
+  const wantsMore =
+    (access !== undefined || logs === true) && !coversChoice(rootPrivileges(permissions), wanted);
+  return wantsMore ? null : inspectHost(endpoint);
+}
+
+async function takeNewToken(
+  host: TrustedHost,
+  former: FormerSetup,
+  options: InitOptions,
+  prompter: Prompter | null,
+): Promise<InspectedHost> {
+  const hasToken = isTokenGiven(options);
+  const access = await (hasToken
+    ? chooseAccess(options, null)
+    : chooseNewAccess(former.access, options, prompter));
+  const { text, commands } = storageCommands(host.isNew && !hasToken ? former.storages : []);
+  if (text !== '') printInfo(text);
+  return readToken(
+    options,
+    prompter,
+    access ?? { level: 'watch', readsLogs: false },
+    async (token) => ({
+      token,
+      ...(await inspectHost({ ...host.endpoint, credential: { kind: 'token', token } })),
+    }),
+    commands,
+  );
+}
+
+/** Keeps the former choices. A level below `full` is only proposed, because the recovery may need more. */
+function chooseNewAccess(
+  former: AccessChoice | null,
+  options: InitOptions,
+  prompter: Prompter | null,
+): Promise<AccessChoice | null> {
+  const { access, logs } = options;
+  if (former === null) {
+    if (access !== undefined && logs === undefined) printInfo(messages.withoutLogs());
+    return chooseAccess(options, access === undefined ? prompter : null);
+  }
+  const { level, readsLogs } = former;
+  if (access === undefined)
+    printInfo(level === 'full' ? messages.sameAccess() : messages.formerAccess({ level }));
+  if (logs === undefined && readsLogs) printInfo(messages.sameLogs());
+  const isKept = access === undefined && (level === 'full' || prompter === null);
+  return chooseAccess(
+    { ...options, ...(isKept && { access: level }), logs: logs ?? readsLogs },
+    prompter,
+    level,
+  );
 }
 
 /** Tests the token, and replaces a pinned certificate with the host's CA, which survives a renewal. */
-async function inspectHost(trusted: ResolvedEndpoint) {
+async function inspectHost(trusted: ResolvedEndpoint): Promise<InspectedHost> {
   const { error, permissions } = await probeEndpoint(trusted, requestTimeoutMs);
   if (error !== null) throw new CommandError(`${trusted.url}: ${describeProbeError(error)}`);
   const privileges = permissions && checkPrivileges(permissions, false);
@@ -99,19 +174,4 @@ async function inspectHost(trusted: ResolvedEndpoint) {
     ca !== null &&
     (await probeEndpoint(withCa, requestTimeoutMs)).error === null;
   return { endpoint: canUseCa ? withCa : trusted, ca, storageNames: storages?.map(({ name }) => name) ?? [] };
-}
-
-/** A failed store must not prevent the connection. */
-async function readFormerStorages(file: string, cluster: string): Promise<StorageConfig[]> {
-  const config = loadStoreConfig(file);
-  if (config.store === null) return [];
-  try {
-    return await withStore(config, ({ backupInventories }) =>
-      new BackupInventory(backupInventories, systemClock).loadStorages(cluster),
-    );
-  } catch (error) {
-    if (!(error instanceof StoreError)) throw error;
-    warn(joinSentences(error.message, messages.storagesUnreadable()));
-    return [];
-  }
 }

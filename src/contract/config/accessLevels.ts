@@ -33,6 +33,9 @@ export const broadPrivileges: readonly string[] = [
 /** Proxmox VE 8 does not have these privileges. */
 export const version9Privileges: readonly string[] = ['VM.GuestAgent.Audit', 'VM.Replicate'];
 
+/** Not every supported version has these privileges. Early releases of version 8 lack the last one. */
+export const newerPrivileges: readonly string[] = [...version9Privileges, 'Sys.AccessNetwork'];
+
 const guestSettings = ['CDROM', 'CPU', 'Cloudinit', 'Disk', 'HWType', 'Memory', 'Network', 'Options'];
 
 /** A feature's level, and what it needs besides the rights that its operations declare. */
@@ -153,6 +156,17 @@ export function privilegeNames(required: readonly RequiredPrivilege[]): string[]
 /** Returns the privileges of a token for a choice. */
 export function privilegesOf(choice: AccessChoice): string[] {
   return privilegeNames(rightsOfFeatures(chosenFeatures(choice)).privileges);
+}
+
+/** Returns whether a token has the privileges of a choice, apart from those that its version may lack. */
+export function coversChoice(granted: readonly string[], choice: AccessChoice): boolean {
+  return privilegesOf(choice).every((name) => granted.includes(name) || newerPrivileges.includes(name));
+}
+
+/** Returns the widest choice that gives a new token nothing beyond these privileges, or `null` if there is none. */
+export function toAccessChoice(granted: readonly string[]): AccessChoice | null {
+  const level = accessLevels.findLast((each) => coversChoice(granted, { level: each, readsLogs: false }));
+  return level === undefined ? null : { level, readsLogs: coversChoice(granted, { level, readsLogs: true }) };
 }
 
 /** The privileges that operating needs in addition to watching. */

@@ -1,5 +1,5 @@
 import { accessLevelMessages } from './accessLevelMessages.ts';
-import { type AccessChoice, privilegesOf, version9Privileges } from './accessLevels.ts';
+import { type AccessChoice, newerPrivileges, privilegesOf } from './accessLevels.ts';
 
 /**
  * The `pveum` commands that create a token or add privileges to it, for a root shell on any node. A token has a user and
@@ -8,9 +8,6 @@ import { type AccessChoice, privilegesOf, version9Privileges } from './accessLev
 
 /** Before 0.8.0, all tokens shared the user `proxbox@pve`. */
 const dedicatedIdPattern = /^(proxbox(?:-[0-9a-f]{6})?@pve)!([\w.-]+)$/;
-
-/** Proxmox rejects a whole command that names an unknown privilege. Early releases of version 8 lack the last one. */
-const newerPrivileges = [...version9Privileges, 'Sys.AccessNetwork'];
 
 /** The paths on which a token with a privilege gets only the built-in role `PVEAuditor`, which replaces its own. */
 const auditOnlyPaths: Readonly<Record<string, string>> = {
@@ -67,6 +64,7 @@ export function grantBlock(tokenId: string, privileges: readonly string[]): stri
   const { user } = parseId(tokenId);
   const role = tokenId.replace('@pve!', '-');
   const append = `role modify ${role} --append 1 --privs`;
+  // Proxmox rejects a whole command that names an unknown privilege.
   const common = privileges.filter((name) => !newerPrivileges.includes(name));
   return toBlock([
     `role add ${role} 2>/dev/null`,

@@ -1,5 +1,6 @@
 import { shellWord } from '../../base/shellLine.ts';
 import { joinSentences } from '../../base/text.ts';
+import { recoverCommandLine } from '../../contract/config/recoveryCommandLines.ts';
 import type { Remedy } from '../../contract/model/alarms/remedy.ts';
 import { declarationOf, isGuestOperation } from '../../contract/operate/guest/guestOperations.ts';
 import { actsOn, cliCommandOf, type OperationName, operations } from '../../contract/operate/operations.ts';
@@ -97,7 +98,7 @@ function describeAction(entry: ClusterEntry, action: PageAction): Partial<Remedy
       return { command: proxbox('rolling-update start', '--reboot-only', ...nodes) };
     }
     case 'recoverGuests':
-      return { command: proxbox('recover') };
+      return { command: recoverCommandLine(entry.record.key) };
     case 'recoverFromBackups':
       return { command: proxbox('recover', '--from-backups') };
     case 'dismissLostGuests':

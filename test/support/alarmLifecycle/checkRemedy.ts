@@ -86,7 +86,12 @@ async function runRemedy(
     return assert.equal(state, 'succeeded', error ?? '');
   }
   if (command?.startsWith(`proxbox recover --cluster ${cluster}`)) {
-    const choices = { source: cluster, target: cluster, from_backups: command.endsWith('--from-backups') };
+    const choices = {
+      source: cluster,
+      target: cluster,
+      from_backups: command.endsWith('--from-backups'),
+      former_jobs: command.endsWith('--former-jobs'),
+    };
     return assert.equal((await recover(site, choices)).state, 'succeeded');
   }
   if (command?.startsWith('proxbox retire-originals '))

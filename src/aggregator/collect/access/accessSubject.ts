@@ -1,10 +1,11 @@
+import * as z from 'zod';
 import { minuteMs } from '../../../base/units.ts';
 import type { HealthChecks } from '../../../contract/model/healthChecks.ts';
 import { orNull } from '../../../http/orNull.ts';
 import { pveApi } from '../../../pve/api/pveApi.ts';
 import { fingerprintsByNode, type NodeCertificates } from '../../../pve/nodeCertificates.ts';
 import type { PvePermissions } from '../../../pve/permissions.ts';
-import { hasPrivilege } from '../../../pve/permissions.ts';
+import { hasPrivilege, rootPrivileges } from '../../../pve/permissions.ts';
 import {
   missingOperationPrivileges,
   missingOptionalPrivileges,
@@ -26,6 +27,12 @@ const certificatesIntervalMs = 30 * 60_000;
 const expiringIntervalMs = 60_000;
 const expiryThresholdMs = 14 * 24 * 3_600_000;
 
+export const savedAccessSchema = z.object({
+  /** The last known privileges on `/`. A reinstalled host's new token gets the same access. */
+  tokenPrivileges: z.array(z.string()).catch([]),
+});
+type SavedAccess = z.infer<typeof savedAccessSchema>;
+
 interface Privileges {
   readonly permissions: PvePermissions;
   readonly missingReadPrivileges: NonNullable<KnownMetadata['missingReadPrivileges']>;
@@ -34,13 +41,14 @@ interface Privileges {
 }
 
 /** Tracks what access to a cluster depends on: the credential, its privileges, and the nodes' certificates. */
-export class AccessSubject implements Subject {
+export class AccessSubject implements Subject<SavedAccess> {
   readonly checks: readonly [CredentialCheck];
   readonly #cluster: string;
   readonly #privileges: KeyedPoller<Privileges>;
   readonly #certificates: KeyedPoller<NonNullable<KnownMetadata['certificates']>>;
   /** Returns the responding node, or `null` if it is not known yet. */
   readonly #localNode: () => string | null;
+  #saved: SavedAccess = { tokenPrivileges: [] };
 
   constructor(context: SubjectContext) {
     const { get, clock, records, reader } = context;
@@ -143,6 +151,15 @@ export class AccessSubject implements Subject {
 
   evaluate(): Partial<HealthChecks> {
     return { credentials: this.checks[0].credentials };
+  }
+
+  save(): SavedAccess {
+    if (this.permissions !== null) this.#saved = { tokenPrivileges: rootPrivileges(this.permissions) };
+    return this.#saved;
+  }
+
+  restore({ tokenPrivileges }: SavedAccess): void {
+    this.#saved = { tokenPrivileges };
   }
 
   /** Reads whatever is due. Resolves when the privileges are read, because they determine what an empty list means. */

@@ -1,7 +1,7 @@
 import { formatTime } from '../../../base/formatTime.ts';
 import { joinSentences } from '../../../base/text.ts';
-import { reconnectCommandLine } from '../../../contract/config/reconnectCommandLine.ts';
 import { reconnectMessages } from '../../../contract/config/reconnectMessages.ts';
+import { reconnectCommandLine } from '../../../contract/config/recoveryCommandLines.ts';
 import type { FleetError } from '../../../contract/model/fleetError.ts';
 import type { ActionButton } from '../../../contract/pageElements.ts';
 import { defaultTimedText, timedText } from '../../../contract/timedText.ts';
@@ -141,15 +141,10 @@ function unreachableAlarm(input: AlarmContext, error: FleetError | null, isServe
     label: reconnectMessages.button(),
     action: { kind: 'reconnect', id: entry.id },
   };
-  // After a restart, the former token's privileges are unknown, and none is listed as missing.
-  const hadFullAccess =
-    record.missingReadPrivileges?.length === 0 &&
-    record.missingPrivileges.length === 0 &&
-    !record.missingOptionalPrivileges?.includes('Sys.Modify');
   const reconnectStep =
     connection.kind === 'proxmox'
       ? reconnectMessages.nextStep()
-      : reconnectMessages.nextStepOnServer({ command: reconnectCommandLine(record.key, hadFullAccess) });
+      : reconnectMessages.nextStepOnServer({ command: reconnectCommandLine(record.key) });
   // A rejected token alone has more likely expired.
   const fixes = mayBeReinstalled
     ? buttons.toSpliced(error.code === 'unauthorized' ? 1 : 0, 0, reconnect)

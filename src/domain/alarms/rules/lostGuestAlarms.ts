@@ -1,6 +1,7 @@
 import { formatNameList } from '../../../base/format.ts';
 import { shellWord } from '../../../base/shellLine.ts';
 import { joinSentences } from '../../../base/text.ts';
+import { recoverCommandLine } from '../../../contract/config/recoveryCommandLines.ts';
 import { guestLabel } from '../../../contract/guestName.ts';
 import type { LostGuestSummary } from '../../../contract/model/healthChecks.ts';
 import type { ActionButton } from '../../../contract/pageElements.ts';
@@ -22,7 +23,10 @@ export function lostGuestAlarms({ source, entry }: AlarmContext): Alarm[] {
       icon: 'error',
       condition: messages.condition.message({ count }),
       explanation: joinSentences(messages.explanation({ count }), describeKnownBackups(lost)),
-      nextStep: messages.nextStep({ cluster: shellWord(entry.record.key) }),
+      nextStep: messages.nextStep({
+        command: recoverCommandLine(entry.record.key),
+        cluster: shellWord(entry.record.key),
+      }),
       guests: lost.map((guest) => ({
         id: source.guestId(entry.id, guest.vmid),
         label: guestLabel(guest),

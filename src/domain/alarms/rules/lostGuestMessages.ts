@@ -8,7 +8,7 @@ export const lostGuestMessages = defineMessages('lostGuests', {
   withBackup: 'Backups of {guests} were known before.',
   withoutBackup: 'No backup of {guests} is known. Either none was made, or the token could not list it.',
   nextStep:
-    'Attach the backup storage, and select Recover Guests or run "proxbox recover --cluster {cluster}". For guests that are not needed, run "proxbox dismiss-lost --cluster {cluster}".',
+    'Attach the backup storage, and select Recover Guests or run "{command}". For guests that are not needed, run "proxbox dismiss-lost --cluster {cluster}".',
   emptyHost: 'There are no guests, but there are backups of {count} {count:guest|guests}.',
   backupsNotListed: 'The backups could not be searched for guests to recover.',
   dismissButton: 'Mark as Not Needed…',

@@ -84,7 +84,7 @@ describe('lost guests', function () {
     assert.equal(toFleetStatus({ ...collector.snapshot(), alarms: [...alarms.all()] }, []).state, 'critical');
     assert.deepEqual(
       alarm()?.remedies?.map(({ command }) => command),
-      ['proxbox recover --cluster sim', 'proxbox dismiss-lost --cluster sim'],
+      ['proxbox recover --cluster sim --former-jobs', 'proxbox dismiss-lost --cluster sim'],
     );
     const end = site.sent.find(
       ({ change, incident }) => change === 'resolved' && incident.alarm.kind === 'unreachable',

@@ -81,21 +81,12 @@ describe('an unreachable aggregator', () => {
 describe('a rejected credential', () => {
   const error = buildError({ code: 'unauthorized', sinceMs: builtAtMs - 90_000 });
 
-  it('suggests reconnecting with full access only if the former token is known to have had it', () => {
-    const suggestsFull = (privileges: Parameters<typeof buildCluster>[1]) => {
-      const clusters = [
-        buildCluster('home', { freshness: { consecutiveFailures: 3, error }, ...privileges }),
-      ];
-      const [alarm] = openModel({ team: { clusters } }).model.alarms.all();
-      assert.match(alarm?.nextStep ?? '', /proxbox-aggregator reconnect --name home/);
-      return alarm?.nextStep?.includes('--access full');
-    };
-    assert.equal(suggestsFull({ missingReadPrivileges: [] }), true);
-    assert.equal(suggestsFull({ missingReadPrivileges: null }), false);
-    assert.equal(
-      suggestsFull({ missingReadPrivileges: [], missingOptionalPrivileges: ['Sys.Modify'] }),
-      false,
-    );
+  it('suggests a command for reconnecting that widens no access', () => {
+    const clusters = [
+      buildCluster('home', { freshness: { consecutiveFailures: 3, error }, missingReadPrivileges: [] }),
+    ];
+    const [alarm] = openModel({ team: { clusters } }).model.alarms.all();
+    assert.match(alarm?.nextStep ?? '', /"proxbox-aggregator reconnect --name home"/);
   });
 
   it('sorts between outages and warnings', () => {
