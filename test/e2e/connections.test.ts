@@ -14,6 +14,7 @@ import { type Simulator, startSimulator } from '../../src/simulator/simulator.ts
 import { changeTextMessages } from '../../src/ui/changes/changeTextMessages.ts';
 import { planPageMessages } from '../../src/ui/plans/planPageMessages.ts';
 import { messagePattern } from '../support/messagePattern.ts';
+import { blockFor, pasteBlock } from '../support/pasteBlock.ts';
 import { describeNamesakes } from './namesakeTests.ts';
 import { cleanUpAfterFailure } from './support/afterFailure.ts';
 import { startWizard } from './support/connectNodes.ts';
@@ -28,6 +29,7 @@ describe('a connection to Proxmox nodes', function () {
   let folder: string;
   let simulator: Simulator;
   let workbench: Workbench;
+  let token: string;
 
   before(async () => {
     folder = mkdtempSync(path.join(tmpdir(), 'proxbox-e2e-connections-'));
@@ -47,6 +49,7 @@ describe('a connection to Proxmox nodes', function () {
       `version: 1\ncluster: lab\nguests:\n${creates.join('\n')}\n`,
     );
     simulator = await startSimulator({ clusters: ['lab'], noActivity: true, perNodeAddresses: true });
+    token = await pasteBlock(simulator, 'lab', blockFor('operate'));
     // Slow down the third guest, so that it is still being created during the reload.
     simulator.world
       .cluster('lab')
@@ -73,7 +76,7 @@ describe('a connection to Proxmox nodes', function () {
     const dialog = workbench.page.locator('.monaco-dialog-box');
     await startWizard(workbench, `${cluster.url}/#v1:0:18:4:::::::`);
     await choose(messagePattern(connectionSetupMessages.copyTokenCommands));
-    const [id, secret] = cluster.token.split('=');
+    const [id, secret] = token.split('=');
     const output = workbench
       .quickInput()
       .filter({ hasText: connectionSetupMessages.pasteOutputPrompt() })
@@ -97,7 +100,7 @@ describe('a connection to Proxmox nodes', function () {
   });
 
   it('explains invalid input, goes back past a successful test, and keeps all but the secret on Escape', async () => {
-    const { url = '', token = '' } = lab() ?? {};
+    const { url = '' } = lab() ?? {};
     const { page } = workbench;
     const address = new URL(url).host;
     const title = (text: RegExp): Promise<void> => workbench.quickInput().filter({ hasText: text }).waitFor();
@@ -157,7 +160,7 @@ describe('a connection to Proxmox nodes', function () {
   });
 
   it('keeps the secret out of settings and log', () => {
-    const secret = lab()?.token.split('=')[1] ?? '';
+    const secret = token.split('=')[1] ?? '';
     assert.ok(secret.length > 10);
     assert.ok(!workbench.readLogs().includes(secret));
   });
@@ -230,7 +233,6 @@ describe('a connection to Proxmox nodes', function () {
   it('offers the second certificate for review although the cluster is reachable', async () => {
     const {
       endpoints: [first, second],
-      token,
     } = lab() ?? assert.fail();
     const at = (url = '') => ({ host: new URL(url).hostname, port: Number(new URL(url).port) });
     const endpoints = [{ ...at(first?.url), fingerprint: first?.fingerprint }, at(second?.url)];

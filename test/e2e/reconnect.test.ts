@@ -10,6 +10,7 @@ import { overviewMessages } from '../../src/ui/overview/overviewMessages.ts';
 import { recoveryViewMessages } from '../../src/ui/recovery/recoveryViewMessages.ts';
 import { homeNodeSpec } from '../support/homeNode.ts';
 import { messagePattern } from '../support/messagePattern.ts';
+import { blockFor, pasteBlock } from '../support/pasteBlock.ts';
 import { cleanUpAfterFailure } from './support/afterFailure.ts';
 import { connectNodes } from './support/connectNodes.ts';
 import { waitForText } from './support/pages.ts';
@@ -64,7 +65,7 @@ describe('a reinstalled host in the editor', function () {
     await workbench.page.getByText(messagePattern(guestRecoveryMessages.addStorages)).first().waitFor();
     await workbench.saveForReview('reconnect-token');
     const output = workbench.quickInput().locator('input[type=password]');
-    await output.fill(host.token);
+    await output.fill(await pasteBlock(simulator, 'home', blockFor('full', true)));
     await output.press('Enter');
 
     const form = await workbench.webviewFrame(`${recoveryViewMessages.title()}: edge-01`);
