@@ -2,11 +2,7 @@ import { formatNameList } from '../../base/format.ts';
 import { joinSentences, plainText } from '../../base/text.ts';
 import type { Guest } from '../../contract/model/guests/guest.ts';
 import type { BackupAvailability } from '../../contract/model/storage/backupAvailability.ts';
-import {
-  type BackupCopy,
-  type BackupHealth,
-  backupHealths,
-} from '../../contract/model/storage/backupCopy.ts';
+import type { BackupCopy, BackupHealth } from '../../contract/model/storage/backupCopy.ts';
 import type { GuestCoverage } from '../../contract/model/storage/backupCoverage.ts';
 import type { StateView } from '../../contract/stateView.ts';
 import { backupStateMessages } from '../states/backupStateMessages.ts';
@@ -20,6 +16,9 @@ import { stateView, withLabel } from '../states/states.ts';
 import { backupHealthMessages as messages } from './backupHealthMessages.ts';
 
 /** Combines the verdict on a guest's backups with its jobs and copies into one result. */
+
+/** The results of a guest's backups, worst first. */
+export const backupHealths: readonly BackupHealth[] = ['missing', 'unknown', 'atRisk', 'awaitingFirst', 'ok'];
 
 type HealthInput = Pick<GuestCoverage, 'backup' | 'state' | 'reason' | 'isTemplate' | 'isReplaced'> & {
   readonly copies?: readonly BackupCopy[] | undefined;

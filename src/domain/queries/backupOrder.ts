@@ -1,6 +1,5 @@
-import { backupHealths } from '../../contract/model/storage/backupCopy.ts';
 import type { GuestCoverage } from '../../contract/model/storage/backupCoverage.ts';
-import { isTemplateWithoutJob, reportedHealth } from '../backups/backupHealth.ts';
+import { backupHealths, isTemplateWithoutJob, reportedHealth } from '../backups/backupHealth.ts';
 
 /** Sorts guests by the result of their backups, worst first. Guests with an excluded disk precede their equals. */
 export function worstCoverageFirst(guests: readonly GuestCoverage[]): GuestCoverage[] {

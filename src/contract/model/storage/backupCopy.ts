@@ -75,9 +75,8 @@ export const backupCopySchema = lazyObject(() => ({
 }));
 export type BackupCopy = z.infer<typeof backupCopySchema>;
 
-/** The results of a guest's backups, worst first. */
-export const backupHealths = ['missing', 'unknown', 'atRisk', 'awaitingFirst', 'ok'] as const;
-export type BackupHealth = (typeof backupHealths)[number];
+/** The result of a guest's backups. */
+export type BackupHealth = 'missing' | 'unknown' | 'atRisk' | 'awaitingFirst' | 'ok';
 
 /** A storage of a cluster, with the hardware behind it. */
 export const storageSiteSchema = lazyObject(() => ({
