@@ -43,7 +43,7 @@ export interface AggregatorOptions extends Pick<FleetRoutesOptions, 'readOutageI
   /** Without it, there is no route for the history of alarms. */
   readonly alarmRecorder?: AlarmRecorder;
   /** The notification channels, whose state appears in the metrics. */
-  readonly notifications?: Pick<NotificationService, 'statuses' | 'sendTest'>;
+  readonly notifications?: Pick<NotificationService, 'statuses' | 'sendTest' | 'sendsAdvisories' | 'explain'>;
   readonly keys: ApiKeyVerifier;
   readonly sessions: Sessions;
   /** Returns the URL under which people reach the aggregator. Default: none. */

@@ -6,6 +6,7 @@ import type { AlarmEngine } from './alarms/engine/alarmEngine.ts';
 import { createMemoryAlarmStore } from './alarms/engine/memoryAlarmStore.ts';
 import { startAlarmService } from './alarms/engine/startAlarmService.ts';
 import { watchStore } from './alarms/engine/storeAlarm.ts';
+import { createCounterpartFinder } from './alarms/notifications/findCounterparts.ts';
 import { createFleetPolling } from './alarms/notifications/fleetPolling.ts';
 import {
   NotificationService,
@@ -20,6 +21,7 @@ import { listNotices } from './changes/notices/listNotices.ts';
 import { createClusterLookup } from './changes/rolling/rollingClusters.ts';
 import { RollingService } from './changes/rolling/rollingService.ts';
 import { startRunRetention } from './changes/runs/runRetention.ts';
+import type { BackupServers } from './collect/backupServers/backupServers.ts';
 import type { MutableFleetCollector } from './collect/fleetCollector.ts';
 import { type HistoryRecorderOptions, recordHistory } from './collect/history/historyRecorder.ts';
 import { createMemoryHistory } from './collect/history/memoryHistory.ts';
@@ -179,12 +181,14 @@ export function createRollingService(
 export function createNotificationService(
   { config, store, writeServices, collector, clock, logger }: CoreServices,
   alarms: AlarmEngine,
+  backupServers: BackupServers,
   { random, receivers }: BackgroundOptions,
 ): NotificationService {
   return new NotificationService({
     ...receivers,
-    alarms,
+    alarms: alarms.withAdvisories,
     polling: createFleetPolling(collector, alarms, clock, () => config.pollIntervalMs),
+    findCounterparts: createCounterpartFinder(collector, backupServers),
     store: store?.outbox ?? transientOutboxStore,
     onStoreError: (error) => {
       if (isStoreFailure(error)) writeServices?.storeHealth.recordFailure(error);

@@ -180,7 +180,7 @@ export async function openAggregator(input: OpenAggregatorOptions): Promise<Open
   const storedState = store && new StoredStateWatch({ store, clusters, alarms, logger });
   await storedState?.refresh();
   const certificateWatch = new CertificateWatch(config.tls, alarms, clock);
-  const notifications = createNotificationService(core, alarms, input);
+  const notifications = createNotificationService(core, alarms, backups.sources.servers, input);
   await notifications.update(config.notifications);
   const keys =
     writeServices === null ? configuredKeys : combineVerifiers(configuredKeys, writeServices.keyRing);

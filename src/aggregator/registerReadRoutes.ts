@@ -1,5 +1,4 @@
 import { type Disposable, DisposableStore } from '../base/lifecycle.ts';
-import { notificationRoutes } from '../contract/notificationRoutes.ts';
 import type { AggregatorOptions } from './aggregatorOptions.ts';
 import { AdvisoryMonitor } from './alarms/advisories/advisoryMonitor.ts';
 import { EmptyHostBackups } from './changes/recovery/emptyHostBackups.ts';
@@ -23,6 +22,7 @@ import { registerFleetRoutes } from './serve/routes/fleetRoutes.ts';
 import { registerHistoryRoutes } from './serve/routes/historyRoutes.ts';
 import { registerMetricsRoutes } from './serve/routes/metricsRoutes.ts';
 import { registerNodeMaintenanceRoutes } from './serve/routes/nodeMaintenanceRoutes.ts';
+import { registerNotificationRoutes } from './serve/routes/notificationRoutes.ts';
 import { registerQueryRoutes } from './serve/routes/queryRoutes.ts';
 import { readPredictionSnapshot } from './serve/routes/readPredictionSnapshot.ts';
 import { registerRootCommandRoutes } from './serve/routes/rootCommandRoutes.ts';
@@ -63,8 +63,7 @@ export function registerReadRoutes(
     ...snapshotSource,
   });
   const backupServers = options.backupSources?.servers;
-  if (notifications !== undefined)
-    registrar.route(notificationRoutes.test, async () => ({ channels: await notifications.sendTest() }));
+  if (notifications !== undefined) registerNotificationRoutes(registrar, notifications, alarms);
   const addressIndex = new FleetAddressIndex(collector);
   const backups = new FleetBackupReader(collector, options.backupSources ?? null, clock);
   const forecasts = new StorageForecastReader(collector, clock);
@@ -89,7 +88,8 @@ export function registerReadRoutes(
     const advisories = new AdvisoryMonitor({ engine: alarms, collector, reader, clock, logger });
     disposables.add(
       collector.onDidChange(() => {
-        if (views.hasStreams) advisories.updateInBackground(false);
+        const isSent = notifications?.sendsAdvisories === true;
+        if (isSent || views.hasStreams) advisories.updateInBackground(isSent);
       }),
     );
     registerAlarmRoutes(registrar, { alarms, advisories, recorder: options.alarmRecorder, collector });

@@ -45,7 +45,10 @@ describe('the notices about an approval request', () => {
   it('report the approval and then the result, instead of a resolution in chat', async () => {
     const id = await request();
     const waiting = (await noticeOf(id)) ?? assert.fail();
-    assert.deepEqual([announcesEnd(waiting, 'ntfy'), announcesEnd(waiting, 'pagerduty')], [false, true]);
+    assert.deepEqual(
+      [announcesEnd(waiting, { type: 'ntfy' }), announcesEnd(waiting, { type: 'pagerduty' })],
+      [false, true],
+    );
     await post('tom', `/${id}/approve`, target);
     assert.match(
       (await noticeOf(id))?.summary ?? '',

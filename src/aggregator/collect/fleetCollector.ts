@@ -25,7 +25,7 @@ import type { PveClusterReader } from './endpoints/clusterReader.ts';
 import { type FleetThresholds, thresholdsOf } from './fleetThresholds.ts';
 import { GuestReadThrottle } from './guestConfigs/guestReadThrottle.ts';
 import { readGuestDetail } from './guestDetail.ts';
-import { FleetIdentities } from './guests/fleetIdentities.ts';
+import { type FleetGuest, FleetIdentities } from './guests/fleetIdentities.ts';
 import { diffRecords } from './model/diff.ts';
 import { duplicateCheckKey, findDuplicates, fingerprintCluster } from './model/duplicates.ts';
 import type { OutageLookup } from './nodes/restartCheck.ts';
@@ -58,6 +58,8 @@ const largeFleetSize = 11;
 export interface MutableFleetCollector extends FleetCollector {
   /** Returns the tracker of a cluster's backup jobs, or `null` for an unknown key. */
   backups(clusterKey: string): BackupTracker | null;
+  /** Returns the guests of other clusters that were found to be running with a guest's identity. */
+  copiesOf(clusterKey: string, vmid: number): readonly FleetGuest[];
   /** Starts collecting another cluster. Its key must not be in use. By default, it is listed last. */
   add(reader: PveClusterReader, position?: number): void;
   /** Removes a cluster and closes its connections. */
@@ -287,6 +289,7 @@ export function createFleetCollector(options: FleetCollectorOptions): MutableFle
     loadReplication: async (clusterKey, maxAgeMs) =>
       findEntry(clusterKey)?.collector.replication.load(maxAgeMs),
     backups: (clusterKey) => findEntry(clusterKey)?.collector.backups.tracker ?? null,
+    copiesOf: (clusterKey, vmid) => findEntry(clusterKey)?.collector.guests.copiesOf(vmid) ?? [],
     guestConfigCache: (clusterKey) => findEntry(clusterKey)?.collector.guestConfigs ?? null,
     async addresses(clusterKey) {
       const entry = findEntry(clusterKey);

@@ -53,6 +53,18 @@ const channelFields = {
     .describe(
       'With `false`, nothing is sent about a cluster or receiver that cannot be reached, as suits a laptop that leaves its network. Default: `true`.',
     ),
+  advisories: z
+    .boolean()
+    .optional()
+    .describe(
+      'Also sends advisories, such as a storage that will be full in three days. Each is sent once, and again only if it gets worse. Default: `false`.',
+    ),
+  groupMessages: z
+    .boolean()
+    .optional()
+    .describe(
+      'Sends one message for the related alarms of one event. Default: `true`, except for a `webhook` that is not at `hooks.slack.com`. It has no effect on `pagerduty` and `alertmanager`.',
+    ),
 };
 
 const httpFields = {

@@ -1,12 +1,15 @@
 import type { AlarmFeed } from '../../../src/aggregator/alarms/engine/alarmFeed.ts';
 import type { Channel } from '../../../src/aggregator/alarms/notifications/channels/channel.ts';
+import type { Notice } from '../../../src/aggregator/alarms/notifications/noticeKinds.ts';
 import { NotificationService } from '../../../src/aggregator/alarms/notifications/notificationService.ts';
+import type { ClusterObject } from '../../../src/aggregator/alarms/notifications/relatedAlarms.ts';
 import {
   approvalNotice,
   type PendingApprovalRequest,
 } from '../../../src/aggregator/changes/notices/approvalNotice.ts';
 import type { OutboxStore } from '../../../src/aggregator/store/records/outboxStore.ts';
 import type { Clock } from '../../../src/base/clock.ts';
+import { deepEqual } from '../../../src/base/deepEqual.ts';
 import { Emitter } from '../../../src/base/event.ts';
 import { type Disposable, toDisposable } from '../../../src/base/lifecycle.ts';
 import { nullLogger } from '../../../src/base/logger.ts';
@@ -59,6 +62,9 @@ export class FakeFleet {
   isIncomplete = false;
   removedCluster: string | null = null;
   requests: readonly PendingApprovalRequest[] = [];
+  notices: readonly Notice[] = [];
+  /** The guests and storages that several clusters have. Each list is one object. */
+  sameObjects: readonly (readonly ClusterObject[])[] = [];
   /** The number of aggregators that keep the fleet polled. */
   watchCount = 0;
   readonly #clock: FakeClock;
@@ -126,7 +132,11 @@ export class FakeFleet {
         },
         dispose: () => undefined,
       },
-      listNotices: async () => this.requests.map(approvalNotice),
+      listNotices: async () => [...this.requests.map(approvalNotice), ...this.notices],
+      findCounterparts: (object) =>
+        this.sameObjects
+          .find((list) => list.some((other) => deepEqual(other, object)))
+          ?.filter(({ cluster }) => cluster !== object.cluster) ?? [],
       openChannel: ({ name }) => {
         const channel = channelOf(name);
         return {

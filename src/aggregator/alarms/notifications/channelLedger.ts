@@ -24,6 +24,8 @@ export class ChannelLedger {
   readonly #incidents: Map<string, Incident>;
   readonly #outbox: Map<number, OutboxEntry>;
   #changedIncidents = new Set<string>();
+  /** The incidents in which only the delivery has changed. That does not make them newer than another sender's. */
+  #confirmedIncidents = new Set<string>();
   #changedEntries = new Set<number>();
   #nextSeq: number;
   /** The events that were loaded from the store, which may since have been sent. */
@@ -94,6 +96,22 @@ export class ChannelLedger {
     }
   }
 
+  /** Removes the entries of a message that the receiver has confirmed, and records the time in their incidents. */
+  confirm(entries: readonly OutboxEntry[], sentAtMs: number): void {
+    this.remove(entries);
+    for (const { event } of entries) {
+      const { key, id, announcedAtMs } = event.incident;
+      const incident = this.#incidents.get(key);
+      if (incident?.id !== id || event.change === 'resolved') continue;
+      this.#incidents.set(key, {
+        ...incident,
+        sentAtMs,
+        isUnconfirmed: incident.announcedAtMs !== announcedAtMs,
+      });
+      this.#confirmedIncidents.add(key);
+    }
+  }
+
   remove(entries: readonly OutboxEntry[]): void {
     for (const { seq } of entries) {
       this.#outbox.delete(seq);
@@ -104,13 +122,15 @@ export class ChannelLedger {
   /** Passes the unsaved changes to `write`. Unless it returns `true`, they are included in the next call. */
   async save(write: (changes: ChannelChanges) => Promise<boolean>): Promise<boolean> {
     const keys = [...this.#changedIncidents];
+    const confirmed = [...this.#confirmedIncidents];
     const seqs = [...this.#changedEntries];
+    this.#confirmedIncidents = new Set();
     this.#changedIncidents = new Set();
     this.#changedEntries = new Set();
     let isSaved = false;
     try {
       isSaved = await write({
-        incidents: new Map(keys.map((key) => [key, this.#incidents.get(key) ?? null])),
+        incidents: new Map([...keys, ...confirmed].map((key) => [key, this.#incidents.get(key) ?? null])),
         outbox: new Map(seqs.map((seq) => [seq, this.#outbox.get(seq) ?? null])),
         failure: this.failure,
         handledOutages: this.handledOutages,
@@ -119,6 +139,7 @@ export class ChannelLedger {
     } finally {
       if (!isSaved) {
         for (const key of keys) this.#changedIncidents.add(key);
+        for (const key of confirmed) this.#confirmedIncidents.add(key);
         for (const seq of seqs) this.#changedEntries.add(seq);
       }
     }

@@ -5,11 +5,13 @@ import type { FleetAlarm } from '../../../contract/model/alarms/fleetAlarm.ts';
 import { isOutage } from '../../../domain/alarms/alarmCauses.ts';
 import { type ChannelFailure, incidentKey } from '../../store/records/incident.ts';
 import type { OutboxStore } from '../../store/records/outboxStore.ts';
+import type { AlarmView } from './alarmView.ts';
 import { ChannelLease } from './channelLease.ts';
-import type { ChannelLedger } from './channelLedger.ts';
+import { ChannelLedger } from './channelLedger.ts';
 import type { Channel } from './channels/channel.ts';
 import { channelAlarmId } from './deliveryAlarms.ts';
-import { type AlarmView, IncidentTracker, resolveDelayMs } from './incidentTracker.ts';
+import type { AlarmDelivery } from './deliveryStatus.ts';
+import { IncidentTracker, resolveDelayMs } from './incidentTracker.ts';
 import { isDefiniteOutage, ObservedOutages, withHandledOutages } from './missedOutages.ts';
 import { OutboxSender } from './outboxSender.ts';
 import { coversCluster, type ResolvedChannel } from './resolveNotifications.ts';
@@ -125,6 +127,43 @@ export class ChannelWorker {
     if (ledger !== null) this.#track(ledger);
     if (hasNewOutage) void this.#lease.save();
     this.#isEvaluating = true;
+  }
+
+  /** Returns what the channel has done with a current alarm. */
+  async explain(alarm: FleetAlarm): Promise<AlarmDelivery> {
+    const { name, type, clusters, minSeverity } = this.#config;
+    const channel = { name, type, clusters, minSeverity };
+    if (alarm.id === channelAlarmId(name)) return { channel, hold: { reason: 'ownFailure' } };
+    const { ledger } = this.#lease;
+    if (ledger === null || this.#tracker === null)
+      return { channel, ...(await this.#explainAsStandby(alarm)) };
+    this.evaluate();
+    const key = this.#tracker.keyOf(alarm);
+    return {
+      channel,
+      hold: this.#tracker.holdOf(alarm),
+      incident: ledger.incidents.get(key),
+      queued: ledger.outbox.filter(({ event }) => event.incident.key === key),
+      error: this.#sender.lastError ?? ledger.failure?.reason ?? null,
+    };
+  }
+
+  /** Evaluates a copy of the sender's stored state. The sender's timers are not stored, so its delays are unknown. */
+  async #explainAsStandby(alarm: FleetAlarm): Promise<Omit<AlarmDelivery, 'channel'>> {
+    const { store, view, clock } = this.#options;
+    const records = await store.readRecords(this.#config.name).catch(() => null);
+    if (records === null) return { hold: { reason: 'storeFailed' } };
+    const copy = new ChannelLedger({ ...records, failure: null, handledOutages: [], savedAtMs: null });
+    const tracker = new IncidentTracker(copy, view, clock);
+    const key = tracker.keyOf(alarm);
+    const isDue = tracker.evaluate(view.all(), [], this.#config).some(({ incident }) => incident.key === key);
+    const hold = tracker.holdOf(alarm);
+    return {
+      hold: isDue || hold?.reason === 'settling' ? { reason: 'otherSender' } : hold,
+      incident: records.incidents.find((incident) => incident.key === key),
+      queued: records.outbox.filter(({ event }) => event.incident.key === key),
+      error: this.failure?.reason ?? null,
+    };
   }
 
   /** Applies new settings. Open incidents are kept, and unsent messages go to the new receiver immediately. */

@@ -1,10 +1,15 @@
 import type { FleetAlarm } from '../../../contract/model/alarms/fleetAlarm.ts';
+import { flappingThreshold, NodeDepartureTracker } from '../../../domain/model/nodeDepartures.ts';
 import { fenceTimeSeconds } from '../../../ha/prediction/haTimings.ts';
+import type { Incident } from '../../store/records/incident.ts';
 
-/** Recognizes the brief outages of a flapping node. They belong to the incident of its flapping warning. */
+/** Recognizes the brief outages of a flapping node or host, which belong to one incident. */
 
 /** A node that is offline for this long is fenced, so its guests are down. */
 export const maxFlapMs = fenceTimeSeconds * 1_000;
+
+/** An outage of a flapping host that lasts this long is sent. */
+export const maxHostFlapMs = 10 * 60_000;
 
 /** Whether an alarm is the warning about a flapping node. */
 export function isFlappingWarning({ kind }: FleetAlarm): boolean {
@@ -27,4 +32,26 @@ export function isFlap(alarm: FleetAlarm, durationMs: number, warnings: readonly
   // isolated, it is reported once it appears offline.
   const vmids = new Set(clusterWarnings.flatMap(({ guests }) => guests.map(({ vmid }) => vmid)));
   return alarm.guests.every(({ vmid }) => vmids.has(vmid));
+}
+
+/**
+ * Counts the outages of single hosts and of other clusters that fail as a whole. No other node sees them leave, so they
+ * never get a flapping warning. Only the outages of an incident count. Times are monotonic.
+ */
+export class HostFlaps {
+  readonly #departures = new NodeDepartureTracker();
+
+  /** Records whether the alarm of an open incident is raised. */
+  observe(alarm: FleetAlarm, isRaised: boolean, nowMs: number): void {
+    if (alarm.kind === 'unreachable') this.#departures.observe(alarm.id, isRaised, nowMs);
+  }
+
+  isFlapping({ id }: FleetAlarm, nowMs: number): boolean {
+    return (this.#departures.get(id, nowMs)?.count ?? 0) >= flappingThreshold;
+  }
+}
+
+/** Whether an alarm reports an outage of a flapping host that began after the last message. */
+export function isRelapse({ sinceMs }: FleetAlarm, incident: Incident | undefined): boolean {
+  return incident?.isFlapping === true && sinceMs > (incident.announcedAtMs ?? sinceMs);
 }

@@ -7,52 +7,40 @@ import {
   backupIdWithoutStorage,
   hasLeftItsJob,
 } from '../../../domain/alarms/rules/backupAndCertificateAlarms.ts';
+import { stableAfterMs } from '../../../domain/model/nodeDepartures.ts';
 import {
   type Incident,
   type IncidentEvent,
   incidentKey,
+  isOpenAtReceiver,
   offlineTotals,
 } from '../../store/records/incident.ts';
+import { AdvisoryTracker } from './advisoryTracker.ts';
 import { AlarmRateLimit, limitedIntervalMs } from './alarmRateLimit.ts';
+import type { AlarmView } from './alarmView.ts';
 import type { ChannelLedger } from './channelLedger.ts';
 import { ColdStarts } from './coldStarts.ts';
-import { isFlappingWarning } from './flapDetection.ts';
-import { announcesEnd, isSingleEvent, reportsLostData } from './noticeKinds.ts';
-import { escalatesOnNewGuests, hasSettled, meetsSeverity } from './notificationRules.ts';
+import { HostFlaps, isFlappingWarning, isRelapse, maxHostFlapMs } from './flapDetection.ts';
+import { announcesEnd, isInterimStep, isSingleEvent, reportsLostData } from './noticeKinds.ts';
+import {
+  escalatesOnNewGuests,
+  type Hold,
+  hasSettled,
+  meetsSeverity,
+  suppressionOf,
+} from './notificationRules.ts';
+import { notificationTextMessages as messages } from './notificationTextMessages.ts';
 import {
   continuesInOtherAlarm,
+  findRepairedAlarm,
   hasGuestsDown,
   isPartOfOutage,
   Outages,
-  repeatsClearedAlarm,
 } from './outages.ts';
-import { type ChannelFilter, coversCluster } from './resolveNotifications.ts';
+import { type DueStart, type EndedIncident, RelatedAlarms, withLeadsFirst } from './relatedAlarms.ts';
+import { type ChannelFilter, coversCluster, groupsMessages } from './resolveNotifications.ts';
 
 /** Compares the current alarms with those that a channel has announced, and decides what to send. */
-
-/** A channel's view of the current alarms, and of the polling state needed to confirm that an alarm has ended. */
-export interface AlarmView {
-  /** Returns the current alarms. */
-  all(): readonly FleetAlarm[];
-  /** Whether the absence of an alarm proves that it has ended. */
-  canConfirmEnd(alarm: FleetAlarm): boolean;
-  /** Returns when a cluster's quorum and membership were read, in epoch milliseconds. */
-  statusReadAtMs(cluster: string): number | null;
-  /** Whether a cluster's alarms were evaluated before its guests, HA, votes and Ceph were first loaded. */
-  isIncomplete(cluster: string): boolean;
-  /** Whether the cluster is still configured. */
-  hasCluster(key: string): boolean;
-  /** Whether a guest of an ended alarm has left the backup job or storage that the alarm was about. */
-  hasLeftBackupTarget(alarm: FleetAlarm): boolean;
-  /** Whether a cluster has several nodes, and none is known to have been up since before a time. */
-  hasBootedSince(cluster: string, epochMs: number): boolean;
-  /** Returns the poll interval of the clusters. */
-  pollIntervalMs(): number;
-  /** Whether an alarm must wait, because this process has only just woken up or regained contact. */
-  isTooEarly(alarm: FleetAlarm): boolean;
-  /** Whether this machine would raise an alarm merely by leaving its network. */
-  mayBeOffNetwork(alarm: FleetAlarm): boolean;
-}
 
 /** The upper limit on the delay between an alarm clearing and its resolved notification. */
 const maxResolveDelayMs = 6_000;
@@ -75,6 +63,8 @@ const storeLoadMs = 30_000;
 
 /** How long an alarm may outlast its cause, because a cluster notices a recovery later than the aggregator. */
 const effectGraceMs = 60_000;
+/** How long to wait for the execution of an approved request, whose message names the approver too. */
+const interimStepMs = 60_000;
 
 /** Returns how long an alarm must be absent before it is resolved, which covers two polls. */
 export function resolveDelayMs(view: AlarmView): number {
@@ -93,8 +83,13 @@ export class IncidentTracker {
   readonly #outages = new Outages();
   readonly #coldStarts = new ColdStarts((cluster, epochMs) => this.#view.hasBootedSince(cluster, epochMs));
   readonly #rateLimit = new AlarmRateLimit();
-  /** Until when each alarm is explained by another one, on the monotonic clock. */
-  readonly #explainedUntilMs = new Map<string, number>();
+  readonly #hostFlaps = new HostFlaps();
+  readonly #advisories: AdvisoryTracker;
+  readonly #related: RelatedAlarms;
+  /** The alarms that another one explains, and until when, on the monotonic clock. */
+  readonly #explained = new Map<string, { readonly cause: FleetAlarm; readonly untilMs: number }>();
+  /** Why the last evaluation queued no message, by incident key. */
+  #holds: ReadonlyMap<string, Hold> = new Map();
   #adopted: { readonly keys: ReadonlySet<string>; readonly untilMs: number } | null = null;
   /** The pending changes by incident key. Times are monotonic. */
   #pending = new Map<string, { readonly state: PendingChange; readonly sinceMs: number }>();
@@ -104,6 +99,10 @@ export class IncidentTracker {
     this.#view = view;
     this.#clock = clock;
     this.#createdAtMs = clock.monotonicMs();
+    this.#related = new RelatedAlarms(view.findCounterparts, () =>
+      this.#openIncidents().filter(isOpenAtReceiver),
+    );
+    this.#advisories = new AdvisoryTracker(ledger, view, clock);
   }
 
   /** Keeps stored incidents that are new to this process open, until their alarms could have been raised again. */
@@ -123,13 +122,23 @@ export class IncidentTracker {
     filter: ChannelFilter,
   ): IncidentEvent[] {
     const nowMs = this.#clock.monotonicMs();
+    const holds = new Map<string, Hold>();
+    this.#holds = holds;
     // The store can hold notices of a cluster that is no longer configured.
-    const isWatched = ({ cluster }: FleetAlarm): boolean =>
+    const isWatched = ({ cluster }: Pick<FleetAlarm, 'cluster'>): boolean =>
       coversCluster(filter, cluster) && (cluster === null || this.#view.hasCluster(cluster));
-    const alarms = [...all, ...missed].filter(isWatched).map((alarm) => this.#withAnnouncedId(alarm, all));
+    for (const alarm of all) if (!isWatched(alarm)) holds.set(incidentKey(alarm), { reason: 'cluster' });
+    const watched = [...all, ...missed].filter(isWatched);
+    const isGrouping = groupsMessages(filter);
+    const related = this.#related;
+    related.update(isWatched, nowMs);
+    const regular = watched.filter(({ advisory }) => advisory === undefined);
+    const alarms = (isGrouping ? withLeadsFirst(regular) : regular).map((alarm) =>
+      this.#withAnnouncedId(alarm, all),
+    );
     const activeByKey = new Map(alarms.map((alarm) => [incidentKey(alarm), alarm]));
     this.#rateLimit.prune(nowMs);
-    const open = [...this.#ledger.incidents.values()];
+    const open = this.#openIncidents();
     this.#outages.update(
       alarms,
       open.filter((incident) => this.#canExplainOthers(incident, nowMs)).map(({ alarm }) => alarm),
@@ -142,10 +151,10 @@ export class IncidentTracker {
       open.flatMap(({ alarm, isOnlyMentioned }) => (isOnlyMentioned ? [] : alarm)),
       nowMs,
     );
-    for (const [id, untilMs] of this.#explainedUntilMs)
-      if (untilMs <= nowMs) this.#explainedUntilMs.delete(id);
+    for (const [id, { untilMs }] of this.#explained) if (untilMs <= nowMs) this.#explained.delete(id);
     for (const cause of alarms.filter((alarm) => meetsSeverity(alarm, filter.minSeverity)))
-      for (const id of cause.explains ?? []) this.#explainedUntilMs.set(id, nowMs + effectGraceMs);
+      for (const id of cause.explains ?? [])
+        this.#explained.set(id, { cause, untilMs: nowMs + effectGraceMs });
 
     const before = this.#pending;
     this.#pending = new Map();
@@ -158,7 +167,12 @@ export class IncidentTracker {
     const cleared = open.flatMap(({ key, alarm, isOnlyMentioned }) =>
       isOnlyMentioned || activeByKey.has(key) ? [] : alarm,
     );
+    for (const { key, alarm } of open) this.#hostFlaps.observe(alarm, activeByKey.has(key), nowMs);
     const events: IncidentEvent[] = [];
+    const announce = (alarm: FleetAlarm, change: IncidentEvent['change']): void => {
+      events.push(this.#announce(alarm, change, alarms, isGrouping));
+    };
+    const starts: DueStart[] = [];
     for (const [key, current] of activeByKey) {
       // The node failure itself was suppressed as a flap, so send this alarm as critical instead.
       const alarm: FleetAlarm = this.#outages.isCrashDuringFlap(current)
@@ -166,21 +180,40 @@ export class IncidentTracker {
         : current;
       const incident = this.#announcedIncident(key);
       const state = this.#compare(alarm, incident, filter);
-      if (state === null || this.#explainedUntilMs.has(alarm.id)) continue;
-      if (state === 'started' && repeatsClearedAlarm(alarm, cleared)) continue;
+      if (typeof state !== 'string') {
+        if (state !== null) holds.set(key, state);
+        continue;
+      }
+      const cause =
+        this.#explained.get(alarm.id)?.cause ??
+        (state === 'started' ? findRepairedAlarm(alarm, cleared) : undefined) ??
+        (isGrouping && state !== 'improved' ? related.findCover(alarm)?.alarm : undefined);
+      if (cause !== undefined) {
+        holds.set(key, { reason: 'partOfOther', cause });
+        continue;
+      }
       const sinceMs = markPending(key, state);
-      const isAwaitingLoad =
-        state !== 'reminder' && this.#isLoading(alarm, nowMs - sinceMs) && !missed.includes(current);
       if (state === 'improved') {
         if (incident !== undefined && nowMs - sinceMs >= improvementSettleMs)
           this.#ledger.setIncident(key, { ...incident, baseline: toBaseline(alarm) });
-      } else if (
-        !isAwaitingLoad &&
-        this.#isDue(alarm, state, sinceMs, nowMs) &&
-        this.#isWithinRateLimit(alarm, nowMs)
-      )
-        events.push(this.#announce(alarm, state, alarms));
+        continue;
+      }
+      const isAwaitingLoad =
+        state !== 'reminder' && this.#isLoading(alarm, nowMs - sinceMs) && !missed.includes(current);
+      const hold: Hold | null = isAwaitingLoad
+        ? { reason: 'loading' }
+        : (this.#findDelay(alarm, state, sinceMs, isGrouping) ?? this.#checkRateLimit(alarm, nowMs));
+      if (hold !== null) holds.set(key, hold);
+      else if (isGrouping && state === 'started') starts.push({ alarm, waitedMs: nowMs - sinceMs });
+      else announce(alarm, state);
     }
+    for (const start of starts) {
+      const hold = related.findHold(start, starts, alarms, holds);
+      if (hold === null) announce(start.alarm, 'started');
+      else holds.set(incidentKey(start.alarm), hold);
+    }
+
+    const ended: EndedIncident[] = [];
     for (const incident of open) {
       const { key, alarm } = incident;
       if (this.#adopted?.keys.has(key) && nowMs < this.#adopted.untilMs) continue;
@@ -195,20 +228,46 @@ export class IncidentTracker {
       if (incident.isOnlyMentioned && alarms.some((other) => this.#delaysAllClear(other, alarm))) continue;
       const isConfirmed = this.#view.canConfirmEnd(alarm);
       if (!isConfirmed && before.get(key)?.state !== 'resolved') continue;
-      if (!this.#hasEnded(key, markPending(key, 'resolved'), nowMs) || !isConfirmed) continue;
-      const event = this.#resolve(incident, alarms);
+      const absentSinceMs = markPending(key, 'resolved');
+      const delayMs = incident.isFlapping ? stableAfterMs : 0;
+      if (isConfirmed && this.#hasEnded(key, absentSinceMs, nowMs) && nowMs - absentSinceMs >= delayMs)
+        ended.push({ incident, absentMs: nowMs - absentSinceMs });
+    }
+    const ends = isGrouping
+      ? related.selectEnds(ended, alarms, holds)
+      : ended.map(({ incident }) => ({ incident, unfinished: [] }));
+    for (const { incident, unfinished } of ends) {
+      const { alarm } = incident;
+      const event = this.#resolve(incident, alarms, unfinished);
       if (hasLeftItsJob(alarm, alarms)) events.push({ ...event, isUnmonitored: true, hasNoJob: true });
       else if (this.#view.hasLeftBackupTarget(alarm))
         events.push({ ...event, isUnmonitored: true, hasLeftTarget: true });
       else events.push(event);
     }
     for (const { incident } of events) this.#pending.delete(incident.key);
-    return events
-      .filter(({ change, incident }) => change !== 'resolved' || announcesEnd(incident.alarm, filter.type))
+    const alarmEvents = events
+      .filter(({ change, incident }) => change !== 'resolved' || announcesEnd(incident.alarm, filter))
       .map((event) => {
         this.#rateLimit.record(event, nowMs);
         return this.#rateLimit.isLimited(event.incident.key) ? { ...event, isRateLimited: true } : event;
       });
+    const advisories = watched.filter(({ advisory }) => advisory !== undefined);
+    return [...alarmEvents, ...this.#advisories.evaluate(advisories, filter, holds)];
+  }
+
+  /** Returns why the last evaluation queued no message about an alarm. It has no reason if nothing was left to send. */
+  holdOf(alarm: FleetAlarm): Hold | undefined {
+    return this.#holds.get(this.keyOf(alarm));
+  }
+
+  /** Returns the key of the incident that an alarm has or would get. */
+  keyOf(alarm: FleetAlarm): string {
+    return incidentKey(this.#withAnnouncedId(alarm, this.#view.all()));
+  }
+
+  /** Returns the incidents, except for those of advisories. */
+  #openIncidents(): Incident[] {
+    return [...this.#ledger.incidents.values()].filter(({ advisory }) => advisory === undefined);
   }
 
   /** A failed backup whose log has become unreadable continues its incident. */
@@ -231,7 +290,7 @@ export class IncidentTracker {
 
   #announcedIncident(key: string): Incident | undefined {
     const incident = this.#ledger.incidents.get(key);
-    return incident?.isOnlyMentioned ? undefined : incident;
+    return incident?.isOnlyMentioned || incident?.advisory ? undefined : incident;
   }
 
   /** An outage whose incident is open only because of the rate limit must not suppress other alarms. */
@@ -242,26 +301,30 @@ export class IncidentTracker {
   }
 
   /** A severity above that of the last message is never delayed. */
-  #isWithinRateLimit(alarm: FleetAlarm, nowMs: number): boolean {
+  #checkRateLimit(alarm: FleetAlarm, nowMs: number): Hold | null {
     const key = incidentKey(alarm);
     const { severity } = this.#announcedIncident(key)?.alarm ?? alarm;
-    return !isAtLeast(severity, alarm.severity) || this.#rateLimit.allowsFiring(key, nowMs);
+    const isAllowed = !isAtLeast(severity, alarm.severity) || this.#rateLimit.allowsFiring(key, nowMs);
+    return isAllowed ? null : { reason: 'rateLimit' };
   }
 
-  /** Returns how a raised alarm differs from what was announced, or `null` if that is still accurate. */
+  /** Returns how a raised alarm differs from what was announced, why the channel ignores it, or `null` if that is still accurate. */
   #compare(
     alarm: FleetAlarm,
     incident: Incident | undefined,
     { minSeverity, notifyWhenUnreachable = true }: ChannelFilter,
-  ): Exclude<PendingChange, 'resolved' | 'unmonitored'> | null {
-    if (alarm.acknowledgement !== null) {
+  ): Exclude<PendingChange, 'resolved' | 'unmonitored'> | Hold | null {
+    const meetsMinSeverity = meetsSeverity(alarm, minSeverity);
+    if (incident === undefined && !meetsMinSeverity) return { reason: 'severity' };
+    const suppression = suppressionOf(alarm);
+    if (suppression !== null) {
       if (incident?.wasAcknowledged === false)
         this.#ledger.setIncident(incident.key, { ...incident, wasAcknowledged: true });
-      return null;
+      return suppression;
     }
-    if (!notifyWhenUnreachable && this.#view.mayBeOffNetwork(alarm)) return null;
-    const meetsMinSeverity = meetsSeverity(alarm, minSeverity);
-    if (incident === undefined) return meetsMinSeverity ? 'started' : null;
+    if (!notifyWhenUnreachable && this.#view.mayBeOffNetwork(alarm)) return { reason: 'unreachable' };
+    if (incident === undefined) return 'started';
+    if (isRelapse(alarm, incident)) return 'worsened';
     const { severity, vmids } = incident.baseline;
     // A message that an isolated node's guests are still running must not be the last one if they stop.
     const tracksGuests =
@@ -271,27 +334,35 @@ export class IncidentTracker {
       (tracksGuests || areAllDown(alarm)) && alarm.guests.some(({ vmid }) => !known.has(vmid));
     if (meetsMinSeverity && (!isAtLeast(severity, alarm.severity) || hasNewGuests)) return 'worsened';
     if (meetsMinSeverity && incident.wasAcknowledged) return 'reminder';
-    return severity !== alarm.severity || (tracksGuests && alarm.guests.length < known.size)
-      ? 'improved'
-      : null;
+    if (severity !== alarm.severity || (tracksGuests && alarm.guests.length < known.size)) return 'improved';
+    // The rate limit has kept the incident open, so the alarm's return has no message.
+    const hasReturned = alarm.sinceMs > (incident.announcedAtMs ?? alarm.sinceMs);
+    return hasReturned && this.#rateLimit.isLimited(incident.key) ? { reason: 'rateLimit' } : null;
   }
 
   #isLoading({ cluster }: FleetAlarm, waitedMs: number): boolean {
     return cluster !== null && this.#view.isIncomplete(cluster) && waitedMs < maxLoadWaitMs;
   }
 
-  #isDue(alarm: FleetAlarm, state: PendingChange, sinceMs: number, nowMs: number): boolean {
-    if (state === 'reminder') return nowMs - sinceMs >= reminderSettleMs;
-    if (this.#view.isTooEarly(alarm) || this.#coldStarts.delays(alarm)) return false;
-    if (this.#outages.isCrashDuringFlap(alarm)) return true;
-    if (this.#outages.isFlap(alarm) || this.#outages.explains(alarm, sinceMs, nowMs)) return false;
+  /** Returns why a change must wait, or `null` if it is due. */
+  #findDelay(alarm: FleetAlarm, state: PendingChange, sinceMs: number, isGrouping: boolean): Hold | null {
+    const nowMs = this.#clock.monotonicMs();
+    const observedMs = nowMs - sinceMs;
+    const ageMs = this.#clock.now() - alarm.sinceMs;
+    const unless = (isDue: boolean): Hold | null => (isDue ? null : { reason: 'settling' });
+    if (state === 'reminder') return unless(observedMs >= reminderSettleMs);
+    if (this.#view.isTooEarly(alarm)) return { reason: 'reconnecting' };
+    if (this.#coldStarts.delays(alarm)) return { reason: 'clusterStart' };
+    if (this.#outages.isCrashDuringFlap(alarm)) return null;
+    const isHostFlap =
+      isRelapse(alarm, this.#announcedIncident(incidentKey(alarm))) && observedMs < maxHostFlapMs;
+    if (isHostFlap || this.#outages.isFlap(alarm)) return { reason: 'flapping' };
+    const cause = this.#outages.findCause(alarm, sinceMs, nowMs);
+    if (cause !== undefined) return { reason: 'partOfOther', cause };
     if (this.#outages.isUnconfirmedPartition(alarm))
-      return nowMs - sinceMs >= partitionSettleMs + 2 * this.#view.pollIntervalMs();
-    return hasSettled(
-      alarm.kind,
-      nowMs - sinceMs,
-      state === 'started' ? this.#clock.now() - alarm.sinceMs : 0,
-    );
+      return unless(observedMs >= partitionSettleMs + 2 * this.#view.pollIntervalMs());
+    if (isGrouping && isInterimStep(alarm)) return unless(Math.max(observedMs, ageMs) >= interimStepMs);
+    return unless(hasSettled(alarm.kind, observedMs, state === 'started' ? ageMs : 0));
   }
 
   /**
@@ -308,9 +379,24 @@ export class IncidentTracker {
     alarm: FleetAlarm,
     change: IncidentEvent['change'],
     alarms: readonly FleetAlarm[],
+    isGrouping: boolean,
   ): IncidentEvent {
-    const previous = this.#announcedIncident(incidentKey(alarm));
-    const incident = toIncident(alarm, previous);
+    const nowMs = this.#clock.monotonicMs();
+    const known = this.#ledger.incidents.get(incidentKey(alarm));
+    // It can be that of an advisory, whose alert at the receiver must be replaced.
+    const previous = known !== undefined && isOpenAtReceiver(known) ? known : undefined;
+    this.#hostFlaps.observe(alarm, true, nowMs);
+    const isFlapping =
+      change === 'started'
+        ? this.#hostFlaps.isFlapping(alarm, nowMs)
+        : previous?.isFlapping && !isRelapse(alarm, previous);
+    const incident: Incident = {
+      ...toIncident(alarm, previous),
+      announcedAtMs: this.#clock.now(),
+      sentAtMs: previous?.sentAtMs,
+      isUnconfirmed: true,
+      ...(isGrouping && { group: previous?.group ?? this.#related.groupOf(alarm), isFlapping }),
+    };
     this.#ledger.setIncident(incident.key, incident);
     const offline =
       alarm.kind === 'nodeLost'
@@ -326,7 +412,12 @@ export class IncidentTracker {
     };
   }
 
-  #resolve(incident: Incident, alarms: readonly FleetAlarm[]): IncidentEvent {
+  /** @param unfinished the active alarms of the same event. */
+  #resolve(
+    incident: Incident,
+    alarms: readonly FleetAlarm[],
+    unfinished: readonly FleetAlarm[] = [],
+  ): IncidentEvent {
     this.#ledger.setIncident(incident.key, null);
     const stillActive = (isPartOfOutage(incident.alarm) || incident.isOnlyMentioned ? alarms : [])
       .filter((alarm) => alarm.cluster === incident.alarm.cluster && !isSingleEvent(alarm))
@@ -339,6 +430,11 @@ export class IncidentTracker {
       summary: alarm.summary,
       isAnnounced: this.#pending.get(incidentKey(alarm))?.state !== 'started',
     }));
+    for (const { summary, cluster } of unfinished.filter((alarm) => !stillActive.includes(alarm)))
+      remaining.push({
+        summary: messages.clusterAlarm({ summary, cluster: cluster ?? '' }),
+        isAnnounced: true,
+      });
     const restartedNodes = this.#coldStarts.takeRestarts(incident.alarm, alarms);
     return {
       change: 'resolved',

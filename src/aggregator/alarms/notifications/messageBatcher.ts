@@ -20,8 +20,11 @@ const windowMs = 10_000;
 const pauseMs = 700;
 const maxEventsPerMessage = 200;
 
+/** Only events of the same lane share a message or count toward a burst, so advisories never delay an alarm. */
+type Lane = `${'alarm' | 'advisory'} ${Notification['status']}`;
+
 interface SentMessage {
-  readonly status: Notification['status'];
+  readonly lane: Lane;
   readonly atMs: number;
   readonly isDigest: boolean;
 }
@@ -36,14 +39,17 @@ export class MessageBatcher {
   /** Returns the next message for an outbox that is not empty. */
   next(outbox: readonly OutboxEntry[], nowMs: number): Batch {
     this.#recent = this.#recent.filter(({ atMs }) => nowMs - atMs < windowMs);
-    const statuses = new Set(outbox.map(({ event }) => notificationStatus(event)));
+    const events = outbox.map(({ event }) => event);
+    const lanes = new Set(
+      [...events.filter((event) => !isAdvisory(event)), ...events.filter(isAdvisory)].map(laneOf),
+    );
     let waitMs = windowMs;
-    for (const status of statuses) {
-      const ready = readyEntries(outbox, status);
+    for (const lane of lanes) {
+      const ready = readyEntries(outbox, lane);
       const groups = new Set(ready.map(({ event }) => groupKeyOf(event)));
       const [firstGroup] = groups;
       if (firstGroup === undefined) continue;
-      const recent = this.#recent.filter((message) => message.status === status);
+      const recent = this.#recent.filter((message) => message.lane === lane);
       const last = recent.length < burstSize ? undefined : recent.at(-1);
       const remainingMs = last === undefined ? 0 : last.atMs + (last.isDigest ? windowMs : pauseMs) - nowMs;
       if (remainingMs > 0) {
@@ -51,7 +57,7 @@ export class MessageBatcher {
         continue;
       }
       const isDigest = groups.size > Math.max(1, burstSize - recent.length);
-      this.#recent = [...this.#recent, { status, atMs: nowMs, isDigest }];
+      this.#recent = [...this.#recent, { lane, atMs: nowMs, isDigest }];
       const entries = isDigest ? ready : ready.filter(({ event }) => groupKeyOf(event) === firstGroup);
       return { entries: entries.slice(0, maxEventsPerMessage) };
     }
@@ -59,24 +65,33 @@ export class MessageBatcher {
   }
 }
 
-/** Returns each alarm's oldest entry if it has the given status, most severe first. */
-function readyEntries(outbox: readonly OutboxEntry[], status: Notification['status']): OutboxEntry[] {
+function isAdvisory({ incident }: IncidentEvent): boolean {
+  return incident.advisory !== undefined;
+}
+
+function laneOf(event: IncidentEvent): Lane {
+  return `${isAdvisory(event) ? 'advisory' : 'alarm'} ${notificationStatus(event)}`;
+}
+
+/** Returns each alarm's oldest entry if it is in the given lane, most severe first. */
+function readyEntries(outbox: readonly OutboxEntry[], lane: Lane): OutboxEntry[] {
   const first = new Map<string, OutboxEntry>();
   for (const entry of outbox)
     if (!first.has(entry.event.incident.key)) first.set(entry.event.incident.key, entry);
   return [...first.values()]
-    .filter(({ event }) => notificationStatus(event) === status)
+    .filter(({ event }) => laneOf(event) === lane)
     .sort((a, b) => compareEvents(a.event, b.event));
 }
 
 /** Returns the grouping key of an event. Events with the same key are always sent in one message. */
-function groupKeyOf({ incident: { key, alarm, isOnlyMentioned } }: IncidentEvent): string {
-  return isPartOfOutage(alarm) || isOnlyMentioned ? `outage ${alarm.cluster}` : key;
+function groupKeyOf({ incident: { key, alarm, isOnlyMentioned, group, advisory } }: IncidentEvent): string {
+  if (advisory !== undefined) return 'advisories';
+  return isPartOfOutage(alarm) || isOnlyMentioned ? `outage ${alarm.cluster}` : (group ?? key);
 }
 
 /** Whether a message covers several unrelated incidents. */
 export function isDigest({ events }: Notification): boolean {
-  return new Set(events.map(groupKeyOf)).size > 1;
+  return isAdvisory(events[0]) ? events.length > 1 : new Set(events.map(groupKeyOf)).size > 1;
 }
 
 function compareEvents(

@@ -4,8 +4,8 @@ import { isOutage } from '../../../domain/alarms/alarmCauses.ts';
 import { outageRoleOf } from '../../../domain/alarms/alarmKinds.ts';
 import type { HandledOutage, ObservedOutage } from '../../store/records/incident.ts';
 import { leaseMs, maxMissedOutageAgeMs } from '../../store/records/outboxStore.ts';
+import type { AlarmView } from './alarmView.ts';
 import { isFlap, isFlappingWarning } from './flapDetection.ts';
-import type { AlarmView } from './incidentTracker.ts';
 
 /**
  * Finds the outages that ended before a channel's sender handled them. A valid lease does not prove that the sender has

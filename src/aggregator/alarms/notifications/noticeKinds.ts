@@ -1,7 +1,7 @@
-import type { ChannelType } from '../../../contract/config/notificationConfig.ts';
 import type { FleetAlarm } from '../../../contract/model/alarms/fleetAlarm.ts';
 import type { noticeKinds } from '../../../domain/alarms/kinds/serverKinds.ts';
 import { notificationTextMessages as messages } from './notificationTextMessages.ts';
+import { type ChannelFilter, tracksIncidents } from './resolveNotifications.ts';
 
 /** Notices report work in the store to the channels. They have the form of an alarm, but are not listed as alarms. */
 
@@ -27,16 +27,21 @@ export function isSingleEvent({ kind }: FleetAlarm): boolean {
   return isNoticeKind(kind) && endTexts[kind] === null;
 }
 
-/** These receivers keep an alert open until it is resolved. */
-const statefulTypes: readonly (ChannelType | undefined)[] = ['webhook', 'pagerduty', 'alertmanager'];
+/** Returns whether a notice reports a step that the next one usually replaces within seconds. */
+export function isInterimStep({ kind, id }: FleetAlarm): boolean {
+  return kind === 'approvalUpdated' && id.endsWith('/approved');
+}
 
 /**
  * Returns whether a channel gets a "Resolved" for an alarm. A person would take it for the success of an approval
  * request, whose decision is its own notice, or for the return of lost data.
  */
-export function announcesEnd(alarm: FleetAlarm, type: ChannelType | undefined): boolean {
+export function announcesEnd(
+  alarm: FleetAlarm,
+  channel: Pick<ChannelFilter, 'type' | 'groupMessages'>,
+): boolean {
   const isMisleading = alarm.kind === 'approvalWaiting' || alarm.kind === 'failoverDataLost';
-  return !isSingleEvent(alarm) && (!isMisleading || statefulTypes.includes(type));
+  return !isSingleEvent(alarm) && (!isMisleading || tracksIncidents(channel));
 }
 
 /** Returns the text for the end of a notice, or `undefined` for any other alarm. */

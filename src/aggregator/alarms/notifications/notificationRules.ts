@@ -1,9 +1,23 @@
 import { type AlarmSeverity, isAtLeast } from '../../../contract/model/alarms/alarmSeverity.ts';
 import type { FleetAlarm } from '../../../contract/model/alarms/fleetAlarm.ts';
+import type { DeliveryReason } from '../../../contract/notificationRoutes.ts';
 import { alarmKind, channelSettleTimeMs, isAlarmKind } from '../../../domain/alarms/alarmKinds.ts';
 import { isNoticeKind } from './noticeKinds.ts';
 
 /** Decides when an alarm is sent through a channel. */
+
+/** Why a channel queues no message about an alarm for now. */
+export interface Hold {
+  readonly reason: DeliveryReason;
+  /** The alarm that this one belongs to. */
+  readonly cause?: FleetAlarm;
+}
+
+/** Returns the hold for an acknowledged or silenced alarm. */
+export function suppressionOf({ acknowledgement }: FleetAlarm): Hold | null {
+  if (acknowledgement === null) return null;
+  return { reason: acknowledgement.silenceId === undefined ? 'acknowledged' : 'silenced' };
+}
 
 /** The alarm kind of a test message. */
 export const testKind = 'test';

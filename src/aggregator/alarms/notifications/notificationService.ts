@@ -8,17 +8,19 @@ import type { FleetAlarm } from '../../../contract/model/alarms/fleetAlarm.ts';
 import type { ChannelTestResult } from '../../../contract/notificationRoutes.ts';
 import type { OutboxStore } from '../../store/records/outboxStore.ts';
 import type { AlarmFeed } from '../engine/alarmFeed.ts';
+import type { AlarmView } from './alarmView.ts';
 import type { Channel } from './channels/channel.ts';
 import { HttpReceiver } from './channels/httpReceiver.ts';
 import { openChannel } from './channels/openChannel.ts';
 import { type ChannelStatus, ChannelWorker } from './channelWorker.ts';
 import { channelAlarm, channelAlarmId, heartbeatAlarm } from './deliveryAlarms.ts';
 import { CoverageAlarms, type CoverageInputs, undeliverableClusters } from './deliveryCoverage.ts';
+import type { AlarmDelivery } from './deliveryStatus.ts';
 import { Heartbeat, type HeartbeatOptions } from './heartbeat.ts';
-import type { AlarmView } from './incidentTracker.ts';
 import { isNoticeKind, type Notice } from './noticeKinds.ts';
 import { NoticePoller } from './noticePoller.ts';
 import { type ClusterContact, OwnConnectivity } from './ownConnectivity.ts';
+import type { FindCounterparts } from './relatedAlarms.ts';
 import type { ResolvedChannel, ResolvedHeartbeat, ResolvedNotifications } from './resolveNotifications.ts';
 import { sendTestMessage } from './testNotification.ts';
 
@@ -37,6 +39,8 @@ export interface FleetPolling
 export interface NotificationServiceOptions {
   readonly alarms: AlarmFeed;
   readonly polling: FleetPolling;
+  /** Default: no cluster shares anything with another. */
+  readonly findCounterparts?: FindCounterparts;
   readonly store: OutboxStore;
   readonly onStoreError?: (error: unknown) => void;
   /** Returns the notices about work in the store, such as requests that wait for a second person. */
@@ -88,12 +92,25 @@ export class NotificationService {
       pollIntervalMs: () => polling.pollIntervalMs(),
       isTooEarly: (alarm) => this.#connectivity.isTooEarly(alarm),
       mayBeOffNetwork: (alarm) => this.#connectivity.mayBeOffNetwork(alarm),
+      findCounterparts: options.findCounterparts ?? (() => []),
     };
   }
 
   /** Returns the state of each channel. */
   statuses(): ChannelStatus[] {
     return [...this.#workers.values()].map(({ status }) => status);
+  }
+
+  /** Whether a channel has opted in to advisories, whose evidence must then be read in the background. */
+  get sendsAdvisories(): boolean {
+    return this.#channels.some(({ advisories }) => advisories);
+  }
+
+  /** Returns what each channel has done with a current alarm. */
+  async explain(alarm: FleetAlarm): Promise<AlarmDelivery[]> {
+    await this.#pendingUpdate;
+    this.#connectivity.update();
+    return Promise.all([...this.#workers.values()].map((worker) => worker.explain(alarm)));
   }
 
   /** Sends a test message through each channel. */

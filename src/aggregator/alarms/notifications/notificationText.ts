@@ -2,9 +2,10 @@ import { formatDuration, formatNameList } from '../../../base/format.ts';
 import { plainText } from '../../../base/text.ts';
 import { alarmGuestLabel } from '../../../contract/guestName.ts';
 import type { FleetAlarm } from '../../../contract/model/alarms/fleetAlarm.ts';
+import { stableAfterMs } from '../../../domain/model/nodeDepartures.ts';
 import { type IncidentEvent, type Notification, offlineTotals } from '../../store/records/incident.ts';
 import { limitedIntervalMs } from './alarmRateLimit.ts';
-import { isFlappingWarning, maxFlapMs } from './flapDetection.ts';
+import { isFlappingWarning, maxFlapMs, maxHostFlapMs } from './flapDetection.ts';
 import { isDigest } from './messageBatcher.ts';
 import { noticeEndText, reportsLostData } from './noticeKinds.ts';
 import { notificationTextMessages as messages } from './notificationTextMessages.ts';
@@ -31,7 +32,7 @@ export function notificationText(notification: Notification): NotificationText {
   const headline = totals ?? formatHeadline(first);
   const firstLines = [...(totals === null ? [] : [formatHeadline(first)]), ...detailLines(first)];
   if (!isDigest(notification))
-    return toText(headline, [
+    return toText(withOtherClusters(headline, notification), [
       ...firstLines,
       // These come early, because some services cut the text.
       ...remainingLines(events.at(-1) ?? first),
@@ -42,12 +43,15 @@ export function notificationText(notification: Notification): NotificationText {
   )
     ? messages.closedDigest
     : messages.resolvedDigest;
-  const title = status === 'firing' ? messages.firingDigest : endTitle;
+  const areAdvisories = first.incident.advisory !== undefined;
+  const firingTitle = areAdvisories ? messages.advisoryDigest : messages.firingDigest;
+  const title = status === 'firing' ? firingTitle : endTitle;
+  const formatOmitted = areAdvisories ? messages.moreAdvisories : messages.moreAlarms;
   const omittedCount = events.length - maxDigestLines;
   return toText(title({ count: events.length, headline }), [
     ...(status === 'firing' ? [...firstLines, ''] : []),
     ...events.slice(0, maxDigestLines).map((event) => `- ${digestLine(event)}`),
-    ...(omittedCount > 0 ? [messages.moreAlarms({ count: omittedCount })] : []),
+    ...(omittedCount > 0 ? [formatOmitted({ count: omittedCount })] : []),
   ]);
 }
 
@@ -71,6 +75,14 @@ function toText(title: string, lines: readonly string[]): NotificationText {
     title: plainText(title, maxTitleLength),
     body: lines.map((line) => plainText(line, maxLineLength)).join('\n'),
   };
+}
+
+/** Names all clusters of an event in its headline, because a phone shows only that. */
+function withOtherClusters(headline: string, { events }: Notification): string {
+  const [, ...others] = new Set(events.flatMap(({ incident }) => incident.alarm.cluster ?? []));
+  return others.length === 0
+    ? headline
+    : messages.otherClusters({ headline, clusters: formatNameList(others, 4) });
 }
 
 /** Returns a headline with the totals of a cluster if the message is mainly about several of its nodes. */
@@ -100,7 +112,7 @@ function formatHeadline(
   const severity = messages[alarm.severity]();
   const ended = reportsLostData(alarm) ? messages.closed() : messages.resolved();
   const label = {
-    started: severity,
+    started: alarm.advisory === undefined ? severity : messages.advisory({ severity }),
     worsened: messages.worsened({ severity }),
     reminder: messages.reminder({ severity }),
     resolved: isUnmonitored ? messages.unmonitored() : ended,
@@ -145,6 +157,9 @@ function detailLines({
     change === 'reminder' ? messages.reminderNote() : '',
     alarm.explanation,
     isRateLimited ? messages.rateLimited({ minutes: limitedIntervalMs / 60_000 }) : '',
+    incident.isFlapping
+      ? messages.hostFlapping({ stableMinutes: stableAfterMs / 60_000, minutes: maxHostFlapMs / 60_000 })
+      : '',
     isFlappingWarning(alarm) ? messages.flapsOmitted({ seconds: maxFlapMs / 1_000 }) : '',
     alarm.guests.length === 0 ? '' : messages.guests({ guests: guestList(alarm) }),
     alarm.nextStep === '' ? '' : messages.nextStep({ nextStep: alarm.nextStep }),

@@ -10,8 +10,11 @@ export const notificationTextMessages = defineMessages('notificationText', {
   unmonitored: 'No longer monitored',
   worsened: '{severity} (worsened)',
   reminder: '{severity} (reminder)',
+  advisory: '{severity} (advisory)',
   headline: '{label}: {summary}',
   clusterHeadline: '{label} in {cluster}: {summary}',
+  otherClusters: '{headline} (also in {clusters})',
+  advisoryDigest: '{count} advisories. {headline}',
   firingDigest: '{count} alarms. {headline}',
   resolvedDigest: '{count} alarms resolved. {headline}',
   closedDigest: '{count} alarms closed. {headline}',
@@ -19,6 +22,8 @@ export const notificationTextMessages = defineMessages('notificationText', {
   nodesOfflineWithGuests: '{count} nodes offline, {guestCount} {guestCount:guest|guests} affected ({nodes})',
   moreAlarms:
     '{count} more {count:alarm is|alarms are} not shown. Run "proxbox-aggregator status" to list the current alarms.',
+  moreAdvisories:
+    '{count} more {count:advisory is|advisories are} not shown. Run "proxbox alarms --advisories" to list them.',
 
   guests: 'Affected guests: {guests}',
   nextStep: 'Next step: {nextStep}',
@@ -26,6 +31,8 @@ export const notificationTextMessages = defineMessages('notificationText', {
   reminderNote: 'The acknowledgment or silence has ended, but the alarm is still active.',
   flapsOmitted:
     'While this node is flapping, its outages are reported only if they last at least {seconds}s or cause guest downtime.',
+  hostFlapping:
+    'This outage keeps recurring. It will be reported as resolved after {stableMinutes} minutes without one. Until then, an outage is reported only if it lasts {minutes} minutes.',
   nodesRestarted:
     'The nodes have restarted, and at least {nodes} did so without a shutdown, as after a power failure.',
   ended: 'The alarm was resolved after {duration}.',
@@ -39,6 +46,7 @@ export const notificationTextMessages = defineMessages('notificationText', {
     'The cluster was removed or renamed, or this channel no longer covers the alarm. The problem may still exist.',
   rateLimited:
     'This alarm keeps changing, so its messages are limited. It will be reported as resolved once it has been absent for {minutes} minutes.',
+  clusterAlarm: '{summary} (in {cluster})',
   stillActive: 'Still active: {alarms}.',
   stillRecovering: 'Still recovering: {alarms}. You will be notified if the problem persists.',
 

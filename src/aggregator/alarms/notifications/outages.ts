@@ -44,12 +44,12 @@ export function continuesInOtherAlarm(alarm: FleetAlarm, activeAlarms: readonly 
   );
 }
 
-/** Whether an alarm only shows that the guests of a cleared alarm are being repaired by hand. */
-export function repeatsClearedAlarm(
+/** Returns the cleared alarm whose guests are being repaired by hand, if an alarm shows only that. */
+export function findRepairedAlarm(
   { kind, cluster, guests }: FleetAlarm,
   cleared: readonly FleetAlarm[],
-): boolean {
-  return cleared.some(
+): FleetAlarm | undefined {
+  return cleared.find(
     (other) =>
       other.cluster === cluster &&
       isAlarmKind(other.kind) &&
@@ -121,9 +121,10 @@ export class Outages {
       this.#byCluster.set(outage.alarm.cluster, [...this.#outagesInCluster(outage.alarm), outage]);
   }
 
-  /** Whether an outage explains a new alarm, so that the alarm needs no message of its own for now. */
-  explains(alarm: FleetAlarm, firstSeenMs: number, nowMs: number): boolean {
-    return this.#outagesInCluster(alarm).some((outage) => isConsequence(alarm, outage, firstSeenMs, nowMs));
+  /** Returns the outage that explains a new alarm, so that the alarm needs no message of its own for now. */
+  findCause(alarm: FleetAlarm, firstSeenMs: number, nowMs: number): FleetAlarm | undefined {
+    return this.#outagesInCluster(alarm).find((outage) => isConsequence(alarm, outage, firstSeenMs, nowMs))
+      ?.alarm;
   }
 
   /** Whether an alarm reports an outage of a flapping node that is still too brief for a message. */

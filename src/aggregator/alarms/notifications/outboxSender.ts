@@ -4,6 +4,7 @@ import type { Clock } from '../../../base/clock.ts';
 import type { Logger } from '../../../base/logger.ts';
 import { Poller } from '../../../base/poller.ts';
 import { waitWithTimeout } from '../../../base/waitWithTimeout.ts';
+import { isOpenAtReceiver } from '../../store/records/incident.ts';
 import type { ChannelLease } from './channelLease.ts';
 import type { ChannelLedger } from './channelLedger.ts';
 import { type Channel, type DeliveryError, toDeliveryError } from './channels/channel.ts';
@@ -39,7 +40,7 @@ export class OutboxSender {
   readonly #options: OutboxSenderOptions;
   readonly #poller: Poller;
   readonly #batcher = new MessageBatcher();
-  #failures: { readonly count: number; readonly sinceMs: number } | null = null;
+  #failures: { readonly count: number; readonly sinceMs: number; readonly reason: string } | null = null;
   #invalidCount = 0;
   #lastSuccessMs: number | null = null;
   /** The earliest time of the next attempt, on the monotonic clock. */
@@ -56,6 +57,11 @@ export class OutboxSender {
   /** When the receiver last confirmed a request, in epoch milliseconds. */
   get lastSuccessMs(): number | null {
     return this.#lastSuccessMs;
+  }
+
+  /** Why the last attempt failed, or `null` if it did not. */
+  get lastError(): string | null {
+    return this.#failures?.reason ?? null;
   }
 
   /** Sends new entries, unless a retry is pending. */
@@ -92,7 +98,7 @@ export class OutboxSender {
     this.#invalidCount = error?.kind === 'invalid' ? this.#invalidCount + 1 : 0;
     if (error !== null) return 0;
     logger.info('sent a notification', { channel: name, id, status, alarms: events.length });
-    ledger.remove(message.entries);
+    ledger.confirm(message.entries, clock.now());
     await lease.save();
     return 0;
   }
@@ -111,7 +117,7 @@ export class OutboxSender {
 
   async #resendIncidents(ledger: ChannelLedger): Promise<number> {
     const { channel, clock } = this.#options;
-    const announced = [...ledger.incidents.values()].filter(({ isOnlyMentioned }) => !isOnlyMentioned);
+    const announced = [...ledger.incidents.values()].filter(isOpenAtReceiver);
     const resend = channel.prepareResend?.(announced, ledger.failure !== null) ?? null;
     const nowMs = clock.monotonicMs();
     if (resend === null) return resendIntervalMs;
@@ -139,7 +145,7 @@ export class OutboxSender {
     if (this.#poller.isDisposed) return error;
     const count = (this.#failures?.count ?? 0) + 1;
     const sinceMs = ledger.failure?.sinceMs ?? this.#failures?.sinceMs ?? startedAtMs;
-    this.#failures = { count, sinceMs };
+    this.#failures = { count, sinceMs, reason: error.message };
     const delayMs = Math.max(
       backoffDelayMs(count, { baseMs: firstRetryMs, maxMs: maxRetryMs[error.kind], random }),
       Math.min(error.retryAfterMs, maxRetryAfterMs),

@@ -48,6 +48,23 @@ export interface ChannelFilter {
   readonly clusters: readonly string[] | null;
   /** Default: `true`. */
   readonly notifyWhenUnreachable?: boolean;
+  /** Default: `false`. */
+  readonly advisories?: boolean;
+  /** Default: see {@link groupsMessages}. */
+  readonly groupMessages?: boolean;
+}
+
+/** Whether a channel's receiver keeps an alert open until it is resolved. A webhook that groups messages is a chat. */
+export function tracksIncidents({
+  type,
+  groupMessages,
+}: Pick<ChannelFilter, 'type' | 'groupMessages'>): boolean {
+  return type === 'pagerduty' || type === 'alertmanager' || (type === 'webhook' && groupMessages !== true);
+}
+
+/** Whether a channel gets one message for the related alarms of one event, instead of every start and end. */
+export function groupsMessages(filter: ChannelFilter): boolean {
+  return !tracksIncidents(filter) && filter.groupMessages !== false;
 }
 
 /** Whether a channel receives the alarms of a cluster. `null` stands for the aggregator itself. */
@@ -111,12 +128,14 @@ export function withPublicUrl(
 }
 
 function resolveChannel(channel: ChannelConfig, path: string, resolver: Resolver): ResolvedChannel {
-  const { name, minSeverity, clusters = null, notifyWhenUnreachable } = channel;
+  const { name, minSeverity, clusters = null, notifyWhenUnreachable, advisories, groupMessages } = channel;
   const filter = {
     name,
     minSeverity,
     clusters,
     ...(notifyWhenUnreachable === false && { notifyWhenUnreachable }),
+    ...(advisories === true && { advisories }),
+    ...(groupMessages !== undefined && { groupMessages }),
   };
   if (channel.type === 'email')
     return { ...filter, type: channel.type, target: resolveMailTarget(channel, path, resolver) };
@@ -133,7 +152,8 @@ function resolveChannel(channel: ChannelConfig, path: string, resolver: Resolver
     resolver.report(configFileMessages.ntfyTopicMissing({ path }));
   if (type === 'gotify' && target.token === null && parsed?.searchParams.has('token') === false)
     resolver.report(configFileMessages.gotifyTokenMissing({ path }));
-  return { ...filter, type, target };
+  const isSlack = type === 'webhook' && parsed?.hostname === 'hooks.slack.com';
+  return { ...(isSlack && { groupMessages: true }), ...filter, type, target };
 }
 
 function resolveRecipient(

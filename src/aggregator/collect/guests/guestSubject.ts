@@ -15,7 +15,7 @@ import { listedTasksPerNode, type TaskHistory } from '../tasks/taskHistory.ts';
 import { CrashCheck } from './crashCheck.ts';
 import { DuplicateGuestCheck, duplicateGuestSchema } from './duplicateGuestCheck.ts';
 import { FilesystemCheck } from './filesystemCheck.ts';
-import type { FleetIdentities } from './fleetIdentities.ts';
+import type { FleetGuest, FleetIdentities } from './fleetIdentities.ts';
 import { HangCheck } from './hangCheck.ts';
 import { LockCheck } from './lockCheck.ts';
 import { MissedStartDetector } from './missedStartDetector.ts';
@@ -176,6 +176,13 @@ export class GuestSubject implements Subject<SavedGuests> {
       // A key that is limited to this cluster must not learn the name of the other one.
       duplicateGuests: this.#duplicates.duplicates.map(({ vmid, mac }) => ({ vmid, mac })),
     };
+  }
+
+  /** Returns the guests of other clusters that are running with a guest's identity. */
+  copiesOf(vmid: number): FleetGuest[] {
+    return this.#duplicates.duplicates
+      .filter((duplicate) => duplicate.vmid === vmid)
+      .map(({ other }) => other);
   }
 
   save(): SavedGuests {

@@ -19,8 +19,34 @@ export const incidentSchema = z.object({
   wasAcknowledged: z.boolean(),
   /** Set if the alarm had no message of its own, but another message listed it as still active. */
   isOnlyMentioned: z.boolean().optional(),
+  /** When its last message was queued. Versions before 0.8.0 did not record it. */
+  announcedAtMs: z.number().optional(),
+  /** When the receiver last confirmed a message about it. */
+  sentAtMs: z.number().optional(),
+  /** Set until the receiver has confirmed its last message. */
+  isUnconfirmed: z.boolean().optional(),
+  /** Incidents with the same group are one event, and their simultaneous changes are one message. */
+  group: z.string().optional(),
+  /** Set if its host keeps failing, so that it stays open until the host is stable. */
+  isFlapping: z.boolean().optional(),
+  /** What the channel knows about an advisory. The record outlasts the advisory, which may return. */
+  advisory: z
+    .object({
+      /** The subjects and severities that were sent, each with the time since which it is absent. */
+      facts: z.array(z.object({ name: z.string(), absentSinceMs: z.number().nullable() })),
+      /** Set once the end was sent to a receiver that tracks incidents. */
+      isClosed: z.boolean().optional(),
+      /** Set if it has returned after such an end. */
+      isRecurring: z.boolean().optional(),
+    })
+    .optional(),
 });
 export type Incident = z.infer<typeof incidentSchema>;
+
+/** Whether the receiver was sent the start of an incident, and not its end. */
+export function isOpenAtReceiver({ isOnlyMentioned, advisory }: Incident): boolean {
+  return !isOnlyMentioned && !advisory?.isClosed;
+}
 
 /** A change of an incident that must be sent. */
 export const incidentEventSchema = z.object({

@@ -1,0 +1,27 @@
+import type { FleetAlarm } from '../../../contract/model/alarms/fleetAlarm.ts';
+import type { FindCounterparts } from './relatedAlarms.ts';
+
+/** A channel's view of the current alarms, and of the polling state needed to confirm that an alarm has ended. */
+export interface AlarmView {
+  /** Returns the current alarms. */
+  all(): readonly FleetAlarm[];
+  /** Whether the absence of an alarm proves that it has ended. */
+  canConfirmEnd(alarm: FleetAlarm): boolean;
+  /** Returns when a cluster's quorum and membership were read, in epoch milliseconds. */
+  statusReadAtMs(cluster: string): number | null;
+  /** Whether a cluster's alarms were evaluated before its guests, HA, votes and Ceph were first loaded. */
+  isIncomplete(cluster: string): boolean;
+  /** Whether the cluster is still configured. */
+  hasCluster(key: string): boolean;
+  /** Whether a guest of an ended alarm has left the backup job or storage that the alarm was about. */
+  hasLeftBackupTarget(alarm: FleetAlarm): boolean;
+  /** Whether a cluster has several nodes, and none is known to have been up since before a time. */
+  hasBootedSince(cluster: string, epochMs: number): boolean;
+  /** Returns the poll interval of the clusters. */
+  pollIntervalMs(): number;
+  /** Whether an alarm must wait, because this process has only just woken up or regained contact. */
+  isTooEarly(alarm: FleetAlarm): boolean;
+  /** Whether this machine would raise an alarm merely by leaving its network. */
+  mayBeOffNetwork(alarm: FleetAlarm): boolean;
+  readonly findCounterparts: FindCounterparts;
+}
