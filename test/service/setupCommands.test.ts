@@ -110,6 +110,7 @@ describe('setting up an aggregator', () => {
         'email',
         'me@example.net',
         'ops@example.net',
+        'y',
         'maybe',
         '',
         'http://proxbox.example.net',
@@ -118,7 +119,10 @@ describe('setting up an aggregator', () => {
       const prompter = answering(answers, [secret, 'smtp://me:p%23ss@mail.example.net:2525']);
       await captureOutput(() => initialize({ config: file, discover: false, input: true }, prompter));
       assert.partialDeepStrictEqual(loadConfig(file).notifications.channels, [
-        { target: { port: 2525, login: { username: 'me', password: 'p#ss' }, to: ['ops@example.net'] } },
+        {
+          advisories: true,
+          target: { port: 2525, login: { username: 'me', password: 'p#ss' }, to: ['ops@example.net'] },
+        },
       ]);
       assert.equal(loadConfig(file).publicUrl, `https://proxbox.example.net:${port}`);
     });
@@ -391,6 +395,18 @@ describe('setting up an aggregator', () => {
       writeFileSync(secrets, 'OLD=grün', 'latin1');
       assert.equal((await addWebhook()).code, 2);
       assert.equal(readFileSync(secrets, 'latin1'), 'OLD=grün');
+    });
+
+    it('sends advisories through an added channel only on request', async () => {
+      writeFileSync(file, 'clusters: []\n');
+      await addWebhook();
+      await runCommand(['add-channel', '--config', file, '--channel', 'ntfy', '--advisories'], {
+        [initVariables.channelUrl]: 'https://ntfy.example.net/topic',
+      });
+      assert.deepEqual(
+        loadConfig(file).notifications.channels.map(({ advisories }) => advisories),
+        [undefined, true],
+      );
     });
 
     it('gives two added channels of one type their own secrets', async () => {

@@ -32,6 +32,7 @@ export interface InitOptions {
   /** The address for other machines, or `none`. */
   readonly https?: string;
   readonly channel?: string;
+  readonly advisories?: boolean;
   readonly mailFrom?: string;
   readonly mailTo?: readonly string[];
   /** False with `--no-input`. */
@@ -102,6 +103,7 @@ function createSetupCommand(name: SetupCommand) {
   if (name === 'init' || name === 'add-channel') {
     command
       .option('--channel <TYPE>', help.channelOption({ types: channelTypes.join(', ') }))
+      .option('--advisories', help.advisoriesOption())
       .option('--mail-from <ADDRESS>', help.mailFromOption())
       .option('--mail-to <ADDRESS>', help.mailToOption(), collect);
     variables[initVariables.channelUrl] = help.channelVariable();

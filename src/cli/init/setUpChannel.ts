@@ -3,12 +3,13 @@ import {
   type ChannelField,
   type NewChannel,
   type ReadField,
+  withAdvisories,
 } from '../../contract/config/channelSetup.ts';
 import { type ChannelType, channelTypes, hasDefaultUrl } from '../../contract/config/notificationConfig.ts';
 import { CommandError, UsageError } from '../commandLine.ts';
 import { type InitOptions, initVariables } from './initArguments.ts';
 import { initMessages } from './initMessages.ts';
-import { askUntilValid, type Prompter } from './prompter.ts';
+import { askUntilValid, askYesOrNo, type Prompter } from './prompter.ts';
 
 /** Sets up a notification channel. */
 
@@ -28,7 +29,7 @@ const sources: Readonly<Record<ChannelField, readonly [question: () => string, v
 };
 
 /** Sets up a channel from the options, and prompts for missing values. */
-export function setUpChannel(
+export async function setUpChannel(
   type: ChannelType,
   options: InitOptions,
   prompter: Prompter | null,
@@ -59,7 +60,14 @@ export function setUpChannel(
       parseAnswer,
     );
   };
-  return buildChannel(type, read, !hasDefaultUrl(type) || readVariable(channelUrl) !== null);
+  const channel = await buildChannel(type, read, !hasDefaultUrl(type) || readVariable(channelUrl) !== null);
+  // A script that names the channel expects no further question, even if it runs in a terminal.
+  const isInteractive = prompter !== null && options.channel === undefined;
+  return withAdvisories(
+    channel,
+    options.advisories ??
+      (isInteractive && (await askYesOrNo(prompter, initMessages.askAdvisories(), false))),
+  );
 }
 
 function readVariable(name: string): string | null {

@@ -1,5 +1,5 @@
 import type { AggregatorConfigInput } from '../../../contract/config/aggregatorConfig.ts';
-import type { NewChannel } from '../../../contract/config/channelSetup.ts';
+import { type NewChannel, withAdvisories } from '../../../contract/config/channelSetup.ts';
 import type { ChannelType } from '../../../contract/config/notificationConfig.ts';
 import type { ChannelTestResult } from '../../../contract/notificationRoutes.ts';
 import type { Host } from '../../host/host.ts';
@@ -80,9 +80,22 @@ function directActions(host: Host, direct: DirectChannels) {
   }));
   return [
     ...(channels.length === 0 ? [] : [unreachableAction(host, direct)]),
+    ...channels.map((channel) => advisoryAction(host, direct, channel)),
     ...removals,
     { label: messages.export(), run: async () => exportServerConfig(host, await readConfig(), channels) },
   ];
+}
+
+function advisoryAction(host: Host, { channels, save }: DirectChannels, channel: NewChannel) {
+  const { name, advisories: isOn = false } = channel.config;
+  return {
+    label: (isOn ? messages.skipAdvisories : messages.sendAdvisories)({ name }),
+    ...(!isOn && { detail: messages.advisoriesDetail() }),
+    async run() {
+      await save(channels.map((other) => (other === channel ? withAdvisories(channel, !isOn) : other)));
+      void host.notify('info', (isOn ? messages.advisoriesSkipped : messages.advisoriesSent)({ name }));
+    },
+  };
 }
 
 function unreachableAction(
@@ -100,8 +113,17 @@ function unreachableAction(
 }
 
 async function addChannel(host: Host, target: ChannelTarget, type: ChannelType): Promise<void> {
-  const channel = await promptUntilDelivered(host, target, type);
-  if (channel === undefined) return;
+  const tested = await promptUntilDelivered(host, target, type);
+  if (tested === undefined) return;
+  const choice = await host.pick(
+    [
+      { label: messages.onlyAlarms(), isOn: false },
+      { label: messages.alarmsAndAdvisories(), detail: messages.advisoriesDetail(), isOn: true },
+    ],
+    { title: messages.title(), placeHolder: messages.selectContent() },
+  );
+  // The channel has passed its test, so canceling this question does not discard it.
+  const channel = withAdvisories(tested, choice?.isOn === true);
   const { direct } = target;
   if (direct === undefined) return showChannelConfig(host, channel);
   const channels = [...direct.channels.filter(({ config }) => config.type !== type), channel];
