@@ -143,6 +143,8 @@ export const pageActionSchema = z.discriminatedUnion('kind', [
   z.strictObject({ kind: z.literal('demoTour'), id: z.string().max(40) }),
   /** Removes the demo clusters. */
   z.strictObject({ kind: z.literal('removeDemo') }),
+  /** Shows which channels got the alarm with this ID. */
+  z.strictObject({ kind: z.literal('alarmDelivery'), id: z.string().max(600) }),
   /** Acknowledges the alarm with this ID. */
   z.strictObject({ kind: z.literal('acknowledge'), id: z.string().max(600) }),
   /** Prompts for the confirmation phrase that enables write access to this cluster. */

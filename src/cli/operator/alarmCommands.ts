@@ -146,7 +146,7 @@ export const acknowledgeCommand = defineCommand<SuppressionOptions>(
 );
 
 /** Returns no alarms for a server before 0.8.0, which rejects the parameter. */
-async function readWithAdvisories(
+export async function readWithAdvisories(
   server: ServerConnection,
   cluster: string | undefined,
 ): Promise<FleetAlarm[]> {

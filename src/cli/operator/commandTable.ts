@@ -32,6 +32,7 @@ export const operatorCommands: ReadonlyMap<string, CommandEntry> = new Map<strin
   entry('runs', async () => (await import('./listCommands.ts')).runsCommand),
   entry('history', async () => (await import('./historyCommand.ts')).historyCommand),
   entry('alarms', async () => (await import('./alarmCommands.ts')).alarmsCommand),
+  entry('notifications', async () => (await import('./notificationsCommand.ts')).notificationsCommand),
   entry('acknowledge', async () => (await import('./alarmCommands.ts')).acknowledgeCommand),
   entry('silence', async () => (await import('./alarmCommands.ts')).silenceCommand),
   entry('silences', async () => (await import('./alarmCommands.ts')).silencesCommand),

@@ -20,6 +20,7 @@ export const examples: Readonly<Record<string, readonly string[]>> = {
     '--cluster prod --to spare --dry-run',
     '--file plan.yaml --drill',
   ],
+  notifications: ['nodeLost node:prod/px-04'],
   'dismiss-lost': ['--cluster prod', '104 105 --cluster prod'],
   'retire-originals': ['--cluster prod'],
   history: ['web-1', '--person root@pam --from 2026-03-01 --to 2026-03-31', '--failed'],

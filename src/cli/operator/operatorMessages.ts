@@ -30,6 +30,7 @@ export const operatorMessages = defineMessages('cliOperator', {
   clusters: 'summarize each cluster',
   guests: 'list guests with their effective state',
   alarms: 'list the current alarms',
+  notifications: 'show which channels got an alarm, and why the others did not',
   acknowledge: 'stop the notifications of an alarm until it ends or gets worse',
   silence: 'stop the notifications of matching alarms, and print the ID of the silence',
   silences: 'list the active and scheduled silences',

@@ -14,6 +14,7 @@ import type { Acknowledgement } from '../../domain/alarms/suppression/acknowledg
 import { canBeSilenced } from '../../domain/alarms/suppression/silences.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { alarmSourceName, headlineWithCluster } from '../../domain/notifications/clusterHeadline.ts';
+import { deliveryTextMessages } from '../../domain/notifications/deliveryTextMessages.ts';
 import { singleNodeOf } from '../../domain/summary/fleetShape.ts';
 import { nameText } from '../../domain/text/labels.ts';
 import { buttons, text } from '../pages/blocks.ts';
@@ -204,6 +205,9 @@ export function alarmButtons(model: FleetModel, alarm: Alarm): ActionButton[] {
   const procedure = procedures.get(serverAlarmId(alarm)?.split(' ')[0] ?? alarm.kind);
   if (procedure !== undefined)
     list.push({ label: messages.openProcedure(), action: { kind: 'manual', id: procedure } });
+  // No server has the alarm about a failed connection to it.
+  if (alarm.clusterId !== null || serverAlarmId(alarm) !== null)
+    list.push({ label: deliveryTextMessages.button(), action: { kind: 'alarmDelivery', id } });
   if (acknowledged === null || canBeSilenced(alarm))
     list.push({ label: messages.silence(), action: { kind: 'input', name: 'alarm.silence', value: id } });
   if (acknowledged !== null)

@@ -8,6 +8,7 @@ import { guestsViewOf } from '../guestTable/guestsPage.ts';
 import { allStorages } from '../recovery/recoveryFields.ts';
 import { requestAccess } from './access/obtainAccess.ts';
 import { ignoreMount, ignoreWarnings } from './alarms/ignoreProblem.ts';
+import { showAlarmDelivery } from './alarms/showAlarmDelivery.ts';
 import { deleteBackup } from './approvals/deleteBackups.ts';
 import { freeSpace } from './approvals/freeSpace.ts';
 import type { FlowContext } from './flowContext.ts';
@@ -105,6 +106,9 @@ export async function runPageAction(
       return;
     case 'ignoreMount':
       await ignoreMount(context, action.id, action.mountPoint);
+      return;
+    case 'alarmDelivery':
+      await showAlarmDelivery(context, action.id);
       return;
     case 'setRetention':
       await context.host.form({ kind: 'retention', subject: `${action.id}/${action.job}` });
