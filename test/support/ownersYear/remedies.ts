@@ -72,6 +72,7 @@ function interpret(site: OwnedSite, cluster: string, remedy: Remedy): (() => Pro
           target: options.to ?? cluster,
           source_node: options.node,
           ...('from-backups' in options && { from_backups: true }),
+          ...('former-jobs' in options && { former_jobs: true }),
           ...(words.length > 2 && { only: words.slice(2).map(Number) }),
         });
     case 'recover-ha': {
