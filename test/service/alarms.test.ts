@@ -7,6 +7,7 @@ import { createHttpTransport } from '../../src/client/httpTransport.ts';
 import { alarmRoutes } from '../../src/contract/alarmRoutes.ts';
 import { type FleetAlarm, fleetAlarmSchema } from '../../src/contract/model/alarms/fleetAlarm.ts';
 import { severityOf } from '../../src/domain/alarms/alarm.ts';
+import { isListedAlarm } from '../../src/domain/alarms/alarmProminence.ts';
 import { staticHeadline } from '../../src/domain/alarms/alarmText.ts';
 import { FleetModel } from '../../src/domain/fleet/fleetModel.ts';
 import { parseResponse } from '../support/parseResponse.ts';
@@ -87,6 +88,13 @@ describe('the alarms of an aggregator', () => {
     });
     const all = openClient(service, serviceKey);
     const lab = openClient(service, labKey);
+    const raised = () => {
+      const { model } = all;
+      const ofServer = model.alarms.all().filter(({ clusterId }) => clusterId === null);
+      return [...ofServer, ...model.clusters().flatMap(({ id }) => model.alarms.raised(id))].filter(
+        (alarm) => alarm.advisory === undefined && isListedAlarm(alarm),
+      );
+    };
     try {
       const own = {
         id: 'diskFull self',
@@ -98,14 +106,13 @@ describe('the alarms of an aggregator', () => {
       service.alarms.setServerAlarms('test', [
         parseResponse(fleetAlarmSchema, { ...own, severity: 'warning', sinceMs: 1 }),
       ]);
-      await until(() => all.model.alarms.all().some(({ kind }) => kind === 'noFailureTolerance'));
+      await until(() => raised().some(({ kind }) => kind === 'noFailureTolerance'));
       await eventually(
         () => readAlarms(service),
         (served) =>
           isDeepStrictEqual(
             served.map(({ severity, summary }) => `${severity} ${summary}`).sort(),
-            all.model.alarms
-              .all()
+            raised()
               .map((alarm) => `${severityOf(alarm)} ${staticHeadline(alarm)}`)
               .sort(),
           ),

@@ -121,7 +121,7 @@ describe('what needs attention, through the aggregator', () => {
       (await read()).items.find(({ kind, cluster }) => kind === 'rebootPending' && cluster === 'lab');
     const item = (await rebootItem()) ?? assert.fail();
     assert.deepEqual(item.nodes, ['pve2']);
-    const text = `${item.text.slice(0, -1)} pve2`;
+    const text = `${item.text} pve2`;
     const page = createPage(mira.context, 'proxbox.overview', '') ?? assert.fail();
     const shown = () => pageText(page.build(Date.now()));
     const alarm = { alarm: 'rebootPending cluster:main.lab' };

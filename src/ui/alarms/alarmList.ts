@@ -91,7 +91,7 @@ export class AlarmList {
         ? [object, headline.slice(subject.length)]
         : [headline];
     const detail =
-      alarm.advisory?.detail == null ? [] : [' ', { muted: plainText(alarm.advisory.detail, 300) }];
+      alarm.advisory?.detail == null ? [] : ['. ', { muted: plainText(alarm.advisory.detail, 300) }];
     const expander = this.#expanded.expander(id, title, () => [
       ...alarmDetails(model, alarm),
       ...effects.flatMap((effect) => [

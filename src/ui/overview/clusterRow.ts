@@ -6,7 +6,7 @@ import { type Tone, toneRank } from '../../contract/stateView.ts';
 import { timedText } from '../../contract/timedText.ts';
 import type { Alarm } from '../../domain/alarms/alarm.ts';
 import { alarmKind } from '../../domain/alarms/alarmKinds.ts';
-import { countedAlarms } from '../../domain/alarms/alarmProminence.ts';
+import { alarmTone, countedAlarms } from '../../domain/alarms/alarmProminence.ts';
 import { severityCountsText } from '../../domain/alarms/alarmStatus.ts';
 import { hasCephStorage } from '../../domain/fleet/cephStorage.ts';
 import { cpuText, freeCapacityText, ratioOf, type Usage } from '../../domain/fleet/clusterCapacity.ts';
@@ -263,10 +263,11 @@ function storageCell({ storage, entry }: ClusterStats): SortableCell | null {
 function alarmsCell(stats: ClusterStats): SortableCell {
   const alarms = countedAlarms(stats.alarms);
   const key = alarms.length;
-  if (key === 0) return { line: '', key };
+  const [worst] = alarms;
+  if (worst === undefined) return { line: '', key };
   const badge: Span = {
     badge: String(alarms.length),
-    tone: healthTone(stats),
+    tone: alarmTone(worst),
     hint: severityCountsText(alarms),
     action: { kind: 'alarms', id: stats.entry.id },
   };

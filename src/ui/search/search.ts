@@ -190,7 +190,9 @@ interface Candidate extends SearchableRecord {
 function clusterToCandidate(model: FleetModel, entry: ClusterEntry, nowMs: number): Candidate | undefined {
   const context = model.context(entry.id, nowMs);
   if (context === undefined) return undefined;
-  const state = clusterState(model, context, entry.id);
+  const own = clusterState(model, context, entry.id);
+  const { health, tone, icon } = clusterHealth(model, entry.id, context, own);
+  const state = health === 'needsAttention' ? { ...own, tone, icon } : own;
   const name = entry.record.name.toLowerCase();
   const severity = severityOf(state);
   return {

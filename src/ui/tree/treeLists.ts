@@ -2,6 +2,7 @@ import type { Clock } from '../../base/clock.ts';
 import { compareNatural } from '../../base/text.ts';
 import { mayBeWrongServer } from '../../contract/model/networkFailure.ts';
 import { toneRank } from '../../contract/stateView.ts';
+import { needsAttention } from '../../domain/alarms/alarmProminence.ts';
 import type { ClusterEntry, FleetModel, ModelConnection } from '../../domain/fleet/fleetModel.ts';
 import { memberKinds } from '../../domain/model/health.ts';
 import { clusterState } from '../../domain/summary/clusterState.ts';
@@ -106,7 +107,11 @@ export class TreeLists {
       );
     if (!matches.filter.problemsOnly) return true;
     const context = this.#model.context(entry.id);
-    return context !== undefined && toneRank[clusterState(this.#model, context, entry.id).tone] >= 4;
+    return (
+      context !== undefined &&
+      (toneRank[clusterState(this.#model, context, entry.id).tone] >= 4 ||
+        this.#model.alarms.forCluster(entry.id).some(needsAttention))
+    );
   }
 
   #clusterChildren(clusterId: string): readonly string[] {

@@ -10,7 +10,6 @@ const common = {
   outageRole: 'independent',
   isRisk: true,
   isPersistent: true,
-  usesFirstSeenTime: true,
   // A manual repair or a planned reboot often passes through one of these states.
   channelSettleMs: 10 * 60_000,
 } as const;
