@@ -142,14 +142,14 @@ export class AdvisoryTracker {
       baseline: { severity: alarm.severity, vmids: [] },
       wasAcknowledged: false,
       announcedAtMs: atMs,
-      sentAtMs: previous?.sentAtMs,
+      ...(previous?.sentAtMs !== undefined && { sentAtMs: previous.sentAtMs }),
       isUnconfirmed: true,
       advisory: {
         facts: [
           ...(known?.advisory?.facts.filter(({ name }) => !names.has(name)) ?? []),
           ...[...names].map((name) => ({ name, absentSinceMs: null })),
         ],
-        isRecurring: known?.advisory?.isRecurring ?? known?.advisory?.isClosed,
+        ...((known?.advisory?.isRecurring || known?.advisory?.isClosed) && { isRecurring: true }),
       },
     };
     this.#ledger.setIncident(key, incident);

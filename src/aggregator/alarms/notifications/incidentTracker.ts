@@ -390,12 +390,14 @@ export class IncidentTracker {
       change === 'started'
         ? this.#hostFlaps.isFlapping(alarm, nowMs)
         : previous?.isFlapping && !isRelapse(alarm, previous);
+    const group = isGrouping ? (previous?.group ?? this.#related.groupOf(alarm)) : undefined;
     const incident: Incident = {
       ...toIncident(alarm, previous),
       announcedAtMs: this.#clock.now(),
-      sentAtMs: previous?.sentAtMs,
+      ...(previous?.sentAtMs !== undefined && { sentAtMs: previous.sentAtMs }),
       isUnconfirmed: true,
-      ...(isGrouping && { group: previous?.group ?? this.#related.groupOf(alarm), isFlapping }),
+      ...(group !== undefined && { group }),
+      ...(isGrouping && isFlapping && { isFlapping }),
     };
     this.#ledger.setIncident(incident.key, incident);
     const offline =
