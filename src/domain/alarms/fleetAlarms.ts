@@ -20,8 +20,14 @@ export function stripConnectionId(id: string, connectionId: string): string {
  * Converts an alarm of a cluster to the wire format.
  *
  * @param firstSeenMs the start time for an alarm that has none of its own.
+ * @param isImplied whether the views omit it, because another alarm implies it.
  */
-export function toFleetAlarm(alarm: Alarm, entry: ClusterEntry, firstSeenMs: number): FleetAlarm {
+export function toFleetAlarm(
+  alarm: Alarm,
+  entry: ClusterEntry,
+  firstSeenMs: number,
+  isImplied = false,
+): FleetAlarm {
   const { record } = entry;
   const remedies = describeRemedies(entry, alarm.actions);
   const { acknowledged, connectionId } = alarm;
@@ -36,7 +42,9 @@ export function toFleetAlarm(alarm: Alarm, entry: ClusterEntry, firstSeenMs: num
     nextStep: alarm.nextStep,
     ...(remedies.length > 0 && { remedies }),
     guests: toWireGuests(alarm.guests),
-    ...(alarm.advisory && { advisory: { subjects: [...alarm.advisory.subjects] } }),
+    ...(alarm.advisory && {
+      advisory: { subjects: [...alarm.advisory.subjects], ...(isImplied && { isImplied }) },
+    }),
     sinceMs: Math.min(alarm.sinceMs ?? firstSeenMs, firstSeenMs),
     acknowledgement: acknowledged && toWireAcknowledgement(acknowledged, firstSeenMs),
   };

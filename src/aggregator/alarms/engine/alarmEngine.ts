@@ -368,6 +368,7 @@ export class AlarmEngine implements AlarmFeed, AlarmUpdates, Disposable {
     const hasChanged = state.apply({
       entry,
       ruleAlarms: this.model.alarms.raised(entry.id),
+      shownAlarms: this.model.alarms.forCluster(entry.id),
       storedStartTimes: this.#storedStartTimes,
       hasEnded: (alarm) => this.#hasDataToEvaluate(entry, alarm),
       nowMs: this.#options.clock.now(),

@@ -16,6 +16,8 @@ export interface ClusterEvaluation {
   readonly entry: ClusterEntry;
   /** The alarms that the rules raised. The same array instance is passed until the cluster changes. */
   readonly ruleAlarms: readonly Alarm[];
+  /** Those of them that the views show. */
+  readonly shownAlarms: readonly Alarm[];
   /** The start times in the store, by alarm id. The map is replaced when one of them changes. */
   readonly storedStartTimes: ReadonlyMap<string, number>;
   /** Returns whether an alarm that was not found has ended. */
@@ -69,7 +71,7 @@ export class ClusterAlarmState {
   }
 
   /** Applies an evaluation, and returns whether the alarms changed. */
-  apply({ entry, ruleAlarms, storedStartTimes, hasEnded, nowMs }: ClusterEvaluation): boolean {
+  apply({ entry, ruleAlarms, shownAlarms, storedStartTimes, hasEnded, nowMs }: ClusterEvaluation): boolean {
     this.statusReadAtMs = entry.record.sections.status.readAtMs;
     this.isIncomplete = isLoadingImpactData(entry.record);
     const previousInputs = this.#inputs;
@@ -81,6 +83,7 @@ export class ClusterAlarmState {
       return false;
     this.#firstEvaluationMs ??= nowMs;
     const firstEvaluationMs = this.#firstEvaluationMs;
+    const shown = new Set(shownAlarms);
     const rows = ruleAlarms.map((alarm) => {
       const id = stripConnectionId(alarm.id, alarm.connectionId);
       // The system clock may have been set back, so no start is later than now.
@@ -92,7 +95,7 @@ export class ClusterAlarmState {
       const isStartRestored =
         alarmKind(alarm.kind).usesFirstSeenTime === true && firstSeenMs < firstEvaluationMs;
       return {
-        alarm: toFleetAlarm(alarm, entry, firstSeenMs),
+        alarm: toFleetAlarm(alarm, entry, firstSeenMs, !shown.has(alarm)),
         display: toAlarmDisplay(alarm, alarm.sinceMs !== null || isStartRestored),
       };
     });

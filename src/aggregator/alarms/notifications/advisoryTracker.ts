@@ -160,6 +160,7 @@ export class AdvisoryTracker {
 
 function findExclusion(alarm: FleetAlarm, { advisories, minSeverity }: ChannelFilter): Hold | null {
   if (advisories !== true) return { reason: 'advisory' };
+  if (alarm.advisory?.isImplied) return { reason: 'partOfOther' };
   return meetsSeverity(alarm, minSeverity) ? suppressionOf(alarm) : { reason: 'severity' };
 }
 

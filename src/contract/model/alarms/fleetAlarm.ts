@@ -57,7 +57,14 @@ export const fleetAlarmSchema = lazyObject(() => ({
       'The IDs of the alarms that it can cause. A channel that gets this alarm does not also get those.',
     ),
   advisory: z
-    .object({ subjects: z.array(z.string()) })
+    .object({
+      subjects: z.array(z.string()),
+      isImplied: z
+        .boolean()
+        .optional()
+        .catch(undefined)
+        .describe('Set while another alarm implies it, as an offline node does a lost failure tolerance.'),
+    })
     .optional()
     .catch(undefined)
     .describe(

@@ -6,12 +6,13 @@ import { enableWrites } from '../../../support/alarmLifecycle/contradictions.ts'
 import { operate } from '../../../support/alarmLifecycle/operate.ts';
 import { perform } from '../../../support/alarmLifecycle/scenario.ts';
 import { attentionScenarios } from '../../../support/alarmLifecycle/scenarios/attentionScenarios.ts';
-import { Site } from '../../../support/alarmLifecycle/site.ts';
+import { recordedChannel, Site } from '../../../support/alarmLifecycle/site.ts';
 import {
   dayMs,
   deleteBackups,
   fill,
   minuteMs,
+  powerOff,
   restartAggregator,
   setBackupJob,
   skipTime,
@@ -152,6 +153,16 @@ describe('advisories', () => {
       wait(2 * minuteMs),
     ]);
     assert.deepEqual(await occurrences(), [true]);
+  });
+
+  it('are not sent for the failure tolerance that an offline node has taken', async () => {
+    site = new Site({ release: '8.4' });
+    site.config.notifications = { channels: [{ ...recordedChannel, advisories: true }] };
+    await perform(site, [restartAggregator, wait(minuteMs), powerOff(2), wait(3 * minuteMs)]);
+    await perform(site, [skipTime(20 * minuteMs), wait(minuteMs)]);
+    assert.equal((await find('failureTolerance'))?.advisory?.isImplied, true);
+    const kinds = site.sent.map(({ incident }) => incident.alarm.kind);
+    assert.ok(kinds.includes('nodeLost') && !kinds.includes('failureTolerance'), kinds.join());
   });
 
   it('cause no reads of snapshots or packages for the summary', async () => {
