@@ -126,6 +126,7 @@ export async function openAggregator(input: OpenAggregatorOptions): Promise<Open
       readStorageConditions: (): Promise<GuestConditions> => readStorageConditions(collector, key),
       knownReplication: (): ClusterReplication | undefined =>
         collector.records(key)?.clusters[0]?.replication,
+      hasListedVolumes: (storage, content): boolean => collector.hasListedVolumes(key, storage, content),
       knownHardware: (): FleetRecords | null => collector.records(key),
       async isPrunedByServer(storage: string): Promise<boolean | null> {
         await backups.sources.servers.ensureCurrent(config.callDeadlineMs);

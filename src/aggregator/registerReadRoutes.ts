@@ -113,6 +113,7 @@ export function registerReadRoutes(
     registerNodeMaintenanceRoutes(registrar, {
       alarms,
       clock,
+      clusters: options.intentClusters ?? [],
       intent: writeServices?.intent ?? null,
       readOutageInputs: options.readOutageInputs,
       readSnapshot,

@@ -6,12 +6,12 @@ import { isJsonObject, readFlag } from './values.ts';
 
 /** Lists what Proxmox looks up when it starts a guest. */
 
-/** A volume, bridge or resource mapping that a setting names. */
+/** A volume, bridge, resource mapping or number of vCPUs that a setting names. */
 export interface StartNeed {
   /** `cloudInit` needs only its storage, because each start creates the volume anew. */
-  readonly type: 'disk' | 'cloudInit' | 'image' | 'script' | 'bridge' | 'mapping';
+  readonly type: 'disk' | 'cloudInit' | 'image' | 'script' | 'bridge' | 'mapping' | 'vcpus';
   readonly key: string;
-  /** The volume ID, or the name of the bridge or mapping. */
+  /** The volume ID, the name of the bridge or mapping, or the number. */
   readonly name: string;
 }
 
@@ -47,6 +47,8 @@ export function parseStartNeeds(kind: 'qemu' | 'lxc', config: unknown): StartNee
       name === null ? [] : [{ type: 'mapping', key, name }],
     ),
   ];
+  if (kind === 'qemu' && (resources.vcpus ?? 1) > 1)
+    needs.push({ type: 'vcpus', key: 'cores', name: String(resources.vcpus) });
   return {
     needs: needs.sort((a, b) => (a.key < b.key ? -1 : Number(a.key > b.key))),
     startsOnBoot: readFlag(values.onboot) === true,

@@ -5,6 +5,7 @@ import { exitCodes } from '../../src/cli/exitCodes.ts';
 import { runOperatorCommandLine } from '../../src/cli/operator/operatorCommands.ts';
 import { documentToDiffs, intentDocumentSchema } from '../../src/contract/intent/intentDocument.ts';
 import { type OperationStep, toWireStep } from '../../src/contract/operate/operationRoutes.ts';
+import { obstacleMessages } from '../../src/ha/localResources/obstacleMessages.ts';
 import type { GuestSpec } from '../../src/simulator/world/guestSpec.ts';
 import type { SimGuest } from '../../src/simulator/world/model.ts';
 import { countVerdicts, warningsOf } from '../../src/ui/changes/planText.ts';
@@ -294,6 +295,20 @@ describe('the preview of consequences', () => {
     assert.deepEqual(await preview(start(vmids.large)), ['failover_capacity']);
     const [prompt] = await flows.run('guest.start', [id(vmids.standby)], null);
     assert.match(prompt?.text ?? '', messagePattern(messages.addressInUse));
+  });
+
+  it('warns before a guest whose disk is gone is shut down or stopped', async () => {
+    const { volumes } = world();
+    const disks = volumes.listByGuest(vmids.shared).filter(({ content }) => content === 'images');
+    for (const disk of disks) volumes.free(disk);
+    try {
+      for (const command of ['guest.shutdown', 'guest.stop'] as const) {
+        const [prompt] = await flows.run(command, [id(vmids.shared)], null);
+        assert.match(prompt?.text ?? '', messagePattern(obstacleMessages.stopLosesData), command);
+      }
+    } finally {
+      for (const disk of disks) volumes.put(disk);
+    }
   });
 
   it('uses the address that a clone is given', async () => {

@@ -10,7 +10,9 @@ import { runOperatorCommandLine } from '../../src/cli/operator/operatorCommands.
 import { withExecutorLease } from '../../src/cli/rolling/executorLease.ts';
 import { withServer } from '../../src/cli/serverConnection.ts';
 import type { FleetAlarm } from '../../src/contract/model/alarms/fleetAlarm.ts';
+import { obstacleMessages } from '../../src/ha/localResources/obstacleMessages.ts';
 import { FakeClock } from '../support/fakeClock.ts';
+import { messagePattern } from '../support/messagePattern.ts';
 import { runCommand } from '../support/runCommand.ts';
 import { eventually } from './harness.ts';
 import {
@@ -105,6 +107,19 @@ describe('proxbox', function () {
     );
     await service.admin('/tasks/fault', { kind: 'fail', type: 'qmstart', vmid: 150 });
     await exits(incomplete, 'start scratch');
+  });
+
+  it('warns before it stops a guest whose disk is gone', async () => {
+    await exits(ok, 'shutdown 110 --dry-run');
+    const { volumes } = service.simulator.world.cluster('lab').world;
+    for (const volume of volumes.listByGuest(110)) if (volume.content === 'images') volumes.free(volume);
+    const warning = messagePattern(obstacleMessages.stopLosesData, {});
+    for (const line of ['shutdown 110 --dry-run', 'stop 110 --dry-run', 'ok-to-stop pve2 --ignore-guests'])
+      assert.ok(
+        (await exits(blocked, line)).stdout.split('\n').some((text) => warning.test(text)),
+        line,
+      );
+    assert.ok((await exits(failed, 'stop 110')).stderr.split('\n').some((text) => warning.test(text)));
   });
 
   it('allows stopping a node only while it is drained', async () => {

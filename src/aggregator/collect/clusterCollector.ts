@@ -81,7 +81,7 @@ export class ClusterCollector {
   readonly freshness: FreshnessTracker;
   readonly #nodes: NodeSubject;
   readonly #storage: StorageSubject;
-  readonly #startability: StartabilitySubject;
+  readonly startability: StartabilitySubject;
   readonly #subjects: readonly Subject[];
   readonly #checks: readonly BackgroundCheck[];
   readonly #rounds: ClusterRounds;
@@ -146,7 +146,7 @@ export class ClusterCollector {
       random,
       throttle,
       onDidRead: (guest, config, includesPending) => {
-        if (includesPending) this.#startability.needs.record(guest, config);
+        if (includesPending) this.startability.needs.record(guest, config);
         this.backups.tracker.profiles.record(guest, config);
         this.replication.recordConfig(guest.vmid, config);
         identities.record({ cluster: reader.key, vmid: guest.vmid }, config, clock.monotonicMs());
@@ -182,7 +182,7 @@ export class ClusterCollector {
       if (/\/storage\/[^/]+\/content\//.test(path)) this.backups.tracker.surveyor?.invalidate();
       const vmid = this.guestConfigs.recordWrite(path);
       // Proxmox logs no change of a container. This read also updates the profile that a recovery uses.
-      if (vmid !== null) this.#startability.needs.invalidate([vmid]);
+      if (vmid !== null) this.startability.needs.invalidate([vmid]);
       // Adding a disk need not start a task, and the configuration cannot be read once its node has failed.
       if (vmid !== null && this.replication.replicas?.has(vmid)) this.localResources.invalidateGuests([vmid]);
     });
@@ -192,7 +192,7 @@ export class ClusterCollector {
     });
     this.backups = new BackupSubject(context, this.tasks, this.access, throttle);
     this.#storage = new StorageSubject(context);
-    this.#startability = new StartabilitySubject(context, this.tasks, this.access, this.guestConfigs);
+    this.startability = new StartabilitySubject(context, this.tasks, this.access, this.guestConfigs);
     this.guests = new GuestSubject(context, this.tasks, this.guestConfigs, identities);
     this.lostGuests = new LostGuestSubject(context);
     this.#nodes = new NodeSubject(context, this.tasks);
@@ -204,7 +204,7 @@ export class ClusterCollector {
       this.localResources,
       this.backups,
       this.#storage,
-      this.#startability,
+      this.startability,
       this.guests,
       this.lostGuests,
       this.#nodes,
@@ -341,7 +341,7 @@ export class ClusterCollector {
     };
     const readGuests = async (): Promise<void> => {
       await this.localResources.ensure(needed, timeoutMs);
-      if (this.#isReadable) await this.#startability.ensure([...needed]);
+      if (this.#isReadable) await this.startability.ensure([...needed], true);
     };
     this.#waitingPredictions += 1;
     await Promise.all([
@@ -376,7 +376,7 @@ export class ClusterCollector {
         this.guests.missedStarts.ensure(guests, timeoutMs),
         this.reader.read('tasks').then((result) => this.tasks.recordPoll(result)),
       ]);
-      if (this.#isReadable) await this.#startability.ensure(vmids);
+      if (this.#isReadable) await this.startability.ensure(vmids);
       // Tasks that arrive during an evaluation would otherwise wait for the next round.
       await this.backups.tracker.whenEvaluated();
       await this.reader.endpoints.backgroundReads.whenIdle(this.#clock);

@@ -222,6 +222,8 @@ export function createFleetCollector(options: FleetCollectorOptions): MutableFle
     onDidChangePolling: pollingChanged.event,
     snapshot,
     records: (clusterKey) => findEntry(clusterKey)?.collector.records ?? null,
+    hasListedVolumes: (clusterKey, storage, content) =>
+      findEntry(clusterKey)?.collector.startability.hasListed(storage, content) === true,
     onDidChange: changed.event,
     watch(watchOptions) {
       const handles = [

@@ -20,6 +20,7 @@ type StoreAccess = (
   | 'readLostVmids'
   | 'knownReplication'
   | 'knownHardware'
+  | 'hasListedVolumes'
   | 'readFleetMacs'
   | 'readMonitoredClusters'
   | 'readClaimedMacs'

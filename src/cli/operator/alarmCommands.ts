@@ -4,7 +4,6 @@ import { systemClock } from '../../base/clock.ts';
 import { formatDuration } from '../../base/format.ts';
 import { formatDayAndTime } from '../../base/formatTime.ts';
 import { isUnsupportedRoute, ServerRejectionError } from '../../client/apiCaller.ts';
-import { toFleetError } from '../../client/clientError.ts';
 import { acknowledgementRoutes } from '../../contract/acknowledgementRoutes.ts';
 import { attentionRoutes } from '../../contract/attentionRoutes.ts';
 import { limitedKeyReason } from '../../contract/clusterLimit.ts';
@@ -89,7 +88,13 @@ export const alarmsCommand = defineCommand<{
   async (server, _args, options) => {
     const { cluster, minSeverity = 'info' } = options;
     const advisories = options.advisories ? 'true' : undefined;
-    const { alarms: all, notChecked } = await readAlarmList(server, timeoutMs, { cluster, advisories });
+    const { alarms: all, notChecked } = await readAlarmList(server, timeoutMs, { cluster, advisories }).catch(
+      (error: unknown) => {
+        throw advisories && rejectsAdvisories(error)
+          ? new CommandError(messages.advisoriesUnsupported({ origin: server.origin }))
+          : error;
+      },
+    );
     const alarms = all.filter(({ severity }) => isAtLeast(severity, minSeverity));
     const summary = await server.call(queryRoutes.summary, { query: { cluster } });
     const clusters = summary.clusters.map((row) => dataStatusSchema.parse(row));
@@ -153,9 +158,13 @@ export async function readWithAdvisories(
   try {
     return (await readAlarmList(server, timeoutMs, { cluster, advisories: 'true' })).alarms;
   } catch (error) {
-    if (toFleetError(error).httpStatus === 422) return [];
+    if (rejectsAdvisories(error)) return [];
     throw error;
   }
+}
+
+function rejectsAdvisories(error: unknown): boolean {
+  return error instanceof ServerRejectionError && error.status === 422;
 }
 
 type SilenceOptions = SuppressionOptions &

@@ -124,6 +124,8 @@ export const operatorMessages = defineMessages('cliOperator', {
   oneLossTarget: 'Specify either --cluster or --backup-server.',
   runArgument: 'an ID from "proxbox runs", or its first characters',
   queryArgument: 'words, addresses and filters, such as is:down tag:web',
+  advisoriesUnsupported:
+    '--advisories needs version 0.8.0 or later on {origin}. Update the aggregator, or run "proxbox attention".',
   advisoriesOption: 'also list the advisories, such as a storage that will be full',
   alarmArgument: 'an ID from "proxbox alarms"',
   guestArgument: 'a VMID or an exact name',

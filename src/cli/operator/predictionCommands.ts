@@ -128,6 +128,7 @@ export const okToStopCommand = defineCommand<{
     const [code, headline] = verdicts[result.verdict];
     printResult(options, { cluster: cluster ?? options.cluster ?? null, node, ...result }, () => [
       headline({ node }),
+      ...(result.warnings ?? []),
       ...result.reasons,
       ...(options.ignoreGuests ? [messages.guestsIgnored()] : []),
     ]);

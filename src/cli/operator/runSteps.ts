@@ -9,7 +9,7 @@ import {
 } from '../../contract/operate/operationRoutes.ts';
 import { isWarning, previewLines } from '../../ui/operations/consequenceText.ts';
 import { rootCommandLines } from '../../ui/operations/rootCommandText.ts';
-import { checkAllSteps, readBackupWarnings, readStepNotes } from '../../ui/operations/stepNotes.ts';
+import { checkAllSteps, checkForWarnings, readStepNotes, warningsOf } from '../../ui/operations/stepNotes.ts';
 import { CommandError, printNotes } from '../commandLine.ts';
 import { exitCodes } from '../exitCodes.ts';
 import type { ServerConnection } from '../serverConnection.ts';
@@ -39,9 +39,8 @@ export async function runSteps(
 ): Promise<number> {
   const { cluster, steps, concurrency, notes = [], estimate = [] } = plan;
   if (given.asRoot) return printRootCommand(server, plan, given);
-  printNotes(...(await readBackupWarnings(server, cluster, steps)));
   if (given.dryRun) return dryRun(server, plan, given);
-  printNotes(...notes, ...estimate);
+  printNotes(...warningsOf(steps, await checkForWarnings(server, cluster, steps)), ...notes, ...estimate);
   return (
     (await plan.confirm()) ??
     executeRun(server, given, (runUuid) => server.operate(cluster, { runUuid, steps, concurrency }))
@@ -91,13 +90,30 @@ async function dryRun(server: ServerConnection, plan: StepPlan, given: CommonOpt
   const notes = plan.notes
     ? [...plan.notes, ...skipped, ...refusals]
     : await readStepNotes(server, cluster, steps, checks);
+  const warnings = warningsOf(steps, checks);
+  // A backup's warnings go to standard error, and leave the exit code alone.
+  const isBackup = steps.every(({ operation }) => operation === 'backup');
+  if (isBackup) printNotes(...warnings);
+  const risks = isBackup ? [] : warnings;
   const lines = [
+    ...risks,
     ...(notes ?? refusals),
     ...(estimate ?? []),
     ...previewLines(preview, Number.POSITIVE_INFINITY),
   ];
-  printResult(given, { ...preview, refusals, ...(notes && { notes }), ...(estimate && { estimate }) }, () =>
+  const result = {
+    ...preview,
+    refusals,
+    ...(notes && { notes }),
+    ...(warnings.length > 0 && { warnings }),
+    ...(estimate && { estimate }),
+  };
+  printResult(given, result, () =>
     lines.length === 0 ? [plan.notes ? messages.checksPassed() : messages.noConsequences()] : lines,
   );
-  return refusals.length > 0 || preview.consequences.some(isWarning) ? exitCodes.blocked : exitCodes.ok;
+  // A reboot that would fail is refused, so its notes are only doubts.
+  const staysDown =
+    risks.length > 0 && steps.some(({ operation }) => ['shutdown', 'stop'].includes(operation));
+  const isBlocked = staysDown || refusals.length > 0 || preview.consequences.some(isWarning);
+  return isBlocked ? exitCodes.blocked : exitCodes.ok;
 }

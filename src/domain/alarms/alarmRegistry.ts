@@ -36,6 +36,7 @@ export class AlarmRegistry {
     null;
   /** When each alarm was first seen, by cluster id and alarm id. Used if Proxmox reports no start time. */
   readonly #firstSeen = new Map<string, ReadonlyMap<string, number | null>>();
+  readonly #lastFound = new Map<string, readonly Alarm[]>();
   /** The alarms that each cluster had when it was last reachable. */
   readonly #lastReachableAlarms = new Map<string, readonly Alarm[]>();
   /** The headline alarm that each cluster had when its aggregator was last reachable. */
@@ -150,6 +151,7 @@ export class AlarmRegistry {
       this.#delays.delete(id);
       this.#lastReachableAlarms.delete(id);
       this.#lastProblems.delete(id);
+      this.#lastFound.delete(id);
     }
   }
 
@@ -163,9 +165,11 @@ export class AlarmRegistry {
       reportedClusterAlarms(source, entry, nowMs) ??
       this.#delays.filter(clusterId, clusterAlarms(source, clusterId, nowMs), nowMs);
     const advisories = source.errors.attempt(clusterId, 'advisory rule', () =>
-      advisoryAlarms(source, entry, alarms, nowMs),
+      advisoryAlarms(source, entry, alarms, this.#lastFound.get(clusterId) ?? [], nowMs),
     );
-    return [...alarms, ...(advisories ?? [])];
+    const found = [...alarms, ...(advisories ?? [])];
+    this.#lastFound.set(clusterId, found);
+    return found;
   }
 
   /** Adds to each alarm the acknowledgment or silence that covers it. */

@@ -42,6 +42,7 @@ export function toFleetAlarm(
     nextStep: alarm.nextStep,
     ...(remedies.length > 0 && { remedies }),
     guests: toWireGuests(alarm.guests),
+    ...(alarm.explains && { explains: alarm.explains.map((id) => stripConnectionId(id, connectionId)) }),
     ...(alarm.advisory && {
       advisory: { subjects: [...alarm.advisory.subjects], ...(isImplied && { isImplied }) },
     }),

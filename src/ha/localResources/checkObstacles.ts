@@ -1,4 +1,5 @@
 import type { GuestObstacle } from '../../contract/model/guests/startObstacle.ts';
+import { localResourceMessages } from './localResourceMessages.ts';
 import { obstacleMessages as messages } from './obstacleMessages.ts';
 import { finding, type PlacementFinding, type PlacementQuery } from './placementQuery.ts';
 
@@ -28,6 +29,8 @@ export function describeObstacle({ cause, name, node, key, detail = '' }: GuestO
       return (node === null ? messages.volumeMissing : messages.volumeMissingOnNode)(params);
     case 'mapping':
       return (detail === '' ? messages.mapping : messages.mappingInvalid)(params);
+    case 'vcpus':
+      return localResourceMessages.tooManyVcpus({ vcpus: name, cpus: detail, node: params.node });
     case 'unknown':
       return messages.unknown(params);
     default:

@@ -5,6 +5,7 @@ export const obstacleMessages = defineMessages('startObstacle', {
   storageMissing: 'Its {key} is on the storage {name}, which {node} does not have.',
   storageDisabled: 'Its {key} is on the storage {name}, which is disabled.',
   storageContent: 'Its {key} is on the storage {name}, which does not allow the content type {detail}.',
+  storageInactive: 'Its {key} is on the storage {name}, which is not active on {node}.',
   volumeMissing: 'Its {key} names {name}, which does not exist.',
   volumeMissingOnNode: 'Its {key} names {name}, which does not exist on {node}.',
   bridge: 'Its {key} uses the bridge {name}, which was not found on {node}.',

@@ -62,6 +62,7 @@ export const storageRoutes: readonly Route[] = [
       'snippets',
       'import',
     ]);
+    if (storage.isUnreachable) throw new PveError(500, `storage '${storage.storage}' is not online\n`);
     const vmid = query.get('vmid');
     const volumes = view.cluster.volumes
       .listByStorage(nodeFromPath(context).name, storage.storage)

@@ -61,6 +61,8 @@ function diskError({ volumes }: SimCluster, type: GuestType, node: string, value
   const content = volid.includes(':iso/') ? 'iso' : 'images';
   if (type === 'qemu' && !storage.content.split(',').includes(content))
     return `storage '${name}' does not support content-type '${content}'`;
+  if (type === 'lxc' && !/(?:sub|base)vol-/.test(volid) && !storage.content.split(',').includes('rootdir'))
+    return `storage '${name}' does not support containers`;
   return content === 'iso' && volumes.find(node, volid) === undefined
     ? `volume '${volid}' does not exist`
     : null;

@@ -45,16 +45,28 @@ export async function readStepNotes(
   return [...new Set(lines.map((line) => plainText(line, 600)))];
 }
 
-/**
- * Returns the server's warnings about backups, whose storage was chosen for the first guest or without a prompt. Never
- * rejects, because a failed check must not prevent a backup.
- */
-export async function readBackupWarnings(
+/** The operations that ask for no confirmation of their own accord, but whose notes the user must see. */
+const warnedOperations = ['backup', 'shutdown', 'stop', 'reboot'];
+
+/** Returns whether the notes of an operation are warnings, such as that a guest could not start again. */
+export function hasWarningNotes(operation: string): boolean {
+  return warnedOperations.includes(operation);
+}
+
+/** Returns the checks of steps that can have warnings, or else `undefined`. A failed check must not prevent them. */
+export async function checkForWarnings(
   server: StepChecker,
   cluster: string,
   steps: readonly OperationStep[],
-): Promise<string[]> {
-  const backups = steps.filter(({ operation }) => operation === 'backup');
-  const checks = await checkAllSteps(server, cluster, backups).catch(() => []);
-  return checks.flatMap(({ notes }) => notes ?? []).map((line) => plainText(line, 600));
+): Promise<StepCheck[] | undefined> {
+  if (!steps.some(({ operation }) => hasWarningNotes(operation))) return undefined;
+  return checkAllSteps(server, cluster, steps).catch(() => undefined);
+}
+
+/** Returns the warnings in the checks of steps. */
+export function warningsOf(steps: readonly OperationStep[], checks: readonly StepCheck[] = []): string[] {
+  const notes = checks.flatMap(({ notes = [] }, index) =>
+    hasWarningNotes(steps[index]?.operation ?? '') ? notes : [],
+  );
+  return [...new Set(notes.map((line) => plainText(line, 600)))];
 }

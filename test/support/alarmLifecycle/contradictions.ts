@@ -31,6 +31,7 @@ const deniedAlways: Readonly<Record<string, readonly Ability[]>> = {
   guestUnresponsive: ['run', 'move'],
   guestStopped: ['run'],
   guestCannotStart: ['start', 'move', 'recover'],
+  guestDiskMissing: ['start', 'move', 'recover'],
   guestPaused: ['run'],
   staleLock: ['start', 'move'],
   storageDisabled: ['start', 'move', 'recover'],

@@ -8,7 +8,6 @@ import { localResourceMessages } from '../../../ha/localResources/localResourceM
 import type { GuestAddress } from '../../../pve/api/paths.ts';
 import { parseGuestConfig } from '../../../pve/guestConfig.ts';
 import { readObject } from '../../../pve/values.ts';
-import { guestSize } from '../guest/guestChanges.ts';
 import type { ClusterProbe } from '../probe/clusterProbe.ts';
 import { readObstacles } from '../probe/readObstacles.ts';
 import { toPlacementNode } from '../probe/toPlacementNode.ts';
@@ -30,6 +29,8 @@ const obstacleCodes: Readonly<Record<GuestObstacle['cause'], string>> = {
   script: 'snippet_missing',
   bridge: 'bridge_unknown',
   mapping: 'mapping_unavailable',
+  vcpus: 'too_many_vcpus',
+  storageInactive: 'storage_unavailable',
   unknown: 'cannot_start',
 };
 
@@ -55,7 +56,6 @@ export async function startFindings(
     Promise.all([
       nicFindings(probe, node, nics),
       machineFindings(probe, node, values.runningmachine ?? values.machine),
-      vcpuFindings(probe, node, guestSize(kind, values).vcpus),
     ]),
   ]);
   const findings = [

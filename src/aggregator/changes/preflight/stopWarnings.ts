@@ -29,3 +29,16 @@ export async function stopWarnings(
   });
   return warnings.sort((a, b) => Number(b.losesData) - Number(a.losesData) || a.vmid - b.vmid);
 }
+
+/** Returns the guests that may be running on a node. Rejects with `HttpFailure`. */
+export async function readRunningGuests(probe: ClusterProbe, node: string) {
+  return [...(await probe.facts()).guests.values()]
+    .filter((guest) => guest.node === node && guest.status !== 'stopped')
+    .map((guest) => ({ ...guest, node }));
+}
+
+/** Returns the {@link stopWarnings} of an online node's guests. Rejects with `HttpFailure`. */
+export async function nodeStopWarnings(probe: ClusterProbe, node: string): Promise<StopWarning[]> {
+  const isOnline = (await probe.facts()).nodes.some(({ name, online }) => name === node && online === true);
+  return isOnline ? stopWarnings(probe, await readRunningGuests(probe, node)) : [];
+}

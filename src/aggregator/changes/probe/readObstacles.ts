@@ -29,11 +29,19 @@ export async function readObstacles(
   const { node, kind, vmid } = guest;
   const { needs = [] } =
     parseStartNeeds(kind, config ?? (await probe.rawGuestConfig(node, kind, vmid, false))) ?? {};
+  const { storages, nodes } = await probe.facts();
+  const read = probe.startEvidence.reader();
   const { obstacles } = await findObstacles({
     guest,
     needs: needs.filter(includes),
-    storages: (await probe.facts()).storages,
-    read: probe.startEvidence.reader(),
+    storages,
+    cpuCount: nodes.find(({ name }) => name === node)?.cpus ?? null,
+    read: {
+      ...read,
+      hasListed: (storage, content) =>
+        read.hasListed(storage, content) || probe.api.hasListedVolumes?.(storage, content) === true,
+    },
+    isStorageActive: (storage) => probe.isStorageActive(node, storage),
     known: obstaclesByGuest(await probe.reportedObstacles()).get(vmid) ?? [],
   });
   const possible = obstacles.filter((obstacle) => mayHookResolve(obstacle, needs, isRunning));

@@ -18,7 +18,11 @@ export interface ObstacleSearch {
   readonly guest: GuestAddress;
   readonly needs: readonly StartNeed[];
   readonly storages: readonly ListedStorage[];
+  /** The number of CPUs of the guest's node. */
+  readonly cpuCount: number | null;
   readonly read: EvidenceReader;
+  /** Asks the node about a storage that cannot be listed. Monitoring omits it, because such a storage has its own alarm. */
+  readonly isStorageActive?: (storage: string) => Promise<boolean | null>;
   /** Each is kept if its need cannot be checked. */
   readonly known: readonly GuestObstacle[];
   /** Returns `false` only if the token is known to lack a privilege. It saves listings that would be empty. */
@@ -39,6 +43,7 @@ type Verdict =
   | { readonly is: 'unknown'; readonly privilege?: string; readonly failure?: HttpFailure }
   | ({ readonly is: 'missing' } & Omit<GuestObstacle, 'key'>);
 
+const guestContents: readonly NeededContent[] = ['images', 'rootdir'];
 const present: Verdict = { is: 'present' };
 const unknown: Verdict = { is: 'unknown' };
 
@@ -66,7 +71,7 @@ export async function findObstacles(search: ObstacleSearch): Promise<SearchResul
 
 /**
  * Returns whether the guest's hookscript may remove an obstacle. It runs first, and can enable a storage, mount it or
- * create a bridge. For a running guest it has already done so, so a volume that is missing now stays missing.
+ * create a bridge. For a running guest it has already done so, so a volume or storage that is missing now stays missing.
  */
 export function mayHookResolve(
   { cause, key }: GuestObstacle,
@@ -76,7 +81,7 @@ export function mayHookResolve(
   // Cloud-init snippets are read before the hookscript runs.
   if (cause === 'script' || key === 'hookscript' || !needs.some((need) => need.key === 'hookscript'))
     return false;
-  return !(isRunning && (cause === 'disk' || cause === 'image'));
+  return !(isRunning && (cause === 'disk' || cause === 'image' || cause === 'storageMissing'));
 }
 
 function concerns({ key, name, node }: GuestObstacle, need: StartNeed, guestNode: string): boolean {
@@ -90,6 +95,7 @@ function concerns({ key, name, node }: GuestObstacle, need: StartNeed, guestNode
 async function checkNeed(need: StartNeed, search: ObstacleSearch): Promise<Verdict> {
   if (need.type === 'bridge') return checkBridge(need.name, search);
   if (need.type === 'mapping') return checkMapping(need, search);
+  if (need.type === 'vcpus') return checkVcpus(need, search);
   const volume = parseVolumeId(need.name);
   if (volume === null) return unknown;
   const { guest, storages } = search;
@@ -98,16 +104,43 @@ async function checkNeed(need: StartNeed, search: ObstacleSearch): Promise<Verdi
   const content = contentOf(need, guest);
   if (storage.content.length === 0) return unknown;
   if (!storage.content.includes(content))
-    // Proxmox checks this only for the drives of a VM, but lists no volume of a type that is not allowed.
-    return guest.kind === 'qemu' && need.type !== 'script' && (need.type !== 'disk' || volume.owner !== null)
+    // Proxmox lists no volume of a type that is not allowed.
+    return isContentEnforced(need, volume, guest)
       ? { is: 'missing', cause: 'storageContent', name: storage.storage, node: null, detail: content }
       : unknown;
+  const inactive: Verdict = {
+    is: 'missing',
+    cause: 'storageInactive',
+    name: storage.storage,
+    node: guest.node,
+  };
+  const isInactive = async (): Promise<boolean> =>
+    (await search.isStorageActive?.(storage.storage)) === false;
+  // Listing an inactive storage can block the node.
+  if (!storage.available && (await isInactive())) return inactive;
   if (need.type === 'cloudInit') return present;
-  // An inactive storage has its own alarm, and listing it can block the node.
   if (!storage.available) return unknown;
-  const verdict = await (need.type === 'disk' ? checkDisk : checkFile)(volume, storage, content, search);
+  const check = need.type === 'disk' ? checkDisk : checkFile;
+  // The resource list shows an outage some time after it has begun.
+  const verdict = await check(volume, storage, content, search).catch(async (error: unknown) => {
+    if (error instanceof HttpFailure && (await isInactive())) return inactive;
+    throw error;
+  });
   const node = storage.shared === true ? null : guest.node;
   return verdict === 'absent' ? { is: 'missing', cause: need.type, name: need.name, node } : verdict;
+}
+
+/** Returns whether a start fails if the storage does not allow a volume's type. A container's subvolume is exempt. */
+function isContentEnforced({ type }: StartNeed, { name, owner }: VolumeId, { kind }: GuestAddress): boolean {
+  if (type === 'script' || (type === 'disk' && owner === null)) return false;
+  return kind === 'qemu' || !/(?:^|\/)(?:subvol|basevol)-/.test(name);
+}
+
+function checkVcpus({ name }: StartNeed, { guest: { node }, cpuCount }: ObstacleSearch): Verdict {
+  if (!cpuCount) return unknown;
+  return Number(name) > cpuCount
+    ? { is: 'missing', cause: 'vcpus', name, node, detail: String(cpuCount) }
+    : present;
 }
 
 function contentOf({ type }: StartNeed, { kind }: GuestAddress): NeededContent {
@@ -143,7 +176,7 @@ async function checkDisk(
   const hidden: Verdict = { is: 'unknown', privilege: 'VM.Config.Disk' };
   if (!mayHave(path, 'Datastore.Allocate') && !mayHave(ownerPath, 'VM.Config.Disk')) return hidden;
   // Proxmox lists a volume by the type of the guest that has its VMID.
-  const contents: NeededContent[] = owner === guest.vmid ? [content] : ['images', 'rootdir'];
+  const contents = owner === guest.vmid ? [content] : guestContents;
   const isListed = async (filter?: number): Promise<boolean> => {
     for (const type of contents) if ((await read.volumes(storage, type, filter)).has(name)) return true;
     return false;
@@ -155,7 +188,12 @@ async function checkDisk(
   if (!maySee) return hidden;
   if (await isListed()) return present;
   const isComplete = contents.every((type) => storage.content.includes(type));
-  return isComplete && contents.some((type) => read.hasListed(storage, type)) ? 'absent' : unknown;
+  if (!isComplete) return unknown;
+  // Any volume shows that the storage is mounted.
+  const allowed = guestContents.filter((type) => storage.content.includes(type));
+  for (const type of allowed) if (read.hasListed(storage, type)) return 'absent';
+  for (const type of allowed) if ((await read.volumes(storage, type)).size > 0) return 'absent';
+  return unknown;
 }
 
 async function checkFile(

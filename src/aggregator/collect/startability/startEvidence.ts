@@ -123,10 +123,14 @@ export class StartEvidence {
         };
         return once(vmid === undefined ? key : `${key} ${vmid}`, load, { storage, content });
       },
-      /** Whether any listing of this content has had a volume. */
       hasListed: (storage: ListedStorage, content: NeededContent): boolean =>
-        this.#listedSomething.has(listingKey(storage, content)),
+        this.hasListed(storage, content),
     };
+  }
+
+  /** Returns whether any listing of this content has had a volume. */
+  hasListed(storage: ListedStorage, content: NeededContent): boolean {
+    return this.#listedSomething.has(listingKey(storage, content));
   }
 
   #mayFilter(key: string): boolean {

@@ -19,7 +19,7 @@ import { isListOfFiles, maxAgeOf, maySleep, recheckMs } from './evidenceAge.ts';
 import { findObstacles, mayHookResolve, type SearchResult } from './findObstacles.ts';
 import { GuestNeeds, isBeingChanged } from './guestNeeds.ts';
 import { ObstacleLedger, type SavedObstacles } from './obstacleLedger.ts';
-import { type EvidenceRead, type ListedStorage, StartEvidence } from './startEvidence.ts';
+import { type EvidenceRead, type ListedStorage, type NeededContent, StartEvidence } from './startEvidence.ts';
 import { StorageChanges } from './storageChanges.ts';
 
 const passIntervalMs = 15_000;
@@ -75,16 +75,28 @@ export class StartabilitySubject implements Subject<SavedObstacles>, BackgroundC
     return this.#gaps;
   }
 
-  /** Checks these guests for a waiting user, with recent lists of images and scripts. Never rejects. */
-  async ensure(vmids: readonly number[]): Promise<void> {
+  /** See {@link StartEvidence.hasListed}. */
+  hasListed(storage: ListedStorage, content: NeededContent): boolean {
+    return this.#evidence.hasListed(storage, content);
+  }
+
+  /**
+   * Checks these guests for a waiting user, with recent lists of images and scripts. Never rejects.
+   *
+   * @param isPrediction whether their configurations and the lists of their disks must be recent too.
+   */
+  async ensure(vmids: readonly number[], isPrediction = false): Promise<void> {
     if (vmids.length === 0 || this.checks.length === 0) return;
     const { clock, internalError } = this.#context;
     while (this.#pass !== null) await this.#pass.catch(() => undefined);
-    this.#expire(
-      ({ listing, startedMs }) =>
-        isListOfFiles(listing) && !maySleep(listing) && clock.monotonicMs() - startedMs > recheckMs,
-    );
-    await this.#startPass(vmids).catch(internalError);
+    const nodes = new Set(vmids.map((vmid) => this.#evaluations.get(vmid)?.guest.node));
+    this.#expire(({ listing, startedMs }) => {
+      if (listing === undefined || maySleep(listing) || clock.monotonicMs() - startedMs <= recheckMs)
+        return false;
+      const { shared, node } = listing.storage;
+      return isListOfFiles(listing) || (isPrediction && (shared === true || nodes.has(node)));
+    });
+    await this.#startPass(vmids, isPrediction).catch(internalError);
   }
 
   invalidate(): void {
@@ -106,14 +118,14 @@ export class StartabilitySubject implements Subject<SavedObstacles>, BackgroundC
     this.#ledger.restore(saved);
   }
 
-  #startPass(requested: readonly number[]): Promise<void> {
-    this.#pass = this.#check(new Set(requested)).finally(() => {
+  #startPass(requested: readonly number[], isPrediction = false): Promise<void> {
+    this.#pass = this.#check(new Set(requested), isPrediction).finally(() => {
       this.#pass = null;
     });
     return this.#pass;
   }
 
-  async #check(requested: ReadonlySet<number>): Promise<void> {
+  async #check(requested: ReadonlySet<number>, isPrediction: boolean): Promise<void> {
     const { clock, records, changed } = this.#context;
     if (!canRunChecks(records())) return;
     this.#nextPassMs = clock.monotonicMs() + passIntervalMs;
@@ -125,7 +137,8 @@ export class StartabilitySubject implements Subject<SavedObstacles>, BackgroundC
       // The deleted image may have been inserted since the VM was last read.
       (changes.hasDeletedFile && guest.kind === 'qemu') ||
       (requested.has(guest.vmid) && this.needs.of(guest) === undefined) ||
-      (this.#ledger.newestMs(guest.vmid) !== undefined && this.needs.ageMs(guest.vmid) >= recheckMs);
+      (((isPrediction && requested.has(guest.vmid)) || this.#ledger.newestMs(guest.vmid) !== undefined) &&
+        this.needs.ageMs(guest.vmid) >= recheckMs);
     await this.needs.readNow(guests.filter(isAwaited));
     const doubtful: LocatedGuest[] = [];
     for (const guest of guests) {
@@ -205,6 +218,7 @@ export class StartabilitySubject implements Subject<SavedObstacles>, BackgroundC
       guest,
       needs: isRunning || needs.startsOnBoot || haManaged === 'managed' ? needs.needs : [],
       storages: this.#evaluatedStorages,
+      cpuCount: this.#context.records().nodes.find(({ name }) => name === node)?.maxCpu ?? null,
       read: this.#evidence.reader(reads),
       known: this.#ledger.of(vmid),
       mayHave: (path, privilege) => this.#access.mayHave(path, privilege),

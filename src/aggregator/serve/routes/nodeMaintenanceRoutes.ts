@@ -12,7 +12,9 @@ import {
 import { dataStatus } from '../../../domain/queries/fleetQueries.ts';
 import { knownNodeNames, queryGuests } from '../../../domain/queries/guestQueries.ts';
 import { checkOutage } from '../../../ha/prediction/checkOutage.ts';
+import { orNull } from '../../../http/orNull.ts';
 import type { AlarmEngine } from '../../alarms/engine/alarmEngine.ts';
+import type { IntentCluster } from '../../changes/clusterAccess.ts';
 import { guardDepartures, guardReturns } from '../../changes/guards/replicas/haMoves.ts';
 import type { IntentService } from '../../changes/intentService.ts';
 import { mapReadErrors } from '../../changes/operations/operationService.ts';
@@ -22,6 +24,7 @@ import {
   readRecentRuns,
   returnSteps,
 } from '../../changes/operations/returnSteps.ts';
+import { nodeStopWarnings, type StopWarning } from '../../changes/preflight/stopWarnings.ts';
 import { ClusterProbe } from '../../changes/probe/clusterProbe.ts';
 import { apiErrorMessages } from '../apiErrorMessages.ts';
 import { ReplyError, unknownCluster } from '../replyError.ts';
@@ -35,6 +38,7 @@ export interface NodeMaintenanceRoutesOptions
     Pick<IntentRoutesOptions, 'readSnapshot'> {
   readonly alarms: AlarmEngine;
   readonly clock: Clock;
+  readonly clusters: readonly IntentCluster[];
   /** `null` without a store. */
   readonly intent: IntentService | null;
 }
@@ -86,14 +90,25 @@ export function registerNodeMaintenanceRoutes(
     }
   };
 
+  /** A cluster that cannot be read is a risk of the outage check. */
+  const readStopWarnings = async ({ cluster, node }: Target): Promise<StopWarning[]> => {
+    const api = options.clusters.find(({ key }) => key === cluster)?.api;
+    return (api && (await orNull(nodeStopWarnings(new ClusterProbe(api), node)))) ?? [];
+  };
+
   registrar.route(queryRoutes.okToStop, async ({ params, query }, request) => {
     await loadCluster(params);
     const inputs = await options.readOutageInputs(params.cluster);
     if (inputs === null) throw unknownCluster();
     const { risks } = checkOutage(inputs, params.node);
     // The guests are read afterward, so that a migration is seen either in progress or by its result.
-    const guests = query.ignoreGuests === 'true' ? [] : await readGuestConcerns(params, request);
-    return judgeNodeStop([...risks, ...guests]);
+    const [guests, stopWarnings] = await Promise.all([
+      query.ignoreGuests === 'true' ? [] : readGuestConcerns(params, request),
+      readStopWarnings(params),
+    ]);
+    const losses = stopWarnings.flatMap(({ text, losesData }) => (losesData ? { certain: true, text } : []));
+    const warnings = stopWarnings.flatMap(({ text, losesData }) => (losesData ? [] : text));
+    return { ...judgeNodeStop([...losses, ...risks, ...guests]), ...(warnings.length > 0 && { warnings }) };
   });
 
   const polledGuests = (entry: ClusterEntry): PolledGuests | null => {

@@ -13,20 +13,24 @@ const causes = [
   'script',
   'bridge',
   'mapping',
+  'vcpus',
+  'storageInactive',
 ] as const;
 
 /** One missing thing, with the guests that cannot start without it. */
 export const startObstacleSchema = lazyObject(() => ({
   cause: openEnum(causes).describe(
-    'What is missing. `storageContent`: the storage does not allow the type of a volume. `script`: a hookscript or a cloud-init snippet.',
+    'What is missing. `storageContent`: the storage does not allow the type of a volume. `script`: a hookscript or a cloud-init snippet. `vcpus`: the VM has more vCPUs than its node. `storageInactive` occurs only in the checks of changes.',
   ),
-  name: z.string().describe('The storage, volume ID, bridge or resource mapping.'),
+  name: z.string().describe('The storage, volume ID, bridge, resource mapping or number of vCPUs.'),
   node: lenientText.describe('The node that lacks it, or `null` if every node does.'),
   detail: z
     .string()
     .optional()
     .catch(undefined)
-    .describe("The content type that is not allowed, or Proxmox's error for a mapping."),
+    .describe(
+      "The content type that is not allowed, Proxmox's error for a mapping, or the node's number of CPUs.",
+    ),
   guests: lenientRows(
     z.object({ vmid: z.number(), key: z.string().describe('The setting that names it, such as `ide2`.') }),
   ).describe('The guests that need it.'),

@@ -20,11 +20,14 @@ export function canBeChecked(source: AlarmSource, { id, record }: ClusterEntry):
 /**
  * Returns the advisories that a cluster has besides these alarms. A client also calls it, because an older server
  * reports none, and because the report of a current one arrives a moment after the records.
+ *
+ * @param previous the cluster's last alarms.
  */
 export function advisoryAlarms(
   source: AlarmSource,
   entry: ClusterEntry,
   alarms: readonly Alarm[],
+  previous: readonly Alarm[],
   nowMs: number,
 ): Alarm[] {
   if (!canBeChecked(source, entry)) return [];
@@ -36,13 +39,31 @@ export function advisoryAlarms(
     ...recordedFillingStorages(entry),
   ];
   const known = new Set(alarms.map(({ advisory }) => advisory?.id));
-  return found.flatMap((item) => {
+  const current = found.flatMap((item) => {
     if (known.has(item.id)) return [];
     known.add(item.id);
     const guests = guestsWithVmids({ source, entry }, item.vmids);
     // A guest can be deleted after the check.
     return guests.length === 0 && item.vmids.length > 0 ? [] : toAlarm(source, entry, item, guests);
   });
+  const unconfirmed = previous.filter(
+    (alarm) =>
+      alarm.advisory !== undefined && !known.has(alarm.advisory.id) && isUnconfirmed(source, entry, alarm),
+  );
+  return [...current, ...unconfirmed];
+}
+
+/** Whether an advisory about backups is absent only because a backup storage cannot be read. */
+function isUnconfirmed(source: AlarmSource, entry: ClusterEntry, { kind, guests }: Alarm): boolean {
+  if (kind !== 'noBackup' && kind !== 'backupsAtRisk') return false;
+  const isUnknown = (id: string): boolean => source.guest(id)?.backup?.health === 'unknown';
+  const isUnreachable = (id: string): boolean => {
+    const storage = source.storage(id);
+    return storage?.content.includes('backup') === true && storage.unresponsiveNodes.length > 0;
+  };
+  return (
+    guests.some(({ id }) => isUnknown(id)) && [...source.index(entry.id).ids.storage].some(isUnreachable)
+  );
 }
 
 function toAlarm(source: AlarmSource, entry: ClusterEntry, item: Advisory, guests: AlarmGuest[]): Alarm {

@@ -6,7 +6,7 @@ import {
   wereLossesChecked,
   wereStartsChecked,
 } from './commonProperties.ts';
-import type { AlarmInputs, AlarmKindDefinitions } from './kindDefinition.ts';
+import type { AlarmInputs, AlarmKindDefinition, AlarmKindDefinitions } from './kindDefinition.ts';
 import { remedy } from './kindDefinition.ts';
 
 const taskInputs: AlarmInputs = {
@@ -20,6 +20,18 @@ const taskInputs: AlarmInputs = {
     );
   },
 };
+
+const startCheck = {
+  area: 'guests',
+  outageRole: 'independent',
+  inputs: {
+    sections: ['status', 'resources'],
+    isKnown: (context, _recordId, _topic, vmids = []) => wereStartsChecked(context, vmids),
+  },
+  isRisk: true,
+  scope: 'guests',
+  notification: { kind: 'resource', settleMs: 30_000 },
+} as const satisfies Partial<AlarmKindDefinition>;
 
 /** The kinds of alarms about guests. */
 export const guestKinds = {
@@ -128,26 +140,28 @@ export const guestKinds = {
     isUrgentWarning: true,
     notification: { kind: 'resource', settleMs: 0 },
   },
+  guestDiskMissing: {
+    ...startCheck,
+    name: 'Disk missing',
+    description:
+      'A guest runs, starts at boot or is in HA, but a storage no longer lists one of its disks. One alarm names all such guests of the storage.',
+    severities: ['critical'],
+    remedy: remedy.command(
+      'Do not stop a running guest. Copy its data out, check that the storage is mounted, or restore a backup.',
+    ),
+    order: 229,
+    worsensInto: ['guestCannotStart', 'storageDisabled', 'guestStopped', 'resourceError'],
+  },
   guestCannotStart: {
+    ...startCheck,
     name: 'Guest cannot start',
     description:
-      'A guest runs, starts at boot or is in HA, but a storage, disk, image, script, bridge or mapped device in its configuration is missing. One alarm names all guests that need the same thing. A missing disk is critical.',
-    severities: ['warning', 'critical'],
-    remedy: remedy.operation(
-      'Eject the image, choose another bridge, or put back what is missing. Do not stop a guest whose disk is missing.',
-    ),
-    area: 'guests',
+      'A guest runs, starts at boot or is in HA, but a storage, image, script, bridge or mapped device in its configuration is missing, or it has more vCPUs than its node. One alarm names all guests that need the same thing.',
+    severities: ['warning'],
+    remedy: remedy.operation('Eject the image, choose another bridge, or put back what is missing.'),
     order: 231,
-    outageRole: 'independent',
-    worsensInto: ['guestCannotStart', 'storageDisabled', 'guestStopped', 'resourceError'],
-    inputs: {
-      sections: ['status', 'resources'],
-      isKnown: (context, _recordId, _topic, vmids = []) => wereStartsChecked(context, vmids),
-    },
-    isRisk: true,
     isUrgentWarning: true,
-    scope: 'guests',
-    notification: { kind: 'resource', settleMs: 30_000 },
+    worsensInto: ['guestCannotStart', 'storageDisabled', 'guestStopped', 'resourceError'],
   },
   guestPaused: {
     name: 'Guest paused',

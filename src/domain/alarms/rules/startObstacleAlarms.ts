@@ -1,5 +1,6 @@
 import { formatNameList } from '../../../base/format.ts';
 import { groupBy } from '../../../base/groupBy.ts';
+import type { Message } from '../../../base/messageCatalog.ts';
 import { shellLine } from '../../../base/shellLine.ts';
 import { joinSentences, plainText } from '../../../base/text.ts';
 import { storageOfVolume } from '../../../base/volumeId.ts';
@@ -18,19 +19,19 @@ import { startObstacleMessages as messages } from './startObstacleMessages.ts';
 /** The alarms about guests that run, start at boot or are in HA, but could not start. */
 
 interface BlockedGuest extends GuestObstacle {
-  readonly cause: Exclude<GuestObstacle['cause'], 'storageDisabled'>;
+  readonly cause: Exclude<GuestObstacle['cause'], 'storageDisabled' | 'storageInactive'>;
   readonly id: string;
   readonly guest: Guest;
 }
 
-/** Returns one alarm for each missing thing, on however many nodes. A disabled storage has its own alarm. */
+/** Returns one alarm for each missing thing, on however many nodes. A disabled or inactive storage has its own alarm. */
 export function startObstacleAlarms(input: AlarmContext): Alarm[] {
   const { source, entry } = input;
   const blocked = (entry.record.checks?.startObstacles ?? []).flatMap(({ guests, cause, ...obstacle }) =>
     guests.flatMap(({ vmid, key }): BlockedGuest[] => {
       const id = source.guestId(entry.id, vmid);
       const guest = source.guest(id);
-      return guest === undefined || cause === 'storageDisabled'
+      return guest === undefined || cause === 'storageDisabled' || cause === 'storageInactive'
         ? []
         : [{ ...obstacle, cause, key, id, guest }];
     }),
@@ -40,23 +41,37 @@ export function startObstacleAlarms(input: AlarmContext): Alarm[] {
 }
 
 /** HA recovers a guest without its local disks. The guest is then down, and the alarm about that has the right advice. */
-function isFailedRecovery({ entry }: AlarmContext, { cause, node, guest }: BlockedGuest): boolean {
+function isFailedRecovery(
+  { source, entry }: AlarmContext,
+  { cause, node, id, guest }: BlockedGuest,
+): boolean {
   if (cause !== 'disk' || node === null || guest.status === 'running' || guest.status === 'paused')
     return false;
+  const { requestState = null } = source.resource(source.resourceIdOf(id) ?? '') ?? {};
   return (
-    guest.haManaged === 'managed' ||
+    (guest.haManaged === 'managed' && requestState !== 'stopped' && requestState !== 'disabled') ||
     entry.record.failedStarts?.some(({ vmid }) => vmid === guest.vmid) === true
   );
 }
 
-/** Returns the name that an alarm is about. A storage that is not mounted loses all its disks at once. */
-function subjectOf({ cause, name }: BlockedGuest): string {
-  return cause === 'disk' ? storageOfVolume(name) : name;
+/** Returns the name that an alarm is about. A storage that is not mounted loses all its volumes at once. */
+function subjectOf({ cause, name, node }: Pick<BlockedGuest, 'cause' | 'name' | 'node'>): string {
+  if (cause === 'vcpus') return node ?? '';
+  return cause === 'disk' || cause === 'image' || cause === 'script' ? storageOfVolume(name) : name;
 }
 
-function topicOf(blocked: BlockedGuest): string {
+function topicOf(blocked: Pick<BlockedGuest, 'cause' | 'name' | 'node'>): string {
   // Spaces separate the parts of an ID.
   return `${blocked.cause}:${subjectOf(blocked).replace(/[% ]/g, encodeURIComponent)}`;
+}
+
+function describeCondition(first: BlockedGuest, group: readonly BlockedGuest[]): Message {
+  const { cause, name, detail = '' } = first;
+  const params = { name: plainText(subjectOf(first), 120), detail, count: group.length };
+  if (cause !== 'image' && cause !== 'script') return messages[cause].message(params);
+  return group.every((other) => other.name === name)
+    ? messages[cause].message({ name: plainText(name, 120) })
+    : messages[`${cause}s`].message(params);
 }
 
 function toAlarm(input: AlarmContext, topic: string, group: readonly BlockedGuest[]): Alarm | null {
@@ -64,7 +79,8 @@ function toAlarm(input: AlarmContext, topic: string, group: readonly BlockedGues
   const running = group.filter(({ guest }) => guest.status !== 'stopped');
   const first = running[0] ?? group[0];
   if (first === undefined) return null;
-  const { cause, detail = '' } = first;
+  const { cause } = first;
+  const kind = cause === 'disk' ? 'guestDiskMissing' : 'guestCannotStart';
   const guests = toAlarmGuests(
     source,
     group.map(({ id }) => id),
@@ -72,15 +88,11 @@ function toAlarm(input: AlarmContext, topic: string, group: readonly BlockedGues
   const others = guests.filter(({ id }) => id !== first.id).map(({ label }) => label);
   const describe = running.length > 0 ? messages.runningReason : messages.guestReason;
   return clusterAlarm(entry, {
-    kind: 'guestCannotStart',
-    id: alarmIdOf('guestCannotStart', entry.id, topic),
+    kind,
+    id: alarmIdOf(kind, entry.id, topic),
     tone: cause === 'disk' ? 'fail' : 'warn',
     icon: 'debug-disconnect',
-    condition: messages[cause].message({
-      name: plainText(subjectOf(first), 120),
-      detail,
-      count: group.length,
-    }),
+    condition: describeCondition(first, group),
     impact: messages.impact.message({ count: guests.length }),
     explanation: joinSentences(
       describe({
@@ -94,6 +106,11 @@ function toAlarm(input: AlarmContext, topic: string, group: readonly BlockedGues
         ? messages.runningDiskStep({ count: new Set(running.map(({ id }) => id)).size })
         : messages[`${cause}Step`](),
     guests,
+    ...(cause === 'disk' && {
+      explains: (['image', 'script'] as const).map((other) =>
+        alarmIdOf('guestCannotStart', entry.id, topicOf({ ...first, cause: other })),
+      ),
+    }),
     actions: [
       ...fixButtons(input, first),
       { label: alarmMessages.openGuest(), action: { kind: 'open', id: first.id } },
@@ -106,7 +123,7 @@ function fixButtons(
   { source, entry }: AlarmContext,
   { cause, name, key, id, guest }: BlockedGuest,
 ): ActionButton[] {
-  const edit = (label: string, setting: 'iso' | 'network'): ActionButton[] => [
+  const edit = (label: string, setting: 'iso' | 'network' | 'cpu'): ActionButton[] => [
     { label, action: { kind: 'editGuest', setting, ids: [id], disk: key } },
   ];
   const command = (line: string | null, label?: string, advice?: string): ActionButton[] =>
@@ -116,6 +133,8 @@ function fixButtons(
       return edit(messages.eject(), 'iso');
     case 'bridge':
       return edit(messages.chooseBridge(), 'network');
+    case 'vcpus':
+      return edit(messages.resize(), 'cpu');
     case 'storageMissing':
       return command('pvesm status');
     case 'disk':

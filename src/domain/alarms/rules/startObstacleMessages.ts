@@ -6,7 +6,10 @@ export const startObstacleMessages = defineMessages('startAlarm', {
   storageContent: 'Storage {name} does not allow {detail}',
   disk: '{count:Disk|Disks} missing on {name}',
   image: 'Image {name} missing',
+  images: 'Images missing on {name}',
   script: 'Script {name} missing',
+  scripts: 'Scripts missing on {name}',
+  vcpus: 'More vCPUs than {name} has',
   bridge: 'Bridge {name} missing',
   mapping: 'Mapped device {name} unavailable',
   unknown: '{name} missing',
@@ -29,11 +32,13 @@ export const startObstacleMessages = defineMessages('startAlarm', {
     "Create the bridge and apply the node's network configuration, or choose another bridge. If it is defined outside /etc/network/interfaces, the alarm ends when a guest has started with it.",
   mappingStep:
     'Connect the device, correct the mapping in Proxmox (Datacenter > Resource Mappings), or remove it from the guest.',
+  vcpusStep: 'Reduce the number of vCPUs, or move the guest to a node with more CPUs.',
   unknownStep: "Correct the guest's configuration in Proxmox.",
 
   eject: 'Eject Image…',
+  resize: 'Change CPUs…',
   chooseBridge: 'Choose Bridge…',
   findOpenDisk: 'Find Open Disk…',
   openDiskAdvice:
-    'Each line is a deleted file that the VM still has open. To keep it, pause the VM, and copy /proc/PID/fd/NUMBER to the listed path with cp --sparse=always. Then stop the VM without resuming it, and start it.',
+    'Each line is a deleted file that the VM still has open. To keep it, pause the VM, and copy /proc/PID/fd/NUMBER to the listed path with cp --sparse=always. Only when that copy is complete, stop the VM without resuming it, and start it.',
 });

@@ -25,9 +25,10 @@ import { findRequiredRequest } from '../../operations/replicaRequest.ts';
 import { sortForRun } from '../../operations/runOrder.ts';
 import {
   checkAllSteps,
+  checkForWarnings,
   confirmsWithNotes,
-  readBackupWarnings,
   readStepNotes,
+  warningsOf,
 } from '../../operations/stepNotes.ts';
 import { withHaSteps } from '../../operations/withHaSteps.ts';
 import { submitRequest } from '../approvals/submitRequest.ts';
@@ -202,7 +203,8 @@ async function promptForSteps(
     () => readStepNotes(active.intent, access.cluster, steps, review?.results),
     connection.name,
   );
-  const warnings = await readBackupWarnings(active.intent, access.cluster, steps);
+  const checks = review?.results ?? (await checkForWarnings(active.intent, access.cluster, steps));
+  const warnings = warningsOf(steps, checks);
   const confirmation = operationConfirmation(
     operation,
     guests,
@@ -221,7 +223,7 @@ async function promptForSteps(
     },
   );
   if (confirmation === null) return steps;
-  await preflightSteps(access, title, steps, review?.results);
+  await preflightSteps(access, title, steps, checks);
   return (await context.host.confirm(confirmation)) ? (withHa?.steps ?? steps) : null;
 }
 

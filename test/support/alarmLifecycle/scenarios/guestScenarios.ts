@@ -2,6 +2,7 @@ import type { guestKinds } from '../../../../src/domain/alarms/kinds/guestKinds.
 import { sendDestroy } from '../../../../src/pve/pveClient.ts';
 import { attachBackups, reinstall } from '../../../../src/simulator/world/disasters.ts';
 import { moveGuest } from '../../../../src/simulator/world/model.ts';
+import type { Volume } from '../../../../src/simulator/world/volumes.ts';
 import { enableAllWrites, recover } from '../../recovery/recover.ts';
 import type { ScenariosOf, Step } from '../scenario.ts';
 import {
@@ -37,6 +38,8 @@ const deleteImage =
   (volid: string): Step =>
   ({ operatorApi, nodes }) =>
     operatorApi[sendDestroy](`/nodes/${nodes[0]}/storage/nas/content/${encodeURIComponent(volid)}`);
+
+let deletedDisks: Volume[] = [];
 
 const failSnapshot = endTask(101, 'qmsnapshot', 'out of space');
 const failMigration = endTask(101, 'qmigrate', 'migration aborted');
@@ -127,6 +130,21 @@ export const guestScenarios: ScenariosOf<typeof guestKinds> = {
     move: renameAndMigrate(101),
     recovery: skipTime(30 * minuteMs),
     restageAfterMs: 20 * minuteMs,
+  },
+  guestDiskMissing: {
+    ...aboutVm,
+    harmless: deleteImage(image),
+    fault: [
+      ({ actualState: { volumes } }) => {
+        deletedDisks = volumes.listByGuest(101).filter(({ content }) => content === 'images');
+        for (const volume of deletedDisks) volumes.free(volume);
+      },
+      (site) => site.refresh(),
+    ],
+    evidence: ['storageContent', 'guestConfig'],
+    recovery: ({ actualState: { volumes } }) => {
+      for (const volume of deletedDisks) volumes.put(volume);
+    },
   },
   guestCannotStart: {
     ...aboutVm,

@@ -15,6 +15,7 @@ import {
   powerOff,
   restartAggregator,
   setBackupJob,
+  setReachable,
   skipTime,
   wait,
 } from '../../../support/alarmLifecycle/steps.ts';
@@ -62,6 +63,14 @@ describe('advisories', () => {
       assert.deepEqual(streamed, ['noBackupJob']);
       assert.ok(!site.sent.some(({ incident }) => incident.alarm.advisory !== undefined));
       assert.partialDeepStrictEqual(await summary(), { health: 'needsAttention', headline: null });
+    });
+
+    it('keep their row while the backup storage cannot be read', async () => {
+      await perform(site, [setReachable('pbs', false), ...refresh, wait(minuteMs)]);
+      assert.deepEqual(
+        (await find('noBackup'))?.guests.map(({ vmid }) => vmid),
+        [101],
+      );
     });
 
     it('keep a row until a job exists, although the guest has got a backup', async () => {

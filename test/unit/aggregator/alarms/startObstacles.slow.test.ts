@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import type * as z from 'zod';
 import { operationRoutes } from '../../../../src/contract/operate/operationRoutes.ts';
+import { queryRoutes } from '../../../../src/contract/queryRoutes.ts';
 import type { RollingPreview } from '../../../../src/contract/rolling/rollingPreview.ts';
 import { routes } from '../../../../src/contract/routes.ts';
 import { obstacleMessages } from '../../../../src/ha/localResources/obstacleMessages.ts';
@@ -17,6 +18,7 @@ import {
   minuteMs,
   operate,
   setGuest,
+  setReachable,
   wait,
 } from '../../../support/alarmLifecycle/steps.ts';
 import { clusterKey as cluster } from '../../../support/alarmSimulation/simulatedCluster.ts';
@@ -81,10 +83,10 @@ describe('a guest that could not start again', function () {
     await site.refresh();
     await site.run(minuteMs);
   }
-  const reported = (kind = 'guestCannotStart') =>
+  const reported = (kinds = ['guestCannotStart', 'guestDiskMissing']) =>
     site.aggregator.alarms
       .all()
-      .filter((alarm) => alarm.kind === kind)
+      .filter((alarm) => kinds.includes(alarm.kind))
       .map(({ id, severity, guests }) => [
         id.split(' ')[2]?.split(':')[0],
         severity,
@@ -94,6 +96,11 @@ describe('a guest that could not start again', function () {
     { path, reply }: { path: string; reply: Reply },
     body?: object,
   ) => parseResponse(reply, await site.request(body === undefined ? 'GET' : 'POST', path, body));
+  const okToStop = (node = '') =>
+    ask({
+      ...queryRoutes.okToStop,
+      path: `/fleet/clusters/${cluster}/nodes/${node}/ok-to-stop?ignoreGuests=true`,
+    });
   async function check(verb: string, subject: object, options = {}) {
     await enableWrites(site);
     const steps = [{ verb, ...subject, options }];
@@ -152,6 +159,18 @@ describe('a guest that could not start again', function () {
       (current) => Object.assign(current.storage('nas'), { content: 'images,rootdir' }),
       ['storageContent', 'warning', [101]],
       'storage_content',
+    ],
+    'a storage that no longer allows containers': [
+      [],
+      (current) => Object.assign(current.storage('nas'), { content: 'images,iso' }),
+      ['storageContent', 'warning', [103]],
+      'storage_content',
+    ],
+    'a pending change to more vCPUs than the node has': [
+      [],
+      [(current) => current.guest(101).pending.set('cores', '512'), operate(101, 'config', { tags: 'a' })],
+      ['vcpus', 'warning', [101]],
+      'too_many_vcpus',
     ],
   };
   for (const [title, [prepare, fault, alarm, reason]] of Object.entries(faults))
@@ -226,6 +245,51 @@ describe('a guest that could not start again', function () {
     assert.deepEqual(reported(), [['image', 'warning', [101]]]);
   });
 
+  it('has one alarm for the images of a storage, and one message if its disks are gone too', async () => {
+    const other = 'nas:iso/windows-server-2025.iso';
+    await watch([insertImage(101), set(102, 'ide2', `${other},media=cdrom`)]);
+    await change([remove(image), remove(other), removeDisk(100)]);
+    assert.deepEqual(reported(), [
+      ['disk', 'critical', [100]],
+      ['image', 'warning', [101, 102]],
+    ]);
+    const [disk, images] = site.aggregator.alarms.all();
+    assert.ok(disk?.explains?.includes(images?.id ?? ''));
+  });
+
+  it('is reported for a removed storage although it has a hookscript', async () => {
+    const local = 'local:snippets/hook.sh';
+    await watch(set(101, 'hookscript', local));
+    await change(deleteStorage('nas'));
+    assert.deepEqual(reported(), [['storageMissing', 'warning', [100, 101, 102, 103, 104, 105]]]);
+  });
+
+  it('is reported for a local disk while HA keeps it stopped', async () => {
+    await watch([], { ha: 1, storage: 'local-lvm' });
+    await perform(site, [operate(100, 'status/shutdown'), wait(minuteMs)]);
+    await change(removeDisk(100));
+    assert.deepEqual(reported(), [['disk', 'critical', [100]]]);
+  });
+
+  it('is not rebooted after the last disk of its storage was deleted, before any alarm', async () => {
+    await watch([]);
+    await perform(site, [100, 101, 102, 103, 104, 105].map(removeDisk));
+    assert.equal((await check('reboot', { vmid: 101 })).reason, 'disk_missing');
+  });
+
+  it('is not rebooted while the storage of its image is offline, before the resource list shows that', async () => {
+    await watch(insertImage(101), { storage: 'local-zfs', spec: { storages: [localZfs, nfs] } });
+    await perform(site, [
+      setReachable('nas', false),
+      editRows('resources', ({ type }) => (type === 'storage' ? { status: 'available' } : {})),
+    ]);
+    assert.equal((await check('reboot', { vmid: 101 })).reason, 'storage_unavailable');
+    assert.match(
+      (await check('shutdown', { vmid: 101 })).notes?.[0] ?? '',
+      messagePattern(obstacleMessages.storageInactive, {}),
+    );
+  });
+
   it('is reported for an image with a token that only watches', async () => {
     await watch([insertImage(101), onlyAudit('SDN.Audit'), remove(image)]);
     assert.deepEqual(reported(), [['image', 'warning', [101]]]);
@@ -253,7 +317,7 @@ describe('a guest that could not start again', function () {
   it('is part of the alarm about a disabled storage that holds only its image', async () => {
     await watch([insertImage(101)], { storage: 'local-zfs', spec: { storages: [localZfs, nfs] } });
     await change((current) => Object.assign(current.storage('nas').configuration, { disable: 1 }));
-    assert.deepEqual([reported(), reported('storageDisabled').map((alarm) => alarm[2])], [[], [[101]]]);
+    assert.deepEqual([reported(), reported(['storageDisabled']).map((alarm) => alarm[2])], [[], [[101]]]);
   });
 
   it('is no longer reported once it has started with a bridge that Proxmox does not list', async () => {
@@ -269,16 +333,22 @@ describe('a guest that could not start again', function () {
     assert.deepEqual(reported(), []);
   });
 
-  it('is predicted to stay down when its node fails, without waiting for the next check', async () => {
-    await watch(insertImage(100), { ha: 1 });
-    const predict = async () =>
-      (await ask(routes.whatIf, { cluster, nodes: [site.nodes[0]] })).resources.find(
-        ({ sid }) => sid === 'vm:100',
-      )?.outcome;
-    assert.equal(await predict(), 'recovers');
-    await perform(site, [remove(image), wait(35_000)]);
-    assert.equal(await predict(), 'fails');
-  });
+  const lateFaults: Record<string, [prepare: Step, fault: Step]> = {
+    'its image is deleted': [insertImage(100), remove(image)],
+    'its disk is deleted': [[], removeDisk(100)],
+    'an edit in Proxmox names a missing image': [remove(image), insertImage(100)],
+  };
+  for (const [title, [prepare, fault]] of Object.entries(lateFaults))
+    it(`is predicted to stay down when its node fails, as soon as ${title}`, async () => {
+      await watch(prepare, { ha: 1 });
+      const predict = async () =>
+        (await ask(routes.whatIf, { cluster, nodes: [site.nodes[0]] })).resources.find(
+          ({ sid }) => sid === 'vm:100',
+        )?.outcome;
+      assert.equal(await predict(), 'recovers');
+      await perform(site, [fault, wait(35_000)]);
+      assert.equal(await predict(), 'fails');
+    });
 
   it('is not shut down by a drain or a rolling update while its disk is missing', async () => {
     await watch([]);
@@ -307,6 +377,16 @@ describe('a guest that could not start again', function () {
     assert.equal(readiness.verdict, 'blocked');
     assert.match(readiness.reasons[0] ?? '', warning);
     assert.match((await check('reboot_node', { node })).notes?.[0] ?? '', warning);
+    const stop = await okToStop(node);
+    assert.equal(stop.verdict, 'unsafe');
+    assert.match(stop.reasons[0] ?? '', warning);
+  });
+
+  it('is named by ok-to-stop, which still allows the shutdown if only its image is missing', async () => {
+    await watch(insertImage(100));
+    await perform(site, remove(image));
+    const { verdict, warnings = [] } = await okToStop(site.nodes[0]);
+    assert.deepEqual([verdict, warnings.length], ['safe', 1]);
   });
 
   it('is not read again and again while a migration has left it locked', async () => {

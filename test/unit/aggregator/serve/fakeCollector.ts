@@ -119,6 +119,10 @@ export class FakeCollector implements FleetCollector {
     };
   }
 
+  hasListedVolumes(): boolean {
+    return false;
+  }
+
   records(clusterKey: string): FleetRecords | null {
     return this.recordsByCluster.get(clusterKey) ?? null;
   }

@@ -10,7 +10,7 @@ export const outageMessages = defineMessages('nodeOutage', {
   notAccepted: 'The step was sent despite this risk: {risks}',
   checkOutdated: 'The step was delayed after its safety check, so it was not sent. Try again.',
   startAtBoot:
-    '{guests} {count:is|are} stopped, but will start when {node} boots. To prevent this, turn off "Start at boot".',
+    '{guests} {count:is|are} stopped, but set to start when {node} boots. To prevent this, turn off "Start at boot".',
   mayStartAtBoot: 'Cannot determine whether {guests} will start when {node} boots.',
   stoppedGuestsFailOver:
     'If {node} is down for more than a minute, HA will assign {guests} to another node without moving any local disks. To prevent this, enable maintenance mode first.',

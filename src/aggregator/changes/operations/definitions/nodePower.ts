@@ -14,7 +14,7 @@ import {
 } from '../../guards/nodes/stoppedGuests.ts';
 import { ownGuestBlocker } from '../../guards/ownGuest.ts';
 import { preflightMessages } from '../../preflight/preflightMessages.ts';
-import { stopWarnings } from '../../preflight/stopWarnings.ts';
+import { readRunningGuests, stopWarnings } from '../../preflight/stopWarnings.ts';
 import type { GuestFacts } from '../../probe/clusterFacts.ts';
 import { ClusterProbe } from '../../probe/clusterProbe.ts';
 import { readHaOptions } from '../../probe/haOptions.ts';
@@ -60,9 +60,7 @@ function powerOff(
       );
       const failsOver = !isInMaintenance && failoverPolicies.includes(options?.shutdownPolicy ?? '');
       const displaced = failsOver ? stoppedHaGuests(facts, node) : [];
-      const running = [...facts.guests.values()]
-        .filter((guest) => guest.node === node && guest.status !== 'stopped')
-        .map((guest) => ({ ...guest, node }));
+      const running = await readRunningGuests(probe, node);
       return [
         ...(await stopWarnings(probe, running)).map(({ text }) => text),
         ...(await ownNodeNotes(api, running)),
