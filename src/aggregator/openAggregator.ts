@@ -25,6 +25,7 @@ import { readLostVmids } from './collect/details/lostVmids.ts';
 import { readStorageConditions } from './collect/details/storageConditions.ts';
 import { createFleetCollector, type MutableFleetCollector } from './collect/fleetCollector.ts';
 import type { HistoryRecorder } from './collect/history/historyRecorder.ts';
+import type { StartMonitor } from './collect/startability/startEvidence.ts';
 import { CertificateWatch } from './config/certificateWatch.ts';
 import { ClusterSet } from './config/clusterSet.ts';
 import { type ResolvedConfig, secretsOf } from './config/config.ts';
@@ -126,7 +127,7 @@ export async function openAggregator(input: OpenAggregatorOptions): Promise<Open
       readStorageConditions: (): Promise<GuestConditions> => readStorageConditions(collector, key),
       knownReplication: (): ClusterReplication | undefined =>
         collector.records(key)?.clusters[0]?.replication,
-      hasListedVolumes: (storage, content): boolean => collector.hasListedVolumes(key, storage, content),
+      startMonitor: (): StartMonitor | undefined => collector.startMonitor(key),
       knownHardware: (): FleetRecords | null => collector.records(key),
       async isPrunedByServer(storage: string): Promise<boolean | null> {
         await backups.sources.servers.ensureCurrent(config.callDeadlineMs);

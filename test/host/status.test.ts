@@ -3,7 +3,6 @@ import * as vscode from 'vscode';
 import { alarmStatusMessages } from '../../src/domain/alarms/alarmMessages.ts';
 import { quorumAlarmMessages } from '../../src/domain/alarms/rules/quorumAlarmMessages.ts';
 import { quorumStateMessages } from '../../src/domain/states/quorumStateMessages.ts';
-import { summaryMessages } from '../../src/domain/summary/summaryMessages.ts';
 import type { TestApi } from '../../src/extension/extension.ts';
 import { hostMessages } from '../../src/ui/host/hostMessages.ts';
 import { statusBarMessages } from '../../src/ui/quorum/statusBarMessages.ts';
@@ -51,7 +50,7 @@ describe('the status bar item in a real extension host', () => {
       [],
     );
     // The simulated guests have no backups.
-    await waitForText(startsWith(`$(shield) ${quorateText(3, 1)} · ${summaryMessages.needsAttention()}`));
+    await waitForText(startsWith(`$(warning) ${quorateText(3, 1)} · `));
   });
 
   it('has a name, an accessible label, a tooltip table and a command', () => {
@@ -103,7 +102,7 @@ describe('the status bar item in a real extension host', () => {
     simulator.faults.get('lab')?.set({ kind: 'none' });
     await simulator.updateListeners();
     await parts.services.registry.active.get('status')?.connection.refresh();
-    await waitForText(startsWith(`$(shield) ${quorateText(3)}`));
+    await waitForText(startsWith(`$(warning) ${quorateText(3)}`));
   });
 
   it('turns red without quorum, and stays red after acknowledgment', async () => {

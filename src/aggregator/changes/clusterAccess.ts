@@ -7,7 +7,7 @@ import type { ActiveMigration } from '../../ha/prediction/checkOutage.ts';
 import type { PveDeleteClient, PveParams } from '../../pve/pveClient.ts';
 import type { SavedCluster, VanishedGuests } from '../collect/backups/backupInventory.ts';
 import type { StoredEvidence } from '../collect/backups/storedEvidence.ts';
-import type { ListedStorage, NeededContent } from '../collect/startability/startEvidence.ts';
+import type { StartMonitor } from '../collect/startability/startEvidence.ts';
 import type { ApprovalRequestRecord } from '../store/repositories/approvalRequestRepository.ts';
 import type { RecoveredGuest } from '../store/repositories/recoveryRepository.ts';
 
@@ -81,8 +81,8 @@ export interface ClusterApi {
   readLostVmids?(): Promise<readonly number[]>;
   /** Returns the replication as last polled, with the failovers that Proxmox does not record. */
   knownReplication?(): ClusterReplication | undefined;
-  /** Returns whether monitoring has seen a volume of a type on a storage. An empty list then means a deletion. */
-  hasListedVolumes?(storage: ListedStorage, content: NeededContent): boolean;
+  /** Returns the monitoring of the guests' starts. */
+  startMonitor?(): StartMonitor | undefined;
   /** Returns whether the backup server behind a storage has a prune job for it; `null` if that is unknown. */
   isPrunedByServer?(storage: string): Promise<boolean | null>;
   /** Returns the nodes and storages as last polled. */

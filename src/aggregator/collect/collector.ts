@@ -10,7 +10,7 @@ import type { LoadTimeframe } from '../../contract/model/loadTimeframe.ts';
 import type { PveList, PveListName } from '../../pve/clusterLists.ts';
 import type { ClusterApiClient } from './clusterApiClient.ts';
 import type { GuestConfigCache } from './guestConfigs/guestConfigCache.ts';
-import type { ListedStorage, NeededContent } from './startability/startEvidence.ts';
+import type { StartMonitor } from './startability/startEvidence.ts';
 
 /** The interfaces through which the HTTP routes and the timeline read cluster data. `collect/` implements them. */
 
@@ -82,8 +82,8 @@ export interface FleetCollector extends Disposable {
   snapshot(): FleetSnapshot;
   /** Returns the records of one cluster, or `null` for an unknown key. Records are immutable. */
   records(clusterKey: string): FleetRecords | null;
-  /** Returns whether a volume of a type has been seen on a storage since the aggregator started. */
-  hasListedVolumes(clusterKey: string, storage: ListedStorage, content: NeededContent): boolean;
+  /** Returns the monitoring of a cluster's starts, or `undefined` for an unknown key. */
+  startMonitor(clusterKey: string): StartMonitor | undefined;
   /** Fires once per change. `seq` increases by one each time. */
   readonly onDidChange: Event<FleetDelta>;
   /**

@@ -222,8 +222,7 @@ export function createFleetCollector(options: FleetCollectorOptions): MutableFle
     onDidChangePolling: pollingChanged.event,
     snapshot,
     records: (clusterKey) => findEntry(clusterKey)?.collector.records ?? null,
-    hasListedVolumes: (clusterKey, storage, content) =>
-      findEntry(clusterKey)?.collector.startability.hasListed(storage, content) === true,
+    startMonitor: (clusterKey) => findEntry(clusterKey)?.collector.startability,
     onDidChange: changed.event,
     watch(watchOptions) {
       const handles = [

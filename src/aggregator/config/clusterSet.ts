@@ -20,7 +20,7 @@ type StoreAccess = (
   | 'readLostVmids'
   | 'knownReplication'
   | 'knownHardware'
-  | 'hasListedVolumes'
+  | 'startMonitor'
   | 'readFleetMacs'
   | 'readMonitoredClusters'
   | 'readClaimedMacs'

@@ -45,8 +45,8 @@ export async function readStepNotes(
   return [...new Set(lines.map((line) => plainText(line, 600)))];
 }
 
-/** The operations that ask for no confirmation of their own accord, but whose notes the user must see. */
-const warnedOperations = ['backup', 'shutdown', 'stop', 'reboot'];
+/** The operations that can stop a guest. The user must see their notes, even if they are not confirmed otherwise. */
+const warnedOperations = ['backup', 'shutdown', 'stop', 'reboot', 'set_ha_state'];
 
 /** Returns whether the notes of an operation are warnings, such as that a guest could not start again. */
 export function hasWarningNotes(operation: string): boolean {

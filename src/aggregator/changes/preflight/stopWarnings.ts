@@ -1,5 +1,6 @@
 import { forEachBounded } from '../../../base/forEachBounded.ts';
 import { guestLabel } from '../../../contract/guestName.ts';
+import { obstaclesByGuest } from '../../../contract/model/guests/startObstacle.ts';
 import { describeStop, losesDataAtStop } from '../../../ha/localResources/checkObstacles.ts';
 import { orNull } from '../../../http/orNull.ts';
 import type { GuestAddress } from '../../../pve/api/paths.ts';
@@ -23,7 +24,8 @@ export async function stopWarnings(
 ): Promise<StopWarning[]> {
   const warnings: StopWarning[] = [];
   await forEachBounded(guests, maxConcurrentReads, async (guest) => {
-    const { certain = [] } = (await orNull(readObstacles(probe, guest, { isRunning: true }))) ?? {};
+    const live = await orNull(readObstacles(probe, guest, { isRunning: true }));
+    const certain = live?.certain ?? obstaclesByGuest(await probe.reportedObstacles()).get(guest.vmid) ?? [];
     const text = describeStop(guestLabel(guest), certain);
     if (text !== null) warnings.push({ vmid: guest.vmid, text, losesData: losesDataAtStop(certain) });
   });

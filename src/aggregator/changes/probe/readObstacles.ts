@@ -1,3 +1,4 @@
+import { storageOfVolume } from '../../../base/volumeId.ts';
 import { type GuestObstacle, obstaclesByGuest } from '../../../contract/model/guests/startObstacle.ts';
 import type { GuestAddress } from '../../../pve/api/paths.ts';
 import { parseStartNeeds, type StartNeed } from '../../../pve/startNeeds.ts';
@@ -31,6 +32,8 @@ export async function readObstacles(
     parseStartNeeds(kind, config ?? (await probe.rawGuestConfig(node, kind, vmid, false))) ?? {};
   const { storages, nodes } = await probe.facts();
   const read = probe.startEvidence.reader();
+  const monitor = probe.api.startMonitor?.();
+  const known = obstaclesByGuest(await probe.reportedObstacles()).get(vmid) ?? [];
   const { obstacles } = await findObstacles({
     guest,
     needs: needs.filter(includes),
@@ -39,11 +42,21 @@ export async function readObstacles(
     read: {
       ...read,
       hasListed: (storage, content) =>
-        read.hasListed(storage, content) || probe.api.hasListedVolumes?.(storage, content) === true,
+        read.hasListed(storage, content) || monitor?.hasListed(storage, content) === true,
     },
     isStorageActive: (storage) => probe.isStorageActive(node, storage),
-    known: obstaclesByGuest(await probe.reportedObstacles()).get(vmid) ?? [],
+    known,
   });
+  // Monitoring lists a disk that may be asleep only every few hours.
+  const unreported = obstacles.filter(
+    ({ cause, name }) =>
+      ['disk', 'image', 'script'].includes(cause) && !known.some((other) => other.name === name),
+  );
+  if (unreported.length > 0)
+    monitor?.recheck(
+      vmid,
+      unreported.map(({ name }) => storageOfVolume(name)),
+    );
   const possible = obstacles.filter((obstacle) => mayHookResolve(obstacle, needs, isRunning));
   return { certain: obstacles.filter((obstacle) => !possible.includes(obstacle)), possible };
 }

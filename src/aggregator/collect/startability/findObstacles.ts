@@ -79,7 +79,12 @@ export function mayHookResolve(
   isRunning: boolean,
 ): boolean {
   // Cloud-init snippets are read before the hookscript runs.
-  if (cause === 'script' || key === 'hookscript' || !needs.some((need) => need.key === 'hookscript'))
+  if (
+    cause === 'script' ||
+    cause === 'vcpus' ||
+    key === 'hookscript' ||
+    !needs.some((need) => need.key === 'hookscript')
+  )
     return false;
   return !(isRunning && (cause === 'disk' || cause === 'image' || cause === 'storageMissing'));
 }

@@ -13,6 +13,7 @@ export const savedObstaclesSchema = z.object({
   startObstacles: z.array(startObstacleSchema).catch([]),
   obstaclesSinceMs: z.record(z.string(), z.number()).catch({}),
   workingBridges: z.array(z.string()).catch([]),
+  nonEmptyListings: z.array(z.string()).catch([]),
 });
 export type SavedObstacles = z.infer<typeof savedObstaclesSchema>;
 
@@ -72,7 +73,7 @@ export class ObstacleLedger {
     return !deepEqual(before, this.reported);
   }
 
-  save(): SavedObstacles {
+  save(): Omit<SavedObstacles, 'nonEmptyListings'> {
     return {
       startObstacles: this.#grouped,
       obstaclesSinceMs: this.#sinceMs,

@@ -22,6 +22,14 @@ export interface ListedStorage {
 /** The content types that hold what a guest needs. */
 export type NeededContent = 'images' | 'rootdir' | 'iso' | 'snippets';
 
+/** What monitoring and the checks of changes tell each other. */
+export interface StartMonitor {
+  /** Returns whether a volume of a type has been seen on a storage. An empty list then means a deletion. */
+  hasListed(storage: ListedStorage, content: NeededContent): boolean;
+  /** Checks a guest again, with new lists of these storages. */
+  recheck(vmid: number, storages: readonly string[]): void;
+}
+
 /** One request and its result. */
 export interface EvidenceRead {
   /** Set for the volumes of a storage. */
@@ -131,6 +139,15 @@ export class StartEvidence {
   /** Returns whether any listing of this content has had a volume. */
   hasListed(storage: ListedStorage, content: NeededContent): boolean {
     return this.#listedSomething.has(listingKey(storage, content));
+  }
+
+  /** Returns the listings that have had a volume, for {@link restoreListed}. */
+  saveListed(): string[] {
+    return [...this.#listedSomething].sort();
+  }
+
+  restoreListed(keys: readonly string[]): void {
+    for (const key of keys) this.#listedSomething.add(key);
   }
 
   #mayFilter(key: string): boolean {

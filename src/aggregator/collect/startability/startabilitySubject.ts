@@ -19,7 +19,13 @@ import { isListOfFiles, maxAgeOf, maySleep, recheckMs } from './evidenceAge.ts';
 import { findObstacles, mayHookResolve, type SearchResult } from './findObstacles.ts';
 import { GuestNeeds, isBeingChanged } from './guestNeeds.ts';
 import { ObstacleLedger, type SavedObstacles } from './obstacleLedger.ts';
-import { type EvidenceRead, type ListedStorage, type NeededContent, StartEvidence } from './startEvidence.ts';
+import {
+  type EvidenceRead,
+  type ListedStorage,
+  type NeededContent,
+  StartEvidence,
+  type StartMonitor,
+} from './startEvidence.ts';
 import { StorageChanges } from './storageChanges.ts';
 
 const passIntervalMs = 15_000;
@@ -33,7 +39,7 @@ interface Evaluation extends SearchResult {
 }
 
 /** Finds the guests that run, start at boot or are in HA, but could not start on their node. */
-export class StartabilitySubject implements Subject<SavedObstacles>, BackgroundCheck {
+export class StartabilitySubject implements Subject<SavedObstacles>, BackgroundCheck, StartMonitor {
   readonly checks: readonly BackgroundCheck[];
   readonly needs: GuestNeeds;
   readonly #context: SubjectContext;
@@ -75,9 +81,14 @@ export class StartabilitySubject implements Subject<SavedObstacles>, BackgroundC
     return this.#gaps;
   }
 
-  /** See {@link StartEvidence.hasListed}. */
   hasListed(storage: ListedStorage, content: NeededContent): boolean {
     return this.#evidence.hasListed(storage, content);
+  }
+
+  recheck(vmid: number, storages: readonly string[]): void {
+    this.#expire(({ listing }) => listing === undefined || storages.includes(listing.storage.storage));
+    this.needs.invalidate([vmid]);
+    this.#nextPassMs = Number.NEGATIVE_INFINITY;
   }
 
   /**
@@ -111,11 +122,12 @@ export class StartabilitySubject implements Subject<SavedObstacles>, BackgroundC
   }
 
   save(): SavedObstacles {
-    return this.#ledger.save();
+    return { ...this.#ledger.save(), nonEmptyListings: this.#evidence.saveListed() };
   }
 
   restore(saved: SavedObstacles): void {
     this.#ledger.restore(saved);
+    this.#evidence.restoreListed(saved.nonEmptyListings);
   }
 
   #startPass(requested: readonly number[], isPrediction = false): Promise<void> {

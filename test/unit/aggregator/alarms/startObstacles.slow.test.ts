@@ -5,6 +5,7 @@ import { queryRoutes } from '../../../../src/contract/queryRoutes.ts';
 import type { RollingPreview } from '../../../../src/contract/rolling/rollingPreview.ts';
 import { routes } from '../../../../src/contract/routes.ts';
 import { obstacleMessages } from '../../../../src/ha/localResources/obstacleMessages.ts';
+import { HttpFailure } from '../../../../src/http/httpFailure.ts';
 import { sendDestroy } from '../../../../src/pve/pveClient.ts';
 import { localZfs, nfs } from '../../../../src/simulator/world/defaultWorld/commonSpecs.ts';
 import { enableWrites } from '../../../support/alarmLifecycle/contradictions.ts';
@@ -17,6 +18,7 @@ import {
   hourMs,
   minuteMs,
   operate,
+  restartAggregator,
   setGuest,
   setReachable,
   wait,
@@ -288,6 +290,56 @@ describe('a guest that could not start again', function () {
       (await check('shutdown', { vmid: 101 })).notes?.[0] ?? '',
       messagePattern(obstacleMessages.storageInactive, {}),
     );
+  });
+
+  it('is reported once a preview has found its disk missing, which may be asleep', async () => {
+    const data = { ...localLvm, storage: 'local-lvm', type: 'dir', configuration: { path: '/mnt/data' } };
+    await watch([], { nodes: 1, storage: 'local-lvm', spec: { storages: [data] } });
+    await site.run(minuteMs);
+    // An open file still uses its space, so the storage's usage shows nothing.
+    await perform(site, [
+      editRows('storageContent', ({ volid }) => ({
+        volid: String(volid).replace('vm-101-disk-0', 'vm-101-disk-7'),
+      })),
+      wait(minuteMs),
+    ]);
+    assert.deepEqual(reported(), []);
+    assert.equal((await check('reboot', { vmid: 101 })).reason, 'disk_missing');
+    await site.run(minuteMs);
+    assert.equal(reported()[0]?.[0], 'disk');
+  });
+
+  it('is reported if the last disk of its storage was deleted while the aggregator was off', async () => {
+    await watch([]);
+    await perform(site, [wait(minuteMs), [100, 101, 102, 103, 104, 105].map(removeDisk), restartAggregator]);
+    await site.run(2 * minuteMs);
+    assert.deepEqual(reported(), [['disk', 'critical', [100, 101, 102, 103, 104, 105]]]);
+  });
+
+  it('is not stopped by a backup or through HA without a word', async () => {
+    await watch(insertImage(102), { ha: 1 });
+    await change([removeDisk(100), removeDisk(101), remove(image)]);
+    const backUp = (vmid: number, mode: string) => check('backup', { vmid }, { storage: 'pbs', mode });
+    assert.equal((await backUp(101, 'stop')).reason, 'disk_missing');
+    assert.match(
+      (await backUp(102, 'stop')).notes?.[0] ?? '',
+      messagePattern(obstacleMessages.wouldStayDown, {}),
+    );
+    assert.deepEqual((await backUp(102, 'snapshot')).notes ?? [], []);
+    for (const state of ['stopped', 'disabled'])
+      assert.match(
+        (await check('set_ha_state', { vmid: 100 }, { state })).notes?.[0] ?? '',
+        messagePattern(obstacleMessages.stopLosesData, {}),
+      );
+  });
+
+  it('keeps its node from being stopped while its configuration cannot be read', async () => {
+    await watch([]);
+    await change(removeDisk(100));
+    site.responseEdits.set('guestConfig', () => {
+      throw new HttpFailure('timeout', 'the node', 'The node did not respond.');
+    });
+    assert.equal((await okToStop(site.nodes[0])).verdict, 'unsafe');
   });
 
   it('is reported for an image with a token that only watches', async () => {

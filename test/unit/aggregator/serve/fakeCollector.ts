@@ -119,8 +119,8 @@ export class FakeCollector implements FleetCollector {
     };
   }
 
-  hasListedVolumes(): boolean {
-    return false;
+  startMonitor(): undefined {
+    return undefined;
   }
 
   records(clusterKey: string): FleetRecords | null {
