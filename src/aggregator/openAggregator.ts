@@ -25,7 +25,7 @@ import { readLostVmids } from './collect/details/lostVmids.ts';
 import { readStorageConditions } from './collect/details/storageConditions.ts';
 import { createFleetCollector, type MutableFleetCollector } from './collect/fleetCollector.ts';
 import type { HistoryRecorder } from './collect/history/historyRecorder.ts';
-import type { StartMonitor } from './collect/startability/startEvidence.ts';
+import type { StartMonitor } from './collect/startMonitor.ts';
 import { CertificateWatch } from './config/certificateWatch.ts';
 import { ClusterSet } from './config/clusterSet.ts';
 import { type ResolvedConfig, secretsOf } from './config/config.ts';

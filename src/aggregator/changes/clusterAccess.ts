@@ -7,7 +7,7 @@ import type { ActiveMigration } from '../../ha/prediction/checkOutage.ts';
 import type { PveDeleteClient, PveParams } from '../../pve/pveClient.ts';
 import type { SavedCluster, VanishedGuests } from '../collect/backups/backupInventory.ts';
 import type { StoredEvidence } from '../collect/backups/storedEvidence.ts';
-import type { StartMonitor } from '../collect/startability/startEvidence.ts';
+import type { StartMonitor } from '../collect/startMonitor.ts';
 import type { ApprovalRequestRecord } from '../store/repositories/approvalRequestRepository.ts';
 import type { RecoveredGuest } from '../store/repositories/recoveryRepository.ts';
 

@@ -7,7 +7,8 @@ import { HttpFailure } from '../../../http/httpFailure.ts';
 import { orNull } from '../../../http/orNull.ts';
 import type { GuestAddress } from '../../../pve/api/paths.ts';
 import type { StartNeed } from '../../../pve/startNeeds.ts';
-import type { EvidenceReader, ListedStorage, NeededContent } from './startEvidence.ts';
+import type { ListedStorage, NeededContent } from '../startMonitor.ts';
+import type { EvidenceReader } from './startEvidence.ts';
 
 /**
  * Decides which of a guest's needs its node lacks, for monitoring and for the checks of changes. Proxmox silently omits

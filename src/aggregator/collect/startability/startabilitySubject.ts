@@ -12,6 +12,7 @@ import type { GuestConfigCache } from '../guestConfigs/guestConfigCache.ts';
 import type { GuestLocation } from '../guestConfigs/guestQueue.ts';
 import type { ClusterParts } from '../model/clusterParts.ts';
 import { onlineNodesOf } from '../model/onlineNodes.ts';
+import type { ListedStorage, NeededContent, StartMonitor } from '../startMonitor.ts';
 import type { Subject, SubjectContext } from '../subject.ts';
 import type { TaskHistory } from '../tasks/taskHistory.ts';
 import { hasTaskSucceeded, isStartTask } from '../tasks/taskTypes.ts';
@@ -19,13 +20,7 @@ import { isListOfFiles, maxAgeOf, maySleep, recheckMs } from './evidenceAge.ts';
 import { findObstacles, mayHookResolve, type SearchResult } from './findObstacles.ts';
 import { GuestNeeds, isBeingChanged } from './guestNeeds.ts';
 import { ObstacleLedger, type SavedObstacles } from './obstacleLedger.ts';
-import {
-  type EvidenceRead,
-  type ListedStorage,
-  type NeededContent,
-  StartEvidence,
-  type StartMonitor,
-} from './startEvidence.ts';
+import { type EvidenceRead, StartEvidence } from './startEvidence.ts';
 import { StorageChanges } from './storageChanges.ts';
 
 const passIntervalMs = 15_000;

@@ -1,7 +1,7 @@
 import { deepEqual } from '../../../base/deepEqual.ts';
 import type { PveStorageRow } from '../../../pve/clusterResources.ts';
 import type { ClusterTask } from '../../store/records/historyStore.ts';
-import type { ListedStorage } from './startEvidence.ts';
+import type { ListedStorage } from '../startMonitor.ts';
 
 /** Detects from the resource list and the task list which storages have changed. Their disks are awake then. */
 export class StorageChanges {
