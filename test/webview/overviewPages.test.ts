@@ -14,8 +14,8 @@ import { openPage, type PageHarness, type ThemeName, themes } from './support/pa
 const longName = `<img src=x onerror=alert(1)> 東京データセンター ${'überlang'.repeat(8)}`;
 
 /** Eighteen clusters with an offline node, degraded Ceph and a full storage. */
-function eighteenClusters(): FleetRecords {
-  const backups = buildBackups({ uncoveredCount: 2, uncoveredVmids: [100, 101] });
+function eighteenClusters(uncoveredVmids = [100, 101]): FleetRecords {
+  const backups = buildBackups({ uncoveredCount: uncoveredVmids.length, uncoveredVmids });
   return joinFleets(
     buildSite('prod', { nodeCount: 5, guestCount: 20, hasOfflineNode: true }),
     buildSite('fra-2', { nodeCount: 7, cluster: { ceph: buildCeph(2) } }),
@@ -35,12 +35,16 @@ function eighteenClusters(): FleetRecords {
 describe('the Overview and the Alarms page in a browser', () => {
   let shown: PageHarness;
   let fixture: ModelFixture;
+  async function openPredicted(records: FleetRecords): Promise<ModelFixture> {
+    const opened = openModel({ c0: records });
+    const predictions = new PredictionMonitor(opened.model, opened.clock);
+    await opened.clock.advance(10_000);
+    predictions.dispose();
+    return opened;
+  }
   before(async () => {
     shown = await openPage();
-    fixture = openModel({ c0: eighteenClusters() });
-    const predictions = new PredictionMonitor(fixture.model, fixture.clock);
-    await fixture.clock.advance(10_000);
-    predictions.dispose();
+    fixture = await openPredicted(eighteenClusters());
   });
   after(() => shown.close());
   const show = (view: ReturnType<typeof openListPage>) => shown.show(view.content(), fixture.clock.now());
@@ -49,7 +53,8 @@ describe('the Overview and the Alarms page in a browser', () => {
 
   it('fit 18 clusters and three alarms into the editor area of a 1440 × 900 window', async () => {
     await shown.page.setViewportSize({ width: 1084, height: 790 });
-    await show(openListPage(openOverviewPage, fixture));
+    // Guests without a backup job would be a fourth problem.
+    await show(openListPage(openOverviewPage, await openPredicted(eighteenClusters([]))));
     const bottoms = await shown.page
       .locator('#clusters tbody tr')
       .evaluateAll((rows) => rows.map((row) => row.getBoundingClientRect().bottom));
