@@ -60,9 +60,9 @@ export type AttentionItem = z.infer<typeof attentionItemSchema>;
 /** The reply of `/fleet/attention`. */
 export const attentionSchema = lazyObject(() => ({
   items: lenientRows(attentionItemSchema).describe('The most urgent first, and dismissed ones last.'),
-  notChecked: lenientRows(z.object({ cluster: z.string(), reason: z.string() })).describe(
-    'What could not be checked. While it is not empty, the list may be incomplete.',
-  ),
+  notChecked: lenientRows(
+    z.object({ cluster: z.string(), reason: z.string().describe('What could not be read.') }),
+  ).describe('What could not be checked. While it is not empty, the list may be incomplete.'),
   isLoading: z.boolean().catch(false).describe('Whether data is still being read. Repeat the request.'),
 }));
 export type Attention = z.infer<typeof attentionSchema>;

@@ -58,7 +58,7 @@ export const fleetAlarmSchema = lazyObject(() => ({
     ),
   advisory: z
     .object({
-      subjects: z.array(z.string()),
+      subjects: z.array(z.string()).describe('What makes up the problem. A new entry makes it worse.'),
       isImplied: z
         .boolean()
         .optional()
