@@ -22,7 +22,7 @@ export interface ObstacleSearch {
   /** The number of CPUs of the guest's node. */
   readonly cpuCount: number | null;
   readonly read: EvidenceReader;
-  /** Asks the node about a storage that cannot be listed. Monitoring omits it, because such a storage has its own alarm. */
+  /** Asks the node about a storage that cannot be listed. Without it, the resource list decides. */
   readonly isStorageActive?: (storage: string) => Promise<boolean | null>;
   /** Each is kept if its need cannot be checked. */
   readonly known: readonly GuestObstacle[];
@@ -125,7 +125,7 @@ async function checkNeed(need: StartNeed, search: ObstacleSearch): Promise<Verdi
   // Listing an inactive storage can block the node.
   if (!storage.available && (await isInactive())) return inactive;
   if (need.type === 'cloudInit') return present;
-  if (!storage.available) return unknown;
+  if (!storage.available) return isBlockedByOutage(need, search) ? inactive : unknown;
   const check = need.type === 'disk' ? checkDisk : checkFile;
   // The resource list shows an outage some time after it has begun.
   const verdict = await check(volume, storage, content, search).catch(async (error: unknown) => {
@@ -134,6 +134,23 @@ async function checkNeed(need: StartNeed, search: ObstacleSearch): Promise<Verdi
   });
   const node = storage.shared === true ? null : guest.node;
   return verdict === 'absent' ? { is: 'missing', cause: need.type, name: need.name, node } : verdict;
+}
+
+/**
+ * Returns whether monitoring reports an unavailable storage as the obstacle of a need. The storage's own alarm already
+ * names the guests with disks on it. A node that reports no storage at all says nothing about this one.
+ */
+function isBlockedByOutage(
+  need: StartNeed,
+  { guest: { node }, storages, known, isStorageActive }: ObstacleSearch,
+): boolean {
+  return (
+    isStorageActive === undefined &&
+    need.type !== 'disk' &&
+    storages.some((other) => other.node === node && other.available) &&
+    // A file that was missing before the outage is still missing.
+    !known.some(({ key, name }) => key === need.key && name === need.name)
+  );
 }
 
 /** Returns whether a start fails if the storage does not allow a volume's type. A container's subvolume is exempt. */
@@ -171,18 +188,31 @@ async function checkUnlistedStorage(
 }
 
 async function checkDisk(
-  { name, owner }: VolumeId,
+  volume: VolumeId,
   storage: ListedStorage,
   content: NeededContent,
-  { guest, read, mayHave = () => true }: ObstacleSearch,
+  search: ObstacleSearch,
+): Promise<Verdict | 'absent'> {
+  const { name, owner, base } = volume;
+  // Proxmox lists a volume by the type of the guest that has its VMID.
+  const contents = owner === search.guest.vmid ? [content] : guestContents;
+  const verdict = await checkVolume({ name, owner }, storage, contents, search);
+  // Only a file system allows deleting the base of a linked clone.
+  if (verdict !== present || base === null || !base.name.includes('/')) return verdict;
+  return (await checkVolume(base, storage, contents, search)) === 'absent' ? 'absent' : present;
+}
+
+async function checkVolume(
+  { name, owner }: Pick<VolumeId, 'name' | 'owner'>,
+  storage: ListedStorage,
+  contents: readonly NeededContent[],
+  { read, mayHave = () => true }: ObstacleSearch,
 ): Promise<Verdict | 'absent'> {
   if (owner === null) return unknown;
   const path = `/storage/${storage.storage}`;
   const ownerPath = `/vms/${owner}`;
   const hidden: Verdict = { is: 'unknown', privilege: 'VM.Config.Disk' };
   if (!mayHave(path, 'Datastore.Allocate') && !mayHave(ownerPath, 'VM.Config.Disk')) return hidden;
-  // Proxmox lists a volume by the type of the guest that has its VMID.
-  const contents = owner === guest.vmid ? [content] : guestContents;
   const isListed = async (filter?: number): Promise<boolean> => {
     for (const type of contents) if ((await read.volumes(storage, type, filter)).has(name)) return true;
     return false;

@@ -63,7 +63,10 @@ export class StartabilitySubject implements Subject<SavedObstacles>, BackgroundC
   }
 
   applyToLists(lists: ClusterParts): ClusterParts {
+    const { listed } = this.#storages;
     this.#storages.recordRows(lists.storages);
+    // The first message about an offline storage should already name the guests that need it.
+    if (this.#storages.listed !== listed) this.#nextPassMs = Number.NEGATIVE_INFINITY;
     return lists;
   }
 

@@ -20,7 +20,7 @@ const causes = [
 /** One missing thing, with the guests that cannot start without it. */
 export const startObstacleSchema = lazyObject(() => ({
   cause: openEnum(causes).describe(
-    'What is missing. `storageContent`: the storage does not allow the type of a volume. `script`: a hookscript or a cloud-init snippet. `vcpus`: the VM has more vCPUs than its node. `storageInactive` occurs only in the checks of changes.',
+    'What is missing. `storageContent`: the storage does not allow the type of a volume. `script`: a hookscript or a cloud-init snippet. `vcpus`: the VM has more vCPUs than its node. `storageInactive`: the storage of an image or script is offline.',
   ),
   name: z.string().describe('The storage, volume ID, bridge, resource mapping or number of vCPUs.'),
   node: lenientText.describe('The node that lacks it, or `null` if every node does.'),

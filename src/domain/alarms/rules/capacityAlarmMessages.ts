@@ -6,6 +6,8 @@ export const capacityAlarmMessages = defineMessages('capacityAlarm', {
   storageFull: '{percent} full',
   storageUnavailable: 'unavailable',
   storageUnavailableOnNodes: 'unavailable on {nodes}',
+  unavailableBlocksStart:
+    '{guests} cannot start, because {count:it needs|they need} an image or script on this storage.',
   storageDisabled: 'Storage {storage} disabled',
   disabledWithGuests:
     '{count} running {count:guest has|guests have} disks on this storage, and cannot be restarted, migrated or backed up.',

@@ -31,7 +31,8 @@ import { movableGuests } from './diskMoves.ts';
 import { expectedGuests } from './expectedGuests.ts';
 import { hasOtherOnlineNode } from './failedNodes.ts';
 import { groupFullStorages, sharesSystemPool } from './fullPools.ts';
-import { describeStorageUsers, runningGuestsOn } from './storageUsers.ts';
+import { startObstacleMessages } from './startObstacleMessages.ts';
+import { describeStorageUsers, guestsBlockedBy, runningGuestsOn } from './storageUsers.ts';
 
 /** The alarm rules for storage capacity and availability, and for node memory and CPU usage. */
 
@@ -89,7 +90,23 @@ function storageAlarm(
   const isCritical = state.tone === 'fail' || (guests.length > 0 && (!isFull || level === 'critical'));
   const cause =
     atRisk === 'containers' && guests.length > 0 ? messages.containersNotReserved() : state.explanation;
-  const explanation = joinSentences(cause, ...describeStorageUsers(guests.length, unknownCount));
+  const blocked =
+    kind === 'storageUnavailable'
+      ? guestsBlockedBy(input, { cause: 'storageInactive', name: storage.name }, guests, nodes)
+      : [];
+  const explanation = joinSentences(
+    cause,
+    ...describeStorageUsers(guests.length, unknownCount),
+    blocked.length === 0
+      ? null
+      : messages.unavailableBlocksStart({
+          guests: formatNameList(
+            blocked.map(({ label }) => label),
+            5,
+          ),
+          count: blocked.length,
+        }),
+  );
   const node = input.source.node(input.source.nodeId(input.entry.id, storage.node ?? ''));
   const movable = isFull ? movableGuests(input, storage, guests) : [];
   return clusterAlarm(input.entry, {
@@ -103,6 +120,10 @@ function storageAlarm(
       kind === 'storageUnused'
         ? null
         : storageImpact(storage, isFull, isCritical, guests.length, unknownCount),
+    ...(blocked.length > 0 &&
+      guests.length + unknownCount === 0 && {
+        impact: startObstacleMessages.impact.message({ count: blocked.length }),
+      }),
     explanation,
     ...(isFull && poolTexts(storage, others, node, explanation)),
     ...(isFull &&
@@ -114,7 +135,7 @@ function storageAlarm(
         messages.storageOnSystemDisk({ storage: nameText(storage.name) }),
         ...describeStorageUsers(guests.length, unknownCount),
       )),
-    guests,
+    guests: [...guests, ...blocked],
     actions: [
       ...(isFull ? [freeSpaceButton(id)] : []),
       ...(movable.length > 0

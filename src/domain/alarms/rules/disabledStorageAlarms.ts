@@ -9,19 +9,17 @@ import type { AlarmContext } from '../alarmContext.ts';
 import { alarmIdOf } from '../alarmIds.ts';
 import { alarmMessages } from '../alarmMessages.ts';
 import { shellNodeOf } from '../diagnosis.ts';
-import { toAlarmGuests } from '../guestNames.ts';
+import { byVmid } from '../guestNames.ts';
 import { capacityAlarmMessages as messages } from './capacityAlarmMessages.ts';
-import { guestsOnDisabledStorage } from './storageUsers.ts';
+import { guestsBlockedBy, guestsOnDisabledStorage } from './storageUsers.ts';
 
 /** Returns a warning for each disabled storage that a guest or a backup job needs. */
 export function disabledStorageAlarms(input: AlarmContext): Alarm[] {
-  const { source, entry } = input;
+  const { entry } = input;
   return (entry.record.checks?.disabledStorages ?? []).flatMap(({ name, jobIds, nodes }) => {
     const { guests: withDisks } = guestsOnDisabledStorage(input, name);
-    const blockedIds = (entry.record.checks?.startObstacles ?? [])
-      .filter((obstacle) => obstacle.cause === 'storageDisabled' && obstacle.name === name)
-      .flatMap((obstacle) => obstacle.guests.map(({ vmid }) => source.guestId(entry.id, vmid)));
-    const guests = toAlarmGuests(source, [...withDisks.map(({ id }) => id), ...blockedIds]);
+    const blocked = guestsBlockedBy(input, { cause: 'storageDisabled', name }, withDisks);
+    const guests = [...withDisks, ...blocked].sort(byVmid);
     const count = guests.length;
     const jobs =
       intentionallyOffMarkOf(entry.record, 'storage', name) === undefined ? jobIds.map(nameText) : [];

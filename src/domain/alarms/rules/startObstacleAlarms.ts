@@ -8,6 +8,7 @@ import type { Guest } from '../../../contract/model/guests/guest.ts';
 import type { GuestObstacle } from '../../../contract/model/guests/startObstacle.ts';
 import type { ActionButton } from '../../../contract/pageElements.ts';
 import { describeObstacle } from '../../../ha/localResources/checkObstacles.ts';
+import { intentionallyOffMarkOf } from '../../model/intentionallyOff.ts';
 import { commandButtons } from '../../text/operationButtons.ts';
 import { type Alarm, clusterAlarm } from '../alarm.ts';
 import type { AlarmContext } from '../alarmContext.ts';
@@ -19,25 +20,39 @@ import { startObstacleMessages as messages } from './startObstacleMessages.ts';
 /** The alarms about guests that run, start at boot or are in HA, but could not start. */
 
 interface BlockedGuest extends GuestObstacle {
-  readonly cause: Exclude<GuestObstacle['cause'], 'storageDisabled' | 'storageInactive'>;
+  readonly cause: Exclude<GuestObstacle['cause'], 'storageDisabled'>;
   readonly id: string;
   readonly guest: Guest;
 }
 
-/** Returns one alarm for each missing thing, on however many nodes. A disabled or inactive storage has its own alarm. */
+/** Returns one alarm for each missing thing, on however many nodes. A disabled or offline storage has its own alarm. */
 export function startObstacleAlarms(input: AlarmContext): Alarm[] {
   const { source, entry } = input;
   const blocked = (entry.record.checks?.startObstacles ?? []).flatMap(({ guests, cause, ...obstacle }) =>
     guests.flatMap(({ vmid, key }): BlockedGuest[] => {
       const id = source.guestId(entry.id, vmid);
       const guest = source.guest(id);
-      return guest === undefined || cause === 'storageDisabled' || cause === 'storageInactive'
+      return guest === undefined ||
+        cause === 'storageDisabled' ||
+        (cause === 'storageInactive' && !isQuietlyOff(input, obstacle))
         ? []
         : [{ ...obstacle, cause, key, id, guest }];
     }),
   );
   const reported = blocked.filter((each) => !isFailedRecovery(input, each));
   return [...groupBy(reported, topicOf)].flatMap(([topic, group]) => toAlarm(input, topic, group) ?? []);
+}
+
+/** Returns whether an offline storage raises no warning of its own, because it is intentionally off or seems unused. */
+function isQuietlyOff(
+  { source, entry }: AlarmContext,
+  { name, node }: Pick<GuestObstacle, 'name' | 'node'>,
+): boolean {
+  const [shared, local] = [null, node].map((each) => source.health(source.storageId(entry.id, name, each)));
+  const problem = (shared ?? local)?.storageProblems?.unavailable;
+  return problem == null
+    ? intentionallyOffMarkOf(entry.record, 'storage', name) !== undefined
+    : problem.tone === 'notice';
 }
 
 /** HA recovers a guest without its local disks. The guest is then down, and the alarm about that has the right advice. */
@@ -131,6 +146,8 @@ function fixButtons(
   switch (cause) {
     case 'image':
       return edit(messages.eject(), 'iso');
+    case 'storageInactive':
+      return /^(?:ide|sata|scsi)\d/.test(key) ? edit(messages.eject(), 'iso') : [];
     case 'bridge':
       return edit(messages.chooseBridge(), 'network');
     case 'vcpus':

@@ -4,6 +4,7 @@ import { defineMessages } from '../../../base/messageCatalog.ts';
 export const startObstacleMessages = defineMessages('startAlarm', {
   storageMissing: 'Storage {name} missing',
   storageContent: 'Storage {name} does not allow {detail}',
+  storageInactive: 'Storage {name} offline',
   disk: '{count:Disk|Disks} missing on {name}',
   image: 'Image {name} missing',
   images: 'Images missing on {name}',
@@ -22,6 +23,7 @@ export const startObstacleMessages = defineMessages('startAlarm', {
   storageMissingStep:
     'Add the storage again, or allow it on this node. If an update has broken its plugin, pvesm status names the error. Do not stop the running guests until the storage is back.',
   storageContentStep: 'Allow the content type in Proxmox (Datacenter > Storage).',
+  storageInactiveStep: 'Eject the image, or move the file to a storage that is always on.',
   diskStep:
     'Check that the storage is mounted, and that the disk was not left on another node. Otherwise, restore the guest from a backup, or detach the disk.',
   runningDiskStep:

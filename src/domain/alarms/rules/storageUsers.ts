@@ -1,9 +1,10 @@
 import type { Guest } from '../../../contract/model/guests/guest.ts';
+import type { StartObstacle } from '../../../contract/model/guests/startObstacle.ts';
 import { diskStorages } from '../../states/guestConditions.ts';
 import { inactiveStatusOf } from '../../states/guestStates.ts';
 import type { AlarmGuest } from '../alarm.ts';
 import type { AlarmContext } from '../alarmContext.ts';
-import { byVmid, namesOf } from '../guestNames.ts';
+import { byVmid, namesOf, toAlarmGuests } from '../guestNames.ts';
 import { capacityAlarmMessages as messages } from './capacityAlarmMessages.ts';
 
 /**
@@ -28,6 +29,29 @@ export function runningGuestsOn(
         guests.push({ id, ...namesOf(guest) });
     }
   return { guests: guests.sort(byVmid), unknownCount };
+}
+
+/**
+ * Returns the guests that cannot start because a storage is in this state, other than those in `withDisks`.
+ *
+ * @param nodes the nodes on which it is in that state. Default: all.
+ */
+export function guestsBlockedBy(
+  { source, entry }: Pick<AlarmContext, 'source' | 'entry'>,
+  { cause, name }: Pick<StartObstacle, 'cause' | 'name'>,
+  withDisks: readonly AlarmGuest[],
+  nodes?: readonly string[],
+): AlarmGuest[] {
+  const known = new Set(withDisks.map(({ id }) => id));
+  const ids = (entry.record.checks?.startObstacles ?? [])
+    .filter(
+      (each) => each.cause === cause && each.name === name && nodes?.includes(each.node ?? '') !== false,
+    )
+    .flatMap(({ guests }) => guests.map(({ vmid }) => source.guestId(entry.id, vmid)));
+  return toAlarmGuests(
+    source,
+    ids.filter((id) => !known.has(id)),
+  );
 }
 
 /** Returns the sentences that state how many guests have, or may have, disks on a storage. */

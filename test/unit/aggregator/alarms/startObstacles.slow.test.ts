@@ -13,6 +13,7 @@ import { perform, type Step } from '../../../support/alarmLifecycle/scenario.ts'
 import { Site } from '../../../support/alarmLifecycle/site.ts';
 import { localLvm, type SiteOptions } from '../../../support/alarmLifecycle/siteOptions.ts';
 import {
+  configureCluster,
   deleteStorage,
   editRows,
   hourMs,
@@ -107,7 +108,7 @@ describe('a guest that could not start again', function () {
     await enableWrites(site);
     const steps = [{ verb, ...subject, options }];
     const { results } = await site.request<{
-      results: { verdict: string; reason: string; notes?: string[] }[];
+      results: { verdict: string; reason: string; notes?: string[]; stop_risk?: string }[];
     }>('POST', '/operate/check', { cluster, steps });
     return results[0] ?? assert.fail();
   }
@@ -292,6 +293,50 @@ describe('a guest that could not start again', function () {
     );
   });
 
+  it('is part of the alarm about an offline storage that holds only its image', async () => {
+    await watch(insertImage(101), { storage: 'local-zfs', spec: { storages: [localZfs, nfs] } });
+    await change(setReachable('nas', false));
+    assert.deepEqual(
+      [reported(), reported(['storageUnavailable']).map((alarm) => alarm.slice(1))],
+      [[], [['warning', [101]]]],
+    );
+    await change(setReachable('nas', true));
+    assert.deepEqual(reported(['guestCannotStart', 'storageUnavailable']), []);
+  });
+
+  it('keeps the alarm about its deleted image while the storage is offline', async () => {
+    await watch([insertImage(101), remove(image)], {
+      storage: 'local-zfs',
+      spec: { storages: [localZfs, nfs] },
+    });
+    await change(setReachable('nas', false));
+    assert.deepEqual(reported(), [['image', 'warning', [101]]]);
+  });
+
+  it('has its own alarm if the storage of its image is intentionally off', async () => {
+    await watch(insertImage(101), { storage: 'local-zfs', spec: { storages: [localZfs, nfs] } });
+    await change([configureCluster({ intentionallyOff: { storages: ['nas'] } }), setReachable('nas', false)]);
+    assert.deepEqual(reported(['guestCannotStart', 'storageUnavailable']), [
+      ['storageInactive', 'warning', [101]],
+    ]);
+  });
+
+  it('is reported if it is a linked clone whose base file was deleted', async () => {
+    const base = 'nas:900/base-900-disk-0.qcow2';
+    const clone = `${base}/101/vm-101-disk-5.qcow2`;
+    await watch([
+      ({ actualState: { volumes } }) => {
+        const disk = volumes.listByGuest(101).find(({ content }) => content === 'images') ?? assert.fail();
+        volumes.put({ ...disk, volid: base, vmid: 900 });
+        volumes.put({ ...disk, volid: clone });
+      },
+      set(101, 'scsi5', clone),
+    ]);
+    assert.deepEqual(reported(), []);
+    await change(remove(base));
+    assert.deepEqual(reported(), [['disk', 'critical', [101]]]);
+  });
+
   it('is reported once a preview has found its disk missing, which may be asleep', async () => {
     const data = { ...localLvm, storage: 'local-lvm', type: 'dir', configuration: { path: '/mnt/data' } };
     await watch([], { nodes: 1, storage: 'local-lvm', spec: { storages: [data] } });
@@ -326,6 +371,7 @@ describe('a guest that could not start again', function () {
       messagePattern(obstacleMessages.wouldStayDown, {}),
     );
     assert.deepEqual((await backUp(102, 'snapshot')).notes ?? [], []);
+    assert.deepEqual((await check('suspend', { vmid: 101 })).notes ?? [], []);
     for (const state of ['stopped', 'disabled'])
       assert.match(
         (await check('set_ha_state', { vmid: 100 }, { state })).notes?.[0] ?? '',
@@ -428,7 +474,9 @@ describe('a guest that could not start again', function () {
     const readiness = await ask(routes.maintenanceReadiness, { cluster, node });
     assert.equal(readiness.verdict, 'blocked');
     assert.match(readiness.reasons[0] ?? '', warning);
-    assert.match((await check('reboot_node', { node })).notes?.[0] ?? '', warning);
+    const reboot = await check('reboot_node', { node });
+    assert.match(reboot.notes?.[0] ?? '', warning);
+    assert.equal(reboot.stop_risk, 'loses_data');
     const stop = await okToStop(node);
     assert.equal(stop.verdict, 'unsafe');
     assert.match(stop.reasons[0] ?? '', warning);
