@@ -114,7 +114,12 @@ describe('proxbox', function () {
     const { volumes } = service.simulator.world.cluster('lab').world;
     for (const volume of volumes.listByGuest(110)) if (volume.content === 'images') volumes.free(volume);
     const warning = messagePattern(obstacleMessages.stopLosesData, {});
-    for (const line of ['shutdown 110 --dry-run', 'stop 110 --dry-run', 'ok-to-stop pve2 --ignore-guests'])
+    for (const line of [
+      'shutdown 110 --dry-run',
+      'stop 110 --dry-run',
+      'reboot-node pve2 --dry-run',
+      'ok-to-stop pve2 --ignore-guests',
+    ])
       assert.ok(
         (await exits(blocked, line)).stdout.split('\n').some((text) => warning.test(text)),
         line,

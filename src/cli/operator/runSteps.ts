@@ -9,7 +9,13 @@ import {
 } from '../../contract/operate/operationRoutes.ts';
 import { isWarning, previewLines } from '../../ui/operations/consequenceText.ts';
 import { rootCommandLines } from '../../ui/operations/rootCommandText.ts';
-import { checkAllSteps, checkForWarnings, readStepNotes, warningsOf } from '../../ui/operations/stepNotes.ts';
+import {
+  checkAllSteps,
+  checkForWarnings,
+  isUnsafeStop,
+  readStepNotes,
+  warningsOf,
+} from '../../ui/operations/stepNotes.ts';
 import { CommandError, printNotes } from '../commandLine.ts';
 import { exitCodes } from '../exitCodes.ts';
 import type { ServerConnection } from '../serverConnection.ts';
@@ -111,9 +117,7 @@ async function dryRun(server: ServerConnection, plan: StepPlan, given: CommonOpt
   printResult(given, result, () =>
     lines.length === 0 ? [plan.notes ? messages.checksPassed() : messages.noConsequences()] : lines,
   );
-  // A reboot that would fail is refused, so its notes are only doubts.
-  const staysDown =
-    risks.length > 0 && steps.some(({ operation }) => ['shutdown', 'stop'].includes(operation));
-  const isBlocked = staysDown || refusals.length > 0 || preview.consequences.some(isWarning);
+  const isBlocked =
+    isUnsafeStop(steps, checks) || refusals.length > 0 || preview.consequences.some(isWarning);
   return isBlocked ? exitCodes.blocked : exitCodes.ok;
 }

@@ -9,7 +9,15 @@ export type Effect =
       /** Whether the change itself connects the guest to a network. */
       readonly connects?: boolean;
     }
-  | { readonly kind: 'stopGuest' }
+  | {
+      readonly kind: 'stopGuest';
+      /** Whether the guest's process lives on, with its open files. */
+      readonly isPause?: boolean;
+    }
+  | {
+      /** Proxmox stops the guest if it runs, and starts it again, without reporting whether that start has failed. */
+      readonly kind: 'restartGuest';
+    }
   | { readonly kind: 'takeNodeAway'; readonly acceptedRisks: readonly OutageRiskKind[] | undefined }
   | {
       /** The node starts its guests that have Start at boot. */
@@ -40,6 +48,13 @@ export type Effect =
       readonly isMigration?: boolean;
       readonly acceptsNewerData?: boolean;
     };
+
+/** Returns whether a guest needs a new start after these effects. */
+export function endsGuestProcess(effects: readonly Effect[]): boolean {
+  return effects.some(
+    (effect) => effect.kind === 'restartGuest' || (effect.kind === 'stopGuest' && effect.isPause !== true),
+  );
+}
 
 /** The effects of an operation that no guard applies to. */
 export const noEffects = (): Effect[] => [];

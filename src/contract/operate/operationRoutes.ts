@@ -116,6 +116,11 @@ export const stepCheckSchema = lazyObject(() => ({
   risks: z.array(outageRiskSchema).optional(),
   /** Side effects that the user should know before confirming the step, as sentences. */
   notes: z.array(z.string()).optional().catch(undefined),
+  stop_risk: openEnum(['loses_data', 'stays_down'])
+    .optional()
+    .describe(
+      'Set if the step stops a guest that could not start again, which the first note names. `loses_data`: the guest may hold the last copy of a disk.',
+    ),
 }));
 export type StepCheck = z.infer<typeof stepCheckSchema>;
 

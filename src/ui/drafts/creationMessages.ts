@@ -7,7 +7,7 @@ export const creationMessages = defineMessages('creation', {
   selectCluster: 'Select the cluster for the new guest',
   noClusters: 'No clusters are connected. Add a connection first.',
   noSources:
-    'The API token cannot see any templates or images. Download one, or grant the token Datastore.Audit.',
+    'No templates or images were found. Download one. If one exists, the API token lacks Datastore.Audit on its storage.',
   noStorageAccess:
     'Guests cannot be created in {cluster}, because the API token cannot see any storage. Ask an administrator for PVEDatastoreUser on a storage and PVESDNUser on a bridge.',
   noNodes: '{cluster} did not report any nodes. Try again later.',

@@ -1,10 +1,12 @@
 import { plainText } from '../../base/text.ts';
+import { type Effect, endsGuestProcess } from '../../contract/operate/effects.ts';
 import { declarationOf, isGuestOperation } from '../../contract/operate/guest/guestOperations.ts';
 import {
   maxCheckedSteps,
   type OperationStep,
   type StepCheck,
 } from '../../contract/operate/operationRoutes.ts';
+import { effectsOf, isOperationName } from '../../contract/operate/operations.ts';
 
 interface StepChecker {
   checkSteps(cluster: string, steps: readonly OperationStep[]): Promise<readonly StepCheck[]>;
@@ -45,12 +47,28 @@ export async function readStepNotes(
   return [...new Set(lines.map((line) => plainText(line, 600)))];
 }
 
-/** The operations that can stop a guest. The user must see their notes, even if they are not confirmed otherwise. */
-const warnedOperations = ['backup', 'shutdown', 'stop', 'reboot', 'set_ha_state'];
+function effectsOfStep({ operation, options }: OperationStep): Effect[] {
+  return isOperationName(operation) ? effectsOf(operation, options) : [];
+}
 
-/** Returns whether the notes of an operation are warnings, such as that a guest could not start again. */
-export function hasWarningNotes(operation: string): boolean {
-  return warnedOperations.includes(operation);
+/** Returns whether a step's notes are warnings, such as that a guest could not start again. The user must see them. */
+function hasWarningNotes(step: OperationStep): boolean {
+  const { operation } = step;
+  return (
+    (isGuestOperation(operation) && declarationOf(operation).warnsWithNotes === true) ||
+    endsGuestProcess(effectsOfStep(step))
+  );
+}
+
+/** Returns whether steps would lose data, or are meant to stop a guest that could not start again. */
+export function isUnsafeStop(steps: readonly OperationStep[], checks: readonly StepCheck[]): boolean {
+  return steps.some((step, index) => {
+    const risk = checks[index]?.stop_risk;
+    return (
+      risk === 'loses_data' ||
+      (risk !== undefined && effectsOfStep(step).some(({ kind }) => kind === 'stopGuest'))
+    );
+  });
 }
 
 /** Returns the checks of steps that can have warnings, or else `undefined`. A failed check must not prevent them. */
@@ -59,14 +77,12 @@ export async function checkForWarnings(
   cluster: string,
   steps: readonly OperationStep[],
 ): Promise<StepCheck[] | undefined> {
-  if (!steps.some(({ operation }) => hasWarningNotes(operation))) return undefined;
+  if (!steps.some(hasWarningNotes)) return undefined;
   return checkAllSteps(server, cluster, steps).catch(() => undefined);
 }
 
 /** Returns the warnings in the checks of steps. */
 export function warningsOf(steps: readonly OperationStep[], checks: readonly StepCheck[] = []): string[] {
-  const notes = checks.flatMap(({ notes = [] }, index) =>
-    hasWarningNotes(steps[index]?.operation ?? '') ? notes : [],
-  );
+  const notes = steps.flatMap((step, index) => (hasWarningNotes(step) ? (checks[index]?.notes ?? []) : []));
   return [...new Set(notes.map((line) => plainText(line, 600)))];
 }

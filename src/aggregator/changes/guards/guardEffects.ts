@@ -1,6 +1,7 @@
 import type { PlanFinding } from '../../../contract/intent/plan.ts';
 import type { Effect } from '../../../contract/operate/effects.ts';
 import { advice, blocked } from '../preflight/findings.ts';
+import { effectStopWarnings } from '../preflight/stopWarnings.ts';
 import type { ClusterProbe } from '../probe/clusterProbe.ts';
 import { toNewJob } from './backups/jobEdit.ts';
 import { guardScheduledBackups } from './backups/jobRules.ts';
@@ -74,6 +75,11 @@ async function guardEffect(
       return guardRun(probe, vmid, effect);
     case 'stopGuest':
       return firstRefusal(stopRules, { probe, guest });
+    case 'restartGuest': {
+      // Unlike a stop, the change promises that the guest comes back.
+      const loss = (await effectStopWarnings(probe, [effect], guest)).find(({ losesData }) => losesData);
+      return loss === undefined ? null : { code: 'disk_missing', message: loss.text };
+    }
     case 'removeSnapshot':
       return firstRefusal(snapshotWorkRules, { ...effect, request: await api.findOpenRequest?.(vmid) });
     case 'removeDisk':

@@ -20,6 +20,7 @@ import { decideOutage, describeRisks, outageOf } from '../guards/nodes/outageGua
 import { outageMessages } from '../guards/nodes/outageMessages.ts';
 import type { IntentActor } from '../intentActor.ts';
 import { type ReadIntentSettings, writeBlocker } from '../intentSettings.ts';
+import { effectStopWarnings } from '../preflight/stopWarnings.ts';
 import { ClusterProbe } from '../probe/clusterProbe.ts';
 import { type Membership, readMembership } from '../probe/membership.ts';
 import type { RetryOnStoreOutage } from '../runs/storeRetry.ts';
@@ -215,17 +216,22 @@ export async function toStepCheck(
       message: redactText(describeRefusal(checked)),
     };
   const { subject, unchecked } = checked;
-  const own = operation.notes && (await orNull(operation.notes(subject, probe.api, options, probe)));
-  if (own === null) probe.api.forRoot?.unchecked.add(rootCommandMessages.notesUnread());
-  const notes = unchecked.length === 0 ? own : [...new Set([...(own ?? []), ...unchecked])];
+  const effects = effectsOf(name, options);
+  const [stops, own] = await Promise.all([
+    orNull(effectStopWarnings(probe, effects, subject)),
+    operation.notes && orNull(operation.notes(subject, probe.api, options, probe)),
+  ]);
+  if (stops === null || own === null) probe.api.forRoot?.unchecked.add(rootCommandMessages.notesUnread());
+  const notes = [...new Set([...(stops ?? []).map(({ text }) => text), ...(own ?? []), ...unchecked])];
   const ready: StepCheck = {
     verdict: 'ready',
     reason: null,
     message: null,
-    ...(notes && (notes.length > 0 || subject.vmid === null) ? { notes } : {}),
+    ...((notes.length > 0 || (own != null && subject.vmid === null)) && { notes }),
+    ...(stops?.[0] && { stop_risk: stops[0].losesData ? 'loses_data' : 'stays_down' }),
   };
-  const outage = options === undefined ? undefined : outageOf(effectsOf(name, options), subject.node);
-  if (outage === undefined) return { ...ready, message: notes?.join(' ') || null };
+  const outage = options === undefined ? undefined : outageOf(effects, subject.node);
+  if (outage === undefined) return { ...ready, message: notes.join(' ') || null };
   const { risks, isEnforced, refusal } = await decideOutage(outage, checkOptions);
   if (refusal !== null)
     return { ...ready, risks, verdict: 'refused', reason: riskNotAccepted, message: refusal };

@@ -1,6 +1,7 @@
 import { forEachBounded } from '../../../base/forEachBounded.ts';
 import { guestLabel } from '../../../contract/guestName.ts';
 import { obstaclesByGuest } from '../../../contract/model/guests/startObstacle.ts';
+import { type Effect, endsGuestProcess } from '../../../contract/operate/effects.ts';
 import { describeStop, losesDataAtStop } from '../../../ha/localResources/checkObstacles.ts';
 import { orNull } from '../../../http/orNull.ts';
 import type { GuestAddress } from '../../../pve/api/paths.ts';
@@ -13,6 +14,14 @@ export interface StopWarning {
   readonly text: string;
   /** Whether the guest may hold the last copy of a disk. */
   readonly losesData: boolean;
+}
+
+/** The guest or node of a change. */
+interface StoppedSubject {
+  readonly kind: GuestAddress['kind'] | null;
+  readonly vmid: number | null;
+  readonly node: string | null;
+  readonly name?: string | null;
 }
 
 const maxConcurrentReads = 4;
@@ -43,4 +52,18 @@ export async function readRunningGuests(probe: ClusterProbe, node: string) {
 export async function nodeStopWarnings(probe: ClusterProbe, node: string): Promise<StopWarning[]> {
   const isOnline = (await probe.facts()).nodes.some(({ name, online }) => name === node && online === true);
   return isOnline ? stopWarnings(probe, await readRunningGuests(probe, node)) : [];
+}
+
+/** Returns the {@link stopWarnings} of the guests that a change would stop. Rejects with `HttpFailure`. */
+export async function effectStopWarnings(
+  probe: ClusterProbe,
+  effects: readonly Effect[],
+  { kind, vmid, node, name = null }: StoppedSubject,
+): Promise<StopWarning[]> {
+  if (node === null) return [];
+  if (effects.some((effect) => effect.kind === 'takeNodeAway')) return nodeStopWarnings(probe, node);
+  if (kind === null || vmid === null || !endsGuestProcess(effects)) return [];
+  const isOffline = (await probe.facts()).nodes.some((each) => each.name === node && each.online === false);
+  if (isOffline || (await orNull(probe.guestStatus(node, kind, vmid)))?.status === 'stopped') return [];
+  return stopWarnings(probe, [{ kind, vmid, node, name }]);
 }

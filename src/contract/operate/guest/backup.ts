@@ -1,4 +1,3 @@
-import { noEffects } from '../effects.ts';
 import { backupJobMessages } from './backupJobMessages.ts';
 import { declareGuestOperation } from './guestOperationDeclaration.ts';
 import { guestOperationMessages } from './guestOperationMessages.ts';
@@ -40,7 +39,8 @@ export const backup = declareGuestOperation({
   },
   supportsTemplates: true,
   successMessage: ({ storage }) => guestOperationMessages.backedUp({ storage }),
-  effects: noEffects,
+  effects: ({ mode }) => (mode === 'stop' ? [{ kind: 'restartGuest' }] : []),
+  warnsWithNotes: true,
   call: {
     path: '{node}/vzdump',
     parameters: [

@@ -103,6 +103,8 @@ export interface GuestOperationDeclaration<
 
   /** Whether the confirmation always appears, with the notes of the step's check, which say what will change. */
   readonly confirmsWithNotes?: true;
+  /** Whether the notes of the step's check are warnings, which make the confirmation appear. Those of a stop always are. */
+  readonly warnsWithNotes?: true;
   /** Returns the success message, such as "Started." */
   successMessage(options: OptionsOf<Declarations>): string;
   /** Returns the message for a guest that is already in the desired state. Defaults to naming that state. */

@@ -78,6 +78,7 @@ export const reboot = declareGuestOperation({
   allowedStates: ['running'],
   // A reboot needs quorum. Without it, Proxmox shuts the guest down and then refuses to start it.
   warning: guestOperationMessages.rebootWarning(),
+  warnsWithNotes: true,
   successMessage: () => guestOperationMessages.rebooted(),
   effects: noEffects,
   call: { path: '{guest}/status/reboot', taskTypes: ['qmreboot', 'vzreboot'] },
@@ -123,7 +124,7 @@ export const suspend = declareGuestOperation({
   runsInReverseOrder: true,
   warning: guestOperationMessages.pauseWarning(),
   successMessage: () => guestOperationMessages.paused(),
-  effects: () => [{ kind: 'stopGuest' }],
+  effects: () => [{ kind: 'stopGuest', isPause: true }],
   call: { path: '{guest}/status/suspend', taskTypes: ['qmpause', 'vzsuspend'] },
 });
 

@@ -4,14 +4,11 @@ import { keepAll } from '../../../../contract/operate/retention.ts';
 import { readLogLines } from '../../../../pve/taskLog.ts';
 import type { ClusterApi } from '../../clusterAccess.ts';
 import { findSharedDirectory } from '../../guards/backups/findSharedDirectory.ts';
-import { type StopWarning, stopWarnings } from '../../preflight/stopWarnings.ts';
-import { ClusterProbe } from '../../probe/clusterProbe.ts';
 import { readJob, unknownJob } from '../backupJobs/jobChecks.ts';
 import { findBackupLimit, mayExceedLimit, readCompression } from '../backupSettings.ts';
 import { applicabilityBlocker, guestOperation } from '../guestOperation.ts';
 import { guestStepMessages } from '../guestStepMessages.ts';
 import type { GuestSubject } from '../guestSubject.ts';
-import type { StepBlocker } from '../operation.ts';
 import { listStorages } from '../storageChoices.ts';
 
 /** The server side of the backup operation: checks its preconditions, lists its storages and identifies its task. */
@@ -29,27 +26,6 @@ async function findPruningRisk(
     { ...guest, pool: null },
   ]);
   return refusal?.code === 'shared_retention' ? refusal.message : null;
-}
-
-/** In stop mode, Proxmox shuts a running guest down, and reports success even if it cannot start it again. */
-async function stopModeWarnings(
-  guest: GuestSubject,
-  mode: string | undefined,
-  probe: ClusterProbe,
-): Promise<StopWarning[]> {
-  return mode === 'stop' && guest.status !== 'stopped' ? stopWarnings(probe, [guest]) : [];
-}
-
-/** Such a backup would discard a deleted disk instead of saving it. */
-async function lastCopyBlocker(
-  guest: GuestSubject,
-  mode: string | undefined,
-  api: ClusterApi,
-): Promise<StepBlocker | null> {
-  const loss = (await stopModeWarnings(guest, mode, new ClusterProbe(api))).find(
-    ({ losesData }) => losesData,
-  );
-  return loss === undefined ? null : { code: 'disk_missing', message: loss.text };
 }
 
 export const backup = guestOperation(declaration, {
@@ -75,14 +51,12 @@ export const backup = guestOperation(declaration, {
           message: guestStepMessages.stopModeBlockedByHa({ guest: guestLabel(guest) }),
         }
       : null) ??
-    (await lastCopyBlocker(guest, mode, api)) ??
     findBackupLimit(api, guest, storage, isProtected, await mayExceedLimit(api, storage, atLimit)),
 
-  async notes(guest, api, options, probe) {
+  async notes(guest, api, options) {
     const risk =
       options && options.protected !== true ? await findPruningRisk(api, guest, options.storage) : null;
-    const warnings = await stopModeWarnings(guest, options?.mode, probe);
-    return [...warnings.map(({ text }) => text), ...(risk === null ? [] : [risk])];
+    return risk === null ? [] : [risk];
   },
 
   async extraParams({ node }, { storage, at_limit: atLimit, job: id }, { api }) {

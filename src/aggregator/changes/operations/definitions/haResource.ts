@@ -6,7 +6,6 @@ import { blockerMessage } from '../../../../contract/operate/preconditions.ts';
 import { pveApi } from '../../../../pve/api/pveApi.ts';
 import type { PveParams } from '../../../../pve/pveClient.ts';
 import type { ClusterApi } from '../../clusterAccess.ts';
-import { stopWarnings } from '../../preflight/stopWarnings.ts';
 import { readGuestSubject } from '../guestSubject.ts';
 import { findHaFailure, haProgress, isHaInTransition } from '../haProgress.ts';
 import { type HaResourceSubject, haResources, requestedStateOf } from '../haResourceSubject.ts';
@@ -149,12 +148,6 @@ export const setHaState: Operation<HaResourceSubject, OperationOptions<'set_ha_s
     (state === 'disabled' || resource.haState !== 'error'
       ? null
       : { code: 'ha_error', message: blockerMessage({ code: 'ha_error' }, resource) }),
-  async notes({ vmid, isNodeDown }, _api, options, probe) {
-    if (isNodeDown || (options?.state !== 'stopped' && options?.state !== 'disabled')) return [];
-    const guest = (await probe.facts()).guests.get(vmid);
-    if (guest?.node == null || guest.status === 'stopped') return [];
-    return (await stopWarnings(probe, [{ ...guest, node: guest.node }])).map(({ text }) => text);
-  },
   call: ({ sid }, { state }) => ({
     method: 'PUT',
     path: `/cluster/ha/resources/${sid}`,

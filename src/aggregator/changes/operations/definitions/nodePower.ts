@@ -14,7 +14,7 @@ import {
 } from '../../guards/nodes/stoppedGuests.ts';
 import { ownGuestBlocker } from '../../guards/ownGuest.ts';
 import { preflightMessages } from '../../preflight/preflightMessages.ts';
-import { readRunningGuests, stopWarnings } from '../../preflight/stopWarnings.ts';
+import { readRunningGuests } from '../../preflight/stopWarnings.ts';
 import type { GuestFacts } from '../../probe/clusterFacts.ts';
 import { ClusterProbe } from '../../probe/clusterProbe.ts';
 import { readHaOptions } from '../../probe/haOptions.ts';
@@ -62,7 +62,6 @@ function powerOff(
       const displaced = failsOver ? stoppedHaGuests(facts, node) : [];
       const running = await readRunningGuests(probe, node);
       return [
-        ...(await stopWarnings(probe, running)).map(({ text }) => text),
         ...(await ownNodeNotes(api, running)),
         ...bootWarnings(await readBootGuests(probe, node), node).map(({ text }) => text),
         ...(displaced.length === 0

@@ -8,7 +8,6 @@ import { readPastNodeTime } from '../../clusterTime.ts';
 import { haSid } from '../../preflight/haConsequences.ts';
 import { preflightMessages } from '../../preflight/preflightMessages.ts';
 import { startFindings } from '../../preflight/startFindings.ts';
-import { stopWarnings } from '../../preflight/stopWarnings.ts';
 import { ClusterProbe, readGuestConfig } from '../../probe/clusterProbe.ts';
 import { findFailedHaTask, startTaskTypes } from '../../tasks/haTasks.ts';
 import { listRecentTasks, listRunningTasks } from '../../tasks/listTasks.ts';
@@ -108,15 +107,6 @@ async function startNotes(guest: GuestSubject, api: ClusterApi): Promise<string[
   return (await startFindings(new ClusterProbe(api), guest)).map(({ message }) => message);
 }
 
-async function stopNotes(
-  guest: GuestSubject,
-  _api: ClusterApi,
-  _options: unknown,
-  probe: ClusterProbe,
-): Promise<string[]> {
-  return isStopped(guest) ? [] : (await stopWarnings(probe, [guest])).map(({ text }) => text);
-}
-
 export const start = guestOperation(declarations.start, {
   ...haAwareHooks,
   isInDesiredState: async (guest, _options, api, sent) =>
@@ -153,7 +143,6 @@ export const shutdown = guestOperation(declarations.shutdown, {
       };
     return isStopped(guest) ? null : applicabilityBlocker(declarations.shutdown, guest);
   },
-  notes: stopNotes,
   // HA powers the guest off when the timeout expires, and ignores the guest's own shutdown delay.
   async extraParams({ isManaged, node, kind, vmid }, _options, { api }) {
     if (isManaged !== true) return {};
@@ -171,7 +160,6 @@ export const stop = guestOperation(declarations.stop, {
   ...haAwareHooks,
   isInDesiredState: (guest, _options, api, sent) => staysStopped(guest, api, sent),
   blocker: (guest) => (isStopped(guest) ? null : applicabilityBlocker(declarations.stop, guest)),
-  notes: stopNotes,
   // Versions before 8.2 do not support the parameter, and Proxmox rejects it for HA guests.
   extraParams: async (guest, _options, { api }) =>
     guest.isManaged !== true && (await isShuttingDown(guest, api)) ? { 'overrule-shutdown': 1 } : {},

@@ -177,6 +177,16 @@ const table: Record<Effect['kind'], readonly Row[]> = {
       paths: [byOperation('set_ha_state', 100, { state: 'stopped' })],
     },
   ],
+  restartGuest: [
+    {
+      site: { nodes: 1, guests: 2, storage: 'local-zfs' },
+      hazard: ({ actualState: { volumes } }) => {
+        for (const volume of volumes.listByGuest(100)) if (volume.content === 'images') volumes.free(volume);
+      },
+      code: 'disk_missing',
+      paths: [byOperation('backup', 100, { storage: 'pbs', mode: 'stop' })],
+    },
+  ],
   takeNodeAway: [
     {
       hazard: [powerOff(2), wait(30_000)],
