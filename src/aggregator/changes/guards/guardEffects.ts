@@ -1,6 +1,7 @@
 import type { PlanFinding } from '../../../contract/intent/plan.ts';
 import type { Effect } from '../../../contract/operate/effects.ts';
-import { advice, blocked } from '../preflight/findings.ts';
+import { orNull } from '../../../http/orNull.ts';
+import { advice, blocked, warning } from '../preflight/findings.ts';
 import { effectStopWarnings } from '../preflight/stopWarnings.ts';
 import type { ClusterProbe } from '../probe/clusterProbe.ts';
 import { toNewJob } from './backups/jobEdit.ts';
@@ -38,7 +39,7 @@ export async function guardEffects(
   return null;
 }
 
-/** Like {@link guardEffects}, for a plan. Returns the blocker, or else a warning for each rule that could not check. */
+/** Like {@link guardEffects}, for a plan. Returns the blocker, or else the warning about a stop and the rules that could not check. */
 export async function effectFindings(
   effects: readonly Effect[],
   subject: EffectSubject,
@@ -46,9 +47,12 @@ export async function effectFindings(
 ): Promise<PlanFinding[]> {
   const unchecked = new Set<string>();
   const refusal = await guardEffects(effects, subject, probe.collecting(unchecked));
-  return refusal === null
-    ? [...unchecked].map((text) => advice('not_checked', text))
-    : [blocked(refusal.code, refusal.message)];
+  if (refusal !== null) return [blocked(refusal.code, refusal.message)];
+  const stops = (await orNull(effectStopWarnings(probe, effects, subject))) ?? [];
+  return [
+    ...stops.map(({ text, losesData }) => warning(losesData ? 'disk_missing' : 'cannot_start', text)),
+    ...[...unchecked].map((text) => advice('not_checked', text)),
+  ];
 }
 
 async function guardEffect(

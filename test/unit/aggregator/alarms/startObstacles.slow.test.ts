@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import type * as z from 'zod';
+import type { PlanReply } from '../../../../src/contract/intent/plan.ts';
 import { operationRoutes } from '../../../../src/contract/operate/operationRoutes.ts';
 import { queryRoutes } from '../../../../src/contract/queryRoutes.ts';
 import type { RollingPreview } from '../../../../src/contract/rolling/rollingPreview.ts';
@@ -377,6 +378,12 @@ describe('a guest that could not start again', function () {
         (await check('set_ha_state', { vmid: 100 }, { state })).notes?.[0] ?? '',
         messagePattern(obstacleMessages.stopLosesData, {}),
       );
+    const payload = { vmid: 100, node: site.nodes[0], ha: { state: 'stopped' } };
+    const { verdicts } = await site.request<PlanReply>('POST', '/intent/plan', {
+      cluster,
+      diffs: [{ op: 'update', kind: 'qemu', payload }],
+    });
+    assert.ok(verdicts[0]?.findings.some(({ code }) => code === 'disk_missing'));
   });
 
   it('keeps its node from being stopped while its configuration cannot be read', async () => {
