@@ -83,7 +83,9 @@ function leftBehindError(
   const isOn = (name: string): boolean => volumes.find(name, volid) !== undefined;
   // A start regenerates the cloud-init drive.
   if (volid.includes('cloudinit') || isOn(store.guestNodes.get(vmid) ?? node)) return null;
-  return [...nodes.keys()].some(isOn) ? `volume '${volid}' does not exist` : null;
+  return volumes.wasDeleted(volid) || [...nodes.keys()].some(isOn)
+    ? `volume '${volid}' does not exist`
+    : null;
 }
 
 function memoryError(config: ReadonlyMap<string, string>): string | null {

@@ -67,6 +67,7 @@ export interface NewVolume {
 /** All volumes of a cluster, and the free space on its storages. */
 export class VolumeStore {
   readonly #storages: Map<string, SimStorage>;
+  readonly #deletedDisks = new Set<string>();
   readonly #byKey = new Map<string, Volume>();
 
   constructor(storages: readonly SimStorage[]) {
@@ -106,6 +107,12 @@ export class VolumeStore {
   /** Stores a volume without changing the storage's usage. */
   put(volume: Volume): void {
     this.#byKey.set(keyOf(volume.node, volume.volid), volume);
+    this.#deletedDisks.delete(volume.volid);
+  }
+
+  /** Whether a guest's disk has existed, and was deleted on some node. */
+  wasDeleted(volid: string): boolean {
+    return this.#deletedDisks.has(volid);
   }
 
   freeBytes(node: string, name: string): number {
@@ -170,6 +177,7 @@ export class VolumeStore {
 
   free(volume: Volume): void {
     if (!this.#byKey.delete(keyOf(volume.node, volume.volid))) return;
+    if (volume.content === 'images' || volume.content === 'rootdir') this.#deletedDisks.add(volume.volid);
     const storage = this.#storages.get(volume.storage);
     if (storage !== undefined) this.#adjustUsage(storage, volume.node, -volume.allocatedBytes);
   }

@@ -19,6 +19,7 @@ import {
   type Retention,
 } from '../world/retention.ts';
 import { canSnapshot } from '../world/snapshots.ts';
+import { startError } from '../world/startError.ts';
 import type { SimStorage } from '../world/storage.ts';
 import { formatElapsed, logTimestamp, type Task } from '../world/tasks.ts';
 import type { Volume } from '../world/volumes.ts';
@@ -226,7 +227,10 @@ class GuestBackup {
     if (guest === null) return;
     this.#lockedGuest = null;
     guest.lock = null;
-    if (this.#wasStopped) startGuest(guest, nowMs, this.#context.random);
+    const { view, parameters, random } = this.#context;
+    // The task succeeds even if the container does not start.
+    if (this.#wasStopped && startError(view.cluster, guest, parameters.node ?? '') === null)
+      startGuest(guest, nowMs, random);
   }
 
   #begin(guest: SimGuest, task: Task, nowMs: number): void {
