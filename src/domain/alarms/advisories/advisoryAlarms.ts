@@ -61,9 +61,10 @@ function isUnconfirmed(source: AlarmSource, entry: ClusterEntry, { kind, guests 
     const storage = source.storage(id);
     return storage?.content.includes('backup') === true && storage.unresponsiveNodes.length > 0;
   };
-  return (
-    guests.some(({ id }) => isUnknown(id)) && [...source.index(entry.id).ids.storage].some(isUnreachable)
-  );
+  const unknown = guests.filter(({ id }) => isUnknown(id));
+  // A listing fails before the resource list shows the outage.
+  if (unknown.some(({ id }) => source.guest(id)?.backup?.state === 'unknown')) return true;
+  return unknown.length > 0 && [...source.index(entry.id).ids.storage].some(isUnreachable);
 }
 
 function toAlarm(source: AlarmSource, entry: ClusterEntry, item: Advisory, guests: AlarmGuest[]): Alarm {

@@ -10,6 +10,7 @@ import { recordedChannel, Site } from '../../../support/alarmLifecycle/site.ts';
 import {
   dayMs,
   deleteBackups,
+  editRows,
   fill,
   minuteMs,
   powerOff,
@@ -71,6 +72,14 @@ describe('advisories', () => {
         (await find('noBackup'))?.guests.map(({ vmid }) => vmid),
         [101],
       );
+    });
+
+    it('keep their row if the listing fails before the storage is reported as offline', async () => {
+      const available = editRows('resources', ({ type }) =>
+        type === 'storage' ? { status: 'available' } : {},
+      );
+      await perform(site, [available, setReachable('pbs', false), ...refresh, wait(minuteMs)]);
+      assert.notEqual(await find('noBackup'), undefined);
     });
 
     it('keep a row until a job exists, although the guest has got a backup', async () => {
