@@ -38,3 +38,10 @@ export function advisoryIdOf(alarmId: string): string {
   const [kind = '', , ...key] = alarmId.split(' ');
   return key.length === 0 ? kind : key.join(' ');
 }
+
+/** Returns the storage in the ID of an alarm about guests that cannot start, or `null`. */
+export function storageOfStartAlarm(id: string): string | null {
+  const [, name] =
+    /^guest(?:CannotStart|DiskMissing) \S+ (?:disk|image|script|storage\w+):(\S+)$/.exec(id) ?? [];
+  return name ?? null;
+}

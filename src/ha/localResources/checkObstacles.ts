@@ -37,16 +37,3 @@ export function describeObstacle({ cause, name, node, key, detail = '' }: GuestO
       return messages[cause](params);
   }
 }
-
-/** Returns whether stopping a running guest with these obstacles discards data that only its process still has open. */
-export function losesDataAtStop(obstacles: readonly Pick<GuestObstacle, 'cause'>[]): boolean {
-  return obstacles.some(({ cause }) => cause === 'disk');
-}
-
-/** Returns the warning for stopping a running guest, or `null` if it has no obstacle. */
-export function describeStop(guest: string, obstacles: readonly GuestObstacle[]): string | null {
-  const first = obstacles.find(({ cause }) => cause === 'disk') ?? obstacles[0];
-  if (first === undefined) return null;
-  const describe = losesDataAtStop(obstacles) ? messages.stopLosesData : messages.wouldStayDown;
-  return describe({ guest, reason: describeObstacle(first) });
-}

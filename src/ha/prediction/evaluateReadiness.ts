@@ -1,9 +1,8 @@
 import { guestLabel, sidLabel } from '../../contract/guestName.ts';
-import { obstaclesByGuest } from '../../contract/model/guests/startObstacle.ts';
 import type { MaintenanceReadiness } from '../../contract/model/maintenance.ts';
 import type { OutageCheck } from '../../contract/model/nodeOutage.ts';
 import type { ResourceOutcome } from '../../contract/model/whatIf.ts';
-import { describeStop, losesDataAtStop } from '../localResources/checkObstacles.ts';
+import { reportedStopWarnings } from '../localResources/stopWarning.ts';
 import type { ClusterSnapshot } from './clusterSnapshot.ts';
 import type { DrainMigrations } from './drainMigrations.ts';
 import { sidOf } from './guestIds.ts';
@@ -69,13 +68,10 @@ export function evaluateReadiness(
       readinessMessages.outcomeUnknown({ count: unknown.length, reason: unknown[0]?.reason ?? '' }).trim(),
     );
 
-  const obstacles = obstaclesByGuest(cluster.checks?.startObstacles);
-  for (const guest of obstacles.size === 0 ? [] : guests) {
-    const own = obstacles.get(guest.vmid) ?? [];
-    const text = describeStop(guestLabel(guest), own);
-    if (text === null || guest.node !== node || guest.status === 'stopped') continue;
-    if (losesDataAtStop(own)) blockers.unshift(text);
-    else if (remainingGuests.some(({ sid }) => sid === sidOf(guest))) warnings.unshift(text);
+  const residents = guests.filter((guest) => guest.node === node);
+  for (const { vmid, text, losesData } of reportedStopWarnings(cluster.checks?.startObstacles, residents)) {
+    if (losesData) blockers.unshift(text);
+    else if (remainingGuests.some(({ sid }) => sid.endsWith(`:${vmid}`))) warnings.unshift(text);
   }
   if (remainingGuests.length > 0)
     warnings.push(readinessMessages.guestsWillStop({ count: remainingGuests.length, node }));

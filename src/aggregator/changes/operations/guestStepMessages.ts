@@ -18,6 +18,8 @@ export const guestStepMessages = defineMessages('guestStep', {
   storageFree: '{free} free',
   storageTooSmall: '{free} free, {needed} needed',
 
+  notRestartedAfterBackup:
+    'The backup is complete, but the guest did not start again. Start it to see the error.',
   backupCanceled: 'No backup was created.',
   backupLimit:
     '{guest} has reached the retention limit of {limit} {limit:backup|backups} on {storage}. Create a protected backup, which does not count toward the limit, choose another storage, or run its job in Proxmox.',

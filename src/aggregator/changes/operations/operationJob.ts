@@ -1,8 +1,9 @@
 import type { Clock } from '../../../base/clock.ts';
+import { orNull } from '../../../http/orNull.ts';
 import { taskProgress } from '../../../pve/taskLog.ts';
 import { taskPath } from '../../../pve/upid.ts';
 import { mayHaveStartedTask } from '../../../pve/writeOutcome.ts';
-import type { ChangeResult } from '../changeResult.ts';
+import { type ChangeResult, changeResult } from '../changeResult.ts';
 import { changeServiceMessages } from '../changeServiceMessages.ts';
 import type { SentRecord } from '../runs/sentRecord.ts';
 import { listRunningTasks, type TaskQuery } from '../tasks/listTasks.ts';
@@ -40,6 +41,9 @@ const maxQueuedMs = 15 * 60_000;
 
 /** How long to look for the task of an interrupted idempotent call before assuming that it was never sent. */
 const idempotentTaskSearchTimeoutMs = 30_000;
+
+/** Proxmox does not wait for the start of a container that a task has stopped. */
+const maxRestartMs = 30_000;
 
 /** Errors of a task that failed before it changed anything, because of a concurrent task. */
 const lostRacePattern = /^can't lock file|\bis locked \(|^(?:CT|VM) \d+ (?:already|not) running$/;
@@ -105,8 +109,12 @@ export class OperationJob<Target extends Subject, Options> implements TaskJob<Ch
       // Another user may have done the same a moment earlier. If that cannot be checked, report the rejection.
       return (await this.#resultIfAlreadyDone().catch(() => null)) ?? result;
     }
-    if (operation.isVerifiedByTask === true && call.state === 'ok')
-      return successResult(operation.successMessage(options), call);
+    if (operation.isVerifiedByTask === true && call.state === 'ok') {
+      const error = operation.restartFailure?.(options, this.#sentOperation(call)) ?? null;
+      if (error === null || (await orNull(this.#read()))?.status !== 'stopped')
+        return successResult(operation.successMessage(options), call);
+      return waitState.elapsedMs < maxRestartMs ? 'pending' : changeResult('partial', 'error', error);
+    }
     if (call.state === 'failed' && lostRacePattern.test(call.message)) {
       const skipped = await this.#resultIfAlreadyDone();
       if (skipped !== null) return skipped;

@@ -37,6 +37,8 @@ export const preflightMessages = defineMessages('preflight', {
     '{key} is on the storage {storage}, whose pool on {node} is not working. Repair the pool first.',
   thinPoolFull:
     '{key} is on the thin pool {storage}, which is full on {node}, so writes can fail. Extend the pool first.',
+  lockedAtBoot:
+    '{guest} is locked ({lock}), so it could not start again. Wait for its task to end, or unlock it.',
   storageInactive:
     '{key} is on the storage {storage}, which is not active on {node}. Check the storage first.',
   ejectFirst: 'Eject the image first.',

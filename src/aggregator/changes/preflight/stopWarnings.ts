@@ -1,20 +1,14 @@
 import { forEachBounded } from '../../../base/forEachBounded.ts';
+import { plainText } from '../../../base/text.ts';
 import { guestLabel } from '../../../contract/guestName.ts';
 import { obstaclesByGuest } from '../../../contract/model/guests/startObstacle.ts';
 import { type Effect, endsGuestProcess } from '../../../contract/operate/effects.ts';
-import { describeStop, losesDataAtStop } from '../../../ha/localResources/checkObstacles.ts';
+import { type StopWarning, toStopWarning } from '../../../ha/localResources/stopWarning.ts';
 import { orNull } from '../../../http/orNull.ts';
 import type { GuestAddress } from '../../../pve/api/paths.ts';
 import type { ClusterProbe } from '../probe/clusterProbe.ts';
 import { readObstacles } from '../probe/readObstacles.ts';
-
-/** Why a running guest should not be stopped. */
-export interface StopWarning {
-  readonly vmid: number;
-  readonly text: string;
-  /** Whether the guest may hold the last copy of a disk. */
-  readonly losesData: boolean;
-}
+import { preflightMessages } from './preflightMessages.ts';
 
 /** The guest or node of a change. */
 interface StoppedSubject {
@@ -25,6 +19,8 @@ interface StoppedSubject {
 }
 
 const maxConcurrentReads = 4;
+/** A boot removes the lock of a backup, a start resumes a hibernated VM, and a migrating guest is leaving. */
+const harmlessLocks = ['backup', 'suspended', 'suspending', 'migrate'];
 
 /** Returns a warning for each of these running guests that could not start again, with the worst first. */
 export async function stopWarnings(
@@ -35,8 +31,7 @@ export async function stopWarnings(
   await forEachBounded(guests, maxConcurrentReads, async (guest) => {
     const live = await orNull(readObstacles(probe, guest, { isRunning: true }));
     const certain = live?.certain ?? obstaclesByGuest(await probe.reportedObstacles()).get(guest.vmid) ?? [];
-    const text = describeStop(guestLabel(guest), certain);
-    if (text !== null) warnings.push({ vmid: guest.vmid, text, losesData: losesDataAtStop(certain) });
+    warnings.push(...toStopWarning(guest, certain));
   });
   return warnings.sort((a, b) => Number(b.losesData) - Number(a.losesData) || a.vmid - b.vmid);
 }
@@ -51,7 +46,17 @@ export async function readRunningGuests(probe: ClusterProbe, node: string) {
 /** Returns the {@link stopWarnings} of an online node's guests. Rejects with `HttpFailure`. */
 export async function nodeStopWarnings(probe: ClusterProbe, node: string): Promise<StopWarning[]> {
   const isOnline = (await probe.facts()).nodes.some(({ name, online }) => name === node && online === true);
-  return isOnline ? stopWarnings(probe, await readRunningGuests(probe, node)) : [];
+  const running = isOnline ? await readRunningGuests(probe, node) : [];
+  const locked = running.flatMap((guest) =>
+    guest.lock === null || harmlessLocks.includes(guest.lock)
+      ? []
+      : {
+          vmid: guest.vmid,
+          text: preflightMessages.lockedAtBoot({ guest: guestLabel(guest), lock: plainText(guest.lock, 40) }),
+          losesData: false,
+        },
+  );
+  return [...(await stopWarnings(probe, running)), ...locked];
 }
 
 /** Returns the {@link stopWarnings} of the guests that a change would stop. Rejects with `HttpFailure`. */
@@ -63,7 +68,10 @@ export async function effectStopWarnings(
   if (node === null) return [];
   if (effects.some((effect) => effect.kind === 'takeNodeAway')) return nodeStopWarnings(probe, node);
   if (kind === null || vmid === null || !endsGuestProcess(effects)) return [];
-  const isOffline = (await probe.facts()).nodes.some((each) => each.name === node && each.online === false);
-  if (isOffline || (await orNull(probe.guestStatus(node, kind, vmid)))?.status === 'stopped') return [];
+  const isOffline = (await orNull(probe.facts()))?.nodes.some(
+    (each) => each.name === node && each.online === false,
+  );
+  if (isOffline === true || (await orNull(probe.guestStatus(node, kind, vmid)))?.status === 'stopped')
+    return [];
   return stopWarnings(probe, [{ kind, vmid, node, name }]);
 }

@@ -159,6 +159,8 @@ export class StartEvidence {
 /** The reads of {@link StartEvidence}. */
 export type EvidenceReader = ReturnType<StartEvidence['reader']>;
 
-function listingKey({ storage, node, shared }: ListedStorage, content: NeededContent): string {
-  return `volumes ${shared === true ? '' : node} ${storage} ${content}`;
+/** A local directory can be marked as shared by mistake, so each node lists its own. */
+function listingKey({ storage, node, shared, type }: ListedStorage, content: NeededContent): string {
+  const isSameEverywhere = shared === true && type !== 'dir' && type !== 'btrfs';
+  return `volumes ${isSameEverywhere ? '' : node} ${storage} ${content}`;
 }

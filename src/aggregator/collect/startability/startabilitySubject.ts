@@ -224,18 +224,23 @@ export class StartabilitySubject implements Subject<SavedObstacles>, BackgroundC
     if (needs === undefined) return this.#ledger.of(vmid);
     const isRunning = status !== 'stopped';
     const reads = new Set<string>();
+    const known = this.#ledger.of(vmid);
+    // A stop does not bring a lost disk back.
+    const isLost = ({ name }: { readonly name: string }): boolean =>
+      known.some((each) => each.cause === 'disk' && each.name === name);
+    const isExpected = isRunning || needs.startsOnBoot || haManaged === 'managed';
     const result = await findObstacles({
       guest,
-      needs: isRunning || needs.startsOnBoot || haManaged === 'managed' ? needs.needs : [],
+      needs: isExpected ? needs.needs : needs.needs.filter(isLost),
       storages: this.#evaluatedStorages,
       cpuCount: this.#context.records().nodes.find(({ name }) => name === node)?.maxCpu ?? null,
       read: this.#evidence.reader(reads),
-      known: this.#ledger.of(vmid),
+      known,
       mayHave: (path, privilege) => this.#access.mayHave(path, privilege),
     });
     this.#evaluations.set(vmid, { ...result, needs, guest: { node, status, haManaged } });
     const obstacles = result.obstacles.filter(
-      (obstacle) => !mayHookResolve(obstacle, needs.needs, isRunning),
+      (obstacle) => !mayHookResolve(obstacle, needs.needs, isRunning || isLost(obstacle)),
     );
     if (obstacles.length === 0) this.#decidingReads.delete(vmid);
     else this.#decidingReads.set(vmid, reads);

@@ -11,6 +11,7 @@ import {
 } from '../../../domain/queries/checkNodeStop.ts';
 import { dataStatus } from '../../../domain/queries/fleetQueries.ts';
 import { knownNodeNames, queryGuests } from '../../../domain/queries/guestQueries.ts';
+import { reportedStopWarnings, type StopWarning } from '../../../ha/localResources/stopWarning.ts';
 import { checkOutage } from '../../../ha/prediction/checkOutage.ts';
 import { orNull } from '../../../http/orNull.ts';
 import type { AlarmEngine } from '../../alarms/engine/alarmEngine.ts';
@@ -24,7 +25,7 @@ import {
   readRecentRuns,
   returnSteps,
 } from '../../changes/operations/returnSteps.ts';
-import { nodeStopWarnings, type StopWarning } from '../../changes/preflight/stopWarnings.ts';
+import { nodeStopWarnings } from '../../changes/preflight/stopWarnings.ts';
 import { ClusterProbe } from '../../changes/probe/clusterProbe.ts';
 import { apiErrorMessages } from '../apiErrorMessages.ts';
 import { ReplyError, unknownCluster } from '../replyError.ts';
@@ -90,21 +91,26 @@ export function registerNodeMaintenanceRoutes(
     }
   };
 
-  /** A cluster that cannot be read is a risk of the outage check. */
-  const readStopWarnings = async ({ cluster, node }: Target): Promise<StopWarning[]> => {
+  /** Uses what the alarms report if the cluster cannot be read now. */
+  const readStopWarnings = async ({ cluster, node }: Target, entry: ClusterEntry): Promise<StopWarning[]> => {
     const api = options.clusters.find(({ key }) => key === cluster)?.api;
-    return (api && (await orNull(nodeStopWarnings(new ClusterProbe(api), node)))) ?? [];
+    const { model } = alarms;
+    const guests = [...model.index(entry.id).guestsOn(node)].flatMap((id) => model.guest(id) ?? []);
+    return (
+      (api && (await orNull(nodeStopWarnings(new ClusterProbe(api), node)))) ??
+      reportedStopWarnings(entry.record.checks?.startObstacles, guests)
+    );
   };
 
   registrar.route(queryRoutes.okToStop, async ({ params, query }, request) => {
-    await loadCluster(params);
+    const entry = await loadCluster(params);
     const inputs = await options.readOutageInputs(params.cluster);
     if (inputs === null) throw unknownCluster();
     const { risks } = checkOutage(inputs, params.node);
     // The guests are read afterward, so that a migration is seen either in progress or by its result.
     const [guests, stopWarnings] = await Promise.all([
       query.ignoreGuests === 'true' ? [] : readGuestConcerns(params, request),
-      readStopWarnings(params),
+      readStopWarnings(params, entry),
     ]);
     const losses = stopWarnings.flatMap(({ text, losesData }) => (losesData ? { certain: true, text } : []));
     const warnings = stopWarnings.flatMap(({ text, losesData }) => (losesData ? [] : text));

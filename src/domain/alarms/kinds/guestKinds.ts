@@ -144,7 +144,7 @@ export const guestKinds = {
     ...startCheck,
     name: 'Disk missing',
     description:
-      'A guest runs, starts at boot or is in HA, but a storage no longer lists one of its disks. One alarm names all such guests of the storage.',
+      'A guest runs, starts at boot or is in HA, but a storage no longer lists one of its disks. One alarm names all such guests of the storage. It stays if they stop.',
     severities: ['critical'],
     remedy: remedy.command(
       'Do not stop a running guest. Copy its data out, check that the storage is mounted, or restore a backup.',

@@ -21,6 +21,7 @@ import { describeLocks } from './guestLocks.ts';
 import { describeGuestStorages } from './guestStorages.ts';
 import { guestsAwaitingStart } from './rejoinedNodeAlarms.ts';
 import { describeStrandedDisks } from './replicaText.ts';
+import { guestsWithoutDisk } from './startObstacleAlarms.ts';
 
 /** The alarm rules for guests that should be running but are not. */
 
@@ -220,8 +221,11 @@ function remediationButtons(
   const { kind } = problem;
   if (kind === 'resourceStuck') return placementButtons(input, ids);
   if (kind === 'resourceError') return input.entry.record.onlyMyGuests ? [] : [recoverButton(ids)];
-  if ([stoppedUnexpectedly, notStarted, startFailed].includes(problem))
-    return [operationButton('start', ids)];
+  if ([stoppedUnexpectedly, notStarted, startFailed].includes(problem)) {
+    const diskless = guestsWithoutDisk(input);
+    const startable = ids.filter((id) => !diskless.has(id));
+    return startable.length === 0 ? [] : [operationButton('start', startable)];
+  }
   // A reset would leave the VM paused.
   if (problem === internalError || problem === halted) return [operationButton('stop', ids)];
   return kind === 'guestHalted' || kind === 'guestPaused' ? [operationButton('resume', ids)] : [];

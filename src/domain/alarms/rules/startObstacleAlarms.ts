@@ -9,12 +9,14 @@ import type { GuestObstacle } from '../../../contract/model/guests/startObstacle
 import type { ActionButton } from '../../../contract/pageElements.ts';
 import { describeObstacle } from '../../../ha/localResources/checkObstacles.ts';
 import { intentionallyOffMarkOf } from '../../model/intentionallyOff.ts';
+import { nameText } from '../../text/labels.ts';
 import { commandButtons } from '../../text/operationButtons.ts';
 import { type Alarm, clusterAlarm } from '../alarm.ts';
 import type { AlarmContext } from '../alarmContext.ts';
 import { alarmIdOf } from '../alarmIds.ts';
 import { alarmMessages } from '../alarmMessages.ts';
 import { toAlarmGuests } from '../guestNames.ts';
+import { describeStrandedDisks } from './replicaText.ts';
 import { startObstacleMessages as messages } from './startObstacleMessages.ts';
 
 /** The alarms about guests that run, start at boot or are in HA, but could not start. */
@@ -43,6 +45,12 @@ export function startObstacleAlarms(input: AlarmContext): Alarm[] {
   return [...groupBy(reported, topicOf)].flatMap(([topic, group]) => toAlarm(input, topic, group) ?? []);
 }
 
+/** Returns the IDs of the guests that are known to have lost a disk. */
+export function guestsWithoutDisk({ source, entry }: AlarmContext): Set<string> {
+  const lost = entry.record.checks?.startObstacles?.filter(({ cause }) => cause === 'disk') ?? [];
+  return new Set(lost.flatMap(({ guests }) => guests.map(({ vmid }) => source.guestId(entry.id, vmid))));
+}
+
 /** Returns whether an offline storage raises no warning of its own, because it is intentionally off or seems unused. */
 function isQuietlyOff(
   { source, entry }: AlarmContext,
@@ -56,16 +64,14 @@ function isQuietlyOff(
 }
 
 /** HA recovers a guest without its local disks. The guest is then down, and the alarm about that has the right advice. */
-function isFailedRecovery(
-  { source, entry }: AlarmContext,
-  { cause, node, id, guest }: BlockedGuest,
-): boolean {
+function isFailedRecovery(input: AlarmContext, { cause, node, id, guest }: BlockedGuest): boolean {
   if (cause !== 'disk' || node === null || guest.status === 'running' || guest.status === 'paused')
     return false;
+  const { source } = input;
   const { requestState = null } = source.resource(source.resourceIdOf(id) ?? '') ?? {};
   return (
     (guest.haManaged === 'managed' && requestState !== 'stopped' && requestState !== 'disabled') ||
-    entry.record.failedStarts?.some(({ vmid }) => vmid === guest.vmid) === true
+    describeStrandedDisks(input, [id]) !== null
   );
 }
 
@@ -87,6 +93,23 @@ function describeCondition(first: BlockedGuest, group: readonly BlockedGuest[]):
   return group.every((other) => other.name === name)
     ? messages[cause].message({ name: plainText(name, 120) })
     : messages[`${cause}s`].message(params);
+}
+
+/** Names the backup jobs that would stop these guests. The records do not list a job's guests. */
+function describeStoppingJobs({ entry }: AlarmContext, running: readonly BlockedGuest[]): string | null {
+  const { jobs, uncoveredVmids = [] } = entry.record.backups ?? {};
+  const covered = running.filter(({ guest }) => !uncoveredVmids.includes(guest.vmid));
+  const names = (jobs ?? [])
+    .filter(
+      ({ mode, state, node }) =>
+        mode === 'stop' &&
+        state !== 'disabled' &&
+        covered.some(({ guest }) => (node ?? guest.node) === guest.node),
+    )
+    .map(({ id, comment }) => nameText(comment || id));
+  return names.length === 0
+    ? null
+    : messages.stoppingJobs({ count: names.length, jobs: formatNameList(names, 3) });
 }
 
 function toAlarm(input: AlarmContext, topic: string, group: readonly BlockedGuest[]): Alarm | null {
@@ -118,7 +141,10 @@ function toAlarm(input: AlarmContext, topic: string, group: readonly BlockedGues
     ),
     nextStep:
       cause === 'disk' && running.length > 0
-        ? messages.runningDiskStep({ count: new Set(running.map(({ id }) => id)).size })
+        ? joinSentences(
+            describeStoppingJobs(input, running),
+            messages.runningDiskStep({ count: new Set(running.map(({ id }) => id)).size }),
+          )
         : messages[`${cause}Step`](),
     guests,
     ...(cause === 'disk' && {

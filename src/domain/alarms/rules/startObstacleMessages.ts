@@ -28,6 +28,8 @@ export const startObstacleMessages = defineMessages('startAlarm', {
     'Check that the storage is mounted, and that the disk was not left on another node. Otherwise, restore the guest from a backup, or detach the disk.',
   runningDiskStep:
     'Do not stop, reboot or migrate the running {count:guest|guests}, which may hold the last copy of the disk. Proxmox cannot back up a missing disk, so copy the data out from inside the guest. Then check whether the storage is mounted, or restore a backup.',
+  stoppingJobs:
+    'The backup {count:job|jobs} {jobs} {count:stops its|stop their} guests. Disable {count:it|them} in Proxmox (Datacenter > Backup) before the next run.',
   imageStep: 'Eject the image, or upload it again.',
   scriptStep: 'Put the file back, or remove the setting.',
   bridgeStep:

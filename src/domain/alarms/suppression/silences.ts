@@ -4,6 +4,7 @@ import { hasExpired } from '../../../contract/model/alarms/suppressionScope.ts';
 import type { ClusterEntry, FleetRecordLookup } from '../../model/fleetRecordLookup.ts';
 import { actorName } from '../../text/actorName.ts';
 import type { Alarm } from '../alarm.ts';
+import { storageOfStartAlarm } from '../alarmIds.ts';
 import { alarmKind } from '../alarmKinds.ts';
 import { backupServerKinds } from '../kinds/serverKinds.ts';
 import type { Acknowledgement } from './acknowledgement.ts';
@@ -104,7 +105,7 @@ function matches(silence: Silence, target: Target): boolean {
   );
 }
 
-function subjectTarget(source: FleetRecordLookup, { recordId, kind, params, advisory }: Alarm): Target {
+function subjectTarget(source: FleetRecordLookup, { id, recordId, kind, params, advisory }: Alarm): Target {
   if (advisory !== undefined) {
     const [node = null, ...others] = advisory.nodes;
     // The worst node is not the subject of a lost failure tolerance.
@@ -120,7 +121,7 @@ function subjectTarget(source: FleetRecordLookup, { recordId, kind, params, advi
   return {
     node: source.node(recordId)?.name ?? storage?.node ?? null,
     vmid: null,
-    storage: storage?.name ?? null,
+    storage: storage?.name ?? storageOfStartAlarm(id),
   };
 }
 

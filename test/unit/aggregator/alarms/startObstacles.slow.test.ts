@@ -10,6 +10,7 @@ import { HttpFailure } from '../../../../src/http/httpFailure.ts';
 import { sendDestroy } from '../../../../src/pve/pveClient.ts';
 import { localZfs, nfs } from '../../../../src/simulator/world/defaultWorld/commonSpecs.ts';
 import { enableWrites } from '../../../support/alarmLifecycle/contradictions.ts';
+import { operate as runSteps } from '../../../support/alarmLifecycle/operate.ts';
 import { perform, type Step } from '../../../support/alarmLifecycle/scenario.ts';
 import { Site } from '../../../support/alarmLifecycle/site.ts';
 import { localLvm, type SiteOptions } from '../../../support/alarmLifecycle/siteOptions.ts';
@@ -336,6 +337,87 @@ describe('a guest that could not start again', function () {
     assert.deepEqual(reported(), []);
     await change(remove(base));
     assert.deepEqual(reported(), [['disk', 'critical', [101]]]);
+  });
+
+  const afterLoss: Record<string, Step> = {
+    'a shutdown without Start at boot': stopped(101, false),
+    'a failed start': [
+      stopped(101, true),
+      (current) => current.operatorApi.write('POST', `/nodes/${current.nodes[0]}/qemu/101/status/start`, {}),
+    ],
+  };
+  for (const [title, step] of Object.entries(afterLoss))
+    it(`keeps the alarm about its lost disk after ${title}, until the disk is detached`, async () => {
+      await watch([], { nodes: 1, storage: 'local-lvm' });
+      await change(removeDisk(101));
+      await change([step, wait(2 * minuteMs)]);
+      assert.equal(site.guest(101).status, 'stopped');
+      assert.deepEqual(reported(), [['disk', 'critical', [101]]]);
+      const actions = site.aggregator.alarms.model.alarms.all().flatMap((alarm) => alarm.actions);
+      assert.ok(!actions.some(({ action }) => action.kind === 'operate' && action.operation === 'start'));
+      await change((current) => current.guest(101).config.delete('scsi0'));
+      assert.deepEqual(reported(), []);
+    });
+
+  it('names the backup job that would stop it and discard its deleted disk', async () => {
+    await watch(({ operatorApi }) =>
+      operatorApi.write('POST', '/cluster/backup', {
+        id: 'cold',
+        storage: 'pbs',
+        schedule: '03:00',
+        vmid: '101',
+        mode: 'stop',
+      }),
+    );
+    await change(removeDisk(101));
+    const alarm = site.aggregator.alarms.all().find(({ kind }) => kind === 'guestDiskMissing');
+    assert.match(alarm?.nextStep ?? '', /\bcold\b/);
+  });
+
+  it('is silenced together with the storage that lacks its disk', async () => {
+    await watch([]);
+    await change(removeDisk(101));
+    await site.request('POST', `/fleet/clusters/${cluster}/silences`, {
+      storage: 'nas',
+      expiresAtMs: site.clock.now() + hourMs,
+    });
+    await site.run(5_000);
+    const alarm = site.aggregator.alarms.all().find(({ kind }) => kind === 'guestDiskMissing');
+    assert.ok(alarm?.acknowledgement);
+  });
+
+  it('has no alarm for a local directory that is marked as shared', async () => {
+    const data = { ...localLvm, storage: 'local-lvm', type: 'dir', configuration: { path: '/mnt/data' } };
+    await watch(
+      editRows('resources', ({ storage }) => (storage === 'local-lvm' ? { shared: 1 } : {})),
+      { storage: 'local-lvm', spec: { storages: [data] } },
+    );
+    await change([]);
+    assert.deepEqual(reported(), []);
+  });
+
+  it('keeps its node from being stopped while the resource list cannot be read', async () => {
+    await watch([]);
+    await change(removeDisk(100));
+    site.responseEdits.set('resources', () => {
+      throw new HttpFailure('timeout', 'the node', 'The node did not respond.');
+    });
+    assert.equal((await okToStop(site.nodes[0])).verdict, 'unsafe');
+  });
+
+  it('is named before a reboot of its node if a lock would prevent its start', async () => {
+    await watch([setGuest(100, { lock: 'snapshot-delete' }), setGuest(103, { lock: 'backup' })]);
+    assert.equal((await okToStop(site.nodes[0])).warnings?.length, 1);
+  });
+
+  it('fails its backup in stop mode if it does not come back', async () => {
+    await watch([set(103, 'net1', 'name=eth1,bridge=vmbr1'), removeSecondBridge]);
+    await enableWrites(site);
+    const backUp = async (vmid: number) => {
+      const steps = [{ verb: 'backup', vmid, options: { storage: 'pbs', mode: 'stop' } }];
+      return (await runSteps(site, steps)).results[0]?.status;
+    };
+    assert.deepEqual([await backUp(103), await backUp(101)], ['failed', 'succeeded']);
   });
 
   it('is reported once a preview has found its disk missing, which may be asleep', async () => {

@@ -53,6 +53,9 @@ export const backup = guestOperation(declaration, {
       : null) ??
     findBackupLimit(api, guest, storage, isProtected, await mayExceedLimit(api, storage, atLimit)),
 
+  restartFailure: ({ mode }, { statusBefore }) =>
+    mode === 'stop' && statusBefore === 'running' ? guestStepMessages.notRestartedAfterBackup() : null,
+
   async notes(guest, api, options) {
     const risk =
       options && options.protected !== true ? await findPruningRisk(api, guest, options.storage) : null;
