@@ -134,8 +134,8 @@ export class NodeApi {
     const { revision } = view.cluster;
     const cached = this.#cache.get(key);
     if (cached?.revision === revision) return json(200, cached.body, isProxied);
-    const { data, total } = compute();
-    const body = JSON.stringify(total === undefined ? { data } : { data, total });
+    const { data, total, rawBody } = compute();
+    const body = rawBody ?? JSON.stringify(total === undefined ? { data } : { data, total });
     if (this.#cache.size >= maxCacheEntries) this.#cache.clear();
     if (body.length >= minCachedLength) this.#cache.set(key, { revision, body });
     return json(200, body, isProxied);

@@ -49,7 +49,12 @@ const byTemplate: Readonly<Record<string, Rules>> = {
   },
   '/nodes/{node}/disks/list': { 'include-partitions': flag, skipsmart: flag },
   '/nodes/{node}/disks/smart': { disk: { ...text(), required: true } },
-  '/nodes/{node}/journal': { lastentries: integer(0), since: integer(0), until: integer(0) },
+  '/nodes/{node}/journal': {
+    lastentries: integer(0),
+    since: integer(0),
+    until: integer(0),
+    priority: text(),
+  },
   '/nodes/{node}/replication': { guest: integer(100) },
   '/nodes/{node}/replication/{id}/log': { start: integer(0), limit: integer(0) },
   '/nodes/{node}/rrddata': rrdRules,

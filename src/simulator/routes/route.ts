@@ -26,6 +26,8 @@ export interface RouteReply {
   readonly data: unknown;
   /** The number of rows before the limit is applied. */
   readonly total?: number;
+  /** Replaces the JSON body. */
+  readonly rawBody?: string;
 }
 
 export interface Route {

@@ -42,6 +42,7 @@ export const scenarioIds = [
   'backup-failure',
   'replication-failure',
   'disk-failure',
+  'out-of-memory',
   'ceph-osd-failure',
   'ceph-monitor-failure',
 ] as const;

@@ -75,6 +75,12 @@ export const scenarioMessages = defineMessages('scenario', {
   diskFailed: 'A disk in {node} has failed, and its ZFS pool is degraded.',
   diskReplaced: 'The disk in {node} has been replaced.',
 
+  outOfMemoryTitle: 'Out of Memory',
+  outOfMemoryDescription:
+    'The kernel kills the largest VM that HA does not manage. The alarm appears within two minutes, and quotes the journal. The VM is started after ten minutes.',
+  killedForMemory: 'The kernel has killed {guest}, because its node was out of memory.',
+  startedAgain: '{guest} is being started again.',
+
   alreadyRunning: "The scenario '{id}' is still running. Stop it first.",
   unknownScenario: "Unknown scenario '{id}'.",
   noSuitableCluster: "No simulated cluster is suitable for the scenario '{id}'.",

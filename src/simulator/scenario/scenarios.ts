@@ -2,6 +2,7 @@ import { cephMonitorFailure, cephOsdFailure } from './cephFailures.ts';
 import { groupMigration } from './groupMigration.ts';
 import { networkPartition } from './networkPartition.ts';
 import { nodeFailure } from './nodeFailure.ts';
+import { outOfMemory } from './outOfMemory.ts';
 import { rollingReboot } from './rollingReboot.ts';
 import { ruleConflict } from './ruleConflict.ts';
 import type { Scenario } from './scenario.ts';
@@ -17,6 +18,7 @@ export const scenarios: readonly Scenario[] = [
   backupFailure,
   replicationFailure,
   diskFailure,
+  outOfMemory,
   cephOsdFailure,
   cephMonitorFailure,
 ];

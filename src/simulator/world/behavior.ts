@@ -26,6 +26,10 @@ export interface WorldBehavior {
   setQdevice(state: QdeviceState, nowMs: number): void;
   /** Moves a guest; HA-managed guests go through the HA stack as on a real cluster. */
   migrateGuest(vmid: number, target: string, nowMs: number): void;
+  /** Ends a VM's process as the kernel does when its node is out of memory. No task records that. */
+  killForMemory(vmid: number, nowMs: number): void;
+  /** Starts a guest with a task, if it is stopped. */
+  startStoppedGuest(vmid: number, nowMs: number): void;
   /** Whether HA or the simulation itself is starting, stopping or moving a guest. Tasks of API calls do not count. */
   isBusy(vmid: number): boolean;
   /** Cancels the guest job that runs as this task. Returns false if there is none. */

@@ -10,6 +10,7 @@ import { hasCorosyncLink, isServiceStopped } from './connectivity.ts';
 import { GuestJobs, startGuest, stopGuest } from './guestJobs.ts';
 import { HaStack } from './ha/haStack.ts';
 import { newUid } from './ha/uid.ts';
+import { endBoot, logOutOfMemoryKill } from './journal.ts';
 import { refreshGuest, refreshNode } from './load.ts';
 import {
   copyStore,
@@ -72,9 +73,15 @@ class LiveBehavior implements WorldBehavior {
       random: random.fork('ha'),
       speed,
       nowMs,
-      onReset: (node, atMs) => this.#reset(node, atMs),
-      onDown: (node, kind, atMs) =>
-        kind === 'reboot' ? this.#reset(node, atMs) : this.#powerOff(node, atMs),
+      onReset: (node, atMs) => {
+        endBoot(node, 'watchdog', atMs);
+        this.#reset(node, atMs);
+      },
+      onDown: (node, kind, atMs) => {
+        endBoot(node, 'shutdown', atMs);
+        if (kind === 'reboot') this.#reset(node, atMs);
+        else this.#powerOff(node, atMs);
+      },
     });
     this.#moves =
       spontaneousMoves && cluster.nodes.size > 1
@@ -109,7 +116,10 @@ class LiveBehavior implements WorldBehavior {
     if (on) {
       if (node.power !== 'off') return;
       this.#powerOn(node, nowMs);
-    } else this.#powerOff(node, nowMs);
+    } else {
+      endBoot(node, 'power', nowMs);
+      this.#powerOff(node, nowMs);
+    }
     this.#cluster.revision += 1;
   }
 
@@ -164,6 +174,23 @@ class LiveBehavior implements WorldBehavior {
       this.#cluster.tasks.finish(task, nowMs);
       this.queueHaMove(guest.type === 'qemu' ? 'migrate' : 'relocate', sid, target);
     }
+    this.#cluster.revision += 1;
+  }
+
+  killForMemory(vmid: number, nowMs: number): void {
+    const guest = this.#cluster.guests.get(vmid);
+    if (guest?.type !== 'qemu' || guest.startedAtMs === null)
+      throw new WorldCommandError(`There is no running VM ${vmid} in ${this.#cluster.name}.`);
+    logOutOfMemoryKill(this.#cluster, guest, nowMs);
+    stopGuest(guest);
+    this.#cluster.revision += 1;
+  }
+
+  startStoppedGuest(vmid: number, nowMs: number): void {
+    const guest = this.#cluster.guests.get(vmid);
+    const node = this.#cluster.nodes.get(this.#cluster.store.guestNodes.get(vmid) ?? '');
+    if (guest?.startedAtMs === null && node?.power === 'on' && !this.isBusy(vmid))
+      this.#jobs.start(guest, nowMs);
     this.#cluster.revision += 1;
   }
 

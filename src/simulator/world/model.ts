@@ -104,6 +104,22 @@ export interface SimPool {
   }[];
 }
 
+/** An entry of a node's journal. */
+export interface JournalEntry {
+  readonly atMs: number;
+  /** The identifier and the message, such as `systemd[1]: Started …`. */
+  readonly text: string;
+  /** The syslog priority. Default: 6 (info). */
+  readonly priority?: number;
+}
+
+/** A boot that has ended. */
+export interface PastBoot {
+  readonly bootedAtMs: number;
+  readonly endedAtMs: number;
+  readonly kernel: string;
+}
+
 /** One node of a cluster. */
 export interface SimNode {
   readonly name: string;
@@ -144,6 +160,9 @@ export interface SimNode {
   lostAtMs: number | null;
   /** When the current boot began. */
   bootedAtMs: number;
+  /** What it has logged besides its tasks, and its earlier boots. */
+  journal?: readonly JournalEntry[];
+  pastBoots?: readonly PastBoot[];
   /** When a booting node will be up. */
   readyAtMs: number;
   /** The node's last copy of the cluster file system; null while the node is in the main partition. */
