@@ -9,6 +9,7 @@ import { guestSnapshotSchema } from './model/guests/guestSnapshot.ts';
 import { guestUsageSchema } from './model/guests/guestUsage.ts';
 import { loadTimeframes } from './model/loadTimeframe.ts';
 import { nodeDetailQuerySchema, nodeDetailSchema } from './model/nodeDetail.ts';
+import { nodeJournalQuerySchema, nodeJournalSchema } from './model/nodeJournal.ts';
 import { fleetBackupsSchema } from './model/storage/backupCoverage.ts';
 import { backupServersSchema } from './model/storage/backupServer.ts';
 import { dataLossSchema } from './model/storage/dataLoss.ts';
@@ -67,6 +68,17 @@ export const detailRoutes = {
     params: z.strictObject({ cluster: segment, node: segment }),
     query: nodeDetailQuerySchema,
     reply: nodeDetailSchema,
+  }),
+  nodeJournal: route({
+    method: 'GET',
+    path: '/fleet/clusters/{cluster}/nodes/{node}/journal',
+    isPublic: false,
+    isCostly: true,
+    scope: 'cluster',
+    summary: "Returns the lines of a node's system log before and after a moment",
+    params: z.strictObject({ cluster: segment, node: segment }),
+    query: nodeJournalQuerySchema,
+    reply: nodeJournalSchema,
   }),
   storageDetail: route({
     method: 'GET',

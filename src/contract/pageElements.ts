@@ -49,6 +49,8 @@ export const pageActionSchema = z.discriminatedUnion('kind', [
   z.strictObject({ kind: z.literal('openInNetBox'), id: z.string().max(400) }),
   /** Opens the log of a Proxmox task. `id` is its cluster. */
   z.strictObject({ kind: z.literal('taskLog'), id: z.string().max(400), upid: z.string().max(255) }),
+  /** Opens a node's system log at a time on its clock, or at its end. */
+  z.strictObject({ kind: z.literal('nodeLog'), id: z.string().max(400), atMs: z.number().optional() }),
   /** Shows the log of the last run of a guest's replication job to a node. */
   z.strictObject({ kind: z.literal('replicationLog'), id: z.string().max(400), target: z.string().max(63) }),
   /** Runs an operation on guests or nodes, after confirmation. */

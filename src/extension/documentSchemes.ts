@@ -7,6 +7,7 @@ export const textSchemes = {
   text: 'proxbox-text',
   journal: 'proxbox-journal',
   taskLog: 'proxbox-task-log',
+  nodeLog: 'proxbox-node-log',
   snapshot: 'proxbox-snapshot',
 } as const;
 /** A cluster's HA configuration, to which findings are attached as diagnostics. */

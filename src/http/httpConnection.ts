@@ -43,6 +43,8 @@ export interface RawRequest {
   readonly body?: string;
   /** Time limit for connecting and receiving the whole response, in milliseconds. */
   readonly timeoutMs: number;
+  /** Replaces the connection's size limit for the response. */
+  readonly maxBodyBytes?: number;
 }
 
 export interface RawReply {
@@ -135,6 +137,7 @@ export class HttpConnection implements Disposable {
   }
 
   async #execute(request: RawRequest, signal: AbortSignal): Promise<RawReply> {
+    const { maxBodyBytes = this.#options.maxBodyBytes } = request;
     const { chunks, ...reply } = await this.#send(
       {
         method: request.method,
@@ -143,6 +146,7 @@ export class HttpConnection implements Disposable {
         body: request.body ?? null,
       },
       signal,
+      maxBodyBytes,
     );
     // The pool reclaims a connection after one event loop turn, or two if the server closed it. Wait for that, or the
     // caller's next request would open another connection.
@@ -151,7 +155,7 @@ export class HttpConnection implements Disposable {
     const head = toReplyHead(reply);
     if (head.headers['content-encoding'] !== 'gzip' || chunks.length === 0)
       return new BufferedReply(head, chunks);
-    return new BufferedReply(head, [await decompress(chunks, this.#options.maxBodyBytes, this.endpoint)]);
+    return new BufferedReply(head, [await decompress(chunks, maxBodyBytes, this.endpoint)]);
   }
 
   /** Streams a response until either side ends it. Disposing ends the stream without calling `onEnd`. */
@@ -252,9 +256,13 @@ export class HttpConnection implements Disposable {
    * Sends a request and retries a GET once if the server closed the idle connection just as the request was sent.
    * Some servers send a 408 in that case. Other methods are not retried, because the server may have processed them.
    */
-  async #send(options: Dispatcher.DispatchOptions, signal: AbortSignal): Promise<ReceivedReply> {
+  async #send(
+    options: Dispatcher.DispatchOptions,
+    signal: AbortSignal,
+    maxBodyBytes: number,
+  ): Promise<ReceivedReply> {
     const sentMs = performance.now();
-    const first = this.#dispatch(options, signal);
+    const first = this.#dispatch(options, signal, maxBodyBytes);
     if (options.method !== 'GET') return first.received;
     try {
       const reply = await first.received;
@@ -267,11 +275,14 @@ export class HttpConnection implements Disposable {
         wasDelayed && toHttpFailure(error, this.endpoint, this.#options.trust).code === 'connectionReset';
       if (!wasClosed && !this.#sockets.wasOpenAt(sentMs, error)) throw error;
     }
-    return this.#dispatch(options, signal).received;
+    return this.#dispatch(options, signal, maxBodyBytes).received;
   }
 
-  #dispatch(options: Dispatcher.DispatchOptions, signal: AbortSignal): ResponseCollector {
-    const { maxBodyBytes } = this.#options;
+  #dispatch(
+    options: Dispatcher.DispatchOptions,
+    signal: AbortSignal,
+    maxBodyBytes: number,
+  ): ResponseCollector {
     const reply = new ResponseCollector({
       signal,
       maxBodyBytes,

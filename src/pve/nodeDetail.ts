@@ -118,7 +118,7 @@ export type PvePackage = z.infer<typeof pvePackageRow>;
 export const pveVersion = z.object({ version: pveText });
 
 /** `/nodes/{node}/time`, in epoch seconds. */
-export const pveNodeTime = z.object({ time: pveNumber, timezone: pveText });
+export const pveNodeTime = z.object({ time: pveNumber, localtime: pveNumber, timezone: pveText });
 
 /** Row of `/nodes/{node}/capabilities/qemu/machines`. */
 export const pveMachine = z.object({ id: z.string() });
@@ -134,9 +134,4 @@ export const pveCatalogRow = z.object({
 /** Returns the release of the kernel in a package, or `null` for any other package, including the meta packages. */
 export function kernelOfPackage(packageName: string): string | null {
   return /^(?:pve|proxmox)-kernel-(\d+\.\d+\.\d+-[\w.-]*?pve)(?:-signed)?$/.exec(packageName)?.[1] ?? null;
-}
-
-/** Whether a line of `/nodes/{node}/journal` is one of the journal cursors that precede and follow the entries. */
-export function isJournalCursor(line: string): boolean {
-  return /^s=[\da-f]+;i=[\da-f]+;/.test(line);
 }

@@ -89,6 +89,8 @@ const ticketLifetimeMs = 100 * 60_000;
 const loginRetryDelayMs = 10 * 60_000;
 
 const maxBodyBytes = 64 * 1_048_576;
+/** Proxmox limits the number of a journal's entries, but not their size. */
+const maxJournalBytes = 4 * 1_048_576;
 
 interface CallOptions {
   readonly body?: string;
@@ -194,6 +196,7 @@ export class PveClient implements PveEndpoint {
       headers:
         body === undefined ? headers : { ...headers, 'content-type': 'application/x-www-form-urlencoded' },
       ...(body === undefined ? {} : { body }),
+      ...(path.includes('/journal?') && { maxBodyBytes: maxJournalBytes }),
       timeoutMs,
     });
     const scanned = reply.status === 200 ? scan?.(reply.chunks) : null;

@@ -31,6 +31,12 @@ const installed = (name: string, installedVersion: string, candidateVersion = in
 });
 const disk = { type: 'nvme', model: 'Datacenter SSD 1.92TB', serial: 'S1234567', sizeBytes: 1_788 * gib };
 
+const logLines = [
+  '-- Reboot --',
+  'Nov 20 11:58:01 pve1 corosync[1302]:   [KNET  ] link: host: 3 link: 0 is down',
+  `Nov 20 11:59:30 pve1 pvedaemon[812]: ${oddName.repeat(3)}`,
+];
+
 /** The data of each part of a node's details. */
 const partData: Readonly<Record<string, unknown>> = {
   status: {
@@ -98,11 +104,7 @@ const partData: Readonly<Record<string, unknown>> = {
     installed('proxmox-kernel-6.17.13-4-pve-signed', '6.17.13-4'),
     installed('qemu-server', '9.1.3', '9.1.4'),
   ],
-  log: [
-    '-- Reboot --',
-    'Nov 20 11:58:01 pve1 corosync[1302]:   [KNET  ] link: host: 3 link: 0 is down',
-    `Nov 20 11:59:30 pve1 pvedaemon[812]: ${oddName.repeat(3)}`,
-  ],
+  log: logLines,
 };
 
 const updates = {
@@ -157,6 +159,17 @@ export async function showNodePage(records: Partial<FleetRecords> | null = nodeP
     requests.push({ path, ...query });
     if (path.endsWith('tasks')) return { serverTimeMs: builtAtMs, tasks, ...overrides };
     if (path.endsWith('updates')) return { serverTimeMs: builtAtMs, clusters: [updates] };
+    if (path.endsWith('journal')) {
+      const before = logLines.map((text) => ({ atMs: builtAtMs - 3 * 3_600_000, text }));
+      return {
+        serverTimeMs: builtAtMs,
+        cluster: 'prod',
+        node: 'pve1',
+        before,
+        hasEarlier: true,
+        ...overrides,
+      };
+    }
     const parts = (query.parts?.split(',') ?? []).map((name) => [name, { data: partData[name] }]);
     return {
       serverTimeMs: builtAtMs,

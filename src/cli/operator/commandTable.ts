@@ -5,11 +5,17 @@ import {
   operations,
 } from '../../contract/operate/operations.ts';
 import { rollingCliMessages } from '../rolling/rollingCliMessages.ts';
+import { logsMessages } from './logsMessages.ts';
 import type { CommandEntry } from './operatorCommand.ts';
 import { operatorMessages as messages } from './operatorMessages.ts';
 import { recoveryCliMessages } from './recoveryCliMessages.ts';
 
-const summaries = { ...recoveryCliMessages, ...messages, rollingUpdate: rollingCliMessages.summary };
+const summaries = {
+  ...recoveryCliMessages,
+  ...messages,
+  logs: logsMessages.logs,
+  rollingUpdate: rollingCliMessages.summary,
+};
 
 /** The commands of `proxbox` by name, in the order of its help. */
 export const operatorCommands: ReadonlyMap<string, CommandEntry> = new Map<string, CommandEntry>([
@@ -31,6 +37,7 @@ export const operatorCommands: ReadonlyMap<string, CommandEntry> = new Map<strin
   entry('backupServers', async () => (await import('./backupCommands.ts')).backupServersCommand),
   entry('runs', async () => (await import('./listCommands.ts')).runsCommand),
   entry('history', async () => (await import('./historyCommand.ts')).historyCommand),
+  entry('logs', async () => (await import('./logsCommand.ts')).logsCommand),
   entry('alarms', async () => (await import('./alarmCommands.ts')).alarmsCommand),
   entry('notifications', async () => (await import('./notificationsCommand.ts')).notificationsCommand),
   entry('acknowledge', async () => (await import('./alarmCommands.ts')).acknowledgeCommand),

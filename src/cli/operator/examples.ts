@@ -29,6 +29,7 @@ export const examples: Readonly<Record<string, readonly string[]>> = {
   'backup-servers': [''],
   'what-if-lost': ['--cluster prod', '--cluster prod --storage ceph-vm', '--backup-server pbs'],
   runs: ['', '--cluster prod'],
+  logs: ['pve1', 'pve1 --at 14:05', 'pve1 --at 2h --lines 1000'],
   alarms: ['', '--min-severity warning', '--advisories'],
   acknowledge: ['3f9a01c2 --comment known'],
   silence: ['--node px-04 --for 2h', '--guest web-1 --kind guestDiskFull --for 7d'],

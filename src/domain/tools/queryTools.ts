@@ -6,6 +6,7 @@ import { intentRoutes } from '../../contract/intent/intentRoutes.ts';
 import { upidSchema } from '../../contract/intent/taskLog.ts';
 import { alarmSeverities } from '../../contract/model/alarms/alarmSeverity.ts';
 import { hasFailed } from '../../contract/model/history.ts';
+import { maxJournalTimeMs } from '../../contract/model/nodeJournal.ts';
 import { sidPattern } from '../../contract/model/placement.ts';
 import { queryRoutes } from '../../contract/queryRoutes.ts';
 import { routes } from '../../contract/routes.ts';
@@ -200,6 +201,12 @@ export const queryTools: Readonly<Record<string, QueryTool>> = {
       const problems = lines.filter((line) => /\b(?:ERROR|WARN(?:ING)?)\b/i.test(line));
       return { ...log, problems, lines: lines.slice(offset) };
     },
+  ),
+  read_system_log: defineTool(
+    'Read System Log',
+    messages.systemLog(),
+    oneNode.extend({ at: z.number().int().min(1).max(maxJournalTimeMs).optional().describe(messages.at()) }),
+    (call, { at, ...params }) => call(routes.nodeJournal, { params, query: { at, lines: limit }, timeoutMs }),
   ),
   list_changes: defineTool(
     'List Changes',

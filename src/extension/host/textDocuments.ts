@@ -31,7 +31,7 @@ export class TextDocuments {
     try {
       return serverTextSchema.parse({
         ...JSON.parse(query),
-        kind: scheme === textSchemes.taskLog ? 'taskLog' : 'snapshot',
+        kind: Object.entries(textSchemes).find(([, name]) => name === scheme)?.[0],
       });
     } catch {
       return undefined;

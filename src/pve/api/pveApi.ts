@@ -119,7 +119,8 @@ export const pveApi = {
   services: defineListReader('/nodes/{node}/services', pveServiceRow),
   packages: defineListReader('/nodes/{node}/apt/versions', pvePackageRow),
   updates: defineListReader('/nodes/{node}/apt/update', pvePackageRow),
-  journal: defineListReader('/nodes/{node}/journal', z.string(), ['lastentries']),
+  /** Has no size limit without `lastentries`, which works with the exclusive `until`, but not with `since`. */
+  journal: defineListReader('/nodes/{node}/journal', z.string(), ['until', 'lastentries', 'priority']),
   machines: defineListReader('/nodes/{node}/capabilities/qemu/machines', pveMachine),
   cpuTypes: defineListReader('/nodes/{node}/capabilities/qemu/cpu', (row: RawRow) => readText(row.name)),
   migrationCapabilities: defineReader('/nodes/{node}/capabilities/qemu/migration', pveMigrationCapabilities),

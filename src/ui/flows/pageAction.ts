@@ -1,4 +1,5 @@
 import type { CommandId } from '../../contract/commandIds.ts';
+import { maxJournalTimeMs } from '../../contract/model/nodeJournal.ts';
 import { operations } from '../../contract/operate/operations.ts';
 import type { PageInput } from '../../contract/page.ts';
 import type { PageAction } from '../../contract/pageElements.ts';
@@ -45,6 +46,9 @@ export async function runPageAction(
       return;
     case 'taskLog':
       await openTaskLog(context, action);
+      return;
+    case 'nodeLog':
+      await openNodeLog(context, action);
       return;
     case 'replicationLog':
       await showReplicationLog(context, action);
@@ -161,6 +165,21 @@ async function openTaskLog(
 ): Promise<void> {
   const taskReference = toTaskReference(id, upid);
   if (taskReference !== null) await context.host.runCommand('proxbox.intent.openTaskLog', taskReference);
+}
+
+async function openNodeLog(
+  { model, host }: FlowContext,
+  { id, atMs }: Extract<PageAction, { kind: 'nodeLog' }>,
+): Promise<void> {
+  const entry = model.entryOf(id);
+  if (entry === undefined) return;
+  await host.showText({
+    kind: 'nodeLog',
+    connectionId: entry.connection.id,
+    cluster: entry.record.key,
+    node: id.slice(id.lastIndexOf('/') + 1),
+    atMs: atMs === undefined ? null : Math.min(Math.max(1, Math.floor(atMs)), maxJournalTimeMs),
+  });
 }
 
 async function openRequestOf({ model, poller, host }: FlowContext, guestId: string): Promise<void> {

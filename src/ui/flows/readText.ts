@@ -1,14 +1,18 @@
+import { utcOffsetMinutes } from '../../base/formatTime.ts';
 import { toFleetError } from '../../client/clientError.ts';
 import type { FleetConnection } from '../../client/connection.ts';
 import { routes } from '../../contract/routes.ts';
 import { clusterNameByKey } from '../../domain/fleet/clusterNames.ts';
 import { formatFleetError } from '../../domain/text/errorText.ts';
+import { nodeJournalMessages } from '../../domain/text/nodeJournalMessages.ts';
+import { formatInZone, journalDocument } from '../../domain/text/nodeJournalText.ts';
 import { journalText } from '../activity/journalText.ts';
 import { formatIntentError } from '../changes/intentErrors.ts';
 import { taskLogText, taskTitle } from '../changes/taskLogText.ts';
 import type { ComparisonSide } from '../guest/snapshotComparison.ts';
 import { formatConfigForDiff, snapshotDisplayName } from '../guest/snapshotComparison.ts';
 import type { TextSource } from '../host/textSource.ts';
+import { readNodeJournal } from '../node/readNodeJournal.ts';
 import { virtualDocumentMessages } from './commandMessages.ts';
 import type { FlowContext } from './flowContext.ts';
 import type { Server } from './flowServices.ts';
@@ -17,6 +21,8 @@ import type { Server } from './flowServices.ts';
 
 /** Older entries are available through the export. */
 const maxJournalEntries = 500;
+/** The lines of a system log on each side of its moment. */
+const nodeLogLines = 1_000;
 
 /** Returns the file name of a text. */
 export function textName(source: TextSource): string {
@@ -27,6 +33,12 @@ export function textName(source: TextSource): string {
       return `${source.connectionId} audit journal`;
     case 'taskLog':
       return `${taskTitle(source.upid)}.log`;
+    case 'nodeLog': {
+      const { node, atMs } = source;
+      return atMs === null
+        ? nodeJournalMessages.name({ node })
+        : nodeJournalMessages.nameWithTime({ node, time: formatInZone(atMs, utcOffsetMinutes(atMs)) });
+    }
     case 'snapshot':
       return `${source.vmid} ${snapshotDisplayName(source)}.conf`;
   }
@@ -39,6 +51,16 @@ export async function readText(context: FlowContext, source: TextSource): Promis
   if (server === undefined) return `${virtualDocumentMessages.connectionDisabled()}\n`;
   if (source.kind === 'snapshot') return readConfig(server, source);
   const { id, name, intent } = server;
+  if (source.kind === 'nodeLog')
+    return readNodeJournal(
+      server.connection,
+      { cluster: source.cluster, node: source.node },
+      source.atMs,
+      nodeLogLines,
+    ).then(
+      (journal) => journalDocument(journal, clusterNameByKey(context.model, id, source.cluster)),
+      (error: unknown) => `# ${formatFleetError(toFleetError(error), { connectionName: name })}\n`,
+    );
   try {
     if (source.kind === 'taskLog') {
       const log = await intent.taskLog(source.cluster, source.upid);

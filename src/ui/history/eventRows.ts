@@ -10,6 +10,7 @@ import type { StateView } from '../../contract/stateView.ts';
 import { fromWire } from '../../contract/wireNames.ts';
 import { isProblemTone, notReportedState, stateView } from '../../domain/states/states.ts';
 import { explainFleetError, proxmoxErrorContext } from '../../domain/text/errorText.ts';
+import { nodeJournalMessages } from '../../domain/text/nodeJournalMessages.ts';
 import { changeTextMessages } from '../changes/changeTextMessages.ts';
 import { guestNameCell } from '../table/guestNameCells.ts';
 import { commonMessages } from '../text/commonMessages.ts';
@@ -46,6 +47,8 @@ export interface RowContext {
   /** Looks up a guest's name for events that do not include it. */
   readonly guestOf: (vmid: number) => NamedGuest | undefined;
   readonly open: PageAction | null;
+  /** Opens the system log of the event's node at its time. */
+  readonly openLog?: PageAction | undefined;
   /** The record that the row's context menu acts on; `null` if it no longer exists. */
   readonly recordId: string | null;
   /** The tags of the hidden and disabled items in that menu. */
@@ -179,7 +182,7 @@ function asUnexpected(state: StateView): StateView {
 /** Builds a row with the time and subject of an event, and with the given state and texts. */
 export function summaryRow(
   event: HistoryEntry,
-  { id, recordId, menuTags, open, parentId, guestOf, nowMs, clusterName }: RowContext,
+  { id, recordId, menuTags, open, openLog, parentId, guestOf, nowMs, clusterName }: RowContext,
   {
     state,
     change,
@@ -197,7 +200,11 @@ export function summaryRow(
     tone: state.tone,
     groups: { day: formatDay(event.atMs), kind, subject, who, cluster: clusterName },
     cells: {
-      time: { text: formatTimestamp(event.atMs, nowMs), sort: event.atMs },
+      time: {
+        text: formatTimestamp(event.atMs, nowMs),
+        sort: event.atMs,
+        ...(openLog && { action: openLog, hint: nodeJournalMessages.openAtThisTime() }),
+      },
       what:
         event.vmid === null
           ? { text: subject }

@@ -110,6 +110,7 @@ export function eventTable(input: HistoryInput): TableModel {
         return name == null || name === guest?.name ? guest : { vmid, name };
       },
       open: entry === undefined ? null : openActionOf(model, entry, item),
+      openLog: entry && logActionOf(model, entry, event),
       recordId,
       menuTags: recordId === null ? '' : menuTagsOf(recordId),
       isUnexpected: isUnexpected(item, entry),
@@ -164,6 +165,15 @@ function createFormerNameLookup(events: readonly FeedEvent[]): (item: FeedEvent)
     // A removal that was detected after a server restart has no name.
     return end === -1 ? null : (history[end]?.name ?? history[end - 1]?.name ?? null);
   };
+}
+
+function logActionOf(
+  model: FleetModel,
+  entry: ClusterEntry,
+  { node, atMs }: HistoryEntry,
+): PageAction | undefined {
+  const id = model.nodeId(entry.id, node ?? '');
+  return model.node(id) && { kind: 'nodeLog', id, atMs: atMs - model.clockOffsetMs(entry.connection.id) };
 }
 
 function openActionOf(

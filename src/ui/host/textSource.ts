@@ -10,6 +10,13 @@ export const serverTextSchema = z.discriminatedUnion('kind', [
   z.object({ kind: z.literal('journal'), connectionId }),
   taskReferenceSchema.extend({ kind: z.literal('taskLog') }),
   z.object({
+    kind: z.literal('nodeLog'),
+    connectionId,
+    cluster,
+    node: z.string().min(1).max(63),
+    atMs: z.number().nullable(),
+  }),
+  z.object({
     kind: z.literal('snapshot'),
     connectionId,
     cluster,

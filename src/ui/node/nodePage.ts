@@ -30,7 +30,7 @@ import { nodeActions, nodeCommands } from './nodeActions.ts';
 import { mutedText, type NodeContext } from './nodeContext.ts';
 import { diskBlocks } from './nodeDisks.ts';
 import { failureSection, predictNodeFailure } from './nodeFailure.ts';
-import { logBlocks, logInputs, matchingLines } from './nodeLog.ts';
+import { NodeLog } from './nodeLog.ts';
 import { networkBlocks } from './nodeNetwork.ts';
 import { nodePageMessages as messages } from './nodePageMessages.ts';
 import { NodeReader } from './nodeReader.ts';
@@ -57,12 +57,12 @@ class NodePage extends BasePage implements PageController {
   readonly #reader: NodeReader;
   readonly #problems: ProblemList;
   readonly #tasks: RecentTasks;
+  readonly #log: NodeLog;
   readonly #updates: UpdateStatusPoller;
   /** Created when its tab is first shown. */
   #guests: GuestTable | null = null;
   #tab: NodeTab = 'summary';
   #isVisible = false;
-  #logFilter = '';
   /** The cached failure prediction; `undefined` after the cluster has changed. */
   #prediction: WhatIf | null | undefined;
   #reachability: string;
@@ -75,6 +75,7 @@ class NodePage extends BasePage implements PageController {
     this.#reader = this.disposables.add(new NodeReader(services, nodeId, () => this.changed.fire()));
     this.#problems = this.disposables.add(new ProblemList(services, () => this.changed.fire(), nodeId));
     this.#tasks = this.disposables.add(new RecentTasks(services, nodeId, () => this.changed.fire()));
+    this.#log = this.disposables.add(new NodeLog(services, nodeId, () => this.changed.fire()));
     const clusters = () => [services.model.entryOf(nodeId) ?? []].flat();
     this.#updates = this.disposables.add(
       new UpdateStatusPoller(services, clusters, () => this.changed.fire()),
@@ -134,6 +135,7 @@ class NodePage extends BasePage implements PageController {
   handle(input: PageInput): void | Promise<void> {
     const { name, value } = input;
     if (this.#problems.handles(input)) return this.#problems.handle(input);
+    if (this.#log.handles(input)) return this.#log.handle(input).then(() => this.changed.fire());
     const command = nodeCommands.get(name);
     if (command !== undefined) return this.#services.run(command, this.pageKey);
     switch (name) {
@@ -146,15 +148,6 @@ class NodePage extends BasePage implements PageController {
           loadTimeframes.find((timeframe) => timeframe === value) ?? this.#reader.timeframe,
         );
         break;
-      case logInputs.filter:
-        this.#logFilter = value;
-        break;
-      case logInputs.copy:
-        return this.#services.copy(
-          matchingLines(this.#reader.partResult('log').data ?? [], this.#logFilter).join('\n'),
-        );
-      case logInputs.refresh:
-        return this.#refresh();
       default:
         if (this.#tasks.handles(input)) return this.#tasks.handle(input);
         return this.#guests?.handles(input) === true ? this.#guests.handle(input) : undefined;
@@ -191,7 +184,9 @@ class NodePage extends BasePage implements PageController {
       case 'tasks':
         return this.#tasks.blocks(nowMs);
       case 'log':
-        return withIds(logBlocks(context, this.#logFilter));
+        return this.#log
+          .blocks(context)
+          .map((block, index) => ({ ...block, id: `log.${index}.${block.kind}` }));
     }
   }
 
@@ -255,6 +250,7 @@ class NodePage extends BasePage implements PageController {
     this.#reader.setVisibleTab(tab);
     this.#problems.setVisible(tab === 'summary');
     this.#tasks.setVisible(tab === 'tasks');
+    this.#log.setVisible(tab === 'log');
     this.#updates.setVisible(tab === 'versions');
     this.#guests?.setVisible(tab === 'guests');
   }
@@ -263,6 +259,7 @@ class NodePage extends BasePage implements PageController {
     this.#reader.refresh();
     this.#problems.refresh();
     this.#tasks.refresh();
+    this.#log.refresh();
     this.#updates.refresh();
     if (this.#tab === 'guests') this.#guests?.refresh();
   }

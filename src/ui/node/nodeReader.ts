@@ -2,12 +2,7 @@ import type { Disposable } from '../../base/lifecycle.ts';
 import { joinSentences, plainText, toSentence } from '../../base/text.ts';
 import { toFleetError } from '../../client/clientError.ts';
 import type { LoadTimeframe } from '../../contract/model/loadTimeframe.ts';
-import {
-  maxNodeRows,
-  type NodeDetail,
-  type NodePartData,
-  type NodePartName,
-} from '../../contract/model/nodeDetail.ts';
+import type { NodeDetail, NodePartData, NodePartName } from '../../contract/model/nodeDetail.ts';
 import { routes } from '../../contract/routes.ts';
 import { asFleetConnection } from '../asFleetConnection.ts';
 import { requestErrorText } from '../pages/dataNotices.ts';
@@ -24,7 +19,6 @@ export interface PartResult<T> {
   readonly readAtMs: number | null;
   /** The error of the last read. If both this and `data` are `null`, the part is still loading. */
   readonly errorText: string | null;
-  readonly lacksPrivilege?: boolean;
   readonly omittedRows: number;
 }
 
@@ -103,7 +97,7 @@ export class NodeReader implements Disposable {
     const entry = model.entryOf(this.#nodeId);
     const node = model.node(this.#nodeId);
     if (entry === undefined || node === undefined) return {};
-    const query = { parts: parts.join(), timeframe: this.#timeframe, lines: String(maxNodeRows) };
+    const query = { parts: parts.join(), timeframe: this.#timeframe };
     const reply = await asFleetConnection(entry.connection)
       .read(routes.nodeDetail, { params: { cluster: entry.record.key, node: node.name }, query })
       .catch((error: unknown) => requestErrorText(toFleetError(error), entry.connection));
@@ -116,7 +110,6 @@ export class NodeReader implements Disposable {
         ? {
             ...previous,
             errorText: errorTextOf(name, part, model.isOffline(entry.id, node.name)),
-            lacksPrivilege: part?.missingPrivilege != null,
           }
         : { data: part.data, readAtMs: clock.now(), errorText: null, omittedRows: part.omittedRows };
     };

@@ -22,7 +22,7 @@ export const alarmKindsByTab: Readonly<Partial<Record<NodeTab, readonly AlarmKin
 
 /**
  * The data that each tab polls while it is visible. Disks and packages are polled rarely because listing them is
- * expensive for the node. The log is polled rarely so that it does not change while the user reads it.
+ * expensive for the node.
  */
 export const pollConfigByTab: Readonly<
   Partial<Record<NodeTab, { readonly parts: readonly NodePartName[]; readonly intervalMs: number }>>
@@ -32,5 +32,4 @@ export const pollConfigByTab: Readonly<
   network: { parts: ['network'], intervalMs: 60_000 },
   services: { parts: ['services'], intervalMs: 30_000 },
   versions: { parts: ['status', 'packages'], intervalMs: 5 * 60_000 },
-  log: { parts: ['log'], intervalMs: 5 * 60_000 },
 };

@@ -4,6 +4,7 @@ import type { GuestTask } from '../../contract/model/guests/guestDetail.ts';
 import type { Line, ListBlock, ListColumn } from '../../contract/page.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { nameText } from '../../domain/text/labels.ts';
+import { nodeJournalMessages } from '../../domain/text/nodeJournalMessages.ts';
 import { taskName } from '../../domain/text/taskNames.ts';
 import { taskState } from '../changes/guestTasks.ts';
 import { formatTimestamp } from '../history/timeText.ts';
@@ -38,6 +39,14 @@ export function taskList(
       action: { kind: 'taskLog', id: entry.id, upid: task.upid },
     },
   ];
+  const startLink = (task: ListedTask): Line => {
+    const { node, startSeconds } = task;
+    const time = startTimeText(task);
+    const id = model.nodeId(entry.id, node ?? '');
+    if (startSeconds === null || model.node(id) === undefined) return time;
+    const accessibleLabel = nodeJournalMessages.openAt({ node: nameText(node ?? ''), time });
+    return [{ link: time, accessibleLabel, action: { kind: 'nodeLog', id, atMs: startSeconds * 1000 } }];
+  };
   const guestLink = ({ vmid }: ListedTask): Line => {
     if (vmid == null) return '';
     const id = model.guestId(entry.id, vmid);
@@ -47,7 +56,7 @@ export function taskList(
   const nodeLink = ({ node }: ListedTask): Line =>
     node === null ? '' : [linkTo(model.nodeId(entry.id, node), nameText(node))];
   const allColumns: readonly (ListColumn & { isShown?: boolean; cell: (task: ListedTask) => Line })[] = [
-    { title: messages.started(), cell: startTimeText },
+    { title: messages.started(), cell: startLink },
     { title: messages.task(), cell: logLink },
     { title: commonMessages.guest(), isShown: showsGuest, cell: guestLink },
     { title: commonMessages.node(), isShown: showsNode, priority: 2, cell: nodeLink },

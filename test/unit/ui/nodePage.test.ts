@@ -3,14 +3,11 @@ import { ClientError } from '../../../src/client/clientError.ts';
 import type { Block, LineFact } from '../../../src/contract/page.ts';
 import { stateMessages } from '../../../src/domain/states/stateMessages.ts';
 import { connectionErrorMessages } from '../../../src/domain/text/connectionErrorMessages.ts';
+import { nodeJournalMessages } from '../../../src/domain/text/nodeJournalMessages.ts';
 import { alarmViewMessages } from '../../../src/ui/alarms/alarmViewMessages.ts';
 import { logInputs } from '../../../src/ui/node/nodeLog.ts';
 import { nodeFailureMessages, nodePageMessages } from '../../../src/ui/node/nodePageMessages.ts';
-import {
-  nodeDiskMessages,
-  nodeLogMessages,
-  nodeServiceMessages,
-} from '../../../src/ui/node/nodeTabMessages.ts';
+import { nodeDiskMessages, nodeServiceMessages } from '../../../src/ui/node/nodeTabMessages.ts';
 import { nodeTabs } from '../../../src/ui/node/nodeTabs.ts';
 import { dataNoticeMessages } from '../../../src/ui/pages/dataNoticeMessages.ts';
 import type { ContentBlock, PageContent } from '../../../src/ui/pages/pageController.ts';
@@ -149,10 +146,14 @@ describe('the node page', () => {
 
   it('names the privilege that the system log needs', async () => {
     const { text, input, overrides } = await showNodePage();
-    overrides.log = { error: buildError({ code: 'forbidden' }), missingPrivilege: 'Sys.Syslog' };
+    Object.assign(overrides, {
+      before: [],
+      error: buildError({ code: 'forbidden' }),
+      missingPrivilege: 'Sys.Syslog',
+    });
     await input('tab', 'log');
-    assert.match(text(), messagePattern(nodePageMessages.missingPrivilege, { privilege: 'Sys.Syslog' }));
-    assert.doesNotMatch(text(), messagePattern(nodeLogMessages.empty));
+    assert.match(text(), messagePattern(nodeJournalMessages.needsPrivilege, { privilege: 'Sys.Syslog' }));
+    assert.doesNotMatch(text(), messagePattern(nodeJournalMessages.empty));
   });
 
   it('says on every tab that an older server lacks the data', async () => {
@@ -196,9 +197,35 @@ describe('the node page', () => {
     const { text, input, commands } = await showNodePage();
     await input('tab', 'log');
     await input(logInputs.filter, 'DOWN knet');
-    assert.match(text(), messagePattern(nodeLogMessages.scope, { count: 1, total: 3 }));
+    assert.doesNotMatch(text(), /pvedaemon/);
     await input(logInputs.copy);
     assert.match(String(commands[0]), /^[^\n]+link: 0 is down$/);
+  });
+
+  it('pages through the system log by time', async () => {
+    const { text, input, requests } = await showNodePage();
+    await input('tab', 'log');
+    await input(logInputs.time, '2h');
+    await input(logInputs.time, '2026-02-30');
+    assert.match(text(), messagePattern(nodeJournalMessages.invalidTime));
+    for (const name of [logInputs.later, logInputs.earlier, logInputs.latest]) await input(name);
+    assert.deepEqual(
+      requests
+        .filter(({ path }) => path?.endsWith('journal'))
+        .map(({ at }) => at && (builtAtMs - Number(at)) / 60_000),
+      [undefined, 120, 115, 180, undefined],
+    );
+  });
+
+  it('shows the end of the system log with a server that cannot select a time', async () => {
+    const { text, input, connection } = await showNodePage();
+    const { responder } = connection;
+    connection.responder = (path, ...rest) => {
+      if (path.endsWith('journal')) throw new ClientError(buildError({ code: 'unsupported' }));
+      return responder?.(path, ...rest);
+    };
+    await input('tab', 'log');
+    assert.match(text(), /link: 0 is down/);
   });
 
   it('lists tasks with the person who started them', async () => {

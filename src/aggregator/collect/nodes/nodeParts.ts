@@ -1,12 +1,11 @@
-import { redactText } from '../../../base/redact.ts';
 import { plainText } from '../../../base/text.ts';
 import type { LoadTimeframe } from '../../../contract/model/loadTimeframe.ts';
 import type { NodePackage } from '../../../contract/model/nodeDetail.ts';
 import { maxNodeRows, type NodePartData, type NodePartName } from '../../../contract/model/nodeDetail.ts';
 import { pveApi } from '../../../pve/api/pveApi.ts';
 import type { PveGet } from '../../../pve/api/reader.ts';
+import { isJournalCursor, toLogLine, withoutPrivateKeys } from '../../../pve/journal.ts';
 import type { PvePackage } from '../../../pve/nodeDetail.ts';
-import { isJournalCursor } from '../../../pve/nodeDetail.ts';
 import { smartStatus } from '../../../pve/nodeDisks.ts';
 import { reportedLifeLeft } from '../../../pve/ssdWear.ts';
 import type { PveRows } from '../../../pve/values.ts';
@@ -33,8 +32,6 @@ export interface NodePart<T> {
   read(get: PveGet, node: string, options: NodePartOptions): Promise<ParsedPart<T> | null>;
 }
 
-const maxLineLength = 1_000;
-const maxSearchLength = 4 * maxLineLength;
 const maxListItems = 100;
 
 /** Shortens a text from Proxmox to one line. */
@@ -175,30 +172,11 @@ export const nodeParts: { readonly [Name in NodePartName]: NodePart<NodePartData
       if (texts.length === 0 && dropped > 0) return null;
       const entries = texts.filter((line) => !isJournalCursor(line)).flatMap((entry) => entry.split('\n'));
       return {
-        data: withoutPrivateKeys(entries).slice(-lines).map(toLogLine),
+        data: withoutPrivateKeys(entries.map((text) => ({ text })))
+          .slice(-lines)
+          .map(({ text }) => toLogLine(text)),
         omittedRows: dropped,
       };
     },
   },
 };
-
-/** Removes the lines of private keys, which cannot be recognized one at a time. The log may start inside a key. */
-function withoutPrivateKeys(lines: readonly string[]): string[] {
-  const findKeyMarker = (line: string) =>
-    /-----(BEGIN|END) [A-Z ]*PRIVATE KEY-----(?!.*-----END )/.exec(line)?.[1];
-  const markers = lines.map((line) =>
-    line.includes('PRIVATE KEY') ? findKeyMarker(line.slice(0, maxSearchLength)) : undefined,
-  );
-  let isInKey = markers.find((marker) => marker !== undefined) === 'END';
-  return lines.filter((line, index) => {
-    const marker = markers[index];
-    if (marker !== undefined) isInKey = marker === 'BEGIN';
-    // Other services keep logging in between, and the end marker may be missing.
-    return marker !== undefined || !isInKey || !/(?:^|: +|^ +)[A-Za-z\d+/=]+$/.test(line.slice(-200));
-  });
-}
-
-/** Redacts before truncating, because a truncated secret may no longer be recognized. */
-function toLogLine(line: string): string {
-  return plainText(redactText(line.slice(0, maxSearchLength)).replaceAll('\t', ' '), maxLineLength);
-}

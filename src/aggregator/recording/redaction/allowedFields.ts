@@ -150,7 +150,7 @@ export const allowedFields: Readonly<Record<keyof typeof pveApi, AllowedFields |
     version: 'pveversion kversion model',
   },
   nodeVersion: version,
-  nodeTime: { plain: 'time', timeZone: 'timezone' },
+  nodeTime: { plain: 'time localtime', timeZone: 'timezone' },
   nodeLoad: { plain: 'time cpu iowait swapused arcsize memused memtotal netin netout' },
   certificates: { plain: 'filename fingerprint notafter' },
   network: {

@@ -3,6 +3,8 @@ import type { Clock } from '../../../base/clock.ts';
 import type { FailedTasks } from '../../../contract/model/failedTasks.ts';
 import type { FleetRecords } from '../../../contract/model/fleet.ts';
 import { isTestCopy } from '../../../contract/model/guests/testCopy.ts';
+import type { ClusterNode } from '../../../contract/model/node.ts';
+import { defaultJournalLines } from '../../../contract/model/nodeJournal.ts';
 import type { ClusterStorage } from '../../../contract/model/storage/storage.ts';
 import { operationRoutes } from '../../../contract/operate/operationRoutes.ts';
 import { routes } from '../../../contract/routes.ts';
@@ -15,6 +17,7 @@ import type { FleetBackupReader } from '../../collect/details/fleetBackups.ts';
 import { contradictsCoverage, readGuestBackups } from '../../collect/details/guestBackups.ts';
 import { readGuestFacts } from '../../collect/details/guestFacts.ts';
 import { readNodeDetail } from '../../collect/details/nodeDetail.ts';
+import { readNodeJournal } from '../../collect/details/nodeJournal.ts';
 import { readGuestSnapshot } from '../../collect/details/snapshotConfig.ts';
 import { readStorageDetail } from '../../collect/details/storageDetail.ts';
 import type { StorageForecastReader } from '../../collect/details/storageForecasts.ts';
@@ -140,15 +143,14 @@ export function registerDetailRoutes(registrar: RouteRegistrar, options: DetailR
 
   registrar.route(routes.nodeDetail, async ({ params, query }) => {
     const { client, records } = await loadCluster(params.cluster);
-    const node = records.nodes.find(({ name }) => name === params.node);
-    if (node === undefined)
-      throw ReplyError.application(
-        404,
-        apiErrorMessages.nodeNotFound(params),
-        apiErrorMessages.nodeNotFoundHint(),
-      );
+    const node = requireNode(records, params);
     const { parts = 'status,load', timeframe = 'hour', lines = 500 } = query;
     return readNodeDetail(client, node, { parts: parts.split(','), timeframe, lines }, clock);
+  });
+
+  registrar.route(routes.nodeJournal, async ({ params, query: { at, lines = defaultJournalLines } }) => {
+    const { client, records } = await loadCluster(params.cluster);
+    return readNodeJournal(client, requireNode(records, params), { atMs: at, count: lines }, clock);
   });
 
   registrar.route(routes.storageDetail, async ({ params, query }) => {
@@ -230,6 +232,19 @@ export function registerDetailRoutes(registrar: RouteRegistrar, options: DetailR
     const keys = await loadClusterKeys(request, query.cluster);
     return addressIndex.search(query.address, keys);
   });
+}
+
+function requireNode(
+  { nodes }: FleetRecords,
+  params: { readonly cluster: string; readonly node: string },
+): ClusterNode {
+  const found = nodes.find(({ name }) => name === params.node);
+  if (found !== undefined) return found;
+  throw ReplyError.application(
+    404,
+    apiErrorMessages.nodeNotFound(params),
+    apiErrorMessages.nodeNotFoundHint(),
+  );
 }
 
 function requireStorage(

@@ -1,0 +1,119 @@
+import { redactText } from '../base/redact.ts';
+import { plainText } from '../base/text.ts';
+
+/**
+ * Parses the response of `/nodes/{node}/journal`: a cursor, one text for each entry, and another cursor. An entry has the
+ * node's local time without a year or a zone. Only the cursors have epoch times.
+ */
+
+/** A line of a node's journal. It is redacted, and has no control characters. */
+export interface JournalLine {
+  /** In epoch milliseconds on the node's clock, rounded down to seconds; `null` if the line has no time. */
+  readonly atMs: number | null;
+  /** The program that wrote it, such as `kernel`. Empty for the further lines of a message, which could imitate any. */
+  readonly program: string;
+  readonly pid: number | null;
+  readonly message: string;
+  /** The whole line, as the node has printed it. */
+  readonly text: string;
+}
+
+/** The line between two boots. It also follows the last line if the next entry belongs to another boot. */
+export const rebootMarker = '-- Reboot --';
+
+const maxLineLength = 1_000;
+const maxSearchLength = 4 * maxLineLength;
+const months = 'Jan Feb Mar Apr May Jun Jul Aug Sep Oct Nov Dec'.split(' ');
+const headPattern = /^(\w{3}) ([ \d]\d) (\d\d):(\d\d):(\d\d) \S* (?:([^\s[]{1,100}?)(?:\[(\d+)\])?: )?/;
+const hourMs = 3_600_000;
+const zoneStepMs = hourMs / 4;
+
+/** Whether a row is one of the cursors that precede and follow the entries. */
+export function isJournalCursor(row: string): boolean {
+  return /^s=[\da-f]+;i=[\da-f]+;/.test(row);
+}
+
+/** Returns the offset of the node's time zone from UTC at the first entry, in milliseconds; `null` if it is not evident. */
+export function journalZoneMs([cursor = '', first = '']: readonly string[]): number | null {
+  const atMs = Number.parseInt(/;t=([\da-f]+)/.exec(cursor)?.[1] ?? '', 16) / 1000;
+  const localMs = isJournalCursor(cursor) && atMs > 0 ? localTimeOf(first, atMs) : null;
+  if (localMs === null) return null;
+  const zoneMs = Math.round((localMs - atMs) / zoneStepMs) * zoneStepMs + 0;
+  return Math.abs(zoneMs) <= 14 * hourMs && Math.abs(localMs - atMs - zoneMs) < 2_000 ? zoneMs : null;
+}
+
+/**
+ * Returns the lines of a response, oldest first.
+ *
+ * @param untilMs a time that no entry has reached. It determines the year, and reveals a change of daylight saving time.
+ */
+export function parseJournal(rows: readonly string[], untilMs: number, zoneMs: number): JournalLine[] {
+  let previousMs = Number.NEGATIVE_INFINITY;
+  let shiftMs = 0;
+  const lines = rows
+    .filter((row) => !isJournalCursor(row))
+    .flatMap((row) => {
+      const localMs = localTimeOf(row, untilMs + zoneMs);
+      if (localMs !== null && localMs - zoneMs + shiftMs >= untilMs) shiftMs = -hourMs;
+      else if (
+        localMs !== null &&
+        localMs - zoneMs < previousMs - hourMs / 2 &&
+        localMs - zoneMs + hourMs < untilMs
+      )
+        shiftMs = hourMs;
+      const atMs = localMs === null ? null : localMs - zoneMs + shiftMs;
+      previousMs = atMs ?? previousMs;
+      const [first = '', ...others] = row.split('\n');
+      // The indentation keeps a message from forging an entry or a reboot.
+      return [
+        { atMs, text: first },
+        ...others.filter((text) => text !== '').map((text) => ({ atMs, text: `  ${text}` })),
+      ];
+    });
+  return withoutPrivateKeys(lines).map(({ atMs, text: raw }) => {
+    const text = toLogLine(raw);
+    const [head = '', , , , , , program = '', pid] = headPattern.exec(text) ?? [];
+    return {
+      atMs,
+      program,
+      pid: pid === undefined ? null : Number(pid),
+      message: text.slice(head.length),
+      text,
+    };
+  });
+}
+
+/** Returns the local time of an entry as if it were UTC, in the last year that does not put it well after `latestMs`. */
+function localTimeOf(row: string, latestMs: number): number | null {
+  const [, name = '', ...parts] = headPattern.exec(row.slice(0, 300)) ?? [];
+  const [day, hours, minutes, seconds] = parts.map(Number);
+  const month = months.indexOf(name);
+  if (month < 0) return null;
+  const year = new Date(latestMs).getUTCFullYear();
+  return (
+    [year + 1, year, year - 1]
+      .map((each) => Date.UTC(each, month, day, hours, minutes, seconds))
+      .find((localMs) => localMs <= latestMs + 24 * hourMs) ?? null
+  );
+}
+
+/** Removes the lines of private keys, which cannot be recognized one at a time. The log may start inside a key. */
+export function withoutPrivateKeys<Line extends { readonly text: string }>(lines: readonly Line[]): Line[] {
+  const findKeyMarker = (line: string) =>
+    /-----(BEGIN|END) [A-Z ]*PRIVATE KEY-----(?!.*-----END )/.exec(line)?.[1];
+  const markers = lines.map(({ text }) =>
+    text.includes('PRIVATE KEY') ? findKeyMarker(text.slice(0, maxSearchLength)) : undefined,
+  );
+  let isInKey = markers.find((marker) => marker !== undefined) === 'END';
+  return lines.filter(({ text }, index) => {
+    const marker = markers[index];
+    if (marker !== undefined) isInKey = marker === 'BEGIN';
+    // Other services keep logging in between, and the end marker may be missing.
+    return marker !== undefined || !isInKey || !/(?:^|: +|^ +)[A-Za-z\d+/=]+$/.test(text.slice(-200));
+  });
+}
+
+/** Redacts before truncating, because a truncated secret may no longer be recognized. */
+export function toLogLine(line: string): string {
+  return plainText(redactText(line.slice(0, maxSearchLength)).replaceAll('\t', ' '), maxLineLength);
+}
