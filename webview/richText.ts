@@ -25,7 +25,8 @@ function renderSpan(span: Span): RenderedSpan {
   if ('strong' in span) return html`<strong>${span.strong}</strong>`;
   if ('muted' in span) return html`<span class="subtitle">${span.muted}</span>`;
   if ('aside' in span) return html`<span class="subtitle aside" title=${span.aside}>${span.aside}</span>`;
-  if ('code' in span) return html`<code>${span.code}</code>`;
+  if ('code' in span)
+    return html`<code class=${span.isOwnLine === true ? 'quoted-line' : nothing}>${span.code}</code>`;
   if ('tag' in span) return html`<span class="tag" .style=${`--hue:${hueOf(span.tag)}`}>${span.tag}</span>`;
   if ('state' in span)
     return span.isOwnLine === true

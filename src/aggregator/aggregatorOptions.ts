@@ -2,6 +2,7 @@ import type { Clock } from '../base/clock.ts';
 import type { Logger } from '../base/logger.ts';
 import type { AlarmEngine } from './alarms/engine/alarmEngine.ts';
 import type { AlarmRecorder } from './alarms/engine/alarmRecorder.ts';
+import type { EvidenceService } from './alarms/evidence/evidenceService.ts';
 import type { NotificationService } from './alarms/notifications/notificationService.ts';
 import type { SuppressionPublisher } from './alarms/silences/suppressionPublisher.ts';
 import type { IntentCluster } from './changes/clusterAccess.ts';
@@ -42,6 +43,7 @@ export interface AggregatorOptions extends Pick<FleetRoutesOptions, 'readOutageI
   readonly suppressions?: SuppressionPublisher;
   /** Without it, there is no route for the history of alarms. */
   readonly alarmRecorder?: AlarmRecorder;
+  readonly evidence?: Pick<EvidenceService, 'ensure'>;
   /** The notification channels, whose state appears in the metrics. */
   readonly notifications?: Pick<NotificationService, 'statuses' | 'sendTest' | 'sendsAdvisories' | 'explain'>;
   readonly keys: ApiKeyVerifier;

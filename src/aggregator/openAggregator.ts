@@ -4,6 +4,7 @@ import type { ClusterReplication } from '../contract/model/storage/replicationJo
 import type { GuestConditions } from '../domain/states/guestConditions.ts';
 import type { AggregatorOptions, WriteServices } from './aggregatorOptions.ts';
 import type { AlarmEngine } from './alarms/engine/alarmEngine.ts';
+import { EvidenceService } from './alarms/evidence/evidenceService.ts';
 import type { NotificationService } from './alarms/notifications/notificationService.ts';
 import type { BackgroundOptions, CoreServices } from './backgroundServices.ts';
 import {
@@ -175,6 +176,15 @@ export async function openAggregator(input: OpenAggregatorOptions): Promise<Open
   const backups = await openBackupServices(core, alarms, input.clients);
   provideFinder(backups.lostGuests);
   const { history, runRetention } = startHistory(core);
+  const evidence = new EvidenceService({
+    engine: alarms,
+    recorder: alarmService.recorder,
+    collector,
+    history,
+    journal: store?.audit ?? null,
+    clock,
+    logger,
+  });
   const netbox = await openNetBoxServices({ ...core, secrets });
   const rolling = createRollingService(core, alarms, input);
   // A paused run must raise its alarm before the first notification is evaluated.
@@ -213,6 +223,7 @@ export async function openAggregator(input: OpenAggregatorOptions): Promise<Open
     alarms,
     suppressions,
     alarmRecorder: alarmService.recorder,
+    evidence,
     keys,
     sessions,
     publicUrl: () => publicUrl,
@@ -280,6 +291,7 @@ export async function openAggregator(input: OpenAggregatorOptions): Promise<Open
     waitForRuns: async () => writeServices?.intent.runs.allSettled(),
     async dispose() {
       warmUp.dispose();
+      evidence.dispose();
       backups.dispose();
       storeWatch?.dispose();
       storedState?.dispose();

@@ -92,7 +92,14 @@ export function registerReadRoutes(
         if (isSent || views.hasStreams) advisories.updateInBackground(isSent);
       }),
     );
-    registerAlarmRoutes(registrar, { alarms, advisories, recorder: options.alarmRecorder, collector });
+    registerAlarmRoutes(registrar, {
+      alarms,
+      advisories,
+      recorder: options.alarmRecorder,
+      evidence: options.evidence,
+      collector,
+      clock,
+    });
     registerMetricsRoutes(registrar, { alarms, collector, notifications, storeHealth, clock, backupServers });
     registerAttentionRoutes(registrar, {
       alarms,

@@ -1,6 +1,7 @@
 import * as z from 'zod';
 import { attentionSchema } from './attentionRoutes.ts';
 import { lenientNumber, lenientRows, lenientText, openEnum } from './lenient.ts';
+import { evidenceField } from './model/alarms/alarmEvidence.ts';
 import { alarmSeverities } from './model/alarms/alarmSeverity.ts';
 import { fleetAlarmSchema } from './model/alarms/fleetAlarm.ts';
 import { noParams, route, segment } from './routeDefinition.ts';
@@ -19,6 +20,13 @@ const alarmFilters = {
     .describe('Whether to include advisories, which warn of coming problems. Default: `false`.'),
 };
 
+const occurrenceSchema = fleetAlarmSchema
+  .omit({ acknowledgement: true })
+  .extend({
+    endedMs: lenientNumber.describe('When it ended, in epoch milliseconds.'),
+    evidence: evidenceField(),
+  });
+
 /** Routes for reading the alarms that the aggregator evaluates. */
 export const alarmRoutes = {
   alarms: route({
@@ -30,7 +38,9 @@ export const alarmRoutes = {
     params: noParams,
     query: z.strictObject(alarmFilters),
     reply: z.object({
-      alarms: lenientRows(fleetAlarmSchema).describe('The alarms, most severe first.'),
+      alarms: lenientRows(fleetAlarmSchema.extend({ evidence: evidenceField() })).describe(
+        'The alarms, most severe first.',
+      ),
       notChecked: attentionSchema.shape.notChecked
         .optional()
         .describe('With `advisories`: what their checks could not read.'),
@@ -70,12 +80,29 @@ export const alarmRoutes = {
         '`memory`: there is no store, so the history is lost on restart.',
       ),
       retentionDays: lenientNumber.describe('How long ended alarms are kept.'),
-      alarms: lenientRows(
-        fleetAlarmSchema
-          .omit({ acknowledgement: true })
-          .extend({ endedMs: lenientNumber.describe('When it ended, in epoch milliseconds.') }),
-      ).describe('Each alarm as it was at its worst. `endedMs` is `null` until its end has been confirmed.'),
+      alarms: lenientRows(occurrenceSchema).describe(
+        'Each alarm as it was at its worst. `endedMs` is `null` until its end has been confirmed.',
+      ),
       next: lenientText.describe('Pass as `before` for older alarms; `null` at the end.'),
+    }),
+  }),
+  alarmEvidence: route({
+    method: 'GET',
+    path: '/fleet/alarms/evidence',
+    isPublic: false,
+    isCostly: true,
+    scope: 'filtered',
+    summary:
+      'Returns one occurrence of an alarm with its evidence, and waits up to 10s for evidence that is being read',
+    params: noParams,
+    query: z.strictObject({
+      id: z.string().min(1).max(1_000).describe('The ID of the alarm, at any severity.'),
+      at: epochMs
+        .optional()
+        .describe('Selects the last occurrence that had started by this time. Default: the latest.'),
+    }),
+    reply: z.object({
+      alarm: occurrenceSchema.nullable().describe('`null` if no current or recorded alarm matches.'),
     }),
   }),
 } as const;

@@ -26,7 +26,7 @@ export type Span =
   | { readonly muted: string }
   /** A de-emphasized explanation that is set apart from the text before it. */
   | { readonly aside: string }
-  | { readonly code: string }
+  | { readonly code: string; readonly isOwnLine?: boolean }
   /** An icon, a label and a live elapsed time. */
   | { readonly state: StateView; readonly isOwnLine?: boolean }
   /** A badge in the color of its tone. */

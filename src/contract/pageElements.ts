@@ -30,7 +30,12 @@ export const pageActionSchema = z.discriminatedUnion('kind', [
   /** Opens the alarms that affect a record, or all alarms for `all`. */
   z.strictObject({ kind: z.literal('alarms'), id: z.string().max(400) }),
   /** Opens the guests of a cluster, or of every cluster for `all`, that match a search. */
-  z.strictObject({ kind: z.literal('guests'), id: z.string().max(400), query: z.string().max(400) }),
+  z.strictObject({
+    kind: z.literal('guests'),
+    id: z.string().max(400),
+    query: z.string().max(400),
+    sortBy: z.literal('memory').optional(),
+  }),
   /** Opens the capacity of a cluster, or of every cluster for `all`. */
   z.strictObject({ kind: z.literal('capacity'), id: z.string().max(400) }),
   /** Opens the updates of a cluster, or of every cluster for `all`. */
@@ -90,6 +95,17 @@ export const pageActionSchema = z.discriminatedUnion('kind', [
     ids: z.array(z.string().max(400)).min(1).max(1_000),
     disk: z.string().max(16).optional(),
   }),
+  /** Returns a guest's setting to a former value, through a plan. `fields` are its options; `null` resets one. */
+  z.strictObject({
+    kind: z.literal('undoSetting'),
+    id: z.string().max(400),
+    key: z.string().max(60),
+    value: z.string().max(4_096).nullable(),
+    fields: z.record(
+      z.string().max(80),
+      z.union([z.string().max(4_096), z.number(), z.boolean()]).nullable(),
+    ),
+  }),
   /** Opens the open approval request for a guest, or the guest if it has none. */
   z.strictObject({ kind: z.literal('request'), id: z.string().max(400) }),
   /** Lists what can be deleted from a storage, and deletes the selection through an approval request. */
@@ -147,6 +163,13 @@ export const pageActionSchema = z.discriminatedUnion('kind', [
   z.strictObject({ kind: z.literal('removeDemo') }),
   /** Shows which channels got the alarm with this ID. */
   z.strictObject({ kind: z.literal('alarmDelivery'), id: z.string().max(600) }),
+  /** Copies the report about an alarm, given the server's ID. `atMs` is a time of a past occurrence, on the server's clock. */
+  z.strictObject({
+    kind: z.literal('copyReport'),
+    connectionId: z.string().max(100),
+    alarm: z.string().max(1_000),
+    atMs: z.number().optional(),
+  }),
   /** Acknowledges the alarm with this ID. */
   z.strictObject({ kind: z.literal('acknowledge'), id: z.string().max(600) }),
   /** Prompts for the confirmation phrase that enables write access to this cluster. */
@@ -203,6 +226,8 @@ export interface ActionButton {
   readonly isReasonShownElsewhere?: boolean;
   /** Whether the action will first ask for rights that are missing. */
   readonly needsAccess?: boolean;
+  /** Whether the action would fail again, because the cause has not been fixed. Another button then comes first. */
+  readonly isPremature?: boolean;
   /** Whether this is the primary action. */
   readonly isPrimary?: boolean;
   /** Whether the action cannot be undone. */

@@ -54,7 +54,8 @@ export function parseJournal(rows: readonly string[], untilMs: number, zoneMs: n
     .filter((row) => !isJournalCursor(row))
     .flatMap((row) => {
       const localMs = localTimeOf(row, untilMs + zoneMs);
-      if (localMs !== null && localMs - zoneMs + shiftMs >= untilMs) shiftMs = -hourMs;
+      // A clock that was stepped back leaves entries that are slightly too late.
+      if (localMs !== null && localMs - zoneMs + shiftMs >= untilMs + 60_000) shiftMs = -hourMs;
       else if (
         localMs !== null &&
         localMs - zoneMs < previousMs - hourMs / 2 &&

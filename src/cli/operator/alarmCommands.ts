@@ -22,6 +22,7 @@ import { manualPath } from '../manualPath.ts';
 import { readAlarmList, readAlarms } from '../readAlarms.ts';
 import type { ServerConnection } from '../serverConnection.ts';
 import { isDataPendingAlarm } from '../status/fleetStatus.ts';
+import { logsMessages } from './logsMessages.ts';
 import { defineCommand, withCluster } from './operatorCommand.ts';
 import { operatorMessages as messages } from './operatorMessages.ts';
 import { printResult, reportGaps } from './output.ts';
@@ -107,6 +108,9 @@ export const alarmsCommand = defineCommand<{
         nextStep: severity === 'critical' ? nextStep : null,
       })),
     );
+    const explained = alarms.find(({ evidence }) => evidence !== undefined);
+    if (showsRemedies(options) && explained !== undefined)
+      printNotes(logsMessages.explainHint({ id: shortAlarmId(explained.id) }));
     const pages = new Set(alarms.flatMap(({ kind }) => procedures.get(kind) ?? []).map(manualPath));
     if (showsRemedies(options)) printNotes(...[...pages].map((file) => messages.procedure({ file })));
     const gaps = notChecked?.map((gap) => `${gap.cluster}: ${gap.reason}`) ?? [];

@@ -14,6 +14,7 @@ const summaries = {
   ...recoveryCliMessages,
   ...messages,
   logs: logsMessages.logs,
+  explain: logsMessages.explain,
   rollingUpdate: rollingCliMessages.summary,
 };
 
@@ -39,6 +40,7 @@ export const operatorCommands: ReadonlyMap<string, CommandEntry> = new Map<strin
   entry('history', async () => (await import('./historyCommand.ts')).historyCommand),
   entry('logs', async () => (await import('./logsCommand.ts')).logsCommand),
   entry('alarms', async () => (await import('./alarmCommands.ts')).alarmsCommand),
+  entry('explain', async () => (await import('./explainCommand.ts')).explainCommand),
   entry('notifications', async () => (await import('./notificationsCommand.ts')).notificationsCommand),
   entry('acknowledge', async () => (await import('./alarmCommands.ts')).acknowledgeCommand),
   entry('silence', async () => (await import('./alarmCommands.ts')).silenceCommand),

@@ -5,11 +5,13 @@ import { isUnsupportedRoute, longTimeoutMs } from '../../client/apiCaller.ts';
 import { maxNodeRows } from '../../contract/model/nodeDetail.ts';
 import { defaultJournalLines, maxJournalTimeMs } from '../../contract/model/nodeJournal.ts';
 import { routes } from '../../contract/routes.ts';
+import type { Incident } from '../../domain/alarms/evidence/incidentReport.ts';
 import { nodeJournalMessages } from '../../domain/text/nodeJournalMessages.ts';
 import { journalErrorText, journalLines, parseMoment } from '../../domain/text/nodeJournalText.ts';
 import { nodeOfUpid, parseUpid } from '../../pve/upid.ts';
 import { CommandError, printNotes, UnknownAnswerError, UsageError } from '../commandLine.ts';
 import { exitCodes } from '../exitCodes.ts';
+import { readIncident } from './explainCommand.ts';
 import { logsMessages as messages } from './logsMessages.ts';
 import { defineCommand, withCluster } from './operatorCommand.ts';
 import { printResult } from './output.ts';
@@ -18,6 +20,7 @@ import { clusterOfNodes } from './targets.ts';
 interface Options {
   readonly at?: string;
   readonly task?: string;
+  readonly alarm?: string;
   readonly lines?: number;
 }
 
@@ -34,10 +37,15 @@ export const logsCommand = defineCommand<Options>(
       .argument('[NODE]', messages.nodeArgument())
       .option('--at <TIME>', messages.atOption())
       .option('--task <UPID>', messages.taskOption())
+      .option('--alarm <ALARM>', messages.alarmOption())
       .option('--lines <COUNT>', messages.linesOption({ count: defaultJournalLines }), parseLines),
   async (server, [given], options) => {
-    if ([options.at, options.task].filter(Boolean).length > 1) throw new UsageError(messages.oneMoment());
-    const moment = momentOf(given, options);
+    if ([options.at, options.task, options.alarm].filter(Boolean).length > 1)
+      throw new UsageError(messages.oneMoment());
+    const moment =
+      options.alarm === undefined
+        ? momentOf(given, options)
+        : momentOfAlarm(given, await readIncident(server, options.alarm, options.cluster));
     const node = given ?? moment.node;
     const cluster = await clusterOfNodes(server, [node], moment.cluster ?? options.cluster);
     const query = { at: moment.atMs, lines: options.lines };
@@ -69,6 +77,14 @@ function momentOf(node: string | undefined, { at, task }: Options): Moment {
   const atMs = at === undefined ? undefined : parseMoment(at, systemClock.now());
   if (atMs === null) throw new UsageError(nodeJournalMessages.invalidTime({ text: plainText(at ?? '', 40) }));
   return { node, atMs };
+}
+
+function momentOfAlarm(given: string | undefined, { cluster, evidence, sinceMs }: Incident): Moment {
+  const subject = evidence?.subjects.find(({ node }) => node === (given ?? node));
+  const node = given ?? subject?.node;
+  if (node === undefined) throw new UsageError(messages.alarmWithoutNode());
+  const atMs = Math.floor(subject?.logs.at(-1)?.untilMs ?? subject?.atMs ?? sinceMs);
+  return { node, atMs, ...(cluster !== null && { cluster }) };
 }
 
 function parseLines(text: string): number {

@@ -59,6 +59,12 @@ const channelFields = {
     .describe(
       'Also sends advisories, such as a storage that will be full in three days. Each is sent once, and again only if it gets worse. Default: `false`.',
     ),
+  evidence: z
+    .boolean()
+    .optional()
+    .describe(
+      'Also sends the evidence of alarms: log lines, failed tasks and changed settings. These can contain private data. Default: `false`.',
+    ),
   groupMessages: z
     .boolean()
     .optional()

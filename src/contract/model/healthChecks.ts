@@ -132,6 +132,11 @@ export const healthChecksSchema = lazyObject(() => ({
     z.object({ node: z.string(), service: z.string().describe('The name of the service.') }),
   ).describe('The Proxmox services that should be running.'),
   restarts: lenientRows(uncleanRestartSchema).describe('Recent boots without a preceding shutdown.'),
+  restartsAfterOutage: z
+    .array(uncleanRestartSchema)
+    .optional()
+    .catch(undefined)
+    .describe('Recent boots without a shutdown that ended a reported outage. Omitted if there are none.'),
   crashes: z
     .array(guestCrashSchema)
     .optional()

@@ -1,4 +1,5 @@
 import type { Message, MessageParams } from '../../base/messageCatalog.ts';
+import type { AlarmEvidence } from '../../contract/model/alarms/alarmEvidence.ts';
 import type { AlarmSeverity } from '../../contract/model/alarms/alarmSeverity.ts';
 import type { ActionButton } from '../../contract/pageElements.ts';
 import type { StateView } from '../../contract/stateView.ts';
@@ -108,6 +109,8 @@ export interface Alarm {
   readonly explains?: readonly string[];
   /** Set for an advisory. */
   readonly advisory?: AdvisoryFields & Pick<Advisory, 'dismissed'>;
+  /** Only an aggregator reads it, after it has raised the alarm. */
+  readonly evidence?: AlarmEvidence;
   /** Buttons that fix the problem or show details. */
   readonly actions: readonly ActionButton[];
   /** For an offline node: whether HA has recovered all the guests that it can. */

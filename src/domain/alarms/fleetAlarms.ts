@@ -95,9 +95,9 @@ export function toAlarmDisplay(alarm: Alarm, hasStartTime: boolean): AlarmDispla
     headlineIncludesGuest: alarm.headlineIncludesGuest === true,
     textIncludesAllGuests: alarm.textIncludesAllGuests === true,
     isRecoveryFinished: alarm.isRecoveryFinished,
-    actions: alarm.actions.flatMap(({ label, action }) => {
+    actions: alarm.actions.flatMap(({ label, action, isPremature }) => {
       const shared = mapActionIds(action, toRecordId);
-      return shared === null ? [] : [{ label, action: shared }];
+      return shared === null ? [] : [{ label, action: shared, ...(isPremature && { isPremature }) }];
     }),
   };
 }

@@ -9,6 +9,7 @@ import { findMissingPrivileges } from '../../contract/operate/privileges.ts';
 import type { ActionButton, PageAction, PresetOptions } from '../../contract/pageElements.ts';
 import type { ClusterEntry } from '../model/fleetRecordLookup.ts';
 import { alarmMessages } from './alarmMessages.ts';
+import { evidenceMessages } from './evidence/evidenceMessages.ts';
 import { vmidOf } from './guestNames.ts';
 import { rootEquivalent } from './rootEquivalent.ts';
 
@@ -22,6 +23,7 @@ const remedyKinds: ReadonlySet<PageAction['kind']> = new Set([
   'setRetention',
   'rollingReboot',
   'editGuest',
+  'undoSetting',
   'nodeCommand',
   'rootCommand',
   'ignoreMount',
@@ -36,18 +38,21 @@ export function isRemedy({ action }: ActionButton): boolean {
   return remedyKinds.has(action.kind);
 }
 
-/** Describes the remedies among these buttons. An operation that the cluster's token cannot run comes last. */
+/** Describes the remedies among these buttons. An operation that would fail again, or that the token cannot run, comes last. */
 export function describeRemedies(entry: ClusterEntry, buttons: readonly ActionButton[]): Remedy[] {
   const { record } = entry;
-  const lacksPrivilege = ({ action }: ActionButton): number =>
-    Number(action.kind === 'operate' && findMissingPrivileges(action.operation, record).length > 0);
+  const wouldFail = ({ action, isPremature = false }: ActionButton): number =>
+    Number(
+      isPremature ||
+        (action.kind === 'operate' && findMissingPrivileges(action.operation, record).length > 0),
+    );
   // During an outage, the guests may still return, and the target of a recovery is the user's choice.
   const areGuestsLost = buttons.some(({ action }) => action.kind === 'dismissLostGuests');
   return buttons
     .filter((button) => isRemedy(button) || (areGuestsLost && button.action.kind === 'recoverGuests'))
     .flatMap((button) => [button, ...rootEquivalent(entry, button)])
-    .sort((a, b) => lacksPrivilege(a) - lacksPrivilege(b))
-    .map(({ label, action }) => ({
+    .sort((a, b) => wouldFail(a) - wouldFail(b))
+    .map(({ label, action, isPremature }) => ({
       type: 'operation',
       title: label.replace(/…$/, ''),
       command: null,
@@ -56,6 +61,7 @@ export function describeRemedies(entry: ClusterEntry, buttons: readonly ActionBu
       vmids: [],
       options: {},
       ...describeAction(entry, action),
+      ...(isPremature && { advice: evidenceMessages.fixFirst() }),
     }));
 }
 
@@ -115,6 +121,8 @@ function describeAction(entry: ClusterEntry, action: PageAction): Partial<Remedy
       return { command: `${proxbox('ignore-warning')} -- ${action.texts.map(shellWord).join(' ')}` };
     case 'recover':
       return { vmids: vmidsOf(action.ids), command: proxbox('recover-ha', ...vmidsOf(action.ids)) };
+    case 'undoSetting':
+      return { vmids: [vmidOf(action.id)] };
     case 'editGuest':
       return { vmids: vmidsOf(action.ids) };
     case 'operate': {

@@ -107,10 +107,11 @@ function toAlarm(
     guests: clusterId === null ? [] : alarm.guests.map((guest) => toGuest(source, clusterId, guest)),
     headlineIncludesGuest: display.headlineIncludesGuest,
     textIncludesAllGuests: display.textIncludesAllGuests,
-    actions: display.actions.flatMap(({ label, action }): ActionButton[] => {
+    actions: display.actions.flatMap(({ label, action, isPremature }): ActionButton[] => {
       const local = mapActionIds(action, toLocalId);
-      return local === null ? [] : [{ label, action: local }];
+      return local === null ? [] : [{ label, action: local, ...(isPremature && { isPremature }) }];
     }),
+    ...(alarm.evidence && { evidence: alarm.evidence }),
     ...(alarm.explains && { explains: alarm.explains.map(toLocalId) }),
     ...(display.advisory && { advisory: { ...display.advisory, subjects: alarm.advisory?.subjects ?? [] } }),
     isRecoveryFinished: display.isRecoveryFinished,

@@ -11,12 +11,20 @@ export function rootEquivalent(
   { record: { key }, connection }: ClusterEntry,
   { label, action }: ActionButton,
 ): ActionButton[] {
-  if (action.kind !== 'editGuest') return [];
-  const vmid = vmidOf(action.ids[0] ?? '');
+  if (action.kind !== 'editGuest' && action.kind !== 'undoSetting') return [];
+  const vmid = vmidOf(action.kind === 'editGuest' ? (action.ids[0] ?? '') : action.id);
   const guest = connection.connection.store.list('guests').get(`guest:${key}/${vmid}`);
   if (guest?.node == null) return [];
   const tool = guest.kind === 'lxc' ? 'pct' : 'qm';
   const nodeId = toFleetId(connection.id, `node:${key}/${guest.node}`);
+  if (action.kind === 'undoSetting') {
+    const { key: option, value } = action;
+    const line =
+      value === null
+        ? shellLine`${tool} set ${vmid} --delete ${option}`
+        : shellLine`${tool} set ${vmid} --${option} ${value}`;
+    return commandButtons(nodeId, line, label);
+  }
   const { setting, disk: device } = action;
   if (setting === 'disk')
     return commandButtons(

@@ -4,12 +4,14 @@ import { alarmRoutes } from '../../contract/alarmRoutes.ts';
 import { attentionRoutes } from '../../contract/attentionRoutes.ts';
 import { intentRoutes } from '../../contract/intent/intentRoutes.ts';
 import { upidSchema } from '../../contract/intent/taskLog.ts';
+import type { AlarmEvidence } from '../../contract/model/alarms/alarmEvidence.ts';
 import { alarmSeverities } from '../../contract/model/alarms/alarmSeverity.ts';
 import { hasFailed } from '../../contract/model/history.ts';
 import { maxJournalTimeMs } from '../../contract/model/nodeJournal.ts';
 import { sidPattern } from '../../contract/model/placement.ts';
 import { queryRoutes } from '../../contract/queryRoutes.ts';
 import { routes } from '../../contract/routes.ts';
+import { provenCause } from '../alarms/evidence/evidenceText.ts';
 import { lossVerdict } from '../backups/lossStates.ts';
 import { briefCoverage, briefLimit, consistentCoverage } from './coverageRows.ts';
 import { defineTool, type QueryTool } from './queryTool.ts';
@@ -31,6 +33,15 @@ const limit = 50;
 /** For the routes that read every node. */
 const timeoutMs = 60_000;
 const hoursAgo = (hours: number): number => systemClock.now() - hours * 3_600_000;
+
+/** A list with all its evidence would exceed the size of a result. */
+function withCauseOnly<Row extends { readonly evidence?: AlarmEvidence | undefined }>({
+  evidence,
+  ...alarm
+}: Row) {
+  const cause = provenCause(evidence);
+  return { ...alarm, ...(evidence && { hasEvidence: true }), ...(cause !== null && { cause }) };
+}
 
 /**
  * The tools by name. They are listed explicitly, because neither its method nor its permission shows that a route only reads.
@@ -60,7 +71,7 @@ export const queryTools: Readonly<Record<string, QueryTool>> = {
         query: { ...query, ...(advisories && { advisories: 'true' }) },
         timeoutMs,
       });
-      return { ...result, alarms: result.alarms.slice(offset) };
+      return { ...result, alarms: result.alarms.slice(offset).map(withCauseOnly) };
     },
   ),
   needs_attention: defineTool(
@@ -79,8 +90,21 @@ export const queryTools: Readonly<Record<string, QueryTool>> = {
     'List Alarm History',
     messages.alarmHistory(),
     period.extend({ before }),
-    (call, { hours, ...filter }) =>
-      call(alarmRoutes.alarmHistory, { query: { ...filter, since: hoursAgo(hours), limit } }),
+    async (call, { hours, ...filter }) => {
+      const result = await call(alarmRoutes.alarmHistory, {
+        query: { ...filter, since: hoursAgo(hours), limit },
+      });
+      return { ...result, alarms: result.alarms.map(withCauseOnly) };
+    },
+  ),
+  explain_alarm: defineTool(
+    'Explain Alarm',
+    messages.explainAlarm(),
+    z.strictObject({
+      id: z.string().min(1).max(1_000).describe(messages.alarmId()),
+      at: z.number().int().min(1).max(maxJournalTimeMs).optional().describe(messages.alarmAt()),
+    }),
+    (call, query) => call(alarmRoutes.alarmEvidence, { query, timeoutMs }),
   ),
   search_guests: defineTool(
     'Search Guests',

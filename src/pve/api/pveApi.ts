@@ -148,6 +148,7 @@ export const pveApi = {
     'errors',
     'limit',
     'since',
+    'until',
   ]),
   taskStatus: defineReader('/nodes/{node}/tasks/{upid}/status', pveTaskStatus),
   taskLog: defineListReader('/nodes/{node}/tasks/{upid}/log', (row: RawRow) => readText(row.t), [

@@ -8,9 +8,12 @@ import { type Alarm, severityOf } from '../../domain/alarms/alarm.ts';
 import { alarmTone } from '../../domain/alarms/alarmProminence.ts';
 import { acknowledgementText } from '../../domain/alarms/alarmStatus.ts';
 import { staticHeadline } from '../../domain/alarms/alarmText.ts';
+import { provenCause } from '../../domain/alarms/evidence/evidenceText.ts';
+import { evidenceScopeOf } from '../../domain/alarms/kinds/evidenceScopes.ts';
 import { procedures } from '../../domain/alarms/procedures.ts';
 import { serverAlarmId } from '../../domain/alarms/reportedAlarms.ts';
 import type { Acknowledgement } from '../../domain/alarms/suppression/acknowledgement.ts';
+import { toSharedAlarm } from '../../domain/alarms/suppression/sharedAcknowledgements.ts';
 import { canBeSilenced } from '../../domain/alarms/suppression/silences.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { alarmSourceName, headlineWithCluster } from '../../domain/notifications/clusterHeadline.ts';
@@ -21,6 +24,7 @@ import { buttons, text } from '../pages/blocks.ts';
 import type { PageServices } from '../pages/pageController.ts';
 import { alarmFacts, recordLink, severitySpan } from './alarmCells.ts';
 import { alarmViewMessages as messages } from './alarmViewMessages.ts';
+import { evidenceFacts, reportButton } from './evidenceFacts.ts';
 import { ExpandedRows } from './expandedRows.ts';
 import type { ProblemRow } from './problemTable.ts';
 import { problemTable } from './problemTable.ts';
@@ -90,8 +94,8 @@ export class AlarmList {
       subject !== null && headline.startsWith(subject)
         ? [object, headline.slice(subject.length)]
         : [headline];
-    const detail =
-      alarm.advisory?.detail == null ? [] : ['. ', { muted: plainText(alarm.advisory.detail, 300) }];
+    const reason = alarm.advisory?.detail ?? provenCause(alarm.evidence);
+    const detail = reason === null ? [] : ['. ', { muted: plainText(reason, 300) }];
     const expander = this.#expanded.expander(id, title, () => [
       ...alarmDetails(model, alarm),
       ...effects.flatMap((effect) => [
@@ -158,7 +162,7 @@ function acknowledgmentSpan(acknowledged: Acknowledgement): Span {
 export function alarmDetails(model: FleetModel, alarm: Alarm): Block[] {
   const { acknowledged } = alarm;
   const start = startOf(alarm);
-  const facts = alarmFacts(model, alarm);
+  const facts = [...alarmFacts(model, alarm), ...evidenceFacts(model, alarm.clusterId, alarm.evidence)];
   for (const { action } of alarm.actions)
     if (action.kind === 'nodeCommand')
       facts.push({
@@ -205,6 +209,8 @@ export function alarmButtons(model: FleetModel, alarm: Alarm): ActionButton[] {
   const procedure = procedures.get(serverAlarmId(alarm)?.split(' ')[0] ?? alarm.kind);
   if (procedure !== undefined)
     list.push({ label: messages.openProcedure(), action: { kind: 'manual', id: procedure } });
+  if (evidenceScopeOf(alarm.kind) !== null && alarm.clusterId !== null)
+    list.push(reportButton(alarm.connectionId, toSharedAlarm(alarm).alarm));
   // No server has the alarm about a failed connection to it.
   if (alarm.clusterId !== null || serverAlarmId(alarm) !== null)
     list.push({ label: deliveryTextMessages.button(), action: { kind: 'alarmDelivery', id } });

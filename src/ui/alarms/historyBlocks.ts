@@ -3,6 +3,7 @@ import { matchesWords } from '../../base/matchesWords.ts';
 import { joinSentences, plainText } from '../../base/text.ts';
 import { alarmGuestLabel } from '../../contract/guestName.ts';
 import type { Line, LineFact, ListRow, PageBlock } from '../../contract/page.ts';
+import type { ActionButton } from '../../contract/pageElements.ts';
 import { type Alarm, severityOf } from '../../domain/alarms/alarm.ts';
 import { alarmTone, needsAttention } from '../../domain/alarms/alarmProminence.ts';
 import { staticHeadline } from '../../domain/alarms/alarmText.ts';
@@ -19,6 +20,7 @@ import { commonMessages } from '../text/commonMessages.ts';
 import { alarmColumns, alarmFacts, fitToFleet, recordLink, severitySpan } from './alarmCells.ts';
 import type { AlarmFilter } from './alarmFilter.ts';
 import { alarmViewMessages as messages } from './alarmViewMessages.ts';
+import { evidenceFacts, reportButton } from './evidenceFacts.ts';
 import type { ExpandedRows } from './expandedRows.ts';
 import type { PastAlarm, ServerHistory } from './readAlarmHistory.ts';
 
@@ -27,6 +29,7 @@ import type { PastAlarm, ServerHistory } from './readAlarmHistory.ts';
 /** An alarm of the history, with its times on the local clock. */
 interface HistoryEntry extends PastAlarm {
   readonly connection: ModelConnection;
+  readonly report: ActionButton;
   /** The name of its cluster or server. */
   readonly source: string;
   /** The current version of an alarm that is still active. The history stores it at its peak severity. */
@@ -91,6 +94,7 @@ function entriesOf(
   return reply.alarms.map((alarm) => ({
     ...alarm,
     connection,
+    report: reportButton(connection.id, alarm.id, alarm.sinceMs),
     source:
       alarm.cluster === null
         ? nameText(connection.name)
@@ -133,6 +137,7 @@ function historyRow(model: FleetModel, entry: HistoryEntry, expanded: ExpandedRo
     ...(active !== undefined && needsAttention(active) ? { tone: alarmTone(active) } : {}),
     expander: expanded.expander(id, summary, () => [
       { kind: 'facts', facts: historyFacts(model, entry, clusterId) },
+      ...(entry.evidence === undefined ? [] : [buttons(entry.report)]),
     ]),
     cells: [
       [severitySpan(active === undefined ? severity : severityOf(active))],
@@ -186,6 +191,7 @@ function historyFacts(model: FleetModel, entry: HistoryEntry, clusterId: string 
     { label: messages.summary(), line: plainText(current) },
     ...(current === summary ? [] : [{ label: messages.peakSummary(), line: plainText(summary) }]),
     ...alarmFacts(model, active ?? { explanation, nextStep: '', guests }),
+    ...evidenceFacts(model, clusterId, active?.evidence ?? entry.evidence),
     { label: messages.ended(), line: endedMs === null ? openEndedText : [{ atMs: endedMs }] },
   ];
 }

@@ -62,6 +62,8 @@ export function chooseFix(list: readonly ActionButton[]): ActionButton | undefin
   const available = list.filter(
     ({ disabledReason, action }) => disabledReason == null && action.kind !== 'dismissLostGuests',
   );
+  // The evidence has put first what must happen before the usual remedy can work.
+  if (list.some(({ isPremature }) => isPremature)) return available.find(({ isPremature }) => !isPremature);
   return (
     available.find((button) => isRemedy(button) && !button.needsAccess) ??
     available.find(isRemedy) ??

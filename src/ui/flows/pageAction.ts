@@ -8,10 +8,12 @@ import { guestEdits } from '../drafts/editActions.ts';
 import { guestsViewOf } from '../guestTable/guestsPage.ts';
 import { allStorages } from '../recovery/recoveryFields.ts';
 import { requestAccess } from './access/obtainAccess.ts';
+import { copyReport } from './alarms/copyReport.ts';
 import { ignoreMount, ignoreWarnings } from './alarms/ignoreProblem.ts';
 import { showAlarmDelivery } from './alarms/showAlarmDelivery.ts';
 import { deleteBackup } from './approvals/deleteBackups.ts';
 import { freeSpace } from './approvals/freeSpace.ts';
+import { undoSetting } from './drafts/undoSetting.ts';
 import type { FlowContext } from './flowContext.ts';
 import { showNodeCommand } from './operations/showNodeCommand.ts';
 import { showReplicationLog } from './operations/showReplicationLog.ts';
@@ -65,6 +67,12 @@ export async function runPageAction(
     }
     case 'editGuest':
       await run(guestEdits[action.setting].command, { id: action.ids[0], disk: action.disk }, action.ids);
+      return;
+    case 'undoSetting':
+      await undoSetting(context, action);
+      return;
+    case 'copyReport':
+      await copyReport(context, action);
       return;
     case 'openInProxmox':
       await run('proxbox.row.openInProxmox', { id: action.id, page: action.page });

@@ -22,12 +22,15 @@ type GuestsPageParams = z.output<typeof guestsPageSchema>;
 export function guestsViewOf({
   id,
   query,
+  sortBy,
 }: {
   readonly id: string;
   readonly query: string;
+  readonly sortBy?: string | undefined;
 }): GuestsPageParams {
   const preset = guestPresetNames.find((name) => name !== 'topCpu' && guestPresets[name].query === query);
-  return { preset: preset ?? 'all', query: preset === undefined ? query : '', sort: null, clusterId: id };
+  const sort = sortBy === undefined ? null : { column: sortBy, isDescending: true };
+  return { preset: preset ?? 'all', query: preset === undefined ? query : '', sort, clusterId: id };
 }
 
 /** Opens the Guests page. An empty or invalid key shows all guests. */

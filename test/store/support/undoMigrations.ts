@@ -21,6 +21,7 @@ export async function undoMigrations({ db }: Store, from: '004' | '006'): Promis
     'person_links',
     'sessions',
     'node_outages',
+    'node_versions',
     'plugin_endpoints',
     'plugin_reported_orphans',
     'acknowledgements',

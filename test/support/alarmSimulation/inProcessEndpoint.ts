@@ -1,5 +1,6 @@
 import type { IncomingMessage } from 'node:http';
 import { Readable } from 'node:stream';
+import { parseJson } from '../../../src/base/parseJson.ts';
 import { HttpFailure } from '../../../src/http/httpFailure.ts';
 import { type PveEndpoint, type PveParams, sendDestroy } from '../../../src/pve/pveClient.ts';
 import type { FaultRegistry } from '../../../src/simulator/faults/fault.ts';
@@ -72,7 +73,12 @@ export class InProcessEndpoint implements PveEndpoint {
       target,
       fault,
     });
-    if (status === 200) return (JSON.parse(body) as { data: unknown }).data;
+    if (status === 200) {
+      // The journal's reader can end its output early.
+      const json = parseJson(body) as { data: unknown } | undefined;
+      if (json == null) throw new HttpFailure('invalidJson', this.endpoint, 'not valid JSON');
+      return json.data;
+    }
     const code = status === 401 ? 'unauthorized' : status === 403 ? 'forbidden' : 'httpError';
     throw new HttpFailure(code, this.endpoint, reason, { httpStatus: status });
   }

@@ -13,9 +13,10 @@ export const fieldReports = referenceData('findings/0.6.0/field/');
 export async function playFieldReport(
   name: string,
   onStep?: Parameters<typeof replay>[1],
+  folder = fieldReports,
 ): Promise<ReplayResult> {
-  const standIn = await import(new URL('serve.mjs', fieldReports).href);
-  const description = JSON.parse(readFileSync(new URL(`${name}.json`, fieldReports), 'utf8'));
+  const standIn = await import(new URL('serve.mjs', folder).href);
+  const description = JSON.parse(readFileSync(new URL(`${name}.json`, folder), 'utf8'));
   const hosts: string[] = description.endpoints ?? ['pve1'];
   const endpoints = hosts.map((host) => ({ host, user: 'monitor@pve!api' }));
   return replay({ ...recordingOf([]), durationMs: 420_000, endpoints }, onStep, (recording, clock) => {

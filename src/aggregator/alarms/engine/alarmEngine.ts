@@ -4,6 +4,7 @@ import { type Disposable, DisposableStore } from '../../../base/lifecycle.ts';
 import type { Logger } from '../../../base/logger.ts';
 import { waitWithTimeout } from '../../../base/waitWithTimeout.ts';
 import type { Suppressions } from '../../../contract/model/alarms/acknowledgement.ts';
+import type { AlarmEvidence } from '../../../contract/model/alarms/alarmEvidence.ts';
 import { alarmSeverities } from '../../../contract/model/alarms/alarmSeverity.ts';
 import type { AlarmUpdate } from '../../../contract/model/alarms/alarmUpdate.ts';
 import type { FleetAlarm } from '../../../contract/model/alarms/fleetAlarm.ts';
@@ -184,6 +185,17 @@ export class AlarmEngine implements AlarmFeed, AlarmUpdates, Disposable {
     this.#storedAlarms = alarms;
     this.#storedStartTimes = new Map(alarms.map(({ id, sinceMs }) => [id, sinceMs]));
     this.#scheduleEvaluation();
+  }
+
+  /** Sets or removes the evidence of a current alarm. The stream gets it, and it can change the alarm's remedies. */
+  setEvidence(cluster: string, id: string, evidence: AlarmEvidence | null): void {
+    this.#clusters.get(cluster)?.setEvidence(id, evidence);
+    this.#scheduleEvaluation();
+  }
+
+  /** Returns the evidence of a current alarm. The alarms of the feed omit it, so that no channel gets it unasked. */
+  evidenceOf({ cluster, id }: Pick<FleetAlarm, 'cluster' | 'id'>): AlarmEvidence | undefined {
+    return this.#clusters.get(cluster ?? '')?.evidenceOf(id);
   }
 
   /** Returns when an alarm that is open in the store has started. */

@@ -1,10 +1,12 @@
 import { deepEqual } from '../../../base/deepEqual.ts';
 import { utcOffsetMinutes } from '../../../base/formatTime.ts';
+import type { AlarmEvidence } from '../../../contract/model/alarms/alarmEvidence.ts';
 import type { AlarmUpdate } from '../../../contract/model/alarms/alarmUpdate.ts';
 import type { FleetAlarm } from '../../../contract/model/alarms/fleetAlarm.ts';
 import type { Cluster } from '../../../contract/model/cluster.ts';
 import type { Alarm } from '../../../domain/alarms/alarm.ts';
 import { alarmKind } from '../../../domain/alarms/alarmKinds.ts';
+import { withEvidence } from '../../../domain/alarms/evidence/withEvidence.ts';
 import { stripConnectionId, toAlarmDisplay, toFleetAlarm } from '../../../domain/alarms/fleetAlarms.ts';
 import type { ClusterEntry } from '../../../domain/fleet/fleetModel.ts';
 import { isLoadingCeph } from '../../../domain/prediction/predictionMonitor.ts';
@@ -47,6 +49,8 @@ export class ClusterAlarmState {
   /** The last version of each alarm that has not ended, including those that cannot be evaluated now. */
   readonly #openAlarms = new Map<string, FleetAlarm>();
   #firstEvaluationMs: number | null = null;
+  readonly #evidence = new Map<string, AlarmEvidence>();
+  #hasNewEvidence = false;
 
   /** The alarms with the advisories. */
   get alarms(): readonly FleetAlarm[] {
@@ -65,6 +69,20 @@ export class ClusterAlarmState {
     return this.#update;
   }
 
+  /** Sets the evidence of an alarm for the next evaluation. */
+  setEvidence(id: string, evidence: AlarmEvidence | null): void {
+    if (evidence === null) this.#evidence.delete(id);
+    else this.#evidence.set(id, evidence);
+    this.#hasNewEvidence = true;
+  }
+
+  /** Returns the evidence of an alarm as of the last evaluation. */
+  evidenceOf(id: string): AlarmEvidence | undefined {
+    return this.#evidence.has(id)
+      ? this.#update?.alarms.find((alarm) => alarm.id === id)?.evidence
+      : undefined;
+  }
+
   /** Whether `ruleAlarms` is the array that was last passed to {@link apply}. */
   isBasedOn(ruleAlarms: readonly Alarm[] | undefined): boolean {
     return ruleAlarms !== undefined && ruleAlarms === this.#inputs?.ruleAlarms;
@@ -77,15 +95,18 @@ export class ClusterAlarmState {
     const previousInputs = this.#inputs;
     this.#inputs = { ruleAlarms, storedStartTimes };
     if (
+      !this.#hasNewEvidence &&
       ruleAlarms === previousInputs?.ruleAlarms &&
       this.#haveSameStartTimes(previousInputs.storedStartTimes, storedStartTimes)
     )
       return false;
+    this.#hasNewEvidence = false;
     this.#firstEvaluationMs ??= nowMs;
     const firstEvaluationMs = this.#firstEvaluationMs;
     const shown = new Set(shownAlarms);
-    const rows = ruleAlarms.map((alarm) => {
-      const id = stripConnectionId(alarm.id, alarm.connectionId);
+    const rows = ruleAlarms.map((raised) => {
+      const id = stripConnectionId(raised.id, raised.connectionId);
+      const alarm = withEvidence(entry, raised, this.#evidence.get(id));
       // The system clock may have been set back, so no start is later than now.
       const firstSeenMs = Math.min(
         this.#openAlarms.get(id)?.sinceMs ?? nowMs,
@@ -95,14 +116,19 @@ export class ClusterAlarmState {
       const isStartRestored =
         alarmKind(alarm.kind).usesFirstSeenTime === true && firstSeenMs < firstEvaluationMs;
       return {
-        alarm: toFleetAlarm(alarm, entry, firstSeenMs, !shown.has(alarm)),
+        alarm: toFleetAlarm(alarm, entry, firstSeenMs, !shown.has(raised)),
         display: toAlarmDisplay(alarm, alarm.sinceMs !== null || isStartRestored),
+        evidence: alarm.evidence,
       };
     });
     const current = new Set(rows.map(({ alarm }) => alarm.id));
     for (const [id, alarm] of this.#openAlarms)
       if (!current.has(id) && hasEnded(alarm)) this.#openAlarms.delete(id);
-    const streamed = rows.map(({ alarm, display }) => ({ ...alarm, display }));
+    const streamed = rows.map(({ alarm, display, evidence }) => ({
+      ...alarm,
+      display,
+      ...(evidence && { evidence }),
+    }));
     const update: AlarmUpdate = {
       cluster: entry.record.key,
       utcOffsetMinutes: utcOffsetMinutes(nowMs),

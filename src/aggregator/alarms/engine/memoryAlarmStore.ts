@@ -4,6 +4,7 @@ import type { AlarmOccurrence, AlarmStore, OccurrenceFilter } from '../../store/
 export function createMemoryAlarmStore(): AlarmStore {
   /** The occurrences by row number, oldest first. */
   const occurrences = new Map<number, AlarmOccurrence>();
+  const versions = new Map<string, unknown>();
   let lastRow = 0;
   const change = (row: number, fields: Partial<AlarmOccurrence>): void => {
     const occurrence = occurrences.get(row);
@@ -23,6 +24,10 @@ export function createMemoryAlarmStore(): AlarmStore {
       for (const row of rows) change(row, { seenMs });
     },
     end: async (row, endedMs) => change(row, { endedMs, seenMs: endedMs }),
+    async saveEvidence(row, evidence) {
+      const occurrence = occurrences.get(row);
+      if (occurrence !== undefined) occurrences.set(row, { ...occurrence, evidence });
+    },
     page: async (filter, limit) =>
       [...occurrences.values()]
         .reverse()
@@ -34,6 +39,9 @@ export function createMemoryAlarmStore(): AlarmStore {
     },
     ruleStates: async () => new Map(),
     saveRuleState: async () => undefined,
+    nodeVersions: async (cluster, node) => versions.get(`${cluster}/${node}`),
+    saveNodeVersions: async (cluster, node, json) =>
+      void versions.set(`${cluster}/${node}`, JSON.parse(json)),
   };
 }
 

@@ -1,3 +1,4 @@
+import type { AlarmEvidence } from '../../../contract/model/alarms/alarmEvidence.ts';
 import type { FleetAlarm } from '../../../contract/model/alarms/fleetAlarm.ts';
 import type { FindCounterparts } from './relatedAlarms.ts';
 
@@ -5,6 +6,8 @@ import type { FindCounterparts } from './relatedAlarms.ts';
 export interface AlarmView {
   /** Returns the current alarms. */
   all(): readonly FleetAlarm[];
+  /** Returns the evidence of a current alarm, once it has been read. */
+  evidenceOf?(alarm: FleetAlarm): AlarmEvidence | undefined;
   /** Whether the absence of an alarm proves that it has ended. */
   canConfirmEnd(alarm: FleetAlarm): boolean;
   /** Returns when a cluster's quorum and membership were read, in epoch milliseconds. */

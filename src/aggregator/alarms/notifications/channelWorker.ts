@@ -11,6 +11,7 @@ import { ChannelLedger } from './channelLedger.ts';
 import type { Channel } from './channels/channel.ts';
 import { channelAlarmId } from './deliveryAlarms.ts';
 import type { AlarmDelivery } from './deliveryStatus.ts';
+import { EvidenceEvents } from './evidenceEvents.ts';
 import { IncidentTracker, resolveDelayMs } from './incidentTracker.ts';
 import { isDefiniteOutage, ObservedOutages, withHandledOutages } from './missedOutages.ts';
 import { OutboxSender } from './outboxSender.ts';
@@ -60,6 +61,7 @@ export class ChannelWorker {
   #isEvaluating = true;
   #tracker: IncidentTracker | null = null;
   readonly #outages: ObservedOutages;
+  readonly #evidence: EvidenceEvents;
   /** Data read before this time may show outages that the previous sender has already reported as resolved. */
   #outdatedBeforeMs = Number.NEGATIVE_INFINITY;
   /** When this process became the sender, on the monotonic clock. */
@@ -69,6 +71,7 @@ export class ChannelWorker {
     this.#options = options;
     this.#config = config;
     this.#outages = new ObservedOutages(options.view, options.clock);
+    this.#evidence = new EvidenceEvents(options.view);
     this.#lease = new ChannelLease({
       ...options,
       channel: config.name,
@@ -239,7 +242,10 @@ export class ChannelWorker {
     const ownId = channelAlarmId(name);
     const alarms = this.#currentAlarms(ledger).filter(({ id }) => id !== ownId);
     const missed = this.#outages.missed(ledger.handledOutages);
-    const events = this.#tracker?.evaluate(alarms, missed, this.#config) ?? [];
+    const changes = this.#tracker?.evaluate(alarms, missed, this.#config) ?? [];
+    const events = this.#config.evidence
+      ? this.#evidence.add(changes, alarms, ledger.incidents, this.#options.clock.now())
+      : changes;
     this.#recordHandled(ledger, alarms, missed);
     if (events.length === 0) return;
     const dropped = events.filter((event) => !ledger.enqueue(event)).length;

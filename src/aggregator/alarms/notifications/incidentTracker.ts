@@ -20,6 +20,7 @@ import { AlarmRateLimit, limitedIntervalMs } from './alarmRateLimit.ts';
 import type { AlarmView } from './alarmView.ts';
 import type { ChannelLedger } from './channelLedger.ts';
 import { ColdStarts } from './coldStarts.ts';
+import { returnOf } from './evidenceEvents.ts';
 import { HostFlaps, isFlappingWarning, isRelapse, maxHostFlapMs } from './flapDetection.ts';
 import { announcesEnd, isInterimStep, isSingleEvent, reportsLostData } from './noticeKinds.ts';
 import {
@@ -437,7 +438,10 @@ export class IncidentTracker {
         summary: messages.clusterAlarm({ summary, cluster: cluster ?? '' }),
         isAnnounced: true,
       });
-    const restartedNodes = this.#coldStarts.takeRestarts(incident.alarm, alarms);
+    const returned = returnOf(incident.alarm, alarms);
+    const restartedNodes = returned
+      ? [returned.subject]
+      : this.#coldStarts.takeRestarts(incident.alarm, alarms);
     return {
       change: 'resolved',
       atMs: this.#clock.now(),

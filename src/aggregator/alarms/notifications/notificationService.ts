@@ -37,7 +37,7 @@ export interface FleetPolling
 }
 
 export interface NotificationServiceOptions {
-  readonly alarms: AlarmFeed;
+  readonly alarms: AlarmFeed & Pick<AlarmView, 'evidenceOf'>;
   readonly polling: FleetPolling;
   /** Default: no cluster shares anything with another. */
   readonly findCounterparts?: FindCounterparts;
@@ -87,6 +87,7 @@ export class NotificationService {
       statusReadAtMs: (key) => alarms.statusReadAtMs(key),
       isIncomplete: (key) => alarms.isIncomplete(key),
       hasLeftBackupTarget: (alarm) => polling.hasLeftBackupTarget(alarm),
+      evidenceOf: (alarm) => options.alarms.evidenceOf?.(alarm),
       hasBootedSince: (key, epochMs) => polling.hasBootedSince(key, epochMs),
       hasCluster: (key) => polling.hasCluster(key),
       pollIntervalMs: () => polling.pollIntervalMs(),

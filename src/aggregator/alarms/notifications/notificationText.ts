@@ -105,7 +105,7 @@ function formatTotals({ events, status }: Notification): string | null {
 }
 
 function formatHeadline(
-  { change, isUnmonitored, incident: { alarm } }: IncidentEvent,
+  { change, isUnmonitored, isEvidenceOnly, incident: { alarm } }: IncidentEvent,
   summary = alarm.summary,
 ): string {
   const { cluster } = alarm;
@@ -114,7 +114,7 @@ function formatHeadline(
   const label = {
     started: alarm.advisory === undefined ? severity : messages.advisory({ severity }),
     worsened: messages.worsened({ severity }),
-    reminder: messages.reminder({ severity }),
+    reminder: (isEvidenceOnly ? messages.evidence : messages.reminder)({ severity }),
     resolved: isUnmonitored ? messages.unmonitored() : ended,
   }[change];
   return cluster === null
@@ -131,7 +131,12 @@ function digestLine(event: IncidentEvent): string {
   ].join(' ');
 }
 
-function detailLines({
+/** The evidence comes last, because some services cut the text. */
+function detailLines(event: IncidentEvent): string[] {
+  return [...(event.isEvidenceOnly ? [] : changeLines(event)), ...(event.evidence ?? [])];
+}
+
+function changeLines({
   change,
   atMs,
   isUnmonitored,
@@ -151,7 +156,11 @@ function detailLines({
       noticeEndText(alarm) ?? messages.ended({ duration: formatDuration(atMs - startedAtMs) }),
       ...(restartedNodes === undefined
         ? []
-        : [messages.nodesRestarted({ nodes: formatNameList(restartedNodes, 5) })]),
+        : [
+            (alarm.kind === 'nodeLost' ? messages.nodeRestarted : messages.nodesRestarted)({
+              nodes: formatNameList(restartedNodes, 5),
+            }),
+          ]),
     ];
   return [
     change === 'reminder' ? messages.reminderNote() : '',

@@ -10,6 +10,7 @@ export const notificationTextMessages = defineMessages('notificationText', {
   unmonitored: 'No longer monitored',
   worsened: '{severity} (worsened)',
   reminder: '{severity} (reminder)',
+  evidence: '{severity} (evidence)',
   advisory: '{severity} (advisory)',
   headline: '{label}: {summary}',
   clusterHeadline: '{label} in {cluster}: {summary}',
@@ -33,6 +34,7 @@ export const notificationTextMessages = defineMessages('notificationText', {
     'While this node is flapping, its outages are reported only if they last at least {seconds}s or cause guest downtime.',
   hostFlapping:
     'This outage keeps recurring. It will be reported as resolved after {stableMinutes} minutes without one. Until then, an outage is reported only if it lasts {minutes} minutes.',
+  nodeRestarted: '{nodes} restarted without a shutdown. It crashed, was reset or lost power.',
   nodesRestarted:
     'The nodes have restarted, and at least {nodes} did so without a shutdown, as after a power failure.',
   ended: 'The alarm was resolved after {duration}.',

@@ -50,6 +50,8 @@ export interface ChannelFilter {
   readonly notifyWhenUnreachable?: boolean;
   /** Default: `false`. */
   readonly advisories?: boolean;
+  /** Default: `false`. */
+  readonly evidence?: boolean;
   /** Default: see {@link groupsMessages}. */
   readonly groupMessages?: boolean;
 }
@@ -135,6 +137,7 @@ function resolveChannel(channel: ChannelConfig, path: string, resolver: Resolver
     clusters,
     ...(notifyWhenUnreachable === false && { notifyWhenUnreachable }),
     ...(advisories === true && { advisories }),
+    ...(channel.evidence === true && { evidence: true }),
     ...(groupMessages !== undefined && { groupMessages }),
   };
   if (channel.type === 'email')

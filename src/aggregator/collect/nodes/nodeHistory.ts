@@ -17,11 +17,13 @@ export interface Membership {
   readonly isAfterGap: boolean;
 }
 
-/** A boot that no alarm about an outage has covered. */
+/** A boot that has not been checked for a shutdown before it. */
 export interface UnreportedBoot {
   readonly previous: NodeBoot;
   /** Whether the cluster was found without quorum after a loss of contact, as after a power cut. */
   readonly isAfterClusterOutage: boolean;
+  /** Whether it ended an outage that had an alarm. */
+  readonly isAfterReportedOutage: boolean;
 }
 
 /** The one record of a node's boots, shutdowns, departures and returns. Times are epoch milliseconds. */
@@ -78,8 +80,12 @@ export class NodeHistory {
     this.#reading = reading;
     if (hasBooted) this.bootedAtMs = bootMs;
     else this.recordBootTime(bootMs);
-    if (hasBooted && this.#absence !== 'reported')
-      this.unreportedBoot = { previous: last, isAfterClusterOutage: this.#absence !== null };
+    if (hasBooted)
+      this.unreportedBoot = {
+        previous: last,
+        isAfterClusterOutage: this.#absence === 'unreported',
+        isAfterReportedOutage: this.#absence === 'reported',
+      };
     if (this.#isQuorateMember) this.#absence = null;
     // A node can reboot between two rounds, and is then never seen offline.
     const endsShutdown =

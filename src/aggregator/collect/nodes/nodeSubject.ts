@@ -20,6 +20,7 @@ import { ServiceCheck } from './serviceCheck.ts';
 
 export const savedNodesSchema = z.object({
   restarts: z.array(uncleanRestartSchema).catch([]),
+  restartsAfterOutage: z.array(uncleanRestartSchema).optional().catch(undefined),
   boots: z.record(z.string(), nodeBootSchema).catch({}),
   idleHost: z.string().nullable().catch(null),
   /** The quorum device, and the version of the Corosync configuration that has it. */
@@ -126,13 +127,12 @@ export class NodeSubject implements Subject<SavedNodes> {
     return {
       clockOffsets: this.#clocks.offsets,
       stoppedServices: this.#services.stopped(input),
-      restarts: this.restarts.restarts,
+      ...this.#restartLists(),
       idleHost: this.#idleHost,
     };
   }
 
   save(): SavedNodes {
-    const { restarts } = this.restarts;
     const boots = new Map(
       [...this.histories.byName].flatMap(([node, { boot }]) =>
         boot === null ? [] : [[node, boot] as const],
@@ -147,18 +147,24 @@ export class NodeSubject implements Subject<SavedNodes> {
       });
     if (!isCurrent) this.#savedBoots = Object.fromEntries(boots);
     return {
-      restarts,
+      ...this.#restartLists(),
       boots: this.#savedBoots,
       idleHost: this.#idleHost,
       quorumDevice: qdevice?.present ? { algorithm: qdevice.algorithm, host: qdevice.host, version } : null,
     };
   }
 
-  restore({ restarts, boots, idleHost, quorumDevice }: SavedNodes): void {
+  restore({ restarts, restartsAfterOutage = [], boots, idleHost, quorumDevice }: SavedNodes): void {
     this.restarts.restarts = restarts;
+    this.restarts.restartsAfterOutage = restartsAfterOutage;
     for (const [node, boot] of Object.entries(boots)) this.histories.of(node).restore(boot);
     this.#idleHost = idleHost;
     if (quorumDevice !== null) this.#rounds.restoreQuorumDevice(quorumDevice);
+  }
+
+  #restartLists(): Pick<HealthChecks, 'restarts' | 'restartsAfterOutage'> {
+    const { restarts, restartsAfterOutage } = this.restarts;
+    return { restarts, ...(restartsAfterOutage.length > 0 && { restartsAfterOutage }) };
   }
 }
 

@@ -20,11 +20,12 @@ const outageMarginMs = 2 * minuteMs;
 export type OutageLookup = (node: string, sinceMs: number, untilMs: number) => Promise<boolean>;
 
 /**
- * Finds nodes that restarted without a shutdown while no other node saw them leave, as a single host does, or a whole
- * cluster in a power cut. A node runs a `stopall` task on its way down, even if it has no guests.
+ * Finds nodes that restarted without a shutdown. A node runs a `stopall` task on its way down, even if it has no guests.
  */
 export class RestartCheck implements BackgroundCheck {
+  /** No other node saw them leave, as with a single host, or a whole cluster in a power cut. */
   restarts: UncleanRestart[] = [];
+  restartsAfterOutage: UncleanRestart[] = [];
   /** Another aggregator may have reported an outage that this one did not see. */
   wasOutageRecorded: OutageLookup = async () => false;
   readonly #nodes: NodeHistories;
@@ -50,7 +51,9 @@ export class RestartCheck implements BackgroundCheck {
 
   update({ records: { clusters }, onlineNodes, mayHave }: CheckInput): Promise<void> {
     const seenMs = clusters[0]?.sections.resources.readAtMs ?? 0;
-    this.restarts = this.restarts.filter(({ detectedMs }) => Math.abs(seenMs - detectedMs) < reportMs);
+    const isRecent = ({ detectedMs }: UncleanRestart): boolean => Math.abs(seenMs - detectedMs) < reportMs;
+    this.restarts = this.restarts.filter(isRecent);
+    this.restartsAfterOutage = this.restartsAfterOutage.filter(isRecent);
     return this.#poller.readDue(
       onlineNodes.filter(
         (node) => this.#nodes.of(node).unreportedBoot !== null && mayHave(`/nodes/${node}`, 'Sys.Audit'),
@@ -72,25 +75,26 @@ export class RestartCheck implements BackgroundCheck {
     const { clock } = this.#options;
     const tasks = await this.#tasks.readNow(node);
     const history = this.#nodes.of(node);
-    const { boot, unreportedBoot } = history;
+    const { bootedAtMs, unreportedBoot } = history;
     history.unreportedBoot = null;
-    if (unreportedBoot === null || boot === null) return true;
-    const { previous: last, isAfterClusterOutage } = unreportedBoot;
+    const bootMs = history.boot?.bootMs ?? (unreportedBoot?.isAfterReportedOutage ? bootedAtMs : null);
+    if (unreportedBoot === null || bootMs === null) return true;
+    const { previous: last, isAfterClusterOutage, isAfterReportedOutage } = unreportedBoot;
     // By the node's own clock, this is the same boot, so the aggregator's clock has changed.
-    if (Math.abs(boot.bootMs + offsetMs - last.bootMs) <= uptimeMarginMs) return true;
+    if (Math.abs(bootMs + offsetMs - last.bootMs) <= uptimeMarginMs) return true;
     const sinceMs = Math.max(last.bootMs, last.seenMs - shutdownMarginMs) + offsetMs;
     if (tasks.some(({ type, startMs, endMs }) => type === 'stopall' && (endMs ?? startMs) >= sinceMs))
       return true;
     // An outage lasts until after the boot that ends it. If the store fails, the restart is reported.
-    if (
-      !isAfterClusterOutage &&
-      (await this.wasOutageRecorded(node, boot.bootMs, boot.bootMs + outageMarginMs).catch(() => false))
-    )
-      return true;
-    const count = (this.restarts.find((restart) => restart.node === node)?.count ?? 0) + 1;
-    this.restarts = [
-      ...this.restarts.filter((restart) => restart.node !== node),
-      { node, bootMs: boot.bootMs, detectedMs: clock.now(), count },
+    const wasReported =
+      isAfterReportedOutage ||
+      (!isAfterClusterOutage &&
+        (await this.wasOutageRecorded(node, bootMs, bootMs + outageMarginMs).catch(() => false)));
+    const list = wasReported ? 'restartsAfterOutage' : 'restarts';
+    const count = (this[list].find((restart) => restart.node === node)?.count ?? 0) + 1;
+    this[list] = [
+      ...this[list].filter((restart) => restart.node !== node),
+      { node, bootMs, detectedMs: clock.now(), count },
     ];
     return true;
   }

@@ -481,6 +481,7 @@ export interface AlarmOccurrencesTable {
   seen_ms: number;
   ended_ms: number | null;
   alarm_json: string;
+  evidence_json: Generated<string | null>;
 }
 
 /** The rolling updates. Each cluster has at most one unfinished update. */
@@ -518,6 +519,7 @@ export interface StoreSchema {
   recoveries: { run_uuid: string; source: string; is_drill: 0 | 1; plan_json: string };
   backup_inventories: { subject: string; read_at_ms: number; value_json: string };
   cluster_addresses: ClusterAddressRow;
+  node_versions: { cluster: string; node: string; versions_json: string };
   alarm_occurrences: AlarmOccurrencesTable;
   /** The state of the alarm rules for each cluster, which is restored after a restart. */
   alarm_rule_states: { cluster: string; updated_ms: number; state_json: string };

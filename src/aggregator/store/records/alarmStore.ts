@@ -1,7 +1,14 @@
+import type { AlarmEvidence } from '../../../contract/model/alarms/alarmEvidence.ts';
 import type { AlarmSeverity } from '../../../contract/model/alarms/alarmSeverity.ts';
 import type { FleetAlarm } from '../../../contract/model/alarms/fleetAlarm.ts';
 
 /** The interface through which alarms are stored, in the database or in memory. */
+
+/** The evidence of an occurrence. `basis` identifies the subjects for which it was last read. */
+export interface StoredEvidence {
+  readonly basis: string;
+  readonly evidence: AlarmEvidence;
+}
 
 /** One occurrence of an alarm, from its start to its end. */
 export interface AlarmOccurrence {
@@ -12,6 +19,8 @@ export interface AlarmOccurrence {
   /** When an aggregator last reported the alarm as active, in epoch milliseconds. */
   readonly seenMs: number;
   readonly endedMs: number | null;
+  /** Only {@link AlarmStore.page} is sure to return it. */
+  readonly evidence?: StoredEvidence;
 }
 
 /** Selects occurrences. All conditions must be met. */
@@ -47,6 +56,8 @@ export interface AlarmStore {
   markSeen(rows: readonly number[], atMs: number): Promise<void>;
   /** Ends an occurrence, unless it has ended. */
   end(row: number, endedMs: number): Promise<void>;
+  /** Replaces the evidence of an occurrence, which may have ended. */
+  saveEvidence(row: number, evidence: StoredEvidence): Promise<void>;
   /** Returns matching occurrences, newest first. */
   page(filter: OccurrenceFilter, limit: number): Promise<AlarmOccurrence[]>;
   /** Deletes occurrences last seen before `beforeMs`, and keeps at most `maxRows` ended ones. */
@@ -54,4 +65,7 @@ export interface AlarmStore {
   /** Returns the saved rule state of each cluster, by key. */
   ruleStates(): Promise<ReadonlyMap<string, unknown>>;
   saveRuleState(cluster: string, json: string, atMs: number): Promise<void>;
+  /** Returns the saved versions of a node's kernel and packages, or `undefined`. */
+  nodeVersions(cluster: string, node: string): Promise<unknown>;
+  saveNodeVersions(cluster: string, node: string, json: string): Promise<void>;
 }

@@ -58,7 +58,7 @@ export const incidentEventSchema = z.object({
   replaces: fleetAlarmSchema.nullable(),
   /** For the end of an outage: the serious alarms that remain in its cluster. */
   remaining: z.array(z.object({ summary: z.string(), isAnnounced: z.boolean() })),
-  /** For the end of a cluster's unreachability: the nodes that are known to have restarted without a shutdown. */
+  /** For the end of an outage: the nodes that are known to have restarted without a shutdown. */
   restartedNodes: z.array(z.string()).optional(),
   /** Set if the incident is closed because its subject is no longer checked. The problem may persist. */
   isUnmonitored: z.boolean().optional(),
@@ -66,6 +66,10 @@ export const incidentEventSchema = z.object({
   hasNoJob: z.boolean().optional(),
   /** Set instead of `hasNoJob` if the guest has left only the job or the storage that had the problem. */
   hasLeftTarget: z.boolean().optional(),
+  /** The lines of the alarm's evidence, if the channel has opted in. */
+  evidence: z.array(z.string()).optional(),
+  /** Set for a `reminder` that only brings the evidence, which was read after the alarm was sent. */
+  isEvidenceOnly: z.boolean().optional(),
   /** Set if further messages about the alarm will be delayed. */
   isRateLimited: z.boolean().optional(),
   /** The totals of the cluster, if the alarm is about one of several offline nodes. */

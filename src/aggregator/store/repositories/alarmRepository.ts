@@ -1,7 +1,9 @@
 import { createHash } from 'node:crypto';
 import { setImmediate as yieldToEventLoop } from 'node:timers/promises';
 import type { Kysely, Selectable } from 'kysely';
+import * as z from 'zod';
 import { parseJson } from '../../../base/parseJson.ts';
+import { alarmEvidenceSchema } from '../../../contract/model/alarms/alarmEvidence.ts';
 import { type FleetAlarm, fleetAlarmSchema } from '../../../contract/model/alarms/fleetAlarm.ts';
 import type { AlarmOccurrencesTable, StoreSchema } from '../database/schema.ts';
 import type { AlarmOccurrence, AlarmStore } from '../records/alarmStore.ts';
@@ -14,6 +16,8 @@ const rowsPerStatement = 500;
 const minRetained = 1_000;
 /** An end time that is more than this far after the observation time is treated as clock skew and ignored. */
 const maxClockSkewMs = 5 * 60_000;
+
+const storedEvidenceSchema = z.object({ basis: z.string(), evidence: alarmEvidenceSchema });
 
 /** An id contains names, which may be longer than an index allows. */
 const hashOf = (id: string): string => createHash('sha256').update(id).digest('base64url');
@@ -85,6 +89,14 @@ export function alarmRepository(db: Kysely<StoreSchema>): AlarmStore {
       await updateOpen().set({ ended_ms: endedMs, seen_ms: endedMs }).where('id', '=', row).execute();
     },
 
+    async saveEvidence(row, evidence) {
+      await db
+        .updateTable('alarm_occurrences')
+        .set({ evidence_json: JSON.stringify(evidence) })
+        .where('id', '=', row)
+        .execute();
+    },
+
     async page({ clusters, ids, withAdvisories, severities, sinceMs, untilMs, beforeRow }, limit) {
       if (severities.length === 0 || clusters?.length === 0 || ids?.length === 0) return [];
       let select = db.selectFrom('alarm_occurrences').selectAll().where('severity', 'in', severities);
@@ -97,7 +109,14 @@ export function alarmRepository(db: Kysely<StoreSchema>): AlarmStore {
       if (untilMs !== undefined) select = select.where('since_ms', '<=', untilMs);
       if (beforeRow !== undefined) select = select.where('id', '<', beforeRow);
       const rows = await select.orderBy('id', 'desc').limit(limit).execute();
-      return rows.flatMap((row) => toOccurrence(row, parseAlarm(row.alarm_json)));
+      return rows.flatMap((row) => {
+        const evidence =
+          row.evidence_json && storedEvidenceSchema.safeParse(parseJson(row.evidence_json)).data;
+        return toOccurrence(row, parseAlarm(row.alarm_json)).map((occurrence) => ({
+          ...occurrence,
+          ...(evidence && { evidence }),
+        }));
+      });
     },
 
     async prune(beforeMs, maxRows) {
@@ -129,6 +148,20 @@ export function alarmRepository(db: Kysely<StoreSchema>): AlarmStore {
         .insertInto('alarm_rule_states')
         .values({ cluster, ...columns })
         .onConflict((conflict) => conflict.column('cluster').doUpdateSet(columns))
+        .execute();
+    },
+
+    async nodeVersions(cluster, node) {
+      const select = db.selectFrom('node_versions').select('versions_json');
+      const row = await select.where('cluster', '=', cluster).where('node', '=', node).executeTakeFirst();
+      return row && parseJson(row.versions_json);
+    },
+
+    async saveNodeVersions(cluster, node, json) {
+      await db
+        .insertInto('node_versions')
+        .values({ cluster, node, versions_json: json })
+        .onConflict((conflict) => conflict.columns(['cluster', 'node']).doUpdateSet({ versions_json: json }))
         .execute();
     },
   };

@@ -45,6 +45,7 @@ import { stepDependencies } from './migrations/038StepDependencies.ts';
 import { guestBackups } from './migrations/039GuestBackups.ts';
 import { volumeRequests } from './migrations/040VolumeRequests.ts';
 import { recoveryTable } from './migrations/041Recoveries.ts';
+import { alarmEvidence } from './migrations/042AlarmEvidence.ts';
 
 /** The schema migrations, applied in name order. Never edit a released migration. Add a new one instead. */
 function createMigrations(dialect: Dialect): Record<string, Migration> {
@@ -90,6 +91,7 @@ function createMigrations(dialect: Dialect): Record<string, Migration> {
     '039GuestBackups': { up: guestBackups },
     '040VolumeRequests': { up: volumeRequests },
     '041Recoveries': { up: recoveryTable },
+    '042AlarmEvidence': { up: alarmEvidence },
   };
 }
 

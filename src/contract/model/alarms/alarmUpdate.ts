@@ -4,6 +4,7 @@ import { lazyObject } from '../../lazyObject.ts';
 import { lenientNumber, lenientRows, lenientText } from '../../lenient.ts';
 import { pageActionSchema } from '../../pageElements.ts';
 import { silenceSchema } from './acknowledgement.ts';
+import { evidenceField } from './alarmEvidence.ts';
 import { fleetAlarmSchema } from './fleetAlarm.ts';
 
 /** Alarms in the fleet stream, with the fields that the extension needs to display them. */
@@ -53,7 +54,13 @@ const alarmDisplaySchema = lazyObject(() => ({
   headlineIncludesGuest: z.boolean().catch(false),
   textIncludesAllGuests: z.boolean().catch(false),
   isRecoveryFinished: z.boolean().catch(false),
-  actions: lenientRows(z.object({ label: z.string(), action: pageActionSchema })),
+  actions: lenientRows(
+    z.object({
+      label: z.string(),
+      action: pageActionSchema,
+      isPremature: z.boolean().optional().catch(undefined),
+    }),
+  ),
   advisory: advisoryDetailsSchema.optional().catch(undefined),
 }));
 export type AlarmDisplay = z.infer<typeof alarmDisplaySchema>;
@@ -61,6 +68,7 @@ export type AlarmDisplay = z.infer<typeof alarmDisplaySchema>;
 export const streamedAlarmSchema = fleetAlarmSchema.extend({
   /** `null` if the alarm has no structured headline. The client then shows `summary`. */
   display: alarmDisplaySchema.nullable().catch(null).default(null),
+  evidence: evidenceField(),
 });
 export type StreamedAlarm = z.infer<typeof streamedAlarmSchema>;
 

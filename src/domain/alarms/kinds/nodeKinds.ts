@@ -211,6 +211,24 @@ export const nodeKinds = {
     isUrgentWarning: true,
     notification: { kind: 'node', settleMs: 0 },
   },
+  nodeReturned: {
+    name: 'Node back after a crash',
+    description:
+      'A node that was reported as offline is back, and it had restarted without a shutdown. The alarm quotes the end of its previous boot, and lasts 30 minutes.',
+    severities: ['info'],
+    remedy: remedy.command(
+      'Read the journal of the previous boot, and check the power supply.',
+      'journalctl -b -1 -e',
+    ),
+    area: 'nodes',
+    order: 146,
+    outageRole: 'independent',
+    inputs: {
+      sections: ['status', 'resources'],
+      isKnown: (context, recordId) => wasChecked(context, 'restarts', recordId),
+    },
+    isInformational: true,
+  },
   clockDrift: {
     name: 'Clock drift',
     description:

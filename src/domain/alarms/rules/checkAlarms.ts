@@ -340,10 +340,15 @@ function serviceAlarms({ source, entry }: AlarmContext, { stoppedServices }: Hea
   });
 }
 
-function restartAlarms({ source, entry }: AlarmContext, { restarts }: HealthChecks): Alarm[] {
-  return restarts.map(({ node, bootMs, count }) =>
+function restartAlarms(
+  { source, entry }: AlarmContext,
+  { restarts, restartsAfterOutage = [] }: HealthChecks,
+): Alarm[] {
+  const returns = restartsAfterOutage.filter(({ node }) => !source.isOffline(entry.id, node));
+  return [...restarts, ...returns].map(({ node, bootMs, count }, index) =>
     clusterAlarm(entry, {
-      kind: 'nodeRestarted',
+      // The outage has already alerted everyone.
+      kind: index < restarts.length ? 'nodeRestarted' : 'nodeReturned',
       tone: 'warn',
       icon: 'debug-restart',
       recordId: source.nodeId(entry.id, node),

@@ -196,6 +196,16 @@ export const nodeScenarios: ScenariosOf<typeof nodeKinds> = {
     removal: stopMonitoring,
     restageAfterMs: 20 * minuteMs,
   },
+  nodeReturned: {
+    harmless: [reboot(2), wait(5 * minuteMs)],
+    fault: [powerOff(2), wait(minuteMs), powerOn(2)],
+    evidence: ['resources'],
+    move: 'Renaming a host needs a restart, after which it is another node.',
+    worse: { 'another node fails': powerOff(1) },
+    recovery: skipTime(30 * minuteMs),
+    removal: stopMonitoring,
+    restageAfterMs: 20 * minuteMs,
+  },
   clockDrift: {
     ...aboutThirdNode,
     harmless: setNode(2, { clockOffsetSeconds: -5 }),

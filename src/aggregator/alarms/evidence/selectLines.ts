@@ -1,0 +1,165 @@
+import { plainText } from '../../../base/text.ts';
+import type { LogExcerpt } from '../../../contract/model/alarms/alarmEvidence.ts';
+import type { JournalLine } from '../../../pve/journal.ts';
+import { statesFailure } from '../../../pve/replicationLog.ts';
+import { guestsOfLines } from './guestMentions.ts';
+
+/**
+ * Selects the lines to quote by their time, their subject, their priority and their novelty. It knows no particular error,
+ * so it also works for one that it has never seen.
+ */
+
+/** A line with a time. */
+export interface TimedLine extends JournalLine {
+  readonly atMs: number;
+  /** Whether the node reports its priority as a warning or worse. Older nodes report none. */
+  readonly isWarning: boolean;
+}
+
+export interface LineSubject {
+  readonly vmid: number | null;
+  readonly names: readonly string[];
+  readonly programs: readonly string[];
+}
+
+/** A line of the period, with its rank. The lowest is quoted first. */
+export interface RankedLine extends TimedLine {
+  readonly isOwn: boolean;
+  readonly rank: number;
+}
+
+const ranks = { ownFailure: 0, failureBeside: 1, own: 2, beside: 3, unusual: 4, routine: 5 };
+const maxLines = 8;
+/** Routine lines, such as those of a guest's network devices, only fill an excerpt up to this size. */
+const minLines = 3;
+const maxLineLength = 400;
+/** Lines within this time belong to one event. */
+const besideMs = 2_000;
+/** An unusual line that is not beside one of the subject counts only this long before the end of the period. */
+const unusualMs = 2 * 60_000;
+/** Each process of these programs serves one guest, which its lines do not name. */
+const guestPrograms: ReadonlySet<string> = new Set(['QEMU', 'kvm', 'swtpm', 'lxc-start', 'virtiofsd']);
+
+const isFailure = ({ isWarning, message }: TimedLine): boolean => isWarning || statesFailure(message);
+
+/** Lines with the same template differ only in their numbers. */
+const templateOf = ({ program, message }: JournalLine): string =>
+  `${program} ${message.slice(0, 200).replace(/[\da-f]*\d[\da-f]*/gi, '0')}`;
+
+/**
+ * Ranks the lines of a period that may be quoted.
+ *
+ * @param lines oldest first. Those before the period show what is usual on this node, and are never quoted.
+ */
+export function rankLines(
+  lines: readonly TimedLine[],
+  { vmid, names, programs }: LineSubject,
+  { fromMs, untilMs }: { readonly fromMs: number; readonly untilMs: number },
+): RankedLine[] {
+  const earlierCounts = new Map<string, number>();
+  for (const template of lines.filter(({ atMs }) => atMs < fromMs).map(templateOf))
+    earlierCounts.set(template, (earlierCounts.get(template) ?? 0) + 1);
+  const guests = guestsOfLines(lines);
+  const period = lines.flatMap((line, index) => {
+    if (line.atMs < fromMs || line.atMs > untilMs) return [];
+    const vmids = guests[index] ?? [];
+    const isNamed = programs.includes(line.program) || names.some((name) => mentions(line, name));
+    const owner = vmids.length === 0 ? (isNamed ? 'own' : null) : vmids.includes(vmid ?? 0) ? 'own' : 'other';
+    return { line, owner };
+  });
+  const neighbors = nearestOwners(period);
+  return period.flatMap(({ line, owner }, index) => {
+    const neighbor = neighbors[index];
+    // The task itself is reported with its log.
+    if ((owner ?? neighbor) === 'other' || /\b(?:starting|end) task UPID:/.test(line.message)) return [];
+    const earlierCount = earlierCounts.get(templateOf(line)) ?? 0;
+    const isKernel = line.program === 'kernel';
+    let rank: number;
+    if (owner === 'own') rank = isFailure(line) ? ranks.ownFailure : isKernel ? ranks.routine : ranks.own;
+    else if (neighbor === 'own' && isFailure(line) && earlierCount < 3) rank = ranks.failureBeside;
+    else if (earlierCount > 0) return [];
+    else if (neighbor === 'own') rank = ranks.beside;
+    else if (guestPrograms.has(line.program) || line.atMs < untilMs - unusualMs) return [];
+    else if (isFailure(line) || (isKernel && vmid === null && names.length === 0)) rank = ranks.unusual;
+    else return [];
+    return { ...line, rank, isOwn: owner === 'own' };
+  });
+}
+
+/** Ranks the last minutes of a boot: its very last lines, and what the kernel or a failing program logged before them. */
+export function rankLastLines(lines: readonly TimedLine[]): RankedLine[] {
+  const endMs = lines.at(-1)?.atMs ?? 0;
+  const guests = guestsOfLines(lines);
+  return lines.flatMap((line, index) => {
+    const isLast = index >= lines.length - 2;
+    const isUnusual =
+      line.atMs >= endMs - unusualMs &&
+      guests[index]?.length === 0 &&
+      (isFailure(line) || line.program === 'kernel');
+    if (!isLast && !isUnusual) return [];
+    const rank = isLast ? ranks.ownFailure : isFailure(line) ? ranks.failureBeside : ranks.beside;
+    return { ...line, rank, isOwn: true };
+  });
+}
+
+/** Returns the best lines in their order. Of similar lines, it keeps the last. `proof` is always among them. */
+export function quoteLines(lines: readonly RankedLine[], proof?: TimedLine): LogExcerpt['lines'] {
+  const groups = new Map<string, { line: RankedLine; index: number; rank: number; count: number }>();
+  lines.forEach((line, index) => {
+    const template = templateOf(line);
+    const known = groups.get(template);
+    const rank = Math.min(line === proof ? -1 : line.rank, known?.rank ?? line.rank);
+    groups.set(template, { line, index, rank, count: (known?.count ?? 0) + 1 });
+  });
+  return [...groups.values()]
+    .sort((a, b) => a.rank - b.rank || b.index - a.index)
+    .filter(({ rank }, position) => position < (rank === ranks.routine ? minLines : maxLines))
+    .sort((a, b) => a.index - b.index)
+    .map(({ line: { atMs, program, pid, message }, count }) => {
+      const text =
+        program === '' ? message.trim() : `${program}${pid === null ? '' : `[${pid}]`}: ${message}`;
+      return { atMs, count, text: plainText(text, maxLineLength) };
+    });
+}
+
+/** Whether a line names something. A name such as `local` is also a word, so it must be quoted or part of a path or a unit. */
+function mentions({ program, message }: JournalLine, name: string): boolean {
+  const escaped = name.replace(/[^\w\s]/g, '\\$&');
+  return (
+    program === name ||
+    (message.includes(name) &&
+      new RegExp(
+        String.raw`['"/=]${escaped}(?:['"/\s,]|$)|(?:^|\s)${escaped}(?::|\.service\b)|-${escaped}\.mount\b`,
+      ).test(message))
+  );
+}
+
+/** Returns for each line the owner of the closest line that has one, if that was logged at about the same time. */
+function nearestOwners(
+  entries: readonly { readonly line: TimedLine; readonly owner: string | null }[],
+): (string | null)[] {
+  const sweep = (indexes: readonly number[]): number[] => {
+    const found: number[] = [];
+    let last = -1;
+    for (const index of indexes) found[index] = last = entries[index]?.owner == null ? last : index;
+    return found;
+  };
+  const indexes = entries.map((_, index) => index);
+  const previous = sweep(indexes);
+  const next = sweep(indexes.toReversed());
+  return entries.map(({ line }, index) => {
+    const [nearest] = [next[index] ?? -1, previous[index] ?? -1]
+      .flatMap((other) => {
+        const entry = entries[other];
+        return entry === undefined
+          ? []
+          : {
+              owner: entry.owner,
+              gapMs: Math.abs(entry.line.atMs - line.atMs),
+              distance: Math.abs(other - index),
+            };
+      })
+      .sort((a, b) => a.gapMs - b.gapMs || a.distance - b.distance);
+    return nearest !== undefined && nearest.gapMs <= besideMs ? nearest.owner : null;
+  });
+}

@@ -1,0 +1,89 @@
+import { cdMedium } from '../../../base/cdDrive.ts';
+import { busOf } from '../../../base/deviceKeys.ts';
+import { volumeOf } from '../../../base/guestDisk.ts';
+import { parsePropertyString } from '../../../base/propertyString.ts';
+import { plainText } from '../../../base/text.ts';
+import type { SubjectEvidence } from '../../../contract/model/alarms/alarmEvidence.ts';
+import { evidenceMessages } from '../../../domain/alarms/evidence/evidenceMessages.ts';
+import type { PveGet } from '../../../pve/api/reader.ts';
+import { parseGuestConfig } from '../../../pve/guestConfig.ts';
+import { toLogLine, withoutPrivateKeys } from '../../../pve/journal.ts';
+import { readLogLines } from '../../../pve/taskLog.ts';
+import type { RawRow } from '../../../pve/values.ts';
+import { redactSetting } from '../../collect/guestConfigs/compareSettings.ts';
+
+/** Selects the decisive part of a failed task's log, and the settings that it names. */
+
+export interface TaskLog {
+  readonly lines: readonly string[];
+  readonly isTruncated: boolean;
+}
+
+const linesPerPage = 1_000;
+const maxPages = 5;
+const maxLines = 8;
+const linesBeforeError = 3;
+const maxLineLength = 400;
+
+/** Reads a task's log up to a limit. Proxmox can only page from the beginning. Rejects with `HttpFailure`. */
+export async function readTaskLog(get: PveGet, upid: string): Promise<TaskLog> {
+  const lines: string[] = [];
+  for (let page = 0; page < maxPages; page += 1) {
+    const read = await readLogLines(get, upid, linesPerPage, page * linesPerPage);
+    lines.push(...read.slice(0, linesPerPage));
+    if (read.length < linesPerPage) return { lines, isTruncated: false };
+  }
+  return { lines, isTruncated: true };
+}
+
+/** Returns the lines around the first error, or else the last lines. Of a backup job, only the guest's own part counts. */
+export function decisiveLines({ lines, isTruncated }: TaskLog, vmid: number | null): string[] {
+  const starts = lines.flatMap((line, index) => (/^INFO: Starting Backup of VM \d/.test(line) ? index : []));
+  const start = starts.find((index) => lines[index]?.includes(` VM ${vmid} `));
+  const end = starts.find((index) => index > (start ?? Number.POSITIVE_INFINITY));
+  // A job that fails before or after its guests must not be explained by one of them.
+  const lastGuestEnd = lines.findLastIndex((line) =>
+    /^INFO: (?:Finished Backup of VM|Failed at) /.test(line),
+  );
+  const part = start === undefined ? lines.slice(lastGuestEnd + 1) : lines.slice(start, end);
+  const own = withoutPrivateKeys(part.map((text) => ({ text })))
+    .map(({ text }) => text.replace(/^\d{4}-\d\d-\d\d \d\d:\d\d:\d\d /, ''))
+    .filter((text) => text.trim() !== '' && !/^TASK (?:ERROR|WARNINGS)|^no content$/.test(text));
+  const error = own.findIndex((text) => text.startsWith('ERROR: '));
+  if (error < 0 && isTruncated && end === undefined) return [evidenceMessages.taskLogTruncated()];
+  const from = Math.max(0, error < 0 ? own.length - maxLines : error - linesBeforeError);
+  return own.slice(from, from + maxLines).map((text) => plainText(toLogLine(text), maxLineLength));
+}
+
+/** Returns the settings whose volume, bridge, device or hook these lines name. */
+export function namedSettings(config: RawRow, lines: readonly string[]): SubjectEvidence['namedSettings'] {
+  // A quoted command line names every device of a VM.
+  const text = lines.map((line) => line.replace(/command '\/usr\/bin\/kvm .*/, '')).join('\n');
+  const words = new Set(text.split(/[\s'",=()]+/).flatMap((word) => [word, word.replace(/[:.]$/, '')]));
+  const files = new Set([...words].map((word) => word.slice(word.lastIndexOf('/') + 1)));
+  const isNamed = (key: string, value: string): boolean => {
+    const parts = parsePropertyString(value);
+    if (/^net\d+$/.test(key)) return words.has(parts.pairs.get('bridge') ?? ' ');
+    if (/^(?:hostpci|usb|dev)\d+$/.test(key))
+      return [parts.head, ...['host', 'mapping', 'path'].map((part) => parts.pairs.get(part))].some(
+        (device) => device != null && (words.has(device) || words.has(`0000:${device}`)),
+      );
+    if (key !== 'hookscript' && key !== 'rootfs' && busOf(key) === null) return false;
+    const volume = volumeOf(parts);
+    const isFile = volume.includes('/') && cdMedium(value) !== 'none';
+    return (
+      (/[:/]/.test(volume) && words.has(volume)) ||
+      (isFile && files.has(volume.slice(volume.lastIndexOf('/') + 1)))
+    );
+  };
+  const raw: unknown[] = Array.isArray(config.lxc) ? config.lxc : [];
+  const rawOptions = raw.flatMap((row) =>
+    Array.isArray(row) ? [[String(row[0]), String(row[1])] as const] : [],
+  );
+  return [
+    ...Object.entries(parseGuestConfig(config).values).filter(([key, value]) => isNamed(key, value)),
+    ...rawOptions.filter(([key]) => words.has(key)),
+  ]
+    .slice(0, 3)
+    .map(([key, value]) => ({ key: plainText(key, 60), value: plainText(redactSetting(key, value), 200) }));
+}

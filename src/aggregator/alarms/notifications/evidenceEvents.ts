@@ -1,0 +1,71 @@
+import type { FleetAlarm } from '../../../contract/model/alarms/fleetAlarm.ts';
+import { evidenceLines } from '../../../domain/alarms/evidence/evidenceText.ts';
+import { evidenceScopeOf } from '../../../domain/alarms/kinds/evidenceScopes.ts';
+import { type Incident, type IncidentEvent, incidentKey } from '../../store/records/incident.ts';
+import type { AlarmView } from './alarmView.ts';
+
+const maxLines = 30;
+
+/** Adds evidence to the events of a channel that has opted in. A message never waits for it: it then follows in its own. */
+export class EvidenceEvents {
+  readonly #view: Pick<AlarmView, 'evidenceOf'>;
+  /** The keys of the incidents that were announced before their evidence was read. */
+  readonly #awaited = new Set<string>();
+
+  constructor(view: Pick<AlarmView, 'evidenceOf'>) {
+    this.#view = view;
+  }
+
+  /** Returns the events with their evidence, followed by those that bring the evidence of earlier events. */
+  add(
+    events: readonly IncidentEvent[],
+    alarms: readonly FleetAlarm[],
+    incidents: ReadonlyMap<string, Incident>,
+    nowMs: number,
+  ): IncidentEvent[] {
+    const own = events.map((event) => {
+      const { key, alarm } = event.incident;
+      const isEnd = event.change === 'resolved';
+      const subject = isEnd ? returnOf(alarm, alarms) : alarm;
+      const evidence = subject && this.#linesOf(subject);
+      if (!isEnd && evidence === undefined && evidenceScopeOf(alarm.kind) !== null) this.#awaited.add(key);
+      else this.#awaited.delete(key);
+      return evidence?.length ? { ...event, evidence } : event;
+    });
+    const later = [...this.#awaited].flatMap((key): IncidentEvent[] => {
+      const incident = incidents.get(key);
+      const alarm = alarms.find((candidate) => incidentKey(candidate) === key);
+      const evidence = alarm && this.#linesOf(alarm);
+      if (incident === undefined || evidence !== undefined) this.#awaited.delete(key);
+      if (incident === undefined || !evidence?.length || alarm?.acknowledgement != null) return [];
+      return [
+        {
+          change: 'reminder',
+          isEvidenceOnly: true,
+          atMs: nowMs,
+          incident,
+          replaces: null,
+          remaining: [],
+          evidence,
+        },
+      ];
+    });
+    return [...own, ...later];
+  }
+
+  /** What could not be read is no news. */
+  #linesOf(alarm: FleetAlarm): string[] | undefined {
+    const evidence = this.#view.evidenceOf?.(alarm);
+    return evidence && evidenceLines({ ...evidence, gaps: [] }).slice(0, maxLines);
+  }
+}
+
+/** Returns the alarm that reports the restart with which a node's outage has ended. */
+export function returnOf(lost: FleetAlarm, alarms: readonly FleetAlarm[]): FleetAlarm | undefined {
+  return lost.kind === 'nodeLost'
+    ? alarms.find(
+        ({ kind, cluster, subject }) =>
+          kind === 'nodeReturned' && cluster === lost.cluster && subject === lost.subject,
+      )
+    : undefined;
+}

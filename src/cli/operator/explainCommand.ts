@@ -1,0 +1,65 @@
+import { plainText } from '../../base/text.ts';
+import { isUnsupportedRoute, longTimeoutMs } from '../../client/apiCaller.ts';
+import { alarmRoutes } from '../../contract/alarmRoutes.ts';
+import { evidenceMessages } from '../../domain/alarms/evidence/evidenceMessages.ts';
+import { evidenceLines } from '../../domain/alarms/evidence/evidenceText.ts';
+import { incidentReport } from '../../domain/alarms/evidence/incidentReport.ts';
+import { evidenceScopeOf } from '../../domain/alarms/kinds/evidenceScopes.ts';
+import { CommandError } from '../commandLine.ts';
+import { exitCodes } from '../exitCodes.ts';
+import type { ServerConnection } from '../serverConnection.ts';
+import { readCurrentAlarms, shortAlarmId } from './alarmCommands.ts';
+import { logsMessages as messages } from './logsMessages.ts';
+import { defineCommand, withCluster } from './operatorCommand.ts';
+import { operatorMessages } from './operatorMessages.ts';
+import { printResult } from './output.ts';
+import { printRemedies } from './remedyNotes.ts';
+
+/** Prints a current or past alarm with its evidence. */
+export const explainCommand = defineCommand<{ readonly report?: boolean }>(
+  (command) =>
+    withCluster(command)
+      .argument('<ALARM...>', operatorMessages.alarmArgument())
+      .option('--report', messages.reportOption()),
+  async (server, words, options) => {
+    // An ID contains spaces, and is often pasted without quotes.
+    const alarm = await readIncident(server, words.join(' '), options.cluster);
+    const { summary, explanation, evidence, kind, endedMs, remedies, nextStep } = alarm;
+    const none =
+      evidenceMessages[
+        evidence ? 'nothingFound' : evidenceScopeOf(kind) === null ? 'none' : 'notCollected'
+      ]();
+    const lines = evidence === undefined ? [] : evidenceLines(evidence);
+    printResult(options, alarm, () =>
+      options.report
+        ? incidentReport(alarm).trimEnd().split('\n')
+        : [
+            plainText(summary, 1_000),
+            plainText(explanation, 4_000),
+            '',
+            ...(lines.length === 0 ? [none] : lines),
+          ],
+    );
+    if (endedMs === null && !options.report) printRemedies(options, [{ text: summary, remedies, nextStep }]);
+    return exitCodes.ok;
+  },
+);
+
+/** Reads the latest occurrence of an alarm, given its full or short ID. */
+export async function readIncident(server: ServerConnection, given: string, cluster: string | undefined) {
+  const find = (alarms: readonly { readonly id: string }[]): string | undefined =>
+    alarms.find(({ id }) => id === given || shortAlarmId(id) === given)?.id;
+  const id =
+    find(await readCurrentAlarms(server, cluster)) ??
+    find((await server.call(alarmRoutes.alarmHistory, { query: { cluster } })).alarms) ??
+    given;
+  const { alarm } = await server
+    .call(alarmRoutes.alarmEvidence, { query: { id }, timeoutMs: longTimeoutMs })
+    .catch((error: unknown) => {
+      throw isUnsupportedRoute(error)
+        ? new CommandError(messages.unsupported({ server: server.origin }))
+        : error;
+    });
+  if (alarm === null) throw new CommandError(evidenceMessages.notFound({ id: plainText(given, 200) }));
+  return alarm;
+}

@@ -1,0 +1,98 @@
+import * as z from 'zod';
+import { lazyObject } from '../../lazyObject.ts';
+import { lenientNumber, lenientRows, lenientText, openEnum } from '../../lenient.ts';
+
+/** What was logged, what else failed, and what changed around the start of an alarm. Times are epoch milliseconds. */
+
+const logExcerptSchema = lazyObject(() => ({
+  period: openEnum(['event', 'previousBoot']).describe(
+    '`event`: the time of the failure. `previousBoot`: the last minutes before the node booted.',
+  ),
+  untilMs: z.number().describe("The end of that period, on the node's clock."),
+  lines: lenientRows(
+    z.object({
+      atMs: z.number(),
+      text: z.string().describe('The program and its message. Recognizable secrets are redacted.'),
+      count: z.number().catch(1).describe('How many lines differed from it only in their numbers.'),
+    }),
+  ).describe('A few lines about the subject, and the unusual ones beside them, oldest first.'),
+  note: z
+    .object({
+      code: openEnum(['nothing', 'flooded', 'noPreviousBoot', 'endsAbruptly', 'endsWithShutdown']),
+      text: z.string(),
+    })
+    .nullable()
+    .catch(null)
+    .describe('What the lines do not show, such as that the log just ends.'),
+}));
+export type LogExcerpt = z.infer<typeof logExcerptSchema>;
+
+const relatedFailureSchema = lazyObject(() => ({
+  title: z.string().describe('The task or the storage.'),
+  upid: lenientText.describe("The task's ID; `null` for a storage's own error."),
+  atMs: z.number().describe('When the task ended, or the storage was queried.'),
+  error: z.string(),
+  lines: lenientRows(z.string()).describe("The decisive part of the task's log."),
+}));
+export type RelatedFailure = z.infer<typeof relatedFailureSchema>;
+
+const recentChangeSchema = lazyObject(() => ({
+  type: openEnum(['setting', 'node', 'kernel', 'package']),
+  name: z.string().describe('The key of the setting, or the name of the package.'),
+  before: z.string().nullable().optional().describe('`null` if it was unset, and absent if it is unknown.'),
+  after: lenientText.describe('`null` if it was removed.'),
+  atMs: z.number().describe('When it was changed, or first observed.'),
+  afterMs: lenientNumber.describe('If the time is not exact: when the former value was last observed.'),
+  user: lenientText.describe('Who made the change; `null` if that was not recorded.'),
+}));
+export type RecentChange = z.infer<typeof recentChangeSchema>;
+
+const subjectEvidenceSchema = lazyObject(() => ({
+  label: z.string().describe('The guest, node or storage, such as `VM 101 (web-1)`.'),
+  vmid: lenientNumber,
+  node: z.string().describe('The node whose journal was read.'),
+  atMs: z.number().describe("When the failure happened or was detected, on the node's clock."),
+  cause: z
+    .object({ code: openEnum(['outOfMemory', 'watchdog']), text: z.string() })
+    .nullable()
+    .catch(null)
+    .describe('Set only if one of the quoted lines proves it.'),
+  logs: lenientRows(logExcerptSchema),
+  failures: lenientRows(relatedFailureSchema),
+  namedSettings: lenientRows(z.object({ key: z.string(), value: z.string() })).describe(
+    "The guest's settings that its failed start names.",
+  ),
+  changes: lenientRows(recentChangeSchema).describe('What changed before the failure, newest first.'),
+  omittedChanges: z.number().catch(0),
+  isStartUnchanged: z
+    .boolean()
+    .catch(false)
+    .describe("Whether the guest's last start has failed, and none of its settings has changed since."),
+}));
+export type SubjectEvidence = z.infer<typeof subjectEvidenceSchema>;
+
+export const alarmEvidenceSchema = lazyObject(() => ({
+  readAtMs: z.number(),
+  subjects: lenientRows(subjectEvidenceSchema),
+  omittedSubjects: z
+    .number()
+    .catch(0)
+    .describe('The number of further guests or nodes that were not examined.'),
+  gaps: lenientRows(
+    z.object({
+      code: openEnum(['privilege', 'nodeOffline', 'failed']),
+      text: z.string(),
+    }),
+  ).describe('What could not be read, and what to do about it.'),
+}));
+export type AlarmEvidence = z.infer<typeof alarmEvidenceSchema>;
+export type EvidenceGap = AlarmEvidence['gaps'][number];
+
+/** The field that has the evidence of an alarm. */
+export const evidenceField = () =>
+  alarmEvidenceSchema
+    .optional()
+    .catch(undefined)
+    .describe(
+      'What was logged, what else failed, and what changed. Omitted until it is read, and for kinds without any.',
+    );

@@ -1,0 +1,129 @@
+import { cdMedium } from '../../../base/cdDrive.ts';
+import { deepEqual } from '../../../base/deepEqual.ts';
+import { joinSentences } from '../../../base/text.ts';
+import { haveSameEffect, optionsOfKey, optionText } from '../../../contract/intent/options/guestOptions.ts';
+import type {
+  AlarmEvidence,
+  RecentChange,
+  SubjectEvidence,
+} from '../../../contract/model/alarms/alarmEvidence.ts';
+import type { ActionButton } from '../../../contract/pageElements.ts';
+import { toFleetId } from '../../model/fleetIds.ts';
+import type { ClusterEntry } from '../../model/fleetRecordLookup.ts';
+import { nameText } from '../../text/labels.ts';
+import { commandButtons } from '../../text/operationButtons.ts';
+import type { Alarm } from '../alarm.ts';
+import { alarmKind } from '../alarmKinds.ts';
+import { alarmMessages } from '../alarmMessages.ts';
+import { vmidOf } from '../guestNames.ts';
+import { startObstacleMessages } from '../rules/startObstacleMessages.ts';
+import { evidenceMessages as messages } from './evidenceMessages.ts';
+
+/** Adds the evidence to an alarm, and lets it choose the first fix. */
+
+interface Fix {
+  readonly buttons: readonly ActionButton[];
+  readonly nextStep?: string;
+}
+
+const processCommand = 'ps -eo rss,pid,comm --sort=-rss | head -n 15';
+
+export function withEvidence(entry: ClusterEntry, alarm: Alarm, read: AlarmEvidence | undefined): Alarm {
+  if (read === undefined) return alarm;
+  const vmids = new Set(alarm.guests.map(({ id }) => vmidOf(id)));
+  // The alarm changes before its evidence is read again.
+  const subjects = read.subjects.filter(({ vmid }) => vmid === null || vmids.has(vmid));
+  const fixes = subjects.map((subject) => fixOf(entry, subject));
+  const evidence = { ...read, subjects };
+  const first = fixes.find((fix) => fix !== null);
+  if (first === undefined) return { ...alarm, evidence };
+  // Starting is still right for the other guests of the alarm.
+  const isPremature = !fixes.includes(null) && subjects.length >= vmids.size;
+  const own = alarm.actions
+    .filter(({ action }) => !first.buttons.some((button) => deepEqual(button.action, action)))
+    .map((button) => (isPremature && startsGuests(button) ? { ...button, isPremature } : button));
+  // Without an edit, a command that the rule has chosen, such as one that unlocks the guest, is the best fix.
+  const commands =
+    first.nextStep === undefined && first.buttons.every(({ action }) => action.kind === 'taskLog')
+      ? own.filter(
+          ({ action }) =>
+            action.kind === 'nodeCommand' && action.command !== alarmKind(alarm.kind).remedy.diagnosis,
+        )
+      : [];
+  return {
+    ...alarm,
+    evidence,
+    nextStep: joinSentences(first.nextStep ?? null, alarm.nextStep),
+    actions: [...commands, ...first.buttons, ...own.filter((button) => !commands.includes(button))],
+  };
+}
+
+function startsGuests({ action }: ActionButton): boolean {
+  return action.kind === 'recover' || (action.kind === 'operate' && action.operation === 'start');
+}
+
+/** Returns what should precede another start of a guest, or `null` if nothing speaks against one. */
+function fixOf(entry: ClusterEntry, subject: SubjectEvidence): Fix | null {
+  const { vmid, node, cause, failures, namedSettings, changes, isStartUnchanged } = subject;
+  const { record, connection } = entry;
+  const idOf = (type: string, name: string | number): string =>
+    toFleetId(connection.id, `${type}:${record.key}/${name}`);
+  if (vmid === null) return null;
+  if (cause?.code === 'outOfMemory')
+    return {
+      nextStep: messages.memoryNextStep({ node: nameText(node) }),
+      buttons: [
+        {
+          label: messages.showMemory(),
+          action: { kind: 'guests', id: entry.id, query: `node:${node} is:running`, sortBy: 'memory' },
+        },
+        ...commandButtons(idOf('node', node), processCommand, messages.showProcesses()),
+      ],
+    };
+  if (!isStartUnchanged) return null;
+  const id = idOf('guest', vmid);
+  const edits = namedSettings.flatMap(({ key, value }): ActionButton[] => {
+    const setting = /^net\d+$/.test(key) ? 'network' : isImage(value) ? 'iso' : null;
+    if (setting === null) return [];
+    const label = setting === 'iso' ? startObstacleMessages.eject() : startObstacleMessages.chooseBridge();
+    return [{ label, action: { kind: 'editGuest', setting, ids: [id], disk: key } }];
+  });
+  const kind = connection.connection.store.list('guests').get(`guest:${record.key}/${vmid}`)?.kind;
+  // If the error names a setting, a change of another one is not the cause.
+  const [undo] = changes
+    .filter(({ name }) => namedSettings.length === 0 || namedSettings.some(({ key }) => key === name))
+    .flatMap((change) => (kind === 'qemu' || kind === 'lxc' ? undoOf(id, kind, change) : []));
+  const logs = failures.flatMap(({ upid }): ActionButton[] =>
+    upid === null
+      ? []
+      : [{ label: alarmMessages.openTaskLog(), action: { kind: 'taskLog', id: entry.id, upid } }],
+  );
+  return {
+    ...(edits.length === 0 && undo?.nextStep && { nextStep: undo.nextStep }),
+    buttons: [...edits, ...(undo?.buttons ?? []), ...logs],
+  };
+}
+
+function isImage(drive: string): boolean {
+  return drive.includes('media=cdrom') && cdMedium(drive) !== 'none' && !drive.includes('cloudinit');
+}
+
+/** Returns the fix that reverts a change, if a plan can express the former value. */
+function undoOf(id: string, kind: 'qemu' | 'lxc', { type, name: key, before, after }: RecentChange): Fix[] {
+  if (type !== 'setting' || before === undefined) return [];
+  const fields: Record<string, string | number | boolean | null> = {};
+  for (const option of optionsOfKey(kind, key)) {
+    const [former = '', current = ''] = [before, after].map((value) =>
+      optionText(option, { [key]: value ?? '' }),
+    );
+    if (haveSameEffect(option, former, current)) continue;
+    const value = former === '' ? null : option.codec.decode(former);
+    const isPossible = former === '' ? option.reset !== 'never' : value !== null;
+    if (!isPossible || option.applies === 'creation' || option.field.includes('.') || Array.isArray(value))
+      return [];
+    fields[option.field] = value;
+  }
+  if (Object.keys(fields).length === 0) return [];
+  const action = { kind: 'undoSetting', id, key, value: before, fields } as const;
+  return [{ nextStep: messages.undoNextStep({ key }), buttons: [{ label: messages.undo({ key }), action }] }];
+}

@@ -1,0 +1,58 @@
+import { plainText } from '../../base/text.ts';
+import type { AlarmEvidence } from '../../contract/model/alarms/alarmEvidence.ts';
+import type { LineFact, Span } from '../../contract/page.ts';
+import type { ActionButton } from '../../contract/pageElements.ts';
+import { alarmMessages } from '../../domain/alarms/alarmMessages.ts';
+import { evidenceMessages as messages } from '../../domain/alarms/evidence/evidenceMessages.ts';
+import { evidenceGapTexts, evidenceSections } from '../../domain/alarms/evidence/evidenceText.ts';
+import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
+import { nodeJournalMessages } from '../../domain/text/nodeJournalMessages.ts';
+import { accessButton } from '../access/accessButton.ts';
+
+/** Shows the evidence of a current or past alarm. */
+
+const toLink = ({ label, action }: ActionButton): Span => ({ link: label, action });
+
+/** Returns one fact for each part of the evidence, with links to the full logs. */
+export function evidenceFacts(
+  model: FleetModel,
+  clusterId: string | null,
+  evidence: AlarmEvidence | undefined,
+): LineFact[] {
+  if (evidence === undefined || clusterId === null) return [];
+  const facts = evidence.subjects.flatMap((subject) =>
+    evidenceSections(subject).map(({ label, lines, logAtMs: atMs, upid }): LineFact => {
+      const links: ActionButton[] = [];
+      if (atMs !== undefined)
+        links.push({
+          label: nodeJournalMessages.open(),
+          action: { kind: 'nodeLog', id: model.nodeId(clusterId, subject.node), atMs },
+        });
+      if (upid !== undefined)
+        links.push({ label: alarmMessages.openTaskLog(), action: { kind: 'taskLog', id: clusterId, upid } });
+      return {
+        label,
+        line: [
+          ...(evidence.subjects.length > 1 ? [{ strong: plainText(subject.label) }, ' '] : []),
+          ...lines.flatMap(({ text, isQuote }): Span[] =>
+            isQuote ? [{ code: text, isOwnLine: true }] : [text, ' '],
+          ),
+          ...links.map(toLink),
+        ],
+      };
+    }),
+  );
+  const gaps = evidenceGapTexts(evidence).join(' ');
+  const access = evidence.gaps.some(({ code }) => code === 'privilege')
+    ? [' ', toLink(accessButton(clusterId, 'logs'))]
+    : [];
+  return gaps === '' ? facts : [...facts, { label: messages.notRead(), line: [gaps, ...access] }];
+}
+
+/** @param alarm the server's ID of the alarm. */
+export function reportButton(connectionId: string, alarm: string, atMs?: number): ActionButton {
+  return {
+    label: messages.copyReport(),
+    action: { kind: 'copyReport', connectionId, alarm, ...(atMs !== undefined && { atMs }) },
+  };
+}

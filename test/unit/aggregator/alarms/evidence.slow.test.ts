@@ -1,0 +1,185 @@
+import assert from 'node:assert/strict';
+import { notificationText } from '../../../../src/aggregator/alarms/notifications/notificationText.ts';
+import type { IncidentEvent } from '../../../../src/aggregator/store/records/incident.ts';
+import { alarmRoutes } from '../../../../src/contract/alarmRoutes.ts';
+import { evidenceLines, provenCause } from '../../../../src/domain/alarms/evidence/evidenceText.ts';
+import { incidentReport } from '../../../../src/domain/alarms/evidence/incidentReport.ts';
+import { stopGuest } from '../../../../src/simulator/world/guestJobs.ts';
+import { writeJournal } from '../../../../src/simulator/world/journal.ts';
+import { recordedChannel, Site } from '../../../support/alarmLifecycle/site.ts';
+import type { SiteOptions } from '../../../support/alarmLifecycle/siteOptions.ts';
+import { minuteMs } from '../../../support/alarmLifecycle/steps.ts';
+import { parseResponse } from '../../../support/parseResponse.ts';
+
+describe('the evidence of an alarm', function () {
+  this.timeout(120_000);
+  let site: Site;
+  const start = async (options: SiteOptions = {}, prepare?: () => void): Promise<void> => {
+    site = new Site(options);
+    await site.start(prepare);
+    await site.run(minuteMs);
+  };
+  afterEach(async () => {
+    await site.dispose();
+    assert.deepEqual(site.errors, []);
+  });
+
+  const journalRequests = () => site.requests.filter((request) => /\/(?:journal|syslog)\b/.test(request));
+  const current = async (kind: string) =>
+    parseResponse(alarmRoutes.alarms.reply, await site.request('GET', '/fleet/alarms')).alarms.find(
+      (alarm) => alarm.kind === kind,
+    ) ?? assert.fail(`no alarm of the kind ${kind}`);
+  const past = async (kind: string) =>
+    parseResponse(
+      alarmRoutes.alarmHistory.reply,
+      await site.request('GET', '/fleet/alarms/history'),
+    ).alarms.find((alarm) => alarm.kind === kind) ?? assert.fail(`no past alarm of the kind ${kind}`);
+  const textOf = async (kind: string): Promise<string> =>
+    evidenceLines((await current(kind)).evidence ?? assert.fail('no evidence')).join('\n');
+  const kill = (vmid: number) => site.command((world, nowMs) => world.killForMemory(vmid, nowMs));
+  const crash = (vmid: number) => site.command(() => stopGuest(site.guest(vmid)));
+  const restart = (vmid: number) => site.command((world, nowMs) => world.startStoppedGuest(vmid, nowMs));
+  const setPower = (index: number, isOn: boolean) =>
+    site.command((world, nowMs) => world.setNodePower(site.node(index).name, isOn, nowMs));
+  const log = (...texts: string[]) =>
+    writeJournal(
+      site.node(1),
+      texts.map((text) => ({ atMs: site.clock.now(), text })),
+    );
+  const bodyOf = (event: IncidentEvent) =>
+    notificationText({ id: '', status: 'firing', events: [event] }).body;
+
+  it('is never read for a healthy cluster', async () => {
+    await start();
+    await site.run(10 * minuteMs);
+    await site.request('GET', '/fleet/alarms?advisories=true');
+    assert.deepEqual(journalRequests(), []);
+  });
+
+  it('names a kill for memory, is read once, and stays in the history after a restart', async () => {
+    await start();
+    kill(101);
+    await site.run(minuteMs);
+    const { evidence, remedies = [] } = await current('guestStopped');
+    assert.match(provenCause(evidence) ?? '', /out-of-memory killer ended VM 101/);
+    assert.deepEqual(
+      remedies.map(({ title }) => title),
+      ['Show Processes', 'Start'],
+    );
+    const count = journalRequests().length;
+    await site.run(3 * minuteMs);
+    await site.start();
+    await site.run(minuteMs);
+    assert.deepEqual(
+      [provenCause((await current('guestStopped')).evidence), journalRequests().length],
+      [provenCause(evidence), count],
+    );
+    restart(101);
+    await site.run(2 * minuteMs);
+    const report = incidentReport(await past('guestStopped'));
+    assert.match(report, /Killed process[^]*Alarm began[^]*Alarm ended/);
+    assert.doesNotMatch(JSON.stringify(site.sent), /Killed process|out-of-memory/);
+  });
+
+  it("quotes neither another guest's failure nor an older one", async () => {
+    await start();
+    kill(101);
+    await site.run(minuteMs);
+    restart(101);
+    await site.run(minuteMs);
+    kill(104);
+    crash(101);
+    await site.run(minuteMs);
+    const { subjects = [] } = (await current('guestStopped')).evidence ?? {};
+    const own = subjects.find(({ vmid }) => vmid === 101) ?? assert.fail();
+    assert.equal(subjects.find(({ vmid }) => vmid === 104)?.cause?.code, 'outOfMemory');
+    assert.doesNotMatch(JSON.stringify(own), /oom|memory/i);
+  });
+
+  it('quotes an unknown error as redacted text', async () => {
+    await start();
+    log('QEMU[77]: kvm: \u001b[2Jflux capacitor of vm-101-disk-0 desynchronized, password=hunter2secret');
+    crash(101);
+    await site.run(minuteMs);
+    const text = await textOf('guestStopped');
+    assert.match(text, /flux capacitor/);
+    assert.doesNotMatch(text, /hunter2|Cause/);
+    assert.ok(!text.includes('\u001b'));
+  });
+
+  it('limits its reads in a flood, and says so', async () => {
+    await start();
+    crash(101);
+    log(...Array.from({ length: 40_000 }, (_, index) => `noisy[9]: error ${index} ${'x'.repeat(200)}`));
+    await site.run(minuteMs);
+    const text = await textOf('guestStopped');
+    assert.match(text, /too many lines/);
+    assert.ok(text.length < 4_000 && journalRequests().length <= 4, journalRequests().join());
+  });
+
+  it('limits its reads if 200 guests fail at once', async () => {
+    await start({ guests: 200 });
+    for (const { vmid } of site.guests) crash(vmid);
+    await site.run(2 * minuteMs);
+    const { evidence, guests } = await current('guestStopped');
+    assert.ok(guests.length > 150);
+    assert.deepEqual([evidence?.subjects.length, evidence?.omittedSubjects], [3, guests.length - 3]);
+    assert.ok(journalRequests().length <= 24, String(journalRequests().length));
+  });
+
+  it('says in one line how to get the privilege, and is read once that is granted', async () => {
+    await start();
+    site.degrader.current = { reader: 'journal', mode: 'forbidden' };
+    kill(101);
+    await site.run(minuteMs);
+    const { gaps = [] } = (await current('guestStopped')).evidence ?? {};
+    assert.deepEqual(
+      gaps.map(({ code, text }) => [code, text.includes('Sys.Syslog')]),
+      [['privilege', true]],
+    );
+    site.degrader.current = null;
+    await site.run(3 * minuteMs);
+    assert.match(await textOf('guestStopped'), /out-of-memory killer/);
+  });
+
+  it('says that the log of a crashed node just ends, once the node is back', async () => {
+    await start({}, () => {
+      site.config.notifications = {
+        channels: [{ ...recordedChannel, minSeverity: 'warning', evidence: true }],
+      };
+    });
+    log('kernel: mce: [Hardware Error]: CPU 3: Machine Check Exception');
+    setPower(1, false);
+    await site.run(2 * minuteMs);
+    assert.match(await textOf('nodeLost'), /when the node is back/);
+    setPower(1, true);
+    await site.run(5 * minuteMs);
+    const expected = /Machine Check Exception[^]*The log ends here/;
+    assert.match(await textOf('nodeReturned'), expected);
+    assert.match(evidenceLines((await past('nodeLost')).evidence ?? assert.fail()).join('\n'), expected);
+    const end = site.sent.find(
+      ({ change, incident }) => change === 'resolved' && incident.alarm.kind === 'nodeLost',
+    );
+    assert.match(bodyOf(end ?? assert.fail()), /restarted without a shutdown[^]*Machine Check Exception/);
+  });
+
+  it('names the watchdog of a fenced node', async () => {
+    await start({ ha: 6 });
+    site.command((world, nowMs) => world.setNodeIsolated(site.node(1).name, true, nowMs));
+    await site.run(3 * minuteMs);
+    site.command((world, nowMs) => world.setNodeIsolated(site.node(1).name, false, nowMs));
+    await site.run(4 * minuteMs);
+    assert.match(await textOf('nodeReturned'), /watchdog expired, which resets/);
+  });
+
+  it('reaches a channel that has opted in once, without delaying the alarm', async () => {
+    await start({ nodes: 1 }, () => {
+      site.config.notifications = { channels: [{ ...recordedChannel, evidence: true }] };
+    });
+    setPower(0, false);
+    setPower(0, true);
+    await site.run(5 * minuteMs);
+    const bodies = site.sent.filter(({ incident }) => incident.alarm.kind === 'nodeRestarted').map(bodyOf);
+    assert.equal(bodies.filter((body) => body.includes('The log ends here')).length, 1, bodies.join('\n\n'));
+  });
+});
