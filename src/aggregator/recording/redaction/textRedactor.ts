@@ -36,6 +36,16 @@ const freeTextOption =
 /** An update logs its values unquoted, and a failed remote migration quotes the whole configuration. */
 const quotedSettings = /(?<=update (?:VM|CT) \d{1,9}: ).*|(?<="conf":)"(?:[^"\\]|\\.)*"?/gs;
 
+/** Finds digits that stand alone or in groups, as in a PIN or a card number. Dates, times, jobs and sizes are captured to be kept. */
+const digitGroups = new RegExp(
+  [
+    String.raw`(\b\d{4}-\d\d-\d\d\b|\b\d\d:\d\d:\d\d\b|\b(?:line|port|code|status|errno) \d{1,4}\b(?![ -]\d)|:800[67]\b|\b\d{3,4}-\d\b(?![ -]\d)`,
+    String.raw`\b\d{1,4}(?:\.\d+)? ?(?:%|(?:[KMGT]i?B|bytes|m?s|seconds)\b))`,
+    String.raw`(?<![\w-]|\d\.|[\da-f]:)\d{1,4}(?:[ -]\d{1,4})*(?![\w-]|[.:][\da-f])`,
+  ].join('|'),
+  'g',
+);
+
 /** The names and VMIDs that occur in a recording. */
 export interface KnownNames {
   /** The values of the fields that hold names. */
@@ -77,13 +87,16 @@ export class TextRedactor {
     return result;
   }
 
-  /** Also removes labeled secrets, notes and long numbers, even if they consist of known words. */
+  /** Also removes labeled secrets, notes and private numbers, even if they consist of known words. */
   log(text: string): string {
     const withoutNotes = this.#secrets
       .replace(text, redacted)
       .replace(quotedSettings, redacted)
       .replace(freeTextOption, `$1${redacted}`);
-    return this.#replaceTokens(redactText(withoutNotes), true);
+    const withoutCodes = redactText(withoutNotes).replace(digitGroups, (digits, kept: string | undefined) =>
+      kept !== undefined || !this.#couldBeCode(digits) ? digits : redacted,
+    );
+    return this.#replaceTokens(withoutCodes, true);
   }
 
   /** Keeps the numbers and commit IDs of a version. */
@@ -116,7 +129,13 @@ export class TextRedactor {
     });
   }
 
-  /** Shorter numbers are exit codes, ports and years. Longer ones could identify or unlock something. */
+  /** Up to three digits are exit codes and counts. */
+  #couldBeCode(digits: string): boolean {
+    const groups = digits.split(/[ -]/);
+    return groups.filter((group) => !this.#vmids.has(group)).join('').length > 3;
+  }
+
+  /** A number of five or more digits could identify or unlock something, even inside a word. */
   #hasPrivateNumber(text: string): boolean {
     if (/^__replicate_[\d_-]+$/.test(text)) return false;
     return (text.match(/\d{5,}/g) ?? []).some((number) => !this.#vmids.has(number));

@@ -152,6 +152,18 @@ describe('the redaction of a recording', function () {
     );
   });
 
+  it('removes short groups of digits, such as a PIN or a card number', () => {
+    for (const line of [
+      'INFO: PIN 4821',
+      'pin=4821.',
+      'PIN:4821',
+      'card 4111 1111 1111 4821',
+      '4111-1111-1111-4821',
+      'code 48 21 11',
+    ])
+      assert.doesNotMatch(redactLine(line), /48|21|11/, line);
+  });
+
   it('keeps the causes of failures readable', () => {
     for (const line of [
       "ERROR: Backup of VM 100 failed - command 'zstd' failed: exit code 1",
@@ -166,7 +178,7 @@ describe('the redaction of a recording', function () {
   it('covers every route that the collector reads in the background', () => {
     const files = globSync(`${import.meta.dirname}/../../../../src/aggregator/collect/**/*.ts`);
     const source = files.map((file) => readFileSync(file, 'utf8')).join();
-    // Only a node's page reads its system log.
+    // Any program writes to the journal, so no list of known words could make it safe.
     assert.deepEqual(
       unrecordedReaders.filter((name) => new RegExp(`pveApi\\s*\\.${name}\\b`).test(source)),
       ['journal'],
