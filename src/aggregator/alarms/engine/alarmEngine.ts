@@ -88,6 +88,7 @@ export class AlarmEngine implements AlarmFeed, AlarmUpdates, Disposable {
     this.onDidUpdate = this.#updated.event;
     this.withAdvisories = {
       all: () => this.#sorted().all,
+      evidenceOf: (alarm) => this.evidenceOf(alarm),
       canConfirmEnd: (alarm) => this.canConfirmEnd(alarm),
       statusReadAtMs: (cluster) => this.statusReadAtMs(cluster),
       isIncomplete: (cluster) => this.isIncomplete(cluster),
@@ -193,7 +194,6 @@ export class AlarmEngine implements AlarmFeed, AlarmUpdates, Disposable {
     this.#scheduleEvaluation();
   }
 
-  /** Returns the evidence of a current alarm. The alarms of the feed omit it, so that no channel gets it unasked. */
   evidenceOf({ cluster, id }: Pick<FleetAlarm, 'cluster' | 'id'>): AlarmEvidence | undefined {
     return this.#clusters.get(cluster ?? '')?.evidenceOf(id);
   }

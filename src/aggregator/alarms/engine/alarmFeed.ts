@@ -1,4 +1,5 @@
 import type { Event } from '../../../base/event.ts';
+import type { AlarmEvidence } from '../../../contract/model/alarms/alarmEvidence.ts';
 import type { AlarmUpdate } from '../../../contract/model/alarms/alarmUpdate.ts';
 import type { FleetAlarm } from '../../../contract/model/alarms/fleetAlarm.ts';
 
@@ -15,6 +16,8 @@ export type PersistenceTest = (alarm: AlarmReference) => boolean;
 export interface AlarmFeed {
   /** Returns all current alarms, most severe first. */
   all(): readonly FleetAlarm[];
+  /** Returns the evidence of a current alarm. The alarms themselves omit it, so that no channel gets it unasked. */
+  evidenceOf?(alarm: FleetAlarm): AlarmEvidence | undefined;
   /**
    * Returns whether an absent alarm can be treated as resolved. False if its input data is stale or has not been read
    * since startup.

@@ -37,7 +37,7 @@ export interface FleetPolling
 }
 
 export interface NotificationServiceOptions {
-  readonly alarms: AlarmFeed & Pick<AlarmView, 'evidenceOf'>;
+  readonly alarms: AlarmFeed;
   readonly polling: FleetPolling;
   /** Default: no cluster shares anything with another. */
   readonly findCounterparts?: FindCounterparts;
