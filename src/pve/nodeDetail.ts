@@ -120,6 +120,9 @@ export const pveVersion = z.object({ version: pveText });
 /** `/nodes/{node}/time`, in epoch seconds. */
 export const pveNodeTime = z.object({ time: pveNumber, localtime: pveNumber, timezone: pveText });
 
+/** `/nodes/{node}/config`. */
+export const pveNodeConfig = z.object({ wakeonlan: pveText });
+
 /** Row of `/nodes/{node}/capabilities/qemu/machines`. */
 export const pveMachine = z.object({ id: z.string() });
 

@@ -137,6 +137,11 @@ export const healthChecksSchema = lazyObject(() => ({
     .optional()
     .catch(undefined)
     .describe('Recent boots without a shutdown that ended a reported outage. Omitted if there are none.'),
+  nodesWithoutWake: z
+    .array(z.string())
+    .optional()
+    .catch(undefined)
+    .describe('The nodes that are known to have no Wake-on-LAN address. Omitted if there are none.'),
   crashes: z
     .array(guestCrashSchema)
     .optional()

@@ -38,7 +38,7 @@ export const alarmMessages = defineMessages('alarm', {
   findUsage: 'Find Usage…',
   operationAsRoot: '{operation} as root…',
   diskCommandAdvice:
-    'Copy DISK and all of its SETTINGS except "backup" from "{tool} config {vmid}". Proxmox resets any setting that you omit. A running container applies the change at its next start.',
+    'Copy DISK and all of its SETTINGS except "backup" from "{tool} config {vmid}". Proxmox resets any setting that you omit. A running container applies the change at its next start. Proxmox never backs up a bind mount, even with backup=1.',
   networkCommandAdvice:
     'Copy all SETTINGS of the device except "bridge" from "{tool} config {vmid}". Without its MAC address, it gets a new one.',
   listCommandAdvice: 'The new list replaces the current one.',

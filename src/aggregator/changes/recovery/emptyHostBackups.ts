@@ -10,6 +10,7 @@ import type { FleetCollector } from '../../collect/collector.ts';
 
 const maxAgeMs = 5 * minuteMs;
 const timeoutMs = 4_000;
+const maxDeletions = 500;
 
 interface Sources {
   readonly clock: Clock;
@@ -51,7 +52,11 @@ export class EmptyHostBackups {
     const isCurrent = last?.version === version && clock.now() < last.dueAtMs;
     const reading: Reading = isCurrent ? last : { version, dueAtMs: clock.now() + maxAgeMs, vmids: null };
     this.#readings.set(key, reading);
-    reading.done ??= listVmids(api, locations).then((vmids) => {
+    reading.done ??= listVmids(
+      api,
+      locations,
+      records.nodes.flatMap(({ name, online }) => (online ? name : [])),
+    ).then((vmids) => {
       reading.vmids = vmids;
     });
     await waitWithTimeout(reading.done, clock, timeoutMs);
@@ -68,6 +73,7 @@ export class EmptyHostBackups {
 async function listVmids(
   api: PveSource,
   locations: readonly { readonly storage: string; readonly node: string | undefined }[],
+  nodes: readonly string[],
 ): Promise<number[] | null> {
   const lists = await Promise.all(
     locations.map(({ storage, node }) =>
@@ -78,6 +84,26 @@ async function listVmids(
           ),
     ),
   );
-  const vmids = new Set(lists.flatMap((list) => list ?? []).flatMap(({ vmid }) => vmid ?? []));
+  const backups = lists.flatMap((list) => list ?? []);
+  const deletions = backups.length === 0 ? [] : await listDeletions(api, nodes);
+  const vmids = new Set(
+    backups.flatMap(({ vmid, ctime }) =>
+      deletions.some(({ id, starttime }) => id === String(vmid) && (starttime ?? 0) >= (ctime ?? 0))
+        ? []
+        : (vmid ?? []),
+    ),
+  );
   return vmids.size === 0 && lists.includes(null) ? null : [...vmids].sort((a, b) => a - b);
+}
+
+/** A guest that was deleted on purpose needs no recovery. A reinstalled host has none of these tasks. */
+async function listDeletions(api: PveSource, nodes: readonly string[]) {
+  const lists = await Promise.all(
+    nodes.flatMap((node) =>
+      ['qmdestroy', 'vzdestroy'].map((typefilter) =>
+        orNull(pveApi.nodeTasks.readAll(api, { node, typefilter, limit: maxDeletions })),
+      ),
+    ),
+  );
+  return lists.flatMap((list) => list ?? []).filter(({ status }) => status === 'OK');
 }

@@ -17,10 +17,12 @@ import { NodeHistories } from './nodeHistories.ts';
 import { OwnReports } from './ownReports.ts';
 import { RestartCheck } from './restartCheck.ts';
 import { ServiceCheck } from './serviceCheck.ts';
+import { WakeCheck } from './wakeCheck.ts';
 
 export const savedNodesSchema = z.object({
   restarts: z.array(uncleanRestartSchema).catch([]),
   restartsAfterOutage: z.array(uncleanRestartSchema).optional().catch(undefined),
+  nodesWithoutWake: z.array(z.string()).optional().catch(undefined),
   boots: z.record(z.string(), nodeBootSchema).catch({}),
   idleHost: z.string().nullable().catch(null),
   /** The quorum device, and the version of the Corosync configuration that has it. */
@@ -51,6 +53,7 @@ export class NodeSubject implements Subject<SavedNodes> {
   readonly #clock: Clock;
   readonly #clocks: ClockCheck;
   readonly #services: ServiceCheck;
+  readonly #wake: WakeCheck;
   readonly #rounds: ClusterRounds;
   #idleHost: string | null = null;
   #savedBoots: SavedNodes['boots'] = {};
@@ -75,8 +78,9 @@ export class NodeSubject implements Subject<SavedNodes> {
         });
     this.#clocks = new ClockCheck(context, readOffset);
     this.#services = new ServiceCheck(context);
+    this.#wake = new WakeCheck(context);
     this.restarts = new RestartCheck(context, this.histories, tasks, readOffset);
-    this.checks = reader.onlyMyGuests ? [] : [this.#clocks, this.#services, this.restarts];
+    this.checks = reader.onlyMyGuests ? [] : [this.#clocks, this.#services, this.restarts, this.#wake];
     tasks.onDidRead((list) => this.histories.recordTasks(list, clock.now()));
     rounds.onDidSetClockBack((jumpMs) => {
       for (const history of this.histories.byName.values()) history.shift(-jumpMs);
@@ -127,7 +131,7 @@ export class NodeSubject implements Subject<SavedNodes> {
     return {
       clockOffsets: this.#clocks.offsets,
       stoppedServices: this.#services.stopped(input),
-      ...this.#restartLists(),
+      ...this.#savedResults(),
       idleHost: this.#idleHost,
     };
   }
@@ -147,24 +151,37 @@ export class NodeSubject implements Subject<SavedNodes> {
       });
     if (!isCurrent) this.#savedBoots = Object.fromEntries(boots);
     return {
-      ...this.#restartLists(),
+      ...this.#savedResults(),
       boots: this.#savedBoots,
       idleHost: this.#idleHost,
       quorumDevice: qdevice?.present ? { algorithm: qdevice.algorithm, host: qdevice.host, version } : null,
     };
   }
 
-  restore({ restarts, restartsAfterOutage = [], boots, idleHost, quorumDevice }: SavedNodes): void {
+  restore({
+    restarts,
+    restartsAfterOutage = [],
+    nodesWithoutWake = [],
+    boots,
+    idleHost,
+    quorumDevice,
+  }: SavedNodes): void {
     this.restarts.restarts = restarts;
     this.restarts.restartsAfterOutage = restartsAfterOutage;
+    this.#wake.nodesWithoutWake = nodesWithoutWake;
     for (const [node, boot] of Object.entries(boots)) this.histories.of(node).restore(boot);
     this.#idleHost = idleHost;
     if (quorumDevice !== null) this.#rounds.restoreQuorumDevice(quorumDevice);
   }
 
-  #restartLists(): Pick<HealthChecks, 'restarts' | 'restartsAfterOutage'> {
+  #savedResults(): Pick<HealthChecks, 'restarts' | 'restartsAfterOutage' | 'nodesWithoutWake'> {
     const { restarts, restartsAfterOutage } = this.restarts;
-    return { restarts, ...(restartsAfterOutage.length > 0 && { restartsAfterOutage }) };
+    const { nodesWithoutWake } = this.#wake;
+    return {
+      restarts,
+      ...(restartsAfterOutage.length > 0 && { restartsAfterOutage }),
+      ...(nodesWithoutWake.length > 0 && { nodesWithoutWake }),
+    };
   }
 }
 

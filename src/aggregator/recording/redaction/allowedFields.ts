@@ -150,6 +150,7 @@ export const allowedFields: Readonly<Record<keyof typeof pveApi, AllowedFields |
     version: 'pveversion kversion model',
   },
   nodeVersion: version,
+  nodeConfig: { plain: 'wakeonlan' },
   nodeTime: { plain: 'time localtime', timeZone: 'timezone' },
   nodeLoad: { plain: 'time cpu iowait swapused arcsize memused memtotal netin netout' },
   certificates: { plain: 'filename fingerprint notafter' },

@@ -49,14 +49,16 @@ const showBackups = ({ clusterId, ids: [first, second] }: ItemContext): Advisory
   });
 
 /** Proposes only a storage that has no job yet, because a job's storage may be the one that shares their hardware. */
-function secondJobButton({ model, clusterId, ids, item: { vmids } }: ItemContext): ActionButton {
+function secondJobButtons({ model, clusterId, ids, item: { vmids } }: ItemContext): ActionButton[] {
   const used = model.cluster(clusterId)?.backups?.jobs?.map(({ storage }) => storage ?? defaultStorage);
   const proposal = used && proposeJobStorage(model, clusterId, vmids, used);
+  // A second job to a storage that already gets these guests would change nothing, and is refused.
+  if (used !== undefined && proposal === undefined) return [];
   const button =
     proposal?.vmids.length === ids.length
       ? presetButton('create_backup_job', ids, { storage: proposal.storage, schedule: defaultBackupSchedule })
       : operationButton('create_backup_job', ids);
-  return withFollowUp(button, 'backup');
+  return [withFollowUp(button, 'backup')];
 }
 
 function snapshotsButton({ clusterId, ids, item: { query } }: ItemContext): ActionButton {
@@ -100,9 +102,13 @@ const fixes: Readonly<Record<AdvisoryKind, (context: ItemContext) => AdvisoryFix
         jobButtons.length > 0 ? withStorageAdvice(messages.chooseJob(), jobButtons) : messages.findCause(),
     };
   },
-  backupOnSameHardware: (context) => ({
-    buttons: [secondJobButton(context), backupJobsButton(context.clusterId)],
-  }),
+  backupOnSameHardware(context) {
+    const jobs = secondJobButtons(context);
+    return {
+      buttons: [...jobs, backupJobsButton(context.clusterId)],
+      ...(jobs.length === 0 && { instruction: messages.addBackupStorage() }),
+    };
+  },
   survivingDisks: ({ clusterId: id }) => ({
     buttons: [{ label: messages.showStorages(), action: { kind: 'open', id, tab: 'storage' } }],
     instruction: messages.attachSurvivor(),
@@ -133,7 +139,7 @@ const fixes: Readonly<Record<AdvisoryKind, (context: ItemContext) => AdvisoryFix
     only({ label: messages.showFixes(), action: { kind: 'whatIf', id } }),
   rebootPending: ({ model, clusterId, item }) => only(rebootButton(model, clusterId, item.nodes)),
   backupLocationUnknown: (context) => ({
-    buttons: [secondJobButton(context), ...showBackups(context).buttons],
+    buttons: [...secondJobButtons(context), ...showBackups(context).buttons],
   }),
   unsavedDisks: ({ ids }) => only(presetButton('backup', ids, { at_limit: 'exceed' })),
   excludedDisks: ({ ids }) => ({

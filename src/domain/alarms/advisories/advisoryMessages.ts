@@ -65,6 +65,7 @@ export const advisoryFixMessages = defineMessages('advisoryFix', {
   showFixes: 'Show Fixes',
   editJobs: 'Open Backup Jobs',
   addToJob: 'Also add the guests to a backup job, so that they keep getting backups.',
+  addBackupStorage: 'Add a backup storage on other hardware in Proxmox, and then a job that writes to it.',
   chooseJob: 'Add the guests to a backup job.',
   findCause: 'Open the backups, which state the cause for each guest.',
   renameDisks: 'Rename Disks…',

@@ -72,7 +72,12 @@ function missedRunAlarms(
   { id, schedule, lastRunMs, missedAtMs, missedVmids, isOverrunning, storage }: BackupJob,
 ): Alarm[] {
   const { entry } = input;
-  const guests = guestsWithVmids(input, missedVmids);
+  // The backup of a returned original would pass for the newest state of a guest that now runs elsewhere.
+  const originals = entry.record.checks?.returnedOriginals ?? [];
+  const guests = guestsWithVmids(
+    input,
+    missedVmids.filter((vmid) => !originals.includes(vmid)),
+  );
   if (missedAtMs === null || guests.length === 0) return [];
   return [
     clusterAlarm(entry, {

@@ -18,7 +18,7 @@ import { drainButton } from '../../text/operationButtons.ts';
 import { type Alarm, type AlarmDetails, clusterAlarm } from '../alarm.ts';
 import type { AlarmContext } from '../alarmContext.ts';
 import { alarmMessages } from '../alarmMessages.ts';
-import { withUnknownStatus } from '../guestNames.ts';
+import { vmidOf, withUnknownStatus } from '../guestNames.ts';
 import { describeCephImpactOfOutage } from './cephAlarms.ts';
 import { expectedGuests } from './expectedGuests.ts';
 import { hasOtherOnlineNode } from './failedNodes.ts';
@@ -106,6 +106,10 @@ function offlineNodeAlarm(input: AlarmContext, id: string, node: ClusterNode, ou
     isRecoveryFinished:
       node.haState !== 'fence' && !affected.isWaiting && moved.all > 0 && moved.running === moved.all,
   } as const;
+  const { returnedOriginals = [], originalsWithUnknownCopy = [] } = entry.record.checks ?? {};
+  // The alarm about returned originals offers the same command.
+  const hasOwnAlarm = (guestId: string): boolean =>
+    returnedOriginals.includes(vmidOf(guestId)) && !originalsWithUnknownCopy.includes(vmidOf(guestId));
   if (isIsolated(node))
     return clusterAlarm(entry, { ...common, ...describeIsolation(input, node, affected) });
   return clusterAlarm(entry, {
@@ -124,7 +128,11 @@ function offlineNodeAlarm(input: AlarmContext, id: string, node: ClusterNode, ou
     guests: mayBeRunning ? withUnknownStatus(affectedGuests(affected)) : affectedGuests(affected),
     actions: [
       { label: alarmMessages.whatIf(), action: { kind: 'whatIf', id } },
-      ...keepOffButtons(input, node.name, affected.replaced),
+      ...keepOffButtons(
+        input,
+        node.name,
+        affected.replaced.filter(({ id }) => !hasOwnAlarm(id)),
+      ),
       ...wakeButtons(input, node.name),
       ...(down.length > 0 && !mayBeRunning && !affected.isWaiting ? [recoverGuestsButton(id)] : []),
     ],

@@ -19,6 +19,7 @@ import { expectedGuests } from './expectedGuests.ts';
 import { offlineNodeGuests } from './offlineNodeGuests.ts';
 import { quorumAlarmMessages as messages } from './quorumAlarmMessages.ts';
 import { describeRecovery } from './recoveryText.ts';
+import { mayWake } from './replicationButtons.ts';
 import { describeSelfFencing, nodesText, selfFencingNodes, stoppedSinceBoot } from './selfFencing.ts';
 
 /** The alarm rules for lost quorum, network partitions and missing votes. */
@@ -222,7 +223,9 @@ function noQuorumAlarm(input: AlarmContext): Alarm {
       ...(withoutCorosync === null
         ? []
         : commandButtons(source.nodeId(entry.id, node ?? ''), 'systemctl status corosync')),
-      ...(silent.length === 0 ? [] : [wakeButton(silent.map((name) => source.nodeId(entry.id, name)))]),
+      ...wakeButtons(
+        silent.flatMap((name) => (mayWake({ entry }, name) ? source.nodeId(entry.id, name) : [])),
+      ),
     ],
   });
 }
@@ -295,11 +298,9 @@ function describeRejectedNodes({
 }
 
 /** Waking nodes that are powered off restores their votes. It has no effect on a node that is running. */
-function wakeButton(ids: readonly string[]): ActionButton {
-  return {
-    ...operationButton('wake_node', ids),
-    label: ids.length === 1 ? alarmMessages.wakeNode() : alarmMessages.wakeNodes({ count: ids.length }),
-  };
+function wakeButtons(ids: readonly string[]): ActionButton[] {
+  const label = ids.length === 1 ? alarmMessages.wakeNode() : alarmMessages.wakeNodes({ count: ids.length });
+  return ids.length === 0 ? [] : [{ ...operationButton('wake_node', ids), label }];
 }
 
 /**

@@ -55,5 +55,11 @@ export function keepNewerDataButtons(input: AlarmContext, node: string): ActionB
 /** Returns the button that wakes a node. While its return would destroy data, the buttons that prevent that replace it. */
 export function wakeButtons(input: AlarmContext, node: string): ActionButton[] {
   const keep = keepNewerDataButtons(input, node);
-  return keep.length > 0 ? keep : [operationButton('wake_node', [input.source.nodeId(input.entry.id, node)])];
+  if (keep.length > 0 || !mayWake(input, node)) return keep;
+  return [operationButton('wake_node', [input.source.nodeId(input.entry.id, node)])];
+}
+
+/** Returns `false` only for a node that is known to have no Wake-on-LAN address. */
+export function mayWake({ entry }: Pick<AlarmContext, 'entry'>, node: string): boolean {
+  return entry.record.checks?.nodesWithoutWake?.includes(node) !== true;
 }

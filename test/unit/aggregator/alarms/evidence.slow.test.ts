@@ -182,4 +182,19 @@ describe('the evidence of an alarm', function () {
     const bodies = site.sent.filter(({ incident }) => incident.alarm.kind === 'nodeRestarted').map(bodyOf);
     assert.equal(bodies.filter((body) => body.includes('The log ends here')).length, 1, bodies.join('\n\n'));
   });
+
+  it('offers to wake only a node that has a Wake-on-LAN address, also after a restart of the aggregator', async () => {
+    await start({ nodes: 5 }, () => Object.assign(site.node(2), { wakeOnLanMac: '02:00:00:00:00:03' }));
+    for (const index of [1, 2]) setPower(index, false);
+    await site.run(minuteMs);
+    await site.start();
+    await site.run(minuteMs);
+    const woken = site.aggregator.alarms
+      .all()
+      .flatMap(({ remedies = [] }) => remedies.filter(({ verb }) => verb === 'wake_node'));
+    assert.deepEqual(
+      woken.map(({ node }) => node),
+      [site.node(2).name],
+    );
+  });
 });
