@@ -71,7 +71,8 @@ export function rankLines(
   return period.flatMap(({ line, owner }, index) => {
     const neighbor = neighbors[index];
     // The task itself is reported with its log.
-    if ((owner ?? neighbor) === 'other' || /\b(?:starting|end) task UPID:/.test(line.message)) return [];
+    if ((owner ?? neighbor) === 'other' || /(?:\b(?:starting|end) task|:) UPID:/.test(line.message))
+      return [];
     const earlierCount = earlierCounts.get(templateOf(line)) ?? 0;
     const isKernel = line.program === 'kernel';
     let rank: number;

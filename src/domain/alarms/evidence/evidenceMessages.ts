@@ -59,7 +59,7 @@ export const evidenceMessages = defineMessages('evidence', {
   reportEnded: 'Alarm ended',
   reportActive: 'The alarm had not ended when this report was made.',
   reportChange: 'Changed on {subject}: {change}',
-  reportChangeAfter: '{change} (some time after {time})',
+  reportChangeUntil: '{change} (between this time and {time})',
   reportFailure: 'Failed: {failure}',
   reportLine: '{node} {text}',
   reportNamedSetting: 'The error names this setting of {subject}: {setting}',

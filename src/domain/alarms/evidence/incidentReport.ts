@@ -83,10 +83,10 @@ function entriesOf({ label, node, changes, failures, logs }: SubjectEvidence): T
       const subject = each.type === 'kernel' || each.type === 'package' ? node : label;
       const change = messages.reportChange({ subject, change: changeText(each) });
       const { atMs, afterMs } = each;
-      return {
-        atMs,
-        text: afterMs === null ? change : messages.reportChangeAfter({ change, time: formatUtc(afterMs) }),
-      };
+      // A change that was noticed only after the failure must not seem to follow it.
+      return afterMs === null
+        ? { atMs, text: change }
+        : { atMs: afterMs, text: messages.reportChangeUntil({ change, time: formatUtc(atMs) }) };
     }),
     ...logs.flatMap(({ lines, note }) => [
       ...lines.map((line) => ({

@@ -1,0 +1,108 @@
+import assert from 'node:assert/strict';
+import { exitCodes } from '../../src/cli/exitCodes.ts';
+import { runOperatorCommandLine } from '../../src/cli/operator/operatorCommands.ts';
+import type { PageAction } from '../../src/contract/pageElements.ts';
+import type { Alarm } from '../../src/domain/alarms/alarm.ts';
+import { evidenceMessages as messages } from '../../src/domain/alarms/evidence/evidenceMessages.ts';
+import { withEvidence } from '../../src/domain/alarms/evidence/withEvidence.ts';
+import { toSharedAlarm } from '../../src/domain/alarms/suppression/sharedAcknowledgements.ts';
+import { alarmButtons, alarmDetails } from '../../src/ui/alarms/alarmList.ts';
+import { chooseFix } from '../../src/ui/alarms/remedyButtons.ts';
+import { runPageAction } from '../../src/ui/flows/pageAction.ts';
+import { type FlowHarness, openFlows } from '../support/flows/flowHarness.ts';
+import { runCommand } from '../support/runCommand.ts';
+import { enableWrites, type IntentService, people, startIntentService } from './intentHarness.ts';
+
+describe('the evidence of an alarm in the clients', function () {
+  this.timeout(120_000);
+  let service: IntentService;
+  let flows: FlowHarness;
+  const vmid = 150;
+  const findAlarm = () => flows.context.model.alarms.all().find(({ kind }) => kind === 'guestStopped');
+  const alarm = (): Alarm => findAlarm() ?? assert.fail();
+  const config = () => service.simulator.world.cluster('lab').world.guests.get(vmid)?.config ?? assert.fail();
+  const run = (action: PageAction | undefined) =>
+    runPageAction(flows.context, action === undefined || action.kind === 'input' ? assert.fail() : action);
+  const cli = (...words: string[]) =>
+    runCommand(
+      words,
+      { PROXBOX_URL: service.urls[0] ?? '', PROXBOX_API_KEY: people.mira },
+      runOperatorCommandLine,
+    );
+
+  /** Returns the alarm as if the guest's start had failed with this evidence. */
+  const afterFailedStart = (fields: Partial<NonNullable<Alarm['evidence']>['subjects'][number]>): Alarm => {
+    const { evidence = assert.fail(), clusterId, actions } = alarm();
+    const subjects = evidence.subjects.map((subject) => ({
+      ...subject,
+      cause: null,
+      isStartUnchanged: true,
+      ...fields,
+    }));
+    const start = actions.flatMap(({ label, action }) =>
+      action.kind === 'operate' ? { label, action } : [],
+    );
+    const entry = flows.context.model.entryOf(clusterId ?? '') ?? assert.fail();
+    return withEvidence(entry, { ...alarm(), actions: start }, { ...evidence, subjects });
+  };
+  const fixOf = (shown: Alarm) => chooseFix(alarmButtons(flows.context.model, shown))?.action;
+
+  before(async () => {
+    service = await startIntentService({ pollIntervalMs: 500 });
+    flows = await openFlows(service, 'aggregator');
+    config().set('onboot', '1');
+    service.simulator.world.command('lab', (behavior, nowMs) => behavior.startStoppedGuest(vmid, nowMs));
+    await flows.until(() => flows.context.model.guest(`guest:main.lab/${vmid}`)?.status === 'running');
+    service.simulator.world.command('lab', (behavior, nowMs) => behavior.killForMemory(vmid, nowMs));
+    await flows.until(() => findAlarm()?.evidence !== undefined);
+  });
+  after(async () => {
+    flows.dispose();
+    await service.stop();
+  });
+
+  it('is in the expanded row, whose button shows the memory instead of starting the guest', () => {
+    const details = JSON.stringify(alarmDetails(flows.context.model, alarm()));
+    assert.match(details, /out-of-memory killer.*Killed process.*"kind":"nodeLog"/);
+    assert.equal(fixOf(alarm())?.kind, 'guests');
+  });
+
+  it('is copied as a report', async () => {
+    await run(
+      alarmButtons(flows.context.model, alarm()).find(({ label }) => label === messages.copyReport())?.action,
+    );
+    assert.match(flows.shown.clipboard, /^# .*\*\*Cause:\*\*.*```text.*Killed process/s);
+  });
+
+  it('is printed by proxbox, which also opens the log at that moment', async () => {
+    const { alarm: id } = toSharedAlarm(alarm());
+    assert.match((await cli('explain', id)).stdout, /Cause\n.*out-of-memory killer/);
+    assert.match((await cli('logs', '--alarm', id)).stdout, /Killed process/);
+    assert.equal((await cli('explain', 'absent')).code, exitCodes.failed);
+  });
+
+  it('leads with the edit of a setting that the error names, and with Start after a change', () => {
+    const namedSettings = [{ key: 'net1', value: 'virtio=BC:24:11:00:00:01,bridge=vmbr7' }];
+    assert.deepEqual(fixOf(afterFailedStart({ namedSettings })), {
+      kind: 'editGuest',
+      setting: 'network',
+      ids: [alarm().recordId],
+      disk: 'net1',
+    });
+    assert.equal(fixOf(afterFailedStart({ namedSettings, isStartUnchanged: false }))?.kind, 'operate');
+  });
+
+  it('undoes a changed and an added setting after a preview', async () => {
+    await enableWrites(service);
+    for (const [name, before, after] of [
+      ['cores', '1', '64'],
+      ['machine', null, 'q35'],
+    ] as const) {
+      config().set(name, after);
+      flows.answers.push('apply');
+      const change = { type: 'setting', name, before, after, atMs: 1, afterMs: null, user: null } as const;
+      await run(fixOf(afterFailedStart({ changes: [change] })));
+      assert.equal(config().get(name) ?? null, before, JSON.stringify(flows.shown));
+    }
+  });
+});
