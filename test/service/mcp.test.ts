@@ -58,6 +58,7 @@ describe('the MCP tools', () => {
       sid,
       vmid,
       upid: upids.get(cluster),
+      id: `nodeLost node:${cluster}/${node}`,
     };
     const { tools } = await root.listTools();
     assert.deepEqual(
@@ -96,6 +97,14 @@ describe('the MCP tools', () => {
       assert.doesNotMatch(await callTool(limited, name, input), /zebra/);
     for (const { name, input } of await callsFor('zebra'))
       await assert.rejects(callTool(limited, name, { ...input, cluster: 'zebra' }));
+  });
+
+  it('explain an alarm only to a key that may see its cluster', async () => {
+    const { id } = JSON.parse(await callTool(root, 'list_alarms')).result.alarms[0];
+    const explain = async (client: typeof root) =>
+      JSON.parse(await callTool(client, 'explain_alarm', { id })).result.alarm;
+    assert.equal((await explain(root)).evidence.gaps[0].code, 'nodeOffline');
+    assert.equal((await explain(limited)) ?? null, null);
   });
 
   it('put problems first, with readable times, and skip to a later page', async () => {

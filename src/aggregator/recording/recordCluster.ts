@@ -3,6 +3,7 @@ import type { Clock } from '../../base/clock.ts';
 import type { Disposable } from '../../base/lifecycle.ts';
 import { nullLogger } from '../../base/logger.ts';
 import { productVersion } from '../../base/productVersion.ts';
+import { HttpFailure } from '../../http/httpFailure.ts';
 import { pveApi } from '../../pve/api/pveApi.ts';
 import { toReadOnlyEndpoint } from '../../pve/pveClient.ts';
 import { thresholdsOf } from '../collect/fleetThresholds.ts';
@@ -74,7 +75,13 @@ export async function recordCluster(options: RecordOptions): Promise<Recording> 
       pve({ origin }) {
         const endpoint = endpoints.find(({ url }) => url === origin);
         if (endpoint === undefined) throw new Error(`${origin} is not an endpoint of the recorded cluster`);
-        return toReadOnlyEndpoint(endpoint.reader);
+        const { reader } = endpoint;
+        return toReadOnlyEndpoint({
+          endpoint: reader.endpoint,
+          get: (path, ...rest) =>
+            isJournalPath(path) ? Promise.reject(journalRefusal(reader.endpoint)) : reader.get(path, ...rest),
+          dispose: () => reader.dispose(),
+        });
       },
     },
   });
@@ -108,6 +115,16 @@ export async function recordCluster(options: RecordOptions): Promise<Recording> 
     for (const resource of resources) resource.dispose();
     await aggregator.dispose();
   }
+}
+
+/** Whether a request reads a node's journal, which a recording never has. */
+export function isJournalPath(path: string): boolean {
+  return /^\/nodes\/[^/]+\/journal(?:\?|$)/.test(path);
+}
+
+/** Returns the failure that a token without the privilege for journals would get. */
+export function journalRefusal(endpoint: string): HttpFailure {
+  return new HttpFailure('forbidden', endpoint, '', { httpStatus: 403 });
 }
 
 /** Resolves to whether the whole duration has passed. */

@@ -1,4 +1,5 @@
 import { membershipOf } from '../../../src/aggregator/recording/memberViews.ts';
+import { isJournalPath, journalRefusal } from '../../../src/aggregator/recording/recordCluster.ts';
 import type { RecordedReply, Recording } from '../../../src/aggregator/recording/recording.ts';
 import { type Clock, delay } from '../../../src/base/clock.ts';
 import { groupBy } from '../../../src/base/groupBy.ts';
@@ -49,6 +50,7 @@ export class RecordedCluster {
   }
 
   async get(endpoint: number, address: string, path: string): Promise<unknown> {
+    if (isJournalPath(path)) throw journalRefusal(address);
     const sample = this.#find(endpoint, path);
     if (sample === undefined) {
       this.missingPaths.add(path);

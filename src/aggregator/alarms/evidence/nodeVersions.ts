@@ -99,8 +99,10 @@ export class NodeVersions {
     const { collector, store, clock } = this.#options;
     const api = collector.apiClient(cluster);
     if (api === null) return null;
-    const status = await pveApi.nodeStatus.read(api, { node });
-    const rows = await orNull(pveApi.packages.readAll(api, { node }, timeoutMs));
+    const [status, rows] = await Promise.all([
+      pveApi.nodeStatus.read(api, { node }),
+      orNull(pveApi.packages.readAll(api, { node }, timeoutMs)),
+    ]);
     const readAtMs = clock.now();
     const last = savedSchema.safeParse(await store.nodeVersions(cluster, node)).data;
     const kernel = plainText(status.kversion?.split(' ')[1] ?? last?.kernel ?? '', 100);

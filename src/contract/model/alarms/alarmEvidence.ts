@@ -11,15 +11,17 @@ const logExcerptSchema = lazyObject(() => ({
   untilMs: z.number().describe("The end of that period, on the node's clock."),
   lines: lenientRows(
     z.object({
-      atMs: z.number(),
+      atMs: z.number().describe('When it was logged.'),
       text: z.string().describe('The program and its message. Recognizable secrets are redacted.'),
       count: z.number().catch(1).describe('How many lines differed from it only in their numbers.'),
     }),
   ).describe('A few lines about the subject, and the unusual ones beside them, oldest first.'),
   note: z
     .object({
-      code: openEnum(['nothing', 'flooded', 'noPreviousBoot', 'endsAbruptly', 'endsWithShutdown']),
-      text: z.string(),
+      code: openEnum(['nothing', 'flooded', 'noPreviousBoot', 'endsAbruptly', 'endsWithShutdown']).describe(
+        'The kind of note.',
+      ),
+      text: z.string().describe('The note as a sentence.'),
     })
     .nullable()
     .catch(null)
@@ -31,13 +33,13 @@ const relatedFailureSchema = lazyObject(() => ({
   title: z.string().describe('The task or the storage.'),
   upid: lenientText.describe("The task's ID; `null` for a storage's own error."),
   atMs: z.number().describe('When the task ended, or the storage was queried.'),
-  error: z.string(),
+  error: z.string().describe("Proxmox's own message."),
   lines: lenientRows(z.string()).describe("The decisive part of the task's log."),
 }));
 export type RelatedFailure = z.infer<typeof relatedFailureSchema>;
 
 const recentChangeSchema = lazyObject(() => ({
-  type: openEnum(['setting', 'node', 'kernel', 'package']),
+  type: openEnum(['setting', 'node', 'kernel', 'package']).describe('What has changed.'),
   name: z.string().describe('The key of the setting, or the name of the package.'),
   before: z.string().nullable().optional().describe('`null` if it was unset, and absent if it is unknown.'),
   after: lenientText.describe('`null` if it was removed.'),
@@ -49,21 +51,27 @@ export type RecentChange = z.infer<typeof recentChangeSchema>;
 
 const subjectEvidenceSchema = lazyObject(() => ({
   label: z.string().describe('The guest, node or storage, such as `VM 101 (web-1)`.'),
-  vmid: lenientNumber,
+  vmid: lenientNumber.describe('`null` for a node or a storage.'),
   node: z.string().describe('The node whose journal was read.'),
   atMs: z.number().describe("When the failure happened or was detected, on the node's clock."),
   cause: z
-    .object({ code: openEnum(['outOfMemory', 'watchdog']), text: z.string() })
+    .object({
+      code: openEnum(['outOfMemory', 'watchdog']).describe('The kind of cause.'),
+      text: z.string().describe('The cause as a sentence.'),
+    })
     .nullable()
     .catch(null)
     .describe('Set only if one of the quoted lines proves it.'),
-  logs: lenientRows(logExcerptSchema),
-  failures: lenientRows(relatedFailureSchema),
-  namedSettings: lenientRows(z.object({ key: z.string(), value: z.string() })).describe(
-    "The guest's settings that its failed start names.",
-  ),
+  logs: lenientRows(logExcerptSchema).describe("What the node's journal has."),
+  failures: lenientRows(relatedFailureSchema).describe('What else has failed.'),
+  namedSettings: lenientRows(
+    z.object({
+      key: z.string().describe('The key in Proxmox.'),
+      value: z.string().describe('Its redacted value.'),
+    }),
+  ).describe("The guest's settings that its failed start names."),
   changes: lenientRows(recentChangeSchema).describe('What changed before the failure, newest first.'),
-  omittedChanges: z.number().catch(0),
+  omittedChanges: z.number().catch(0).describe('The number of further changes.'),
   isStartUnchanged: z
     .boolean()
     .catch(false)
@@ -72,16 +80,16 @@ const subjectEvidenceSchema = lazyObject(() => ({
 export type SubjectEvidence = z.infer<typeof subjectEvidenceSchema>;
 
 export const alarmEvidenceSchema = lazyObject(() => ({
-  readAtMs: z.number(),
-  subjects: lenientRows(subjectEvidenceSchema),
+  readAtMs: z.number().describe('When the evidence was read.'),
+  subjects: lenientRows(subjectEvidenceSchema).describe('The examined subjects, the latest failure first.'),
   omittedSubjects: z
     .number()
     .catch(0)
     .describe('The number of further guests or nodes that were not examined.'),
   gaps: lenientRows(
     z.object({
-      code: openEnum(['privilege', 'nodeOffline', 'failed']),
-      text: z.string(),
+      code: openEnum(['privilege', 'nodeOffline', 'failed']).describe('Why it could not be read.'),
+      text: z.string().describe('The gap as a sentence.'),
     }),
   ).describe('What could not be read, and what to do about it.'),
 }));

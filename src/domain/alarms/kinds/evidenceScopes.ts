@@ -83,6 +83,7 @@ const scopes: Readonly<Record<Exclude<AlarmKind, AdvisoryKind>, EvidenceScope | 
   originalReturned: null,
   guestRestarted: ofGuests('crash'),
   guestCannotStart: ofGuests('onset', 5),
+  guestDiskMissing: ofGuests('onset', 10),
   guestPaused: null,
   guestDiskFull: null,
   staleLock: ofGuests('onset', 8),

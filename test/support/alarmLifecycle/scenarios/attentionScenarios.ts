@@ -96,9 +96,15 @@ export const attentionScenarios: Readonly<Record<Exclude<AdvisoryKind, 'storageF
     harmless: wait(minuteMs),
     fault: [
       destroy(100),
-      ({ actualState: { volumes } }) => {
+      wait(minuteMs),
+      async (site) =>
+        assert.doesNotMatch(JSON.stringify(await site.request('GET', '/fleet/attention')), /emptyHost/),
+      // Without the tasks, the host looks like one that was reinstalled before it was monitored.
+      ({ actualState: { volumes, tasks } }) => {
+        tasks.clear();
         for (const disk of volumes.listByStorage('sim-n01', 'local-zfs')) volumes.free(disk);
       },
+      skipTime(5 * minuteMs),
     ],
     evidence: ['storageContent'],
     move: 'A guest that is gone cannot be moved.',
