@@ -48,7 +48,7 @@ const acyclicFolders = [
 
 /** The folders of `collect` by level: mechanisms, subjects, and what is derived from them. None imports a later level. */
 const collectLevels: readonly (readonly string[])[] = [
-  ['checks', 'endpoints', 'guestConfigs', 'model', 'polling', 'rounds'],
+  ['checks', 'endpoints', 'guestConfigs', 'journal', 'model', 'polling', 'rounds'],
   [
     'access',
     'backups',

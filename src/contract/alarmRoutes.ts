@@ -20,12 +20,10 @@ const alarmFilters = {
     .describe('Whether to include advisories, which warn of coming problems. Default: `false`.'),
 };
 
-const occurrenceSchema = fleetAlarmSchema
-  .omit({ acknowledgement: true })
-  .extend({
-    endedMs: lenientNumber.describe('When it ended, in epoch milliseconds.'),
-    evidence: evidenceField(),
-  });
+const occurrenceSchema = fleetAlarmSchema.omit({ acknowledgement: true }).extend({
+  endedMs: lenientNumber.describe('When it ended, in epoch milliseconds.'),
+  evidence: evidenceField(),
+});
 
 /** Routes for reading the alarms that the aggregator evaluates. */
 export const alarmRoutes = {

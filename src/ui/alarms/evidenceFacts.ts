@@ -7,7 +7,6 @@ import { evidenceMessages as messages } from '../../domain/alarms/evidence/evide
 import { evidenceGapTexts, evidenceSections } from '../../domain/alarms/evidence/evidenceText.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { nodeJournalMessages } from '../../domain/text/nodeJournalMessages.ts';
-import { accessButton } from '../access/accessButton.ts';
 
 /** Shows the evidence of a current or past alarm. */
 
@@ -44,7 +43,10 @@ export function evidenceFacts(
   );
   const gaps = evidenceGapTexts(evidence).join(' ');
   const access = evidence.gaps.some(({ code }) => code === 'privilege')
-    ? [' ', toLink(accessButton(clusterId, 'logs'))]
+    ? [
+        ' ',
+        toLink({ label: messages.getAccess(), action: { kind: 'getAccess', id: clusterId, need: 'logs' } }),
+      ]
     : [];
   return gaps === '' ? facts : [...facts, { label: messages.notRead(), line: [gaps, ...access] }];
 }

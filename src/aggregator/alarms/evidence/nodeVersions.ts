@@ -39,6 +39,7 @@ const intervalMs = 6 * 3_600_000;
 const retryMs = 3_600_000;
 const firstDelayMs = 30_000;
 const pauseMs = 5_000;
+const nodesPerPause = 3;
 /** The alarms of one failure share a read. */
 const sharedMs = 20_000;
 const timeoutMs = 20_000;
@@ -57,7 +58,7 @@ export class NodeVersions {
     this.#options = options;
   }
 
-  /** Reads the next node that is due. Call it while the fleet is polled. */
+  /** Reads the next nodes that are due. Call it while the fleet is polled. */
   updateInBackground(): void {
     const { collector, clock } = this.#options;
     const nowMs = clock.monotonicMs();
@@ -67,10 +68,11 @@ export class NodeVersions {
     for (const { key } of collector.readers) {
       const { clusters = [], nodes = [] } = collector.records(key) ?? {};
       if (clusters[0]?.freshness.error !== null || clusters[0].onlyMyGuests) continue;
-      const node = nodes.find(
+      const due = nodes.filter(
         ({ name, online }) => online === true && nowMs >= (this.#reads.get(`${key}/${name}`)?.dueMs ?? 0),
       );
-      if (node !== undefined) return void this.#read(key, node.name);
+      for (const { name } of due.slice(0, nodesPerPause)) void this.#read(key, name);
+      if (due.length > 0) return;
     }
   }
 

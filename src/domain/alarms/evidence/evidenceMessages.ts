@@ -48,6 +48,7 @@ export const evidenceMessages = defineMessages('evidence', {
 
   unsupported: '{server} does not collect evidence. It needs an aggregator of version 0.8.0 or later.',
 
+  getAccess: 'Get Access…',
   copyReport: 'Copy as Report',
   reportCopied: 'The report was copied. It contains names and log lines, so review it before you publish it.',
   reportCluster: 'Cluster: {cluster}',

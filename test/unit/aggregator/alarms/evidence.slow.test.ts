@@ -77,7 +77,7 @@ describe('the evidence of an alarm', function () {
     restart(101);
     await site.run(2 * minuteMs);
     const report = incidentReport(await past('guestStopped'));
-    assert.match(report, /Killed process[^]*Alarm began[^]*Alarm ended/);
+    assert.match(report, /Killed process.*Alarm began.*Alarm ended/s);
     assert.doesNotMatch(JSON.stringify(site.sent), /Killed process|out-of-memory/);
   });
 
@@ -154,13 +154,13 @@ describe('the evidence of an alarm', function () {
     assert.match(await textOf('nodeLost'), /when the node is back/);
     setPower(1, true);
     await site.run(5 * minuteMs);
-    const expected = /Machine Check Exception[^]*The log ends here/;
+    const expected = /Machine Check Exception.*The log ends here/s;
     assert.match(await textOf('nodeReturned'), expected);
     assert.match(evidenceLines((await past('nodeLost')).evidence ?? assert.fail()).join('\n'), expected);
     const end = site.sent.find(
       ({ change, incident }) => change === 'resolved' && incident.alarm.kind === 'nodeLost',
     );
-    assert.match(bodyOf(end ?? assert.fail()), /restarted without a shutdown[^]*Machine Check Exception/);
+    assert.match(bodyOf(end ?? assert.fail()), /restarted without a shutdown.*Machine Check Exception/s);
   });
 
   it('names the watchdog of a fenced node', async () => {

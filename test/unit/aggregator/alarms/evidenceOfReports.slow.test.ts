@@ -15,7 +15,7 @@ const decidingFacts: Readonly<Record<string, readonly [string, ...RegExp[]]>> = 
     /lxc.hook.pre-start: \/usr\/local\/bin\/load-modules/,
   ],
   'dies-after-migration': ['guestStopped', /resume failed/, /load of migration failed: Invalid argument/],
-  'disk-deleted': ['guestCannotStart', /Disk missing/, /^First fix: Find Open Disk/m],
+  'disk-deleted': ['guestDiskMissing', /Disk missing/, /^First fix: Find Open Disk/m],
   'edited-before-start': [
     'guestStopped',
     /machine: q35 → pc, by root@pam/,
