@@ -7,6 +7,7 @@ export const deliveryReasons = [
   'cluster',
   'severity',
   'advisory',
+  'evidence',
   'unreachable',
   'ownFailure',
   'acknowledged',

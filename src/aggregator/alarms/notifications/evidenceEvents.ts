@@ -26,8 +26,7 @@ export class EvidenceEvents {
     const own = events.map((event) => {
       const { key, alarm } = event.incident;
       const isEnd = event.change === 'resolved';
-      const subject = isEnd ? returnOf(alarm, alarms) : alarm;
-      const evidence = subject && this.#linesOf(subject);
+      const evidence = isEnd ? undefined : this.#linesOf(alarm);
       if (!isEnd && evidence === undefined && evidenceScopeOf(alarm.kind) !== null) this.#awaited.add(key);
       else this.#awaited.delete(key);
       return evidence?.length ? { ...event, evidence } : event;
@@ -58,14 +57,4 @@ export class EvidenceEvents {
     const evidence = this.#view.evidenceOf?.(alarm);
     return evidence && evidenceLines({ ...evidence, gaps: [] }).slice(0, maxLines);
   }
-}
-
-/** Returns the alarm that reports the restart with which a node's outage has ended. */
-export function returnOf(lost: FleetAlarm, alarms: readonly FleetAlarm[]): FleetAlarm | undefined {
-  return lost.kind === 'nodeLost'
-    ? alarms.find(
-        ({ kind, cluster, subject }) =>
-          kind === 'nodeReturned' && cluster === lost.cluster && subject === lost.subject,
-      )
-    : undefined;
 }

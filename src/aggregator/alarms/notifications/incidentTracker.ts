@@ -20,7 +20,6 @@ import { AlarmRateLimit, limitedIntervalMs } from './alarmRateLimit.ts';
 import type { AlarmView } from './alarmView.ts';
 import type { ChannelLedger } from './channelLedger.ts';
 import { ColdStarts } from './coldStarts.ts';
-import { returnOf } from './evidenceEvents.ts';
 import { HostFlaps, isFlappingWarning, isRelapse, maxHostFlapMs } from './flapDetection.ts';
 import { announcesEnd, isInterimStep, isSingleEvent, reportsLostData } from './noticeKinds.ts';
 import {
@@ -313,9 +312,12 @@ export class IncidentTracker {
   #compare(
     alarm: FleetAlarm,
     incident: Incident | undefined,
-    { minSeverity, notifyWhenUnreachable = true }: ChannelFilter,
+    { minSeverity, notifyWhenUnreachable = true, evidence = false }: ChannelFilter,
   ): Exclude<PendingChange, 'resolved' | 'unmonitored'> | Hold | null {
-    const meetsMinSeverity = meetsSeverity(alarm, minSeverity);
+    // Without its evidence, a node's return adds nothing to the all-clear of its outage.
+    const isReturn = alarm.kind === 'nodeReturned';
+    if (isReturn && !evidence) return { reason: 'evidence' };
+    const meetsMinSeverity = isReturn ? minSeverity !== 'critical' : meetsSeverity(alarm, minSeverity);
     if (incident === undefined && !meetsMinSeverity) return { reason: 'severity' };
     const suppression = suppressionOf(alarm);
     if (suppression !== null) {
@@ -438,7 +440,7 @@ export class IncidentTracker {
         summary: messages.clusterAlarm({ summary, cluster: cluster ?? '' }),
         isAnnounced: true,
       });
-    const returned = returnOf(incident.alarm, alarms);
+    const returned = findReturn(incident.alarm, alarms);
     const restartedNodes = returned
       ? [returned.subject]
       : this.#coldStarts.takeRestarts(incident.alarm, alarms);
@@ -487,4 +489,14 @@ function toBaseline(alarm: FleetAlarm): Incident['baseline'] {
 /** Whether a risk has become a total outage. A single fenced node needs no message, because the first one predicts it. */
 function areAllDown({ guests }: FleetAlarm): boolean {
   return guests.every(({ isDown }) => isDown);
+}
+
+/** Returns the alarm that reports the restart with which a node's outage has ended. */
+function findReturn(lost: FleetAlarm, alarms: readonly FleetAlarm[]): FleetAlarm | undefined {
+  return lost.kind === 'nodeLost'
+    ? alarms.find(
+        ({ kind, cluster, subject }) =>
+          kind === 'nodeReturned' && cluster === lost.cluster && subject === lost.subject,
+      )
+    : undefined;
 }

@@ -34,13 +34,13 @@ export function isInterimStep({ kind, id }: FleetAlarm): boolean {
 
 /**
  * Returns whether a channel gets a "Resolved" for an alarm. A person would take it for the success of an approval
- * request, whose decision is its own notice, or for the return of lost data.
+ * request, whose decision is its own notice, for the return of lost data, or for a fix of the cause of a crash.
  */
 export function announcesEnd(
   alarm: FleetAlarm,
   channel: Pick<ChannelFilter, 'type' | 'groupMessages'>,
 ): boolean {
-  const isMisleading = alarm.kind === 'approvalWaiting' || alarm.kind === 'failoverDataLost';
+  const isMisleading = ['approvalWaiting', 'failoverDataLost', 'nodeReturned'].includes(alarm.kind);
   return !isSingleEvent(alarm) && (!isMisleading || tracksIncidents(channel));
 }
 

@@ -199,6 +199,7 @@ export const nodeScenarios: ScenariosOf<typeof nodeKinds> = {
   nodeReturned: {
     harmless: [reboot(2), wait(5 * minuteMs)],
     fault: [powerOff(2), wait(minuteMs), powerOn(2)],
+    silent: 'Only channels that have opted in to evidence get it.',
     evidence: ['resources'],
     move: 'Renaming a host needs a restart, after which it is another node.',
     worse: { 'another node fails': powerOff(1) },

@@ -160,7 +160,28 @@ describe('the evidence of an alarm', function () {
     const end = site.sent.find(
       ({ change, incident }) => change === 'resolved' && incident.alarm.kind === 'nodeLost',
     );
-    assert.match(bodyOf(end ?? assert.fail()), /restarted without a shutdown.*Machine Check Exception/s);
+    assert.match(bodyOf(end ?? assert.fail()), /restarted without a shutdown/);
+    const returns = site.sent.filter(({ incident }) => incident.alarm.kind === 'nodeReturned').map(bodyOf);
+    assert.equal(returns.filter((body) => expected.test(body)).length, 1, returns.join('\n\n'));
+  });
+
+  it("adds no message about a node's return to a channel that has not opted in", async () => {
+    await start({}, () => {
+      site.config.notifications = { channels: [{ ...recordedChannel, minSeverity: 'info' }] };
+    });
+    setPower(1, false);
+    await site.run(2 * minuteMs);
+    setPower(1, true);
+    await site.run(5 * minuteMs);
+    await current('nodeReturned');
+    assert.doesNotMatch(JSON.stringify(site.sent), /nodeReturned|The log ends here/);
+  });
+
+  it('spreads its background reads, so that they add little to the first minutes', async () => {
+    await start({ nodes: 16 });
+    const count = (pattern: RegExp) => site.requests.filter((request) => pattern.test(request)).length;
+    const added = count(/\/nodes\/[^/]+\/config\b/) + 2 * count(/apt\/versions/);
+    assert.ok(added > 0 && added < 0.05 * site.requests.length, `${added} of ${site.requests.length}`);
   });
 
   it('names the watchdog of a fenced node', async () => {
