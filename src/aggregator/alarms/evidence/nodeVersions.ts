@@ -38,7 +38,8 @@ type Saved = z.infer<typeof savedSchema>;
 const intervalMs = 6 * 3_600_000;
 const retryMs = 3_600_000;
 const firstDelayMs = 30_000;
-const pauseMs = 5_000;
+/** Spreads the nodes of all clusters over time. */
+const pauseMs = 30_000;
 const nodesPerPause = 3;
 /** The alarms of one failure share a read. */
 const sharedMs = 20_000;
