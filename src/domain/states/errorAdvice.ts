@@ -3,7 +3,7 @@ import { errorAdviceMessages as messages } from './errorAdviceMessages.ts';
 /** Matches the error of a backup that would exceed the storage's limit. */
 export const backupLimitPattern = /There is a max backup limit/;
 
-/** The first match applies. Every repetition has a limit, which keeps the search linear. */
+/** The first match applies. Every repetition has a limit or an anchor, which keeps the search linear. */
 const knownErrors: readonly (readonly [RegExp, keyof typeof messages])[] = [
   // Packages and certificates
   [/enterprise\.proxmox\.com\S{0,200} {1,9}401\b/, 'subscription'],
@@ -38,7 +38,7 @@ const knownErrors: readonly (readonly [RegExp, keyof typeof messages])[] = [
   // Storage
   [/create ioctl on .{1,300} failed: Device or resource busy/, 'staleMapping'],
   [
-    /Snapshot with id '[^']{1,40}' and name '[^']{1,40}' does not exist|could not find any snapshots to destroy/,
+    /Snapshot with id '[^']{1,40}' and name '[^']{1,40}' does not exist|could not find any snapshots to destroy|lvremove snapshot '[^']{1,300}' error: {1,9}Failed to find logical volume/,
     'snapshotGone',
   ],
   [/is prohibited while logical volume \S{1,200}_t(?:meta|data) is active/, 'thinPoolBlocked'],
@@ -53,9 +53,15 @@ const knownErrors: readonly (readonly [RegExp, keyof typeof messages])[] = [
   [/storage '[^']{1,100}' is not online|does not exist or is unreachable|Stale file handle/, 'shareOffline'],
   [/(?<!hugepage )\bmount error[:(]/, 'mountFailed'],
   [/storage '[^']{1,100}' is (?:disabled|not available on node)/, 'storageDisabled'],
-  [/does not (?:support|allow) content[- ]type '|content type '\w{1,20}' is not available/, 'contentType'],
+  [
+    /(?:does not (?:support|allow)|is not configured for) content[- ]type '|content type '\w{1,20}' is not available|does not support (?:vm images|container directories)/,
+    'contentType',
+  ],
   [/volume '[^':]{1,100}:iso\/[^']{1,255}' does not exist/, 'isoMissing'],
-  [/volume '[^':]{1,100}:[^']{1,255}' does not exist/, 'volumeMissing'],
+  [
+    /volume '[^':]{1,100}:[^']{1,255}' does not exist|no zvol device link for '|cannot open '[^'@]{1,200}\/(?:vm|subvol|base|basevol)-\d[^'@]{1,60}': dataset does not exist/,
+    'volumeMissing',
+  ],
   [/snapshot feature is not available/, 'noSnapshots'],
   [/is not most recent snapshot/, 'newerSnapshots'],
   // Migration and replication
@@ -88,7 +94,8 @@ const knownErrors: readonly (readonly [RegExp, keyof typeof messages])[] = [
   [/new[ug]idmap: [ug]id range/, 'idMap'],
   [/[Uu]nsupported (?:and unexpected )?(?:[Dd]ebian|Ubuntu|Devuan|centos) version/, 'distribution'],
   [/VM quit\/powerdown failed|container did not stop/, 'shutdownTimeout'],
-  [/start failed: command '.{1,300}' failed: got timeout/, 'startTimeout'],
+  // QEMU's command line has thousands of characters. The lookahead is atomic, so only the first start is tried.
+  [/^(?=([\s\S]*?start failed: command '))\1.*' failed: got timeout/, 'startTimeout'],
   [/can't lock file '[^']{0,100}(?:lock-\d{1,9}\.conf|pve-config-\d{1,9}\.lock)'/, 'configLocked'],
   [/(?:VM|CT) is locked \((?:backup|snapshot|snapshot-delete)\)/, 'guestLocked'],
   // Any task

@@ -85,7 +85,24 @@ const errors: Record<Cause, string> = {
   containerStart: "startup for container '100' failed",
 };
 
+const otherWordings: readonly (readonly [Cause, string])[] = [
+  ['volumeMissing', "timeout: no zvol device link for 'vm-101-disk-0' found after 300 sec."],
+  ['volumeMissing', "zfs error: cannot open 'tank/subvol-200-disk-0': dataset does not exist"],
+  [
+    'snapshotGone',
+    `lvremove snapshot 'pve/snap_vm-100-disk-0_a' error:   Failed to find logical volume "pve/snap_vm-100-disk-0_a"`,
+  ],
+  ['contentType', "storage 'local' does not support vm images"],
+  ['contentType', "storage 'local' does not support container directories"],
+  ['contentType', "storage 'local' is not configured for content-type 'import'"],
+  [
+    'startTimeout',
+    `start failed: command '/usr/bin/kvm -id 100${" -device 'a,id=b'".repeat(400)}' failed: got timeout`,
+  ],
+];
+
 const lookAlikes = [
+  "cannot open 'tank/vm-100-disk-0@a': dataset does not exist",
   'OK',
   'WARNINGS: 1',
   'migration aborted',
@@ -114,6 +131,10 @@ describe('the advice for an error', () => {
       assert.equal(adviceForError(errors[cause]), messages[cause]());
       assert.equal(adviceForError(`${errors.containerStart}: ${errors[cause]}`), messages[cause]());
     });
+
+  for (const [cause, text] of otherWordings)
+    it(`recognizes "${text.slice(0, 60)}" as ${cause}`, () =>
+      assert.equal(adviceForError(text), messages[cause]()));
 
   for (const text of lookAlikes)
     it(`is absent for "${text}"`, () => assert.equal(adviceForError(text), null));
