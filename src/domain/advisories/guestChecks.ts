@@ -37,6 +37,9 @@ export function checkGuestDetails(
     ({ excludedDisks }, guest) =>
       Boolean(excludedDisks?.length) && !guest.template && hasUsableBackup(guest) === true,
   );
+  const hostPathVmids = withExcludedDisks.flatMap(({ vmid }) =>
+    byVmid.get(vmid)?.excludedDisks?.every(isHostDirectory) ? vmid : [],
+  );
   const withOldSnapshots = where(
     ({ snapshots }) =>
       snapshots?.some(({ takenAtMs }) => hasOldSnapshot({ oldestSnapshotMs: takenAtMs }, nowMs)) === true,
@@ -54,7 +57,10 @@ export function checkGuestDetails(
   };
   return {
     items: [
-      ...guestAdvisory(withExcludedDisks, { kind: 'excludedDisks' }),
+      ...guestAdvisory(withExcludedDisks, {
+        kind: 'excludedDisks',
+        ...(hostPathVmids.length > 0 && { hostPathVmids }),
+      }),
       ...[...expired].flatMap(([name, owners]) =>
         guestAdvisory(owners, {
           kind: 'expiredSnapshots',
@@ -75,4 +81,9 @@ export function checkGuestDetails(
       return unread[kind]?.some(({ vmid }) => before.has(vmid)) === true;
     },
   };
+}
+
+/** Whether a disk is a bind mount, a raw LXC mount or a virtiofs share. Unlike those, a VM's physical disk can be backed up. */
+function isHostDirectory({ key, volume }: { readonly key: string; readonly volume: string }): boolean {
+  return key.startsWith('virtiofs') || (volume.startsWith('/') && (key === volume || /^mp\d+$/.test(key)));
 }

@@ -27,6 +27,8 @@ const advisoryDetailsSchema = lazyObject(() => ({
   query: lenientText,
   /** The command for `root` that fixes it, on its guest's node. */
   command: z.string().regex(safeLinePattern).optional().catch(undefined),
+  /** The guests whose backups omit only directories of their node, which no setting can include. */
+  hostPathVmids: z.array(z.number()).optional().catch(undefined),
   /** Orders the advisories of one kind, lowest first. */
   rank: z.number().catch(0),
 }));

@@ -11,6 +11,7 @@ import {
   withFollowUp,
 } from '../../text/operationButtons.ts';
 import type { AlarmSource } from '../alarmSource.ts';
+import { vmidOf } from '../guestNames.ts';
 import { backupJobButtons, withStorageAdvice } from '../rules/backupJobButtons.ts';
 import { failedNodes } from '../rules/failedNodes.ts';
 import { proposeJobStorage, writesToSystemDisk } from '../rules/jobStorage.ts';
@@ -142,15 +143,19 @@ const fixes: Readonly<Record<AdvisoryKind, (context: ItemContext) => AdvisoryFix
     buttons: [...secondJobButtons(context), ...showBackups(context).buttons],
   }),
   unsavedDisks: ({ ids }) => only(presetButton('backup', ids, { at_limit: 'exceed' })),
-  excludedDisks: ({ ids }) => ({
-    buttons: [
-      {
-        label: messages.editHardware(),
-        action: { kind: 'editGuest', setting: 'disk', ids: ids.slice(0, 1) },
-      },
-    ],
-    instruction: ids.length > 1 ? messages.oneAtATime() : '',
-  }),
+  excludedDisks(context) {
+    const ids = context.ids.filter((id) => !context.item.hostPathVmids?.includes(vmidOf(id)));
+    if (ids.length === 0) return { ...showBackups(context), instruction: messages.backUpOnNode() };
+    return {
+      buttons: [
+        {
+          label: messages.editHardware(),
+          action: { kind: 'editGuest', setting: 'disk', ids: ids.slice(0, 1) },
+        },
+      ],
+      instruction: ids.length > 1 ? messages.oneAtATime() : '',
+    };
+  },
   testCopies: ({ clusterId, ids: [id = clusterId] }) =>
     only({ label: messages.showRequest(), action: { kind: 'request', id } }),
   expiredSnapshots: (context) => ({

@@ -66,6 +66,8 @@ export const advisoryFixMessages = defineMessages('advisoryFix', {
   editJobs: 'Open Backup Jobs',
   addToJob: 'Also add the guests to a backup job, so that they keep getting backups.',
   addBackupStorage: 'Add a backup storage on other hardware in Proxmox, and then a job that writes to it.',
+  backUpOnNode:
+    'Proxmox never backs up a bind mount or a virtiofs share. Back up its directory on the node, as with proxmox-backup-client, or copy its data to a volume.',
   chooseJob: 'Add the guests to a backup job.',
   findCause: 'Open the backups, which state the cause for each guest.',
   renameDisks: 'Rename Disks…',
