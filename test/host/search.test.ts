@@ -3,7 +3,10 @@ import * as vscode from 'vscode';
 import { guestLabel } from '../../src/contract/guestName.ts';
 import { guestStateMessages } from '../../src/domain/states/guestStateMessages.ts';
 import { storageLabel } from '../../src/domain/text/labels.ts';
+import { nodeJournalMessages } from '../../src/domain/text/nodeJournalMessages.ts';
+import { textSchemes } from '../../src/extension/documentSchemes.ts';
 import type { TestApi } from '../../src/extension/extension.ts';
+import { writeJournal } from '../../src/simulator/world/journal.ts';
 import { capacityMessages } from '../../src/ui/capacity/capacityMessages.ts';
 import { taskLogTextMessages } from '../../src/ui/changes/guestTaskMessages.ts';
 import { formatGuestLabel } from '../../src/ui/changes/planText.ts';
@@ -135,6 +138,29 @@ describe('pages and searching in a real extension host', () => {
         '\na line of this task\n',
       ),
     );
+    await closePages();
+  });
+
+  it("a page action opens a node's system log at a moment, as a read-only document", async () => {
+    const node = simulated.simulator.world.cluster('lab').world.nodes.get('pve1') ?? assert.fail();
+    const atMs = Date.now() - 5_000;
+    writeJournal(node, [
+      { atMs: atMs - 2_000, text: 'kernel: a line before' },
+      { atMs: atMs + 2_000, text: 'kernel: a line after' },
+    ]);
+    await runPageAction((await parts.host.load()).context, {
+      kind: 'nodeLog',
+      id: 'node:pages.lab/pve1',
+      atMs,
+    });
+    const { document } = vscode.window.activeTextEditor ?? assert.fail('no editor');
+    assert.deepEqual([document.uri.scheme, document.languageId], [textSchemes.nodeLog, 'log']);
+    assert.notEqual(vscode.workspace.fs.isWritableFileSystem(document.uri.scheme), true);
+    assert.match(
+      document.getText(),
+      startsWith('# ', nodeJournalMessages.header({ node: 'pve1', cluster: 'lab' })),
+    );
+    assert.match(document.getText(), /a line before\n.*^# .*a line after\n/ms);
     await closePages();
   });
 

@@ -37,6 +37,7 @@ describe('the evidence of an alarm in the clients', function () {
       ...subject,
       cause: null,
       isStartUnchanged: true,
+      hasJustFailed: true,
       ...fields,
     }));
     const start = actions.flatMap(({ label, action }) =>

@@ -58,6 +58,8 @@ interface Failure extends Period {
   readonly task?: ClusterTask | undefined;
 }
 
+/** How long another start is expected to fail like the last one, unless a setting has changed. */
+export const justFailedMs = 10 * minuteMs;
 /** No request of an alarm starts after this time. */
 const deadlineMs = 45_000;
 const requestTimeoutMs = 6_000;
@@ -109,6 +111,7 @@ export class EvidenceReader {
       changes: [],
       omittedChanges: 0,
       isStartUnchanged: false,
+      hasJustFailed: false,
     };
     if (!target.isNodeUp) {
       this.#addGap('nodeOffline', messages.nodeOffline({ node: nameText(node) }));
@@ -163,6 +166,7 @@ export class EvidenceReader {
       changes: changes.slice(0, maxChanges),
       omittedChanges: Math.max(0, changes.length - maxChanges),
       isStartUnchanged: isFailedStart && !own.hasChangedSince,
+      hasJustFailed: isFailedStart && this.#sources.clock.now() + offsetMs - untilMs < justFailedMs,
     };
   }
 

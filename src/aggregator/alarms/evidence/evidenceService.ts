@@ -17,7 +17,7 @@ import type { FleetCollector } from '../../collect/collector.ts';
 import type { AlarmOccurrence } from '../../store/records/alarmStore.ts';
 import type { AlarmEngine } from '../engine/alarmEngine.ts';
 import type { AlarmRecorder } from '../engine/alarmRecorder.ts';
-import { EvidenceReader, type EvidenceSources } from './evidenceReader.ts';
+import { EvidenceReader, type EvidenceSources, justFailedMs } from './evidenceReader.ts';
 import { NodeVersions } from './nodeVersions.ts';
 
 export interface EvidenceServiceOptions extends Omit<EvidenceSources, 'versions'> {
@@ -185,7 +185,8 @@ export class EvidenceService implements Disposable {
       .update(JSON.stringify([targets, all.length]))
       .digest('base64url');
     if (entry.evidence === null) await this.#adoptStored(entry, basis);
-    if (entry.basis === basis && !(await this.#isOutdated(entry, api, targets, isRequested))) return;
+    if (entry.basis === basis && !(await this.#isOutdated(entry, api, targets, isRequested)))
+      return this.#ageFailedStarts(entry);
 
     const reader = new EvidenceReader(api, { ...this.#options, versions: this.#versions });
     const subjects: SubjectEvidence[] = [];
@@ -200,6 +201,15 @@ export class EvidenceService implements Disposable {
     await this.#save(entry, evidence).catch((error: unknown) =>
       this.#options.logger.warn('could not store the evidence of an alarm', { error }),
     );
+  }
+
+  /** Lets a start lead again after a while, because a repair on the node leaves no trace in the guest's settings. */
+  #ageFailedStarts(entry: Entry): void {
+    const { evidence } = entry;
+    if (!evidence?.subjects.some(({ hasJustFailed }) => hasJustFailed)) return;
+    if (this.#options.clock.now() - evidence.readAtMs < justFailedMs) return;
+    const subjects = evidence.subjects.map((subject) => ({ ...subject, hasJustFailed: false }));
+    this.#publish(entry, entry.basis, { ...evidence, subjects });
   }
 
   /** Whether a failed read is due again, or a guest whose start has failed was changed or started since. */

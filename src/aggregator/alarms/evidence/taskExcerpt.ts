@@ -45,10 +45,14 @@ export function decisiveLines({ lines, isTruncated }: TaskLog, vmid: number | nu
   const lastGuestEnd = lines.findLastIndex((line) =>
     /^INFO: (?:Finished Backup of VM|Failed at) /.test(line),
   );
-  const part = start === undefined ? lines.slice(lastGuestEnd + 1) : lines.slice(start, end);
+  const early = lines.filter((line) => line.startsWith(`ERROR: Backup of VM ${vmid} failed`));
+  const withoutPart = early.length > 0 ? early : lines.slice(lastGuestEnd + 1);
+  const part = start === undefined ? withoutPart : lines.slice(start, end);
   const own = withoutPrivateKeys(part.map((text) => ({ text })))
     .map(({ text }) => text.replace(/^\d{4}-\d\d-\d\d \d\d:\d\d:\d\d /, ''))
-    .filter((text) => text.trim() !== '' && !/^TASK (?:ERROR|WARNINGS)|^no content$/.test(text));
+    .filter((text) => text.trim() !== '' && !/^TASK (?:ERROR|WARNINGS)|^no content$/.test(text))
+    // A guest can fail before its part begins, as when it is missing.
+    .filter((text) => Number(/^ERROR: Backup of VM (\d+) failed/.exec(text)?.[1] ?? vmid) === Number(vmid));
   const error = own.findIndex((text) => text.startsWith('ERROR: '));
   if (error < 0 && isTruncated && end === undefined) return [evidenceMessages.taskLogTruncated()];
   const from = Math.max(0, error < 0 ? own.length - maxLines : error - linesBeforeError);

@@ -76,6 +76,12 @@ const subjectEvidenceSchema = lazyObject(() => ({
     .boolean()
     .catch(false)
     .describe("Whether the guest's last start has failed, and none of its settings has changed since."),
+  hasJustFailed: z
+    .boolean()
+    .catch(false)
+    .describe(
+      'Whether that start was about ten minutes ago or less. Its cause may since have been fixed on the node.',
+    ),
 }));
 export type SubjectEvidence = z.infer<typeof subjectEvidenceSchema>;
 

@@ -64,7 +64,7 @@ function startsGuests({ action }: ActionButton): boolean {
 
 /** Returns what should precede another start of a guest, or `null` if nothing speaks against one. */
 function fixOf(entry: ClusterEntry, subject: SubjectEvidence): Fix | null {
-  const { vmid, node, cause, failures, namedSettings, changes, isStartUnchanged } = subject;
+  const { vmid, node, cause, failures, namedSettings, changes, isStartUnchanged, hasJustFailed } = subject;
   const { record, connection } = entry;
   const idOf = (type: string, name: string | number): string =>
     toFleetId(connection.id, `${type}:${record.key}/${name}`);
@@ -82,9 +82,15 @@ function fixOf(entry: ClusterEntry, subject: SubjectEvidence): Fix | null {
     };
   if (!isStartUnchanged) return null;
   const id = idOf('guest', vmid);
+  // Later, the image or the bridge may be back.
+  const isStillMissing = (key: string): boolean =>
+    hasJustFailed ||
+    (record.checks?.startObstacles ?? []).some(({ guests }) =>
+      guests.some((guest) => guest.vmid === vmid && guest.key === key),
+    );
   const edits = namedSettings.flatMap(({ key, value }): ActionButton[] => {
     const setting = /^net\d+$/.test(key) ? 'network' : isImage(value) ? 'iso' : null;
-    if (setting === null) return [];
+    if (setting === null || !isStillMissing(key)) return [];
     const label = setting === 'iso' ? startObstacleMessages.eject() : startObstacleMessages.chooseBridge();
     return [{ label, action: { kind: 'editGuest', setting, ids: [id], disk: key } }];
   });
@@ -93,6 +99,7 @@ function fixOf(entry: ClusterEntry, subject: SubjectEvidence): Fix | null {
   const [undo] = changes
     .filter(({ name }) => namedSettings.length === 0 || namedSettings.some(({ key }) => key === name))
     .flatMap((change) => (kind === 'qemu' || kind === 'lxc' ? undoOf(id, kind, change) : []));
+  if (!hasJustFailed && edits.length === 0 && undo === undefined) return null;
   const logs = failures.flatMap(({ upid }): ActionButton[] =>
     upid === null
       ? []

@@ -1,0 +1,117 @@
+import assert from 'node:assert/strict';
+import {
+  type LineSubject,
+  quoteLines,
+  rankLastLines,
+  rankLines,
+  type TimedLine,
+} from '../../../../src/aggregator/alarms/evidence/selectLines.ts';
+import { decisiveLines } from '../../../../src/aggregator/alarms/evidence/taskExcerpt.ts';
+
+type Entry = readonly [seconds: number, text: string, isWarning?: boolean];
+
+const vm101: LineSubject = { vmid: 101, names: [], programs: [] };
+
+function toLine([seconds, text, isWarning = false]: Entry): TimedLine {
+  const [, program = '', pid, message = ''] = /^([^[:]+)(?:\[(\d+)\])?: (.*)$/.exec(text) ?? [];
+  return { atMs: seconds * 1000, text, program, pid: pid ? Number(pid) : null, message, isWarning };
+}
+
+/** The period is from second 100 to second 400. */
+const select = (subject: LineSubject, ...entries: Entry[]): string[] =>
+  quoteLines(rankLines(entries.map(toLine), subject, { fromMs: 100_000, untilMs: 400_000 })).map(
+    ({ text }) => text,
+  );
+
+describe('the lines that evidence quotes', () => {
+  it('are those about the subject, and the new ones beside them', () => {
+    const lines = ['QEMU[7]: an error that has no pattern', 'systemd[1]: 101.scope: Deactivated.'] as const;
+    assert.deepEqual(
+      select(vm101, [150, 'sshd[3]: session opened'], [390, lines[0]], [391, lines[1]]),
+      lines,
+    );
+  });
+
+  it('are never from before or after the period', () => {
+    const text = 'pvedaemon[2]: VM 101 qmp command failed';
+    assert.deepEqual(select(vm101, [99, text], [401, text]), []);
+  });
+
+  it('omit another guest, its process and its neighbors, even in the same second', () => {
+    assert.deepEqual(
+      select(
+        vm101,
+        [390, 'kernel: kvm invoked oom-killer', true],
+        [390, 'kernel: oom-kill:task_memcg=/qemu.slice/1010.scope,task=kvm,pid=77,uid=0'],
+        [390, 'kernel: Out of memory: Killed process 77 (kvm)', true],
+        [390, 'systemd[1]: 101.scope: Deactivated.'],
+      ),
+      ['systemd[1]: 101.scope: Deactivated.'],
+    );
+  });
+
+  it('omit a QEMU process that cannot be assigned to the guest', () => {
+    assert.deepEqual(select(vm101, [390, 'QEMU[7]: kvm: assertion failed', true]), []);
+  });
+
+  it('include a recent warning only if the node did not log it before the period', () => {
+    const usual = (seconds: number): Entry => [seconds, `smartd[5]: temperature is ${seconds}`, true];
+    const reset = 'kernel: ata1: hard resetting link';
+    assert.deepEqual(
+      select(vm101, usual(50), [150, 'kernel: an early warning', true], usual(380), [385, reset, true]),
+      [reset],
+    );
+  });
+
+  it('take a name as the subject only where it is not an ordinary word', () => {
+    const own = "pvestatd[4]: storage 'local' is slow";
+    assert.deepEqual(
+      select(
+        { vmid: null, names: ['local'], programs: [] },
+        [200, 'postfix[9]: a local delivery'],
+        [300, own],
+      ),
+      [own],
+    );
+  });
+
+  it('are at most eight, and keep the failure among them', () => {
+    const routine = [...'ghijklmnopqr'].map((word): Entry => [300, `pvedaemon[2]: VM 101 ${word}`]);
+    const lines = select(vm101, [200, 'pvedaemon[2]: VM 101 failed'], ...routine);
+    assert.deepEqual([lines.length, lines[0]], [8, 'pvedaemon[2]: VM 101 failed']);
+  });
+
+  it('count similar lines at the end of a boot, and keep the last of them', () => {
+    const entries: Entry[] = [
+      [10, 'kernel: an old line'],
+      [300, 'kernel: eno1: hang 1'],
+      [301, 'pvedaemon[2]: VM 101 failed'],
+      [302, 'kernel: eno1: hang 2'],
+      [303, 'CRON[8]: session closed'],
+    ];
+    assert.deepEqual(
+      quoteLines(rankLastLines(entries.map(toLine))).map(({ text, count }) => [text, count]),
+      [
+        ['kernel: eno1: hang 2', 2],
+        ['CRON[8]: session closed', 1],
+      ],
+    );
+  });
+});
+
+describe("the decisive part of a backup job's log", () => {
+  const lines = [
+    "ERROR: Backup of VM 100 failed - unable to find VM '100'",
+    'INFO: Starting Backup of VM 101 (qemu)',
+    'ERROR: Backup of VM 101 failed - broken pipe',
+    'INFO: Failed at 2026-03-01 02:00:05',
+    "ERROR: Backup of VM 102 failed - unable to find VM '102'",
+  ];
+  const partOf = (vmid: number | null) => decisiveLines({ lines, isTruncated: false }, vmid);
+
+  it('omits the guests that failed before their own part began', () => {
+    assert.deepEqual([partOf(101), partOf(null)], [lines.slice(1, 4), []]);
+  });
+
+  it('is only the error of such a guest', () => assert.deepEqual(partOf(100), lines.slice(0, 1)));
+});
