@@ -5,7 +5,7 @@ import { parseManualPage } from '../contract/manualPage.ts';
 import { rowIdOf } from '../ui/flows/commandArguments.ts';
 import { createFlowContext, type Flow, type FlowContext } from '../ui/flows/flowContext.ts';
 import { runPageAction } from '../ui/flows/pageAction.ts';
-import { readText, textName } from '../ui/flows/readText.ts';
+import { openingLine, readText, textName } from '../ui/flows/readText.ts';
 import { searchEverything } from '../ui/flows/view/openPages.ts';
 import { openForm } from '../ui/forms/openForm.ts';
 import type { Host } from '../ui/host/host.ts';
@@ -13,7 +13,7 @@ import { hostMessages } from '../ui/host/hostMessages.ts';
 import { UserFacingError } from '../ui/host/userFacingError.ts';
 import type { Connection } from './connection/connect.ts';
 import { prompts, showSearch } from './dialogs/prompts.ts';
-import { editText, openFile, saveFile, showDifference, showText } from './dialogs/textDialogs.ts';
+import { editText, openFile, saveFile, scrolledTo, showDifference, showText } from './dialogs/textDialogs.ts';
 import { toasts } from './dialogs/toasts.ts';
 import { draftStorage } from './draftStorage.ts';
 import { loadDeferredCode } from './loadDeferredCode.ts';
@@ -68,7 +68,11 @@ export function createBrowserHost(
           void toasts.notify('error', webMessages.loadFailed());
         });
     },
-    showText: async (source) => showText(textName(source), readText(context, source)),
+    showText: async (source) =>
+      showText(
+        textName(source),
+        readText(context, source).then((text) => scrolledTo(text, openingLine(source, text))),
+      ),
     compareText: async (left, right, title) =>
       showDifference(title, ...(await Promise.all([readText(context, left), readText(context, right)]))),
     async editText(_key, load) {

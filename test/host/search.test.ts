@@ -153,7 +153,8 @@ describe('pages and searching in a real extension host', () => {
       id: 'node:pages.lab/pve1',
       atMs,
     });
-    const { document } = vscode.window.activeTextEditor ?? assert.fail('no editor');
+    const { document, selection } = vscode.window.activeTextEditor ?? assert.fail('no editor');
+    assert.match(document.lineAt(selection.active.line - 1).text, /a line before$/);
     assert.deepEqual([document.uri.scheme, document.languageId], [textSchemes.nodeLog, 'log']);
     assert.notEqual(vscode.workspace.fs.isWritableFileSystem(document.uri.scheme), true);
     assert.match(

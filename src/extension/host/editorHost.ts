@@ -8,7 +8,7 @@ import type { FlowContext } from '../../ui/flows/flowContext.ts';
 import { createFlowContext } from '../../ui/flows/flowContext.ts';
 import { createPage } from '../../ui/flows/pageKinds.ts';
 import { isDraftKey } from '../../ui/flows/planRegistry.ts';
-import { readText } from '../../ui/flows/readText.ts';
+import { openingLine, readText } from '../../ui/flows/readText.ts';
 import { notifyOfRollingEvent } from '../../ui/flows/rolling/rollingNotifications.ts';
 import { openForm } from '../../ui/forms/openForm.ts';
 import type { Host } from '../../ui/host/host.ts';
@@ -122,7 +122,11 @@ function createHost(
       else openTerminal(opener, session, options);
     },
     async showText(source) {
-      await vscode.window.showTextDocument(texts.prepare(source), { preview: true });
+      const editor = await vscode.window.showTextDocument(texts.prepare(source), { preview: true });
+      const line = openingLine(source, editor.document.getText());
+      if (line === null) return;
+      editor.selection = new vscode.Selection(line, 0, line, 0);
+      editor.revealRange(editor.selection, vscode.TextEditorRevealType.InCenter);
     },
     async compareText(left, right, title) {
       await vscode.commands.executeCommand('vscode.diff', texts.prepare(left), texts.prepare(right), title, {

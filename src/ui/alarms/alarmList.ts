@@ -24,7 +24,7 @@ import { buttons, text } from '../pages/blocks.ts';
 import type { PageServices } from '../pages/pageController.ts';
 import { alarmFacts, recordLink, severitySpan } from './alarmCells.ts';
 import { alarmViewMessages as messages } from './alarmViewMessages.ts';
-import { evidenceFacts, reportButton } from './evidenceFacts.ts';
+import { evidenceFacts, reportButton, withoutGuesses } from './evidenceFacts.ts';
 import { ExpandedRows } from './expandedRows.ts';
 import type { ProblemRow } from './problemTable.ts';
 import { problemTable } from './problemTable.ts';
@@ -162,7 +162,10 @@ function acknowledgmentSpan(acknowledged: Acknowledgement): Span {
 export function alarmDetails(model: FleetModel, alarm: Alarm): Block[] {
   const { acknowledged } = alarm;
   const start = startOf(alarm);
-  const facts = [...alarmFacts(model, alarm), ...evidenceFacts(model, alarm.clusterId, alarm.evidence)];
+  const facts = [
+    ...alarmFacts(model, alarm.kind === 'guestStopped' ? withoutGuesses(alarm, alarm.evidence) : alarm),
+    ...evidenceFacts(model, alarm.clusterId, alarm.evidence),
+  ];
   for (const { action } of alarm.actions)
     if (action.kind === 'nodeCommand')
       facts.push({

@@ -12,6 +12,19 @@ import { nodeJournalMessages } from '../../domain/text/nodeJournalMessages.ts';
 
 const toLink = ({ label, action }: ActionButton): Span => ({ link: label, action });
 
+/** Returns the alarm without its guesses about why a guest has stopped, if its evidence proves the cause. */
+export function withoutGuesses<T extends { readonly explanation: string }>(
+  alarm: T,
+  evidence: AlarmEvidence | undefined,
+): T {
+  const { subjects = [], omittedSubjects } = evidence ?? {};
+  const isProven =
+    subjects.length > 0 &&
+    omittedSubjects === 0 &&
+    subjects.every(({ cause }) => cause?.code === 'outOfMemory');
+  return isProven ? { ...alarm, explanation: '' } : alarm;
+}
+
 /** Returns one fact for each part of the evidence, with links to the full logs. */
 export function evidenceFacts(
   model: FleetModel,

@@ -24,6 +24,14 @@ const maxJournalEntries = 500;
 /** The lines of a system log on each side of its moment. */
 const nodeLogLines = 1_000;
 
+/** Returns the index of the line at which a text opens, or `null` for its top. A system log opens at its moment or its end. */
+export function openingLine({ kind }: TextSource, text: string): number | null {
+  if (kind !== 'nodeLog') return null;
+  const lines = text.trimEnd().split('\n');
+  const remark = lines.findIndex((line, index) => index > 0 && line.startsWith('# '));
+  return remark < 0 ? lines.length - 1 : remark;
+}
+
 /** Returns the file name of a text. */
 export function textName(source: TextSource): string {
   switch (source.kind) {

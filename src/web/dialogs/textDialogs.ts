@@ -20,6 +20,23 @@ export function showText(title: string, content: unknown): void {
   );
 }
 
+/** Returns content for {@link showText} that emphasizes a line, and scrolls it into view. */
+export function scrolledTo(text: string, line: number | null): unknown {
+  if (line === null) return text;
+  const lines = text.split('\n');
+  const target = document.createElement('strong');
+  target.textContent = lines[line] ?? '';
+  // The element has a size once it has been rendered.
+  const observer = new ResizeObserver(() => {
+    if (!target.isConnected) return;
+    observer.disconnect();
+    target.scrollIntoView({ block: 'center' });
+  });
+  target.style.display = 'inline-block';
+  observer.observe(target);
+  return [[...lines.slice(0, line), ''].join('\n'), target, ['', ...lines.slice(line + 1)].join('\n')];
+}
+
 /** Shows the lines that differ between two texts. */
 export function showDifference(title: string, before: string, after: string): void {
   const parts = diffLines(before, after, { timeout: diffTimeoutMs }) ?? [
