@@ -73,8 +73,6 @@ const attachDiskOf = (owner: number, key: string): Step => [
   operate(101, 'config', { [key]: `nas:${owner}/vm-${owner}-disk-0.raw` }),
 ];
 
-const secondJob = { options: { storage: 'local', schedule: '04:00' } };
-
 const item = { probe: attentionProbe, silent: reasons.attention, site: { release: '8.4' } } as const;
 const aboutVm = {
   ...item,
@@ -85,6 +83,18 @@ const aboutVm = {
 const aboutBackups = {
   ...aboutVm,
   worse: { 'the storage goes offline': setReachable('pbs', false), ...aboutVm.worse },
+};
+
+/** A second job is offered only with a storage that holds neither the system nor the guests. */
+const archive = {
+  ...nfs,
+  storage: 'archive',
+  content: 'backup',
+  configuration: { server: '192.0.2.90', export: '/archive', path: '/mnt/pve/archive' },
+};
+const withSecondJob = {
+  site: { ...item.site, spec: { storages: [local, nfs, backupServer, archive] } },
+  remedy: { options: { storage: 'local', schedule: '04:00' } },
 };
 
 /** The scenarios of advisories. They use version 8, whose usage histories are twenty times shorter. */
@@ -156,7 +166,7 @@ export const attentionScenarios: Readonly<Record<Exclude<AdvisoryKind, 'storageF
     evidence: ['storages'],
     recovery: locateBackups('other-machine'),
     removal: stopMonitoring,
-    remedy: secondJob,
+    ...withSecondJob,
   },
   backupLocationUnknown: {
     ...aboutBackups,
@@ -166,7 +176,7 @@ export const attentionScenarios: Readonly<Record<Exclude<AdvisoryKind, 'storageF
     evidence: ['storages'],
     recovery: locateBackups('other-machine'),
     removal: destroy(100),
-    remedy: secondJob,
+    ...withSecondJob,
   },
   stoppedCopies: {
     ...aboutBackups,

@@ -42,6 +42,7 @@ describe('the operations on replication jobs', () => {
 
   async function open(options: SiteOptions = {}): Promise<void> {
     site = new Site({ storage: 'local-zfs', ...options });
+    Object.assign(site.node(1), { wakeOnLanMac: '02:00:00:00:00:02' });
     await site.start();
     await site.run(minuteMs);
     await enableWrites(site);
