@@ -52,7 +52,13 @@ export function registerReadRoutes(
   };
   registerHaRoutes(registrar);
   registerClusterRoutes(registrar);
-  registerRootCommandRoutes(registrar, options.intentClusters ?? [], writeServices?.intent, clock);
+  registerRootCommandRoutes(
+    registrar,
+    options.intentClusters ?? [],
+    writeServices?.intent,
+    clock,
+    options.alarms?.attempts,
+  );
   const addTaskActors = createTaskActorLookup(writeServices?.store.taskActors ?? null, clock);
   registerFleetRoutes(registrar, {
     intent: writeServices?.intent,

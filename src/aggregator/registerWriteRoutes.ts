@@ -37,6 +37,8 @@ export function registerWriteRoutes(
     readSnapshot: (vmids) => readPredictionSnapshot(snapshotSource, key, [], ({ vmid }) => vmids.has(vmid)),
     readAddresses: async () => (await addressIndex.list(key, snapshotSource.waitMs)).guests,
   });
+  const attempts = alarms?.attempts;
+  intent.operate.stepListener = (cluster, result) => attempts?.recordStep(cluster, result);
   registerGuidedChangeRoutes(registrar, intent);
   registerClusterAccessRoute(registrar, intent, store);
   const actorOf: ActorOf = (request, cluster) => {
@@ -51,10 +53,11 @@ export function registerWriteRoutes(
     readSnapshot: (key, node) => readPredictionSnapshot(snapshotSource, key, [node]),
     pluginChanges: plugin?.changes,
     actorOf,
+    attempts,
   });
   if (plugin != null) registerPageRoutes(registrar, { plugin, intent, actorOf });
   registerRunRoutes(registrar, { intent, streams, actorOf });
-  registerApprovalRoutes(registrar, { intent, pluginDeletions: plugin?.deletions, actorOf });
+  registerApprovalRoutes(registrar, { intent, pluginDeletions: plugin?.deletions, actorOf, attempts });
   if (options.rolling != null)
     registerRollingRoutes(registrar, {
       rolling: options.rolling,
@@ -73,7 +76,7 @@ export function registerWriteRoutes(
       clock,
     });
     const recovery = new RecoveryService(intent, store, sources);
-    registerRecoveryRoutes(registrar, recovery, { intent, actorOf });
+    registerRecoveryRoutes(registrar, recovery, { intent, actorOf, attempts });
     registerLostGuestRoutes(registrar, {
       collector,
       inventory: options.backupSources.inventory,

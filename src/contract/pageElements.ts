@@ -228,6 +228,8 @@ export interface ActionButton {
   readonly needsAccess?: boolean;
   /** Whether the action would fail again, because the cause has not been fixed. Another button then comes first. */
   readonly isPremature?: boolean;
+  /** Whether the action has just changed nothing, so that scripts do not get it as a remedy. */
+  readonly isFutile?: boolean;
   /** Whether this is the primary action. */
   readonly isPrimary?: boolean;
   /** Whether the action cannot be undone. */

@@ -7,6 +7,7 @@ import { canBeChecked } from '../alarms/advisories/advisoryAlarms.ts';
 import { advisoryMessages as messages } from '../alarms/advisories/advisoryMessages.ts';
 import { checkRecords } from '../alarms/advisories/recordChecks.ts';
 import { type Alarm, severityOf } from '../alarms/alarm.ts';
+import { type FutileAttempt, withoutFutileRemedies } from '../alarms/futileRemedies.ts';
 import { vmidOf } from '../alarms/guestNames.ts';
 import { isAdvisoryKind } from '../alarms/kinds/advisoryKinds.ts';
 import { describeRemedies } from '../alarms/remedies.ts';
@@ -29,11 +30,12 @@ export function attentionItems(
   entry: ClusterEntry,
   dismissals: readonly Dismissal[],
   nowMs: number,
+  futileAttempts: readonly FutileAttempt[] = [],
 ): RankedItem[] {
   return model.alarms.raised(entry.id).flatMap((alarm) => {
     const fields = alarm.kind === 'guestsLost' ? lostGuestFields(entry) : advisoryFields(alarm);
     if (fields === undefined) return [];
-    const remedies = describeRemedies(entry, alarm.actions);
+    const remedies = describeRemedies(entry, withoutFutileRemedies(entry, alarm, futileAttempts).actions);
     const dismissal = findDismissal(dismissals, fields, nowMs) ?? silenceOfKind(entry, alarm, nowMs);
     return {
       ...fields,

@@ -49,6 +49,7 @@ export function describeRemedies(entry: ClusterEntry, buttons: readonly ActionBu
   // During an outage, the guests may still return, and the target of a recovery is the user's choice.
   const areGuestsLost = buttons.some(({ action }) => action.kind === 'dismissLostGuests');
   return buttons
+    .filter(({ isFutile }) => !isFutile)
     .filter((button) => isRemedy(button) || (areGuestsLost && button.action.kind === 'recoverGuests'))
     .flatMap((button) => [button, ...rootEquivalent(entry, button)])
     .sort((a, b) => wouldFail(a) - wouldFail(b))

@@ -20,6 +20,7 @@ import { ClusterAlarmState } from './clusterAlarmState.ts';
 import { CollectorSource, ownConnectionId } from './collectorSource.ts';
 import { dataPendingAlarm, decisiveUnconfirmedAlarms, pendingPart } from './dataPendingAlarm.ts';
 import { PollingSession } from './pollingSession.ts';
+import { RemedyAttempts } from './remedyAttempts.ts';
 import { ServerAlarmState } from './serverAlarmState.ts';
 
 /** Evaluates the alarm rules over the polled clusters, and serves the current alarms. */
@@ -55,6 +56,7 @@ export class AlarmEngine implements AlarmFeed, AlarmUpdates, Disposable {
   readonly withAdvisories: AlarmFeed;
   readonly onDidChange: Event<void>;
   readonly onDidUpdate: Event<AlarmUpdate>;
+  readonly attempts: RemedyAttempts;
   readonly #options: AlarmEngineOptions;
   readonly #source: CollectorSource;
   readonly #predictions: PredictionMonitor;
@@ -86,6 +88,10 @@ export class AlarmEngine implements AlarmFeed, AlarmUpdates, Disposable {
     this.#updated = disposables.add(new Emitter<AlarmUpdate>(logListenerError));
     this.onDidChange = this.#changed.event;
     this.onDidUpdate = this.#updated.event;
+    this.attempts = new RemedyAttempts(clock, (cluster) => {
+      this.#clusters.get(cluster)?.invalidate();
+      this.#scheduleEvaluation();
+    });
     this.withAdvisories = {
       all: () => this.#sorted().all,
       evidenceOf: (alarm) => this.evidenceOf(alarm),
@@ -382,6 +388,7 @@ export class AlarmEngine implements AlarmFeed, AlarmUpdates, Disposable {
       ruleAlarms: this.model.alarms.raised(entry.id),
       shownAlarms: this.model.alarms.forCluster(entry.id),
       storedStartTimes: this.#storedStartTimes,
+      futileAttempts: this.attempts.of(entry.record.key),
       hasEnded: (alarm) => this.#hasDataToEvaluate(entry, alarm),
       nowMs: this.#options.clock.now(),
     });

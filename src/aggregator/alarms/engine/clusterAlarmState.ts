@@ -8,6 +8,7 @@ import type { Alarm } from '../../../domain/alarms/alarm.ts';
 import { alarmKind } from '../../../domain/alarms/alarmKinds.ts';
 import { withEvidence } from '../../../domain/alarms/evidence/withEvidence.ts';
 import { stripConnectionId, toAlarmDisplay, toFleetAlarm } from '../../../domain/alarms/fleetAlarms.ts';
+import { type FutileAttempt, withoutFutileRemedies } from '../../../domain/alarms/futileRemedies.ts';
 import type { ClusterEntry } from '../../../domain/fleet/fleetModel.ts';
 import { isLoadingCeph } from '../../../domain/prediction/predictionMonitor.ts';
 import { internalCephStorages } from '../../../domain/states/cephStates.ts';
@@ -22,6 +23,7 @@ export interface ClusterEvaluation {
   readonly shownAlarms: readonly Alarm[];
   /** The start times in the store, by alarm id. The map is replaced when one of them changes. */
   readonly storedStartTimes: ReadonlyMap<string, number>;
+  readonly futileAttempts: readonly FutileAttempt[];
   /** Returns whether an alarm that was not found has ended. */
   readonly hasEnded: (alarm: FleetAlarm) => boolean;
   readonly nowMs: number;
@@ -50,7 +52,7 @@ export class ClusterAlarmState {
   readonly #openAlarms = new Map<string, FleetAlarm>();
   #firstEvaluationMs: number | null = null;
   readonly #evidence = new Map<string, AlarmEvidence>();
-  #hasNewEvidence = false;
+  #isOutdated = false;
 
   /** The alarms with the advisories. */
   get alarms(): readonly FleetAlarm[] {
@@ -73,7 +75,12 @@ export class ClusterAlarmState {
   setEvidence(id: string, evidence: AlarmEvidence | null): void {
     if (evidence === null) this.#evidence.delete(id);
     else this.#evidence.set(id, evidence);
-    this.#hasNewEvidence = true;
+    this.invalidate();
+  }
+
+  /** Makes the next evaluation run even if the rules have returned the same alarms. */
+  invalidate(): void {
+    this.#isOutdated = true;
   }
 
   /** Returns the evidence of an alarm as of the last evaluation. */
@@ -89,24 +96,29 @@ export class ClusterAlarmState {
   }
 
   /** Applies an evaluation, and returns whether the alarms changed. */
-  apply({ entry, ruleAlarms, shownAlarms, storedStartTimes, hasEnded, nowMs }: ClusterEvaluation): boolean {
+  apply(input: ClusterEvaluation): boolean {
+    const { entry, ruleAlarms, shownAlarms, storedStartTimes, hasEnded, nowMs } = input;
     this.statusReadAtMs = entry.record.sections.status.readAtMs;
     this.isIncomplete = isLoadingImpactData(entry.record);
     const previousInputs = this.#inputs;
     this.#inputs = { ruleAlarms, storedStartTimes };
     if (
-      !this.#hasNewEvidence &&
+      !this.#isOutdated &&
       ruleAlarms === previousInputs?.ruleAlarms &&
       this.#haveSameStartTimes(previousInputs.storedStartTimes, storedStartTimes)
     )
       return false;
-    this.#hasNewEvidence = false;
+    this.#isOutdated = false;
     this.#firstEvaluationMs ??= nowMs;
     const firstEvaluationMs = this.#firstEvaluationMs;
     const shown = new Set(shownAlarms);
     const rows = ruleAlarms.map((raised) => {
       const id = stripConnectionId(raised.id, raised.connectionId);
-      const alarm = withEvidence(entry, raised, this.#evidence.get(id));
+      const alarm = withEvidence(
+        entry,
+        withoutFutileRemedies(entry, raised, input.futileAttempts),
+        this.#evidence.get(id),
+      );
       // The system clock may have been set back, so no start is later than now.
       const firstSeenMs = Math.min(
         this.#openAlarms.get(id)?.sinceMs ?? nowMs,

@@ -13,6 +13,7 @@ import type {
 } from '../../../contract/operate/restore.ts';
 import type { PlannedTest, TestRestorePlanRequest } from '../../../contract/operate/testRestore.ts';
 import { parseWithinLimits } from '../../../contract/sizeLimits.ts';
+import type { StepResult } from '../../../domain/alarms/futileRemedies.ts';
 import type { ClusterSnapshot } from '../../../ha/prediction/clusterSnapshot.ts';
 import { HttpFailure } from '../../../http/httpFailure.ts';
 import type { AuditJournal } from '../../store/audit/auditJournal.ts';
@@ -89,6 +90,8 @@ const leaseRetryMs = 250;
 
 /** Starts and checks runs of operations, and recovers their steps after a crash. */
 export class OperationService {
+  /** Gets the result of each step that this process has run. */
+  stepListener: (cluster: string, result: StepResult) => void = () => undefined;
   readonly #options: OperationServiceOptions;
   readonly #plannedVmids: PlannedVmids;
   readonly #vmids = new VmidAllocator();
@@ -247,7 +250,7 @@ export class OperationService {
     const listLease =
       sharedList === undefined ? null : await this.#waitForLease(`${sharedList}:${cluster.key}`, control);
     try {
-      return await executeOperationStep(item, step, {
+      const finished = await executeOperationStep(item, step, {
         ...this.#options,
         ...control,
         cluster,
@@ -256,6 +259,17 @@ export class OperationService {
         vmids: this.#vmids,
         listLease,
       });
+      const { vmid, status, reason, message } = finished;
+      const { name: operation, options } = step;
+      this.stepListener(cluster.key, {
+        operation,
+        vmid,
+        options,
+        isSuccess: status === 'succeeded',
+        reason,
+        message,
+      });
+      return finished;
     } finally {
       await listLease?.release();
     }

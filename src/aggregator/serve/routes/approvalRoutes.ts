@@ -99,9 +99,13 @@ export function registerApprovalRoutes(registrar: RouteRegistrar, options: Appro
 
   registrar.route(
     intentRoutes.reclaimableSpace,
-    translateErrors(async ({ params, query }, request) =>
-      listReclaimable(clusterOf(params, request), { ...params, ...query }, intent.clock.now()),
-    ),
+    translateErrors(async ({ params, query }, request) => {
+      const cluster = clusterOf(params, request);
+      const list = await listReclaimable(cluster, { ...params, ...query }, intent.clock.now());
+      if (query.backup === undefined)
+        options.attempts?.recordSpace(cluster.key, list, query.thin !== undefined);
+      return list;
+    }),
   );
 
   registrar.route(

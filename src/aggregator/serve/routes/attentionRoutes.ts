@@ -69,7 +69,13 @@ export function registerAttentionRoutes(registrar: RouteRegistrar, options: Atte
       .map(({ record }) => ({ cluster: record.key, reason: advisoryMessages.dismissalsUnavailable() }));
     const { notChecked, isLoading } = describeGaps(model, entries);
     const items = entries.flatMap((entry) =>
-      attentionItems(model, entry, dismissals?.get(entry.record.key) ?? [], clock.now()),
+      attentionItems(
+        model,
+        entry,
+        dismissals?.get(entry.record.key) ?? [],
+        clock.now(),
+        alarms.attempts.of(entry.record.key),
+      ),
     );
     return { items: listItems(items), notChecked: [...storeNotes, ...notChecked], isLoading };
   });

@@ -1,4 +1,5 @@
 import type { FastifyRequest } from 'fastify';
+import type { RemedyAttempts } from '../../alarms/engine/remedyAttempts.ts';
 import { ChangeRejectedError } from '../../changes/changeRejectedError.ts';
 import type { IntentCluster } from '../../changes/clusterAccess.ts';
 import type { IntentActor } from '../../changes/intentActor.ts';
@@ -15,6 +16,8 @@ import { identityOf } from './identityRoutes.ts';
 export interface ChangeRoutesOptions {
   readonly intent: IntentService;
   readonly actorOf: ActorOf;
+  /** Learns which remedies change nothing. */
+  readonly attempts?: RemedyAttempts | undefined;
 }
 
 export type ClusterSelector = Parameters<IntentService['resolveCluster']>[0];

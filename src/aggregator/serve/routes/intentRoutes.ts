@@ -152,6 +152,9 @@ export function registerIntentRoutes(registrar: RouteRegistrar, options: IntentR
       const [cluster, actor] = clusterAndActor(body, request);
       const { steps } = body;
       const results = await intent.operate.check(cluster, actor, steps);
+      // The views turn this refusal into a request.
+      if (!results.some(({ reason }) => reason === 'shorter_retention'))
+        options.attempts?.recordChecks(cluster.key, steps, results);
       return body.preview === true
         ? { results, preview: await intent.preview(cluster, { guests: [], steps }) }
         : { results };

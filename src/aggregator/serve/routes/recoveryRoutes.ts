@@ -23,7 +23,9 @@ export function registerRecoveryRoutes(
     recoveryRoutes.plan,
     translateErrors(async ({ body }, request) => {
       const [, sourceActor] = clusterAndActor({ cluster: body.choices.source }, request);
-      return recovery.plan(...resolve(body.choices, request), body, sourceActor);
+      const plan = await recovery.plan(...resolve(body.choices, request), body, sourceActor);
+      if (body.drill !== true) options.attempts?.recordPlan(body.choices, plan);
+      return plan;
     }),
   );
   registrar.route(

@@ -1,5 +1,6 @@
 import type { Clock } from '../../../base/clock.ts';
 import { operationRoutes } from '../../../contract/operate/operationRoutes.ts';
+import type { RemedyAttempts } from '../../alarms/engine/remedyAttempts.ts';
 import type { IntentCluster } from '../../changes/clusterAccess.ts';
 import type { IntentService } from '../../changes/intentService.ts';
 import { listChoices } from '../../changes/operations/listChoices.ts';
@@ -15,16 +16,19 @@ export function registerRootCommandRoutes(
   clusters: readonly IntentCluster[],
   intent: IntentService | undefined,
   clock: Clock,
+  attempts: RemedyAttempts | undefined,
 ): void {
   const lookup = { resolveCluster: selectCluster.bind(null, clusters) };
   registrar.route(
     operationRoutes.rootCommand,
     translateErrors(async ({ body }, request) => {
       const cluster = resolveCluster(lookup, body, request);
-      return mapReadErrors(
+      const planned = await mapReadErrors(
         cluster,
         planRootCommand(cluster, body.steps, clock, intent?.preview.bind(intent)),
       );
+      attempts?.recordChecks(cluster.key, body.steps, planned.results);
+      return planned;
     }),
   );
   registrar.route(

@@ -67,11 +67,14 @@ export const evidenceMessages = defineMessages('evidence', {
 
   showMemory: 'Show Memory Use',
   showProcesses: 'Show Processes…',
-  memoryNextStep: 'Check what uses the memory of {node} before you start the guest again.',
+  memoryNextStep: 'First check what uses the memory of {node}.',
   undo: 'Undo Change of {key}…',
   undoTitle: 'Undo Change',
   undoNextStep:
     'The setting {key} was changed before the start failed. Undo that, or fix the error, and start the guest.',
   undoSummary: '{key}: back to {value}',
+  wasFutile: '{remedy} was tried, and did not solve this. {reason}',
+  nothingToDelete: 'It found nothing that is safe to delete.',
+  noBackupFound: 'It found no backup. If one exists, attach its storage, and try again.',
   fixFirst: 'The cause of the failure has not been fixed yet, as far as Proxbox can see.',
 });

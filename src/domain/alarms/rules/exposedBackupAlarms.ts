@@ -15,7 +15,10 @@ const maxExplained = 3;
 export function exposedBackupAlarms({ source, entry }: AlarmContext): Alarm[] {
   const exposed = entry.record.backups?.exposed ?? [];
   return [...groupBy(exposed, ({ storage }) => storage)].map(([storage, rows]) => {
-    const ids = new Set(rows.map(({ vmid }) => source.guestId(entry.id, vmid)));
+    // The operation needs a guest with that VMID in this cluster.
+    const ids = new Set(
+      rows.map(({ vmid }) => source.guestId(entry.id, vmid)).filter((id) => source.guest(id)),
+    );
     const protect = presetButton('protect_backups', [...ids], { storage });
     return clusterAlarm(entry, {
       kind: 'backupsExposed',
@@ -26,7 +29,10 @@ export function exposedBackupAlarms({ source, entry }: AlarmContext): Alarm[] {
       explanation: joinSentences(...rows.slice(0, maxExplained).flatMap(explain)),
       nextStep: joinSentences(messages.nextStep(), ids.size > 1 ? messages.repeatAsRoot() : null),
       // A command for root is checked for one guest at a time.
-      actions: [protect, rootButton(presetButton('protect_backups', [...ids].slice(0, 1), { storage }))],
+      actions:
+        ids.size === 0
+          ? []
+          : [protect, rootButton(presetButton('protect_backups', [...ids].slice(0, 1), { storage }))],
     });
   });
 }

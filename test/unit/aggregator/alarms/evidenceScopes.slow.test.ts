@@ -1,14 +1,17 @@
 import assert from 'node:assert/strict';
 import { advisoryFixMessages } from '../../../../src/domain/alarms/advisories/advisoryMessages.ts';
+import { evidenceMessages } from '../../../../src/domain/alarms/evidence/evidenceMessages.ts';
 import { evidenceLines } from '../../../../src/domain/alarms/evidence/evidenceText.ts';
 import { recoveryMessages } from '../../../../src/domain/alarms/rules/recoveryMessages.ts';
 import { writeJournal } from '../../../../src/simulator/world/journal.ts';
+import { listReclaimable } from '../../../support/alarmLifecycle/freeSpace.ts';
 import { perform, type Scenario, type Step } from '../../../support/alarmLifecycle/scenario.ts';
 import { scenarioTable } from '../../../support/alarmLifecycle/scenarioTable.ts';
 import { Site } from '../../../support/alarmLifecycle/site.ts';
 import {
   crash,
   endTask,
+  fill,
   hourMs,
   minuteMs,
   operate,
@@ -152,14 +155,24 @@ describe('the evidence and the first fix of each kind of alarm', function () {
   });
 
   it('offers no second backup job without a second storage', async () => {
-    await stage('backupOnSameHardware', scenarioOf('backupOnSameHardware').fault, () => {
-      for (const name of ['local', 'nas'])
-        Object.assign(site.storage(name), { content: 'images,rootdir,iso' });
-    });
+    await stage('guestStopped', scenarioOf('backupOnSameHardware').fault);
     assert.deepEqual(
       [fixesOf('backupOnSameHardware'), alarmOf('backupOnSameHardware').nextStep],
       [[], advisoryFixMessages.addBackupStorage()],
     );
+  });
+
+  it('does not offer Free Space for an hour after it has found nothing', async () => {
+    await stage('guestStopped', fill('local', 0.95), ({ actualState: { volumes } }) => {
+      site.setPermissions(null);
+      for (const volume of volumes.listByStorage('sim-n03', 'local')) volumes.free(volume);
+    });
+    assert.equal(fixesOf('storageFull')[0], 'Free Space');
+    await change(() => listReclaimable(site, 'local', 'sim-n03'));
+    assert.ok(!fixesOf('storageFull').includes('Free Space'));
+    assert.ok(alarmOf('storageFull').nextStep.includes(evidenceMessages.nothingToDelete()));
+    await change(skipTime(hourMs));
+    assert.equal(fixesOf('storageFull')[0], 'Free Space');
   });
 
   it('offers no backup of a returned original', async () => {

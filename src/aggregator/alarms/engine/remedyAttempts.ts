@@ -1,0 +1,98 @@
+import type { Clock } from '../../../base/clock.ts';
+import { plainText } from '../../../base/text.ts';
+import { hourMs } from '../../../base/units.ts';
+import type { ReclaimableSpace } from '../../../contract/intent/reclaimableSpace.ts';
+import type { OperationStep, StepCheck } from '../../../contract/operate/operationRoutes.ts';
+import type { RecoveryChoices, RecoveryPlan } from '../../../contract/operate/recovery.ts';
+import { evidenceMessages as messages } from '../../../domain/alarms/evidence/evidenceMessages.ts';
+import { type FutileAttempt, placeOf, type StepResult } from '../../../domain/alarms/futileRemedies.ts';
+
+/**
+ * The failures that do not depend on the caller's rights or on the moment, by operation. Only a live read finds them, so
+ * the rules cannot know them in advance.
+ */
+const jobRefusals = ['shorter_retention', 'shared_retention', 'other_guest_backups'];
+const lastingReasons: Readonly<Record<string, readonly string[]>> = {
+  add_to_backup_job: jobRefusals,
+  create_backup_job: [...jobRefusals, 'job_exists'],
+  enable_backup_job: jobRefusals,
+  protect_backups: ['partly_done', 'proxmox_error'],
+};
+/** The obstacle can be removed in Proxmox without a trace in the records. */
+const memoryMs = hourMs;
+const maxAttempts = 500;
+
+/** Remembers the remedies that have changed nothing, in this process only. */
+export class RemedyAttempts {
+  readonly #clock: Clock;
+  readonly #changed: (cluster: string) => void;
+  readonly #attempts = new Map<string, Map<string, FutileAttempt & { readonly untilMs: number }>>();
+
+  constructor(clock: Clock, changed: (cluster: string) => void) {
+    this.#clock = clock;
+    this.#changed = changed;
+  }
+
+  of(cluster: string): FutileAttempt[] {
+    const nowMs = this.#clock.now();
+    return [...(this.#attempts.get(cluster)?.values() ?? [])].filter(({ untilMs }) => untilMs > nowMs);
+  }
+
+  recordStep(cluster: string, { operation, vmid, options, isSuccess, reason, message }: StepResult): void {
+    if (vmid == null || !Object.hasOwn(lastingReasons, operation)) return;
+    const place = placeOf(options);
+    const key = `${vmid} ${operation} ${place}`;
+    if (lastingReasons[operation]?.includes(reason ?? ''))
+      this.#set(cluster, key, {
+        kind: 'operate',
+        operation,
+        vmid,
+        place,
+        reason: plainText(message ?? '', 600),
+      });
+    // Protecting the backups is what the refusal of a job advises.
+    else if (isSuccess && operation === 'protect_backups')
+      for (const other of this.#attempts.get(cluster)?.keys() ?? [])
+        if (other.startsWith(`${vmid} `)) this.#set(cluster, other, null);
+    if (isSuccess) this.#set(cluster, key, null);
+  }
+
+  recordChecks(cluster: string, steps: readonly OperationStep[], checks: readonly StepCheck[]): void {
+    steps.forEach(({ operation, vmid, options }, index) => {
+      const { verdict, reason = null, message = null } = checks[index] ?? {};
+      if (verdict === 'refused')
+        this.recordStep(cluster, { operation, vmid, options, isSuccess: false, reason, message });
+    });
+  }
+
+  recordSpace(cluster: string, list: ReclaimableSpace, isThinned: boolean): void {
+    const { storage, node, volumes, snapshots } = list;
+    const mayHaveMore = list.may_hide_volumes === true || (list.has_guest_backups === true && !isThinned);
+    const key = `space ${storage} ${node}`;
+    if (volumes.length + snapshots.length > 0) this.#set(cluster, key, null);
+    else if (!mayHaveMore)
+      this.#set(cluster, key, { kind: 'freeSpace', storage, node, reason: messages.nothingToDelete() });
+  }
+
+  recordPlan({ source, target, only }: RecoveryChoices, { guests }: RecoveryPlan): void {
+    if (source !== target || only !== undefined) return;
+    const open = guests.filter(({ status }) => status !== 'recovered');
+    const hasNoBackup =
+      open.length > 0 &&
+      open.every(({ findings }) => findings.some(({ code }) => code === 'backup_not_found'));
+    this.#set(
+      source,
+      'recovery',
+      hasNoBackup ? { kind: 'recoverGuests', reason: messages.noBackupFound() } : null,
+    );
+  }
+
+  #set(cluster: string, key: string, attempt: FutileAttempt | null): void {
+    const attempts = this.#attempts.get(cluster) ?? new Map();
+    if (!attempts.delete(key) && attempt === null) return;
+    if (attempt !== null) attempts.set(key, { ...attempt, untilMs: this.#clock.now() + memoryMs });
+    for (const oldest of [...attempts.keys()].slice(0, -maxAttempts)) attempts.delete(oldest);
+    this.#attempts.set(cluster, attempts);
+    this.#changed(cluster);
+  }
+}
