@@ -94,6 +94,8 @@ export const pageActionSchema = z.discriminatedUnion('kind', [
     ]),
     ids: z.array(z.string().max(400)).min(1).max(1_000),
     disk: z.string().max(16).optional(),
+    /** The value that the form proposes for the device. */
+    value: z.string().max(64).optional(),
   }),
   /** Returns a guest's setting to a former value, through a plan. `fields` are its options; `null` resets one. */
   z.strictObject({

@@ -6,6 +6,7 @@ import { redactUrls } from '../../src/base/redactUrls.ts';
 import type { GuestPayload } from '../../src/contract/intent/guestPayload.ts';
 import { reasonCodes } from '../../src/contract/intent/reasonCodes.ts';
 import { guestAlarmMessages } from '../../src/domain/alarms/rules/guestAlarmMessages.ts';
+import { deviceFixButton } from '../../src/domain/alarms/rules/startObstacleAlarms.ts';
 import type { GuestSpec } from '../../src/simulator/world/guestSpec.ts';
 import type { SimGuest } from '../../src/simulator/world/model.ts';
 import { editMessages } from '../../src/ui/drafts/editMessages.ts';
@@ -104,6 +105,17 @@ describe('everyday hardware', () => {
       assert.ok(vm.config.get('ide0')?.startsWith(image));
       await edit('changeIso', vm, { ide0: 'none' });
       assert.deepEqual([vm.config.get('ide0'), vm.config.get('ide2')], ['none,media=cdrom', ide2]);
+    });
+
+    it('proposes to eject the image that an alarm names', async () => {
+      const vm = put({ ide2: 'nas:iso/gone.iso,media=cdrom' });
+      await flows.until(() => flows.context.model.guest(id(vm.vmid)) !== undefined);
+      await flows.run('guest.changeIso', {
+        ...deviceFixButton('iso', id(vm.vmid), 'ide2').action,
+        id: id(vm.vmid),
+      });
+      await (await flows.form().settled()).submit({});
+      assert.equal(vm.config.get('ide2'), 'none,media=cdrom');
     });
 
     it('never turns a volume of the guest into a CD/DVD drive', async () => {

@@ -66,7 +66,7 @@ const copy =
 
 const edit = (setting: Parameters<typeof editSetting>[1]): Flow =>
   onGuest(editMessages.selectGuest(), (context, id, argument) =>
-    editSetting(context, setting, id, argumentText(argument, 'disk')),
+    editSetting(context, setting, id, argumentText(argument, 'disk'), argumentText(argument, 'value')),
   );
 
 const operationCommands = Object.fromEntries(

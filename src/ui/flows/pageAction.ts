@@ -66,7 +66,11 @@ export async function runPageAction(
       return;
     }
     case 'editGuest':
-      await run(guestEdits[action.setting].command, { id: action.ids[0], disk: action.disk }, action.ids);
+      await run(
+        guestEdits[action.setting].command,
+        { id: action.ids[0], disk: action.disk, value: action.value },
+        action.ids,
+      );
       return;
     case 'undoSetting':
       await undoSetting(context, action);

@@ -16,7 +16,7 @@ import type { Alarm } from '../alarm.ts';
 import { alarmKind } from '../alarmKinds.ts';
 import { alarmMessages } from '../alarmMessages.ts';
 import { vmidOf } from '../guestNames.ts';
-import { startObstacleMessages } from '../rules/startObstacleMessages.ts';
+import { deviceFixButton } from '../rules/startObstacleAlarms.ts';
 import { evidenceMessages as messages } from './evidenceMessages.ts';
 
 /** Adds the evidence to an alarm, and lets it choose the first fix. */
@@ -90,9 +90,7 @@ function fixOf(entry: ClusterEntry, subject: SubjectEvidence): Fix | null {
     );
   const edits = namedSettings.flatMap(({ key, value }): ActionButton[] => {
     const setting = /^net\d+$/.test(key) ? 'network' : isImage(value) ? 'iso' : null;
-    if (setting === null || !isStillMissing(key)) return [];
-    const label = setting === 'iso' ? startObstacleMessages.eject() : startObstacleMessages.chooseBridge();
-    return [{ label, action: { kind: 'editGuest', setting, ids: [id], disk: key } }];
+    return setting === null || !isStillMissing(key) ? [] : [deviceFixButton(setting, id, key)];
   });
   const kind = connection.connection.store.list('guests').get(`guest:${record.key}/${vmid}`)?.kind;
   // If the error names a setting, a change of another one is not the cause.

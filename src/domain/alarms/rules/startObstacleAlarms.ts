@@ -159,25 +159,31 @@ function toAlarm(input: AlarmContext, topic: string, group: readonly BlockedGues
   });
 }
 
+/** Returns the button that opens a guest's form at the device that prevents its start. */
+export function deviceFixButton(setting: 'iso' | 'network' | 'cpu', id: string, key: string): ActionButton {
+  const label = { iso: messages.eject, network: messages.chooseBridge, cpu: messages.resize }[setting]();
+  return {
+    label,
+    action: { kind: 'editGuest', setting, ids: [id], disk: key, ...(setting === 'iso' && { value: 'none' }) },
+  };
+}
+
 /** Returns the fix for one guest. The row then offers that of the next one. */
 function fixButtons(
   { source, entry }: AlarmContext,
   { cause, name, key, id, guest }: BlockedGuest,
 ): ActionButton[] {
-  const edit = (label: string, setting: 'iso' | 'network' | 'cpu'): ActionButton[] => [
-    { label, action: { kind: 'editGuest', setting, ids: [id], disk: key } },
-  ];
   const command = (line: string | null, label?: string, advice?: string): ActionButton[] =>
     commandButtons(source.nodeId(entry.id, guest.node ?? ''), line, label, advice);
   switch (cause) {
     case 'image':
-      return edit(messages.eject(), 'iso');
+      return [deviceFixButton('iso', id, key)];
     case 'storageInactive':
-      return /^(?:ide|sata|scsi)\d/.test(key) ? edit(messages.eject(), 'iso') : [];
+      return /^(?:ide|sata|scsi)\d/.test(key) ? [deviceFixButton('iso', id, key)] : [];
     case 'bridge':
-      return edit(messages.chooseBridge(), 'network');
+      return [deviceFixButton('network', id, key)];
     case 'vcpus':
-      return edit(messages.resize(), 'cpu');
+      return [deviceFixButton('cpu', id, key)];
     case 'storageMissing':
       return command('pvesm status');
     case 'disk':

@@ -23,24 +23,28 @@ type Setting = Exclude<EditableSetting, 'tags' | 'notes'>;
 /** Where each command enters the hardware form, given the key of its device if it has one. */
 const formEntries: Record<
   Exclude<Setting, 'name' | 'onboot'>,
-  (key?: string) => Pick<FormRequest, 'focus' | 'presets'>
+  (key?: string, value?: string) => Pick<FormRequest, 'focus' | 'presets'>
 > = {
   cpu: () => ({ focus: 'cores' }),
   memory: () => ({ focus: 'memory' }),
   disk: (key = 'disk') => ({ focus: key }),
-  iso: (key = 'iso') => ({ focus: key }),
+  iso: (key = 'iso', value) => ({ focus: key, ...(value !== undefined && { presets: { [key]: value } }) }),
   network: (key = 'net0') => ({ focus: `${key}.bridge` }),
   bootOrder: () => ({ focus: 'bootOrder' }),
   newDisk: () => ({ focus: 'newDisk', presets: { addDisk: 'true' } }),
   newNetwork: () => ({ focus: 'newNic.bridge', presets: { addNic: 'true' } }),
 };
 
-/** @param device the device to edit, such as `scsi0`. */
+/**
+ * @param device the device to edit, such as `scsi0`.
+ * @param value the value to propose for it.
+ */
 export async function editSetting(
   context: FlowContext,
   setting: Setting,
   guestId: string,
   device?: string,
+  value?: string,
 ): Promise<void> {
   const { title } = guestEdits[setting];
   if (setting === 'name' || setting === 'onboot') {
@@ -53,7 +57,7 @@ export async function editSetting(
   if ((setting === 'iso' || setting === 'bootOrder') && context.model.guest(guestId)?.kind === 'lxc')
     throw new UserFacingError(messages.onlyForVms({ title }));
   if ((await checkEditAccess(context, guestId, messages.editHardware())) !== null)
-    await context.host.form({ kind: 'hardware', subject: guestId, ...formEntries[setting](device) });
+    await context.host.form({ kind: 'hardware', subject: guestId, ...formEntries[setting](device, value) });
 }
 
 async function promptForName(
