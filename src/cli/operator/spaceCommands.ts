@@ -142,7 +142,7 @@ function describe(list: ReclaimableSpace, nowMs: number): string[] {
     tableLines(
       messages.rootCommandColumns(),
       volumes.flatMap(({ missing_privilege: privilege, node, command }) =>
-        privilege === null ? [] : [[privilege, node, command]],
+        privilege === null || command === null ? [] : [[privilege, node, command]],
       ),
       null,
     ),

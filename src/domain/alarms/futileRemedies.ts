@@ -17,7 +17,7 @@ export type FutileAttempt = { readonly reason: string } & (
       readonly place: string | undefined;
     }
   | { readonly kind: 'freeSpace'; readonly storage: string; readonly node: string | null }
-  | { readonly kind: 'recoverGuests' }
+  | { readonly kind: 'recoverGuests' | 'recoverFromBackups' }
 );
 
 /** The result of one step, from a check or a run. */
@@ -79,6 +79,8 @@ function repeats(
       const [storage, node = attempt.node] = action.id.slice(action.id.lastIndexOf('/') + 1).split('@');
       return storage === attempt.storage && node === attempt.node;
     }
+    case 'recoverFromBackups':
+      return action.kind === attempt.kind;
     case 'recoverGuests':
       // A known backup only needs its storage attached, and the plan says how.
       return (

@@ -37,12 +37,16 @@ export function freeSpace(
   node: string | null,
 ): Promise<void> {
   return insist(site, cluster, async () => {
-    let list = await listReclaimable(site, storage, node, cluster);
-    if (await grantPrivileges(site, cluster, list.notes.join(' ')))
-      list = await listReclaimable(site, storage, node, cluster);
+    const listWithAccess = async (thin?: string) => {
+      const first = await listReclaimable(site, storage, node, cluster, thin);
+      return (await grantPrivileges(site, cluster, first.notes.join(' ')))
+        ? listReclaimable(site, storage, node, cluster, thin)
+        : first;
+    };
+    let list = await listWithAccess();
     const isThinning = list.volumes.length === 0 && list.has_guest_backups === true;
     if (isThinning) {
-      list = await listReclaimable(site, storage, node, cluster, `keep-last=${keptByThinning}`);
+      list = await listWithAccess(`keep-last=${keptByThinning}`);
       for (const { volume } of list.volumes) site.story.add('thinned', volume);
     }
     const offered = list.volumes;

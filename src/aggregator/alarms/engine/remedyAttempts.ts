@@ -3,6 +3,7 @@ import { plainText } from '../../../base/text.ts';
 import { hourMs } from '../../../base/units.ts';
 import type { ReclaimableSpace } from '../../../contract/intent/reclaimableSpace.ts';
 import type { OperationStep, StepCheck } from '../../../contract/operate/operationRoutes.ts';
+import type { OptionChoices } from '../../../contract/operate/optionChoices.ts';
 import type { RecoveryChoices, RecoveryPlan } from '../../../contract/operate/recovery.ts';
 import { evidenceMessages as messages } from '../../../domain/alarms/evidence/evidenceMessages.ts';
 import { type FutileAttempt, placeOf, type StepResult } from '../../../domain/alarms/futileRemedies.ts';
@@ -65,6 +66,20 @@ export class RemedyAttempts {
     });
   }
 
+  /** Records that no job or storage could be chosen for a guest. */
+  recordChoices(cluster: string, operation: string, vmid: number, { choices }: OptionChoices): void {
+    if (!Object.hasOwn(lastingReasons, operation)) return;
+    const isBlocked = choices.every(({ unavailableReason }) => unavailableReason !== null);
+    const [first] = choices;
+    const reason = isBlocked && first ? `${first.value}: ${first.unavailableReason}` : null;
+    const attempt = { kind: 'operate', operation, vmid, place: undefined } as const;
+    this.#set(
+      cluster,
+      `${vmid} ${operation} choices`,
+      reason === null ? null : { ...attempt, reason: plainText(reason, 600) },
+    );
+  }
+
   recordSpace(cluster: string, list: ReclaimableSpace, isThinned: boolean): void {
     const { storage, node, volumes, snapshots } = list;
     const mayHaveMore = list.may_hide_volumes === true || (list.has_guest_backups === true && !isThinned);
@@ -74,9 +89,21 @@ export class RemedyAttempts {
       this.#set(cluster, key, { kind: 'freeSpace', storage, node, reason: messages.nothingToDelete() });
   }
 
-  recordPlan({ source, target, only }: RecoveryChoices, { guests }: RecoveryPlan): void {
+  recordPlan(
+    { source, target, only, from_backups: isFromBackups }: RecoveryChoices,
+    { guests }: RecoveryPlan,
+  ): void {
     if (source !== target || only !== undefined) return;
     const open = guests.filter(({ status }) => status !== 'recovered');
+    if (isFromBackups === true) {
+      const isDone = open.every(({ status }) => status === 'skipped');
+      this.#set(
+        source,
+        'backups',
+        isDone ? { kind: 'recoverFromBackups', reason: messages.nothingToRecover() } : null,
+      );
+      return;
+    }
     const hasNoBackup =
       open.length > 0 &&
       open.every(({ findings }) => findings.some(({ code }) => code === 'backup_not_found'));

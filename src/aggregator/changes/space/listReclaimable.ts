@@ -42,6 +42,11 @@ export function listReclaimable(
     }
     if (hasOlderBackups(scan)) list.has_guest_backups = true;
     if (plan != null) list.thinned = countByOwner(scan, plan, list);
+    const privileges = new Set(
+      list.volumes.flatMap(({ command, missing_privilege: name }) => (command === null ? (name ?? []) : [])),
+    );
+    if (privileges.size > 0)
+      list.notes.push(messages.oldBackupsNeedPrivilege({ privileges: [...privileges].join(', ') }));
     if (list.volumes.some(({ freed_bytes: bytes }) => bytes === null))
       list.notes.push(type === 'pbs' ? messages.deduplicated() : messages.thin());
     if (!(await listsAllDisks(scan))) {

@@ -36,7 +36,13 @@ export function registerRootCommandRoutes(
     translateErrors(async ({ params, query }, request) => {
       const cluster = resolveCluster(lookup, params, request);
       const option = { ...params, operation: params.verb, chosen: query };
-      return listChoices(query.as_root === 'true' ? asRoot(cluster) : cluster, option, clock.now());
+      const choices = await listChoices(
+        query.as_root === 'true' ? asRoot(cluster) : cluster,
+        option,
+        clock.now(),
+      );
+      attempts?.recordChoices(cluster.key, params.verb, params.vmid, choices);
+      return choices;
     }),
   );
 }

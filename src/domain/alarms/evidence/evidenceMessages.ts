@@ -75,6 +75,7 @@ export const evidenceMessages = defineMessages('evidence', {
   undoSummary: '{key}: back to {value}',
   wasFutile: '{remedy} was tried, and did not solve this. {reason}',
   nothingToDelete: 'It found nothing that is safe to delete.',
+  nothingToRecover: 'Every guest that has a backup was already recovered, or left out.',
   noBackupFound: 'It found no backup. If one exists, attach its storage, and try again.',
   fixFirst: 'The cause of the failure has not been fixed yet, as far as Proxbox can see.',
 });

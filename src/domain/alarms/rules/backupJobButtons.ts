@@ -37,10 +37,13 @@ export function backupJobButtons(
   jobs: readonly BackupJob[],
   vmids: readonly number[],
 ): ActionButton[] {
-  const shown = vmids.slice(0, maxGuests);
-  if (shown.length === 0) return [];
   const idOf = (vmid: number): string => records.guestId(clusterId, vmid);
   const nodeOf = (vmid: number) => records.guest(idOf(vmid))?.node;
+  // Each of these operations reads the guest from its node.
+  const shown = vmids
+    .filter((vmid) => !records.isOffline(clusterId, nodeOf(vmid) ?? null))
+    .slice(0, maxGuests);
+  if (shown.length === 0) return [];
   const works = ({ storage }: BackupJob, vmid: number): boolean =>
     storage === null || isStorageUsable(records, clusterId, storage, nodeOf(vmid) ?? null);
   const sparesSystemDisk = ({ storage }: BackupJob, vmid: number): boolean =>

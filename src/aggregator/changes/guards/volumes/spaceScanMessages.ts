@@ -10,6 +10,8 @@ export const spaceScanMessages = defineMessages('spaceScan', {
     'The use of volumes cannot be checked, because {cluster} does not report quorum. Try again when it does.',
   mayBeHidden:
     'Proxmox hides disks from a token without VM.Config.Disk, and backups from one without VM.Backup and Datastore.AllocateSpace. Run "{command}" as root to list them.',
+  oldBackupsNeedPrivilege:
+    'The token needs {privileges} to delete the backups of existing guests. "proxbox access" shows how to grant that.',
   backingUnchecked: 'A volume may be the backing file of a hidden disk. Grant VM.Config.Disk to check that.',
   snapshotsUnread: 'The snapshots of {count} {count:guest|guests} were not checked.',
   deduplicated:
