@@ -37,6 +37,8 @@ const secretPatterns: readonly (readonly [RegExp, string])[] = [
   [/(download failed: )https?:\/\/\S+/g, '$1[redacted]'],
   // A complete Proxmox token as users paste it: user@realm!name=secret.
   [/(?<![^\s@=!"'])([^\s@=!"']+@[^\s@=!"']+![^\s@=!"']+)=[\w-]{8,}/g, '$1=[redacted]'],
+  // The credentials of curl. A numeric user and group, as Docker takes them, are none.
+  [/((?<!\S)(?:-u|--user)[ =]["']?(?!\d+:)[^\s:"']{1,100}:)[^\s"']+/g, '$1[redacted]'],
   [/(:\/\/)[^\s/?#"']+@/g, '$1[redacted]@'],
 ];
 

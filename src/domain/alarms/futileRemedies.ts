@@ -71,7 +71,9 @@ function repeats(
       return (
         (action.kind === 'operate' || action.kind === 'rootCommand') &&
         action.operation === attempt.operation &&
-        (placeOf(action.options) ?? attempt.place) === attempt.place &&
+        // A backup may still work on the storage that the user will choose.
+        (placeOf(action.options) ?? (action.operation === 'backup' ? undefined : attempt.place)) ===
+          attempt.place &&
         action.ids.some((id) => vmidOf(id) === attempt.vmid)
       );
     case 'freeSpace': {

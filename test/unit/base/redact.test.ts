@@ -9,6 +9,7 @@ describe('redaction', () => {
     `token ops@pve!console=${secret} was refused`,
     `GET https://pve1:8006/console?ticket=${secret}&vmid=105`,
     `api_key=${secret}; next`,
+    `curl -u ops:${secret} https://example.invalid`,
     `Bearer ${secret}`,
     `https://ops:${secret}@pve1:8006/`,
     `password=${secret}`,

@@ -15,6 +15,7 @@ import { type FutileAttempt, placeOf, type StepResult } from '../../../domain/al
 const jobRefusals = ['shorter_retention', 'shared_retention', 'other_guest_backups'];
 const lastingReasons: Readonly<Record<string, readonly string[]>> = {
   add_to_backup_job: jobRefusals,
+  backup: ['task_failed', 'proxmox_error'],
   create_backup_job: [...jobRefusals, 'job_exists'],
   enable_backup_job: jobRefusals,
   protect_backups: ['partly_done', 'proxmox_error'],

@@ -56,6 +56,8 @@ interface Failure extends Period {
   /** When it is known to have worked, or else how far to look back for changes. */
   readonly workedAtMs: number;
   readonly task?: ClusterTask | undefined;
+  /** When the task first failed with this error. A later change cannot be the cause. */
+  readonly firstFailedMs?: number;
 }
 
 /** How long another start is expected to fail like the last one, unless a setting has changed. */
@@ -126,7 +128,7 @@ export class EvidenceReader {
       tasks,
       lastSeenRunningMs(history, detectedMs) + offsetMs,
     );
-    const { task, untilMs, workedAtMs } = failure;
+    const { task, untilMs, workedAtMs, firstFailedMs = Number.POSITIVE_INFINITY } = failure;
     const findings = await this.#readJournal(target, failure);
     const failures = [
       ...(task === undefined ? [] : [await this.#describeTask(task, evidence.vmid)]),
@@ -145,7 +147,7 @@ export class EvidenceReader {
     const isBefore = ({ atMs, afterMs }: RecentChange): boolean =>
       atMs > sinceMs && (afterMs ?? atMs) <= failedAtMs;
     const changes = [
-      ...own.changes,
+      ...own.changes.filter(({ atMs, afterMs }) => (afterMs ?? atMs) + offsetMs <= firstFailedMs + 999),
       ...(await this.#sources.versions.changesOf(this.#cluster, node)).filter(isBefore),
     ];
     return {
@@ -372,6 +374,10 @@ function locateFailure(
     const worked = tasks.find(
       (task) => task.type === failed.type && task.startMs <= failed.startMs && hasTaskSucceeded(task),
     );
+    const workedAtMs = worked?.startMs ?? failed.startMs - 7 * dayMs;
+    const first = tasks.findLast(
+      ({ type, status, startMs }) => type === failed.type && status === failed.status && startMs > workedAtMs,
+    );
     // An attempt can follow the previous one within seconds.
     const previousEndMs =
       tasks.find((task) => task.type === failed.type && task.startMs < failed.startMs)?.endMs ?? 0;
@@ -379,7 +385,8 @@ function locateFailure(
       task: failed,
       fromMs: Math.min(failed.startMs, Math.max(failed.startMs - 2_000, previousEndMs + 1_000)),
       untilMs: endMs + 2_000,
-      workedAtMs: worked?.startMs ?? failed.startMs - 7 * dayMs,
+      workedAtMs,
+      firstFailedMs: (first ?? failed).startMs,
     };
   }
   const earlier = successes.filter(({ startMs }) => startMs <= detectedMs);

@@ -40,6 +40,11 @@ const unusualMs = 2 * 60_000;
 /** Each process of these programs serves one guest, which its lines do not name. */
 const guestPrograms: ReadonlySet<string> = new Set(['QEMU', 'kvm', 'swtpm', 'lxc-start', 'virtiofsd']);
 
+const openerCount = 3;
+/** The stack frames, registers and machine code in a report of the kernel. */
+const tracePattern =
+  /^\s*(?:(?:\? )?[\w.]+\+0x[\da-f]+\/0x|<\/?[A-Z]+>$|(?!RIP)[A-Z\d]{2,3}: +[\da-f]{4}|Code: )/;
+
 const isFailure = ({ isWarning, message }: TimedLine): boolean => isWarning || statesFailure(message);
 
 /** Lines with the same template differ only in their numbers. */
@@ -63,7 +68,7 @@ export function rankLines(
   const period = lines.flatMap((line, index) => {
     if (line.atMs < fromMs || line.atMs > untilMs) return [];
     const vmids = guests[index] ?? [];
-    const isNamed = programs.includes(line.program) || names.some((name) => mentions(line, name));
+    const isNamed = [...programs, ...names].some((name) => mentions(line, name));
     const owner = vmids.length === 0 ? (isNamed ? 'own' : null) : vmids.includes(vmid ?? 0) ? 'own' : 'other';
     return { line, owner };
   });
@@ -104,7 +109,9 @@ export function rankLastLines(lines: readonly TimedLine[]): RankedLine[] {
 }
 
 /** Returns the best lines in their order. Of similar lines, it keeps the last. `proof` is always among them. */
-export function quoteLines(lines: readonly RankedLine[], proof?: TimedLine): LogExcerpt['lines'] {
+export function quoteLines(ranked: readonly RankedLine[], proof?: TimedLine): LogExcerpt['lines'] {
+  const lines = ranked.filter(({ program, message }) => program !== 'kernel' || !tracePattern.test(message));
+  const openers = reportOpeners(lines);
   const groups = new Map<string, { line: RankedLine; index: number; rank: number; count: number }>();
   lines.forEach((line, index) => {
     const template = templateOf(line);
@@ -113,7 +120,10 @@ export function quoteLines(lines: readonly RankedLine[], proof?: TimedLine): Log
     groups.set(template, { line, index, rank, count: (known?.count ?? 0) + 1 });
   });
   return [...groups.values()]
-    .sort((a, b) => a.rank - b.rank || b.index - a.index)
+    .sort(
+      (a, b) =>
+        a.rank - b.rank || Number(openers.has(b.line)) - Number(openers.has(a.line)) || b.index - a.index,
+    )
     .filter(({ rank }, position) => position < (rank === ranks.routine ? minLines : maxLines))
     .sort((a, b) => a.index - b.index)
     .map(({ line: { atMs, program, pid, message }, count }) => {
@@ -121,6 +131,16 @@ export function quoteLines(lines: readonly RankedLine[], proof?: TimedLine): Log
         program === '' ? message.trim() : `${program}${pid === null ? '' : `[${pid}]`}: ${message}`;
       return { atMs, count, text: plainText(text, maxLineLength) };
     });
+}
+
+/** Returns the first lines of each burst from the kernel, which states a problem before its details. */
+function reportOpeners(lines: readonly TimedLine[]): Set<TimedLine> {
+  const kernel = lines.filter(({ program }) => program === 'kernel');
+  return new Set(
+    kernel.filter(
+      ({ atMs }, index) => atMs - (kernel[index - openerCount]?.atMs ?? Number.NEGATIVE_INFINITY) > besideMs,
+    ),
+  );
 }
 
 /** Whether a line names something. A name such as `local` is also a word, so it must be quoted or part of a path or a unit. */

@@ -12,6 +12,9 @@ export class EvidenceEvents {
   /** The keys of the incidents that were announced before their evidence was read. */
   readonly #awaited = new Set<string>();
 
+  /** When the evidence that was last sent had been read, by the key of its incident. */
+  readonly #sentReadAtMs = new Map<string, number>();
+
   constructor(view: Pick<AlarmView, 'evidenceOf'>) {
     this.#view = view;
   }
@@ -26,7 +29,7 @@ export class EvidenceEvents {
     const own = events.map((event) => {
       const { key, alarm } = event.incident;
       const isEnd = event.change === 'resolved';
-      const evidence = isEnd ? undefined : this.#linesOf(alarm);
+      const evidence = isEnd ? undefined : this.#take(key, alarm, event.change === 'reminder');
       if (!isEnd && evidence === undefined && evidenceScopeOf(alarm.kind) !== null) this.#awaited.add(key);
       else this.#awaited.delete(key);
       return evidence?.length ? { ...event, evidence } : event;
@@ -34,7 +37,7 @@ export class EvidenceEvents {
     const later = [...this.#awaited].flatMap((key): IncidentEvent[] => {
       const incident = incidents.get(key);
       const alarm = alarms.find((candidate) => incidentKey(candidate) === key);
-      const evidence = alarm && this.#linesOf(alarm);
+      const evidence = alarm && this.#take(key, alarm, false);
       if (incident === undefined || evidence !== undefined) this.#awaited.delete(key);
       if (incident === undefined || !evidence?.length || alarm?.acknowledgement != null) return [];
       return [
@@ -49,12 +52,17 @@ export class EvidenceEvents {
         },
       ];
     });
+    for (const key of this.#sentReadAtMs.keys()) if (!incidents.has(key)) this.#sentReadAtMs.delete(key);
     return [...own, ...later];
   }
 
-  /** What could not be read is no news. */
-  #linesOf(alarm: FleetAlarm): string[] | undefined {
+  /** Returns the lines to send. Evidence that was already sent says nothing about a guest that has joined the alarm since. */
+  #take(key: string, alarm: FleetAlarm, mayRepeat: boolean): string[] | undefined {
     const evidence = this.#view.evidenceOf?.(alarm);
-    return evidence && evidenceLines({ ...evidence, gaps: [] }).slice(0, maxLines);
+    if (evidence === undefined || (!mayRepeat && this.#sentReadAtMs.get(key) === evidence.readAtMs))
+      return undefined;
+    this.#sentReadAtMs.set(key, evidence.readAtMs);
+    // What could not be read is no news.
+    return evidenceLines({ ...evidence, gaps: [] }).slice(0, maxLines);
   }
 }

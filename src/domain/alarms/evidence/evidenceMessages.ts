@@ -69,6 +69,7 @@ export const evidenceMessages = defineMessages('evidence', {
   showProcesses: 'Show Processes…',
   memoryNextStep: 'First check what uses the memory of {node}.',
   undo: 'Undo Change of {key}…',
+  forGuest: '{guest}: {label}',
   undoTitle: 'Undo Change',
   undoNextStep:
     'The setting {key} was changed before the start failed. Undo that, or fix the error, and start the guest.',

@@ -35,16 +35,16 @@ export function withEvidence(entry: ClusterEntry, alarm: Alarm, read: AlarmEvide
   const subjects = read.subjects.filter(({ vmid }) => vmid === null || vmids.has(vmid));
   const fixes = subjects.map((subject) => fixOf(entry, subject));
   const evidence = { ...read, subjects };
-  const first = fixes.find((fix) => fix !== null);
-  if (first === undefined) return { ...alarm, evidence };
+  const fix = joinFixes(subjects, fixes);
+  if (fix === null) return { ...alarm, evidence };
   // Starting is still right for the other guests of the alarm.
   const isPremature = !fixes.includes(null) && subjects.length >= vmids.size;
   const own = alarm.actions
-    .filter(({ action }) => !first.buttons.some((button) => deepEqual(button.action, action)))
+    .filter(({ action }) => !fix.buttons.some((button) => deepEqual(button.action, action)))
     .map((button) => (isPremature && startsGuests(button) ? { ...button, isPremature } : button));
   // Without an edit, a command that the rule has chosen, such as one that unlocks the guest, is the best fix.
   const commands =
-    first.nextStep === undefined && first.buttons.every(({ action }) => action.kind === 'taskLog')
+    fix.nextStep === undefined && fix.buttons.every(({ action }) => action.kind === 'taskLog')
       ? own.filter(
           ({ action }) =>
             action.kind === 'nodeCommand' && action.command !== alarmKind(alarm.kind).remedy.diagnosis,
@@ -53,9 +53,27 @@ export function withEvidence(entry: ClusterEntry, alarm: Alarm, read: AlarmEvide
   return {
     ...alarm,
     evidence,
-    nextStep: joinSentences(first.nextStep ?? null, alarm.nextStep),
-    actions: [...commands, ...first.buttons, ...own.filter((button) => !commands.includes(button))],
+    nextStep: joinSentences(fix.nextStep ?? null, alarm.nextStep),
+    actions: [...commands, ...fix.buttons, ...own.filter((button) => !commands.includes(button))],
   };
+}
+
+/** Combines the fixes of several guests. Each button then names its guest, and the task logs come last. */
+function joinFixes(subjects: readonly SubjectEvidence[], fixes: readonly (Fix | null)[]): Fix | null {
+  const found = fixes.filter((fix) => fix !== null);
+  if (found.length < 2) return found[0] ?? null;
+  const buttons = subjects
+    .flatMap(({ label: guest }, index) =>
+      (fixes[index]?.buttons ?? []).map((button) =>
+        button.action.kind === 'guests' || button.action.kind === 'nodeCommand'
+          ? button
+          : { ...button, label: messages.forGuest({ guest, label: button.label }) },
+      ),
+    )
+    .filter(({ action }, index, all) => all.findIndex((other) => deepEqual(other.action, action)) === index)
+    .sort((a, b) => Number(a.action.kind === 'taskLog') - Number(b.action.kind === 'taskLog'));
+  const nextStep = joinSentences(...new Set(found.map((fix) => fix.nextStep ?? null)));
+  return { buttons, ...(nextStep !== '' && { nextStep }) };
 }
 
 function startsGuests({ action }: ActionButton): boolean {

@@ -204,6 +204,53 @@ describe('the evidence of an alarm', function () {
     assert.equal(bodies.filter((body) => body.includes('The log ends here')).length, 1, bodies.join('\n\n'));
   });
 
+  it('reaches such a channel for a guest that joins the alarm later', async () => {
+    await start({}, () => {
+      site.config.notifications = { channels: [{ ...recordedChannel, evidence: true }] };
+    });
+    crash(104);
+    await site.run(minuteMs);
+    kill(101);
+    await site.run(minuteMs);
+    assert.equal(site.sent.map(bodyOf).filter((body) => body.includes('killer ended VM 101')).length, 1);
+  });
+
+  describe('of a failed start', () => {
+    const edit = async (vmid: number, params: Record<string, string | number>) => {
+      await site.operatorApi.write('PUT', `/nodes/${site.node(1).name}/qemu/${vmid}/config`, params);
+      await site.run(minuteMs);
+    };
+    const failStart = async (vmid: number) => {
+      await site.operatorApi.write('POST', `/nodes/${site.node(1).name}/qemu/${vmid}/status/start`, {});
+      await site.run(2 * minuteMs);
+    };
+    const undos = async () =>
+      (await current('guestStopped')).remedies
+        ?.filter(({ title }) => title.includes('Undo'))
+        .flatMap(({ vmids }) => vmids);
+    beforeEach(async () => {
+      await start({}, () => {
+        for (const vmid of [101, 104]) site.guest(vmid).config.set('onboot', '1');
+      });
+      for (const vmid of [101, 104]) crash(vmid);
+      await site.run(minuteMs);
+    });
+
+    it('offers the fix of each guest in the row', async () => {
+      for (const vmid of [101, 104]) await edit(vmid, { hotplug: 'memory' });
+      for (const vmid of [101, 104]) await failStart(vmid);
+      assert.deepEqual((await undos())?.sort(), [101, 104]);
+    });
+
+    it('does not blame a change that followed the same failure', async () => {
+      site.guest(101).config.set('ide2', 'nas:iso/gone.iso,media=cdrom');
+      await failStart(101);
+      await edit(101, { cores: 1, cpulimit: 1 });
+      await failStart(101);
+      assert.doesNotMatch(await textOf('guestStopped'), /cpulimit/);
+    });
+  });
+
   it('offers to wake only a node that has a Wake-on-LAN address, also after a restart of the aggregator', async () => {
     await start({ nodes: 5 }, () => Object.assign(site.node(2), { wakeOnLanMac: '02:00:00:00:00:03' }));
     for (const index of [1, 2]) setPower(index, false);

@@ -4,7 +4,9 @@ import { evidenceMessages } from '../../../../src/domain/alarms/evidence/evidenc
 import { evidenceLines } from '../../../../src/domain/alarms/evidence/evidenceText.ts';
 import { recoveryMessages } from '../../../../src/domain/alarms/rules/recoveryMessages.ts';
 import { writeJournal } from '../../../../src/simulator/world/journal.ts';
+import { enableWrites } from '../../../support/alarmLifecycle/contradictions.ts';
 import { listReclaimable } from '../../../support/alarmLifecycle/freeSpace.ts';
+import { operate as runSteps } from '../../../support/alarmLifecycle/operate.ts';
 import { perform, type Scenario, type Step } from '../../../support/alarmLifecycle/scenario.ts';
 import { scenarioTable } from '../../../support/alarmLifecycle/scenarioTable.ts';
 import { Site } from '../../../support/alarmLifecycle/site.ts';
@@ -160,6 +162,17 @@ describe('the evidence and the first fix of each kind of alarm', function () {
       [fixesOf('backupOnSameHardware'), alarmOf('backupOnSameHardware').nextStep],
       [[], advisoryFixMessages.addBackupStorage()],
     );
+  });
+
+  it('does not offer a backup again that has just failed', async () => {
+    await stage('backupFailed', runBackups({ errors: new Map([[101, 'No space left on device']]) }));
+    const backup = () => alarmOf('backupFailed').remedies?.find(({ verb }) => verb === 'backup');
+    const steps = [{ verb: 'backup', vmid: 101, options: backup()?.options ?? assert.fail() }];
+    await enableWrites(site);
+    site.live.workers.faults.add({ kind: 'fail', type: 'vzdump', vmid: 101 });
+    assert.equal((await runSteps(site, steps)).results[0]?.status, 'failed');
+    await change([]);
+    assert.equal(backup(), undefined);
   });
 
   it('does not offer Free Space for an hour after it has found nothing', async () => {

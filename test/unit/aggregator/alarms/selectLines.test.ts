@@ -32,6 +32,29 @@ describe('the lines that evidence quotes', () => {
     );
   });
 
+  it('include what systemd logs about a program of the subject', () => {
+    const text = 'systemd[1]: pvestatd.service: Main process exited, code=killed';
+    assert.deepEqual(select({ vmid: null, names: [], programs: ['pvestatd'] }, [150, text]), [text]);
+  });
+
+  it("have the start of the kernel's last report instead of its stack", () => {
+    const details = [
+      'Oops',
+      'CPU',
+      'Hardware name',
+      'Workqueue',
+      'Call Trace',
+      'Modules',
+      'Tainted',
+      'PGD',
+      'end trace',
+    ];
+    const report = ['BUG: NULL pointer dereference', ' ? e1000_clean+0x2a/0x90', ...details];
+    const quoted = quoteLines(rankLastLines(report.map((text) => toLine([300, `kernel: ${text}`, true]))));
+    assert.equal(quoted[0]?.text, `kernel: ${report[0]}`);
+    assert.ok(!quoted.some(({ text }) => text.includes('+0x')));
+  });
+
   it('are never from before or after the period', () => {
     const text = 'pvedaemon[2]: VM 101 qmp command failed';
     assert.deepEqual(select(vm101, [99, text], [401, text]), []);
