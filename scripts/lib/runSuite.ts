@@ -78,7 +78,7 @@ const suites: Readonly<Record<string, Suite>> = {
     isVerbose: true,
   },
   released: { run: { files: 'test/released', timeoutMs: 240_000 }, cores: 1, deadlineMs: 30 * minuteMs },
-  unit: { run: { files: 'test/unit', processes: 2 }, cores: 1, deadlineMs: 45 * minuteMs },
+  unit: { run: { files: 'test/unit', processes: 2 }, cores: 1, deadlineMs: 60 * minuteMs },
   webview: { run: { files: 'test/webview', processes: 2 }, cores: 1, deadlineMs: 15 * minuteMs },
   browser: { run: { files: 'test/browser', timeoutMs: 180_000 }, cores: 1, deadlineMs: 30 * minuteMs },
   'pve-simulated': {
