@@ -32,7 +32,10 @@ describe("a node's history", () => {
     report(120, 86_405);
     assert.deepEqual([history.bootedAtMs, history.returnedAtMs], [firstBootMs, startMs + 120_000]);
     report(130, 40);
-    assert.deepEqual([history.bootedAtMs, history.unreportedBoot], [startMs + 90_000, null]);
+    assert.deepEqual(
+      [history.bootedAtMs, history.unreportedBoot?.isAfterReportedOutage],
+      [startMs + 90_000, true],
+    );
   });
 
   it('has an unreported boot if no node saw it leave', () => {
