@@ -1,4 +1,5 @@
 import { type SimGuest, sidOf } from '../../../src/simulator/world/model.ts';
+import { startError } from '../../../src/simulator/world/startError.ts';
 import { foreignLocalDiskVmid } from '../../../src/simulator/world/withPast.ts';
 import { WatchedCluster, type WatchedClusterOptions } from './watchedCluster.ts';
 
@@ -13,9 +14,14 @@ const isManaged = ({ actualState: truth }: WatchedCluster, guest: SimGuest): boo
   truth.store.resources.has(sidOf(guest));
 
 function migrateAway(cluster: WatchedCluster, node: string, guests: readonly SimGuest[]): void {
-  for (const { vmid } of guests) {
-    if (vmid === foreignLocalDiskVmid) continue;
-    const target = cluster.random.pick(cluster.nodes.filter((name) => name !== node));
+  for (const guest of guests) {
+    const { vmid } = guest;
+    // Repeated migrations to a node that lacks the guest's CPU type are a real problem.
+    const targets = cluster.nodes.filter(
+      (name) => name !== node && startError(cluster.actualState, guest, name) === null,
+    );
+    if (vmid === foreignLocalDiskVmid || targets.length === 0) continue;
+    const target = cluster.random.pick(targets);
     cluster.command((world, now) => world.migrateGuest(vmid, target, now));
   }
 }
