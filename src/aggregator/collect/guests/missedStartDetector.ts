@@ -33,7 +33,7 @@ const staleUptimeMs = 60_000;
 const refreshAfterMs = { missed: 30 * 60_000, waiting: 60_000, started: 6 * 60 * 60_000 };
 
 /** The status of a guest lags behind its lock, as after a backup in `stop` mode. */
-const unlockGraceMs = 60_000;
+const statusLagMs = 60_000;
 
 /** A stop task precedes the status that it causes by about this long, so an older task list may lack it. */
 const maxTaskListAgeMs = 2_000;
@@ -120,7 +120,7 @@ export class MissedStartDetector {
   #recordLocks(guests: readonly Guest[], staleLocks: readonly number[]): void {
     const nowMs = this.#cache.clock.monotonicMs();
     for (const [vmid, atMs] of this.#lockedAtMs)
-      if (nowMs - atMs >= unlockGraceMs) this.#lockedAtMs.delete(vmid);
+      if (nowMs - atMs >= statusLagMs) this.#lockedAtMs.delete(vmid);
     for (const { vmid, lock, status } of guests)
       if (lock !== null && status === 'stopped') this.#lockedAtMs.set(vmid, nowMs);
     for (const vmid of [...staleLocks, ...this.list]) this.#lockedAtMs.delete(vmid);
@@ -154,7 +154,16 @@ export class MissedStartDetector {
     }
     // Without any start or stop task, the history is too short to show whether the guest was stopped on purpose.
     if (this.#lastRequest(guest) === undefined || this.#wasLeftStopped(guest)) return 'started';
-    return isWaiting() ? 'waiting' : 'missed';
+    return isWaiting() || this.#isStarting(guest) ? 'waiting' : 'missed';
+  }
+
+  /** The status of a guest also lags behind its start. */
+  #isStarting(guest: GuestLocation): boolean {
+    const last = this.#lastRequest(guest);
+    if (last === undefined || hasTaskFailed(last) || this.list.includes(guest.vmid)) return false;
+    return (
+      isStartTask(last) && Math.abs(this.#cache.clock.now() - (last.endMs ?? last.startMs)) < statusLagMs
+    );
   }
 
   #wasLeftStopped(guest: GuestLocation): boolean {

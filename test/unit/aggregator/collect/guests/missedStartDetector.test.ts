@@ -123,6 +123,10 @@ describe('missed start detection', () => {
     cache.dispose();
   });
 
+  it('waits for the status of a guest that has just been started', async () => {
+    assert.deepEqual((await missed({ pve1: [['qmstart', 0.1]] })).found, []);
+  });
+
   it('ignores backup tasks', async () => {
     const backups = Array.from({ length: 40 }, (_, day) => ['vzdump', day + 1] as const);
     assert.deepEqual((await missed({ pve1: [...backups, ['qmstart', 3_000]] })).found, [101]);
