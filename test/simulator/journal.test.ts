@@ -41,8 +41,8 @@ describe("a simulated node's journal", () => {
 
   it('has a broken body if `since` is combined with `lastentries`, or is after the last entry', async () => {
     const { start, read } = await open();
-    await assert.rejects(read(`since=${start}&lastentries=2`), SyntaxError);
-    await assert.rejects(read(`since=${start + 9_999}`), SyntaxError);
+    await assert.rejects(read(`since=${start}&lastentries=2`), { code: 'invalidJson' });
+    await assert.rejects(read(`since=${start + 9_999}`), { code: 'invalidJson' });
   });
 
   it('returns everything for `lastentries=0`, but never its first entry for any other count', async () => {
