@@ -67,7 +67,7 @@ const deadlineMs = 45_000;
 const requestTimeoutMs = 6_000;
 /** Proxmox lists a guest as running for up to 10s after it has stopped, and a busy node is slower. */
 const statusLagMs = 30_000;
-/** A clock that is off by less cannot be told from a slow response. */
+/** A smaller offset is indistinguishable from a slow response. */
 const minClockOffsetMs = 2_000;
 const maxTasks = 30;
 const maxChanges = 8;
