@@ -67,7 +67,7 @@ const commonInputs = (path: string, target: Inputs, guest: TargetGuest): Inputs 
   type: 'node',
   id: path.startsWith('/auth/')
     ? target.keyId
-    : /\/(silences|attention)/.test(path)
+    : /\/(silences|attention|alarms)/.test(path)
       ? anyUuid
       : target.requestId,
   ...target,

@@ -96,6 +96,25 @@ describe('the evidence of an alarm', function () {
     assert.doesNotMatch(JSON.stringify(own), /oom|memory/i);
   });
 
+  it('is hidden from a key for another cluster, also after the alarm has ended', async () => {
+    const key = 'key-that-is-limited-to-the-spare-cluster';
+    await start({}, () => {
+      site.addSpare({ nodes: 1, guests: 0 });
+      site.config.apiKeys?.push({ key, permissions: ['view'], clusters: ['spare'] });
+    });
+    kill(101);
+    await site.run(minuteMs);
+    const path = `/fleet/alarms/evidence?${new URLSearchParams({ id: (await current('guestStopped')).id })}`;
+    const check = async () => {
+      assert.match(JSON.stringify(await site.request('GET', path)), /Killed process/);
+      assert.deepEqual(await site.request('GET', path, undefined, key), { alarm: null });
+    };
+    await check();
+    restart(101);
+    await site.run(2 * minuteMs);
+    await check();
+  });
+
   it('quotes an unknown error as redacted text', async () => {
     await start();
     log('QEMU[77]: kvm: \u001b[2Jflux capacitor of vm-101-disk-0 desynchronized, password=hunter2secret');
