@@ -41,6 +41,8 @@ export class EmptyHostBackups {
     const api = collector.apiClient(key);
     if (records === null || api === null || records.clusters[0]?.freshness.error != null) return null;
     if (records.guests.length > 0) return [];
+    // Only a node's own tasks show which of its guests were deleted on purpose.
+    if (records.nodes.some(({ online }) => online !== true)) return null;
     const locations = records.storages
       .filter(({ name, content }) => content.includes('backup') && !name.startsWith(attachedPrefix))
       .map(({ name, nodes, unresponsiveNodes }) => ({
@@ -55,7 +57,7 @@ export class EmptyHostBackups {
     reading.done ??= listVmids(
       api,
       locations,
-      records.nodes.flatMap(({ name, online }) => (online ? name : [])),
+      records.nodes.map(({ name }) => name),
     ).then((vmids) => {
       reading.vmids = vmids;
     });

@@ -1,3 +1,4 @@
+import type { PlanFinding } from '../../../contract/intent/plan.ts';
 import { compareIdentities } from '../../../pve/guestIdentity.ts';
 import type { SavedGuest } from '../../collect/backups/backupInventory.ts';
 import { lastIdentityOf } from '../../collect/backups/vanishedGuests.ts';
@@ -66,7 +67,7 @@ function toCandidate(row: SavedGuest, lastSeenMs: number): Candidate {
   };
 }
 
-function vanishedGuests({ choices, saved, earlier, sources }: PlanContext): Candidate[] {
+function vanishedGuests({ choices, saved, earlier, sources, facts }: PlanContext): Candidate[] {
   const { source, target, only } = choices;
   const lastVanishedMs = Math.max(...saved.vanished.map((row) => row.lastSeenMs));
   const isInPlace = source === target && choices.source_node === undefined;
@@ -85,7 +86,13 @@ function vanishedGuests({ choices, saved, earlier, sources }: PlanContext): Cand
     );
     if (lastSeenMs <= oldestMs || (back !== undefined && source !== target)) return [];
     const closedAtMs = back?.recovery.createdAtMs ?? lastSeenMs + maxLossDurationMs;
-    return { ...guest, isObsolete: loss === 'closed' && closedAtMs < lastLossMs };
+    // It was back, and has left again without a loss. A reinstallation may have erased the task of its deletion.
+    const hasLeft = loss === 'closed' && back !== undefined && !facts.guests.has(back.newVmid);
+    return {
+      ...guest,
+      isObsolete: loss === 'closed' && closedAtMs < lastLossMs,
+      ...(hasLeft && choices.from_backups && { doubt: unlistedWarning() }),
+    };
   });
 }
 
@@ -106,6 +113,10 @@ function mergeRecords(rows: readonly Candidate[]): Candidate[] {
   return guests.sort((a, b) => rank(a) - rank(b));
 }
 
+function unlistedWarning(): PlanFinding {
+  return warning('may_be_deleted', messages.notRecorded(), 'start');
+}
+
 function hasBackup({ copies }: Candidate): boolean {
   return copies.some(({ backup }) => backup !== null);
 }
@@ -120,6 +131,9 @@ async function addStorageGuests(context: PlanContext, recorded: readonly Candida
   const found = await readStorageGuests(context);
   const tasks = choices.source === choices.target ? await readTaskHistory(probe) : null;
   const doubts = await findDoubts(context, found, tasks);
+  // A cluster still lists the guests of an offline node, but not the tasks that have deleted others.
+  const hasOfflineNode = tasks !== null && context.facts.nodes.some(({ online }) => online === false);
+  const areLostGuestsKnown = saved.hasAllGuests && (recorded.length > 0 || hasOfflineNode);
   const guests = [...recorded];
   const unrecorded: Candidate[] = [];
   for (const series of found) {
@@ -134,10 +148,7 @@ async function addStorageGuests(context: PlanContext, recorded: readonly Candida
     // Without a creation task, it may be a copy that `root` has put back.
     const hasRival = [...found, ...recorded].some((other) => other !== series && other.vmid === vmid);
     if (isNewGuest(context, series, tasks) && (hasRival || tasks?.wasCreatedEmpty(vmid))) continue;
-    const isUnlisted = saved.hasAllGuests && recorded.length > 0;
-    const doubt =
-      doubts.get(series) ??
-      (isUnlisted ? warning('may_be_deleted', messages.notRecorded(), 'start') : undefined);
+    const doubt = doubts.get(series) ?? (areLostGuestsKnown ? unlistedWarning() : undefined);
     const name = identity?.name ?? null;
     const node = choices.source_node ?? null;
     unrecorded.push(
