@@ -24,7 +24,7 @@ export const dismissalMs = 30 * 86_400_000;
 /** An item with the fields that decide its order and its dismissal. */
 export type RankedItem = AttentionItem & Pick<Advisory, 'subjects' | 'rank'>;
 
-/** Returns the advisories and the lost guests of a cluster as items. */
+/** Returns the advisories and the lost guests of a cluster as items. This view has none while the data is stale. */
 export function attentionItems(
   model: FleetModel,
   entry: ClusterEntry,
@@ -32,6 +32,7 @@ export function attentionItems(
   nowMs: number,
   futileAttempts: readonly FutileAttempt[] = [],
 ): RankedItem[] {
+  if (!canBeChecked(model, entry)) return [];
   return model.alarms.raised(entry.id).flatMap((alarm) => {
     const fields = alarm.kind === 'guestsLost' ? lostGuestFields(entry) : advisoryFields(alarm);
     if (fields === undefined) return [];

@@ -5,6 +5,7 @@ import { alarmKind } from '../alarmKinds.ts';
 import type { AlarmSource } from '../alarmSource.ts';
 import { guestsWithVmids, vmidOf } from '../guestNames.ts';
 import { isAdvisoryKind } from '../kinds/advisoryKinds.ts';
+import { isRemedy } from '../remedies.ts';
 import type { Advisory } from './advisory.ts';
 import { advisoryFix, storageIdOf } from './advisoryFixes.ts';
 import { describeGuests } from './guestAdvisory.ts';
@@ -30,7 +31,15 @@ export function advisoryAlarms(
   previous: readonly Alarm[],
   nowMs: number,
 ): Alarm[] {
-  if (!canBeChecked(source, entry)) return [];
+  const known = new Set(alarms.map(({ advisory }) => advisory?.id));
+  const isAbsent = ({ advisory }: Alarm): boolean => advisory !== undefined && !known.has(advisory.id);
+  // An outage does not end their causes, but no fix can work during it.
+  if (!canBeChecked(source, entry))
+    return alarms.some(({ isPlaceholder }) => isPlaceholder)
+      ? []
+      : previous
+          .filter(isAbsent)
+          .map((alarm) => ({ ...alarm, actions: alarm.actions.filter((button) => !isRemedy(button)) }));
   const { items = [], expiresAtMs = nowMs } = source.advisoryChecks(entry.id) ?? {};
   const ordinary = alarms.filter(({ advisory }) => advisory === undefined);
   const found = [
@@ -38,7 +47,6 @@ export function advisoryAlarms(
     ...checkRecords(source, entry, ordinary).items,
     ...recordedFillingStorages(entry),
   ];
-  const known = new Set(alarms.map(({ advisory }) => advisory?.id));
   const current = found.flatMap((item) => {
     if (known.has(item.id)) return [];
     known.add(item.id);
@@ -46,10 +54,7 @@ export function advisoryAlarms(
     // A guest can be deleted after the check.
     return guests.length === 0 && item.vmids.length > 0 ? [] : toAlarm(source, entry, item, guests);
   });
-  const unconfirmed = previous.filter(
-    (alarm) =>
-      alarm.advisory !== undefined && !known.has(alarm.advisory.id) && isUnconfirmed(source, entry, alarm),
-  );
+  const unconfirmed = previous.filter((alarm) => isAbsent(alarm) && isUnconfirmed(source, entry, alarm));
   return [...current, ...unconfirmed];
 }
 

@@ -20,6 +20,7 @@ import {
   skipTime,
   wait,
 } from '../../../support/alarmLifecycle/steps.ts';
+import { setPower } from '../../../support/recovery/recover.ts';
 
 describe('advisories', () => {
   let site: Site;
@@ -72,6 +73,15 @@ describe('advisories', () => {
         (await find('noBackup'))?.guests.map(({ vmid }) => vmid),
         [101],
       );
+    });
+
+    it('keep their row, without a fix, while the cluster is unreachable', async () => {
+      assert.notEqual((await find('noBackup'))?.remedies, undefined);
+      await setPower(site, false, site.nodes, 3 * minuteMs);
+      const shown = site.aggregator.alarms.model.alarms.all().map(({ kind }) => kind);
+      assert.deepEqual([shown[0], shown.includes('noBackup')], ['unreachable', true]);
+      assert.equal((await find('noBackup'))?.remedies, undefined);
+      assert.deepEqual((await site.request<Attention>('GET', '/fleet/attention')).items, []);
     });
 
     it('keep their row if the listing fails before the storage is reported as offline', async () => {
